@@ -10,9 +10,9 @@ import { findDataDir } from './engine/base/platform/data-dir.ts';
 import { withoutInjectingVariables } from './security.ts';
 
 /** Grace period before a stopping engine is killed. The journal is safe in either case. */
-const END_MS = 5_000;
+const SHUTDOWN_TIMEOUT_MS = 5_000;
 /** Startup timeout. An engine that has not responded by then is killed and restarted, and the timeout doubles. */
-const SILENT_MS = 20_000;
+const STARTUP_TIMEOUT_MS = 20_000;
 /** The engine is not restarted after this many consecutive exits without becoming ready. */
 const MAX_FAILED_STARTS = 3;
 
@@ -27,7 +27,7 @@ export function programRoot(): string {
 
 /** Tests can set a shorter timeout. */
 function startTimeoutMs(): number {
-  return __UNPACKAGED__ ? Number(process.env['BLACKSTART_ENGINE_PATIENCE_MS'] ?? SILENT_MS) : SILENT_MS;
+  return __UNPACKAGED__ ? Number(process.env['BLACKSTART_ENGINE_PATIENCE_MS'] ?? STARTUP_TIMEOUT_MS) : STARTUP_TIMEOUT_MS;
 }
 
 function forkEngine(options: EngineProcessOptions): UtilityProcess {
@@ -129,7 +129,7 @@ export class EngineSupervisor {
     const running = this.#running;
     if (running === undefined) return Promise.resolve();
     return new Promise((resolve) => {
-      const timer = setTimeout(() => running.kill(), END_MS);
+      const timer = setTimeout(() => running.kill(), SHUTDOWN_TIMEOUT_MS);
       this.#ended = () => {
         clearTimeout(timer);
         resolve();

@@ -53,7 +53,7 @@ function settleUserData(dataDir: string): void {
 }
 
 /** Returns index.html with the light theme preset, which avoids a flash of the dark theme. */
-function inLight(): string {
+function lightThemeHtml(): string {
   return readFileSync(join(__dirname, '..', 'renderer', 'index.html'), 'utf8').replace(
     'data-theme="dark"',
     'data-theme="light"',
@@ -217,7 +217,7 @@ class Console {
     const html = printTargetOf(path);
     if (html !== null) return { html, print: true };
     if (`${ORIGIN}${path}` === CONSOLE_PAGE_URL && readPreferences(app.getPath('userData')).theme === 'light')
-      return { html: inLight(), print: false };
+      return { html: lightThemeHtml(), print: false };
     const { status } = this.#engine;
     if (`${ORIGIN}${path}` !== FAILURE_PAGE_URL || status.state !== 'failed') return null;
     return { html: failurePage(status.error, this.#dataDir, commandLine()), print: false };

@@ -6,7 +6,7 @@ import { printToFile } from './windows.ts';
 
 type Kinds = SaveFileRequest['kinds'];
 
-async function askWhereTo(window: BrowserWindow, question: SaveFileRequest): Promise<ChosenPath> {
+async function showSaveDialog(window: BrowserWindow, question: SaveFileRequest): Promise<ChosenPath> {
   const answer = await dialog.showSaveDialog(window, {
     title: question.title,
     defaultPath: basename(question.name),
@@ -15,7 +15,7 @@ async function askWhereTo(window: BrowserWindow, question: SaveFileRequest): Pro
   return answer.canceled || !answer.filePath ? null : answer.filePath;
 }
 
-async function askWhich(window: BrowserWindow, question: OpenFileRequest): Promise<ChosenPath> {
+async function showOpenDialog(window: BrowserWindow, question: OpenFileRequest): Promise<ChosenPath> {
   const answer = await dialog.showOpenDialog(window, {
     title: question.title,
     filters: question.kinds,
@@ -26,7 +26,7 @@ async function askWhich(window: BrowserWindow, question: OpenFileRequest): Promi
 
 async function print(window: BrowserWindow, document: PrintPdfRequest, session: Session): Promise<ChosenPath> {
   const kinds: Kinds = [{ name: 'PDF', extensions: ['pdf'] }];
-  const path = await askWhereTo(window, { title: 'Save as PDF', name: document.name, kinds });
+  const path = await showSaveDialog(window, { title: 'Save as PDF', name: document.name, kinds });
   if (path !== null) await printToFile(document.html, path, session);
   return path;
 }
@@ -44,8 +44,8 @@ export function servePageCalls(isOurs: (event: IpcMainInvokeEvent) => boolean, s
       return work(window, parse(given));
     });
   };
-  serve('choose-open', (given) => OpenFileRequest.parse(given), askWhich);
-  serve('choose-save', (given) => SaveFileRequest.parse(given), askWhereTo);
+  serve('choose-open', (given) => OpenFileRequest.parse(given), showOpenDialog);
+  serve('choose-save', (given) => SaveFileRequest.parse(given), showSaveDialog);
   serve(
     'print-pdf',
     (given) => PrintPdfRequest.parse(given),

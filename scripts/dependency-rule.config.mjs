@@ -1,7 +1,7 @@
 // Import rules for dependency-cruiser. Paths are relative to the repository root.
 
 /** The engine's layers and their folders, lowest first. A folder may only import folders listed before it. */
-const ROOMS = {
+const LAYERS = {
   base: 'platform signed-note files secrets document shell tool assertion',
   record: 'verify journal people credentials outage witnesses action-items',
   runbooks: 'format kit own-runbooks authoring starters',
@@ -15,7 +15,7 @@ const ROOMS = {
   reports: 'signed-pages run-report imported-runs replicate',
   console: 'installation data-folder runbook-from-proof nightly drill home cover year tasks window',
 };
-export const FLOORS = Object.entries(ROOMS).flatMap(([room, folders]) =>
+export const FLOORS = Object.entries(LAYERS).flatMap(([room, folders]) =>
   folders === '' ? room : folders.split(' ').map((folder) => `${room}/${folder}`),
 );
 

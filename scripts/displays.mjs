@@ -27,14 +27,14 @@ function waylandDisplay(name, runtimeDir) {
 }
 
 /** Waits for a reply, because a server that is shutting down can still accept connections. */
-function answers({ address, hello }, patience) {
+function answers({ address, hello }, timeoutMs) {
   return new Promise((resolve) => {
     const socket = createConnection(address);
     const end = (alive) => {
       socket.destroy();
       resolve(alive);
     };
-    socket.setTimeout(patience, () => end(false));
+    socket.setTimeout(timeoutMs, () => end(false));
     socket.once('connect', () => socket.write(hello));
     socket.once('data', () => end(true));
     socket.once('close', () => end(false));
@@ -58,7 +58,7 @@ export function displaysOf({ DISPLAY, WAYLAND_DISPLAY, XDG_RUNTIME_DIR }) {
  * @param {{name: string}[]} displays
  * @param timeoutMs Timeout in milliseconds.
  */
-export async function askDisplays(displays, patience = PATIENCE_MS) {
-  const alive = await Promise.all(displays.map((display) => answers(display, patience)));
+export async function askDisplays(displays, timeoutMs = PATIENCE_MS) {
+  const alive = await Promise.all(displays.map((display) => answers(display, timeoutMs)));
   return { alive: displays.filter((_, index) => alive[index]), dead: displays.filter((_, index) => !alive[index]) };
 }

@@ -13,7 +13,7 @@ const LOCKFILE = join(ROOT, 'package-lock.json');
  * Overrides flags inherited from the calling npm, because this also runs during `npm install -g git+…` and `npm pack
  * --dry-run`.
  */
-const HERE_AND_WHOLE = [
+const LOCAL_INSTALL_FLAGS = [
   '--global=false',
   '--location=user',
   '--dry-run=false',
@@ -93,7 +93,7 @@ export async function ensureInstalled() {
         '--no-audit',
         '--no-fund',
         '--prefer-offline',
-        ...HERE_AND_WHOLE,
+        ...LOCAL_INSTALL_FLAGS,
       ]);
       if (status !== 0)
         stop(

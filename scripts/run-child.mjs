@@ -12,9 +12,9 @@ const FORWARDED = ['SIGTERM', 'SIGHUP', 'SIGINT'];
  * @param {import('node:child_process').SpawnOptions} options
  * @returns {Promise<number>} The exit code, or 128+n if killed by signal n.
  */
-export function runChild(program, words, options = {}) {
+export function runChild(program, args, options = {}) {
   return new Promise((resolve, reject) => {
-    const child = spawn(program, words, { stdio: 'inherit', ...options });
+    const child = spawn(program, args, { stdio: 'inherit', ...options });
     // The terminal already sends SIGINT to the child. The listener keeps this process alive to collect the exit code.
     for (const signal of FORWARDED) process.on(signal, () => signal !== 'SIGINT' && child.kill(signal));
     child.once('error', reject);

@@ -22,7 +22,7 @@ const OPEN_RUNS = fileURLToPath(new URL('./open-runs.ts', import.meta.url));
 const COMMAND = 'npm run -s blackstart --';
 
 /** @returns The unfinished runs with their resume commands, or null if the audit log could not be read. */
-function waysOn(args, cwd) {
+function resumeCommands(args, cwd) {
   const named = args.find((word) => word.startsWith('--data-dir='))?.slice('--data-dir='.length);
   const { status, stdout } = spawnSync(findNode(), [...READ_TYPESCRIPT, OPEN_RUNS, ...(named ? [named] : [])], {
     cwd,
@@ -38,8 +38,8 @@ function waysOn(args, cwd) {
 }
 
 /** Explains how to resume after the window has closed unexpectedly. */
-function sayHowToGoOn(what, args, cwd) {
-  const ways = waysOn(args, cwd);
+function printResumeHint(what, args, cwd) {
+  const ways = resumeCommands(args, cwd);
   if (ways?.length === 0)
     say(
       `${what}. No run was in progress, so nothing was lost. Restart when a display is available, or use the command line: ${COMMAND} --help`,
@@ -63,7 +63,7 @@ async function openConsole(args) {
   const status = await runChild(runtime.executable, [...sandboxWords(), ROOT, ...args], { cwd, env });
   const { dead } = await askDisplays(alive);
   if (dead.length > 0) {
-    sayHowToGoOn(`the window closed because the display (${namesOf(dead)}) was disconnected`, args, cwd);
+    printResumeHint(`the window closed because the display (${namesOf(dead)}) was disconnected`, args, cwd);
     return status === 0 ? 1 : status;
   }
   const what =
@@ -71,7 +71,7 @@ async function openConsole(args) {
       ? `the display (${namesOf(never)}) is not responding`
       : `the window exited unexpectedly (exit code ${status})`;
   // No explanation is needed if the user pressed Ctrl+C.
-  if (![0, 130, 143].includes(status)) sayHowToGoOn(what, args, cwd);
+  if (![0, 130, 143].includes(status)) printResumeHint(what, args, cwd);
   return status;
 }
 

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
 import { EngineError } from '../contract/errors.ts';
-import { type NewKeyKind, WHAT_KEEPS_SHEETS } from '../contract/escrow-sheets.ts';
+import { type NewKeyKind, SHEET_RETENTION_WARNINGS } from '../contract/escrow-sheets.ts';
 import { ShareScheme } from '../contract/escrow.ts';
 import type { BackupsPlace, KeyChoice } from '../engine/console/tasks/choose-escrow-key.ts';
 import { requireSplitPlan, type SplitPlan } from '../engine/console/tasks/escrow-draft.ts';
@@ -41,7 +41,7 @@ export interface CreateOptions {
   by?: string;
 }
 
-export type SheetsPlace = { printer: string | null } | { folder: string };
+export type SheetDestination = { printer: string | null } | { folder: string };
 
 export function requireTerminal({ terminal }: Session, flags: string, hint: string): void {
   if (!terminal.interactive) throw new EngineError('usage', `${flags} is required without a terminal.`, { hint });
@@ -164,7 +164,7 @@ async function askThreshold(session: Session, total: number): Promise<number> {
   }
 }
 
-export function sheetsPlaceOf(session: Session, { printer, folder }: CreateOptions): SheetsPlace | null {
+export function sheetDestinationOf(session: Session, { printer, folder }: CreateOptions): SheetDestination | null {
   if (folder !== undefined) return { folder: session.path(folder) };
   if (printer !== undefined) return { printer: printer === true ? null : printer };
   requireTerminal(
@@ -175,11 +175,11 @@ export function sheetsPlaceOf(session: Session, { printer, folder }: CreateOptio
   return null;
 }
 
-export async function askSheetsPlace(session: Session, { env }: EscrowRegisterHost, key: string): Promise<SheetsPlace> {
+export async function askSheetDestination(session: Session, { env }: EscrowRegisterHost, key: string): Promise<SheetDestination> {
   const printers = listPrinters(env);
   const offered = existsSync('/dev/shm') ? `/dev/shm/${key}-sheets` : `${key}-sheets`;
-  if (printers.length > 0) session.terminal.progress(`Printers: ${printers.join(', ')}. ${WHAT_KEEPS_SHEETS.printer}`);
-  session.terminal.progress(`If you choose a folder, Blackstart writes one printable HTML file per custodian. ${WHAT_KEEPS_SHEETS.folder}`);
+  if (printers.length > 0) session.terminal.progress(`Printers: ${printers.join(', ')}. ${SHEET_RETENTION_WARNINGS.printer}`);
+  session.terminal.progress(`If you choose a folder, Blackstart writes one printable HTML file per custodian. ${SHEET_RETENTION_WARNINGS.folder}`);
   const answer = await askLine(session, `Output ${printers.length > 0 ? 'printer or ' : ''}folder [${offered}]: `);
   return printers.includes(answer) ? { printer: answer } : { folder: session.typedPath(answer || offered) };
 }

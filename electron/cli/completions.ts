@@ -8,7 +8,7 @@ import { listCommands, type ListedCommand } from './command-tree.ts';
 const flagsOf = ({ options }: Pick<Command, 'options'>): string[] => options.flatMap(({ long }) => long ?? []);
 
 /** Returns bash and zsh code that sets `commands` and `options` based on the words in `typed`. */
-function findOffers(program: Command): string {
+function completionLookupScript(program: Command): string {
   const all = listCommands(program);
   const offers = ({ path, commands, options }: ListedCommand): string =>
     `    '${path}') commands='${commands.map((one) => one.name()).join(' ')}' options='${flagsOf({ options }).join(' ')}' ;;`;
@@ -30,7 +30,7 @@ ${all.map(offers).join('\n')}
 
 const bash = (program: Command): string => `_blackstart() {
   local current=\${COMP_WORDS[COMP_CWORD]} typed=("\${COMP_WORDS[@]:1:COMP_CWORD-1}")
-${findOffers(program)}
+${completionLookupScript(program)}
   [[ $current == -* ]] && commands=$options
   COMPREPLY=($(compgen -W "$commands" -- "$current"))
 }
@@ -40,7 +40,7 @@ complete -o default -F _blackstart blackstart
 const zsh = (program: Command): string => `#compdef blackstart
 _blackstart() {
   local -a typed=("\${(@)words[2,CURRENT-1]}")
-${findOffers(program)}
+${completionLookupScript(program)}
   [[ $words[CURRENT] == -* ]] && commands=$options
   compadd -- \${=commands} || _files
 }

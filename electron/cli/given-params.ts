@@ -5,7 +5,7 @@ import { builtInsOf } from '../engine/console/data-folder/run-readiness-checks.t
 import { resolveParams } from '../engine/runbooks/format/params.ts';
 import type { Session } from './session.ts';
 import type { ParamQuestion } from '../contract/run-methods.ts';
-import { withOpenValues } from '../engine/runbooks/format/system/open-values.ts';
+import { withExposedParams } from '../engine/runbooks/format/system/open-values.ts';
 
 /**
  * Returns the `--param` values with paths made absolute. Only these are resolved against the working directory.
@@ -17,7 +17,7 @@ export function readGivenParams(
   mode: Mode,
   given: Readonly<Record<string, string>> = {},
 ): Record<string, string> {
-  const { questions } = resolveParams(mode === 'live' ? withOpenValues(runbook) : runbook, given, mode, {
+  const { questions } = resolveParams(mode === 'live' ? withExposedParams(runbook) : runbook, given, mode, {
     builtIns: builtInsOf(writer(), runbook),
     base: io.cwd,
   });

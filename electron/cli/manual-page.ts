@@ -7,7 +7,7 @@ import { CliCommand } from './cli-command.ts';
 import { listCommands, optionDescription, type ListedCommand } from './command-tree.ts';
 
 /** Escapes text for roff. Hyphens remain ASCII hyphens, so commands can be pasted. */
-function plain(text: string): string {
+function escapeRoff(text: string): string {
   return text
     .replaceAll('\\', '\\e')
     .replaceAll('-', '\\-')
@@ -18,8 +18,8 @@ function plain(text: string): string {
     .replace(/^[.']/gmu, '\\&$&');
 }
 
-const entry = (term: string, text: string): string => `.TP\n\\fB${plain(term)}\\fR\n${plain(text)}`;
-const asItStands = (text: string): string => `.PP\n.nf\n${plain(text.trim())}\n.fi`;
+const entry = (term: string, text: string): string => `.TP\n\\fB${escapeRoff(term)}\\fR\n${escapeRoff(text)}`;
+const preformatted = (text: string): string => `.PP\n.nf\n${escapeRoff(text.trim())}\n.fi`;
 
 function describeOptions({ options }: ListedCommand): string[] {
   return options.map((option) => entry(option.flags, optionDescription(option)));
@@ -28,11 +28,11 @@ function describeOptions({ options }: ListedCommand): string[] {
 function describeCommand(listed: ListedCommand): string[] {
   const { path, command } = listed;
   return [
-    `.SS ${plain(`${path} ${command.usage()}`)}`,
-    plain(toSentence(command.description())),
+    `.SS ${escapeRoff(`${path} ${command.usage()}`)}`,
+    escapeRoff(toSentence(command.description())),
     ...command.registeredArguments.map((argument) => entry(argument.name(), argument.description)),
     ...describeOptions(listed),
-    ...(command instanceof CliCommand ? command.notes.map(asItStands) : []),
+    ...(command instanceof CliCommand ? command.notes.map(preformatted) : []),
   ];
 }
 
@@ -45,12 +45,12 @@ export function formatManualPage(program: Command): string {
     '.SH SYNOPSIS',
     '\\fBblackstart\\fR [options] [command]',
     '.SH DESCRIPTION',
-    plain(`${program.description()} Without a command, it opens the application window. To try the demo, run: blackstart drill first`),
+    escapeRoff(`${program.description()} Without a command, it opens the application window. To try the demo, run: blackstart drill first`),
     '.SH OPTIONS',
     ...all.slice(0, 1).flatMap(describeOptions),
     '.SH COMMANDS',
     ...all.slice(1).flatMap(describeCommand),
     '.SH EXIT STATUS',
-    asItStands(EXIT_HELP.replace('EXIT STATUS\n', '').replace(/^ {2}/gmu, '')),
+    preformatted(EXIT_HELP.replace('EXIT STATUS\n', '').replace(/^ {2}/gmu, '')),
   ].join('\n')}\n`;
 }

@@ -8,7 +8,7 @@ import { attempt } from '../engine/base/platform/attempt.ts';
 import { replaceInvisible } from '../contract/escape-invisible.ts';
 
 /** The environment in which the command was invoked. */
-interface CallerPlace {
+interface CallerContext {
   env: Readonly<Record<string, string | undefined>>;
   cwd: string;
 }
@@ -18,7 +18,7 @@ interface CallerPlace {
  * works.
  */
 export function quoteForShell(text: string): string {
-  const word = quoteWord(text, process.platform);
+  const word = quoteArgument(text, process.platform);
   return process.platform === 'win32' ? word : replaceInvisible(word, asShellBytes);
 }
 
@@ -35,15 +35,15 @@ function asShellBytes(character: string): string {
 }
 
 /** @param launcher path of the `blackstart` executable */
-export function formatOwnCommand({ env, cwd }: CallerPlace, launcher: string, args: readonly string[]): string {
-  return toPasteable([...programWords(env, cwd, launcher), ...args].map(quoteForShell).join(' '));
+export function formatOwnCommand({ env, cwd }: CallerContext, launcher: string, args: readonly string[]): string {
+  return toPasteable([...invocationArgs(env, cwd, launcher), ...args].map(quoteForShell).join(' '));
 }
 
 /**
  * Rewrites commands such as `blackstart runs` to the user's actual invocation. The "Usage:" line is left alone, because
  * it is a synopsis.
  */
-export function withOwnCommands(text: string, place: CallerPlace): string {
+export function rewriteCommandHints(text: string, place: CallerContext): string {
   return text.replace(
     /(?<![\w/\\-]|Usage: )blackstart (?=[a-z]|--\w)/gu,
     () => `${formatOwnCommand(place, findInstallation().launcher, [])} `,
@@ -59,28 +59,28 @@ export function withDataFolder(text: string, dataDir: string | undefined): strin
   );
 }
 
-function programWords(env: CallerPlace['env'], cwd: string, launcher: string): string[] {
+function invocationArgs(env: CallerContext['env'], cwd: string, launcher: string): string[] {
   const root = dirname(dirname(dirname(launcher)));
   if (kindOfInstallation(root) === 'checkout')
-    return ['npm', ...(packageAbove(cwd) === root ? [] : ['--prefix', root]), 'run', '-s', 'blackstart', '--'];
+    return ['npm', ...(findPackageRoot(cwd) === root ? [] : ['--prefix', root]), 'run', '-s', 'blackstart', '--'];
   return isOnPath(basename(launcher), env) ? ['blackstart'] : [launcher];
 }
 
 /** Returns the package root that npm would use when run in `folder`. */
-function packageAbove(folder: string): string | null {
+function findPackageRoot(folder: string): string | null {
   if (existsSync(join(folder, 'package.json'))) return folder;
   const above = dirname(folder);
-  return relative(above, folder) === '' ? null : packageAbove(above);
+  return relative(above, folder) === '' ? null : findPackageRoot(above);
 }
 
-function isOnPath(name: string, env: CallerPlace['env']): boolean {
+function isOnPath(name: string, env: CallerContext['env']): boolean {
   return (env['PATH'] ?? '')
     .split(delimiter)
     .some((folder) => folder !== '' && attempt(() => accessSync(join(folder, name), constants.X_OK)) !== null);
 }
 
 /** Quotes an argument for cmd.exe on Windows, and for a POSIX shell elsewhere. */
-export function quoteWord(text: string, platform: NodeJS.Platform): string {
+export function quoteArgument(text: string, platform: NodeJS.Platform): string {
   if (platform !== 'win32') return /^[\w@%+=:,./-]+$/u.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
   if (/^[\w+=:./\\-]+$/u.test(text)) return text;
   // cmd.exe expands %NAME% even inside quotes, so percent signs are escaped outside them.

@@ -26,10 +26,10 @@ import { statusCommand } from './commands/status.ts';
 import { takeoverCommand } from './commands/takeover.ts';
 import { timerCommand } from './commands/timer.ts';
 import { vaultCommand } from './commands/vault.ts';
-import { setupCommand, windowCommand, wordsWithoutArguments } from './commands/window.ts';
+import { setupCommand, windowCommand, defaultArguments } from './commands/window.ts';
 import { completionCommand, manualCommand } from './commands/shell-help.ts';
 import { EXIT, EXIT_HELP, exitStatusOf, type ExitStatus } from '../contract/exit-codes.ts';
-import { withOwnCommands } from './own-command.ts';
+import { rewriteCommandHints } from './own-command.ts';
 import { openSession } from './session.ts';
 import { createTerminal, type ProcessContext } from './terminal.ts';
 import { VERSION } from '../engine/base/platform/version.ts';
@@ -97,17 +97,17 @@ export async function runCommandLine(io: ProcessContext): Promise<ExitStatus> {
   let help = ''; // Printed if the subcommand is missing, because it lists the available ones.
   for (const command of descendants(program))
     command.configureOutput({
-      writeOut: (text) => void io.stdout.write(withOwnCommands(text, io)),
+      writeOut: (text) => void io.stdout.write(rewriteCommandHints(text, io)),
       writeErr: (text) => {
         help += text;
       },
     });
   try {
-    await program.parseAsync(io.argv.length === 0 ? wordsWithoutArguments(io.env) : [...io.argv], { from: 'user' });
+    await program.parseAsync(io.argv.length === 0 ? defaultArguments(io.env) : [...io.argv], { from: 'user' });
     return status;
   } catch (thrown) {
     if (thrown instanceof CommanderError && thrown.code === 'commander.help' && !json) {
-      io.stderr.write(`${withOwnCommands(help, io)}\nSpecify one of the commands above.\n`);
+      io.stderr.write(`${rewriteCommandHints(help, io)}\nSpecify one of the commands above.\n`);
       return EXIT.usage;
     }
     if (thrown instanceof CommanderError && thrown.exitCode === 0) return EXIT.good;

@@ -18,8 +18,8 @@ import { EXIT, type ExitStatus } from '../contract/exit-codes.ts';
 import { printCommand, printHowToResume } from './how-to-resume.ts';
 import { askOperator } from './run-in-terminal/operator.ts';
 import { Questions } from './run-in-terminal/questions.ts';
-import { LineProgress } from './run-in-terminal/line-progress.ts';
-import { printLines, printResult, formatStepLines } from './run-text.ts';
+import { StageProgress } from './run-in-terminal/stage-progress.ts';
+import { printStages, printResult, formatStepLines } from './run-text.ts';
 import type { Session } from './session.ts';
 import type { Terminal } from './terminal.ts';
 import { isFinalRunStatus } from '../contract/run/final-status.ts';
@@ -96,7 +96,7 @@ export async function runInTerminal(
         given: { path: file ?? null, answers },
         isAsked,
       });
-    if (isAsked && file === undefined) await endOutage(session, folder, folder.runs.view(live.id));
+    if (isAsked && file === undefined) await offerToCloseIncident(session, folder, folder.runs.view(live.id));
     return outcome.exit;
   } finally {
     process
@@ -108,7 +108,7 @@ export async function runInTerminal(
 }
 
 /** Prompts the operator to close the incident once its last system is recovered. */
-async function endOutage(
+async function offerToCloseIncident(
   session: Session,
   folder: DataFolder,
   { mode, state, incident, operator, runbook }: RunView,
@@ -155,7 +155,7 @@ function printOutcome(
   const run: RunDocument = toRunDocument(view);
   if (jsonLines === true) io.stdout.write(toJsonLine({ type: 'run.summary', run }));
   else if (terminal.json) terminal.document({ run });
-  else if (run.finished_at !== null && view.pace !== undefined && terminal.interactive) printLines(terminal, view);
+  else if (run.finished_at !== null && view.pace !== undefined && terminal.interactive) printStages(terminal, view);
   else if (run.finished_at !== null) {
     terminal.line(`Run ${run.id}, ${run.mode}, ${run.state}: ${run.runbook.id}`);
     printResult(terminal, run);
@@ -179,7 +179,7 @@ function watch(
       for (const event of events) io.stdout.write(toJsonLine(eventLine(event)));
     });
   const isAsked = isInteractiveSession(session);
-  const progress = new LineProgress({ terminal, questions });
+  const progress = new StageProgress({ terminal, questions });
   let rolesSaid = 0;
   let warned: readonly string[] = [];
   return folder.runs.subscribe((news) => {

@@ -31,7 +31,7 @@ export function formatStepLines(terminal: Terminal, step: RunStepDocument, elaps
       : '';
   const budget = step.budget_s === null ? '' : ` of ${formatDuration(step.budget_s)}`;
   const clock = elapsedSeconds === undefined ? '' : `${formatClock(elapsedSeconds)}  `;
-  const late = dueWords(step);
+  const late = describeDeadline(step);
   const head = `${clock}${terminal.paint(colour, mark)} ${step.id.padEnd(28)} ${terminal.paint(colour, step.state.replace('_', ' ').padEnd(12))} ${[time === '' ? '' : `${time}${budget}`, late].filter((part) => part !== '').join(', ')}`;
   const why = step.reason === undefined ? [] : [`      ${step.reason}`];
   const said = (step.said ?? '').split('\n').flatMap((line) => (line === '' ? [] : [`        ${line}`]));
@@ -47,7 +47,7 @@ export function formatStepLines(terminal: Terminal, step: RunStepDocument, elaps
 }
 
 /** Describes the deadline that the runbook sets for a step, if it is still pending or was missed. */
-function dueWords({ due, state }: RunStepDocument): string {
+function describeDeadline({ due, state }: RunStepDocument): string {
   if (due === undefined || due.by === null || due.met === true) return '';
   const by = `${formatUtcTime(due.by)} UTC`;
   if (due.met === false) return `late (was due by ${by})`;
@@ -76,7 +76,7 @@ const LINE_MARK: Readonly<Record<LineStatus, readonly [string, Colour]>> = {
 };
 
 /** Formats a stage, for example `✓ 2  Restore the database  Done  42 min of 1 h`. */
-export function formatLine(terminal: Terminal, line: RunLine, all: readonly RunLine[]): string {
+export function formatStage(terminal: Terminal, line: RunLine, all: readonly RunLine[]): string {
   const [mark, colour] = LINE_MARK[line.status];
   const title = line.title.padEnd(Math.max(...all.map((one) => one.title.length)));
   const times = [line.elapsed_s, line.target_s].flatMap((seconds) =>
@@ -91,14 +91,14 @@ export function formatLine(terminal: Terminal, line: RunLine, all: readonly RunL
  * Prints the stages, expanding those that are in progress or incomplete. Steps outside any stage are only listed while
  * they need attention.
  */
-export function printLines(terminal: Terminal, view: RunView): void {
+export function printStages(terminal: Terminal, view: RunView): void {
   const lines = linesOfRun(view, Date.now());
   const printSteps = (steps: readonly RunStepDocument[]): void => {
     for (const step of steps) for (const row of formatStepLines(terminal, step)) terminal.line(`       ${row}`);
   };
   terminal.line(`Run ${view.id}, ${view.mode}, ${view.state}: ${view.runbook.id}`);
   for (const line of lines) {
-    terminal.line(`  ${formatLine(terminal, line, lines)}`);
+    terminal.line(`  ${formatStage(terminal, line, lines)}`);
     if (!['pending', 'done', 'not-run'].includes(line.status)) printSteps(line.steps);
   }
   const others = view.steps.filter(

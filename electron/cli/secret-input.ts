@@ -89,7 +89,7 @@ function readWhole(file: number, what: string): Uint8Array {
   let size = 0;
   for (let read = 1; read > 0 && size <= SIZE_LIMITS.short; size += read)
     read = readSync(file, held, size, held.length - size, null);
-  return taken(held, size, what);
+  return copyAndValidateSecret(held, size, what);
 }
 
 export async function readStdinSecret({ stdin }: ProcessContext, what: string, largest: number): Promise<Uint8Array> {
@@ -101,10 +101,10 @@ export async function readStdinSecret({ stdin }: ProcessContext, what: string, l
     bytes.fill(0);
     if (size > largest) break;
   }
-  return taken(held, size, what);
+  return copyAndValidateSecret(held, size, what);
 }
 
-function taken(held: Buffer, size: number, what: string): Uint8Array {
+function copyAndValidateSecret(held: Buffer, size: number, what: string): Uint8Array {
   const value = Uint8Array.from(held.subarray(0, size));
   held.fill(0);
   if (size === held.length)

@@ -1,6 +1,6 @@
 /** Terminal output for commands. Results go to stdout, and everything else goes to stderr. */
 import type { ErrorEnvelope } from '../contract/errors.ts';
-import { withDataFolder, withOwnCommands } from './own-command.ts';
+import { withDataFolder, rewriteCommandHints } from './own-command.ts';
 import { toJsonLine, toPrintableLines, withColour } from './printable.ts';
 
 /** The streams and environment of a command. Tests inject their own. */
@@ -46,7 +46,7 @@ export function createTerminal(io: ProcessContext, json: boolean, dataDir?: stri
   const colourful = io.stdout.isTTY && io.env['NO_COLOR'] === undefined;
   const paint = (colour: Colour, text: string): string => (colourful ? withColour(CODES[colour], text) : text);
   const format = (lines: readonly string[]): string =>
-    withOwnCommands(withDataFolder(toPrintableLines(lines), dataDir), io);
+    rewriteCommandHints(withDataFolder(toPrintableLines(lines), dataDir), io);
   return {
     json,
     interactive: io.stdin.isTTY && io.stderr.isTTY,

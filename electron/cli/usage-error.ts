@@ -5,27 +5,27 @@ import { capitalize, pluralize, toSentence } from '../contract/wording.ts';
 
 /** The hint points to the help for the intended command. */
 export function usageError({ message }: CommanderError, program: Command, argv: readonly string[]): EngineError {
-  const words = ['blackstart'];
-  let meant = program;
+  const commandPath = ['blackstart'];
+  let intendedCommand = program;
   for (const word of argv) {
-    const next = meant.commands.find((command) => command.name() === word || command.aliases().includes(word));
+    const next = intendedCommand.commands.find((command) => command.name() === word || command.aliases().includes(word));
     if (next === undefined) continue;
-    words.push(word);
-    meant = next;
+    commandPath.push(word);
+    intendedCommand = next;
   }
   const said = message
     .replace(/^error: /u, '')
     .replace(/\s+/gu, ' ')
     .replace('(outputHelp)', 'A command is required.')
-    .replace(/^required option .*/u, (all) => missingOptions(meant) || all)
-    .replace(/^missing required argument '(\S+)'$/u, (_, name: string) => missingArgument(meant, name))
-    .replace(/^too many arguments.*? got \d+: (.*)\.$/u, (_, given: string) => tooManyArguments(meant, given))
+    .replace(/^required option .*/u, (all) => missingOptions(intendedCommand) || all)
+    .replace(/^missing required argument '(\S+)'$/u, (_, name: string) => missingArgument(intendedCommand, name))
+    .replace(/^too many arguments.*? got \d+: (.*)\.$/u, (_, given: string) => tooManyArguments(intendedCommand, given))
     .replace(/^option '(?:-\S, )?(\S+)[^']*' argument missing$/u, 'Option $1 requires a value.')
     .replace(/^option '(?:-\S, )?(\S+)[^']*' argument '(.*)' is invalid\./u, 'Invalid value "$2" for $1.')
     .replace(/^command-argument value '(.*)' is invalid for argument '(\S+)'\./u, 'Invalid value "$1" for <$2>.')
     .replace('Allowed choices are', 'Use one of:')
     .replace(/ \((Did you mean .*\?)\)$/u, '. $1');
-  return new EngineError('usage', toSentence(capitalize(said)), { hint: `For help, run: ${words.join(' ')} --help` });
+  return new EngineError('usage', toSentence(capitalize(said)), { hint: `For help, run: ${commandPath.join(' ')} --help` });
 }
 
 /** Lists all missing options, because commander only reports the first. */

@@ -4,8 +4,8 @@ import { StepPath } from './run/step-path.ts';
 import { Id } from './scalars.ts';
 
 /** `outdated`: verified, but longer ago than its check allows. `none`: this restore point has never been tested. */
-export const CopyStanding = z.enum(['proven', 'outdated', 'failed', 'none']);
-export type CopyStanding = z.infer<typeof CopyStanding>;
+export const CopyTestStatus = z.enum(['proven', 'outdated', 'failed', 'none']);
+export type CopyTestStatus = z.infer<typeof CopyTestStatus>;
 
 export const OfferedCopy = z.object({
   name: z.string(),
@@ -15,7 +15,7 @@ export const OfferedCopy = z.object({
   source: z.string(),
   size: z.int(),
   made_at: z.string(),
-  standing: CopyStanding,
+  standing: CopyTestStatus,
   /** Result of its restore test, or the reason why it may be unreliable. */
   note: z.string(),
   proven_at: z.string().nullable(),
@@ -75,7 +75,7 @@ export const RestoredCopy = z.object({
 
 /** Returns the latest verified restore point, or else the latest one that has not failed. */
 export function recommendCopy({ copies }: Pick<CopySlot, 'copies'>): OfferedCopy | undefined {
-  const first = (...standings: CopyStanding[]) => copies.find(({ standing }) => standings.includes(standing));
+  const first = (...standings: CopyTestStatus[]) => copies.find(({ standing }) => standings.includes(standing));
   return first('proven') ?? first('outdated', 'none') ?? copies[0];
 }
 
@@ -123,7 +123,7 @@ export const whyLossUnknown = (
     ? LATE_COPY
     : { short: 'data loss unknown', warning: 'The data loss is unknown because the WAL archive has not been tested.' };
 
-export const STANDING_WORDS: Readonly<Record<CopyStanding, string>> = {
+export const COPY_STATUS_LABELS: Readonly<Record<CopyTestStatus, string>> = {
   proven: 'Verified',
   outdated: 'Verified (outdated)',
   failed: 'Failed',

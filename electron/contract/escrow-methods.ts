@@ -9,7 +9,7 @@ import {
   NetworkStatus,
   BackupSetView,
   BackupsInSet,
-  PlaceOptions,
+  BackupLocationOptions,
   SealState,
   VerificationPurpose,
   VerificationRecord,
@@ -18,7 +18,7 @@ import { StepPath } from './run/step-path.ts';
 import { none, id } from './method-shapes.ts';
 
 const setPlace = {
-  ...PlaceOptions.shape,
+  ...BackupLocationOptions.shape,
   samples: z.string().nullable(),
   oldest: z.string().nullable(),
   newest: z.string().nullable(),

@@ -133,7 +133,7 @@ export type CoverageCell = z.infer<typeof CoverageCell>;
 /**
  * Options for reaching backups in an object store or on a remote, and for selecting a backup series in a repository.
  */
-export const PlaceOptions = z.object({
+export const BackupLocationOptions = z.object({
   endpoint: z.string().max(1000).optional(),
   region: z.string().max(100).optional(),
   credentials: z.string().max(1000).optional(),
@@ -141,10 +141,10 @@ export const PlaceOptions = z.object({
   /** `RUNBOOK/CHECK` of a system's backup. As long as the system exists, the backup location is taken from it. */
   system: z.string().max(200).optional(),
 });
-export type PlaceOptions = z.infer<typeof PlaceOptions>;
+export type BackupLocationOptions = z.infer<typeof BackupLocationOptions>;
 
 /** A backup set as edited in a form. `samples` is its location. `answer` is the canary definition in YAML, or empty. */
-export const BackupSetDefinition = PlaceOptions.extend({
+export const BackupSetDefinition = BackupLocationOptions.extend({
   answer: z.string(),
   samples: z.string().nullable(),
   oldest: z.string().nullable(),

@@ -32,7 +32,7 @@ export type NewKeyKind = z.infer<typeof NewKeyKind>;
 export const SheetTarget = z.enum(['printer', 'pdf', 'folder']);
 export type SheetTarget = z.infer<typeof SheetTarget>;
 
-export const WHAT_KEEPS_SHEETS: Readonly<Record<SheetTarget, string>> = {
+export const SHEET_RETENTION_WARNINGS: Readonly<Record<SheetTarget, string>> = {
   printer:
     'This computer keeps print jobs for one day by default, and an office printer may keep them on its disk for years. Use a basic printer connected by cable. After printing, delete the jobs with "cancel -a -x" and turn the printer off.',
   pdf: 'The PDF contains all share sheets, so anyone who has it has the key. Deleted files can often be recovered from a disk, a backup or a cloud folder. Save it to a RAM disk (/dev/shm on Linux), print it single-sided, then delete it. The print queue and the printer may also keep a copy.',

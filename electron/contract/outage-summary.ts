@@ -4,7 +4,7 @@ import { Closing, WorksAnswer } from './closing.ts';
 import { compareCodeUnits } from './compare-code-units.ts';
 import { ChosenCopy } from './copies.ts';
 import type { RunView, StepView } from './run.ts';
-import { CreatedRole, isMended } from './run/created-roles.ts';
+import { CreatedRole, isRoleFixed } from './run/created-roles.ts';
 import { ChangedValue, UnplannedCommand } from './run/unplanned.ts';
 import { RunStatus } from './vocabulary.ts';
 
@@ -79,7 +79,7 @@ export function summariseOutage(
   );
   const since = ordered[0]?.outage_at ?? ordered[0]?.begun_at ?? '';
   const systems = [...new Set([...ordered.map(({ system }) => system), ...unstarted])];
-  const [roles, replaced] = [listRolesToMend(ordered), listReplaced(ordered)];
+  const [roles, replaced] = [listRolesToFix(ordered), listReplaced(ordered)];
   return {
     since,
     what: [closing?.what, ...ordered.map(({ what }) => what)].find((text) => (text ?? '') !== '') ?? '',
@@ -102,9 +102,9 @@ function listReplaced(runs: readonly RunView[]): string[] {
   return runs.flatMap(({ restored }) => restored.flatMap(({ kept }) => (kept ? [kept] : [])));
 }
 
-export function listRolesToMend(runs: readonly RunView[]): CreatedRole[] {
+export function listRolesToFix(runs: readonly RunView[]): CreatedRole[] {
   const commands = runs.flatMap((run) => run.commands);
-  return runs.flatMap(({ created_roles = [] }) => created_roles).filter((role) => !isMended(role, commands));
+  return runs.flatMap(({ created_roles = [] }) => created_roles).filter((role) => !isRoleFixed(role, commands));
 }
 
 /**
@@ -124,7 +124,7 @@ function summariseSystem(
   const isDone =
     last !== undefined && counted.every(({ state, restored_at }) => state === 'succeeded' || restored_at !== null);
   const byStep = isDone ? last.restored_at : null;
-  const { state, said, back_at } = judgeReturn(system, closing, byStep, isDone);
+  const { state, said, back_at } = evaluateRecoveryState(system, closing, byStep, isDone);
   const byClock = back_at === null ? null : Math.max(0, (Date.parse(back_at) - Date.parse(since)) / 1000);
   return {
     system,
@@ -152,7 +152,7 @@ function summariseSystem(
  * The operator's answer takes precedence over a step's result.
  * @param byStep the time at which a step stopped the RTO clock
  */
-function judgeReturn(
+function evaluateRecoveryState(
   system: string,
   closing: Closing | null,
   byStep: string | null,

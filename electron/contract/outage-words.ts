@@ -128,20 +128,20 @@ function whatHappened({ since, what, attempts, systems, closing }: OutageSummary
   ].filter((text) => text !== '');
 }
 
-const TROUBLE_WORDS = {
+const STEP_PROBLEM_LABELS = {
   mended: 'failed at first, then succeeded',
   'by-hand': 'was completed manually',
   left: 'was not completed',
   failed: 'failed',
 };
-const FEW = 3;
+const MAX_LISTED_PROBLEMS = 3;
 
 /** Steps that eventually succeeded are combined into one sentence. */
 function describeTroubles(troubles: Attempt['troubles']): string[] {
   const mended = troubles.filter(({ end }) => end === 'mended').map(({ title }) => `“${title}”`);
   return [
-    ...(mended.length === 0 ? [] : [`${joinWithAnd(mended)} ${TROUBLE_WORDS.mended}.`]),
-    ...troubles.filter(({ end }) => end !== 'mended').map(({ title, end }) => `“${title}” ${TROUBLE_WORDS[end]}.`),
+    ...(mended.length === 0 ? [] : [`${joinWithAnd(mended)} ${STEP_PROBLEM_LABELS.mended}.`]),
+    ...troubles.filter(({ end }) => end !== 'mended').map(({ title, end }) => `“${title}” ${STEP_PROBLEM_LABELS[end]}.`),
   ];
 }
 
@@ -153,8 +153,8 @@ function describeAttempt(attempt: Attempt, since: string, isAgain: boolean): str
   return [
     `${first} started ${isAgain ? 'another attempt' : `the recovery of ${systemName(attempt.system)}`} at ${timeInOutage(attempt.begun_at, since)}.`,
     ...later.map((name) => `${name} took over.`),
-    ...describeTroubles(troubles.slice(0, FEW)),
-    troubles.length > FEW && `${pluralize(troubles.length - FEW, 'more step', 'more steps')} did not go as planned.`,
+    ...describeTroubles(troubles.slice(0, MAX_LISTED_PROBLEMS)),
+    troubles.length > MAX_LISTED_PROBLEMS && `${pluralize(troubles.length - MAX_LISTED_PROBLEMS, 'more step', 'more steps')} did not go as planned.`,
     changes.length > 0 && `${pluralize(changes.length, 'parameter was', 'parameters were')} changed during the run.`,
     commands.length > terminals &&
       `${pluralize(commands.length - terminals, 'ad-hoc command was', 'ad-hoc commands were')} run.`,

@@ -14,7 +14,7 @@ export type PlaceFinding = z.infer<typeof PlaceFinding>;
  * Free space at a target. It is evaluated by the caller that knows the selected restore points, so changing the
  * selection needs no retest.
  */
-export const PlaceRoom = z.object({
+export const TargetDiskSpace = z.object({
   /** Identifies the disk. Targets on the same disk have the same value. */
   disk: z.string(),
   free_bytes: z.number(),
@@ -24,9 +24,9 @@ export const PlaceRoom = z.object({
    */
   needs: z.array(z.object({ slot: z.string(), as: z.enum(['files_bytes', 'database_bytes']) }).nullable()),
 });
-export type PlaceRoom = z.infer<typeof PlaceRoom>;
+export type TargetDiskSpace = z.infer<typeof TargetDiskSpace>;
 
-export const PlaceTest = z.object({ title: z.string(), findings: z.array(PlaceFinding), room: PlaceRoom.optional() });
+export const PlaceTest = z.object({ title: z.string(), findings: z.array(PlaceFinding), room: TargetDiskSpace.optional() });
 export type PlaceTest = z.infer<typeof PlaceTest>;
 
 export function findFailure(tests: readonly PlaceTest[]): PlaceFinding['about'] | null {
@@ -43,12 +43,12 @@ export function listFindings(
     const needs = tests.flatMap((other) => (other.room?.disk === room.disk ? other.room.needs : []));
     const sizes = needs.map((need) => need && slots.find(({ name }) => name === need.slot)?.chosen?.[need.as]);
     const needed = sizes.reduce<number>((sum, size) => sum + (size ?? Number.NaN), 0);
-    return { title, findings: [...findings, judgeRoom(room.free_bytes, needed, needs.length > room.needs.length)] };
+    return { title, findings: [...findings, checkFreeSpace(room.free_bytes, needed, needs.length > room.needs.length)] };
   });
 }
 
 /** Requires twice the restored size, because a restore needs extra space, for example for the database log. */
-function judgeRoom(free: number, needed: number, isShared: boolean): PlaceFinding {
+function checkFreeSpace(free: number, needed: number, isShared: boolean): PlaceFinding {
   const about = 'room';
   if (Number.isNaN(needed))
     return { about, outcome: 'unknown', words: `${formatBytes(free)} free. The required space is unknown.` };

@@ -46,4 +46,4 @@ export function describeNodeOutcome({ outcome, parts }: ProofNode): string {
 }
 
 /** Returns the display name of a part or folder. */
-export const nameForPeople = (name: string): string => (name === '.' ? '(root folder)' : name);
+export const partDisplayName = (name: string): string => (name === '.' ? '(root folder)' : name);

@@ -80,7 +80,7 @@ export function formatAmount(amount: number, unit: ProposedCheck['unit']): strin
 }
 
 /** Returns the label text before and after the limit, so that a form can put an input field between them. */
-export function wordsAroundLimit({ kind, table }: ProposedCheck): [before: string, after: string] {
+export function labelAroundLimit({ kind, table }: ProposedCheck): [before: string, after: string] {
   if (kind === 'copy-age') return ['Latest backup newer than', ''];
   if (kind === 'entry-age') return [`Latest entry in ${table ?? ''} at most`, 'older than the backup'];
   return ['At least', table === null ? '' : `in ${table}`];
@@ -88,10 +88,10 @@ export function wordsAroundLimit({ kind, table }: ProposedCheck): [before: strin
 
 export function describeCheck(check: ProposedCheck): string {
   if (check.kind === 'rows' && check.limit === 1) return `${check.table ?? ''} is not empty`;
-  const [before, after] = wordsAroundLimit(check);
+  const [before, after] = labelAroundLimit(check);
   return `${before} ${formatAmount(check.limit, check.unit)} ${after}`.trim();
 }
 
-export function holdsNow({ unit, found, limit }: ProposedCheck): boolean {
+export function passesNow({ unit, found, limit }: ProposedCheck): boolean {
   return unit === 'hour' ? found <= limit : found >= limit;
 }

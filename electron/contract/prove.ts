@@ -44,12 +44,12 @@ export const DatedCopy = z.object({
 export type DatedCopy = z.infer<typeof DatedCopy>;
 
 /** Files at the given location that were skipped for the same reason. `names` lists the first few of `count`. */
-export const PassedOver = z.object({
+export const SkippedFiles = z.object({
   reason: z.enum(['unfinished', 'unreadable', 'too-many', 'unknown-kind', 'too-deep', 'note']),
   names: z.array(z.string()),
   count: Count,
 });
-export type PassedOver = z.infer<typeof PassedOver>;
+export type SkippedFiles = z.infer<typeof SkippedFiles>;
 
 export const RecognisedBackup = z.object({
   source: BackupSource,
@@ -85,7 +85,7 @@ export const RecognisedBackup = z.object({
    * result for the latest backup is a warning.
    */
   warnings: z.array(z.string()).optional(),
-  passed_over: z.array(PassedOver).optional(),
+  passed_over: z.array(SkippedFiles).optional(),
   /** The other backup series in the same repository, as values for `source.stanza`. */
   other_stanzas: z.array(z.string()).optional(),
   /** Also set if the given credential is wrong, in which case `summary` says so. */
@@ -172,7 +172,7 @@ export const BackupProof = z.object({
 });
 export type BackupProof = z.infer<typeof BackupProof>;
 
-const WHY_PASSED_OVER: Readonly<Record<PassedOver['reason'], string>> = {
+const SKIP_REASON_LABELS: Readonly<Record<SkippedFiles['reason'], string>> = {
   unfinished: 'incomplete',
   unreadable: 'unreadable',
   'too-many': 'too many files to inspect',
@@ -182,10 +182,10 @@ const WHY_PASSED_OVER: Readonly<Record<PassedOver['reason'], string>> = {
 };
 
 /** Returns a one-line summary of the skipped files, or null if there are none. */
-export function describePassedOver({ passed_over: all = [] }: Pick<RecognisedBackup, 'passed_over'>): string | null {
+export function describeSkippedFiles({ passed_over: all = [] }: Pick<RecognisedBackup, 'passed_over'>): string | null {
   const groups = all.map(({ reason, names, count }) => {
     const more = count > names.length ? ` and ${count - names.length} more` : '';
-    return `${names.join(', ')}${more} (${WHY_PASSED_OVER[reason]})`;
+    return `${names.join(', ')}${more} (${SKIP_REASON_LABELS[reason]})`;
   });
   return groups.length === 0 ? null : `Skipped: ${groups.join('; ')}.`;
 }

@@ -31,7 +31,7 @@ const Seconds = z.number().nullable();
 const Instant = z.string().nullable();
 const Text = z.string().nullable();
 /** Entered by a person, or null if not provided. */
-const Said = z.array(z.string()).nullable();
+const ManualEntries = z.array(z.string()).nullable();
 
 /**
  * `simulated`: given in a tabletop exercise. `other-laptop`: given before a takeover, so the key is in that laptop's
@@ -150,7 +150,7 @@ const Identity = z.object({
 const Scope = z.object({
   components: z.array(z.string()),
   data_classes: z.array(z.string()),
-  third_parties: Said,
+  third_parties: ManualEntries,
   environment: z.string(),
   segregation: z.string(),
   params: z.record(z.string(), z.string()),
@@ -163,7 +163,7 @@ const Objectives = z.object({
   rpo_s: Seconds,
   recommended: z.boolean(),
   success: z.array(z.string()),
-  assumptions: Said,
+  assumptions: ManualEntries,
   classes: z.array(z.object({ title: z.string(), rto_s: Seconds, rpo_s: Seconds })),
 });
 

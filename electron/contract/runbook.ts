@@ -252,16 +252,16 @@ export const PinnedPlace = z.object({
 });
 export type PinnedPlace = z.infer<typeof PinnedPlace>;
 
-const OpenedValue = z.union([
+const ExposedParam = z.union([
   z.object({ place: Id, field: z.string() }),
   z.object({ backup: Id }),
   /** The health check URL, with the parameters that its host is derived from. */
   z.object({ follows: z.array(Name) }),
 ]);
-export type OpenedValue = z.infer<typeof OpenedValue>;
+export type ExposedParam = z.infer<typeof ExposedParam>;
 
 /** What a runbook inherits from its system file, in addition to front matter, steps and checks. */
-const SystemShare = z.object({
+const InheritedSystem = z.object({
   file: z.string(),
   title: z.string(),
   definition: SystemFile.pick({
@@ -275,7 +275,7 @@ const SystemShare = z.object({
     works: true,
   }),
   /** In a live run, the target fields and restore points that are exposed as parameters in its commands. */
-  opened: z.record(Name, OpenedValue).optional(),
+  opened: z.record(Name, ExposedParam).optional(),
   /** Names of all parameters of the system. */
   values: z.array(Name),
   /** Parameters for which this runbook sets its own default. */
@@ -291,7 +291,7 @@ const SystemShare = z.object({
   nightly: z.boolean().optional(),
   rehearsal: z.object({ pins: z.array(PinnedPlace), scratch: z.record(Name, ScratchSpec) }),
 });
-export type SystemShare = z.infer<typeof SystemShare>;
+export type InheritedSystem = z.infer<typeof InheritedSystem>;
 
 const RunbookFields = z.object({
   path: z.string(),
@@ -305,7 +305,7 @@ const RunbookFields = z.object({
   audiences: z.array(AudienceBlock),
   injects: z.array(InjectBlock),
   findings: FindingsBlock.or(z.array(z.never()).max(0)),
-  system: SystemShare.optional(),
+  system: InheritedSystem.optional(),
   former: FormerIds.optional(),
   parts: z.array(PartSummary).optional(),
   part_of: Id.optional(), // for a part, the id of the full runbook

@@ -1,13 +1,13 @@
 /** RPC methods for setting up a key escrow. The key and the share sheets stay in the engine's memory. */
 import { z } from 'zod';
-import { EscrowKeyId, PlaceOptions, ShareResult, VerificationRecord } from './escrow-register.ts';
+import { EscrowKeyId, BackupLocationOptions, ShareResult, VerificationRecord } from './escrow-register.ts';
 import { MOST_SHEETS, NewKeyKind, SheetTarget } from './escrow-sheets.ts';
 import { none } from './method-shapes.ts';
 
 const Bytes = z.instanceof(Uint8Array);
 const Line = z.string().min(1).max(100);
 const Share = z.strictObject({ label: z.string().max(200), bytes: Bytes });
-const Place = PlaceOptions.omit({ system: true }).extend({ at: z.string().min(1).max(1000) });
+const Place = BackupLocationOptions.omit({ system: true }).extend({ at: z.string().min(1).max(1000) });
 /** Number of the sheet to reprint. Defaults to all sheets. */
 const only = z.int().min(1).optional();
 
@@ -29,19 +29,19 @@ export const EscrowDraftView = z.object({
 export type EscrowDraftView = z.infer<typeof EscrowDraftView>;
 
 /** The setup state that is currently held in memory. */
-export const MakingView = z.object({
+export const EscrowSetupView = z.object({
   chosen: ChosenKeyView.nullable(),
   draft: EscrowDraftView.nullable(),
   /** Sheets that were read back and are held for testing against a backup. */
   held: z.object({ key: z.string(), sheets: z.array(z.int()) }).nullable(),
 });
-export type MakingView = z.infer<typeof MakingView>;
+export type EscrowSetupView = z.infer<typeof EscrowSetupView>;
 
 export const NewKey = z.object({ kind: NewKeyKind, text: z.string(), recipient: z.string().nullable() });
 export type NewKey = z.infer<typeof NewKey>;
 
 export const SHEET_METHODS = {
-  'sheets.view': { params: none, result: MakingView },
+  'sheets.view': { params: none, result: EscrowSetupView },
   /** `split_problem` tells the user what to install. */
   'sheets.programs': {
     params: none,
@@ -62,7 +62,7 @@ export const SHEET_METHODS = {
       backups: Place.nullable(),
       is_unused: z.boolean(),
     }),
-    result: MakingView,
+    result: EscrowSetupView,
   },
   'sheets.split': {
     params: z.strictObject({
@@ -71,21 +71,21 @@ export const SHEET_METHODS = {
       organisation: Line.nullable(),
       by: z.string().min(1).max(200),
     }),
-    result: MakingView,
+    result: EscrowSetupView,
   },
-  'sheets.print': { params: z.strictObject({ printer: z.string(), only }), result: MakingView },
+  'sheets.print': { params: z.strictObject({ printer: z.string(), only }), result: EscrowSetupView },
   /** Returns the sheets as HTML, including the shares, for the shell to convert to PDF. */
   'sheets.pages': { params: z.strictObject({ only }), result: z.object({ html: z.string() }) },
   /** Called after printing. A newly generated key is returned in this response only. */
-  'sheets.enroll': { params: none, result: z.object({ making: MakingView, new_key: NewKey.nullable() }) },
+  'sheets.enroll': { params: none, result: z.object({ making: EscrowSetupView, new_key: NewKey.nullable() }) },
   'sheets.read': {
     params: z.strictObject({ key: EscrowKeyId, sheet: Share }),
-    result: z.object({ making: MakingView, x: z.int().nullable(), result: ShareResult, detail: z.string() }),
+    result: z.object({ making: EscrowSetupView, x: z.int().nullable(), result: ShareResult, detail: z.string() }),
   },
   /** `backups` is for a key that has no backup set yet. */
   'sheets.prove': {
     params: z.strictObject({ key: EscrowKeyId, backups: z.string().nullable(), by: z.string().min(1).max(200) }),
     result: VerificationRecord,
   },
-  'sheets.forget': { params: none, result: MakingView },
+  'sheets.forget': { params: none, result: EscrowSetupView },
 } as const;

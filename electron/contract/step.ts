@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { Argv, Assertion, WaitUntil } from './assertion.ts';
 import { Probe } from './check.ts';
 import { Duration, Id, Name } from './scalars.ts';
-import { StageOrder } from './stage-order.ts';
+import { StageRequest } from './stage-request.ts';
 
 export const Approval = z.strictObject({
   by: z.array(z.string()).min(1),
@@ -118,7 +118,7 @@ export const StepAction = z.strictObject({
   verify: common.verify,
   capture: common.capture,
   /** Used instead of a command. A step with this action restarts from its first action on every attempt. */
-  stage: StageOrder.optional(),
+  stage: StageRequest.optional(),
   /** Instructions for performing the action manually. */
   by_hand: z.string().optional(),
   /** The action is skipped unless a capture from an earlier action has this value. */
@@ -217,7 +217,7 @@ export function actionsOf(block: StepBlock): readonly StepAction[] {
 }
 
 /** Returns the staging request of a `restore` step, or undefined for any other step. */
-export function stageOrderOf(block: StepBlock): StageOrder | undefined {
+export function stageRequestOf(block: StepBlock): StageRequest | undefined {
   return actionsOf(block)[0]?.stage;
 }
 

@@ -6,7 +6,7 @@ import { BackupFault } from './readiness.ts';
 export const ObservedFault = z.object({ kind: BackupFault, words: z.string() });
 export type ObservedFault = z.infer<typeof ObservedFault>;
 
-const SPOKEN: Readonly<Record<BackupFault, RegExp>> = {
+const FAULT_KEYWORDS: Readonly<Record<BackupFault, RegExp>> = {
   missing: /missing|no[ -](?:backup|dump|copy|copies)|not there|nowhere|never (?:ran|taken)|job|schedul/iu,
   deleted: /delet|remov|wiped|ransom|purg/iu,
   empty: /empty|hollow|no (?:row|table|data|object|file|document)|0 bytes|zero|nothing/iu,
@@ -27,7 +27,7 @@ export function symptomRelevance(
   { id, cause, see }: { id: string; cause: string; see: string },
   fault: BackupFault,
 ): number {
-  const spoken = SPOKEN[fault];
+  const spoken = FAULT_KEYWORDS[fault];
   return (
     (spoken.test(id) ? WEIGHT.id : 0) + (spoken.test(cause) ? WEIGHT.cause : 0) + (spoken.test(see) ? WEIGHT.see : 0)
   );

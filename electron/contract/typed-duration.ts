@@ -30,7 +30,7 @@ export function parseTypedDuration(text: string): string | null {
 /** Parses `1:24:07`. Seconds are required, because `1:24` could also mean minutes and seconds. */
 function readClock(text: string): string | null {
   const [, hours = '', minutes = '', seconds = ''] = /^(\d{1,4}):([0-5]\d):([0-5]\d)$/u.exec(text) ?? [];
-  return hours === '' ? null : spell(Number(hours) * 3_600 + Number(minutes) * 60 + Number(seconds));
+  return hours === '' ? null : toRunbookDuration(Number(hours) * 3_600 + Number(minutes) * 60 + Number(seconds));
 }
 
 /** Parses amounts with units, largest unit first. A single integer amount keeps its unit, so `90 min` becomes `90m`. */
@@ -48,10 +48,10 @@ function readAmounts(text: string): string | null {
     seconds += amount * SECONDS[unit];
     last = unit;
   }
-  return spell(seconds);
+  return toRunbookDuration(seconds);
 }
 
-function spell(seconds: number): string {
+function toRunbookDuration(seconds: number): string {
   let left = Math.round(seconds);
   const parts = (['d', 'h', 'm', 's'] as const).map((unit) => {
     const count = Math.floor(left / SECONDS[unit]);

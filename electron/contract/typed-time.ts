@@ -49,7 +49,7 @@ interface Day {
  * occurrence); null disallows relative input
  */
 export function parseTypedTime(text: string, now: number | null): TypedTime {
-  const plain = plainWords(text);
+  const plain = normaliseInput(text);
   const digits = /^\d+(?:\.\d+)?$/u.test(plain) ? readDigits(plain) : undefined;
   if (digits !== undefined) return digits ?? unknown(text);
   const ago = now === null ? null : readAgo(plain);
@@ -64,7 +64,7 @@ export function parseTypedTime(text: string, now: number | null): TypedTime {
   }
   const day = readDay(dayText, now);
   if (Array.isArray(day)) return { problem: couldBe(dayText, day) };
-  const start = day === null ? null : placeDay(day, now, 'past');
+  const start = day === null ? null : resolveDay(day, now, 'past');
   return start === null ? unknown(text) : { at: start + (clock ?? 0) - offset };
 }
 
@@ -76,12 +76,12 @@ export type TypedDayRead = { day: string } | { problem: string; days?: readonly 
  * most typed dates are due dates.
  */
 export function parseTypedDay(text: string, now: number | null): TypedDayRead {
-  const plain = plainWords(text);
+  const plain = normaliseInput(text);
   const [clock, withoutClock] = takeClock(plain);
   const dayText = clock === null ? plain : takeZone(withoutClock)[1];
   const day = clock === 'none' ? null : /^\d+$/u.test(dayText) ? compactDay(dayText) : readDay(dayText, now);
   if (Array.isArray(day)) return { problem: couldBe(text.trim(), day), days: day };
-  const start = day === null ? null : placeDay(day, now, 'future');
+  const start = day === null ? null : resolveDay(day, now, 'future');
   return start === null
     ? { problem: `"${text.trim()}" is not a valid date` }
     : { day: new Date(start).toISOString().slice(0, 10) };
@@ -128,7 +128,7 @@ function unknown(text: string): TypedTime {
  * Lowercases the text and normalises spaces and dashes. Removes local times in brackets, weekday names and filler
  * words.
  */
-function plainWords(text: string): string {
+function normaliseInput(text: string): string {
   return GERMAN_MONTHS.reduce((words, [german, english]) => words.replace(german, english), text.toLowerCase())
     .replace(/[\s\u00a0\u202f]+/gu, ' ')
     .replace(/[\u2010-\u2015\u2212]/gu, '-')
@@ -156,7 +156,7 @@ function readDigits(text: string): TypedTime | null {
   if (whole.length === 13) return { at: Number(whole) };
   if (![8, 12, 14].includes(whole.length)) return null;
   const day = compactDay(whole.slice(0, 8));
-  const start = day === null ? null : placeDay(day, null, 'past');
+  const start = day === null ? null : resolveDay(day, null, 'past');
   const clock = clockOf(whole.slice(8, 10), whole.slice(10, 12), whole.slice(12, 14));
   return start === null || clock === null ? null : { at: start + clock };
 }
@@ -267,14 +267,14 @@ function startOfDay(at: number): number {
  * Returns the start of the day, or null if the date does not exist. Without a year, it picks the previous or next
  * occurrence, depending on `towards`.
  */
-function placeDay({ year, month, day }: Day, now: number | null, towards: 'past' | 'future'): number | null {
+function resolveDay({ year, month, day }: Day, now: number | null, towards: 'past' | 'future'): number | null {
   if (year === null) {
     if (now === null) return null;
     const thisYear = new Date(now).getUTCFullYear();
     const today = startOfDay(now);
-    const near = placeDay({ year: thisYear, month, day }, now, towards);
+    const near = resolveDay({ year: thisYear, month, day }, now, towards);
     const isRight = near !== null && (towards === 'past' ? near <= today : near >= today);
-    return isRight ? near : placeDay({ year: thisYear + (towards === 'past' ? -1 : 1), month, day }, now, towards);
+    return isRight ? near : resolveDay({ year: thisYear + (towards === 'past' ? -1 : 1), month, day }, now, towards);
   }
   const at = Date.UTC(year, month - 1, day);
   const date = new Date(at);

@@ -7,7 +7,7 @@ export interface CommandPiece {
 }
 
 const PLAIN = /^[\p{L}\p{N}_@%+=:,./{}‹›-]+$/u;
-const PLATES = /(‹secret [^›]*›|\{\{\s*secret_file:[^}]*\}\}|\{\{[^{}]*\}\})/u;
+const PLACEHOLDER_PATTERN = /(‹secret [^›]*›|\{\{\s*secret_file:[^}]*\}\}|\{\{[^{}]*\}\})/u;
 /** Number of characters that fit next to the step list in a 1280 px window. */
 const WIDTH = 74;
 
@@ -22,8 +22,8 @@ function pieceOf(part: string): CommandPiece {
 
 /** Splits an argument into text and placeholder pieces, and adds quotes if a shell would need them. */
 export function argumentPieces(argument: string): CommandPiece[] {
-  const parts = argument.split(PLATES).filter((part) => part !== '');
-  const literal = parts.filter((part) => !PLATES.test(part)).join('');
+  const parts = argument.split(PLACEHOLDER_PATTERN).filter((part) => part !== '');
+  const literal = parts.filter((part) => !PLACEHOLDER_PATTERN.test(part)).join('');
   const pieces = parts.map(pieceOf);
   if (argument === '') return [{ kind: 'text', text: "''" }];
   if (literal === '' || PLAIN.test(literal)) return pieces;
@@ -65,8 +65,8 @@ export function commandLines(argv: readonly string[]): CommandPiece[][] {
 /** Quotes an argument for a shell. Secret placeholders are left for the user to replace. */
 function shellWord(argument: string): string {
   const literal = argument
-    .split(PLATES)
-    .filter((part) => !PLATES.test(part))
+    .split(PLACEHOLDER_PATTERN)
+    .filter((part) => !PLACEHOLDER_PATTERN.test(part))
     .join('');
   if (argument === '') return "''";
   return literal === '' || PLAIN.test(literal) ? argument : `'${argument.replaceAll("'", "'\\''")}'`;

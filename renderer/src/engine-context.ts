@@ -49,7 +49,7 @@ export function useEngineEvents(listener: (event: EngineEvent) => void): void {
 }
 
 /** Refetches the query on every `home.changed` event. */
-export function useReloadOnNews({ reload }: Pick<Query<unknown>, 'reload'>): void {
+export function useReloadOnHomeChange({ reload }: Pick<Query<unknown>, 'reload'>): void {
   useEngineEvents((event) => {
     if (event.event === 'home.changed') reload();
   });
@@ -65,7 +65,7 @@ export interface Query<T> {
  * Methods that are not refetched when the command line or a scheduled job changes data. They are slow, have side
  * effects, or populate a form that is being edited.
  */
-const ASKED_ONCE: ReadonlySet<MethodName> = new Set<MethodName>([
+const NO_AUTO_REFETCH: ReadonlySet<MethodName> = new Set<MethodName>([
   ...(['record.verify', 'record.imported', 'kit.look', 'prove.recognise', 'prove.dismiss', 'prove.page'] as const),
   ...(['report.html', 'escrow.card', 'escrow.report', 'escrow.samples', 'escrow.network', 'incident.report'] as const),
   ...(['runbook.open', 'runbook.look', 'runbook.identify', 'run.output', 'run.hot-wash'] as const),
@@ -113,7 +113,7 @@ export function useQuery<M extends MethodName>(
       },
     );
   });
-  useEngineEvents(({ event }) => event === 'folder.changed' && !ASKED_ONCE.has(method) && reload());
+  useEngineEvents(({ event }) => event === 'folder.changed' && !NO_AUTO_REFETCH.has(method) && reload());
   useEffect(() => {
     if (of === null || state !== 'connected') return undefined;
     let stale = false;

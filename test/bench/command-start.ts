@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { CLI } from '../../scripts/places.mjs';
-import { median, sayMark } from '../support/bench-figures.ts';
+import { median, printGoal } from '../support/bench-figures.ts';
 
 const ROUNDS = 21;
 const MARK = 2;
@@ -27,6 +27,6 @@ for (const words of [['--version'], ['status', 'last', '--data-dir', join(folder
   console.log(
     `${words.slice(0, 2).join(' ').padEnd(12)} ${own.toFixed(0)} ms; node -e 0 ${peer.toFixed(0)} ms; ${(own / peer).toFixed(1)} ×`,
   );
-  sayMark(`at most ${MARK} ×`, own <= MARK * peer, 'it loads the whole engine, and checks the run against its schemas');
+  printGoal(`at most ${MARK} ×`, own <= MARK * peer, 'it loads the whole engine, and checks the run against its schemas');
 }
 rmSync(folder, { recursive: true });

@@ -8,12 +8,12 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   benchSize,
-  hasPeer,
+  hasBaselineTool,
   makeBenchFolder,
   median,
   say,
   sayGrowth,
-  sayMark,
+  printGoal,
   secondsOf,
   type TimeAtSize,
 } from '../support/bench-figures.ts';
@@ -26,7 +26,7 @@ const files = Math.round(benchSize(100_000));
 const folder = makeBenchFolder('dir');
 const bench = makeBench();
 process.once('exit', () => bench.remove());
-const isCompared = hasPeer('sha256sum', 'coreutils');
+const isCompared = hasBaselineTool('sha256sum', 'coreutils');
 
 function writeFiles(path: string, count: number): void {
   const lines = Array.from({ length: count }, (_, index) => {
@@ -63,7 +63,7 @@ const small = await measure(Math.ceil(files / 10));
 const large = await measure(files);
 sayGrowth('file', small, large);
 if (isCompared)
-  sayMark(
+  printGoal(
     'at most 2 × sha256sum',
     large.ratio <= 2,
     'the check also lists the folder for sizes and ages, and reads sums of any form; more needs a second thread',

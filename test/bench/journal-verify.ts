@@ -16,7 +16,7 @@ import {
   median,
   say,
   sayGrowth,
-  sayMark,
+  printGoal,
   secondsOf,
   type TimeAtSize,
 } from '../support/bench-figures.ts';
@@ -90,7 +90,7 @@ write(tenth, entries);
 const large = await measure(entries);
 sayGrowth('entry', small, large);
 say(`most memory ${Math.round(process.resourceUsage().maxRSS / 1000)} MB`);
-sayMark(
+printGoal(
   'at least 0.5 × one SHA-256 of each',
   large.ratio >= 0.5,
   'the two hashes of the tree, reading the row and JSON.parse alone use up the mark; more needs threads in a verifier that must stay easy to audit',

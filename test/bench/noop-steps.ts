@@ -7,12 +7,12 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   benchSize,
-  hasPeer,
+  hasBaselineTool,
   makeBenchFolder,
   median,
   say,
   sayGrowth,
-  sayMark,
+  printGoal,
   secondsOf,
   writeRunbook,
 } from '../support/bench-figures.ts';
@@ -39,7 +39,7 @@ function timeAnsible(): Promise<number> {
 
 // Measure before and after the baseline, which takes about 30 seconds, so that background load affects both.
 const before = await timeOurs(steps, 2);
-const peer = hasPeer('ansible-playbook', 'ansible-core') ? await timeAnsible() : null;
+const peer = hasBaselineTool('ansible-playbook', 'ansible-core') ? await timeAnsible() : null;
 const times = [...before, ...(await timeOurs(steps, 3))];
 const seconds = median(times);
 const all = times.map((one) => Math.round(1000 * one)).join(', ');
@@ -50,7 +50,7 @@ if (peer !== null)
   say(`ansible-playbook ${Math.round(1000 * peer)} ms: ours is ${(peer / seconds).toFixed(1)} × as fast`);
 sayGrowth('step', { size: steps, seconds }, { size: 4 * steps, seconds: median(await timeOurs(4 * steps, 3)) });
 if (peer !== null)
-  sayMark(
+  printGoal(
     '60 × as fast as ansible-playbook',
     peer / seconds >= 60,
     'a step is two syncs (intent, result) and one start of a program; to share a sync, the next step would have to be chosen from a result that is not durable yet',

@@ -8,12 +8,12 @@ import { openSync, closeSync, rmSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   benchSize,
-  hasPeer,
+  hasBaselineTool,
   makeBenchFolder,
   median,
   say,
   sayGrowth,
-  sayMark,
+  printGoal,
   secondsOf,
   writeRunbook,
   type TimeAtSize,
@@ -26,7 +26,7 @@ const SECRETS = ['correct horse battery staple', 'pg-Password-17!', 'enc:v1:k8f0
 const copies = Math.max(1, Math.round((benchSize(1) * 2 ** 30) / MATERIAL_BYTES));
 const folder = makeBenchFolder('flood');
 const material = join(folder, 'material');
-const isCompared = hasPeer('sha256sum', 'coreutils');
+const isCompared = hasBaselineTool('sha256sum', 'coreutils');
 writeMaterial(material);
 for (const [index, secret] of SECRETS.entries()) process.env[`BENCH_SECRET_${index}`] = secret;
 
@@ -34,7 +34,7 @@ const small = await measure(copies, 3);
 const large = await measure(2 * copies, 1);
 sayGrowth('MiB', small, large);
 say(`most memory ${Math.round(process.resourceUsage().maxRSS / 1000)} MB`);
-if (isCompared) sayMark('at least 1 × tee | sha256sum at both sizes', small.ratio >= 1 && large.ratio >= 1);
+if (isCompared) printGoal('at least 1 × tee | sha256sum at both sizes', small.ratio >= 1 && large.ratio >= 1);
 
 async function measure(count: number, rounds: number): Promise<TimeAtSize & { ratio: number }> {
   const files = Array.from({ length: count }, () => material);

@@ -8,9 +8,9 @@
  */
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { makeBenchFolder, say, sayGrowth, sayMark, type TimeAtSize } from '../support/bench-figures.ts';
+import { makeBenchFolder, say, sayGrowth, printGoal, type TimeAtSize } from '../support/bench-figures.ts';
 import { type PeerServer, withPeerServer } from '../support/bench-postgres.ts';
-import { compareWithPeer, measureProof } from '../support/bench-proof.ts';
+import { timeAgainstBaseline, measureProof } from '../support/bench-proof.ts';
 
 const MEGABYTES = Number(process.env['BENCH_MB'] ?? '50');
 const CUSTOMERS_A_MEGABYTE = 1_180;
@@ -45,7 +45,7 @@ async function measure({ major, shell }: PeerServer, size: number): Promise<Time
     run: () => shell('createdb copy && pg_restore --jobs=2 --exit-on-error -d copy shop.dump'),
     tidy: () => shell('dropdb copy'),
   };
-  return { size, ...(await compareWithPeer(peer, () => measureProof(folder, 'shop.dump', rows))) };
+  return { size, ...(await timeAgainstBaseline(peer, () => measureProof(folder, 'shop.dump', rows))) };
 }
 
 await withPeerServer(folder, async (server) => {
@@ -53,6 +53,6 @@ await withPeerServer(folder, async (server) => {
   const large = await measure(server, MEGABYTES);
   sayGrowth('MB', small, large);
   if (MEGABYTES >= 1000)
-    sayMark('at most 1.1 × pg_restore', large.ratio <= 1.1, 'a proof also makes a server and counts the rows');
+    printGoal('at most 1.1 × pg_restore', large.ratio <= 1.1, 'a proof also makes a server and counts the rows');
   else say('mark: at most 1.1 × pg_restore at 1 GB: not judged at this size; set BENCH_MB=1000');
 });

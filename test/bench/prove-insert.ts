@@ -1,7 +1,7 @@
 /** Compares the restore test of a dump with a single 200 MB INSERT to one with a 20 MB INSERT. Goal: linear scaling. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { benchSize, makeBenchFolder, say, sayGrowth, sayMark, type TimeAtSize } from '../support/bench-figures.ts';
+import { benchSize, makeBenchFolder, say, sayGrowth, printGoal, type TimeAtSize } from '../support/bench-figures.ts';
 import { measureProof } from '../support/bench-proof.ts';
 
 const ROW = `('${'The lamp is lit at nine. '.repeat(40)}')`;
@@ -20,4 +20,4 @@ async function measure(size: number): Promise<TimeAtSize> {
 }
 
 const large = benchSize(200);
-sayMark('linear', sayGrowth('MB', await measure(large / 10), await measure(large)) <= 1.1);
+printGoal('linear', sayGrowth('MB', await measure(large / 10), await measure(large)) <= 1.1);

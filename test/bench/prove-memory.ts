@@ -3,7 +3,7 @@
  * MB.
  */
 import { join } from 'node:path';
-import { benchSize, makeBenchFolder, say, sayMark } from '../support/bench-figures.ts';
+import { benchSize, makeBenchFolder, say, printGoal } from '../support/bench-figures.ts';
 import { measureProof, writeManyFiles } from '../support/bench-proof.ts';
 
 const folder = makeBenchFolder('memory');
@@ -17,4 +17,4 @@ async function measure(count: number, bytes: number): Promise<number> {
 
 const count = benchSize(40_000);
 const most = Math.max(await measure(count, 1000), await measure(count, 10_000), await measure(10 * count, 100));
-sayMark('under 500 MB', most < 500);
+printGoal('under 500 MB', most < 500);

@@ -13,7 +13,7 @@ import {
   median,
   say,
   sayGrowth,
-  sayMark,
+  printGoal,
   secondsOf,
   writeRunbook,
   type TimeAtSize,
@@ -50,4 +50,4 @@ const large = await measure('terminal', steps);
 const peer = await measure('--json-lines', steps, '--json-lines');
 say(`the terminal takes ${(large.seconds / peer.seconds).toFixed(2)} × --json-lines`);
 const growth = sayGrowth('step', small, large);
-sayMark('linear, at most 10 ms a step', growth > 0 && growth <= LINEAR && large.seconds / steps <= 0.01);
+printGoal('linear, at most 10 ms a step', growth > 0 && growth <= LINEAR && large.seconds / steps <= 0.01);

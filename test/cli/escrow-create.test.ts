@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { EXIT } from '../../electron/contract/exit-codes.ts';
 import { EscrowView } from '../../electron/contract/escrow-register.ts';
-import { sitAt } from '../support/at-terminal.ts';
+import { spawnInTerminal } from '../support/at-terminal.ts';
 import { commandFolder, errorOf, type CommandFolder } from '../support/command-folder.ts';
 import { isLongRun } from '../support/property-seed.ts';
 import { ageBackup, linesOfPage, photograph, resticRepository, typedPage, withTypo } from '../support/paper-sheets.ts';
@@ -107,7 +107,7 @@ describe('escrow create', () => {
     const sign = async (...more: string[]) =>
       (await here.run('escrow', 'sign', 'last', '--as', 'kim-lee', ...more)).status;
     expect([await sign(), await sign('--passphrase-env', 'EMPTY')]).toEqual([EXIT.usage, EXIT.refused]);
-    const signer = sitAt(['escrow', 'sign', 'last', '--as', 'kim-lee', '--data-dir', here.data], {
+    const signer = spawnInTerminal(['escrow', 'sign', 'last', '--as', 'kim-lee', '--data-dir', here.data], {
       env: { PATH },
       cwd: here.folder,
     });
@@ -262,7 +262,7 @@ describe('escrow create', () => {
     const password = 'lantern harbour tide';
     resticRepository(here.folder, password);
     const sit = (...argv: string[]) =>
-      sitAt(['escrow', ...argv, '--data-dir', here.data], { env: { PATH }, cwd: here.folder, patienceMs: 120_000 });
+      spawnInTerminal(['escrow', ...argv, '--data-dir', here.data], { env: { PATH }, cwd: here.folder, patienceMs: 120_000 });
     const person = sit('create');
     await person.at('Who gets a sheet?', 'Nina, Tomas, Aylin');
     await person.at('rebuild the key? [2]', '');

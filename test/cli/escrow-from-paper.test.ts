@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { KeyFormat } from '../../electron/contract/escrow.ts';
-import { enrolledSpellings } from '../../electron/engine/escrow/key/bare-key.ts';
+import { enrolledVariants } from '../../electron/engine/escrow/key/bare-key.ts';
 import { openKey } from '../../electron/engine/escrow/key/open-key.ts';
 import { commandFolder, type CommandFolder } from '../support/command-folder.ts';
 import { ssssShares } from '../support/escrow-material.ts';
@@ -80,7 +80,7 @@ describe('a whole key on paper', { timeout: LONG }, () => {
     const groups = [4711, 20, 65_000, 31_337, 8, 50_505, 12_345, 999].map((one) => String(one * 11).padStart(6, '0'));
     expect(await open('passphrase', groups.join(' '))).toBe(groups.join('-'));
     expect(await open('passphrase', groups.with(2, '715001').join(' '))).toContain('typo in group 3');
-    const spellings = enrolledSpellings('passphrase', Buffer.from(groups.join('-')));
+    const spellings = enrolledVariants('passphrase', Buffer.from(groups.join('-')));
     expect(spellings.map(({ material }) => material.toString())).toContain(groups.join(' '));
   });
 
@@ -104,7 +104,7 @@ describe('a whole key on paper', { timeout: LONG }, () => {
       BORG_NEW_PASSPHRASE=other borg key change-passphrase repo`); // Now only the paper key has the old passphrase.
     const paper = read('paper.txt').toString();
     expect(await open('borg', paper)).toBe(await open('borg', read('exported')));
-    expect(enrolledSpellings('raw', read('typed.txt'))[0]?.material.toString()).toBe(paper);
+    expect(enrolledVariants('raw', read('typed.txt'))[0]?.material.toString()).toBe(paper);
     expect(await open('borg', mistype(paper, '^id: '))).toMatch(/^refused/u);
     const typos = await Promise.all([4, 5].map((line) => open('borg', mistype(paper, `^ ${line}: `))));
     expect(typos.join()).toMatch(/line [45] of the Borg paper key does not fit/u); // 1 typo in 256 passes the line checksum.

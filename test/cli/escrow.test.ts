@@ -11,7 +11,7 @@ import { openJournal } from '../../electron/engine/record/journal/open-journal.t
 import { openJournalReader } from '../../electron/engine/record/journal/read-journal.ts';
 import { BLACKSTART } from '../integration/command-line.ts';
 import { commandFolder, errorOf, wikiRunbook, wikiStep, type CommandFolder } from '../support/command-folder.ts';
-import { flippedShare, spellingsOf, ssssShares, vaultShares } from '../support/escrow-material.ts';
+import { flippedShare, keyEncodingsOf, ssssShares, vaultShares } from '../support/escrow-material.ts';
 import { TEXTS } from '../support/texts.ts';
 import { isLongRun } from '../support/property-seed.ts';
 
@@ -682,7 +682,7 @@ describe('traces', { timeout: LONG }, () => {
   it('of the key are nowhere: not in database, WAL, blobs, reports, output, argv or environment', async () => {
     const marker = `MARKER+${randomBytes(12).toString('base64')}/key`;
     const files = await vaultShares(at('m'), Buffer.from(marker), { threshold: 2, total: 3 });
-    const secrets = [...spellingsOf(marker), ...files.map((file) => readFileSync(file, 'utf8').trim())];
+    const secrets = [...keyEncodingsOf(marker), ...files.map((file) => readFileSync(file, 'utf8').trim())];
     const seen: string[] = [];
     const watch = setInterval(() => seen.push(...processTexts(secrets)), 40);
     const outputs: string[] = [];

@@ -2,7 +2,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { sitAt } from '../support/at-terminal.ts';
+import { spawnInTerminal } from '../support/at-terminal.ts';
 import { commandFolder, errorOf } from '../support/command-folder.ts';
 import { isLongRun } from '../support/property-seed.ts';
 
@@ -15,7 +15,7 @@ it('is refused where nobody can answer', async () => {
 it.runIf(isLongRun)('has one step that fails and is mended by changing a value', { timeout: 240_000 }, async () => {
   const cli = commandFolder();
   onTestFinished(() => cli.remove());
-  const drill = sitAt(['drill', 'first', '--by-hand', '--data-dir', cli.data], {
+  const drill = spawnInTerminal(['drill', 'first', '--by-hand', '--data-dir', cli.data], {
     env: { PATH: process.env['PATH'] ?? '' },
     cwd: cli.folder,
     patienceMs: 90_000,

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
 import { RunDocument } from '../../electron/contract/run.ts';
-import { sitAt } from '../support/at-terminal.ts';
+import { spawnInTerminal } from '../support/at-terminal.ts';
 import { type CommandFolder, commandFolder } from '../support/command-folder.ts';
 import { GITEA_ADDRESS, GiteaHost } from '../support/gitea-host.ts';
 import { isLongRun } from '../support/property-seed.ts';
@@ -26,7 +26,7 @@ const keysOf = (...hosts: SshHost[]) => ({
 
 async function answerQuestions(cli: CommandFolder, home: string, { jump, host }: JumpedHost): Promise<void> {
   const env = { PATH: process.env['PATH'] ?? '', HOME: home };
-  const kim = sitAt(['prove', 'nas', '--by', 'Kim', '--data-dir', cli.data], {
+  const kim = spawnInTerminal(['prove', 'nas', '--by', 'Kim', '--data-dir', cli.data], {
     cwd: cli.folder,
     env,
     patienceMs: 600_000,

@@ -2,7 +2,7 @@ import { PassThrough } from 'node:stream';
 import { afterAll, expect, it } from 'vitest';
 import { z } from 'zod';
 import type { ProcessContext } from '../../electron/cli/terminal.ts';
-import { sitAt } from '../support/at-terminal.ts';
+import { spawnInTerminal } from '../support/at-terminal.ts';
 import { commandFolder } from '../support/command-folder.ts';
 import { askHidden } from '../../electron/cli/run-in-terminal/questions.ts';
 
@@ -24,7 +24,7 @@ it('stops the terminal from showing keys before any word of the question is seen
 });
 
 it('takes Ctrl-C at a passphrase for leaving, not for a fault', async () => {
-  const person = sitAt(['people', 'enroll', 'operator-1', '--role', 'operator', '--data-dir', here.data], {
+  const person = spawnInTerminal(['people', 'enroll', 'operator-1', '--role', 'operator', '--data-dir', here.data], {
     env: { PATH: process.env['PATH'] ?? '' },
     cwd: here.folder,
   });

@@ -13,11 +13,11 @@ import { listFiles } from '../../electron/engine/base/files/file-access.ts';
 import { openJournal } from '../../electron/engine/record/journal/open-journal.ts';
 import { postWebhook } from '../../electron/engine/console/nightly/webhook.ts';
 import { composeRequest } from '../../electron/engine/console/nightly/webhook-services.ts';
-import { killedNight } from '../../electron/engine/console/nightly/time-limit.ts';
+import { killedRunResult } from '../../electron/engine/console/nightly/time-limit.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { commandFolder, wikiRunbook, wikiStep, type CommandFolder } from '../support/command-folder.ts';
 import { ENDLESS_QUERY, nightlyRunbook } from '../support/nightly-runbook.ts';
-import { livingWithMarker } from '../support/tool-request.ts';
+import { pidsWithMarker } from '../support/tool-request.ts';
 
 const ROW = 'private-page';
 const OWN = ['--runbooks', 'own'];
@@ -243,7 +243,7 @@ describe('prove --all', () => {
     ['/moved', 'json', 'status 307'],
     ['/deleted', 'healthchecks', 'no such check'],
   ] as const)('takes the answer of a webhook that is %s for a failure', async (path, service, words) => {
-    const request = composeRequest({ address: new URL(path, read('hook')), service }, killedNight(systemClock()));
+    const request = composeRequest({ address: new URL(path, read('hook')), service }, killedRunResult(systemClock()));
     expect(await postWebhook(request, {})).toContain(words);
     expect(posts).toHaveLength(1);
   });
@@ -311,7 +311,7 @@ it('leaves neither a program nor restored data when the night is killed', async 
     env: { PATH: process.env['PATH'] },
     stdio: 'ignore',
   });
-  const programs = (): number[] => livingWithMarker(`ready/wiki-restore/restores/${night.pid ?? 0}`);
+  const programs = (): number[] => pidsWithMarker(`ready/wiki-restore/restores/${night.pid ?? 0}`);
   onTestFinished(() => {
     night.kill('SIGKILL');
     for (const pid of programs()) process.kill(pid);

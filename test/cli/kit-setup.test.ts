@@ -8,7 +8,7 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { createPeople } from '../../electron/engine/record/people/people.ts';
 import { openJournal } from '../../electron/engine/record/journal/open-journal.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
-import { sitAt } from '../support/at-terminal.ts';
+import { spawnInTerminal } from '../support/at-terminal.ts';
 import { commandFolder, wikiRunbook, wikiStep, type CommandFolder } from '../support/command-folder.ts';
 
 const PASS = 'four unrelated words here';
@@ -54,7 +54,7 @@ it.each([
   ['', 4],
 ])('shows the words of an unknown key; the answer "%s" ends with status %i', async (answer, status) => {
   const laptop = freshLaptop();
-  const person = sitAt(['kit', 'setup', stick, '--data-dir', laptop.data], {
+  const person = spawnInTerminal(['kit', 'setup', stick, '--data-dir', laptop.data], {
     env: { PATH: process.env['PATH'] ?? '' },
     cwd: laptop.folder,
   });

@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { z } from 'zod';
 import { LATE_COPY } from '../../electron/contract/copies.ts';
 import { copyOfDay, KIM, prepareDatedCopies } from '../support/dated-copies.ts';
-import { sitAt } from '../support/at-terminal.ts';
+import { spawnInTerminal } from '../support/at-terminal.ts';
 import { isLongRun } from '../support/property-seed.ts';
 
 const Status = z.object({ run: z.object({ rpo: z.unknown() }) });
@@ -57,7 +57,7 @@ it.runIf(isLongRun)('repeats the restore by default when another backup is selec
   const check = { id: 'check', kind: 'run', on: 'live', run: ['grep', '-q', 'day 1', 'day.txt'], budget: '1m' };
   const cli = await prepareDatedCopies({ replace: true }, [check]);
   const start = ['run', 'restore-files', '--mode', 'live', '--operator', KIM.name, '--outage-at', '1 h ago'];
-  const seat = sitAt([...start, '--what', 'An attack', '--data-dir', cli.data], {
+  const seat = spawnInTerminal([...start, '--what', 'An attack', '--data-dir', cli.data], {
     env: { PATH: process.env['PATH'] ?? '' },
     cwd: cli.folder,
     patienceMs: 20_000,

@@ -5,7 +5,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { Report } from '../../electron/contract/report.ts';
 import { personId } from '../../electron/engine/record/people/person-name.ts';
-import { attendanceOf, isOfTabletop } from '../../electron/engine/reports/run-report/after-action/tabletop-report.ts';
+import { attendanceOf, isTabletopReport } from '../../electron/engine/reports/run-report/after-action/tabletop-report.ts';
 import { commandFolder, errorOf, wikiRunbook, wikiStep } from '../support/command-folder.ts';
 
 const here = commandFolder({ PASS: 'four words of a kind' });
@@ -73,7 +73,7 @@ describe('a tabletop', () => {
     const answers = answersWith([...names, 'Kim\u00a0Lee']);
     await good('scenario', 'hold', 'ransomware', '--answers', answers, '--facilitator', 'Kim\u202fLee');
     const report = Report.parse(JSON.parse(await good('report', 'last', '--format', 'json')));
-    expect(isOfTabletop(report) && attendanceOf(report).map(({ name }) => name)).toEqual([...names, 'Kim Lee']);
+    expect(isTabletopReport(report) && attendanceOf(report).map(({ name }) => name)).toEqual([...names, 'Kim Lee']);
     await good('report', 'last', '-o', 'table.html');
     expect(readFileSync(join(here.folder, 'table.html'), 'utf8')).toContain('علی\u200cرضا');
   });

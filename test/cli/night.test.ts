@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { sitAt } from '../support/at-terminal.ts';
+import { spawnInTerminal } from '../support/at-terminal.ts';
 import { errorOf } from '../support/command-folder.ts';
 import { NINA, prepareNight, ROLE_PASSWORD } from '../support/night.ts';
 import { filesWith } from '../support/secret-traces.ts';
@@ -15,7 +15,7 @@ it(
     const night = await prepareNight();
     const { cli, copies } = night;
     const sit = (...argv: string[]) =>
-      sitAt([...argv, '--data-dir', cli.data], {
+      spawnInTerminal([...argv, '--data-dir', cli.data], {
         env: { PATH: process.env['PATH'] ?? '' },
         cwd: cli.folder,
         patienceMs: 60_000,

@@ -2,11 +2,11 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { formatOwnCommand, withDataFolder, withOwnCommands } from '../../electron/cli/own-command.ts';
+import { formatOwnCommand, withDataFolder, rewriteCommandHints } from '../../electron/cli/own-command.ts';
 import { ROOT } from '../../scripts/places.mjs';
 
 it('names our commands in a text as they can be typed in a checkout', () => {
-  const type = (text: string): string => withOwnCommands(text, { env: {}, cwd: join(ROOT, 'docs') });
+  const type = (text: string): string => rewriteCommandHints(text, { env: {}, cwd: join(ROOT, 'docs') });
   expect(type('To see all runs, run: blackstart runs')).toBe('To see all runs, run: npm run -s blackstart -- runs');
   expect(type('For help, run: blackstart --help')).toBe('For help, run: npm run -s blackstart -- --help');
   for (const same of [

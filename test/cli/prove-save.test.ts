@@ -6,7 +6,7 @@ import { DatabaseSync } from 'node:sqlite';
 import { expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
 import { KeptRunbook } from '../../electron/contract/proposed-check.ts';
-import { sitAt } from '../support/at-terminal.ts';
+import { spawnInTerminal } from '../support/at-terminal.ts';
 import { commandFolder } from '../support/command-folder.ts';
 import { isLongRun } from '../support/property-seed.ts';
 
@@ -111,7 +111,7 @@ it('asks at a terminal, and proves the key without writing the secret', async ()
     note: Buffer.concat([nonce, cipher.update('smtp-secret'), cipher.final(), cipher.getAuthTag()]).toString('base64'),
   });
   cli.write('app.key', `${key.toString('hex')}\n`);
-  const person = sitAt(['prove', 'nas {{x}}', '--data-dir', cli.data], {
+  const person = spawnInTerminal(['prove', 'nas {{x}}', '--data-dir', cli.data], {
     cwd: cli.folder,
     env: { PATH: process.env['PATH'] ?? '' },
   });

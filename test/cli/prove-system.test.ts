@@ -5,7 +5,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { answerProblem, splitCommand, targetProblem } from '../../electron/contract/system-answers.ts';
 import { findRoots } from '../../electron/engine/backup/contents/find-roots.ts';
 import { withEntries } from '../../electron/engine/runbooks/authoring/extend-text.ts';
-import { sitAt } from '../support/at-terminal.ts';
+import { spawnInTerminal } from '../support/at-terminal.ts';
 import { commandFolder } from '../support/command-folder.ts';
 
 it('makes a signed system of the parts of an archive, adds a backup to it, and restores it live', async () => {
@@ -17,7 +17,7 @@ it('makes a signed system of the parts of an archive, adds a backup to it, and r
     sqlite3 ../made.db "CREATE TABLE t (a); INSERT INTO t VALUES (7)" .dump > db.sql
     tar -czf ../desk.tar.gz uploads .env db.sql; tar -czf ../pictures.tar.gz media`);
   const prove = (file: string) =>
-    sitAt(['prove', file, '--data-dir', cli.data], {
+    spawnInTerminal(['prove', file, '--data-dir', cli.data], {
       cwd: cli.folder,
       env: { PATH: process.env['PATH'] ?? '' },
       patienceMs: 200_000,

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { afterAll, expect, it } from 'vitest';
-import { sitAt } from '../support/at-terminal.ts';
+import { spawnInTerminal } from '../support/at-terminal.ts';
 import { commandFolder, wikiRunbook, wikiStep } from '../support/command-folder.ts';
 
 const PASSPHRASE = 'four words of a kind';
@@ -37,7 +37,7 @@ it('says how to keep a missing passphrase, and does not send anybody to the back
 });
 
 it('asks a person at the terminal for it, and runs the check again', async () => {
-  const person = sitAt(['ready', runbook, '--data-dir', here.data], {
+  const person = spawnInTerminal(['ready', runbook, '--data-dir', here.data], {
     env: { PATH: process.env['PATH'] ?? '' },
     cwd: here.folder,
   });

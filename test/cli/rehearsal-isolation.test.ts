@@ -9,7 +9,7 @@ import { z } from 'zod';
 import { NOT_ISOLATED } from '../../electron/contract/isolation.ts';
 import { KeptRunbook } from '../../electron/contract/proposed-check.ts';
 import { blackstart } from '../integration/command-line.ts';
-import { sitAt } from '../support/at-terminal.ts';
+import { spawnInTerminal } from '../support/at-terminal.ts';
 import { commandFolder, wikiRunbook, wikiStep } from '../support/command-folder.ts';
 import { startSource } from '../support/postgres.ts';
 import { makeBench } from '../support/probe.ts';
@@ -144,13 +144,13 @@ it.runIf(isLongRun)(
 it.runIf(isLongRun)('asks at a terminal before a rehearsal without isolation, and Enter declines', async () => {
   const cli = laptop({ hasSandbox: false });
   const place = { env: cli.env, cwd: cli.folder };
-  const saving = sitAt(['prove', cli.write('shop.sql', DUMP), '--save', '--data-dir', cli.data], place);
+  const saving = spawnInTerminal(['prove', cli.write('shop.sql', DUMP), '--save', '--data-dir', cli.data], place);
   await saving.at('Rehearse without isolation? [y/N]', '');
   expect(await saving.end()).toMatchObject({
     status: 0,
     shown: expect.stringContaining('The rehearsal was declined.'),
   });
-  const running = sitAt(['run', 'shop-restore', '--mode', 'rehearsal', '--data-dir', cli.data], place);
+  const running = spawnInTerminal(['run', 'shop-restore', '--mode', 'rehearsal', '--data-dir', cli.data], place);
   await running.at('Rehearse without isolation? [y/N]', '');
   expect(await running.end()).toMatchObject({ status: 5, shown: expect.stringContaining('Nothing was started.') });
 });

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { sitAt } from '../support/at-terminal.ts';
+import { spawnInTerminal } from '../support/at-terminal.ts';
 import { commandFolder, wikiRunbook, wikiStep } from '../support/command-folder.ts';
 import { RunAnswer } from '../integration/command-line.ts';
 
@@ -31,7 +31,7 @@ describe('a live recovery in a terminal', () => {
     await run('people', 'enroll', 'Priya Raman', '--role', 'operator', '--passphrase-env', 'PRIYA');
     await run('people', 'enroll', 'Ruth Adeyemi', '--role', 'approver', '--passphrase-env', 'RUTH');
     const env = { PATH: process.env['PATH'] ?? '' };
-    const first = sitAt(['run', book, '--mode', 'live', '--data-dir', data], { env, cwd: folder });
+    const first = spawnInTerminal(['run', book, '--mode', 'live', '--data-dir', data], { env, cwd: folder });
     await first.at('Who is the operator?', 'Priya Raman');
     await first.at('Passphrase of Priya Raman:', 'something else');
     await first.at('Passphrase of Priya Raman:', ENV.PRIYA);
@@ -58,7 +58,7 @@ describe('a live recovery in a terminal', () => {
     expect(left.status).toBe(5);
     expect(left.shown).toMatch(/To continue:\s+npm .*run -s blackstart -- resume \S+ --data-dir/u);
 
-    const second = sitAt(['resume', 'last', '--data-dir', data], { env, cwd: folder });
+    const second = spawnInTerminal(['resume', 'last', '--data-dir', data], { env, cwd: folder });
     await second.at('Passphrase of Priya Raman:', ENV.PRIYA);
     await second.at('Who approves?', '1');
     await second.at('Passphrase of Ruth Adeyemi:', ENV.RUTH);
@@ -80,7 +80,7 @@ describe('a live recovery in a terminal', () => {
     await run('people', 'enroll', 'Priya Raman', '--role', 'operator', '--passphrase-env', 'PRIYA');
     const answers = write('answers.yaml', 'confirmations: { told: { note: By phone } }');
     const given = ['--operator', 'priya-raman', '--acknowledge-unsigned', 'a drill', '--proceed-not-ready', 'a drill'];
-    const typist = sitAt(['run', book, '--mode', 'live', '--data-dir', data, '--answers', answers, ...given], {
+    const typist = spawnInTerminal(['run', book, '--mode', 'live', '--data-dir', data, '--answers', answers, ...given], {
       env: { PATH: process.env['PATH'] ?? '' },
       cwd: folder,
     });
@@ -109,7 +109,7 @@ describe('a runbook with lines in a terminal', () => {
         'pace: lines\n',
       ),
     );
-    const typist = sitAt(['run', book, '--mode', 'rehearsal', '--data-dir', data], {
+    const typist = spawnInTerminal(['run', book, '--mode', 'rehearsal', '--data-dir', data], {
       env: { PATH: process.env['PATH'] ?? '' },
       cwd: folder,
     });

@@ -6,7 +6,7 @@ import { stringify } from 'yaml';
 import { z } from 'zod';
 import { ReadinessReport } from '../../electron/contract/readiness.ts';
 import { RunDocument } from '../../electron/contract/run.ts';
-import { sitAt } from '../support/at-terminal.ts';
+import { spawnInTerminal } from '../support/at-terminal.ts';
 import { type CommandFolder, commandFolder } from '../support/command-folder.ts';
 import { startMariaDbSource } from '../support/mariadb.ts';
 import { isLongRun } from '../support/property-seed.ts';
@@ -144,7 +144,7 @@ describe.runIf(CAN_RUN_SSHD)('a place by SSH', { timeout: 180_000 }, () => {
       { rehearsal: { places: { server: direct(host) } } },
     );
     const env = { PATH: process.env['PATH'] ?? '', HOME: lab.home };
-    const kim = sitAt(['run', 'whole', '--mode', 'rehearsal', ...books(), '--data-dir', cli.data], {
+    const kim = spawnInTerminal(['run', 'whole', '--mode', 'rehearsal', ...books(), '--data-dir', cli.data], {
       env,
       cwd: cli.folder,
     });

@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
-import { tryNight } from '../../electron/engine/console/nightly/try-night.ts';
+import { dryRunSchedule } from '../../electron/engine/console/nightly/try-night.ts';
 import { commandFolder, type CommandFolder } from '../support/command-folder.ts';
 import { nightlyRunbook } from '../support/nightly-runbook.ts';
 
@@ -90,7 +90,7 @@ describe('timer', () => {
   ])('refuses the launcher %s', async (launcher, words) => {
     const host = { env: {}, nodePath: process.execPath, dataDir: cli.data };
     const job = { at: '03:30', argv: [join(home, launcher)], path: '' };
-    await expect(tryNight(host, { system: 'cron', job }, { mail: [] })).rejects.toThrow(words);
+    await expect(dryRunSchedule(host, { system: 'cron', job }, { mail: [] })).rejects.toThrow(words);
   });
 
   it.each([

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { sitAt, type Typist } from '../support/at-terminal.ts';
+import { spawnInTerminal, type TerminalDriver } from '../support/at-terminal.ts';
 import { commandFolder } from '../support/command-folder.ts';
 import { startSource } from '../support/postgres.ts';
 import { makeBench } from '../support/probe.ts';
@@ -11,7 +11,7 @@ import { isLongRun } from '../support/property-seed.ts';
 import { filesWith } from '../support/secret-traces.ts';
 import { CAN_RUN_SSHD, SshLab } from '../support/ssh-host.ts';
 import { runbookText, writeSystem } from '../support/system-folder.ts';
-import { livingWith } from '../support/tool-request.ts';
+import { pidsWithEnv } from '../support/tool-request.ts';
 
 const PASSPHRASE = 'kim opens a terminal';
 const LIVE = ['--mode', 'live', '--outage-at', '5 min ago'];
@@ -27,9 +27,9 @@ async function prepare(places: (folder: string) => object, home?: string, laterS
   await cli.run('people', 'enroll', 'Kim', '--role', 'operator', '--passphrase-env', 'PASSPHRASE');
   const { stderr } = await cli.run('run', 'whole', '--operator', 'Kim', ...LIVE, ...ANYWAY, ...books);
   const id = /^Run (\S+)$/mu.exec(stderr)?.[1] ?? expect.fail(stderr);
-  const resume = async (): Promise<Typist> => {
+  const resume = async (): Promise<TerminalDriver> => {
     const env = { PATH: process.env['PATH'] ?? '', HOME: home ?? cli.folder };
-    const typist = sitAt(['resume', id, ...books, '--data-dir', cli.data], {
+    const typist = spawnInTerminal(['resume', id, ...books, '--data-dir', cli.data], {
       env,
       cwd: cli.folder,
       patienceMs: 60_000,
@@ -46,7 +46,7 @@ async function prepare(places: (folder: string) => object, home?: string, laterS
   return { cli, id, books, resume, report };
 }
 
-async function open(typist: Typist, place: string): Promise<void> {
+async function open(typist: TerminalDriver, place: string): Promise<void> {
   await typist.at('What now?', 'x');
   await typist.at('Where?', place);
   await typist.at('Ctrl-] closes it');
@@ -85,7 +85,7 @@ it.runIf(isLongRun)('gives psql, sqlite3 and a shell, and is unknown after a kil
   await first.at('be1gun', '\u0003');
   await first.at('# ', 'echo status $?');
   await first.at('status 130');
-  const left = (): number[] => livingWith(`BLACKSTART_STEP=${id}/_command/3`);
+  const left = (): number[] => pidsWithEnv(`BLACKSTART_STEP=${id}/_command/3`);
   expect(left()).toHaveLength(1);
   first.kill();
   await first.end();
@@ -124,9 +124,9 @@ it.runIf(isLongRun && CAN_RUN_SSHD)(
     );
     await typist.at('50 200');
     await typist.at(`${host.address} 22`);
-    const left = (): number[] => livingWith(`OWN_MARK=${host.home}`);
+    const left = (): number[] => pidsWithEnv(`OWN_MARK=${host.home}`);
     await expect.poll(left, { timeout: 20_000 }).toHaveLength(1);
-    const daemons = (): number[] => livingWith(`DAEMON_MARK=${host.home}`);
+    const daemons = (): number[] => pidsWithEnv(`DAEMON_MARK=${host.home}`);
     await expect.poll(daemons, { timeout: 20_000 }).toHaveLength(1);
     typist.press(CLOSE_KEY);
     await typist.at('The terminal is closed');

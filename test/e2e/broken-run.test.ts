@@ -9,7 +9,7 @@ import { ROOT } from '../../scripts/places.mjs';
 import {
   driveRun,
   enterUntil,
-  FIRST_DRILL_MANNERS,
+  DEMO_DRIVE_OPTIONS,
   primaryLabel,
   stepHeading,
   typeHere,
@@ -82,7 +82,7 @@ describe('a backup that was damaged', () => {
 
 describe('an engine that is killed', () => {
   it('is missed on the screen, comes back, and the run waits to be resumed', async () => {
-    await driveRun(page, { ...FIRST_DRILL_MANNERS, decide: /Yesterday/u, stopAt: /^Approve/u }, 60_000);
+    await driveRun(page, { ...DEMO_DRIVE_OPTIONS, decide: /Yesterday/u, stopAt: /^Approve/u }, 60_000);
     const heading = await stepHeading(page);
     const [pid] = enginePids(dataDir);
     expect(pid).toBeDefined();

@@ -24,7 +24,7 @@ import {
   PRINT,
   PROVE,
   READ,
-  WAY,
+  WIZARD_STEPS,
 } from '../../renderer/src/screens/escrow/make/texts.ts';
 import { ESCROW_HEAD } from '../../renderer/src/screens/escrow/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
@@ -207,7 +207,7 @@ describe.runIf(isLongRun)('making an escrow', { timeout: 600_000 }, () => {
     await button(CHOOSE_KEY.submit).click();
     await button(COUNT.submit).click();
     expect(await page.getByLabel(PEOPLE.sheet(5)).inputValue()).toBe('Mira Sandoval');
-    await button(WAY.sample).click();
+    await button(WIZARD_STEPS.sample).click();
     await page.locator('iframe').waitFor();
     await takePictures(opened, pictures, '11-sample');
     await button(PRINT.close).click();

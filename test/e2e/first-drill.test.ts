@@ -6,7 +6,7 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { driveRun, enterUntil, FIRST_DRILL_MANNERS, primaryLabel, tabTo } from '../support/drive-console.ts';
+import { driveRun, enterUntil, DEMO_DRIVE_OPTIONS, primaryLabel, tabTo } from '../support/drive-console.ts';
 import { launchConsole, until, type LaunchedConsole } from '../support/electron.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { TEXTS } from '../support/texts.ts';
@@ -51,7 +51,7 @@ describe('the First drill in the window', () => {
     const seen = await driveRun(
       page,
       {
-        ...FIRST_DRILL_MANNERS,
+        ...DEMO_DRIVE_OPTIONS,
         onStep: (heading) => picture(`step-${heading.trim().replace(/\W+/gu, '-').slice(0, 24)}`),
       },
       150_000,

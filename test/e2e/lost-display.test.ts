@@ -9,7 +9,7 @@ import { z } from 'zod';
 import { RecordVerification } from '../../electron/contract/record.ts';
 import { ensureBuilt } from '../../scripts/build.mjs';
 import { ROOT, blackstart, type CommandResult } from '../integration/command-line.ts';
-import { driveRun, enterUntil, FIRST_DRILL_MANNERS, primaryLabel, stepHeading } from '../support/drive-console.ts';
+import { driveRun, enterUntil, DEMO_DRIVE_OPTIONS, primaryLabel, stepHeading } from '../support/drive-console.ts';
 import { launchConsole } from '../support/electron.ts';
 import { startScreen } from '../support/screen.ts';
 import { TEXTS } from '../support/texts.ts';
@@ -59,7 +59,7 @@ it.runIf(process.platform === 'linux')(
     await expect.poll(() => primaryLabel(second.page)).toMatch(/^(?:Resume the run|Confirm)/u);
     expect(await stepHeading(second.page)).toBe(heading);
     // The demo's wrong parameter value must be fixed manually. Its answers file covers the rest.
-    await driveRun(second.page, { ...FIRST_DRILL_MANNERS, stopAt: /^Decide/u }, 90_000);
+    await driveRun(second.page, { ...DEMO_DRIVE_OPTIONS, stopAt: /^Decide/u }, 90_000);
     await second.close();
     await again.stop();
 

@@ -6,10 +6,10 @@ import { CLOSING, OPEN_WORK } from '../../renderer/src/screens/closing/texts.ts'
 import { ENROL } from '../../renderer/src/screens/people/texts.ts';
 import { ABORT, HANDOVER, OUTCOME } from '../../renderer/src/screens/run/dialogs/texts.ts';
 import { CLOCKS, NEXT_ACTION } from '../../renderer/src/screens/run/texts.ts';
-import { CHANGE, COMMAND, READING, STATUS, WAYS } from '../../renderer/src/screens/run/unplanned/texts.ts';
+import { CHANGE, COMMAND, READING, STATUS, STEP_PARAMS } from '../../renderer/src/screens/run/unplanned/texts.ts';
 import { COPIES, OUTAGE, PICKER, START, WARNINGS } from '../../renderer/src/screens/start/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
-import { sitAt } from '../support/at-terminal.ts';
+import { spawnInTerminal } from '../support/at-terminal.ts';
 import { copyOfDay, KIM, prepareDatedCopies } from '../support/dated-copies.ts';
 import { enterUntil, goAnywhere, pressUntil, primaryLabel, tabTo } from '../support/drive-console.ts';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
@@ -259,7 +259,7 @@ async function takeAnotherCopy(opened: LaunchedConsole): Promise<void> {
   const dialog = page.getByRole('dialog');
   await page.getByText('the dump is cut off').first().waitFor();
   await look(opened, 'failed-copy');
-  await press(page, page.getByRole('button', { name: WAYS.otherCopy }));
+  await press(page, page.getByRole('button', { name: STEP_PARAMS.otherCopy }));
   await choose(page, dialog.locator('.copies'), /min\s*Proven/u);
   await write(page, dialog.getByLabel(CHANGE.reason.label), 'The newest copy is cut off');
   await look(opened, 'other-copy');
@@ -345,7 +345,7 @@ PATH=\${PATH#*:} exec psql "$@"
     writeFileSync(join(standIns, 'psql'), hangs, { mode: 0o755 });
     const values = ['--param', `db_port=${port}`, '--param', `copy_of_database=${copies.proven}`];
     const live = ['--mode', 'live', '--operator', NINA.name, '--proceed-not-ready', 'A test', '--json'];
-    const killed = sitAt(['run', 'shop-restore', ...live, ...values, '--data-dir', cli.data], {
+    const killed = spawnInTerminal(['run', 'shop-restore', ...live, ...values, '--data-dir', cli.data], {
       env: { PATH: `${standIns}:${process.env['PATH'] ?? ''}` },
       cwd: cli.folder,
     });

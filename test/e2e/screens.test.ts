@@ -12,7 +12,7 @@ import { ROOT } from '../../scripts/places.mjs';
 import {
   goAnywhere,
   driveRun,
-  FIRST_DRILL_MANNERS,
+  DEMO_DRIVE_OPTIONS,
   enterUntil,
   primaryLabel,
   stepHeading,
@@ -324,7 +324,7 @@ describe('a run', () => {
   });
 
   it('asks for an approval with everything that must be known', async () => {
-    await driveRun(page, { ...FIRST_DRILL_MANNERS, stopAt: /^Approve/u }, 90_000);
+    await driveRun(page, { ...DEMO_DRIVE_OPTIONS, stopAt: /^Approve/u }, 90_000);
     await page.locator('.now-step input[type=password]').waitFor();
     await look('approval');
     expect(await stepHeading(page)).toContain('Let the harbour master agree');
@@ -333,7 +333,7 @@ describe('a run', () => {
   it('does not run two steps while Enter is held', async () => {
     await press(page, page.getByRole('button', { name: LINES.switchPace(true) }));
     await page.getByRole('button', { name: LINES.switchPace(false) }).waitFor();
-    await driveRun(page, { ...FIRST_DRILL_MANNERS, stopAt: /^Run step 11/u }, 60_000);
+    await driveRun(page, { ...DEMO_DRIVE_OPTIONS, stopAt: /^Run step 11/u }, 60_000);
     await look('run-start');
     const key = {
       key: 'Enter',

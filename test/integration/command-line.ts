@@ -15,7 +15,7 @@ export interface CommandResult {
   json(): unknown;
 }
 
-export interface CommandPlace {
+export interface CliEnvironment {
   env: Readonly<Record<string, string>>;
   cwd: string;
   /** Wraps the argv before it is spawned, for example to run under another account. */
@@ -36,7 +36,7 @@ export function toResult(output: Pick<CommandResult, 'status' | 'stdout' | 'stde
   };
 }
 
-export async function blackstart(argv: readonly string[], place: CommandPlace): Promise<CommandResult> {
+export async function blackstart(argv: readonly string[], place: CliEnvironment): Promise<CommandResult> {
   const whole = [BLACKSTART, ...argv];
   const [program = '', ...rest] = place.as?.(whole) ?? whole;
   const child = spawn(program, rest, { cwd: place.cwd, env: { ...place.env }, stdio: ['ignore', 'pipe', 'pipe'] });

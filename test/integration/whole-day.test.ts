@@ -6,7 +6,7 @@ import { renderReport } from '../../electron/engine/reports/run-report/render-re
 import type { Usage } from '../support/day/messages.ts';
 import {
   JUMPS_MS,
-  liveThroughDay,
+  simulateDay,
   MINUTE,
   SLEEP_MS,
   SYSTEMS,
@@ -65,7 +65,7 @@ const stored = (bytes: Buffer) => ({ sha256: hash('sha256', bytes), size: bytes.
 describe.skipIf(!mayMount)('a day with three recoveries, floods, a sleep, a full disk and a clock that jumps', () => {
   let day: DayResult;
   beforeAll(async () => {
-    day = await liveThroughDay(PLAN);
+    day = await simulateDay(PLAN);
     console.log(`MiB after each round: ${day.usage.map(({ bytes }) => (bytes / MIB).toFixed(1)).join(' ')}`);
     expect(day.runs.map(({ report }) => report.identity.state)).toEqual(SYSTEMS.map(() => 'succeeded'));
   }, TIMEOUT_MS);
@@ -163,7 +163,7 @@ describe.skipIf(!mayMount)('a day with three recoveries, floods, a sleep, a full
 describe.skipIf(!mayMount)('control: a day in which somebody keeps what the tools print', () => {
   it('does not stay flat', { timeout: TIMEOUT_MS }, async () => {
     const plan: DayPlan = { ...PLAN, troubles: ['none', 'none'], floodBytes: 8 * MIB, hasLeak: true };
-    const { usage } = await liveThroughDay(plan);
+    const { usage } = await simulateDay(plan);
     expect(findGrowth(usage)).toContainEqual(expect.stringContaining('more bytes'));
   });
 });

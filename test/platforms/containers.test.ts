@@ -7,7 +7,7 @@ import { attempt } from '../../electron/engine/base/platform/attempt.ts';
 import { findProgramPath } from '../../electron/engine/base/tool/find-program.ts';
 import { ensureSystemPackages } from '../../scripts/system-packages.mjs';
 import { BLACKSTART } from '../integration/command-line.ts';
-import { sitAt } from '../support/at-terminal.ts';
+import { spawnInTerminal } from '../support/at-terminal.ts';
 import { errorOf } from '../support/command-folder.ts';
 import { startDocker } from '../support/containers/docker-daemon.ts';
 import {
@@ -220,7 +220,7 @@ describe.runIf(process.getuid?.() === 0).each([
     ];
     const { stderr } = await laptop.run('run', 'whole', '--operator', 'Kim', ...live, ...books);
     const id = /^Run (\S+)$/mu.exec(stderr)?.[1] ?? expect.fail(stderr);
-    const typist = sitAt(['resume', id, ...books, '--data-dir', laptop.data], {
+    const typist = spawnInTerminal(['resume', id, ...books, '--data-dir', laptop.data], {
       env: laptop.env,
       cwd: laptop.folder,
       as: laptop.enter,

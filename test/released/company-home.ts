@@ -5,7 +5,7 @@
 import { execFileSync } from 'node:child_process';
 import { chmodSync, globSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { callCommand, type Said } from '../support/call-command.ts';
+import { callCommand, type CommandOutput } from '../support/call-command.ts';
 import { mongoArchive } from '../support/mongo-dump.ts';
 
 export const COMPANY_HOME = '/tmp/blackstart-released-company';
@@ -18,7 +18,7 @@ const ENV = {
   KIM: 'kim minds the bakery',
 };
 
-export const callCompany = (...argv: string[]): Promise<Said> => callCommand({ env: ENV, cwd: COMPANY_HOME }, ...argv);
+export const callCompany = (...argv: string[]): Promise<CommandOutput> => callCommand({ env: ENV, cwd: COMPANY_HOME }, ...argv);
 
 export const COMPANY_VIEWS: Readonly<Record<string, readonly string[]>> = {
   runs: ['runs'],

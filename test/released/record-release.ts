@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { split } from 'shamir-secret-sharing';
 import { z } from 'zod';
-import { callCommand, type Said } from '../support/call-command.ts';
+import { callCommand, type CommandOutput } from '../support/call-command.ts';
 import { describeCommands } from './describe-commands.ts';
 import { recordQuestions } from './questions.ts';
 import { readGaps, readShown, type Shipped } from './shipped.ts';
@@ -20,7 +20,7 @@ const home = mkdtempSync(join(tmpdir(), 'released-'));
 const kept = process.argv[2] ?? '';
 const data = join(home, 'data');
 
-async function call(expected: number, ...argv: string[]): Promise<Said> {
+async function call(expected: number, ...argv: string[]): Promise<CommandOutput> {
   const said = await callCommand(
     { env: { PATH: process.env['PATH'] ?? '', ...HARBOUR }, cwd: home },
     ...argv,
@@ -31,7 +31,7 @@ async function call(expected: number, ...argv: string[]): Promise<Said> {
     throw new Error(`${argv.join(' ')} ended with ${said.status}:\n${said.stdout}${said.stderr}`);
   return said;
 }
-const good = (...argv: string[]): Promise<Said> => call(0, ...argv);
+const good = (...argv: string[]): Promise<CommandOutput> => call(0, ...argv);
 const put = (name: string, text: string): void => writeFileSync(join(home, name), text);
 
 async function makePeople(): Promise<void> {

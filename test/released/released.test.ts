@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { z } from 'zod';
 import { ROOT } from '../../scripts/places.mjs';
-import { callCommand, type Said } from '../support/call-command.ts';
+import { callCommand, type CommandOutput } from '../support/call-command.ts';
 import { CommandShape, describeCommands } from './describe-commands.ts';
 import { missingIn, readFormerChecks, readGaps, readShown, Shipped } from './shipped.ts';
 import { HARBOUR, VIEWS } from './views.ts';
@@ -31,12 +31,12 @@ describe.each(RELEASES)('release %s', (release) => {
   let home: string;
 
   /** Sets the data folder through the environment, which that release supported. */
-  const call = (...argv: string[]): Promise<Said> =>
+  const call = (...argv: string[]): Promise<CommandOutput> =>
     callCommand(
       { env: { PATH: process.env['PATH'] ?? '', BLACKSTART_DATA: join(home, 'data'), ...HARBOUR }, cwd: home },
       ...argv,
     );
-  const good = async (...argv: string[]): Promise<Said> => {
+  const good = async (...argv: string[]): Promise<CommandOutput> => {
     const said = await call(...argv);
     expect(said.status, `${argv.join(' ')}\n${said.stdout}${said.stderr}`).toBe(0);
     return said;

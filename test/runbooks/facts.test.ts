@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest';
 import { parse as parseYaml } from 'yaml';
 import { z } from 'zod';
 import { ROOT } from '../../scripts/places.mjs';
-import { renderRunbook, type Places } from '../support/rendered-runbook.tsx';
+import { renderRunbook, type RenderedSections } from '../support/rendered-runbook.tsx';
 import { shippedParts, shippedRunbooks } from '../support/shipped-runbooks.ts';
 
 const OneOrMore = z
@@ -33,7 +33,7 @@ const systems = z
   .record(z.enum(['kravn', 'akko', 'kredete', 'ampora', 'veza']), z.record(z.string(), Fact))
   .parse(parseYaml(readFileSync(join(ROOT, 'test/fixtures/facts.yaml'), 'utf8'), { uniqueKeys: true }));
 
-const rendered = new Map<string, Places>(
+const rendered = new Map<string, RenderedSections>(
   [...shippedRunbooks(), ...shippedParts()].map((runbook) => [runbook.front.id, renderRunbook(runbook)]),
 );
 

@@ -13,7 +13,7 @@ import { createDrillCalendar } from '../../electron/engine/console/drill/calenda
 import { linesOfRunbook } from '../../electron/contract/run/lines.ts';
 import { listDueDrills } from '../../electron/engine/console/drill/due-drills.ts';
 import { lintPaths } from '../../electron/engine/runbooks/format/lint.ts';
-import { paperRunSummary } from '../support/paper-drills.ts';
+import { stubRunSummary } from '../support/paper-drills.ts';
 import { plansIn } from '../released/questions.ts';
 import { SHIPPED, shippedParts, shippedRunbooks } from '../support/shipped-runbooks.ts';
 
@@ -226,7 +226,7 @@ describe('the calendar of drills', () => {
 
   it('counts a run of a part for the drill of that part alone', () => {
     const at = '2026-11-25T00:00:00.000Z';
-    const held = paperRunSummary({
+    const held = stubRunSummary({
       runbook: { id: 'veza-restore-test', sha256: 'a'.repeat(64) },
       mode: 'rehearsal',
       state: 'succeeded',

@@ -29,7 +29,7 @@ import { CLOCKS } from '../../renderer/src/screens/run/texts.ts';
 import { ensureElectron } from '../../scripts/electron-runtime.mjs';
 import { checkBundle } from '../../scripts/bundle-manifest.ts';
 import { makePackage } from '../../scripts/package.mjs';
-import { driveRun, FIRST_DRILL_MANNERS } from '../support/drive-console.ts';
+import { driveRun, DEMO_DRIVE_OPTIONS } from '../support/drive-console.ts';
 import { enginePids } from '../support/engine-processes.ts';
 import { openPackagedWindow } from '../support/packaged-window.ts';
 import { startFirstDrill } from '../support/start-run.ts';
@@ -188,7 +188,7 @@ describe('the packaged app', () => {
       'app://blackstart,undefined,undefined',
     );
     expect(isLinux ? enginePids(dataDir).length : 1, 'engines in a utility process').toBe(1);
-    await driveRun(page, FIRST_DRILL_MANNERS, 240_000);
+    await driveRun(page, DEMO_DRIVE_OPTIONS, 240_000);
     expect(await page.locator('.tl .p-failed').count(), 'steps that failed on the way').toBe(1);
     expect(await page.locator('.clock.big').textContent()).toContain(CLOCKS.verdict(true, ''));
   }, 300_000);

@@ -1,9 +1,9 @@
 /** Runs the CLI in a pseudo-terminal, so that a test can read its output and type input. */
 import { spawn } from '@lydell/node-pty';
 import { onTestFinished } from 'vitest';
-import { BLACKSTART, type CommandPlace } from '../integration/command-line.ts';
+import { BLACKSTART, type CliEnvironment } from '../integration/command-line.ts';
 
-export interface Typist {
+export interface TerminalDriver {
   /** Waits for the text to appear after the previous match, then types `answer` and Enter if an answer is given. */
   at(words: string, answer?: string): Promise<void>;
   /** Sends keys without pressing Enter. */
@@ -16,10 +16,10 @@ export interface Typist {
 
 const PATIENCE_MS = 30_000;
 
-export function sitAt(
+export function spawnInTerminal(
   argv: readonly string[],
-  { env, cwd, as = (whole) => whole, patienceMs = PATIENCE_MS }: CommandPlace & { patienceMs?: number },
-): Typist {
+  { env, cwd, as = (whole) => whole, patienceMs = PATIENCE_MS }: CliEnvironment & { patienceMs?: number },
+): TerminalDriver {
   const [program = '', ...rest] = as([BLACKSTART, ...argv]);
   const terminal = spawn(program, rest, { env: { ...env, NO_COLOR: '1' }, cwd, cols: 200, rows: 50 });
   let shown = '';

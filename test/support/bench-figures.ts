@@ -31,7 +31,7 @@ export function benchSize(usual: number): number {
  * Returns whether the baseline program is installed, and prints a notice if it is not.
  * @param where the Debian package that provides it
  */
-export function hasPeer(program: string, where: string): boolean {
+export function hasBaselineTool(program: string, where: string): boolean {
   if (spawnSync(program, ['--version'], { stdio: 'ignore' }).error === undefined) return true;
   say(`${program} is missing, so the mark is not judged. Install it: sudo apt install ${where}`);
   return false;
@@ -64,7 +64,7 @@ export function sayGrowth(unit: string, small: TimeAtSize, large: TimeAtSize): n
 }
 
 /** @param whyNot the reason for missing the goal, if known */
-export function sayMark(mark: string, isReached: boolean, whyNot?: string): void {
+export function printGoal(mark: string, isReached: boolean, whyNot?: string): void {
   say(`mark: ${mark}: ${isReached ? 'reached' : 'MISSED'}`);
   if (!isReached && whyNot !== undefined) say(`why: ${whyNot}`);
 }

@@ -9,7 +9,7 @@ import { findPostgres } from '../../electron/engine/backup/contents/postgres/fin
 import { makeScratchFolder } from '../../electron/engine/backup/contents/postgres/scratch-folder.ts';
 import { startPostgresServer } from '../../electron/engine/backup/contents/postgres/server.ts';
 import { benchSize, makeBenchFolder, say } from './bench-figures.ts';
-import { compareWithPeer, measureProof, runShell, sayAtMost } from './bench-proof.ts';
+import { timeAgainstBaseline, measureProof, runShell, sayAtMost } from './bench-proof.ts';
 import { makeBench } from './probe.ts';
 
 const DEFAULTS = { fsync: 'on', synchronous_commit: 'on', full_page_writes: 'on' };
@@ -85,6 +85,6 @@ export async function compareSixTables(
       run: () => server.shell('createdb copy && zcat shop.sql.gz | psql -Xq -v ON_ERROR_STOP=1 copy'),
       tidy: () => server.shell('dropdb copy'),
     };
-    sayAtMost(mark, await compareWithPeer(peer, () => measureProof(folder, 'shop.sql.gz', rows)));
+    sayAtMost(mark, await timeAgainstBaseline(peer, () => measureProof(folder, 'shop.sql.gz', rows)));
   });
 }

@@ -13,7 +13,7 @@ import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
 import { pack } from 'tar-stream';
 import { tryReadText } from '../../electron/engine/base/files/file-access.ts';
-import { LAUNCHER, median, say, sayMark, secondsOf } from './bench-figures.ts';
+import { LAUNCHER, median, say, printGoal, secondsOf } from './bench-figures.ts';
 
 const ROUNDS = Number(process.env['BENCH_ROUNDS'] ?? '1');
 const RESTIC = { RESTIC_PASSWORD: 'the password of a bench' };
@@ -55,7 +55,7 @@ export async function measureProof(
  * Runs the baseline and the restore test alternately, BENCH_ROUNDS times.
  * @returns the median restore test time as a multiple of the baseline time
  */
-export async function compareWithPeer(
+export async function timeAgainstBaseline(
   peer: { name: string; run(): void; tidy?(): void },
   prove: () => Promise<{ seconds: number; megabytes: number }>,
 ): Promise<{ ratio: number; seconds: number }> {
@@ -73,7 +73,7 @@ export async function compareWithPeer(
 }
 
 export function sayAtMost(most: number, { ratio }: { ratio: number }): void {
-  sayMark(`at most ${most} × (${ratio.toFixed(2)} ×)`, ratio <= most);
+  printGoal(`at most ${most} × (${ratio.toFixed(2)} ×)`, ratio <= most);
 }
 
 /**

@@ -2,7 +2,7 @@
 import { runCommandLine } from '../../electron/cli/program.ts';
 import { requireGoodTexts } from './text-faults.ts';
 
-export interface Said {
+export interface CommandOutput {
   status: number;
   stdout: string;
   stderr: string;
@@ -14,7 +14,7 @@ export interface Caller {
 }
 
 /** Captures what is written to a stream instead of passing it through. */
-function listenTo(stream: NodeJS.WriteStream): { text(): string; stop(): void } {
+function captureStream(stream: NodeJS.WriteStream): { text(): string; stop(): void } {
   const { write } = stream;
   let text = '';
   stream.write = (chunk: string | Uint8Array) => {
@@ -29,8 +29,8 @@ function listenTo(stream: NodeJS.WriteStream): { text(): string; stop(): void } 
   };
 }
 
-export async function callCommand({ env, cwd }: Caller, ...argv: readonly string[]): Promise<Said> {
-  const [out, err] = [listenTo(process.stdout), listenTo(process.stderr)];
+export async function callCommand({ env, cwd }: Caller, ...argv: readonly string[]): Promise<CommandOutput> {
+  const [out, err] = [captureStream(process.stdout), captureStream(process.stderr)];
   try {
     const status = await runCommandLine({
       argv,

@@ -44,7 +44,7 @@ export interface CephUser {
 }
 
 /** Timeout for a single Ceph command. */
-const STILL_MS = 40_000;
+const STALL_TIMEOUT_MS = 40_000;
 
 export async function startCeph(store: CephStore, users: readonly CephUser[]): Promise<void> {
   const { folder, gateway } = store;
@@ -56,7 +56,7 @@ export async function startCeph(store: CephStore, users: readonly CephUser[]): P
       cwd: folder,
       env: cephEnvironment(folder),
       stdio: ['ignore', 'ignore', 'pipe'],
-      timeout: STILL_MS,
+      timeout: STALL_TIMEOUT_MS,
       killSignal: 'SIGKILL',
     });
   run('ceph-authtool', '--create-keyring', 'keyring', '--gen-key', '-n', 'mon.', '--cap', 'mon', 'allow *');

@@ -113,7 +113,7 @@ async function movedOn(page: Page): Promise<() => Promise<boolean>> {
   return async () => (await moment(page)) !== before;
 }
 
-export interface Manners {
+export interface DriveRunOptions {
   /** Matches the label of the option to select in a decision. Defaults to the first option. */
   decide?: RegExp;
   /** Passphrase of the only person who can approve. */
@@ -127,7 +127,7 @@ export interface Manners {
 }
 
 /** Answers every prompt until the run ends, and returns the step headings that were shown. */
-export async function driveRun(page: Page, manners: Manners, timeout: number): Promise<string[]> {
+export async function driveRun(page: Page, manners: DriveRunOptions, timeout: number): Promise<string[]> {
   const seen: string[] = [];
   const deadline = Date.now() + timeout;
   while (Date.now() < deadline) {
@@ -149,7 +149,7 @@ export async function driveRun(page: Page, manners: Manners, timeout: number): P
   );
 }
 
-async function act(page: Page, label: string | null, manners: Manners): Promise<void> {
+async function act(page: Page, label: string | null, manners: DriveRunOptions): Promise<void> {
   if (label === null) {
     await vi.waitUntil(async () => (await primaryLabel(page)) !== null, WAIT);
     return;
@@ -174,7 +174,7 @@ async function changeValue(page: Page, value: string): Promise<void> {
 }
 
 /** Options that complete the demo the way a user would. */
-export const FIRST_DRILL_MANNERS = { passphrase: 'light the north quay', decide: /Tonight/u, mend: 'backup' };
+export const DEMO_DRIVE_OPTIONS = { passphrase: 'light the north quay', decide: /Tonight/u, mend: 'backup' };
 
 async function tickAll(page: Page): Promise<void> {
   const boxes = page.locator('.ask input[type=checkbox]');

@@ -54,7 +54,7 @@ export function flippedShare(share: string, to: string, at = 3): string {
 }
 
 /** Returns the encodings of a key that must never appear in any output. */
-export function spellingsOf(key: string): string[] {
+export function keyEncodingsOf(key: string): string[] {
   const bytes = Buffer.from(key);
   return [
     key,

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { closeSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fixtureProgram, livingWith } from './tool-request.ts';
+import { fixtureProgram, pidsWithEnv } from './tool-request.ts';
 import { testProgram, type TestProgram } from './test-programs.ts';
 
 /** The keyring tests can only run if these programs are installed. */
@@ -35,7 +35,7 @@ export interface KeyringSession {
 }
 
 /** A session normally takes a second, but one that waits for a daemon would hang forever. */
-const STILL_MS = 60_000;
+const STALL_TIMEOUT_MS = 60_000;
 
 export function keyringSession(): KeyringSession {
   const home = mkdtempSync(join(tmpdir(), 'keyring-'));
@@ -56,7 +56,7 @@ export function keyringSession(): KeyringSession {
       execFileSync('/usr/bin/dbus-run-session', [...config, '--', 'sh', '-c', `${BEFORE[state]} "$0" "$@"`, ...argv], {
         env,
         stdio: ['ignore', out, 'ignore'],
-        timeout: STILL_MS,
+        timeout: STALL_TIMEOUT_MS,
         killSignal: 'SIGKILL',
       });
     } finally {
@@ -81,7 +81,7 @@ export function keyringSession(): KeyringSession {
 
 /** A daemon never exits on its own if its bus shut down before it connected. */
 function endDaemons(home: string): void {
-  for (const pid of livingWith(`HOME=${home}`)) {
+  for (const pid of pidsWithEnv(`HOME=${home}`)) {
     try {
       process.kill(pid, 'SIGKILL');
     } catch {

@@ -87,7 +87,7 @@ export function kitFiles(dataDir: string): Record<string, string> {
   );
 }
 
-export function besideTheKit(dataDir: string): number {
+export function countStrayKitEntries(dataDir: string): number {
   return readdirSync(kitsFolder(dataDir)).length - 2; // Exclude the kit and its symlink.
 }
 

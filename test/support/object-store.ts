@@ -40,7 +40,7 @@ export interface ObjectStore {
  * A startup that stalls this long will never finish: either a port was taken in the meantime, or the monitor collided
  * with another store's.
  */
-const STILL_MS = 40_000;
+const STALL_TIMEOUT_MS = 40_000;
 const STARTS = 3;
 
 /** Starts the store, and retries with different ports if startup stalls. */
@@ -134,7 +134,7 @@ async function startOnce(): Promise<ObjectStore> {
 
 /** Polls the gateway, because it does not signal when it is ready. */
 async function answers(url: string, folder: string): Promise<void> {
-  for (const deadline = Date.now() + STILL_MS; ; await pause(100)) {
+  for (const deadline = Date.now() + STALL_TIMEOUT_MS; ; await pause(100)) {
     try {
       if ((await fetch(url)).ok) return;
     } catch {
@@ -170,7 +170,7 @@ function portOf(server: Server): number {
   return z.object({ port: z.number() }).parse(server.address()).port;
 }
 
-export interface BreakingLine {
+export interface FaultyProxy {
   endpoint: string;
   /** Returns the number of connections so far. */
   connections(): number;
@@ -182,7 +182,7 @@ export interface BreakingLine {
 }
 
 /** Starts a TCP proxy to the store that can drop connections and corrupt responses. */
-export async function breakingLine(port: number): Promise<BreakingLine> {
+export async function startFaultyProxy(port: number): Promise<FaultyProxy> {
   let [limit, count] = [Infinity, 0];
   let spoilt: Buffer | null = null;
   const open = new Set<Socket>();

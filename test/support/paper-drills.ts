@@ -5,7 +5,7 @@ import type { RunSummary } from '../../electron/contract/run/summary.ts';
 
 const SHA = 'a'.repeat(64);
 
-export function paperRunbook(id: string, front: Partial<FrontMatter>): Runbook {
+export function stubRunbook(id: string, front: Partial<FrontMatter>): Runbook {
   return {
     path: `/${id}.runbook.md`,
     sha256: SHA,
@@ -32,7 +32,7 @@ export function paperRunbook(id: string, front: Partial<FrontMatter>): Runbook {
 }
 
 /** Returns the summary of a successful rehearsal with no measurements. */
-export function paperRunSummary(part: Partial<RunSummary>): RunSummary {
+export function stubRunSummary(part: Partial<RunSummary>): RunSummary {
   return {
     id: 'r',
     runbook: { id: 'a', sha256: SHA },

@@ -22,7 +22,7 @@ import type { CommandDecision } from '../../electron/contract/run/command-decisi
 export const KIM: Actor = { id: 'kim', name: 'Kim' };
 const BLOB = { sha256: 'e'.repeat(64), size: 0 };
 
-export interface PaperRun {
+export interface SimulatedRun {
   runState: RunState;
   /** All events so far. */
   events: RunEventBody[];
@@ -40,7 +40,7 @@ export interface PaperRun {
   wall: number;
 }
 
-export interface PaperOptions {
+export interface SimulatedRunOptions {
   mode?: Mode;
   pace?: 'step' | 'auto';
   front?: Record<string, unknown>;
@@ -53,7 +53,7 @@ export interface PaperOptions {
   params?: Record<string, string>;
 }
 
-export function paperRun(blocks: readonly unknown[], options: PaperOptions = {}): PaperRun {
+export function simulatedRun(blocks: readonly unknown[], options: SimulatedRunOptions = {}): SimulatedRun {
   const parsed = blocks.map((block): StepBlock => StepSchema.parse(block));
   const snapshot = RunSnapshot.parse({
     format: 1,
@@ -82,7 +82,7 @@ export function paperRun(blocks: readonly unknown[], options: PaperOptions = {})
       run_dir: '/run',
     },
   };
-  const run: PaperRun = {
+  const run: SimulatedRun = {
     runState: createRunState('paper-1', planRun(snapshot), stamped(created, 1, begun)),
     events: [created],
     wall: begun,
@@ -172,7 +172,7 @@ function stamped<T extends RunEventBody>(
   return event;
 }
 
-function runbookOf(blocks: readonly StepBlock[], options: PaperOptions): unknown {
+function runbookOf(blocks: readonly StepBlock[], options: SimulatedRunOptions): unknown {
   const steps = blocks.map((block, index) => ({
     id: block.id,
     title: block.id,

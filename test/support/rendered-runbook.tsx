@@ -11,9 +11,9 @@ import { parse as parseYaml } from 'yaml';
 import { Contacts, type Audience, type Runbook, type Step } from '../../electron/contract/runbook.ts';
 import { Prose } from '../../renderer/src/components/Prose.tsx';
 
-export type Places = ReadonlyMap<string, string>;
+export type RenderedSections = ReadonlyMap<string, string>;
 
-export function renderRunbook(runbook: Runbook): Places {
+export function renderRunbook(runbook: Runbook): RenderedSections {
   const beside = dirname(runbook.path);
   return new Map([
     ['front', fieldLines(runbook.front)],

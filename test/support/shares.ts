@@ -73,7 +73,7 @@ export const horcruxParts = (): Buffer[] =>
   [1, 2, 3, 4, 5].map((index) => horcruxFixture(`vault-key_${index}_of_5.horcrux`));
 
 /** Returns a Vault share that still parses but has different content. */
-export function anotherContent(share: Uint8Array): Buffer {
+export function corruptVaultShare(share: Uint8Array): Buffer {
   return Buffer.from(`${flipped(Buffer.from(Buffer.from(share).toString(), 'base64'), 8).toString('base64')}\n`);
 }
 

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { vi } from 'vitest';
 import { z } from 'zod';
 import { attempt } from '../../electron/engine/base/platform/attempt.ts';
-import { livingWith } from './tool-request.ts';
+import { pidsWithEnv } from './tool-request.ts';
 
 const SSHD = '/usr/sbin/sshd';
 export const CAN_RUN_SSHD = process.getuid?.() === 0 && existsSync(SSHD);
@@ -150,7 +150,7 @@ export class SshLab {
 
   close(): void {
     for (const server of this.#servers) server.close();
-    for (const pid of livingWith(this.#mark)) attempt(() => process.kill(pid, 'SIGKILL'));
+    for (const pid of pidsWithEnv(this.#mark)) attempt(() => process.kill(pid, 'SIGKILL'));
     rmSync(this.folder, { recursive: true, force: true });
   }
 }

@@ -32,7 +32,7 @@ export function memorySink(): MemorySink {
  * The engine spawns tools directly until its spawner process is ready, and through the spawner after that. Both must
  * behave the same.
  */
-export const WAYS: readonly (readonly [string, { node?: string }])[] = [
+export const SPAWN_MODES: readonly (readonly [string, { node?: string }])[] = [
   ['as a child of the engine', {}],
   ['as a child of the spawner', { node: process.execPath }],
 ];
@@ -66,12 +66,12 @@ export function fixtureProgram(name: string): string {
 }
 
 /** Returns the running processes that have the marker in their environment, without using any engine code. */
-export function livingWithMarker(marker: string): number[] {
-  return livingWith(`BLACKSTART_STEP=${marker}`);
+export function pidsWithMarker(marker: string): number[] {
+  return pidsWithEnv(`BLACKSTART_STEP=${marker}`);
 }
 
 /** Returns the running processes that have this `NAME=value` in their environment. */
-export function livingWith(setting: string): number[] {
+export function pidsWithEnv(setting: string): number[] {
   return readdirSync('/proc')
     .filter((name) => /^\d+$/u.test(name))
     .map(Number)

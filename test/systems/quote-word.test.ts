@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
-import { quoteWord } from '../../electron/cli/own-command.ts';
+import { quoteArgument } from '../../electron/cli/own-command.ts';
 
 const WORDS = [
   ['--data-dir=/a/b', '--data-dir=/a/b', '--data-dir=/a/b'],
@@ -13,12 +13,12 @@ const WORDS = [
 ] as const;
 
 it.each(WORDS)('%s is quoted for the shell of each system', (word, posix, cmd) => {
-  expect([quoteWord(word, 'linux'), quoteWord(word, 'darwin'), quoteWord(word, 'win32')]).toEqual([posix, posix, cmd]);
+  expect([quoteArgument(word, 'linux'), quoteArgument(word, 'darwin'), quoteArgument(word, 'win32')]).toEqual([posix, posix, cmd]);
 });
 
 it('the shell of this system passes the words on unchanged', () => {
   const words = WORDS.map(([word]) => word);
   const argv = [process.execPath, '-p', 'JSON.stringify(process.argv.slice(1))', '--', ...words];
-  const line = argv.map((word) => quoteWord(word, process.platform)).join(' ');
+  const line = argv.map((word) => quoteArgument(word, process.platform)).join(' ');
   expect(JSON.parse(spawnSync(line, { shell: true, encoding: 'utf8' }).stdout)).toEqual(words);
 });

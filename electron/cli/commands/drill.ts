@@ -15,7 +15,7 @@ import type { Session } from '../session.ts';
 import { drillPrintCommand } from './drill-print.ts';
 import { drillScoreCommand } from './drill-score.ts';
 import { CliCommand } from '../cli-command.ts';
-import { DAY_MS } from '../../contract/wording.ts';
+import { DAY_MS , pluralize } from '../../contract/wording.ts';
 import { wholeNumber } from '../option-values.ts';
 
 export function drillCommand(): CliCommand {
@@ -120,7 +120,7 @@ function dueCommand(): CliCommand {
       });
       for (const drill of due)
         terminal.line(
-          `${drill.at.slice(0, 10)}  ${drill.overdue_days > 0 ? terminal.paint('red', `${drill.overdue_days} days overdue`) : 'not yet due'}  ${drill.runbook}: ${drill.title}`,
+          `${drill.at.slice(0, 10)}  ${drill.overdue_days > 0 ? terminal.paint('red', `${pluralize(drill.overdue_days, 'day', 'days')} overdue`) : 'not yet due'}  ${drill.runbook}: ${drill.title}`,
         );
       for (const note of emulationNotes(due)) terminal.line(note);
       return due.some(({ overdue_days }) => overdue_days > 0) ? EXIT.bad : EXIT.good;
@@ -156,7 +156,7 @@ function scheduleCommand(): CliCommand {
       });
       for (const { at, drill } of dates)
         terminal.line(
-          `${at.slice(0, 10)}  ${drill.kind.padEnd(12)}  ${drill.runbook}: ${drill.title}${Date.parse(at) < now ? terminal.paint('red', `  ${drill.overdue_days} days overdue`) : ''}`,
+          `${at.slice(0, 10)}  ${drill.kind.padEnd(12)}  ${drill.runbook}: ${drill.title}${Date.parse(at) < now ? terminal.paint('red', `  ${pluralize(drill.overdue_days, 'day', 'days')} overdue`) : ''}`,
         );
       for (const drill of after_events)
         terminal.line(`after ${drill.after}  ${drill.kind}  ${drill.runbook}: ${drill.title}`);

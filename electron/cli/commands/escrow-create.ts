@@ -7,14 +7,14 @@ import {
   NEW_KEY_ADVICE,
   NewKeyKind,
   OLD_SHEETS_STILL_WORK,
-  WHAT_KEEPS_SHEETS,
+  SHEET_RETENTION_WARNINGS,
 } from '../../contract/escrow-sheets.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
 import { pluralize } from '../../contract/wording.ts';
 import { withDiskErrors, writeSecretDurably } from '../../engine/base/files/durable-file.ts';
 import { isFolder } from '../../engine/base/files/file-access.ts';
 import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
-import { chooseEscrowKey, type ChosenKey, requireKeyPlace } from '../../engine/console/tasks/choose-escrow-key.ts';
+import { chooseEscrowKey, type ChosenKey, requireKeyForAction } from '../../engine/console/tasks/choose-escrow-key.ts';
 import { draftEscrow, type EscrowDraft } from '../../engine/console/tasks/escrow-draft.ts';
 import { SheetReadBack } from '../../engine/escrow/register/read-back.ts';
 import { requireSplitProgram } from '../../engine/escrow/sheet/split-key.ts';
@@ -23,10 +23,10 @@ import {
   askKeyId,
   askKeySource,
   askPeople,
-  askSheetsPlace,
+  askSheetDestination,
   type CreateOptions,
-  type SheetsPlace,
-  sheetsPlaceOf,
+  type SheetDestination,
+  sheetDestinationOf,
 } from '../ask-escrow.ts';
 import { untilAccepted } from '../ask-line.ts';
 import { CliCommand } from '../cli-command.ts';
@@ -68,8 +68,8 @@ export function escrowCreateCommand(): CliCommand {
 }
 
 async function create(session: Session, options: CreateOptions): Promise<ExitStatus> {
-  requireFittingOptions(session, options);
-  const givenPlace = sheetsPlaceOf(session, options);
+  validateOptions(session, options);
+  const givenPlace = sheetDestinationOf(session, options);
   const folder = await session.signing();
   const { host } = folder.escrow;
   const { terminal } = session;
@@ -86,10 +86,10 @@ async function create(session: Session, options: CreateOptions): Promise<ExitSta
     const files =
       givenPlace === null
         ? await untilAccepted(session, async () =>
-            putOut(session, draft, await askSheetsPlace(session, host, chosen.key)),
+            outputSheets(session, draft, await askSheetDestination(session, host, chosen.key)),
           )
-        : putOut(session, draft, givenPlace);
-    if (givenPlace !== null) terminal.progress(WHAT_KEEPS_SHEETS['folder' in givenPlace ? 'folder' : 'printer']);
+        : outputSheets(session, draft, givenPlace);
+    if (givenPlace !== null) terminal.progress(SHEET_RETENTION_WARNINGS['folder' in givenPlace ? 'folder' : 'printer']);
     const { key, version, generation, threshold, total } = await draft.enroll();
     handOverNewKey(session, chosen, options.newKeyFile);
     if (chosen.as === 'reshare') terminal.line(`${terminal.paint('amber', '!')} ${OLD_SHEETS_STILL_WORK}`);
@@ -120,7 +120,7 @@ async function finish(session: Session, readBack: SheetReadBack, made: object): 
   return EXIT.good;
 }
 
-function requireFittingOptions({ terminal, path }: Session, options: CreateOptions): void {
+function validateOptions({ terminal, path }: Session, options: CreateOptions): void {
   const { secretFile, generate, shares, printer, folder, reshare: again, rotate, newKeyFile } = options;
   const groups = [
     { '--secret-file': secretFile, '--generate': generate, '--shares': shares },
@@ -159,11 +159,11 @@ function requireFittingOptions({ terminal, path }: Session, options: CreateOptio
 async function chooseKey(session: Session, folder: DataFolder, options: CreateOptions): Promise<ChosenKey> {
   const as = options.reshare === true ? 'reshare' : options.rotate === true ? 'rotate' : 'new';
   let { key } = options;
-  if (key !== undefined) requireKeyPlace(folder.escrow.host, { key, as });
+  if (key !== undefined) requireKeyForAction(folder.escrow.host, { key, as });
   const once = async (): Promise<ChosenKey> => {
     const backups = await askBackups(session, options, as !== 'new');
     const id = key ?? (await askKeyId(session, backups));
-    const before = requireKeyPlace(folder.escrow.host, { key: id, as });
+    const before = requireKeyForAction(folder.escrow.host, { key: id, as });
     key = id;
     const from = await askKeySource(session, options, before);
     return chooseEscrowKey(folder, { key: id, title: options.title, as, from, backups, isUnused: options.unusedKey });
@@ -174,7 +174,7 @@ async function chooseKey(session: Session, folder: DataFolder, options: CreateOp
 }
 
 /** Prints or saves the share sheets, and returns the paths of any files written. */
-function putOut({ terminal }: Session, draft: EscrowDraft, place: SheetsPlace): string[] {
+function outputSheets({ terminal }: Session, draft: EscrowDraft, place: SheetDestination): string[] {
   const { people, threshold } = draft.plan;
   const files = 'folder' in place ? draft.writePages(place.folder) : [];
   if ('printer' in place) draft.print(place.printer);

@@ -7,7 +7,7 @@ import {
   PAPER_ANSWERS,
   type PaperAlone,
 } from '../../contract/paper-alone.ts';
-import { sayWhereKept, viewPaperAlone } from '../../engine/console/tasks/paper-alone.ts';
+import { setSecretLocation, viewPaperAlone } from '../../engine/console/tasks/paper-alone.ts';
 import { CliCommand } from '../cli-command.ts';
 import { actorName } from '../escrow-input.ts';
 import { BY_OPTION, parseValue } from '../option-values.ts';
@@ -44,7 +44,7 @@ export function escrowKeptCommand(): CliCommand {
         options[flag].map((name) => ({ kind, name: parseValue(Keeper.shape.name, `--${flag}`, name) })),
       );
       const folder = session.writer();
-      sayWhereKept(folder, { system, secret, kept, by: actorName(options.by) });
+      setSecretLocation(folder, { system, secret, kept, by: actorName(options.by) });
       const view = onlyOfSystem(viewPaperAlone(folder, folder.options.clock.now()), system);
       session.terminal.document({ system, secret, kept, paper_alone: view });
       printPaperAlone(session, view);

@@ -9,7 +9,7 @@ import {
 } from '../../contract/escrow.ts';
 import { commitmentToWords } from '../../engine/escrow/quorum/ask-quorum.ts';
 import { combineKeyToFile } from '../../engine/escrow/register/combine.ts';
-import { requireEnrolable } from '../../engine/escrow/register/enroll.ts';
+import { requireEnrollable } from '../../engine/escrow/register/enroll.ts';
 import { actorName, passphraseFromVariable, readKeyInput, readOrTypeShares, readShareInputs } from '../escrow-input.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
 import type { Session } from '../session.ts';
@@ -155,7 +155,7 @@ async function enrollTyped(session: Session, request: Asked): Promise<FinishedEn
   const { io, terminal } = session;
   const { scheme, threshold = 0 } = request;
   const { host } = session.writer().escrow;
-  requireEnrolable(host, request); // Fail before the user starts typing.
+  requireEnrollable(host, request); // Fail before the user starts typing.
   if (request.backups !== undefined) await requireBackups(host, request.backups);
   let entries = await typeEntries(io, scheme, request.total);
   const backups = request.backups ?? (await offerBackup(session, scheme, threshold, entries.length));

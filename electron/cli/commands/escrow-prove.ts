@@ -5,7 +5,7 @@ import { KeyFormat } from '../../contract/escrow.ts';
 import { detectKeyFormat } from '../../engine/escrow/key/recognise-format.ts';
 import { proveKey } from '../../engine/escrow/quorum/ask-quorum.ts';
 import { loadSampleTrial, toSampleProof, type SampleTrial } from '../../engine/escrow/register/trials.ts';
-import { toPlainUtf8, passphraseSpellings, normalizeSecret } from '../../engine/base/files/typed-secret.ts';
+import { toPlainUtf8, passphraseVariants, normalizeSecret } from '../../engine/base/files/typed-secret.ts';
 import { readKnownAnswers, passphraseFromVariable, readKeyInput } from '../escrow-input.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
 import type { Session } from '../session.ts';
@@ -41,7 +41,7 @@ export function escrowProveCommand(): CliCommand {
       const trials = readKnownAnswers(session, knownAnswer);
       const bytes = await readKeyInput(session, secretFile);
       const passphrase = passphraseFromVariable(session, passphraseEnv);
-      const proofs = await proveWhole(session, { bytes, format, passphrase }, trials);
+      const proofs = await testUnsplitKey(session, { bytes, format, passphrase }, trials);
       const ok = opensAll(proofs);
       session.terminal.document({ ok, level: ok ? 'L4' : null, proofs });
       for (const { name, verdict, strength, detail } of proofs)
@@ -62,7 +62,7 @@ interface KeyFile {
  * Returns the results of the first interpretation of the key that decrypts every sample. If none does, returns the
  * results of the first one tried.
  */
-async function proveWhole({ folderOptions }: Session, key: KeyFile, trials: readonly SampleTrial[]) {
+async function testUnsplitKey({ folderOptions }: Session, key: KeyFile, trials: readonly SampleTrial[]) {
   const ready = trials.map(loadSampleTrial);
   const locked = key.passphrase === undefined ? {} : { passphrase: key.passphrase };
   const attempt = async ({ format, bytes }: { format: KeyFormat; bytes: Uint8Array }) => {
@@ -81,7 +81,7 @@ async function proveWhole({ folderOptions }: Session, key: KeyFile, trials: read
     });
   };
   try {
-    const [way, ...others] = waysToRead(key);
+    const [way, ...others] = keyInterpretations(key);
     const first = await attempt(way);
     if (opensAll(first)) return first;
     for (const other of others) {
@@ -103,7 +103,7 @@ function opensAll(proofs: readonly { verdict: string }[]): boolean {
  * Detects the format from the content. Raw keys are tried as typed text first and then byte for byte, because a binary
  * key may end in a newline.
  */
-function waysToRead({
+function keyInterpretations({
   bytes,
   format,
 }: KeyFile): [{ format: KeyFormat; bytes: Uint8Array }, ...{ format: KeyFormat; bytes: Uint8Array }[]] {
@@ -111,7 +111,7 @@ function waysToRead({
   if (shape !== 'raw') return [{ format: shape, bytes }];
   return [
     { format: shape, bytes: normalizeSecret(bytes) },
-    ...passphraseSpellings(bytes, null)
+    ...passphraseVariants(bytes, null)
       .map((spelling) => ({ format: shape, bytes: spelling }))
       .filter((way) => !way.bytes.equals(normalizeSecret(bytes))),
   ];

@@ -11,7 +11,7 @@ import { requireKey } from '../../engine/escrow/register/register.ts';
 import { CliCommand } from '../cli-command.ts';
 import { actorName } from '../escrow-input.ts';
 import { BY_OPTION } from '../option-values.ts';
-import { sourceOf, type SourceOptions, withPlaceOptions } from '../prove/open-backup.ts';
+import { sourceOf, type SourceOptions, withLocationOptions } from '../prove/open-backup.ts';
 import type { Session } from '../session.ts';
 
 interface SetOptions extends SourceOptions {
@@ -35,7 +35,7 @@ export function escrowSetCommand(): CliCommand {
     .option('--backups <place>', 'file, pattern, folder, repository, or s3:// or sftp:// URL, as for "prove"')
     .option('--set <id>', 'backup set ID; default: derived from the backup location')
     .option('--title <text>', 'display name of the backup set');
-  return withPlaceOptions(command)
+  return withLocationOptions(command)
     .option('--known-answer <file>', 'YAML file that describes the encryption, if Blackstart does not detect it')
     .option('--samples <pattern>', 'alias for --backups')
     .option('--oldest <file>', 'oldest backup; default: the oldest in the backup location')

@@ -36,8 +36,8 @@ export function escrowVerifyShareCommand(): CliCommand {
     .example('blackstart escrow verify-share --key ampora-master --share - < my.share')
     .handle((session, options: ShareOptions) =>
       options.commitments === undefined
-        ? verifyHere(session, options)
-        : verifyAlone(session, options, options.commitments),
+        ? verifyAgainstRegister(session, options)
+        : verifyAgainstHashFile(session, options, options.commitments),
     );
 }
 
@@ -47,7 +47,7 @@ async function inputsFor(session: Session, named: readonly string[], scheme: Sha
   return joinPages(shares);
 }
 
-async function verifyHere(session: Session, { key, share }: ShareOptions): Promise<ExitStatus> {
+async function verifyAgainstRegister(session: Session, { key, share }: ShareOptions): Promise<ExitStatus> {
   if (key === undefined)
     throw new EngineError('usage', '--key is required.', {
       hint: 'Add --key ID, or provide the public hashes with --commitments FILE.',
@@ -72,7 +72,7 @@ async function verifyHere(session: Session, { key, share }: ShareOptions): Promi
 }
 
 /** Verifies against an exported public hash file only. Nothing is recorded. */
-async function verifyAlone(session: Session, { key, share, trust }: ShareOptions, named: string): Promise<ExitStatus> {
+async function verifyAgainstHashFile(session: Session, { key, share, trust }: ShareOptions, named: string): Promise<ExitStatus> {
   const { file, signers } = readCommitments(
     session.read(named, SIZE_LIMITS.text),
     trust.map((text) => parseVerifier(readVerifierKey(session, text))),

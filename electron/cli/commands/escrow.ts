@@ -16,7 +16,7 @@ import {
   escrowRecordCommand,
   escrowSignCommand,
   escrowStatusCommand,
-} from './escrow-paper.ts';
+} from './escrow-documents.ts';
 import { escrowVerifyCommand } from './escrow-verify.ts';
 import { escrowVerifyShareCommand } from './escrow-verify-share.ts';
 import { escrowProveCommand } from './escrow-prove.ts';

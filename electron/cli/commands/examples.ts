@@ -2,7 +2,7 @@ import { areExamplesHidden, setExamplesHidden } from '../../engine/runbooks/form
 import { CliCommand } from '../cli-command.ts';
 import type { Session } from '../session.ts';
 
-const PLACES = 'systems, readiness, service status, incidents, action items, exercises, the call tree and the kit';
+const AFFECTED_VIEWS = 'systems, readiness, service status, incidents, action items, exercises, the call tree and the kit';
 
 export function examplesCommand(): CliCommand {
   return new CliCommand('examples')
@@ -13,8 +13,8 @@ export function examplesCommand(): CliCommand {
         .example('blackstart examples status')
         .handle(printSwitch),
     )
-    .addCommand(switchCommand('hide', `exclude the examples from ${PLACES}`))
-    .addCommand(switchCommand('show', `include the examples in ${PLACES}`));
+    .addCommand(switchCommand('hide', `exclude the examples from ${AFFECTED_VIEWS}`))
+    .addCommand(switchCommand('show', `include the examples in ${AFFECTED_VIEWS}`));
 }
 
 function switchCommand(name: 'hide' | 'show', description: string): CliCommand {
@@ -32,7 +32,7 @@ function printSwitch({ terminal, dataDir }: Session): void {
   terminal.document({ hidden });
   terminal.line(
     hidden
-      ? `The examples are excluded from ${PLACES}. You can still run them.`
-      : `The examples are included in ${PLACES}.`,
+      ? `The examples are excluded from ${AFFECTED_VIEWS}. You can still run them.`
+      : `The examples are included in ${AFFECTED_VIEWS}.`,
   );
 }

@@ -200,7 +200,7 @@ function printIncident(terminal: Terminal, incident: IncidentView): void {
     );
 }
 
-const LOOKS: Readonly<Record<IncidentMember['state'], { sign: string; colour: Colour; word: string }>> = {
+const STATE_STYLES: Readonly<Record<IncidentMember['state'], { sign: string; colour: Colour; word: string }>> = {
   recovered: { sign: '●', colour: 'green', word: 'recovered' },
   open: { sign: '▶', colour: 'blue', word: 'in progress' },
   ready: { sign: '○', colour: 'amber', word: 'ready' },
@@ -212,7 +212,7 @@ function memberLine(
   terminal: Terminal,
   { system, runbook, state, lacking, achieved_s, met, target_s, forecast_at, run }: IncidentMember,
 ): string {
-  const { sign, colour, word } = LOOKS[state];
+  const { sign, colour, word } = STATE_STYLES[state];
   const target =
     target_s === null ? '' : `, RTO ${formatDuration(target_s)}${met === null ? '' : met ? ' met' : ' missed'}`;
   const when =

@@ -14,7 +14,7 @@ import {
   updateProgram,
   type ProgramChange,
 } from '../../engine/console/installation/change-program.ts';
-import { findWindowPlace, findWindowProblem } from '../../engine/console/installation/find-window.ts';
+import { findWindowContext, findWindowProblem } from '../../engine/console/installation/find-window.ts';
 import {
   packPeople,
   packProgram,
@@ -44,7 +44,7 @@ export function changeProgram(
     throw new EngineError('refused', 'A kit cannot change the version of Blackstart in a git checkout.', {
       hint: 'Use git to change the version, or install Blackstart from a package.',
     });
-  const { programsDir } = findWindowPlace(io.env);
+  const { programsDir } = findWindowContext(io.env);
   const change = {
     journal: session.writer().journal,
     dataDir,
@@ -65,7 +65,7 @@ export function kitPackCommand(): CliCommand {
     .example('blackstart kit pack /media/usb/kit')
     .handle(async (session, named: string, options: { program: boolean }) => {
       const { terminal, io, dataDir } = session;
-      const [folder, place] = [session.path(named), findWindowPlace(io.env)];
+      const [folder, place] = [session.path(named), findWindowContext(io.env)];
       const { journal, added } = session.writer();
       try {
         mkdirSync(folder, { recursive: true });
@@ -109,7 +109,7 @@ export function kitProgramCommand(): CliCommand {
     .handle((session) => {
       const { terminal, io, dataDir } = session;
       const program = runningProgram(session);
-      const earlier = earlierPrograms(findWindowPlace(io.env).programsDir, program).at(-1) ?? null;
+      const earlier = earlierPrograms(findWindowContext(io.env).programsDir, program).at(-1) ?? null;
       terminal.document({ program, earlier, event_types: listEventTypes() });
       terminal.line(`Active version: Blackstart ${program.version} (${program.root})`);
       if (earlier !== null) terminal.line(`To roll back to ${earlier.version}, run: blackstart kit rollback REASON`);

@@ -51,12 +51,12 @@ export function kitSignCommand(): CliCommand {
       );
       const { name, vkey } = signer;
       session.terminal.document({ kit: summariseKit(kit), signer: vkey });
-      session.terminal.line(`Signed kit ${kit.number} (${amount(kit)}) as ${name}.`);
+      session.terminal.line(`Signed kit ${kit.number} (${formatKitSize(kit)}) as ${name}.`);
       session.terminal.line(`A laptop that does not trust this key yet will ask you to compare these fingerprint words: ${keyToWords(vkey)}`);
     });
 }
 
-function amount(kit: SignedKit): string {
+function formatKitSize(kit: SignedKit): string {
   const { files, bytes } = summariseKit(kit);
   return `${pluralize(files, 'file', 'files')}, ${formatBytes(bytes)}`;
 }
@@ -75,7 +75,7 @@ export function kitVerifyCommand(): CliCommand {
         const sheet = summariseKit(kit);
         session.terminal.document({ ok: true, kit: sheet });
         session.terminal.line(
-          `Kit ${sheet.number} is valid: created ${sheet.made_at.slice(0, 10)}, ${amount(kit)}, signed by ${sheet.signers.join(', ')}.`,
+          `Kit ${sheet.number} is valid: created ${sheet.made_at.slice(0, 10)}, ${formatKitSize(kit)}, signed by ${sheet.signers.join(', ')}.`,
         );
         return EXIT.good;
       } catch (thrown) {
@@ -92,7 +92,7 @@ async function verifyKit(
 ): Promise<SignedKit> {
   const kit = openKitManifest(readKitManifestNote(folder), verifiers);
   await requireFilesMatchList(folder, kit.files);
-  const onBytes = createProgressReporter(folderOptions.clock, kit, progressTeller(terminal), 'reading');
+  const onBytes = createProgressReporter(folderOptions.clock, kit, createProgressPrinter(terminal), 'reading');
   for (const { path, sha256 } of kit.files) {
     const read = await readKitFile(folder, path, { signal, onBytes });
     if (read.sha256 !== sha256)
@@ -143,7 +143,7 @@ export function importKitFolder(
       older: allowOlder,
       signal,
       trust: trust.map((text) => readVerifierKey(session, text)),
-      onProgress: progressTeller(session.terminal),
+      onProgress: createProgressPrinter(session.terminal),
     }),
   );
 }
@@ -187,7 +187,7 @@ function neededBy({ needed_by }: MissingItem): string {
 }
 
 /** Prints a progress line every 10%. */
-function progressTeller({ progress }: Terminal): (progress: KitImportProgress) => void {
+function createProgressPrinter({ progress }: Terminal): (progress: KitImportProgress) => void {
   let shownAt = 0;
   return ({ doing, done, total, eta_s }) => {
     const tenth = Math.floor((done / Math.max(1, total)) * 10);

@@ -53,7 +53,7 @@ export function kitSetupCommand(): CliCommand {
       const { terminal } = session;
       const folder = requireFolder(session.path(named));
       const by = options.by ?? accountName();
-      if (options.trust.length === 0) await agreeOnSigner(session, folder);
+      if (options.trust.length === 0) await confirmSigner(session, folder);
       // Hide the examples, as the window does when it creates a data folder.
       if (!existsSync(join(session.dataDir, 'journal.sqlite'))) setExamplesHidden(session.dataDir, true);
       const kit = await importKitFolder(session, folder, { trust: options.trust, by });
@@ -69,7 +69,7 @@ export function kitSetupCommand(): CliCommand {
  * The signer's key comes from the same USB drive as the kit, so it is not trusted until the user has compared its
  * fingerprint.
  */
-async function agreeOnSigner(session: Session, folder: string): Promise<void> {
+async function confirmSigner(session: Session, folder: string): Promise<void> {
   const note = readKitManifestNote(folder);
   const isTrusted = attempt(() => openKitManifest(note, readVerifiers(session, []))) !== null;
   // If the signer file is absent, the import reports which key is missing.

@@ -33,7 +33,7 @@ function statusCommand(): CliCommand {
     .handle(({ terminal, reader }) => {
       const board = reader().kit();
       if (terminal.json) terminal.document({ kit: board });
-      else printBoard(terminal, board);
+      else printKitOverview(terminal, board);
       return board.good_until === null ? EXIT.bad : EXIT.good;
     });
 }
@@ -59,7 +59,7 @@ const MARK: Readonly<Record<KitRowState, readonly [string, Colour]>> = {
   unknown: ['?', 'amber'],
 };
 
-function printBoard(
+function printKitOverview(
   terminal: Terminal,
   { laptop, good_until, itself, brings_back, pins, imported, words }: KitOverview,
 ): void {

@@ -1,7 +1,7 @@
 import { InvalidArgumentError } from 'commander';
 import { EngineError, type ErrorEnvelope, toEnvelope } from '../../contract/errors.ts';
 import { EXIT, exitStatusOf, type ExitStatus } from '../../contract/exit-codes.ts';
-import { type BackupProof, type BackupSource, describePassedOver } from '../../contract/prove.ts';
+import { type BackupProof, type BackupSource, describeSkippedFiles } from '../../contract/prove.ts';
 import type { KeptRunbook } from '../../contract/proposed-check.ts';
 import { Size } from '../../contract/scalars.ts';
 import { CliCommand } from '../cli-command.ts';
@@ -14,12 +14,12 @@ import {
   withSourceOptions,
 } from '../prove/open-backup.ts';
 import { checkKeepOptions, type KeepOptions, withKeepOptions } from '../prove/keep-options.ts';
-import { keepInTerminal, type ProvenBackup } from '../prove/keep.ts';
+import { saveSystems, type ProvenBackup } from '../prove/keep.ts';
 import {
   printPick,
-  readPickWords,
+  readSampleSeed,
   type KeepProvingOptions,
-  proveNight,
+  runNightlyTests,
   searchSinceWhen,
   withKeepProvingOptions,
 } from '../prove/keep-proving.ts';
@@ -32,7 +32,7 @@ import { isProven } from '../../contract/nightly.ts';
 import { proveBackup, type ProveRequest } from '../../engine/console/tasks/prove.ts';
 import { ProvenSystem } from '../../engine/proof/prove/proven-system.ts';
 import { acceptChanges, compareInTerminal, type CompareOptions, withCompareOptions } from '../prove/compare.ts';
-import { hasServersOwnName, mayBeEmpty } from '../../engine/backup/contents/servers-own.ts';
+import { hasSystemDumpName, mayBeEmpty } from '../../engine/backup/contents/system-dumps.ts';
 import { findAlarm } from '../../contract/comparison.ts';
 
 interface Options extends SourceOptions, KeepOptions, KeepProvingOptions, CompareOptions {
@@ -69,8 +69,8 @@ export function proveCommand(): CliCommand {
     .handle(async (session, paths: string[], options: Options) => {
       if (options.list === true) return listProofs(session);
       if (options.accept !== undefined) return acceptChanges(session, options.accept, options.by ?? accountName());
-      const places = typeof options.compare === 'string' ? [options.compare, ...paths] : paths;
-      if ((places.length === 0 && options.all !== true) || paths.includes(''))
+      const backupPaths = typeof options.compare === 'string' ? [options.compare, ...paths] : paths;
+      if ((backupPaths.length === 0 && options.all !== true) || paths.includes(''))
         throw new EngineError('usage', 'No backup specified.', {
           hint: 'Specify a file or folder, for example: blackstart prove /mnt/nas/backups',
         });
@@ -81,12 +81,12 @@ export function proveCommand(): CliCommand {
       session.shareFolder();
       return interruptible(['SIGINT', 'SIGTERM', 'SIGHUP'], async (signal) => {
         const named = { ...options, by: options.by ?? accountName() };
-        if (options.all === true) return proveNight(session, named, signal);
+        if (options.all === true) return runNightlyTests(session, named, signal);
         if (options.sinceWhen === true) return searchSinceWhen(session, paths[0] ?? '', named, signal);
         if (options.compare === undefined) return provePaths(session, paths, options, signal);
-        const proofs = await compareInTerminal(session, places, named, signal);
+        const proofs = await compareInTerminal(session, backupPaths, named, signal);
         const pages = await writePages(session, proofs.slice(1), options.page);
-        return conclude(session, { proofs, runbooks: [], errors: [], unsaved: [] }, pages);
+        return printSummary(session, { proofs, runbooks: [], errors: [], unsaved: [] }, pages);
       });
     });
   return withCompareOptions(withKeepProvingOptions(command));
@@ -118,10 +118,10 @@ async function provePaths(
   const typed: Uint8Array[] = [];
   const proven: ProvenBackup[] = [];
   const system = new ProvenSystem();
-  const putOff = new Map<BackupSource, number>();
+  const deferred = new Map<BackupSource, number>();
   session.writer();
   try {
-    for (const source of inProvingOrder(sources, putOff)) {
+    for (const source of inProvingOrder(sources, deferred)) {
       try {
         signal.throwIfAborted();
         const opened = await openBackup(session, source, signal, typed.at(-1), (backup) => {
@@ -130,8 +130,8 @@ async function provePaths(
         if (opened.passphrase !== undefined) typed.push(opened.passphrase);
         // Test roles, maintenance databases and empty tables last: they only pass if another backup alongside them
         // contains data.
-        if (mayBeEmpty(opened.backup) && sources.length > 1 && !putOff.has(source)) {
-          putOff.set(source, hasServersOwnName(opened.backup.name) ? 0 : (opened.backup.copies[0]?.size ?? 0));
+        if (mayBeEmpty(opened.backup) && sources.length > 1 && !deferred.has(source)) {
+          deferred.set(source, hasSystemDumpName(opened.backup.name) ? 0 : (opened.backup.copies[0]?.size ?? 0));
           continue;
         }
         const first = await proveOne(
@@ -156,23 +156,23 @@ async function provePaths(
       }
       if (sources.length > 1) session.terminal.line();
     }
-    await judgeAndKeep(session, { proven, system, results }, options, { signal, isAlone: sources.length === 1 });
+    await evaluateAndSave(session, { proven, system, results }, options, { signal, isAlone: sources.length === 1 });
   } finally {
     for (const passphrase of typed) passphrase.fill(0);
   }
-  return conclude(session, results, await writePages(session, results.proofs, options.page));
+  return printSummary(session, results, await writePages(session, results.proofs, options.page));
 }
 
 /**
  * Iterates lazily, because both collections grow during iteration.
  * @param deferred maps each source to its size; the largest goes first because it is the most likely to contain rows
  */
-function* inProvingOrder(sources: readonly BackupSource[], putOff: ReadonlyMap<BackupSource, number>) {
+function* inProvingOrder(sources: readonly BackupSource[], deferred: ReadonlyMap<BackupSource, number>) {
   yield* sources;
-  yield* [...putOff].toSorted(([, a], [, b]) => b - a).map(([source]) => source);
+  yield* [...deferred].toSorted(([, a], [, b]) => b - a).map(([source]) => source);
 }
 
-async function judgeAndKeep(
+async function evaluateAndSave(
   session: Session,
   { proven, system, results }: { proven: readonly ProvenBackup[]; system: ProvenSystem; results: Results },
   options: Options,
@@ -180,7 +180,7 @@ async function judgeAndKeep(
 ): Promise<void> {
   const amended = await session.writer().proofs.judgeTogether(system, run.signal);
   for (const one of amended) printAmended(session.terminal, one);
-  const { runbooks, unsaved } = await keepInTerminal(session, proven, options, run);
+  const { runbooks, unsaved } = await saveSystems(session, proven, options, run);
   results.runbooks.push(...runbooks.map(({ runbook }) => runbook));
   results.unsaved.push(...unsaved);
   for (const { proof: first } of proven) {
@@ -191,8 +191,8 @@ async function judgeAndKeep(
     // Saving tested the latest restore point again. That result does not replace the test of an explicitly selected
     // restore point, or one that found a problem across backups.
     const hasFault = together?.nodes.some(({ outcome }) => outcome === 'warn' || outcome === 'fail') === true;
-    const saysMore = first.choice.by !== 'newest' || hasFault;
-    if (again === undefined || saysMore) results.proofs.push(together?.proof ?? first);
+    const keepsFirstResult = first.choice.by !== 'newest' || hasFault;
+    if (again === undefined || keepsFirstResult) results.proofs.push(together?.proof ?? first);
     if (again !== undefined) results.proofs.push(again);
   }
   offerStarters(
@@ -221,14 +221,14 @@ async function proveOne(
   const { terminal } = session;
   const { copy, fullSize, runbook, recordRows, by = accountName() } = options;
   terminal.line(`${terminal.paint('bold', opened.backup.name)}: ${opened.backup.summary}`);
-  const words = readPickWords(session, options);
+  const words = readSampleSeed(session, options);
   const result = await withProgressLine(session, (onProgress) =>
     proveBackup(session.writer(), { ...opened, by, copy, words, runbook, recordRows, fullSize, onProgress, signal }),
   );
   const { proof } = result;
   if (words !== undefined) printPick(session, result, recordRows);
   printProof(terminal, proof);
-  const passedOver = describePassedOver(opened.backup);
+  const passedOver = describeSkippedFiles(opened.backup);
   if (passedOver !== null) terminal.line(`  ${passedOver}`);
   if (proof.runbook !== null) terminal.line(`  Checks taken from runbook ${proof.runbook}.`);
   if (proof.outcome === 'fail' && opened.backup.copies.length > 1 && findAlarm(proof.evidence)?.last_clean_at == null)
@@ -236,7 +236,7 @@ async function proveOne(
   return proof;
 }
 
-function conclude(
+function printSummary(
   { terminal }: Session,
   { proofs, runbooks, errors, unsaved }: Results,
   pages: readonly string[],

@@ -5,7 +5,7 @@ import { valuesFor, runReadinessChecks } from '../../engine/console/data-folder/
 import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
 import type { Runbook } from '../../contract/runbook.ts';
 import { isReadyToRun, type ReadinessState } from '../../contract/vocabulary.ts';
-import { findWindowPlace, findWindowProblem } from '../../engine/console/installation/find-window.ts';
+import { findWindowContext, findWindowProblem } from '../../engine/console/installation/find-window.ts';
 import { findMissingPrograms } from '../../engine/proof/readiness/missing-programs.ts';
 import { parseAnswers, type Answers } from '../../engine/recovery/run/manager/answers.ts';
 import type { EscrowAccess } from '../../engine/record/credentials/escrow-access.ts';
@@ -88,7 +88,7 @@ async function runChecks(
     const named = [...only, ...prove];
     const chosen = chooseChecks(plan, named.length === 0 ? undefined : named).map(({ id }) => id);
     const request = { params, secrets, signal, prove: prove.length > 0 };
-    await takeSecrets(session, folder, withCalledSecrets(plan), answers, secrets);
+    await loadSecrets(session, folder, withCalledSecrets(plan), answers, secrets);
     for (const [check, said] of attestationsOf(plan, answers)) folder.readiness.attest(runbook, check, said, params);
     const runOnly = async (ids: string[]) =>
       (await runReadinessChecks(folder, runbook, { ...request, only: ids })).checks;
@@ -104,7 +104,7 @@ async function runChecks(
     const find = (id: string): Runbook => folder.library.find(id).runbook;
     const missing_programs = findMissingPrograms(runbook, { ...session.folderOptions, find });
     const report = folder.readiness.view(runbook, params);
-    const warnings = report.warnings.concat(findWindowProblem(findWindowPlace(session.io.env)) ?? []);
+    const warnings = report.warnings.concat(findWindowProblem(findWindowContext(session.io.env)) ?? []);
     return { ...report, warnings, missing_programs };
   } finally {
     secrets.forgetAll();
@@ -134,7 +134,7 @@ function requireBackups(plan: CheckPlan, only: readonly string[], prove: readonl
     });
 }
 
-async function takeSecrets(
+async function loadSecrets(
   { io, path, read }: Session,
   { escrow }: DataFolder,
   runbook: Runbook,
@@ -149,7 +149,7 @@ async function takeSecrets(
       });
     if ('shares' in from) {
       const passphrase = from.passphrase_env === undefined ? undefined : readVariable(io.env, from.passphrase_env);
-      await takeQuorum(escrow.access, runbook, name, { files: from.shares.map(path), passphrase }, secrets);
+      await loadSecretFromShares(escrow.access, runbook, name, { files: from.shares.map(path), passphrase }, secrets);
     } else if ('file' in from)
       storeSecret(name, spec, read(from.file, SIZE_LIMITS.secret), `file ${path(from.file)}`, secrets);
     else storeSecret(name, spec, readVariable(io.env, from.env), `env ${from.env}`, secrets);
@@ -157,7 +157,7 @@ async function takeSecrets(
 }
 
 /** @throws EngineError `refused` if the secret is not escrowed. Errors about the shares come from `EscrowAccess`. */
-async function takeQuorum(
+async function loadSecretFromShares(
   access: EscrowAccess,
   { front }: Runbook,
   name: string,
@@ -213,7 +213,7 @@ const STATE: Readonly<Record<ReadinessState, readonly [string, Colour]>> = {
 };
 
 /** Describes the estimated time to restore the full backup on this laptop, or returns null if no restore was timed. */
-function fullSizeWords({ evidence }: CheckResult): string | null {
+function describeFullRestoreTime({ evidence }: CheckResult): string | null {
   const { projected_ms: time, full_size: size } = factsOf(evidence);
   return time === undefined
     ? null
@@ -244,7 +244,7 @@ function printReadiness(
     terminal.line(
       `      ${check.summary}${check.duration_ms === null ? '' : ` (${formatElapsed(check.duration_ms)})`}${check.expired ? ' — expired' : ''}`,
     );
-    const full = fullSizeWords(check);
+    const full = describeFullRestoreTime(check);
     if (full !== null) terminal.line(`      ${full}`);
     const hostKey = HostKey.safeParse(check.evidence['host_key']);
     if (hostKey.success) terminal.line(`      ${hostKeyAdvice(hostKey.data)}`);

@@ -47,7 +47,7 @@ export function recordProtectKeyCommand(): CliCommand {
     .handle(async (session, options: ProtectOptions) => {
       const byPassphrase = await newPassphrase(session, options);
       try {
-        requireOneWay(options, byPassphrase);
+        validateProtectionOptions(options, byPassphrase);
         const device_key = await protect(session, options, byPassphrase);
         session.terminal.document({ device_key });
         session.terminal.line(device_key.words);
@@ -65,7 +65,7 @@ async function newPassphrase(session: Session, options: ProtectOptions): Promise
   return options.passphrase === true ? requireNewSecret(session.io, 'the device key') : undefined;
 }
 
-function requireOneWay({ keyring, unwrap }: ProtectOptions, byPassphrase: Uint8Array | undefined): void {
+function validateProtectionOptions({ keyring, unwrap }: ProtectOptions, byPassphrase: Uint8Array | undefined): void {
   const guarded = keyring === true || byPassphrase !== undefined;
   if (guarded === (unwrap === true))
     throw new EngineError('usage', 'The key protection options are missing or conflicting.', {

@@ -35,7 +35,7 @@ export function resumeCommand(): CliCommand {
         isInteractiveSession(session) && mode === 'live' && finished === null && named !== undefined
           ? await askResumingOperator(session, folder, named)
           : { operator: options.operator };
-      const runbook = finished === null ? await chooseText(session, folder, run, options.runbook) : undefined;
+      const runbook = finished === null ? await chooseRunbookVersion(session, folder, run, options.runbook) : undefined;
       const isTriedAgain = options.retry === true || (mode === 'rehearsal' && !isInteractiveSession(session));
       return runInTerminal(
         session,
@@ -53,7 +53,7 @@ export function resumeCommand(): CliCommand {
 }
 
 /** Reports any edits to the runbook and prompts for the version to use. Without a terminal, the old version is kept. */
-async function chooseText(
+async function chooseRunbookVersion(
   session: Session,
   { runs }: DataFolder,
   run: string,

@@ -1,6 +1,6 @@
 import { toRunDocument } from '../../contract/run/run-document.ts';
 import { readOwnOrImported } from '../../engine/console/tasks/own-or-imported.ts';
-import { printLines, printRun } from '../run-text.ts';
+import { printStages, printRun } from '../run-text.ts';
 import { CliCommand } from '../cli-command.ts';
 import { readHome } from '../../engine/console/home/read-home.ts';
 import { printSystems } from '../print-systems.ts';
@@ -21,7 +21,7 @@ export function statusCommand(): CliCommand {
       );
       const document = toRunDocument(view);
       if (terminal.json) terminal.document({ run: document });
-      else if (view.pace !== undefined && options.steps !== true) printLines(terminal, view);
+      else if (view.pace !== undefined && options.steps !== true) printStages(terminal, view);
       else printRun(terminal, document);
       if (isOwn && document.finished_at === null)
         terminal.line(

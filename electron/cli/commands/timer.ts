@@ -16,7 +16,7 @@ import { readWebhook } from '../../engine/console/nightly/webhook.ts';
 import { CliCommand } from '../cli-command.ts';
 import { quoteForShell } from '../own-command.ts';
 import { withNightlyOptions } from '../prove/nightly-options.ts';
-import { isGoodNight, outcomeSign, printNight } from '../prove/print-night.ts';
+import { isNightlyRunSuccessful, outcomeSign, printNightlyResult } from '../prove/print-night.ts';
 import type { Session } from '../session.ts';
 import { composeTimer, resolveChannels, setNightlyTimer, type TimerRequest } from '../../engine/console/tasks/timer.ts';
 
@@ -126,6 +126,6 @@ async function showStatus({ terminal, folderOptions: host }: Session): Promise<E
   terminal.line(
     `Last result, ${formatUtcDateTime(last.ended_at)}${isOverdue ? ' (overdue: more than two days ago)' : ''}:`,
   );
-  printNight(terminal, last);
-  return isActive && !isOverdue && isGoodNight(last) ? EXIT.good : EXIT.bad;
+  printNightlyResult(terminal, last);
+  return isActive && !isOverdue && isNightlyRunSuccessful(last) ? EXIT.good : EXIT.bad;
 }

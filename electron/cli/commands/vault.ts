@@ -69,7 +69,7 @@ function setCommand(): CliCommand {
         const value = await valueOf(session, options);
         const place = await session.writer().credentials.set(name, value, toActorId(options.by), options.in);
         terminal.document({ credential: { name, place } });
-        terminal.line(`Stored ${name} in ${PLACES[place]}.`);
+        terminal.line(`Stored ${name} in ${STORE_LABELS[place]}.`);
       })
   );
 }
@@ -90,12 +90,12 @@ async function valueOf(session: Session, { valueEnv, valueFile, valueStdin }: Se
 const STORES_NOTE =
   'Stores: keyring (system keyring), keytar (system keyring via an older library), vault (encrypted file on this laptop).';
 
-const PLACES: Readonly<Record<CredentialStore, string>> = {
+const STORE_LABELS: Readonly<Record<CredentialStore, string>> = {
   keyring: 'the system keyring',
   keytar: 'the system keyring (via keytar)',
   vault: 'the credential file',
 };
-const ANSWERS = {
+const LOOKUP_LABELS = {
   found: 'available',
   absent: 'missing',
   'absent-or-locked': 'missing or locked',
@@ -117,7 +117,7 @@ function listCommand(): CliCommand {
       terminal.document({ credentials: rows });
       for (const row of rows)
         terminal.line(
-          `${row.name.padEnd(32)} ${PLACES[row.place]}, stored ${row.at.slice(0, 10)}${row.by === null ? '' : ` by ${row.by}`}${row.state === 'unknown' ? ', state unknown (write was interrupted)' : ''}${'now' in row ? `, ${ANSWERS[row.now]}` : ''}`,
+          `${row.name.padEnd(32)} ${STORE_LABELS[row.place]}, stored ${row.at.slice(0, 10)}${row.by === null ? '' : ` by ${row.by}`}${row.state === 'unknown' ? ', state unknown (write was interrupted)' : ''}${'now' in row ? `, ${LOOKUP_LABELS[row.now]}` : ''}`,
         );
       if (rows.length === 0) terminal.line('No credentials stored yet.');
       return rows.some((row) => 'now' in row && row.now !== 'found') ? EXIT.bad : EXIT.good;
@@ -127,7 +127,7 @@ function listCommand(): CliCommand {
 async function lookUp(
   credentials: DataFolderReader['credentials'],
   { name }: Credential,
-): Promise<keyof typeof ANSWERS> {
+): Promise<keyof typeof LOOKUP_LABELS> {
   const at = name.indexOf('/');
   const answer = await credentials.read(name.slice(0, at), name.slice(at + 1));
   if (answer.kind === 'found') answer.bytes.fill(0);
@@ -163,7 +163,7 @@ function statusLines({ setting, set_by, place, why, keyring, vault, credentials 
     set_by
   ];
   return [
-    `Store for new credentials: ${place === null ? 'none available' : PLACES[place]}. ${why}`,
+    `Store for new credentials: ${place === null ? 'none available' : STORE_LABELS[place]}. ${why}`,
     `Setting: ${setting} (${by})`,
     `Keyring: ${keyring.state}${keyring.detail === null ? '' : `: ${keyring.detail}`}`,
     `File:    ${vault.state}, ${vault.path}${vault.detail === null ? '' : `: ${vault.detail}`}`,

@@ -1,11 +1,11 @@
 /** Commands that open the window of an installed Blackstart, and download Electron for an npm installation. */
 import { EngineError } from '../../contract/errors.ts';
 import {
-  findWindowPlace,
+  findWindowContext,
   findWindowProblem,
   findWindowProgram,
   hasDisplay,
-  type WindowPlace,
+  type WindowContext,
 } from '../../engine/console/installation/find-window.ts';
 import { toolEnvironment } from '../../engine/base/tool/environment.ts';
 import { findInstallation } from '../../engine/base/tool/installation.ts';
@@ -24,7 +24,7 @@ interface SetupOptions {
 /**
  * With no arguments, an installed Blackstart opens its window if a display is available. Otherwise it prints the help.
  */
-export function wordsWithoutArguments(env: WindowPlace['env']): string[] {
+export function defaultArguments(env: WindowContext['env']): string[] {
   return findInstallation().kind !== 'checkout' && hasDisplay(env) ? ['window'] : [];
 }
 
@@ -44,8 +44,8 @@ export function windowCommand(): CliCommand {
       const { NODE_OPTIONS: _options, ELECTRON_RUN_AS_NODE: _asNode, ...env } = place.env;
       // Chromium does not support its sandbox as root, and refuses to start without --no-sandbox.
       const asRoot = process.platform === 'linux' && process.getuid?.() === 0 ? ['--no-sandbox'] : [];
-      const words = [...asRoot, ...(kind === 'npm' ? [root] : []), `--data-dir=${session.dataDir}`, ...switches];
-      replaceProcess(program, words, kind === 'npm' ? { ...env, BLACKSTART_CHILD_NODE: node } : env);
+      const args = [...asRoot, ...(kind === 'npm' ? [root] : []), `--data-dir=${session.dataDir}`, ...switches];
+      replaceProcess(program, args, kind === 'npm' ? { ...env, BLACKSTART_CHILD_NODE: node } : env);
     });
 }
 
@@ -65,8 +65,8 @@ export function setupCommand(): CliCommand {
     });
 }
 
-function requireInstalled({ io }: Session): WindowPlace {
-  const place = findWindowPlace(io.env);
+function requireInstalled({ io }: Session): WindowContext {
+  const place = findWindowContext(io.env);
   if (place.installation.kind !== 'checkout') return place;
   throw new EngineError('usage', 'This command is not available in a source checkout.', {
     hint: 'To set up and open the window, run: npm start',
@@ -74,7 +74,7 @@ function requireInstalled({ io }: Session): WindowPlace {
 }
 
 /** Downloads Electron if necessary, and returns the path of the executable. */
-async function requireWindow(session: Session, place: WindowPlace, options: SetupOptions): Promise<string> {
+async function requireWindow(session: Session, place: WindowContext, options: SetupOptions): Promise<string> {
   const isFromNpm = place.installation.kind === 'npm';
   if (isFromNpm && (findWindowProgram(place) === null || options.save !== undefined))
     await download(session, place, options);
@@ -85,7 +85,7 @@ async function requireWindow(session: Session, place: WindowPlace, options: Setu
   return program;
 }
 
-async function download(session: Session, { programsDir, env }: WindowPlace, options: SetupOptions): Promise<void> {
+async function download(session: Session, { programsDir, env }: WindowContext, options: SetupOptions): Promise<void> {
   const { addElectron, ELECTRON_RELEASES, requirePinnedElectron } =
     await import('../../engine/console/installation/add-electron.ts');
   const pinned = requirePinnedElectron();

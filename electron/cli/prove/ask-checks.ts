@@ -2,7 +2,7 @@
 import {
   describeCheck,
   formatAmount,
-  holdsNow,
+  passesNow,
   type KnownSecret,
   type ProposedCheck,
 } from '../../contract/proposed-check.ts';
@@ -11,7 +11,7 @@ import type { BackupToKeep } from '../../engine/console/runbook-from-proof/try-c
 import type { Dialog } from './dialog.ts';
 
 /** @param location a table, `TABLE.COLUMN` or a file path */
-export function backupWith<T extends { proof: BackupProof }>(backups: readonly T[], place: string): T | undefined {
+export function findBackupContaining<T extends { proof: BackupProof }>(backups: readonly T[], place: string): T | undefined {
   const has = ({ proof }: T): boolean =>
     ownTables(proof).some(({ name }) => place === name || place.startsWith(`${name}.`) || place.startsWith(`${name}/`));
   return backups.find(has) ?? backups.find(({ proof }) => unitsOf(proof.backup).item === 'file') ?? backups[0];
@@ -21,7 +21,7 @@ export async function askChecks(dialog: Dialog, proposed: readonly BackupToKeep[
   const backups: BackupToKeep[] = [];
   for (const backup of proposed) backups.push({ ...backup, checks: await askLimits(dialog, backup) });
   const secret = await askKnownSecret(dialog);
-  const holder = secret && backupWith(backups, secret.place);
+  const holder = secret && findBackupContaining(backups, secret.place);
   return backups.map((backup) => ({ ...backup, knownSecret: backup === holder ? secret : undefined }));
 }
 
@@ -31,7 +31,7 @@ async function askLimits(dialog: Dialog, backup: BackupToKeep): Promise<readonly
     dialog.say(`\nChecks for every restore point of ${backup.proof.backup.name}:`);
     for (const [index, check] of checks.entries())
       dialog.say(
-        `${String(index + 1).padStart(3)} [${check.ticked ? 'x' : ' '}] ${describeCheck(check)} (${holdsNow(check) ? '' : 'failing, '}currently ${formatAmount(check.found, check.unit)})`,
+        `${String(index + 1).padStart(3)} [${check.ticked ? 'x' : ' '}] ${describeCheck(check)} (${passesNow(check) ? '' : 'failing, '}currently ${formatAmount(check.found, check.unit)})`,
       );
     const answer = await dialog.ask(
       'Type a number to toggle a check, 1=500 or 1=3d to set the limit of check 1, or press Enter to accept: ',

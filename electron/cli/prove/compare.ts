@@ -35,18 +35,18 @@ export function acceptChanges(session: Session, id: string, by: string): ExitSta
 /** @param paths the later restore point, optionally preceded by the path or name of the earlier one */
 export async function compareInTerminal(
   session: Session,
-  places: readonly string[],
+  paths: readonly string[],
   options: CompareOptions & { by: string },
   signal: AbortSignal,
 ): Promise<BackupProof[]> {
-  if (places.length > 2)
+  if (paths.length > 2)
     throw new EngineError('usage', '--compare accepts at most two restore points.', { hint: 'If you used a pattern, put it in quotes.' });
   const open = (path: string, typed?: Uint8Array): Promise<OpenedBackup> =>
     openBackup(session, sourceOf(session, path, options), signal, typed, refuseSeveral);
-  const later = await open(places.at(-1) ?? '');
+  const later = await open(paths.at(-1) ?? '');
   let earlier = later;
   try {
-    let copy = places.length === 2 ? places[0] : nameOfCopyBefore(later.backup, options.copy);
+    let copy = paths.length === 2 ? paths[0] : nameOfCopyBefore(later.backup, options.copy);
     if (copy !== undefined && !later.backup.copies.some(({ name }) => name === copy))
       [earlier, copy] = [await open(copy, later.passphrase), undefined];
     const proofs = await withProgressLine(session, (onProgress) => {

@@ -9,15 +9,15 @@ import { isPng } from '../../engine/record/witnesses/read-png.ts';
 import { readQrCode } from '../../engine/record/witnesses/read-paper.ts';
 import type { AuditorPick } from '../../engine/console/nightly/auditor-pick.ts';
 import { deliverResult } from '../../engine/console/nightly/deliver-result.ts';
-import { nightWithoutProof, proveAll } from '../../engine/console/nightly/prove-all.ts';
+import { emptyNightlyResult, proveAll } from '../../engine/console/nightly/prove-all.ts';
 import { reachBackups } from '../../engine/console/nightly/reach-backups.ts';
-import { killedNight, withTimeLimit } from '../../engine/console/nightly/time-limit.ts';
+import { killedRunResult, withTimeLimit } from '../../engine/console/nightly/time-limit.ts';
 import type { CliCommand } from '../cli-command.ts';
-import { quoteWord } from '../own-command.ts';
+import { quoteArgument } from '../own-command.ts';
 import type { Session } from '../session.ts';
 import { withNightlyOptions } from './nightly-options.ts';
 import { openBackup, refuseSeveral, sourceOf, type SourceOptions } from './open-backup.ts';
-import { isGoodNight, outcomeSign, printNight } from './print-night.ts';
+import { isNightlyRunSuccessful, outcomeSign, printNightlyResult } from './print-night.ts';
 import { CLEAR_LINE, withProgressLine } from './print-proof.ts';
 import { findSinceWhen } from '../../engine/console/tasks/prove.ts';
 import { resolveChannels, type NightlyOptions } from '../../engine/console/tasks/timer.ts';
@@ -66,7 +66,7 @@ const NEEDS = new Map<string, string[]>([
   ['--record-rows', PICK_FLAGS],
   ['--runbook', ['--since-when', ...PICK_FLAGS]],
 ]);
-const GOES_WITH = new Map<string, (other: string) => boolean>([
+const COMPATIBLE_FLAGS = new Map<string, (other: string) => boolean>([
   ['--all', (other) => ['--by', ...NIGHT_FLAGS].includes(other)],
   ['--since-when', (other) => ['--by', '--cross-checks', '--runbook', ...SOURCE_FLAGS].includes(other)],
   ['--compare', (other) => ['--by', '--copy', '--page', ...SOURCE_FLAGS].includes(other)],
@@ -110,7 +110,7 @@ function refuseIgnoredOptions(command: CliCommand): void {
   for (const flag of given) {
     const needed = NEEDS.get(flag) ?? [flag];
     if (!needed.some((one) => given.includes(one))) refuse(`${flag} requires ${needed.join(' or ')}.`);
-    const other = given.find((one) => one !== flag && GOES_WITH.get(flag)?.(one) === false);
+    const other = given.find((one) => one !== flag && COMPATIBLE_FLAGS.get(flag)?.(one) === false);
     if (other !== undefined) refuse(`${flag} and ${other} cannot be used together.`);
   }
   if (given.includes('--all') && command.args.length > 0)
@@ -121,7 +121,7 @@ function refuseIgnoredOptions(command: CliCommand): void {
     refuse('--since-when accepts only one path. If you used a pattern, put it in quotes.');
 }
 
-export async function proveNight(session: Session, options: Options, signal: AbortSignal): Promise<ExitStatus> {
+export async function runNightlyTests(session: Session, options: Options, signal: AbortSignal): Promise<ExitStatus> {
   const { terminal, folderOptions } = session;
   const channels = resolveChannels(options, session.path);
   if (options.dryRun === true) return runDry(session, options);
@@ -140,15 +140,15 @@ export async function proveNight(session: Session, options: Options, signal: Abo
   };
   try {
     const limitS = options.timeLimit ?? Infinity;
-    result = options.reportKilled === true ? killedNight(clock) : await withTimeLimit({ clock, limitS, signal }, prove);
+    result = options.reportKilled === true ? killedRunResult(clock) : await withTimeLimit({ clock, limitS, signal }, prove);
   } catch (thrown) {
-    result = nightWithoutProof(clock, describeError(thrown));
+    result = emptyNightlyResult(clock, describeError(thrown));
     failure = exitStatusOf(toEnvelope(thrown).code);
   }
   const delivered = await deliverResult(folderOptions, result, channels);
   terminal.document(delivered);
-  printNight(terminal, delivered);
-  return isGoodNight(delivered) ? EXIT.good : failure;
+  printNightlyResult(terminal, delivered);
+  return isNightlyRunSuccessful(delivered) ? EXIT.good : failure;
 }
 
 async function runDry({ terminal, signing }: Session, { skip }: Options): Promise<ExitStatus> {
@@ -205,7 +205,7 @@ export async function searchSinceWhen(
   return search.answer === 'not-broken' ? EXIT.good : EXIT.bad;
 }
 
-export function readPickWords(session: Session, { pick, pickQr }: KeepProvingOptions): string | undefined {
+export function readSampleSeed(session: Session, { pick, pickQr }: KeepProvingOptions): string | undefined {
   if (pickQr === undefined) return pick;
   const bytes = session.read(pickQr, SIZE_LIMITS.picture);
   if (isPng(bytes)) return readQrCode(bytes);
@@ -220,7 +220,7 @@ export function printPick({ terminal }: Session, { proof, rows, earlier }: Audit
     `Seed "${used}" selects restore point ${draw?.position ?? 0} of ${among} (oldest first): ${proof.copy.name}`,
   );
   terminal.line(
-    `  To reproduce: echo $(( 0x$(printf %s ${quoteWord(used, 'linux')} | ${process.platform === 'darwin' ? 'shasum -a 256' : 'sha256sum'} | cut -c1-12) % ${among} + 1 ))`,
+    `  To reproduce: echo $(( 0x$(printf %s ${quoteArgument(used, 'linux')} | ${process.platform === 'darwin' ? 'shasum -a 256' : 'sha256sum'} | cut -c1-12) % ${among} + 1 ))`,
   );
   if (earlier.length > 0)
     terminal.line(

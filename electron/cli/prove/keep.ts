@@ -3,7 +3,7 @@ import { describeError, EngineError, type ErrorEnvelope, toEnvelope } from '../.
 import { isProven } from '../../contract/nightly.ts';
 import type { KeptRunbook, KnownSecret, ProposedCheck } from '../../contract/proposed-check.ts';
 import type { BackupProof } from '../../contract/prove.ts';
-import { keepProofs, type KeepRequest } from '../../engine/console/runbook-from-proof/keep-proof.ts';
+import { saveProofsAsSystem, type KeepRequest } from '../../engine/console/runbook-from-proof/keep-proof.ts';
 import { isServersOwn, offerParts } from '../../engine/console/runbook-from-proof/offer-parts.ts';
 import { proposeChecks, proposeRowCount } from '../../engine/console/runbook-from-proof/propose-checks.ts';
 import { isRehearsalUnisolated } from '../../engine/console/runbook-from-proof/rehearse-saved.ts';
@@ -12,7 +12,7 @@ import { requireTable } from '../../engine/console/tasks/prove.ts';
 import { isInteractiveSession } from '../run-in-terminal.ts';
 import { QuestionCancelled } from '../run-in-terminal/questions.ts';
 import type { Session } from '../session.ts';
-import { backupWith } from './ask-checks.ts';
+import { findBackupContaining } from './ask-checks.ts';
 import {
   askWhatToKeep,
   askWithoutIsolation,
@@ -38,7 +38,7 @@ export interface Kept {
 }
 
 /** @param isAlone true if this is the only backup, in which case an error fails the whole command */
-export async function keepInTerminal(
+export async function saveSystems(
   session: Session,
   all: readonly ProvenBackup[],
   options: KeepOptions,
@@ -99,7 +99,7 @@ function withOptions({ path }: Session, group: readonly ProvenBackup[], options:
   return group.map((backup) => {
     const { proof } = backup;
     const own = minRows
-      .filter(([table]) => backupWith(group, table) === backup)
+      .filter(([table]) => findBackupContaining(group, table) === backup)
       .map(([table, limit]): ProposedCheck => ({
         ...proposeRowCount(proof, requireTable(proof, table), Math.max(1, Number(limit))),
         ticked: Number(limit) > 0,
@@ -108,7 +108,7 @@ function withOptions({ path }: Session, group: readonly ProvenBackup[], options:
     return {
       ...backup,
       checks,
-      knownSecret: secret && backupWith(group, secret.place) === backup ? secret : undefined,
+      knownSecret: secret && findBackupContaining(group, secret.place) === backup ? secret : undefined,
     };
   });
 }
@@ -146,7 +146,7 @@ async function save(session: Session, request: KeepRequest): Promise<KeptRunbook
   const kept = await withProgressLine(session, (onProgress) => {
     const nothing = { done_bytes: null, total_bytes: null, elapsed_ms: 0, left_ms: null, tables: [] };
     const onStage = (doing: string): void => onProgress({ doing, level: 'restored', ...nothing });
-    return keepProofs(folder, { ...request, onProgress, onStage });
+    return saveProofsAsSystem(folder, { ...request, onProgress, onStage });
   });
   printKept(session, kept);
   return kept;

@@ -35,10 +35,10 @@ export function withSourceOptions(command: CliCommand): CliCommand {
     .option('--passphrase-env <variable>', 'read the backup passphrase from an environment variable')
     .option('--key-file <file>', 'age identity, OpenPGP private key or Borg key file')
     .option('--database <name>', 'database to inspect if the backup contains several (default: the largest)');
-  return withPlaceOptions(command);
+  return withLocationOptions(command);
 }
 
-export function withPlaceOptions(command: CliCommand): CliCommand {
+export function withLocationOptions(command: CliCommand): CliCommand {
   return command
     .option('--stanza <name>', 'pgBackRest stanza; restic host, tag or path; Borg series')
     .option('--endpoint <url>', 'object store endpoint, if not AWS')
@@ -93,7 +93,7 @@ export async function openBackup(
     const mayAsk = terminal.interactive && tries < TRIES && named === null && backup.needs !== 'store-keys';
     if (mayAsk) terminal.progress(toSentence(backup.summary));
     const answer = mayAsk ? await (asksKey ? askSecret(io, KEY_QUESTION) : askPassphrase(session)) : null;
-    if (answer === null) return stillClosed({ backup, passphrase });
+    if (answer === null) return handleLockedBackup({ backup, passphrase });
     const file = asksKey ? session.typedPath(Buffer.from(answer).toString('utf8')) : '';
     const isFile = existsSync(file);
     if (asksKey) source = { ...source, key_file: isFile ? file : undefined };
@@ -117,21 +117,21 @@ function withResticPassword({ io: { env }, path }: Session, source: BackupSource
   return env['RESTIC_PASSWORD'] ? { ...source, passphrase_env: 'RESTIC_PASSWORD' } : source;
 }
 
-const HOW_TO_GIVE = {
+const MISSING_SECRET_HINTS = {
   passphrase: 'Provide the passphrase with --passphrase-file FILE or --passphrase-env VARIABLE.',
   key: 'Provide the key with --key-file FILE.',
   'store-keys': 'Provide credentials with --credentials, or store them with: blackstart vault set blackstart-s3/default',
 };
 
 /** If a key was provided but does not decrypt the file, the restore test goes ahead and is recorded as failed. */
-function stillClosed(opened: OpenedBackup): OpenedBackup {
+function handleLockedBackup(opened: OpenedBackup): OpenedBackup {
   const { source, needs, summary, copies } = opened.backup;
   const wasGiven =
     needs !== 'store-keys' &&
     (opened.passphrase ?? source.key_file ?? source.passphrase_file ?? source.passphrase_env) !== undefined;
   if (wasGiven && copies.length > 0) return opened;
   throw new EngineError(wasGiven ? 'bad' : 'waiting', toSentence(summary), {
-    hint: HOW_TO_GIVE[needs ?? 'passphrase'],
+    hint: MISSING_SECRET_HINTS[needs ?? 'passphrase'],
   });
 }
 

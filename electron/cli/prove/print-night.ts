@@ -19,11 +19,11 @@ export function outcomeSign(terminal: Terminal, outcome: NightlyItem['outcome'])
   return terminal.paint(...SIGNS[outcome]);
 }
 
-export function isGoodNight({ outcome, deliveries }: DeliveredResult): boolean {
+export function isNightlyRunSuccessful({ outcome, deliveries }: DeliveredResult): boolean {
   return isProven(outcome) && deliveries.every(({ problem }) => problem === null);
 }
 
-export function printNight(terminal: Terminal, result: DeliveredResult): void {
+export function printNightlyResult(terminal: Terminal, result: DeliveredResult): void {
   terminal.line(`${outcomeSign(terminal, result.outcome)} ${result.summary}`);
   for (const item of result.backups)
     terminal.line(`  ${outcomeSign(terminal, item.outcome)} ${nameItem(item)}`, `      ${item.summary}`);

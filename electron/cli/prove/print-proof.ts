@@ -20,7 +20,7 @@ import {
 import type { AmendedProof } from '../../engine/proof/prove/proven-system.ts';
 import type { Session } from '../session.ts';
 import type { Colour, Terminal } from '../terminal.ts';
-import { describeNodeOutcome, flattenTree, type ProofNode, nameForPeople } from '../../contract/proof-tree.ts';
+import { describeNodeOutcome, flattenTree, type ProofNode, partDisplayName } from '../../contract/proof-tree.ts';
 import {
   CHANGES_SHOWN,
   type Comparison,
@@ -100,7 +100,7 @@ export function printProof(terminal: Terminal, proof: BackupProof): void {
   const newest = findNewestEntry(proof);
   const ended = Date.parse(proof.ended_at);
   if (newest !== undefined)
-    terminal.line(`  Latest record: ${formatAgo(newest.at, ended)} (${nameForPeople(newest.name)}, ${newest.column}).`);
+    terminal.line(`  Latest record: ${formatAgo(newest.at, ended)} (${partDisplayName(newest.name)}, ${newest.column}).`);
   const { size = 0, restore_ms: took, full_size: full = size, projected_ms: projected = 0 } = factsOf(proof.evidence);
   if (took !== undefined) {
     terminal.line(
@@ -111,7 +111,7 @@ export function printProof(terminal: Terminal, proof: BackupProof): void {
         `  At this rate, a full restore (${formatBytes(full)}) would take ${formatEstimate(projected)}.${took < SHORT_SAMPLE_MS ? ' A sample this small overestimates the time.' : ''}`,
       );
   }
-  if (isStreamed)
+  if (factsOf(proof.evidence).streamed === true)
     terminal.line(
       `  The files were read, not extracted. To measure the restore time, add --full-size with the size of the backup.`,
     );
@@ -140,7 +140,7 @@ function printTree(terminal: Terminal, tree: ProofNode): void {
 function printNode(terminal: Terminal, node: ProofNode, depth: number): void {
   const [colour, verdict] = VERDICTS[node.outcome];
   const state = terminal.paint(colour, `${verdict.slice(0, 1)} ${describeNodeOutcome(node)}`);
-  terminal.line(`${'  '.repeat(depth + 1)}${state}: ${nameForPeople(node.name)} (${node.title}). ${node.summary}`);
+  terminal.line(`${'  '.repeat(depth + 1)}${state}: ${partDisplayName(node.name)} (${node.title}). ${node.summary}`);
 }
 
 function printTables(terminal: Terminal, group: TableGroup): void {
@@ -151,7 +151,7 @@ function printTables(terminal: Terminal, group: TableGroup): void {
     ...tables
       .slice(0, TABLES_SHOWN)
       .map(({ name, rows, newest }) => [
-        nameForPeople(name),
+        partDisplayName(name),
         rows.toLocaleString('en-US'),
         newest === null ? '' : formatUtcDateTime(newest.at),
       ]),

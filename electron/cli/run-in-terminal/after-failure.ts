@@ -7,7 +7,7 @@ import { askReason, indent, type TerminalPrompt, type PromptResult } from './ter
 import { toSentence } from '../../contract/wording.ts';
 import { askApprover } from './approval.ts';
 import { chooseFrom } from './choose-from.ts';
-import { switchPace } from './start-line.ts';
+import { switchPace } from './start-stage.ts';
 import { availableStepActions, type StepAction } from './step-actions.ts';
 import { askCommands, askOtherCopy, askStatus, askTerminal, askToChange, printRunbook } from './unplanned.ts';
 
@@ -45,20 +45,20 @@ export async function askAfterFailure(at: TerminalPrompt, view: RunView, step: S
 /** Each action is selected with one letter. Any other input shows the menu again. */
 export async function chooseStepAction(at: TerminalPrompt, view: RunView, step: StepView): Promise<PromptResult> {
   const { questions, terminal, signal } = at;
-  const ways = availableStepActions(view, step);
+  const actions = availableStepActions(view, step);
   const hasQuestion = step.state === 'waiting' && step.waiting_for !== 'answer' && step.waiting_for !== 'third-party';
   for (;;) {
-    for (const { key, words } of ways) questions.say(`    ${terminal.paint('bold', key)}  ${words}`);
+    for (const { key, words } of actions) questions.say(`    ${terminal.paint('bold', key)}  ${words}`);
     const prompt = `Select an action${hasQuestion ? ' (Enter to go back)' : ''}: `;
     const said = (await questions.line(prompt, signal)).trim().toLowerCase();
     if (said === '' && hasQuestion) return 'again';
-    const chosen = ways.find(({ key }) => key === said);
-    if (chosen !== undefined) return take(at, view, step, chosen);
+    const chosen = actions.find(({ key }) => key === said);
+    if (chosen !== undefined) return performAction(at, view, step, chosen);
     if (said !== '') questions.say('  Type one of the letters listed.');
   }
 }
 
-async function take(at: TerminalPrompt, view: RunView, step: StepView, { way }: StepAction): Promise<PromptResult> {
+async function performAction(at: TerminalPrompt, view: RunView, step: StepView, { way }: StepAction): Promise<PromptResult> {
   const { id } = step;
   switch (way) {
     case 'leave':

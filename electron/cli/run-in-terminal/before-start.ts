@@ -17,13 +17,13 @@ import {
   type OfferedCopy,
   secondsLostWith,
   whyLossUnknown,
-  STANDING_WORDS,
+  COPY_STATUS_LABELS,
 } from '../../contract/copies.ts';
 import { roundedDuration } from '../../contract/outage-words.ts';
 import { findFailure } from '../../contract/place-tests.ts';
 import { proveOfferedCopy } from '../../engine/console/tasks/prove-offered-copy.ts';
 import { testPlaces } from '../../engine/console/tasks/test-places/test-places.ts';
-import { sayPlaceTests } from './say-place-tests.ts';
+import { printTargetTests } from './print-target-tests.ts';
 import { chooseCopy } from './choose-copy.ts';
 
 interface Start {
@@ -43,16 +43,16 @@ export async function askBeforeStart(
   const questions = new Questions(session.io);
   const listings: CopyListings = new Map();
   const start: Start = { questions, folder, prepare: (asked) => folder.runs.prepare(asked, listings) };
-  return orNothing(async () => {
+  return failIfCancelled(async () => {
     const known = { ...request, params: await askParams(session, start, request) };
     if (known.mode === 'rehearsal' && !isScripted) await askWithoutIsolation(start, known);
     if (known.mode !== 'live') return known;
     const operator = known.operator ?? (await askOperatorName(questions, folder));
     const passphrase = known.passphrase ?? (await passphraseOf(questions, folder, operator));
-    const timed = { ...known, operator, passphrase, outage_at: await askSince(start, known, isScripted) };
+    const timed = { ...known, operator, passphrase, outage_at: await resolveIncidentStart(start, known, isScripted) };
     if (isScripted) return askReasons(start, timed);
     const withCopies = { ...timed, params: await askCopies(start, timed) };
-    return askReasons(start, { ...withCopies, params: await askPlaces(start, withCopies) });
+    return askReasons(start, { ...withCopies, params: await confirmTargets(start, withCopies) });
   });
 }
 
@@ -63,7 +63,7 @@ async function askWithoutIsolation({ questions, prepare }: Start, request: Start
     throw new QuestionCancelled('declined');
 }
 
-async function askSince(
+async function resolveIncidentStart(
   { questions, prepare }: Start,
   request: StartRequest,
   isScripted: boolean,
@@ -112,11 +112,11 @@ async function askCopies(
     const lost = secondsLostWith(copy, outage);
     const loss =
       lost === null ? whyLossUnknown(copy, outage).warning : `Estimated data loss: ${roundedDuration(lost)}.`;
-    questions.say(`Restore point for ${slot.title}: ${copy.name}. ${STANDING_WORDS[copy.standing]}. ${loss}`);
+    questions.say(`Restore point for ${slot.title}: ${copy.name}. ${COPY_STATUS_LABELS[copy.standing]}. ${loss}`);
   }
 }
 
-async function askPlaces(
+async function confirmTargets(
   { questions, folder, prepare }: Start,
   request: StartRequest,
 ): Promise<StartRequest['params']> {
@@ -124,7 +124,7 @@ async function askPlaces(
   for (;;) {
     const tests = await testPlaces(folder, request.id, params);
     const prepared = await prepare({ ...request, params });
-    sayPlaceTests(questions, tests, prepared.copies);
+    printTargetTests(questions, tests, prepared.copies);
     const listed = prepared.questions
       .filter(({ name }) => prepared.of_places.includes(name))
       .map(({ name, value }) => ({ id: name, name: `${name} = ${value || '(not set)'}` }));
@@ -151,13 +151,13 @@ export async function askResumingOperator(
   folder: DataFolder,
   named: string,
 ): Promise<{ operator: string; passphrase: string }> {
-  return orNothing(async () => ({
+  return failIfCancelled(async () => ({
     operator: named,
     passphrase: await passphraseOf(new Questions(session.io), folder, named),
   }));
 }
 
-async function orNothing<T>(ask: () => Promise<T>): Promise<T> {
+async function failIfCancelled<T>(ask: () => Promise<T>): Promise<T> {
   try {
     return await ask();
   } catch (thrown) {

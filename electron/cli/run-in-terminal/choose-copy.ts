@@ -5,7 +5,7 @@ import {
   recommendCopy,
   secondsLostWith,
   whyLossUnknown,
-  STANDING_WORDS,
+  COPY_STATUS_LABELS,
 } from '../../contract/copies.ts';
 import { roundedDuration } from '../../contract/outage-words.ts';
 import { formatBytes, formatUtcDateTime } from '../../contract/wording.ts';
@@ -38,7 +38,7 @@ export async function chooseCopy(
       lost === null ? whyLossUnknown(copy, outage).short : `data loss ${roundedDuration(lost)}`,
     ];
     questions.say(
-      `  ${String(index + 1).padStart(3)}  ${joinLines(`${copy.name}: ${facts.join(', ')}. ${STANDING_WORDS[copy.standing]}${doubt}`)}`,
+      `  ${String(index + 1).padStart(3)}  ${joinLines(`${copy.name}: ${facts.join(', ')}. ${COPY_STATUS_LABELS[copy.standing]}${doubt}`)}`,
     );
   }
   const proving = prove === undefined ? '' : '; p and a number to test one first';

@@ -7,12 +7,12 @@ import {
   askPassphrase,
   indent,
   showCommands,
-  showInShort,
+  showCommandPreview,
   type TerminalPrompt,
   type PromptResult,
 } from './terminal-prompt.ts';
 import { askApproval } from './approval.ts';
-import { askToStart, stepHeading } from './start-line.ts';
+import { askToStart, stepHeading } from './start-stage.ts';
 import { toSentence } from '../../contract/wording.ts';
 import { describeHostKey, hostKeyAdvice } from '../../contract/host-key.ts';
 
@@ -57,7 +57,7 @@ async function start(at: TerminalPrompt, view: RunView, step: StepView): Promise
     return view.pace === undefined ? { command: { do: 'start', step: step.id } } : askToStart(at, view, step);
   at.questions.say('');
   at.questions.say(at.terminal.paint('bold', stepHeading(view, step)));
-  showInShort(at, step);
+  showCommandPreview(at, step);
   at.questions.say(`  ${at.terminal.paint('amber', toSentence(`Warning: ${why}`))}`);
   return yes(await at.questions.line(`Type yes to start this step (${OTHERS}): `, at.signal), {
     command: { do: 'start', step: step.id },
@@ -70,7 +70,7 @@ function yes(said: string, then: PromptResult): PromptResult {
 }
 
 async function noReturn(at: TerminalPrompt, step: StepView): Promise<PromptResult> {
-  showInShort(at, step);
+  showCommandPreview(at, step);
   at.questions.say(`  ${at.terminal.paint('amber', 'This cannot be undone.')}`);
   const said = (await at.questions.line(`Type ${step.id} to start this step (${OTHERS}): `, at.signal)).trim();
   return said === '?' ? 'other-ways' : { command: { do: 'start', step: step.id, typed_id: said } };

@@ -3,16 +3,16 @@ import { toEnvelope } from '../../contract/errors.ts';
 import type { RunView, StepView } from '../../contract/run.ts';
 import type { LiveRun } from '../../engine/recovery/run/manager/live-run.ts';
 import { askForm } from './forms.ts';
-import { showLinesBefore, stepHeading } from './start-line.ts';
+import { showStagesBefore, stepHeading } from './start-stage.ts';
 import { indent, type TerminalPrompt, type PromptResult } from './terminal-prompt.ts';
 import { chooseStepAction, askAfterFailure } from './after-failure.ts';
 import { QuestionCancelled } from './questions.ts';
-import { needsLook } from '../../engine/recovery/run/rules/next-actions.ts';
+import { needsInspection } from '../../engine/recovery/run/rules/next-actions.ts';
 
 /** Prompts for the most urgent waiting step. Returns false if the user quits the run. */
 export async function askOperator(at: TerminalPrompt, live: LiveRun): Promise<boolean> {
   // Wait for the engine to check an interrupted step before prompting about it.
-  if (live.runState.order.some((one) => needsLook(live.runState, one))) {
+  if (live.runState.order.some((one) => needsInspection(live.runState, one))) {
     await live.nextChange();
     return true;
   }
@@ -46,7 +46,7 @@ export function nextStepNeedingPerson({ steps, pace, current }: RunView): StepVi
 }
 
 async function askStep(at: TerminalPrompt, view: RunView, step: StepView): Promise<PromptResult> {
-  showLinesBefore(at, view, step);
+  showStagesBefore(at, view, step);
   if (step.waiting_for === 'start') return askForm(at, view, step);
   const { questions, terminal } = at;
   const needsDecision =

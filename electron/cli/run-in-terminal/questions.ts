@@ -4,7 +4,7 @@ import { Writable } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
 import { setImmediate, setTimeout } from 'node:timers/promises';
 import type { ProcessContext } from '../terminal.ts';
-import { withOwnCommands } from '../own-command.ts';
+import { rewriteCommandHints } from '../own-command.ts';
 import { wrapWords } from '../wrap-words.ts';
 import { EngineError } from '../../contract/errors.ts';
 import { toPrintable } from '../printable.ts';
@@ -32,7 +32,7 @@ export class Questions {
 
   /** Prints prose, word-wrapped to the terminal width. */
   say(text: string): void {
-    this.print(wrapWords(withOwnCommands(text, this.#io), this.#io.stderr.columns));
+    this.print(wrapWords(rewriteCommandHints(text, this.#io), this.#io.stderr.columns));
   }
 
   /**

@@ -38,7 +38,7 @@ export function availableStepActions(view: RunView, step: StepView): StepAction[
   const isStillRunning = survivors.length > 0;
   const typed = step.typed_secrets ?? [];
   const byHand = canBeDoneByHand(step.kind);
-  const ways: [isOffered: boolean, key: string, way: StepAction['way'], words: string][] = [
+  const actions: [isOffered: boolean, key: string, way: StepAction['way'], words: string][] = [
     [isStillRunning, 'k', 'kill', `stop the processes that are still running (PID ${survivors.join(', ')})`],
     [isStillRunning, 'w', 'look', 'check again whether they are still running'],
     [isStopped && !isStillRunning, 'r', 'retry', isDeferred ? 'run the step now' : 'retry the step'],
@@ -82,5 +82,5 @@ export function availableStepActions(view: RunView, step: StepView): StepAction[
     [true, 'a', 'abort', 'abort the run'],
     [true, 'q', 'leave', 'quit; you can resume the run later'],
   ];
-  return ways.flatMap(([isOffered, key, way, words]) => (isOffered ? [{ key, words, way }] : []));
+  return actions.flatMap(([isOffered, key, way, words]) => (isOffered ? [{ key, words, way }] : []));
 }

@@ -54,7 +54,7 @@ export function showCommands(
  * Prints a short preview before a step starts. For several actions, shows their names and only the first command, which
  * identifies the target.
  */
-export function showInShort(
+export function showCommandPreview(
   at: Pick<TerminalPrompt, 'questions'>,
   step: Pick<StepView, 'rows' | 'commands' | 'place'>,
 ): void {

@@ -13,7 +13,7 @@ import { iso, toSentence } from '../../contract/wording.ts';
 import { testPlaces } from '../../engine/console/tasks/test-places/test-places.ts';
 import { attachTerminal } from './attach-terminal.ts';
 import { chooseCopy } from './choose-copy.ts';
-import { sayPlaceTests } from './say-place-tests.ts';
+import { printTargetTests } from './print-target-tests.ts';
 import { chooseFrom } from './choose-from.ts';
 import {
   askReason,
@@ -41,7 +41,7 @@ export async function askToChange(at: TerminalPrompt, view: RunView, step: StepV
   if (now === '') return 'again';
   if (view.mode === 'live' && !value.name.includes('/')) {
     const tests = await testPlaces(at.folder, view.runbook.id, { [value.name]: now }, view.id).catch(() => []);
-    sayPlaceTests(at.questions, tests, []);
+    printTargetTests(at.questions, tests, []);
   }
   return finishChange(at, view, step, value, now);
 }

@@ -71,22 +71,22 @@ export function draftMessageFor(
 export function describeCadence({ every, within, after }: Pick<Audience, 'every' | 'within' | 'after'>): string {
   const first =
     within !== undefined
-      ? `first within ${spoken(within)}`
+      ? `first within ${formatInterval(within)}`
       : after !== undefined
-        ? `if the incident lasts longer than ${spoken(after)}`
+        ? `if the incident lasts longer than ${formatInterval(after)}`
         : null;
   const again =
-    every === undefined ? null : every === 'continuous' ? 'as updates are available' : `every ${spoken(every)}`;
-  if (first !== null && again === null) return within !== undefined ? `once, within ${spoken(within)}` : first;
+    every === undefined ? null : every === 'continuous' ? 'as updates are available' : `every ${formatInterval(every)}`;
+  if (first !== null && again === null) return within !== undefined ? `once, within ${formatInterval(within)}` : first;
   return [first, again].filter((part) => part !== null).join(', then ') || 'when there is an update';
 }
 
-function spoken(duration: string): string {
+function formatInterval(duration: string): string {
   return formatDuration(durationSeconds(duration));
 }
 
 /** Aliases under which a channel may appear in the service status. */
-const ALSO: Readonly<Record<ChannelView['kind'], readonly string[]>> = {
+const CHANNEL_ALIASES: Readonly<Record<ChannelView['kind'], readonly string[]>> = {
   phone: ['telephone', 'telephony'],
   email: ['mail', 'e-mail', 'smtp'],
   sms: ['text-messages'],
@@ -100,7 +100,7 @@ const ALSO: Readonly<Record<ChannelView['kind'], readonly string[]>> = {
  */
 function downService(kind: ChannelView['kind'], address: string | null, down: readonly string[]): string | null {
   const service = /^[\p{L}\d-]+(?=\s|$)/u.exec(address ?? '')?.[0].toLowerCase();
-  const names: (string | undefined)[] = [kind, ...ALSO[kind], service];
+  const names: (string | undefined)[] = [kind, ...CHANNEL_ALIASES[kind], service];
   return down.find((name) => names.includes(name.toLowerCase())) ?? null;
 }
 

@@ -45,15 +45,15 @@ function decodeName(hex: string): string {
 }
 
 /** Returns SQL to run as an ad-hoc command. `$PASSWORD` is substituted from the hidden password field. */
-export function mendingCommand({ name, how }: CreatedRole): string {
+export function roleFixCommand({ name, how }: CreatedRole): string {
   if (how === 'locked') return `ALTER USER ${name} IDENTIFIED BY '$PASSWORD' ACCOUNT UNLOCK`;
   return `ALTER ROLE ${sqlName(name)} LOGIN PASSWORD '$PASSWORD'`;
 }
 
 /** A role only counts as fixed if the exact suggested command succeeded. */
-export function isMended(role: CreatedRole, commands: readonly { state: string; text: string }[]): boolean {
+export function isRoleFixed(role: CreatedRole, commands: readonly { state: string; text: string }[]): boolean {
   return commands.some(
-    ({ state, text }) => state === 'succeeded' && text.trim().replace(/;$/u, '') === mendingCommand(role),
+    ({ state, text }) => state === 'succeeded' && text.trim().replace(/;$/u, '') === roleFixCommand(role),
   );
 }
 
@@ -63,5 +63,5 @@ export function describeCreatedRole(role: CreatedRole): string {
     nopassword: `the role ${role.name} without a password. If it needs one`,
     locked: `the account ${role.name} in a locked state. To unlock it`,
   };
-  return `The restore created ${created[role.how]}, run this on the database: ${mendingCommand(role)}`;
+  return `The restore created ${created[role.how]}, run this on the database: ${roleFixCommand(role)}`;
 }

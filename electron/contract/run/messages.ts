@@ -42,7 +42,7 @@ export interface MessageContext {
 }
 
 /** Built-in message variables. The runbook's own variables take precedence. */
-const WORDS = {
+const BUILT_IN_VARIABLES = {
   title: ({ runState }) => runState.created.title,
   system: ({ runState }) => frontOf(runState).system,
   scenario: ({ runState }) => frontOf(runState).scenario,
@@ -64,21 +64,21 @@ const WORDS = {
   elapsed: ({ runState, now }) =>
     formatDuration((restoredMoment(runState) ?? now) / 1000 - outageStart(runState) / 1000),
   phase: ({ runState, step }) =>
-    runState.plan.phases.find(({ id }) => id === underWay(runState, step)?.plan.phase)?.title ??
-    underWay(runState, step)?.plan.phase ??
+    runState.plan.phases.find(({ id }) => id === currentWorkStep(runState, step)?.plan.phase)?.title ??
+    currentWorkStep(runState, step)?.plan.phase ??
     'no stage is running',
-  step: ({ runState, step }) => underWay(runState, step)?.plan.title ?? 'no step is running',
+  step: ({ runState, step }) => currentWorkStep(runState, step)?.plan.title ?? 'no step is running',
   operator: ({ runState }) => runState.operator?.name ?? 'the operator',
-  back: (moment) => backWords(moment),
+  back: (moment) => describeRestored(moment),
   rpo: ({ runState }) => rpoWords(runState),
   audience: ({ audience }) => audience?.title ?? audience?.id ?? '',
-  rto: ({ runState }) => spokenTarget(frontOf(runState).targets?.rto),
-  rto_left: (moment) => leftWords(moment),
+  rto: ({ runState }) => formatRto(frontOf(runState).targets?.rto),
+  rto_left: (moment) => describeRtoRemaining(moment),
   mode: ({ runState }) => MODE_WORDS[runState.mode],
   now: ({ now }) => dayAndTime(iso(now)),
 } satisfies Record<string, (moment: MessageContext) => string>;
 
-export const MESSAGE_VARIABLES: readonly string[] = Object.keys(WORDS);
+export const MESSAGE_VARIABLES: readonly string[] = Object.keys(BUILT_IN_VARIABLES);
 
 const MODE_WORDS: Readonly<Record<Mode, string>> = {
   live: 'live recovery',
@@ -98,7 +98,7 @@ export interface MessageDraft {
  */
 export function draftMessage(moment: MessageContext): MessageDraft {
   const { subject, text } = templateOf(moment);
-  const { draft, unknown } = fillMoment(subject === undefined ? text : `Subject: ${subject}\n\n${text}`, moment);
+  const { draft, unknown } = substituteBuiltIns(subject === undefined ? text : `Subject: ${subject}\n\n${text}`, moment);
   switch (moment.runState.mode) {
     case 'live':
       return { draft, unknown };
@@ -110,7 +110,7 @@ export function draftMessage(moment: MessageContext): MessageDraft {
 }
 
 /** Used if the runbook defines no template for the audience. */
-const PLAIN = '{{title}}: {{status}}. {{progress}}. ETA: {{forecast}}. Next update: {{next_update}}.';
+const DEFAULT_TEMPLATE = '{{title}}: {{status}}. {{progress}}. ETA: {{forecast}}. Next update: {{next_update}}.';
 
 type Message = { subject?: string | undefined; text: string };
 
@@ -128,7 +128,7 @@ function templateOf({ runState, step, audience }: MessageContext): Message {
   if (text !== undefined) return { text };
   const isFirst = !runState.sent.some((message) => message.audience === audience?.id);
   const fitting = runState.restoredAt !== null ? several?.resolved : isFirst ? several?.initial : several?.update;
-  return fitting ?? several?.update ?? several?.initial ?? several?.resolved ?? { text: PLAIN };
+  return fitting ?? several?.update ?? several?.initial ?? several?.resolved ?? { text: DEFAULT_TEMPLATE };
 }
 
 /** Variables that are always substituted later, regardless of the runbook. */
@@ -138,9 +138,9 @@ const FILLED_LATER = /^(?:runbook_dir|run_dir|data_dir|blackstart|scratch\..+)$/
 export const unknownValueMark = (name: string): string => `‹${name}: unknown›`;
 
 /** Substitutes in a single pass. `{{` in a value is escaped by doubling, so that it is not expanded again later. */
-function fillMoment(text: string, moment: MessageContext): MessageDraft {
+function substituteBuiltIns(text: string, moment: MessageContext): MessageDraft {
   const own = valuesInScope(moment.runState, moment.step?.plan.scope ?? '');
-  const words: Readonly<Record<string, (moment: MessageContext) => string>> = WORDS;
+  const words: Readonly<Record<string, (moment: MessageContext) => string>> = BUILT_IN_VARIABLES;
   const unknown = new Set<string>();
   const draft = text.replace(/\{\{\{\{|\{\{([a-z][a-z0-9_.]*)\}\}/gu, (whole, name: string | undefined) => {
     if (name === undefined || FILLED_LATER.test(name)) return whole;
@@ -164,7 +164,7 @@ function frontOf(run: RunState): FrontMatter {
 }
 
 /** Returns the current work step rather than the notify step that reports on it. */
-function underWay(run: RunState, step: StepState | null): StepState | null {
+function currentWorkStep(run: RunState, step: StepState | null): StepState | null {
   const open = run.order.filter(
     ({ plan, abandonedByGoto }) => plan.block.kind !== 'notify' && plan.block.kind !== 'call' && !abandonedByGoto,
   );
@@ -188,7 +188,7 @@ function restoredMoment(run: RunState): number | null {
  * Describes what is restored: the whole service, or else the components whose steps or checks have succeeded in this
  * run.
  */
-function backWords({ runState }: MessageContext): string {
+function describeRestored({ runState }: MessageContext): string {
   const restored = restoredMoment(runState);
   if (restored !== null) return `the service, since ${formatUtcTime(iso(restored)).slice(0, 5)} UTC`;
   const proven = new Set(
@@ -211,7 +211,7 @@ function rpoWords(run: RunState): string {
   return achieved_s === null ? `not measured yet, ${allowed}` : `${formatDuration(achieved_s)} lost, ${allowed}`;
 }
 
-function leftWords({ runState, now }: MessageContext): string {
+function describeRtoRemaining({ runState, now }: MessageContext): string {
   const rto = frontOf(runState).targets?.rto;
   if (rto === undefined) return 'no RTO set';
   const left = outageStart(runState) / 1000 + durationSeconds(rto) - (restoredMoment(runState) ?? now) / 1000;
@@ -222,7 +222,7 @@ function dayAndTime(instant: string | null): string {
   return instant === null ? 'an unknown time' : `${formatUtcDateTime(instant).slice(0, 16)} UTC`;
 }
 
-function spokenTarget(duration: string | undefined): string {
+function formatRto(duration: string | undefined): string {
   return duration === undefined ? 'no RTO set' : formatDuration(durationSeconds(duration));
 }
 

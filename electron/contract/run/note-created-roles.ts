@@ -1,5 +1,5 @@
 /** Tracks the roles that a `restore` step has created and adds a warning for each. */
-import { stageOrderOf } from '../step.ts';
+import { stageRequestOf } from '../step.ts';
 import { CREATED, describeCreatedRole, readCreatedRoles } from './created-roles.ts';
 import type { RunState, StepState } from './state.ts';
 
@@ -9,7 +9,7 @@ export function noteCreatedRoles(
   { plan }: StepState,
   captures: Readonly<Record<string, string>> = {},
 ): void {
-  const order = stageOrderOf(plan.block);
+  const order = stageRequestOf(plan.block);
   if (order === undefined || run.mode !== 'live') return;
   for (const role of readCreatedRoles(captures[`${order.prefix}_${CREATED}`] ?? '')) {
     run.createdRoles.push(role);

@@ -110,7 +110,7 @@ export function pathInScope(scope: string, id: string): string {
   return scope === '' ? id : `${scope}/${id}`;
 }
 
-interface Place {
+interface StepNode {
   path: string;
   before: readonly string[];
   depth: number;
@@ -122,12 +122,12 @@ interface Place {
  * runbook order breaks ties.
  */
 function laneOf(steps: readonly Unplaced[]): Map<string, number> {
-  const places = placesOf(steps);
-  const heirs = heirsOf(places);
+  const places = toStepNodes(steps);
+  const heirs = longestPathSuccessors(places);
   const lanes = new Map<string, number>();
-  const tails: Place[] = [];
+  const tails: StepNode[] = [];
   for (const place of places) {
-    const isFree = (tail: Place, at: number): boolean => {
+    const isFree = (tail: StepNode, at: number): boolean => {
       const heir = heirs.get(tail.path);
       if (heir !== undefined && lanes.has(heir)) return true;
       const ends = heir === undefined || tails.findIndex((other) => heirs.get(other.path) === heir) < at; // it continues on another lane
@@ -143,7 +143,7 @@ function laneOf(steps: readonly Unplaced[]): Map<string, number> {
 }
 
 /** The depth of a step is the length of the longest path to it. Teardown steps come after all others. */
-function placesOf(steps: readonly Unplaced[]): Place[] {
+function toStepNodes(steps: readonly Unplaced[]): StepNode[] {
   const depths = new Map<string, number>();
   return steps.map(({ path, needs, parent, block }) => {
     const before = needs.length > 0 ? needs : parent === null ? [] : [parent];
@@ -155,7 +155,7 @@ function placesOf(steps: readonly Unplaced[]): Place[] {
 }
 
 /** Maps each step to its successor on the longest path from it. */
-function heirsOf(places: readonly Place[]): Map<string, string> {
+function longestPathSuccessors(places: readonly StepNode[]): Map<string, string> {
   const heirs = new Map<string, { path: string; reach: number }>();
   for (const { path, before } of places.toReversed()) {
     const reach = 1 + (heirs.get(path)?.reach ?? 0);

@@ -105,7 +105,7 @@ export function createRunState(
         : [
             `Started without passing the readiness checks (${(data.readiness ?? 'not ready').toLowerCase().replaceAll('_', ' ')}). Reason: ${data.proceeded_not_ready}`,
           ]),
-      ...despiteWords(data),
+      ...earlyStartWarnings(data),
       ...(data.short_of ?? []).map(
         ({ role, wanted, enrolled }) =>
           `Started with ${enrolled} of ${wanted} required people in the ${role} role. Reason: ${data.proceeded_not_ready ?? 'none given'}`,
@@ -114,7 +114,7 @@ export function createRunState(
   };
 }
 
-function despiteWords({ incident }: RunEventOf<'run.created'>['data']): string[] {
+function earlyStartWarnings({ incident }: RunEventOf<'run.created'>['data']): string[] {
   if (incident?.despite == null) return [];
   const { by, reason, lacking } = incident.despite;
   return [

@@ -1,6 +1,6 @@
 /** The reducer for step events. */
 import type { StepStatus } from '../run.ts';
-import { stageOrderOf } from '../step.ts';
+import { stageRequestOf } from '../step.ts';
 import { recordSentMessage } from './cadence.ts';
 import type { BlobReference, RunEventOf, RunEvent } from './events.ts';
 import { goesByLines, hasAttendedLines, lineIdOf, startLine } from './line-pace.ts';
@@ -24,7 +24,7 @@ export function applyStepEvent(run: RunState, step: StepState, event: StepEvent,
   moveLine(run, step, event, at);
   switch (event.type) {
     case 'step.inherited':
-      step.there = stoodThere(event.data);
+      step.there = toStepOrigin(event.data);
       return;
     case 'step.called':
       step.called = event.data.params;
@@ -40,7 +40,7 @@ export function applyStepEvent(run: RunState, step: StepState, event: StepEvent,
       step.typed ||= event.data.typed_id;
       return;
     case 'step.intent':
-      return intends(run, step, event.data, at);
+      return applyIntent(run, step, event.data, at);
     case 'step.row-intent':
       step.quietSince = null;
       return;
@@ -72,7 +72,7 @@ export function applyStepEvent(run: RunState, step: StepState, event: StepEvent,
       step.undoing = null;
       return halts(run, step, 'unknown', event.data.reason, at);
     case 'step.survivors':
-      return event.data.gone ? outlived(step) : undefined;
+      return event.data.gone ? markProcessesExited(step) : undefined;
     case 'step.simulated':
       begin(run, step, at);
       step.simulated = true;
@@ -82,11 +82,11 @@ export function applyStepEvent(run: RunState, step: StepState, event: StepEvent,
     case 'step.confirmed':
       if (step.waitingFor === 'confirmation' && step.plan.block.kind !== 'manual')
         step.byHand = `Done manually because ${downServicesOf(run, step)}`;
-      return personDid(run, step, at);
+      return completeManualPart(run, step, at);
     case 'step.decided':
       step.option = event.data.option;
       step.captures = { ...step.captures, [event.data.as]: event.data.option };
-      personDid(run, step, at);
+      completeManualPart(run, step, at);
       if (event.data.goto !== null) jump(run, step, event.data.goto, at);
       return;
     case 'step.approved':
@@ -97,7 +97,7 @@ export function applyStepEvent(run: RunState, step: StepState, event: StepEvent,
     case 'step.secret':
       if (isItsOwnSecret(step, event.data.name) && step.effect === null && step.undoing === null) {
         begin(run, step, at);
-        personDid(run, step, at);
+        completeManualPart(run, step, at);
       } else if (step.state === 'waiting') {
         rest(run, step, 'pending', at);
         step.released = true;
@@ -144,10 +144,10 @@ export function applyStepEvent(run: RunState, step: StepState, event: StepEvent,
     case 'step.unblocked':
       return unblocked(run, step, at);
     case 'step.service':
-      return serves(run, step, event.data);
+      return applyServiceEvent(run, step, event.data);
     case 'comms.sent':
       recordSentMessage(run, event.data, at);
-      return personDid(run, step, at);
+      return completeManualPart(run, step, at);
   }
 }
 
@@ -183,13 +183,13 @@ function continueLine(run: RunState, step: StepState, at: ClockReading): void {
 }
 
 /** Updates a step after all of its processes have exited. */
-function outlived(step: StepState): void {
+function markProcessesExited(step: StepState): void {
   if (step.state === 'unknown' && step.survivors.length > 0)
     step.reason = 'Blackstart stopped during this step; the step’s processes have exited';
   step.survivors = [];
 }
 
-function stoodThere({ device, run, head, state }: RunEventOf<'step.inherited'>['data']): StepState['there'] {
+function toStepOrigin({ device, run, head, state }: RunEventOf<'step.inherited'>['data']): StepState['there'] {
   return { device, run, head, state };
 }
 
@@ -262,19 +262,19 @@ function waits(run: RunState, step: StepState, data: RunEventOf<'step.waiting'>[
   open(run, step, data.for === 'approval' ? 'approval' : data.for === 'third-party' ? 'blocked' : 'human', at);
 }
 
-function serves(run: RunState, step: StepState, { state, left, detail }: RunEventOf<'step.service'>['data']): void {
+function applyServiceEvent(run: RunState, step: StepState, { state, left, detail }: RunEventOf<'step.service'>['data']): void {
   Object.assign(step, { service: state, leftRunning: left ?? null });
   if (state === 'died')
     run.lookout.push(`The service started by step ${step.plan.number} (${step.plan.title}) exited unexpectedly: ${detail}`);
 }
 
-function intends(run: RunState, step: StepState, data: RunEventOf<'step.intent'>['data'], at: ClockReading): void {
+function applyIntent(run: RunState, step: StepState, data: RunEventOf<'step.intent'>['data'], at: ClockReading): void {
   begin(run, step, at);
   rest(run, step, 'running', at);
   if (data.purpose === 'work') {
     step.looked = null;
     step.attempts = Math.max(step.attempts, data.attempt);
-    if (stageOrderOf(step.plan.block) !== undefined) step.rowsDone = [];
+    if (stageRequestOf(step.plan.block) !== undefined) step.rowsDone = [];
     Object.assign(step, {
       exitCodes: [],
       said: null,
@@ -345,22 +345,22 @@ function results(run: RunState, step: StepState, data: RunEventOf<'step.result'>
       data.survivors.length === 0;
     return;
   }
-  if (step.byHand !== null) run.lookout.push(handWords(step));
+  if (step.byHand !== null) run.lookout.push(describeManualCompletion(step));
   finish(run, step, 'succeeded', step.byHand, at);
 }
 
 /** Describes a manually completed step and how much of it was verified. */
-function handWords(step: StepState): string {
+function describeManualCompletion(step: StepState): string {
   const open =
     step.unjudged.length === 0 ? '' : `; not verified because the command did not run: ${step.unjudged.join('; ')}`;
-  if (step.pasted !== null) return `${spoken(step)}: run on another machine and verified from the pasted output`;
+  if (step.pasted !== null) return `${stepLabel(step)}: run on another machine and verified from the pasted output`;
   const { assertions } = step;
   if (assertions === null || ('inline' in assertions && assertions.inline.length === 0))
-    return `${spoken(step)}: done manually, not verified by Blackstart${open}`;
-  return `${spoken(step)}: done manually, then ${open === '' ? '' : 'partially '}verified by Blackstart${open}`;
+    return `${stepLabel(step)}: done manually, not verified by Blackstart${open}`;
+  return `${stepLabel(step)}: done manually, then ${open === '' ? '' : 'partially '}verified by Blackstart${open}`;
 }
 
-function spoken({ plan: { number, title } }: StepState): string {
+function stepLabel({ plan: { number, title } }: StepState): string {
   return `Step ${number} (${title})`;
 }
 
@@ -397,7 +397,7 @@ function finish(run: RunState, step: StepState, state: StepStatus, reason: strin
 }
 
 /** Completes the operator's part of a step. Any `verify` assertions still have to run. */
-function personDid(run: RunState, step: StepState, at: ClockReading): void {
+function completeManualPart(run: RunState, step: StepState, at: ClockReading): void {
   if (step.attempts === 0 || step.confirmed === false) step.attempts += 1;
   if (step.plan.block.verify === undefined || step.simulated) return finish(run, step, 'succeeded', step.byHand, at);
   toVerify(run, step, at);
@@ -421,7 +421,7 @@ function doneByHand(
   step.undoing = null;
   step.pasted = pasted ?? null;
   if (verify === true) return toVerify(run, step, at);
-  run.lookout.push(`${spoken(step)}: done manually, not verified by Blackstart`);
+  run.lookout.push(`${stepLabel(step)}: done manually, not verified by Blackstart`);
   finish(run, step, 'succeeded', step.byHand, at);
 }
 
@@ -438,14 +438,14 @@ function approves(run: RunState, step: StepState, event: RunEvent & { type: 'ste
     run.lookout.push(`Step ${step.plan.number} (${step.plan.title}): approved unattended on behalf of ${name}`);
   if (enrolled_late === true)
     run.lookout.push(
-      `${spoken(step)}: approved by ${name}, who was enrolled after the incident started. No one was enrolled before it`,
+      `${stepLabel(step)}: approved by ${name}, who was enrolled after the incident started. No one was enrolled before it`,
     );
   const wanted = approvalRequirement(step);
   if (wanted === null || approvers(step).length < wanted.quorum) return;
   if (step.askedAgain !== null) freeOthers(run, step, at);
   continueLine(run, step, at);
   step.released ||= goesByLines(run);
-  if (step.plan.block.kind === 'approve') personDid(run, step, at);
+  if (step.plan.block.kind === 'approve') completeManualPart(run, step, at);
   else rest(run, step, 'pending', at);
 }
 
@@ -531,7 +531,7 @@ function abandon(
 ): void {
   step.abandonedByGoto = true;
   run.lookout.push(
-    `${spoken(step)}: did not succeed; continued at step ${requireStep(run, to).plan.number}. Reason: ${reason}`,
+    `${stepLabel(step)}: did not succeed; continued at step ${requireStep(run, to).plan.number}. Reason: ${reason}`,
   );
   rest(run, step, step.state === 'unknown' ? 'unknown' : 'failed', at);
   step.finishedAt = at;

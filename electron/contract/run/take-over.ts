@@ -33,10 +33,10 @@ export function createRunStateWithTakeover(
     throw new Error(`the events taken over by run ${id} do not start with run.created`);
   const runState = createRunStateWithTakeover(id, plan, first, entries); // the original may itself be a takeover
   for (const there of rest) applyEvent(runState, there);
-  return Object.assign(takeUp(runState, event, taken.device), { readPlan });
+  return Object.assign(applyTakeover(runState, event, taken.device), { readPlan });
 }
 
-function takeUp(runState: RunState, event: Created, device: string): RunState {
+function applyTakeover(runState: RunState, event: Created, device: string): RunState {
   const at = toClockReading(event);
   const { data } = event;
   for (const stretch of runState.stretches) stretch.to ??= runState.last;

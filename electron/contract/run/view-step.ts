@@ -325,13 +325,13 @@ function suspectsOf(run: RunState, step: StepState): StepView['suspects'] {
         see: symptom.see,
         cause: symptom.cause,
         fix: symptom.fix,
-        evidence: [...spoken, ...standing(run, symptom.check).filter(({ text }) => text !== spoken[0]?.text)],
+        evidence: [...spoken, ...checkEvidence(run, symptom.check).filter(({ text }) => text !== spoken[0]?.text)],
       };
     });
 }
 
 /** Returns this run's results for the check that a symptom refers to. */
-function standing(run: RunState, check: string | undefined): StepView['suspects'][number]['evidence'] {
+function checkEvidence(run: RunState, check: string | undefined): StepView['suspects'][number]['evidence'] {
   if (check === undefined) return [];
   return run.order
     .filter(({ plan: { block } }) => block.kind === 'check' && block.check === check)

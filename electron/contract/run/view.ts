@@ -18,7 +18,7 @@ import type { RunSummary } from './summary.ts';
 import type { RunStatus } from '../vocabulary.ts';
 import { viewExercise } from '../tabletop/view-exercise.ts';
 import { type RunViewSources, toSpan, viewStep, fillAtRoot } from './view-step.ts';
-import { describeCreatedRole, isMended } from './created-roles.ts';
+import { describeCreatedRole, isRoleFixed } from './created-roles.ts';
 import { summariseTabletop } from '../tabletop/summarise-tabletop.ts';
 
 export function runStatusOf(run: RunState, isOwned: boolean): RunStatus {
@@ -85,7 +85,7 @@ export function viewRun(run: RunState, sources: RunViewSources): RunView {
       survivors.map((survivor) => ({ step: plan.path, ...survivor })),
     ),
     current: currentStep(run),
-    lookout: lookoutOf(run, now),
+    lookout: listWarnings(run, now),
     begun_at: iso(run.createdAt.wall),
     restored_at: run.restoredAt === null ? null : iso(run.restoredAt.wall),
     forecast_restored: forecast.restored === null || run.restoredAt !== null ? null : iso(forecast.restored),
@@ -105,7 +105,7 @@ export function viewRun(run: RunState, sources: RunViewSources): RunView {
       at: iso(at.wall),
       from: from.name,
       to: to.name,
-      ...handoverWords(sources.load(statement)),
+      ...parseHandoverNotes(sources.load(statement)),
     })),
     checkpoint_words: sources.checkpointWords ?? null,
     ...(run.exercise === null ? {} : { exercise: viewExercise(run, run.exercise, now, forecast.restored) }),
@@ -207,20 +207,20 @@ function spansByStep(stretches: readonly TimeInterval[]): Map<string, TimeInterv
 }
 
 /** Returns placeholder text if the blob is missing. Verifying the audit log reports which one. */
-function handoverWords(text: string | null): HandoverNotes {
+function parseHandoverNotes(text: string | null): HandoverNotes {
   const missing = 'missing from the audit log';
   return text === null ? { done: missing, running: missing, worries: missing } : HandoverNotes.parse(JSON.parse(text));
 }
 
 /** Returns the run's warnings. Missed deadlines have no event, so they are derived from the clock. */
-function lookoutOf(run: RunState, now: ClockReading): string[] {
+function listWarnings(run: RunState, now: ClockReading): string[] {
   const late = run.order.flatMap((step) => {
     const due = stepTimeWindow(run, step, now);
     if (due?.met !== false || due.by === null) return [];
     const end = step.state === 'succeeded' || step.state === 'overridden' ? 'finished late' : 'has not finished';
     return [`Step ${step.plan.number} (${step.plan.title}): was due by ${formatUtcTime(iso(due.by))} UTC but ${end}`];
   });
-  const mended = run.createdRoles.filter((role) => isMended(role, run.commands)).map(describeCreatedRole);
+  const mended = run.createdRoles.filter((role) => isRoleFixed(role, run.commands)).map(describeCreatedRole);
   return [...run.lookout.filter((text) => !mended.some((warning) => text.endsWith(warning))), ...late];
 }
 

@@ -5,8 +5,8 @@ import { NoteKind, ExercisePlan, Presence, Rating, ExpectationVerdict } from './
 
 const Ms = z.int();
 /** `h_ms` is the time on the exercise clock, and `at` is the real time in RFC 3339. */
-const twice = { h_ms: Ms, at: z.string(), by: z.string() };
-const Twice = z.object(twice);
+const timingFields = { h_ms: Ms, at: z.string(), by: z.string() };
+const Timing = z.object(timingFields);
 
 export const ExpectationView = z.object({
   action: z.string(),
@@ -36,8 +36,8 @@ export const InjectView = z.object({
   due_ms: Ms.nullable(), // null if fired manually
   after: z.object({ id: z.string(), title: z.string() }).nullable(), // the step that triggers it, unless it is due earlier
   planned_ms: Ms.nullable(), // original time from the runbook or the plan
-  fired: Twice.extend({ timed: z.boolean(), order: z.int(), early_ms: Ms.nullable() }).nullable(), // `early_ms` is negative if it fired late
-  withdrawn: Twice.extend({ reason: z.string() }).nullable(),
+  fired: Timing.extend({ timed: z.boolean(), order: z.int(), early_ms: Ms.nullable() }).nullable(), // `early_ms` is negative if it fired late
+  withdrawn: Timing.extend({ reason: z.string() }).nullable(),
   /**
    * The outcome that the inject forces. `affects` lists the steps and checks, and whether each had finished before it
    * fired.
@@ -62,7 +62,7 @@ export const PersonView = z.object({
   since_ms: Ms,
 });
 export const ExerciseNoteView = z.object({
-  ...twice,
+  ...timingFields,
   kind: NoteKind,
   text: z.string(),
   who: z.string(),
@@ -94,7 +94,7 @@ export const ExerciseView = z.object({
   scenario: z.string(),
   is_planned: z.boolean(), // false if the plan is the default from the runbook
   clock: ExerciseClockView,
-  changes: z.array(z.object({ ...twice, speed: z.int(), why: z.string() })),
+  changes: z.array(z.object({ ...timingFields, speed: z.int(), why: z.string() })),
   end_ms: Ms.nullable(), // planned end time
   in_debrief: z.boolean(),
   target_ms: Ms.nullable(),
@@ -114,7 +114,7 @@ export const ExerciseView = z.object({
   }),
   steps: z.array(z.object({ id: z.string(), from_ms: Ms, to_ms: Ms.nullable() })),
   alive: z.array(z.string()), // the runbook's dependencies that are up
-  ended: z.object({ ...twice, why: z.enum(['over', 'real-emergency']), reason: z.string() }).nullable(),
+  ended: z.object({ ...timingFields, why: z.enum(['over', 'real-emergency']), reason: z.string() }).nullable(),
 });
 export type ExerciseView = z.infer<typeof ExerciseView>;
 

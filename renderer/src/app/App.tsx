@@ -2,7 +2,7 @@
 import { Suspense, useEffect, useMemo, useState, type ComponentType } from 'react';
 import type { EngineEvent, RunbookRow } from '../../../electron/contract/methods.ts';
 import { GlyphSprite } from '../components/Glyph.tsx';
-import { useEngineEvents, useEngineState, useQuery, useReloadOnNews } from '../engine-context.ts';
+import { useEngineEvents, useEngineState, useQuery, useReloadOnHomeChange } from '../engine-context.ts';
 import { ShortcutProvider, useShortcuts } from '../shortcuts/use-shortcuts.tsx';
 import { Boundary } from './Boundary.tsx';
 import { TopBar, Brand, NetworkBadge, Today } from './TopBar.tsx';
@@ -49,7 +49,7 @@ function Window({ firstHome }: { firstHome: GreetingHome | null }) {
   const state = useEngineState();
   const home = useQuery('home.view', {}, firstHome);
   const notices = useNotices();
-  useReloadOnNews(home);
+  useReloadOnHomeChange(home);
   // The initial route is derived once, from the first response. After that, only the user navigates.
   if (route === null && home.result !== null) setRoute(openingRoute(home.result));
   const settled = useIsFirstScreenSettled(home.result !== null);

@@ -7,15 +7,15 @@ import { Notice } from '../components/StatusLabels.tsx';
 import { Page, PageHead } from './Page.tsx';
 import { FAILED_SCREEN } from './texts.ts';
 
-interface Broken {
+interface BoundaryState {
   why: string | null;
 }
 
 /** React supports error boundaries only as class components. Key it by route so that navigating clears the error. */
-export class Boundary extends Component<{ children: ReactNode }, Broken> {
-  override state: Broken = { why: null };
+export class Boundary extends Component<{ children: ReactNode }, BoundaryState> {
+  override state: BoundaryState = { why: null };
 
-  static getDerivedStateFromError(thrown: unknown): Broken {
+  static getDerivedStateFromError(thrown: unknown): BoundaryState {
     return { why: thrown instanceof Error ? thrown.message : String(thrown) };
   }
 
@@ -23,12 +23,12 @@ export class Boundary extends Component<{ children: ReactNode }, Broken> {
     return this.state.why === null ? (
       this.props.children
     ) : (
-      <NotDrawn why={this.state.why} onAgain={() => this.setState({ why: null })} />
+      <RenderErrorNotice why={this.state.why} onAgain={() => this.setState({ why: null })} />
     );
   }
 }
 
-function NotDrawn({ why, onAgain }: { why: string; onAgain(): void }) {
+function RenderErrorNotice({ why, onAgain }: { why: string; onAgain(): void }) {
   return (
     <Page>
       <PageHead {...FAILED_SCREEN.head}>

@@ -20,16 +20,16 @@ import { listEntries } from './entries.ts';
 import { systemName } from '../wording.ts';
 import { SEARCH } from './texts.ts';
 
-interface Place {
+interface PaletteItem {
   id: string;
   label: string;
   group: string;
   go(): void;
 }
 
-function usePlaces(home: HomeView | null, runbooks: readonly RunbookRow[]): Place[] {
+function usePaletteItems(home: HomeView | null, runbooks: readonly RunbookRow[]): PaletteItem[] {
   const { go, start } = useNavigation();
-  const to = (id: string, label: string, group: string, route: Route): Place => ({
+  const to = (id: string, label: string, group: string, route: Route): PaletteItem => ({
     id,
     label,
     group,
@@ -67,7 +67,7 @@ export function CommandPalette({
   runbooks: readonly RunbookRow[];
   onClose(): void;
 }) {
-  const places = usePlaces(home, runbooks);
+  const places = usePaletteItems(home, runbooks);
   const { contains } = useFilter({ sensitivity: 'base' });
   const choose = (id: string): void => {
     onClose();

@@ -18,7 +18,7 @@ export function Page({
   mode?: Mode | null;
 }) {
   useWindowLayout('app', mode);
-  const main = useFocusOnArrival<HTMLElement>();
+  const main = useFocusOnMount<HTMLElement>();
   return (
     <main ref={main} tabIndex={-1} className={`page ${className}`}>
       <EntryTabs />
@@ -55,7 +55,7 @@ export function PageHead({
 /**
  * Moves focus to a newly mounted screen, so that Enter triggers its primary action and screen readers start at the top.
  */
-export function useFocusOnArrival<E extends HTMLElement>() {
+export function useFocusOnMount<E extends HTMLElement>() {
   const place = useRef<E>(null);
   useEffect(() => {
     place.current?.focus({ preventScroll: true });

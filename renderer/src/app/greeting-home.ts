@@ -6,7 +6,7 @@ import type { EngineClient } from '../engine-client.ts';
 import type { HomeView } from '../../../electron/contract/home.ts';
 
 /** If the engine takes longer than this, the page renders its layout first and waits for the data. */
-const PATIENCE_MS = 100;
+const GREETING_TIMEOUT_MS = 100;
 
 export interface GreetingHome {
   result: HomeView;
@@ -26,6 +26,6 @@ export function awaitGreetingHome(client: EngineClient): Promise<GreetingHome | 
         resolve(event.home === null ? null : { result: event.home, isOutdated: () => news });
       else news = true;
     });
-    setTimeout(() => resolve(null), PATIENCE_MS);
+    setTimeout(() => resolve(null), GREETING_TIMEOUT_MS);
   });
 }

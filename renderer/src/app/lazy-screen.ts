@@ -4,9 +4,9 @@
 import { createElement, lazy, useEffect, useState, type ComponentType, type ReactNode } from 'react';
 
 /** Delay before background loading starts, so that the first screen stays responsive. */
-const PAUSE_MS = 500;
+const PRELOAD_DELAY_MS = 500;
 /** Maximum time to wait for an idle period before the next screen is loaded anyway. */
-const PATIENCE_MS = 1_000;
+const IDLE_TIMEOUT_MS = 1_000;
 const waiting: (() => Promise<unknown>)[] = [];
 
 /** Wraps a screen that is loaded on first use or by `preloadScreens`. Once loaded, it renders without suspending. */
@@ -34,7 +34,7 @@ export function preloadScreens(): () => void {
         () => {
           void load().finally(next);
         },
-        { timeout: PATIENCE_MS },
+        { timeout: IDLE_TIMEOUT_MS },
       );
   };
   next();
@@ -46,7 +46,7 @@ export function useIsFirstScreenSettled(isThere: boolean): boolean {
   const [settled, setSettled] = useState(false);
   useEffect(() => {
     if (!isThere) return undefined;
-    const timer = setTimeout(() => setSettled(true), PAUSE_MS);
+    const timer = setTimeout(() => setSettled(true), PRELOAD_DELAY_MS);
     return () => clearTimeout(timer);
   }, [isThere]);
   return settled;

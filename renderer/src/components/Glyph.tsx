@@ -152,7 +152,7 @@ export function GlyphSprite() {
 }
 
 /** Default shape for each tone. */
-const USUAL_SHAPES = {
+const DEFAULT_SHAPES = {
   green: 'sensed',
   blue: 'running',
   amber: 'needs',
@@ -171,7 +171,7 @@ interface GlyphProps {
 }
 
 /** A decorative icon, hidden from screen readers. The adjacent label conveys the status. */
-export function Glyph({ tone = 'grey', shape = USUAL_SHAPES[tone], size = 16, percent }: GlyphProps) {
+export function Glyph({ tone = 'grey', shape = DEFAULT_SHAPES[tone], size = 16, percent }: GlyphProps) {
   const style: (CSSProperties & Record<'--p', string>) | undefined =
     percent === undefined ? undefined : { '--p': String(percent) };
   return (

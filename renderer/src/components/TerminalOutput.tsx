@@ -55,7 +55,7 @@ function fontSize(): number {
  * An interactive command receives every key except F6, which moves the focus out to avoid a keyboard trap. A
  * non-interactive command receives no keys: page shortcuts keep working, and Page Up, Page Down, Home and End scroll.
  */
-function divideKeys(terminal: Xterm, host: HTMLElement, takesKeys: boolean): void {
+function routeKeys(terminal: Xterm, host: HTMLElement, takesKeys: boolean): void {
   const { textarea } = terminal;
   if (takesKeys && textarea !== undefined) textarea.dataset['keys'] = 'own';
   const scroll: Readonly<Record<string, () => void>> = {
@@ -121,7 +121,7 @@ export function TerminalOutput({ source, label, onType, size }: TerminalProps) {
     ignoreReports(terminal);
     terminal.open(host);
     terminal.textarea?.setAttribute('aria-label', label);
-    divideKeys(terminal, host, takesKeys);
+    routeKeys(terminal, host, takesKeys);
     const stopInput = forwardInput(terminal, (text) => typed(text));
     if (size !== undefined) terminal.focus();
     const queue = new OutputQueue(

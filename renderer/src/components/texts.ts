@@ -55,7 +55,7 @@ const CONFIRMED_KINDS: ReadonlySet<string> = new Set(['manual', 'decide', 'appro
 
 type Judged = Pick<StepView, 'kind' | 'simulated' | 'by_hand' | 'assertions' | 'unjudged'>;
 
-function handMeasure({ assertions, unjudged }: Judged): string {
+function manualVerificationLabel({ assertions, unjudged }: Judged): string {
   if (assertions.length === 0) return 'not verified';
   return unjudged === undefined ? 'verified' : 'partly verified';
 }
@@ -63,7 +63,7 @@ function handMeasure({ assertions, unjudged }: Judged): string {
 /** Automated results and manual confirmations always use different icons. */
 function doneLabel(step: Judged): StatusLabel {
   if (step.simulated) return { word: 'Simulated', shape: 'sim', tone: 'violet' };
-  if (step.by_hand === true) return { word: `Done manually, ${handMeasure(step)}`, shape: 'confirmed', tone: 'green' };
+  if (step.by_hand === true) return { word: `Done manually, ${manualVerificationLabel(step)}`, shape: 'confirmed', tone: 'green' };
   return CONFIRMED_KINDS.has(step.kind)
     ? { word: 'Done, confirmed', shape: 'confirmed', tone: 'green' }
     : { word: 'Done, automated', shape: 'sensed', tone: 'green' };

@@ -8,17 +8,17 @@ import { type Shortcut, type FocusKind, ShortcutManager, ShortcutLayer } from '.
 /**
  * Text inputs. The next required one is focused automatically, because typing outside a field would trigger shortcuts.
  */
-const TYPED_INTO = 'input:not([type=radio], [type=checkbox]), textarea, select';
+const TEXT_INPUT_SELECTOR = 'input:not([type=radio], [type=checkbox]), textarea, select';
 /** Overlays, which keep the focus while they are open. */
-const ABOVE = '[role=menu], [role=dialog], [role=alertdialog]';
+const OVERLAY_SELECTOR = '[role=menu], [role=dialog], [role=alertdialog]';
 
 /**
  * Focuses the next required field and returns true if there is one. It never takes the focus from another text input.
  */
 export function focusRequiredField(place: HTMLElement): boolean {
   const active = document.activeElement;
-  const above = active?.closest(ABOVE) ?? null;
-  if (active?.matches(TYPED_INTO) === true || (above !== null && !above.contains(place))) return false;
+  const above = active?.closest(OVERLAY_SELECTOR) ?? null;
+  if (active?.matches(TEXT_INPUT_SELECTOR) === true || (above !== null && !above.contains(place))) return false;
   const needed = [...place.querySelectorAll<HTMLInputElement | HTMLTextAreaElement>('[aria-required=true]')].find(
     ({ value }) => value === '',
   );

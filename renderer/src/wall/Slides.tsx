@@ -5,7 +5,7 @@ import { Glyph } from '../components/Glyph.tsx';
 import { FitText } from './FitText.tsx';
 import { DEBRIEF, WALL } from './texts.ts';
 
-function Kicker({ children }: { children: string }) {
+function SlideLabel({ children }: { children: string }) {
   return (
     <div className="kicker">
       <Glyph tone="violet" size={24} />
@@ -42,7 +42,7 @@ const asPoints = (texts: readonly string[]): Point[] => texts.map((text) => ({ t
 function Opening({ view }: { view: ParticipantsView }) {
   return (
     <>
-      <Kicker>{WALL.situation(view.clock.state === 'planned')}</Kicker>
+      <SlideLabel>{WALL.situation(view.clock.state === 'planned')}</SlideLabel>
       <h1>{view.exercise}</h1>
       <p>{view.scenario}</p>
       <div className="halves">
@@ -56,7 +56,7 @@ function Opening({ view }: { view: ParticipantsView }) {
 function Inject({ inject }: { inject: ParticipantsView['injects'][number] }) {
   return (
     <>
-      <Kicker>{WALL.newAt(formatExerciseTime(inject.h_ms, 'never'), inject.for)}</Kicker>
+      <SlideLabel>{WALL.newAt(formatExerciseTime(inject.h_ms, 'never'), inject.for)}</SlideLabel>
       <h1>{inject.heading}</h1>
       {inject.text !== null && <p>{inject.text}</p>}
       {inject.questions.length === 0 ? (

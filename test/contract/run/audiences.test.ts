@@ -8,7 +8,7 @@ import {
 } from '../../../electron/contract/run/audiences.ts';
 import type { AudienceView } from '../../../electron/contract/run.ts';
 import { AudienceBlock } from '../../../electron/contract/runbook.ts';
-import { type PaperOptions, paperRun, type PaperRun } from '../../support/paper-run.ts';
+import { type SimulatedRunOptions, simulatedRun, type SimulatedRun } from '../../support/paper-run.ts';
 import { TEXTS } from '../../support/texts.ts';
 
 const BEGUN = Date.parse('2026-11-21T10:00:00.000Z');
@@ -21,8 +21,8 @@ const EXECUTIVES = {
   template: '{{title}}: {{progress}}. {{operator}}, {{crane}}',
 };
 
-function paper(audiences: readonly unknown[], options: PaperOptions = {}): PaperRun {
-  return paperRun(
+function paper(audiences: readonly unknown[], options: SimulatedRunOptions = {}): SimulatedRun {
+  return simulatedRun(
     [
       { kind: 'manual', id: 'a', confirm: 'Done?' },
       { kind: 'manual', id: 'b', confirm: 'Done?', restores_service: true },
@@ -32,11 +32,11 @@ function paper(audiences: readonly unknown[], options: PaperOptions = {}): Paper
   );
 }
 
-function at(run: PaperRun, minutes: number): void {
+function at(run: SimulatedRun, minutes: number): void {
   run.wall = BEGUN + minutes * 60_000 - 1000; // The next event adds one second.
 }
 
-function seen(run: PaperRun, minutes: number, wanted: boolean | null = null): AudienceView[] {
+function seen(run: SimulatedRun, minutes: number, wanted: boolean | null = null): AudienceView[] {
   const wall = BEGUN + minutes * 60_000;
   return viewAudiences(run.runState, {
     now: { wall, boot: 'b', up: wall - Date.parse('2026-11-21T00:00:00Z') },
@@ -164,7 +164,7 @@ describe('the draft', () => {
 });
 
 describe('the channel to take', () => {
-  const kinds = (run: PaperRun): (string | null)[] => {
+  const kinds = (run: SimulatedRun): (string | null)[] => {
     const rows = viewChannels(run.runState, AudienceBlock.parse(EXECUTIVES));
     return [rows.find(({ next }) => next)?.kind ?? null, ...rows.map(({ dead }) => dead)];
   };

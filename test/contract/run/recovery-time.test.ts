@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { measureRto } from '../../../electron/contract/run/clocks.ts';
 import { applyEvent } from '../../../electron/contract/run/reduce-run.ts';
-import { paperRun } from '../../support/paper-run.ts';
+import { simulatedRun } from '../../support/paper-run.ts';
 
 const MINUTE = 60_000;
 type Moment = { passed: number; onClock: number; boot?: string; isRestored?: true };
@@ -11,7 +11,7 @@ type Moment = { passed: number; onClock: number; boot?: string; isRestored?: tru
  * previous one.
  */
 function measure(...moments: Moment[]) {
-  const paper = paperRun([{ id: 'work', kind: 'run', run: ['true'] }], { front: { targets: { rto: '1h' } } });
+  const paper = simulatedRun([{ id: 'work', kind: 'run', run: ['true'] }], { front: { targets: { rto: '1h' } } });
   paper.settle();
   paper.begins('work');
   paper.ends('work', true);

@@ -7,18 +7,18 @@ import type { ClockReading } from '../../../electron/contract/run/clock-reading.
 import { forecastRun } from '../../../electron/contract/run/forecast.ts';
 import { runStatusOf, viewRun } from '../../../electron/contract/run/view.ts';
 import { toRunDocument } from '../../../electron/contract/run/run-document.ts';
-import { paperRun, type PaperRun } from '../../support/paper-run.ts';
+import { simulatedRun, type SimulatedRun } from '../../support/paper-run.ts';
 
 const run = (id: string, more: Record<string, unknown> = {}): unknown => ({ kind: 'run', id, run: ['x'], ...more });
 const ask = (id: string): unknown => ({ kind: 'manual', id, confirm: 'x' });
 
-function nowOf(paper: PaperRun): ClockReading {
+function nowOf(paper: SimulatedRun): ClockReading {
   return { wall: paper.wall, boot: 'b', up: paper.wall - Date.parse('2026-11-21T00:00:00Z') };
 }
-function view(paper: PaperRun, alive = true): RunView {
+function view(paper: SimulatedRun, alive = true): RunView {
   return viewRun(paper.runState, { now: nowOf(paper), alive, load: () => null });
 }
-function finished(paper: PaperRun): PaperRun {
+function finished(paper: SimulatedRun): SimulatedRun {
   for (let launch = paper.settle(); launch.length > 0; launch = paper.settle())
     for (const { step } of launch) {
       paper.begins(step);
@@ -29,7 +29,7 @@ function finished(paper: PaperRun): PaperRun {
 
 describe('the document of a run', () => {
   it('has exactly the fields of the command line, and unset is null', () => {
-    const document = toRunDocument(view(paperRun([run('a', { budget: '5m' })])));
+    const document = toRunDocument(view(simulatedRun([run('a', { budget: '5m' })])));
     expect(Object.keys(document)).toEqual([
       'id',
       'runbook',
@@ -79,12 +79,12 @@ describe('the document of a run', () => {
   });
 
   it('and the view of the page is what its schema says', () => {
-    const paper = finished(paperRun([run('a'), ask('b'), run('c', { needs: [] })]));
+    const paper = finished(simulatedRun([run('a'), ask('b'), run('c', { needs: [] })]));
     expect(RunView.parse(view(paper))).toMatchObject({ current: 'b' });
   });
 
   it('a retry that works turns the step and the run good', () => {
-    const paper = paperRun([run('a')]);
+    const paper = simulatedRun([run('a')]);
     paper.settle();
     paper.begins('a');
     paper.ends('a', false);
@@ -104,7 +104,7 @@ describe('the document of a run', () => {
 
 describe('the state of a run', () => {
   it('is interrupted when the process that carried it is gone, and its step unknown', () => {
-    const paper = paperRun([run('a')]);
+    const paper = simulatedRun([run('a')]);
     paper.settle();
     paper.begins('a');
     expect(view(paper)).toMatchObject({ state: 'running', steps: [{ state: 'running' }] });
@@ -112,11 +112,11 @@ describe('the state of a run', () => {
   });
 
   it('is what it was when the process left it on purpose', () => {
-    const waiting = paperRun([ask('a')]);
+    const waiting = simulatedRun([ask('a')]);
     waiting.settle();
     waiting.take({ type: 'run.parked', data: { why: 'waiting', reason: 'nobody in this group' } });
     expect(runStatusOf(waiting.runState, false)).toBe('waiting');
-    const failed = paperRun([run('a')]);
+    const failed = simulatedRun([run('a')]);
     failed.settle();
     failed.begins('a');
     failed.ends('a', false);
@@ -127,7 +127,7 @@ describe('the state of a run', () => {
 
 describe('the clocks', () => {
   it('keep the time of tools, of people and of third parties apart', () => {
-    const paper = paperRun([ask('a'), run('b')]);
+    const paper = simulatedRun([ask('a'), run('b')]);
     paper.settle(); // Waiting since t = 1 s.
     paper.wall += 9_000;
     paper.does({ do: 'block', step: 'a', reason: 'the provider' }); // t = 11 s
@@ -148,7 +148,7 @@ describe('the clocks', () => {
   });
 
   it('count lanes that run side by side once', () => {
-    const paper = paperRun([run('a'), run('b', { needs: [] })]);
+    const paper = simulatedRun([run('a'), run('b', { needs: [] })]);
     paper.settle();
     paper.begins('a'); // t = 1 s
     paper.begins('b'); // t = 2 s
@@ -160,7 +160,7 @@ describe('the clocks', () => {
   });
 
   it('stand still while nobody carries the run', () => {
-    const paper = paperRun([run('a')]);
+    const paper = simulatedRun([run('a')]);
     paper.settle();
     paper.begins('a');
     paper.wall += 3_600_000;
@@ -174,7 +174,7 @@ describe('the clocks', () => {
 
   it('the RTO runs from the outage to the step that restores service', () => {
     const paper = finished(
-      paperRun([run('a', { restores_service: true }), run('b')], {
+      simulatedRun([run('a', { restores_service: true }), run('b')], {
         front: { targets: { rto: '1h' } },
         outageAt: '2026-11-21T09:30:00.000Z',
       }),
@@ -187,13 +187,13 @@ describe('the clocks', () => {
     });
     expect(restored < (view(paper).finished_at ?? '')).toBe(true);
     const late = finished(
-      paperRun([run('a')], { front: { targets: { rto: '1h' } }, outageAt: '2026-11-21T08:00:00.000Z' }),
+      simulatedRun([run('a')], { front: { targets: { rto: '1h' } }, outageAt: '2026-11-21T08:00:00.000Z' }),
     );
     expect(measureRto(late.runState).met).toBe(false);
   });
 
   it('the RPO is what the newest recovered row lacks to the outage', () => {
-    const paper = paperRun([run('a')], { front: { targets: { rpo: '15m' } } });
+    const paper = simulatedRun([run('a')], { front: { targets: { rpo: '15m' } } });
     paper.take({
       type: 'rpo.measured',
       data: { step: 'a', newest_at: '2026-11-21T09:48:30.000Z', achieved_ms: 690_000 },
@@ -207,7 +207,7 @@ describe('the clocks', () => {
   });
 
   it('with a copy from after the outage began, the RPO can be missed but not met', () => {
-    const paper = paperRun([run('a')], { front: { targets: { rpo: '15m' } }, outageAt: '2026-11-21T09:30:00.000Z' });
+    const paper = simulatedRun([run('a')], { front: { targets: { rpo: '15m' } }, outageAt: '2026-11-21T09:30:00.000Z' });
     const copy = { backup: 'shop', copy: 'c', source: '/c', size: 1, sha256: null, amount: '', kept: null };
     const measure = (newest_at: string, achieved_ms: number) => {
       paper.take({ type: 'rpo.measured', data: { step: 'a', newest_at, achieved_ms, newest_of: 'row' } });
@@ -236,19 +236,19 @@ describe('the forecast', () => {
   ];
 
   it('follows the critical path over budgets', () => {
-    const paper = paperRun(lanes);
+    const paper = simulatedRun(lanes);
     expect((forecastRun(paper.runState, nowOf(paper)).finish ?? 0) - paper.wall).toBe(41 * 60_000);
   });
 
   it('takes measured times of the same block before budgets', () => {
-    const plain = paperRun(lanes);
+    const plain = simulatedRun(lanes);
     const sha = plain.runState.plan.byPath.get('b')?.sha256 ?? '';
-    const paper = paperRun(lanes, { measured: { [sha]: 120_000 } });
+    const paper = simulatedRun(lanes, { measured: { [sha]: 120_000 } });
     expect((forecastRun(paper.runState, nowOf(paper)).finish ?? 0) - paper.wall).toBe(16 * 60_000);
   });
 
   it('moves on with the clock once a step takes longer than expected, and knows what is over', () => {
-    const paper = paperRun(lanes);
+    const paper = simulatedRun(lanes);
     paper.settle();
     paper.begins('a');
     paper.wall += 20 * 60_000;
@@ -261,7 +261,7 @@ describe('the forecast', () => {
     ['1h', 60],
     ['5m', 10],
   ])('gives steps without a time what is left of the budget %s of their phase', (phaseBudget, minutes) => {
-    const paper = paperRun([run('a', { budget: '10m' }), run('b'), run('c'), run('clean', { teardown: true })], {
+    const paper = simulatedRun([run('a', { budget: '10m' }), run('b'), run('c'), run('clean', { teardown: true })], {
       phaseBudget,
     });
     const { steps, finish } = forecastRun(paper.runState, nowOf(paper));
@@ -270,7 +270,7 @@ describe('the forecast', () => {
   });
 
   it('says how much is left to the target', () => {
-    const paper = paperRun(lanes, { front: { targets: { rto: '1h' } } });
+    const paper = simulatedRun(lanes, { front: { targets: { rto: '1h' } } });
     expect(view(paper).slack_s).toBe(19 * 60 - (paper.wall - Date.parse('2026-11-21T10:00:00Z')) / 1000);
   });
 
@@ -281,7 +281,7 @@ describe('the forecast', () => {
       run('b', { needs: ['a'], budget: '30m' }),
       run('wipe', { needs: [], budget: '1m', teardown: true }),
     ];
-    const paper = paperRun(steps);
+    const paper = simulatedRun(steps);
     const { steps: windows, finish } = forecastRun(paper.runState, nowOf(paper));
     expect(['clean', 'wipe'].map((id) => (windows.get(id)?.start ?? 0) - paper.wall)).toEqual([
       40 * 60_000,
@@ -291,7 +291,7 @@ describe('the forecast', () => {
   });
 
   it('does not count a step that is no part of this mode', () => {
-    const paper = paperRun([
+    const paper = simulatedRun([
       run('a', { budget: '10m' }),
       run('build', { budget: '40m', modes: { rehearsal: 'skip' } }),
       run('b', { budget: '5m' }),
@@ -301,7 +301,7 @@ describe('the forecast', () => {
 
   it('does not count a teardown that a live run leaves out, and counts one that it does not', () => {
     const live = (modes: object) =>
-      paperRun([run('a', { budget: '10m' }), run('clean', { budget: '5m', teardown: true, ...modes })], {
+      simulatedRun([run('a', { budget: '10m' }), run('clean', { budget: '5m', teardown: true, ...modes })], {
         mode: 'live',
       });
     const minutes = (paper: ReturnType<typeof live>): number =>
@@ -311,7 +311,7 @@ describe('the forecast', () => {
   });
 
   it('puts a deferred step after the others, and before the teardown', () => {
-    const paper = paperRun([
+    const paper = simulatedRun([
       run('a', { budget: '10m' }),
       run('b', { needs: [], budget: '30m' }),
       run('clean', { needs: [], budget: '2m', teardown: true }),
@@ -327,18 +327,18 @@ describe('the forecast', () => {
   });
 
   it('does not begin a step before its window opens', () => {
-    const paper = paperRun([run('a', { budget: '1m', due: { after: '30m' } })]);
+    const paper = simulatedRun([run('a', { budget: '1m', due: { after: '30m' } })]);
     expect(forecastRun(paper.runState, nowOf(paper)).steps.get('a')?.start).toBe(Date.parse('2026-11-21T10:30:00Z'));
   });
 
   it('is null when the run is over', () => {
-    expect(view(finished(paperRun([run('a')])))).toMatchObject({ forecast_finish: null, slack_s: null });
+    expect(view(finished(simulatedRun([run('a')])))).toMatchObject({ forecast_finish: null, slack_s: null });
   });
 });
 
 describe('lanes', () => {
   it('go on where a need is the end of one, and open beside it otherwise', () => {
-    const paper = paperRun([
+    const paper = simulatedRun([
       run('a'),
       run('b'),
       run('side', { needs: [] }),
@@ -358,8 +358,8 @@ describe('lanes', () => {
 });
 
 describe('lanes of ways that part', () => {
-  const lanes = (steps: Parameters<typeof paperRun>[0]): string[] =>
-    view(paperRun(steps)).steps.map(({ id, lane }) => `${id} ${lane}`);
+  const lanes = (steps: Parameters<typeof simulatedRun>[0]): string[] =>
+    view(simulatedRun(steps)).steps.map(({ id, lane }) => `${id} ${lane}`);
 
   it('keep the longest way on the main lane, whatever stands before it in the runbook', () => {
     expect(
@@ -409,7 +409,7 @@ describe('lanes of ways that part', () => {
 
 describe('size', () => {
   it('takes twenty thousand events', () => {
-    const paper = paperRun(Array.from({ length: 200 }, (_, i) => run(`s${i}`)));
+    const paper = simulatedRun(Array.from({ length: 200 }, (_, i) => run(`s${i}`)));
     for (let round = 0; round < 50; round += 1) {
       for (let i = 0; i < 200; i += 1) {
         paper.begins(`s${i}`);

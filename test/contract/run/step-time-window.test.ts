@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { viewRun } from '../../../electron/contract/run/view.ts';
 import type { RunView } from '../../../electron/contract/run.ts';
-import { paperRun, type PaperRun } from '../../support/paper-run.ts';
+import { simulatedRun, type SimulatedRun } from '../../support/paper-run.ts';
 
 const MINUTE = 60_000;
 const steps = [
@@ -9,7 +9,7 @@ const steps = [
   { id: 'free', kind: 'run', run: ['true'] },
 ];
 
-function view(paper: PaperRun): RunView {
+function view(paper: SimulatedRun): RunView {
   return viewRun(paper.runState, {
     now: { wall: paper.wall, boot: 'b', up: paper.wall },
     alive: true,
@@ -17,8 +17,8 @@ function view(paper: PaperRun): RunView {
   });
 }
 
-function begun(): PaperRun {
-  const paper = paperRun(steps, { outageAt: '2026-11-21T10:00:00.000Z' });
+function begun(): SimulatedRun {
+  const paper = simulatedRun(steps, { outageAt: '2026-11-21T10:00:00.000Z' });
   paper.settle();
   paper.begins('assess');
   return paper;
@@ -26,12 +26,12 @@ function begun(): PaperRun {
 
 describe('a window of a step', () => {
   it('is counted from the outage, and open until it is over or missed', () => {
-    expect(view(paperRun(steps)).steps[0]?.due).toEqual({
+    expect(view(simulatedRun(steps)).steps[0]?.due).toEqual({
       after: '2026-11-21T10:02:00.000Z',
       by: '2026-11-21T10:05:00.000Z',
       met: null,
     });
-    expect(view(paperRun(steps)).steps[1]).not.toHaveProperty('due');
+    expect(view(simulatedRun(steps)).steps[1]).not.toHaveProperty('due');
   });
 
   it('is met when the step was over in time, and stays met', () => {

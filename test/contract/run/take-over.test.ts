@@ -9,7 +9,7 @@ import {
   unresolvedOutcomeEvents,
 } from '../../../electron/contract/run/take-over.ts';
 import { findNextActions, type NextActions } from '../../../electron/engine/recovery/run/rules/next-actions.ts';
-import { paperRun, type PaperRun } from '../../support/paper-run.ts';
+import { simulatedRun, type SimulatedRun } from '../../support/paper-run.ts';
 
 const run = (id: string, more: Record<string, unknown> = {}): unknown => ({ kind: 'run', id, run: ['x'], ...more });
 const ask = (id: string, more: Record<string, unknown> = {}): unknown => ({
@@ -43,7 +43,7 @@ function stamp<T extends RunEventBody>(body: T, seq: number, wall: number, boot 
 }
 
 /** Returns the state of the simulated run after another laptop takes it over, one hour after it started. */
-function takenUp(paper: PaperRun): RunState {
+function takenUp(paper: SimulatedRun): RunState {
   const entries: RunEvent[] = paper.events.map((body, index) => stamp(body, index + 1, BEGUN + index * 1000));
   const created = stamp(
     {
@@ -73,7 +73,7 @@ const follows = (runState: RunState): NextActions =>
 
 describe('a run that is taken up on another laptop', () => {
   it('keeps what is done, and asks how that ended which was under way; its time there ends with the last word from there', () => {
-    const paper = paperRun([run('a'), run('b'), run('c')]);
+    const paper = simulatedRun([run('a'), run('b'), run('c')]);
     paper.settle();
     paper.begins('a');
     paper.ends('a', true);
@@ -107,7 +107,7 @@ describe('a run that is taken up on another laptop', () => {
   });
 
   it('asks anew for what was waited for, and the RTO counts from the outage', () => {
-    const paper = paperRun([ask('a', { restores_service: true })]);
+    const paper = simulatedRun([ask('a', { restores_service: true })]);
     paper.settle();
     const runState = takenUp(paper);
     expect(step(runState, 'a')).toMatchObject({ state: 'pending', waitingFor: null });
@@ -131,7 +131,7 @@ describe('a run that is taken up on another laptop', () => {
   });
 
   it('voids approvals, typed ids and starts of what is not done', () => {
-    const paper = paperRun([run('a', { approve: { by: ['vp'], quorum: 1, not_self: true } })], { pace: 'step' });
+    const paper = simulatedRun([run('a', { approve: { by: ['vp'], quorum: 1, not_self: true } })], { pace: 'step' });
     paper.settle();
     paper.take({
       type: 'step.approved',
@@ -145,7 +145,7 @@ describe('a run that is taken up on another laptop', () => {
   });
 
   it('tries nothing again and takes nothing back by itself', () => {
-    const paper = paperRun(
+    const paper = simulatedRun(
       [run('a', { on_fail: { retry: 2, delay: '10s' } }), run('b', { needs: [], undo: { run: ['y'] } })],
       { needs: { b: [] } },
     );
@@ -169,7 +169,7 @@ describe('a run that is taken up on another laptop', () => {
   });
 
   it('offers what was deferred once more, and starts a service again only when a person says so', () => {
-    const paper = paperRun([ask('later'), run('serve', { background: { stop: ['z'] }, needs: [] })], {
+    const paper = simulatedRun([ask('later'), run('serve', { background: { stop: ['z'] }, needs: [] })], {
       pace: 'step',
       needs: { serve: [] },
     });
@@ -187,7 +187,7 @@ describe('a run that is taken up on another laptop', () => {
   });
 
   it('takes nothing in scratch places for granted', () => {
-    const paper = paperRun([run('lay', { run: ['touch', '{{scratch.place.path}}/x'] }), run('look', { needs: [] })], {
+    const paper = simulatedRun([run('lay', { run: ['touch', '{{scratch.place.path}}/x'] }), run('look', { needs: [] })], {
       needs: { look: [] },
     });
     paper.take({ type: 'scratch.started', data: { name: 'place', kind: 'directory', values: { path: '/far/place' } } });
@@ -203,7 +203,7 @@ describe('a run that is taken up on another laptop', () => {
   });
 
   it('does not begin with anything but the beginning of the other run', () => {
-    const paper = paperRun([ask('a')]);
+    const paper = simulatedRun([ask('a')]);
     const created = stamp(
       { type: 'run.created' as const, data: { ...paper.runState.created, taken_over: TAKEN } },
       500,

@@ -17,9 +17,9 @@ import { flipped } from '../../support/damage.ts';
 import { startMariaDbSource } from '../../support/mariadb.ts';
 import { mongoArchive, writeMongoFolder } from '../../support/mongo-dump.ts';
 import {
-  type BreakingLine,
+  type FaultyProxy,
   type ObjectStore,
-  breakingLine,
+  startFaultyProxy,
   missingForObjectStore,
   startObjectStore,
 } from '../../support/object-store.ts';
@@ -467,9 +467,9 @@ describe.skipIf(missing.length > 0)('a backup in a real object store', () => {
   });
 
   describe('over a line that fails', () => {
-    let line: BreakingLine;
+    let line: FaultyProxy;
     beforeAll(async () => {
-      line = await breakingLine(store.port);
+      line = await startFaultyProxy(store.port);
     });
     afterAll(async () => {
       await line.stop();

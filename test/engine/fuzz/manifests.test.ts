@@ -2,7 +2,7 @@ import { hash } from 'node:crypto';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { TellingFiles } from '../../../electron/engine/backup/formats/postgres-files/inspect-data-files.ts';
+import { MetadataFiles } from '../../../electron/engine/backup/formats/postgres-files/inspect-data-files.ts';
 import { parseJson } from '../../../electron/engine/base/platform/attempt.ts';
 import { readManifest } from '../../../electron/engine/backup/applications/read-manifest.ts';
 import { findWalGap, segmentOf } from '../../../electron/engine/backup/contents/postgres-files/wal-names.ts';
@@ -61,7 +61,7 @@ it('a data folder of PostgreSQL with a damaged version, label or pg_control give
     ['global/pg_control', control],
   ];
   const factsWith = (...changed: [string, Buffer][]) => {
-    const telling = new TellingFiles();
+    const telling = new MetadataFiles();
     for (const [name, bytes] of new Map([...files, ...changed]))
       telling.before(() => null)(name, bytes.length)?.(bytes);
     return telling.facts();

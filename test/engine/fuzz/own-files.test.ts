@@ -8,13 +8,13 @@ import { EngineError } from '../../../electron/contract/errors.ts';
 import { fillScenario } from '../../../electron/contract/scenario/fill-scenario.ts';
 import { parseEnvFile } from '../../../electron/engine/base/files/read-settings.ts';
 import { interpolate, readComposeFile } from '../../../electron/engine/proof/application/compose-file.ts';
-import { Lacking } from '../../../electron/engine/proof/application/order.ts';
+import { MissingPrerequisiteError } from '../../../electron/engine/proof/application/isolation-spec.ts';
 import { parseScenario } from '../../../electron/engine/recovery/tabletop/scenario/parse-scenario.ts';
 import { writeScenario } from '../../../electron/engine/recovery/tabletop/scenario/write-scenario.ts';
 import { importRunbook } from '../../../electron/engine/runbooks/authoring/import-runbook.ts';
 import { lintDraft } from '../../../electron/engine/runbooks/format/lint.ts';
 import { parseRunbook } from '../../../electron/engine/runbooks/format/parse.ts';
-import { withOpenValues } from '../../../electron/engine/runbooks/format/system/open-values.ts';
+import { withExposedParams } from '../../../electron/engine/runbooks/format/system/open-values.ts';
 import { readStarter } from '../../../electron/engine/runbooks/starters/starters.ts';
 import { damaged, fuzz, STRAY_VALUE, withOtherValue, YAML_MARKS } from '../../support/fuzz.ts';
 import { makeBench } from '../../support/probe.ts';
@@ -36,7 +36,7 @@ it.each(['postgres', 'wordpress', 'compose'])('a damaged system file is judged i
     expect(runbook === null).toBe(findings.some(({ severity }) => severity === 'error'));
     for (const { message, fix } of [...findings, ...(draft === null ? [] : lintDraft(draft, NOW))])
       expect(`${message} ${fix}`).not.toMatch(/\bundefined\b|\[object /u);
-    if (runbook !== null) expect(JSON.stringify(withOpenValues(runbook).steps)).not.toMatch(STRAY_VALUE);
+    if (runbook !== null) expect(JSON.stringify(withExposedParams(runbook).steps)).not.toMatch(STRAY_VALUE);
   });
 });
 
@@ -98,7 +98,7 @@ services:
   };
   expect(read(Buffer.from(sample))).toHaveLength(2);
   const inputs = fc.oneof(damaged(Buffer.from(sample), [...YAML_MARKS, '$', '${']), withOtherValue(sample));
-  return fuzz(inputs, { rounds: 60, refusals: [Lacking] }, (bytes) =>
+  return fuzz(inputs, { rounds: 60, refusals: [MissingPrerequisiteError] }, (bytes) =>
     expect(interpolate(JSON.stringify(read(bytes)), {})).not.toMatch(STRAY_VALUE),
   );
 });

@@ -9,7 +9,7 @@ import { openConsoleEngine } from '../../../electron/engine/console/window/page-
 import { servePage } from '../../../electron/engine/console/window/serve-page.ts';
 import { findInstallation } from '../../../electron/engine/base/tool/installation.ts';
 import { steppedClock } from '../stepped-clock.ts';
-import { ToEngine, type Order, type Usage } from './messages.ts';
+import { ToEngine, type DayEngineCommand, type Usage } from './messages.ts';
 
 const [, , dataDir = '', runbooks = '', leak] = process.argv;
 const clock = steppedClock();
@@ -55,7 +55,7 @@ async function measure(): Promise<Usage> {
   return { bytes: heapUsed + external, openFiles: readdirSync('/proc/self/fd').length };
 }
 
-async function obey(order: Order): Promise<Usage | null> {
+async function obey(order: DayEngineCommand): Promise<Usage | null> {
   if (order.do === 'pass') await clock.pass(order.ms);
   if (order.do === 'suspend') clock.suspend(order.ms);
   if (order.do === 'jump') clock.jump(order.ms);

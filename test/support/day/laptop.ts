@@ -6,11 +6,11 @@ import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { EngineClient } from '../../../renderer/src/engine-client.ts';
 import { testProgram } from '../test-programs.ts';
-import { FromEngine, Usage, type Order } from './messages.ts';
+import { FromEngine, Usage, type DayEngineCommand } from './messages.ts';
 
 export interface Laptop {
   /** Sends a command to the engine. Only one may be in flight at a time. */
-  order(order: Order): Promise<void>;
+  order(order: DayEngineCommand): Promise<void>;
   openWindow(): Promise<EngineClient>;
   measure(): Promise<Usage>;
   /** Rejects if the engine exits unexpectedly. */
@@ -33,7 +33,7 @@ export function startLaptop(dataDir: string, runbooks: string, hasLeak: boolean)
     if ('done' in message) answer(message.done);
     else if (message.window === windows) receive(message.frame);
   });
-  const send = (order: Order): Promise<Usage | null> =>
+  const send = (order: DayEngineCommand): Promise<Usage | null> =>
     new Promise((resolve) => {
       answer = resolve;
       child.send({ order });

@@ -4,17 +4,17 @@
  */
 import { z } from 'zod';
 
-export const Order = z.union([
+export const DayEngineCommand = z.union([
   z.object({ do: z.enum(['pass', 'suspend', 'jump']), ms: z.int() }),
   z.object({ do: z.enum(['open-window', 'close-window', 'measure']) }),
 ]);
-export type Order = z.infer<typeof Order>;
+export type DayEngineCommand = z.infer<typeof DayEngineCommand>;
 
 /** `bytes` is the size of the objects and buffers that remain after a full garbage collection. */
 export const Usage = z.object({ bytes: z.int(), openFiles: z.int() });
 export type Usage = z.infer<typeof Usage>;
 
-export const ToEngine = z.union([z.object({ order: Order }), z.object({ frame: z.unknown() })]);
+export const ToEngine = z.union([z.object({ order: DayEngineCommand }), z.object({ frame: z.unknown() })]);
 export const FromEngine = z.union([
   z.object({ done: Usage.nullable() }),
   z.object({ window: z.int(), frame: z.unknown() }),

@@ -71,7 +71,7 @@ export interface DayResult {
 }
 
 /** The reports and the audit log are read after the engine has been killed. */
-export async function liveThroughDay(plan: DayPlan): Promise<DayResult> {
+export async function simulateDay(plan: DayPlan): Promise<DayResult> {
   const folder = mkdtempSync(join(tmpdir(), 'bs-day-'));
   // The flood output is identical in every round, so it is stored only once, but each round still writes a new copy
   // first.

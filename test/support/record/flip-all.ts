@@ -9,14 +9,14 @@ import { testProgram } from '../test-programs.ts';
 
 const FLIPPER = testProgram('flip-bits');
 /** Fewer flips than this finish faster than another process can start. */
-const WORTH_A_PROCESS = 500;
+const MIN_FLIPS_PER_PROCESS = 500;
 const Flipped = z.object({ flips: z.int(), passed: z.array(z.int()), otherHead: z.array(z.int()) });
 export type Flipped = z.infer<typeof Flipped>;
 
 /** @param step 1 to flip every bit; a larger odd step still covers every bit position in a byte */
 export async function flipAll(kind: 'record' | 'bundle', folder: string, name: string, step: number): Promise<Flipped> {
   const bits = statSync(join(folder, name)).size * 8;
-  const shares = Math.min(availableParallelism(), Math.ceil(bits / step / WORTH_A_PROCESS));
+  const shares = Math.min(availableParallelism(), Math.ceil(bits / step / MIN_FLIPS_PER_PROCESS));
   const place = mkdtempSync(join(tmpdir(), 'blackstart-flip-all-'));
   try {
     const all = await Promise.all(

@@ -10,7 +10,7 @@ import { errorMessage } from '../../../electron/engine/base/platform/attempt.ts'
 import { systemClock } from '../../../electron/engine/base/platform/clock.ts';
 import { isLongRun } from '../property-seed.ts';
 import { testProgram } from '../test-programs.ts';
-import { saidBefore, writeImage, type Fate } from './power-loss.ts';
+import { linesPrintedBefore, writeImage, type SurvivalMode } from './power-loss.ts';
 import { seededRandom } from './random.ts';
 import { traceNode, type Operation } from './syscall-trace.ts';
 
@@ -85,7 +85,7 @@ async function findLoss(
   const begin = operations.findIndex(isLine) + 1;
   const fixed = operations.flatMap((one, index) => (index + 1 >= begin && isAlwaysCut(one) ? [index + 1] : []));
   const span = operations.length + 1 - begin;
-  const cuts: { cut: number; fate?: Fate }[] = [
+  const cuts: { cut: number; fate?: SurvivalMode }[] = [
     ...fixed.map((cut) => ({ cut, fate: 'none' as const })),
     ...Array.from({ length: count }, (_, index) => ({
       cut: begin + Math.floor((index * span + random.below(span)) / count),
@@ -93,7 +93,7 @@ async function findLoss(
   ];
   for (const { cut, fate } of cuts) {
     writeImage(operations, cut, random, disk, fate);
-    const said = saidBefore(operations, cut);
+    const said = linesPrintedBefore(operations, cut);
     try {
       await judge({ disk, said, acknowledged: said.filter((line) => line === 'ack').length });
     } catch (thrown) {

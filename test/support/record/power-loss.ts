@@ -30,7 +30,7 @@ type Naming = { put: string; inode: Inode } | { remove: string; movedTo?: Naming
 
 /** How much of the unsynced data survives. */
 const FATES = ['none', 'all', 'each', 'prefix'] as const;
-export type Fate = (typeof FATES)[number];
+export type SurvivalMode = (typeof FATES)[number];
 
 const newFolder = (): FolderNode => ({ kind: 'folder', names: new Map(), durable: new Map(), pending: [] });
 
@@ -160,7 +160,7 @@ function applyChanges(content: Buffer, changes: readonly Change[]): Buffer {
 }
 
 /** Returns the unsynced changes that reached the disk, in the order in which they were persisted. */
-function survivors<T>(changes: readonly T[], fate: Fate, random: Random, tear: (change: T) => T[]): T[] {
+function survivors<T>(changes: readonly T[], fate: SurvivalMode, random: Random, tear: (change: T) => T[]): T[] {
   if (fate === 'none') return [];
   if (fate === 'all') return [...changes];
   if (fate === 'prefix') {
@@ -192,10 +192,10 @@ export function writeImage(
   count: number,
   random: Random,
   target: string,
-  only?: Fate,
+  only?: SurvivalMode,
 ): void {
   const disk = new Disk(operations.slice(0, count));
-  const fate = (): Fate => only ?? FATES[random.below(FATES.length)] ?? 'none';
+  const fate = (): SurvivalMode => only ?? FATES[random.below(FATES.length)] ?? 'none';
   const tearNaming = (naming: Naming): Naming[] => (random.chance(0.5) ? [naming] : []);
   const onDisk = new Set([
     ...disk.synced,
@@ -225,7 +225,7 @@ export function writeImage(
 }
 
 /** Returns the lines printed before the power loss. */
-export function saidBefore(operations: readonly Operation[], count: number): string[] {
+export function linesPrintedBefore(operations: readonly Operation[], count: number): string[] {
   return operations
     .slice(0, count)
     .flatMap((operation) => (operation.kind === 'said' ? operation.line.split('\n') : []));

@@ -33,7 +33,7 @@ const BEGINNING_BYTES = 1024 * 1024;
 
 export const atAnyLevel = ({ source }: RegExp): RegExp => new RegExp(`(?<=^|/)(?:${source})`, 'u');
 /** Prefilter: most paths match no layout, and one combined pattern is faster than testing each. */
-const TELLING = new RegExp(
+const ANY_LAYOUT_FILE = new RegExp(
   `(?:^|/)(?:${APPLICATIONS.flatMap(({ layouts }) => layouts.map(({ file }) => file.source)).join('|')})`,
   'u',
 );
@@ -45,7 +45,7 @@ export const comparable = (name: string): string => name.normalize().toLowerCase
 export async function findLayouts(files: RestoredFiles, copy: string, signal: AbortSignal): Promise<FoundLayout[]> {
   // Include folders, because an empty folder can still identify the application.
   const names = [...files.list.map(({ name }) => name), ...Array.from(files.folders(), (name) => `${name}/`)];
-  const telling = names.filter((name) => TELLING.test(name));
+  const telling = names.filter((name) => ANY_LAYOUT_FILE.test(name));
   const common = commonFolder(files.list);
   const found: FoundLayout[] = [];
   for (const application of APPLICATIONS)
@@ -54,7 +54,7 @@ export async function findLayouts(files: RestoredFiles, copy: string, signal: Ab
         if (found.some((one) => one.application === application && one.root === root)) continue;
         if (layout.beside !== undefined && !hasFile(files, root, layout.beside)) continue;
         if (layout.says?.test(await readBeginning(files, name)) === false) continue;
-        const { findings, isLocked } = await holdManifest(application.manifest, files, root, signal);
+        const { findings, isLocked } = await checkAgainstManifest(application.manifest, files, root, signal);
         const { withoutDatabase, warning } = layout;
         if (warning !== undefined) findings.push({ outcome: 'warn', text: warning });
         found.push({ application, root, withoutDatabase, findings, isLocked });
@@ -97,7 +97,7 @@ async function readBeginning(files: RestoredFiles, name: string): Promise<string
   return withFile(openSync(path, 'r'), (file) => readAt(file, 0, BEGINNING_BYTES)).toString('utf8');
 }
 
-async function holdManifest(
+async function checkAgainstManifest(
   manifest: Manifest | undefined,
   files: RestoredFiles,
   root: string,

@@ -7,9 +7,9 @@ const MOST_YAML_BYTES = 1024 * 1024;
 const MOST_ENTRY_CHARACTERS = 64 * 1024 * 1024;
 
 const BLANKS = ' \t\r\n\ufeff';
-type Place = 'start' | 'before-entry' | 'after-entry' | 'end';
+type ParserState = 'start' | 'before-entry' | 'after-entry' | 'end';
 /** Tokens allowed between entries. Any other character may be the remainder of a corrupt entry. */
-const NEXT_PLACE: Record<Place, Partial<Record<string, Place>>> = {
+const STATE_TRANSITIONS: Record<ParserState, Partial<Record<string, ParserState>>> = {
   start: { '{': 'end', '[': 'before-entry' },
   'before-entry': { '{': 'after-entry' },
   'after-entry': { ',': 'before-entry', ']': 'end' },
@@ -32,14 +32,14 @@ export async function readManifest(
 /** Accepts a single object or an array of objects. */
 async function readJsonEntries(path: string, onEntry: (entry: unknown) => void, signal: AbortSignal): Promise<boolean> {
   let [entry, objects] = ['', 0];
-  let place: Place | undefined = 'start';
+  let place: ParserState | undefined = 'start';
   let [isInText, isEscaped] = [false, false];
   for await (const piece of createReadStream(path, { encoding: 'utf8', signal })) {
     const text = String(piece);
     let start = 0;
     for (let at = 0; at < text.length; at += 1) {
       const character = text.charAt(at);
-      if (objects === 0 && !BLANKS.includes(character)) place = NEXT_PLACE[place][character];
+      if (objects === 0 && !BLANKS.includes(character)) place = STATE_TRANSITIONS[place][character];
       if (place === undefined) return false;
       if (isEscaped) isEscaped = false;
       else if (character === '"') isInText = !isInText;

@@ -1,6 +1,6 @@
 /** Identifies the application behind a restored database from its table names. */
 import type { CountedTable } from '../../../contract/prove.ts';
-import { faultCutOff, type FoundFault } from '../core/fault.ts';
+import { faultTruncated, type FoundFault } from '../core/fault.ts';
 import type { Application } from './application.ts';
 import { APPLICATIONS } from './applications.ts';
 
@@ -28,11 +28,11 @@ export function recogniseDatabase(tables: readonly string[], copy: string): Reco
 }
 
 /** Detects truncation in a dump without an end marker by checking the table that the application writes last. */
-export function findCutInDump(tables: readonly CountedTable[], copy: string): FoundFault | null {
+export function findDumpTruncation(tables: readonly CountedTable[], copy: string): FoundFault | null {
   const rowsOf = (table: string): number | undefined =>
     tables.find(({ name }) => name.split('.').at(-1) === table)?.rows;
   for (const { name, database: { dump } = {} } of APPLICATIONS)
     if (dump?.name.test(copy) === true && dump.early.some((one) => rowsOf(one) !== undefined) && !rowsOf(dump.last))
-      return faultCutOff(`the dump is truncated: the table ${dump.last}, which ${name} writes last, is missing or empty`);
+      return faultTruncated(`the dump is truncated: the table ${dump.last}, which ${name} writes last, is missing or empty`);
   return null;
 }

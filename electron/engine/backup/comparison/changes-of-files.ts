@@ -1,8 +1,8 @@
 /** Detects missing or shrunken folders, empty or zero-filled files, and missing or modified config files. */
 import { countOf, formatBytes } from '../../../contract/wording.ts';
-import { forPeople } from '../contents/count-tables.ts';
+import { toDisplayName } from '../contents/count-tables.ts';
 import { seriesPattern } from '../names/series.ts';
-import { formatCount, type FoundChange, hasLostMuch } from './change.ts';
+import { formatCount, type FoundChange, isSignificantLoss } from './change.ts';
 import type { FileCounts, FolderCount } from './counts.ts';
 
 /** Above this count, top-level folders are probably per customer or per upload, so deleting one is normal. */
@@ -49,10 +49,10 @@ function changesOfFolders(before: FileCounts, now: FileCounts): FoundChange[] {
   const found = before.folders.flatMap((folder) => {
     const level = levelOf(folder.name);
     const isMain = level === top || (level === top + 1 && hasFewAtTop);
-    const isLarge = folder.files >= all * LARGE_SHARE && hasLostMuch(folder.files, 0);
+    const isLarge = folder.files >= all * LARGE_SHARE && isSignificantLoss(folder.files, 0);
     if ((!isMain && !isLarge) || level > levelOf(now.common) + now.levels) return [];
     const name = rename(folder.name);
-    const change = changeOfFolder(folder, counted(name), level === top ? null : forPeople(name.slice(0, -1)));
+    const change = changeOfFolder(folder, counted(name), level === top ? null : toDisplayName(name.slice(0, -1)));
     return change === null ? [] : [{ name, change, isTop: level === top }];
   });
   // Report each loss once, at the highest affected folder. Report the total only if no single folder is affected.
@@ -78,7 +78,7 @@ function changeOfFolder(had: FolderCount, has: Omit<FolderCount, 'name'>, name: 
       count: compared('Files', 'files'),
       text: `${subject} is missing (previously ${filesOf(had.files)}).`,
     };
-  if (hasLostMuch(had.files, has.files) || (had.files >= 4 && has.files <= had.files / 4))
+  if (isSignificantLoss(had.files, has.files) || (had.files >= 4 && has.files <= had.files / 4))
     return {
       kind: 'fewer',
       count: compared('Files', 'files'),
@@ -104,7 +104,7 @@ function changesOfSettings(before: FileCounts, now: FileCounts): FoundChange[] {
   const present = Map.groupBy(now.settings, ({ name }) => seriesPattern(name));
   return before.settings.flatMap(({ name: old, size, fingerprint }): FoundChange[] => {
     const name = rename(old);
-    const subject = `The config or key file ${forPeople(name)}`;
+    const subject = `The config or key file ${toDisplayName(name)}`;
     const alike = present.get(seriesPattern(name));
     if (alike === undefined) return [{ kind: 'gone', text: `${subject} is missing.` }];
     const same = alike.find((one) => one.name === name) ?? alike.at(-1);

@@ -2,8 +2,8 @@
 import { capitalize, countOf } from '../../../contract/wording.ts';
 import type { LeftOutTable } from '../../../contract/comparison.ts';
 import { seriesPattern } from '../names/series.ts';
-import { formatCount, type FoundChange, hasLostMuch } from './change.ts';
-import { isPassingTable } from '../names/comes-and-goes.ts';
+import { formatCount, type FoundChange, isSignificantLoss } from './change.ts';
+import { isTransientTable } from '../names/transient-data.ts';
 import type { DatabaseCounts } from './counts.ts';
 
 /** It is normal for a table with fewer rows than this to be empty the next day. */
@@ -16,27 +16,27 @@ export function findChangesOfTables(before: DatabaseCounts, now: DatabaseCounts)
   const changes = now.isLoose ? [] : compareTables(before, now);
   const [had, has] = [totalRows(before), totalRows(now)];
   // The total includes tables that are not compared individually.
-  if (changes.length > 0 || !hasLostMuch(had, has) || has >= had * LOOSE_LEFT) return changes;
+  if (changes.length > 0 || !isSignificantLoss(had, has) || has >= had * LOOSE_LEFT) return changes;
   return [{ kind: 'fewer', text: `The database has ${amountOf(now, has)} in total (previously ${formatCount(had)}).` }];
 }
 
 /** Session, cache, queue and log tables fluctuate in normal operation, so their losses are listed without a warning. */
 export function listLeftOutTables(before: DatabaseCounts, now: DatabaseCounts): LeftOutTable[] {
   if (now.isLoose) return [];
-  return pairTables(before, now, isPassingTable).map(({ name, had, has = 0 }) => ({ name, before: had, now: has }));
+  return pairTables(before, now, isTransientTable).map(({ name, had, has = 0 }) => ({ name, before: had, now: has }));
 }
 
 const amountOf = ({ units: { item } }: DatabaseCounts, rows: number): string => countOf(rows, item, `${item}s`);
 
 function compareTables(before: DatabaseCounts, now: DatabaseCounts): FoundChange[] {
   const { group, item } = now.units;
-  return pairTables(before, now, (name) => !isPassingTable(name)).flatMap(({ name, had, has }): FoundChange[] => {
+  return pairTables(before, now, (name) => !isTransientTable(name)).flatMap(({ name, had, has }): FoundChange[] => {
     const count = { title: `${capitalize(item)}s in ${name}`, before: had, now: has ?? 0, is_bytes: false };
     if (has === undefined)
       return had === 0
         ? []
         : [{ kind: 'gone', count, text: `The ${group} ${name} is missing (previously ${amountOf(now, had)}).` }];
-    if (!hasLostMuch(had, has) && (has > 0 || had < FEWEST_OF_EMPTIED)) return [];
+    if (!isSignificantLoss(had, has) && (has > 0 || had < FEWEST_OF_EMPTIED)) return [];
     return [
       { kind: 'fewer', count, text: `The ${group} ${name} has ${amountOf(now, has)} (previously ${formatCount(had)}).` },
     ];

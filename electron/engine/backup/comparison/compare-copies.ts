@@ -5,7 +5,7 @@ import { untaggedPattern } from '../names/series.ts';
 import type { FoundChange } from './change.ts';
 import { findChangesOfFiles, renamerOf } from './changes-of-files.ts';
 import { findChangesOfTables, listLeftOutTables, totalRows } from './changes-of-tables.ts';
-import { isInPassingFolder, isPassingTable } from '../names/comes-and-goes.ts';
+import { isInTransientFolder, isTransientTable } from '../names/transient-data.ts';
 import type { CountedCopy, Counts } from './counts.ts';
 import { findSignsInFirstBackup, findSignsSince } from './ransomware-signs.ts';
 
@@ -92,7 +92,7 @@ function compareParts(before: Counts, now: Counts, path: string[], found: Found)
   for (const [series, part] of earlier) {
     const same = present.get(series);
     const inner = part.name.slice(common.length);
-    if (isInPassingFolder(inner.replace(/\.git\//gu, '/')) || isPassingTable(inner.replace(/^.*\//u, '')))
+    if (isInTransientFolder(inner.replace(/\.git\//gu, '/')) || isTransientTable(inner.replace(/^.*\//u, '')))
       found.leftOut.push(...describeLeftOutPart(part, same));
     else if (same === undefined) gone.push(part);
     else compareParts(part, same, [...path, same.name], found);

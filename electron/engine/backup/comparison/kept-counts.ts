@@ -26,7 +26,7 @@ type KeptBackup = z.infer<typeof KeptBackup>;
 
 export const isTrusted = ({ standing }: KeptCopy): boolean => standing !== 'doubted';
 
-export class KeptCounts {
+export class CountsStore {
   readonly #folder: string;
   #key: Buffer | undefined;
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { type RestoredFile, type RestoredFiles, commonFolder } from '../core/restored-files.ts';
 import { findSettingsFiles } from '../core/settings-files.ts';
 import { seriesPattern } from '../names/series.ts';
-import { isInPassingFolder, isPassingFile } from '../names/comes-and-goes.ts';
+import { isInTransientFolder, isTransientFile } from '../names/transient-data.ts';
 import type { FileCounts, FolderCount } from './counts.ts';
 import { measureContent } from './measure-content.ts';
 
@@ -21,10 +21,10 @@ export async function measureFiles(files: RestoredFiles, parts: readonly string[
   const isInPart = insideOneOf(parts);
   const settings = findSettingsFiles(files.list).filter(({ name }) => !isInPart(name));
   const folder = await files.onDisk(settings.map(({ name }) => name));
-  const isOwn = ({ name }: { name: string }): boolean => !isPassingFile(name) && !isInPart(name);
+  const isOwn = ({ name }: { name: string }): boolean => !isTransientFile(name) && !isInPart(name);
   const folderOf = ({ name }: { name: string }): string => name.slice(common.length, name.lastIndexOf('/') + 1);
-  const own = [...Map.groupBy(files.list.filter(isOwn), folderOf)].filter(([path]) => !isInPassingFolder(path));
-  const sample = files.sample().filter((file) => isOwn(file) && !isInPassingFolder(folderOf(file)));
+  const own = [...Map.groupBy(files.list.filter(isOwn), folderOf)].filter(([path]) => !isInTransientFolder(path));
+  const sample = files.sample().filter((file) => isOwn(file) && !isInTransientFolder(folderOf(file)));
   return {
     common,
     ...countFolders(own, common),

@@ -2,7 +2,7 @@
 import type { CountedTable } from '../../../contract/prove.ts';
 import type { RestoredFiles } from '../core/restored-files.ts';
 import type { Content } from '../contents/content.ts';
-import { forPeople } from '../contents/count-tables.ts';
+import { toDisplayName } from '../contents/count-tables.ts';
 import type { Counts } from './counts.ts';
 import { measureFiles } from './measure-files.ts';
 
@@ -26,7 +26,7 @@ export class Tally {
   /** @param database default for tables without a database name */
   noteTables({ units, isLoose = false }: Content, counted: readonly CountedTable[], database = ''): void {
     const tables = counted
-      .map(({ part = forPeople(database), name, rows }) => ({ database: part, name, rows }))
+      .map(({ part = toDisplayName(database), name, rows }) => ({ database: part, name, rows }))
       .toSorted((a, b) => (`${a.database}.${a.name}` < `${b.database}.${b.name}` ? -1 : 1));
     this.counts.database = { units, isLoose, tables };
   }

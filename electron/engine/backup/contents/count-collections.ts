@@ -1,7 +1,7 @@
 /** Lists the collections of a restored MongoDB with their document counts and latest timestamps. */
 import { z } from 'zod';
 import type { CountedTable } from '../../../contract/prove.ts';
-import { DATES_PER_TABLE, forPeople, WRITTEN, type RestoredQuery } from './count-tables.ts';
+import { DATES_PER_TABLE, toDisplayName, WRITTEN, type RestoredQuery } from './count-tables.ts';
 
 /** Other date fields may hold appointments, which look recent regardless of the backup's age. */
 const isWritingTime = (field: string): boolean =>
@@ -20,6 +20,6 @@ export async function countCollections(query: RestoredQuery, onCounted: (table: 
       const at = await query(question);
       if (Date.parse(at) > (newest === null ? 0 : Date.parse(newest.at))) newest = { at, column, query: question };
     }
-    onCounted({ name: forPeople(name), rows: Number(await query(`count ${word}`)), query: `count ${word}`, newest });
+    onCounted({ name: toDisplayName(name), rows: Number(await query(`count ${word}`)), query: `count ${word}`, newest });
   }
 }

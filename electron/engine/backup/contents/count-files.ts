@@ -1,7 +1,7 @@
 /** Counts restored files by top-level folder. */
 import type { CountedTable } from '../../../contract/prove.ts';
 import { type RestoredFile, commonFolder } from '../core/restored-files.ts';
-import { forPeople } from './count-tables.ts';
+import { toDisplayName } from './count-tables.ts';
 import { escapePattern } from '../names/series.ts';
 
 /** Above this count, folders are probably per customer or per upload rather than components of the system. */
@@ -24,7 +24,7 @@ export function countFiles(files: readonly RestoredFile[], now: number): Counted
     const found = all.filter(({ name }) => !/(?:^|\/)\./u.test(name.slice(path.length)));
     const newestMs = found.reduce((latest, { mtimeMs }) => Math.max(latest, mtimeMs), 0);
     return {
-      name: forPeople(path.slice(0, -1)) || '.',
+      name: toDisplayName(path.slice(0, -1)) || '.',
       rows: found.length,
       query: `count ${pattern}`,
       newest:

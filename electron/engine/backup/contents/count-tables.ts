@@ -57,14 +57,14 @@ export async function listColumns(
 
 async function listTables(dialect: SqlDialect, query: RestoredQuery): Promise<Table[]> {
   return [...(await listColumns(dialect, query))].map(([name, columns]) => ({
-    name: forPeople(name),
+    name: toDisplayName(name),
     from: dialect.quote(name),
     dates: columns
       .flatMap(({ name: column, type }) => {
         const instant = dialect.instant(dialect.quote(column), type);
         return instant === null || PLANNED.test(column.replace(/(?<=[a-z])(?=[A-Z])/gu, '_'))
           ? []
-          : [{ column: forPeople(column), instant }];
+          : [{ column: toDisplayName(column), instant }];
       })
       .toSorted((a, b) => Number(WRITTEN.test(b.column)) - Number(WRITTEN.test(a.column)))
       .slice(0, DATES_PER_TABLE),
@@ -74,7 +74,7 @@ async function listTables(dialect: SqlDialect, query: RestoredQuery): Promise<Ta
 const QUOTED_IDENTIFIER = /(?<=^|\.)"((?:[^"]|"")+)"(?=$|\.)/gu;
 
 /** Formats a name for display: unquotes SQL identifiers and replaces control characters with spaces. */
-export function forPeople(name: string): string {
+export function toDisplayName(name: string): string {
   return name
     .replace(QUOTED_IDENTIFIER, (_quoted, inner: string) => inner.replaceAll('""', '"'))
     .replace(/\p{Cc}/gu, ' ');

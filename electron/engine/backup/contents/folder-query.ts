@@ -43,7 +43,7 @@ export async function queryFolder(files: RestoredFiles, question: string): Promi
     case 'sha256':
       return digest(only(files, name), await files.onDisk([name]));
     case 'json':
-      return pointed(files, name);
+      return queryJsonPointer(files, name);
     case undefined:
       throw new QueryFailed(
         `"${question}" is not a valid folder query: expected one of ${VERBS.join(', ')}, followed by a path or pattern`,
@@ -88,7 +88,7 @@ function content({ name, size }: RestoredFile, folder: string): string {
 }
 
 /** Evaluates a JSON pointer (RFC 6901). */
-async function pointed(all: RestoredFiles, words: string): Promise<string> {
+async function queryJsonPointer(all: RestoredFiles, words: string): Promise<string> {
   const [, pattern, pointer] = /^(.+?)\s+(\/\S*)$/u.exec(words) ?? [];
   if (pattern === undefined || pointer === undefined)
     throw new QueryFailed(

@@ -7,7 +7,7 @@
 import { z } from 'zod';
 import type { Units } from '../../../contract/prove.ts';
 import { type Content, databaseContent } from './content.ts';
-import { forPeople, type RestoredQuery } from './count-tables.ts';
+import { toDisplayName, type RestoredQuery } from './count-tables.ts';
 import { QueryFailed } from '../core/restored.ts';
 
 export type KeyCounts = ReadonlyMap<string, number>;
@@ -37,7 +37,7 @@ const OTHER_KEYS = '(other keys)';
  * Counts the key under its first path segment. Kubernetes keeps everything under /registry, so its keys use the second.
  */
 export function countByPrefix(counts: Map<string, number>, key: string): void {
-  const prefix = forPeople(/^(?:\/registry\/|\/)?[^/\s]{1,80}\//u.exec(key)?.[0] ?? OTHER_KEYS);
+  const prefix = toDisplayName(/^(?:\/registry\/|\/)?[^/\s]{1,80}\//u.exec(key)?.[0] ?? OTHER_KEYS);
   const group = counts.has(prefix) || counts.size < MOST_PREFIXES ? prefix : OTHER_KEYS;
   counts.set(group, (counts.get(group) ?? 0) + 1);
 }

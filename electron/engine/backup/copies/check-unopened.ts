@@ -2,9 +2,9 @@
 import { statSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { createPrivateTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
-import { forPeople } from '../contents/count-tables.ts';
+import { toDisplayName } from '../contents/count-tables.ts';
 import type { BackupContext } from '../core/context.ts';
-import { faultDamaged, type FoundFault, prefixFault } from '../core/fault.ts';
+import { faultCorrupt, type FoundFault, prefixFault } from '../core/fault.ts';
 import type { FileScan } from '../core/file-scan.ts';
 import { BACKUP_SECRET } from '../core/spec.ts';
 import { withFreeSpace } from '../core/with-free-space.ts';
@@ -13,7 +13,7 @@ import { scanCompressed, scanOnDisk } from '../file-types/run-scan.ts';
 import { detectCompression } from '../layers/compression.ts';
 import { detectEncryption, firstBytes } from '../layers/detect-encryption.ts';
 import { decryptSealedBackup } from '../layers/open-seal.ts';
-import type { Place } from '../sources/place.ts';
+import type { BackupLocation } from '../sources/place.ts';
 import type { FoundCopy } from './find-copies.ts';
 import type { IdentifiedCopy } from './identify-copy.ts';
 import { writeJoined } from './split-file.ts';
@@ -25,7 +25,7 @@ type Copy = Pick<FoundCopy, 'at' | 'size' | 'split'>;
 type Scan = FileScan & { wrapping?: string };
 
 interface Reading {
-  place: Place;
+  place: BackupLocation;
   context: BackupContext;
   cipher: IdentifiedCopy['cipher'];
   /** For a part, backing files are resolved by the check of the enclosing backup. */
@@ -58,8 +58,8 @@ async function checkFile(copy: Copy, reading: Reading, seen: Set<string>): Promi
   seen.add(copy.at);
   for (const path of reading.isPart || seen.size > MOST_BACKING_FILES ? [] : scan.refersTo) {
     const backing = await findBackingFile(copy.at, path, reading.place);
-    const subject = `the file depends on the disk image ${forPeople(path.replace(/^.*[/\\]/su, ''))}`;
-    if (backing === undefined) return faultDamaged(`${subject}, which is missing`);
+    const subject = `the file depends on the disk image ${toDisplayName(path.replace(/^.*[/\\]/su, ''))}`;
+    if (backing === undefined) return faultCorrupt(`${subject}, which is missing`);
     const found = seen.has(backing.at) ? null : await checkFile(backing, reading, seen);
     if (found !== null && 'fault' in found) return prefixFault(subject, found);
   }
@@ -67,7 +67,7 @@ async function checkFile(copy: Copy, reading: Reading, seen: Set<string>): Promi
 }
 
 /** An absolute path refers to the image's original host, so only its file name is looked up, next to the image. */
-async function findBackingFile(at: string, path: string, place: Place): Promise<Copy | undefined> {
+async function findBackingFile(at: string, path: string, place: BackupLocation): Promise<Copy | undefined> {
   const folder = posix.dirname(at);
   const name = path.replace(/^.*[/\\]/su, '');
   const wrapping = at.slice(withoutWrapping(at).length);
@@ -98,6 +98,6 @@ function readFile({ at, size, split }: Copy, { place, context, cipher }: Reading
     if (cipher === undefined || detectEncryption(fetched) === null) return scan(fetched);
     const secret = context.passwordSecret ?? BACKUP_SECRET;
     const opened = await decryptSealedBackup({ secret, answer: cipher }, fetched, plain, context);
-    return opened.ok === false ? faultDamaged(opened.detail) : scan(plain);
+    return opened.ok === false ? faultCorrupt(opened.detail) : scan(plain);
   });
 }

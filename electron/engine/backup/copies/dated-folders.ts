@@ -11,7 +11,7 @@ import { readHead } from '../core/restored-files.ts';
 import { detectEngine } from '../formats/formats.ts';
 import { detectCompression, uncompressedHead } from '../layers/compression.ts';
 import { detectEncryption } from '../layers/detect-encryption.ts';
-import type { PlacedFile } from '../sources/place.ts';
+import type { ListedFile } from '../sources/place.ts';
 import { detectUnopenedKind } from '../formats/unopened-kinds.ts';
 import { ROTATED, timeOfFolder, measureFolder } from './folder-time.ts';
 import { isDated, isPattern, seriesPattern, untaggedPattern } from '../names/series.ts';
@@ -25,14 +25,14 @@ export const FEWEST_FILES = 6;
 const MOST_SNIFFED = 20;
 export const JOB_FILES = new RegExp(`${anyEnding('job')}$|SUMS$`, 'iu');
 
-type Item = PlacedFile & { folder?: unknown };
+type Item = ListedFile & { folder?: unknown };
 
 /**
  * Local paths only.
  * @param at the requested path: a dated folder, its parent, or a pattern
  * @param items the listing of `at`
  */
-export function findDatedFolders(at: string, items: readonly Item[]): PlacedFile[] {
+export function findDatedFolders(at: string, items: readonly Item[]): ListedFile[] {
   const named = isPattern(at) && !existsSync(at) ? globSync(at).map((path) => toSlashes(path)) : [at, ...foldersIn(at)];
   const dated = named.filter((path) => isDated(posix.basename(path)) && isFolder(path));
   const outermost = dated.includes(at) ? [at] : dated;
@@ -60,7 +60,7 @@ export function findDatedFolders(at: string, items: readonly Item[]): PlacedFile
  * matches.
  * @param isOneCopy do not look for dated subfolders
  */
-export function findFoldersOfCheck(at: string, isOneCopy: boolean): PlacedFile[] {
+export function findFoldersOfCheck(at: string, isOneCopy: boolean): ListedFile[] {
   const copies = isOneCopy || isDated(posix.basename(at)) ? [] : foldersIn(at);
   const named = isPattern(at) && !existsSync(at) ? globSync(at).map((path) => toSlashes(path)) : [at];
   return (copies.length > 0 ? copies : named)

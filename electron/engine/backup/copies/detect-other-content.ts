@@ -5,7 +5,7 @@ import type { BackupContext } from '../core/context.ts';
 import { ContentFault } from '../layers/content-fault.ts';
 import { ByteSource } from '../layers/byte-source.ts';
 import { openContent } from '../layers/open-content.ts';
-import { faultDamaged, faultEmpty, faultQuotingFile, type FoundFault } from '../core/fault.ts';
+import { faultCorrupt, faultEmpty, faultQuotingFile, type FoundFault } from '../core/fault.ts';
 
 const HEAD_BYTES = 4096;
 /** Maximum length of a message that is quoted in a summary. */
@@ -62,7 +62,7 @@ export async function detectOtherContent(
       : null;
   const encoding = wideText(bytes);
   if (encoding !== null)
-    return faultDamaged(
+    return faultCorrupt(
       `the file is ${encoding} text, which databases cannot load. PowerShell's \`>\` redirection causes this. Have the dump tool write the file directly (pg_dump -f, mysqldump --result-file)`,
     );
   const text = bytes.toString('latin1');
@@ -72,11 +72,11 @@ export async function detectOtherContent(
   if (kind !== undefined)
     return kind.engines.includes(engine)
       ? null
-      : faultDamaged(
+      : faultCorrupt(
           `the file is ${kind.name}: set the engine in the check to ${kind.engines[0] ?? engine} instead of ${engine}`,
         );
   if (!isWrapped && isTextBeforeGzip(path, text))
-    return faultDamaged(
+    return faultCorrupt(
       'the file is corrupt: it starts with text instead of a gzip header. Remove `2>&1` from the backup job to keep messages out of the file',
     );
   const message = messageIn(bytes.toString('utf8'), isAll);

@@ -5,7 +5,7 @@ import { posix } from 'node:path';
 import { isCompanionFile } from '../../base/files/is-companion-file.ts';
 import { hasUnfinishedName } from '../../base/files/unfinished.ts';
 import { FORMATS } from '../formats/formats.ts';
-import { DEEPEST, type Place } from '../sources/place.ts';
+import { DEEPEST, type BackupLocation } from '../sources/place.ts';
 import { findDatedFolders, findFoldersOfCheck } from './dated-folders.ts';
 import { type JoinedItem, joinFolders } from './join-folders.ts';
 import { type BackupTime, dateBackup, nameWithDate } from '../names/made-at.ts';
@@ -19,7 +19,7 @@ export interface FoundCopy extends JoinedItem {
   madeMs: number;
 }
 
-export interface PlacedCopy extends FoundCopy {
+export interface TimestampedCopy extends FoundCopy {
   madeAt: BackupTime;
 }
 
@@ -31,11 +31,11 @@ export interface FoundCopies {
   /** True if the address is a single backup. It is listed first, followed by unrelated items found among its files. */
   isNamedAlone: boolean;
   /** Latest first. */
-  copies: PlacedCopy[];
+  copies: TimestampedCopy[];
   /** Files whose names mark them as incomplete, latest first. */
-  unfinished: PlacedCopy[];
+  unfinished: TimestampedCopy[];
   /** Checksum files, logs, and folders that could not be listed. */
-  others: PlacedCopy[];
+  others: TimestampedCopy[];
 }
 
 type Known = Pick<BackupSpec, 'engine' | 'listedAs'>;
@@ -44,7 +44,7 @@ type Known = Pick<BackupSpec, 'engine' | 'listedAs'>;
  * @param spec set if the format is known. Everything at the address then belongs to one backup series: files that match
  * the pattern or are directly in the folder, or all keys with that prefix in an object store.
  */
-export async function findCopies(address: string, place: Place, spec?: Known): Promise<FoundCopies> {
+export async function findCopies(address: string, place: BackupLocation, spec?: Known): Promise<FoundCopies> {
   const engine = spec?.engine;
   const at = address.replace(/\/+$/u, '');
   const items = await listItems(address, at, place, spec);
@@ -53,7 +53,7 @@ export async function findCopies(address: string, place: Place, spec?: Known): P
   // For backward compatibility, a local check breaks ties by taking the first name.
   const tie = engine !== undefined && place.isLocal ? -1 : 1;
   const all = (named === undefined || engine === undefined ? items : [named])
-    .map((item) => placeCopy(item, base, place, item === named ? spec?.listedAs : undefined))
+    .map((item) => timestampCopy(item, base, place, item === named ? spec?.listedAs : undefined))
     .toSorted((a, b) => b.madeMs - a.madeMs || b.mtimeMs - a.mtimeMs || (a.name < b.name ? tie : -tie))
     .toSorted((a, b) => Number(b.at === at) - Number(a.at === at));
   const {
@@ -69,7 +69,7 @@ export async function findCopies(address: string, place: Place, spec?: Known): P
   return { at, base, isNamedAlone: named !== undefined, copies, unfinished, others };
 }
 
-async function listItems(address: string, at: string, place: Place, spec?: Known): Promise<JoinedItem[]> {
+async function listItems(address: string, at: string, place: BackupLocation, spec?: Known): Promise<JoinedItem[]> {
   const engine = spec?.engine;
   const plain = place.isLocal && engine === 'folder' ? findFoldersOfCheck(at, spec?.listedAs !== undefined) : [];
   if (plain.length > 0) return plain.map(asFolderOfFiles);
@@ -113,7 +113,7 @@ function baseOf(at: string, items: readonly JoinedItem[] | null): string {
 }
 
 /** @param listedAs the backup's name in an earlier listing of the whole series */
-export function placeCopy(item: JoinedItem, base: string, place: Place, listedAs?: string): PlacedCopy {
+export function timestampCopy(item: JoinedItem, base: string, place: BackupLocation, listedAs?: string): TimestampedCopy {
   const name = item.at.slice(base.length).replace(/^\//u, '');
   const format = place.isLocal && item.folder?.engine != null ? FORMATS[item.folder.engine] : null;
   const stated = format === null || 'repository' in format ? undefined : format.statedTime?.(item.at);

@@ -1,6 +1,6 @@
 /** Groups the discovered backups into series. */
 import { DAY_MS } from '../../../contract/wording.ts';
-import type { Place } from '../sources/place.ts';
+import type { BackupLocation } from '../sources/place.ts';
 import type { FoundCopies, FoundCopy } from './find-copies.ts';
 import {
   distinctPattern,
@@ -22,7 +22,7 @@ export interface CopySeries {
 /** Returns the series, starting with the one that has the latest backup. */
 export async function groupSeries(
   { at, base, isNamedAlone, copies }: FoundCopies,
-  place: Place,
+  place: BackupLocation,
 ): Promise<CopySeries[]> {
   const [named, ...inside] = copies;
   if (isNamedAlone && named !== undefined)
@@ -65,7 +65,7 @@ function joinSuccessors(groups: Map<string, FoundCopy[]>): Map<string, FoundCopy
 }
 
 /** The series contains only this backup, but its pattern also matches future ones. */
-async function namedAlone(newest: FoundCopy, base: string, place: Place): Promise<CopySeries> {
+async function namedAlone(newest: FoundCopy, base: string, place: BackupLocation): Promise<CopySeries> {
   if (!isDated(newest.name)) return { pattern: newest.at, newest, copies: [newest] };
   const names = (await place.neighbours(newest.at)).map((path) => path.slice(base.length + 1));
   const others = new Map(names.map((name) => [seriesPattern(name), name]));

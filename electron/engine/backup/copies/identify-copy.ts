@@ -16,9 +16,9 @@ import {
 } from './detect-content.ts';
 import type { FoundCopy } from './find-copies.ts';
 import { writeJoined } from './split-file.ts';
-import type { Place } from '../sources/place.ts';
+import type { BackupLocation } from '../sources/place.ts';
 import { BACKUP_SECRET } from '../core/spec.ts';
-import { faultCutOff, faultEmpty, backupFailed, faultDamaged, describeFault } from '../core/fault.ts';
+import { faultTruncated, faultEmpty, backupFailed, faultCorrupt, describeFault } from '../core/fault.ts';
 import { detectEncryption, firstBytes } from '../layers/detect-encryption.ts';
 import { KINDS_READ } from '../formats/formats.ts';
 import { SPANNED_ZIP } from '../formats/unopened-kinds.ts';
@@ -37,7 +37,7 @@ export interface IdentifiedCopy extends DetectedContent {
 /** @param secret name of the decryption secret, if the backup is encrypted */
 export async function identifyCopy(
   copy: FoundCopy,
-  place: Place,
+  place: BackupLocation,
   context: BackupContext,
   secret: string = context.passwordSecret ?? BACKUP_SECRET,
 ): Promise<IdentifiedCopy> {
@@ -51,14 +51,14 @@ export async function identifyCopy(
     const contents = folder.marks.find((mark) => mark.endsWith('/toc.dat'));
     if (contents !== undefined) return identifyCopy({ ...file, at: contents }, place, context);
     if (folder.engine === 'postgres-custom')
-      return faultyContent(faultCutOff('the dump is truncated: its table of contents (toc.dat) is missing'));
+      return faultyContent(faultTruncated('the dump is truncated: its table of contents (toc.dat) is missing'));
     return { ...UNKNOWN_CONTENT, engine: folder.engine, title: backupTitle(folder.engine) };
   }
   if (copy.size === 0) return faultyContent(faultEmpty('the file is empty (0 bytes)'));
   const { split } = copy;
   if (split?.isSpannedZip === true && split.fault === null) return unopenedContent(SPANNED_ZIP);
   if (split === undefined) return identifyFile(copy, place, { ...context, passwordSecret: secret }, secret);
-  const joined: Place = {
+  const joined: BackupLocation = {
     ...place,
     isLocal: false,
     copyBeginning: (_at, bytes, to) => writeJoined(split, to, context.signal, bytes, place),
@@ -72,7 +72,7 @@ export async function identifyCopy(
 
 async function identifyFile(
   copy: FoundCopy,
-  place: Place,
+  place: BackupLocation,
   context: BackupContext,
   secret: string,
 ): Promise<IdentifiedCopy> {
@@ -86,7 +86,7 @@ async function identifyFile(
 function identifyBeginning(
   copy: FoundCopy,
   bytes: number,
-  place: Place,
+  place: BackupLocation,
   context: BackupContext,
   secret: string,
 ): Promise<IdentifiedCopy & { isWrongKey?: boolean }> {
@@ -138,7 +138,7 @@ export function resultOfUnopened(
   if (kind.needs !== undefined && kind.fault === undefined)
     return unknown('secret-missing', `${copy.name ?? 'The file'} is encrypted, and its ${kind.needs} is missing.`, seen);
   const isOdd = isLikeOthers && kind.advice === undefined;
-  const found = kind.fault ?? (isOdd ? faultDamaged('the file is corrupt: its header does not match the other backups in the series') : null);
+  const found = kind.fault ?? (isOdd ? faultCorrupt('the file is corrupt: its header does not match the other backups in the series') : null);
   if (found === null)
     return unknown(
       'unsupported',

@@ -3,8 +3,8 @@ import { posix } from 'node:path';
 import type { BackupEngine } from '../../../contract/check.ts';
 import type { Marks } from '../formats/format.ts';
 import { ENGINES, FORMATS, repositoryOf } from '../formats/formats.ts';
-import type { PlacedFile } from '../sources/place.ts';
-import { remainsOf, UNOPENED_KINDS, type UnopenedKind } from '../formats/unopened-kinds.ts';
+import type { ListedFile } from '../sources/place.ts';
+import { incompleteKindOf, UNOPENED_KINDS, type UnopenedKind } from '../formats/unopened-kinds.ts';
 import { backupTitle } from './detect-content.ts';
 import { type JoinedFile, joinSplitFiles } from './split-file.ts';
 import { hasBackupName } from '../names/endings.ts';
@@ -23,7 +23,7 @@ interface JoinOptions {
   /** Returns true if the address, which may be a pattern, matches exactly this path. */
   isNamed?: (path: string) => boolean;
   /** Passed through to `joinSplitFiles`. */
-  beside?: readonly PlacedFile[] | undefined;
+  beside?: readonly ListedFile[] | undefined;
 }
 
 const FOLDER_KINDS = [
@@ -44,10 +44,10 @@ const marksOf = ({ engine, unopened }: FolderKind): Marks =>
   engine === null ? (unopened?.marks ?? {}) : FORMATS[engine].marks;
 
 /** @param at the requested address */
-export function joinFolders(all: readonly PlacedFile[], at: string, options: JoinOptions = {}): JoinedItem[] {
+export function joinFolders(all: readonly ListedFile[], at: string, options: JoinOptions = {}): JoinedItem[] {
   const files = joinSplitFiles(all, options.beside);
   const folders = findMarkedFolders(files, at, options);
-  if (options.isInsideBackup === true) weighLikeness(folders, files, at);
+  if (options.isInsideBackup === true) dropWeakMatches(folders, files, at);
   const owners = [...folders.values()].filter(({ folder }) => marksOf(folder).ownsInnerFolders === true);
   for (const root of folders.keys()) if (owners.some((owner) => root.startsWith(`${owner.at}/`))) folders.delete(root);
   for (const [root, { folder }] of folders) {
@@ -69,7 +69,7 @@ export function joinFolders(all: readonly PlacedFile[], at: string, options: Joi
 }
 
 /** Drops folders whose marker files match by coincidence, and marks uncertain matches as unopened. */
-function weighLikeness(folders: Map<string, JoinedFolder>, files: readonly PlacedFile[], at: string): void {
+function dropWeakMatches(folders: Map<string, JoinedFolder>, files: readonly ListedFile[], at: string): void {
   for (const [root, item] of folders) {
     const { engine } = item.folder;
     const marks = marksOf(item.folder);
@@ -80,12 +80,12 @@ function weighLikeness(folders: Map<string, JoinedFolder>, files: readonly Place
     );
     if (likeness === 'chance' || !prefix.startsWith(`${at}/`)) folders.delete(root);
     else if (likeness === 'doubtful' && engine !== null && marks.folder !== undefined)
-      item.folder = { ...item.folder, engine: null, unopened: remainsOf(backupTitle(engine), marks.folder) };
+      item.folder = { ...item.folder, engine: null, unopened: incompleteKindOf(backupTitle(engine), marks.folder) };
   }
 }
 
 function findMarkedFolders(
-  files: readonly PlacedFile[],
+  files: readonly ListedFile[],
   at: string,
   { engine, isInsideBackup, isNamed = (path) => path === at }: JoinOptions,
 ): Map<string, JoinedFolder> {
@@ -111,7 +111,7 @@ function findMarkedFolders(
 }
 
 /** A dump stored next to a repository's files is a separate backup. */
-function isMember({ at }: PlacedFile, around: JoinedFolder): boolean {
+function isMember({ at }: ListedFile, around: JoinedFolder): boolean {
   const { members } = marksOf(around.folder);
   if (members !== undefined) return members.test(at);
   return repositoryOf(around.folder.engine) === null || posix.dirname(at) !== around.at || !hasBackupName(at);

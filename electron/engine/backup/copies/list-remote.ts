@@ -26,7 +26,7 @@ export async function listRemoteCopies(
         new RemotePlace(spec.credentials, guarded).copyFolder(spec.at, to, [...wanted].map(nameOf)),
       );
       // The listing excludes names that start with a dot, so path traversal is not possible.
-      for (const { at, size } of files) if (!wanted.has(at)) writeHollowFile(join(to, nameOf(at)), size);
+      for (const { at, size } of files) if (!wanted.has(at)) writeSparsePlaceholder(join(to, nameOf(at)), size);
       return repository.copies({ ...spec, at: to }, context);
     });
   const index = new Set(repository.indexOf?.(all) ?? all);
@@ -43,7 +43,7 @@ export async function listRemoteCopies(
 }
 
 /** Creates a placeholder of the given size, as a sparse file if the file system supports it. */
-function writeHollowFile(path: string, size: number): void {
+function writeSparsePlaceholder(path: string, size: number): void {
   mkdirSync(dirname(path), { recursive: true });
   const file = openSync(path, 'wx', 0o600);
   try {

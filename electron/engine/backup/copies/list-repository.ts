@@ -5,7 +5,7 @@ import type { BackupContext } from '../core/context.ts';
 import { backupFailed } from '../core/fault.ts';
 import type { RepositoryCopy, RepositoryFormat } from '../formats/format.ts';
 import { specFor, type BackupSpec } from '../core/spec.ts';
-import type { Place } from '../sources/place.ts';
+import type { BackupLocation } from '../sources/place.ts';
 import { listRemoteCopies } from './list-remote.ts';
 import { isRemoteAddress } from '../sources/remote/remote-address.ts';
 import { withStoredCredentials } from '../sources/s3/stored-credentials.ts';
@@ -36,7 +36,7 @@ export type ListedRepository = {
  */
 export async function listRepository(
   { source, engine, format, marks }: FoundRepository,
-  place: Place,
+  place: BackupLocation,
   context: BackupContext,
   secret: string,
 ): Promise<ListedRepository> {

@@ -3,8 +3,8 @@ import { posix } from 'node:path';
 import { DAY_MS, pluralize } from '../../../contract/wording.ts';
 import { parseTimeInName } from '../../base/files/date-in-name.ts';
 import { hasUnfinishedName } from '../../base/files/unfinished.ts';
-import { forPeople } from '../contents/count-tables.ts';
-import type { Place } from '../sources/place.ts';
+import { toDisplayName } from '../contents/count-tables.ts';
+import type { BackupLocation } from '../sources/place.ts';
 import type { FoundCopy } from './find-copies.ts';
 import type { CopySeries } from './group-series.ts';
 import { backupName, seriesPattern } from '../names/series.ts';
@@ -21,29 +21,29 @@ export async function warnOfMissingCopies(
   series: Copies,
   unfinished: readonly FoundCopy[],
   others: readonly CopySeries[],
-  place: Place,
+  place: BackupLocation,
 ): Promise<string[]> {
   return [
     ...warnOfDanglingLink(series, place),
     ...warnOfAbandonedCopy(series, unfinished),
-    ...(await warnOfNightsWithout(series, place)),
+    ...(await warnOfFoldersWithoutBackup(series, place)),
     ...warnOfOlderBackups(series, others),
   ];
 }
 
 /** Number of recent backups used to infer the job's interval. */
-const COPIES_OF_RHYTHM = { fewest: 3, most: 10 };
+const INTERVAL_SAMPLE_SIZE = { fewest: 3, most: 10 };
 
 /**
  * Warns if the job has missed three intervals and more than a week has passed.
  * @param copies latest first
  */
 export function warnOfStoppedJob(copies: readonly { made_at: string }[], now: number): string[] {
-  const times = copies.slice(0, COPIES_OF_RHYTHM.most).map(({ made_at }) => Date.parse(made_at));
+  const times = copies.slice(0, INTERVAL_SAMPLE_SIZE.most).map(({ made_at }) => Date.parse(made_at));
   const [newest = now] = times;
   const longestGap = Math.max(...times.slice(1).map((time, index) => (times[index] ?? time) - time));
   // Backups that all date from one day were taken manually, or had their timestamps reset by a move.
-  const hasRhythm = times.length >= COPIES_OF_RHYTHM.fewest && newest - (times.at(-1) ?? newest) > DAY_MS;
+  const hasRhythm = times.length >= INTERVAL_SAMPLE_SIZE.fewest && newest - (times.at(-1) ?? newest) > DAY_MS;
   const days = Math.floor((now - newest) / DAY_MS);
   if (!hasRhythm || days < STALE_DAYS || now - newest < 3 * longestGap) return [];
   const gap = pluralize(Math.max(1, Math.round(longestGap / DAY_MS)), 'day', 'days');
@@ -53,31 +53,31 @@ export function warnOfStoppedJob(copies: readonly { made_at: string }[], now: nu
 const placeOf = ({ at, name }: FoundCopy): string => at.slice(0, -name.length - 1);
 const timeOf = (folder: string): number => parseTimeInName(posix.basename(folder))?.from ?? Number.NaN;
 
-function warnOfDanglingLink({ newest }: Copies, place: Place): string[] {
+function warnOfDanglingLink({ newest }: Copies, place: BackupLocation): string[] {
   const names = newest.name.split('/').map(seriesPattern);
   const link = place
     .danglingLinks?.(placeOf(newest))
     .find(({ target }) => names.includes(seriesPattern(posix.basename(target))));
   if (link === undefined) return [];
-  return [`The link ${forPeople(link.name)} points to ${forPeople(link.target)}, which does not exist.`];
+  return [`The link ${toDisplayName(link.name)} points to ${toDisplayName(link.target)}, which does not exist.`];
 }
 
 /** File timestamps are compared with the system clock, not the check's clock. */
 function warnOfAbandonedCopy({ newest }: Copies, unfinished: readonly FoundCopy[]): string[] {
   const left = unfinished.find(({ mtimeMs }) => mtimeMs > newest.mtimeMs && Date.now() - mtimeMs > DAY_MS);
   if (left === undefined) return [];
-  return [`The incomplete backup ${forPeople(left.name)} has not been modified for over a day. Check the backup job.`];
+  return [`The incomplete backup ${toDisplayName(left.name)} has not been modified for over a day. Check the backup job.`];
 }
 
 /** Returns the dated folder of a backup, which is either an ancestor or the backup itself. */
-function nightOf(copy: FoundCopy | undefined): string | undefined {
+function datedFolderOf(copy: FoundCopy | undefined): string | undefined {
   const folders = copy?.name.split('/').slice(0, copy.folder === undefined ? -1 : undefined) ?? [];
   const index = folders.findIndex((name) => !Number.isNaN(timeOf(name)));
   return copy === undefined || index < 0 ? undefined : [placeOf(copy), ...folders.slice(0, index + 1)].join('/');
 }
 
-async function warnOfNightsWithout({ copies }: Copies, place: Place): Promise<string[]> {
-  const [last, before] = [nightOf(copies[0]), nightOf(copies[1])];
+async function warnOfFoldersWithoutBackup({ copies }: Copies, place: BackupLocation): Promise<string[]> {
+  const [last, before] = [datedFolderOf(copies[0]), datedFolderOf(copies[1])];
   if (last === undefined) return [];
   const depth = last.split('/').length;
   const around = (await place.neighbours(last)).map((path) => path.split('/').slice(0, depth).join('/'));
@@ -91,7 +91,7 @@ async function warnOfNightsWithout({ copies }: Copies, place: Place): Promise<st
   const isBeingWritten = inLatest.some(({ at, mtimeMs }) => hasUnfinishedName(at) && Date.now() - mtimeMs <= DAY_MS);
   const [newest, ...more] = later.slice(isBeingWritten ? 1 : 0);
   if (newest === undefined) return [];
-  const folders = `${forPeople(posix.basename(newest))}${more.length === 0 ? '' : ` and ${more.length} more`}`;
+  const folders = `${toDisplayName(posix.basename(newest))}${more.length === 0 ? '' : ` and ${more.length} more`}`;
   return [
     `This backup is missing from the newer ${more.length === 0 ? 'folder' : 'folders'} ${folders}. Check the backup job.`,
   ];
@@ -106,6 +106,6 @@ function warnOfOlderBackups({ newest }: Copies, others: readonly CopySeries[]): 
   const days = Math.floor((newest.madeMs - (oldest?.madeMs ?? newest.madeMs)) / DAY_MS);
   if (oldest === undefined || days < STALE_DAYS) return [];
   return [
-    `The latest backup of ${forPeople(backupName(oldest.name))} in the same location is ${pluralize(days, 'day', 'days')} older. If both belong to the same system, they are out of sync.`,
+    `The latest backup of ${toDisplayName(backupName(oldest.name))} in the same location is ${pluralize(days, 'day', 'days')} older. If both belong to the same system, they are out of sync.`,
   ];
 }

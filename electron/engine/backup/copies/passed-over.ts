@@ -3,22 +3,22 @@
  * silently.
  */
 import { posix } from 'node:path';
-import { PassedOver } from '../../../contract/prove.ts';
-import { forPeople } from '../contents/count-tables.ts';
+import { SkippedFiles } from '../../../contract/prove.ts';
+import { toDisplayName } from '../contents/count-tables.ts';
 import type { FoundCopy } from './find-copies.ts';
 import { isDated, seriesPattern } from '../names/series.ts';
 import { endsIn, hasBackupName } from '../names/endings.ts';
 
-export type PassedFiles = Partial<Record<PassedOver['reason'], readonly FoundCopy[]>>;
+export type PassedFiles = Partial<Record<SkippedFiles['reason'], readonly FoundCopy[]>>;
 
 const NAMES_SHOWN = 3;
 const FOREIGN_ENDING = endsIn('foreign');
 const SILENT_ENDING = /(?:^[^.]*|\.(?:bin|dat|data|raw|\d+))$/iu;
 
-export function listPassedOver(files: PassedFiles): PassedOver[] {
-  return PassedOver.shape.reason.options.flatMap((reason) => {
+export function listPassedOver(files: PassedFiles): SkippedFiles[] {
+  return SkippedFiles.shape.reason.options.flatMap((reason) => {
     const all = files[reason] ?? [];
-    const names = all.slice(0, NAMES_SHOWN).map(({ name }) => forPeople(name));
+    const names = all.slice(0, NAMES_SHOWN).map(({ name }) => toDisplayName(name));
     return all.length === 0 ? [] : [{ reason, names, count: all.length }];
   });
 }
@@ -63,5 +63,5 @@ const beginsWithBackupName = ({ name }: FoundCopy): boolean =>
   hasBackupName(name) || hasBackupName(name.replace(/\.[^./]*(?:\.\d+)?$/u, ''));
 
 function nameSome(files: readonly FoundCopy[]): string {
-  return `${forPeople(files[0]?.name ?? '')}${files.length > 1 ? ` and ${files.length - 1} more` : ''}`;
+  return `${toDisplayName(files[0]?.name ?? '')}${files.length > 1 ? ` and ${files.length - 1} more` : ''}`;
 }

@@ -7,7 +7,7 @@ import { FOREIGN_FOLDERS } from '../names/folders.ts';
 import { hasSourceName, marksProject } from '../names/part-names.ts';
 import { isDated, seriesPattern } from '../names/series.ts';
 import { beginsAsBackup, FEWEST_FILES, JOB_FILES } from './dated-folders.ts';
-import { type FoundCopies, type FoundCopy, placeCopy } from './find-copies.ts';
+import { type FoundCopies, type FoundCopy, timestampCopy } from './find-copies.ts';
 import { looksLikeBackup } from './passed-over.ts';
 import { THIS_LAPTOP } from './this-laptop.ts';
 import { measureFolder } from './folder-time.ts';
@@ -34,7 +34,7 @@ export function joinPlainFolders(found: FoundCopies): FoundCopies & { plain: Fou
   const folders = isNamedAlone || !isFolder(at) ? [] : findPlainFolders(at, files, true);
   const plain = folders.map((folder) => {
     const item = { at: folder, ...measureFolder(folder), folder: { engine: 'folder' as const, marks: [] } };
-    return placeCopy(item, folder === at ? posix.dirname(at) : base, THIS_LAPTOP);
+    return timestampCopy(item, folder === at ? posix.dirname(at) : base, THIS_LAPTOP);
   });
   const isOutside = (file: FoundCopy): boolean => !folders.some((folder) => file.at.startsWith(`${folder}/`));
   return {

@@ -9,18 +9,18 @@ import { HOUR_MS } from '../../../contract/wording.ts';
 import { namesInFolder } from '../../base/files/file-access.ts';
 import { isCompanionFile } from '../../base/files/is-companion-file.ts';
 import { attempt } from '../../base/platform/attempt.ts';
-import { faultCutOff, type FoundFault } from '../core/fault.ts';
+import { faultTruncated, type FoundFault } from '../core/fault.ts';
 import { detectEngine } from '../formats/formats.ts';
 import { detectCompression } from '../layers/compression.ts';
 import { detectEncryption, firstBytes } from '../layers/detect-encryption.ts';
-import type { Place, PlacedFile } from '../sources/place.ts';
+import type { BackupLocation, ListedFile } from '../sources/place.ts';
 import { hasBackupName } from '../names/endings.ts';
 
 export interface SplitFile {
   /** Name of the joined file, such as shop.sql.gz. */
   name: string;
   /** Pieces in order. The first one represents the whole file. */
-  pieces: PlacedFile[];
+  pieces: ListedFile[];
   size: number;
   mtimeMs: number;
   /** Fault detected from names and sizes. A missing last piece can only be detected from the content. */
@@ -29,7 +29,7 @@ export interface SplitFile {
   isSpannedZip?: boolean;
 }
 
-export type JoinedFile = PlacedFile & { split?: SplitFile };
+export type JoinedFile = ListedFile & { split?: SplitFile };
 
 interface PieceName {
   file: string;
@@ -71,10 +71,10 @@ export function possiblePieces(paths: readonly string[]): string[] {
 }
 
 /** For remote locations, lists every folder that may contain the first piece of a split file. */
-export async function listBesidePieces(files: readonly PlacedFile[], place: Place): Promise<PlacedFile[]> {
-  const mayBegin = ({ at }: PlacedFile): boolean =>
+export async function listBesidePieces(files: readonly ListedFile[], place: BackupLocation): Promise<ListedFile[]> {
+  const mayBegin = ({ at }: ListedFile): boolean =>
     FIRST_COUNTER.test(readPieceName(basename(at))?.counter ?? '') || /\.z01$/iu.test(at);
-  const beside: PlacedFile[][] = [];
+  const beside: ListedFile[][] = [];
   for (const folder of new Set(files.filter(mayBegin).map(({ at }) => dirname(at))))
     beside.push((await place.list(`${folder}/`, { depth: 1 })).filter(({ at }) => dirname(at) === folder));
   return beside.flat();
@@ -84,7 +84,7 @@ export async function listBesidePieces(files: readonly PlacedFile[], place: Plac
  * Merges the pieces of each split file into one entry, even if a pattern matched only some of them.
  * @param beside result of `listBesidePieces`; omit it for local files
  */
-export function joinSplitFiles(files: readonly PlacedFile[], beside?: readonly PlacedFile[]): JoinedFile[] {
+export function joinSplitFiles(files: readonly ListedFile[], beside?: readonly ListedFile[]): JoinedFile[] {
   const folders = new Map<string, Map<string, SplitFile>>();
   const listed = Map.groupBy(beside ?? [], ({ at }) => dirname(at));
   const taken = new Set<SplitFile>();
@@ -112,7 +112,7 @@ export function writeJoined(
   to: string,
   signal: AbortSignal,
   bytes = Infinity,
-  place?: Place,
+  place?: BackupLocation,
 ): Promise<void> {
   const fetched = place?.isLocal === false ? `${to}.piece` : null;
   return pipeline(
@@ -133,7 +133,7 @@ export function writeJoined(
 
 interface Folder {
   names: readonly string[];
-  file(name: string): PlacedFile | undefined;
+  file(name: string): ListedFile | undefined;
   /** True if the first bytes of its files can be read. */
   isLocal: boolean;
 }
@@ -150,7 +150,7 @@ function folderHere(folder: string): Folder {
   };
 }
 
-function folderElsewhere(files: readonly PlacedFile[]): Folder {
+function folderElsewhere(files: readonly ListedFile[]): Folder {
   const byName = new Map(files.map((file) => [basename(file.at), file]));
   return { names: [...byName.keys()], file: (name) => byName.get(name), isLocal: false };
 }
@@ -174,7 +174,7 @@ function findSpannedZips(folder: Folder): SplitFile[] {
     const numbered = own.map((_, index) => `${stem}.z${String(index + 1).padStart(2, '0')}`);
     const names = [...own.toSorted(), `${stem}.zip`];
     const absent = [...numbered, `${stem}.zip`].find((name) => folder.file(name) === undefined);
-    const fault = absent === undefined ? null : faultCutOff(`volume ${absent} of the split zip is missing`);
+    const fault = absent === undefined ? null : faultTruncated(`volume ${absent} of the split zip is missing`);
     return {
       ...sumUp(
         `${stem}.zip`,
@@ -186,7 +186,7 @@ function findSpannedZips(folder: Folder): SplitFile[] {
   });
 }
 
-function sumUp(name: string, pieces: PlacedFile[]): Omit<SplitFile, 'fault'> {
+function sumUp(name: string, pieces: ListedFile[]): Omit<SplitFile, 'fault'> {
   return {
     name,
     pieces,
@@ -218,7 +218,7 @@ function describeSplit(folder: Folder, names: readonly PieceName[]): SplitFile |
  * Heuristic for files that cannot be read: pieces are uploaded together and have the same size, except for a smaller
  * last one.
  */
-function seemNumberedCopies({ counter }: PieceName, pieces: readonly PlacedFile[]): boolean {
+function seemNumberedCopies({ counter }: PieceName, pieces: readonly ListedFile[]): boolean {
   const [head, last] = [pieces[0], pieces.at(-1)];
   if (!counter.startsWith('0') || head === undefined || last === undefined) return true;
   const isCutEvenly = last.size < head.size && pieces.slice(0, -1).every(({ size }) => size === head.size);
@@ -226,7 +226,7 @@ function seemNumberedCopies({ counter }: PieceName, pieces: readonly PlacedFile[
 }
 
 /** shop.sql.01 to shop.sql.31 may be daily backups. Separate backups start with the same bytes, but pieces do not. */
-function areNumberedCopies({ counter }: PieceName, pieces: readonly PlacedFile[]): boolean {
+function areNumberedCopies({ counter }: PieceName, pieces: readonly ListedFile[]): boolean {
   if (!counter.startsWith('0')) return true;
   if (pieces.length === 1) return counter.length < 3 || pieces.every(beginsAsBackup);
   const beginnings = pieces.map(({ at }) => attempt(() => firstBytes(at).toString('hex', 0, 4)) ?? '');
@@ -234,13 +234,13 @@ function areNumberedCopies({ counter }: PieceName, pieces: readonly PlacedFile[]
   return alike.some(([, all]) => all.length > pieces.length / 2) && pieces.filter(beginsAsBackup).length > 1;
 }
 
-function beginsAsBackup({ at }: PlacedFile): boolean {
+function beginsAsBackup({ at }: ListedFile): boolean {
   const head = attempt(() => firstBytes(at));
   return head !== null && (detectCompression(head) ?? detectEngine(head) ?? detectEncryption(at)) !== null;
 }
 
-function findGap(names: readonly PieceName[], pieces: readonly PlacedFile[], isLocal: boolean): FoundFault | null {
-  const missing = (where: string): FoundFault => faultCutOff(`a piece of the split file is missing ${where}`);
+function findGap(names: readonly PieceName[], pieces: readonly ListedFile[], isLocal: boolean): FoundFault | null {
+  const missing = (where: string): FoundFault => faultTruncated(`a piece of the split file is missing ${where}`);
   const [head, second] = pieces;
   for (const [index, { file, whole, counter }] of names.entries()) {
     const before = names[index - 1];
@@ -255,7 +255,7 @@ function findGap(names: readonly PieceName[], pieces: readonly PlacedFile[], isL
   const usual = Math.max(head?.size ?? 0, second?.size ?? 0);
   const isRound = usual % 1000 === 0 || usual % 1024 === 0;
   const short = pieces.slice(0, -1).find(({ size }) => size === 0 || (isRound && size < usual * 0.99));
-  return short === undefined ? null : faultCutOff(`the piece ${basename(short.at)} is smaller than the others`);
+  return short === undefined ? null : faultTruncated(`the piece ${basename(short.at)} is smaller than the others`);
 }
 
 const isDigits = (counter: string): boolean => /^\d/u.test(counter);

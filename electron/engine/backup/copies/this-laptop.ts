@@ -14,11 +14,11 @@ import { pipeline } from 'node:stream/promises';
 import { namesInFolder } from '../../base/files/file-access.ts';
 import { attempt, errorCode } from '../../base/platform/attempt.ts';
 import { isPattern } from '../names/series.ts';
-import { DEEPEST, NO_BACKUPS, type Place, type PlacedFile } from '../sources/place.ts';
+import { DEEPEST, NO_BACKUPS, type BackupLocation, type ListedFile } from '../sources/place.ts';
 import { ENGINES, repositoryOf } from '../formats/formats.ts';
 import { hasBackupName } from '../names/endings.ts';
 
-export const THIS_LAPTOP: Place = {
+export const THIS_LAPTOP: BackupLocation = {
   isLocal: true,
   async list(at, scope) {
     const [depth, isForCheck] = [scope?.depth ?? DEEPEST, scope !== undefined];
@@ -34,7 +34,7 @@ export const THIS_LAPTOP: Place = {
     pipeline(createReadStream(at, { end: bytes - 1 }), createWriteStream(to, { mode: 0o600 })),
 };
 
-function walk(path: string, depth: number, isForCheck: boolean): PlacedFile[] {
+function walk(path: string, depth: number, isForCheck: boolean): ListedFile[] {
   const state = statSync(path, { throwIfNoEntry: false });
   if (state?.isFile() === true) return [{ at: path, size: state.size, mtimeMs: state.mtimeMs }];
   if (state?.isDirectory() !== true) return [];
@@ -48,7 +48,7 @@ function walk(path: string, depth: number, isForCheck: boolean): PlacedFile[] {
   return [...marks.flatMap((mark) => walk(mark, 1, false)), ...inside];
 }
 
-function walkInner(path: string, depth: number, isForCheck: boolean): PlacedFile[] {
+function walkInner(path: string, depth: number, isForCheck: boolean): ListedFile[] {
   try {
     return walk(path, depth, isForCheck);
   } catch (thrown) {

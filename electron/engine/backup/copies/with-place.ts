@@ -9,7 +9,7 @@ import { placeInStore } from '../sources/s3/s3-place.ts';
 import { openS3 } from '../sources/s3/s3-store.ts';
 import { withStoredCredentials } from '../sources/s3/stored-credentials.ts';
 import { specFor } from '../core/spec.ts';
-import type { Place } from '../sources/place.ts';
+import type { BackupLocation } from '../sources/place.ts';
 import { isRemoteAddress } from '../sources/remote/remote-address.ts';
 import { RemotePlace } from '../sources/remote/remote-place.ts';
 import { THIS_LAPTOP } from './this-laptop.ts';
@@ -28,7 +28,7 @@ export function normalizeAddress(at: string): string {
 export async function withPlace<T>(
   source: BackupSource,
   context: BackupContext,
-  work: (place: Place) => Promise<T>,
+  work: (place: BackupLocation) => Promise<T>,
 ): Promise<T> {
   if (isRemoteAddress(source.at)) return work(new RemotePlace(source.credentials, context));
   if (!isS3Address(source.at)) return work(THIS_LAPTOP);

@@ -55,10 +55,10 @@ export interface BackupContext {
 }
 
 /** @param consequence what fails if the secret is missing, such as "the repository cannot be opened" */
-export function requireSecret({ secrets }: BackupContext, name: string, so: string, facts?: BackupFacts): SecretHandle {
+export function requireSecret({ secrets }: BackupContext, name: string, consequence: string, facts?: BackupFacts): SecretHandle {
   const secret = secrets.get(name);
   if (secret !== null) return secret;
-  throw new InconclusiveError('secret-missing', `The secret ${name} is not available, so ${so}.`, {
+  throw new InconclusiveError('secret-missing', `The secret ${name} is not available, so ${consequence}.`, {
     ...facts,
     missing_secret: name,
   });

@@ -15,8 +15,8 @@ export interface FoundFault {
   detailWithData?: string;
 }
 
-export const faultDamaged = (detail: string): FoundFault => ({ fault: 'damaged', detail });
-export const faultCutOff = (detail: string): FoundFault => ({ fault: 'cut-off', detail });
+export const faultCorrupt = (detail: string): FoundFault => ({ fault: 'damaged', detail });
+export const faultTruncated = (detail: string): FoundFault => ({ fault: 'cut-off', detail });
 export const faultEmpty = (detail: string): FoundFault => ({ fault: 'empty', detail });
 export const faultUnproven = (detail: string): FoundFault => ({ fault: 'unproven', detail });
 
@@ -29,8 +29,8 @@ export const NOT_SHOWN = '… (redacted: may contain data)';
 export function faultQuotingFile(before: string, quote: string, after = ''): FoundFault {
   const detailWithData = `${before} "${quote}"${after}`;
   return /^(?:pg_|mysql|mariadb-|mongo)dump/u.test(quote)
-    ? faultDamaged(detailWithData)
-    : { ...faultDamaged(`${before} ${NOT_SHOWN}${after}`), detailWithData };
+    ? faultCorrupt(detailWithData)
+    : { ...faultCorrupt(`${before} ${NOT_SHOWN}${after}`), detailWithData };
 }
 
 export function prefixFault(prefix: string, { fault, detail }: FoundFault): FoundFault {

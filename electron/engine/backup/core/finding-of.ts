@@ -10,7 +10,7 @@ import { pathBelow } from '../../base/platform/paths.ts';
 import { ScratchDiskFull } from './laptop-faults.ts';
 import type { BackupContext } from './context.ts';
 
-export function findingOf(thrown: unknown, signal: AbortSignal): Verdict {
+export function verdictFromError(thrown: unknown, signal: AbortSignal): Verdict {
   if (signal.aborted) return unknown('cancelled', 'The check was cancelled.');
   if (thrown instanceof InconclusiveError) return unknown(thrown.reason, thrown.message, thrown.evidence);
   if (thrown instanceof EngineError)
@@ -33,9 +33,9 @@ export function findingOf(thrown: unknown, signal: AbortSignal): Verdict {
  * A restore to a folder keeps its temporary files inside the target, which may be on a different disk than the data
  * folder.
  */
-export function findingOfReading(thrown: unknown, { signal, dataDir, scratchDir }: BackupContext): Verdict {
+export function verdictFromReadError(thrown: unknown, { signal, dataDir, scratchDir }: BackupContext): Verdict {
   const isFull = thrown instanceof ScratchDiskFull || ['ENOSPC', 'EDQUOT'].includes(errorCode(thrown));
-  if (!isFull || signal.aborted || pathBelow(dataDir, scratchDir) !== null) return findingOf(thrown, signal);
+  if (!isFull || signal.aborted || pathBelow(dataDir, scratchDir) !== null) return verdictFromError(thrown, signal);
   return unknown(
     'no-space',
     `The disk that contains ${dirname(scratchDir)} is full. Free up space or choose another folder.`,

@@ -29,9 +29,9 @@ export type FailedLevel = LevelResult & { ok: false };
 /** `ms` is the time elapsed since the previous level. */
 export type Levels = Partial<Record<ProofLevel, LevelResult & { ms: number }>>;
 
-export const levelProven = (by: string, detail: string): LevelResult => ({ ok: true, by, detail });
+export const levelVerified = (by: string, detail: string): LevelResult => ({ ok: true, by, detail });
 export const levelFailed = (by: string, found: FoundFault): FailedLevel => ({ ...found, ok: false, by });
-export const levelUnprovable = (by: string, detail: string): LevelResult => ({ ok: null, by, detail });
+export const levelUnverified = (by: string, detail: string): LevelResult => ({ ok: null, by, detail });
 
 export function levelsBelow(levels: Levels, limit: ProofLevel): Levels {
   return Object.fromEntries(PROOF_LEVELS.flatMap((one) => (isAtLeast(one, limit) ? [] : [[one, levels[one]]])));

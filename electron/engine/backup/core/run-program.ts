@@ -61,7 +61,7 @@ export function requireProgram(name: string, { env }: ProgramHost): string {
 /** Returns a failed tool's error as a single line that is short enough for a summary. */
 export function lastErrorLine(outcome: ToolOutcome): string {
   return (
-    mostTellingLine(`${outcome.stderr.text}\n${outcome.stdout.text}`) ?? (outcome.reason ?? 'no error message').slice(0, 300)
+    findErrorLine(`${outcome.stderr.text}\n${outcome.stdout.text}`) ?? (outcome.reason ?? 'no error message').slice(0, 300)
   );
 }
 
@@ -69,7 +69,7 @@ export function lastErrorLine(outcome: ToolOutcome): string {
  * Returns the first line that looks like an error, or else the last line, without a trailing full stop. Returns null
  * for empty output.
  */
-export function mostTellingLine(text: string): string | null {
+export function findErrorLine(text: string): string | null {
   const lines = nonEmptyLines(text);
   const telling =
     lines.find((line) => /error|fatal|fail|cannot|could not|invalid|unsupported|corrupt/iu.test(line)) ?? lines.at(-1);

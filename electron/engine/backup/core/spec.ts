@@ -23,6 +23,6 @@ export function specFor(
 }
 
 /** Returns the evidence for a backup that was not found. */
-export function nothingProven({ at, level }: BackupSpec, path = at): BackupFacts {
+export function emptyBackupFacts({ at, level }: BackupSpec, path = at): BackupFacts {
   return { path, level: null, wanted: level, rungs: [] };
 }

@@ -7,8 +7,8 @@ import { attempt } from '../../base/platform/attempt.ts';
 import type { BackupContext } from './context.ts';
 import { findChecksum, formatAlgorithm, matchesChecksum, readChecksumFile } from './sums.ts';
 import { isDated } from '../names/series.ts';
-import { faultDamaged } from './fault.ts';
-import { levelFailed, levelProven, levelUnprovable, type LevelResult } from './ladder.ts';
+import { faultCorrupt } from './fault.ts';
+import { levelFailed, levelVerified, levelUnverified, type LevelResult } from './ladder.ts';
 
 const ENDING = /\.(?:sha(?:1|224|256|384|512)|md5|b2)(?:sums?)?(?:\.txt)?$/iu;
 const LIST = /^(?:(?:sha\d+|md5|b2)sums?|checksums?)(?:\.(?:txt|sha\d+|md5))?$/iu;
@@ -41,7 +41,7 @@ export async function judgeSumsBeside(
         : [];
       const warning = `${name} lists ${countOf(absent.length, 'file', 'files')} missing from this dated folder`;
       return {
-        ...levelProven(by, `the ${algorithm} checksum matches ${name}`),
+        ...levelVerified(by, `the ${algorithm} checksum matches ${name}`),
         ...(absent.length === 0 ? {} : { warning }),
       };
     }
@@ -49,9 +49,9 @@ export async function judgeSumsBeside(
     const isOlder = statSync(path).mtimeMs - statSync(join(folder, name)).mtimeMs > SAME_JOB_MS;
     // A checksum without a file name may refer to the dump before compression.
     if (!isOlder && listed.path !== null)
-      return levelFailed(by, faultDamaged(`the backup is corrupt or was modified: ${differs}`));
+      return levelFailed(by, faultCorrupt(`the backup is corrupt or was modified: ${differs}`));
     return {
-      ...levelUnprovable(by, differs),
+      ...levelUnverified(by, differs),
       warning: `The backup may be corrupt: ${differs}. If that checksum belongs to another file, remove it`,
     };
   }

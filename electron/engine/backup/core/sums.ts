@@ -17,7 +17,7 @@ export interface ChecksumEntry extends Omit<WrittenChecksum, 'name'> {
 /** Algorithms with practical collision attacks. They still detect accidental corruption. */
 const WEAK: ReadonlySet<ChecksumAlgorithm> = new Set<ChecksumAlgorithm>(['md5', 'sha1']);
 const REPORT_EVERY = 200;
-const SPOKEN: Record<ChecksumAlgorithm, string> = {
+const ALGORITHM_NAMES: Record<ChecksumAlgorithm, string> = {
   md5: 'MD5',
   sha1: 'SHA-1',
   sha224: 'SHA-224',
@@ -133,7 +133,7 @@ export function reportChecking(
 
 /** Returns a display name such as "SHA-256". */
 export function formatAlgorithm({ algorithms }: ChecksumEntry): string {
-  return algorithms.map((one) => SPOKEN[one]).join(' or ');
+  return algorithms.map((one) => ALGORITHM_NAMES[one]).join(' or ');
 }
 
 /** Returns a warning if the checksum uses a weak algorithm, or null otherwise. */

@@ -2,7 +2,7 @@
  * Types for backups that depend on earlier ones. The format decides which backups are required, and
  * `read/read-chain.ts` finds, fetches and verifies them.
  */
-import { faultDamaged, type FoundFault } from '../core/fault.ts';
+import { faultCorrupt, type FoundFault } from '../core/fault.ts';
 import { InconclusiveError } from '../core/outcome.ts';
 
 export interface EarlierBackup {
@@ -42,14 +42,14 @@ export interface Chain<Reader> {
  * Never uses the fault codes `cut-off` or `empty`, because they imply that the tested backup is still being written.
  */
 export const brokenLink = ({ name }: EarlierBackup, { detail }: FoundFault): FoundFault =>
-  faultDamaged(`the backup depends on ${name}, which cannot be read: ${detail}`);
+  faultCorrupt(`the backup depends on ${name}, which cannot be read: ${detail}`);
 
 /**
  * Throws InconclusiveError for a nested backup, because its chain may continue in an earlier restore point of the outer
  * backup.
  */
 export function missingLink({ isPart }: ChainSource, detail: string): FoundFault {
-  if (!isPart) return faultDamaged(detail);
+  if (!isPart) return faultCorrupt(detail);
   throw new InconclusiveError(
     'unsupported',
     'This is an incremental backup, and the enclosing backup does not contain its full chain. Test it directly, in the folder with the earlier backups.',

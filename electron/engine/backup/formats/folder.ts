@@ -12,9 +12,9 @@ import { FILES } from '../contents/content.ts';
 import { ownersOnDisk } from '../streamed/file-owners.ts';
 import { copyFiles } from '../contents/copy-files.ts';
 import { restoreIntoFolder } from '../contents/restore-into-folder.ts';
-import { faultDamaged } from '../core/fault.ts';
+import { faultCorrupt } from '../core/fault.ts';
 import { type BackupInspection, type FileFormat, notListed } from './format.ts';
-import { levelProven, levelUnprovable } from '../core/ladder.ts';
+import { levelVerified, levelUnverified } from '../core/ladder.ts';
 import { copyFolder } from '../stock/stock-command.ts';
 import { copyTree } from '../contents/copy-tree.ts';
 import { NotStreamable } from '../streamed/entry-tree.ts';
@@ -31,7 +31,7 @@ export const folder: FileFormat = {
   content: FILES,
   stockCommands: ({ input, folder: to }) => [copyFolder(input.file, to)],
   async inspect(path) {
-    if (!isFolder(path)) return notListed(faultDamaged('expected a folder but found a file'));
+    if (!isFolder(path)) return notListed(faultCorrupt('expected a folder but found a file'));
     return inspectFiles(listFiles(path));
   },
   stream: passOverFolder,
@@ -46,8 +46,8 @@ export const folder: FileFormat = {
 function inspectFiles(files: readonly FoundFile[]): BackupInspection {
   const bytes = files.reduce((sum, { size }) => sum + size, 0);
   return {
-    listed: levelProven('listing', `${countOf(files.length, 'file', 'files')}, ${formatBytes(bytes)}`),
-    intact: levelUnprovable(
+    listed: levelVerified('listing', `${countOf(files.length, 'file', 'files')}, ${formatBytes(bytes)}`),
+    intact: levelUnverified(
       'the format',
       'plain files have no checksums, so a modified or missing file would not be detected; set `sums`',
     ),

@@ -5,10 +5,10 @@ import type { StatedBackupTime } from '../names/made-at.ts';
 import type { FoundFault } from '../core/fault.ts';
 import type { BackupSource, RecognisedBackup } from '../../../contract/prove.ts';
 import type { Content } from '../contents/content.ts';
-import type { Place } from '../sources/place.ts';
+import type { BackupLocation } from '../sources/place.ts';
 import type { FilePass } from '../core/file-pass.ts';
 import type { StockDump } from '../stock/load-commands.ts';
-import type { StockCommand, StockPlaces } from '../stock/stock-command.ts';
+import type { StockCommand, StockCommandInputs } from '../stock/stock-command.ts';
 import type { ServerVersion, RestoredBackup } from '../core/restored.ts';
 import type { BackupSpec } from '../core/spec.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
@@ -121,7 +121,7 @@ export interface Marks {
   ownsInnerFolders?: boolean;
 }
 
-interface About {
+interface FormatDescriptor {
   /**
    * Returns a title such as "PostgreSQL 16 dump".
    * @param server Server version recorded in the backup. Empty if unknown.
@@ -133,7 +133,7 @@ interface About {
    * Returns the commands that restore the backup with standard tools: files into `places.folder`, a dump into
    * `places.database`.
    */
-  stockCommands(places: StockPlaces): StockCommand[];
+  stockCommands(places: StockCommandInputs): StockCommand[];
   /** A compression that is part of the format and is never removed. */
   ownLayer?: string;
   /**
@@ -149,7 +149,7 @@ interface About {
   /** Note for the user about the restored folder, in full sentences. */
   noteOnFolder?: string;
   /** For dumps that are loaded by a database client. `loadedByClient` provides this together with `stockCommands`. */
-  stockDump?: (places: StockPlaces) => StockDump;
+  stockDump?: (places: StockCommandInputs) => StockDump;
   /** Writes the full dump in a form that loads into an empty server. Returns null if the dump creates no database. */
   writeAllDatabases?(path: string, file: string, context: BackupContext): Promise<OwnedDump | null>;
   /** True if the format always dumps a full server, even one with a single database. */
@@ -183,7 +183,7 @@ export interface ServerVersionText {
 }
 
 /** A format in which each backup is one file or one directory. */
-export interface FileFormat extends About, BackupReader {}
+export interface FileFormat extends FormatDescriptor, BackupReader {}
 
 /** A snapshot or backup set. `series` lists the values of `stanza` that select it. */
 export interface RepositoryCopy {
@@ -201,7 +201,7 @@ export interface RepositoryListing {
 }
 
 /** A format that stores all backups in one repository, which its own tool lists and restores. */
-export interface RepositoryFormat extends About {
+export interface RepositoryFormat extends FormatDescriptor {
   repository: {
     /** For example, "restic repository". */
     title: string;
@@ -222,7 +222,7 @@ export interface RepositoryFormat extends About {
     look?(
       source: BackupSource,
       marks: readonly string[],
-      place: Place,
+      place: BackupLocation,
       context: BackupContext,
     ): Promise<Pick<RecognisedBackup, 'source' | 'cipher' | 'other_stanzas'>>;
     /** Lists the backups of `stanza`, or all backups. Returns a verdict with the reason if listing fails. */
@@ -236,5 +236,5 @@ export type Format = FileFormat | RepositoryFormat;
 
 /** Builds an `origin` function that takes the version from the first capture group of `pattern`. */
 export const originBy =
-  (pattern: RegExp): NonNullable<About['origin']> =>
+  (pattern: RegExp): NonNullable<FormatDescriptor['origin']> =>
   async (head) => ({ server: pattern.exec(head.toString('latin1'))?.[1] ?? '' });

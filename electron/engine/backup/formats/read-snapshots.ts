@@ -10,7 +10,7 @@ import type { RepositoryCopy, RepositoryListing } from './format.ts';
 import { restoreIntoFolder } from '../contents/restore-into-folder.ts';
 import { backupFailed, FaultError, faultEmpty, type FoundFault } from '../core/fault.ts';
 import { isS3Address } from '../sources/s3/s3-address.ts';
-import { levelProven, PROOF_LEVELS } from '../core/ladder.ts';
+import { levelVerified, PROOF_LEVELS } from '../core/ladder.ts';
 import { shouldStream, withStreamedFiles, useStreamed } from '../streamed/read-streamed.ts';
 import type { FilePass } from '../core/file-pass.ts';
 import { withFreeSpace } from '../core/with-free-space.ts';
@@ -92,7 +92,7 @@ export async function readSnapshots(task: ReadTask, reader: SnapshotReader): Pro
   const { spec, context, reading } = task;
   reading.label = `The repository ${basename(spec.at)}`;
   reading.facts.path ??= spec.at;
-  reading.set('seen', levelProven('its files', 'repository found'));
+  reading.set('seen', levelVerified('its files', 'repository found'));
   try {
     reading.begin('listed');
     context.progress('opening the repository');
@@ -122,9 +122,9 @@ async function readLatest(task: ReadTask, reader: SnapshotReader, snapshots: rea
   const { size, ...opened } = await reader.open(newest);
   reading.note({ size });
   if (size === 0) return reading.fail('listed', reader.program, faultEmpty('the backup is empty (0 bytes)'));
-  reading.set('listed', levelProven(reader.program, `${reader.noun} ${newest.name}, ${formatBytes(size)}`));
+  reading.set('listed', levelVerified(reader.program, `${reader.noun} ${newest.name}, ${formatBytes(size)}`));
   if (!reading.wants('intact')) return;
-  const intact = levelProven(reader.program, reader.intact);
+  const intact = levelVerified(reader.program, reader.intact);
   if (reader.check !== undefined) {
     reading.begin('intact');
     context.progress('verifying the repository');
@@ -147,7 +147,7 @@ async function readLatest(task: ReadTask, reader: SnapshotReader, snapshots: rea
     );
     try {
       reading.noteRestoreRate(start, size);
-      reading.set('restored', levelProven(reader.program, restored.detail));
+      reading.set('restored', levelVerified(reader.program, restored.detail));
       if (!reading.holds('intact')) reading.set('intact', intact);
       await task.use({ path: null, restored });
     } finally {

@@ -1,8 +1,8 @@
 /** Builds the restic command for a manual restore. */
 import { rcloneTarget, scpAddress } from '../stock/fetch-commands.ts';
-import type { StockPlaces } from '../stock/stock-command.ts';
+import type { StockCommandInputs } from '../stock/stock-command.ts';
 
-type Repository = Pick<StockPlaces, 'source' | 'folder' | 'copy'> & { at: string; keyFile: string };
+type Repository = Pick<StockCommandInputs, 'source' | 'folder' | 'copy'> & { at: string; keyFile: string };
 
 export function resticRestore({ at, source, keyFile, copy, folder }: Repository): string[] {
   return [

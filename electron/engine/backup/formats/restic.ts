@@ -21,14 +21,14 @@ import {
 } from '../../base/tool/temporary-folder.ts';
 import type { ToolOutcome } from '../../base/tool/tool.ts';
 import { queryFolder } from '../contents/folder-query.ts';
-import { levelFailed, levelProven, type LevelResult, type FailedLevel } from '../core/ladder.ts';
+import { levelFailed, levelVerified, type LevelResult, type FailedLevel } from '../core/ladder.ts';
 import { useStreamed, shouldStream, withStreamedFiles } from '../streamed/read-streamed.ts';
 import type { FilePass } from '../core/file-pass.ts';
-import { passOverPrintedTar } from './tar/printed-tar.ts';
+import { streamTarOutput } from './tar/printed-tar.ts';
 import { notListable } from './read-snapshots.ts';
 import { withFreeSpace } from '../core/with-free-space.ts';
 import { fileSystemLimit } from '../core/system-limits.ts';
-import { backupFailed, faultDamaged, faultEmpty, prefixFault } from '../core/fault.ts';
+import { backupFailed, faultCorrupt, faultEmpty, prefixFault } from '../core/fault.ts';
 import type { RepositoryCopy, RepositoryFormat, RepositoryListing } from './format.ts';
 import { isRoot, ownersInPass, ownersOnDisk } from '../streamed/file-owners.ts';
 import { FILES } from '../contents/content.ts';
@@ -36,7 +36,7 @@ import { isFile, isFolder } from '../../base/files/file-access.ts';
 import { filesInFolder, type RestoredFiles } from '../core/restored-files.ts';
 import { resticRestore } from './restic-commands.ts';
 import { InconclusiveError, type Verdict } from '../core/outcome.ts';
-import { type BackupSpec, nothingProven } from '../core/spec.ts';
+import { type BackupSpec, emptyBackupFacts } from '../core/spec.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import { type ReadTask, exactTiming } from '../core/reading.ts';
 
@@ -110,7 +110,7 @@ async function withRestic<T>(spec: BackupSpec, context: BackupContext, work: Wor
   }
   if (!isS3Address(spec.at)) return withLocalRestic(spec, context, work);
   const address = readS3Address(spec.at);
-  const facts = nothingProven(spec);
+  const facts = emptyBackupFacts(spec);
   return withS3<T>(spec, address, context, facts, async (store) => {
     const prefix = address.key.replace(/\/+$/u, '');
     const askConfig = (): Promise<unknown> => store.head(prefix === '' ? 'config' : `${prefix}/config`);
@@ -122,14 +122,14 @@ async function withRestic<T>(spec: BackupSpec, context: BackupContext, work: Wor
       options: storeOptions(store, context),
       facts: { endpoint: store.endpoint, credentials: store.source },
     };
-    return whileStoreAnswers(askConfig, context, (watched) => withUnlocked(spec, watched, place, work));
+    return withStoreHeartbeat(askConfig, context, (watched) => withUnlocked(spec, watched, place, work));
   });
 }
 
 /**
  * Older restic versions hang forever on an unresponsive store, so this polls the store every minute while restic runs.
  */
-async function whileStoreAnswers<T>(
+async function withStoreHeartbeat<T>(
   ask: () => Promise<unknown>,
   context: BackupContext,
   work: (context: BackupContext) => Promise<T>,
@@ -154,17 +154,17 @@ async function withLocalRestic<T>(spec: BackupSpec, context: BackupContext, work
   const path = context.resolve(spec.at);
   const config = statSync(join(path, 'config'), { throwIfNoEntry: false });
   if (config === undefined)
-    return backupFailed('missing', `No restic repository was found at ${path}.`, nothingProven(spec, path));
+    return backupFailed('missing', `No restic repository was found at ${path}.`, emptyBackupFacts(spec, path));
   if (config.size === 0)
     return backupFailed(
       'damaged',
       `The restic repository at ${path} is corrupt: the config file is empty.`,
-      nothingProven(spec, path),
+      emptyBackupFacts(spec, path),
     );
   return withUnlocked({ ...spec, at: path }, context, { repository: path, env: {}, options: [] }, work);
 }
 
-interface Place {
+interface ResticLocation {
   repository: string;
   env: Readonly<Record<string, string>>;
   options: readonly string[];
@@ -194,7 +194,7 @@ function storeOptions({ endpoint }: S3Store, context: BackupContext): string[] {
 }
 
 /** Writes the password to a 0600 file, on a memory-backed file system if possible, and removes it afterwards. */
-async function withUnlocked<T>(spec: BackupSpec, context: BackupContext, place: Place, work: Work<T>): Promise<T> {
+async function withUnlocked<T>(spec: BackupSpec, context: BackupContext, place: ResticLocation, work: Work<T>): Promise<T> {
   const program = requireProgram('restic', context);
   if (spec.cipher === undefined)
     throw new InconclusiveError(
@@ -213,7 +213,7 @@ async function withUnlocked<T>(spec: BackupSpec, context: BackupContext, place: 
     const call: Repository['call'] = (host, ...args) =>
       runProgram(host, { argv: [program, ...always, ...place.options, ...args], cwd: scratch, env });
     const passOver: Repository['passOver'] = ({ id }) =>
-      passOverPrintedTar({
+      streamTarOutput({
         program,
         words: [...always, ...place.options, 'dump', '--archive', 'tar', id, '/'],
         cwd: scratch,
@@ -227,7 +227,7 @@ async function withUnlocked<T>(spec: BackupSpec, context: BackupContext, place: 
 }
 
 async function listRepository(repository: Repository): Promise<RepositoryListing | Verdict> {
-  const snapshots = await askSnapshots(repository);
+  const snapshots = await fetchSnapshots(repository);
   if (!Array.isArray(snapshots)) return notListable(repository.spec, snapshots);
   const copies = snapshots.map(toRepositoryCopy);
   // Before restic 0.17, snapshots do not record their size.
@@ -242,9 +242,9 @@ async function readRepository(task: RepositoryTask): Promise<null> {
   const { spec, reading } = task;
   reading.label = `The restic repository ${basename(spec.at)}`;
   reading.note(task.facts);
-  reading.set('seen', levelProven('config', 'repository found'));
+  reading.set('seen', levelVerified('config', 'repository found'));
   reading.begin('listed');
-  const snapshots = await askSnapshots(task);
+  const snapshots = await fetchSnapshots(task);
   const series = spec.stanza === undefined ? '' : ` for ${spec.stanza}`;
   if (!Array.isArray(snapshots)) reading.set('listed', snapshots);
   else if (snapshots[0] === undefined)
@@ -276,7 +276,7 @@ async function readSnapshot(
     reading.note(factsOfSnapshot(newest, snapshots, size, context.clock.now()));
     const detail = `snapshot ${newest.id.slice(0, 8)} from ${newest.hostname}, ${formatBytes(size)}`;
     if (size === 0) reading.fail('listed', 'restic stats', faultEmpty('the snapshot is empty (0 bytes)'));
-    else reading.set('listed', levelProven('restic snapshots', detail));
+    else reading.set('listed', levelVerified('restic snapshots', detail));
     return !reading.isBroken && reading.wants('intact') && reading.set('intact', await (checking ?? check(repository)));
   };
   try {
@@ -304,11 +304,11 @@ async function readSnapshot(
 function stream(
   repository: RepositoryTask,
   newest: Snapshot,
-  goesOn: (files: RestoredFiles) => Promise<boolean>,
+  shouldContinue: (files: RestoredFiles) => Promise<boolean>,
 ): Promise<boolean> {
   repository.reading.begin('restored');
   return withStreamedFiles(repository.passOver(newest), repository, async (files) => {
-    if (await goesOn(files)) await useStreamed(repository, files, 'restic dump');
+    if (await shouldContinue(files)) await useStreamed(repository, files, 'restic dump');
   });
 }
 
@@ -345,11 +345,11 @@ function factsOfSnapshot(newest: Snapshot, snapshots: readonly Snapshot[], size:
 }
 
 /** Returns the snapshots that match the check's series and snapshot ID, latest first. */
-async function askSnapshots({ call, spec, context }: Repository): Promise<Snapshot[] | FailedLevel> {
+async function fetchSnapshots({ call, spec, context }: Repository): Promise<Snapshot[] | FailedLevel> {
   context.progress('opening the repository');
   const outcome = await call(context, 'snapshots', '--json');
   if (!outcome.ok)
-    return refused(spec, outcome, `the password in secret ${spec.cipher?.secret ?? ''} is incorrect`);
+    return classifyResticError(spec, outcome, `the password in secret ${spec.cipher?.secret ?? ''} is incorrect`);
   const read = Snapshots.safeParse(JSON.parse(outcome.stdout.text));
   if (!read.success)
     throw new InconclusiveError(
@@ -371,7 +371,7 @@ async function askStats(
   { id }: Snapshot,
 ): Promise<z.infer<typeof Stats> | LevelResult> {
   const outcome = await call(context, 'stats', '--json', '--mode', 'restore-size', id);
-  if (!outcome.ok) return refused(spec, outcome, 'the repository cannot be opened');
+  if (!outcome.ok) return classifyResticError(spec, outcome, 'the repository cannot be opened');
   return Stats.parse(JSON.parse(outcome.stdout.text));
 }
 
@@ -381,12 +381,12 @@ async function check({ call, spec, context, reading }: RepositoryTask): Promise<
   context.progress('verifying all packs in the repository');
   const outcome = await call(context, 'check', '--read-data');
   return outcome.ok
-    ? levelProven('restic check --read-data', 'all packs were read and match their checksums')
-    : refused(spec, outcome, 'the repository cannot be opened', 'restic check --read-data');
+    ? levelVerified('restic check --read-data', 'all packs were read and match their checksums')
+    : classifyResticError(spec, outcome, 'the repository cannot be opened', 'restic check --read-data');
 }
 
 /** Treats a restic error as a repository fault, unless it is a network, local disk or permission problem. */
-function refused({ at }: BackupSpec, outcome: ToolOutcome, wrongPassword: string, by = 'restic'): FailedLevel {
+function classifyResticError({ at }: BackupSpec, outcome: ToolOutcome, wrongPassword: string, by = 'restic'): FailedLevel {
   const text = `${outcome.stderr.text}\n${outcome.stdout.text}`;
   if (/wrong password|no key found/iu.test(text)) return levelFailed(by, { fault: 'wrong-key', detail: wrongPassword });
   if (saysDiskFull(text)) throw diskFull();
@@ -414,7 +414,7 @@ function refused({ at }: BackupSpec, outcome: ToolOutcome, wrongPassword: string
       'denied',
       `Access to the repository was denied: ${lastErrorLine(outcome)}.`,
     );
-  return levelFailed(by, faultDamaged(`the repository is corrupt: ${faultLine(outcome)}`));
+  return levelFailed(by, faultCorrupt(`the repository is corrupt: ${faultLine(outcome)}`));
 }
 
 function faultLine(outcome: ToolOutcome): string {
@@ -450,7 +450,7 @@ async function restoreSnapshot(repository: RepositoryTask, newest: Snapshot): Pr
   const outcome = await call(context, 'restore', newest.id, '--target', target, '--verify');
   const forbidden = outcome.ok ? [] : forbiddenPaths(outcome);
   if (forbidden === null) {
-    const found = refused(spec, outcome, 'the repository cannot be opened');
+    const found = classifyResticError(spec, outcome, 'the repository cannot be opened');
     const limit = DAMAGED_DATA.test(outcome.stderr.text) ? null : fileSystemLimit(faultLine(outcome));
     if (limit !== null) throw limit;
     return reading.fail('restored', 'restic restore', prefixFault('the restore failed', found));
@@ -462,7 +462,7 @@ async function restoreSnapshot(repository: RepositoryTask, newest: Snapshot): Pr
   if (files.list.length === 0)
     return reading.fail('restored', 'restic restore', faultEmpty('the snapshot is empty: it contains no files'));
   const detail = `${pluralize(files.list.length, 'file', 'files')} into a folder, verified against the repository`;
-  const result = levelProven('restic restore --verify', detail);
+  const result = levelVerified('restic restore --verify', detail);
   if (forbidden[0] !== undefined)
     result.warning = `Restoring ${forbidden[0]}${forbidden.length === 1 ? '' : ` and ${forbidden.length - 1} more`} requires root (device files, for example). Run as root to test these files`;
   reading.set('restored', result);

@@ -5,7 +5,7 @@ import { findStoredTables, TABLE_FILE } from '../contents/mariadb/table-files.ts
 import type { FoundFault } from '../core/fault.ts';
 import type { Marks } from './format.ts';
 import { findWalGFault } from './wal-g.ts';
-import type { Place } from '../sources/place.ts';
+import type { BackupLocation } from '../sources/place.ts';
 
 export interface UnopenedKind {
   title: string;
@@ -23,10 +23,10 @@ export interface UnopenedKind {
    * Returns a fault that is evident from the directory's file names alone.
    * @param marks The files that match `marks.folder`.
    */
-  findFault?(at: string, marks: readonly string[], place: Place): Promise<FoundFault | null>;
+  findFault?(at: string, marks: readonly string[], place: BackupLocation): Promise<FoundFault | null>;
 }
 
-const byItsProgram = (
+const unsupportedFormat = (
   title: string,
   marks: UnopenedKind['marks'],
   isDatabase: boolean,
@@ -45,7 +45,7 @@ const dataFolder = (server: string, folder: RegExp, dump: string): UnopenedKind 
 });
 
 /** @param title Title of the format that the directory resembles, although its main files are missing. */
-export const remainsOf = (title: string, members: RegExp): UnopenedKind => ({
+export const incompleteKindOf = (title: string, members: RegExp): UnopenedKind => ({
   title: `${title}, incomplete`,
   marks: { members },
   isDatabase: false,
@@ -63,17 +63,17 @@ export const SPANNED_ZIP: UnopenedKind = {
 };
 
 export const UNOPENED_KINDS: readonly UnopenedKind[] = [
-  byItsProgram(
+  unsupportedFormat(
     'Kopia repository',
     { folder: /\/kopia\.repository(?:\.f)?$/u },
     false,
     'kopia snapshot verify --verify-files-percent=100',
   ),
   {
-    ...byItsProgram('WAL-G backup of PostgreSQL', { folder: /\/basebackups_005\/.+$/u }, true, 'wal-g backup-fetch'),
+    ...unsupportedFormat('WAL-G backup of PostgreSQL', { folder: /\/basebackups_005\/.+$/u }, true, 'wal-g backup-fetch'),
     findFault: findWalGFault,
   },
-  byItsProgram('Proxmox disk image', { bytes: /^VMA\0/u }, false, 'vma verify'),
+  unsupportedFormat('Proxmox disk image', { bytes: /^VMA\0/u }, false, 'vma verify'),
   dataFolder(
     'MariaDB or MySQL',
     /\/(?:ibdata1|mysql\.ibd|aria_log_control|mysql\/user\.frm)$/u,

@@ -13,9 +13,9 @@ import { countOf } from '../../../contract/wording.ts';
 import { parseJson } from '../../base/platform/attempt.ts';
 import type { BackupContext } from '../core/context.ts';
 import { countByPrefix, keyContent, queryKeyCounts } from '../contents/keys.ts';
-import { faultDamaged, type FoundFault } from '../core/fault.ts';
+import { faultCorrupt, type FoundFault } from '../core/fault.ts';
 import { type FileFormat, notListed } from './format.ts';
-import { levelProven } from '../core/ladder.ts';
+import { levelVerified } from '../core/ladder.ts';
 import { readDelimited, readEntryKey } from './protobuf.ts';
 import { describeTarFault, readTarOrFault } from './tar/read-tar.ts';
 import { withPlainFile } from '../stock/stock-command.ts';
@@ -53,8 +53,8 @@ export const vault: FileFormat = {
     if ('fault' in state) return notListed(state);
     const entries = [...state.counts.values()].reduce((sum, count) => sum + count, 0);
     return {
-      listed: levelProven('reading to the end', countOf(entries, 'sealed value', 'sealed values')),
-      intact: levelProven('SHA256SUMS', 'the snapshot\'s checksums match'),
+      listed: levelVerified('reading to the end', countOf(entries, 'sealed value', 'sealed values')),
+      intact: levelVerified('SHA256SUMS', 'the snapshot\'s checksums match'),
     };
   },
 
@@ -83,15 +83,15 @@ async function readSnapshot(path: string, context: BackupContext): Promise<State
   const fault = describeTarFault(reading);
   if (fault !== null) return fault;
   const missing = MEMBERS.find((name) => (reading.files.get(name) ?? 0) === 0);
-  if (missing !== undefined) return faultDamaged(`${missing} is missing from the snapshot, so Vault will not restore it`);
+  if (missing !== undefined) return faultCorrupt(`${missing} is missing from the snapshot, so Vault will not restore it`);
   const textOf = (name: string): string => Buffer.concat(read.get(name)?.chunks ?? []).toString('utf8');
   const sums = textOf('SHA256SUMS').split('\n');
   const changed = SUMMED.find((name) => !sums.includes(`${read.get(name)?.hash.digest('hex') ?? ''}  ${name}`));
   if (changed !== undefined)
-    return faultDamaged(`the snapshot is corrupt: ${changed} does not match its checksum in SHA256SUMS`);
+    return faultCorrupt(`the snapshot is corrupt: ${changed} does not match its checksum in SHA256SUMS`);
   if (Meta.safeParse(parseJson(textOf('meta.json'))).data?.Size !== reading.files.get('state.bin') || !state.isWhole)
-    return faultDamaged('the snapshot is corrupt: state.bin is incomplete or does not match meta.json');
-  return state.hasKeyring ? state : faultDamaged('the snapshot has no keyring (core/keyring), so it cannot be decrypted');
+    return faultCorrupt('the snapshot is corrupt: state.bin is incomplete or does not match meta.json');
+  return state.hasKeyring ? state : faultCorrupt('the snapshot has no keyring (core/keyring), so it cannot be decrypted');
 }
 
 /** Counts the entries of state.bin as it is streamed. */

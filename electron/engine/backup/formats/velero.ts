@@ -16,13 +16,13 @@ import { SIZE_LIMITS } from '../../../contract/limits.ts';
 import { readNamedFile } from '../../base/files/read-text-file.ts';
 import { parseJson, attempt } from '../../base/platform/attempt.ts';
 import type { BackupContext } from '../core/context.ts';
-import { levelFailed, levelProven } from '../core/ladder.ts';
+import { levelFailed, levelVerified } from '../core/ladder.ts';
 import type { TarReading } from './tar/read-tar.ts';
 import { readCompressed, readOrDescribeFault } from '../layers/read-compressed.ts';
 import { type BackupInspection, notListed, type FileFormat } from './format.ts';
 import { describeTarFault, readTarOrFault } from './tar/read-tar.ts';
 import { tar } from './tar/tar.ts';
-import { faultDamaged, faultEmpty, type FoundFault, prefixFault } from '../core/fault.ts';
+import { faultCorrupt, faultEmpty, type FoundFault, prefixFault } from '../core/fault.ts';
 import { FILES } from '../contents/content.ts';
 import { extractTar } from './tar/tar-commands.ts';
 import { InconclusiveError } from '../core/outcome.ts';
@@ -91,10 +91,10 @@ export const velero: FileFormat = {
 async function inspectFolder(path: string, context: BackupContext): Promise<BackupInspection> {
   const record = recordOf(path);
   if (record === null)
-    return notListed(faultDamaged(`${RECORD} is corrupt: it is not a Velero Backup object`), RECORD);
+    return notListed(faultCorrupt(`${RECORD} is corrupt: it is not a Velero Backup object`), RECORD);
   const fault =
     phaseFault(record) ??
-    (existsSync(tarballIn(path)) ? null : faultDamaged(`the tarball ${basename(tarballIn(path))} is missing`));
+    (existsSync(tarballIn(path)) ? null : faultCorrupt(`the tarball ${basename(tarballIn(path))} is missing`));
   if (fault !== null) return { ...notListed(fault, RECORD), facts: factsOfRecord(record) };
   const damaged = await damagedFile(path, context);
   if (damaged !== null) return { ...notListed(damaged), facts: factsOfRecord(record) };
@@ -116,12 +116,12 @@ async function inspectTarball(
   if (fault !== null) return notListed(fault);
   const list = promised === null ? '' : ', including all in the resource list';
   return {
-    listed: levelProven('every object read', `${objects.keys.size} Kubernetes objects${list}`),
+    listed: levelVerified('every object read', `${objects.keys.size} Kubernetes objects${list}`),
     intact: sealed(reading)
-      ? levelProven('gzip checksum', 'all gzip checksums match')
+      ? levelVerified('gzip checksum', 'all gzip checksums match')
       : levelFailed(
           'gzip checksum',
-          faultDamaged('the tarball has no checksum because it is not compressed, unlike Velero\'s own tarballs'),
+          faultCorrupt('the tarball has no checksum because it is not compressed, unlike Velero\'s own tarballs'),
         ),
     restoredSize: [...reading.files.values()].reduce((sum, size) => sum + size, 0),
     facts: { objects: objects.keys.size, namespaces: objects.namespaces.size },
@@ -141,7 +141,7 @@ class Objects {
     this.#close();
     if (!/^resources\/.+\.json$/u.test(name)) return null;
     if (size > OBJECT_BYTES) {
-      this.#fault ??= faultDamaged(`${name} is too large for a Kubernetes object`);
+      this.#fault ??= faultCorrupt(`${name} is too large for a Kubernetes object`);
       return null;
     }
     const open = { name, chunks: new Array<Buffer>() };
@@ -160,7 +160,7 @@ class Objects {
     const { name, chunks } = this.#open;
     this.#open = null;
     const object = KubernetesObject.safeParse(parseJson(Buffer.concat(chunks).toString('utf8')));
-    if (!object.success) this.#fault ??= faultDamaged(`${name} is corrupt: it is not a Kubernetes object`);
+    if (!object.success) this.#fault ??= faultCorrupt(`${name} is corrupt: it is not a Kubernetes object`);
     else {
       const { apiVersion, kind, metadata } = object.data;
       const prefix = metadata.namespace === undefined ? '' : `${metadata.namespace}/`;
@@ -176,7 +176,7 @@ function shortfall({ keys }: Objects, promised: Set<string> | null): FoundFault 
   const missing = [...(promised ?? [])].filter((key) => !keys.has(key));
   return missing[0] === undefined
     ? null
-    : faultDamaged(
+    : faultCorrupt(
         `${missing[0]} is in the resource list but missing from the tarball${missing.length === 1 ? '' : ` (and ${missing.length - 1} more)`}`,
       );
 }
@@ -186,7 +186,7 @@ function resourceList(path: string): Set<string> | FoundFault | null {
   const file = join(path, `${basename(tarballIn(path), '.tar.gz')}-resource-list.json.gz`);
   if (!existsSync(file)) return null;
   const list = ResourceList.safeParse(parseJson(unpacked(file)));
-  if (!list.success) return faultDamaged(`${basename(file)} is corrupt: it is not a resource list`);
+  if (!list.success) return faultCorrupt(`${basename(file)} is corrupt: it is not a resource list`);
   return new Set(Object.entries(list.data).flatMap(([type, names]) => names.map((name) => objectKey(type, name))));
 }
 
@@ -194,7 +194,7 @@ async function damagedFile(path: string, context: BackupContext): Promise<FoundF
   for (const name of readdirSync(path).filter((one) => one.endsWith('.gz') && join(path, one) !== tarballIn(path))) {
     const read = await readOrDescribeFault(() => readCompressed(join(path, name), {}, context), context.signal, 'file');
     if ('fault' in read) return prefixFault(name, read);
-    if (read.wrapping !== 'gzip') return faultDamaged(`${name} is corrupt: it is not a gzip file`);
+    if (read.wrapping !== 'gzip') return faultCorrupt(`${name} is corrupt: it is not a gzip file`);
   }
   return null;
 }
@@ -202,7 +202,7 @@ async function damagedFile(path: string, context: BackupContext): Promise<FoundF
 function phaseFault({ status }: Backup): FoundFault | null {
   if (status.phase === 'Completed') return null;
   const errors = status.errors === undefined ? '' : `, with ${status.errors} errors`;
-  return faultDamaged(
+  return faultCorrupt(
     `Velero did not complete the backup: its phase is ${status.phase ?? 'not set'}${errors}${status.failureReason === undefined ? '' : ` (${status.failureReason.slice(0, 100)})`}`,
   );
 }

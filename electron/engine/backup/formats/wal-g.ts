@@ -2,12 +2,12 @@
 import { posix } from 'node:path';
 import { findWalGap, segmentOf } from '../contents/postgres-files/wal-names.ts';
 import type { FoundFault } from '../core/fault.ts';
-import type { Place } from '../sources/place.ts';
+import type { BackupLocation } from '../sources/place.ts';
 
 /** A completed backup has a sentinel file, named after its first WAL segment. */
 const FINISHED = /\/base_([0-9A-F]{24})\w*_backup_stop_sentinel\.json$/u;
 
-export async function findWalGFault(at: string, marks: readonly string[], place: Place): Promise<FoundFault | null> {
+export async function findWalGFault(at: string, marks: readonly string[], place: BackupLocation): Promise<FoundFault | null> {
   const first = marks
     .flatMap((mark) => FINISHED.exec(mark)?.[1] ?? [])
     .toSorted()

@@ -8,8 +8,8 @@ import {
 } from '../../../contract/comparison.ts';
 import type { LevelRecord } from '../../../contract/backup-facts.ts';
 import { isProven } from '../../../contract/nightly.ts';
-import { hasLostMuch } from '../comparison/change.ts';
-import { describeChanges, markChangedParts } from '../comparison/hold-against-before.ts';
+import { isSignificantLoss } from '../comparison/change.ts';
+import { describeChanges, markChangedParts } from '../comparison/compare-with-baseline.ts';
 import type { NodeVerdict } from './node-verdict.ts';
 
 const FAILED_CONTENT = { level: 'asserted', ok: false, by: 'comparison', detail: RANSOMWARE.toLowerCase() };
@@ -23,7 +23,7 @@ const withFailedContent = (rungs: readonly LevelRecord[]): LevelRecord[] => [
 /** @param name name of the tested backup */
 export function judgeComparison(verdict: NodeVerdict, comparison: Comparison, name: string): NodeVerdict {
   const { id, before, changes, left_out: leftOut = [] } = comparison;
-  const emptied = describeLeftOut(leftOut.filter((table) => hasLostMuch(table.before, table.now)));
+  const emptied = describeLeftOut(leftOut.filter((table) => isSignificantLoss(table.before, table.now)));
   const note = emptied === null ? '' : ` ${emptied}`;
   if (changes.length === 0 || comparison.is_accepted) return { ...verdict, summary: `${verdict.summary}${note}` };
   const { outcome, summary } = verdict;

@@ -3,10 +3,10 @@
  */
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import { pluralize } from '../../../contract/wording.ts';
-import { forPeople } from '../contents/count-tables.ts';
-import { ONLY_SERVERS_OWN } from '../contents/servers-own.ts';
+import { toDisplayName } from '../contents/count-tables.ts';
+import { ONLY_SYSTEM_DATA } from '../contents/system-dumps.ts';
 import { faultEmpty } from '../core/fault.ts';
-import { levelFailed, levelProven, type LevelResult } from '../core/ladder.ts';
+import { levelFailed, levelVerified, type LevelResult } from '../core/ladder.ts';
 import { type Verdict, warn } from '../core/outcome.ts';
 import type { ContentCounts, NodeContent } from '../tree/node.ts';
 import type { Wording } from './judge-levels.ts';
@@ -43,7 +43,7 @@ export function judgeAsserted(content: NodeContent, counts: JudgedCounts, { isCh
   const shown = asked.slice(0, ANSWERS_SHOWN).map(({ title, found }) => `${title}: ${found}`);
   const more = asked.length > ANSWERS_SHOWN ? [`and ${asked.length - ANSWERS_SHOWN} more`] : [];
   const detail = isCheck === true ? [...shown, ...more].join('; ') : 'all checks passed';
-  return levelProven(pluralize(asked.length, 'query', 'queries'), detail);
+  return levelVerified(pluralize(asked.length, 'query', 'queries'), detail);
 }
 
 /** Only results before the first failure are included. */
@@ -65,7 +65,7 @@ export function withCounts(verdict: Verdict, counts: JudgedCounts, leftOut: stri
   const summary = [
     verdict.summary,
     ...(outcome === 'fail' ? [] : [`It contains ${amount}.`]),
-    ...(isOnlyRoles ? [ONLY_SERVERS_OWN] : []),
+    ...(isOnlyRoles ? [ONLY_SYSTEM_DATA] : []),
     ...describeDatabases(counts),
   ].join(' ');
   const evidence = {
@@ -83,7 +83,7 @@ export function withCounts(verdict: Verdict, counts: JudgedCounts, leftOut: stri
 
 function describeDatabases({ databases, isEmpty }: ContentCounts): string[] {
   if (databases.length <= 1 || isEmpty) return [];
-  const shown = databases.slice(0, DATABASES_SHOWN).map(({ name, amount }) => `${forPeople(name)} has ${amount}`);
+  const shown = databases.slice(0, DATABASES_SHOWN).map(({ name, amount }) => `${toDisplayName(name)} has ${amount}`);
   const more = databases.length > DATABASES_SHOWN ? `; and ${databases.length - DATABASES_SHOWN} more` : '';
   return [`The backup has ${databases.length} databases: ${shown.join('; ')}${more}.`];
 }

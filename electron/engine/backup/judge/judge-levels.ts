@@ -14,7 +14,7 @@ export interface Wording {
   isCheck?: boolean | undefined;
 }
 
-type Climb = Pick<OpenedNode, 'label' | 'wanted' | 'levels' | 'facts'>;
+type LevelResults = Pick<OpenedNode, 'label' | 'wanted' | 'levels' | 'facts'>;
 
 /** Each phrase completes the sentence "The backup is …". */
 const describeLevels = (done: string): Readonly<Record<ProofLevel, string>> => ({
@@ -32,7 +32,7 @@ function highestLevel(levels: Levels): ProofLevel | null {
   return PROOF_LEVELS.slice(0, failed < 0 ? undefined : failed).findLast((one) => levels[one]?.ok === true) ?? null;
 }
 
-export function factsWithLevels({ wanted, levels, facts }: Climb): BackupFacts {
+export function factsWithLevels({ wanted, levels, facts }: LevelResults): BackupFacts {
   const rungs = PROOF_LEVELS.flatMap((level) => {
     const result = levels[level];
     if (result === undefined) return [];
@@ -42,7 +42,7 @@ export function factsWithLevels({ wanted, levels, facts }: Climb): BackupFacts {
 }
 
 /** Passes, possibly with a warning, if the requested level was reached and no level failed. */
-export function judgeLevels(climb: Climb, wording: Wording): Verdict {
+export function judgeLevels(climb: LevelResults, wording: Wording): Verdict {
   const { label, wanted, levels, facts } = climb;
   const evidence = factsWithLevels(climb);
   const failed = firstFailed(levels);

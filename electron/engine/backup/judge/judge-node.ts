@@ -1,9 +1,9 @@
 /** Computes the verdict for one tree node, including the effect of its parts. */
 import { isProven } from '../../../contract/nightly.ts';
 import { toSentence } from '../../../contract/wording.ts';
-import { holdsOnlyServersOwn } from '../contents/servers-own.ts';
+import { hasOnlySystemData } from '../contents/system-dumps.ts';
 import { backupFailed } from '../core/fault.ts';
-import { firstFailed, levelFailed, type LevelResult, levelUnprovable } from '../core/ladder.ts';
+import { firstFailed, levelFailed, type LevelResult, levelUnverified } from '../core/ladder.ts';
 import { unknown, type Verdict, withBlame } from '../core/outcome.ts';
 import { FORMATS } from '../formats/formats.ts';
 import type { BackupNode, NodeContent, OpenedNode } from '../tree/node.ts';
@@ -34,7 +34,7 @@ export function judgeNode(node: BackupNode, wording: Wording = { isPart: true },
       ? NOT_COUNTED
       : {
           ...content.counts,
-          isOnlyRoles: format.mayHoldDatabases === true && holdsOnlyServersOwn(content.counts.tables, content.name),
+          isOnlyRoles: format.mayHoldDatabases === true && hasOnlySystemData(content.counts.tables, content.name),
         };
   const parts = judgeParts(content.parts, judgeNode);
   const facts = { ...node.facts, ...parts.facts };
@@ -83,7 +83,7 @@ function judgeRestored(
   }
   if (ofFiles.note !== undefined) climb.facts.note = [climb.facts.note ?? [], ofFiles.note].flat().join(' ');
   if (ofParts?.outcome === 'unknown') {
-    setRestored(levelUnprovable('parts', ofParts.text));
+    setRestored(levelUnverified('parts', ofParts.text));
     const message = `The files are readable, but the data in them was not restored. ${ofParts.text}`;
     return inconclusive('part-not-opened', message, { reason_of_part: ofParts.reason });
   }

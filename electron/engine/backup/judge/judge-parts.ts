@@ -7,8 +7,8 @@ import type { BackupFault } from '../../../contract/readiness.ts';
 import { capitalize, DAY_MS, pluralize, toSentence } from '../../../contract/wording.ts';
 import { repositoryOf, FORMATS } from '../formats/formats.ts';
 import { STALE_DAYS } from '../../../contract/tried-copies.ts';
-import { excuseEmptyDump } from '../contents/servers-own.ts';
-import { isPassingTable } from '../names/comes-and-goes.ts';
+import { excuseEmptyDump } from '../contents/system-dumps.ts';
+import { isTransientTable } from '../names/transient-data.ts';
 import type { Content } from '../contents/content.ts';
 import type { PartNode, BackupNode } from '../tree/node.ts';
 import type { NodeVerdict } from './node-verdict.ts';
@@ -138,7 +138,7 @@ function judgeEmpty(part: JudgedPart, hasData: boolean): { outcome: ProofOutcome
     return found.layout === undefined && found.folder === undefined
       ? { outcome: 'warn', summary: 'The archive contains no files. Check that the source folder was mounted when it was created.' }
       : { outcome: 'pass', summary: 'Contains no files.' };
-  if (holds === 'database' && hasData && isPassingTable(posix.basename(name)))
+  if (holds === 'database' && hasData && isTransientTable(posix.basename(name)))
     return { outcome: 'pass', summary: 'Contains no rows.' };
   // An empty dump indicates a failed job. An empty database next to a populated one may just be unused.
   const isBesideData = hasData && found.layout === undefined && (holds === 'database' || found.named === 'database');

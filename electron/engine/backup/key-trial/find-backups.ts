@@ -11,7 +11,7 @@ import { isUnfinishedOf } from '../copies/passed-over.ts';
 import type { RepositoryFormat } from '../formats/format.ts';
 import { FORMATS } from '../formats/formats.ts';
 import { withoutGrowingCopies } from '../recognise/recognise.ts';
-import type { Place } from '../sources/place.ts';
+import type { BackupLocation } from '../sources/place.ts';
 import { nameEncryption } from './try-file.ts';
 import { hasBackupName } from '../names/endings.ts';
 
@@ -38,7 +38,7 @@ export interface FoundBackups {
  */
 export async function findBackups(
   { at, isOneBackup }: BackupPlace,
-  place: Place,
+  place: BackupLocation,
   context: BackupContext,
 ): Promise<FoundBackups> {
   const found = await withoutGrowingCopies(await findCopies(at, place), place);
@@ -71,7 +71,7 @@ export async function findBackups(
 const isBackup = ({ encryption, newest, copies }: FoundBackup): boolean =>
   encryption !== null || newest.folder !== undefined || copies.length > 1 || hasBackupName(newest.name);
 
-async function lookAtSeries(series: CopySeries, place: Place, context: BackupContext): Promise<FoundBackup> {
+async function lookAtSeries(series: CopySeries, place: BackupLocation, context: BackupContext): Promise<FoundBackup> {
   const { newest, copies } = series;
   const oldest = copies.at(-1) ?? newest;
   const engine = newest.folder?.engine ?? null;

@@ -7,7 +7,7 @@ import { findProgramPath } from '../../base/tool/find-program.ts';
 import { sampleOpened, sampleRefused, sampleUndecided, type SampleVerdict } from '../../escrow/proof/judge-plain.ts';
 import { COMMAND_MS, UTF8_LOCALE } from '../../escrow/proof/prove-command.ts';
 import { type BackupContext, requireSecret } from '../core/context.ts';
-import { mostTellingLine, runProgram } from '../core/run-program.ts';
+import { findErrorLine, runProgram } from '../core/run-program.ts';
 import { decryptSealedBackup } from '../layers/open-seal.ts';
 import type { SealedFile, SealedKind } from './sealed-kind.ts';
 import { InconclusiveError } from '../core/outcome.ts';
@@ -23,7 +23,7 @@ export function detectProgramKind(head: string): SealedKind | null {
   return isSops ? { name: 'SOPS', bytes: Infinity, tryKey: trySops } : null;
 }
 
-function requireMakersProgram(name: string, install: string, { env }: BackupContext): string {
+function requireVendorTool(name: string, install: string, { env }: BackupContext): string {
   // A non-root user's PATH does not include sbin.
   const path = findProgramPath(name, { ...env, PATH: [env['PATH'] ?? '', '/usr/sbin', '/sbin'].join(delimiter) });
   if (path !== null) return path;
@@ -34,10 +34,10 @@ const bytesOf = (secret: string, context: BackupContext): Uint8Array =>
   requireSecret(context, secret, 'the file cannot be decrypted').bytes();
 
 const programFailed = (name: string, stderr: string): SampleVerdict =>
-  sampleUndecided(`${name} failed: ${mostTellingLine(stderr) ?? 'no error message'}`);
+  sampleUndecided(`${name} failed: ${findErrorLine(stderr) ?? 'no error message'}`);
 
 async function tryLuks({ path, folder }: SealedFile, secret: string, context: BackupContext): Promise<SampleVerdict> {
-  const program = requireMakersProgram('cryptsetup', 'the cryptsetup-bin package', context);
+  const program = requireVendorTool('cryptsetup', 'the cryptsetup-bin package', context);
   const { ok, stages, stderr } = await runProgram(context, {
     argv: [program, 'open', '--test-passphrase', '--disable-locks', '--key-file=-', path],
     cwd: folder,
@@ -62,7 +62,7 @@ async function tryAnsibleVault(
   secret: string,
   context: BackupContext,
 ): Promise<SampleVerdict> {
-  const program = requireMakersProgram('ansible-vault', 'the ansible-core package', context);
+  const program = requireVendorTool('ansible-vault', 'the ansible-core package', context);
   const { ok, stderr } = await runProgram(context, {
     argv: [program, 'decrypt', '--vault-password-file', writeKeyFile(folder, secret, context), '--output=-', path],
     cwd: folder,
@@ -112,7 +112,7 @@ async function askSops(
   secret: string,
   context: BackupContext,
 ): Promise<SampleVerdict> {
-  const program = requireMakersProgram('sops', 'sops from getsops.io or conda-forge', context);
+  const program = requireVendorTool('sops', 'sops from getsops.io or conda-forge', context);
   const { ok, stderr } = await runProgram(context, {
     argv: [program, '--decrypt', '--input-type', type, '--output-type', type, '--output', devNull, path],
     cwd: folder,

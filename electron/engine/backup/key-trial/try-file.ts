@@ -6,23 +6,23 @@ import { sampleRefused, sampleUndecided, type SampleVerdict } from '../../escrow
 import type { BackupContext } from '../core/context.ts';
 import type { FoundCopy } from '../copies/find-copies.ts';
 import { writeJoined } from '../copies/split-file.ts';
-import type { Place } from '../sources/place.ts';
+import type { BackupLocation } from '../sources/place.ts';
 import { NOT_ENCRYPTED, type SealedKind } from './sealed-kind.ts';
 import { detectProgramKind } from './try-by-program.ts';
 import { detectLayer } from './try-layer.ts';
-import { trySpellings } from './try-spellings.ts';
+import { tryKeyEncodings } from './try-spellings.ts';
 
 const HEAD_BYTES = 64 * 1024;
 
 type FileCopy = Pick<FoundCopy, 'at' | 'size' | 'split' | 'folder'>;
 
-function copyBeginning(copy: FileCopy, bytes: number, to: string, place: Place, signal: AbortSignal): Promise<void> {
+function copyBeginning(copy: FileCopy, bytes: number, to: string, place: BackupLocation, signal: AbortSignal): Promise<void> {
   return copy.split === undefined
     ? place.copyBeginning(copy.at, bytes, to)
     : writeJoined(copy.split, to, signal, bytes, place);
 }
 
-async function detectKind(copy: FileCopy, place: Place, context: BackupContext): Promise<SealedKind | null> {
+async function detectKind(copy: FileCopy, place: BackupLocation, context: BackupContext): Promise<SealedKind | null> {
   if (copy.folder !== undefined || copy.size === 0) return null;
   return removeAfter(createPrivateTemporaryFolder(context.scratchDir, HEAD_BYTES), async (folder) => {
     const head = join(folder, 'head');
@@ -32,14 +32,14 @@ async function detectKind(copy: FileCopy, place: Place, context: BackupContext):
 }
 
 /** Only 7-Zip can detect whether an archive is password-protected. */
-export async function nameEncryption(copy: FileCopy, place: Place, context: BackupContext): Promise<string | null> {
+export async function nameEncryption(copy: FileCopy, place: BackupLocation, context: BackupContext): Promise<string | null> {
   return (await detectKind(copy, place, context))?.name ?? null;
 }
 
 /** @param secrets secret names of the key's alternative encodings */
 export async function tryKeyOnFile(
   copy: FileCopy,
-  place: Place,
+  place: BackupLocation,
   secrets: readonly string[],
   context: BackupContext,
 ): Promise<SampleVerdict & { kind: string }> {
@@ -55,7 +55,7 @@ export async function tryKeyOnFile(
     const isHere = isWhole && place.isLocal && copy.split === undefined;
     const path = isHere ? copy.at : join(folder, 'copy');
     if (!isHere) await copyBeginning(copy, bytes, path, place, context.signal);
-    return trySpellings(secrets, context, (secret) => kind.tryKey({ path, isWhole, folder }, secret, context));
+    return tryKeyEncodings(secrets, context, (secret) => kind.tryKey({ path, isWhole, folder }, secret, context));
   });
   return { ...verdict, kind: kind.name };
 }

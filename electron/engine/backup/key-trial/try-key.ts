@@ -3,7 +3,7 @@ import type { BackupsInSet } from '../../../contract/escrow-register.ts';
 import { sampleUndecided } from '../../escrow/proof/judge-plain.ts';
 import type { BackupPlace, CopyPosition, TriedCopy } from '../../escrow/register/backup-access.ts';
 import type { BackupContext } from '../core/context.ts';
-import type { Place } from '../sources/place.ts';
+import type { BackupLocation } from '../sources/place.ts';
 import { normalizeAddress, withPlace } from '../copies/with-place.ts';
 import { findBackups, type FoundBackup, type FoundBackups, viewBackup } from './find-backups.ts';
 import { tryKeyOnFile } from './try-file.ts';
@@ -26,7 +26,7 @@ export interface TriedBackups {
 async function withBackups<T>(
   given: BackupPlace,
   context: BackupContext,
-  work: (found: FoundBackups, place: Place) => Promise<T>,
+  work: (found: FoundBackups, place: BackupLocation) => Promise<T>,
 ): Promise<T> {
   const source = { ...given, at: normalizeAddress(given.at) };
   return withPlace(source, context, async (place) => work(await findBackups(source, place, context), place));
@@ -61,7 +61,7 @@ export function tryKeyAt(source: BackupPlace, trial: KeyTrial, context: BackupCo
 async function tryBackup(
   backup: FoundBackup,
   { endpoint, region, credentials, stanza }: BackupPlace,
-  place: Place,
+  place: BackupLocation,
   trial: KeyTrial,
   context: BackupContext,
 ): Promise<TriedCopy[]> {

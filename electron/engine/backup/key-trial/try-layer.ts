@@ -71,7 +71,7 @@ async function tryOpenssl(
   for (const answer of answers) {
     const { isClean, plain } = await decrypt(answer, file, secret, context);
     hadPadding ||= isClean && file.isWhole;
-    if (!makesSense(plain)) continue;
+    if (!looksLikePlaintext(plain)) continue;
     return file.isWhole && !isClean
       ? sampleRefused('the passphrase is correct, but the file is corrupt or truncated')
       : sampleOpened('structural', 'openssl enc produced readable output');
@@ -82,7 +82,7 @@ async function tryOpenssl(
 }
 
 /** 256 random bytes contain about 162 distinct values. */
-function makesSense(plain: Buffer): boolean {
+function looksLikePlaintext(plain: Buffer): boolean {
   const isRegular = plain.length >= 256 && new Set(plain.subarray(0, 256)).size < 110;
   const isKnown =
     plain.length > 0 && (detectEngine(plain) !== null || judgePlaintext(plain, {}, false, 0).opens === true);

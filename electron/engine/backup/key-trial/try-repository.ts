@@ -6,10 +6,10 @@ import type { BackupContext } from '../core/context.ts';
 import { type FoundRepository, listRepository } from '../copies/list-repository.ts';
 import type { RepositoryCopy } from '../formats/format.ts';
 import { findManifests } from '../formats/duplicity/backup-sets.ts';
-import type { Place } from '../sources/place.ts';
+import type { BackupLocation } from '../sources/place.ts';
 import { NOT_ENCRYPTED } from './sealed-kind.ts';
 import { tryKeyOnFile } from './try-file.ts';
-import { trySpellings } from './try-spellings.ts';
+import { tryKeyEncodings } from './try-spellings.ts';
 
 /** A name that never matches a real secret. */
 const NO_SECRET = 'no key';
@@ -22,7 +22,7 @@ export interface CopyVerdict extends SampleVerdict {
 }
 
 interface RepositoryTrial {
-  place: Place;
+  place: BackupLocation;
   positions: readonly CopyPosition[];
   secrets: readonly string[];
   context: BackupContext;
@@ -35,7 +35,7 @@ export async function tryKeyOnRepository(repository: FoundRepository, trial: Rep
   const { source, other_stanzas: others = [] } = closed.known;
   const verdict: SampleVerdict & { copies?: readonly RepositoryCopy[] } =
     closed.state === 'locked'
-      ? await trySpellings(trial.secrets, trial.context, (secret) => listWithKey(repository, secret, trial))
+      ? await tryKeyEncodings(trial.secrets, trial.context, (secret) => listWithKey(repository, secret, trial))
       : closed.state === 'listed'
         ? NOT_ENCRYPTED
         : sampleUndecided(closed.result.summary.replace(/\.$/u, ''));

@@ -1,14 +1,14 @@
 /** Tries each encoding of a key and combines the results. Local errors never count as a wrong key. */
 import { sampleUndecided, type SampleVerdict } from '../../escrow/proof/judge-plain.ts';
-import { findingOf } from '../core/finding-of.ts';
+import { verdictFromError } from '../core/finding-of.ts';
 import type { BackupContext } from '../core/context.ts';
 
 /** Describes an error without a trailing full stop, for use inside a longer sentence. */
 export function describeObstacle(thrown: unknown, { signal, redactor }: BackupContext): string {
-  return redactor.text(findingOf(thrown, signal).summary).replace(/\.$/u, '');
+  return redactor.text(verdictFromError(thrown, signal).summary).replace(/\.$/u, '');
 }
 
-export async function trySpellings<T extends SampleVerdict>(
+export async function tryKeyEncodings<T extends SampleVerdict>(
   secrets: readonly string[],
   context: BackupContext,
   tryOne: (secret: string) => Promise<T>,

@@ -6,7 +6,7 @@ import { type BackupContext, requireSecret } from '../core/context.ts';
 import type { SecretHandle } from '../../base/secrets/secret.ts';
 import { tryGpg } from '../core/prove-by-gpg.ts';
 import { requireProgram } from '../core/run-program.ts';
-import { levelFailed, levelProven, type LevelResult } from '../core/ladder.ts';
+import { levelFailed, levelVerified, type LevelResult } from '../core/ladder.ts';
 import { BACKUP_SECRET } from '../core/spec.ts';
 import { InconclusiveError } from '../core/outcome.ts';
 
@@ -46,7 +46,7 @@ export async function decryptSealedBackup(
   // A user who passed the key to a command does not know its internal secret name.
   const tried = name === BACKUP_SECRET ? '' : ` (using secret ${name})`;
   return fault === null
-    ? levelProven(answer.kind, 'opened')
+    ? levelVerified(answer.kind, 'opened')
     : levelFailed(answer.kind, { fault: 'wrong-key', detail: `${fault}${tried}` });
 }
 
@@ -68,8 +68,8 @@ async function decryptByGpg(
 }
 
 /** age, OpenPGP and AEAD authenticate every byte. `openssl enc` provides no integrity protection. */
-export function proofBySeal({ answer }: Cipher): LevelResult | null {
+export function intactByEncryption({ answer }: Cipher): LevelResult | null {
   return answer?.kind === 'age' || answer?.kind === 'openpgp' || answer?.kind === 'aead'
-    ? levelProven(answer.kind, 'authenticated encryption covers all data')
+    ? levelVerified(answer.kind, 'authenticated encryption covers all data')
     : null;
 }

@@ -8,9 +8,9 @@ import type { BackupContext } from '../core/context.ts';
 import { createTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
 import { ContentFault } from './content-fault.ts';
 import { type UnpackedContent, openContent } from './open-content.ts';
-import { levelProven, levelUnprovable, type LevelResult } from '../core/ladder.ts';
+import { levelVerified, levelUnverified, type LevelResult } from '../core/ladder.ts';
 import { withFreeSpace } from '../core/with-free-space.ts';
-import { faultCutOff, faultDamaged, faultEmpty, type FoundFault } from '../core/fault.ts';
+import { faultTruncated, faultCorrupt, faultEmpty, type FoundFault } from '../core/fault.ts';
 
 export type CompressionFacts = Pick<UnpackedContent, 'wrapping' | 'checksummed'>;
 
@@ -76,9 +76,9 @@ export async function withUnpackedFile<T>(
  * @param bare Explanation to use if the file is not compressed.
  */
 export function intactByCompression({ wrapping, checksummed }: CompressionFacts, bare: string): LevelResult {
-  if (checksummed) return levelProven(`${wrapping} checksum`, `the ${wrapping} checksum matches`);
+  if (checksummed) return levelVerified(`${wrapping} checksum`, `the ${wrapping} checksum matches`);
   const why = wrapping === 'none' ? bare : `this ${wrapping} file was written without a checksum`;
-  return levelUnprovable('the format', `${why}, so corruption could go undetected; set \`sums\` or \`sha256\``);
+  return levelUnverified('the format', `${why}, so corruption could go undetected; set \`sums\` or \`sha256\``);
 }
 
 /**
@@ -101,11 +101,11 @@ export async function readOrDescribeFault<T>(
 export function describeContentFault({ kind, message }: ContentFault, what: string): FoundFault {
   switch (kind) {
     case 'cut-off':
-      return faultCutOff(`the compressed ${what} is truncated: unexpected end of file`);
+      return faultTruncated(`the compressed ${what} is truncated: unexpected end of file`);
     case 'followed':
-      return faultDamaged(`the compressed ${what} is corrupt: unexpected trailing data`);
+      return faultCorrupt(`the compressed ${what} is corrupt: unexpected trailing data`);
     case 'damaged':
-      return faultDamaged(`the compressed ${what} is corrupt: ${message}`);
+      return faultCorrupt(`the compressed ${what} is corrupt: ${message}`);
     case 'empty':
       return faultEmpty(message);
   }

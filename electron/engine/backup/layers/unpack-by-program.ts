@@ -1,7 +1,7 @@
 /** Uses external tools for compression formats that Node does not support. */
 import type { BackupContext } from '../core/context.ts';
 import { findProgramPath } from '../../base/tool/find-program.ts';
-import { mostTellingLine } from '../core/run-program.ts';
+import { findErrorLine } from '../core/run-program.ts';
 import { ByteSource } from './byte-source.ts';
 import type { Compression } from './compression.ts';
 import { ContentFault } from './content-fault.ts';
@@ -48,10 +48,10 @@ function faultOf({ exitCode, words }: PipeResult, isPadded: boolean): Error | nu
   if (/cannot allocate|not enough memory|memory usage limit/iu.test(words))
     return new InconclusiveError(
       'no-memory',
-      `This laptop does not have enough memory to decompress the backup: ${mostTellingLine(words) ?? ''}`,
+      `This laptop does not have enough memory to decompress the backup: ${findErrorLine(words) ?? ''}`,
     );
   if (/unexpected(?:ly)?\b|unfinished|premature/iu.test(words)) return new ContentFault('cut-off');
-  return new ContentFault('damaged', mostTellingLine(words) ?? 'no error message');
+  return new ContentFault('damaged', findErrorLine(words) ?? 'no error message');
 }
 
 /** No format ends with this many zeros, so they must be padding. */

@@ -112,7 +112,7 @@ function onlyBackup(files: readonly Entry[]): Entry {
   if (candidates.length > 1)
     throw new InconclusiveError(
       'refused',
-      `The zip archive contains several files (${spoken(candidates)}). Set \`engine: zip\` in the check.`,
+      `The zip archive contains several files (${formatEntryNames(candidates)}). Set \`engine: zip\` in the check.`,
     );
   if (only.isEncrypted())
     throw new InconclusiveError(
@@ -127,7 +127,7 @@ function onlyBackup(files: readonly Entry[]): Entry {
   return only;
 }
 
-function spoken(entries: readonly Entry[]): string {
+function formatEntryNames(entries: readonly Entry[]): string {
   const more = entries.length - MOST_NAMED;
   return [...entries.slice(0, MOST_NAMED).map(({ fileName }) => fileName), ...(more > 0 ? [`${more} more`] : [])].join(
     ', ',

@@ -28,7 +28,7 @@ export const marksProject = (base: string): boolean => MANIFEST_OF_PROJECT.test(
  * Predicts from its name whether a streamed file is a part, so that it can be extracted immediately without a second
  * pass.
  */
-export function foreseePart(name: string): 'content' | 'head' | null {
+export function predictPart(name: string): 'content' | 'head' | null {
   if (!MAY_BE_PART.test(name)) return null;
   const kind = kindOfEnding(name);
   const isPlain =

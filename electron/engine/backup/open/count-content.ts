@@ -1,7 +1,7 @@
 /** Counts the tables, collections or folders in a restored backup. Reports counts and dates only, never data. */
 import type { CountedTable } from '../../../contract/prove.ts';
 import { type Content, summarizeTables } from '../contents/content.ts';
-import { forPeople } from '../contents/count-tables.ts';
+import { toDisplayName } from '../contents/count-tables.ts';
 import { findRoots } from '../contents/find-roots.ts';
 import type { BackupContext } from '../core/context.ts';
 import { QueryFailed, type RestoredContent, type RestoredDatabase } from '../core/restored.ts';
@@ -40,12 +40,12 @@ async function countDatabases(request: CountRequest, { clock, tracker }: BackupC
     return { ...total, tables: tables.toSorted((a, b) => b.rows - a.rows) };
   };
   const own = await count(restored);
-  const roots = files === undefined ? [] : findRoots(files.list).filter((path) => forPeople(path) === path);
+  const roots = files === undefined ? [] : findRoots(files.list).filter((path) => toDisplayName(path) === path);
   if (chosen === null) return { ...own, roots, databases: [] };
   const all = { tables: [...own.tables], roots, databases: [{ name: chosen.name, amount: own.amount }] };
   for (const database of databases.filter(({ name }) => name !== chosen.name)) {
     const { tables, amount } = await count(database);
-    all.tables.push(...tables.map((table) => ({ ...table, part: forPeople(database.name), units: content.units })));
+    all.tables.push(...tables.map((table) => ({ ...table, part: toDisplayName(database.name), units: content.units })));
     all.databases.push({ name: database.name, amount });
   }
   const isOwnTotal = all.databases.length === 1 || (chosen.isNamed && own.isEmpty);

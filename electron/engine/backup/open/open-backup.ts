@@ -6,7 +6,7 @@ import type { QueryAssertion } from '../../../contract/assertion.ts';
 import type { CountedTable } from '../../../contract/prove.ts';
 import type { Tally } from '../comparison/tally.ts';
 import { SQLITE_TABLES } from '../contents/content.ts';
-import { forPeople } from '../contents/count-tables.ts';
+import { toDisplayName } from '../contents/count-tables.ts';
 import { fileReadBy } from '../contents/folder-query.ts';
 import type { BackupContext } from '../core/context.ts';
 import { isAtLeast } from '../core/ladder.ts';
@@ -164,7 +164,7 @@ async function openInner(opening: Opening, files: RestoredFiles): Promise<PartNo
     const { tree, inventory } = await openBackup(
       spec,
       { ...context, hidesData: true, streamsFiles: true, lfsStore: { isPart: true, list } },
-      { name, isOneOfSeveral: true, tally: tally?.part(context.redactor.text(forPeople(name))), wantedPaths },
+      { name, isOneOfSeveral: true, tally: tally?.part(context.redactor.text(toDisplayName(name))), wantedPaths },
       { depth: depth + 1, opened, above: `${above}${name}/`, madeMs },
     );
     taker.inventory.addPart(inventory, name, mtimeMs);

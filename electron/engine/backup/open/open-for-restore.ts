@@ -8,7 +8,7 @@ import { type RestoredContent, RestoreFailed } from '../core/restored.ts';
 import { findGapsInFiles } from '../parts/gaps-in-files.ts';
 import { checkMainFiles } from '../parts/main-files.ts';
 import { judgeMainFiles } from '../judge/judge-main-files.ts';
-import { foreseePart } from '../names/part-names.ts';
+import { predictPart } from '../names/part-names.ts';
 import type { BackupContext } from '../core/context.ts';
 import type { RestoredFiles } from '../core/restored-files.ts';
 import { readCopy, type ReadRequest } from '../read/read-copy.ts';
@@ -57,7 +57,7 @@ async function examineFiles(
   replacesData: boolean,
   context: BackupContext,
 ): Promise<{ fault?: FoundFault | undefined; warnings?: string[] }> {
-  const parts = files.list.flatMap(({ name }) => (foreseePart(name) === 'content' ? [name] : []));
+  const parts = files.list.flatMap(({ name }) => (predictPart(name) === 'content' ? [name] : []));
   const onlyWarns = !replacesData || parts.length > 0;
   const { fault, warning } = judgeMainFiles(await checkMainFiles(files, parts, context), onlyWarns);
   // The fingerprints are not stored, so their key does not matter.

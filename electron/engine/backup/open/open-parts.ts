@@ -1,12 +1,12 @@
 /** Opens the dumps, databases and archives inside a backup, using the same code as for the outer backup. */
 import type { FoundLayout } from '../applications/find-layouts.ts';
-import { forPeople } from '../contents/count-tables.ts';
+import { toDisplayName } from '../contents/count-tables.ts';
 import { checkUnopened } from '../copies/check-unopened.ts';
 import { type IdentifiedCopy, identifyCopy, resultOfUnopened } from '../copies/identify-copy.ts';
 import { THIS_LAPTOP } from '../copies/this-laptop.ts';
 import type { BackupContext } from '../core/context.ts';
-import { faultDamaged } from '../core/fault.ts';
-import { findingOf } from '../core/finding-of.ts';
+import { faultCorrupt } from '../core/fault.ts';
+import { verdictFromError } from '../core/finding-of.ts';
 import { firstFailed } from '../core/ladder.ts';
 import { unknown, type Verdict } from '../core/outcome.ts';
 import type { RestoredFiles } from '../core/restored-files.ts';
@@ -55,7 +55,7 @@ export async function openParts(
       'node' in part
         ? part
         : await openPart(part, opener).catch((thrown: unknown) => ({
-            ...closedPart(part.found, findingOf(thrown, context.signal)),
+            ...closedPart(part.found, verdictFromError(thrown, context.signal)),
             name: part.name,
           })),
     );
@@ -76,7 +76,7 @@ export async function* identifyParts(
   const all = await findParts(files, layouts);
   for (const found of all.filter(({ role }) => role !== 'listed')) {
     const parts = await identifyPart(found, limits, context).catch((thrown: unknown) => [
-      closedPart(found, findingOf(thrown, context.signal)),
+      closedPart(found, verdictFromError(thrown, context.signal)),
     ]);
     yield* parts.map((part) => masked(part));
     context.signal.throwIfAborted();
@@ -140,7 +140,7 @@ async function identifyPart(
   const looksLikeDatabase = format.content.isFiles !== true;
   if (!Array.isArray(specs)) return [closedPart(found, specs, title, looksLikeDatabase)];
   return specs.map((spec) => {
-    const name = forPeople(specs.length === 1 ? found.name : `${found.name} (${spec.stanza ?? ''})`);
+    const name = toDisplayName(specs.length === 1 ? found.name : `${found.name} (${spec.stanza ?? ''})`);
     return { found, name, title, looksLikeDatabase, spec, layers, cipher };
   });
 }
@@ -158,7 +158,7 @@ function isReported(found: FoundPart, { engine, advice, needs, fault }: Identifi
 function withoutFormat(found: FoundPart, kind: IdentifiedCopy): PartNode {
   const isOdd = found.layout !== undefined && kind.advice === undefined;
   const fault =
-    kind.fault ?? (isOdd ? faultDamaged('the file is corrupt: its header is invalid for this file type') : undefined);
+    kind.fault ?? (isOdd ? faultCorrupt('the file is corrupt: its header is invalid for this file type') : undefined);
   return closedPart(
     found,
     resultOfUnopened({ ...kind, fault }, { ...found, name: null }),
@@ -169,5 +169,5 @@ function withoutFormat(found: FoundPart, kind: IdentifiedCopy): PartNode {
 
 function closedPart(found: FoundPart, why: Verdict, title = 'Not opened', isDatabase = false): PartNode {
   const looksLikeDatabase = isDatabase || found.named === 'dump' || found.named === 'database';
-  return { found, name: forPeople(found.name), title, looksLikeDatabase, node: closedNode(why) };
+  return { found, name: toDisplayName(found.name), title, looksLikeDatabase, node: closedNode(why) };
 }

@@ -2,7 +2,7 @@
 import { proveKnownAnswer, toSample } from '../../escrow/proof/known-answer.ts';
 import type { BackupContext } from '../core/context.ts';
 import { faultUnproven, NOT_SHOWN } from '../core/fault.ts';
-import { levelFailed, levelProven, levelUnprovable } from '../core/ladder.ts';
+import { levelFailed, levelVerified, levelUnverified } from '../core/ladder.ts';
 import { withShownDetail } from '../core/reading.ts';
 import { QueryFailed, type RestoredContent } from '../core/restored.ts';
 import type { BackupSpec } from '../core/spec.ts';
@@ -32,7 +32,7 @@ async function decryptSamples(
   const secret = context.secrets.get(key.secret);
   if (secret === null)
     return {
-      result: levelUnprovable(BY, `the secret ${key.secret} is not available`),
+      result: levelUnverified(BY, `the secret ${key.secret} is not available`),
       facts: { key_missing: key.secret },
     };
   const answer = await answerOrError(query, key.query);
@@ -53,12 +53,12 @@ async function decryptSamples(
   const facts = { key: { secret: key.secret, strength: proof.strength, samples: proof.samples, opened: proof.opened } };
   switch (proof.verdict) {
     case 'opens':
-      return { result: levelProven(`${BY}, ${proof.strength}`, proof.detail), facts };
+      return { result: levelVerified(`${BY}, ${proof.strength}`, proof.detail), facts };
     case 'refused': {
       const detail = `the key ${key.secret} does not decrypt this backup: ${proof.detail}`;
       return { result: levelFailed(BY, { fault: 'wrong-key', detail }), facts };
     }
     case 'cannot-tell':
-      return { result: levelUnprovable(BY, proof.detail), facts };
+      return { result: levelUnverified(BY, proof.detail), facts };
   }
 }

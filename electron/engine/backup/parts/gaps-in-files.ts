@@ -6,7 +6,7 @@ import type { BackupContext } from '../core/context.ts';
 import { type RestoredFiles, commonFolder } from '../core/restored-files.ts';
 import { matchesChecksum, readChecksumFile } from '../core/sums.ts';
 import { isChecksumList } from '../core/sums-beside.ts';
-import { forPeople } from '../contents/count-tables.ts';
+import { toDisplayName } from '../contents/count-tables.ts';
 import { listSome } from '../contents/list-some.ts';
 
 const DATA_FOLDER =
@@ -18,7 +18,7 @@ const MOST_CHECKED_BYTES = 256 * 1024 * 1024;
 /** Returns warnings without a trailing full stop. */
 export async function findGapsInFiles(files: RestoredFiles, context: BackupContext): Promise<string[]> {
   const common = commonFolder(files.list);
-  return [...findLinksOut(files, common), ...(await holdAgainstLists(files, common, context))];
+  return [...findLinksOut(files, common), ...(await verifyChecksumLists(files, common, context))];
 }
 
 /** Most backup tools store a symlink itself rather than its target. */
@@ -32,7 +32,7 @@ function findLinksOut(files: RestoredFiles, common: string): string[] {
   const names = [...files.links()]
     .filter(([name]) => DATA_FOLDER.test(name) && name.slice(common.length).split('/').length <= DEEPEST_LINK)
     .filter(([name, target]) => !isHeld(name, target))
-    .map(([name]) => forPeople(name));
+    .map(([name]) => toDisplayName(name));
   if (names.length === 0) return [];
   return [`The backup contains only a symlink, not the files, for ${listSome(names)}. Back up the link target`];
 }
@@ -40,7 +40,7 @@ function findLinksOut(files: RestoredFiles, common: string): string[] {
 /**
  * A top-level checksum list is assumed to come from the backup job. A list that matches none of the files is ignored.
  */
-async function holdAgainstLists(files: RestoredFiles, common: string, { signal }: BackupContext): Promise<string[]> {
+async function verifyChecksumLists(files: RestoredFiles, common: string, { signal }: BackupContext): Promise<string[]> {
   const lists = files.list.filter(({ name }) => !name.includes('/', common.length) && isChecksumList(name));
   if (lists.length === 0) return [];
   const folder = await files.onDisk(lists.map(({ name }) => name));
@@ -59,7 +59,7 @@ async function holdAgainstLists(files: RestoredFiles, common: string, { signal }
     let differing = 0;
     for (const { entry, file } of checked)
       if (!(await matchesChecksum(entry, join(folder, file.name), { signal, size: file.size }))) differing += 1;
-    const [list, absent] = [forPeople(name), entries.length - held.length];
+    const [list, absent] = [toDisplayName(name), entries.length - held.length];
     if (absent > 0) warnings.push(`The backup is missing ${countOf(absent, 'file', 'files')} listed in ${list}`);
     if (differing > 0) warnings.push(`Checksum mismatch for ${countOf(differing, 'file', 'files')} listed in ${list}`);
   }

@@ -1,9 +1,9 @@
 /** Finds main files whose content does not match their file type. A few outliers among many files are not reported. */
 import { posix } from 'node:path';
 import { countOf } from '../../../contract/wording.ts';
-import { forPeople } from '../contents/count-tables.ts';
+import { toDisplayName } from '../contents/count-tables.ts';
 import type { BackupContext } from '../core/context.ts';
-import { faultDamaged, type FoundFault } from '../core/fault.ts';
+import { faultCorrupt, type FoundFault } from '../core/fault.ts';
 import { hasKnownSignature } from '../core/looks-like-noise.ts';
 import { commonFolder, type RestoredFile, type RestoredFiles } from '../core/restored-files.ts';
 import { FLAWS } from '../file-types/describe-flaw.ts';
@@ -162,8 +162,8 @@ function isSuperseded({ name }: ScannedFile, scanned: readonly ScannedFile[]): b
 }
 
 function faultOf({ name, flaw, compression, refersTo }: ScannedFile, { list }: Backup): FoundFault | null {
-  const subject = `the file ${forPeople(name)}`;
-  if (compression != null) return faultDamaged(`${subject} cannot be read: ${compression.detail}`);
+  const subject = `the file ${toDisplayName(name)}`;
+  if (compression != null) return faultCorrupt(`${subject} cannot be read: ${compression.detail}`);
   if (flaw !== null) return { fault: FLAWS[flaw].fault, detail: `${subject} ${FLAWS[flaw].one}` };
   // The path in the image refers to its original host, so accept a file with the same name anywhere in the backup.
   const isThere = (base: string): boolean =>
@@ -171,7 +171,7 @@ function faultOf({ name, flaw, compression, refersTo }: ScannedFile, { list }: B
   const missing = refersTo.map((path) => path.replace(/^.*[/\\]/su, '')).find((base) => !isThere(base));
   return missing === undefined
     ? null
-    : faultDamaged(`${subject} depends on the disk image ${forPeople(missing)}, which is not in the backup`);
+    : faultCorrupt(`${subject} depends on the disk image ${toDisplayName(missing)}, which is not in the backup`);
 }
 
 function judgeGroup(group: readonly ScannedFile[], backup: Backup): FileFinding | null {
@@ -229,7 +229,7 @@ async function findOnlyRead(scanned: readonly ScannedFile[], { bytes }: Backup):
   const unchecked = scanned.filter(({ flaw, checkedAs }) => flaw === null && checkedAs === null);
   if (bytes < SMALLEST_NOTED_BYTES) return null;
   const largest = unchecked.find(({ size, type }) => size * 2 > bytes && type?.family !== 'document');
-  if (largest !== undefined) return forPeople(largest.name);
+  if (largest !== undefined) return toDisplayName(largest.name);
   const compressed = unchecked.filter(
     ({ type, compression }) => type?.family === 'compressed' && compression === undefined,
   );

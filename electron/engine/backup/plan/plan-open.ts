@@ -8,7 +8,7 @@ import { joinSplitFiles } from '../copies/split-file.ts';
 import { FORMATS, repositoryOf } from '../formats/formats.ts';
 import { fetchCommands } from '../stock/fetch-commands.ts';
 import { through, throughLayer } from '../stock/layer-commands.ts';
-import { formatStockCommand, type StockCommand, type StockInput, type StockPlaces } from '../stock/stock-command.ts';
+import { formatStockCommand, type StockCommand, type StockInput, type StockCommandInputs } from '../stock/stock-command.ts';
 import type { Level, OpenedPath } from './opened-path.ts';
 
 export const SPARE_DATABASE = 'restored';
@@ -17,7 +17,7 @@ export interface LastLevel {
   /** Commands that must run first. */
   commands: StockCommand[];
   level: Level;
-  places: StockPlaces;
+  places: StockCommandInputs;
 }
 
 /** Returns null for an empty path. */
@@ -53,7 +53,7 @@ export function planOpen({ at, source, way, hasPassphrase }: OpenedPath): LastLe
 function openLayers(
   { engine, layers, cipher }: Level,
   file: string,
-  { keyFile, key_file: privateKey }: BackupSource & Pick<StockPlaces, 'keyFile'>,
+  { keyFile, key_file: privateKey }: BackupSource & Pick<StockCommandInputs, 'keyFile'>,
   commands: StockCommand[],
 ): StockInput {
   const format = FORMATS[engine];
@@ -77,7 +77,7 @@ function openLayers(
 export const makeFolder = (path: string): StockCommand => ({ run: ['mkdir', '-p', '-m', '700', path] });
 
 /** Returns the format's own commands, preceded by one that creates their output folder. */
-export function unpack({ engine }: Level, places: StockPlaces): StockCommand[] {
+export function unpack({ engine }: Level, places: StockCommandInputs): StockCommand[] {
   const commands = FORMATS[engine].stockCommands(places);
   const isUsed = commands.some((command) => formatStockCommand(command).includes(places.folder));
   return isUsed ? [makeFolder(places.folder), ...commands] : commands;

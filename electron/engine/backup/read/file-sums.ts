@@ -12,8 +12,8 @@ import {
   describeWeakness,
 } from '../core/sums.ts';
 import type { FetchedBackup } from './taken-copy.ts';
-import { levelFailed, levelProven, type LevelResult } from '../core/ladder.ts';
-import { faultDamaged, faultUnproven } from '../core/fault.ts';
+import { levelFailed, levelVerified, type LevelResult } from '../core/ladder.ts';
+import { faultCorrupt, faultUnproven } from '../core/fault.ts';
 import { judgeSumsBeside } from '../core/sums-beside.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 
@@ -34,12 +34,12 @@ export async function judgeFileSums(
   if (spec.sha256 !== undefined && normalizeDigest(spec.sha256) !== sha256)
     return levelFailed(
       'sha256',
-      faultDamaged('the backup is corrupt or was modified: its SHA-256 does not match the recorded checksum'),
+      faultCorrupt('the backup is corrupt or was modified: its SHA-256 does not match the recorded checksum'),
     );
   if (spec.sums === undefined)
     return spec.sha256 === undefined
       ? judgeSumsBeside(fetched.path, sha256, context)
-      : levelProven('sha256', 'the SHA-256 matches the recorded checksum');
+      : levelVerified('sha256', 'the SHA-256 matches the recorded checksum');
   const sums = basename(spec.sums);
   const by = `sums ${sums}`;
   const listed = findChecksum(readChecksumFile(context.resolve(spec.sums)), fetched.path, sha256);
@@ -48,8 +48,8 @@ export async function judgeFileSums(
   if (!(await matchesChecksum(listed, fetched.path, { signal: context.signal, known: sha256 })))
     return levelFailed(
       by,
-      faultDamaged(`the backup is corrupt or was modified: the ${algorithm} checksum does not match ${sums}`),
+      faultCorrupt(`the backup is corrupt or was modified: the ${algorithm} checksum does not match ${sums}`),
     );
   const weakness = spec.sha256 === undefined ? describeWeakness(listed) : null;
-  return { ...levelProven(by, `the ${algorithm} matches the recorded checksum`), warning: weakness ?? undefined };
+  return { ...levelVerified(by, `the ${algorithm} matches the recorded checksum`), warning: weakness ?? undefined };
 }

@@ -4,9 +4,9 @@ import type { ProbeOf } from '../../../contract/check.ts';
 import { listFiles } from '../../base/files/file-access.ts';
 import type { BackupContext } from '../core/context.ts';
 import { matchesChecksum, readChecksumFile, formatAlgorithm, reportChecking } from '../core/sums.ts';
-import { levelFailed, levelProven, type LevelResult } from '../core/ladder.ts';
+import { levelFailed, levelVerified, type LevelResult } from '../core/ladder.ts';
 import { pathBelow } from '../../base/platform/paths.ts';
-import { faultDamaged, faultUnproven } from '../core/fault.ts';
+import { faultCorrupt, faultUnproven } from '../core/fault.ts';
 import { InconclusiveError } from '../core/outcome.ts';
 
 /**
@@ -37,7 +37,7 @@ export async function judgeFolderSums(
     if (!(await matchesChecksum(wanted, file.path, { signal: context.signal, size: file.size })))
       return levelFailed(
         by,
-        faultDamaged(
+        faultCorrupt(
           `${name} is corrupt or was modified: the ${formatAlgorithm(wanted)} checksum does not match ${basename(sums)}`,
         ),
       );
@@ -47,7 +47,7 @@ export async function judgeFolderSums(
   if (missing !== undefined)
     return levelFailed(
       by,
-      faultDamaged(`${relative(folder, missing)} is listed in ${basename(sums)} but is missing`),
+      faultCorrupt(`${relative(folder, missing)} is listed in ${basename(sums)} but is missing`),
     );
-  return levelProven(by, `all ${files.length} files match their recorded SHA-256 checksums`);
+  return levelVerified(by, `all ${files.length} files match their recorded SHA-256 checksums`);
 }

@@ -13,7 +13,7 @@ import {
 } from '../../base/tool/temporary-folder.ts';
 import { findCopies, type FoundCopy } from '../copies/find-copies.ts';
 import type { BackupContext } from '../core/context.ts';
-import { faultDamaged, faultEmpty, type FoundFault } from '../core/fault.ts';
+import { faultCorrupt, faultEmpty, type FoundFault } from '../core/fault.ts';
 import type { LevelResult } from '../core/ladder.ts';
 import { InconclusiveError } from '../core/outcome.ts';
 import type { ReadTask } from '../core/reading.ts';
@@ -21,7 +21,7 @@ import { withFreeSpace } from '../core/with-free-space.ts';
 import { brokenLink, type Chain, type EarlierBackup } from '../formats/chain.ts';
 import type { BackupReader } from '../formats/format.ts';
 import { detectEncryption } from '../layers/detect-encryption.ts';
-import { decryptSealedBackup, proofBySeal } from '../layers/open-seal.ts';
+import { decryptSealedBackup, intactByEncryption } from '../layers/open-seal.ts';
 import { chainName, levelInName, mayBeInChain } from '../names/chain-names.ts';
 import { escapePattern, isDated } from '../names/series.ts';
 import { DEEPEST } from '../sources/place.ts';
@@ -203,8 +203,8 @@ class EarlierFile implements EarlierBackup {
       throw new InconclusiveError('secret-missing', `The backup may depend on ${this.name}, which is encrypted. Provide its key.`);
     const plain = join(this.#keep(createPrivateTemporaryFolder(context.scratchDir, this.#copy.size)), 'backup');
     const opened = await decryptSealedBackup(cipher, path, plain, context);
-    this.#seal = proofBySeal(cipher);
-    return opened.ok === false ? faultDamaged(opened.detail) : plain;
+    this.#seal = intactByEncryption(cipher);
+    return opened.ok === false ? faultCorrupt(opened.detail) : plain;
   }
 
   #keep(folder: string): string {

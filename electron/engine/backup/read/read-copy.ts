@@ -3,7 +3,7 @@ import { basename } from 'node:path';
 import { toSlashes } from '../../base/platform/paths.ts';
 import { findCopies } from '../copies/find-copies.ts';
 import { THIS_LAPTOP } from '../copies/this-laptop.ts';
-import { findingOfReading } from '../core/finding-of.ts';
+import { verdictFromReadError } from '../core/finding-of.ts';
 import { mapTexts } from '../core/map-texts.ts';
 import { unknown, type Verdict, withBlame } from '../core/outcome.ts';
 import { Reading, type ReadTask, type OpenCopy } from '../core/reading.ts';
@@ -37,7 +37,7 @@ export async function readCopy({ isPart, ...request }: ReadRequest): Promise<Bac
     if (refusal !== null)
       return masked(closedNode({ ...refusal, evidence: { ...reading.facts, ...refusal.evidence } }));
   } catch (thrown) {
-    interruption = withBlame(findingOfReading(thrown, context));
+    interruption = withBlame(verdictFromReadError(thrown, context));
     reading.withdraw('restored');
   }
   const { label, levels, facts, timing, remarks, seriesWarnings } = reading;

@@ -6,13 +6,13 @@ import { unpackCompanions } from '../copies/companion-files.ts';
 import { detectOtherContent } from '../copies/detect-other-content.ts';
 import { ageSeconds } from '../core/age.ts';
 import { faultEmpty, faultUnproven, prefixFault } from '../core/fault.ts';
-import { levelFailed, levelProven, type LevelResult, levelUnprovable } from '../core/ladder.ts';
+import { levelFailed, levelVerified, type LevelResult, levelUnverified } from '../core/ladder.ts';
 import { InconclusiveError } from '../core/outcome.ts';
 import type { ReadTask } from '../core/reading.ts';
 import { RestoreFailed } from '../core/restored.ts';
 import { withFreeSpace } from '../core/with-free-space.ts';
 import type { BackupInspection, BackupReader } from '../formats/format.ts';
-import { decryptSealedBackup, proofBySeal } from '../layers/open-seal.ts';
+import { decryptSealedBackup, intactByEncryption } from '../layers/open-seal.ts';
 import { intactByCompression, readOrDescribeFault, withUnpackedFile } from '../layers/read-compressed.ts';
 import { type BackupTime, dateBackup } from '../names/made-at.ts';
 import { shouldStream, useStreamed, withStreamedFiles } from '../streamed/read-streamed.ts';
@@ -72,7 +72,7 @@ export async function readFile(
     reading.fail('seen', 'size', faultEmpty('the backup is empty (0 bytes)'));
     return task.dating;
   }
-  reading.set('seen', levelProven('size and time', `${found.size} bytes`));
+  reading.set('seen', levelVerified('size and time', `${found.size} bytes`));
   if (found.toFetch === 0) await readFetched(task, await found.fetch('', context));
   else if (reading.wants('listed') || (spec.sha256 ?? spec.sums) !== undefined)
     await removeAfter(createTemporaryFolder(context.scratchDir), async (folder) =>
@@ -121,7 +121,7 @@ async function decrypt(task: LocalTask): Promise<void> {
     const path = join(folder, 'backup');
     const opened = await decryptSealedBackup(cipher, task.path, path, context);
     if (opened.ok === false) return reading.fail('listed', opened.by, opened);
-    await unpack({ ...task, path, outside: task.outside ?? proofBySeal(cipher) });
+    await unpack({ ...task, path, outside: task.outside ?? intactByEncryption(cipher) });
   });
 }
 
@@ -256,8 +256,8 @@ async function restore(task: LocalTask, bytes: number, { dumpedFrom }: BackupIns
       delete reading.facts.judged;
       reading.noteRestoreRate(start, bytes);
       await recordDatabaseRoom(task, restored, bytes);
-      reading.set('restored', { ...levelProven('restore', detail), warning });
-    } else reading.set('restored', levelUnprovable('restore', detail));
+      reading.set('restored', { ...levelVerified('restore', detail), warning });
+    } else reading.set('restored', levelUnverified('restore', detail));
     await task.use({ path, restored });
   } finally {
     await restored.stop();

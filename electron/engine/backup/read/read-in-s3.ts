@@ -23,7 +23,7 @@ import { listObjectsBelow, mirrorObjects } from '../sources/s3/s3-mirror.ts';
 import { placeInStore } from '../sources/s3/s3-place.ts';
 import type { S3Store } from '../sources/s3/s3-store.ts';
 import { withS3 } from '../sources/s3/with-s3.ts';
-import { nothingProven } from '../core/spec.ts';
+import { emptyBackupFacts } from '../core/spec.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import type { Verdict } from '../core/outcome.ts';
 import type { ReadTask } from '../core/reading.ts';
@@ -39,7 +39,7 @@ interface Taking {
 export async function readInS3(task: ReadTask, format: FileFormat): Promise<Verdict | null> {
   const { spec, context, reading } = task;
   const address = readS3Address(spec.at);
-  const unproven = nothingProven(spec);
+  const unproven = emptyBackupFacts(spec);
   return withS3(spec, address, context, reading.facts, async (store) => {
     const place = placeInStore(store, context);
     const found = await findCopies(writeS3Address(address), place, spec);

@@ -12,7 +12,7 @@ import { backupFailed } from '../core/fault.ts';
 import { firstFailed } from '../core/ladder.ts';
 import { InconclusiveError, unknown, type Verdict } from '../core/outcome.ts';
 import type { Reading, ReadTask } from '../core/reading.ts';
-import { type BackupSpec, nothingProven } from '../core/spec.ts';
+import { type BackupSpec, emptyBackupFacts } from '../core/spec.ts';
 import type { BackupReader } from '../formats/format.ts';
 import { SPANNED_ZIP } from '../formats/unopened-kinds.ts';
 import { readFile } from './read-file.ts';
@@ -30,7 +30,7 @@ export async function readNewest(task: ReadTask, source: CopySource, reader: Bac
   const unreadable = warnOfUnreadable(others);
   if (newest === undefined)
     return unreadable.length > 0
-      ? unknown('no-permission', unreadable.join(' '), nothingProven(spec, at))
+      ? unknown('no-permission', unreadable.join(' '), emptyBackupFacts(spec, at))
       : noBackup(source.place.isLocal ? at : spec.at, spec, unfinished);
   const refusal = await readFirstComplete(task, source, reader);
   if (refusal !== null || isNamedAlone || reading.isBroken) return refusal;
@@ -87,7 +87,7 @@ async function readFirstComplete(task: ReadTask, source: CopySource, reader: Bac
 }
 
 function refuseSpannedZip({ at, split }: FoundCopy, spec: BackupSpec): Verdict {
-  const facts = nothingProven(spec, at);
+  const facts = emptyBackupFacts(spec, at);
   return split?.fault == null
     ? unknown('unsupported', SPANNED_ZIP.advice, facts)
     : backupFailed(split.fault.fault, `${split.name}: ${toSentence(split.fault.detail)}`, facts);
@@ -104,7 +104,7 @@ function noBackup(at: string, spec: BackupSpec, [unfinished]: readonly FoundCopy
     unfinished === undefined
       ? ''
       : ` The name of ${basename(unfinished.at)} marks it as incomplete: it is still being written or was interrupted.`;
-  return backupFailed('missing', `No backup found at ${at}.${why}`, nothingProven(spec, at));
+  return backupFailed('missing', `No backup found at ${at}.${why}`, emptyBackupFacts(spec, at));
 }
 
 function noteSkipped(reading: Reading, names: readonly string[]): void {

@@ -9,7 +9,7 @@ import { readNewest } from './read-newest.ts';
 import { withFreeSpace } from '../core/with-free-space.ts';
 import { joinPieces, type TakenCopy } from './taken-copy.ts';
 import { RemotePlace } from '../sources/remote/remote-place.ts';
-import { nothingProven } from '../core/spec.ts';
+import { emptyBackupFacts } from '../core/spec.ts';
 import type { Verdict } from '../core/outcome.ts';
 import type { ReadTask } from '../core/reading.ts';
 
@@ -22,7 +22,7 @@ export async function readRemote(task: ReadTask, format: Format): Promise<Verdic
   if (!('repository' in format)) return readNewest(task, { place, found, take }, format);
   const repository = found.copies.find(({ folder }) => folder !== undefined);
   if (repository === undefined)
-    return backupFailed('missing', `No backup found at ${spec.at}.`, nothingProven(spec));
+    return backupFailed('missing', `No backup found at ${spec.at}.`, emptyBackupFacts(spec));
   if (format.repository.readsRemotes === true) return format.repository.read(task);
   const taken = take(repository);
   return removeAfter(createTemporaryFolder(context.scratchDir), async (folder) => {

@@ -5,7 +5,7 @@ import type { FoundCopy } from '../copies/find-copies.ts';
 import { type SplitFile, writeJoined } from '../copies/split-file.ts';
 import { levelFailed, type LevelResult } from '../core/ladder.ts';
 import type { Verdict } from '../core/outcome.ts';
-import type { Place } from '../sources/place.ts';
+import type { BackupLocation } from '../sources/place.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 
 export interface FetchedBackup {
@@ -32,7 +32,7 @@ export interface TakenCopy {
 /** Where a backup was found. Its dependencies are looked up in the same location. */
 export interface CopyLocation {
   copy: FoundCopy;
-  place: Place;
+  place: BackupLocation;
   /** True if the backup is nested in another backup. */
   isPart: boolean;
   /** Returns a verdict if the location cannot provide this backup. */

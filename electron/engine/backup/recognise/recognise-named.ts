@@ -4,7 +4,7 @@ import type { ProbeOf } from '../../../contract/check.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import type { BackupSource, RecognisedBackup } from '../../../contract/prove.ts';
 import { toSentence } from '../../../contract/wording.ts';
-import { findingOf } from '../core/finding-of.ts';
+import { verdictFromError } from '../core/finding-of.ts';
 import type { BackupContext } from '../core/context.ts';
 import { listSome } from '../contents/list-some.ts';
 import { seriesPattern } from '../names/series.ts';
@@ -61,11 +61,11 @@ export async function recogniseNamed(named: NamedBackup, context: BackupContext)
     const backup = await recogniseBackup(source, context, engine);
     return whyClosed(backup, named, context) ?? whyAmbiguous(backup, named) ?? backup;
   } catch (thrown) {
-    if (!(thrown instanceof EngineError)) return findingOf(thrown, context.signal);
-    if (thrown.cause instanceof InconclusiveError) return findingOf(thrown.cause, context.signal);
+    if (!(thrown instanceof EngineError)) return verdictFromError(thrown, context.signal);
+    if (thrown.cause instanceof InconclusiveError) return verdictFromError(thrown.cause, context.signal);
     if (thrown.code === 'not-found') return backupFailed('missing', thrown.message, { path: at, level: null });
     if (thrown.code === 'bad') return backupFailed('damaged', thrown.message, { path: at, level: 'seen' });
-    return findingOf(thrown, context.signal);
+    return verdictFromError(thrown, context.signal);
   }
 }
 

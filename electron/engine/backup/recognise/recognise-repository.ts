@@ -6,7 +6,7 @@ import { describeBackup, traitsOf } from './describe-backup.ts';
 import { backupTitle } from '../copies/detect-content.ts';
 import type { FoundCopy } from '../copies/find-copies.ts';
 import { listRepository } from '../copies/list-repository.ts';
-import type { Place } from '../sources/place.ts';
+import type { BackupLocation } from '../sources/place.ts';
 import { BACKUP_SECRET } from '../core/spec.ts';
 import { backupName } from '../names/series.ts';
 import type { BackupEngine } from '../../../contract/check.ts';
@@ -16,7 +16,7 @@ export async function recogniseRepository(
   given: BackupSource,
   repository: FoundCopy,
   { engine, format }: { engine: BackupEngine; format: RepositoryFormat },
-  place: Place,
+  place: BackupLocation,
   context: BackupContext,
 ): Promise<RecognisedBackup> {
   const { at, folder } = repository;

@@ -3,8 +3,8 @@ import type { BackupEngine } from '../../../contract/check.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import {
   type BackupSource,
-  describePassedOver,
-  type PassedOver,
+  describeSkippedFiles,
+  type SkippedFiles,
   type RecognisedBackup,
 } from '../../../contract/prove.ts';
 import { errorCode, errorMessage } from '../../base/platform/attempt.ts';
@@ -22,7 +22,7 @@ import {
 } from '../copies/passed-over.ts';
 import { isGrowing } from '../../base/files/unfinished.ts';
 import { identifyCopy } from '../copies/identify-copy.ts';
-import type { Place } from '../sources/place.ts';
+import type { BackupLocation } from '../sources/place.ts';
 import { withPlace, normalizeAddress } from '../copies/with-place.ts';
 import { recogniseRepository } from './recognise-repository.ts';
 import { backupName } from '../names/series.ts';
@@ -75,7 +75,7 @@ export async function recogniseBackup(
 
 async function recogniseAt(
   source: BackupSource,
-  place: Place,
+  place: BackupLocation,
   context: BackupContext,
   engine: BackupEngine | undefined,
 ): Promise<RecognisedBackup> {
@@ -126,7 +126,7 @@ async function recogniseAt(
 }
 
 function errorOfNoBackup(at: string, passed: PassedFiles): EngineError {
-  const line = describePassedOver({ passed_over: listPassedOver(passed) });
+  const line = describeSkippedFiles({ passed_over: listPassedOver(passed) });
   if (line === null)
     return new EngineError('not-found', `No backup found at ${at}.`, {
       hint: 'The location is empty or does not exist. Check the path and make sure that the disk or share is mounted.',
@@ -144,7 +144,7 @@ function errorOfNoBackup(at: string, passed: PassedFiles): EngineError {
 function recogniseOne(
   source: BackupSource,
   series: CopySeries,
-  place: Place,
+  place: BackupLocation,
   context: BackupContext,
 ): Promise<Omit<RecognisedBackup, 'others'>> {
   const engine = series.newest.folder?.engine ?? null;
@@ -155,7 +155,7 @@ function recogniseOne(
 }
 
 /** Marks growing files as incomplete, because a script may write directly to the final file name. */
-export async function withoutGrowingCopies(found: FoundCopies, place: Place): Promise<FoundCopies> {
+export async function withoutGrowingCopies(found: FoundCopies, place: BackupLocation): Promise<FoundCopies> {
   if (!place.isLocal || found.copies.length < 2) return found;
   const files = found.copies.filter(({ folder, split }) => (folder ?? split) === undefined);
   const answers = await Promise.all(files.map((copy) => isGrowing(copy.at, copy)));
@@ -171,7 +171,7 @@ export async function withoutGrowingCopies(found: FoundCopies, place: Place): Pr
 async function onlyBackups(
   all: readonly CopySeries[],
   { at, unfinished, others }: FoundCopies,
-  place: Place,
+  place: BackupLocation,
   context: BackupContext,
 ): Promise<{ backups: CopySeries[]; passed: PassedFiles }> {
   const likelihood = ({ newest }: CopySeries): number => Number(looksLikeBackup(newest));
@@ -181,7 +181,7 @@ async function onlyBackups(
         newest.at !== at && newest.folder === undefined && !hasBackupName(newest.split?.name ?? newest.name),
     )
     .toSorted((a, b) => likelihood(b) - likelihood(a) || b.newest.size - a.newest.size);
-  const reasons = new Map<CopySeries, PassedOver['reason']>();
+  const reasons = new Map<CopySeries, SkippedFiles['reason']>();
   for (const [index, series] of doubtful.entries()) {
     const reason = index < MOST_OPENED ? await whyNoBackup(series, place, context) : 'too-many';
     if (reason !== null) reasons.set(series, reason);
@@ -194,7 +194,7 @@ async function onlyBackups(
     ...others.map((file) => ({ file, reason: file.closed ?? ('note' as const) })),
     ...[...reasons].flatMap(([{ copies }, reason]) => copies.map((file) => ({ file, reason }))),
   ];
-  const passed: Partial<Record<PassedOver['reason'], FoundCopy[]>> = {};
+  const passed: Partial<Record<SkippedFiles['reason'], FoundCopy[]>> = {};
   for (const { file, reason } of files) (passed[reason] ??= []).push(file);
   return { backups: all.filter((series) => !reasons.has(series)), passed };
 }
@@ -202,9 +202,9 @@ async function onlyBackups(
 /** Returns the reason for skipping the series, or null if it is a backup. */
 async function whyNoBackup(
   series: CopySeries,
-  place: Place,
+  place: BackupLocation,
   context: BackupContext,
-): Promise<PassedOver['reason'] | null> {
+): Promise<SkippedFiles['reason'] | null> {
   try {
     for (const copy of new Set([series.newest, ...series.copies.slice(-1)])) {
       const { engine, layers, advice } = await identifyCopy(copy, place, context);
@@ -221,7 +221,7 @@ async function whyNoBackup(
 async function recogniseSeries(
   source: BackupSource,
   series: CopySeries,
-  place: Place,
+  place: BackupLocation,
   context: BackupContext,
 ): Promise<Omit<RecognisedBackup, 'others'>> {
   const { newest, pattern } = series;

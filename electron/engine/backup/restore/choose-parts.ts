@@ -2,9 +2,9 @@
 import { EngineError } from '../../../contract/errors.ts';
 import { findLayouts } from '../applications/find-layouts.ts';
 import { FILES } from '../contents/content.ts';
-import { forPeople } from '../contents/count-tables.ts';
+import { toDisplayName } from '../contents/count-tables.ts';
 import { listSome } from '../contents/list-some.ts';
-import { hasServersOwnName } from '../contents/servers-own.ts';
+import { hasSystemDumpName } from '../contents/system-dumps.ts';
 import type { BackupContext } from '../core/context.ts';
 import { unknown } from '../core/outcome.ts';
 import type { RestoredFiles } from '../core/restored-files.ts';
@@ -14,7 +14,7 @@ import { type IdentifiedPart, identifyParts } from '../open/open-parts.ts';
 import { closedNode, type PartNode } from '../tree/node.ts';
 import { isEssential } from '../parts/find-parts.ts';
 import type { Level } from '../plan/opened-path.ts';
-import { type RestoreOrder, takes } from './staged.ts';
+import { type BackupRestoreRequest, takes } from './staged.ts';
 
 /** Has `node` if it cannot be opened. */
 export type InnerBackup = IdentifiedPart | PartNode;
@@ -45,20 +45,20 @@ export async function listParts(
 export const contentOf = (part: InnerBackup) => ('spec' in part ? FORMATS[part.spec.engine].content : null);
 
 /** Returns true if `--only` selects this whole dump rather than a table in it. */
-export const isWholePart = ({ only }: RestoreOrder, part: string): boolean =>
+export const isWholePart = ({ only }: BackupRestoreRequest, part: string): boolean =>
   only !== null && part !== '' && matchesPath(only, part);
 
 /**
  * @param above path of the enclosing backup, with a trailing slash
  * @returns the databases, then the archives, which are opened only if no database matched
  */
-export function chooseParts(all: readonly InnerBackup[], above: string, order: RestoreOrder): InnerBackup[][] {
-  const { only, database } = order;
-  const named = all.filter(({ found }) => isWholePart(order, `${above}${found.name}`));
+export function chooseParts(all: readonly InnerBackup[], above: string, request: BackupRestoreRequest): InnerBackup[][] {
+  const { only, database } = request;
+  const named = all.filter(({ found }) => isWholePart(request, `${above}${found.name}`));
   const parts = named.length > 0 ? named : all;
   let databases = parts.filter((part) => {
     const content = contentOf(part);
-    if (content === null || !takes(order, content)) return false;
+    if (content === null || !takes(request, content)) return false;
     return only === null || named.length > 0 || tableAskedOf(only, `${above}${part.found.name}`) !== null;
   });
   const prefer = (isBetter: (part: InnerBackup) => boolean): void => {
@@ -67,7 +67,7 @@ export function chooseParts(all: readonly InnerBackup[], above: string, order: R
   if (database !== undefined) prefer(({ name }) => name.includes(database));
   if (only === null || named.length > 0) {
     prefer(({ found }) => isEssential(found));
-    prefer(({ name }) => !hasServersOwnName(name));
+    prefer(({ name }) => !hasSystemDumpName(name));
     if (databases.length > 1) throw severalDatabases(databases.map(({ name }) => `${above}${name}`));
   }
   const closed = parts.filter((part) => 'node' in part);
@@ -76,7 +76,7 @@ export function chooseParts(all: readonly InnerBackup[], above: string, order: R
 
 /** @param table a table that exists in all of them */
 export function severalDatabases(parts: readonly string[], table: string | null = null): EngineError {
-  const names = parts.map(forPeople);
+  const names = parts.map(toDisplayName);
   return new EngineError('usage', `Several databases in the backup match: ${listSome(names)}.`, {
     hint: `Select one by its path, for example --only ${names[0] ?? ''}${table === null ? '' : `/${table}`}.`,
   });

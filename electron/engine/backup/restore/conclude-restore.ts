@@ -6,7 +6,7 @@ import { summarizeTables } from '../contents/content.ts';
 import { FORMATS } from '../formats/formats.ts';
 import { partOf, type RestoreTarget } from '../plan/opened-path.ts';
 import type { LevelFinding } from './stage-backup.ts';
-import { programOfTarget, type RestoreOrder, type Staged } from './staged.ts';
+import { programOfTarget, type BackupRestoreRequest, type Staged } from './staged.ts';
 
 export type RestoreResult = Omit<BackupRestore, 'id' | 'name' | 'copy' | 'to' | 'only' | 'commands'>;
 
@@ -24,7 +24,7 @@ export function nothingWritten(outcome: 'fail' | 'unknown', why: string, notes: 
 }
 
 /** @throws EngineError `not-found` if the backup is intact but does not contain the requested data */
-export function explainNothingStaged(findings: readonly LevelFinding[], { only, target }: RestoreOrder): RestoreResult {
+export function explainNothingStaged(findings: readonly LevelFinding[], { only, target }: BackupRestoreRequest): RestoreResult {
   for (const outcome of ['fail', 'unknown'] as const) {
     const found = findings.filter((one) => one.outcome === outcome);
     if (found.length > 0) return nothingWritten(outcome, found.map(describeFinding).join(' '));

@@ -3,10 +3,10 @@ import { renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { mysqlName, sqlName, sqlText } from '../../../contract/quoting.ts';
 import { type CreatedRole, AS_BEFORE } from '../../../contract/run/created-roles.ts';
-import type { StageOrder } from '../../../contract/stage-order.ts';
+import type { StageRequest } from '../../../contract/stage-request.ts';
 import { STAGED } from '../../runbooks/format/system/restore/load-target.ts';
 import { type Content, summarizeTables } from '../contents/content.ts';
-import { forPeople } from '../contents/count-tables.ts';
+import { toDisplayName } from '../contents/count-tables.ts';
 import { listSome } from '../contents/list-some.ts';
 import type { SqlDialect } from '../contents/sql-dialects.ts';
 import type { BackupContext } from '../core/context.ts';
@@ -27,7 +27,7 @@ interface Demands {
   content: Content;
   /** Empty to keep the owners from the backup. */
   owner: string;
-  rows?: StageOrder['backup']['rows'];
+  rows?: StageRequest['backup']['rows'];
 }
 
 /** The files are written to `context.scratchDir`. */
@@ -46,7 +46,7 @@ export async function prepareDatabase(
   const facts = {
     amount: tables.length > 0 ? summarizeTables(tables, units).amount : 'a dump with unknown row counts',
     form: owned.form,
-    databases: listSome((owned.databases ?? []).map(forPeople)),
+    databases: listSome((owned.databases ?? []).map(toDisplayName)),
   };
   if (dialect === undefined) {
     const lines = (owned.collections ?? []).filter((name) => !/\p{Cc}/u.test(name));

@@ -1,5 +1,5 @@
 /** Input for the standard commands in a plan. */
-import type { StageFact } from '../../../contract/stage-order.ts';
+import type { StageFact } from '../../../contract/stage-request.ts';
 
 export interface PreparedInput {
   facts: Partial<Record<StageFact, string>>;

@@ -10,13 +10,13 @@ import type { BackupContext } from '../core/context.ts';
 import type { RestoredFiles } from '../core/restored-files.ts';
 import { FILES } from '../contents/content.ts';
 import { moveTree } from '../contents/copy-tree.ts';
-import { forPeople } from '../contents/count-tables.ts';
+import { toDisplayName } from '../contents/count-tables.ts';
 import { FORMATS } from '../formats/formats.ts';
 import { chooseParts, contentOf, type InnerBackup, isWholePart, listParts } from './choose-parts.ts';
 import { matchesPath, tableAskedOf } from '../names/selection.ts';
 import { stageDatabase } from './stage-database.ts';
 import { type Level, partOf, plainName } from '../plan/opened-path.ts';
-import type { RestoreOrder, Staged, StagedContent } from './staged.ts';
+import type { BackupRestoreRequest, Staged, StagedContent } from './staged.ts';
 import { writePlainCopy } from './write-plain.ts';
 import type { BackupSpec } from '../core/spec.ts';
 import type { Verdict } from '../core/outcome.ts';
@@ -45,12 +45,12 @@ const judge = (node: BackupNode): Verdict => judgeNode(node, { isCheck: true });
 export function judgeStaging({ nodes }: Staging): LevelFinding[] {
   return nodes.map(({ part, node }) => {
     const { outcome, summary, evidence } = judge(node);
-    return { outcome, summary, evidence, part: forPeople(part) };
+    return { outcome, summary, evidence, part: toDisplayName(part) };
   });
 }
 
 interface Work extends Staging {
-  order: RestoreOrder;
+  order: BackupRestoreRequest;
   context: BackupContext;
   /**
    * The reader converts every error to a verdict. Errors that need user action are saved here and rethrown afterwards.
@@ -73,7 +73,7 @@ interface LevelInWork {
 export async function stageBackup(
   spec: BackupSpec,
   level: Level,
-  order: RestoreOrder,
+  order: BackupRestoreRequest,
   given: BackupContext,
 ): Promise<Staging> {
   const passwordSecret = spec.cipher?.secret ?? given.passwordSecret;

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import type { CountedTable } from '../../../contract/prove.ts';
 import type { Content } from '../contents/content.ts';
-import { forPeople } from '../contents/count-tables.ts';
+import { toDisplayName } from '../contents/count-tables.ts';
 import { listSome } from '../contents/list-some.ts';
 import type { BackupContext } from '../core/context.ts';
 import type { OpenCopy } from '../core/reading.ts';
@@ -12,12 +12,12 @@ import { type RestoredContent, type RestoredDatabase, RestoreFailed } from '../c
 import type { Format, OwnedDump } from '../formats/format.ts';
 import { isTable } from '../names/selection.ts';
 import { askNewestRow } from './newest-row.ts';
-import type { RestoreOrder, StagedDatabase } from './staged.ts';
+import type { BackupRestoreRequest, StagedDatabase } from './staged.ts';
 
 export interface DatabaseStaging {
   format: Format;
   copy: OpenCopy;
-  order: RestoreOrder;
+  order: BackupRestoreRequest;
   folder: string;
   context: BackupContext;
 }
@@ -122,14 +122,14 @@ async function countWanted(
   content: Content,
   restored: RestoredContent,
   asked: string | null,
-  { database, target }: RestoreOrder,
+  { database, target }: BackupRestoreRequest,
 ): Promise<Counted[]> {
   const databases = databasesOf(restored);
   const isNamed = restored.exported?.isNamed === true;
   const wanted = databases.filter(({ name }) => database === undefined || !isNamed || name === database);
   if (wanted.length === 0)
     throw new EngineError('not-found', `The database ${database ?? ''} was not found in the backup.`, {
-      hint: `Specify one of: ${listSome(databases.map(({ name }) => forPeople(name)))}.`,
+      hint: `Specify one of: ${listSome(databases.map(({ name }) => toDisplayName(name)))}.`,
     });
   const counted: Counted[] = [];
   for (const one of wanted) {
@@ -144,7 +144,7 @@ async function countWanted(
 
 function chooseDatabase(all: readonly Counted[]): Counted | undefined {
   if (all.length <= 1) return all[0];
-  const names = listSome(all.map(({ name }) => forPeople(name)));
+  const names = listSome(all.map(({ name }) => toDisplayName(name)));
   throw new EngineError('usage', `Several databases in the backup match: ${names}.`, {
     hint: 'Select one with --database NAME.',
   });

@@ -9,7 +9,7 @@ import type { WantedPaths } from '../judge/judge-demands.ts';
 import type { Level, RestoreTarget, Taken, TakenDatabase } from '../plan/opened-path.ts';
 import type { NewestRow } from './newest-row.ts';
 
-export interface RestoreOrder {
+export interface BackupRestoreRequest {
   /** Only a `restore` step can use the target `all-databases`. */
   target: RestoreTarget | { kind: 'all-databases'; content: Content };
   only: string | null;
@@ -24,12 +24,12 @@ export interface RestoreOrder {
  * Returns true if this content type can be restored to the target. For a folder target, only SQL databases support
  * partial export.
  */
-export function takes({ target }: Pick<RestoreOrder, 'target'>, content: Content): boolean {
+export function takes({ target }: Pick<BackupRestoreRequest, 'target'>, content: Content): boolean {
   if (target.kind === 'all-databases') return content === target.content;
   return content.dialect !== undefined && (target.kind === 'folder' || content.dialect === target.dialect);
 }
 
-export function programOfTarget(target: Exclude<RestoreOrder['target'], { kind: 'folder' }>): string {
+export function programOfTarget(target: Exclude<BackupRestoreRequest['target'], { kind: 'folder' }>): string {
   if (target.kind === 'all-databases' && target.content === MONGO_COLLECTIONS) return 'MongoDB';
   return (target.kind === 'all-databases' ? target.content : target).dialect?.client?.title ?? 'SQLite';
 }

@@ -6,7 +6,7 @@ import { posix } from 'node:path';
 import type { BackupEngine } from '../../../contract/check.ts';
 import type { NewKeyKind } from '../../../contract/escrow-sheets.ts';
 import type { BackupSource, RecognisedBackup } from '../../../contract/prove.ts';
-import { KEY_FILE, type StockRestore } from '../../escrow/sheet/sheet-content.ts';
+import { KEY_FILE, type RestoreInstructions } from '../../escrow/sheet/sheet-content.ts';
 import { ENGINES, repositoryOf } from '../formats/formats.ts';
 import { fetchCommands } from '../stock/fetch-commands.ts';
 import { throughLayer } from '../stock/layer-commands.ts';
@@ -52,14 +52,14 @@ export function describeStockRestore(
   source: BackupSource | null,
   backup: RecognisedBackup | null,
   kind: KeyKind,
-): StockRestore {
+): RestoreInstructions {
   const engine = backup?.engine ?? (source === null ? undefined : lockedRepositoryAt(source.at));
   const { advice, commands } =
     source !== null && engine !== undefined && repositoryOf(engine) !== null
-      ? ofRepository(backup?.source ?? source, engine)
+      ? repositoryInstructions(backup?.source ?? source, engine)
       : backup !== null && (backup.engine !== null || backup.layers.length > 0)
-        ? ofFiles(backup, kind)
-        : ofUnknown(source, kind);
+        ? fileInstructions(backup, kind)
+        : genericInstructions(source, kind);
   const programs = commands.flatMap((line) => [...line.matchAll(/(?:^|\| |&& )(\w+) /gu)].map(([, name = '']) => name));
   const isRemote = source !== null && /^\w+:\/\//u.test(source.at);
   const helpers =
@@ -77,7 +77,7 @@ function lockedRepositoryAt(at: string): BackupEngine | undefined {
   return ENGINES.find((engine) => (repositoryOf(engine)?.marksIn(at).length ?? 0) > 0);
 }
 
-type Way = Pick<StockRestore, 'advice' | 'commands'>;
+type Way = Pick<RestoreInstructions, 'advice' | 'commands'>;
 
 function wayTo(at: string, { endpoint, region, stanza }: BackupSource, level: Level, isPrivateKey = false): string[] {
   const key = isPrivateKey ? { key_file: KEY_FILE } : { passphrase_file: KEY_FILE };
@@ -85,7 +85,7 @@ function wayTo(at: string, { endpoint, region, stanza }: BackupSource, level: Le
   return printOpening({ at, source, hasPassphrase: true, way: [level] }, TARGET);
 }
 
-function ofRepository(source: BackupSource, engine: BackupEngine): Way {
+function repositoryInstructions(source: BackupSource, engine: BackupEngine): Way {
   const name = NEWEST_COPY[engine] ?? NEWEST;
   const commands = wayTo(source.at, source, {
     engine,
@@ -115,7 +115,7 @@ function ofRepository(source: BackupSource, engine: BackupEngine): Way {
   };
 }
 
-function ofFiles({ source, pattern, engine, layers, cipher, copies, needs }: RecognisedBackup, kind: KeyKind): Way {
+function fileInstructions({ source, pattern, engine, layers, cipher, copies, needs }: RecognisedBackup, kind: KeyKind): Way {
   const [newest] = copies;
   const isSeries = pattern.includes('*');
   const at = isSeries ? `${pattern.slice(0, pattern.lastIndexOf('/', pattern.indexOf('*')))}/${NEWEST}` : pattern;
@@ -141,7 +141,7 @@ function ofFiles({ source, pattern, engine, layers, cipher, copies, needs }: Rec
 
 const AGE_IDENTITY = KnownAnswer.parse({ kind: 'age', identity: 'identity' });
 
-function ofUnknown(source: BackupSource | null, kind: KeyKind): Way {
+function genericInstructions(source: BackupSource | null, kind: KeyKind): Way {
   if (kind === 'age')
     return { advice: 'Replace FILE with the latest backup:', commands: [`age --decrypt -i ${KEY_FILE} FILE > ${TARGET}`] };
   const restic = resticRestore({

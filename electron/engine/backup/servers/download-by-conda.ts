@@ -15,7 +15,7 @@ export const CONDA_FORGE = ['--override-channels', '--channel', 'conda-forge'];
 export interface Conda {
   name: string;
   /** Returns stdout. */
-  run(words: string[]): Promise<string>;
+  run(args: string[]): Promise<string>;
   /** Downloads packages by name or URL, and returns the directory that contains them. */
   download(packages: string[]): Promise<string>;
 }
@@ -32,9 +32,9 @@ export function findConda(work: string, context: FetchContext): Conda | null {
   const [program] = names.flatMap((name) => findProgramPath(name, env) ?? []);
   if (program === undefined) return null;
   const cache = join(work, 'packages');
-  const run: Conda['run'] = (words) =>
+  const run: Conda['run'] = (args) =>
     runSetupProgram(
-      [program, ...words],
+      [program, ...args],
       { cwd: work, env: { ...env, CONDA_PKGS_DIRS: cache }, signal: context.signal },
       'Check the network, or specify a conda-forge mirror or a folder with the packages: --from ADDRESS-or-FOLDER.',
     );

@@ -1,7 +1,7 @@
 /** Installs a directory atomically, so it is either complete or absent, even after a power failure. */
 import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { createPrivateFolder, renamePatiently, syncFolder, toDiskError } from '../../base/files/durable-file.ts';
+import { createPrivateFolder, renameWithRetry, syncFolder, toDiskError } from '../../base/files/durable-file.ts';
 import { createTemporaryFolder, removeAfter, removeLeftoverFolders } from '../../base/tool/temporary-folder.ts';
 
 /**
@@ -19,8 +19,8 @@ export async function putInPlace(folder: string, fill: (into: string, work: stri
       syncFolder(into);
       for (const entry of readdirSync(into, { recursive: true, withFileTypes: true }))
         if (entry.isDirectory()) syncFolder(join(entry.parentPath, entry.name));
-      if (existsSync(folder)) renamePatiently(folder, join(work, 'old'));
-      renamePatiently(into, folder);
+      if (existsSync(folder)) renameWithRetry(folder, join(work, 'old'));
+      renameWithRetry(into, folder);
       syncFolder(parent);
     });
   } catch (thrown) {

@@ -1,5 +1,5 @@
 /** Abstracts a local or remote backup location: lists the files at an address and reads their first bytes. */
-export interface PlacedFile {
+export interface ListedFile {
   /** Full path or URL, with forward slashes. */
   at: string;
   size: number;
@@ -14,11 +14,11 @@ export interface CheckScope {
   depth: number;
 }
 
-export interface Place {
+export interface BackupLocation {
   isLocal: boolean;
   /** True for an object store, which has keys instead of directories. */
   isStore?: boolean;
-  list(at: string, scope?: CheckScope): Promise<PlacedFile[]>;
+  list(at: string, scope?: CheckScope): Promise<ListedFile[]>;
   /** Returns the paths of a file's siblings. */
   neighbours(at: string): Promise<string[]>;
   /** Returns the dangling symlinks in a directory. Only implemented for file systems. */

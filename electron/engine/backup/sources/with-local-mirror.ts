@@ -19,7 +19,7 @@ import { SEGMENTS_SEARCHED } from '../contents/postgres-files/wal-archive.ts';
 import { segmentOf } from '../contents/postgres-files/wal-names.ts';
 import { withFreeSpace } from '../core/with-free-space.ts';
 import { backupFailed } from '../core/fault.ts';
-import { type BackupSpec, nothingProven } from '../core/spec.ts';
+import { type BackupSpec, emptyBackupFacts } from '../core/spec.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import { mapTexts } from '../core/map-texts.ts';
 import type { Verdict } from '../core/outcome.ts';
@@ -43,7 +43,7 @@ export async function withLocalMirror<T>(
   mirroring: Mirroring<T>,
 ): Promise<T | Verdict> {
   const address = readS3Address(spec.at);
-  return withS3<T>(spec, address, context, nothingProven(spec), (store) =>
+  return withS3<T>(spec, address, context, emptyBackupFacts(spec), (store) =>
     mirror(store, address.key, spec, context, mirroring),
   );
 }
@@ -58,13 +58,13 @@ async function mirror<T>(
   const place: BackupFacts = { path: spec.at, endpoint: store.endpoint, credentials: store.source };
   const objects = await listObjectsBelow(store, prefix, context);
   if (objects.length === 0)
-    return backupFailed('missing', `No backup was found at ${spec.at}.`, { ...place, ...nothingProven(spec) });
+    return backupFailed('missing', `No backup was found at ${spec.at}.`, { ...place, ...emptyBackupFacts(spec) });
   const found = await findArchived(store, objects, context.clock.now());
   if (found !== null)
     return backupFailed(
       'archived',
       describeArchived(`The backup at ${spec.at}`, found.archived, { bucket: store.bucket, key: found.key }),
-      { ...place, ...nothingProven(spec), level: 'seen', archive: found.archived.tier },
+      { ...place, ...emptyBackupFacts(spec), level: 'seen', archive: found.archived.tier },
     );
   const shallow = PROOF_LEVELS.indexOf(spec.level) <= PROOF_LEVELS.indexOf('listed');
   // `rpo` is measured from the last commit, which is in the latest WAL segment.

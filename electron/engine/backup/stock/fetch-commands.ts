@@ -1,8 +1,8 @@
 /** Standard commands for downloading a backup from another machine. */
 import { posix } from 'node:path';
-import type { StockCommand, StockPlaces } from './stock-command.ts';
+import type { StockCommand, StockCommandInputs } from './stock-command.ts';
 
-export function awsCommand({ endpoint, region }: StockPlaces['source']): string[] {
+export function awsCommand({ endpoint, region }: StockCommandInputs['source']): string[] {
   return [
     'aws',
     ...(endpoint === undefined ? [] : [`--endpoint-url=${endpoint}`]),
@@ -19,7 +19,7 @@ export const rcloneTarget = (address: string): string => address.replace(/^rclon
 export function fetchCommands(
   at: string,
   isFolder: boolean,
-  source: StockPlaces['source'],
+  source: StockCommandInputs['source'],
   prefix = '',
 ): { commands: StockCommand[]; file: string } {
   if (!/^\w+:\/\//u.test(at)) return { commands: [], file: at };

@@ -6,7 +6,7 @@ import { escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
 import { type LoadTarget, STAGED } from '../../runbooks/format/system/restore/load-target.ts';
 import { planLoad } from '../../runbooks/format/system/restore/plan-load.ts';
 import { fillTemplate } from '../../runbooks/format/template.ts';
-import { feed, type StockCommand, type StockInput, type StockPlaces } from './stock-command.ts';
+import { feed, type StockCommand, type StockInput, type StockCommandInputs } from './stock-command.ts';
 
 export type Values = Readonly<Record<string, string>>;
 
@@ -75,8 +75,8 @@ function createRole([role, options]: readonly [string, string]): string {
  * Returns the format members for dumps that are loaded by a database client. The commands load into the client's
  * default server.
  */
-export function loadedByClient(stockDump: (places: StockPlaces) => StockDump) {
-  const stockCommands = (places: StockPlaces): StockCommand[] => {
+export function loadedByClient(stockDump: (places: StockCommandInputs) => StockDump) {
+  const stockCommands = (places: StockCommandInputs): StockCommand[] => {
     const dump = stockDump(places);
     const mode = dump.isWholeServer === true ? 'all-databases' : 'create';
     const actions = planLoad(directTarget({ into: dump.into, mode, name: places.database }));

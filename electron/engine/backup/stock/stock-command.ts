@@ -19,7 +19,7 @@ export interface StockInput {
   stages: string[][];
 }
 
-export interface StockPlaces {
+export interface StockCommandInputs {
   input: StockInput;
   /** Backups that an incremental backup depends on, oldest first. */
   earlier: StockInput[];
@@ -48,7 +48,7 @@ export function writePlain(input: StockInput, file: string): StockProgram {
 
 /** Provides a plain file for programs that need to seek. */
 export function withPlainFile(
-  { input }: Pick<StockPlaces, 'input'>,
+  { input }: Pick<StockCommandInputs, 'input'>,
   use: (file: string) => StockCommand[],
 ): StockCommand[] {
   if (input.stages.length === 0) return use(input.file);

@@ -6,7 +6,7 @@ import { countOf } from '../../../contract/wording.ts';
 import { createTemporaryFolder, removeRestoredFolder } from '../../base/tool/temporary-folder.ts';
 import { queryFolder } from '../contents/folder-query.ts';
 import type { FilePass } from '../core/file-pass.ts';
-import { levelProven } from '../core/ladder.ts';
+import { levelVerified } from '../core/ladder.ts';
 import type { ReadTask } from '../core/reading.ts';
 import type { RestoredFiles } from '../core/restored-files.ts';
 import { hasRoom, withFreeSpace } from '../core/with-free-space.ts';
@@ -54,6 +54,6 @@ export async function withStreamedFiles<Result>(
 export async function useStreamed(task: ReadTask, files: RestoredFiles, by: string): Promise<void> {
   const count = countOf(files.list.length, 'file', 'files');
   task.reading.note({ streamed: true });
-  task.reading.set('restored', levelProven(by, `${count} fully read and counted, not extracted`));
+  task.reading.set('restored', levelVerified(by, `${count} fully read and counted, not extracted`));
   await task.use({ path: null, restored: { query: (question) => queryFolder(files, question), files } });
 }

@@ -17,7 +17,7 @@ import { mayBeMainCompressed, PassScans } from './pass-scans.ts';
 import { KeptHeads } from './kept-heads.ts';
 import { InconclusiveError } from '../core/outcome.ts';
 import type { ReadTask } from '../core/reading.ts';
-import { foreseePart } from '../names/part-names.ts';
+import { predictPart } from '../names/part-names.ts';
 import type { SampledFile } from '../core/file-sample.ts';
 
 /** Maximum number of files per category that the first pass writes speculatively. Any others need another pass. */
@@ -118,7 +118,7 @@ export class StreamedFiles implements RestoredFiles {
     this.#writer.remove(name);
     const scan = this.#scans.begin(name, entry);
     if (entry.type !== 'file') return null;
-    const foreseen = this.#wanted?.has(name) === true ? 'content' : foreseePart(name);
+    const foreseen = this.#wanted?.has(name) === true ? 'content' : predictPart(name);
     const head = this.#kept.offer(place, name, entry.size, foreseen !== null);
     const write = this.#writesAtOnce(name, entry, foreseen === 'content') ? this.#writer.begin([name], entry) : null;
     if (head === null && scan === null) return write;

@@ -3,7 +3,7 @@ import type { ProofNode } from '../../../contract/proof-tree.ts';
 import type { CountedTable } from '../../../contract/prove.ts';
 import type { RestoredFiles } from '../core/restored-files.ts';
 import { findLayouts, type FoundLayout } from '../applications/find-layouts.ts';
-import { findCutInDump, recogniseDatabase } from '../applications/recognise-database.ts';
+import { findDumpTruncation, recogniseDatabase } from '../applications/recognise-database.ts';
 import type { Content } from '../contents/content.ts';
 import { Inventory } from './inventory.ts';
 import { readDatabase } from './read-database.ts';
@@ -39,7 +39,7 @@ export class InventoryTaker {
     tables: readonly CountedTable[],
   ): Promise<FoundFault | null> {
     if (dialect === undefined) return null;
-    const cut = findCutInDump(tables, this.#copy);
+    const cut = findDumpTruncation(tables, this.#copy);
     if (cut !== null) return cut;
     if (this.#isAlone) {
       const known = recogniseDatabase(

@@ -7,7 +7,7 @@ import type { BackupContext } from '../core/context.ts';
 import type { Application } from '../applications/application.ts';
 import { APPLICATIONS } from '../applications/applications.ts';
 import { atAnyLevel, type Finding, type FoundLayout } from '../applications/find-layouts.ts';
-import { forPeople } from '../contents/count-tables.ts';
+import { toDisplayName } from '../contents/count-tables.ts';
 import { backupFailed } from '../core/fault.ts';
 import type { Inventory } from './inventory.ts';
 import { findMissingFiles, type JudgedRows } from './missing-files.ts';
@@ -65,7 +65,7 @@ function findingsOf(layouts: readonly FoundLayout[]): Finding[] {
 
 function located(finding: Finding, { root }: FoundLayout, all: readonly FoundLayout[]): Finding {
   if (all.length === 1 || finding.outcome === 'pass') return finding;
-  return { ...finding, text: `In ${forPeople(root) || './'}: ${finding.text}` };
+  return { ...finding, text: `In ${toDisplayName(root) || './'}: ${finding.text}` };
 }
 
 /** A backup that has already failed keeps its original reason. */

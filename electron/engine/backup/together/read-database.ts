@@ -3,7 +3,7 @@ import { parseJson } from '../../base/platform/attempt.ts';
 import type { FileRows } from '../applications/application.ts';
 import { comparable } from '../applications/find-layouts.ts';
 import { recogniseDatabase, type RecognisedDatabase } from '../applications/recognise-database.ts';
-import { forPeople, listColumns, type RestoredQuery } from '../contents/count-tables.ts';
+import { toDisplayName, listColumns, type RestoredQuery } from '../contents/count-tables.ts';
 import type { SqlDialect } from '../contents/sql-dialects.ts';
 import type { Inventory, NamedFiles } from './inventory.ts';
 import { QueryFailed } from '../core/restored.ts';
@@ -42,7 +42,7 @@ export async function readDatabase(
   const ask: Ask = (sql) => query(sql).then(parseRows, unlessQueryFailed);
   const tables = (await listColumns(dialect, query).catch(unlessQueryFailed)) ?? new Map<string, never[]>();
   if (tables.size === 0) return;
-  const known = recogniseDatabase([...tables.keys()].map(forPeople), copy);
+  const known = recogniseDatabase([...tables.keys()].map(toDisplayName), copy);
   into.databases.push({ at: '', application: known?.application ?? null });
   const named: NamedFiles[] = [];
   if (known !== null)
@@ -126,8 +126,8 @@ function chooseColumns(tables: Awaited<ReturnType<typeof listColumns>>, dialect:
       return columns
         .filter(({ type }) => TEXT.test(type))
         .map(({ name }) => ({
-          table: forPeople(table),
-          label: forPeople(`${table}.${name}`),
+          table: toDisplayName(table),
+          label: toDisplayName(`${table}.${name}`),
           from: dialect.quote(table),
           quoted: dialect.quote(name),
           where,

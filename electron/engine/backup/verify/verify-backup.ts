@@ -6,8 +6,8 @@ import type { Comparison } from '../../../contract/comparison.ts';
 import { isProven } from '../../../contract/nightly.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import type { CountedCopy, Counts } from '../comparison/counts.ts';
-import { holdAgainstBefore, identifyBackup, nameOfCopy } from '../comparison/hold-against-before.ts';
-import { KeptCounts } from '../comparison/kept-counts.ts';
+import { compareWithBaseline, identifyBackup, nameOfCopy } from '../comparison/compare-with-baseline.ts';
+import { CountsStore } from '../comparison/kept-counts.ts';
 import { Tally } from '../comparison/tally.ts';
 import type { BackupContext } from '../core/context.ts';
 import { isRestoredLevel } from '../core/ladder.ts';
@@ -42,7 +42,7 @@ export async function verifyBackup(
   request: VerifyRequest = {},
 ): Promise<BackupResult> {
   const { pattern, against, isCheck, onCounted } = request;
-  const kept = new KeptCounts(context.dataDir);
+  const kept = new CountsStore(context.dataDir);
   // If the data folder is read-only, the backup is tested without a comparison.
   const key = isRestoredLevel(spec.level) ? attempt(() => kept.key()) : null;
   const tally = key === null ? undefined : new Tally(key);
@@ -63,7 +63,7 @@ export async function verifyBackup(
   if (isComplete) onCounted?.(copy);
   const at = pattern ?? (spec.at.includes('://') ? spec.at : context.resolve(spec.at));
   const series = identifyBackup(at, spec.stanza, evidence);
-  const comparison = holdAgainstBefore(kept, series, copy, {
+  const comparison = compareWithBaseline(kept, series, copy, {
     stamp: evidence.made_at,
     against: isComplete ? against : 'nothing',
   });

@@ -1,6 +1,6 @@
 /** Runs a check on a backup whose format is detected from its content, as `prove` does. */
 import { isProven } from '../../../contract/nightly.ts';
-import { findingOf } from '../core/finding-of.ts';
+import { verdictFromError } from '../core/finding-of.ts';
 import type { BackupContext } from '../core/context.ts';
 import { withStoredCredentials } from '../sources/s3/stored-credentials.ts';
 import { buildSpec } from '../recognise/build-spec.ts';
@@ -14,7 +14,7 @@ type Prove = (spec: BackupSpec, context: BackupContext, request: VerifyRequest) 
 export async function proveNamedBackup(named: NamedBackup, given: BackupContext, prove: Prove): Promise<Verdict> {
   const context = { ...given, passwordSecret: named.cipher?.secret, hidesData: named.assert === undefined };
   const proveAt = (source: NamedBackup): Promise<Verdict> =>
-    proveSource(source, context, prove).catch((thrown: unknown) => findingOf(thrown, context.signal));
+    proveSource(source, context, prove).catch((thrown: unknown) => verdictFromError(thrown, context.signal));
   const [source, other] = sourcesOf(named);
   const first = source === undefined ? NO_SOURCE : await proveAt(source);
   if (other === undefined || !gaveNoCopy(first)) return first;

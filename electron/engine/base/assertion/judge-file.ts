@@ -15,7 +15,7 @@ import { fails, holds, type TestVerdict } from './verdict.ts';
  */
 export async function judgeFileAssertion(assertion: FileAssertion, folder: string, now: number): Promise<TestVerdict> {
   const path = resolve(folder, assertion.file);
-  const found = await look(path);
+  const found = await tryStat(path);
   if (typeof found === 'string') return fails(found);
   if (found === null) return assertion.exists === false ? holds('no such file') : fails('no such file');
   if (assertion.exists === false) return fails(`an existing path, ${found.size} bytes`);
@@ -41,7 +41,7 @@ async function judgeDigest(path: string, expected: string): Promise<TestVerdict>
 }
 
 /** Returns null if the path does not exist, or an error message if that cannot be determined. */
-async function look(path: string): Promise<Stats | string | null> {
+async function tryStat(path: string): Promise<Stats | string | null> {
   try {
     return await stat(path);
   } catch (error) {

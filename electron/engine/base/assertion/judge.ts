@@ -78,7 +78,7 @@ async function verdictOn(assertion: Assertion, context: AssertionContext): Promi
 
 async function judgeRun(assertion: RunAssertion, context: AssertionContext): Promise<TestVerdict> {
   const outcome = await context.run(assertion.run);
-  if (!outcome.ok) return fails(`${outcome.reason ?? 'command failed'}${lastWords(outcome)}`);
+  if (!outcome.ok) return fails(`${outcome.reason ?? 'command failed'}${outputTail(outcome)}`);
   const own = { ...context, stdout: outcome.stdout, stderr: outcome.stderr };
   let last = holds(`${formatCommand(assertion.run.slice(0, 1))} exited with code 0`);
   for (const item of assertion.expect === undefined ? [] : [assertion.expect].flat()) {
@@ -88,7 +88,7 @@ async function judgeRun(assertion: RunAssertion, context: AssertionContext): Pro
   return last;
 }
 
-function lastWords(outcome: ToolOutcome): string {
+function outputTail(outcome: ToolOutcome): string {
   const line = outcome.stderr.text.trimEnd().split('\n').at(-1)?.trim() ?? '';
   return line === '' ? '' : `: ${line}`;
 }

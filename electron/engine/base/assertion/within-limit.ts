@@ -9,7 +9,7 @@ const LIMIT_MS = 1_000;
  * The work is called from a vm script, because V8 can interrupt anything a script calls, even a running regular
  * expression.
  */
-const place: { work: () => void } = { work: () => undefined };
+const contextObject: { work: () => void } = { work: () => undefined };
 let prepared: { script: Script; sandbox: Context } | undefined;
 
 export type TimeLimitedResult<T> = { done: true; value: T } | { done: false };
@@ -17,9 +17,9 @@ export type TimeLimitedResult<T> = { done: true; value: T } | { done: false };
 /** Runs `work` until it completes or times out. Exceptions from `work` propagate. */
 export function runWithTimeLimit<T>(work: () => T, limitMs = LIMIT_MS): TimeLimitedResult<T> {
   let result: TimeLimitedResult<T> = { done: false };
-  prepared ??= { script: new Script('work()'), sandbox: createContext(place) };
-  const before = place.work;
-  place.work = () => {
+  prepared ??= { script: new Script('work()'), sandbox: createContext(contextObject) };
+  const before = contextObject.work;
+  contextObject.work = () => {
     result = { done: true, value: work() };
   };
   try {
@@ -29,7 +29,7 @@ export function runWithTimeLimit<T>(work: () => T, limitMs = LIMIT_MS): TimeLimi
     if (isTimeout(error)) return { done: false };
     throw error;
   } finally {
-    place.work = before;
+    contextObject.work = before;
   }
 }
 

@@ -50,7 +50,7 @@ export function describeCharacter(bad: BadCharacter): string {
 }
 
 /** Describes the first non-ASCII character, or returns null. A homoglyph of `a` would produce a different ID. */
-export function describeForeignLetter(text: string): string | null {
+export function describeNonAscii(text: string): string | null {
   const match = /[^\0-\x7f]/u.exec(text);
   return match === null
     ? null

@@ -17,14 +17,14 @@ const DAY = String.raw`(?<day>0[1-9]|[12]\d|3[01])`;
 const TIME = String.raw`(?:(?:[T_. -]|at)*(?<hour>[01]\d|2[0-3])(?<gap>[-_:.h]?)(?<minute>[0-5]\d)(?:\k<gap>(?<second>[0-5]\d))?(?:[.,]\d{3,9})?(?<zone>Z|[+-][01]\d:?[0-5]\d)?(?!\d))?`;
 /** A day above 12, which cannot be mistaken for a month. */
 const LATE_DAY = String.raw`(?<day>1[3-9]|2\d|3[01])`;
-const spelled = (first: string, mark: string, second: string, third: string): RegExp =>
+const datePattern = (first: string, mark: string, second: string, third: string): RegExp =>
   new RegExp(String.raw`(?<!\d)${first}(?<mark>${mark})${second}\k<mark>${third}(?:${TIME}|(?!\d))(?!\d)`, 'giu');
 /** 05-04-2026 is deliberately not matched, because it could be 5 April or 4 May. */
-const SPELLINGS = [
-  spelled(YEAR, '[-_.]?', MONTH, DAY),
-  spelled(DAY, String.raw`\.`, MONTH, YEAR),
-  spelled(LATE_DAY, '[-_]', MONTH, YEAR),
-  spelled(MONTH, '[-_]', LATE_DAY, YEAR),
+const DATE_PATTERNS = [
+  datePattern(YEAR, '[-_.]?', MONTH, DAY),
+  datePattern(DAY, String.raw`\.`, MONTH, YEAR),
+  datePattern(LATE_DAY, '[-_]', MONTH, YEAR),
+  datePattern(MONTH, '[-_]', LATE_DAY, YEAR),
 ];
 /** Unix time in seconds (2001 to 2033), which GitLab uses as a file name prefix. */
 const SECONDS = /(?<!\d)(1\d{9})(?!\d)/u;
@@ -35,7 +35,7 @@ export function parseTimeInName(name: string): TimeInName | null {
   if (seconds !== undefined) return { from: Number(seconds) * 1000, until: Number(seconds) * 1000, local: false };
   let latest: TimeInName | null = null;
   // Avoid matchAll, which would clone each regular expression for each of 10,000 names.
-  for (const spelling of SPELLINGS)
+  for (const spelling of DATE_PATTERNS)
     for (let match = spelling.exec(name); match !== null; match = spelling.exec(name)) {
       const time = timeOf(match.groups ?? {});
       if (time !== null && (latest === null || time.from > latest.from)) latest = time;

@@ -112,7 +112,7 @@ function decodeUtf16(bytes: Uint8Array, encoding: 'UTF-16LE' | 'UTF-16BE'): Deco
 
 /** Guesses the encoding for the error message from whether non-ASCII bytes appear singly or in runs. */
 function refuseEncoding(bytes: Uint8Array): DecodedText {
-  const at = firstForeignByte(bytes);
+  const at = firstInvalidByte(bytes);
   if (at >= bytes.length - 3 && isUtf8(bytes.subarray(0, at)) && isCutOff(bytes.subarray(at)))
     return refuseAt(
       bytes,
@@ -139,7 +139,7 @@ function refuseAt(bytes: Uint8Array, offset: number, message: string, fix: strin
 /**
  * Returns the offset of the first invalid UTF-8 byte, by finding the first invalid line and skipping its valid prefix.
  */
-function firstForeignByte(bytes: Uint8Array): number {
+function firstInvalidByte(bytes: Uint8Array): number {
   let start = 0;
   for (let end = bytes.indexOf(0x0a); end >= 0 && isUtf8(bytes.subarray(start, end)); end = bytes.indexOf(0x0a, start))
     start = end + 1;

@@ -8,7 +8,7 @@ import { errorCode } from '../platform/attempt.ts';
 
 const ErrorWithCode = z.object({ code: z.string(), message: z.string() });
 
-const WORDS_FOR: Readonly<Record<string, [message: string, hint: string]>> = {
+const DISK_ERRORS: Readonly<Record<string, [message: string, hint: string]>> = {
   ENOSPC: ['The disk is full.', 'Free up disk space and try again. No recorded work was lost.'],
   EDQUOT: ['The disk quota is exceeded.', 'Free up disk space and try again. No recorded work was lost.'],
   EROFS: ['The disk is read-only.', 'Check the disk. It may have been remounted read-only after an error.'],
@@ -37,7 +37,7 @@ export function toDiskError(thrown: unknown, doing: string): unknown {
   const parsed = ErrorWithCode.safeParse(thrown);
   if (thrown instanceof EngineError || !parsed.success) return thrown;
   const { code, message } = parsed.data;
-  const known = WORDS_FOR[SQLITE_CODE.find(([pattern]) => pattern.test(code))?.[1] ?? code];
+  const known = DISK_ERRORS[SQLITE_CODE.find(([pattern]) => pattern.test(code))?.[1] ?? code];
   if (known === undefined && !/^(?:E[A-Z]+|SQLITE_(?:CORRUPT|NOTADB|BUSY|PROTOCOL|NOLFS)[A-Z_]*)$/u.test(code))
     return thrown;
   // Node also reports ENOENT when a recursive mkdir fails on a faulty disk.
@@ -77,7 +77,7 @@ export function syncFile(path: string): void {
 const RENAME_PAUSES_MS = [10, 20, 50, 100, 200, 400, 800];
 
 /** Retries briefly on Windows, where a rename fails while a reader or virus scanner has the file open. */
-export function renamePatiently(from: string, to: string, platform: NodeJS.Platform = process.platform): void {
+export function renameWithRetry(from: string, to: string, platform: NodeJS.Platform = process.platform): void {
   for (const pause of platform === 'win32' ? RENAME_PAUSES_MS : []) {
     try {
       return renameSync(from, to);
@@ -114,7 +114,7 @@ export function writeFileDurably(path: string, bytes: Uint8Array | string, mode 
       writeAll(handle, typeof bytes === 'string' ? Buffer.from(bytes) : bytes);
       fsyncSync(handle);
     });
-    renamePatiently(temporary, path);
+    renameWithRetry(temporary, path);
   } catch (thrown) {
     rmSync(temporary, { force: true });
     throw thrown;

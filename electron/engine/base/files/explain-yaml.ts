@@ -31,8 +31,8 @@ function isUnclosed({ code, message }: YAMLError): boolean {
 }
 
 function explain(error: YAMLError, document: Document, text: string): Omit<Explanation, 'at'> & { at?: number } {
-  const place = placeOf(text, error.pos[0]);
-  const quoteIt = `Quote the entire value: ${quotedPlace(place)}`;
+  const place = errorContextAt(text, error.pos[0]);
+  const quoteIt = `Quote the entire value: ${quotedField(place)}`;
   switch (error.code) {
     case 'DUPLICATE_KEY':
       return {
@@ -69,7 +69,7 @@ function explain(error: YAMLError, document: Document, text: string): Omit<Expla
       return {
         rule: 'yaml',
         message: 'Invalid escape sequence: a backslash is an escape character inside double quotes.',
-        fix: `Use single quotes: ${quotedPlace(place)}`,
+        fix: `Use single quotes: ${quotedField(place)}`,
       };
     case 'BLOCK_IN_FLOW':
       return {
@@ -88,7 +88,7 @@ function explainStructure(
   error: YAMLError,
   document: Document,
   text: string,
-  place: Place,
+  place: ErrorContext,
 ): Omit<Explanation, 'at'> & { at?: number } {
   const { message } = error;
   if (message.startsWith('Missing closing'))
@@ -107,9 +107,9 @@ function explainStructure(
   if (message.startsWith('Implicit map keys')) return explainBareLine(text, error.pos[0]);
   if (/same column|without - indicator/u.test(message) || place.isLineStart) return misplaced();
   if (message.includes('on same line with key'))
-    return cannotBegin(place.value, `Quote the entire value: ${quotedPlace(place)}`);
+    return cannotBegin(place.value, `Quote the entire value: ${quotedField(place)}`);
   if (/^(?:\*|\{\{)/u.test(place.value))
-    return cannotBegin(place.value, `Quote the entire value: ${quotedPlace(place)}`);
+    return cannotBegin(place.value, `Quote the entire value: ${quotedField(place)}`);
   if (/^(?:run|stop)$/u.test(place.name) && place.isItem && /\s/u.test(place.value))
     return {
       rule: 'yaml',
@@ -122,7 +122,7 @@ function explainStructure(
     return {
       rule: 'yaml',
       message: 'Unexpected text follows the closing quote.',
-      fix: `Quote the entire value: ${quotedPlace(place)}`,
+      fix: `Quote the entire value: ${quotedField(place)}`,
     };
   return {
     rule: 'yaml',
@@ -171,7 +171,7 @@ function explainBareLine(text: string, offset: number): Omit<Explanation, 'at'> 
   };
 }
 
-interface Place {
+interface ErrorContext {
   /** Name of the field on this line. */
   name: string;
   /** The entire value at this position, or the current item inside a list or braces. */
@@ -184,7 +184,7 @@ interface Place {
 /** Matches item separators. Templates and quoted strings are matched as single tokens, so they can be skipped. */
 const SEPARATORS = /\{\{[^{}]*\}\}|"(?:[^"\\]|\\.)*"|'(?:[^']|'')*'|[[\]{},]|:\s/gu;
 
-function placeOf(text: string, offset: number): Place {
+function errorContextAt(text: string, offset: number): ErrorContext {
   const line = lineAt(text, offset);
   const column = offset - (text.lastIndexOf('\n', offset - 1) + 1);
   const [before = '', , name = ''] = /^(\s*(?:- +)*)(?:([\w-]+):\s+)?/u.exec(line) ?? [];
@@ -221,7 +221,7 @@ export function quoted(text: string): string {
 }
 
 /** Returns the field with its value in single quotes, ready to copy. Any existing quotes are replaced. */
-function quotedPlace({ name, value, isItem }: Place): string {
+function quotedField({ name, value, isItem }: ErrorContext): string {
   return `${isItem || name === '' ? '' : `${name}: `}${quoted(withoutQuotes(value))}`;
 }
 

@@ -25,7 +25,7 @@ export function findFieldMistake(
   const around = valueAt(block.data, path.slice(0, -1));
   if (!isRecord(around)) return null;
   const isWord = around[key] === null && block.sourceOf(path) === null; // The key has no colon.
-  if (isWord) return slipOfWord(key, around);
+  if (isWord) return explainBareKey(key, around);
   const keys = Object.keys(around);
   const above = keys[keys.indexOf(key) - 1];
   if (above === undefined || around[above] !== null || !isKnown([...path.slice(0, -1), above, key])) return null;
@@ -36,7 +36,7 @@ export function findFieldMistake(
 }
 
 /** Inside braces, a comma ends the value and the rest is parsed as the next field. */
-function slipOfWord(key: string, around: Readonly<Record<string, unknown>>): FieldMistake | null {
+function explainBareKey(key: string, around: Readonly<Record<string, unknown>>): FieldMistake | null {
   const [, name, rest = ''] = /^([\w-]+):(\S.*)$/u.exec(key) ?? [];
   if (name !== undefined)
     return { message: `A space is missing after "${name}:".`, fix: `Use: ${name}: ${rest}` };

@@ -19,7 +19,7 @@ export function normalizePassphrase(bytes: Uint8Array, what: string): Buffer {
     throw new EngineError('refused', `${what} cannot be typed at a prompt in its saved form. ${decoded.fault.message}`, {
       hint: decoded.fault.fix,
     });
-  const text = endless(decoded.text).toString('utf8').trimEnd(); // Trailing whitespace is invisible.
+  const text = stripTrailingNewlines(decoded.text).toString('utf8').trimEnd(); // Trailing whitespace is invisible.
   const why = text.includes('\n')
     ? 'it has multiple lines'
     : findBadCharacter(text, ['control']) === null
@@ -36,9 +36,9 @@ export function normalizePassphrase(bytes: Uint8Array, what: string): Buffer {
  * comes before the raw bytes, which other programs and earlier Blackstart versions use.
  * @param form the Unicode normalisation form that the encrypting program applies, or null if it applies none
  */
-export function passphraseSpellings(bytes: Uint8Array, form: 'NFC' | 'NFKC' | null): Buffer[] {
+export function passphraseVariants(bytes: Uint8Array, form: 'NFC' | 'NFKC' | null): Buffer[] {
   const decoded = decodeText(bytes);
-  const typed = decoded.ok ? endless(decoded.text) : fromOldWindows(bytes);
+  const typed = decoded.ok ? stripTrailingNewlines(decoded.text) : fromOldWindows(bytes);
   const forms = typed === null || form !== null ? [] : [normal(typed, 'NFC'), normal(typed, 'NFD')];
   const all = [
     ...(typed === null ? [] : [typed]),
@@ -110,10 +110,10 @@ const SCRIPTS = [
 function fromOldWindows(bytes: Uint8Array): Buffer | null {
   return bytes.some((byte) => byte < 0x20 && byte !== 0x0a && byte !== 0x0d && byte !== 0x09)
     ? null
-    : endless(new TextDecoder('windows-1252').decode(bytes).replace(/\r\n/gu, '\n'));
+    : stripTrailingNewlines(new TextDecoder('windows-1252').decode(bytes).replace(/\r\n/gu, '\n'));
 }
 
-function endless(text: string): Buffer {
+function stripTrailingNewlines(text: string): Buffer {
   return Buffer.from(text.replace(/(?:\n[ \t]*)+$/u, ''), 'utf8');
 }
 

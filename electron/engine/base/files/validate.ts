@@ -2,7 +2,7 @@
 import { type LintFinding, BLOCKS } from '../../../contract/runbook.ts';
 import { FrontMatter } from '../../../contract/front-matter.ts';
 import { z } from 'zod';
-import { describeForeignLetter } from './characters.ts';
+import { describeNonAscii } from './characters.ts';
 import { isRecord, valueAt } from './plain-data.ts';
 import { suggestCorrection, exampleForField, siblingFields } from './example-value.ts';
 import { findFieldMistake } from './field-mistakes.ts';
@@ -23,18 +23,18 @@ export function validateBlock<S extends z.ZodType>(
   const result = schema.safeParse(block.data);
   if (result.success) return { ok: true, value: result.data };
   const issues = result.error.issues.flatMap((issue) => flatten(issue, []));
-  const judged: Judged = {
+  const judged: BlockWithSchema = {
     ...block,
     example: (path) => exampleForField(schema, path, block.data),
     correction: (path) => suggestCorrection(schema, path, block.data),
     siblings: (path) => siblingFields(schema, path, block.data),
     names: () => [...(OF_RUNBOOK.has(schema) ? runbookNames() : namesIn(schema))],
   };
-  return { ok: false, findings: withoutEchoes(issues).flatMap((issue) => findingsOf(issue, judged)) };
+  return { ok: false, findings: dropRedundantIssues(issues).flatMap((issue) => findingsOf(issue, judged)) };
 }
 
 /** A parsed block with schema lookups for building error messages. */
-interface Judged extends ParsedBlock {
+interface BlockWithSchema extends ParsedBlock {
   example(path: FieldPath): string | null;
   /** Returns the corrected field, or null if the intent is unclear. */
   correction(path: FieldPath): string | null;
@@ -47,7 +47,7 @@ interface Judged extends ParsedBlock {
 const OF_RUNBOOK: ReadonlySet<z.ZodType> = new Set<z.ZodType>([FrontMatter, ...Object.values(BLOCKS)]);
 
 /** Builds the fix for an invalid value from a correction or an example. */
-function writeLike(path: FieldPath, block: Judged): string {
+function writeLike(path: FieldPath, block: BlockWithSchema): string {
   const example = block.correction(path) ?? block.example(path);
   return example === null ? 'Correct the value.' : `Example: ${example}`;
 }
@@ -56,7 +56,7 @@ function writeLike(path: FieldPath, block: Judged): string {
  * Drops issues that another issue at the same path explains better, such as a field that is missing because it is
  * misspelt, or the safe-integer limit.
  */
-function withoutEchoes(issues: readonly Issue[]): Issue[] {
+function dropRedundantIssues(issues: readonly Issue[]): Issue[] {
   const fieldsWith = (codes: readonly Issue['code'][]): Set<string> =>
     new Set(
       issues.filter((issue) => codes.includes(issue.code) && !isWidest(issue)).map((issue) => issue.path.join('.')),
@@ -101,7 +101,7 @@ function pathOf(issue: Issue): (string | number)[] {
   return issue.path.map((part) => (typeof part === 'number' ? part : String(part)));
 }
 
-function findingsOf(issue: Issue, block: Judged): LintFinding[] {
+function findingsOf(issue: Issue, block: BlockWithSchema): LintFinding[] {
   const path = pathOf(issue);
   const name = path.length === 0 ? 'The YAML' : path.join('.');
   switch (issue.code) {
@@ -124,11 +124,11 @@ function findingsOf(issue: Issue, block: Judged): LintFinding[] {
 }
 
 /** @param wanted sibling fields that are missing */
-function unknownField(path: FieldPath, block: Judged, wanted: readonly string[] = []): LintFinding {
+function unknownField(path: FieldPath, block: BlockWithSchema, wanted: readonly string[] = []): LintFinding {
   const key = String(path.at(-1));
   const slip = findFieldMistake(path, block, (inner) => block.example(inner) !== null);
   if (slip !== null) return errorAt(block.locate(path, 'key'), 'unknown-field', slip.message, slip.fix);
-  const foreign = describeForeignLetter(key);
+  const foreign = describeNonAscii(key);
   const siblings = block.siblings(path);
   const meant = suggestWord(key, wanted) ?? suggestWord(key, siblings) ?? suggestWord(key, block.names());
   const fix =
@@ -148,7 +148,7 @@ function unknownField(path: FieldPath, block: Judged, wanted: readonly string[] 
 }
 
 /** Also handles a field that is present but misspelt. */
-function missing(path: FieldPath, name: string, block: Judged): LintFinding {
+function missing(path: FieldPath, name: string, block: BlockWithSchema): LintFinding {
   const around = path.slice(0, -1);
   const parent = valueAt(block.data, around);
   const known = new Set(block.siblings(path));
@@ -163,7 +163,7 @@ function missing(path: FieldPath, name: string, block: Judged): LintFinding {
   );
 }
 
-function wrongValue(path: FieldPath, name: string, values: readonly unknown[], block: Judged): LintFinding {
+function wrongValue(path: FieldPath, name: string, values: readonly unknown[], block: BlockWithSchema): LintFinding {
   const value = valueAt(block.data, path);
   return value === undefined
     ? missing(path, name, block)
@@ -179,7 +179,7 @@ function limitWords(issue: Extract<Issue, { code: 'too_big' | 'too_small' }>): s
   return `must be at ${word} ${limit}`;
 }
 
-function wrongType(path: FieldPath, name: string, expected: string, block: Judged): LintFinding {
+function wrongType(path: FieldPath, name: string, expected: string, block: BlockWithSchema): LintFinding {
   const value = valueAt(block.data, path);
   if (value === undefined) return missing(path, name, block);
   if (value === null && path.length > 0 && (block.sourceOf(path) ?? '') === '') return withoutValue(path, name, block);
@@ -208,7 +208,7 @@ function wrongType(path: FieldPath, name: string, expected: string, block: Judge
 }
 
 /** Reports an empty field. Its content may follow on lines that are not indented. */
-function withoutValue(path: FieldPath, name: string, block: Judged): LintFinding {
+function withoutValue(path: FieldPath, name: string, block: BlockWithSchema): LintFinding {
   const around = path.slice(0, -1);
   const parent = valueAt(block.data, around);
   const keys = isRecord(parent) ? Object.keys(parent) : [];
@@ -225,7 +225,7 @@ function withoutValue(path: FieldPath, name: string, block: Judged): LintFinding
 }
 
 /** Reports an unquoted string that YAML parses as another type. */
-function unquotedText(path: FieldPath, name: string, value: unknown, block: Judged): LintFinding | null {
+function unquotedText(path: FieldPath, name: string, value: unknown, block: BlockWithSchema): LintFinding | null {
   if (value === null || typeof value !== 'object') {
     const source = block.sourceOf(path) ?? JSON.stringify(value);
     return errorAt(
@@ -278,7 +278,7 @@ function wrongAlternative(
   path: FieldPath,
   name: string,
   issue: z.core.$ZodIssueInvalidUnion,
-  block: Judged,
+  block: BlockWithSchema,
 ): LintFinding {
   const value = valueAt(block.data, path);
   if (issue.discriminator !== undefined) {
@@ -297,21 +297,21 @@ function wrongAlternative(
   return errorAt(block.locate(path), 'wrong-form', `${name} has an invalid format.`, writeLike(path, block));
 }
 
-function wrongKey(path: FieldPath, issue: z.core.$ZodIssueInvalidKey, block: Judged): LintFinding {
+function wrongKey(path: FieldPath, issue: z.core.$ZodIssueInvalidKey, block: BlockWithSchema): LintFinding {
   const key = String(path.at(-1));
   const [why] = issue.issues;
   const meant = why?.code === 'invalid_format' ? suggestKey(why.pattern, key) : null;
   return errorAt(
     block.locate(path, 'key'),
     'wrong-form',
-    `${key}: ${describeForeignLetter(key) ?? why?.message ?? 'invalid name'}.`,
+    `${key}: ${describeNonAscii(key) ?? why?.message ?? 'invalid name'}.`,
     meant === null ? 'Choose another name.' : `Use: ${meant}:`,
   );
 }
 
-function wrongForm(path: FieldPath, name: string, issue: Issue, block: Judged): LintFinding {
+function wrongForm(path: FieldPath, name: string, issue: Issue, block: BlockWithSchema): LintFinding {
   const value = valueAt(block.data, path);
-  const foreign = issue.code === 'invalid_format' && typeof value === 'string' ? describeForeignLetter(value) : null;
+  const foreign = issue.code === 'invalid_format' && typeof value === 'string' ? describeNonAscii(value) : null;
   const template = typeof value === 'string' && value.includes('{{');
   const fix = template
     ? 'Use a literal value. Templates are not supported in this field.'

@@ -5,7 +5,7 @@
  */
 import { randomBytes, scrypt, createCipheriv, createDecipheriv } from 'node:crypto';
 import { z } from 'zod';
-import { passphraseSpellings } from '../files/typed-secret.ts';
+import { passphraseVariants } from '../files/typed-secret.ts';
 
 const CIPHER = 'aes-256-gcm';
 const COST = { N: 2 ** 17, r: 8, p: 1, maxmem: 256 * 1024 * 1024 };
@@ -23,7 +23,7 @@ type Sealed = Pick<SealedKey, 'nonce' | 'sealed'>;
 /** @param owner authenticated as associated data, so one encrypted key cannot be swapped for another */
 export async function sealWithPassphrase(seed: Uint8Array, passphrase: Uint8Array, owner: string): Promise<SealedKey> {
   const salt = randomBytes(16);
-  const [typed = Buffer.alloc(0)] = passphraseSpellings(passphrase, 'NFKC');
+  const [typed = Buffer.alloc(0)] = passphraseVariants(passphrase, 'NFKC');
   const key = await scryptKey(typed, salt);
   typed.fill(0);
   try {
@@ -39,7 +39,7 @@ export async function openWithPassphrase(
   passphrase: Uint8Array,
   owner: string,
 ): Promise<Buffer | null> {
-  const spellings = passphraseSpellings(passphrase, 'NFKC');
+  const spellings = passphraseVariants(passphrase, 'NFKC');
   try {
     for (const spelling of spellings) {
       const derived = await scryptKey(spelling, Buffer.from(key.salt, 'base64url'));

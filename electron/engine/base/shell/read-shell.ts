@@ -55,30 +55,30 @@ function withRedirections(pipe: readonly SyntaxNode[], outer: Surroundings): Sur
   const around = { ...outer };
   const [first] = pipe;
   if (pipe.length > 1 && first?.type === 'Command' && /^(?:echo|printf)$/u.test(first.name?.value ?? ''))
-    around.input = first.args.map((word) => spell(word, outer.expand)).join('\n');
+    around.input = first.args.map((word) => expandWord(word, outer.expand)).join('\n');
   for (const one of pipe.flatMap((node): readonly Redirection[] => ('redirects' in node ? node.redirects : []))) {
     if (one.type === 'HereDoc') around.input = one.body.text;
     else if (one.target === undefined) continue;
-    else if (one.type === 'HereString') around.input = spell(one.target, outer.expand);
+    else if (one.type === 'HereString') around.input = expandWord(one.target, outer.expand);
     else if (
       /^&?>[>|]?$/u.test(one.operator) &&
       (one.descriptor?.type !== 'FileDescriptor' || one.descriptor.value === 1)
     )
-      around.output = spell(one.target, outer.expand);
+      around.output = expandWord(one.target, outer.expand);
   }
   return around;
 }
 
 function wordsOf({ prefix, name, args }: Command, expand: Expand): string[] {
   const assignments = prefix.filter((one) => one.type === 'Assignment');
-  return [...assignments, ...(name === undefined ? [] : [name]), ...args].map((word) => spell(word, expand));
+  return [...assignments, ...(name === undefined ? [] : [name]), ...args].map((word) => expandWord(word, expand));
 }
 
-function spell(node: Command['args'][number] | Word | WordPart, expand: Expand): string {
+function expandWord(node: Command['args'][number] | Word | WordPart, expand: Expand): string {
   if (node.type === 'Assignment')
-    return node.value.type === 'Word' ? `${node.name}=${spell(node.value, expand)}` : `${node.name}=`;
-  if (node.type === 'Word') return node.parts?.map((part) => spell(part, expand)).join('') ?? node.value;
-  if (node.type === 'DoubleQuoted') return node.parts.map((part) => spell(part, expand)).join('');
+    return node.value.type === 'Word' ? `${node.name}=${expandWord(node.value, expand)}` : `${node.name}=`;
+  if (node.type === 'Word') return node.parts?.map((part) => expandWord(part, expand)).join('') ?? node.value;
+  if (node.type === 'DoubleQuoted') return node.parts.map((part) => expandWord(part, expand)).join('');
   return node.type === 'Literal' || node.type === 'SingleQuoted' || node.type === 'AnsiCQuoted'
     ? node.value
     : expand(node);

@@ -2,7 +2,7 @@
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { MARKER_NAME } from './process-table.ts';
 
-const WORDS = 16 * 1024;
+const MAX_STDERR_LENGTH = 16 * 1024;
 
 /** `next` resolves to null at the end of the input. */
 type ByteSource = { next(): Promise<Buffer | null> };
@@ -21,12 +21,12 @@ export interface PipeResult {
 export async function* pipeThroughProgram(
   source: ByteSource,
   program: string,
-  words: readonly string[],
+  args: readonly string[],
   run: { cwd: string; env: Environment; host: { env: Environment; marker: string; signal?: AbortSignal } },
 ): AsyncGenerator<Buffer, PipeResult> {
   const { signal } = run.host;
   signal?.throwIfAborted();
-  const child = spawn(program, words, {
+  const child = spawn(program, args, {
     cwd: run.cwd,
     env: { ...run.host.env, ...run.env, [MARKER_NAME]: run.host.marker },
     stdio: 'pipe',
@@ -39,7 +39,7 @@ export async function* pipeThroughProgram(
   ended.catch(() => {}); // Awaited below, unless the consumer stops early.
   let said = '';
   child.stderr.setEncoding('utf8').on('data', (text: string) => {
-    said = (said + text).slice(0, WORDS);
+    said = (said + text).slice(0, MAX_STDERR_LENGTH);
   });
   let fault: { thrown: unknown } | null = null;
   const fed = feed(source, child).catch((thrown: unknown) => {

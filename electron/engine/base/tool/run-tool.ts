@@ -263,7 +263,7 @@ class ToolRun {
         : ` ${survivors.length} of its processes could not be killed (PID ${survivors.join(', ')}).`;
     switch (how) {
       case 'timed-out':
-        return `${names} timed out after ${spoken(this.#request.timeoutMs ?? 0)} and was stopped.${left}`;
+        return `${names} timed out after ${formatTimeout(this.#request.timeoutMs ?? 0)} and was stopped.${left}`;
       case 'killed':
         return `${names} was stopped.${left}`;
       case 'exited':
@@ -314,7 +314,7 @@ function ended(stage: StageOutcome, name = stage.program === null ? 'a stage' : 
 }
 
 /** Formats a duration, such as "1m30s" for 90000. */
-function spoken(milliseconds: number): string {
+function formatTimeout(milliseconds: number): string {
   if (milliseconds < 10_000) return `${milliseconds / 1000} s`;
   const seconds = Math.round(milliseconds / 1000);
   const parts: [number, string][] = [

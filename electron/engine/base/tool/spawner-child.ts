@@ -9,7 +9,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, constants, openSync } from 'node:fs';
 import { z } from 'zod';
 import { startTimeOf } from './process-table.ts';
-import { StartOrder, type SpawnerNotice } from './spawner-protocol.ts';
+import { SpawnRequest, type SpawnerNotice } from './spawner-protocol.ts';
 
 const WithCode = z.object({ code: z.string() });
 
@@ -18,7 +18,7 @@ function tell(notice: SpawnerNotice): void {
 }
 
 /** Opens a program's stdio by path. The descriptors are closed again once the child has inherited them. */
-function openAll({ stdin, stdout, stderr }: StartOrder): number[] {
+function openAll({ stdin, stdout, stderr }: SpawnRequest): number[] {
   const opened: number[] = [];
   try {
     opened.push(openSync(stdin ?? '/dev/null', constants.O_RDONLY));
@@ -30,12 +30,12 @@ function openAll({ stdin, stdout, stderr }: StartOrder): number[] {
   }
 }
 
-function spawnWith(order: StartOrder): ChildProcess {
-  const descriptors = openAll(order);
+function spawnWith(request: SpawnRequest): ChildProcess {
+  const descriptors = openAll(request);
   try {
-    return spawn(order.program, order.arguments, {
-      cwd: order.cwd,
-      env: order.env,
+    return spawn(request.program, request.arguments, {
+      cwd: request.cwd,
+      env: request.env,
       stdio: descriptors,
       detached: true,
     });
@@ -44,11 +44,11 @@ function spawnWith(order: StartOrder): ChildProcess {
   }
 }
 
-function start(order: StartOrder): void {
-  const id = order.start;
+function start(request: SpawnRequest): void {
+  const id = request.start;
   const refuse = (thrown: unknown): void => tell({ refused: id, code: WithCode.safeParse(thrown).data?.code ?? null });
   try {
-    const child = spawnWith(order);
+    const child = spawnWith(request);
     child.once('error', (error) => (child.pid === undefined ? refuse(error) : undefined));
     if (child.pid === undefined) return;
     // The child is not reaped during this tick, so its start time is readable even if it has already exited.
@@ -61,6 +61,6 @@ function start(order: StartOrder): void {
 
 // Ignore signals sent to the whole process group. The engine handles them and decides when the spawner exits.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => undefined);
-process.on('message', (message) => start(StartOrder.parse(message)));
+process.on('message', (message) => start(SpawnRequest.parse(message)));
 process.on('disconnect', () => process.exit());
 tell({ ready: true });

@@ -2,7 +2,7 @@
 import { z } from 'zod';
 
 /** A request to spawn one program. The engine assigns the IDs and never reuses them. */
-export const StartOrder = z
+export const SpawnRequest = z
   .object({
     start: z.int(),
     program: z.string(), // An absolute path.
@@ -15,7 +15,7 @@ export const StartOrder = z
     stderr: z.string(),
   })
   .strict();
-export type StartOrder = z.infer<typeof StartOrder>;
+export type SpawnRequest = z.infer<typeof SpawnRequest>;
 
 export const SpawnerNotice = z.union([
   z.object({ ready: z.literal(true) }).strict(),

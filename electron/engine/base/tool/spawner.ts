@@ -6,12 +6,12 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { isLiving } from './process-table.ts';
-import { SpawnerNotice, type StartOrder } from './spawner-protocol.ts';
+import { SpawnerNotice, type SpawnRequest } from './spawner-protocol.ts';
 
 /** Resolves to the source file in a checkout, and to a bundle in the package. */
 const CHILD = fileURLToPath(new URL('./spawner-child.ts', import.meta.url));
 /** Polling interval for a process whose exit will not be reported. */
-const LOOK_MS = 100;
+const POLL_MS = 100;
 
 /** Both fields are null if the exit was not observed. */
 export interface ProcessEnd {
@@ -28,14 +28,14 @@ export type SpawnResult =
   | { code: string | null } // An errno. Nothing was started.
   | 'lost'; // The spawner died during the request, so the program may or may not be running.
 
-interface Order {
+interface PendingSpawn {
   started: (spawned: SpawnResult) => void;
   process: { pid: number; startTime: string | null; ended: (ending: ProcessEnd) => void } | null;
 }
 
 export class Spawner {
   readonly #child: ChildProcess;
-  readonly #orders = new Map<number, Order>();
+  readonly #orders = new Map<number, PendingSpawn>();
   #next = 1;
   #state: 'starting' | 'ready' | 'gone' = 'starting';
   /** True if the spawner was ever ready. If it never was, a restart would fail too. */
@@ -65,14 +65,14 @@ export class Spawner {
     return this.#child.pid;
   }
 
-  start(order: Omit<StartOrder, 'start'>): Promise<SpawnResult> {
+  start(order: Omit<SpawnRequest, 'start'>): Promise<SpawnResult> {
     if (this.#state !== 'ready') return Promise.resolve('lost');
     const start = this.#next;
     this.#next += 1;
     return new Promise((started) => {
       this.#orders.set(start, { started, process: null });
       this.#child.channel?.ref(); // Keep this process alive until the reply arrives.
-      this.#child.send({ start, ...order } satisfies StartOrder, () => undefined); // A broken channel is reported as a disconnect.
+      this.#child.send({ start, ...order } satisfies SpawnRequest, () => undefined); // A broken channel is reported as a disconnect.
     });
   }
 
@@ -94,7 +94,7 @@ export class Spawner {
     order.started({ pid, startTime, ended, forget: () => void this.#close(started) });
   }
 
-  #close(number: number): Order | undefined {
+  #close(number: number): PendingSpawn | undefined {
     const order = this.#orders.get(number);
     this.#orders.delete(number);
     if (this.#orders.size === 0) this.#child.channel?.unref();
@@ -118,7 +118,7 @@ function awaitEnd(known: { pid: number; startTime: string | null }, ended: (endi
     if (isLiving(known)) return;
     clearInterval(timer);
     ended({ exitCode: null, signal: null });
-  }, LOOK_MS);
+  }, POLL_MS);
 }
 
 const spawners = new Map<string, Spawner>();

@@ -105,8 +105,8 @@ async function startOverPipes(
       const ends: Ends = [from, toWrite(others[index] ?? stdout), toWrite(stderr)];
       started.push(
         await (spawner === null || from?.path === null
-          ? startBelow(stage, index, options, ends, started)
-          : startElsewhere(spawner, stage, index, options, ends, started)),
+          ? startAsChild(stage, index, options, ends, started)
+          : startViaSpawner(spawner, stage, index, options, ends, started)),
       );
     }
   } catch (error) {
@@ -136,7 +136,7 @@ function toWrite(pipe: Pipe): NamedEnd {
 }
 
 /** Starts the stage as a child of this process. */
-async function startBelow(
+async function startAsChild(
   stage: PipelineStage,
   index: number,
   options: StartOptions,
@@ -149,7 +149,7 @@ async function startBelow(
 }
 
 /** Starts the stage as a child of the spawner, which opens the same pipes by path. */
-async function startElsewhere(
+async function startViaSpawner(
   spawner: Spawner,
   stage: PipelineStage,
   index: number,

@@ -9,7 +9,7 @@ import { entryOf, RUNBOOK_SUFFIX } from '../../runbooks/format/library.ts';
 import { NOT_SIGNED } from '../../runbooks/format/manifest.ts';
 import { findSystem, SYSTEM_FILE } from '../../runbooks/format/system/read-system.ts';
 import type { System } from '../../runbooks/format/system/system.ts';
-import { parentNameOf } from '../../runbooks/format/system/scene.ts';
+import { parentNameOf } from '../../runbooks/format/system/resolved-targets.ts';
 import { parseDocuments, readDeploymentFile, textAt } from './foreign-yaml.ts';
 import type { Inventory, ListedAsset } from './inventory.ts';
 

@@ -44,7 +44,7 @@ function atFirstPlace<T extends { backups: readonly unknown[] }>(
   const [first = given, second] = (system?.places ?? []).map((place) => ({ ...given, ...place }));
   const needsSecrets = system !== undefined && (first.credentials ?? second?.credentials) !== undefined;
   return withRunbookSecrets(folder, needsSecrets ? withoutEscrowedSecrets(system.runbook) : undefined, (secrets) => {
-    const names = key === null ? [] : putSpellings(secrets, key);
+    const names = key === null ? [] : storeKeyVariants(secrets, key);
     return folder.proofs.withContext({ at: first.at }, { secrets }, async (context) => {
       const found = await work(first, context, names);
       if (found.backups.length > 0 || second === undefined) return found;
@@ -65,7 +65,7 @@ function withoutEscrowedSecrets(runbook: Runbook): Runbook {
  * Stores a text key with and without its trailing newline, and a binary key as raw bytes and as hex.
  * @returns The names of the stored secrets.
  */
-function putSpellings(secrets: SecretStore, { secret, passphrase }: KeyToTry): string[] {
+function storeKeyVariants(secrets: SecretStore, { secret, passphrase }: KeyToTry): string[] {
   const hex = hexOfBinaryKey(secret);
   const typed = Buffer.from(normalizeSecret(secret));
   const spellings = hex === null ? [typed, ...(typed.equals(secret) ? [] : [secret])] : [secret, hex];

@@ -24,7 +24,7 @@ export function entriesOfSystem({ library }: DataFolder, system: string): OwnEnt
 }
 
 /** Returns the reason why the files are read-only, or null if they can be edited. */
-export function whyFixed({ dataDir, added }: DataFolder, entry: OwnEntry): string | null {
+export function whyReadOnly({ dataDir, added }: DataFolder, entry: OwnEntry): string | null {
   if (isExample(entry)) return 'This is a built-in example. Copy it to make changes.';
   if (entry.path.startsWith(kitRoot(dataDir))) return 'Its files were imported from the recovery kit. Edit them on the laptop that builds the kit.';
   const addition = added.list().find(({ runbooks }) => runbooks.some(({ path }) => path === entry.path));
@@ -33,7 +33,7 @@ export function whyFixed({ dataDir, added }: DataFolder, entry: OwnEntry): strin
 }
 
 /** Edits the files in one runbook's folder. Changes are buffered until `save`. */
-export class OwnFiles {
+export class RunbookFileEditor {
   /** Parsed from the original file, which is newer than the added copy after an interrupted or external edit. */
   readonly runbook: Runbook;
   readonly #folder: DataFolder;
@@ -43,7 +43,7 @@ export class OwnFiles {
 
   /** @throws EngineError `refused` if the files are read-only. */
   constructor(folder: DataFolder, entry: OwnEntry) {
-    const why = whyFixed(folder, entry);
+    const why = whyReadOnly(folder, entry);
     if (why !== null)
       throw new EngineError('refused', `Runbook ${entry.runbook.front.id} is read-only.`, { hint: why });
     this.#folder = folder;

@@ -8,7 +8,7 @@ import { hashToWords } from '../../record/journal/hash-to-words.ts';
 import { buildKitOverview } from '../../runbooks/kit/kit-overview.ts';
 import { viewInstalledKit, type InstalledKitSources } from '../../runbooks/kit/kits.ts';
 import { readPinnedTools } from '../../runbooks/kit/pins.ts';
-import { findWindowPlace } from '../installation/find-window.ts';
+import { findWindowContext } from '../installation/find-window.ts';
 import { listProgramRows } from '../installation/program-rows.ts';
 import { readProofs } from '../../proof/prove/read-proofs.ts';
 import { listNeededServers } from '../../proof/readiness/needed-servers.ts';
@@ -46,7 +46,7 @@ export function viewKit(
     laptop: hostname(),
     now: clock.now(),
     runbooks,
-    software: [...listProgramRows(journal, dataDir, findWindowPlace(env)), ...listNeededServers(backups, place)],
+    software: [...listProgramRows(journal, dataDir, findWindowContext(env)), ...listNeededServers(backups, place)],
     pins: [...readPinnedTools(journal).values()],
     imported: viewInstalledKit(
       place,

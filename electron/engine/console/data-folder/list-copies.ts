@@ -14,7 +14,7 @@ import { builtInsOf, type CheckSources, withRunbookSecrets } from './run-readine
 import { unknown } from '../../backup/core/outcome.ts';
 
 /** An unresponsive store must not block a recovery. */
-const PATIENCE_MS = 20_000;
+const LIST_TIMEOUT_MS = 20_000;
 
 type CopySources = CheckSources & { readonly journal: Journal; readonly proofs: BackupProofs };
 
@@ -30,7 +30,7 @@ export function recogniseOwnBackup(
     (backup.cipher ?? backup.credentials) === undefined ? undefined : runbook,
     async (secrets) => {
       for (const one of held?.all() ?? []) secrets.put(one.name, Buffer.from(one.bytes()), one.source);
-      const signal = AbortSignal.timeout(PATIENCE_MS);
+      const signal = AbortSignal.timeout(LIST_TIMEOUT_MS);
       const found = await folder.proofs.withContext({ at: backup.at }, { secrets, signal }, (context) =>
         recogniseNamed(backup, {
           ...context,

@@ -78,7 +78,7 @@ export interface DataFolder {
 /** @throws EngineError `locked`, `refused`, `bad` or `disk`. See `openJournal`. */
 export function openDataFolder(options: DataFolderOptions): DataFolder {
   const { dataDir, clock, nodePath, env } = options;
-  const journal = openAndMendJournal(options);
+  const journal = openAndRepairJournal(options);
   const device = journal.device.vkey;
   const credentials = createCredentials({
     dataDir,
@@ -207,7 +207,7 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
   return folder;
 }
 
-function openAndMendJournal(options: DataFolderOptions): Journal {
+function openAndRepairJournal(options: DataFolderOptions): Journal {
   const { dataDir } = options;
   const journal = openJournal(options);
   journal.lock.onTaken(() => {

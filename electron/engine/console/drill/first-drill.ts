@@ -9,7 +9,7 @@ import { FIRST_DRILL_ID } from '../../../contract/drill.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { writeOciLayout } from './oci-layout.ts';
 import { sealValue } from './seal-value.ts';
-import { renamePatiently, syncFile, syncFolder } from '../../base/files/durable-file.ts';
+import { renameWithRetry, syncFile, syncFolder } from '../../base/files/durable-file.ts';
 import { toSlashes } from '../../base/platform/paths.ts';
 import { DAY_MS } from '../../../contract/wording.ts';
 
@@ -75,8 +75,8 @@ export async function prepareDrillMaterial(host: DrillMaterialOptions): Promise<
   await makeMaterial(temporary, host);
   syncTree(temporary);
   if (existsSync(folder))
-    renamePatiently(folder, join(host.dataDir, `${FOLDER}.old-${randomBytes(6).toString('hex')}`));
-  renamePatiently(temporary, folder);
+    renameWithRetry(folder, join(host.dataDir, `${FOLDER}.old-${randomBytes(6).toString('hex')}`));
+  renameWithRetry(temporary, folder);
   syncFolder(host.dataDir);
   removeLeftovers(host.dataDir);
   return true;

@@ -6,7 +6,7 @@ import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import type * as sqliteModule from 'node:sqlite';
 import { EngineError, messageOf } from '../../../contract/errors.ts';
 import { createLanternsRows, LANTERNS_SCHEMA } from './lanterns-data.ts';
-import { renamePatiently, syncFile } from '../../base/files/durable-file.ts';
+import { renameWithRetry, syncFile } from '../../base/files/durable-file.ts';
 
 type Sqlite = typeof sqliteModule;
 
@@ -77,6 +77,6 @@ export async function installDatabase(file: string, content: Uint8Array): Promis
     (await queryDatabase(temporary, "SELECT count(*) FROM sqlite_schema WHERE type = 'table'")).trim(),
   );
   const integrity = (await queryDatabase(temporary, 'PRAGMA integrity_check(1)')).trim();
-  renamePatiently(temporary, file);
+  renameWithRetry(temporary, file);
   return { bytes: content.length, tables, integrity };
 }

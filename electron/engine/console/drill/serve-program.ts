@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { z } from 'zod';
 import { EngineError } from '../../../contract/errors.ts';
 import { removeFinalNewline } from '../../base/files/final-newline.ts';
-import { renamePatiently } from '../../base/files/durable-file.ts';
+import { renameWithRetry } from '../../base/files/durable-file.ts';
 
 export interface ServiceFiles {
   program: string;
@@ -45,7 +45,7 @@ export async function serveProgram(files: ServiceFiles, print: (line: string) =>
   });
   const state = { port: z.int().parse(started), pid: process.pid, token };
   writeFileSync(`${files.state}.part`, JSON.stringify(state), { mode: 0o600 });
-  renamePatiently(`${files.state}.part`, files.state);
+  renameWithRetry(`${files.state}.part`, files.state);
   print(`${JSON.stringify({ port: state.port, pid: state.pid })}\n`);
   await stopped;
   rmSync(files.state, { force: true });

@@ -50,7 +50,7 @@ export function listSystemBackups(runbooks: readonly Runbook[], marks: readonly 
     if (first === undefined) return [];
     const isOwn = ({ check, runbook, path }: ProofMark): boolean =>
       check === null
-        ? distinct.length === 1 || liesAt(path ?? '', first.at)
+        ? distinct.length === 1 || matchesLocation(path ?? '', first.at)
         : check === first.check && same.some((one) => one.runbook === runbook);
     const tests = own.filter(isOwn);
     const isArchived = first.hasWalArchive || tests.some(({ evidence }) => factsOf(evidence).newest_s !== undefined);
@@ -58,7 +58,7 @@ export function listSystemBackups(runbooks: readonly Runbook[], marks: readonly 
   });
 }
 
-const liesAt = (path: string, at: string): boolean =>
+const matchesLocation = (path: string, at: string): boolean =>
   [path, posix.dirname(path)].includes(at.replace(/\/$/u, '')) || posix.matchesGlob(path, at);
 
 const madeAt = ({ made_at, age_s, at }: ProofMark): number =>

@@ -236,7 +236,7 @@ function why(reports: readonly ReadinessReport[]): string {
   const [missing] = reports.flatMap(({ missing_runbooks: ids = [] }) => ids);
   if (missing !== undefined) return describeMissingRunbook(missing);
   const blocked = reports.flatMap(({ dependencies }) => dependencies).find(blocksRecovery);
-  if (blocked !== undefined) return strandedWords(blocked);
+  if (blocked !== undefined) return describeBlockingDependency(blocked);
   if (failed !== undefined) return toSentence(`${failed.title}: ${failed.summary}`);
   if (blockers.length === 0)
     return 'No required check verifies that a recovery would work. Add one (severity: blocker) to the runbook.';
@@ -268,7 +268,7 @@ function distinctChecks(reports: readonly ReadinessReport[]): CheckResult[] {
   );
 }
 
-function strandedWords({ on, because, dependents }: UnavailableDependency): string {
+function describeBlockingDependency({ on, because, dependents }: UnavailableDependency): string {
   const stuck = dependents.filter(({ vital, otherwise }) => vital && otherwise === null);
   return `${on} ${because === 'marked' ? 'is marked as down' : 'is down in this scenario'}, and “${stuck[0]?.title ?? ''}”${stuck.length > 1 ? ` and ${pluralize(stuck.length - 1, 'other', 'others')} depend` : ' depends'} on it.`;
 }

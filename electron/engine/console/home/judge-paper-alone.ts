@@ -4,7 +4,7 @@
  */
 import type { PaperAlone, PaperWarning } from '../../../contract/paper-alone.ts';
 import { joinWithAnd, capitalize, pluralize } from '../../../contract/wording.ts';
-import { type Need, type SystemNeeds, THIS_LAPTOP, type Way } from './recovery-needs.ts';
+import { type Need, type SystemNeeds, THIS_LAPTOP, type NeedSource } from './recovery-needs.ts';
 
 /** An escrowed key with its remaining valid shares. An unsplit key has one share. */
 export interface PaperKey {
@@ -15,13 +15,13 @@ export interface PaperKey {
   doubt: string | null;
 }
 
-interface World {
+interface DependencyGraph {
   systems: readonly SystemNeeds[];
   keys: readonly PaperKey[];
 }
 
 interface Assumed {
-  lost?: Way;
+  lost?: NeedSource;
   /** Treats secrets with no recorded location and unverified keys as missing. */
   isStrict?: boolean;
 }
@@ -33,68 +33,68 @@ const plain = (name: string): string =>
     .replace(/[\s_-]+/gu, ' ');
 const isSame = (a: string | null, b: string): boolean => a !== null && plain(a) === plain(b);
 
-const findSystem = ({ systems }: World, name: string): SystemNeeds | undefined =>
+const findSystem = ({ systems }: DependencyGraph, name: string): SystemNeeds | undefined =>
   systems.find(({ system, title }) => isSame(system, name) || isSame(title, name));
 
-const sharesAt = ({ shares }: PaperKey, lost: Way | undefined): number =>
+const sharesAt = ({ shares }: PaperKey, lost: NeedSource | undefined): number =>
   shares.filter((share) => (lost?.kind === 'person' || lost?.kind === 'place') && isSame(share[lost.kind], lost.name))
     .length;
 
-const hasQuorum = (key: PaperKey, lost?: Way): boolean => key.shares.length - sharesAt(key, lost) >= key.threshold;
+const hasQuorum = (key: PaperKey, lost?: NeedSource): boolean => key.shares.length - sharesAt(key, lost) >= key.threshold;
 
-function isOpen(world: World, way: Way, back: ReadonlySet<SystemNeeds>, { lost, isStrict }: Assumed): boolean {
+function isOpen(graph: DependencyGraph, way: NeedSource, back: ReadonlySet<SystemNeeds>, { lost, isStrict }: Assumed): boolean {
   if (way.kind === 'paper')
-    return world.keys.some(
+    return graph.keys.some(
       (key) => key.key === way.name && hasQuorum(key, lost) && (isStrict !== true || key.doubt === null),
     );
   if (way.kind !== 'system') return way.kind !== lost?.kind || !isSame(way.name, lost.name);
-  const other = findSystem(world, way.name);
+  const other = findSystem(graph, way.name);
   return other !== undefined && back.has(other);
 }
 
-const isMet = (world: World, { ways }: Need, back: ReadonlySet<SystemNeeds>, assumed: Assumed): boolean =>
-  ways.length === 0 ? assumed.isStrict !== true : ways.some((way) => isOpen(world, way, back, assumed));
+const isMet = (graph: DependencyGraph, { ways }: Need, back: ReadonlySet<SystemNeeds>, assumed: Assumed): boolean =>
+  ways.length === 0 ? assumed.isStrict !== true : ways.some((way) => isOpen(graph, way, back, assumed));
 
 /** Iterates to a fixed point, because a recovered system makes the secrets stored in it available to others. */
-function whatComesBack(world: World, assumed: Assumed): Set<SystemNeeds> {
+function findRecoverableSystems(graph: DependencyGraph, assumed: Assumed): Set<SystemNeeds> {
   const back = new Set<SystemNeeds>();
   for (let before = -1; before < back.size;) {
     before = back.size;
-    for (const one of world.systems) if (one.needs.every((need) => isMet(world, need, back, assumed))) back.add(one);
+    for (const one of graph.systems) if (one.needs.every((need) => isMet(graph, need, back, assumed))) back.add(one);
   }
   return back;
 }
 
-export function judgePaperAlone(world: World): PaperAlone {
-  const [atBest, surely] = [whatComesBack(world, {}), whatComesBack(world, { isStrict: true })];
-  const needy = world.systems.filter(({ needs }) => needs.length > 0);
+export function judgePaperAlone(graph: DependencyGraph): PaperAlone {
+  const [atBest, surely] = [findRecoverableSystems(graph, {}), findRecoverableSystems(graph, { isStrict: true })];
+  const needy = graph.systems.filter(({ needs }) => needs.length > 0);
   return {
     systems: needy.map((one) => ({
       system: one.system,
       answer: surely.has(one) ? 'yes' : atBest.has(one) ? 'unknown' : 'no',
     })),
-    warnings: [...findBlocks(world, atBest), ...findDoubts(world, surely), ...findSinglePoints(world, atBest)],
+    warnings: [...findBlocks(graph, atBest), ...findDoubts(graph, surely), ...findSinglePoints(graph, atBest)],
     secrets: needy.flatMap(({ system, needs }) =>
       needs.flatMap(({ asked }) => (asked === undefined ? [] : [{ system, ...asked }])),
     ),
   };
 }
 
-function findBlocks(world: World, back: ReadonlySet<SystemNeeds>): PaperWarning[] {
-  const unmet = (one: SystemNeeds): Need[] => one.needs.filter((need) => !isMet(world, need, back, {}));
+function findBlocks(graph: DependencyGraph, back: ReadonlySet<SystemNeeds>): PaperWarning[] {
+  const unmet = (one: SystemNeeds): Need[] => one.needs.filter((need) => !isMet(graph, need, back, {}));
   const keepersOf = (needs: readonly Need[]): SystemNeeds[] =>
     needs.flatMap(({ ways }) =>
-      ways.flatMap(({ kind, name }) => (kind === 'system' ? (findSystem(world, name) ?? []) : [])),
+      ways.flatMap(({ kind, name }) => (kind === 'system' ? (findSystem(graph, name) ?? []) : [])),
     );
   const waitsFor = (need: Need): Set<SystemNeeds> => {
     const found = new Set(keepersOf([need])); // The loop also visits entries added during iteration.
     for (const one of found) for (const next of keepersOf(unmet(one))) found.add(next);
     return found;
   };
-  return world.systems.flatMap((one) =>
+  return graph.systems.flatMap((one) =>
     unmet(one).map((need): PaperWarning => {
       const isCircle = waitsFor(need).has(one);
-      const where = joinWithAnd(need.ways.map((way) => describeClosedWay(world, way, one, isCircle)));
+      const where = joinWithAnd(need.ways.map((way) => describeUnavailableSource(graph, way, one, isCircle)));
       return {
         kind: isCircle ? 'circle' : 'out-of-reach',
         systems: [one.system],
@@ -105,52 +105,52 @@ function findBlocks(world: World, back: ReadonlySet<SystemNeeds>): PaperWarning[
   );
 }
 
-function findDoubts(world: World, surely: ReadonlySet<SystemNeeds>): PaperWarning[] {
-  return world.keys
+function findDoubts(graph: DependencyGraph, surely: ReadonlySet<SystemNeeds>): PaperWarning[] {
+  return graph.keys
     .filter((key) => hasQuorum(key))
     .flatMap(({ key, doubt }): PaperWarning[] => {
       const dependsOnIt = (need: Need): boolean =>
         need.ways.some(({ kind, name }) => kind === 'paper' && name === key) &&
-        !isMet(world, need, surely, { isStrict: true });
-      const systems = world.systems.filter(({ needs }) => needs.some(dependsOnIt)).map(({ system }) => system);
+        !isMet(graph, need, surely, { isStrict: true });
+      const systems = graph.systems.filter(({ needs }) => needs.some(dependsOnIt)).map(({ system }) => system);
       if (doubt === null || systems.length === 0) return [];
       const words = `Key ${key} is escrowed, but ${doubt}. Verify it against the latest backup.`;
       return [{ kind: 'unproven', systems, keys: [key], words }];
     });
 }
 
-function describeClosedWay(world: World, { kind, name }: Way, of: SystemNeeds, isCircle: boolean): string {
+function describeUnavailableSource(graph: DependencyGraph, { kind, name }: NeedSource, of: SystemNeeds, isCircle: boolean): string {
   if (kind === 'paper') return `in key escrow ${name}, which has too few valid shares left`;
-  const other = findSystem(world, name);
+  const other = findSystem(graph, name);
   if (other === of) return `in ${of.title} itself`;
   if (other === undefined) return `in ${name}, which has no recovery runbook on this laptop`;
   return `in ${other.title}, which ${isCircle ? `cannot be recovered without ${of.title}` : 'cannot be recovered either'}`;
 }
 
-function findSinglePoints(world: World, back: ReadonlySet<SystemNeeds>): PaperWarning[] {
-  const holders = world.keys
+function findSinglePoints(graph: DependencyGraph, back: ReadonlySet<SystemNeeds>): PaperWarning[] {
+  const holders = graph.keys
     .flatMap(({ shares }) => shares)
     .flatMap((share) =>
       (['person', 'place'] as const).flatMap((kind) => (share[kind] === null ? [] : [{ kind, name: share[kind] }])),
     );
-  const others = world.systems
+  const others = graph.systems
     .flatMap(({ needs }) => needs.flatMap(({ ways }) => ways))
     .filter(({ kind }) => kind === 'person' || kind === 'place');
-  const all: Way[] = [...holders, ...others, THIS_LAPTOP];
+  const all: NeedSource[] = [...holders, ...others, THIS_LAPTOP];
   const points = all.filter(
     (way, index) => all.findIndex((one) => one.kind === way.kind && isSame(one.name, way.name)) === index,
   );
   return points.flatMap((lost): PaperWarning[] => {
-    const left = whatComesBack(world, { lost });
+    const left = findRecoverableSystems(graph, { lost });
     const stopped = [...back].filter((one) => !left.has(one));
-    const keys = world.keys.filter((key) => hasQuorum(key) && !hasQuorum(key, lost));
+    const keys = graph.keys.filter((key) => hasQuorum(key) && !hasQuorum(key, lost));
     if (stopped.length + keys.length === 0) return [];
     const at = lost.kind === 'person' ? `with ${lost.name}` : `in a single location (${lost.name})`;
     const secrets = stopped.flatMap(({ title, needs }) =>
       needs
         .filter(
           (need) =>
-            !isMet(world, need, left, { lost }) &&
+            !isMet(graph, need, left, { lost }) &&
             need.ways.some((way) => way.kind === lost.kind && isSame(way.name, lost.name)),
         )
         .map(
@@ -175,7 +175,7 @@ function findSinglePoints(world: World, back: ReadonlySet<SystemNeeds>): PaperWa
   });
 }
 
-function describeShares(key: PaperKey, lost: Way): string {
+function describeShares(key: PaperKey, lost: NeedSource): string {
   const [there, all] = [sharesAt(key, lost), key.shares.length];
   if (all === 1) return `The only copy of key ${key.key} is`;
   if (there === all) return `All ${all} shares of key ${key.key} are`;

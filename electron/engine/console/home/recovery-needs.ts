@@ -13,13 +13,13 @@ import { resolveParams } from '../../runbooks/format/params.ts';
 import { variablesIn } from '../../runbooks/format/template.ts';
 
 /** For `paper`, `name` is the id of an escrowed key. */
-export type Way = Keeper | { kind: 'paper' | 'laptop'; name: string };
+export type NeedSource = Keeper | { kind: 'paper' | 'laptop'; name: string };
 
 export interface Need {
   /** A noun phrase for messages, for example "secret backup_passphrase". */
   what: string;
   /** Any one source is sufficient. Empty if no location has been recorded. */
-  ways: Way[];
+  ways: NeedSource[];
   /** Set for a secret that Blackstart cannot locate itself, or whose location the user has recorded. */
   asked?: { secret: string; title: string; kept: Keeper[] };
 }
@@ -37,7 +37,7 @@ export interface KnownWays {
   keptOf(system: string, secret: string): Keeper[];
 }
 
-export const THIS_LAPTOP: Way = { kind: 'laptop', name: 'this laptop' };
+export const THIS_LAPTOP: NeedSource = { kind: 'laptop', name: 'this laptop' };
 
 export function listRecoveryNeeds(runbooks: readonly Runbook[], known: KnownWays): SystemNeeds[] {
   return [...Map.groupBy(runbooks, ({ front }) => front.system)].map(([system, own]) => {
@@ -54,7 +54,7 @@ function needsOf(runbook: Runbook, known: KnownWays): Need[] {
   const fill = (text: string): string =>
     fillForDisplay(text, { values: { ...usual, ...builtIns }, captures: new Set() });
   const secrets = Object.entries(runbook.front.secrets ?? {}).filter(
-    ([name, spec]) => !comesOutOfTheRun(runbook, name, spec),
+    ([name, spec]) => !isProducedByRun(runbook, name, spec),
   );
   return [
     ...secrets.map(([secret, { sources, prompt = secret }]): Need => {
@@ -79,7 +79,7 @@ function needsOf(runbook: Runbook, known: KnownWays): Need[] {
 /**
  * Returns true if a step reads the secret from the system, or if it is among the files that an earlier step restores.
  */
-function comesOutOfTheRun({ steps }: Runbook, name: string, { sources }: SecretSpec): boolean {
+function isProducedByRun({ steps }: Runbook, name: string, { sources }: SecretSpec): boolean {
   const isOfRun = (variable: string): boolean => variable === 'run_dir' || variable.startsWith('place.');
   return (
     steps.some(({ block }) => block.kind === 'secret' && block.secret === name && block.run !== undefined) ||
@@ -87,20 +87,20 @@ function comesOutOfTheRun({ steps }: Runbook, name: string, { sources }: SecretS
   );
 }
 
-function waysOfSource(source: SecretSource, known: KnownWays, pathOfFile: (file: string) => string): Way[] {
+function waysOfSource(source: SecretSource, known: KnownWays, pathOfFile: (file: string) => string): NeedSource[] {
   if (source === 'prompt') return [];
   const [service] = source.needs_alive ?? [];
   if (service !== undefined) return [{ kind: 'system', name: service }];
   if ('escrow' in source) return known.isEscrowed(source.escrow) ? [{ kind: 'paper', name: source.escrow }] : [];
   if ('keychain' in source) return known.isInKeychain(source.keychain) ? [THIS_LAPTOP] : [];
-  return 'file' in source && liesOnThisLaptop(pathOfFile(source.file), known.dataDir) ? [THIS_LAPTOP] : [];
+  return 'file' in source && isOnLocalDisk(pathOfFile(source.file), known.dataDir) ? [THIS_LAPTOP] : [];
 }
 
 const pathOf = (runbook: Runbook, file: string): string =>
   file.startsWith('~/') ? resolve(homedir(), file.slice(2)) : resolve(runbookFolder(runbook), file);
 
 /** A file on another device may be on a USB drive or on a server that is unavailable during an incident. */
-function liesOnThisLaptop(path: string, dataDir: string): boolean {
+function isOnLocalDisk(path: string, dataDir: string): boolean {
   const deviceOf = (one: string): number | null => attempt(() => statSync(one).dev) ?? null;
   const device = deviceOf(path);
   return device !== null && [dataDir, homedir()].some((own) => deviceOf(own) === device);

@@ -5,15 +5,15 @@ import type { SystemRow } from '../../../contract/home.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { SystemPlace, SystemView } from '../../../contract/system-view.ts';
 import { describePeriod } from '../../../contract/typed-period.ts';
-import { KeptCounts } from '../../backup/comparison/kept-counts.ts';
+import { CountsStore } from '../../backup/comparison/kept-counts.ts';
 import { createContactBooks } from '../../recovery/comms/contact-cards.ts';
 import { readProofMarks } from '../../recovery/copies/proof-marks.ts';
 import { runbookFolder, valuesOfPlaces } from '../../recovery/run/manager/start.ts';
 import { fillForDisplay } from '../../recovery/run/rules/template-variables.ts';
-import { withOpenValues } from '../../runbooks/format/system/open-values.ts';
-import { describePlace, Scene } from '../../runbooks/format/system/scene.ts';
+import { withExposedParams } from '../../runbooks/format/system/open-values.ts';
+import { describePlace, ResolvedTargets } from '../../runbooks/format/system/resolved-targets.ts';
 import { valuesFilledInto } from '../../runbooks/format/template.ts';
-import { entriesOfSystem, whyFixed } from '../data-folder/edit-own-files.ts';
+import { entriesOfSystem, whyReadOnly } from '../data-folder/edit-own-files.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { valuesFor } from '../data-folder/run-readiness-checks.ts';
 import { findPlannedRehearsal } from '../drill/due-drills.ts';
@@ -32,7 +32,7 @@ export function viewSystem(folder: DataFolder, row: SystemRow | undefined): Syst
   const now = folder.options.clock.now();
   const secrets = [...new Map(runbooks.flatMap(({ front }) => Object.entries(front.secrets ?? {})))];
   const names = { values: valuesFor(folder, first.runbook).known, captures: new Set<string>() };
-  const counted = new KeptCounts(folder.dataDir).list().map(({ copy }) => copy);
+  const counted = new CountsStore(folder.dataDir).list().map(({ copy }) => copy);
   const every = findPlannedRehearsal(entries)?.every;
   return {
     row,
@@ -59,7 +59,7 @@ export function viewSystem(folder: DataFolder, row: SystemRow | undefined): Syst
       path,
       signature,
     })),
-    fixed: whyFixed(folder, first),
+    fixed: whyReadOnly(folder, first),
   };
 }
 
@@ -73,7 +73,7 @@ function describeSource(source: SecretSource): string {
 function listPlaces(folder: DataFolder, runbooks: readonly Runbook[]): SystemPlace[] {
   const read = runbooks.find(({ system }) => system !== undefined) ?? runbooks[0];
   if (read === undefined) return [];
-  const runbook = withOpenValues(read);
+  const runbook = withExposedParams(read);
   const { known } = valuesFor(folder, runbook);
   const fields = (names: readonly string[]): SystemPlace['fields'] =>
     [...new Set(names)].flatMap((name) => {
@@ -81,7 +81,7 @@ function listPlaces(folder: DataFolder, runbooks: readonly Runbook[]): SystemPla
       return param?.default === undefined ? [] : [{ name, label: param.prompt ?? name, value: String(param.default) }];
     });
   const checks = runbooks.flatMap((one) => folder.readiness.view(one).checks);
-  const scene = new Scene(runbook.system?.definition ?? null, 'check');
+  const scene = new ResolvedTargets(runbook.system?.definition ?? null, 'check');
   const places = Object.entries(runbook.system?.definition.places ?? {}).map(([name, place]): SystemPlace => {
     const {
       outcome,

@@ -11,14 +11,14 @@ import builds from './electron-builds.json' with { type: 'json' };
 type Environment = Readonly<Record<string, string | undefined>>;
 const SET_USER_ID = 0o4000;
 
-export interface WindowPlace {
+export interface WindowContext {
   installation: Installation;
   programsDir: string;
   env: Environment;
 }
 
 /** Describes the running installation and the current user's environment. */
-export function findWindowPlace(env: Environment): WindowPlace {
+export function findWindowContext(env: Environment): WindowContext {
   const programsDir = findProgramsDir({ platform: process.platform, env: { ...env }, home: homedir() });
   return { installation: findInstallation(), programsDir, env };
 }
@@ -34,7 +34,7 @@ export function hasDisplay(env: Environment, platform: NodeJS.Platform = process
  * Finds Electron for an npm installation. Checks `ELECTRON_OVERRIDE_DIST_PATH`, then the copy from a kit, then the
  * downloaded copy.
  */
-export function findElectronFolder({ installation, programsDir, env }: WindowPlace): string | null {
+export function findElectronFolder({ installation, programsDir, env }: WindowContext): string | null {
   const folders = [
     env['ELECTRON_OVERRIDE_DIST_PATH'],
     join(installation.root, '..', 'electron'),
@@ -44,7 +44,7 @@ export function findElectronFolder({ installation, programsDir, env }: WindowPla
 }
 
 /** Returns null if Electron is not installed. */
-export function findWindowProgram(place: WindowPlace): string | null {
+export function findWindowProgram(place: WindowContext): string | null {
   const { kind, root } = place.installation;
   if (kind === 'app') return join(root, '..', fromResources('window', process.platform));
   const folder = findElectronFolder(place);
@@ -52,7 +52,7 @@ export function findWindowProgram(place: WindowPlace): string | null {
 }
 
 /** Returns null if there is no known problem. In a source checkout, `npm start` provides the window. */
-export function findWindowProblem(place: WindowPlace): string | null {
+export function findWindowProblem(place: WindowContext): string | null {
   if (place.installation.kind === 'checkout') return null;
   const program = findWindowProgram(place);
   if (program === null) return 'The desktop window is not installed yet. While online, run: blackstart setup';

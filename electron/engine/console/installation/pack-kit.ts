@@ -17,7 +17,7 @@ import { readPeople } from '../../record/people/people.ts';
 import { formatPeopleFile, PEOPLE_FILE } from '../../record/people/people-file.ts';
 import { VERSION } from '../../base/platform/version.ts';
 import { archivePath, THIS_SYSTEM } from './find-kit-program.ts';
-import { findElectronFolder, type WindowPlace } from './find-window.ts';
+import { findElectronFolder, type WindowContext } from './find-window.ts';
 import { installScript } from './first-install.ts';
 import { partsOfInstallation, resourcesInArchive, writeProgramArchive } from './program-archive.ts';
 
@@ -29,7 +29,7 @@ export const SIGNER_FILE = 'signer.vkey';
  */
 export async function packProgram(
   folder: string,
-  place: WindowPlace,
+  place: WindowContext,
   signal: AbortSignal,
 ): Promise<{ archive: string; script: string }> {
   const { installation } = place;

@@ -5,7 +5,7 @@ import { attempt } from '../../base/platform/attempt.ts';
 import { compareVersions } from '../../base/platform/chosen-program.ts';
 import { VERSION } from '../../base/platform/version.ts';
 import { findImportedProgram } from './find-kit-program.ts';
-import { findWindowProblem, type WindowPlace } from './find-window.ts';
+import { findWindowProblem, type WindowContext } from './find-window.ts';
 
 /** Returns null if the imported kit has no newer version. A modified kit is reported in a separate row. */
 export function describeWaitingUpdate(journal: Pick<JournalReader, 'events'>, dataDir: string): string | null {
@@ -15,7 +15,7 @@ export function describeWaitingUpdate(journal: Pick<JournalReader, 'events'>, da
     : `The recovery kit contains Blackstart ${version} (installed: ${VERSION}). To test and install it, run: blackstart kit update`;
 }
 
-export function listProgramRows(journal: Pick<JournalReader, 'events'>, dataDir: string, place: WindowPlace): KitRow[] {
+export function listProgramRows(journal: Pick<JournalReader, 'events'>, dataDir: string, place: WindowContext): KitRow[] {
   const found = { Window: findWindowProblem(place), Blackstart: describeWaitingUpdate(journal, dataDir) };
   return Object.entries(found).flatMap(([what, text]): KitRow[] =>
     text === null ? [] : [{ what, state: 'unknown', found: text, verified_at: null, good_until: null }],

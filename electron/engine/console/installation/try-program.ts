@@ -24,16 +24,16 @@ export interface Trial {
 }
 
 /** @throws EngineError `bad` if the command fails. */
-function ask(program: Program, words: readonly string[], { env, signal }: Trial): Promise<string> {
+function ask(program: Program, args: readonly string[], { env, signal }: Trial): Promise<string> {
   return removeAfter(createTemporaryFolder(tmpdir()), async (home) => {
-    const { stdout, problem } = await runQuietly([program.node, '--no-warnings', commandLineOf(program), ...words], {
+    const { stdout, problem } = await runQuietly([program.node, '--no-warnings', commandLineOf(program), ...args], {
       cwd: home,
       env: { ...toolEnvironment(env, []), HOME: home, USERPROFILE: home, LOCALAPPDATA: join(home, 'local') },
       marker: 'kit/update',
       timeoutMs: TRIAL_MS,
       signal,
     });
-    return problem === null ? stdout : failTrial(program, `"${words.join(' ')}" failed (${problem})`);
+    return problem === null ? stdout : failTrial(program, `"${args.join(' ')}" failed (${problem})`);
   });
 }
 

@@ -25,7 +25,7 @@ import { listNightlyApplications, type NightlyApplication, proveApplication } fr
 import { sourcesOf } from '../../backup/recognise/recognise-named.ts';
 import { warn, unknown } from '../../backup/core/outcome.ts';
 import { describeAlarm, describeLastClean, findAlarm, RANSOMWARE } from '../../../contract/comparison.ts';
-import { isOfCopy, readProofMarks } from '../../recovery/copies/proof-marks.ts';
+import { matchesRestorePoint, readProofMarks } from '../../recovery/copies/proof-marks.ts';
 import { findRecoverableAt } from '../../recovery/copies/recoverable-at.ts';
 import { factsOf } from '../../../contract/backup-facts.ts';
 
@@ -74,7 +74,7 @@ export async function proveAll(folder: DataFolder, request: NightRequest): Promi
 }
 
 /** Creates the result for a nightly run that could not start or continue. The user must be notified of that too. */
-export function nightWithoutProof(clock: Clock, why: string): NightlyResult {
+export function emptyNightlyResult(clock: Clock, why: string): NightlyResult {
   const ended = new Date(clock.now()).toISOString();
   return {
     outcome: 'unknown',
@@ -87,7 +87,7 @@ export function nightWithoutProof(clock: Clock, why: string): NightlyResult {
 }
 
 function summarize(clock: Clock, backups: NightlyItem[]): NightlyResult {
-  const empty = nightWithoutProof(clock, NOTHING_TO_PROVE);
+  const empty = emptyNightlyResult(clock, NOTHING_TO_PROVE);
   const worst = WORST_FIRST.find((one) => backups.some(({ outcome }) => outcome === one));
   if (worst === undefined) return empty;
   const count = (kind: NightlyItem['copy'] | 'application', one: string, many: string): string[] => {
@@ -198,7 +198,7 @@ async function proveOlder(folder: DataFolder, own: OwnBackup, request: NightRequ
     // A backup from a past attack must not trigger the alert again.
     const alarms = readProofMarks(folder.journal).filter(({ fault }) => fault === 'ransomware');
     const place = { at: backup.source.at, check: own.check.id };
-    const older = backup.copies.slice(1).filter((one) => !alarms.some((mark) => isOfCopy(mark, one, place)));
+    const older = backup.copies.slice(1).filter((one) => !alarms.some((mark) => matchesRestorePoint(mark, one, place)));
     const among = older.length;
     const copy = among === 0 ? undefined : older[randomInt(among)];
     if (copy === undefined) return null;

@@ -89,7 +89,7 @@ async function rehearseInOwnFolder(
     runTool: withNodeLauncher(createRunTool({ node: nodePath }), { launcher, node: nodePath }),
     findRunbook(wanted) {
       const found = folder.library.find(wanted);
-      return { ...found, runbook: withoutPeople(found.runbook) };
+      return { ...found, runbook: withAutomatedStepsOnly(found.runbook) };
     },
     readiness: () => 'READY',
   });
@@ -104,11 +104,11 @@ async function rehearseInOwnFolder(
 }
 
 /** Keeps only the steps on temporary targets, up to the last application check, and runs them sequentially. */
-function withoutPeople(runbook: Runbook): Runbook {
+function withAutomatedStepsOnly(runbook: Runbook): Runbook {
   const all = runbook.steps.map((step) => ({ ...step, ...asRehearsed(step), rehearsed: undefined }));
   const steps = all
     .slice(0, all.findLastIndex(isOfApplication) + 1 || undefined)
-    .filter(needsNobody)
+    .filter(isAutomated)
     .map((step, index, kept) => {
       const unasked = { approve: undefined, point_of_no_return: undefined, on_fail: undefined, alternate: undefined };
       return {
@@ -123,7 +123,7 @@ function withoutPeople(runbook: Runbook): Runbook {
   return { ...runbook, steps, phases: [], audiences: [], front: { ...runbook.front, pace: undefined } };
 }
 
-function needsNobody(step: Step): boolean {
+function isAutomated(step: Step): boolean {
   const { kind, at, teardown } = step.block;
   if (kind === 'call' || isOfApplication(step)) return true;
   return (

@@ -2,7 +2,7 @@
 import { isProven, type NightlyResult } from '../../../contract/nightly.ts';
 import { formatDuration } from '../../../contract/wording.ts';
 import type { Clock } from '../../base/platform/clock.ts';
-import { nightWithoutProof } from './prove-all.ts';
+import { emptyNightlyResult } from './prove-all.ts';
 
 /** Grace period for a cancelled test. By default, systemd kills a process 90 seconds after asking it to stop. */
 const GRACE_MS = 30_000;
@@ -24,7 +24,7 @@ export async function withTimeLimit(
   };
   try {
     const result = await Promise.race([prove(cancel.signal), giveUp()]);
-    if (result === null) return unfinishedNight(clock, `${why()} A restore test is not responding. Check its disk or network share.`);
+    if (result === null) return unfinishedRunResult(clock, `${why()} A restore test is not responding. Check its disk or network share.`);
     return cancel.signal.aborted && !isProven(result.outcome)
       ? { ...result, summary: `${result.summary} ${why()}` }
       : result;
@@ -34,10 +34,10 @@ export async function withTimeLimit(
 }
 
 /** The scheduler sends this result, because a killed process cannot send its own. */
-export function killedNight(clock: Clock): NightlyResult {
-  return unfinishedNight(clock, 'The nightly run was killed, possibly because it exceeded its time limit or ran out of memory.');
+export function killedRunResult(clock: Clock): NightlyResult {
+  return unfinishedRunResult(clock, 'The nightly run was killed, possibly because it exceeded its time limit or ran out of memory.');
 }
 
-function unfinishedNight(clock: Clock, why: string): NightlyResult {
-  return { ...nightWithoutProof(clock, why), summary: `${why} To see which backups are verified, run: blackstart status` };
+function unfinishedRunResult(clock: Clock, why: string): NightlyResult {
+  return { ...emptyNightlyResult(clock, why), summary: `${why} To see which backups are verified, run: blackstart status` };
 }

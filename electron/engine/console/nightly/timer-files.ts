@@ -3,7 +3,7 @@ import { posix, win32 } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import type { TimerSystem } from '../../../contract/nightly.ts';
 
-export interface TimerPlace {
+export interface TimerContext {
   /** Unique per data folder. */
   name: string;
   home: string;
@@ -41,7 +41,7 @@ const TITLE = 'Blackstart nightly restore tests';
 const LOG_FILE = 'nightly.log';
 
 /** @throws EngineError `usage` for an invalid time, or `refused` for a value that schedulers do not support. */
-export function planTimer(system: TimerSystem, place: TimerPlace, job: TimerJob): TimerPlan {
+export function planTimer(system: TimerSystem, place: TimerContext, job: TimerJob): TimerPlan {
   const [, hour, minute] = /^([01]?\d|2[0-3]):([0-5]\d)$/u.exec(job.at) ?? [];
   if (hour === undefined || minute === undefined)
     throw new EngineError('usage', `"${job.at}" is not a valid time of day.`, { hint: 'Use the format HH:MM, for example 03:30.' });
@@ -57,7 +57,7 @@ export function planTimer(system: TimerSystem, place: TimerPlace, job: TimerJob)
  */
 const killAfterSeconds = (limit = NIGHT_LIMIT_S): number => limit + 300;
 
-type Planner = (place: TimerPlace, job: TimerJob, time: { hour: string; minute: string }) => TimerPlan;
+type Planner = (place: TimerContext, job: TimerJob, time: { hour: string; minute: string }) => TimerPlan;
 
 const planSystemd: Planner = ({ name, configDir }, { argv, path, limit_s }, { hour, minute }) => {
   const quote = (word: string): string => `"${word.replace(/["\\]/gu, '\\$&').replaceAll('%', '%%')}"`;

@@ -13,7 +13,7 @@ import { createPrivateFolder, withDiskErrors, writeFileDurably } from '../../bas
 import { attempt } from '../../base/platform/attempt.ts';
 import { lastErrorLine } from '../../backup/core/run-program.ts';
 import { runSystemProgram, type SystemHost } from './run-system-program.ts';
-import { planTimer, replaceCronLine, type TimerJob, type TimerPlace, type TimerPlan } from './timer-files.ts';
+import { planTimer, replaceCronLine, type TimerJob, type TimerContext, type TimerPlan } from './timer-files.ts';
 
 export type TimerHost = SystemHost & { dataDir: string };
 
@@ -32,7 +32,7 @@ export type Timer = z.infer<typeof Timer>;
 
 const statePath = ({ dataDir }: Pick<TimerHost, 'dataDir'>): string => join(dataDir, 'timer.json');
 
-function placeOf({ env, dataDir }: TimerHost): TimerPlace {
+function placeOf({ env, dataDir }: TimerHost): TimerContext {
   const home = env['HOME'] || homedir();
   return {
     name: `blackstart-prove-${createHash('sha256').update(dataDir).digest('hex').slice(0, 8)}`,

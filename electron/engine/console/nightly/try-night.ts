@@ -17,15 +17,15 @@ import { guessSelfHostedService } from './webhook-services.ts';
 import { readWebhook } from './webhook.ts';
 
 /** Temporary paths used by a running AppImage, by npx and by macOS App Translocation. */
-const TEMPORARY_PLACE = /[/\\](?:\.mount_[^/]+|appimage_extracted_\w+|_npx|AppTranslocation)[/\\]/u;
+const TEMPORARY_PATH = /[/\\](?:\.mount_[^/]+|appimage_extracted_\w+|_npx|AppTranslocation)[/\\]/u;
 
 /**
  * @returns Warnings from the dry run.
  * @throws EngineError `refused` if the nightly run would be unable even to report its own failure.
  */
-export async function tryNight(host: TimerHost, timer: Timer, channels: ResultChannels): Promise<string[]> {
+export async function dryRunSchedule(host: TimerHost, timer: Timer, channels: ResultChannels): Promise<string[]> {
   const [launcher = ''] = timer.job.argv;
-  if (TEMPORARY_PLACE.test(launcher))
+  if (TEMPORARY_PATH.test(launcher))
     throw new EngineError('refused', `Blackstart is running from a temporary location, which a scheduled job cannot use: ${launcher}.`, {
       hint: 'Install it from a package or with npm (on macOS, move it to Applications), then set up the schedule again.',
     });

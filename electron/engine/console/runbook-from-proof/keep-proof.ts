@@ -72,7 +72,7 @@ function requireKeepable({ backup: { engine }, outcome }: BackupProof): void {
 }
 
 /** Links the runbook but does not sign it, because a signature means that someone has reviewed it. */
-export async function keepProofs(folder: DataFolder, request: KeepRequest): Promise<KeptRunbook> {
+export async function saveProofsAsSystem(folder: DataFolder, request: KeepRequest): Promise<KeptRunbook> {
   const { files, parts } = checkKeepRequest(folder, request);
   withDiskErrors('saving the runbook', () => {
     createFolderDurably(dirname(files.path));

@@ -27,7 +27,7 @@ function findColumn({ backup, tables }: BackupProof, place: string): { from: str
   return { from, column: `${quote}${place.slice(table.name.length + 1).replaceAll(quote, quote + quote)}${quote}` };
 }
 
-export function plantedRowAssertion(proof: BackupProof, place: string, value: string): QueryAssertion {
+export function canaryRowAssertion(proof: BackupProof, place: string, value: string): QueryAssertion {
   const title = `Canary value exists in ${place}`;
   if (isFiles(proof)) return { title, query: `read ${place}`, stdout: { contains: value } };
   const { from, column } = findColumn(proof, place);

@@ -6,7 +6,7 @@ import type { BackupProof } from '../../../contract/prove.ts';
 import { isSharedFolder, type SystemPart } from '../../../contract/system-answers.ts';
 import { isProven } from '../../../contract/nightly.ts';
 import { FILES, MONGO_COLLECTIONS } from '../../backup/contents/content.ts';
-import { hasServersOwnName, holdsOnlyServersOwn } from '../../backup/contents/servers-own.ts';
+import { hasSystemDumpName, hasOnlySystemData } from '../../backup/contents/system-dumps.ts';
 import { MYSQL, POSTGRES, SQLITE } from '../../backup/contents/sql-dialects.ts';
 import { backupName, withoutDates } from '../../backup/names/series.ts';
 import { FORMATS } from '../../backup/formats/formats.ts';
@@ -23,8 +23,8 @@ export const listIn = ({ evidence }: BackupProof, field: string): string[] =>
 
 /** Detects a dump of roles or maintenance databases that is stored next to the application's dumps. */
 export const isServersOwn = ({ backup, tables }: BackupProof): boolean =>
-  hasServersOwnName(backup.name) &&
-  (tables.every(({ rows }) => rows === 0) || holdsOnlyServersOwn(tables, backup.name));
+  hasSystemDumpName(backup.name) &&
+  (tables.every(({ rows }) => rows === 0) || hasOnlySystemData(tables, backup.name));
 
 function databaseKindOf(engine: BackupEngine): 'postgres' | 'mysql' | 'sqlite' | null {
   const { dialect } = FORMATS[engine].content;
@@ -62,7 +62,7 @@ export const isDataFolder = (engine: BackupEngine | null): boolean =>
 function offerOnServer(proof: BackupProof, whole: Omit<Offer, 'usual_place'>): Offer[] {
   const { name, source } = proof.backup;
   const { kind } = whole;
-  const several = listIn(proof, 'databases').filter((one, index) => index === 0 || !hasServersOwnName(one));
+  const several = listIn(proof, 'databases').filter((one, index) => index === 0 || !hasSystemDumpName(one));
   if (several.length > 0)
     return several.map((database) => ({
       title: `Database ${database} from ${name}`,
@@ -120,7 +120,7 @@ function offerInner(nodes: readonly ProofNode[], above: string, roots: readonly 
     }
     const own = backupName(posix.basename(name));
     const usual_place = toDatabaseName(/^(?:db|database|dump|backup|)$/u.test(own) ? backup : own);
-    if (kind !== null) return [{ ...offer, kind, usual_place, ticked: !hasServersOwnName(name) }];
+    if (kind !== null) return [{ ...offer, kind, usual_place, ticked: !hasSystemDumpName(name) }];
     if (FORMATS[engine].content !== FILES) return [];
     const isCollected =
       !name.includes('/') && nodes.some((one) => one.engine !== undefined && databaseKindOf(one.engine) !== null);

@@ -3,7 +3,7 @@ import { lstatSync } from 'node:fs';
 import { basename, dirname, join, resolve, sep } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
-import { stageOrderOf } from '../../../contract/step.ts';
+import { stageRequestOf } from '../../../contract/step.ts';
 import type { OwnSystem } from '../../../contract/system-answers.ts';
 import type { SystemFile } from '../../../contract/system.ts';
 import { withDiskErrors } from '../../base/files/durable-file.ts';
@@ -33,7 +33,7 @@ function findExtendable({ library, dataDir }: DataFolder): SystemFiles[] {
     const { runbook, path } = entry;
     if (runbook?.system === undefined || isExample(entry) || path.startsWith(`${dataDir}${sep}`)) return [];
     const { id, system } = runbook.front;
-    if (id !== `${system}-restore` && !runbook.steps.some(({ block }) => stageOrderOf(block) !== undefined)) return [];
+    if (id !== `${system}-restore` && !runbook.steps.some(({ block }) => stageRequestOf(block) !== undefined)) return [];
     const found = findSystem(system, readBesideOnDisk(path)).system;
     if (found === null) return [];
     const [systemPath, formerPath] = [join(dirname(path), found.file), join(dirname(path), found.formerFile)];

@@ -13,7 +13,7 @@ import { escapeMarkdown, escapeTemplate, shorten, toId } from '../../runbooks/au
 import { fillNestedTemplates } from '../../runbooks/format/nested-templates.ts';
 import { isDataFolder, listIn, offerParts } from './offer-parts.ts';
 import type { PlannedBackup } from './plan-backup.ts';
-import type { Setting } from './system-plan.ts';
+import type { PlanContext } from './system-plan.ts';
 
 export type ChosenPart = SystemPart & PartAnswer;
 
@@ -59,7 +59,7 @@ function nameOfPart({ only = '.', database, kind }: SystemPart, backup: string):
 }
 
 /** Each additional database in a dump gets its own backup entry. The tested checks only apply to the first one. */
-function backupOfPart({ plan }: Setting, { name, entry }: PlannedBackup, { database }: SystemPart): string {
+function backupOfPart({ plan }: PlanContext, { name, entry }: PlannedBackup, { database }: SystemPart): string {
   if (database === undefined || escapeTemplate(database) === entry.database) return name;
   const { at, endpoint, region, credentials, stanza, key, max_age } = entry;
   const other = { at, endpoint, region, credentials, stanza, key, database: escapeTemplate(database), max_age };
@@ -82,7 +82,7 @@ const LOAD_BY_HAND = {
  * Adds a manual step to start the server on a restored data directory, or to load a Redis, etcd, Vault or git backup
  * with its own tools.
  */
-function addFollowUp({ plan }: Setting, { proof }: PlannedBackup, { kind }: SystemPart, place: string): void {
+function addFollowUp({ plan }: PlanContext, { proof }: PlannedBackup, { kind }: SystemPart, place: string): void {
   const { engine } = proof.backup;
   if (kind === 'mongodb')
     plan.cannotRehearse ??= 'Rehearsals do not provide a temporary MongoDB server. Specify a test server under rehearsal.places.';
@@ -119,7 +119,7 @@ function neverReplaces({ kind }: SystemPart, isWholeServer = false): string {
  * Adds a step that replaces the existing data at the target that the user chose.
  * @param on Name of the host target.
  */
-export function addChosenPart(setting: Setting, backup: PlannedBackup, part: ChosenPart, on: string | undefined): void {
+export function addChosenPart(setting: PlanContext, backup: PlannedBackup, part: ChosenPart, on: string | undefined): void {
   const { plan } = setting;
   const typed = placeOf(part, on);
   const wanted = nameOfPart(part, backup.name);
@@ -141,7 +141,7 @@ export function addChosenPart(setting: Setting, backup: PlannedBackup, part: Cho
 }
 
 /** Adds the parameter that selects a backup other than the latest. */
-function addCopyValue({ plan }: Setting, { name, proof: { backup, copy } }: PlannedBackup): string | undefined {
+function addCopyValue({ plan }: PlanContext, { name, proof: { backup, copy } }: PlannedBackup): string | undefined {
   const value = (wanted: string, param: Param): string => `{{${plan.add('values', wanted, param, name)}}}`;
   if (repositoryOf(backup.engine) !== null)
     return value('snapshot', { type: 'string', default: 'latest', prompt: `Snapshot of ${name} to restore` });
@@ -157,7 +157,7 @@ function isWholeServer(proof: BackupProof): boolean {
   return format.isWholeServer === true || listIn(proof, 'databases').length > 0;
 }
 
-function newPlace({ plan, system, into }: Setting, backup: PlannedBackup, part: SystemPart, name: string): Place {
+function newPlace({ plan, system, into }: PlanContext, backup: PlannedBackup, part: SystemPart, name: string): Place {
   const isFirst = plan.steps.length === 0;
   const shared = (wanted: string, param: Param): string => `{{${plan.share('values', wanted, param, name)}}}`;
   const own = (wanted: string, param: Param): string => `{{${plan.add('values', wanted, param, name)}}}`;
@@ -182,7 +182,7 @@ function newPlace({ plan, system, into }: Setting, backup: PlannedBackup, part: 
 }
 
 /** Without answers from the user, restores the entire backup to a new target, which each run can override. */
-export function addWholeBackup(setting: Setting, backup: PlannedBackup): void {
+export function addWholeBackup(setting: PlanContext, backup: PlannedBackup): void {
   const { plan } = setting;
   const { proof } = backup;
   const isAll = isWholeServer(proof);

@@ -12,7 +12,7 @@ import {
   type SystemAnswers,
 } from '../../../contract/system-answers.ts';
 import { escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
-import { THIS_LAPTOP } from '../../runbooks/format/system/scene.ts';
+import { THIS_LAPTOP } from '../../runbooks/format/system/resolved-targets.ts';
 import type { PlannedStep, SystemPlan } from './system-plan.ts';
 
 export interface ServicePlan {

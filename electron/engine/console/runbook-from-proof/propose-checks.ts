@@ -8,7 +8,7 @@ import { describeCheck, type ProposedCheck } from '../../../contract/proposed-ch
 import { unitsOf, type BackupProof, type CountedTable, ownTables } from '../../../contract/prove.ts';
 import { HOUR_MS } from '../../../contract/wording.ts';
 import { FORMATS } from '../../backup/formats/formats.ts';
-import { isPassingTable } from '../../backup/names/comes-and-goes.ts';
+import { isTransientTable } from '../../backup/names/transient-data.ts';
 import { withoutDates } from '../../backup/names/series.ts';
 import { isWritable } from './writable-text.ts';
 
@@ -35,7 +35,7 @@ function listCandidates(proof: BackupProof): ProposedCheck[] {
   const tables = ownTables(proof).toSorted((a, b) => b.rows - a.rows);
   if (engine === null || tables.length === 0) return [];
   const filled = tables.filter(({ rows }) => rows > 0);
-  const telling = filled.filter(({ name }) => !isPassingTable(name) && !MIGRATIONS.test(name));
+  const telling = filled.filter(({ name }) => !isTransientTable(name) && !MIGRATIONS.test(name));
   const main = telling.length > 0 ? telling : filled;
   const count = tables.length;
   const all: ProposedCheck = {

@@ -3,7 +3,7 @@ import { describeError, EngineError } from '../../../contract/errors.ts';
 import type { KeptRunbook } from '../../../contract/proposed-check.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
 import { isFinalRunStatus } from '../../../contract/run/final-status.ts';
-import { stageOrderOf } from '../../../contract/step.ts';
+import { stageRequestOf } from '../../../contract/step.ts';
 import { isOnServer } from '../../../contract/system-answers.ts';
 import { toSentence } from '../../../contract/wording.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
@@ -47,7 +47,7 @@ async function rehearse(
 ): Promise<Rehearsed> {
   const abort = { reason: 'The initial rehearsal of the saved runbook did not complete', by };
   // Confirming automatically is safe, because a rehearsal only restores to temporary targets and sandboxes.
-  const restores = library.find(path).runbook.steps.filter(({ block }) => stageOrderOf(block) !== undefined);
+  const restores = library.find(path).runbook.steps.filter(({ block }) => stageRequestOf(block) !== undefined);
   const answers = {
     secrets: Object.fromEntries(Object.keys(typed).map((name) => [name, { env: name }])),
     point_of_no_return: Object.fromEntries(restores.map(({ id }) => [id, id])),

@@ -7,7 +7,7 @@ import type { WrittenStep } from '../../../contract/written-step.ts';
 
 export type PlannedStep = { title: string; prose?: string | undefined } & WrittenStep;
 
-export interface Setting {
+export interface PlanContext {
   plan: SystemPlan;
   system: string;
   /** The runbook's folder. */

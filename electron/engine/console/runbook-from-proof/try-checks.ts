@@ -10,7 +10,7 @@ import { findInstallation } from '../../base/tool/installation.ts';
 import { type AppKeySource, readAppKeys } from './app-key.ts';
 import { FORMATS } from '../../backup/formats/formats.ts';
 import type { RestoredQuery } from '../../backup/contents/count-tables.ts';
-import { APP_SECRET, detectCipher, plantedRowAssertion, storedSecretQuery } from './known-secret.ts';
+import { APP_SECRET, detectCipher, canaryRowAssertion, storedSecretQuery } from './known-secret.ts';
 import { UNNAMED } from './offer-parts.ts';
 import { formatHours, toAssertions } from './propose-checks.ts';
 import { QueryFailed } from '../../backup/core/restored.ts';
@@ -120,7 +120,7 @@ function notRestored({ summary }: BackupProof): EngineError {
 
 function plantedRow(proof: BackupProof, secret: KnownSecret | undefined): NonNullable<BackupSpec['assert']> {
   if (secret === undefined || secret.key_file !== undefined) return [];
-  if (secret.value !== undefined) return [plantedRowAssertion(proof, secret.place, secret.value)];
+  if (secret.value !== undefined) return [canaryRowAssertion(proof, secret.place, secret.value)];
   throw new EngineError('usage', `No expected value was provided for ${secret.place}.`, {
     hint: 'Provide the canary value, or the key file that decrypts it.',
   });

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import type { SystemAnswers } from '../../../contract/system-answers.ts';
-import { stageOrderOf } from '../../../contract/step.ts';
+import { stageRequestOf } from '../../../contract/step.ts';
 import { parseTypedDuration } from '../../../contract/typed-duration.ts';
 import { withEntries, withStepsAt } from '../../runbooks/authoring/extend-text.ts';
 import { type Author, formatBlock, formatFrontMatter, formatYaml } from '../../runbooks/authoring/runbook-text.ts';
@@ -109,7 +109,7 @@ function extendRunbook(content: SystemContent, beside: SystemTexts['beside']): S
   const { path, plan, existing } = content;
   const old = readFileSync(path, 'utf8');
   const steps = existing?.runbook.steps ?? [];
-  const last = steps.findLast(({ id, block }) => stageOrderOf(block) !== undefined || id.startsWith('restore'));
+  const last = steps.findLast(({ id, block }) => stageRequestOf(block) !== undefined || id.startsWith('restore'));
   const ways = [
     ...(last?.block.restores_service === true ? [] : [{ where: 'after', step: last } as const]),
     { where: 'before', step: last } as const,

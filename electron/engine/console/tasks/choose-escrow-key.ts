@@ -4,7 +4,7 @@
  */
 import { isAbsolute } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
-import { EscrowKeyId, type PlaceOptions } from '../../../contract/escrow-register.ts';
+import { EscrowKeyId, type BackupLocationOptions } from '../../../contract/escrow-register.ts';
 import type { NewKeyKind } from '../../../contract/escrow-sheets.ts';
 import type { BackupSource, RecognisedBackup } from '../../../contract/prove.ts';
 import { toSentence } from '../../../contract/wording.ts';
@@ -16,13 +16,13 @@ import { currentGeneration, currentVersion, type RegisteredKey } from '../../esc
 import { type EscrowRegisterHost, requireKey } from '../../escrow/register/register.ts';
 import { obtainVerifiedKey, wholeFormat } from '../../escrow/register/verify.ts';
 import { trySheet } from '../../escrow/sheet/read-sheet.ts';
-import type { StockRestore } from '../../escrow/sheet/sheet-content.ts';
+import type { RestoreInstructions } from '../../escrow/sheet/sheet-content.ts';
 import { generateKey, keyOfFile, requirePrintableSize } from '../../escrow/sheet/split-key.ts';
 import { describeStockRestore, type KeyKind } from '../../backup/restore/stock-restore.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { joinPages } from '../../escrow/sheet/join-pages.ts';
 
-export type BackupsPlace = Omit<PlaceOptions, 'system'> & { at: string };
+export type BackupsPlace = Omit<BackupLocationOptions, 'system'> & { at: string };
 
 export interface KeyChoice {
   key: string;
@@ -42,7 +42,7 @@ export interface ChosenKey extends Pick<KeyChoice, 'key' | 'as' | 'backups'> {
   secret: Buffer;
   /** Set if Blackstart generated the key. */
   made: { kind: NewKeyKind; recipient: string | null } | null;
-  restore: StockRestore;
+  restore: RestoreInstructions;
   /** Each warning is a full sentence. */
   warnings: string[];
 }
@@ -54,7 +54,7 @@ export interface ChosenKey extends Pick<KeyChoice, 'key' | 'as' | 'backups'> {
 export async function chooseEscrowKey(folder: DataFolder, choice: KeyChoice): Promise<ChosenKey> {
   const { host } = folder.escrow;
   try {
-    const before = requireKeyPlace(host, choice);
+    const before = requireKeyForAction(host, choice);
     if (choice.backups !== null && !isAbsolute(choice.backups.at) && !choice.backups.at.includes('://'))
       throw new EngineError('usage', `"${choice.backups.at}" is not an absolute path.`, { hint: 'Specify an absolute path.' });
     const { secret, made } = await obtainSecret(host, choice, before);
@@ -82,7 +82,7 @@ export async function chooseEscrowKey(folder: DataFolder, choice: KeyChoice): Pr
 }
 
 /** Returns the enrolled key that is being reshared or rotated, or null for a new key. */
-export function requireKeyPlace(
+export function requireKeyForAction(
   host: EscrowRegisterHost,
   { key, as }: Pick<KeyChoice, 'key' | 'as'>,
 ): RegisteredKey | null {

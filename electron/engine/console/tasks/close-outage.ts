@@ -12,10 +12,10 @@ import { requireOpenIncident } from '../../recovery/incident/incidents.ts';
 import { ON_SERVER } from '../../recovery/run/unplanned/command-targets.ts';
 import { withStepsAt } from '../../runbooks/authoring/extend-text.ts';
 import { escapeMarkdown, escapeTemplate, formatBlock, shorten } from '../../runbooks/authoring/runbook-text.ts';
-import { THIS_LAPTOP } from '../../runbooks/format/system/scene.ts';
-import { OwnFiles } from '../data-folder/edit-own-files.ts';
+import { THIS_LAPTOP } from '../../runbooks/format/system/resolved-targets.ts';
+import { RunbookFileEditor } from '../data-folder/edit-own-files.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
-import { setUsualValue } from './edit-system.ts';
+import { setParameterDefault } from './edit-system.ts';
 
 export interface OutageClosing {
   id: string;
@@ -98,7 +98,7 @@ async function keepInRunbook(
   runs: readonly RunView[],
   by: string,
 ): Promise<boolean> {
-  const files = new OwnFiles(folder, folder.library.find(id));
+  const files = new RunbookFileEditor(folder, folder.library.find(id));
   const { runbook } = files;
   const taken = new Set(runbook.steps.map((step) => step.id));
   // An interrupted attempt to close the incident may already have added steps. Those appear in none of the incident's
@@ -107,7 +107,7 @@ async function keepInRunbook(
   for (const run of runs) if (run.runbook.id === id) for (const step of run.steps) newer.delete(step.id);
   for (const offer of offers) {
     if ('value' in offer) {
-      setUsualValue(files, offer.value.name, offer.value.now);
+      setParameterDefault(files, offer.value.name, offer.value.now);
       continue;
     }
     // Insert the command before the step that was active when it ran.

@@ -9,8 +9,8 @@ import { findContactProblem } from '../../record/people/read-contacts.ts';
 import { withEntries, withField, withFrontMatter } from '../../runbooks/authoring/extend-text.ts';
 import { escapeTemplate, formatBlock } from '../../runbooks/authoring/runbook-text.ts';
 import { paramValueProblem } from '../../runbooks/format/params.ts';
-import { withOpenValues } from '../../runbooks/format/system/open-values.ts';
-import { entriesOfSystem, OwnFiles } from '../data-folder/edit-own-files.ts';
+import { withExposedParams } from '../../runbooks/format/system/open-values.ts';
+import { entriesOfSystem, RunbookFileEditor } from '../data-folder/edit-own-files.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { findPlannedRehearsal } from '../drill/due-drills.ts';
 import { defaultsOf, followHost, withAddress, WORKS_ADDRESS } from '../../runbooks/format/system/works-address.ts';
@@ -29,9 +29,9 @@ export async function editSystem(
   const entry = planned?.entry ?? entries.find(({ runbook }) => runbook.system !== undefined) ?? entries[0];
   if (entry === undefined)
     throw new EngineError('not-found', `System ${system} not found.`, { hint: 'Add its runbook first.' });
-  const files = new OwnFiles(folder, entry);
+  const files = new RunbookFileEditor(folder, entry);
   for (const [which, typed = ''] of Object.entries(targets)) if (typed !== '') setTarget(files, which, typed);
-  for (const [name, value] of Object.entries(values)) setUsualValue(files, name, value);
+  for (const [name, value] of Object.entries(values)) setParameterDefault(files, name, value);
   if (drill_every !== undefined)
     setDrillPeriod(files, findPlannedRehearsal([{ ...entry, runbook: files.runbook }])?.index, drill_every);
   if (contact !== undefined) setContact(files, contact, new Date(folder.options.clock.now()));
@@ -39,7 +39,7 @@ export async function editSystem(
 }
 
 /** Writes to the runbook if it defines `targets`, otherwise to the system file. */
-function setTarget(files: OwnFiles, which: string, typed: string): void {
+function setTarget(files: RunbookFileEditor, which: string, typed: string): void {
   const { system } = files.runbook;
   const duration = parseTypedDuration(typed);
   if (duration === null) throw invalid(`"${typed}" is not a valid duration.`, 'Use a value such as 90 min, 4 h or 2 days.');
@@ -54,7 +54,7 @@ function setTarget(files: OwnFiles, which: string, typed: string): void {
 }
 
 /** @param index Index of the existing scheduled exercise. If undefined, a rehearsal is added. */
-function setDrillPeriod(files: OwnFiles, index: number | undefined, typed: string): void {
+function setDrillPeriod(files: RunbookFileEditor, index: number | undefined, typed: string): void {
   const every = parseTypedPeriod(typed);
   if (every === null)
     throw invalid(`"${typed}" is not a valid interval of at least one day.`, 'Use a value such as 2 weeks, 3 months or 1 year.');
@@ -71,15 +71,15 @@ function setDrillPeriod(files: OwnFiles, index: number | undefined, typed: strin
  * Sets a parameter's default value.
  * @param name The parameter name as used in a live run.
  */
-export function setUsualValue(files: OwnFiles, name: string, value: string): void {
-  const { front, system } = withOpenValues(files.runbook);
+export function setParameterDefault(files: RunbookFileEditor, name: string, value: string): void {
+  const { front, system } = withExposedParams(files.runbook);
   const param = front.params?.[name];
   if (param === undefined) throw invalid(`Runbook ${front.id} has no parameter ${name}.`);
   const problem = paramValueProblem(param, value);
   if (problem !== null) throw invalid(`Invalid value for parameter ${name}: ${problem}.`);
   if (value === String(param.default)) return;
   for (const [follower, moved] of Object.entries(followHost({ system }, defaultsOf(front), { [name]: value })))
-    setUsualValue(files, follower, moved);
+    setParameterDefault(files, follower, moved);
   const opened = system?.opened?.[name];
   if (name === WORKS_ADDRESS && opened) return setHealthCheckAddress(files, String(param.default), value);
   const isNumber =
@@ -105,12 +105,12 @@ export function setUsualValue(files: OwnFiles, name: string, value: string): voi
     );
 }
 
-function loginOf({ runbook }: OwnFiles, name: string): string {
+function loginOf({ runbook }: RunbookFileEditor, name: string): string {
   const place = runbook.system?.definition.places?.[name];
   return typeof place === 'object' && 'ssh' in place ? place.ssh.slice(0, place.ssh.lastIndexOf('@') + 1) : '';
 }
 
-function setHealthCheckAddress(files: OwnFiles, was: string, now: string): void {
+function setHealthCheckAddress(files: RunbookFileEditor, was: string, now: string): void {
   const { system } = files.runbook;
   if (system?.definition.works === undefined) return;
   const moved = withAddress(system.definition.works, was, escapeTemplate(now));
@@ -122,7 +122,7 @@ function setHealthCheckAddress(files: OwnFiles, was: string, now: string): void 
 }
 
 /** Adds the contact to the runbook's first contact group, and creates a group if there is none. */
-function setContact(files: OwnFiles, { name, phone, email }: NonNullable<SystemEdit['contact']>, now: Date): void {
+function setContact(files: RunbookFileEditor, { name, phone, email }: NonNullable<SystemEdit['contact']>, now: Date): void {
   const named = files.runbook.audiences.find(({ people }) => people !== undefined)?.people;
   const [file = '', group = 'team'] = (named ?? 'contacts.yaml#team').split('#');
   const person = {

@@ -22,7 +22,7 @@ import { type SheetContent, sheetContent, type SheetSecret } from '../../escrow/
 import { sheetsAsHtml } from '../../escrow/sheet/sheet-html.ts';
 import { isAgeIdentity, isPlainKey, splitKey } from '../../escrow/sheet/split-key.ts';
 import { describeStockRestore } from '../../backup/restore/stock-restore.ts';
-import { type ChosenKey, requireKeyPlace } from './choose-escrow-key.ts';
+import { type ChosenKey, requireKeyForAction } from './choose-escrow-key.ts';
 import { parsePersonName } from '../../record/people/person-name.ts';
 import { escapeInvisible, joinLines } from '../../../contract/escape-invisible.ts';
 
@@ -143,7 +143,7 @@ export class EscrowDraft {
   /** Adds the shares to the register. Each share stays unverified until it is read back. */
   async enroll(): Promise<EnrolmentResult> {
     const [host, { key, title, as, secret, backups }, { people, by }] = [this.#host, this.chosen, this.plan];
-    const before = requireKeyPlace(host, this.chosen);
+    const before = requireKeyForAction(host, this.chosen);
     const sets = (backups === null ? [] : [backups]).map(({ at, ...options }) =>
       checkBackupSet({ ...options, samples: at }, before?.sets),
     );

@@ -60,7 +60,7 @@ function doubtOf({ version, quorum, sheets }: KeyVersionView, alarms: readonly E
  * Records where a secret is stored. An empty list resets the location to unknown.
  * @throws EngineError `not-found`
  */
-export function sayWhereKept({ journal, library }: DataFolder, said: Whereabouts): void {
+export function setSecretLocation({ journal, library }: DataFolder, said: Whereabouts): void {
   const runbooks = library.inUse.runbooks().filter(({ front }) => front.system === said.system);
   if (runbooks.length === 0)
     throw new EngineError('not-found', `System ${said.system} was not found on this laptop.`, {

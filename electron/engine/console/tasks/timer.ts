@@ -7,7 +7,7 @@ import type { DataFolderOptions } from '../data-folder/folder-options.ts';
 import { requireChannels, type ResultChannels } from '../nightly/deliver-result.ts';
 import { previewTimer, setTimer, detectTimerSystem, type Timer } from '../nightly/timer.ts';
 import { NIGHT_LIMIT_S, type TimerPlan } from '../nightly/timer-files.ts';
-import { tryNight } from '../nightly/try-night.ts';
+import { dryRunSchedule } from '../nightly/try-night.ts';
 
 export interface NightlyOptions extends ResultChannels {
   olderEvery?: number;
@@ -87,6 +87,6 @@ export async function setNightlyTimer(
       });
   const timer = await composeTimer(host, request);
   previewTimer(host, timer); // Rejects an invalid time before the slow dry run.
-  const warnings = await tryNight(host, timer, request);
+  const warnings = await dryRunSchedule(host, timer, request);
   return { ...timer, ...(await setTimer(host, { ...timer, warnings })), warnings };
 }

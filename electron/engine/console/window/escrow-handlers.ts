@@ -20,7 +20,7 @@ import { viewBackupSet } from '../../escrow/register/coverage-matrix.ts';
 import type { Handlers } from './serve-page.ts';
 import { enrollEscrowKey } from '../tasks/escrow.ts';
 import { writeReport } from '../../reports/run-report/write-report.ts';
-import { registerForPeople } from '../../escrow/register/view-register.ts';
+import { formatRegisterForDisplay } from '../../escrow/register/view-register.ts';
 
 export type KeyTarget = { run: string; step: string } | { runbook: string; secret: string };
 
@@ -55,7 +55,7 @@ export class EscrowHandlers {
   view(): EscrowView {
     const register = withSystemSets(this.#host.registerState(), () => this.#host.backups.listSystemBackups());
     return {
-      ...registerForPeople(viewEscrowRegister(register, this.#host.journal, this.#host.clock.now())),
+      ...formatRegisterForDisplay(viewEscrowRegister(register, this.#host.journal, this.#host.clock.now())),
       ceremony: this.#ceremony?.view() ?? null,
     };
   }

@@ -56,7 +56,7 @@ import { editSystem } from '../tasks/edit-system.ts';
 import { scenarioHandlers } from './scenario-handlers.ts';
 import { SheetHandlers } from './sheet-handlers.ts';
 import { onlyOfSystem } from '../../../contract/paper-alone.ts';
-import { sayWhereKept, viewPaperAlone } from '../tasks/paper-alone.ts';
+import { setSecretLocation, viewPaperAlone } from '../tasks/paper-alone.ts';
 
 /** Throws the same errors as `openDataFolder`. */
 export function openConsoleEngine(options: DataFolderOptions): ConsoleEngine {
@@ -206,7 +206,7 @@ export class ConsoleEngine implements PageEngine {
       },
       'system.paper-alone': ({ system }) => onlyOfSystem(viewPaperAlone(real, clock.now()), system),
       'system.secret-kept': (said) => {
-        sayWhereKept(real, said);
+        setSecretLocation(real, said);
         return {};
       },
       'system.edit': async ({ system, edit, by }) => {

@@ -6,7 +6,7 @@ import type { KeptRunbook } from '../../../contract/proposed-check.ts';
 import type { ProofView } from '../../../contract/prove-methods.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
 import { namesInFolder } from '../../base/files/file-access.ts';
-import { checkKeepRequest, keepProofs } from '../runbook-from-proof/keep-proof.ts';
+import { checkKeepRequest, saveProofsAsSystem } from '../runbook-from-proof/keep-proof.ts';
 import { isRehearsalUnisolated } from '../runbook-from-proof/rehearse-saved.ts';
 import { offerParts } from '../runbook-from-proof/offer-parts.ts';
 import { listOwnSystems } from '../runbook-from-proof/own-systems.ts';
@@ -65,7 +65,7 @@ export function proveHandlers(folder: DataFolder, publisher: EventPublisher) {
       checkKeepRequest(folder, request); // Reject a duplicate name while the form is still open.
       worker.start({ task: 'keep', ...about(proof) }, async (task) => {
         const backups = [{ proof, checks, knownSecret, passphrase: task.passphrase }];
-        const runbook = await keepProofs(folder, { ...task, ...request, backups });
+        const runbook = await saveProofsAsSystem(folder, { ...task, ...request, backups });
         kept.set(runbook.proof.id, runbook);
         publisher.emit({ event: 'runbooks.changed' });
         return runbook.proof.id;

@@ -3,7 +3,7 @@
  */
 import { describeError, EngineError } from '../../../contract/errors.ts';
 import type { SheetTarget } from '../../../contract/escrow-sheets.ts';
-import type { MakingView, SHEET_METHODS } from '../../../contract/sheet-methods.ts';
+import type { EscrowSetupView, SHEET_METHODS } from '../../../contract/sheet-methods.ts';
 import { HOUR_MS, iso } from '../../../contract/wording.ts';
 import { defineBackupSet } from '../../escrow/register/backup-sets.ts';
 import { SheetReadBack } from '../../escrow/register/read-back.ts';
@@ -104,12 +104,12 @@ export class SheetHandlers {
     return this.#readBack;
   }
 
-  #wasPrinted(to: SheetTarget): MakingView {
+  #wasPrinted(to: SheetTarget): EscrowSetupView {
     this.#printed = { at: iso(this.#folder.options.clock.now()), to };
     return this.#touched();
   }
 
-  #touched(): MakingView {
+  #touched(): EscrowSetupView {
     this.#idle.abort();
     const idle = new AbortController();
     this.#idle = idle;
@@ -119,7 +119,7 @@ export class SheetHandlers {
     return this.#view();
   }
 
-  #view(): MakingView {
+  #view(): EscrowSetupView {
     const [chosen, draft, readBack] = [this.#chosen, this.#draft, this.#readBack];
     return {
       chosen: chosen && { key: chosen.key, title: chosen.title, as: chosen.as, warnings: chosen.warnings },

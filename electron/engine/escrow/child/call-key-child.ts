@@ -50,9 +50,9 @@ export async function callKeyChild(
     ...(options.signal === undefined ? {} : { signal: options.signal }),
   });
   const output: Buffer[] = [];
-  const complaint: Buffer[] = [];
+  const stderrText: Buffer[] = [];
   child.stdout.on('data', (bytes: Buffer) => output.push(bytes));
-  child.stderr.on('data', (bytes: Buffer) => complaint.push(bytes));
+  child.stderr.on('data', (bytes: Buffer) => stderrText.push(bytes));
   child.stdin.on('error', () => {}); // If the child dies early, its exit status reports the failure.
   const ended = new Promise<number | null>((resolve, reject) => {
     child.once('error', reject);
@@ -62,14 +62,14 @@ export async function callKeyChild(
   child.stdin.end();
   const exitCode = await ended;
   options.signal?.throwIfAborted();
-  return readReply(exitCode, output, Buffer.concat(complaint).toString('utf8'));
+  return readReply(exitCode, output, Buffer.concat(stderrText).toString('utf8'));
 }
 
-function readReply(exitCode: number | null, output: readonly Buffer[], complaint: string): ChildReply {
+function readReply(exitCode: number | null, output: readonly Buffer[], stderrText: string): ChildReply {
   const size = output.reduce((sum, bytes) => sum + bytes.length, 0);
   if (exitCode !== 0 || size < 4 || size > REPLY_BYTES) {
     for (const bytes of output) bytes.fill(0);
-    throw withoutVerdict(exitCode, complaint);
+    throw noResultError(exitCode, stderrText);
   }
   const whole = Buffer.concat(output);
   for (const bytes of output) bytes.fill(0);
@@ -79,14 +79,14 @@ function readReply(exitCode: number | null, output: readonly Buffer[], complaint
   return { header, payload };
 }
 
-function withoutVerdict(exitCode: number | null, complaint: string): EngineError {
-  if (complaint.startsWith('ENOSPC') || complaint.startsWith('EDQUOT'))
+function noResultError(exitCode: number | null, stderrText: string): EngineError {
+  if (stderrText.startsWith('ENOSPC') || stderrText.startsWith('EDQUOT'))
     return new EngineError('disk', 'Not enough disk space on this laptop for the decrypted backup.', {
       hint: 'Free up space on the disk that contains the data folder.',
     });
   return new EngineError(
     'internal',
-    `The key verification process exited without a result (${exitCode === null ? 'terminated' : `exit code ${exitCode}`}, ${/^[A-Z_]{2,40}/u.exec(complaint)?.[0] ?? 'reason unknown'}).`,
+    `The key verification process exited without a result (${exitCode === null ? 'terminated' : `exit code ${exitCode}`}, ${/^[A-Z_]{2,40}/u.exec(stderrText)?.[0] ?? 'reason unknown'}).`,
   );
 }
 

@@ -1,7 +1,7 @@
 /** Handles unstructured keys (raw bytes or text), for which only the encoding can be validated. */
 import type { KeyFormat } from '../../../contract/escrow.ts';
 import { removeFinalNewline } from '../../base/files/final-newline.ts';
-import { passphraseSpellings, toPlainUtf8 } from '../../base/files/typed-secret.ts';
+import { passphraseVariants, toPlainUtf8 } from '../../base/files/typed-secret.ts';
 import { fromBase64, fromHex } from '../share/share-text.ts';
 import { correctHexDigits, readTypedText, removeGrouping, withoutLineMarks } from '../share/typed-text.ts';
 import { BORG_ADVICE, isBorgPaperKey, openBorgKey } from './borg-key.ts';
@@ -73,7 +73,7 @@ export function openEncodedKey(bytes: Buffer, encoding: 'hex' | 'base64'): Opene
  * Returns other forms in which the same key may have been enrolled: typed on a different keyboard, grouped differently,
  * or read byte for byte.
  */
-export function enrolledSpellings(format: KeyFormat, bytes: Buffer): OpenedKey[] {
+export function enrolledVariants(format: KeyFormat, bytes: Buffer): OpenedKey[] {
   if (format === 'raw') {
     const borg = isBorgPaperKey(bytes) ? openBorgKey(bytes) : null;
     if (borg === null || typeof borg === 'string') return [];
@@ -87,7 +87,7 @@ export function enrolledSpellings(format: KeyFormat, bytes: Buffer): OpenedKey[]
     .replace(/[\s\u2010-\u2015-]/gu, '');
   const groups = /^\d{48}$/u.test(digits) ? (digits.match(/\d{6}/gu) ?? []) : [];
   const regrouped = groups.length === 0 ? [] : ['-', ' ', ''].map((between) => Buffer.from(groups.join(between)));
-  const typed = passphraseSpellings(bytes, null).flatMap((one) => {
+  const typed = passphraseVariants(bytes, null).flatMap((one) => {
     const opened = groups.length === 0 ? openPassphraseKey(toPlainUtf8(one)) : bareKey(one);
     return typeof opened === 'string' ? [] : [opened];
   });

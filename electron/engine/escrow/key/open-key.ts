@@ -1,6 +1,6 @@
 /** Parses an unsplit key according to its format. Runs only in the escrow child. */
 import type { KeyFormat } from '../../../contract/escrow.ts';
-import { passphraseSpellings, toPlainUtf8 } from '../../base/files/typed-secret.ts';
+import { passphraseVariants, toPlainUtf8 } from '../../base/files/typed-secret.ts';
 import { type KeyInput, type OpenedKey, MAX_KEY_BYTES } from './key.ts';
 import { describeOtherKeyFormat, describePublicFile } from './name-key-file.ts';
 import { openOpenpgp } from './openpgp.ts';
@@ -23,7 +23,7 @@ export async function openKey(format: KeyFormat, input: KeyInput): Promise<Opene
 async function openByAny(format: KeyFormat, input: KeyInput): Promise<OpenedKey | string> {
   if (input.passphrase === null) return openFormat(format, input);
   let first: string | null = null;
-  for (const passphrase of passphraseSpellings(input.passphrase, null)) {
+  for (const passphrase of passphraseVariants(input.passphrase, null)) {
     const opened = await openFormat(format, { ...input, passphrase });
     if (typeof opened !== 'string') return opened;
     first ??= opened;

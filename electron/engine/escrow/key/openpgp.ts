@@ -34,7 +34,7 @@ export async function openOpenpgp(input: KeyInput): Promise<OpenedKey | string> 
     gpg.call(['--import'], bytes);
     const parts = secretParts(gpg.call(['--with-colons', '--list-secret-keys']).lines);
     const [primary] = parts;
-    if (primary === undefined) return whatElse(bytes);
+    if (primary === undefined) return diagnoseImportFailure(bytes);
     if (parts.filter((part) => part.primary).length > 1)
       return 'the file contains multiple OpenPGP keys: save each in a separate file';
     const there = parts.filter((part) => part.there);
@@ -56,7 +56,7 @@ export async function openOpenpgp(input: KeyInput): Promise<OpenedKey | string> 
 }
 
 /** Diagnoses a failed import, because gpg gives no reason. */
-function whatElse(bytes: Buffer): string {
+function diagnoseImportFailure(bytes: Buffer): string {
   const file = removeArmor(bytes);
   const first = readPacketHeader(file, 0);
   const version = first === null ? 0 : (file[first.start] ?? 0);

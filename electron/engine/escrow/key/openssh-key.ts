@@ -120,7 +120,7 @@ function jwkOf(kind: string, key: Fields): JsonWebKey | null {
       key.integer(),
       key.integer(),
     ];
-    return { kty: 'RSA', n, e, d, p, q, dp: remainder(d, p), dq: remainder(d, q), qi };
+    return { kty: 'RSA', n, e, d, p, q, dp: crtExponent(d, p), dq: crtExponent(d, q), qi };
   }
   const curve = CURVES[kind.replace(/^ecdsa-sha2-/u, '')];
   if (curve === undefined) return null;
@@ -137,7 +137,7 @@ function jwkOf(kind: string, key: Fields): JsonWebKey | null {
 }
 
 /** Computes the RSA CRT exponent d mod (prime − 1), which OpenSSH does not store. */
-function remainder(d: string, prime: string): string {
+function crtExponent(d: string, prime: string): string {
   const value = numberOf(d) % (numberOf(prime) - 1n);
   const hex = value.toString(16);
   return Buffer.from(hex.length % 2 === 0 ? hex : `0${hex}`, 'hex').toString('base64url');

@@ -25,7 +25,7 @@ export async function openPkcs12({ bytes, passphrase }: KeyInput): Promise<Opene
   if (pfx === null) return 'the file is not a PKCS#12 file, or it is corrupt';
   if (pfx.macData === undefined)
     await pfx.parseInternalValues({ password: arrayBuffer(password), checkIntegrity: false });
-  else if (!(await macHolds(pfx, password)) && !macHoldsByOpenssl(pfx, bytes, password))
+  else if (!(await isMacValid(pfx, password)) && !isMacValidByOpenssl(pfx, bytes, password))
     return passphrase === null
       ? 'the PKCS#12 file is encrypted and requires a passphrase'
       : 'the passphrase is incorrect, or the PKCS#12 file is corrupt';
@@ -38,7 +38,7 @@ export async function openPkcs12({ bytes, passphrase }: KeyInput): Promise<Opene
     : openKeyObject(key);
 }
 
-async function macHolds(pfx: PFX, password: Buffer): Promise<boolean> {
+async function isMacValid(pfx: PFX, password: Buffer): Promise<boolean> {
   try {
     await pfx.parseInternalValues({ password: arrayBuffer(password), checkIntegrity: true });
     return true;
@@ -48,7 +48,7 @@ async function macHolds(pfx: PFX, password: Buffer): Promise<boolean> {
 }
 
 /** Delegates PBMAC1 (written by OpenSSL 3.4 and later) to OpenSSL, whose error identifies a MAC failure. */
-function macHoldsByOpenssl({ macData }: PFX, bytes: Buffer, password: Buffer): boolean {
+function isMacValidByOpenssl({ macData }: PFX, bytes: Buffer, password: Buffer): boolean {
   if (macData?.mac.digestAlgorithm.algorithmId !== PBMAC1) return false;
   try {
     createSecureContext({ pfx: bytes, passphrase: password.toString('utf8') });

@@ -105,7 +105,7 @@ export function openJwk({ bytes }: KeyInput): OpenedKey | string {
  */
 export function openKeyObject(key: KeyObject): OpenedKey | string {
   const open = createPublicKey(key);
-  const fitting = fits(key, open);
+  const fitting = isMatchingKeyPair(key, open);
   if (fitting === null)
     return `the key was not checked because key type ${algorithmOf(key)} is not supported`;
   if (!fitting) return 'the private key is corrupt: it does not match its public key';
@@ -134,7 +134,7 @@ function algorithmOf(key: KeyObject): string {
  * A private key file can embed the wrong public key, which only a test operation reveals. Returns null if the key type
  * is not supported.
  */
-function fits(key: KeyObject, open: KeyObject): boolean | null {
+function isMatchingKeyPair(key: KeyObject, open: KeyObject): boolean | null {
   const nonce = randomBytes(32);
   switch (key.asymmetricKeyType) {
     case 'x25519':

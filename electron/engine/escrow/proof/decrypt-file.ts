@@ -12,7 +12,7 @@ import { errorCode } from '../../base/platform/attempt.ts';
 import { decodeStrictly } from './decode.ts';
 import type { DecryptionFault } from './known-answer-protocol.ts';
 import { openAeadSample } from './prove-aead.ts';
-import { createAgeDecrypter, foreignIdentity } from './prove-age.ts';
+import { createAgeDecrypter, describeUnsupportedIdentity } from './prove-age.ts';
 import { deriveOpensslKey, SALT_HEADER_BYTES, type OpensslEncAnswer } from './prove-cbc.ts';
 
 /** One-shot ciphers need the whole input in memory, so stay well below Node's maximum buffer size. */
@@ -30,18 +30,18 @@ export async function decryptFile(
   isBeginning = false,
 ): Promise<DecryptionFault | null> {
   try {
-    const fault = await unsealInto(answer, secret, from, to);
+    const fault = await decryptInto(answer, secret, from, to);
     if (fault !== null) rmSync(to, { force: true });
     return fault;
   } catch (thrown) {
     if (!isBeginning) rmSync(to, { force: true });
-    if (isLaptopFault(thrown)) throw thrown;
+    if (isSystemError(thrown)) throw thrown;
     return 'the key does not decrypt the backup, or the backup is corrupt or truncated';
   }
 }
 
 /** Throws the cipher's error for a wrong key or corrupt file. `decryptFile` converts it to a message. */
-async function unsealInto(
+async function decryptInto(
   answer: KnownAnswer,
   secret: Buffer,
   from: string,
@@ -49,9 +49,9 @@ async function unsealInto(
 ): Promise<DecryptionFault | null> {
   switch (answer.kind) {
     case 'openssl-enc':
-      return unsealOpenssl(answer, secret, from, to);
+      return decryptOpenssl(answer, secret, from, to);
     case 'age':
-      return unsealAge(answer, secret, from, to);
+      return decryptAge(answer, secret, from, to);
     case 'aead': {
       if (statSync(from).size > AEAD_BYTES)
         return { undecided: 'AEAD messages larger than 1 GiB are not supported' };
@@ -72,7 +72,7 @@ async function unsealInto(
 }
 
 /** Once decryption has started, only the decipher holds the key. */
-async function unsealOpenssl(
+async function decryptOpenssl(
   answer: OpensslEncAnswer,
   secret: Buffer,
   from: string,
@@ -80,7 +80,7 @@ async function unsealOpenssl(
 ): Promise<DecryptionFault | null> {
   if (getCipherInfo(answer.cipher) === undefined)
     return { undecided: `cipher ${answer.cipher} is not supported` };
-  if (answer.encoding !== undefined && answer.encoding !== 'raw') return unsealOpensslText(answer, secret, from, to);
+  if (answer.encoding !== undefined && answer.encoding !== 'raw') return decryptOpensslText(answer, secret, from, to);
   const header = firstBytes(from, SALT_HEADER_BYTES);
   if (header.toString('latin1', 0, 8) !== 'Salted__' || header.length < SALT_HEADER_BYTES)
     return 'the backup is not a password-based `openssl enc` file: it does not start with "Salted__"';
@@ -96,7 +96,7 @@ async function unsealOpenssl(
 }
 
 /** Handles the base64 output of `openssl enc -a`. */
-function unsealOpensslText(answer: OpensslEncAnswer, secret: Buffer, from: string, to: string): DecryptionFault | null {
+function decryptOpensslText(answer: OpensslEncAnswer, secret: Buffer, from: string, to: string): DecryptionFault | null {
   if (statSync(from).size > TEXT_BYTES)
     return { undecided: 'text-encoded backups larger than 256 MiB are not supported' };
   const bytes = decodeStrictly(readFileSync(from), answer.encoding ?? 'raw');
@@ -111,13 +111,13 @@ function unsealOpensslText(answer: OpensslEncAnswer, secret: Buffer, from: strin
   return null;
 }
 
-async function unsealAge(
+async function decryptAge(
   answer: Extract<KnownAnswer, { kind: 'age' }>,
   secret: Buffer,
   from: string,
   to: string,
 ): Promise<DecryptionFault | null> {
-  const foreign = answer.identity === 'passphrase' ? null : foreignIdentity(secret.toString('utf8'));
+  const foreign = answer.identity === 'passphrase' ? null : describeUnsupportedIdentity(secret.toString('utf8'));
   if (foreign !== null) return { undecided: `${foreign}, so only age itself can decrypt this file` };
   const decrypter = createAgeDecrypter(answer, secret);
   if (typeof decrypter === 'string') return decrypter;
@@ -149,6 +149,6 @@ function firstBytes(path: string, length: number): Buffer {
 }
 
 /** Disk and memory errors must not be reported as a wrong key. */
-function isLaptopFault(thrown: unknown): boolean {
+function isSystemError(thrown: unknown): boolean {
   return (thrown instanceof Error && 'syscall' in thrown) || errorCode(thrown) === 'ERR_MEMORY_ALLOCATION_FAILED';
 }

@@ -23,7 +23,7 @@ export async function proveAge(given: AgeAnswer, secret: Buffer, sample: Encrypt
   const file = unarmored(given, sample);
   const hasPassphrase = typeof file !== 'string' && file.subarray(0, 64).includes('\n-> scrypt ');
   const answer: AgeAnswer = hasPassphrase ? { ...given, identity: 'passphrase' } : given;
-  const foreign = answer.identity === 'passphrase' ? null : foreignIdentity(secret.toString('utf8'));
+  const foreign = answer.identity === 'passphrase' ? null : describeUnsupportedIdentity(secret.toString('utf8'));
   if (foreign !== null) return sampleUndecided(`${foreign}, so only age itself can decrypt this file`);
   const decrypter = createAgeDecrypter(answer, secret);
   if (typeof decrypter === 'string') return sampleRefused(decrypter);
@@ -44,7 +44,7 @@ export async function proveAge(given: AgeAnswer, secret: Buffer, sample: Encrypt
 }
 
 /** Describes identities that are valid but not supported by the age library. */
-export function foreignIdentity(text: string): string | null {
+export function describeUnsupportedIdentity(text: string): string | null {
   const plugin = /^AGE-PLUGIN-([A-Z0-9+._-]+?)-1/mu.exec(text)?.[1];
   if (plugin !== undefined) return `the key is held by the age plugin ${plugin.toLowerCase()}`;
   return isOpensshKey(text) ? 'the secret is an SSH key' : null;

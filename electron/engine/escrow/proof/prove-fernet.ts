@@ -33,7 +33,7 @@ export function proveFernet(answer: Fernet, secret: Buffer, sample: EncryptedSam
   for (const key of keys) key?.fill(0);
   if (plain === undefined || plain === null)
     return sampleRefused('the key does not decrypt the sample: MAC mismatch');
-  const late = answer.ttl === undefined ? null : lateness(token, answer.ttl, now);
+  const late = answer.ttl === undefined ? null : checkTtl(token, answer.ttl, now);
   if (late !== null) return sampleRefused(late);
   if (answer.plain_sha256 !== undefined) return judgePlaintext(plain, { plain_sha256: answer.plain_sha256 }, true, 0);
   return sampleOpened('authenticated', 'the key decrypts the token and the MAC matches');
@@ -48,7 +48,7 @@ function open(token: Buffer, key: Buffer): Buffer | null {
   return attempt(() => Buffer.concat([decipher.update(signed.subarray(25)), decipher.final()]));
 }
 
-function lateness(token: Buffer, ttl: string, now: number): string | null {
+function checkTtl(token: Buffer, ttl: string, now: number): string | null {
   const made = Number(token.readBigUInt64BE(1)) * 1000;
   if (made > now + SKEW_S * 1000) return 'the token timestamp is in the future';
   return addPeriod(new Date(made), ttl).getTime() < now ? 'the token has expired' : null;

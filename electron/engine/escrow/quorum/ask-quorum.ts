@@ -17,8 +17,8 @@ import { readAt, withFile } from '../../base/files/file-access.ts';
 import { type KeyChildOptions, callKeyChild } from '../child/call-key-child.ts';
 import { readPicture } from '../sheet/read-picture.ts';
 import { MOST_SHEET_BYTES } from '../sheet/read-sheet.ts';
-import { type EscrowRequest, type KeyQuestionMessage, type KeySource, EscrowReply } from './protocol.ts';
-import type { KeyQuestion, KeyReleaseOptions, ShareSet, WholeKey } from './quorum.ts';
+import { type EscrowRequest, type KeyCheckMessage, type KeySource, EscrowReply } from './protocol.ts';
+import type { KeyCheckRequest, KeyReleaseOptions, ShareSet, WholeKey } from './quorum.ts';
 import { withHomebrew } from '../../base/tool/environment.ts';
 import { withGfsplitNumber } from '../../../contract/gfsplit-name.ts';
 import { capitalize } from '../../../contract/wording.ts';
@@ -49,7 +49,7 @@ export async function enrollShares(
     });
   const reply = await ask({ do: 'enroll', source: sourceOf(set), method: set.method }, payloadsOf(set), options);
   if (reply.header.do === 'refused') throw refusal(set, reply.header);
-  if (reply.header.do !== 'enrolled-shares') throw otherQuestion();
+  if (reply.header.do !== 'enrolled-shares') throw unexpectedResponse();
   return reply.header.enrolled;
 }
 
@@ -57,7 +57,7 @@ export async function enrollShares(
 export async function enrollKey(key: WholeKey, options: KeyChildOptions = {}): Promise<EnrolledKey> {
   const reply = await ask({ do: 'enroll', source: sourceOf(key), method: null }, payloadsOf(key), options);
   if (reply.header.do === 'refused') throw refusal(key, reply.header);
-  if (reply.header.do !== 'enrolled-key') throw otherQuestion();
+  if (reply.header.do !== 'enrolled-key') throw unexpectedResponse();
   return reply.header.enrolled;
 }
 
@@ -72,7 +72,7 @@ export async function verifyShares(
     payloadsOf(set),
     options,
   );
-  if (reply.header.do !== 'shares') throw otherQuestion();
+  if (reply.header.do !== 'shares') throw unexpectedResponse();
   return reply.header.shares;
 }
 
@@ -81,7 +81,7 @@ export async function verifyShares(
  */
 export async function proveKey(
   source: ShareSet | WholeKey,
-  question: KeyQuestion,
+  question: KeyCheckRequest,
   options: KeyChildOptions = {},
 ): Promise<EscrowVerdict> {
   return (await examine(source, question, { to: 'nobody', path: '', acceptUnproven: false }, options)).verdict;
@@ -94,7 +94,7 @@ export async function proveKey(
  */
 export async function obtainKey(
   source: ShareSet | WholeKey,
-  question: KeyQuestion,
+  question: KeyCheckRequest,
   release: KeyReleaseOptions = {},
   options: KeyChildOptions = {},
 ): Promise<{ verdict: EscrowVerdict; key: Uint8Array | null }> {
@@ -114,7 +114,7 @@ export async function obtainKey(
  */
 export async function combineToFile(
   source: ShareSet | WholeKey,
-  question: KeyQuestion,
+  question: KeyCheckRequest,
   target: KeyReleaseOptions & { path: string },
   options: KeyChildOptions = {},
 ): Promise<{ verdict: EscrowVerdict; written: { path: string; bytes: number } | null }> {
@@ -220,12 +220,12 @@ function openShare(path: string): number {
 
 async function examine(
   source: ShareSet | WholeKey,
-  asked: KeyQuestion,
+  asked: KeyCheckRequest,
   release: Extract<EscrowRequest, { do: 'examine' }>['release'],
   options: KeyChildOptions,
 ): Promise<Extract<EscrowReply, { do: 'examined' }> & { payload: Buffer }> {
   const trials = asked.trials ?? [];
-  const question: KeyQuestionMessage = {
+  const question: KeyCheckMessage = {
     shareCommitments: [...(asked.shareCommitments ?? [])],
     keyCommitment: asked.keyCommitment ?? null,
     now: asked.now ?? Date.now(),
@@ -245,7 +245,7 @@ async function examine(
     payloads,
     options,
   );
-  if (header.do !== 'examined') throw otherQuestion();
+  if (header.do !== 'examined') throw unexpectedResponse();
   return { ...header, payload };
 }
 
@@ -315,5 +315,5 @@ function refusal(
   });
 }
 
-const otherQuestion = (): EngineError =>
+const unexpectedResponse = (): EngineError =>
   new EngineError('internal', 'The key verification process returned an unexpected response.');

@@ -1,6 +1,6 @@
 /** Computes commitments at enrollment. Runs only in the escrow child and returns only public data. */
 import type { CommitmentMethod, KeyFormat, ShareTextLengths } from '../../../contract/escrow.ts';
-import { passphraseSpellings } from '../../base/files/typed-secret.ts';
+import { passphraseVariants } from '../../base/files/typed-secret.ts';
 import type { KeyInput } from '../key/key.ts';
 import { openKey } from '../key/open-key.ts';
 import type { ShareSchemeReader, Share } from '../share/share.ts';
@@ -23,7 +23,7 @@ export function commitShares(source: ShareSource, asked: CommitmentMethod | null
     const { usable, threshold } = selected;
     const quorum = scheme.quorum(sharesOf(usable), threshold) ?? [];
     const picked = quorum.flatMap((at) => usable[at]?.share ?? []);
-    const [passphrase = null] = source.passphrase === null ? [] : passphraseSpellings(source.passphrase, null);
+    const [passphrase = null] = source.passphrase === null ? [] : passphraseVariants(source.passphrase, null);
     const secret = await scheme.combine(picked, { passphrase });
     if (typeof secret === 'string') return refuse(secret);
     const doubt = scheme.doubt?.(picked) ?? null;

@@ -8,10 +8,10 @@ import { type ExaminedKey, type ShareSource, examineShares } from './examine.ts'
 import { examineKey } from './examine-key.ts';
 import {
   type EscrowReply,
-  type KeyQuestionMessage,
+  type KeyCheckMessage,
   type KeySource,
   EscrowRequest,
-  type VerificationQuestion,
+  type LoadedKeyCheck,
 } from './protocol.ts';
 import { parseShares, withScheme } from './read-shares.ts';
 import { syncFolder } from '../../base/files/durable-file.ts';
@@ -54,7 +54,7 @@ function keyInput(source: Extract<KeySource, { kind: 'key' }>, take: Take): KeyI
   };
 }
 
-function examine(source: KeySource, question: KeyQuestionMessage, take: Take): Promise<ExaminedKey> {
+function examine(source: KeySource, question: KeyCheckMessage, take: Take): Promise<ExaminedKey> {
   if (source.kind === 'shares') {
     const given = shareSource(source, take);
     return examineShares(given, withSamples(question, take));
@@ -63,7 +63,7 @@ function examine(source: KeySource, question: KeyQuestionMessage, take: Take): P
   return examineKey(source.format, given, withSamples(question, take));
 }
 
-function withSamples(question: KeyQuestionMessage, take: Take): VerificationQuestion {
+function withSamples(question: KeyCheckMessage, take: Take): LoadedKeyCheck {
   return {
     ...question,
     trials: question.trials.map((trial) => ({
@@ -76,11 +76,11 @@ function withSamples(question: KeyQuestionMessage, take: Take): VerificationQues
 /** A key that failed verification is never released. An unverified key is released only if the caller opts in. */
 function release(
   { verdict, secret }: ExaminedKey,
-  wish: Extract<EscrowRequest, { do: 'examine' }>['release'],
+  releaseOptions: Extract<EscrowRequest, { do: 'examine' }>['release'],
 ): ChildResponse {
   const { state } = verdict.key;
   const may =
-    secret !== null && (state === 'match' || state === 'self-proven' || (state === 'unproven' && wish.acceptUnproven));
+    secret !== null && (state === 'match' || state === 'self-proven' || (state === 'unproven' && releaseOptions.acceptUnproven));
   const reply = (released: boolean, writeFault: string | null = null): EscrowReply => ({
     do: 'examined',
     verdict,
@@ -88,12 +88,12 @@ function release(
     bytes: released ? (secret?.length ?? 0) : 0,
     writeFault,
   });
-  if (!may || wish.to === 'nobody') {
+  if (!may || releaseOptions.to === 'nobody') {
     secret?.fill(0);
     return { header: reply(false) };
   }
-  if (wish.to === 'engine') return { header: reply(true), payload: secret };
-  const fault = writeKeyFile(wish.path, secret);
+  if (releaseOptions.to === 'engine') return { header: reply(true), payload: secret };
+  const fault = writeKeyFile(releaseOptions.path, secret);
   const header = reply(fault === null, fault);
   secret.fill(0);
   return { header };

@@ -1,19 +1,19 @@
 /** Verifies an unsplit key (L3 and L4). Runs only in the escrow child. */
 import type { KeyFormat, KeyVerdict } from '../../../contract/escrow.ts';
-import { enrolledSpellings } from '../key/bare-key.ts';
+import { enrolledVariants } from '../key/bare-key.ts';
 import { isBorgPaperKey } from '../key/borg-key.ts';
 import type { KeyInput, OpenedKey } from '../key/key.ts';
 import { openKey } from '../key/open-key.ts';
 import { keyMatches } from './commitment.ts';
 import { type ExaminedKey, summariseVerdict, acceptSampleProof, tryKey } from './examine.ts';
-import type { KeyQuestionMessage, VerificationQuestion } from './protocol.ts';
+import type { KeyCheckMessage, LoadedKeyCheck } from './protocol.ts';
 import { isShareFault } from '../share/share.ts';
 import { readSheet } from '../sheet/read-sheet.ts';
 
 export async function examineKey(
   format: KeyFormat,
   input: KeyInput,
-  asked: VerificationQuestion,
+  asked: LoadedKeyCheck,
 ): Promise<ExaminedKey> {
   const sheet = readSheet(input.bytes);
   const opened =
@@ -39,11 +39,11 @@ export async function examineKey(
 async function openCommitted(
   format: KeyFormat,
   input: KeyInput,
-  commitment: KeyQuestionMessage['keyCommitment'],
+  commitment: KeyCheckMessage['keyCommitment'],
 ): Promise<OpenedKey | string> {
   const first = await openKey(format, input);
   if (commitment === null) return first;
-  const spellings = enrolledSpellings(format, input.bytes);
+  const spellings = enrolledVariants(format, input.bytes);
   const distinct = spellings.filter(
     (one, at) => spellings.findIndex(({ material }) => material.equals(one.material)) === at,
   );
@@ -54,7 +54,7 @@ async function openCommitted(
   return isCommitted ? first : openKey('borg', input); // The Borg parser reports which line has the typo.
 }
 
-function judge(opened: OpenedKey, commitment: KeyQuestionMessage['keyCommitment']): KeyVerdict {
+function judge(opened: OpenedKey, commitment: KeyCheckMessage['keyCommitment']): KeyVerdict {
   const { facts } = opened;
   if (commitment !== null) {
     return keyMatches(opened.material, commitment)

@@ -13,13 +13,13 @@ import type {
   ShareVerdict,
   KeyCommitment,
 } from '../../../contract/escrow.ts';
-import { passphraseSpellings } from '../../base/files/typed-secret.ts';
+import { passphraseVariants } from '../../base/files/typed-secret.ts';
 import { type ProofContext, sampleDigest } from '../proof/sample.ts';
 import { proveSamples } from '../proof/prove.ts';
 import { combinations } from '../share/agreement.ts';
 import type { ShareComparison, ShareSchemeReader, Share } from '../share/share.ts';
 import { keyMatches } from './commitment.ts';
-import type { VerificationQuestion } from './protocol.ts';
+import type { LoadedKeyCheck } from './protocol.ts';
 import { type ParsedShare, parseShares, withScheme } from './read-shares.ts';
 import { hexOfBinaryKey } from '../proof/key-spellings.ts';
 
@@ -27,9 +27,9 @@ import { hexOfBinaryKey } from '../proof/key-spellings.ts';
  * Maximum number of quorums tested against the key's commitment when the shares are inconsistent. Each costs about 0.5
  * s of scrypt.
  */
-const MOST_QUORUMS = 24;
+const MAX_QUORUMS = 24;
 /** Maximum number of share combinations to enumerate. With groups, most combinations are not a quorum. */
-const MOST_CHOICES = 5_000;
+const MAX_COMBINATIONS = 5_000;
 
 export interface ShareSource {
   scheme: ShareScheme;
@@ -56,7 +56,7 @@ export interface UsableShares<S extends Share> {
   fit: ShareComparison;
 }
 
-export function examineShares(source: ShareSource, asked: VerificationQuestion): Promise<ExaminedKey> {
+export function examineShares(source: ShareSource, asked: LoadedKeyCheck): Promise<ExaminedKey> {
   return withScheme(source, async (scheme) => {
     const selected = selectUsableShares(scheme, source, asked.shareCommitments);
     const rebuilt = await rebuildByAny(scheme, selected, source.passphrase, asked.keyCommitment);
@@ -117,7 +117,7 @@ interface Rebuilt {
   bad: number[];
 }
 
-const nothing = (detail: string): Rebuilt => ({
+const notReconstructed = (detail: string): Rebuilt => ({
   secret: null,
   key: { state: 'none', detail, facts: null },
   used: [],
@@ -131,7 +131,7 @@ async function rebuildByAny<S extends Share>(
   given: Buffer | null,
   commitment: KeyCommitment | null,
 ): Promise<Rebuilt> {
-  const [typed = null, ...others] = given === null ? [] : passphraseSpellings(given, null);
+  const [typed = null, ...others] = given === null ? [] : passphraseVariants(given, null);
   const first = await rebuild(scheme, selected, typed, commitment);
   if (first.key.state !== 'mismatch') return first;
   for (const passphrase of others) {
@@ -161,14 +161,14 @@ async function rebuild<S extends Share>(
     if (first.key.state !== 'mismatch' || fit.state !== 'disagree') return first;
     first.secret?.fill(0);
   }
-  if (fit.state !== 'disagree') return nothing(tooFew(good.length, threshold));
+  if (fit.state !== 'disagree') return notReconstructed(tooFew(good.length, threshold));
   if (commitment === null)
-    return nothing(
+    return notReconstructed(
       quorum === null ? tooFew(good.length, threshold) : 'the shares are inconsistent, so the key was not reconstructed',
     );
   return (
     (await findQuorum(scheme, selected, passphrase, commitment)) ?? {
-      ...nothing('no combination of these shares reconstructs the enrolled key'),
+      ...notReconstructed('no combination of these shares reconstructs the enrolled key'),
       key: {
         state: 'mismatch',
         detail: 'no combination of these shares reconstructs the enrolled key',
@@ -193,7 +193,7 @@ async function combined<S extends Share>(
 ): Promise<Rebuilt> {
   const shares = sharesOf(picked);
   const secret = await scheme.combine(shares, { passphrase });
-  if (typeof secret === 'string') return nothing(secret);
+  if (typeof secret === 'string') return notReconstructed(secret);
   const facts = { bytes: secret.length, algorithm: null, fingerprint: null };
   const used = picked.map(({ index }) => index).sort((a, b) => a - b);
   const matches = commitment !== null && keyMatches(secret, commitment);
@@ -215,10 +215,10 @@ async function findQuorum<S extends Share>(
 ): Promise<Rebuilt | null> {
   let [choices, tries] = [0, 0];
   for (const places of combinations(selected.usable.length, selected.threshold)) {
-    if (++choices > MOST_CHOICES) return null;
+    if (++choices > MAX_COMBINATIONS) return null;
     const picked = places.flatMap((at) => selected.usable[at] ?? []);
     if (scheme.quorum(sharesOf(picked), selected.threshold) === null) continue;
-    if (++tries > MOST_QUORUMS) return null;
+    if (++tries > MAX_QUORUMS) return null;
     const rebuilt = await combined(scheme, picked, passphrase, commitment);
     if (rebuilt.key.state === 'match') {
       const others = selected.usable.filter((one) => !picked.includes(one));
@@ -306,7 +306,7 @@ function sentence(found: Omit<EscrowVerdict, 'ok' | 'level' | 'detail'>, opens: 
 /** Tests the reconstructed or parsed key against backup samples (L4). */
 export async function tryKey(
   secret: Buffer,
-  asked: VerificationQuestion,
+  asked: LoadedKeyCheck,
   context: ProofContext,
 ): Promise<NamedProof[]> {
   const proofs: NamedProof[] = [];

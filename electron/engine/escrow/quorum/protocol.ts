@@ -40,7 +40,7 @@ const Whole = z.object({
 export const KeySource = z.discriminatedUnion('kind', [Shares, Whole]);
 export type KeySource = z.infer<typeof KeySource>;
 
-export const KeyQuestionMessage = z.object({
+export const KeyCheckMessage = z.object({
   shareCommitments: z.array(ShareCommitment),
   keyCommitment: KeyCommitment.nullable(),
   trials: z.array(
@@ -54,7 +54,7 @@ export const KeyQuestionMessage = z.object({
   /** PATH used to find gpg and canary commands, because the child has no environment. */
   programs: z.string(),
 });
-export type KeyQuestionMessage = z.infer<typeof KeyQuestionMessage>;
+export type KeyCheckMessage = z.infer<typeof KeyCheckMessage>;
 
 export const EscrowRequest = z.discriminatedUnion('do', [
   z.object({ do: z.literal('enroll'), source: KeySource, method: CommitmentMethod.nullable() }),
@@ -62,7 +62,7 @@ export const EscrowRequest = z.discriminatedUnion('do', [
   z.object({
     do: z.literal('examine'),
     source: KeySource,
-    question: KeyQuestionMessage,
+    question: KeyCheckMessage,
     /** Where to send the key if it may be released. */
     release: z.object({ to: z.enum(['nobody', 'engine', 'file']), path: z.string(), acceptUnproven: z.boolean() }),
   }),
@@ -86,6 +86,6 @@ export const EscrowReply = z.discriminatedUnion('do', [
 export type EscrowReply = z.infer<typeof EscrowReply>;
 
 /** The request with its sample bytes attached. */
-export interface VerificationQuestion extends Omit<KeyQuestionMessage, 'trials'> {
-  trials: readonly (Omit<KeyQuestionMessage['trials'][number], 'samples'> & { samples: readonly EncryptedSample[] })[];
+export interface LoadedKeyCheck extends Omit<KeyCheckMessage, 'trials'> {
+  trials: readonly (Omit<KeyCheckMessage['trials'][number], 'samples'> & { samples: readonly EncryptedSample[] })[];
 }

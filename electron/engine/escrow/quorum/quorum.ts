@@ -47,7 +47,7 @@ export interface KnownAnswerWithSamples {
 }
 
 /** The commitments and samples to verify a key against. */
-export interface KeyQuestion {
+export interface KeyCheckRequest {
   /** Candidate commitments from every generation. The result contains the index of the one that matched. */
   shareCommitments?: readonly ShareCommitment[];
   keyCommitment?: KeyCommitment | null;

@@ -1,8 +1,8 @@
 /** The register's interface to backups. The implementation is in a higher layer and is injected. */
-import type { BackupsInSet, PlaceOptions, SampleProof } from '../../../contract/escrow-register.ts';
+import type { BackupsInSet, BackupLocationOptions, SampleProof } from '../../../contract/escrow-register.ts';
 import type { RegisteredBackupSet } from './events.ts';
 
-export interface BackupPlace extends PlaceOptions {
+export interface BackupPlace extends BackupLocationOptions {
   /** A file, pattern, folder, repository or URL. */
   at: string;
   /** Treats all files as one backup series, regardless of their names. */

@@ -5,7 +5,7 @@ import { slotOf, type ShareStep } from './ceremony-share.ts';
 import { shareRows } from './quorum-view.ts';
 import type { VerificationFindings } from './record-verification.ts';
 import { currentGeneration, type EscrowRegisterState, type KeyVersion, type RegisteredKey } from './register-state.ts';
-import { expectedShareLength, optionalCharacters, shareEncodings } from './sheet.ts';
+import { expectedShareLength, optionalCharacters, shareEncodings } from './share-length.ts';
 
 export interface CeremonyRequest {
   key: string;

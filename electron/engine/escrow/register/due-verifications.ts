@@ -99,7 +99,7 @@ function quorumDue(version: KeyVersion): Item[] {
   const at =
     failed && version.quorumFailedAt !== null
       ? new Date(version.quorumFailedAt)
-      : afterProof(version.quorumAt ?? enrolledAt, version, enrolled.periods.quorum);
+      : nextDueDate(version.quorumAt ?? enrolledAt, version, enrolled.periods.quorum);
   return [
     {
       version: version.version,
@@ -128,7 +128,7 @@ function backupsDue(key: RegisteredKey, version: KeyVersion): Item[] {
   const why = reasonOf(version, version.openedAt);
   const due = item(
     `decrypt the oldest and latest backups${why}`,
-    afterProof(version.openedAt, version, enrolled.periods.quorum),
+    nextDueDate(version.openedAt, version, enrolled.periods.quorum),
   );
   const owed =
     version.drilledAt !== null && version.drilledAt > version.openedAt
@@ -141,7 +141,7 @@ function backupsDue(key: RegisteredKey, version: KeyVersion): Item[] {
  * Returns the date one period after the last verification, or an earlier date if the key or its custody has changed
  * since.
  */
-function afterProof(provenAt: string, { changed }: KeyVersion, period: string): Date {
+function nextDueDate(provenAt: string, { changed }: KeyVersion, period: string): Date {
   const regular = addPeriod(new Date(provenAt), period);
   if (changed === null || changed.at <= provenAt) return regular;
   const sooner = addDays(changed.at, GRACE_DAYS);

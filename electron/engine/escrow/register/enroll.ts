@@ -75,7 +75,7 @@ export async function enrollFromShares(
   details: EnrolmentDetails,
   { set, total, method }: { set: ShareSet; total: number; method: CommitmentMethod | null },
 ): Promise<EnrolmentResult> {
-  const place = placeOf(host, details);
+  const place = resolveEnrollmentTarget(host, details);
   requireNumbers(set.threshold, total, set.shares.length);
   const enrolled = await enrollShares({ ...set, method }, { nodePath: host.nodePath });
   await requireRightKey(host, details, place.before, set);
@@ -120,7 +120,7 @@ export async function enrollWholeKey(
   details: EnrolmentDetails,
   key: WholeKey,
 ): Promise<EnrolmentResult> {
-  const place = placeOf(host, details);
+  const place = resolveEnrollmentTarget(host, details);
   const kept =
     place.before !== null && details.as !== 'rotate' ? keptPublicKey(host, currentVersion(place.before)) : undefined;
   const given = { ...key, publicKey: key.publicKey ?? kept };
@@ -151,7 +151,7 @@ export function enrollKmsKey(
   blob: Uint8Array,
   facts: { arn: string; keyVersion: string; lastUnwrappedAt: string | null },
 ): EnrolmentResult {
-  const place = placeOf(host, details);
+  const place = resolveEnrollmentTarget(host, details);
   const kms = describeKmsKey(blob, facts);
   const named = { ...details, fingerprint: details.fingerprint ?? `${kms.arn} ${kms.key_version}` };
   return write(host, named, place, { ...NOT_SPLIT, scheme: 'kms-wrapped', commitment: null, kms, facts: null });
@@ -176,7 +176,7 @@ function requireNumbers(threshold: number | null, total: number, given: number):
     );
 }
 
-interface Place {
+interface EnrollmentTarget {
   version: number;
   generation: number;
   why: KeyEnrolledEvent['why'];
@@ -184,11 +184,11 @@ interface Place {
 }
 
 /** @throws EngineError if the ID is invalid, is already taken, or does not exist when updating a key */
-export function requireEnrolable(host: EscrowRegisterHost, details: EnrolmentDetails): void {
-  placeOf(host, details);
+export function requireEnrollable(host: EscrowRegisterHost, details: EnrolmentDetails): void {
+  resolveEnrollmentTarget(host, details);
 }
 
-function placeOf({ registerState }: EscrowRegisterHost, { key, as }: EnrolmentDetails): Place {
+function resolveEnrollmentTarget({ registerState }: EscrowRegisterHost, { key, as }: EnrolmentDetails): EnrollmentTarget {
   const named = EscrowKeyId.safeParse(key);
   if (!named.success)
     throw new EngineError('usage', `Invalid key ID "${key}": ${named.error.issues[0]?.message ?? ''}.`, {
@@ -272,7 +272,7 @@ interface Facts extends Pick<
 function write(
   host: EscrowRegisterHost,
   details: EnrolmentDetails,
-  { version, generation, why, before }: Place,
+  { version, generation, why, before }: EnrollmentTarget,
   { facts, shares, typed = [], ...what }: Facts,
 ): EnrolmentResult {
   const last = before === null ? null : currentGeneration(currentVersion(before));

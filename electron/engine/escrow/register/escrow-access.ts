@@ -20,8 +20,8 @@ import { joinPages } from '../sheet/join-pages.ts';
 
 export function createEscrowAccess(host: EscrowRegisterHost): EscrowAccess {
   return {
-    obtain: async (key, wish) =>
-      wish.mode === 'check' ? orReason(key, obtain(host, key, wish)) : obtain(host, key, wish),
+    obtain: async (key, keyRequest) =>
+      keyRequest.mode === 'check' ? orReason(key, obtain(host, key, keyRequest)) : obtain(host, key, keyRequest),
   };
 }
 
@@ -35,13 +35,13 @@ async function orReason(key: string, asked: Promise<SecretSourceResult>): Promis
   }
 }
 
-async function obtain(host: EscrowRegisterHost, key: string, wish: EscrowKeyRequest): Promise<SecretSourceResult> {
+async function obtain(host: EscrowRegisterHost, key: string, keyRequest: EscrowKeyRequest): Promise<SecretSourceResult> {
   const absent = (why: string): SecretSourceResult => ({ kind: 'absent', source: `escrow ${key}`, why });
   const found = host.registerState().keys.get(key);
   if (found === undefined) return absent('the key is not enrolled on this laptop');
   const scheme = ShareScheme.safeParse(currentGeneration(currentVersion(found)).enrolled.scheme);
   if (!scheme.success) return absent('the key was not split into shares; provide it as a file or type it');
-  const files = wish.files ?? filesAt(found);
+  const files = keyRequest.files ?? filesAt(found);
   if (files.length === 0) return absent('the custodians must provide their shares');
   const shares = readShareFiles(files, scheme.data);
   try {
@@ -51,14 +51,14 @@ async function obtain(host: EscrowRegisterHost, key: string, wish: EscrowKeyRequ
         key,
         brought: { shares },
         trials: [],
-        purpose: wish.mode === 'live' ? 'incident' : wish.run === null ? 'routine' : 'drill',
+        purpose: keyRequest.mode === 'live' ? 'incident' : keyRequest.run === null ? 'routine' : 'drill',
         operator: null,
         network: inspectNetwork(host.clock.now()),
-        run: wish.run,
-        ...(wish.passphrase === undefined ? {} : { passphrase: wish.passphrase }),
+        run: keyRequest.run,
+        ...(keyRequest.passphrase === undefined ? {} : { passphrase: keyRequest.passphrase }),
       },
-      { secret: wish.secret, for: wish.for },
-      wish.mode !== 'live',
+      { secret: keyRequest.secret, for: keyRequest.for },
+      keyRequest.mode !== 'live',
     );
     return answerOf(key, done);
   } finally {

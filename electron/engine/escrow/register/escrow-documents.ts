@@ -13,7 +13,7 @@ import {
   viewEscrowRegister,
   type EscrowRegisterHost,
 } from './register.ts';
-import { expectedShareLength } from './sheet.ts';
+import { expectedShareLength } from './share-length.ts';
 import { keyView } from './view-register.ts';
 import type { DueVerification } from '../../../contract/escrow-register.ts';
 import { formatCalendar } from '../../base/files/calendar-text.ts';

@@ -14,7 +14,7 @@ import {
 import {
   Custody,
   EscrowKeyId,
-  PlaceOptions,
+  BackupLocationOptions,
   SealState,
   ShareResult,
   VerificationPurpose,
@@ -45,7 +45,7 @@ export const RegisteredBackupSet = z.object({
   samples: z.string().max(1000).nullable().default(null),
   oldest: z.string().max(1000).nullable().default(null),
   newest: z.string().max(1000).nullable().default(null),
-  ...PlaceOptions.shape,
+  ...BackupLocationOptions.shape,
 });
 export type RegisteredBackupSet = z.infer<typeof RegisteredBackupSet>;
 

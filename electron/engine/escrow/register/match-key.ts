@@ -10,7 +10,7 @@ export async function findEnrolledVersion(
   { secret, passphrase }: KeyToTry,
   options: { nodePath: string; signal: AbortSignal },
 ): Promise<{ key: string; version: number } | null> {
-  const spellings = rawSpellings(Buffer.from(secret));
+  const spellings = rawVariants(Buffer.from(secret));
   try {
     for (const { key, versions } of register.keys.values())
       for (const version of versions.filter(({ retired }) => retired === null).toReversed()) {
@@ -32,7 +32,7 @@ export async function findEnrolledVersion(
  * The secret that was split may have had a trailing newline, been hex-decoded, or been just the identity line of an age
  * file.
  */
-function rawSpellings(secret: Buffer): Buffer[] {
+function rawVariants(secret: Buffer): Buffer[] {
   const text = secret.toString('latin1');
   const identity = /^AGE-SECRET-KEY-\S+/mu.exec(text)?.[0] ?? text;
   return [

@@ -161,7 +161,7 @@ function takeFinishedRun(register: EscrowRegisterState, { run, wall, data }: Jou
   register.openedInRuns.delete(run);
 }
 
-type Takers = {
+type EventReducers = {
   [T in EscrowEventType]: (
     register: EscrowRegisterState,
     data: z.infer<(typeof ESCROW_EVENTS)[T]>,
@@ -172,11 +172,11 @@ type Takers = {
 function take<T extends EscrowEventType>(register: EscrowRegisterState, type: T, event: JournalEvent): void {
   const schemas: { [K in EscrowEventType]: { parse(data: unknown): z.infer<(typeof ESCROW_EVENTS)[K]> } } =
     ESCROW_EVENTS;
-  const taker: Takers[T] = TAKERS[type];
+  const taker: EventReducers[T] = TAKERS[type];
   taker(register, schemas[type].parse(event.data), event);
 }
 
-const TAKERS: Takers = {
+const TAKERS: EventReducers = {
   'escrow.printing': () => undefined,
   'escrow.enrolled': takeEnrolled,
   'escrow.shares': (registerState, { key, version, generation, shares }) => {

@@ -1,6 +1,6 @@
 /** Signs verification records. A signature is a signed note that references the verification record by its digest. */
 import { type Signer, signNote } from '../../base/signed-note/note.ts';
-import { noteSays } from '../../record/people/people.ts';
+import { verifyNoteText } from '../../record/people/people.ts';
 
 export interface RecordStatement {
   /** The verification ID. */
@@ -16,7 +16,7 @@ export function signRecord(statement: RecordStatement, signer: Signer): string {
 }
 
 export function verifyRecordSignature(note: string, statement: RecordStatement, vkey: string): boolean {
-  return noteSays(note, textOf(statement), vkey);
+  return verifyNoteText(note, textOf(statement), vkey);
 }
 
 function textOf({ id, person, role, record }: RecordStatement): string {

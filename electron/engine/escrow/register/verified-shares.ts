@@ -161,7 +161,7 @@ function detailOf(
 }
 
 /** Lists the generation of each share if any of them is not current. */
-export function mixedWords(shares: readonly VerifiedShare[]): string[] {
+export function describeMixedGenerations(shares: readonly VerifiedShare[]): string[] {
   const old = shares.filter(({ result }) => result === 'superseded' || result === 'destroyed');
   if (old.length === 0) return [];
   return [
@@ -197,7 +197,7 @@ export function levelOf(
   return verdicts.length > 0 && shares.some(({ result }) => result === 'match') ? 'L1' : null;
 }
 
-export function resultWords(
+export function describeVerificationResult(
   {
     key,
     version,

@@ -17,7 +17,7 @@ import {
 import { EngineError } from '../../../contract/errors.ts';
 import type { NewEvent } from '../../record/journal/journal.ts';
 import { obtainKey, proveKey, verifyShares } from '../quorum/ask-quorum.ts';
-import type { KeyQuestion, ShareInput, ShareSet, WholeKey } from '../quorum/quorum.ts';
+import type { KeyCheckRequest, ShareInput, ShareSet, WholeKey } from '../quorum/quorum.ts';
 import { keptPublicKey, newEscrowRecordId } from './enroll.ts';
 import { currentGeneration, isUnchecked, type RegisteredKey, type KeyVersion } from './register-state.ts';
 import { recordVerification, type VerificationFindings } from './record-verification.ts';
@@ -28,11 +28,11 @@ import {
   type KnownCommitment,
   sharesHold,
   verifiedShare,
-  mixedWords,
+  describeMixedGenerations,
   agreementOf,
   quorumOf,
   levelOf,
-  resultWords,
+  describeVerificationResult,
   type ShareFindings,
 } from './verified-shares.ts';
 import { NO_SET_TRIALS, planSetTrials, type SetTrials, tryByContent } from './try-on-sets.ts';
@@ -130,7 +130,7 @@ type PlannedRequest = VerificationRequest & Pick<SetTrials, 'byContent'>;
 async function proveOnBackups(
   host: EscrowRegisterHost,
   source: ShareSet | WholeKey,
-  question: KeyQuestion,
+  question: KeyCheckRequest,
   { trials, byContent }: PlannedRequest,
 ): Promise<Pick<ShareFindings, 'proofs' | 'warnings'> & { verdict: EscrowVerdict }> {
   const options = { nodePath: host.nodePath };
@@ -237,7 +237,7 @@ async function examineGivenShares(
       ? { verdict: null, proofs: [] }
       : await proveOnBackups(host, set, questionFor(version, commitments, request.trials), request);
   const verdicts = verdict?.shares ?? (await verifyShares(set, commitments, options));
-  const meant = request.version === undefined ? versionMeant(verdicts, known, version.version) : version.version;
+  const meant = request.version === undefined ? inferVersion(verdicts, known, version.version) : version.version;
   if (meant !== version.version)
     return examineGivenShares(
       host,
@@ -247,14 +247,14 @@ async function examineGivenShares(
     );
   const findings = findingsOf(host, request, version, { verdicts, known, inputs, verdict, ...tried });
   if (!isUnchecked(version)) return { findings, verdict };
-  if (!mayShowWrongEnrolment(findings)) return { findings: withDoubt(findings, version), verdict };
+  if (!mayShowWrongEnrolment(findings)) return { findings: flagUnverifiedEnrollment(findings, version), verdict };
   const alone = { ...questionFor(version, [], request.trials), keyCommitment: null };
   const blamed = blameEnrolment(findings, await proveOnBackups(host, set, alone, request));
-  return { findings: blamed ?? withDoubt(findings, version), verdict };
+  return { findings: blamed ?? flagUnverifiedEnrollment(findings, version), verdict };
 }
 
 /** Entering the same shares as in an unverified enrollment does not confirm it. */
-function withDoubt(findings: VerificationFindings, version: KeyVersion): VerificationFindings {
+function flagUnverifiedEnrollment(findings: VerificationFindings, version: KeyVersion): VerificationFindings {
   const { enrolled, shares } = currentGeneration(version);
   const isConfirmed =
     findings.quorum?.state === 'match' &&
@@ -267,7 +267,7 @@ function withDoubt(findings: VerificationFindings, version: KeyVersion): Verific
 }
 
 /** Returns the version that most of the shares belong to. Ties go to the current version. */
-function versionMeant(verdicts: readonly ShareVerdict[], known: readonly KnownCommitment[], current: number): number {
+function inferVersion(verdicts: readonly ShareVerdict[], known: readonly KnownCommitment[], current: number): number {
   const counts = new Map<number, number>();
   for (const { matched } of verdicts) {
     const hit = matched === null ? undefined : known[matched];
@@ -311,7 +311,7 @@ function questionFor(
   version: KeyVersion,
   commitments: readonly ShareCommitment[],
   trials: readonly SampleTrial[],
-): KeyQuestion & { keyCommitment: KeyCommitment | null } {
+): KeyCheckRequest & { keyCommitment: KeyCommitment | null } {
   return {
     shareCommitments: commitments,
     keyCommitment: currentGeneration(version).enrolled.commitment,
@@ -358,10 +358,10 @@ function findingsOf(
     proofs: found.proofs,
     level,
     ok: holds,
-    result: resultWords({ ...request, version: version.version }, { shares, found, level, holds, now }),
+    result: describeVerificationResult({ ...request, version: version.version }, { shares, found, level, holds, now }),
     deviations: [
       ...(request.deviations ?? []),
-      ...mixedWords(shares),
+      ...describeMixedGenerations(shares),
       ...(hasNoSet ? [NO_SET] : []),
       ...warnOfOldCopies(found.proofs, now),
       ...(found.warnings ?? []),

@@ -59,7 +59,7 @@ function nextStepOf({ kind, version }: EscrowAlarm, { versions }: EscrowKeyView)
 }
 
 /** Rewrites the view's messages for display in the window and the terminal. */
-export function registerForPeople<View extends Pick<EscrowView, 'keys' | 'detail'>>(view: View): View {
+export function formatRegisterForDisplay<View extends Pick<EscrowView, 'keys' | 'detail'>>(view: View): View {
   const keys = view.keys.map((key) => {
     const [first] = key.alarms;
     const current = key.versions.find(({ state }) => state === 'current');

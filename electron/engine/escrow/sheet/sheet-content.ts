@@ -7,11 +7,11 @@ import { CODE_LABELS, inPieces } from './read-sheet.ts';
 
 export const KEY_FILE = 'key.txt';
 /** With more lines per QR code, the modules would be too small to scan from a full-page photo. */
-const LINES_A_CODE = 12;
+const LINES_PER_QR_CODE = 12;
 const COMMAND_COLUMNS = 88;
 
 /** Instructions for restoring the backups with standard tools and the key in `KEY_FILE`. */
-export interface StockRestore {
+export interface RestoreInstructions {
   /** The backup location, or null if unknown. */
   place: string | null;
   /** Debian package names. */
@@ -30,7 +30,7 @@ export interface SheetFacts {
   people: readonly string[];
   /** True if these sheets replace earlier ones. */
   isReplacement: boolean;
-  restore: StockRestore;
+  restore: RestoreInstructions;
 }
 
 /** `text` is the key itself, or null if it is not printable as plain text. */
@@ -125,8 +125,8 @@ function shareTables(number: number, { share, wrapped }: { share: string; wrappe
 
 /** Uses upper case, which QR codes encode more compactly. */
 function keyTables(prefix: 'W' | 'K', bytes: Buffer): LineTable[] {
-  return inPieces(bytes.toString('hex'), LINES_A_CODE * KEY_LINE_DIGITS).map((digits, at) => {
-    const first = at * LINES_A_CODE + 1;
+  return inPieces(bytes.toString('hex'), LINES_PER_QR_CODE * KEY_LINE_DIGITS).map((digits, at) => {
+    const first = at * LINES_PER_QR_CODE + 1;
     return {
       heading: prefix === 'W' ? 'Wrapped key (identical on every sheet)' : 'Key (hexadecimal)',
       rows: rowsOf(prefix, inPieces(digits, KEY_LINE_DIGITS), first),

@@ -4,9 +4,9 @@ import { join, posix } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import type { ProgramAnswer } from '../../base/tool/start-attached.ts';
-import type { Order } from './order.ts';
+import type { IsolationSpec } from './isolation-spec.ts';
 
-export interface Box {
+export interface AppRuntime {
   /** The port that the application listens on, or null if `works` has no URL. */
   port: number | null;
   /**
@@ -21,13 +21,13 @@ export interface Box {
   stop(): Promise<void>;
 }
 
-export function livePortOf({ address }: Order): number | null {
+export function livePortOf({ address }: IsolationSpec): number | null {
   if (address === null) return null;
   return Number(address.port) || (address.protocol === 'https:' ? 443 : 80);
 }
 
 /** Returns `path` relative to `folder`: an empty string for the folder itself, or null if the path is outside it. */
-export function restBelow(folder: string, path: string): string | null {
+export function relativePathWithin(folder: string, path: string): string | null {
   const rest = posix.relative(posix.resolve('/', folder), posix.resolve('/', path));
   return rest === '..' || rest.startsWith('../') ? null : rest;
 }
@@ -41,7 +41,7 @@ export function pathInCopy(copy: string, rest: string): string {
     const path = join(above, name);
     if (lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() !== true) return path;
     const real = attempt(() => realpathSync(path));
-    const within = path === copy || real === null ? null : restBelow(realpathSync(copy), real);
+    const within = path === copy || real === null ? null : relativePathWithin(realpathSync(copy), real);
     if (within !== null) return join(copy, within);
     throw new EngineError(
       'bad',

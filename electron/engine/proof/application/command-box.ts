@@ -10,9 +10,9 @@ import { namesInFolder } from '../../base/files/file-access.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { findProgramPath } from '../../base/tool/find-program.ts';
 import { askProgram, type AttachedProgram, startAttached } from '../../base/tool/start-attached.ts';
-import { type Box, hostsFile, lastLineOf, livePortOf, pathInCopy, restBelow } from './box.ts';
+import { type AppRuntime, hostsFile, lastLineOf, livePortOf, pathInCopy, relativePathWithin } from './box.ts';
 import { SOCKET_FOLDERS } from './database-bridge.ts';
-import { Lacking, type Order, requireProgram } from './order.ts';
+import { MissingPrerequisiteError, type IsolationSpec, requireProgram } from './isolation-spec.ts';
 
 const SYSTEM = ['/usr', '/bin', '/sbin', '/lib', '/lib32', '/lib64', '/etc', '/opt', '/nix/store'];
 const SYSTEM_PATH = '/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin';
@@ -24,39 +24,39 @@ interface Mount {
   to: string;
 }
 
-export function commandBox(order: Order): Box {
-  const user = order.user ?? 'application';
+export function createCommandRuntime(spec: IsolationSpec): AppRuntime {
+  const user = spec.user ?? 'application';
   const home = `/home/${user}`;
-  const files = order.files
+  const files = spec.files
     .map(({ live, copy }) => ({ from: copy, to: resolve(home, live) }))
     .toSorted((a, b) => a.to.length - b.to.length);
-  const programs = [order.argv[0] ?? '', ...order.programs].flatMap((name) => findOnLaptop(name, order, files));
+  const programs = [spec.argv[0] ?? '', ...spec.programs].flatMap((name) => findOnLaptop(name, spec, files));
   const bwrap = [
-    requireProgram(order, 'bwrap', 'bubblewrap'),
+    requireProgram(spec, 'bwrap', 'bubblewrap'),
     ...['--unshare-user', '--unshare-pid', '--unshare-ipc', '--unshare-uts', '--die-with-parent', '--new-session'],
     ...['--uid', ACCOUNT, '--gid', ACCOUNT, '--cap-drop', 'ALL'],
     ...['--proc', '/proc', '--dev', '/dev', '--dir', '/tmp', '--dir', '/var/tmp', '--dir', home],
   ];
-  const shown = [...SYSTEM, ...programs.flatMap((path) => installationOf(path, order)), ...order.reads];
+  const shown = [...SYSTEM, ...programs.flatMap((path) => installationOf(path, spec)), ...spec.reads];
   const PATH = [...programs.map((path) => dirname(path)), SYSTEM_PATH].join(':');
-  const env = { PATH, HOME: home, USER: user, LOGNAME: user, LANG: 'C.UTF-8', ...order.variables };
+  const env = { PATH, HOME: home, USER: user, LOGNAME: user, LANG: 'C.UTF-8', ...spec.variables };
   let inside: string[] = [];
   let running: AttachedProgram | null = null;
   return {
-    port: order.address === null ? null : (order.port ?? livePortOf(order)),
+    port: spec.address === null ? null : (spec.port ?? livePortOf(spec)),
     async check() {
-      const missing = order.reads.find((path) => !existsSync(path));
-      if (missing !== undefined) throw new Lacking(`Path ${missing} on this laptop, which the application reads.`);
+      const missing = spec.reads.find((path) => !existsSync(path));
+      if (missing !== undefined) throw new MissingPrerequisiteError(`Path ${missing} on this laptop, which the application reads.`);
       const tried = await askProgram([...bwrap, ...readOnly(shown, []), '--', 'true'], { PATH: SYSTEM_PATH });
       if (tried.status !== 0)
-        throw new Lacking(`A working bubblewrap installation. Error: ${lastLineOf(tried)}`);
+        throw new MissingPrerequisiteError(`A working bubblewrap installation. Error: ${lastLineOf(tried)}`);
     },
     async start() {
-      const mounts = [...writeOwnFiles(order, user, home), ...(await takeOver(files, order))];
+      const mounts = [...writeOwnFiles(spec, user, home), ...(await takeOver(files, spec))];
       const bound = mounts.flatMap(({ from, to }) => ['--bind', from, to]);
-      inside = [...bwrap, ...readOnly(shown, mounts), ...bound, '--chdir', resolve(home, order.cwd ?? ''), '--'];
-      running = startAttached([...inside, ...order.argv], env);
-      return { ended: running.ended.then((status) => `${order.argv[0] ?? ''} exited with status ${status}.`) };
+      inside = [...bwrap, ...readOnly(shown, mounts), ...bound, '--chdir', resolve(home, spec.cwd ?? ''), '--'];
+      running = startAttached([...inside, ...spec.argv], env);
+      return { ended: running.ended.then((status) => `${spec.argv[0] ?? ''} exited with status ${status}.`) };
     },
     run: (argv) => askProgram([...inside, ...argv], env),
     async stop() {
@@ -70,18 +70,18 @@ export function commandBox(order: Order): Box {
  * Returns an empty list if the program is one of the restored files.
  * @throws MissingPrerequisiteError
  */
-function findOnLaptop(name: string, order: Order, files: readonly Mount[]): string[] {
-  const isRestored = !name.startsWith('/') || files.some(({ to }) => restBelow(to, name) !== null);
+function findOnLaptop(name: string, spec: IsolationSpec, files: readonly Mount[]): string[] {
+  const isRestored = !name.startsWith('/') || files.some(({ to }) => relativePathWithin(to, name) !== null);
   if (name.includes('/') && isRestored) return [];
-  const path = findProgramPath(name, order.tools);
+  const path = findProgramPath(name, spec.tools);
   if (path === null)
-    throw new Lacking(`Program ${name} on this laptop. Install it, or add it to the kit's toolbox.`);
+    throw new MissingPrerequisiteError(`Program ${name} on this laptop. Install it, or add it to the kit's toolbox.`);
   return [path];
 }
 
 /** For `PREFIX/bin/NAME`, exposes the whole prefix for its libraries, but never the home folder or the data folder. */
-function installationOf(program: string, { folder }: Order): string[] {
-  const isPrivate = (path: string): boolean => [homedir(), folder].some((one) => restBelow(path, one) !== null);
+function installationOf(program: string, { folder }: IsolationSpec): string[] {
+  const isPrivate = (path: string): boolean => [homedir(), folder].some((one) => relativePathWithin(path, one) !== null);
   return [program, realpathSync(program)].map((path) => {
     const prefix = dirname(dirname(path));
     return /^s?bin$/u.test(basename(dirname(path))) && !isPrivate(prefix) ? prefix : path;
@@ -90,19 +90,19 @@ function installationOf(program: string, { folder }: Order): string[] {
 
 /** Mount points cannot be created in a read-only bind mount, so a folder that needs one is bound entry by entry. */
 function readOnly(paths: readonly string[], mounts: readonly Mount[]): string[] {
-  const isCovered = (path: string): boolean => mounts.some(({ to }) => restBelow(to, path) !== null);
+  const isCovered = (path: string): boolean => mounts.some(({ to }) => relativePathWithin(to, path) !== null);
   const bind = (path: string, isEntry: boolean): string[] => {
     const state = attempt(() => lstatSync(path));
     if (state === null || isCovered(path) || (isEntry && (state.mode & 0o004) === 0)) return [];
-    if (mounts.some(({ to }) => restBelow(path, to) !== null))
+    if (mounts.some(({ to }) => relativePathWithin(path, to) !== null))
       return namesInFolder(path).flatMap((name) => bind(join(path, name), true));
     if (state.isSymbolicLink() && (isEntry || SYSTEM.includes(path))) return ['--symlink', readlinkSync(path), path];
     return ['--ro-bind', path, path];
   };
   const all = [...new Set(paths.map((path) => resolve(path)))];
-  const tops = all.filter((path) => !all.some((other) => other !== path && restBelow(other, path) !== null));
+  const tops = all.filter((path) => !all.some((other) => other !== path && relativePathWithin(other, path) !== null));
   const sockets = socketsOfLaptop().filter(
-    (path) => !isCovered(path) && tops.some((top) => restBelow(top, path) !== null),
+    (path) => !isCovered(path) && tops.some((top) => relativePathWithin(top, path) !== null),
   );
   return [...tops.flatMap((path) => bind(path, false)), ...sockets.flatMap((path) => ['--ro-bind', '/dev/null', path])];
 }
@@ -118,7 +118,7 @@ function socketsOfLaptop(): string[] {
   );
 }
 
-function writeOwnFiles({ folder, hosts }: Order, user: string, home: string): Mount[] {
+function writeOwnFiles({ folder, hosts }: IsolationSpec, user: string, home: string): Mount[] {
   const texts = {
     hosts: hostsFile([hostname(), ...hosts]),
     passwd: `root:x:0:0::/root:/bin/sh\n${user}:x:${ACCOUNT}:${ACCOUNT}::${home}:/bin/sh\n`,
@@ -134,12 +134,12 @@ function writeOwnFiles({ folder, hosts }: Order, user: string, home: string): Mo
 }
 
 /** Restoring as root preserves the original owners, but the application runs as a single user. */
-async function takeOver(files: readonly Mount[], { tools }: Order): Promise<Mount[]> {
-  const tops = files.filter(({ from }) => !files.some((other) => (restBelow(other.from, from) ?? '') !== ''));
+async function takeOver(files: readonly Mount[], { tools }: IsolationSpec): Promise<Mount[]> {
+  const tops = files.filter(({ from }) => !files.some((other) => (relativePathWithin(other.from, from) ?? '') !== ''));
   for (const { from, to } of tops) {
     if (!existsSync(pathInCopy(from, '')))
       throw new EngineError('bad', `Nothing was restored to ${to}.`, { hint: 'Add an earlier step that restores it.' });
-    for (const outer of tops) pathInCopy(outer.from, restBelow(outer.to, to) ?? '');
+    for (const outer of tops) pathInCopy(outer.from, relativePathWithin(outer.to, to) ?? '');
     await askProgram(['chown', '-hR', '0:0', from], tools);
   }
   return tops;

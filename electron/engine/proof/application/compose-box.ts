@@ -7,11 +7,11 @@ import { EngineError } from '../../../contract/errors.ts';
 import { ownedFolderMark } from '../../base/tool/owned-folder.ts';
 import { isLiving, MARKER_NAME } from '../../base/tool/process-table.ts';
 import { askProgram, type ProgramAnswer, runAtEnd, startAttached } from '../../base/tool/start-attached.ts';
-import { type Box, hostsFile, lastLineOf, livePortOf, pathInCopy } from './box.ts';
+import { type AppRuntime, hostsFile, lastLineOf, livePortOf, pathInCopy } from './box.ts';
 import { environmentOf, volumesOf } from './compose-data.ts';
 import { type ComposeService, interpolate, readComposeFile } from './compose-file.ts';
 import { SOCKET_FOLDERS } from './database-bridge.ts';
-import { Lacking, type Order, requireProgram } from './order.ts';
+import { MissingPrerequisiteError, type IsolationSpec, requireProgram } from './isolation-spec.ts';
 
 const PREFIX = 'bs-app';
 /**
@@ -27,9 +27,9 @@ const SERVER_IMAGES = {
   mysql: /(?:^|\/)(?:mysql|mariadb|percona(?:-server)?)(?::|@|$)/u,
 };
 
-export class ComposeBox implements Box {
+export class ComposeRuntime implements AppRuntime {
   readonly port: number | null;
-  readonly #order: Order;
+  readonly #order: IsolationSpec;
   readonly #podman: string[];
   readonly #name = `${PREFIX}-${ownedFolderMark()}`;
   readonly #names: string[];
@@ -40,15 +40,15 @@ export class ComposeBox implements Box {
   #remove: (() => Promise<number>) | null = null;
 
   /** @throws MissingPrerequisiteError */
-  constructor(order: Order, compose: NonNullable<Order['compose']>) {
-    this.#order = order;
-    this.#podman = [requireProgram(order, 'podman', 'podman')];
+  constructor(spec: IsolationSpec, compose: NonNullable<IsolationSpec['compose']>) {
+    this.#order = spec;
+    this.#podman = [requireProgram(spec, 'podman', 'podman')];
     const all = readComposeFile(compose);
-    this.#names = [hostname(), ...order.hosts, ...all.flatMap(namesOf)];
+    this.#names = [hostname(), ...spec.hosts, ...all.flatMap(namesOf)];
     this.#services = all.filter((service) => !this.#isReplaced(service));
-    const door = order.address === null ? undefined : this.#findDoor();
+    const door = spec.address === null ? undefined : this.#findDoor();
     this.#front = door?.service;
-    this.port = order.address === null ? null : (order.port ?? door?.port ?? 80);
+    this.port = spec.address === null ? null : (spec.port ?? door?.port ?? 80);
   }
 
   #fill(text: string): string {
@@ -108,26 +108,26 @@ export class ComposeBox implements Box {
 
   async check(): Promise<void> {
     const [first] = this.#services;
-    if (first === undefined) throw new Lacking('At least one service other than the database in the Compose file.');
+    if (first === undefined) throw new MissingPrerequisiteError('At least one service other than the database in the Compose file.');
     await this.#removeLeftovers();
     for (const { name, image } of this.#services) {
       if (image === undefined)
-        throw new Lacking(`An image for service ${name} in the Compose file. Building images is not supported.`);
+        throw new MissingPrerequisiteError(`An image for service ${name} in the Compose file. Building images is not supported.`);
       if ((await this.#ask('image', 'exists', '--', this.#fill(image))).status !== 0)
-        throw new Lacking(`Image ${this.#fill(image)} on this laptop. Add it with podman pull or podman load.`);
+        throw new MissingPrerequisiteError(`Image ${this.#fill(image)} on this laptop. Add it with podman pull or podman load.`);
     }
     this.#remove = this.#removeAtEnd(this.#name, []);
     const made = await this.#ask('create', ...this.#isolation('trial'), ...this.#program(first));
     const tried = made.status === 0 ? await this.#ask('init', `${this.#name}-trial`) : made;
     await this.stop();
     if (tried.status !== 0)
-      throw new Lacking(`A Podman installation that can start service ${first.name}. Error: ${lastLineOf(tried)}`);
+      throw new MissingPrerequisiteError(`A Podman installation that can start service ${first.name}. Error: ${lastLineOf(tried)}`);
   }
 
   /** Removes containers and volumes left behind by a power failure. */
   async #removeLeftovers(): Promise<void> {
     const containers = await this.#ask('ps', '--all', '--format={{.Names}}');
-    if (containers.status !== 0) throw new Lacking(`A working Podman installation. Error: ${lastLineOf(containers)}`);
+    if (containers.status !== 0) throw new MissingPrerequisiteError(`A working Podman installation. Error: ${lastLineOf(containers)}`);
     const names = `${containers.stdout}\n${(await this.#ask('volume', 'ls', '--quiet')).stdout}`;
     for (const [name, pid, startTime = ''] of names.matchAll(
       new RegExp(String.raw`^${PREFIX}-(\d+)-(\d+)(?=-)`, 'gmu'),

@@ -5,9 +5,9 @@ import { parseEnv } from 'node:util';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
 import { isFile } from '../../base/files/file-access.ts';
 import { readNamedFile } from '../../base/files/read-text-file.ts';
-import { pathInCopy, restBelow } from './box.ts';
+import { pathInCopy, relativePathWithin } from './box.ts';
 import { type ComposeService, interpolate } from './compose-file.ts';
-import type { Order, RestoredFiles } from './order.ts';
+import type { IsolationSpec, RestoredFiles } from './isolation-spec.ts';
 
 type LeaveOut = (what: string) => void;
 
@@ -15,19 +15,19 @@ type LeaveOut = (what: string) => void;
  * @param prefix Name prefix for temporary volumes.
  * @returns The values for `--volume`.
  */
-export function volumesOf(service: ComposeService, order: Order, prefix: string, leaveOut: LeaveOut): string[] {
+export function volumesOf(service: ComposeService, spec: IsolationSpec, prefix: string, leaveOut: LeaveOut): string[] {
   const mounts = new Map<string, string>();
   for (const volume of service.volumes) {
-    const [source, target] = [interpolate(volume.source, order.variables), interpolate(volume.target, order.variables)];
+    const [source, target] = [interpolate(volume.source, spec.variables), interpolate(volume.target, spec.variables)];
     const isNamed = /^\w[\w.-]*$/u.test(source);
     if (isNamed) mounts.set(target, `${prefix}-${source}:${target}`);
     if (volume.source === '') mounts.set(target, target);
-    const found = source === '' ? [] : restoredAt(isNamed ? volumePath(source, order) : hostPath(source, order), order);
+    const found = source === '' ? [] : restoredAt(isNamed ? volumePath(source, spec) : hostPath(source, spec), spec);
     for (const { from, below } of found)
       mounts.set(posix.join(target, below), bind(from, posix.join(target, below), volume.read_only));
     if (!isNamed && volume.source !== '' && found.length === 0) leaveOut(`mount ${volume.source}`);
   }
-  for (const { service: name, live, copy } of order.files)
+  for (const { service: name, live, copy } of spec.files)
     if (name !== '' && [service.name, service.container_name].includes(name))
       mounts.set(live, bind(pathInCopy(copy, ''), live, false));
   return [...mounts.values()];
@@ -38,34 +38,34 @@ function bind(from: string, to: string, isReadOnly: boolean): string {
   return `${from}:${to}:${isReadOnly ? 'ro' : 'rw'},nosuid,nodev,z`;
 }
 
-const onMachines = ({ files }: Order): RestoredFiles[] => files.filter(({ service }) => service === '');
+const onMachines = ({ files }: IsolationSpec): RestoredFiles[] => files.filter(({ service }) => service === '');
 
 /**
  * A target matches a volume if it has the same name, or if its path is the container engine's storage path for that
  * volume.
  */
-function volumePath(volume: string, order: Order): string | undefined {
+function volumePath(volume: string, spec: IsolationSpec): string | undefined {
   const keptAs = (live: string): string => /\/volumes\/([^/]+)\/_data\/?$/u.exec(live)?.[1] ?? '';
-  return onMachines(order).find(({ place, live }) => place === volume || `_${keptAs(live)}`.endsWith(`_${volume}`))
+  return onMachines(spec).find(({ place, live }) => place === volume || `_${keptAs(live)}`.endsWith(`_${volume}`))
     ?.live;
 }
 
 /** If the project has no target, a relative path matches the target whose path ends with it. */
-function hostPath(source: string, order: Order): string | undefined {
-  if (posix.isAbsolute(source) || order.project !== undefined) return posix.resolve('/', order.project ?? '', source);
-  return onMachines(order).find(({ live }) => posix.resolve('/', live).endsWith(posix.resolve('/', source)))?.live;
+function hostPath(source: string, spec: IsolationSpec): string | undefined {
+  if (posix.isAbsolute(source) || spec.project !== undefined) return posix.resolve('/', spec.project ?? '', source);
+  return onMachines(spec).find(({ live }) => posix.resolve('/', live).endsWith(posix.resolve('/', source)))?.live;
 }
 
 /** Returns the restored folder that contains this production path, and any restored folders below it. */
-function restoredAt(path: string | undefined, order: Order): { from: string; below: string }[] {
+function restoredAt(path: string | undefined, spec: IsolationSpec): { from: string; below: string }[] {
   if (path === undefined) return [];
-  return onMachines(order)
+  return onMachines(spec)
     .toSorted((a, b) => a.live.length - b.live.length)
     .flatMap(({ live, copy }) => {
-      const [within, below] = [restBelow(live, path), restBelow(path, live)];
+      const [within, below] = [relativePathWithin(live, path), relativePathWithin(path, live)];
       if (within !== null) return [{ from: pathInCopy(copy, within), below: '' }];
-      const outer = order.files.find((other) => (restBelow(other.copy, copy) ?? '') !== '') ?? { copy };
-      return below === null ? [] : [{ from: pathInCopy(outer.copy, restBelow(outer.copy, copy) ?? ''), below }];
+      const outer = spec.files.find((other) => (relativePathWithin(other.copy, copy) ?? '') !== '') ?? { copy };
+      return below === null ? [] : [{ from: pathInCopy(outer.copy, relativePathWithin(outer.copy, copy) ?? ''), below }];
     });
 }
 
@@ -73,23 +73,23 @@ function restoredAt(path: string | undefined, order: Order): { from: string; bel
  * Restored configuration only supplies variable values and controls nothing else.
  * @returns The contents of a file for `--env-file`.
  */
-export function environmentOf(service: ComposeService, order: Order, leaveOut: LeaveOut): string {
+export function environmentOf(service: ComposeService, spec: IsolationSpec, leaveOut: LeaveOut): string {
   const read = (name: string): Record<string, string | undefined> | null => {
-    const file = restoredAt(hostPath(name, order), order).findLast(({ below }) => below === '')?.from;
+    const file = restoredAt(hostPath(name, spec), spec).findLast(({ below }) => below === '')?.from;
     return file !== undefined && isFile(file)
       ? parseEnv(readNamedFile(file, SIZE_LIMITS.runbook).toString('utf8'))
       : null;
   };
-  const variables = { ...read('.env'), ...order.variables };
+  const variables = { ...read('.env'), ...spec.variables };
   const all = new Map<string, string | undefined>();
   for (const name of service.env_file) {
-    const found = read(interpolate(name, order.variables));
+    const found = read(interpolate(name, spec.variables));
     if (found === null) leaveOut(`env_file ${name} (not found in the restored files)`);
     for (const [key, value] of Object.entries(found ?? {})) all.set(key, value);
   }
   for (const [key, value] of Object.entries(service.environment))
     all.set(key, value === null ? variables[key] : interpolate(value, variables));
-  for (const [key, value] of Object.entries(order.variables)) all.set(key, value);
+  for (const [key, value] of Object.entries(spec.variables)) all.set(key, value);
   return [...all]
     .flatMap(([key, value]) => {
       const fits = /^[\w.-]+$/u.test(key) && !/[\r\n]/u.test(value ?? '');

@@ -6,7 +6,7 @@ import { z } from 'zod';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
 import { readNamedFile } from '../../base/files/read-text-file.ts';
 import { attempt, errorMessage } from '../../base/platform/attempt.ts';
-import { Lacking } from './order.ts';
+import { MissingPrerequisiteError } from './isolation-spec.ts';
 
 const Text = z.union([z.string(), z.number(), z.boolean()]).transform(String);
 const Words = z.union([z.string().transform(splitWords), z.array(Text)]);
@@ -73,7 +73,7 @@ const ComposeFile = z.looseObject({
  * @throws MissingPrerequisiteError
  */
 export function readComposeFile({ file, sha256 }: { file: string; sha256: string }): ComposeService[] {
-  const needed = (what: string): Lacking => new Lacking(`A Compose file ${basename(file)} ${what}`);
+  const needed = (what: string): MissingPrerequisiteError => new MissingPrerequisiteError(`A Compose file ${basename(file)} ${what}`);
   const bytes = attempt(() => readNamedFile(file, SIZE_LIMITS.runbook));
   if (bytes === null) throw needed('next to the system file.');
   if (hash('sha256', bytes) !== sha256) throw needed('that has not changed since the runbook was loaded. Run the rehearsal again.');
@@ -100,7 +100,7 @@ export function readComposeFile({ file, sha256 }: { file: string; sha256: string
     .filter(({ profiles }) => profiles.length === 0);
 }
 
-function readYaml(text: string, needed: (what: string) => Lacking): unknown {
+function readYaml(text: string, needed: (what: string) => MissingPrerequisiteError): unknown {
   try {
     return parse(text, { merge: true, logLevel: 'error' });
   } catch (thrown) {

@@ -9,7 +9,7 @@ import { SOCKET_PORT } from '../../backup/contents/postgres/server.ts';
 import { SqlSession } from '../../backup/contents/postgres/sql-session.ts';
 import { listenOn, readBytes } from './sockets.ts';
 import { logInAsRoot } from './mysql-login.ts';
-import type { Order, RestoredDatabase } from './order.ts';
+import type { IsolationSpec, RestoredDatabase } from './isolation-spec.ts';
 
 /** Folders under `/run` where clients look for the `localhost` socket. */
 export const SOCKET_FOLDERS = ['postgresql', 'mysqld'] as const;
@@ -23,7 +23,7 @@ const LET_ROLES_IN = `DO $$ DECLARE name text; BEGIN
   END LOOP; END $$`;
 
 /** The working directory must be the spec's `folder`, because an absolute socket path may be too long. */
-export async function bridgeDatabases({ postgres, mysql }: Order): Promise<void> {
+export async function bridgeDatabases({ postgres, mysql }: IsolationSpec): Promise<void> {
   for (const name of SOCKET_FOLDERS) mkdirSync(name, { recursive: true });
   for (const { server } of postgres) {
     const session = await SqlSession.open({ host: server, port: SOCKET_PORT, user: 'postgres', database: 'postgres' });

@@ -2,7 +2,7 @@
 import { describeError } from '../../../contract/errors.ts';
 import type { ProgramAnswer } from '../../base/tool/start-attached.ts';
 import { sendRequest } from './control.ts';
-import { Lacking, type Order, readOrder, requireProgram } from './order.ts';
+import { MissingPrerequisiteError, type IsolationSpec, parseIsolationArgs, requireProgram } from './isolation-spec.ts';
 
 const DONE: ProgramAnswer = { status: 0, stdout: '', stderr: '' };
 
@@ -11,12 +11,12 @@ const DONE: ProgramAnswer = { status: 0, stdout: '', stderr: '' };
  * missing prerequisite.
  */
 export async function runIsolatedTool(
-  [verb, ...words]: readonly string[],
+  [verb, ...args]: readonly string[],
   env: Readonly<Record<string, string | undefined>>,
 ): Promise<ProgramAnswer> {
   try {
-    const order = readOrder(words, env);
-    const { folder, argv, isHttp, service } = order;
+    const spec = parseIsolationArgs(args, env);
+    const { folder, argv, isHttp, service } = spec;
     if (verb === 'stop') return (await sendRequest(folder, { do: 'stop' })) ?? DONE;
     if (verb === 'ask')
       return (
@@ -24,23 +24,23 @@ export async function runIsolatedTool(
       );
     if (folder === '' || (verb !== 'start' && verb !== 'check'))
       return failure('This command is only for use by rehearsal steps.');
-    await isolate(order, verb);
+    await isolate(spec, verb);
     return DONE;
   } catch (thrown) {
-    return failure(thrown instanceof Lacking ? thrown.message : describeError(thrown));
+    return failure(thrown instanceof MissingPrerequisiteError ? thrown.message : describeError(thrown));
   }
 }
 
 const failure = (why: string): ProgramAnswer => ({ status: 1, stdout: '', stderr: `${why}\n` });
 
 /** Imports the startup modules lazily, because `ask` runs frequently and does not need them. */
-async function isolate(order: Order, verb: 'start' | 'check'): Promise<void> {
-  await (await import('./own-network.ts')).enterOwnNetwork(order);
-  if (order.mysql.length > 1) throw new Lacking('An application with at most one MySQL database. Specify it in application.data.');
-  if (order.address !== null) requireProgram(order, 'curl', 'curl');
+async function isolate(spec: IsolationSpec, verb: 'start' | 'check'): Promise<void> {
+  await (await import('./own-network.ts')).enterNetworkNamespace(spec);
+  if (spec.mysql.length > 1) throw new MissingPrerequisiteError('An application with at most one MySQL database. Specify it in application.data.');
+  if (spec.address !== null) requireProgram(spec, 'curl', 'curl');
   const box =
-    order.compose === undefined
-      ? (await import('./command-box.ts')).commandBox(order)
-      : new (await import('./compose-box.ts')).ComposeBox(order, order.compose);
-  await (verb === 'check' ? box.check() : (await import('./supervise.ts')).supervise(order, box));
+    spec.compose === undefined
+      ? (await import('./command-box.ts')).createCommandRuntime(spec)
+      : new (await import('./compose-box.ts')).ComposeRuntime(spec, spec.compose);
+  await (verb === 'check' ? box.check() : (await import('./supervise.ts')).supervise(spec, box));
 }

@@ -5,7 +5,7 @@ import { networkInterfaces } from 'node:os';
 import { replaceProcess } from '../../base/tool/replace-process.ts';
 import { askProgram } from '../../base/tool/start-attached.ts';
 import { lastLineOf } from './box.ts';
-import { Lacking, type Order, requireProgram } from './order.ts';
+import { MissingPrerequisiteError, type IsolationSpec, requireProgram } from './isolation-spec.ts';
 
 /** This variable holds the id of the original network namespace. */
 const LEFT = 'BLACKSTART_LEFT_NETWORK';
@@ -14,36 +14,36 @@ const LEFT = 'BLACKSTART_LEFT_NETWORK';
  * Only returns inside the new namespace. Outside it, the process re-executes itself in one.
  * @throws MissingPrerequisiteError
  */
-export async function enterOwnNetwork(order: Order): Promise<void> {
-  const [here, left] = [readlinkSync('/proc/self/ns/net'), order.tools[LEFT]];
-  const ip = requireProgram(order, 'ip', 'iproute2');
+export async function enterNetworkNamespace(spec: IsolationSpec): Promise<void> {
+  const [here, left] = [readlinkSync('/proc/self/ns/net'), spec.tools[LEFT]];
+  const ip = requireProgram(spec, 'ip', 'iproute2');
   if (left === undefined) {
-    const [program = '', ...words] = wayIn(order);
-    const tried = await askProgram([program, ...words, 'true'], order.tools);
+    const [program = '', ...words] = namespaceCommand(spec);
+    const tried = await askProgram([program, ...words, 'true'], spec.tools);
     if (tried.status !== 0)
-      throw new Lacking(
+      throw new MissingPrerequisiteError(
         `Permission for the current user to create a network namespace. Error: ${lastLineOf(tried)}`,
       );
     const again = [process.execPath, ...process.execArgv, ...process.argv.slice(1)];
     replaceProcess(program, [...words, ...again], { ...process.env, [LEFT]: here });
   }
   if (left === here || Object.keys(networkInterfaces()).length > 0)
-    throw new Lacking('An isolated network namespace for the application. The current one can reach the host.');
-  const addresses = [...new Set(order.hosts)].filter((host) => isIPv4(host) && !host.startsWith('127.'));
+    throw new MissingPrerequisiteError('An isolated network namespace for the application. The current one can reach the host.');
+  const addresses = [...new Set(spec.hosts)].filter((host) => isIPv4(host) && !host.startsWith('127.'));
   for (const words of [['link', 'set', 'lo', 'up'], ...addresses.map((one) => ['address', 'add', one, 'dev', 'lo'])]) {
     const done = await askProgram([ip, ...words], {});
     if (done.status !== 0)
-      throw new Lacking(`Permission for the current user to configure a network namespace. Error: ${lastLineOf(done)}`);
+      throw new MissingPrerequisiteError(`Permission for the current user to configure a network namespace. Error: ${lastLineOf(done)}`);
   }
   // Let the unprivileged application bind to low ports such as 80.
   await askProgram(['/bin/sh', '-c', 'echo 0 > /proc/sys/net/ipv4/ip_unprivileged_port_start'], {});
 }
 
 /** Podman can only join a network namespace that belongs to its own user namespace. */
-function wayIn(order: Order): string[] {
-  const unshare = requireProgram(order, 'unshare', 'util-linux');
+function namespaceCommand(spec: IsolationSpec): string[] {
+  const unshare = requireProgram(spec, 'unshare', 'util-linux');
   if (process.getuid?.() === 0) return [unshare, '--net', '--'];
-  return order.compose === undefined
+  return spec.compose === undefined
     ? [unshare, '--user', '--map-root-user', '--net', '--']
-    : [requireProgram(order, 'podman', 'podman'), 'unshare', unshare, '--net', '--'];
+    : [requireProgram(spec, 'podman', 'podman'), 'unshare', unshare, '--net', '--'];
 }

@@ -8,34 +8,34 @@ import { EngineError } from '../../../contract/errors.ts';
 import { namesInFolder } from '../../base/files/file-access.ts';
 import { askProgram, type ProgramAnswer } from '../../base/tool/start-attached.ts';
 import { isLeftover } from '../../base/tool/temporary-folder.ts';
-import type { Box } from './box.ts';
+import type { AppRuntime } from './box.ts';
 import { sendRequest, takeRequests } from './control.ts';
 import { bridgeDatabases } from './database-bridge.ts';
-import type { Order } from './order.ts';
+import type { IsolationSpec } from './isolation-spec.ts';
 import { reaches } from './sockets.ts';
 
 /** @throws EngineError `bad` if the application exits on its own. */
-export async function supervise(order: Order, box: Box): Promise<void> {
-  const scratch = dirname(order.folder);
+export async function supervise(spec: IsolationSpec, box: AppRuntime): Promise<void> {
+  const scratch = dirname(spec.folder);
   // Stop any instance from an earlier step, because it uses the same data.
   for (const name of namesInFolder(scratch)) await sendRequest(join(scratch, name), { do: 'stop' });
-  rmSync(order.folder, { recursive: true, force: true });
-  mkdirSync(order.folder, { mode: 0o700 });
-  process.chdir(order.folder);
+  rmSync(spec.folder, { recursive: true, force: true });
+  mkdirSync(spec.folder, { mode: 0o700 });
+  process.chdir(spec.folder);
   const asked = new AbortController();
   for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP']) process.on(signal, () => asked.abort());
   let stopped: Promise<void> | undefined;
   const stop = (): Promise<void> =>
-    (stopped ??= box.stop().then(() => rmSync(order.folder, { recursive: true, force: true })));
+    (stopped ??= box.stop().then(() => rmSync(spec.folder, { recursive: true, force: true })));
   await takeRequests(async (request) => {
     if (request.do === 'ask')
-      return request.isHttp ? askAddress(request.argv, order, box) : box.run(request.argv, request.service);
+      return request.isHttp ? askAddress(request.argv, spec, box) : box.run(request.argv, request.service);
     asked.abort();
     await stop();
     return { status: 0, stdout: '', stderr: '' };
   });
   try {
-    const fault = await Promise.race([runApplication(order, box), untilAskedOrOrphaned(scratch, asked.signal)]);
+    const fault = await Promise.race([runApplication(spec, box), untilAskedOrOrphaned(scratch, asked.signal)]);
     if (fault !== null && !asked.signal.aborted)
       throw new EngineError('bad', `The application is not running. ${fault}`, {
         hint: 'Check its output above.',
@@ -46,15 +46,15 @@ export async function supervise(order: Order, box: Box): Promise<void> {
 }
 
 /** Returns a message that describes how the application exited. */
-async function runApplication(order: Order, box: Box): Promise<string> {
-  await bridgeDatabases(order);
+async function runApplication(spec: IsolationSpec, box: AppRuntime): Promise<string> {
+  await bridgeDatabases(spec);
   const { ended } = await box.start();
   for (;;) {
     const fault = await Promise.race([ended, sleep(box.port === null ? 1_000 : 200, null)]);
     if (fault !== null) return fault;
     if (box.port === null || (await reaches(connect(box.port, 'localhost'), 'connect'))) break;
   }
-  writeFileSync(join(order.folder, 'up'), '');
+  writeFileSync(join(spec.folder, 'up'), '');
   return ended;
 }
 
@@ -68,7 +68,7 @@ async function untilAskedOrOrphaned(scratch: string, signal: AbortSignal): Promi
  * Keeps the production host name in the request, so the application recognises it. Emulates the proxy if production
  * terminates TLS at one.
  */
-async function askAddress(curl: readonly string[], { tools }: Order, { port }: Box): Promise<ProgramAnswer> {
+async function askAddress(curl: readonly string[], { tools }: IsolationSpec, { port }: AppRuntime): Promise<ProgramAnswer> {
   const address = curl.at(-1) ?? '';
   const isSecure = address.startsWith('https:');
   const speaksTls =

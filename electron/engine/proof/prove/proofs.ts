@@ -10,7 +10,7 @@ import type { AmendedProof, ProvenSystem } from './proven-system.ts';
 import { findProof, PROOF_ENDED, PROOF_STARTED, readProofs } from './read-proofs.ts';
 import { recogniseBackup } from '../../backup/recognise/recognise.ts';
 import { type ProofRequest, restoreCopy } from './restore-copy.ts';
-import { KeptCounts } from '../../backup/comparison/kept-counts.ts';
+import { CountsStore } from '../../backup/comparison/kept-counts.ts';
 import { recordKeyUse } from '../../backup/key-trial/record-key-use.ts';
 import { BACKUP_SECRET } from '../../backup/core/spec.ts';
 import { CHANGES_ACCEPTED } from '../readiness/accepted-changes.ts';
@@ -80,7 +80,7 @@ export class BackupProofs {
    * @returns The name of the backup.
    */
   accept(id: string, by: string): string {
-    const kept = new KeptCounts(this.#deps.dataDir);
+    const kept = new CountsStore(this.#deps.dataDir);
     const found = kept.find(id);
     if (found === null)
       throw new EngineError('not-found', `No changes with id "${id}" were found on this laptop.`, {

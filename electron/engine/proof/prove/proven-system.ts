@@ -4,7 +4,7 @@ import { isProven } from '../../../contract/nightly.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
 import { Inventory } from '../../backup/together/inventory.ts';
 import { type JudgingContext, judgeTogether, withProblems } from '../../backup/together/judge-together.ts';
-import { hasServersOwnName } from '../../backup/contents/servers-own.ts';
+import { hasSystemDumpName } from '../../backup/contents/system-dumps.ts';
 import { FORMATS } from '../../backup/formats/formats.ts';
 
 export interface AmendedProof {
@@ -25,7 +25,7 @@ export class ProvenSystem {
         isProven(proof.outcome) &&
         contentOf(proof.backup.engine) === contentOf(engine) &&
         contentOf(engine)?.dialect !== undefined &&
-        !hasServersOwnName(proof.backup.name),
+        !hasSystemDumpName(proof.backup.name),
     );
   }
 

@@ -1,7 +1,7 @@
 /** Runs a restore test on one restore point of a recognised backup. */
 import type { BackupProof, CopyChoice, DatedCopy, ProofProgress } from '../../../contract/prove.ts';
 import type { BackupContext } from '../../backup/core/context.ts';
-import { findingOf } from '../../backup/core/finding-of.ts';
+import { verdictFromError } from '../../backup/core/finding-of.ts';
 import type { BackupAccess } from './proof-context.ts';
 import { buildSpec, type SpecRequest } from '../../backup/recognise/build-spec.ts';
 import { trackProgress } from '../../backup/core/track-progress.ts';
@@ -10,7 +10,7 @@ import { backupTitle } from '../../backup/copies/detect-content.ts';
 import { FORMATS } from '../../backup/formats/formats.ts';
 import { withStoredCredentials } from '../../backup/sources/s3/stored-credentials.ts';
 import { isProven } from '../../../contract/nightly.ts';
-import { excuseEmptyDump } from '../../backup/contents/servers-own.ts';
+import { excuseEmptyDump } from '../../backup/contents/system-dumps.ts';
 import { withoutContent } from '../../backup/judge/node-verdict.ts';
 
 export interface ProofRequest extends BackupAccess, SpecRequest, Omit<VerifyRequest, 'name' | 'isCheck' | 'pattern'> {
@@ -43,7 +43,7 @@ export async function restoreCopy(
     tracker: progress,
   };
   progress.report('inspecting the backup');
-  const spec = await buildSpec(request, copy, given).catch((thrown: unknown) => findingOf(thrown, given.signal));
+  const spec = await buildSpec(request, copy, given).catch((thrown: unknown) => verdictFromError(thrown, given.signal));
   const { amount, parts, hasRows, ...found } =
     'outcome' in spec
       ? withoutContent(spec)

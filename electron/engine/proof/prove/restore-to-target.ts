@@ -31,14 +31,14 @@ import { judgeStaging, stageBackup } from '../../backup/restore/stage-backup.ts'
 import {
   levelOfCopy,
   programOfTarget,
-  type RestoreOrder,
+  type BackupRestoreRequest,
   type Staged,
   type StagedDatabase,
 } from '../../backup/restore/staged.ts';
 import { canKeepOwners, type ServerLogin, type ServerRoles, TargetServer } from '../../backup/restore/target-server.ts';
 import { withStoredCredentials } from '../../backup/sources/s3/stored-credentials.ts';
 import { trackProgress } from '../../backup/core/track-progress.ts';
-import { findingOf } from '../../backup/core/finding-of.ts';
+import { verdictFromError } from '../../backup/core/finding-of.ts';
 import type { BackupContext } from '../../backup/core/context.ts';
 import { buildSpec } from '../../backup/recognise/build-spec.ts';
 import type { ProofRequest } from './restore-copy.ts';
@@ -56,7 +56,7 @@ export interface RestoreRequest extends Pick<
 
 /** A target that passed `checkTarget`. */
 export interface FreeTarget {
-  order: RestoreOrder;
+  order: BackupRestoreRequest;
   server: TargetServer | null;
   isPresent: boolean;
   roles: ServerRoles | null;
@@ -84,7 +84,7 @@ export async function checkTarget(
   // If tables already exist, restoring the dump's privileges could change the privileges on their schema.
   const mayHaveOwners = server.client.kind === 'postgres' && (names ?? []).length === 0;
   const roles = mayHaveOwners ? await server.listRoles(isPresent) : null;
-  const takesOwners: RestoreOrder['takesOwners'] = (dump) => roles !== null && canKeepOwners(roles, dump);
+  const takesOwners: BackupRestoreRequest['takesOwners'] = (dump) => roles !== null && canKeepOwners(roles, dump);
   return { order: { ...order, takesOwners }, server, isPresent, roles };
 }
 
@@ -116,7 +116,7 @@ export async function restoreToTarget(
   const { order, server, isPresent } = free;
   const progress = trackProgress(given.clock, request.onProgress);
   progress.report('inspecting the backup');
-  const spec = await buildSpec(request, copy, given).catch((thrown: unknown) => findingOf(thrown, given.signal));
+  const spec = await buildSpec(request, copy, given).catch((thrown: unknown) => verdictFromError(thrown, given.signal));
   if ('outcome' in spec)
     return { ...nothingWritten(spec.outcome === 'fail' ? 'fail' : 'unknown', spec.summary), commands: [] };
   const level = levelOfCopy(backup, copy, spec.engine);

@@ -25,9 +25,9 @@ export function brokenPathRule(path: readonly X509Certificate[]): string | null 
     if (most !== undefined && between > most) return `${who} has more intermediate CAs below it than its path length constraint allows`;
     for (const { permittedSubtrees = [], excludedSubtrees = [] } of extensionsOf(issuer, NameConstraints)) {
       const refused = names.find(
-        (name) => excludedSubtrees.some(({ base }) => lies(name, base)) || !isPermitted(name, permittedSubtrees),
+        (name) => excludedSubtrees.some(({ base }) => isInSubtree(name, base)) || !isPermitted(name, permittedSubtrees),
       );
-      if (refused !== undefined) return `${who} is not permitted to issue certificates for ${spoken(refused)}`;
+      if (refused !== undefined) return `${who} is not permitted to issue certificates for ${formatGeneralName(refused)}`;
     }
   }
   return null;
@@ -72,10 +72,10 @@ function extensionsOf<T>(certificate: Certificate, kind: abstract new (...parts:
 /** A name type without constraints is always permitted. */
 function isPermitted(name: GeneralName, subtrees: readonly GeneralSubtree[]): boolean {
   const ofKind = subtrees.filter(({ base }) => base.type === name.type);
-  return ofKind.length === 0 || ![DNS, IP].includes(name.type) || ofKind.some(({ base }) => lies(name, base));
+  return ofKind.length === 0 || ![DNS, IP].includes(name.type) || ofKind.some(({ base }) => isInSubtree(name, base));
 }
 
-function lies(name: GeneralName, base: GeneralName): boolean {
+function isInSubtree(name: GeneralName, base: GeneralName): boolean {
   if (name.type !== base.type) return false;
   if (name.type === IP) return inRange(bytesOf(name), bytesOf(base));
   if (name.type !== DNS) return false;
@@ -99,7 +99,7 @@ function bytesOf({ value }: GeneralName): Uint8Array {
   return read.success ? read.data.valueBlock.valueHexView : new Uint8Array();
 }
 
-function spoken(name: GeneralName): string {
+function formatGeneralName(name: GeneralName): string {
   const address = [...bytesOf(name)].join('.');
   return name.type === IP ? (isIP(address) === 0 ? 'the certificate\'s IP address' : address) : String(name.value);
 }

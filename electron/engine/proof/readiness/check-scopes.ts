@@ -50,7 +50,7 @@ export function listScopes(
         runbook: withValuesOfCalled(inner, find),
         prefix: `${caller.prefix}${step.id}/`,
         call: { step, caller },
-        isNeeded: caller.isNeeded && isOnTheWay(step, caller, valuesOf),
+        isNeeded: caller.isNeeded && isReachable(step, caller, valuesOf),
         fromRun: namesFromRun(step, caller, inner),
       };
       visit(scope, [...chain, block.runbook]);
@@ -66,7 +66,7 @@ function runsLive({ block }: Step): boolean {
 }
 
 /** A condition that can only be evaluated during the run may be true, so the call is included. */
-function isOnTheWay({ id, block }: Step, caller: CheckScope, valuesOf: (scope: CheckScope) => ValuesByName): boolean {
+function isReachable({ id, block }: Step, caller: CheckScope, valuesOf: (scope: CheckScope) => ValuesByName): boolean {
   if (caller.runbook.steps.some((step) => step.block.alternate?.step === id)) return false;
   if (block.when === undefined) return true;
   const result = evaluateExpression(block.when, valueTypes(caller.runbook), valuesOf(caller));

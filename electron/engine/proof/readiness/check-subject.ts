@@ -21,7 +21,7 @@ export interface CheckSubject {
 }
 
 /** Check metadata and assertion titles, which are excluded from the digest. */
-const NOT_LOOKED_AT = /^(?:id|title|severity|expires|remedy|suspects|covers|target)$/u;
+const METADATA_FIELD = /^(?:id|title|severity|expires|remedy|suspects|covers|target)$/u;
 const PATH_FIELD = /^(?:at|path|sums|file|config|credentials|cert|key|ca|chain)$/u;
 const COMMAND_FIELD = /^(?:run|version_run)$/u;
 
@@ -54,7 +54,7 @@ function fillKnown(text: string, values: ValuesByName): string {
 
 export function subjectOf(block: CheckBlock, runbook: Runbook, values: ValuesByName): CheckSubject {
   const { system, secrets = {}, env_pass: passed = [] } = runbook.front;
-  const probe = Object.fromEntries(Object.entries(block).filter(([field]) => !NOT_LOOKED_AT.test(field)));
+  const probe = Object.fromEntries(Object.entries(block).filter(([field]) => !METADATA_FIELD.test(field)));
   const sources = secretNamesIn(probe).flatMap((name) => {
     const spec = Object.hasOwn(secrets, name) ? secrets[name] : undefined;
     return spec === undefined ? [] : [{ name, ...spec, prompt: null }];

@@ -9,7 +9,7 @@ import { factsOf } from '../../../contract/backup-facts.ts';
 type Symptom = Runbook['symptoms'][number];
 
 /** For comparison, a match on the fault itself scores up to 7. */
-const STANDS = { for: 3, against: -3 } as const;
+const CHECK_WEIGHTS = { for: 3, against: -3 } as const;
 
 /**
  * The sort is stable, so suspects without evidence keep the author's order.
@@ -29,7 +29,7 @@ export function rankSuspects(
         id,
         symptom === undefined
           ? 0
-          : (fault === undefined ? 0 : symptomRelevance(symptom, fault)) + standing(symptom, check, results),
+          : (fault === undefined ? 0 : symptomRelevance(symptom, fault)) + linkedCheckWeight(symptom, check, results),
       ];
     }),
   );
@@ -37,10 +37,10 @@ export function rankSuspects(
 }
 
 /** A symptom can reference a check. It is more likely if that check failed, and less likely if it passed. */
-function standing(symptom: Symptom, { id }: CheckResult, results: readonly CheckResult[]): number {
+function linkedCheckWeight(symptom: Symptom, { id }: CheckResult, results: readonly CheckResult[]): number {
   const other =
     symptom.check === undefined || symptom.check === id ? undefined : results.find((one) => one.id === symptom.check);
   if (other === undefined || other.expired) return 0;
-  if (other.outcome === 'fail') return STANDS.for;
-  return other.outcome === 'pass' ? STANDS.against : 0;
+  if (other.outcome === 'fail') return CHECK_WEIGHTS.for;
+  return other.outcome === 'pass' ? CHECK_WEIGHTS.against : 0;
 }

@@ -3,7 +3,7 @@ import { type CheckBlock, type CheckKind, Probe, type ProbeOf } from '../../../c
 import type { ProbeResult } from '../../../contract/readiness.ts';
 import { PROBES } from './probe-table.ts';
 import { withStoredCredentials } from '../../backup/sources/s3/stored-credentials.ts';
-import { findingOf } from '../../backup/core/finding-of.ts';
+import { verdictFromError } from '../../backup/core/finding-of.ts';
 import type { ProbeContext } from './probe.ts';
 import { mapTexts } from '../../backup/core/map-texts.ts';
 import { withBlame } from '../../backup/core/outcome.ts';
@@ -38,7 +38,7 @@ async function examine(probe: Probe, context: ProbeContext): Promise<ProbeResult
     context.signal.throwIfAborted();
     return await dispatch(probe.kind, probe, context);
   } catch (thrown) {
-    const finding = findingOf(thrown, context.signal);
+    const finding = verdictFromError(thrown, context.signal);
     return probe.kind === 'backup' ? withBlame(finding) : finding;
   }
 }

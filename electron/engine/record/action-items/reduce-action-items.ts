@@ -35,7 +35,7 @@ const Blob = z.object({ sha256: z.string(), size: z.int() });
 /** `set` is a blob with an `ActionItemPatch` as JSON, because its text can exceed the event size limit. */
 const Raised = z.object({ id: z.string(), runbook: z.string(), by: z.string(), set: Blob });
 const Changed = Raised.extend({ reason: z.string(), without_retest: z.string().nullable() });
-const Washed = z.object({ by: z.string(), said: Blob });
+const DebriefRecorded = z.object({ by: z.string(), said: Blob });
 const Completed = z.object({ by: z.string(), facts: Blob, reason: z.string().nullable() });
 const Lesson = z.object({
   kind: z.literal('lesson'),
@@ -99,7 +99,7 @@ function note(recorded: ActionItemHistory, event: JournalEvent, readText: ReadTe
   const created = type === 'run.created' ? Created.safeParse(data).data : undefined;
   if (created !== undefined && run !== null) recorded.runbooks.set(run, created.runbook.id);
   if (type === HOT_WASH_RECORDED && run !== null) {
-    const { by, said } = Washed.parse(data);
+    const { by, said } = DebriefRecorded.parse(data);
     recorded.washes.set(run, {
       said: HotWash.parse(JSON.parse(readText(said.sha256) ?? '{}')),
       by,
@@ -228,7 +228,7 @@ export function listActionItems(recorded: ActionItemHistory, runbooks: readonly 
     const finding =
       gap === undefined
         ? currentItem(said, isRemovedGap ? { title: `${said.id} (no longer in the runbook)` } : {}, now)
-        : currentItem(ofGap(gap.runbook, gap.gap.id, said), fromRunbook(gap.gap), now);
+        : currentItem(knownIssueHistory(gap.runbook, gap.gap.id, said), fromRunbook(gap.gap), now);
     return finding === null ? [] : [finding];
   });
 }
@@ -237,7 +237,7 @@ export function listActionItems(recorded: ActionItemHistory, runbooks: readonly 
  * Returns the history of a known issue from the runbook. Its source remains the runbook, unless an item with that ID
  * was raised earlier.
  */
-function ofGap(runbook: string, id: string, said: ItemHistory | undefined): ItemHistory {
+function knownIssueHistory(runbook: string, id: string, said: ItemHistory | undefined): ItemHistory {
   if (said === undefined) return { runbook, id, run: null, source: 'runbook', own: false, words: [] };
   return said.source === 'raised' ? said : { ...said, source: 'runbook' };
 }

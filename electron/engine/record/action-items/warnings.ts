@@ -13,7 +13,7 @@ export function actionItemWarnings(findings: readonly ActionItem[]): string[] {
   const gaps = open.filter(({ source, history }) => source === 'runbook' && history.length === 0);
   const others = open.filter((finding) => !gaps.includes(finding));
   return [
-    ...others.slice(0, SHOWN).map(words),
+    ...others.slice(0, SHOWN).map(formatWarning),
     ...(others.length > SHOWN
       ? [`${pluralize(others.length - SHOWN, 'more action item is', 'more action items are')} open.`]
       : []),
@@ -30,7 +30,7 @@ export function actionItemWarnings(findings: readonly ActionItem[]): string[] {
   ];
 }
 
-function words(finding: ActionItem): string {
+function formatWarning(finding: ActionItem): string {
   const { title, severity, status, owner } = finding;
   return `Action item “${title}”${severity === null ? '' : ` (${severity})`} is ${ACTION_ITEM_STATUS_LABELS[status]}, ${describeDueDate(finding)}; ${owner === null ? 'no owner' : `owner ${owner}`}.`;
 }

@@ -2,7 +2,7 @@
  * In-memory state of the credential file. It is locked until the user enters the passphrase, and is wiped after use.
  */
 import { EngineError, describeError } from '../../../contract/errors.ts';
-import { passphraseSpellings, normalizePassphrase } from '../../base/files/typed-secret.ts';
+import { passphraseVariants, normalizePassphrase } from '../../base/files/typed-secret.ts';
 import type { KeychainResult, KeychainChangeResult, WritableKeychain } from '../../base/secrets/keychain.ts';
 import {
   readCredentialFile,
@@ -180,7 +180,7 @@ export class CredentialFile implements WritableKeychain {
    * @returns the passphrase variant that decrypted the file
    */
   async #loadByAny(passphrase: Uint8Array): Promise<Buffer> {
-    const spellings = passphraseSpellings(passphrase, 'NFC');
+    const spellings = passphraseVariants(passphrase, 'NFC');
     passphrase.fill(0);
     try {
       for (const spelling of spellings) if (await this.#tryLoad(spelling)) return Buffer.from(spelling);
@@ -248,7 +248,7 @@ function otherPassphrase(path: string): EngineError {
 function newPassphrase(passphrase: Uint8Array): Buffer {
   try {
     const typed = normalizePassphrase(passphrase, 'The credential file passphrase');
-    const [given = typed] = passphraseSpellings(typed, 'NFC');
+    const [given = typed] = passphraseVariants(typed, 'NFC');
     requireLong(given);
     return given;
   } finally {

@@ -95,7 +95,7 @@ export class Credentials implements Keychain {
     return {
       setting: chosen,
       set_by: forced !== null ? 'environment' : setting === null ? 'default' : 'record',
-      ...placeFor(chosen, keyring),
+      ...selectStore(chosen, keyring),
       keyring: { state: keyring.kind, detail: 'why' in keyring ? (keyring.why ?? null) : null },
       vault: { path: this.vault.path, state: vault.kind, detail: vault.kind === 'broken' ? vault.why : null },
       credentials,
@@ -111,7 +111,7 @@ export class Credentials implements Keychain {
    */
   async set(name: string, bytes: Uint8Array, actor: string, place?: CredentialStore): Promise<CredentialStore> {
     try {
-      requireKeepable(name, bytes);
+      validateCredential(name, bytes);
       const to = place ?? (await this.#placeToWrite());
       const [service, account] = partsOf(name);
       await this.#change({ name, action: 'set', place: to }, actor, async () =>
@@ -225,7 +225,7 @@ export class Credentials implements Keychain {
   }
 }
 
-function requireKeepable(name: string, bytes: Uint8Array): void {
+function validateCredential(name: string, bytes: Uint8Array): void {
   const parsed = CredentialName.safeParse(name);
   if (!parsed.success)
     throw new EngineError('refused', 'The credential name is invalid.', {
@@ -250,8 +250,8 @@ function partsOf(name: string): [service: string, account: string] {
   return [name.slice(0, at), name.slice(at + 1)];
 }
 
-function placeFor(setting: CredentialStoreSetting, keyring: KeyringState): Pick<CredentialsView, 'place' | 'why'> {
-  if (setting !== 'auto') return { place: setting, why: `${PLACES[setting]} is selected.` };
+function selectStore(setting: CredentialStoreSetting, keyring: KeyringState): Pick<CredentialsView, 'place' | 'why'> {
+  if (setting !== 'auto') return { place: setting, why: `${STORE_LABELS[setting]} is selected.` };
   const because = 'why' in keyring && keyring.why !== undefined ? ` (${keyring.why})` : '';
   switch (keyring.kind) {
     case 'open':
@@ -269,14 +269,14 @@ function placeFor(setting: CredentialStoreSetting, keyring: KeyringState): Pick<
   }
 }
 
-const PLACES: Readonly<Record<CredentialStore, string>> = {
+const STORE_LABELS: Readonly<Record<CredentialStore, string>> = {
   keyring: 'The system keyring',
   keytar: 'The system keyring (via keytar)',
   vault: 'The credential file',
 };
 
 function refusal(place: CredentialStore, kind: KeychainChangeResult['kind'], why: string): EngineError {
-  const said = `${PLACES[place]} could not be updated: ${why}.`.replace(/\.\.$/u, '.');
+  const said = `${STORE_LABELS[place]} could not be updated: ${why}.`.replace(/\.\.$/u, '.');
   if (kind === 'locked')
     return new EngineError('waiting', said, {
       hint:

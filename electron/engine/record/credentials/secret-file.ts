@@ -39,8 +39,8 @@ const PREFIX = 'blackstart-secret';
 const MEMORY_FILESYSTEMS = new Set([0x01021994 /* tmpfs */, 0x858458f6 /* ramfs */]);
 
 /** @param fallbackDir folder on disk, such as the run's folder, if no memory-backed folder exists */
-export function writeSecretFile(secret: SecretHandle, otherwise: string): SecretFile {
-  const { folder, inMemory } = deliveryFolder(otherwise);
+export function writeSecretFile(secret: SecretHandle, fallbackDir: string): SecretFile {
+  const { folder, inMemory } = deliveryFolder(fallbackDir);
   const own = makeOwnedFolder(folder, PREFIX);
   const path = join(own, secret.name);
   try {
@@ -61,17 +61,17 @@ export function writeSecretFile(secret: SecretHandle, otherwise: string): Secret
  * Removes secret folders whose owning process has crashed. Call this at every startup.
  * @returns the number of folders removed
  */
-export function removeLeftoverSecretFiles(otherwise: string): number {
-  const left = [...new Set([...memoryFolders(), otherwise])].flatMap((folder) => orphanedFolders(folder, PREFIX));
+export function removeLeftoverSecretFiles(fallbackDir: string): number {
+  const left = [...new Set([...memoryFolders(), fallbackDir])].flatMap((folder) => orphanedFolders(folder, PREFIX));
   left.forEach(removeFolder);
   return left.length;
 }
 
-function deliveryFolder(otherwise: string): { folder: string; inMemory: boolean } {
+function deliveryFolder(fallbackDir: string): { folder: string; inMemory: boolean } {
   const [memory] = memoryFolders();
   if (memory !== undefined) return { folder: memory, inMemory: true };
-  mkdirSync(otherwise, { recursive: true, mode: 0o700 });
-  return { folder: otherwise, inMemory: false };
+  mkdirSync(fallbackDir, { recursive: true, mode: 0o700 });
+  return { folder: fallbackDir, inMemory: false };
 }
 
 function memoryFolders(): string[] {

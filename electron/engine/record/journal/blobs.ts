@@ -22,7 +22,7 @@ import {
   createPrivateFolder,
   withDiskErrors,
   writeFileDurably,
-  renamePatiently,
+  renameWithRetry,
 } from '../../base/files/durable-file.ts';
 import type { BlobStore } from './journal.ts';
 
@@ -211,7 +211,7 @@ class BlobSink implements OutputSink {
     const sha256 = this.#hash.digest('hex');
     const path = blobPath(this.#folder, sha256);
     createPrivateFolder(join(this.#folder, sha256.slice(0, 2)));
-    renamePatiently(this.#path, path);
+    renameWithRetry(this.#path, path);
     syncFolder(join(this.#folder, sha256.slice(0, 2)));
     return { sha256, size: this.#size };
   }

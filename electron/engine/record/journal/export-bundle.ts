@@ -23,7 +23,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { ZipFile } from 'yazl';
-import { toDiskError, syncFolder, renamePatiently } from '../../base/files/durable-file.ts';
+import { toDiskError, syncFolder, renameWithRetry } from '../../base/files/durable-file.ts';
 import { readEntryLabel } from './event.ts';
 import type { Journal, JournalEvent } from './journal.ts';
 import { leafHash } from './merkle.ts';
@@ -158,7 +158,7 @@ async function writeZip(path: string, members: readonly Member[]): Promise<strin
   try {
     await packZip(openSync(temporary, 'w', 0o600), members);
     const sha256 = await sealZip(temporary);
-    renamePatiently(temporary, path);
+    renameWithRetry(temporary, path);
     syncFolder(dirname(path));
     return sha256;
   } catch (thrown) {

@@ -73,10 +73,10 @@ export function describeDeviceKeyForReport(
     event.type === 'device.locked' ? [{ from: event, to: changes[index + 1] ?? null }] : [],
   );
   const within = locks.filter(({ from, to }) => from.seq <= last && (to === null || to.seq >= first));
-  return [guardsIn(join(dataDir, 'keys')), ...within.map(({ from, to }) => lockWords(from, to))].join(' ');
+  return [guardsIn(join(dataDir, 'keys')), ...within.map(({ from, to }) => describeLockPeriod(from, to))].join(' ');
 }
 
-function lockWords(from: JournalEvent, to: JournalEvent | null): string {
+function describeLockPeriod(from: JournalEvent, to: JournalEvent | null): string {
   const why = typeof from.data['why'] === 'string' && from.data['why'] !== '' ? ` (${from.data['why']})` : '';
   if (to === null)
     return `The key has been locked since ${formatUtcDateTime(from.wall)}${why}. Later entries are recorded but not yet signed.`;

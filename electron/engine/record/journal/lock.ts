@@ -20,7 +20,7 @@ import { attempt } from '../../base/platform/attempt.ts';
 export type LockPurpose = 'command' | 'run' | 'moment';
 
 const MOMENT_MS = 60_000;
-const LOOK_MS = 50;
+const POLL_MS = 50;
 
 export class FolderLock {
   readonly #dir: string;
@@ -98,20 +98,20 @@ export class FolderLock {
 
   /** Like `tryHold`, but blocks the process until a short-lived lock is released. */
   hold(purpose: LockPurpose): () => void {
-    for (let waited = 0; waited < MOMENT_MS; waited += LOOK_MS) {
+    for (let waited = 0; waited < MOMENT_MS; waited += POLL_MS) {
       const release = this.tryHold(purpose);
       if (release !== null) return release;
-      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, LOOK_MS);
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, POLL_MS);
     }
     throw this.#readHolder().refusal;
   }
 
   /** Like `hold`, but waits asynchronously, so the process stays responsive. */
   async holdWhenFree(purpose: LockPurpose): Promise<() => void> {
-    for (let waited = 0; waited < MOMENT_MS; waited += LOOK_MS) {
+    for (let waited = 0; waited < MOMENT_MS; waited += POLL_MS) {
       const release = this.tryHold(purpose);
       if (release !== null) return release;
-      await delay(LOOK_MS);
+      await delay(POLL_MS);
     }
     throw this.#readHolder().refusal;
   }

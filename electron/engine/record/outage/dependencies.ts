@@ -2,7 +2,7 @@
 import type { SecretSource } from '../../../contract/front-matter.ts';
 import type { UnavailableDependency, Dependent } from '../../../contract/outage.ts';
 import type { Audience, Runbook, Step } from '../../../contract/runbook.ts';
-import { describeFallback, stageOrderOf } from '../../../contract/step.ts';
+import { describeFallback, stageRequestOf } from '../../../contract/step.ts';
 
 /** Returns every service that a runbook declares as a dependency. */
 export function listDependencies({ front, steps, checks, audiences }: Runbook): string[] {
@@ -11,7 +11,7 @@ export function listDependencies({ front, steps, checks, audiences }: Runbook): 
     ...new Set([
       ...(front.lost ?? []),
       ...steps.flatMap(({ block }) => [...(block.needs_alive ?? []), ...(block.alternate?.when_dead ?? [])]),
-      ...steps.flatMap(({ block }) => stageOrderOf(block)?.needs_alive ?? []),
+      ...steps.flatMap(({ block }) => stageRequestOf(block)?.needs_alive ?? []),
       ...checks.flatMap(({ block }) => block.needs_alive ?? []),
       ...sources.flatMap((source) => (typeof source === 'object' ? (source.needs_alive ?? []) : [])),
       ...audiences.flatMap(({ channels }) => channels.map(kindOf)),
@@ -70,7 +70,7 @@ function stepsOn(runbook: Runbook, on: string): Dependent[] {
   return steps.flatMap((step): Dependent[] => {
     const { alternate, modes, teardown } = step.block;
     if (teardown === true || (modes?.live ?? 'run') !== 'run') return [];
-    const stage = stageOrderOf(step.block);
+    const stage = stageRequestOf(step.block);
     const other = stage?.needs_alive.includes(on) === true ? stage.backup.or_at : undefined;
     if (other !== undefined && !needsOf(runbook, step).includes(on))
       return [{ kind: 'step', id: step.id, title: step.title, otherwise: `from ${other.at}`, vital: true }];
@@ -109,14 +109,14 @@ function secretsOn({ front }: Runbook, on: string): Dependent[] {
         kind: 'secret',
         id: name,
         title: `Secret ${name}`,
-        otherwise: other === undefined ? null : sourceWords(other),
+        otherwise: other === undefined ? null : describeSource(other),
         vital: true,
       },
     ];
   });
 }
 
-function sourceWords(source: SecretSource): string {
+function describeSource(source: SecretSource): string {
   if (source === 'prompt') return 'entered manually';
   if ('escrow' in source) return `from key escrow ${source.escrow}`;
   if ('file' in source) return `from the file ${source.file}`;

@@ -66,7 +66,7 @@ export function reducePeople(
       if (
         person !== undefined &&
         endorser?.revoked_at === null &&
-        noteSays(note, endorsementText(person), endorser.vkey)
+        verifyNoteText(note, endorsementText(person), endorser.vkey)
       )
         person.endorsedBy.push(by);
     }
@@ -297,7 +297,7 @@ function handoverText({ run, outgoing, incoming, statement, at }: HandoverStatem
 
 /** Returns true if the note matches the statement exactly and is signed by both keys. */
 export function verifyHandover(note: string, statement: HandoverStatement, vkeys: readonly [string, string]): boolean {
-  return vkeys.every((vkey) => noteSays(note, handoverText(statement), vkey));
+  return vkeys.every((vkey) => verifyNoteText(note, handoverText(statement), vkey));
 }
 
 /** An endorsement covers the person's key, so it does not apply to a later enrollment under the same name. */
@@ -306,7 +306,7 @@ function endorsementText({ id, vkey }: Person): string {
 }
 
 /** Returns true if the note has exactly this text and is signed by this key. */
-export function noteSays(note: string, text: string, vkey: string): boolean {
+export function verifyNoteText(note: string, text: string, vkey: string): boolean {
   try {
     return openNote(note, [parseVerifier(vkey)]).text === text;
   } catch (thrown) {

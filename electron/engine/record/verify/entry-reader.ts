@@ -4,7 +4,7 @@ import type { Problems } from './problems.ts';
 import { checkSignature, readPublicKey, readSignedText, type PublicKey } from './signed-text.ts';
 import { isRecord, readStrictJson } from './strict-json.ts';
 import { MerkleTree } from './tree.ts';
-import { UnplannedReader } from './unplanned.ts';
+import { DeviationReader } from './unplanned.ts';
 
 /** The fields are v, seq, prev, id, wall, boot, up, run, type, actor and data. */
 const FIELDS = 11;
@@ -52,14 +52,14 @@ export class EntryReader {
   readonly leaves = new Map<number, string>();
   deviceKey: string | null = null;
   readonly #problems: Problems;
-  readonly #unplanned: UnplannedReader;
+  readonly #unplanned: DeviationReader;
   readonly #wanted: ReadonlySet<number>;
   #leaf = '0'.repeat(64);
   #before: ReadEvent | null = null;
 
   constructor(problems: Problems, wantedSizes: Iterable<number>) {
     this.#problems = problems;
-    this.#unplanned = new UnplannedReader(problems);
+    this.#unplanned = new DeviationReader(problems);
     this.#wanted = new Set(wantedSizes);
   }
 

@@ -12,9 +12,9 @@ import { MerkleTree } from './tree.ts';
 
 const WORDS = 12;
 /** The first four letters identify each word in the list uniquely. */
-const TELLING = 4;
+const UNIQUE_PREFIX_LENGTH = 4;
 
-interface Paper {
+interface PrintedCheckpoint {
   kind: RecordMatch['kind'];
   size: number | null;
   hash: string | null;
@@ -58,7 +58,7 @@ export async function matchRecord(
   return { ...base, ...judge(paper, found, device, signatures) };
 }
 
-export function parsePrintedCheckpoint(text: string): Paper {
+export function parsePrintedCheckpoint(text: string): PrintedCheckpoint {
   const signed = readSignedText(Buffer.from(text));
   const checkpoint = signed === null ? null : readCheckpoint(signed, 'paper', 'anchor');
   if (signed !== null && checkpoint !== null && 'hash' in checkpoint.root)
@@ -77,7 +77,7 @@ export function parsePrintedCheckpoint(text: string): Paper {
   return readWords(text);
 }
 
-function readWords(text: string): Paper {
+function readWords(text: string): PrintedCheckpoint {
   const parts = text
     .toLowerCase()
     .split(/[\s,;.\-_]+/u)
@@ -96,7 +96,7 @@ function readWords(text: string): Paper {
   const words = given.map((word) => {
     const known =
       wordlist.find((one) => one === word) ??
-      (word.length >= TELLING ? wordlist.find((one) => one.slice(0, TELLING) === word.slice(0, TELLING)) : undefined);
+      (word.length >= UNIQUE_PREFIX_LENGTH ? wordlist.find((one) => one.slice(0, UNIQUE_PREFIX_LENGTH) === word.slice(0, UNIQUE_PREFIX_LENGTH)) : undefined);
     if (known === undefined)
       throw new EngineError('refused', `"${word.slice(0, 30)}" is not a valid checkpoint word.`, { hint: nearest(word) });
     return known;
@@ -123,7 +123,7 @@ interface Found {
   at: number | null;
 }
 
-async function findRoot(path: string, { size, words }: Paper): Promise<Found> {
+async function findRoot(path: string, { size, words }: PrintedCheckpoint): Promise<Found> {
   const problems = new Problems();
   const tree = new MerkleTree();
   const found: Found = { entries: 0, root: size === 0 ? tree.root() : null, at: null };
@@ -146,7 +146,7 @@ async function findRoot(path: string, { size, words }: Paper): Promise<Found> {
 }
 
 function judge(
-  { size, hash, words, origin }: Paper,
+  { size, hash, words, origin }: PrintedCheckpoint,
   found: Found,
   device: PublicKey | null,
   signatures: RecordMatch['signatures'],

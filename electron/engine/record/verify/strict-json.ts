@@ -28,7 +28,7 @@ function readText(text: string, isPlain: boolean): StrictJson {
   // check.
   if (isPlain && !text.includes('\\ud') && isOrdered(value, 0) && JSON.stringify(value) === text)
     return { value, text };
-  return spell(value, 0) === text ? { value, text } : { fault: 'not-canonical' };
+  return serialize(value, 0) === text ? { value, text } : { fault: 'not-canonical' };
 }
 
 function isOrdered(value: unknown, depth: number): boolean {
@@ -48,12 +48,12 @@ function isOrdered(value: unknown, depth: number): boolean {
 }
 
 /** Returns null if the value has no canonical form. */
-function spell(value: unknown, depth: number): string | null {
+function serialize(value: unknown, depth: number): string | null {
   if (depth > 64) return null;
   if (typeof value === 'number') return Number.isSafeInteger(value) && !Object.is(value, -0) ? String(value) : null;
   if (Array.isArray(value))
-    return spellAll(
-      value.map((item) => spell(item, depth + 1)),
+    return joinSerialized(
+      value.map((item) => serialize(item, depth + 1)),
       '[',
       ']',
     );
@@ -61,12 +61,12 @@ function spell(value: unknown, depth: number): string | null {
   const names = Object.keys(value).sort();
   if (!names.every((name) => isAscii(Buffer.from(name)))) return null;
   const members = names.map((name) => {
-    const member = spell(value[name], depth + 1);
+    const member = serialize(value[name], depth + 1);
     return member === null ? null : `${JSON.stringify(name)}:${member}`;
   });
-  return spellAll(members, '{', '}');
+  return joinSerialized(members, '{', '}');
 }
 
-function spellAll(parts: (string | null)[], open: string, close: string): string | null {
+function joinSerialized(parts: (string | null)[], open: string, close: string): string | null {
   return parts.includes(null) ? null : `${open}${parts.join(',')}${close}`;
 }

@@ -27,7 +27,7 @@ interface RunSoFar {
 const idOf = (person: unknown): unknown => (isRecord(person) ? person['id'] : undefined);
 
 /** Checks the entries of one audit log, which must be passed in order. */
-export class UnplannedReader {
+export class DeviationReader {
   readonly #runs = new Map<string | null, RunSoFar>();
   readonly #problems: Problems;
 

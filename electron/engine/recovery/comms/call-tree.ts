@@ -45,7 +45,7 @@ function bookOf({ system, path, runbooks, groups, problem, max_age_days: days }:
     ),
     ...(problem === null ? [] : [h('p', renderStatus(statusMark('bad', problem)))]),
     ...groups.map((group) =>
-      h('section', { class: 'group' }, [h('h3', groupTitle(group)), ...tellOf(group), peopleTable(group.people)]),
+      h('section', { class: 'group' }, [h('h3', groupTitle(group)), ...renderNotificationRules(group), peopleTable(group.people)]),
     ),
   ];
 }
@@ -64,7 +64,7 @@ function groupTitle({ id, audiences }: Group): string {
   return titles.length === 0 ? id : titles.join(', ');
 }
 
-function tellOf({ audiences }: Group): Element[] {
+function renderNotificationRules({ audiences }: Group): Element[] {
   if (audiences.length === 0) return [h('p', { class: 'quiet' }, 'No runbook notifies this group.')];
   const lines = audiences.map(
     ({ cadence, channels }) =>

@@ -15,7 +15,7 @@ import {
 import { DAY_MS, DAY_S } from '../../../contract/wording.ts';
 
 /** Resolves a reference such as `contacts.yaml#executives` relative to the runbook folder. */
-function placeOf(people: string, folder: string): { path: string; group: string | null } {
+function resolveContactsReference(people: string, folder: string): { path: string; group: string | null } {
   const [file = '', group] = people.split('#');
   return { path: isAbsolute(file) ? file : join(folder, file), group: group ?? null };
 }
@@ -42,7 +42,7 @@ export function readAudienceContacts(
   const none = (problem: string): AudienceContacts => ({ people: [], max_age_days: days, problem });
   if (audience.people === undefined)
     return none('The runbook has no contact list for this audience. Use your own list if needed.');
-  const { path, group } = placeOf(audience.people, folder);
+  const { path, group } = resolveContactsReference(audience.people, folder);
   const read = readContacts(path);
   if (typeof read === 'string') return none(read);
   if (group !== null && read[group] === undefined) return none(`${path} has no group "${group}".`);
@@ -101,7 +101,7 @@ export function createContactBooks(runbooks: readonly LocatedRunbook[], now: num
   const users = new Map<string, LocatedRunbook[]>();
   for (const one of runbooks) {
     const paths = new Set(
-      one.runbook.audiences.flatMap(({ people }) => (people === undefined ? [] : [placeOf(people, one.folder).path])),
+      one.runbook.audiences.flatMap(({ people }) => (people === undefined ? [] : [resolveContactsReference(people, one.folder).path])),
     );
     for (const path of paths) users.set(path, [...(users.get(path) ?? []), one]);
   }
@@ -139,7 +139,7 @@ function groupsOf(contacts: Contacts, path: string, users: readonly LocatedRunbo
   return Object.entries(contacts).map(([id, people]) => {
     const asked = users.flatMap(({ runbook, folder }) =>
       runbook.audiences.filter((audience) => {
-        const place = audience.people === undefined ? null : placeOf(audience.people, folder);
+        const place = audience.people === undefined ? null : resolveContactsReference(audience.people, folder);
         return place?.path === path && (place.group === null || place.group === id);
       }),
     );

@@ -58,7 +58,7 @@ export function listCopyUses(run: RunToRestore, builtInsOf: (runbook: Runbook) =
     const below = runbook.steps.flatMap((step) => {
       const inner = pathInScope(path, step.id);
       const called = run.calls[inner];
-      if (called === undefined || !isOnTheWay(step, scope)) return [];
+      if (called === undefined || !mayRunLive(step, scope)) return [];
       const call = { caller: frozen, block: step.block, called: called.runbook, mode: 'live' } as const;
       return enter(inner, called, passedTemplates(call), scope);
     });
@@ -73,7 +73,7 @@ function mayHold(when: string | undefined, { frozen, values }: Scope): boolean {
   return judged.kind !== 'value' || judged.value;
 }
 
-function isOnTheWay({ id, block }: Step, scope: Scope): boolean {
+function mayRunLive({ id, block }: Step, scope: Scope): boolean {
   const isFallback = scope.frozen.runbook.steps.some((step) => step.block.alternate?.step === id);
   const runsLive = (block.modes?.live ?? (block.teardown === true ? 'skip' : 'run')) === 'run';
   return runsLive && !isFallback && mayHold(block.when, scope);

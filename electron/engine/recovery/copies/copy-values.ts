@@ -1,7 +1,7 @@
 /** Pure functions that find the runbook parameters that select a restore point. */
 import type { CheckBlock } from '../../../contract/check.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
-import { stageOrderOf } from '../../../contract/step.ts';
+import { stageRequestOf } from '../../../contract/step.ts';
 import type { NamedBackup } from '../../backup/recognise/recognise-named.ts';
 import { checkIdOfBackup } from '../../runbooks/format/system/backups.ts';
 
@@ -23,14 +23,14 @@ export const soleValueIn = (text = ''): string | undefined => /^\{\{(\w+)\}\}$/u
 /** A parameter is listed once for each step that restores with it. */
 export function findCopyValues(runbook: Runbook): CopyValue[] {
   const checks = runbook.checks.flatMap(({ block }) => (block.kind === 'backup' ? [block] : []));
-  const ofSteps = ofRestoreSteps(runbook, checks);
-  const others = ofOwnCommands(runbook, checks).filter(({ name }) => !ofSteps.some((one) => one.name === name));
+  const ofSteps = findInRestoreSteps(runbook, checks);
+  const others = findInCustomCommands(runbook, checks).filter(({ name }) => !ofSteps.some((one) => one.name === name));
   return [...ofSteps, ...others];
 }
 
-function ofRestoreSteps({ steps, system }: Runbook, checks: readonly BackupCheck[]): CopyValue[] {
+function findInRestoreSteps({ steps, system }: Runbook, checks: readonly BackupCheck[]): CopyValue[] {
   return steps.flatMap(({ block }) => {
-    const order = stageOrderOf(block);
+    const order = stageRequestOf(block);
     const name = soleValueIn(order?.copy);
     const backup = system?.definition.backups?.[order?.name ?? ''];
     if (order === undefined || name === undefined || backup === undefined) return [];
@@ -43,7 +43,7 @@ function ofRestoreSteps({ steps, system }: Runbook, checks: readonly BackupCheck
 /**
  * Handles runbooks with their own restore commands, which take either a file matched by a glob or a restic snapshot.
  */
-function ofOwnCommands({ front }: Runbook, checks: readonly BackupCheck[]): CopyValue[] {
+function findInCustomCommands({ front }: Runbook, checks: readonly BackupCheck[]): CopyValue[] {
   return Object.entries(front.params ?? {}).flatMap(([name, param]): CopyValue[] => {
     const about = { name, title: name.replaceAll('_', ' '), step: null };
     if ('glob' in param && param.glob !== undefined) {

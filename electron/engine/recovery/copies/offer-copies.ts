@@ -2,7 +2,7 @@
 import { statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { BackupToProve } from '../../../contract/check.ts';
-import type { CopySlot, CopyStanding, OfferedCopy } from '../../../contract/copies.ts';
+import type { CopySlot, CopyTestStatus, OfferedCopy } from '../../../contract/copies.ts';
 import { describeError, nullIfRefused } from '../../../contract/errors.ts';
 import type { DatedCopy, RecognisedBackup } from '../../../contract/prove.ts';
 import type { ProbeResult } from '../../../contract/readiness.ts';
@@ -17,7 +17,7 @@ import { fillNestedTemplates } from '../../runbooks/format/nested-templates.ts';
 import { resolveParams } from '../../runbooks/format/params.ts';
 import { fillTemplate, valuesFilledInto, variablesIn } from '../../runbooks/format/template.ts';
 import { type CopyUse, listCopyUses, type RunToRestore } from './copy-uses.ts';
-import { isFaulty, isOfCopy, isProof, type ProofMark } from './proof-marks.ts';
+import { isFaulty, matchesRestorePoint, isProof, type ProofMark } from './proof-marks.ts';
 import { hasWalArchive } from './recoverable-at.ts';
 
 type Found = RecognisedBackup | ProbeResult;
@@ -177,7 +177,7 @@ function judge(
 ): Pick<CopyOffer, 'copies' | 'chosen' | 'problem' | 'obstacle' | 'mark' | 'isChosen'> {
   const place = { at: listing.at, check: use.check?.id ?? null };
   const { type } = use.runbook.front.params?.[use.name] ?? {};
-  const markOf = (copy: DatedCopy): ProofMark | null => marks.findLast((mark) => isOfCopy(mark, copy, place)) ?? null;
+  const markOf = (copy: DatedCopy): ProofMark | null => marks.findLast((mark) => matchesRestorePoint(mark, copy, place)) ?? null;
   // Like the restore step, check both the time in the name and the time found by reading the backup.
   const isEarly = (copy: DatedCopy): boolean =>
     before === Infinity || [copy.made_at, markOf(copy)?.made_at ?? copy.made_at].every((at) => Date.parse(at) < before);
@@ -216,7 +216,7 @@ function judge(
       ? describeLate(early.length === 0 ? null : value, before)
       : { problem: copies.length === 0 ? 'No restore points found.' : null, obstacle: null }),
     mark: meant === undefined ? null : markOf(meant),
-    isChosen: (mark) => meant !== undefined && isOfCopy(mark, meant, place),
+    isChosen: (mark) => meant !== undefined && matchesRestorePoint(mark, meant, place),
   };
 }
 
@@ -228,7 +228,7 @@ function describeLate(named: string | null, before: number): Pick<CopyOffer, 'pr
     : { problem: `Restore point ${named} is not older than ${time}.`, obstacle: 'too-late' };
 }
 
-function standingOf(mark: ProofMark | null, expires: string, now: number): CopyStanding {
+function standingOf(mark: ProofMark | null, expires: string, now: number): CopyTestStatus {
   if (mark === null) return 'none';
   if (!isProof(mark)) return isFaulty(mark) ? 'failed' : 'none';
   return addPeriod(new Date(mark.at), expires).getTime() > now ? 'proven' : 'outdated';

@@ -23,7 +23,7 @@ export interface AdmittedRun {
 }
 
 /** Returns true if the run has recovered its system. */
-export function isBack({ restoredAt, finished }: RunState): boolean {
+export function hasRecoveredSystem({ restoredAt, finished }: RunState): boolean {
   return restoredAt !== null || finished?.state === 'succeeded';
 }
 
@@ -60,7 +60,7 @@ export function admitRun(
     throw new EngineError('refused', `This incident already has an open run of ${runbook}: ${open.id}.`, {
       hint: `To resume it, run: blackstart resume ${open.id}`,
     });
-  const lacking = member.after.filter((before) => !own.some((run) => run.created.runbook.id === before && isBack(run)));
+  const lacking = member.after.filter((before) => !own.some((run) => run.created.runbook.id === before && hasRecoveredSystem(run)));
   const reason = despite.trim();
   if (lacking.length > 0 && (reason === '' || by === null)) {
     const systems = lacking

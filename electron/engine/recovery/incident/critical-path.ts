@@ -27,9 +27,9 @@ export interface NodeTimes {
  * Computes each node's start and end. A node that has not started is scheduled as soon as its dependencies are
  * recovered, but not in the past.
  */
-export function scheduleNodes(stretches: readonly PathNode[], now: number): Map<string, NodeTimes> {
+export function scheduleNodes(nodes: readonly PathNode[], now: number): Map<string, NodeTimes> {
   const placed = new Map<string, NodeTimes>();
-  const byId = new Map(stretches.map((one) => [one.runbook, one]));
+  const byId = new Map(nodes.map((one) => [one.runbook, one]));
   const place = (one: PathNode): NodeTimes => {
     const known = placed.get(one.runbook);
     if (known !== undefined) return known;
@@ -46,31 +46,31 @@ export function scheduleNodes(stretches: readonly PathNode[], now: number): Map<
     const from = Math.max(now, ...before.map(({ to }) => to ?? now));
     return { from, to: isKnown && one.expected !== null ? from + one.expected : null, measured: false };
   };
-  for (const one of stretches) place(one);
+  for (const one of nodes) place(one);
   return placed;
 }
 
 /** Delays shorter than this are not reported as idle time. */
-const AT_ONCE_MS = 60_000;
+const IDLE_THRESHOLD_MS = 60_000;
 
 /**
  * Returns the dependency chain from the incident start to the last recovered system, or an empty list if the end time
  * is unknown.
  */
 export function findCriticalPath(
-  stretches: readonly PathNode[],
+  nodes: readonly PathNode[],
   placed: ReadonlyMap<string, NodeTimes>,
   outage: number,
 ): CriticalPathPart[] {
-  const ends = stretches.flatMap((one) => {
+  const ends = nodes.flatMap((one) => {
     const to = placed.get(one.runbook)?.to;
     return to === null || to === undefined ? [] : [{ one, to }];
   });
-  if (ends.length === 0 || ends.length < stretches.length) return [];
+  if (ends.length === 0 || ends.length < nodes.length) return [];
   const last = ends.reduce((latest, next) => (next.to > latest.to ? next : latest));
   const path: CriticalPathPart[] = [];
   for (let at: PathNode | null = last.one; at !== null;) {
-    const before = waitedFor(at, stretches, placed);
+    const before = waitedFor(at, nodes, placed);
     path.unshift(partOf(at, before, placed, { outage, isLast: at === last.one }));
     at = before;
   }
@@ -80,11 +80,11 @@ export function findCriticalPath(
 /** Returns the last dependency to recover before this node started, or null if there is none. */
 function waitedFor(
   one: PathNode,
-  stretches: readonly PathNode[],
+  nodes: readonly PathNode[],
   placed: ReadonlyMap<string, NodeTimes>,
 ): PathNode | null {
   const from = placed.get(one.runbook)?.from ?? 0;
-  const before = stretches
+  const before = nodes
     .filter(({ runbook }) => one.after.includes(runbook))
     .flatMap((other) => {
       const to = placed.get(other.runbook)?.to;
@@ -108,7 +108,7 @@ function partOf(
       ? `it ${begun ? 'did' : 'does'} not wait for another system`
       : `it ${begun ? 'waited' : 'cannot start'} ${begun ? 'for' : 'until'} ${before.system}${begun ? '' : ' is recovered'}`;
   const idleWords =
-    idle < AT_ONCE_MS
+    idle < IDLE_THRESHOLD_MS
       ? ''
       : begun
         ? `, and started ${formatDuration(idle / 1000)} after ${before === null ? 'the incident start' : 'that system was recovered'}`

@@ -104,7 +104,7 @@ export function addToIncident(journal: Journal, id: string, joining: readonly Ne
       },
     };
   });
-  refuseCircle(
+  rejectDependencyCycle(
     new Map([
       ...known.map(({ id: one, after }): [string, readonly string[]] => [one, after]),
       ...events.flatMap((event): [string, readonly string[]][] =>
@@ -136,7 +136,7 @@ function membersCalled(name: string, self: string, known: readonly { id: string;
   });
 }
 
-function refuseCircle(after: ReadonlyMap<string, readonly string[]>): void {
+function rejectDependencyCycle(after: ReadonlyMap<string, readonly string[]>): void {
   const walk = (id: string, way: readonly string[]): void => {
     if (way.includes(id))
       throw new EngineError(

@@ -161,7 +161,7 @@ function sheet(source: PaperSource): Element[] {
   ];
 }
 
-function whenItComes({ stages }: PaperSource, { at, after }: ExerciseInject): string {
+function describeInjectTiming({ stages }: PaperSource, { at, after }: ExerciseInject): string {
   const ms = parseExerciseTime(at);
   const step = stages.flatMap(({ steps }) => steps).find(({ id }) => id.split('/').at(-1) === after);
   const moments = [
@@ -179,7 +179,7 @@ function expectationRow({ action, within }: InjectExpectation): string[] {
 function injectOnSheet(source: PaperSource, inject: ExerciseInject, card: number): Element {
   const expected = expectationsOf(inject).map(expectationRow);
   return h('section.inject', [
-    h('h2', `Card ${card}, ${whenItComes(source, inject)}: ${inject.title}`),
+    h('h2', `Card ${card}, ${describeInjectTiming(source, inject)}: ${inject.title}`),
     ...paragraph('said', inject.see),
     ...paragraph('said', inject.text),
     ...questionsOf(inject),

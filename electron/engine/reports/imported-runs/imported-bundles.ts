@@ -10,7 +10,7 @@ import type { ImportedRun, Person } from '../../../contract/record.ts';
 import type { RunView } from '../../../contract/run.ts';
 import { toRunSummary } from '../../../contract/run/run-document.ts';
 import type { Clock } from '../../base/platform/clock.ts';
-import { createPrivateFolder, toDiskError, syncFolder, renamePatiently } from '../../base/files/durable-file.ts';
+import { createPrivateFolder, toDiskError, syncFolder, renameWithRetry } from '../../base/files/durable-file.ts';
 import type { Journal, JournalReader } from '../../record/journal/journal.ts';
 import { hashToWords } from '../../record/journal/hash-to-words.ts';
 import { withoutKeys, readPeople } from '../../record/people/people.ts';
@@ -102,7 +102,7 @@ async function copyIntoFolder(dataDir: string, file: string): Promise<{ path: st
     const handle = openSync(temporary, 'r+');
     fsyncSync(handle);
     closeSync(handle);
-    renamePatiently(temporary, path);
+    renameWithRetry(temporary, path);
     syncFolder(folder);
     return { path, sha256, bytes };
   } catch (thrown) {

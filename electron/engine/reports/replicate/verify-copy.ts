@@ -37,7 +37,7 @@ export async function verifyCopy(
 }
 
 /** Maximum number of concurrent requests. */
-const SIDE_BY_SIDE = 8;
+const MAX_CONCURRENCY = 8;
 
 /**
  * Returns results in input order. After the first error, no new work starts, and the error is thrown once pending work
@@ -57,7 +57,7 @@ export async function mapInParallel<T, R>(items: readonly T[], work: (item: T) =
       }
     }
   };
-  await Promise.all(Array.from({ length: SIDE_BY_SIDE }, worker));
+  await Promise.all(Array.from({ length: MAX_CONCURRENCY }, worker));
   if (faults.length > 0) throw faults[0];
   return answers;
 }
@@ -75,7 +75,7 @@ async function judge(
     [first, ...later].map((version) => bucket.look(version.key, version.versionId).then((head) => ({ version, head }))),
   );
   const others = [];
-  for (const { version, head } of heads) if (!(await holdsSame(bucket, object, version, head))) others.push(version);
+  for (const { version, head } of heads) if (!(await hasSameContent(bucket, object, version, head))) others.push(version);
   const lock = heads[0]?.head.lock ?? null;
   const problems = [
     ...(others.includes(first) ? [`${object.key} does not match the local audit log.`] : []),
@@ -100,7 +100,7 @@ function lockProblems(key: string, lock: ObjectHead['lock'], now: number): strin
 }
 
 /** Compares the stored SHA-256 if there is one, then falls back to the MD5, and finally to downloading the object. */
-async function holdsSame(
+async function hasSameContent(
   bucket: LockedBucket,
   object: PlannedObject,
   version: StoredObjectVersion,

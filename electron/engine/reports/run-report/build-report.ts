@@ -87,7 +87,7 @@ export function buildReport(sources: ReportSources): Report {
     scope: scope(view, runbook, execution, facts, history),
     objectives: objectives(runbook, history),
     people: buildPeople(
-      { ...view, present: [...view.present, ...atTheTable(view)] },
+      { ...view, present: [...view.present, ...listExerciseParticipants(view)] },
       facts,
       history.facts.people,
       sources.people,
@@ -125,7 +125,7 @@ export function buildReport(sources: ReportSources): Report {
 }
 
 /** Returns the exercise participants who are not already listed as present. */
-function atTheTable({ exercise, present }: RunView): RunView['present'] {
+function listExerciseParticipants({ exercise, present }: RunView): RunView['present'] {
   return (exercise?.people ?? [])
     .filter(({ id, presence }) => presence !== 'missing' && !present.some((person) => person.id === id))
     .map(({ id, name, role }) => ({ id, name, role }));
@@ -150,7 +150,7 @@ function identity(
   const vouched = created.vouched ?? { signers: signature.signers, version: signature.version ?? null };
   return {
     run: view.id,
-    type: view.mode === 'rehearsal' ? (facts.type ?? heldAs(runbook)) : view.mode,
+    type: view.mode === 'rehearsal' ? (facts.type ?? rehearsalReportType(runbook)) : view.mode,
     title: view.title,
     system: view.system,
     scenario: view.exercise?.scenario ?? front.scenario,
@@ -176,7 +176,7 @@ function identity(
 }
 
 /** If a runbook is only scheduled as a restore test, every rehearsal of it is reported as one. */
-function heldAs({ front }: Runbook): 'rehearsal' | 'restore test' {
+function rehearsalReportType({ front }: Runbook): 'rehearsal' | 'restore test' {
   const kinds = (front.drills ?? [])
     .map(({ kind }) => kind)
     .filter((kind) => kind === 'rehearsal' || kind === 'restore-test');

@@ -11,7 +11,7 @@ import { renderPart } from '../../base/document/render-part.ts';
 import { REPORT_CSS } from '../../base/document/style.ts';
 import { htmlPage, VIEWPORT } from '../../base/document/html-page.ts';
 import { outagePage } from './outage-page.ts';
-import { afterActionTitle, isOfTabletop } from './after-action/tabletop-report.ts';
+import { afterActionTitle, isTabletopReport } from './after-action/tabletop-report.ts';
 import { AFTER_ACTION_CSS, afterActionPages } from './after-action/pages.ts';
 
 /** The name of the `meta` element that contains the report data. */
@@ -23,7 +23,7 @@ export function reportHtml(report: Report): string {
     name: EMBEDDED_REPORT_ID,
     content: Buffer.from(toCanonicalJson(report)).toString('base64'),
   });
-  if (isOfTabletop(report))
+  if (isTabletopReport(report))
     return htmlPage(
       {
         title: `${afterActionTitle(report)}, run ${identity.run}`,

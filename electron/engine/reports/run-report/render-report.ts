@@ -8,7 +8,7 @@ import { verdictText } from '../../base/document/sheet.ts';
 import { headlineOf } from './headline.ts';
 import { outageMarkdown } from './outage-page.ts';
 import { afterActionMarkdown } from './after-action/parts.ts';
-import { isOfTabletop } from './after-action/tabletop-report.ts';
+import { isTabletopReport } from './after-action/tabletop-report.ts';
 
 export type ReportFormat = 'html' | 'json' | 'csv' | 'md';
 
@@ -21,7 +21,7 @@ export function renderReport(report: Report, format: ReportFormat): string {
     case 'csv':
       return reportCsv(report);
     case 'md':
-      return isOfTabletop(report) ? afterActionMarkdown(report) : reportMarkdown(report);
+      return isTabletopReport(report) ? afterActionMarkdown(report) : reportMarkdown(report);
   }
 }
 

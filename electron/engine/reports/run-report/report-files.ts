@@ -11,7 +11,7 @@ import type { Journal } from '../../record/journal/journal.ts';
 import { signBytes } from '../signed-pages/signed-page.ts';
 import { addFileSignature, type SignableFormat } from './file-signature.ts';
 import { readReport, readReportedRun, type ReportRecord } from './read-report.ts';
-import { drawAsReleased } from './released-drawings.ts';
+import { renderWithLegacyRenderers } from './legacy-renderers.ts';
 import { renderReport, type ReportFormat } from './render-report.ts';
 import type { ReportFiles } from './report-history.ts';
 
@@ -54,7 +54,7 @@ export function readReportFile(
   if (report.approval.signatures.length === 0) return { text: renderReport(report, format), unsigned: 'draft' };
   const { revisions } = readReportedRun(record, view).history;
   const files = revisions.find(({ number }) => number === report.approval.revision.number)?.files.at(-1);
-  const text = files ? readIntactBlob(record, files[format].sha256) : drawAsReleased(report, format).next().value;
+  const text = files ? readIntactBlob(record, files[format].sha256) : renderWithLegacyRenderers(report, format).next().value;
   return text === undefined
     ? { text: renderReport(report, format), unsigned: 'file-missing' }
     : { text, unsigned: null };

@@ -31,7 +31,7 @@ export const ReportSignedEvent = z.object({
 });
 
 /** Events that do not make a revision stale: report events, action item updates and run key events. */
-const OWN: ReadonlySet<string> = new Set([
+const NON_INVALIDATING_EVENTS: ReadonlySet<string> = new Set([
   'report.issued',
   'report.signed',
   'finding.changed',
@@ -65,7 +65,7 @@ export function readReportHistory(
     if (event.type === 'report.completed') complete(history, event, readText);
     if (event.type === 'report.issued') issue(history, event);
     if (event.type === 'report.signed') sign(history, event, readText);
-    if (!OWN.has(event.type)) for (const revision of history.revisions) revision.current = false;
+    if (!NON_INVALIDATING_EVENTS.has(event.type)) for (const revision of history.revisions) revision.current = false;
   }
   return history;
 }

@@ -40,12 +40,12 @@ export interface SignReportRequest {
 }
 
 /** Roles that can always sign a report, in addition to the signing roles in its runbook. */
-const ALWAYS: readonly string[] = ['operator', 'witness', 'compliance-officer'];
+const STANDARD_SIGNER_ROLES: readonly string[] = ['operator', 'witness', 'compliance-officer'];
 /** Aliases under which a role can be enrolled. */
-const ALSO: Readonly<Record<string, readonly string[]>> = { 'compliance-officer': ['compliance'] };
+const ROLE_ALIASES: Readonly<Record<string, readonly string[]>> = { 'compliance-officer': ['compliance'] };
 
 /** If a runbook lists one of these aliases as a signing role, it does not add another signature. */
-const OTHER_NAMES = Object.values(ALSO).flat();
+const OTHER_NAMES = Object.values(ROLE_ALIASES).flat();
 
 export class ReportManager {
   readonly #record: ReportRecord & { reader: Journal };
@@ -226,7 +226,7 @@ function roleRefusal(
     return new EngineError('refused', `${name} was the operator of this run and cannot also sign as ${role}.`, {
       hint: 'Ask another person to sign.',
     });
-  if (roles.includes(role) || (ALSO[role] ?? []).some((other) => roles.includes(other))) return null;
+  if (roles.includes(role) || (ROLE_ALIASES[role] ?? []).some((other) => roles.includes(other))) return null;
   return new EngineError('refused', `${name} is enrolled as ${roles.join(', ')}, not as ${role}.`, {
     hint: `Ask a person who is enrolled as ${role}, or enroll a new person with that role.`,
   });
@@ -234,7 +234,7 @@ function roleRefusal(
 
 function rolesOf({ runbook }: ReportedRun): string[] {
   const also = Object.entries(runbook.front.roles ?? {}).flatMap(([role, { signs }]) => (signs === true ? [role] : []));
-  return [...new Set([...ALWAYS, ...also])];
+  return [...new Set([...STANDARD_SIGNER_ROLES, ...also])];
 }
 
 export function readReportStatus(

@@ -12,7 +12,7 @@ import { isApprovalSigned } from '../../record/verify/approvals.ts';
 import { reportDigest, formatStatement } from './canonical-report.ts';
 import { EMBEDDED_REPORT_ID } from './html.ts';
 import { splitSignedFile, type SignableFormat } from './file-signature.ts';
-import { drawAsReleased } from './released-drawings.ts';
+import { renderWithLegacyRenderers } from './legacy-renderers.ts';
 import { ASK_FOR_ORIGINAL, readByteSignature, verifyPage } from '../signed-pages/signed-page.ts';
 import { isRecord } from '../../base/files/plain-data.ts';
 import { parseJson } from '../../base/platform/attempt.ts';
@@ -52,7 +52,7 @@ export function verifyReport(bytes: Uint8Array, known: LocalKnowledge): ReportVe
   if (recorded !== null) return judge(recorded, null, known);
   const text = decode(bytes);
   const embedded = readEmbeddedData(text);
-  if (embedded === null) return ofOtherFormat(text, known);
+  if (embedded === null) return verifyOtherFormat(text, known);
   if (isNestedTooDeeply(embedded.value))
     return broken(embedded.value, `The file is not a valid report: it is ${NESTED_TOO_DEEPLY}.`);
   const read = Report.safeParse(embedded.value);
@@ -110,7 +110,7 @@ function broken(value: unknown, message: string): ReportVerification {
  * Verifies a Markdown or CSV file whose digest is not in the audit log. It can only be genuine if an earlier release
  * wrote it.
  */
-function ofOtherFormat(text: string, known: LocalKnowledge): ReportVerification {
+function verifyOtherFormat(text: string, known: LocalKnowledge): ReportVerification {
   const isMarkdown = /^# (?:After-action report: |[^]*\n[^\n]+, run \d{8}-\d{6}-[0-9a-f]+\n)/u.test(text);
   const isCsv = text.startsWith('number,id,title,phase,kind,state,verdict,');
   if (!isMarkdown && !isCsv)
@@ -118,7 +118,7 @@ function ofOtherFormat(text: string, known: LocalKnowledge): ReportVerification 
       hint: 'Specify an HTML or JSON report file.',
     });
   for (const report of known.reports()) {
-    for (const genuine of drawAsReleased(report, isMarkdown ? 'md' : 'csv'))
+    for (const genuine of renderWithLegacyRenderers(report, isMarkdown ? 'md' : 'csv'))
       if (genuine === text) return judge(report, null, known);
   }
   const what = isMarkdown ? 'Markdown' : 'CSV';
@@ -166,7 +166,7 @@ function findFileProblems(report: Report, { format, text, value }: EmbeddedData,
   if (split === null || signed === null) {
     if (report.integrity.files_signed)
       return problem('file.unsigned', 'The file signature is missing or corrupt.');
-    return [...drawAsReleased(value, format)].includes(text) ? [] : changed;
+    return [...renderWithLegacyRenderers(value, format)].includes(text) ? [] : changed;
   }
   if (signed.key.vkey !== device?.vkey)
     return problem(

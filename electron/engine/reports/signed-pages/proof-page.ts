@@ -19,7 +19,7 @@ import { sheetHeader } from '../../base/document/sheet.ts';
 import type { Journal } from '../../record/journal/journal.ts';
 import { isRestoredLevel } from '../../backup/core/ladder.ts';
 import { section, signPaper } from './paper.ts';
-import { describeNodeOutcome, flattenTree, nameForPeople } from '../../../contract/proof-tree.ts';
+import { describeNodeOutcome, flattenTree, partDisplayName } from '../../../contract/proof-tree.ts';
 import { formatCompared } from '../../../contract/comparison.ts';
 import { factsOf } from '../../../contract/backup-facts.ts';
 import { describeLeftOut } from '../../../contract/comparison.ts';
@@ -157,7 +157,7 @@ function treeSection({ tree }: BackupProof): Element[] {
   const rows = nodes
     .filter((node) => kept.includes(node))
     .map((node) => [
-      `${'› '.repeat(node.depth - 1)}${shorten(nameForPeople(node.name), 40)}`,
+      `${'› '.repeat(node.depth - 1)}${shorten(partDisplayName(node.name), 40)}`,
       shorten(node.summary, 90),
       statusMark(NODE_TONES[node.outcome], describeNodeOutcome(node)),
     ]);
@@ -197,7 +197,7 @@ function tablesSection(proof: BackupProof): Element[] {
     .toSorted((a, b) => b.rows - a.rows)
     .slice(0, Math.max(1, MOST_ROWS - taken))
     .map((one) => [
-      shorten(nameForPeople(one.name), 48),
+      shorten(partDisplayName(one.name), 48),
       formatCount(one.rows),
       one.newest === null ? '–' : formatMinute(one.newest.at),
     ]);

@@ -3,7 +3,7 @@ import { fromMarkdown } from 'mdast-util-from-markdown';
 import { toString } from 'mdast-util-to-string';
 import type { ImportNote } from '../../../contract/authoring.ts';
 import { escapeMarkdown, formatFence, shorten } from './runbook-text.ts';
-import { findMachine, findOneOfSeveralMachines, findWayHome, meansLogin } from './machine-words.ts';
+import { findMachine, findOneOfSeveralMachines, findReturnToLocal, meansLogin } from './machine-words.ts';
 import type { ProgramFields } from './shell/direct-command.ts';
 import { ShellTranslator, type Translated } from './shell/translator.ts';
 import type { CommandPiece, Piece, Source, TextPiece } from './source.ts';
@@ -117,7 +117,7 @@ export class StepDrafter {
     const logsIn = /^(?:\$ )?ssh /u.test(commands ?? '');
     const move = findMove(text, commands ?? '');
     const named = logsIn ? undefined : findMachine(text, isInstruction || commands !== null);
-    const home = sessions.login === null ? undefined : findWayHome(text);
+    const home = sessions.login === null ? undefined : findReturnToLocal(text);
     const said = home ?? named ?? move;
     if (said === undefined) return;
     const isMachine = said !== move || /\b(?:ssh|log|login|connect|on)\b/iu.test(said);

@@ -26,12 +26,12 @@ export function findOneOfSeveralMachines(text: string): string | undefined {
  * @param isInstruction Whether the text is an instruction, in which case any server it mentions is where the work is
  * done.
  */
-export function findMachine(text: string, isOrder: boolean): string | undefined {
-  return findOneOfSeveralMachines(text) ?? (isOrder ? ANY.exec(plain(text))?.[0] : undefined);
+export function findMachine(text: string, isInstruction: boolean): string | undefined {
+  return findOneOfSeveralMachines(text) ?? (isInstruction ? ANY.exec(plain(text))?.[0] : undefined);
 }
 
 /** Finds a phrase that returns to the local machine. Pages often omit the `exit`. */
-export function findWayHome(text: string): string | undefined {
+export function findReturnToLocal(text: string): string | undefined {
   return BACK_HOME.exec(plain(text))?.[0];
 }
 

@@ -2,7 +2,7 @@
  * Finds the programs in a command line, including nested ones: `kubectl exec … -- psql …`, `sudo`, `env X=… cmd`, `sh
  * -c`.
  */
-import { stageOrderOf, type StepBlock } from '../../../contract/step.ts';
+import { stageRequestOf, type StepBlock } from '../../../contract/step.ts';
 import { rowsOf } from './table-rows.ts';
 import type { FieldPath } from '../../base/files/lint-finding.ts';
 import { guessCommands, readShell } from '../../base/shell/read-shell.ts';
@@ -444,18 +444,18 @@ const KUBECTL_VALUED: ReadonlySet<string> = new Set([
 ]);
 
 /** Returns the positional arguments of `kubectl`, starting with the verb. */
-export function kubectlWords(args: readonly string[]): string[] {
+export function kubectlOperands(args: readonly string[]): string[] {
   const own = args.includes('--') ? args.slice(0, args.indexOf('--')) : args;
   return own.filter((arg, at) => !arg.startsWith('-') && !KUBECTL_VALUED.has(own[at - 1] ?? ''));
 }
 
 export function kubectlVerb(args: readonly string[]): string {
-  return kubectlWords(args)[0] ?? '';
+  return kubectlOperands(args)[0] ?? '';
 }
 
 /** Returns the destructive effect implied by a step's kind, regardless of its commands, or null. */
 export function destructiveEffectOfKind(block: StepBlock): string | null {
-  return stageOrderOf(block) === undefined ? null : 'it overwrites existing data';
+  return stageRequestOf(block) === undefined ? null : 'it overwrites existing data';
 }
 
 /** Returns the destructive effect of a command line or any nested command, or null if it has no known one. */

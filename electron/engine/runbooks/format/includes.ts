@@ -70,7 +70,7 @@ export function insertIncludes(own: Outline, readBeside: ReadBeside): WholeText 
   });
   if (whole.findings.some(({ severity }) => severity === 'error')) return whole;
   const decoded = decodeRunbook(Buffer.from(lines.map(({ text }) => text).join('\n'))); // The limits apply to the expanded text.
-  if ('finding' in decoded) return { ...whole, findings: [placeFinding(decoded.finding, lines)] };
+  if ('finding' in decoded) return { ...whole, findings: [mapFindingToSource(decoded.finding, lines)] };
   return { ...whole, outline: parseOutline(decoded.text), origins: lines };
 }
 
@@ -114,7 +114,7 @@ export const lineMark = (line: number): string => `\0${line}\0`;
 const LINE_MARK = /\0(\d+)\0/gu;
 
 /** Maps a finding in the expanded text back to its source file and line. */
-export function placeFinding(finding: LintFinding, origins: readonly LineOrigin[]): LintFinding {
+export function mapFindingToSource(finding: LintFinding, origins: readonly LineOrigin[]): LintFinding {
   const message = finding.message.replace(
     LINE_MARK,
     (_mark, number: string) => `line ${describeLine(origins[Number(number) - 1]) ?? number}`,

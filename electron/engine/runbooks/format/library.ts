@@ -125,7 +125,7 @@ export function entryOf(path: string, { files, signature }: RunbookSignatures, r
     files === null ? readBesideOnDisk(path) : (file) => files.get(posix.join(posix.dirname(relative), file)) ?? null;
   try {
     const bytes = files?.get(relative) ?? readRunbookBytes(path);
-    const { runbook, findings, id, sha256, parts, included } = readOnce(bytes, path, readBeside);
+    const { runbook, findings, id, sha256, parts, included } = parseCached(bytes, path, readBeside);
     return {
       path,
       id,
@@ -148,7 +148,7 @@ const known = new Map<string, RunbookReadResult>();
 const MOST_KNOWN = 64;
 
 /** Caches results by content and path, because parsing is about 100 times slower than hashing. */
-function readOnce(bytes: Uint8Array, path: string, readBeside: ReadBeside): RunbookReadResult {
+function parseCached(bytes: Uint8Array, path: string, readBeside: ReadBeside): RunbookReadResult {
   const sha256 = hash('sha256', bytes);
   const key = `${sha256} ${path}`;
   const before = known.get(key) ?? readAhead(sha256, path);

@@ -3,10 +3,10 @@ import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import type { LintFinding, LintReport } from '../../../contract/runbook.ts';
-import { stageOrderOf } from '../../../contract/step.ts';
+import { stageRequestOf } from '../../../contract/step.ts';
 import type { RunbookDraft } from './draft.ts';
 import { errorAt, sortAndDeduplicate, warningAt } from '../../base/files/lint-finding.ts';
-import { placeFinding } from './includes.ts';
+import { mapFindingToSource } from './includes.ts';
 import { misnamedRunbooks, runbookPaths } from './library.ts';
 import { COMMAND_RULES } from './lint/command-rules.ts';
 import { lintReferencedRunbooks, type RunbookCache } from './lint/neighbour-rules.ts';
@@ -81,7 +81,7 @@ export function lintRunbook(bytes: Uint8Array, path: string, options: LintOption
     findings: sortAndDeduplicate([
       ...findings,
       ...findOddHeadings(bytes),
-      ...advice.map((one) => placeFinding(one, origins)),
+      ...advice.map((one) => mapFindingToSource(one, origins)),
     ]),
   };
 }
@@ -108,7 +108,7 @@ export function lintDraft(draft: RunbookDraft, at: Date): LintFinding[] {
 /** Reports at most one finding per rule and command line, at its first argument. */
 function* judgeCommands(subject: LintSubject): Iterable<LintFinding> {
   // Skip generated restore commands, which the runbook author cannot change.
-  const isRestore = subject.step !== null && stageOrderOf(subject.step.block) !== undefined;
+  const isRestore = subject.step !== null && stageRequestOf(subject.step.block) !== undefined;
   for (const used of subject.argvs.filter((one) => !isRestore || !isMain(one)))
     for (const [rule, judge] of Object.entries(COMMAND_RULES)) {
       const advice = used.commands.map((command) => judge({ subject, used, command })).find((one) => one !== null);

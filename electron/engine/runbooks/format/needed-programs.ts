@@ -12,7 +12,7 @@ import {
 } from './commands.ts';
 
 /** Shell builtins and keywords. */
-const OF_SHELLS: ReadonlySet<string> = new Set([
+const SHELL_BUILTINS: ReadonlySet<string> = new Set([
   '.',
   ':',
   '[',
@@ -108,7 +108,7 @@ function programsOfScript(script: string): string[] {
       name === undefined ||
       name.startsWith('$') ||
       /[<>*?~]/u.test(name) ||
-      OF_SHELLS.has(programBaseName(name))
+      SHELL_BUILTINS.has(programBaseName(name))
     )
       return [];
     return neededPrograms(words.slice(first));

@@ -66,7 +66,7 @@ export function resolveParams(
   const base = context.base ?? dirname(runbook.path);
   // A tabletop exercise runs no commands, so it only requires parameters that affect control flow.
   const asked = (name: string, param: Param): Param =>
-    mode === 'tabletop' && !choosesWay(runbook.steps ?? [], name) ? { ...param, required: false } : param;
+    mode === 'tabletop' && !affectsControlFlow(runbook.steps ?? [], name) ? { ...param, required: false } : param;
   const resolved = Object.entries(params).map(([name, param]) =>
     resolveOne(name, asked(name, param), Object.hasOwn(given, name) ? given[name] : undefined, mode, {
       builtIns: context.builtIns,
@@ -91,7 +91,7 @@ export function resolveParams(
 }
 
 /** Any parameter passed to a called runbook may affect control flow there. */
-function choosesWay(steps: Runbook['steps'], name: string): boolean {
+function affectsControlFlow(steps: Runbook['steps'], name: string): boolean {
   return steps.some(({ block }) => {
     const texts = [block.when ?? '', ...(block.kind === 'call' ? Object.values(block.params ?? {}) : [])];
     return texts.some((text) => String(text).split(/\W+/u).includes(name));

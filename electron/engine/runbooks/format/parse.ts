@@ -9,7 +9,7 @@ import type { LintFinding, Runbook } from '../../../contract/runbook.ts';
 import { errorAt, sortAndDeduplicate } from '../../base/files/lint-finding.ts';
 import { Assembly } from './assembly.ts';
 import type { RunbookDraft } from './draft.ts';
-import { insertIncludes, type LineOrigin, placeFinding, readBesideOnDisk } from './includes.ts';
+import { insertIncludes, type LineOrigin, mapFindingToSource, readBesideOnDisk } from './includes.ts';
 import { decodeRunbook } from './limits.ts';
 import { parseOutline } from './outline.ts';
 import { noSteps } from './outline-findings.ts';
@@ -94,7 +94,7 @@ export function parseRunbook(bytes: Uint8Array, path: string, readBeside = readB
   // An ignored system file only matters if the runbook has errors. It is then the likely cause, so report it first.
   if (system === null && lookup.faults.length === 0 && lookup.ignored !== undefined && hasError(findings))
     findings.push(errorAt({ line: 1, column: 1 }, 'system', lookup.ignored.message, lookup.ignored.fix));
-  const placed = sortAndDeduplicate(findings).map((finding) => placeFinding(finding, origins));
+  const placed = sortAndDeduplicate(findings).map((finding) => mapFindingToSource(finding, origins));
   const read = { findings: placed, draft, id, sha256, included, passedOver, origins };
   return draft === null || hasError(findings)
     ? { ...read, runbook: null, parts: [] }

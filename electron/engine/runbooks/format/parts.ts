@@ -4,7 +4,7 @@ import type { LintFinding, Part, Runbook, Step } from '../../../contract/runbook
 import { closestWord, errorAt } from '../../base/files/lint-finding.ts';
 import type { FieldLocator, RunbookDraft } from './draft.ts';
 import { STRUCTURE_RULES } from './rules/structure-rules.ts';
-import { withoutDemands } from './system/shared-values.ts';
+import { asOptionalParam } from './system/shared-values.ts';
 
 /** @param whole A runbook without errors. */
 export function readPart(
@@ -120,7 +120,7 @@ function frontOf(whole: FrontMatter, part: Part, blocks: string): FrontMatter {
     Object.entries(whole.params ?? {}).map(([name, param]) => {
       const given = part.defaults?.[name];
       const preset = given === undefined ? param : { ...param, default: given };
-      return [name, words.has(name) ? preset : withoutDemands(preset)];
+      return [name, words.has(name) ? preset : asOptionalParam(preset)];
     }),
   );
   const texts = blocks + JSON.stringify(params);

@@ -81,7 +81,7 @@ export async function importKit(place: KitImportHost, request: KitImportRequest)
     from: folder,
     older_because: tooOld === null ? null : (older ?? '').trim(),
   });
-  await putInPlace(place, request, kit, name);
+  await installKit(place, request, kit, name);
   record(journal, KIT_IMPORTED, { name, root: kit.root });
   for (const left of leftoverKits(dataDir)) removeKit(dataDir, left);
 }
@@ -121,7 +121,7 @@ function requireRoom(dataDir: string, kit: KitManifest): void {
 }
 
 /** Creating the symlink is the commit point. Until then, the import can be abandoned. */
-async function putInPlace(
+async function installKit(
   { journal, dataDir, clock }: KitImportHost,
   request: KitImportRequest,
   kit: SignedKit,

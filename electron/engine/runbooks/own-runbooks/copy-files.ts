@@ -5,7 +5,7 @@
 import { existsSync, mkdirSync, rmdirSync, rmSync } from 'node:fs';
 import { chmod, copyFile, mkdir, open, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { syncFolder, renamePatiently } from '../../base/files/durable-file.ts';
+import { syncFolder, renameWithRetry } from '../../base/files/durable-file.ts';
 import { isFile } from '../../base/files/file-access.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import type { RecordedFile } from './added-state.ts';
@@ -39,7 +39,7 @@ export function moveFiles(staging: string, files: readonly RecordedFile[], folde
   for (const place of foldersOf(files, folder)) mkdirSync(place, { recursive: true });
   syncFolders(files, folder);
   for (const { path } of files)
-    if (existsSync(join(staging, path))) renamePatiently(join(staging, path), join(folder, path));
+    if (existsSync(join(staging, path))) renameWithRetry(join(staging, path), join(folder, path));
   syncFolders(files, folder);
 }
 

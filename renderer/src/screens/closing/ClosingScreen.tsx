@@ -28,7 +28,7 @@ import { NameField, usePeopleNames } from '../../components/NameField.tsx';
 import { FORM } from '../../components/texts.ts';
 import { useAction, useEngine, useQuery } from '../../engine-context.ts';
 import { useNow } from '../../use-now.ts';
-import { BossPage } from './BossPage.tsx';
+import { SummaryPagePreview } from './SummaryPagePreview.tsx';
 import { type ClosingDraft, emptyClosingDraft, toClosingAnswers } from './closing-draft.ts';
 import { OpenWorkFields } from './OpenWorkFields.tsx';
 import { CLOSING } from './texts.ts';
@@ -63,7 +63,7 @@ function Closed({ incident, runs }: Outage) {
         <PrimaryButton id={`closed ${incident.id}`} label={CLOSING.report} to={routeToReport(incident)} />
       </PageHead>
       {last !== undefined && (
-        <BossPage page={describeOutage(summariseOutage(runs, last.closing ?? null, systemsOf(incident)))} />
+        <SummaryPagePreview page={describeOutage(summariseOutage(runs, last.closing ?? null, systemsOf(incident)))} />
       )}
     </Page>
   );
@@ -168,7 +168,7 @@ function ClosingForm({ incident, runs, onClosed }: Outage & { onClosed(): void }
             </Button>
           </div>
         </div>
-        {runs.length > 0 && <BossPage page={describeOutage(summariseOutage(runs, closing, systems))} />}
+        {runs.length > 0 && <SummaryPagePreview page={describeOutage(summariseOutage(runs, closing, systems))} />}
       </div>
     </Page>
   );

@@ -6,7 +6,7 @@ import type { TriggeredDrill, ScheduledDrill } from '../../../../electron/contra
 import { useNavigation } from '../../app/navigation.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { Notice, StatusWord } from '../../components/StatusLabels.tsx';
-import { useQuery, useReloadOnNews } from '../../engine-context.ts';
+import { useQuery, useReloadOnHomeChange } from '../../engine-context.ts';
 import { useNow } from '../../use-now.ts';
 import { formatShortDay, formatEvery } from '../../wording.ts';
 import { Results } from './Results.tsx';
@@ -32,7 +32,7 @@ function EmulationNote({ drill }: { drill: ScheduledDrill | TriggeredDrill }) {
   return <span className="emulation s12">{CALENDAR.emulation(drill.rehearsal_emulates)}</span>;
 }
 
-function Proves({ drill }: { drill: ScheduledDrill }) {
+function ExerciseDescription({ drill }: { drill: ScheduledDrill }) {
   const kind = drill.rehearsal_emulates === undefined ? DRILL_KINDS[drill.kind].word : CALENDAR.realExercise;
   const parts = [
     drill.objective === null ? null : CALENDAR.goal(drill.objective),
@@ -81,7 +81,7 @@ function Calendar({ drills, now }: { drills: readonly ScheduledDrill[]; now: num
               </div>
             </td>
             <td>
-              <Proves drill={drill} />
+              <ExerciseDescription drill={drill} />
             </td>
             <td className="nw tn">
               {drill.last === null ? <span className="t3">{CALENDAR.never}</span> : formatShortDay(drill.last, now)}
@@ -143,7 +143,7 @@ export function DrillsScreen() {
   const list = useQuery('scenario.list', {});
   const company = useQuery('scenario.company', {});
   const now = useNow();
-  useReloadOnNews({ reload });
+  useReloadOnHomeChange({ reload });
   const fault = error ?? list.error ?? company.error;
   const isPlannerLoaded = (list.result ?? list.error) !== null && (company.result ?? company.error) !== null;
   if (result === null || !isPlannerLoaded) return <LoadingPage texts={DRILLS} error={fault} />;

@@ -5,14 +5,14 @@ import { Button } from '../../components/Buttons.tsx';
 import { Card } from '../../components/Card.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
-import { useQuery, useReloadOnNews } from '../../engine-context.ts';
+import { useQuery, useReloadOnHomeChange } from '../../engine-context.ts';
 import { formatShortDay } from '../../wording.ts';
 import { OUTCOME_LABELS } from '../reports/texts.ts';
 import { RESULTS, TABLETOPS } from './texts.ts';
 
 export function EarlierTabletops({ results, now }: { results: readonly DrillResult[]; now: number }) {
   const plan = useQuery('finding.plan', {});
-  useReloadOnNews(plan);
+  useReloadOnHomeChange(plan);
   return (
     <Card className="scroll-x" title={TABLETOPS.title}>
       <Table className="tabletops" columns={TABLETOPS.columns}>

@@ -18,7 +18,7 @@ import { Preview } from './Preview.tsx';
 import { goToLine, SourceField } from './SourceField.tsx';
 import { EDITOR } from './texts.ts';
 import { useRunbookFile } from './use-runbook-file.ts';
-import { useSettledQuery } from './use-settled-query.ts';
+import { useDebouncedQuery } from './use-debounced-query.ts';
 
 /**
  * Unsaved edits by path, so that they survive navigation. The original file is kept to detect external changes on save.
@@ -26,7 +26,7 @@ import { useSettledQuery } from './use-settled-query.ts';
 const unsaved = new Map<string, { opened: OpenedText; text: string }>();
 
 /** Returns a command's working directory, environment, stdin and referenced parameters as label and value pairs. */
-function surroundingsOf({ block }: Step, runbook: Runbook | null): [string, string][] {
+function commandContextRows({ block }: Step, runbook: Runbook | null): [string, string][] {
   if (block.kind !== 'run') return [];
   const rows = Object.entries(block.env ?? {}).map(([name, value]): [string, string] => [
     `$${name}`,
@@ -48,7 +48,7 @@ function Editor({ source, read, onDiscard }: { source: string; read: OpenedText;
   const [text, setText] = useState(unsaved.get(source)?.text ?? read.text);
   const { file, save } = useRunbookFile(opened);
   const path = file?.path ?? null;
-  const checked = useSettledQuery(
+  const checked = useDebouncedQuery(
     'runbook.check',
     useMemo(() => ({ text, path }), [text, path]),
   );
@@ -74,7 +74,7 @@ function Editor({ source, read, onDiscard }: { source: string; read: OpenedText;
   const review = (step: Step, number: number) =>
     step.block.unreviewed === true && (
       <div className="editor-review stack">
-        <Pairs rows={surroundingsOf(step, runbook)} />
+        <Pairs rows={commandContextRows(step, runbook)} />
         <div className="row">
           <Button disabled={!checked.isCurrent || runbook === null} onPress={() => accept.run(step.id)}>
             {EDITOR.accept(number)}

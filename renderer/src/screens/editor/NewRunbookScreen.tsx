@@ -10,13 +10,13 @@ import { useAction, useEngine } from '../../engine-context.ts';
 import { Preview } from './Preview.tsx';
 import { EDITOR, NEW } from './texts.ts';
 import { useRunbookFile } from './use-runbook-file.ts';
-import { useSettledQuery } from './use-settled-query.ts';
+import { useDebouncedQuery } from './use-debounced-query.ts';
 
 export function NewRunbookScreen() {
   const { client } = useEngine();
   const { go } = useNavigation();
   const [answers, setAnswers] = useState(NO_ANSWERS);
-  const composed = useSettledQuery('runbook.compose', answers);
+  const composed = useDebouncedQuery('runbook.compose', answers);
   const { save } = useRunbookFile(null);
   const finish = useAction(async () => {
     const { text, id } = await client.call('runbook.compose', answers);

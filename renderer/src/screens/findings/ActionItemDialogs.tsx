@@ -166,13 +166,13 @@ export function EditActionItemDialog({
         <TextField {...ITEM_FORM.withoutRetest} {...field('without_retest')} />
       )}
       <WhatFields of={item} />
-      <Said finding={finding} />
+      <ItemHistory finding={finding} />
     </FormDialog>
   );
 }
 
 /** Shows the item's change history, oldest first. */
-function Said({ finding: { history } }: { finding: ActionItem }) {
+function ItemHistory({ finding: { history } }: { finding: ActionItem }) {
   if (history.length === 0) return null;
   return (
     <section aria-label={ITEM_FORM.earlierEntries}>

@@ -6,7 +6,7 @@ import { type ImprovementPlan, type ActionItem, isKnownGap } from '../../../../e
 import { Button, PrimaryButton, ScreenLink } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { StatusWord, textOr } from '../../components/StatusLabels.tsx';
-import { useQuery, useReloadOnNews } from '../../engine-context.ts';
+import { useQuery, useReloadOnHomeChange } from '../../engine-context.ts';
 import { useNow } from '../../use-now.ts';
 import { EditActionItemDialog, NewActionItemDialog } from './ActionItemDialogs.tsx';
 import './findings.css';
@@ -128,7 +128,7 @@ export function ActionItemsScreen() {
   const runs = useQuery('run.list', {});
   const [dialog, setDialog] = useState<Dialog | null>(null);
   const { reload } = plan;
-  useReloadOnNews(plan);
+  useReloadOnHomeChange(plan);
   const close = (): void => {
     setDialog(null);
     reload();

@@ -6,7 +6,7 @@ import { Page, PageHead } from '../../app/Page.tsx';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { useAction, useEngine } from '../../engine-context.ts';
 import { ActivityLine } from '../prove/ActivityLine.tsx';
-import { useBroughtBackups, DropZone } from '../prove/DropZone.tsx';
+import { useDroppedOrPastedBackup, DropZone } from '../prove/DropZone.tsx';
 import { OutageBanner } from './OutageBanner.tsx';
 import { Systems } from './Systems.tsx';
 import './home.css';
@@ -54,7 +54,7 @@ export function HomeScreen({ home: view }: ScreenProps<'home'>) {
     const isRunbook = await client.call('prove.is-runbook', { path: paths[0] ?? '' });
     go(isRunbook ? { screen: 'runbooks', add: paths } : { screen: 'prove', at: paths });
   });
-  useBroughtBackups((paths) => void openDropped.run(paths));
+  useDroppedOrPastedBackup((paths) => void openDropped.run(paths));
   if (view === null)
     return (
       <Page>

@@ -4,7 +4,7 @@ import { ScreenLink } from '../../components/Buttons.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
 import { RUN_LABELS } from '../../components/texts.ts';
-import { useQuery, useReloadOnNews } from '../../engine-context.ts';
+import { useQuery, useReloadOnHomeChange } from '../../engine-context.ts';
 import { useNow } from '../../use-now.ts';
 import { formatDayTime } from '../../wording.ts';
 import { ATTEMPTS } from './texts.ts';
@@ -12,7 +12,7 @@ import { ATTEMPTS } from './texts.ts';
 export function Attempts({ outage }: { outage: string }) {
   const now = useNow();
   const list = useQuery('run.list', {});
-  useReloadOnNews(list);
+  useReloadOnHomeChange(list);
   const runs = (list.result?.runs ?? [])
     .filter(({ incident }) => incident?.id === outage)
     .toSorted((a, b) => compareCodeUnits(a.id, b.id));

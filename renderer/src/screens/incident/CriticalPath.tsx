@@ -7,7 +7,7 @@ import { barPosition } from './next-action.ts';
 import { CRITICAL_PATH, describePathPart } from './texts.ts';
 
 /** Returns the actual or forecast interval of a system's recovery in epoch milliseconds, or null if unknown. */
-function stretch({
+function recoveryInterval({
   run,
   recovered_at,
   forecast_at,
@@ -20,7 +20,7 @@ function stretch({
 
 export function CriticalPath({ view, now }: { view: IncidentView; now: number }) {
   const outage = Date.parse(view.outage_at);
-  const rows = view.members.map((member) => ({ member, at: stretch(member) }));
+  const rows = view.members.map((member) => ({ member, at: recoveryInterval(member) }));
   const targets = view.members.flatMap(({ target_s }) => (target_s === null ? [] : outage + target_s * 1000));
   const lasts = rows.flatMap(({ at }) => (at === null ? [] : at.to));
   const isOver = view.total.achieved_s !== null || view.state === 'closed';

@@ -8,7 +8,7 @@ import { useNavigation } from '../../app/navigation.ts';
 import { LoadingPage, Page, PageHead } from '../../app/Page.tsx';
 import { PrimaryButton } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
-import { useQuery, useReloadOnNews } from '../../engine-context.ts';
+import { useQuery, useReloadOnHomeChange } from '../../engine-context.ts';
 import { OpenIncidentDialog } from './IncidentDialogs.tsx';
 import '../run/run.css';
 import '../start/start.css';
@@ -20,7 +20,7 @@ import { INCIDENT, LOADING } from './texts.ts';
 export function IncidentScreen({ route: { id: chosen } }: ScreenProps<'incident'>) {
   const list = useQuery('incident.list', {});
   const { reload } = list;
-  useReloadOnNews(list);
+  useReloadOnHomeChange(list);
   const { go } = useNavigation();
   const [opening, setOpening] = useState(false);
   const all = list.result?.incidents ?? [];

@@ -2,7 +2,7 @@
 import { NameField } from '../../components/NameField.tsx';
 import { type ReactNode, useState } from 'react';
 import type { InstalledKit, KitImportPlan, KitImportProgress } from '../../../../electron/contract/kit.ts';
-import { useFocusOnArrival } from '../../app/Page.tsx';
+import { useFocusOnMount } from '../../app/Page.tsx';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { DialogBox } from '../../components/DialogBox.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
@@ -18,7 +18,7 @@ import { OnlyRunbooks, SignKitDialog } from './SignKitDialog.tsx';
 import { IMPORT, shortList } from './texts.ts';
 
 /** Maximum number of paths to list. The rest are shown as a count. */
-const NAMED = 6;
+const MAX_LISTED_PATHS = 6;
 
 function ChangeLine({ word, paths }: { word: string; paths: readonly string[] }) {
   if (paths.length === 0) return null;
@@ -26,7 +26,7 @@ function ChangeLine({ word, paths }: { word: string; paths: readonly string[] })
     <>
       <dt>{word}</dt>
       <dd>
-        <b className="med tn">{paths.length}</b> <span className="t2 anywhere">{shortList(paths, NAMED)}</span>
+        <b className="med tn">{paths.length}</b> <span className="t2 anywhere">{shortList(paths, MAX_LISTED_PATHS)}</span>
       </dd>
     </>
   );
@@ -67,8 +67,8 @@ function PlanFacts({ plan, folder }: { plan: KitImportPlan; folder: string }) {
 }
 
 /** Takes the focus when the previous field unmounts. Otherwise a second Enter would activate the first button. */
-function Holder({ children }: { children: ReactNode }) {
-  const place = useFocusOnArrival<HTMLDivElement>();
+function FocusedStatus({ children }: { children: ReactNode }) {
+  const place = useFocusOnMount<HTMLDivElement>();
   return (
     <div ref={place} tabIndex={-1} role="status" className="holder">
       {children}
@@ -78,11 +78,11 @@ function Holder({ children }: { children: ReactNode }) {
 
 function Copying({ progress }: { progress: KitImportProgress | null }) {
   return (
-    <Holder>{progress === null ? <p className="t2">{IMPORT.preparing}</p> : <HowFar progress={progress} />}</Holder>
+    <FocusedStatus>{progress === null ? <p className="t2">{IMPORT.preparing}</p> : <ImportProgress progress={progress} />}</FocusedStatus>
   );
 }
 
-function HowFar({ progress: { doing, done, total, eta_s } }: { progress: KitImportProgress }) {
+function ImportProgress({ progress: { doing, done, total, eta_s } }: { progress: KitImportProgress }) {
   return (
     <>
       <div className="tn">
@@ -117,11 +117,11 @@ function Result({ kit, onClose }: { kit: InstalledKit; onClose(): void }) {
       actions={<PrimaryButton id="kit done" label={IMPORT.done} onPress={onClose} />}
     >
       <div className="stack">
-        <Holder>
+        <FocusedStatus>
           <Notice tone="green">
             <b className="med">{IMPORT.checked(kit.sheet)}</b> {IMPORT.recorded(kit.sheet.root)}
           </Notice>
-        </Holder>
+        </FocusedStatus>
         <MissingItems lacks={kit.lacks} number={kit.sheet.number} />
         <RemovedFiles gone={kit.gone} />
       </div>
@@ -194,7 +194,7 @@ function Import({ folder, by, signing, onClose }: { folder: string; by: string; 
     );
   }
   // Prompt again if the key that was entered is invalid.
-  const isStranger = look.error !== null && (trust !== null || look.error.reason === 'unknown-signer');
+  const isUnknownSigner = look.error !== null && (trust !== null || look.error.reason === 'unknown-signer');
   return (
     <DialogBox
       wide
@@ -203,7 +203,7 @@ function Import({ folder, by, signing, onClose }: { folder: string; by: string; 
       escape={CONTROLS.escapeCancels}
       error={bring.error}
       actions={
-        isStranger ? (
+        isUnknownSigner ? (
           <PrimaryButton
             id={`kit trust ${folder}`}
             label={IMPORT.checkWithKey}
@@ -224,11 +224,11 @@ function Import({ folder, by, signing, onClose }: { folder: string; by: string; 
     >
       <div className="stack">
         <ErrorMessage error={look.error} />
-        {isStranger && <TrustQuestion vkey={vkey} onChange={setVkey} />}
+        {isUnknownSigner && <TrustQuestion vkey={vkey} onChange={setVkey} />}
         {plan === null && look.error === null && (
-          <Holder>
+          <FocusedStatus>
             <p className="t2">{IMPORT.reading}</p>
-          </Holder>
+          </FocusedStatus>
         )}
         {plan !== null && (
           <>

@@ -8,7 +8,7 @@ import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { QrCode } from '../../components/QrCode.tsx';
 import { StatusIcon, StatusWord } from '../../components/StatusLabels.tsx';
-import { useAction, useEngine, useQuery, useReloadOnNews } from '../../engine-context.ts';
+import { useAction, useEngine, useQuery, useReloadOnHomeChange } from '../../engine-context.ts';
 import { useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
 import { formatShortDay } from '../../wording.ts';
 import { RemovedFiles, MissingItems } from './MissingItems.tsx';
@@ -120,7 +120,7 @@ function useChosenFolder() {
 export function KitScreen() {
   const board = useQuery('kit.view', {});
   const { folder, choose, forget } = useChosenFolder();
-  useReloadOnNews(board);
+  useReloadOnHomeChange(board);
   const print = (): void => {
     if (board.result !== null) window.print();
   };

@@ -20,7 +20,7 @@ import { Levels, pendingLevels } from './Levels.tsx';
 import { OtherBackups } from './OtherBackups.tsx';
 import { ACCESS, CHOOSE, CHOSEN, COPIES, PICK } from './texts.ts';
 import { useBackup } from './use-backup.ts';
-import { useBroughtBackups } from './DropZone.tsx';
+import { useDroppedOrPastedBackup } from './DropZone.tsx';
 
 export function ChosenBackup({ first, others }: { first: BackupSource; others: readonly string[] }) {
   const { go } = useNavigation();
@@ -43,7 +43,7 @@ export function ChosenBackup({ first, others }: { first: BackupSource; others: r
     () => go({ screen: 'proving' }),
   );
   const isOpen = backup?.needs === null;
-  useBroughtBackups(backup?.needs == null ? undefined : ([path = '']) => access.field('key_file').onChange(path));
+  useDroppedOrPastedBackup(backup?.needs == null ? undefined : ([path = '']) => access.field('key_file').onChange(path));
   // Use the same Page element as below. Remounting it would take the focus from the passphrase field.
   if (access.isLoading)
     return (

@@ -15,7 +15,7 @@ const ADDRESS = /^["']?(?:s3:\/\/|file:\/\/|~?\/|[a-z]:\\|\\\\).+$/iu;
  * Opens a backup that is dropped on the window or whose path or URL is pasted.
  * @param onDropped Custom drop handler, for screens that also accept other kinds of files.
  */
-export function useBroughtBackups(onDropped?: (paths: string[]) => void): void {
+export function useDroppedOrPastedBackup(onDropped?: (paths: string[]) => void): void {
   const { go } = useNavigation();
   useDroppedFiles(true, onDropped ?? ((at) => go({ screen: 'prove', at })));
   useEffect(() => {

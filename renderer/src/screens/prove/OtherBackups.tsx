@@ -5,7 +5,7 @@
 import {
   type BackupSource,
   countUncovered,
-  describePassedOver,
+  describeSkippedFiles,
   type RecognisedBackup,
 } from '../../../../electron/contract/prove.ts';
 import { ScreenLink } from '../../components/Buttons.tsx';
@@ -13,10 +13,10 @@ import { Card } from '../../components/Card.tsx';
 import { CHOSEN } from './texts.ts';
 
 /** A stored restore test has only the list of skipped files, so the other fields are optional. */
-type BackupPlace = Pick<RecognisedBackup, 'source'> &
+type BackupLocation = Pick<RecognisedBackup, 'source'> &
   Partial<Pick<RecognisedBackup, 'others' | 'other_folders' | 'other_stanzas' | 'passed_over'>>;
 
-export function OtherBackups({ dropped = [], backup }: { dropped?: readonly string[]; backup: BackupPlace | null }) {
+export function OtherBackups({ dropped = [], backup }: { dropped?: readonly string[]; backup: BackupLocation | null }) {
   const { endpoint, region, credentials } = backup?.source ?? {};
   const sources: BackupSource[] = [
     ...[...new Set([...dropped, ...(backup?.others ?? []), ...(backup?.other_folders ?? [])])].map((at) => ({
@@ -27,7 +27,7 @@ export function OtherBackups({ dropped = [], backup }: { dropped?: readonly stri
     })),
     ...(backup?.other_stanzas?.map((stanza) => ({ ...backup.source, stanza })) ?? []),
   ];
-  const passedOver = backup && describePassedOver(backup);
+  const passedOver = backup && describeSkippedFiles(backup);
   const uncovered = backup === null ? 0 : countUncovered(backup);
   if (sources.length === 0 && passedOver === null) return null;
   return (

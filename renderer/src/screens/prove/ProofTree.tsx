@@ -1,4 +1,4 @@
-import { flattenTree, nameForPeople, type ProofNode } from '../../../../electron/contract/proof-tree.ts';
+import { flattenTree, partDisplayName, type ProofNode } from '../../../../electron/contract/proof-tree.ts';
 import { StatusWord } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
 import { TREE } from './texts.ts';
@@ -12,7 +12,7 @@ export function ProofTree({ tree }: { tree: ProofNode }) {
           <tr key={index}>
             <td className="anywhere">
               <span className="block" data-depth={node.depth} style={{ marginInlineStart: `${node.depth}rem` }}>
-                <b className="med">{nameForPeople(node.name)}</b>
+                <b className="med">{partDisplayName(node.name)}</b>
                 <span className="block s12 t2">{node.title}</span>
               </span>
             </td>

@@ -1,8 +1,8 @@
 import {
   describeCheck,
   formatAmount,
-  holdsNow,
-  wordsAroundLimit,
+  passesNow,
+  labelAroundLimit,
   type ProposedCheck,
 } from '../../../../electron/contract/proposed-check.ts';
 import { KEEP, formatCount } from './texts.ts';
@@ -10,7 +10,7 @@ import { durationSeconds } from '../../../../electron/contract/scalars.ts';
 import { parseTypedDuration } from '../../../../electron/contract/typed-duration.ts';
 
 function CheckRow({ check, onChange }: { check: CheckDraft; onChange(check: CheckDraft): void }) {
-  const [before, after] = wordsAroundLimit(check);
+  const [before, after] = labelAroundLimit(check);
   const title = describeCheck(check);
   const isValid = parseLimit(check) !== null;
   const type = (typed: string): void =>
@@ -35,8 +35,8 @@ function CheckRow({ check, onChange }: { check: CheckDraft; onChange(check: Chec
         {KEEP.unit(check)} {after}
         {!isValid && <span className="block s12 tx c-red">{KEEP.invalidLimit(check)}</span>}
       </span>
-      <span className={holdsNow(check) ? 's12 t2' : 's12 tx c-red'}>
-        {KEEP.found(formatAmount(check.found, check.unit), holdsNow(check))}
+      <span className={passesNow(check) ? 's12 t2' : 's12 tx c-red'}>
+        {KEEP.found(formatAmount(check.found, check.unit), passesNow(check))}
       </span>
     </li>
   );

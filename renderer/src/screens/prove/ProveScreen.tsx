@@ -6,20 +6,20 @@ import { PrimaryButton, Button, ScreenLink } from '../../components/Buttons.tsx'
 import { TextField } from '../../components/Fields.tsx';
 import { ActivityLine } from './ActivityLine.tsx';
 import { ChosenBackup } from './ChosenBackup.tsx';
-import { DropZone, useBroughtBackups } from './DropZone.tsx';
+import { DropZone, useDroppedOrPastedBackup } from './DropZone.tsx';
 import { CHOOSE, EARLIER, formatMoment, proofStatus } from './texts.ts';
 import { Card } from '../../components/Card.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
-import { useQuery, useReloadOnNews } from '../../engine-context.ts';
+import { useQuery, useReloadOnHomeChange } from '../../engine-context.ts';
 
 const PAGE = 20;
 
 function EarlierProofs() {
   const [limit, setLimit] = useState(PAGE);
   const list = useQuery('prove.list', {});
-  useReloadOnNews(list);
+  useReloadOnHomeChange(list);
   const proofs = list.result?.proofs ?? [];
   if (proofs.length === 0) return <ErrorMessage error={list.error} />;
   return (
@@ -51,7 +51,7 @@ function EarlierProofs() {
 
 function ChooseBackup() {
   const [address, setAddress] = useState('');
-  useBroughtBackups();
+  useDroppedOrPastedBackup();
   return (
     <Page className="prove">
       <PageHead title={CHOOSE.title} detail={CHOOSE.detail} />

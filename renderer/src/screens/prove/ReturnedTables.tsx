@@ -3,7 +3,7 @@ import type { TableGroup } from '../../../../electron/contract/prove.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { Table } from '../../components/Table.tsx';
 import { formatCount, formatMoment, TABLES } from './texts.ts';
-import { nameForPeople } from '../../../../electron/contract/proof-tree.ts';
+import { partDisplayName } from '../../../../electron/contract/proof-tree.ts';
 
 const LARGEST = 8;
 const EMPTY = 3;
@@ -24,7 +24,7 @@ export function ReturnedTables({ group }: { group: TableGroup }) {
       <Table columns={TABLES.columns(group)} className="counted">
         {shown.map(({ name, rows, newest }) => (
           <tr key={name}>
-            <td className="med anywhere">{nameForPeople(name)}</td>
+            <td className="med anywhere">{partDisplayName(name)}</td>
             <td className="num">{rows === 0 ? TABLES.empty : formatCount(rows)}</td>
             <td className="num t2 nw">{newest === null ? TABLES.noDate : formatMoment(newest.at)}</td>
           </tr>

@@ -18,7 +18,7 @@ interface EvidenceRow {
 const MONO = /(?:sha|digest|path|fingerprint|serial)/u;
 
 /** Evidence fields that the verification levels already display. */
-const ON_THE_LADDER: ReadonlySet<string> = new Set([
+const LEVEL_FIELDS: ReadonlySet<string> = new Set([
   'rungs',
   'wanted',
   'level',
@@ -35,7 +35,7 @@ const ON_THE_LADDER: ReadonlySet<string> = new Set([
 
 export function evidenceRows(evidence: Evidence): EvidenceRow[] {
   return Object.entries(evidence)
-    .filter(([key, value]) => !ON_THE_LADDER.has(key) && value !== null && value !== '')
+    .filter(([key, value]) => !LEVEL_FIELDS.has(key) && value !== null && value !== '')
     .map(([key, value]) => ({
       label: evidenceLabel(key),
       value: formatEvidence(key, value),

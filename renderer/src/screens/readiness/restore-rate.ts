@@ -30,11 +30,11 @@ export function restoreRate(check: Pick<CheckResult, 'evidence'>, rto: string | 
     full_size === undefined
   )
     return null;
-  const fetched = fetch_ms === undefined ? '' : BACKUP.fetched(spoken(fetch_ms));
+  const fetched = fetch_ms === undefined ? '' : BACKUP.fetched(formatRestoreTime(fetch_ms));
   const targetSeconds = rto === null ? null : durationSeconds(rto);
   return {
-    measured: BACKUP.restored(fetched, formatBytes(restored_bytes), spoken(restore_ms), formatBytes(restore_rate)),
-    projected: BACKUP.projected(formatBytes(full_size), spoken(projected_ms)),
+    measured: BACKUP.restored(fetched, formatBytes(restored_bytes), formatRestoreTime(restore_ms), formatBytes(restore_rate)),
+    projected: BACKUP.projected(formatBytes(full_size), formatRestoreTime(projected_ms)),
     verdict: targetSeconds === null ? null : against(projected_ms / 1000, targetSeconds),
     projectedSeconds: projected_ms / 1000,
     targetSeconds,
@@ -55,6 +55,6 @@ function against(projected: number, target: number): { within: boolean; words: s
 }
 
 /** Formats a duration, with tenths of a second if it is under a minute. */
-function spoken(milliseconds: number): string {
+function formatRestoreTime(milliseconds: number): string {
   return milliseconds < 60_000 ? `${(milliseconds / 1000).toFixed(1)} s` : formatDuration(milliseconds / 1000);
 }

@@ -3,7 +3,7 @@ import { useState } from 'react';
 import type { RecordedHotWash } from '../../../../electron/contract/after-action.ts';
 import { Button, ScreenLink } from '../../components/Buttons.tsx';
 import { StatusIcon } from '../../components/StatusLabels.tsx';
-import { useQuery, useReloadOnNews } from '../../engine-context.ts';
+import { useQuery, useReloadOnHomeChange } from '../../engine-context.ts';
 import { NewActionItemDialog } from '../findings/ActionItemDialogs.tsx';
 import { actionItemLabel } from '../findings/texts.ts';
 import { HotWashDialog } from './HotWashDialog.tsx';
@@ -22,7 +22,7 @@ export function AfterAction({ run, isTabletop, asked, onChanged }: AfterActionPr
   const wash = useQuery('run.hot-wash', { run });
   const plan = useQuery('finding.plan', {});
   const [dialog, setDialog] = useState<'hot-wash' | 'raise' | null>(asked ? 'hot-wash' : null);
-  useReloadOnNews(plan);
+  useReloadOnHomeChange(plan);
   const close = (changed: boolean): void => {
     setDialog(null);
     if (!changed) return;

@@ -63,7 +63,7 @@ function factFields(
 /**
  * Details that apply to a tabletop exercise, which has no disaster declaration, stand-down or regulator notification.
  */
-const OF_TABLETOP: ReportFactName[] = ['people', 'reviewer', 'retention', 'next_due', 'third_parties', 'assumptions'];
+const TABLETOP_FACTS: ReportFactName[] = ['people', 'reviewer', 'retention', 'next_due', 'third_parties', 'assumptions'];
 
 export function CompleteReportDialog({
   status,
@@ -114,7 +114,7 @@ export function CompleteReportDialog({
       <details className="folded" open={lacking.length === 0}>
         <summary>{COMPLETE.others}</summary>
         <div className="factgrid folded-facts">
-          {drawn(isTabletop ? OF_TABLETOP : others)}
+          {drawn(isTabletop ? TABLETOP_FACTS : others)}
           <TextField label={COMPLETE.reasonForCorrection} {...COMPLETE.correctionHint} {...field('reason')} />
         </div>
       </details>

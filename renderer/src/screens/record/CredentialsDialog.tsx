@@ -207,7 +207,7 @@ function AddCredentialDialog({
         label={ADD_CREDENTIAL.saveItIn}
         value={place}
         onChange={setPlace}
-        options={placesOf(view)}
+        options={storeOptions(view)}
         hint={place === 'vault' ? ADD_CREDENTIAL.fileHint : undefined}
       />
       {isNew && <NewPassphraseFields of={fresh.fields} {...ADD_CREDENTIAL.newPassphrase} />}
@@ -217,7 +217,7 @@ function AddCredentialDialog({
   );
 }
 
-function placesOf({ keyring, place }: CredentialsView): { value: CredentialStore; label: string }[] {
+function storeOptions({ keyring, place }: CredentialsView): { value: CredentialStore; label: string }[] {
   const system: CredentialStore = place === 'keytar' ? 'keytar' : 'keyring';
   return [
     ...(keyring.state === 'unavailable' ? [] : [{ value: system, label: STORE_LABELS[system] }]),

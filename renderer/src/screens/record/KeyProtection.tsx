@@ -4,7 +4,7 @@ import { useState } from 'react';
 import { Button } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
-import { useQuery, useReloadOnNews } from '../../engine-context.ts';
+import { useQuery, useReloadOnHomeChange } from '../../engine-context.ts';
 import { CredentialsDialog } from './CredentialsDialog.tsx';
 import { ProtectDialog, UnlockDialog } from './DeviceKeyDialogs.tsx';
 import { KEYS, keyState } from './texts.ts';
@@ -12,7 +12,7 @@ import { KEYS, keyState } from './texts.ts';
 export function KeyProtection() {
   const key = useQuery('device.view', {});
   const [open, setOpen] = useState<'protect' | 'unlock' | 'credentials' | null>(null);
-  useReloadOnNews(key);
+  useReloadOnHomeChange(key);
   const close = (): void => {
     setOpen(null);
     key.reload();

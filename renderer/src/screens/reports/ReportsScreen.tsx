@@ -6,7 +6,7 @@ import { LoadingPage, Page, PageHead } from '../../app/Page.tsx';
 import { Button } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
-import { useAction, useEngine, useQuery, useReloadOnNews } from '../../engine-context.ts';
+import { useAction, useEngine, useQuery, useReloadOnHomeChange } from '../../engine-context.ts';
 import { ImportedTable } from '../record/ImportedTable.tsx';
 import { RUNS } from '../record/texts.ts';
 import { useBundleExport } from '../record/use-bundle-export.ts';
@@ -69,9 +69,9 @@ export function ReportsScreen() {
   const outages = incidents.result?.incidents ?? [];
   const attempts = useQuery('incident.runs', outages.length === 0 ? null : {});
   const imported = useQuery('record.imported', {});
-  useReloadOnNews(list);
-  useReloadOnNews(incidents);
-  useReloadOnNews(attempts);
+  useReloadOnHomeChange(list);
+  useReloadOnHomeChange(incidents);
+  useReloadOnHomeChange(attempts);
   const files = useFiles(imported.reload);
   if (list.result === null || (incidents.result ?? incidents.error) === null)
     return <LoadingPage texts={REPORTS} error={list.error} />;

@@ -3,7 +3,7 @@ import { Glyph } from '../../components/Glyph.tsx';
 import { EXPECTATIONS } from './texts.ts';
 
 /** Truncates text to a few lines. The full text is in the tooltip and in the report. */
-function Cut({ text }: { text: string }) {
+function TruncatedText({ text }: { text: string }) {
   return (
     <span className="few-lines" title={text}>
       {text}
@@ -37,13 +37,13 @@ export function Assertions({ step }: { step: Pick<StepView, 'assertions' | 'unju
               <span className="sr">{EXPECTATIONS.verdict(assertion.ok)}</span>
             </td>
             <td className={assertion.ok ? undefined : 'semi'}>
-              <Cut text={assertion.title ?? EXPECTATIONS.expectedResult} />
+              <TruncatedText text={assertion.title ?? EXPECTATIONS.expectedResult} />
             </td>
             <td>
-              <Cut text={assertion.expected} />
+              <TruncatedText text={assertion.expected} />
             </td>
             <td className={assertion.ok ? undefined : 'semi tx c-red'}>
-              <Cut text={assertion.actual} />
+              <TruncatedText text={assertion.actual} />
             </td>
           </tr>
         ))}

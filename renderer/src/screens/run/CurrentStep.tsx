@@ -26,7 +26,7 @@ import { NoReturnWarning } from './dialogs/NoReturnWarning.tsx';
 import { isWorking, watchedStep } from './lines/line-steps.ts';
 import { LinePanel } from './lines/LinePanel.tsx';
 import { WatchedStep } from './lines/WatchedStep.tsx';
-import { gateInPlace } from './next-action.ts';
+import { inlineConfirmation } from './next-action.ts';
 import { ApprovalQuestion } from './questions/ApprovalQuestion.tsx';
 import { NoReturnQuestion } from './questions/NoReturnQuestion.tsx';
 import { stepSeconds } from './step-list.ts';
@@ -77,7 +77,7 @@ function Body({
       <Time step={step} />
     </StepHead>
   );
-  const gate = gateInPlace(view, step);
+  const gate = inlineConfirmation(view, step);
   if (gate !== null)
     return (
       <>

@@ -15,7 +15,7 @@ export function StepCommands({ step, ...named }: { step: StepView; label?: strin
 }
 
 /** Longer commands are usually scripts, which few operators read during an incident, so they are collapsed. */
-const MOST_SHOWN_CHARACTERS = 240;
+const MAX_EXPANDED_COMMAND_LENGTH = 240;
 
 /** Collapses finished and long actions to one line, so that the running action stays visible. */
 function Actions({ actions }: { actions: NonNullable<StepView['rows']> }) {
@@ -23,7 +23,7 @@ function Actions({ actions }: { actions: NonNullable<StepView['rows']> }) {
     <ol className="step-actions">
       {actions.map(({ name, done, commands }, index) => (
         <li key={index}>
-          <details open={!done && commands.flat().join(' ').length <= MOST_SHOWN_CHARACTERS}>
+          <details open={!done && commands.flat().join(' ').length <= MAX_EXPANDED_COMMAND_LENGTH}>
             <summary className="s13">
               {name} {done && <span className="tx c-green">{ROWS.state(done)}</span>}
             </summary>

@@ -9,7 +9,7 @@ import { Button } from '../../components/Buttons.tsx';
 import { useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
 import type { RunDialog } from './dialogs/RunDialogs.tsx';
 import { JumpedSteps } from './JumpedSteps.tsx';
-import { WaysOn } from './unplanned/WaysOn.tsx';
+import { FailedStepParams } from './unplanned/FailedStepParams.tsx';
 
 function SuspectRow({ suspect, rank }: { suspect: RankedSuspect; rank: number }) {
   return (
@@ -104,7 +104,7 @@ export function StepFailure({
           <b className="semi">{FAILURE.whatToDo}:</b> {FAILURE.usualWay(view.targets.length > 0)}
         </p>
       )}
-      {step.missing.length === 0 && <WaysOn view={view} step={step} onDialog={onDialog} />}
+      {step.missing.length === 0 && <FailedStepParams view={view} step={step} onDialog={onDialog} />}
       {fallback !== undefined && <StepFallback run={run} view={view} step={step} target={fallback} />}
       {suspects.length > 0 && (
         <section>

@@ -12,7 +12,7 @@ import { STEP_LIST } from './texts.ts';
 import { waitingLabel } from './waiting-label.ts';
 
 /** Shows the current step's elapsed time against its planned time, or what the step is waiting for. */
-function Under({ step }: { step: StepView }) {
+function StepSubtitle({ step }: { step: StepView }) {
   const now = useNow();
   const spent = stepSeconds(step, now);
   const budget = step.budget_s === null ? '' : STEP_LIST.ofBudget(formatDuration(step.budget_s));
@@ -32,7 +32,7 @@ function Under({ step }: { step: StepView }) {
 }
 
 /** For these states, the list shows the status instead of the duration. */
-const SAID_IN_WORDS: readonly StepView['state'][] = [
+const STATES_SHOWN_AS_LABEL: readonly StepView['state'][] = [
   'failed',
   'skipped',
   'not_executed',
@@ -76,10 +76,10 @@ function Row({ step, view, selected: selectedId, onSelect }: StepListProps & { s
       ) : (
         <span className="tm">
           {gate && <span className="over block">{STEP_LIST.noUndo}</span>}
-          {SAID_IN_WORDS.includes(step.state) ? state.word : formatStepTime(step)}
+          {STATES_SHOWN_AS_LABEL.includes(step.state) ? state.word : formatStepTime(step)}
         </span>
       )}
-      {selected && <Under step={step} />}
+      {selected && <StepSubtitle step={step} />}
     </button>
   );
 }

@@ -60,7 +60,7 @@ export function lineStartedBy(view: RunView, step: StepView): RunLine | undefine
  * Returns the confirmation to show inline, if any. In step mode, approvals use a dialog and every command already waits
  * for Enter.
  */
-export function gateInPlace({ pace }: RunView, step: StepView): 'approval' | 'no-return' | 'destructive' | null {
+export function inlineConfirmation({ pace }: RunView, step: StepView): 'approval' | 'no-return' | 'destructive' | null {
   if (step.waiting_for === 'point-of-no-return') return 'no-return';
   if (step.simulated) return null;
   if (step.waiting_for === 'start' && step.point_of_no_return) return 'no-return';
@@ -76,7 +76,7 @@ function stepAction(view: RunView, step: StepView): NextAction | null {
     const label = NEXT_ACTION.startLine(line.number, line.status !== 'ready');
     return { kind: 'command', id: `line ${id}`, label, command: { do: 'start', step: step.id } };
   }
-  const gate = gateInPlace(view, step);
+  const gate = inlineConfirmation(view, step);
   if (gate === 'approval') return { kind: 'answer', id, label: NEXT_ACTION.approve(step.number) };
   switch (step.waiting_for) {
     case 'start':

@@ -46,9 +46,9 @@ const KIND: Readonly<Record<TimelineSpan['what'], TimelineBarKind>> = {
 const SOON_MS = 5 * 60_000;
 const CHAR_PX = 6.6;
 /** Minimum time span of the timeline while the run is active. */
-const LEAST_MS = 10 * 60_000;
+const MIN_SPAN_MS = 10 * 60_000;
 /** Minimum time span for a finished run. It is short so that the run fills the width. */
-const ENDED_LEAST_MS = 5_000;
+const MIN_FINISHED_SPAN_MS = 5_000;
 /** Ticks that are closer together than this are labelled with seconds. */
 const MINUTE_MS = 60_000;
 
@@ -60,7 +60,7 @@ interface Frame {
 export function layoutTimeline(view: RunView, now: number, widthPx: number): TimelineLayout {
   const moments = view.finished_at === null ? now : Date.parse(view.finished_at);
   const from = start(view, now);
-  const target = worthShowing(view, from, recoveryDeadline(view));
+  const target = visibleDeadline(view, from, recoveryDeadline(view));
   const planned =
     view.finished_at === null
       ? [parseMillis(view.forecast_finish), ...view.steps.map((step) => parseMillis(step.forecast?.end ?? null))]
@@ -74,7 +74,7 @@ export function layoutTimeline(view: RunView, now: number, widthPx: number): Tim
     ...spent,
     ...view.messages.map((message) => parseMillis(message.sent_at)),
   ].filter((end) => end !== null);
-  const to = Math.max(from + (view.finished_at === null ? LEAST_MS : ENDED_LEAST_MS), ...ends);
+  const to = Math.max(from + (view.finished_at === null ? MIN_SPAN_MS : MIN_FINISHED_SPAN_MS), ...ends);
   const pad = (to - from) * 0.04;
   const scale = scaleUtc()
     .domain([from - pad, to + pad])
@@ -91,7 +91,7 @@ export function layoutTimeline(view: RunView, now: number, widthPx: number): Tim
 }
 
 /** Hides an RTO deadline that is far beyond the end of a short run, because it would compress the timeline. */
-function worthShowing(view: RunView, from: number, target: number | null): number | null {
+function visibleDeadline(view: RunView, from: number, target: number | null): number | null {
   const ended = parseMillis(view.finished_at);
   return ended !== null && target !== null && target - from > 3 * (ended - from) ? null : target;
 }
@@ -111,11 +111,11 @@ export function recoveryDeadline(view: Pick<RunView, 'outage_at' | 'rto'>): numb
 }
 
 /** Each lane gets one row. Additional parallel lanes share the last row. */
-const MOST_LANES = 4;
+const MAX_LANES = 4;
 
 function lanesOf(view: RunView, now: number, frame: Frame): TimelineLayout['lanes'] {
   const steps = new Map(view.steps.map((step) => [step.id, step]));
-  const count = Math.min(MOST_LANES, Math.max(1, ...view.steps.map((step) => step.lane + 1)));
+  const count = Math.min(MAX_LANES, Math.max(1, ...view.steps.map((step) => step.lane + 1)));
   const lanes = Array.from({ length: count }, (_, lane): { name: string; bars: TimelineBar[] } => ({
     name: lane === 0 ? TIMELINE.main : TIMELINE.parallel(count, lane),
     bars: [],

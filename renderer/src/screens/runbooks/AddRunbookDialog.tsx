@@ -65,7 +65,7 @@ function Files({ plan: { files, is_folder, before } }: { plan: AddPlan }) {
   );
 }
 
-function waysToKeep(plan: AddPlan) {
+function storageOptions(plan: AddPlan) {
   return [
     ...(plan.link_only === null ? [{ value: 'copy', ...ADD.copy(plan.files.some(({ data }) => data)) }] : []),
     ...(plan.only_copy ? [] : [{ value: 'link', ...ADD.link }]),
@@ -87,7 +87,7 @@ function AddDialog({ path, onClose }: { path: string; onClose(): void }) {
   const [trusted, setTrusted] = useState<string | null>(null);
   const digest = plan?.digest ?? '';
   const sign = trusted === digest;
-  const ways = plan === null ? [] : waysToKeep(plan);
+  const ways = plan === null ? [] : storageOptions(plan);
   const wanted = chosen ?? (plan?.before?.linked === true ? 'link' : 'copy');
   const way = (ways.find(({ value }) => value === wanted) ?? ways[0])?.value ?? '';
   const request = { path, by, digest, link: way === 'link' };

@@ -12,7 +12,7 @@ import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { Flag, StatusWord } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
 import { SIGNATURE_LABELS } from '../../components/texts.ts';
-import { useAction, useEngine, useQuery, useReloadOnNews } from '../../engine-context.ts';
+import { useAction, useEngine, useQuery, useReloadOnHomeChange } from '../../engine-context.ts';
 import { useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
 import { AddedTable } from './AddedTable.tsx';
 import { AddRunbookDialog } from './AddRunbookDialog.tsx';
@@ -106,8 +106,8 @@ export function RunbooksScreen({ route }: ScreenProps<'runbooks'>) {
   const { start, go } = useNavigation();
   const list = useQuery('runbook.list', {});
   const own = useQuery('runbook.added', {});
-  useReloadOnNews(list);
-  useReloadOnNews(own);
+  useReloadOnHomeChange(list);
+  useReloadOnHomeChange(own);
   useReloadOnReturn(list);
   useReloadOnReturn(own);
   // Multiple dropped files are added one at a time.

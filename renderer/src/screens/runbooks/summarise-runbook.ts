@@ -13,11 +13,11 @@ const distinct = <T>(items: readonly T[]): T[] => [...new Set(items)];
 const approvalOf = (block: StepBlock) => (block.kind === 'approve' ? block : block.approve);
 
 /** Returns the blocks that a step executes in a live run, including those of called runbooks. */
-function blocksBehind({ block }: Step, called: readonly Runbook[]): StepBlock[] {
+function liveBlocksOf({ block }: Step, called: readonly Runbook[]): StepBlock[] {
   if ((block.modes?.live ?? (block.teardown === true ? 'skip' : 'run')) !== 'run') return [];
   const inner = called.find(({ front }) => block.kind === 'call' && front.id === block.runbook);
   const rest = called.filter((one) => one !== inner); // Prevents infinite recursion on cyclic calls.
-  return [block, ...(inner?.steps.flatMap((step) => blocksBehind(step, rest)) ?? [])];
+  return [block, ...(inner?.steps.flatMap((step) => liveBlocksOf(step, rest)) ?? [])];
 }
 
 export function summariseRunbook(runbook: Runbook, called: readonly Runbook[]) {
@@ -31,10 +31,10 @@ export function summariseRunbook(runbook: Runbook, called: readonly Runbook[]) {
   const blockers = all
     .flatMap(({ checks }) => checks.map(({ block }) => block))
     .filter(({ severity }) => severity === 'blocker');
-  const blocks = runbook.steps.flatMap((step) => blocksBehind(step, called));
+  const blocks = runbook.steps.flatMap((step) => liveBlocksOf(step, called));
   const approvals = new Map<string, number[]>();
   for (const step of runbook.steps)
-    for (const block of blocksBehind(step, called)) {
+    for (const block of liveBlocksOf(step, called)) {
       const approval = approvalOf(block);
       if (approval === undefined) continue;
       const who = approvalText(approval);
@@ -60,7 +60,7 @@ export function summariseRunbook(runbook: Runbook, called: readonly Runbook[]) {
     lines: linesOfRunbook(runbook).map(({ steps, ...line }) => ({
       ...line,
       range: rangeOf(line.id),
-      noReturn: steps.some((step) => blocksBehind(step, called).some((block) => block.point_of_no_return === true)),
+      noReturn: steps.some((step) => liveBlocksOf(step, called).some((block) => block.point_of_no_return === true)),
     })),
     approvals: [...approvals],
     missingCalls: distinct(blocks.flatMap((block) => (block.kind === 'call' ? block.runbook : []))).filter(

@@ -70,7 +70,7 @@ function PreparedForm(props: PreparedProps) {
     <>
       {props.head(failure === null ? START.outlook(mode, row, prepared, since ?? now) : START.title(mode, row))}
       <div ref={place} className="card start-questions">
-        <WhatIsDown {...props} />
+        <SelectedRunbook {...props} />
         {(mode !== 'tabletop' || offered !== null) && (
           <StartQuestion title={START.when}>
             {kept === null ? (
@@ -139,7 +139,7 @@ function PreparedForm(props: PreparedProps) {
   );
 }
 
-function WhatIsDown({ row, mode, draft, onChange, onOtherRunbook, prepared: { outage } }: PreparedProps) {
+function SelectedRunbook({ row, mode, draft, onChange, onOtherRunbook, prepared: { outage } }: PreparedProps) {
   const known = outage?.is_own === true ? outage.what : null;
   return (
     <StartQuestion title={MODES[mode].what}>

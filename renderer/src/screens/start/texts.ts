@@ -6,7 +6,7 @@ import {
   LATE_COPY,
   secondsLostWith,
   whyLossUnknown,
-  STANDING_WORDS,
+  COPY_STATUS_LABELS,
 } from '../../../../electron/contract/copies.ts';
 import { roundedDuration } from '../../../../electron/contract/outage-words.ts';
 import type { MethodResult, RunbookRow } from '../../../../electron/contract/methods.ts';
@@ -92,7 +92,7 @@ export const COPIES = {
     return lost === null ? whyLossUnknown(copy, since).short : `${atLeast([copy])}${roundedDuration(lost)} data loss`;
   },
   late: `${LATE_COPY.warning} ${LATE_COPY.advice}`,
-  standing: ({ standing }: OfferedCopy) => STANDING_WORDS[standing],
+  standing: ({ standing }: OfferedCopy) => COPY_STATUS_LABELS[standing],
   older: (count: number) => `Show ${pluralize(count, 'more restore point', 'more restore points')}`,
   prove: 'Test first',
   proveNamed: (name: string) => `Test first: ${name}`,
@@ -126,7 +126,7 @@ export const PICKER = {
   several: 'Recover multiple systems…',
 };
 
-function onBothClocks(at: number, now: number): string {
+function formatLocalAndUtc(at: number, now: number): string {
   const zone = timeZoneName(now);
   return `${formatDayTime(at, now)} UTC${zone === null ? '' : ` · ${formatLocalTime(at, zone)}`}`;
 }
@@ -136,9 +136,9 @@ export const OUTAGE = {
   label: (zone: string | null) => `Started at, ${zone?.split('/').at(-1)?.replaceAll('_', ' ') ?? 'UTC'}`,
   placeholder: 'hh:mm',
   ago: (seconds: number) => `${formatMinutes(seconds)} ago`,
-  time: onBothClocks,
+  time: formatLocalAndUtc,
   kept: (at: number, now: number) =>
-    `${onBothClocks(at, now)}. This attempt uses the start time of the open incident.`,
+    `${formatLocalAndUtc(at, now)}. This attempt uses the start time of the open incident.`,
   understood: (seconds: number) =>
     `${formatMinutes(seconds)} ago. An estimate is fine; you can correct it later.`,
   format: 'Enter a time such as 01:12, or 2026-09-15 01:12 for another day. An estimate is fine.',

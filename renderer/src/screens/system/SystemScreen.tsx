@@ -6,7 +6,7 @@ import { LoadingPage, Page, PageHead } from '../../app/Page.tsx';
 import type { ScreenProps } from '../../app/route.ts';
 import { Button, ScreenLink } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
-import { useQuery, useReloadOnNews } from '../../engine-context.ts';
+import { useQuery, useReloadOnHomeChange } from '../../engine-context.ts';
 import { systemName } from '../../wording.ts';
 import { RecoverButton } from '../home/RecoverButton.tsx';
 import { CheckProgressLine } from '../readiness/CheckProgressLine.tsx';
@@ -24,7 +24,7 @@ import { AcceptChanges } from '../prove/AcceptChanges.tsx';
 
 export function SystemScreen({ route: { runbook }, home }: ScreenProps<'system'>) {
   const books = useQuery('runbook.list', {});
-  useReloadOnNews(books);
+  useReloadOnHomeChange(books);
   // The route can reference a runbook part, which `runbook.list` does not return as a row.
   const all = (books.result?.runbooks ?? [])
     .flatMap((row) => [
@@ -67,7 +67,7 @@ function System({ system, first, runbooks, row }: SystemProps) {
   const [isChangingValues, setChangingValues] = useState(false);
   const readiness = useReadiness(runbook, params);
   const query = useQuery('system.view', row === undefined ? null : { system });
-  useReloadOnNews(query);
+  useReloadOnHomeChange(query);
   const [view, report] = [query.result, readiness.report];
   const failed = view === null ? null : lastFailedProof(view.backups);
   const name = systemName(system);

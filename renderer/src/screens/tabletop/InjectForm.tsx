@@ -22,7 +22,7 @@ interface InjectFormProps {
   steps?: readonly { value: string; label: string }[];
 }
 
-const MOST_EXPECTATIONS = 10;
+const MAX_EXPECTATIONS = 10;
 
 /** Always shows one empty row for the next expected action. */
 function ExpectationRows({
@@ -32,7 +32,7 @@ function ExpectationRows({
   rows: readonly ExpectationDraft[];
   onChange(rows: ExpectationDraft[]): void;
 }) {
-  const shown = rows.at(-1)?.action === '' || rows.length >= MOST_EXPECTATIONS ? rows : [...rows, NEW_EXPECTATION];
+  const shown = rows.at(-1)?.action === '' || rows.length >= MAX_EXPECTATIONS ? rows : [...rows, NEW_EXPECTATION];
   return shown.map((row, index) => {
     const field = (name: keyof ExpectationDraft) => ({
       value: row[name],

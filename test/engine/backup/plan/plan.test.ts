@@ -10,7 +10,7 @@ import { directTarget } from '../../../../electron/engine/backup/stock/load-comm
 import { fillForDisplay } from '../../../../electron/engine/recovery/run/rules/template-variables.ts';
 import type { LoadTarget } from '../../../../electron/engine/runbooks/format/system/restore/load-target.ts';
 import { planLoad } from '../../../../electron/engine/runbooks/format/system/restore/plan-load.ts';
-import { describePlace, reach, Scene } from '../../../../electron/engine/runbooks/format/system/scene.ts';
+import { describePlace, wrapForTarget, ResolvedTargets } from '../../../../electron/engine/runbooks/format/system/resolved-targets.ts';
 import { withoutEmptyOptions } from '../../../../electron/engine/runbooks/format/template.ts';
 
 const OWNED: OwnedDump = {
@@ -126,8 +126,8 @@ describe.each([
       box: { container: 'db', on: 'server' },
       db: { ...db, on },
     };
-    const place = new Scene({ blackstart: 1, system: 'shop', title: 'Shop', places }, 'live').place('db');
-    const { argv } = reach(place, { argv: [program], env: {} });
+    const place = new ResolvedTargets({ blackstart: 1, system: 'shop', title: 'Shop', places }, 'live').place('db');
+    const { argv } = wrapForTarget(place, { argv: [program], env: {} });
     expect(withoutEmptyOptions(argv, values).join(' ')).not.toMatch(/--(?:host|port|user|config)/u);
     expect(withoutEmptyOptions(argv, { ...values, user: 'kim' }).join(' ')).toContain('--user');
     expect(fillForDisplay(describePlace(place), { values, captures: new Set() })).toMatch(

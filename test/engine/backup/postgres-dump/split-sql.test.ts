@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { SqlSplitter } from '../../../../electron/engine/backup/formats/postgres-dump/split-sql.ts';
-import { readSqlWords } from '../../../../electron/engine/backup/formats/postgres-dump/sql-words.ts';
+import { tokenizeSql } from '../../../../electron/engine/backup/formats/postgres-dump/sql-words.ts';
 import {
   rolesNamedBy,
   tablespacesNamedBy,
@@ -90,7 +90,7 @@ describe('a statement', () => {
   });
 
   it('names its tablespaces', () => {
-    const named = (sql: string): string[] => tablespacesNamedBy(readSqlWords(sql));
+    const named = (sql: string): string[] => tablespacesNamedBy(tokenizeSql(sql));
     expect([
       named('SET default_tablespace = fast'),
       named("SET default_tablespace = ''"),

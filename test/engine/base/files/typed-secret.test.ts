@@ -2,7 +2,7 @@ import { hash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { openWrappedKey } from '../../../../electron/engine/record/journal/wrap-device-key.ts';
 import {
-  passphraseSpellings,
+  passphraseVariants,
   normalizeSecret,
   normalizePassphrase,
 } from '../../../../electron/engine/base/files/typed-secret.ts';
@@ -20,16 +20,16 @@ const SAVED: [string, Buffer][] = [
 describe('a passphrase out of a file', () => {
   it.each(SAVED)('is what a person types: %s', (_way, bytes) => {
     expect(normalizePassphrase(bytes, 'The passphrase').toString()).toBe(TYPED);
-    expect(passphraseSpellings(bytes, 'NFKC')[0]?.toString()).toBe(TYPED);
-    expect(passphraseSpellings(bytes, null).some((one) => one.equals(bytes))).toBe(true); // Existing data may be encrypted with the raw bytes.
+    expect(passphraseVariants(bytes, 'NFKC')[0]?.toString()).toBe(TYPED);
+    expect(passphraseVariants(bytes, null).some((one) => one.equals(bytes))).toBe(true); // Existing data may be encrypted with the raw bytes.
     expect(Buffer.from(normalizeSecret(bytes)).toString()).toBe(TYPED);
   });
 
   it('opens whichever way its letters are made up, and out of an old Windows file', () => {
-    const forms = passphraseSpellings(Buffer.from(TYPED.normalize('NFD')), null).map((one) => one.toString());
+    const forms = passphraseVariants(Buffer.from(TYPED.normalize('NFD')), null).map((one) => one.toString());
     expect(forms).toContain(TYPED.normalize('NFC'));
-    expect(passphraseSpellings(Buffer.from(TYPED, 'latin1'), 'NFKC')[0]?.toString()).toBe(TYPED);
-    expect(passphraseSpellings(Buffer.from('plain'), null)).toHaveLength(1);
+    expect(passphraseVariants(Buffer.from(TYPED, 'latin1'), 'NFKC')[0]?.toString()).toBe(TYPED);
+    expect(passphraseVariants(Buffer.from('plain'), null)).toHaveLength(1);
   });
 
   it('is refused where nobody could type it again', () => {
@@ -48,7 +48,7 @@ describe('a passphrase out of a file', () => {
     for (const end of ['\n\n', '\r\n   \r\n', ' \n']) {
       const saved = Buffer.from(`${TYPED}${end}`);
       expect(normalizePassphrase(saved, 'The new passphrase').toString()).toBe(TYPED);
-      expect(passphraseSpellings(saved, 'NFC').map(String)).toContain(TYPED);
+      expect(passphraseVariants(saved, 'NFC').map(String)).toContain(TYPED);
     }
   });
 });

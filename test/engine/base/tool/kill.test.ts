@@ -7,11 +7,11 @@ import { createRunTool, type RunToolOptions } from '../../../../electron/engine/
 import type { ToolProcess, ToolRequest } from '../../../../electron/engine/base/tool/tool.ts';
 import {
   fixtureProgram,
-  livingWithMarker,
+  pidsWithMarker,
   memorySink,
   newMarker,
   toolRequest,
-  WAYS,
+  SPAWN_MODES,
   whenReady,
 } from '../../../support/tool-request.ts';
 
@@ -31,14 +31,14 @@ async function killWhenReady(
     ...request,
     onOutput: () => {
       if (stop.signal.aborted || !output.text().includes('ready')) return;
-      alive = livingWithMarker(request.marker).length;
+      alive = pidsWithMarker(request.marker).length;
       stop.abort();
     },
   });
   return { marker: request.marker, alive, outcome };
 }
 
-describe.each(WAYS)('%s:', (_, options) => {
+describe.each(SPAWN_MODES)('%s:', (_, options) => {
   beforeAll(async () => whenReady(options));
 
   describe('a tool that is stopped', () => {
@@ -52,7 +52,7 @@ describe.each(WAYS)('%s:', (_, options) => {
       });
       expect(alive).toBeGreaterThanOrEqual(6);
       expect(outcome).toMatchObject({ how: 'killed', ok: false, reason: 'disobedient.sh was stopped.', survivors: [] });
-      expect(livingWithMarker(marker)).toEqual([]);
+      expect(pidsWithMarker(marker)).toEqual([]);
     });
 
     it('ends a pipe of disobedient tools', async () => {
@@ -61,7 +61,7 @@ describe.each(WAYS)('%s:', (_, options) => {
         stages: [[fixtureProgram('disobedient.sh')], ['cat']],
       });
       expect(outcome).toMatchObject({ how: 'killed', survivors: [] });
-      expect(livingWithMarker(marker)).toEqual([]);
+      expect(pidsWithMarker(marker)).toEqual([]);
     });
 
     it('is given time to end in good order', async () => {
@@ -82,7 +82,7 @@ describe.each(WAYS)('%s:', (_, options) => {
         reason: 'sh took longer than 0.2 s and was stopped.',
         survivors: [],
       });
-      expect(livingWithMarker(request.marker)).toEqual([]);
+      expect(pidsWithMarker(request.marker)).toEqual([]);
     });
 
     it('is stopped although it floods its output', async () => {
@@ -106,10 +106,10 @@ describe('survivors of a crash', () => {
       stdio: 'ignore',
       env: { PATH: '/usr/bin:/bin', BLACKSTART_STEP: marker },
     });
-    await expect.poll(() => livingWithMarker(marker).length).toBe(2);
+    await expect.poll(() => pidsWithMarker(marker).length).toBe(2);
     const pid = child.pid ?? 0;
     const byMarker = findSurvivors({ processes: [], marker });
-    expect(byMarker.map((survivor) => survivor.pid).sort()).toEqual(livingWithMarker(marker).sort());
+    expect(byMarker.map((survivor) => survivor.pid).sort()).toEqual(pidsWithMarker(marker).sort());
     expect(byMarker.every((survivor) => survivor.marker === marker)).toBe(true);
     expect(findSurvivors({ processes: [], marker: marker.replace(/1$/u, '') })).toHaveLength(2);
     expect(findSurvivors({ processes: [], marker: marker.replace(/1$/u, '11') })).toEqual([]);
@@ -119,7 +119,7 @@ describe('survivors of a crash', () => {
       ),
     ).toContain(pid);
     expect(await killSurvivors(() => findSurvivors({ processes: [], marker }), 2_000)).toEqual([]);
-    expect(livingWithMarker(marker)).toEqual([]);
+    expect(pidsWithMarker(marker)).toEqual([]);
   });
 
   it('are not confused with a process that got the same pid later', async () => {

@@ -9,10 +9,10 @@ import { startOverSockets } from '../../../../electron/engine/base/tool/start-st
 import type { ToolProcess } from '../../../../electron/engine/base/tool/tool.ts';
 import {
   fixtureProgram,
-  livingWithMarker,
+  pidsWithMarker,
   memorySink,
   toolRequest,
-  WAYS,
+  SPAWN_MODES,
   whenReady,
 } from '../../../support/tool-request.ts';
 import { TEXTS } from '../../../support/texts.ts';
@@ -30,7 +30,7 @@ function program(name: string, text: string): string {
   return path;
 }
 
-describe.each(WAYS)('%s:', (_, options) => {
+describe.each(SPAWN_MODES)('%s:', (_, options) => {
   const runTool = createRunTool(options);
   beforeAll(async () => whenReady(options));
 
@@ -97,7 +97,7 @@ describe.each(WAYS)('%s:', (_, options) => {
       const request = toolRequest(['sh', '-c', 'sleep 600 & echo bye']);
       const outcome = await createRunTool({ ...options, drainMs: 100 })(request);
       expect(outcome).toMatchObject({ how: 'exited', ok: true, stdout: { text: 'bye\n' } });
-      const [left] = livingWithMarker(request.marker);
+      const [left] = pidsWithMarker(request.marker);
       expect(left).toBeDefined();
       process.kill(left ?? 0, 'SIGKILL');
     });
@@ -230,7 +230,7 @@ describe.each(WAYS)('%s:', (_, options) => {
         ],
       });
       expect(await runTool(request)).toMatchObject({ how: 'not-started', survivors: [] });
-      expect(livingWithMarker(request.marker)).toEqual([]);
+      expect(pidsWithMarker(request.marker)).toEqual([]);
     });
   });
 
@@ -383,7 +383,7 @@ describe.each(WAYS)('%s:', (_, options) => {
         },
       });
       await expect(runTool(request)).rejects.toThrow(TEXTS.diskFull);
-      expect(livingWithMarker(request.marker)).toEqual([]);
+      expect(pidsWithMarker(request.marker)).toEqual([]);
     });
 
     it('stops the tool and is thrown when its start cannot be journaled', async () => {
@@ -393,7 +393,7 @@ describe.each(WAYS)('%s:', (_, options) => {
         },
       });
       await expect(runTool(request)).rejects.toThrow(TEXTS.diskFull);
-      expect(livingWithMarker(request.marker)).toEqual([]);
+      expect(pidsWithMarker(request.marker)).toEqual([]);
     });
 
     it('is thrown at once for a pipe on a terminal', async () => {

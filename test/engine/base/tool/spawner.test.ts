@@ -8,7 +8,7 @@ import { readProcess } from '../../../../electron/engine/base/tool/process-table
 import { createRunTool } from '../../../../electron/engine/base/tool/run-tool.ts';
 import { spawnerIn, type Spawner } from '../../../../electron/engine/base/tool/spawner.ts';
 import type { ToolProcess } from '../../../../electron/engine/base/tool/tool.ts';
-import { livingWithMarker, toolRequest, whenReady } from '../../../support/tool-request.ts';
+import { pidsWithMarker, toolRequest, whenReady } from '../../../support/tool-request.ts';
 
 const node = process.execPath;
 const runTool = createRunTool({ node, graceMs: 300 });
@@ -105,7 +105,7 @@ describe('a spawner that is killed', () => {
       },
     });
     expect(await runTool(request)).toMatchObject({ how: 'killed', survivors: [] });
-    expect(livingWithMarker(request.marker)).toEqual([]);
+    expect(pidsWithMarker(request.marker)).toEqual([]);
     await gone(pid);
     const next = await ready();
     expect(next.spawner).not.toBe(spawner);
@@ -124,7 +124,7 @@ describe('a spawner that is killed', () => {
       reason: '/usr/bin/sleep could not be started: the process that starts programs has ended.',
       survivors: [],
     });
-    expect(livingWithMarker(request.marker)).toEqual([]);
+    expect(pidsWithMarker(request.marker)).toEqual([]);
   });
 });
 
@@ -157,7 +157,7 @@ describe('the spawner', () => {
     expect((await once(engine, 'exit'))[1]).toBe('SIGKILL');
     const [spawner = 0, tool = 0] = readFileSync(told, 'utf8').split(' ').map(Number);
     await gone(spawner);
-    expect(livingWithMarker(`${folder}/step/1`)).toEqual([tool]);
+    expect(pidsWithMarker(`${folder}/step/1`)).toEqual([tool]);
     process.kill(tool, 'SIGKILL');
   });
 

@@ -13,7 +13,7 @@ import { writeSecretFile } from '../../../../electron/engine/record/credentials/
 import { storeSecret } from '../../../../electron/engine/record/credentials/obtain-secret.ts';
 import { isLongRun } from '../../../support/property-seed.ts';
 import { CAN_RUN_SSHD, type SshHost, SshLab } from '../../../support/ssh-host.ts';
-import { livingWith, toolRequest } from '../../../support/tool-request.ts';
+import { pidsWithEnv, toolRequest } from '../../../support/tool-request.ts';
 
 const TOOLS = isLongRun ? ['coreutils', 'BusyBox'] : ['coreutils'];
 
@@ -110,16 +110,16 @@ describe.runIf(CAN_RUN_SSHD).each(TOOLS)('a command on a host with %s', { timeou
     const script = '(setsid sleep 600 &); sleep 600 & touch ~/waits; wait';
     const running = run(['env', mark, 'sh', '-c', script], { signal: stop.signal });
     await appears('waits');
-    expect(livingWith(mark).length).toBeGreaterThanOrEqual(3);
+    expect(pidsWithEnv(mark).length).toBeGreaterThanOrEqual(3);
     stop.abort();
     expect(await running).toMatchObject({ how: 'killed', reason: 'ssh root@127.0.0.1 was stopped.' });
-    expect(livingWith(mark)).toEqual([]);
+    expect(pidsWithEnv(mark)).toEqual([]);
   });
 
   it.runIf(isLongRun)('kills a program that ignores the end of its time', async () => {
     const mark = `STUBBORN=${lab.folder}`;
     const outcome = await run(['env', mark, 'sh', '-c', 'trap "" TERM; touch ~/deaf; sleep 600'], { timeoutMs: 3000 });
-    expect([outcome.how, outcome.ssh, existsSync(inHome('deaf')), livingWith(mark)]).toEqual([
+    expect([outcome.how, outcome.ssh, existsSync(inHome('deaf')), pidsWithEnv(mark)]).toEqual([
       'timed-out',
       undefined,
       true,
@@ -153,7 +153,7 @@ describe.runIf(CAN_RUN_SSHD).each(TOOLS)('a command on a host with %s', { timeou
     await appears('reads');
     host.dropConnections();
     expect(await running).toMatchObject({ ssh: { kind: 'lost' } });
-    await vi.waitUntil(() => livingWith(mark).length === 0, 30_000);
+    await vi.waitUntil(() => pidsWithEnv(mark).length === 0, 30_000);
     expect(existsSync(inHome('commits'))).toBe(false);
   });
 

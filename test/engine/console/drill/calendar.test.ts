@@ -4,7 +4,7 @@ import type { Runbook } from '../../../../electron/contract/runbook.ts';
 import type { RunSummary } from '../../../../electron/contract/run/summary.ts';
 import { createDrillCalendar, listDrillDates } from '../../../../electron/engine/console/drill/calendar.ts';
 import { renderDrillCalendar } from '../../../../electron/engine/console/drill/calendar-file.ts';
-import { paperRunbook, paperRunSummary } from '../../../support/paper-drills.ts';
+import { stubRunbook, stubRunSummary } from '../../../support/paper-drills.ts';
 
 const NOW = Date.parse('2026-06-01T09:00:00Z');
 const quarterly: NonNullable<FrontMatter['drills']>[number] = {
@@ -17,7 +17,7 @@ const quarterly: NonNullable<FrontMatter['drills']>[number] = {
 };
 const targets = { rto: '4h', rpo: '15m' };
 const book = (front: Partial<FrontMatter>): Runbook =>
-  paperRunbook('harbour-loss', {
+  stubRunbook('harbour-loss', {
     title: 'Rebuild Harbour',
     system: 'harbour',
     reviewed: '2026-02-01',
@@ -25,7 +25,7 @@ const book = (front: Partial<FrontMatter>): Runbook =>
     ...front,
   });
 const run = (part: Partial<RunSummary>): RunSummary =>
-  paperRunSummary({ runbook: { id: 'harbour-loss', sha256: 'a'.repeat(64) }, ...part });
+  stubRunSummary({ runbook: { id: 'harbour-loss', sha256: 'a'.repeat(64) }, ...part });
 
 describe('the calendar of drills', () => {
   it('says when each is due and what it proves', () => {

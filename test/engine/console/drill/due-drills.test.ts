@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { createDrillCalendar } from '../../../../electron/engine/console/drill/calendar.ts';
 import { listDueDrills } from '../../../../electron/engine/console/drill/due-drills.ts';
-import { paperRunbook, paperRunSummary } from '../../../support/paper-drills.ts';
+import { stubRunbook, stubRunSummary } from '../../../support/paper-drills.ts';
 import type { RunSummary } from '../../../../electron/contract/run/summary.ts';
 
 const AT = (text: string) => Date.parse(text);
@@ -12,14 +12,14 @@ function run(
   state: RunSummary['state'],
   finished: string | null,
 ): RunSummary {
-  return paperRunSummary({ runbook: { id: runbookId, sha256: 'a'.repeat(64) }, mode, state, finished_at: finished });
+  return stubRunSummary({ runbook: { id: runbookId, sha256: 'a'.repeat(64) }, mode, state, finished_at: finished });
 }
 
 const quarterly = { kind: 'rehearsal', title: 'Quarterly drill', every: '3mo' } as const;
 
 describe('when a drill is due', () => {
   it('is one calendar period after the review when it was never held', () => {
-    expect(listDueDrills([paperRunbook('a', { drills: [quarterly] })], [], AT('2026-03-01T00:00:00Z'))).toEqual([
+    expect(listDueDrills([stubRunbook('a', { drills: [quarterly] })], [], AT('2026-03-01T00:00:00Z'))).toEqual([
       {
         runbook: 'a',
         title: 'Quarterly drill',
@@ -27,8 +27,8 @@ describe('when a drill is due', () => {
         at: '2026-04-30T00:00:00.000Z',
         last: null,
         overdue_days: 0,
-        runbook_title: paperRunbook('a', {}).front.title,
-        system: paperRunbook('a', {}).front.system,
+        runbook_title: stubRunbook('a', {}).front.title,
+        system: stubRunbook('a', {}).front.system,
         every: '3mo',
         duration_s: null,
         scope: null,
@@ -44,7 +44,7 @@ describe('when a drill is due', () => {
       run('a', 'rehearsal', 'succeeded', '2026-02-10T12:00:00.000Z'),
     ];
     expect(
-      listDueDrills([paperRunbook('a', { drills: [quarterly] })], runs, AT('2026-08-13T13:00:00Z'))[0],
+      listDueDrills([stubRunbook('a', { drills: [quarterly] })], runs, AT('2026-08-13T13:00:00Z'))[0],
     ).toMatchObject({
       at: '2026-08-10T12:00:00.000Z',
       last: '2026-05-10T12:00:00.000Z',
@@ -66,13 +66,13 @@ describe('when a drill is due', () => {
     ],
   ])('is not moved by %s', (_, other) => {
     expect(
-      listDueDrills([paperRunbook('a', { drills: [quarterly] })], [other], AT('2026-06-01T00:00:00Z'))[0]?.last,
+      listDueDrills([stubRunbook('a', { drills: [quarterly] })], [other], AT('2026-06-01T00:00:00Z'))[0]?.last,
     ).toBeNull();
   });
 
   it('is moved by a scenario only for a system of its story, and not for a drill with a goal of its own', () => {
     const yearly = { kind: 'tabletop', title: 'Yearly', every: '1y' } as const;
-    const book = paperRunbook('a', {
+    const book = stubRunbook('a', {
       drills: [yearly, { ...yearly, title: 'Zones', objective: 'Move DNS' }, quarterly],
     });
     const moved = (systems: string[]): string[] => {
@@ -89,7 +89,7 @@ describe('when a drill is due', () => {
   it('counts a live recovery as a rehearsal, and only a tabletop as a tabletop', () => {
     const drills = [quarterly, { kind: 'tabletop', title: 'Talk it through', every: '1y' }] as const;
     const due = listDueDrills(
-      [paperRunbook('a', { drills: [...drills] })],
+      [stubRunbook('a', { drills: [...drills] })],
       [run('a', 'live', 'succeeded', '2026-05-10T12:00:00.000Z')],
       AT('2026-06-01T00:00:00Z'),
     );
@@ -101,7 +101,7 @@ describe('when a drill is due', () => {
 
   it('takes a test of that name from the history of the runbook', () => {
     const front = { drills: [quarterly], history: [{ test: 'Quarterly drill', date: '2026-02-28', status: 'pass' }] };
-    expect(listDueDrills([paperRunbook('a', front)], [], AT('2026-03-01T00:00:00Z'))[0]).toMatchObject({
+    expect(listDueDrills([stubRunbook('a', front)], [], AT('2026-03-01T00:00:00Z'))[0]).toMatchObject({
       at: '2026-05-28T00:00:00.000Z',
       last: '2026-02-28T00:00:00.000Z',
     });
@@ -110,7 +110,7 @@ describe('when a drill is due', () => {
   it('leaves out drills that follow an event', () => {
     expect(
       listDueDrills(
-        [paperRunbook('a', { drills: [{ kind: 'restore-test', title: 'After a deployment', after: 'deployment' }] })],
+        [stubRunbook('a', { drills: [{ kind: 'restore-test', title: 'After a deployment', after: 'deployment' }] })],
         [],
         AT('2030-01-01T00:00:00Z'),
       ),
@@ -120,8 +120,8 @@ describe('when a drill is due', () => {
   it('puts the most overdue first', () => {
     const due = listDueDrills(
       [
-        paperRunbook('late', { drills: [quarterly], reviewed: '2026-02-01' }),
-        paperRunbook('later', { drills: [quarterly], reviewed: '2025-02-01' }),
+        stubRunbook('late', { drills: [quarterly], reviewed: '2026-02-01' }),
+        stubRunbook('later', { drills: [quarterly], reviewed: '2025-02-01' }),
       ],
       [],
       AT('2026-06-01T00:00:00Z'),
@@ -139,7 +139,7 @@ describe('a runbook whose rehearsal runs on an emulation', () => {
   const after = (mode: RunSummary['mode']) => {
     const finished = run('a', mode, 'succeeded', held);
     const rto = { ...finished.rto, achieved_s: 60, target_s: 3600 };
-    return createDrillCalendar([paperRunbook('a', front)], [{ ...finished, rto }], now);
+    return createDrillCalendar([stubRunbook('a', front)], [{ ...finished, rto }], now);
   };
 
   it('still owes the drill after a rehearsal, which meets no target', () => {
@@ -153,7 +153,7 @@ describe('a runbook whose rehearsal runs on an emulation', () => {
   it('counts a live run, and a result in its history', () => {
     expect(after('live')).toMatchObject({ drills: [{ last: held }, {}], results: [{ rto_s: 60, note: null }] });
     const history = [{ test: quarterly.title, date: '2026-05-10', status: 'pass' }];
-    expect(listDueDrills([paperRunbook('a', { ...front, history })], [], now)[0]?.last).toBe(held);
+    expect(listDueDrills([stubRunbook('a', { ...front, history })], [], now)[0]?.last).toBe(held);
   });
 
   it('counts its tabletop as usual', () => {
@@ -165,7 +165,7 @@ describe('a runbook whose rehearsal runs on an emulation', () => {
 
 it('counts as debt what is past its date, by minutes too', () => {
   const drills = listDueDrills(
-    [paperRunbook('a', { drills: [quarterly] }), paperRunbook('b', { drills: [{ ...quarterly, every: '1y' }] })],
+    [stubRunbook('a', { drills: [quarterly] }), stubRunbook('b', { drills: [{ ...quarterly, every: '1y' }] })],
     [],
     AT('2026-04-30T00:05:00Z'),
   );

@@ -21,10 +21,10 @@ import {
 } from '../../../../electron/engine/escrow/quorum/ask-quorum.ts';
 import { commitKey, commitmentMethodFor } from '../../../../electron/engine/escrow/quorum/commitment.ts';
 import { examineShares } from '../../../../electron/engine/escrow/quorum/examine.ts';
-import type { VerificationQuestion } from '../../../../electron/engine/escrow/quorum/protocol.ts';
+import type { LoadedKeyCheck } from '../../../../electron/engine/escrow/quorum/protocol.ts';
 import type { ShareSet } from '../../../../electron/engine/escrow/quorum/quorum.ts';
 import {
-  anotherContent,
+  corruptVaultShare,
   flipped,
   horcruxParts,
   slip39Shares,
@@ -56,7 +56,7 @@ function setOf(scheme: ShareScheme, shares: readonly Uint8Array[], threshold: nu
 const commitments = (): ShareCommitment[] => enrolled.shares.map((share) => share.commitment);
 
 /** Runs the same verification in-process, to avoid spawning a child for each case. */
-async function examined(set: ShareSet, asked: Partial<VerificationQuestion>): Promise<EscrowVerdict> {
+async function examined(set: ShareSet, asked: Partial<LoadedKeyCheck>): Promise<EscrowVerdict> {
   const source = {
     scheme: set.scheme,
     threshold: set.threshold,
@@ -129,7 +129,7 @@ describe('enrolment', () => {
   });
 
   it('refuses shares that are faulty, do not agree, or need another number than was said, and names the file', async () => {
-    const bad = vaults.map((share, at) => (at === 1 ? anotherContent(share) : share));
+    const bad = vaults.map((share, at) => (at === 1 ? corruptVaultShare(share) : share));
     await expect(enrollShares({ ...setOf('vault', bad), method: null })).rejects.toMatchObject({
       code: 'refused',
       message: 'The share share-1.txt cannot be enrolled: it does not fit the other shares.',
@@ -215,7 +215,7 @@ describe('L1, one custodian alone', () => {
     ]);
     const found = await verifyShares(
       setOf('vault', [
-        anotherContent(vaults[0] ?? foreign),
+        corruptVaultShare(vaults[0] ?? foreign),
         Buffer.from(foreign.toString('base64')),
         Buffer.from('hello, world'),
       ]),
@@ -277,7 +277,7 @@ describe('L3, a quorum', () => {
   });
 
   it('leaves out the share that is not the enrolled one, and still rebuilds', async () => {
-    const shares = vaults.map((share, at) => (at === 0 ? anotherContent(share) : share));
+    const shares = vaults.map((share, at) => (at === 0 ? corruptVaultShare(share) : share));
     const verdict = await examined(setOf('vault', shares), {
       shareCommitments: commitments(),
       keyCommitment: enrolled.key,
@@ -293,7 +293,7 @@ describe('L3, a quorum', () => {
   });
 
   it("names the bad share by the key's commitment where the shares alone cannot", async () => {
-    const shares = vaults.slice(0, 4).map((share, at) => (at === 1 ? anotherContent(share) : share));
+    const shares = vaults.slice(0, 4).map((share, at) => (at === 1 ? corruptVaultShare(share) : share));
     expect((await examined(setOf('vault', shares), {})).agreement).toMatchObject({ state: 'disagree', bad: [] });
     expect(await examined(setOf('vault', shares), { keyCommitment: enrolled.key })).toMatchObject({
       ok: false,

@@ -16,7 +16,7 @@ import type { EnrolledShares } from '../../../../electron/contract/escrow.ts';
 import { combineToFile, enrollShares, obtainKey } from '../../../../electron/engine/escrow/quorum/ask-quorum.ts';
 import type { ShareSet } from '../../../../electron/engine/escrow/quorum/quorum.ts';
 import { createSecretStore } from '../../../../electron/engine/base/secrets/secret-store.ts';
-import { anotherContent, ssssShares, vaultShares } from '../../../support/shares.ts';
+import { corruptVaultShare, ssssShares, vaultShares } from '../../../support/shares.ts';
 
 const SECRET = randomBytes(32);
 
@@ -36,7 +36,7 @@ const setOf = (given: readonly Buffer[]): ShareSet => ({
   threshold: 3,
   shares: given.map((bytes, at) => ({ label: `share-${at}`, bytes })),
 });
-const altered = (): Buffer[] => [...shares.slice(0, 2), anotherContent(shares[2] ?? Buffer.alloc(0))];
+const altered = (): Buffer[] => [...shares.slice(0, 2), corruptVaultShare(shares[2] ?? Buffer.alloc(0))];
 
 describe('a key obtained by a quorum', () => {
   it('goes into a memory handle when it is the committed one', async () => {

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { environmentOf, volumesOf } from '../../../../electron/engine/proof/application/compose-data.ts';
 import { interpolate, readComposeFile } from '../../../../electron/engine/proof/application/compose-file.ts';
-import { readOrder } from '../../../../electron/engine/proof/application/order.ts';
+import { parseIsolationArgs } from '../../../../electron/engine/proof/application/isolation-spec.ts';
 
 function project(service: string) {
   const folder = mkdtempSync(join(tmpdir(), 'compose-'));
@@ -16,7 +16,7 @@ function project(service: string) {
   mkdirSync(copy);
   const [web] = readComposeFile({ file, sha256: hash('sha256', text) });
   if (web === undefined) throw new Error('no service');
-  const order = readOrder(['--project', '/srv/shop', '--files', 'data', '', '/srv/shop', copy], {});
+  const order = parseIsolationArgs(['--project', '/srv/shop', '--files', 'data', '', '/srv/shop', copy], {});
   const left = [...web.leftOut];
   const leaveOut = (what: string): void => void left.push(what);
   const volumes = () => volumesOf(web, order, 'scratch', leaveOut).map((one) => one.replace(/:r[wo],.*/u, ''));

@@ -6,7 +6,7 @@ import { systemClock } from '../../../../electron/engine/base/platform/clock.ts'
 import { openJournal } from '../../../../electron/engine/record/journal/open-journal.ts';
 import { verifyRecord } from '../../../../electron/engine/record/verify/verify-record.ts';
 import { diskFolder } from '../../../support/record/disk-folder.ts';
-import { saidBefore, writeImage } from '../../../support/record/power-loss.ts';
+import { linesPrintedBefore, writeImage } from '../../../support/record/power-loss.ts';
 import { seededRandom } from '../../../support/record/random.ts';
 import { hasStrace, traceNode, type Operation } from '../../../support/record/syscall-trace.ts';
 import { testProgram, type TestProgram } from '../../../support/test-programs.ts';
@@ -37,7 +37,7 @@ async function eachImage(
   for (let number = 0; number < count; number += 1) {
     const cut = random.below(operations.length + 1);
     writeImage(operations, cut, random, image);
-    await judge(image, saidBefore(operations, cut));
+    await judge(image, linesPrintedBefore(operations, cut));
     rmSync(image, { recursive: true });
   }
 }

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { forecastLongestWay } from '../../../../electron/engine/recovery/run/rules/longest-way.ts';
-import { paperRun } from '../../../support/paper-run.ts';
+import { forecastLongestPath } from '../../../../electron/engine/recovery/run/rules/longest-path.ts';
+import { simulatedRun } from '../../../support/paper-run.ts';
 import { finish, openLab, step } from '../../../support/run-lab.ts';
 
 const work = (id: string, minutes: number, when = 'true') => ({
@@ -20,8 +20,8 @@ const decide = (id: string, more = {}) => ({
 });
 
 function minutesOf(...blocks: unknown[]): number {
-  const { runState } = paperRun(blocks);
-  return ((forecastLongestWay(runState, runState.createdAt).finish ?? 0) - runState.createdAt.wall) / 60_000;
+  const { runState } = simulatedRun(blocks);
+  return ((forecastLongestPath(runState, runState.createdAt).finish ?? 0) - runState.createdAt.wall) / 60_000;
 }
 
 it('counts the longer way of an open decision and then the chosen one, in the run and in the list of runs', async () => {

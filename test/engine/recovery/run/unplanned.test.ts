@@ -23,7 +23,7 @@ import { PYTHON } from '../../../support/python.ts';
 import { step, writeBook } from '../../../support/run-lab.ts';
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
 import { filesWith } from '../../../support/secret-traces.ts';
-import { livingWith } from '../../../support/tool-request.ts';
+import { pidsWithEnv } from '../../../support/tool-request.ts';
 
 useCheapScryptStandIn();
 
@@ -285,18 +285,18 @@ describe('an unplanned terminal', { timeout: 60_000 }, () => {
     });
     const { type, shows } = await openTerminal(data, run.id);
     const daemon = `KEPT_BY=${run.id}`;
-    onTestFinished(() => livingWith(daemon).forEach((pid) => process.kill(pid)));
+    onTestFinished(() => pidsWithEnv(daemon).forEach((pid) => process.kill(pid)));
     await type(`sleep 600 & ${daemon} nohup sh -c 'echo be$((1))gun >/dev/tty; exec sleep 600' &\r`);
     await shows('be1gun');
     const marker = `BLACKSTART_STEP=${run.id}/_command/2`;
-    expect(livingWith(marker)).toHaveLength(3);
+    expect(pidsWithEnv(marker)).toHaveLength(3);
     const closed = { state: 'succeeded', open_approvals: ['gate'] };
     expect(await run.approve('gate')).toMatchObject({
       state: 'succeeded',
       commands: [closed, { ...closed, by: 'Otto Other' }],
     });
-    await expect.poll(() => livingWith(marker), { timeout: 20_000 }).toHaveLength(1);
-    expect(livingWith(daemon)).toHaveLength(1);
+    await expect.poll(() => pidsWithEnv(marker), { timeout: 20_000 }).toHaveLength(1);
+    expect(pidsWithEnv(daemon)).toHaveLength(1);
     const text = renderReport(data.reports.ofRun(run.id), 'md');
     expect(text).toContain('2 terminals were opened for work by hand. 2 of these ran while an approval was open.');
     expect(text).toMatch(/Unplanned terminal 2[^]*what was done in it was not judged/u);

@@ -24,7 +24,7 @@ import { leafHash, MerkleFrontier } from '../../../../electron/engine/record/jou
 import { parseSegmentKey } from '../../../../electron/engine/reports/replicate/layout.ts';
 import { replicate } from '../../../../electron/engine/reports/replicate/replicate.ts';
 import {
-  breakingLine,
+  startFaultyProxy,
   missingForObjectStore,
   startObjectStore,
   type ObjectStore,
@@ -188,7 +188,7 @@ describe.skipIf(missing.length > 0)('a record in a locked bucket of a real store
   });
 
   it('is completed over a network that breaks and comes back', async () => {
-    const line = await breakingLine(store.port);
+    const line = await startFaultyProxy(store.port);
     line.breakAfter(700);
     await expect(go('broken', { endpoint: line.endpoint })).rejects.toThrow(/cannot be reached|gave no answer/u);
     line.breakAfter(Infinity);

@@ -13,7 +13,7 @@ import { judgeKitRunbooks } from '../../../../electron/engine/runbooks/kit/judge
 import { recoverImport } from '../../../../electron/engine/runbooks/kit/recover-import.ts';
 import { parseVerifier } from '../../../../electron/engine/base/signed-note/note.ts';
 import { verifyRecord } from '../../../../electron/engine/record/verify/verify-record.ts';
-import { besideTheKit, diskFolder, kitFiles, makeStick, type KitStick } from '../../../support/kit-stick.ts';
+import { countStrayKitEntries, diskFolder, kitFiles, makeStick, type KitStick } from '../../../support/kit-stick.ts';
 import { hasStrace } from '../../../support/record/syscall-trace.ts';
 import { testProgram } from '../../../support/test-programs.ts';
 
@@ -82,7 +82,7 @@ describe.skipIf(!hasStrace)('an import that is cut off', () => {
       });
       recoverImport(journal, dataDir);
       expect(kitFiles(dataDir), point).toEqual(found);
-      expect(besideTheKit(dataDir), point).toBe(0);
+      expect(countStrayKitEntries(dataDir), point).toBe(0);
       expect(readKitState(journal), point).toMatchObject({ inPlace: { number: which === newer ? 8 : 7 }, open: null });
       journal.close();
       expect((await verifyRecord(dataDir)).problems, point).toEqual([]);

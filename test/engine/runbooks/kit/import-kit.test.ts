@@ -21,7 +21,7 @@ import { importKit, type KitImportRequest } from '../../../../electron/engine/ru
 import { kitRoot, kitsFolder } from '../../../../electron/engine/base/files/kit-place.ts';
 import { generateSigner, parseVerifier, signNote } from '../../../../electron/engine/base/signed-note/note.ts';
 import { verifyRecord } from '../../../../electron/engine/record/verify/verify-record.ts';
-import { besideTheKit, diskFolder, kitFiles, makeStick, type KitStick } from '../../../support/kit-stick.ts';
+import { countStrayKitEntries, diskFolder, kitFiles, makeStick, type KitStick } from '../../../support/kit-stick.ts';
 import { mayMount, mountSmallDisk } from '../../../support/small-disk.ts';
 import type { ErrorReason } from '../../../../electron/contract/errors.ts';
 
@@ -74,7 +74,7 @@ describe('a kit from a stick', () => {
       statSync(join(kitRoot(dataDir), 'toolbox/bell')).mode & 0o111,
       statSync(join(kitRoot(dataDir), 'wiki/backups/wiki.dump')).mode & 0o111,
     ]).toEqual([0o111, 0]);
-    expect(besideTheKit(dataDir)).toBe(0);
+    expect(countStrayKitEntries(dataDir)).toBe(0);
   });
 
   it('is recorded before and after, with who, number, root, signer and its whole list, and the record verifies', async () => {
@@ -101,7 +101,7 @@ describe('a kit from a stick', () => {
     await bring();
     expect(kitFiles(dataDir)['toolbox/bell']).toContain('dong');
     expect(kitFiles(dataDir)['contacts/wiki/contacts.yaml']).toBeUndefined();
-    expect(besideTheKit(dataDir)).toBe(0);
+    expect(countStrayKitEntries(dataDir)).toBe(0);
     expect(readKitState(journal)).toMatchObject({ inPlace: { number: 8 }, former: { number: 7 }, open: null });
   });
 
@@ -110,7 +110,7 @@ describe('a kit from a stick', () => {
     writeFileSync(join(kitRoot(dataDir), 'toolbox/bell'), 'spoiled');
     await bring();
     expect(kitFiles(dataDir)['toolbox/bell']).toContain('ding');
-    expect(besideTheKit(dataDir)).toBe(0);
+    expect(countStrayKitEntries(dataDir)).toBe(0);
   });
 
   it('says how far it is: bytes up to the last, and how long yet once the pace is known', async () => {
@@ -330,7 +330,7 @@ describe('a stick that nobody vouches for', () => {
     const expected = typeof said === 'string' ? { message: expect.stringContaining(said) } : said;
     await expect(bring()).rejects.toMatchObject({ code: 'refused', ...expected });
     expect(kitFiles(dataDir)).toEqual(before);
-    expect(besideTheKit(dataDir)).toBe(0);
+    expect(countStrayKitEntries(dataDir)).toBe(0);
     expect(readKitState(journal)).toMatchObject({ inPlace: { number: 7 }, open: null });
   });
 });
@@ -396,7 +396,7 @@ describe('a stick that changes while it is read', () => {
       message: expect.stringContaining(message),
     });
     expect(kitFiles(dataDir)['a-long-one']).toBeUndefined();
-    expect(besideTheKit(dataDir)).toBe(0);
+    expect(countStrayKitEntries(dataDir)).toBe(0);
     expect(told().at(-1)).toBe('kit.import-failed');
     expect(readKitState(journal)).toMatchObject({ inPlace: { number: 7 }, open: null });
   });
@@ -412,7 +412,7 @@ describe('a stick that changes while it is read', () => {
       }),
     ).rejects.toMatchObject({ code: 'bad', message: expect.stringContaining('Stopped') });
     expect(kitFiles(dataDir)['a-long-one']).toBeUndefined();
-    expect(besideTheKit(dataDir)).toBe(0);
+    expect(countStrayKitEntries(dataDir)).toBe(0);
   });
 });
 
@@ -478,7 +478,7 @@ describe.skipIf(!mayMount)('on a disk that is too small', () => {
       ).rejects.toMatchObject({ code: 'disk', message: expect.stringContaining('The disk is full') });
       disk.empty();
       expect(kitFiles(small)['a-long-one']).toBeUndefined();
-      expect(besideTheKit(small)).toBe(0);
+      expect(countStrayKitEntries(small)).toBe(0);
       await importKit(place, request);
       expect(kitFiles(small)['a-long-one']).toHaveLength(9_000_000);
     } finally {

@@ -3,7 +3,7 @@ import { queryFaultWithoutValues } from '../../core/without-values.ts';
 import { listSome } from '../list-some.ts';
 import { MYSQL } from '../sql-dialects.ts';
 import { askNames, IS_OF_A_TABLE, SYSTEM } from './ask-catalogue.ts';
-import { findRowsWithoutParent, findSpoiledBytes } from './find-spoiled-rows.ts';
+import { findRowsWithoutParent, findCorruptBinaryValues } from './find-spoiled-rows.ts';
 import type { ScratchMariaDb } from './scratch-mariadb.ts';
 import { QueryFailed } from '../../core/restored.ts';
 
@@ -17,7 +17,7 @@ export async function findMariaDbGaps(scratch: ScratchMariaDb, charset: string |
       ...(await findLostText(scratch, charset)),
       ...(await findAbsentTables(scratch)),
       ...(await findRowsWithoutParent(scratch)),
-      ...(await findSpoiledBytes(scratch)),
+      ...(await findCorruptBinaryValues(scratch)),
       ...(await findAbsentRoutines(scratch)),
     ];
   } catch (thrown) {

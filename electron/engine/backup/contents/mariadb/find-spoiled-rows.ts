@@ -55,7 +55,7 @@ const SAMPLED_BYTES = 256;
 const SPOILED_SHARE = 0.3;
 
 /** A tool that treats the dump as text replaces invalid UTF-8 bytes with U+FFFD. */
-export async function findSpoiledBytes(scratch: ScratchMariaDb): Promise<string[]> {
+export async function findCorruptBinaryValues(scratch: ScratchMariaDb): Promise<string[]> {
   const columns = await askNames(
     scratch,
     `SELECT json_array(table_schema, table_name, column_name) FROM information_schema.columns

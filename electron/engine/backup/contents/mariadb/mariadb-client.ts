@@ -1,7 +1,7 @@
 /** Client commands for MariaDB and MySQL. */
 import { mysqlName } from '../../../../contract/quoting.ts';
 import { findProgramPath } from '../../../base/tool/find-program.ts';
-import { mostTellingLine } from '../../core/run-program.ts';
+import { findErrorLine } from '../../core/run-program.ts';
 import { mysqlMessageWithoutValues } from '../../core/without-values.ts';
 import { mariaDbAdvice } from '../../servers/install-advice.ts';
 import type { ServerClient } from '../server-client.ts';
@@ -45,7 +45,7 @@ export const MARIADB_CLIENT: ServerClient = {
   ],
   complaint(printed) {
     const error = /^ERROR\b.*/mu.exec(printed)?.[0];
-    if (error === undefined) return mostTellingLine(printed) ?? 'no error message';
+    if (error === undefined) return findErrorLine(printed) ?? 'no error message';
     return /^ERROR 2\d{3} /u.test(error) ? error : mysqlMessageWithoutValues(error);
   },
 };

@@ -243,7 +243,7 @@ async function ask(parts: Parts, sql: string, database = 'mysql'): Promise<strin
     stdin: { bytes: Buffer.from(sql, 'utf8') },
     timeoutMs: QUERY_MS,
   });
-  if (!outcome.ok) throw new QueryFailed(mariaDbComplaint(outcome));
+  if (!outcome.ok) throw new QueryFailed(mariaDbErrorLine(outcome));
   if (outcome.stdout.truncated) throw new QueryFailed('the query result is too large (over 16 MiB)');
   return parseXmlRows(outcome.stdout.text);
 }
@@ -279,7 +279,7 @@ async function databases(parts: Parts): Promise<string[]> {
 }
 
 /** Extracts the `ERROR 1064 (42000) at line 3: …` line from output that also echoes the failed statement. */
-export function mariaDbComplaint(outcome: ToolOutcome): string {
+export function mariaDbErrorLine(outcome: ToolOutcome): string {
   const line = outcome.stderr.text.split('\n').find((one) => /^ERROR\b/u.test(one));
   return (line ?? lastErrorLine(outcome)).slice(0, 300);
 }

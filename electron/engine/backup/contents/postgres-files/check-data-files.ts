@@ -3,7 +3,7 @@ import { countOf } from '../../../../contract/wording.ts';
 import { postgresLaptopFault } from '../../core/laptop-faults.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { lastErrorLine } from '../../core/run-program.ts';
-import { forPeople } from '../count-tables.ts';
+import { toDisplayName } from '../count-tables.ts';
 import type { ScratchPostgres } from '../postgres/scratch-postgres.ts';
 import type { PostgresCluster } from '../postgres/server.ts';
 import { isDatabaseError } from '../postgres/sql-session.ts';
@@ -94,7 +94,7 @@ async function checkDatabase(server: ScratchPostgres, database: string, findings
   const amcheck = await installAmcheck(query);
   const relations = lines(await query(listRelations(server.programs.major))).map((line) => line.split('\t'));
   const checks = relations.flatMap(([kind, oid = '', json = '', file, isWhole]) => {
-    const name = forPeople(`${String(JSON.parse(json))} in ${database}`);
+    const name = toDisplayName(`${String(JSON.parse(json))} in ${database}`);
     if (file === 'missing') throw new RestoreFailed(`the data file for ${name} is missing`);
     if (file === 'empty') findings.doubtful.push(name);
     const isIndex = kind === 'i';

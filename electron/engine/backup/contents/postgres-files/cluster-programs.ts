@@ -8,14 +8,14 @@ import { runProgram } from '../../core/run-program.ts';
 import { scratchServerLimit } from '../../core/system-limits.ts';
 import { runAsAccount, serverAccount } from '../postgres/account.ts';
 import { makeScratchFolder, removeLeftoverScratchFolders } from '../postgres/scratch-folder.ts';
-import { requirePostgres, withinReach } from '../postgres/scratch-postgres.ts';
+import { requirePostgres, makeProgramsAccessible } from '../postgres/scratch-postgres.ts';
 import { clientEnv, type PostgresCluster } from '../postgres/server.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 
-export type ScratchPlace = Pick<PostgresCluster, 'account' | 'folder'>;
+export type ScratchWorkspace = Pick<PostgresCluster, 'account' | 'folder'>;
 
 /** The caller must remove the folder. */
-export function makeScratchPlace({ scratchDir }: BackupContext): ScratchPlace {
+export function makeScratchWorkspace({ scratchDir }: BackupContext): ScratchWorkspace {
   removeLeftoverScratchFolders(scratchDir);
   const account = serverAccount();
   return { account, folder: makeScratchFolder(account, scratchDir) };
@@ -26,13 +26,13 @@ export function makeScratchPlace({ scratchDir }: BackupContext): ScratchPlace {
  * @throws EngineError `not-found`
  */
 export function withPrograms(
-  { account, folder }: ScratchPlace,
+  { account, folder }: ScratchWorkspace,
   major: number,
   { env }: BackupContext,
 ): PostgresCluster {
   const limit = scratchServerLimit('PostgreSQL');
   if (limit !== null) throw limit;
-  return { account, folder, programs: withinReach(requirePostgres(env, major), account, folder) };
+  return { account, folder, programs: makeProgramsAccessible(requirePostgres(env, major), account, folder) };
 }
 
 /** @throws InconclusiveError `tool-missing` */
@@ -55,13 +55,13 @@ export function runServerProgram(
 }
 
 /** Writes a file that only the server's account can read, and returns its path. */
-export function writePrivateFile(place: ScratchPlace, name: string, text: string, into = place.folder.base): string {
+export function writePrivateFile(place: ScratchWorkspace, name: string, text: string, into = place.folder.base): string {
   const path = join(into, name);
   writeFileSync(path, text, { mode: 0o600 });
-  handOver(place, path);
+  chownToServer(place, path);
   return path;
 }
 
-export function handOver({ account }: ScratchPlace, path: string): void {
+export function chownToServer({ account }: ScratchWorkspace, path: string): void {
   if (account !== null) chownSync(path, account.uid, account.gid);
 }

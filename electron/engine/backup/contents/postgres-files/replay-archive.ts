@@ -1,7 +1,7 @@
 /** Shared by all formats with a WAL archive: runs recovery and finds the last commit. */
 import { ageSeconds, judgeAge } from '../../core/age.ts';
-import { faultDamaged, prefixFault } from '../../core/fault.ts';
-import { levelProven } from '../../core/ladder.ts';
+import { faultCorrupt, prefixFault } from '../../core/fault.ts';
+import { levelVerified } from '../../core/ladder.ts';
 import { exactTiming, type ReadTask } from '../../core/reading.ts';
 import { RestoreFailed } from '../../core/restored.ts';
 import type { StartedDataFiles } from './start-data-files.ts';
@@ -33,11 +33,11 @@ export async function replayArchive(task: ReadTask, recovery: Recovery): Promise
     const { detail, warning, earlyEnd, lastCommitMs, isIsolated } = restored;
     if (isIsolated !== undefined) reading.note({ server_isolated: isIsolated });
     if (earlyEnd !== null && recovery.isNewest)
-      reading.fail('restored', recovery.by, faultDamaged(`${earlyEnd}. Take a new backup now`));
+      reading.fail('restored', recovery.by, faultCorrupt(`${earlyEnd}. Take a new backup now`));
     else {
       reading.noteRestoreRate(began, recovery.size);
       const warnings = [warning ?? [], earlyEnd ?? []].flat();
-      reading.set('restored', { ...levelProven(recovery.by, detail), warning: warnings.join('. ') || undefined });
+      reading.set('restored', { ...levelVerified(recovery.by, detail), warning: warnings.join('. ') || undefined });
       await task.use({ path: null, restored });
     }
     return lastCommitMs ?? -Infinity;

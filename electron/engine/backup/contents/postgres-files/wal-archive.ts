@@ -5,7 +5,7 @@ import type { BackupContext } from '../../core/context.ts';
 import { readCompressed, readOrDescribeFault } from '../../layers/read-compressed.ts';
 import { makeFolderFor } from '../postgres/account.ts';
 import type { PostgresCluster } from '../postgres/server.ts';
-import { handOver, runServerProgram, serverProgram, writePrivateFile } from './cluster-programs.ts';
+import { chownToServer, runServerProgram, serverProgram, writePrivateFile } from './cluster-programs.ts';
 
 export interface WalArchive {
   /** Command that takes a file name and a destination path. It exits with 1 if the file does not exist. */
@@ -80,7 +80,7 @@ export async function findLastCommit(
     if (stored === null) return null;
     const read = await readOrDescribeFault(() => readCompressed(stored, { unpackTo: file }, context), context.signal);
     if ('fault' in read) return null;
-    handOver(cluster, file);
+    chownToServer(cluster, file);
     const lastCommit = `"$0" "$1" 2>/dev/null | awk '/^rmgr: Transaction .*desc: COMMIT/ { last = $0 } END { print NR, last }'`;
     const argv = ['/bin/sh', '-c', lastCommit, serverProgram(cluster, 'pg_waldump'), file];
     const { stdout } = await runServerProgram(context, cluster, argv);

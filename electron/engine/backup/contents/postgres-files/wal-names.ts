@@ -2,7 +2,7 @@
  * A WAL segment name is the timeline plus the two halves of the segment number, eight hex digits each. Names sort
  * lexically.
  */
-import { faultDamaged, type FoundFault } from '../../core/fault.ts';
+import { faultCorrupt, type FoundFault } from '../../core/fault.ts';
 
 /** Returns the segment name of an archive file, ignoring any checksum or extension, or null for other files. */
 export function segmentOf(fileName: string): string | null {
@@ -36,13 +36,13 @@ export function findWalGap(
   const sorted = [...new Set(segments)].filter((segment) => segment >= own.first).toSorted();
   const absent = [own.first, own.last].find((segment) => !sorted.includes(segment));
   if (absent !== undefined)
-    return faultDamaged(`WAL segment ${absent} is missing from the archive, and PostgreSQL cannot start without it`);
+    return faultCorrupt(`WAL segment ${absent} is missing from the archive, and PostgreSQL cannot start without it`);
   const newest = sorted.at(-1) ?? own.last;
   for (const [index, after] of sorted.entries()) {
     const before = sorted[index - 1];
     if (before === undefined || timelineOf(before) !== timelineOf(after) || follows(before, after)) continue;
     if (after <= own.last || (isToTheEnd && timelineOf(after) === timelineOf(newest)))
-      return faultDamaged(
+      return faultCorrupt(
         `the WAL archive has a gap between ${before} and ${after}, so later changes cannot be recovered. Take a new backup now`,
       );
   }

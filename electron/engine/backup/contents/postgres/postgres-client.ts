@@ -1,7 +1,7 @@
 /** Client commands for PostgreSQL (psql and related tools). */
 import { findProgramPath } from '../../../base/tool/find-program.ts';
 import { PSQL } from '../../../runbooks/format/system/restore/clients.ts';
-import { mostTellingLine } from '../../core/run-program.ts';
+import { findErrorLine } from '../../core/run-program.ts';
 import { postgresMessageWithoutValues } from '../../core/without-values.ts';
 import { postgresAdvice } from '../../servers/install-advice.ts';
 import type { ServerClient } from '../server-client.ts';
@@ -45,7 +45,7 @@ export const POSTGRES_CLIENT: ServerClient = {
   ],
   complaint(printed) {
     const error = /\bERROR: +(.*)/u.exec(printed)?.[1];
-    if (error === undefined) return mostTellingLine(printed) ?? 'no error message';
+    if (error === undefined) return findErrorLine(printed) ?? 'no error message';
     const namesOnly =
       /^(?:permission denied|must be |(?:\w+ ){1,3}\S+ (?:does not exist|already exists|is not available)|unrecognized configuration)/u;
     return namesOnly.test(error) ? error : postgresMessageWithoutValues({ message: error });

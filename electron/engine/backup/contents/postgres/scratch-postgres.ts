@@ -94,7 +94,7 @@ export async function startScratchPostgres(host: ScratchHost, options: ScratchOp
   try {
     if (image !== undefined) runtime = await startContainer(host, image, { folder, account });
     const user = options.user ?? USER;
-    const cluster = { programs: image ?? withinReach(programs, account, folder), account, folder, runtime };
+    const cluster = { programs: image ?? makeProgramsAccessible(programs, account, folder), account, folder, runtime };
     await initCluster(host, cluster, user);
     const settings = {
       wal_level: 'minimal',
@@ -149,7 +149,7 @@ function notInstalled(major: number | undefined, fit: 'exact' | 'or-newer'): Eng
  * Servers from `kit add` are stored in the data folder, which other accounts cannot access and which may have been
  * moved.
  */
-export function withinReach(
+export function makeProgramsAccessible(
   programs: PostgresPrograms,
   account: SystemAccount | null,
   { base }: ScratchFolder,

@@ -10,9 +10,9 @@ import { ageSeconds } from '../../core/age.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { POSTGRES_TABLES } from '../../contents/content.ts';
 import {
-  handOver,
-  makeScratchPlace,
-  type ScratchPlace,
+  chownToServer,
+  makeScratchWorkspace,
+  type ScratchWorkspace,
   withPrograms,
 } from '../../contents/postgres-files/cluster-programs.ts';
 import {
@@ -23,10 +23,10 @@ import {
 import { fetchFromFolder, findLastCommit } from '../../contents/postgres-files/wal-archive.ts';
 import { findWalGap, segmentOf } from '../../contents/postgres-files/wal-names.ts';
 import { makeFolderFor } from '../../contents/postgres/account.ts';
-import { backupFailed, FaultError, faultDamaged, type FoundFault } from '../../core/fault.ts';
+import { backupFailed, FaultError, faultCorrupt, type FoundFault } from '../../core/fault.ts';
 import type { RepositoryFormat, RepositoryListing } from '../format.ts';
 import { readCompressed, readOrDescribeFault } from '../../layers/read-compressed.ts';
-import { levelProven } from '../../core/ladder.ts';
+import { levelVerified } from '../../core/ladder.ts';
 import { withFreeSpace } from '../../core/with-free-space.ts';
 import { isS3Address } from '../../sources/s3/s3-address.ts';
 import { withLocalMirror } from '../../sources/with-local-mirror.ts';
@@ -43,7 +43,7 @@ import {
 } from './barman-catalog.ts';
 import { InconclusiveError, type Verdict } from '../../core/outcome.ts';
 import { RestoreFailed } from '../../core/restored.ts';
-import { type BackupSpec, nothingProven } from '../../core/spec.ts';
+import { type BackupSpec, emptyBackupFacts } from '../../core/spec.ts';
 import { noteRecoverableTime, replayArchive } from '../../contents/postgres-files/replay-archive.ts';
 import type { ReadTask } from '../../core/reading.ts';
 
@@ -108,7 +108,7 @@ async function readServer(given: ReadTask): Promise<Verdict | null> {
     return backupFailed(
       'missing',
       `No matching completed Barman backup was found at ${path}.`,
-      nothingProven(spec, path),
+      emptyBackupFacts(spec, path),
     );
   const wal = listWal(path);
   const unfinished = all.filter(({ id, status }) => id > backup.id && UNDER_WAY.has(status)).map(({ id }) => id);
@@ -123,7 +123,7 @@ async function readServer(given: ReadTask): Promise<Verdict | null> {
     ...(backup.major === null ? {} : { postgres: String(backup.major), dumped_from: `PostgreSQL ${backup.major}` }),
     ...(unfinished.length === 0 ? {} : { unfinished }),
   });
-  reading.set('seen', levelProven('backup.info', pluralize(backups.length, 'backup', 'backups')));
+  reading.set('seen', levelVerified('backup.info', pluralize(backups.length, 'backup', 'backups')));
   const task = { ...given, backup, wal, isNewest: backup === backups[0] };
   await noteRecoverableTime(task, {
     endedMs: backup.endedMs,
@@ -143,7 +143,7 @@ async function readLevels(task: BarmanTask): Promise<number | null> {
     reading.fail('listed', 'backup.info', fault);
     return null;
   }
-  reading.set('listed', levelProven('backup.info', `backup ${backup.id}, WAL up to ${wal.newest ?? 'none'}`));
+  reading.set('listed', levelVerified('backup.info', `backup ${backup.id}, WAL up to ${wal.newest ?? 'none'}`));
   const found = reading.wants('intact') ? await verifyFiles(task) : null;
   if (found === null || !reading.wants('restored')) return null;
   const { size, major } = found;
@@ -157,14 +157,14 @@ async function readLevels(task: BarmanTask): Promise<number | null> {
 }
 
 function findCatalogFault({ spec, backup, wal, isNewest }: BarmanTask): FoundFault | null {
-  if (backup.status === 'FAILED') return faultDamaged('Barman marked the backup as failed. Check the Barman log');
+  if (backup.status === 'FAILED') return faultCorrupt('Barman marked the backup as failed. Check the Barman log');
   if (segmentOf(backup.wal.first) === null || segmentOf(backup.wal.last) === null)
-    return faultDamaged('backup.info is missing or corrupt');
+    return faultCorrupt('backup.info is missing or corrupt');
   const isToTheEnd = isNewest && spec.restore?.target === undefined;
   const isEndLost = isToTheEnd && wal.newest !== null && !wal.files.has(wal.newest);
   return (
     findWalGap(wal.segments, backup.wal, isToTheEnd) ??
-    (isEndLost ? faultDamaged(`WAL segment ${wal.newest ?? ''} is listed in xlog.db but is missing`) : null)
+    (isEndLost ? faultCorrupt(`WAL segment ${wal.newest ?? ''} is listed in xlog.db but is missing`) : null)
   );
 }
 
@@ -185,7 +185,7 @@ async function verifyFiles({ context, reading, backup, wal }: BarmanTask): Promi
 }
 
 async function recover({ spec, context, backup, wal }: BarmanTask, major: number): Promise<StartedDataFiles> {
-  const place = makeScratchPlace(context);
+  const place = makeScratchWorkspace(context);
   try {
     const cluster = withPrograms(place, major, context);
     await restoreDataFiles(findPieces(backup), place, context);
@@ -201,7 +201,7 @@ async function recover({ spec, context, backup, wal }: BarmanTask, major: number
 async function searchNewestSegments({ context, backup, wal }: BarmanTask): Promise<number | null> {
   if (backup.major === null) return null;
   const segments = wal.segments.filter((segment) => segment >= backup.wal.last);
-  const place = makeScratchPlace(context);
+  const place = makeScratchWorkspace(context);
   try {
     const cluster = withPrograms(place, backup.major, context);
     return await findLastCommit(context, cluster, segments, async (segment) => wal.files.get(segment) ?? null);
@@ -220,12 +220,12 @@ const neededWal = ({ files }: BarmanWal, { wal }: BarmanBackup): string[] =>
 async function unpackWal(
   wal: BarmanWal,
   names: readonly string[],
-  place: ScratchPlace,
+  place: ScratchWorkspace,
   context: BackupContext,
 ): Promise<string[]> {
   const folder = makeFolderFor(place.account, join(dirname(place.folder.dataDir), 'archive'));
   await readWal(wal, names, context, folder);
-  for (const name of names) handOver(place, join(folder, name));
+  for (const name of names) chownToServer(place, join(folder, name));
   return fetchFromFolder(folder);
 }
 

@@ -22,7 +22,7 @@ import {
 } from '../read-snapshots.ts';
 import { type BorgRunner, borgRunner, withoutPlaceholders } from './run-borg.ts';
 import { lastTransaction, makeShadowRepository } from './shadow-repository.ts';
-import { type BackupSpec, nothingProven } from '../../core/spec.ts';
+import { type BackupSpec, emptyBackupFacts } from '../../core/spec.ts';
 import type { Verdict } from '../../core/outcome.ts';
 
 const MARK = /\/(?:integrity|hints)\.\d+$/u;
@@ -66,7 +66,7 @@ async function withBorg<T>(spec: BackupSpec, context: BackupContext, work: Snaps
     return backupFailed(
       'missing',
       `No Borg repository was found at ${at}: the config file is missing.`,
-      nothingProven(spec, at),
+      emptyBackupFacts(spec, at),
     );
   return removeAfter(createPrivateTemporaryFolder(context.scratchDir, 4096), (hidden) =>
     removeAfter(createTemporaryFolder(context.scratchDir), async (home) => {

@@ -8,7 +8,7 @@ import { runProgram } from '../../core/run-program.ts';
 import { FaultError } from '../../core/fault.ts';
 import { BACKUP_SECRET } from '../../core/spec.ts';
 import type { FilePass } from '../../core/file-pass.ts';
-import { passOverPrintedTar } from '../tar/printed-tar.ts';
+import { streamTarOutput } from '../tar/printed-tar.ts';
 import { capitalize } from '../../../../contract/wording.ts';
 import { isBorgPaperKey, openBorgKey } from '../../../escrow/key/borg-key.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
@@ -20,7 +20,7 @@ const DAMAGE =
 
 export interface BorgRunner {
   /** Returns stdout. Throws FaultError or InconclusiveError if Borg fails. */
-  (words: readonly string[], host?: BackupContext, cwd?: string): Promise<string>;
+  (args: readonly string[], host?: BackupContext, cwd?: string): Promise<string>;
   passOver(archive: string): FilePass;
   /**
    * Imports the secret if it is a Borg paper key. It overrides any key in the repository, so the test uses the printed
@@ -63,9 +63,9 @@ export function borgRunner(repository: string, home: string, hidden: string, con
     TZ: 'UTC',
     LC_ALL: 'C.UTF-8',
   };
-  const run = async (words: readonly string[], host = context, cwd = home): Promise<string> => {
+  const run = async (args: readonly string[], host = context, cwd = home): Promise<string> => {
     const { ok, stdout, stderr } = await runProgram(host, {
-      argv: [program, ...words],
+      argv: [program, ...args],
       cwd,
       env,
       stdin: { file: join(hidden, 'passphrase') },
@@ -74,16 +74,16 @@ export function borgRunner(repository: string, home: string, hidden: string, con
     if (stdout.truncated)
       throw new InconclusiveError('unsupported', 'The archive contains too many files to list.');
     if (ok) return stdout.text;
-    throw errorOfBorg(stderr.text, { name, hasPassphrase: passphrase !== undefined, isKey }, words[0] ?? '');
+    throw classifyBorgError(stderr.text, { name, hasPassphrase: passphrase !== undefined, isKey }, args[0] ?? '');
   };
   const passOver = (archive: string): FilePass =>
-    passOverPrintedTar({ program, words: ['export-tar', archive, '-'], cwd: home, env, stdin: passphrase });
+    streamTarOutput({ program, words: ['export-tar', archive, '-'], cwd: home, env, stdin: passphrase });
   const importPaperKey = async (): Promise<void> => {
     if (paper === null) return;
     writeFileSync(join(hidden, 'paper'), paper, { mode: 0o600 });
     const argv = [program, 'key', 'import', '--paper'];
     const { ok, stderr } = await runProgram(context, { argv, cwd: home, env, stdin: { file: join(hidden, 'paper') } });
-    if (!ok) throw errorOfBorg(stderr.text, { name, hasPassphrase: true, isKey }, 'key import');
+    if (!ok) throw classifyBorgError(stderr.text, { name, hasPassphrase: true, isKey }, 'key import');
   };
   return Object.assign(run, { passOver, importPaperKey });
 }
@@ -100,7 +100,7 @@ function paperKeyAnswers(secret: Buffer): string | null {
 }
 
 /** The error never includes file names, because they may be sensitive. */
-function errorOfBorg(
+function classifyBorgError(
   text: string,
   key: { name: string; hasPassphrase: boolean; isKey: boolean },
   command: string,

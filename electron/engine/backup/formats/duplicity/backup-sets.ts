@@ -6,7 +6,7 @@ import { statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { namesInFolder } from '../../../base/files/file-access.ts';
 import { FaultError } from '../../core/fault.ts';
-import type { PlacedFile } from '../../sources/place.ts';
+import type { ListedFile } from '../../sources/place.ts';
 
 const TIME = String.raw`\d{8}T\d{6}Z`;
 const FILE_NAME = new RegExp(
@@ -46,9 +46,9 @@ export function findBackupSets(folder: string): BackupSet[] {
 
 /** Returns the sets in a local or remote file listing, latest first. */
 export function findManifests(
-  files: readonly PlacedFile[],
-): { name: string; manifest?: PlacedFile | undefined; size?: number; madeMs?: number }[] {
-  const partsOf = ({ at }: PlacedFile) => FILE_NAME.exec(basename(at))?.groups ?? {};
+  files: readonly ListedFile[],
+): { name: string; manifest?: ListedFile | undefined; size?: number; madeMs?: number }[] {
+  const partsOf = ({ at }: ListedFile) => FILE_NAME.exec(basename(at))?.groups ?? {};
   return [...Map.groupBy(files, (file) => partsOf(file)['to'] ?? '')]
     .filter(([name]) => name !== '')
     .map(([name, own]) => ({

@@ -21,7 +21,7 @@ import {
   type SnapshotWork,
   readSnapshots,
 } from '../read-snapshots.ts';
-import { BACKUP_SECRET, type BackupSpec, nothingProven } from '../../core/spec.ts';
+import { BACKUP_SECRET, type BackupSpec, emptyBackupFacts } from '../../core/spec.ts';
 import { chainOf, findBackupSets, timeOfSet, volumeMissing } from './backup-sets.ts';
 import { InconclusiveError, type Verdict } from '../../core/outcome.ts';
 
@@ -69,7 +69,7 @@ async function withDuplicity<T>(spec: BackupSpec, context: BackupContext, work: 
   const at = localRepositoryPath(spec, 'Duplicity chain', context);
   const sets = findBackupSets(at);
   if (sets.length === 0)
-    return backupFailed('missing', `No Duplicity chain was found at ${at}.`, nothingProven(spec, at));
+    return backupFailed('missing', `No Duplicity chain was found at ${at}.`, emptyBackupFacts(spec, at));
   return work(
     { ...spec, at },
     {

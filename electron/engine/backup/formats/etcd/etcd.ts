@@ -9,9 +9,9 @@ import { createTemporaryFolder, removeAfter } from '../../../base/tool/temporary
 import type { BackupContext } from '../../core/context.ts';
 import { lastErrorLine, runProgram } from '../../core/run-program.ts';
 import { countByPrefix, keyContent, type KeyCounts, queryKeyCounts } from '../../contents/keys.ts';
-import { faultCutOff, faultDamaged, FaultError } from '../../core/fault.ts';
+import { faultTruncated, faultCorrupt, FaultError } from '../../core/fault.ts';
 import { type FileFormat, notListed } from '../format.ts';
-import { levelFailed, levelProven, type LevelResult } from '../../core/ladder.ts';
+import { levelFailed, levelVerified, type LevelResult } from '../../core/ladder.ts';
 import { readEntryKey } from '../protobuf.ts';
 import { BOLT_MARK, BoltFile } from './bolt-file.ts';
 import { withPlainFile } from '../../stock/stock-command.ts';
@@ -43,7 +43,7 @@ export const etcd: FileFormat = {
         'unsupported',
         "This file is the database from an etcd data directory, not a snapshot. Create the backup with: etcdctl snapshot save",
       );
-    return { listed: levelProven('header', 'etcd buckets found'), intact: await checkHash(path, context) };
+    return { listed: levelVerified('header', 'etcd buckets found'), intact: await checkHash(path, context) };
   },
 
   async restore(path, context) {
@@ -89,15 +89,15 @@ async function checkHash(path: string, { signal }: BackupContext): Promise<Level
   if (end % 512 !== 0)
     return levelFailed(
       'SHA-256',
-      faultCutOff(
+      faultTruncated(
         'the trailing checksum is missing, so etcd will not restore the snapshot. The file is truncated or was copied from the data directory. Create the backup with: etcdctl snapshot save',
       ),
     );
   const hash = createHash('sha256');
   await pipeline(createReadStream(path, { end: end - 1 }), hash, { signal });
   return withFile(openSync(path, 'r'), (file) => readAt(file, end, HASH_BYTES)).equals(hash.digest())
-    ? levelProven('SHA-256', 'the trailing checksum matches')
-    : levelFailed('SHA-256', faultDamaged('the snapshot is corrupt: checksum mismatch'));
+    ? levelVerified('SHA-256', 'the trailing checksum matches')
+    : levelFailed('SHA-256', faultCorrupt('the snapshot is corrupt: checksum mismatch'));
 }
 
 /**

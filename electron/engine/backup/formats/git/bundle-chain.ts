@@ -3,7 +3,7 @@ import { openSync } from 'node:fs';
 import { join } from 'node:path';
 import { readAt, withFile } from '../../../base/files/file-access.ts';
 import type { BackupContext } from '../../core/context.ts';
-import { faultDamaged, type FoundFault } from '../../core/fault.ts';
+import { faultCorrupt, type FoundFault } from '../../core/fault.ts';
 import { RestoreFailed } from '../../core/restored.ts';
 import { detectCompression } from '../../layers/compression.ts';
 import { firstBytes } from '../../layers/detect-encryption.ts';
@@ -133,7 +133,7 @@ async function openBundle(
     if ('fault' in read) return read;
   }
   const header = readBundleHeader(path);
-  return header === null ? faultDamaged('the file has no bundle header') : { backup, path, header };
+  return header === null ? faultCorrupt('the file has no bundle header') : { backup, path, header };
 }
 
 /** A bundle does not record that the branch `a` was deleted before `a/b` was created. */

@@ -19,7 +19,7 @@ const OBJECT = String.raw`objects/(?:pack/pack-[0-9a-f]{40,64}\.(?:pack|idx)|[0-
  * Old tools wrote commits and trees with these errors. They are part of the history and do not indicate a corrupt
  * backup.
  */
-const OLD_MISTAKES = `badDate badDateOverflow badEmail badName badTimezone missingEmail missingNameBeforeEmail
+const IGNORED_FSCK_ERRORS = `badDate badDateOverflow badEmail badName badTimezone missingEmail missingNameBeforeEmail
   missingSpaceBeforeDate missingSpaceBeforeEmail zeroPaddedDate multipleAuthors duplicateEntries treeNotSorted gitmodulesName
   gitmodulesPath gitmodulesSymlink gitmodulesUrl`.split(/\s+/u);
 
@@ -84,7 +84,7 @@ export const gitBare: FileFormat = {
     const branch = /^ref: (refs\/\S+)/u.exec(head)?.[1];
     const isBranchMissing = branch !== undefined && (await git('for-each-ref', '--count=1', branch)) === '';
     const checked = await git(
-      ...OLD_MISTAKES.flatMap((name) => ['-c', `fsck.${name}=ignore`]),
+      ...IGNORED_FSCK_ERRORS.flatMap((name) => ['-c', `fsck.${name}=ignore`]),
       'fsck',
       '--full',
       isBranchMissing ? '--dangling' : '--no-dangling',

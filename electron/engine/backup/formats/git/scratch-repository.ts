@@ -12,7 +12,7 @@ import type { BackupContext } from '../../core/context.ts';
 import { runProgram } from '../../core/run-program.ts';
 import type { Content } from '../../contents/content.ts';
 import { type BackupInspection, type BackupReader, notListed } from '../format.ts';
-import { levelProven } from '../../core/ladder.ts';
+import { levelVerified } from '../../core/ladder.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import { type RestoredBackup, QueryFailed, RestoreFailed } from '../../core/restored.ts';
 
@@ -54,8 +54,8 @@ export const isOfWorkingCopy = (path: string): boolean => basename(path) === '.g
 /** git verifies every object while `fill` restores it. There is no cheaper way to check integrity. */
 export function restoredByGit(fill: Fill): Pick<BackupReader, 'preview' | 'inspect' | 'restore'> {
   const whole: BackupInspection = {
-    listed: levelProven('git', 'all branches and tags have complete history'),
-    intact: levelProven('git', 'all objects match their hashes'),
+    listed: levelVerified('git', 'all branches and tags have complete history'),
+    intact: levelVerified('git', 'all objects match their hashes'),
   };
   const restore = (path: string, context: BackupContext): Promise<RestoredBackup> => restoreBy(fill, path, context);
   return {
@@ -91,7 +91,7 @@ export function gitIn(folder: string, context: BackupContext): GitRunner {
       okExitCodes: args[0] === 'grep' ? [0, 1] : [0],
     });
     if (ok) return stdout.text.trim();
-    throw errorOfGit(`${stderr.text}\n${stdout.text}`, how === 'exited');
+    throw classifyGitError(`${stderr.text}\n${stdout.text}`, how === 'exited');
   };
   const pipe: GitRunner['pipe'] = (first, second) => run(second, first);
   return Object.assign((...args: string[]) => run(args), { pipe });
@@ -110,7 +110,7 @@ async function restoreBy(fill: Fill, path: string, context: BackupContext): Prom
       stop,
       ...(warning === null ? {} : { warning }),
       detail: 'into a new repository',
-      query: (question) => ask(git, question),
+      query: (question) => runGitQuery(git, question),
     };
   } catch (thrown) {
     await stop();
@@ -118,7 +118,7 @@ async function restoreBy(fill: Fill, path: string, context: BackupContext): Prom
   }
 }
 
-function errorOfGit(text: string, hasExited: boolean): Error {
+function classifyGitError(text: string, hasExited: boolean): Error {
   if (saysDiskFull(text)) return diskFull();
   if (!hasExited || /out of memory/iu.test(text))
     return new InconclusiveError('no-memory', 'git was killed, possibly because it ran out of memory. Try again.');
@@ -134,7 +134,7 @@ function errorOfGit(text: string, hasExited: boolean): Error {
  * `commits` returns the commit count and `newest` the time of the latest commit. Both take an optional ref and default
  * to all branches and tags.
  */
-async function ask(git: GitRunner, question: string): Promise<string> {
+async function runGitQuery(git: GitRunner, question: string): Promise<string> {
   const [, verb, reference = '--all'] = /^\s*(commits|newest)(?:\s+(\w\S*))?\s*$/u.exec(question) ?? [];
   if (verb === undefined)
     throw new QueryFailed(

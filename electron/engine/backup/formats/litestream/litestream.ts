@@ -10,7 +10,7 @@ import { SQLITE_TABLES } from '../../contents/content.ts';
 import { type FileFormat, notListed } from '../format.ts';
 import { detectEncryption } from '../../layers/detect-encryption.ts';
 import { readCompressed, readOrDescribeFault } from '../../layers/read-compressed.ts';
-import { levelProven, levelUnprovable } from '../../core/ladder.ts';
+import { levelVerified, levelUnverified } from '../../core/ladder.ts';
 import { askSqlite, faultText, restoreSqlite } from '../sqlite/ask-sqlite.ts';
 import { findChain, REPLICA_FILE, type ReplicaChain, type ReplicaFile } from './replica-chain.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
@@ -34,8 +34,8 @@ export const litestream: FileFormat = {
         'The replica is encrypted. Restore it with `litestream restore` and its key, then test the restored database.',
       );
     return {
-      listed: levelProven('the names of its files', `${pluralize(chain.files.length, 'file', 'files')}, no gaps`),
-      intact: levelUnprovable('the format', 'checksums are verified during the restore'),
+      listed: levelVerified('the names of its files', `${pluralize(chain.files.length, 'file', 'files')}, no gaps`),
+      intact: levelUnverified('the format', 'checksums are verified during the restore'),
     };
   },
 

@@ -7,7 +7,7 @@
 import { basename } from 'node:path';
 import { type FoundFile, listFiles, newestTime } from '../../../base/files/file-access.ts';
 import { toSlashes } from '../../../base/platform/paths.ts';
-import { faultDamaged, faultEmpty, type FoundFault } from '../../core/fault.ts';
+import { faultCorrupt, faultEmpty, type FoundFault } from '../../core/fault.ts';
 
 const OF_GENERATION = String.raw`generations/(?<generation>[\da-f]{16})/(?:snapshots/[\da-f]{8}\.snapshot|wal/[\da-f]{8}_[\da-f]{8,}\.wal)\.lz4`;
 const OF_LEVEL = String.raw`(?:ltx/|000)(?<level>\d)/[\da-f]{16}-[\da-f]{16}\.ltx`;
@@ -45,12 +45,12 @@ export function findChain(folder: string): ReplicaChain | FoundFault {
   if (files === undefined) return faultEmpty('the replica is empty: it contains no Litestream files');
   const chain = files[0]?.generation === undefined ? chainOfTransactions(files) : chainOfLogs(files);
   const empty = 'fault' in chain ? undefined : chain.files.find(({ size }) => size === 0);
-  return empty === undefined ? chain : faultDamaged(`the replica is corrupt: ${basename(empty.path)} is empty`);
+  return empty === undefined ? chain : faultCorrupt(`the replica is corrupt: ${basename(empty.path)} is empty`);
 }
 
-const NO_SNAPSHOT = faultDamaged('the replica has no snapshot, so its changes cannot be restored');
+const NO_SNAPSHOT = faultCorrupt('the replica has no snapshot, so its changes cannot be restored');
 const gapAt = (what: string): FoundFault =>
-  faultDamaged(`the replica has a gap: ${what} is missing, so later changes cannot be restored`);
+  faultCorrupt(`the replica has a gap: ${what} is missing, so later changes cannot be restored`);
 
 function chainOfLogs(all: readonly ReplicaFile[]): ReplicaChain | FoundFault {
   const sorted = all.toSorted((a, b) => a.first - b.first || a.second - b.second);

@@ -11,7 +11,7 @@ import { readXbstream } from './read-xbstream.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 
 /** MariaDB 11 renamed these files. The `info` file is written last. */
-const TELLING_FILE = /^(?:xtrabackup|mariadb_backup)_(checkpoints|info)$/u;
+const METADATA_FILE = /^(?:xtrabackup|mariadb_backup)_(checkpoints|info)$/u;
 
 interface BackupFacts {
   server: MysqlServer;
@@ -30,11 +30,11 @@ export async function readFacts(path: string, context: BackupContext): Promise<B
   let text = '';
   if (isFolder(path)) {
     for (const file of listFiles(path)) sizes.set(relative(path, file.path), file.size);
-    for (const name of namesInFolder(path)) if (TELLING_FILE.test(name)) text += tryReadText(join(path, name)) ?? '';
+    for (const name of namesInFolder(path)) if (METADATA_FILE.test(name)) text += tryReadText(join(path, name)) ?? '';
   } else
     await readXbstream(path, context, (name, _, bytes) => {
       sizes.set(name, (sizes.get(name) ?? 0) + bytes.length);
-      if (TELLING_FILE.test(name) && text.length < 1_000_000) text += bytes.toString();
+      if (METADATA_FILE.test(name) && text.length < 1_000_000) text += bytes.toString();
     });
   const refuse = (message: string): never => {
     throw new InconclusiveError('unsupported', message);

@@ -14,7 +14,7 @@ import { mariaDbLaptopFault } from '../../core/laptop-faults.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { lastErrorLine, runProgram } from '../../core/run-program.ts';
 import { MYSQL_TABLES } from '../../contents/content.ts';
-import { forPeople } from '../../contents/count-tables.ts';
+import { toDisplayName } from '../../contents/count-tables.ts';
 import { parseServerVersion, serverSeries } from '../../contents/mariadb/mysql-server.ts';
 import {
   type FillDataFolder,
@@ -26,7 +26,7 @@ import { listSome } from '../../contents/list-some.ts';
 import { runAsAccount } from '../../contents/postgres/account.ts';
 import { FaultError } from '../../core/fault.ts';
 import { type FileFormat, notListed } from '../format.ts';
-import { levelProven, levelUnprovable } from '../../core/ladder.ts';
+import { levelVerified, levelUnverified } from '../../core/ladder.ts';
 import { listDatabases } from '../mysqldump/restore-text.ts';
 import { readFacts, writeFiles } from './backup-files.ts';
 import { XBSTREAM_MARK } from './read-xbstream.ts';
@@ -65,13 +65,13 @@ export const mariabackup: FileFormat = {
     try {
       const { server, files, size, endedMs } = await readFacts(path, context);
       return {
-        listed: levelProven(
+        listed: levelVerified(
           'its own records',
           `completed backup: ${countOf(files, 'file', 'files')}, ${formatBytes(size)}`,
         ),
         intact: isFolder(path)
-          ? levelUnprovable('the format', 'mariabackup stores no file checksums for a folder backup; set `sums`')
-          : levelProven('CRC-32', 'all chunk checksums match'),
+          ? levelUnverified('the format', 'mariabackup stores no file checksums for a folder backup; set `sums`')
+          : levelVerified('CRC-32', 'all chunk checksums match'),
         restoredSize: size,
         dumpedFrom: { name: 'MariaDB', series: serverSeries(server).slice('MariaDB '.length) },
         ...(Number.isNaN(endedMs) ? {} : { madeAt: { at: endedMs, by: 'the backup metadata', local: true } }),
@@ -197,7 +197,7 @@ async function checkTables(scratch: ScratchMariaDb, context: BackupContext): Pro
     const [, table] =
       /^([^\t\n]+)\tcheck\t(?:error\t|status\t(?!OK$|Table is already up to date))/imu.exec(answer) ?? [];
     if (table !== undefined)
-      throw laptopFault(answer) ?? new RestoreFailed(`table ${forPeople(table)} is corrupt or missing`);
+      throw laptopFault(answer) ?? new RestoreFailed(`table ${toDisplayName(table)} is corrupt or missing`);
   }
   return tables.length;
 }

@@ -9,7 +9,7 @@ import { listFiles } from '../../../base/files/file-access.ts';
 import { mongoSeries, restoreMongodump, folderOptions } from './restore-mongodump.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { BsonFault, DocumentStream, readDocument } from './bson.ts';
-import { levelProven, levelUnprovable } from '../../core/ladder.ts';
+import { levelVerified, levelUnverified } from '../../core/ladder.ts';
 import { type CollectionReading, type MongoReading, MongoArchive } from './read-mongo-archive.ts';
 import { dataFileNames, parseMongoMetadata, type MongoMetadata } from './mongo-metadata.ts';
 import {
@@ -19,7 +19,7 @@ import {
   type CompressionFacts,
 } from '../../layers/read-compressed.ts';
 import { type BackupInspection, notListed, type FileFormat, originBy } from '../format.ts';
-import { faultDamaged, faultEmpty, type FoundFault, prefixFault } from '../../core/fault.ts';
+import { faultCorrupt, faultEmpty, type FoundFault, prefixFault } from '../../core/fault.ts';
 import { MONGO_COLLECTIONS } from '../../contents/content.ts';
 import type { BackupFacts } from '../../../../contract/backup-facts.ts';
 import { writeMongodump } from './write-mongodump.ts';
@@ -71,7 +71,7 @@ async function inspectArchive(path: string, context: BackupContext): Promise<Bac
   const { wrapped, reading } = read;
   return listedOf(reading, () =>
     reading.checksummed
-      ? levelProven('CRC-64', 'all collections match the CRC-64 recorded by mongodump')
+      ? levelVerified('CRC-64', 'all collections match the CRC-64 recorded by mongodump')
       : intactByCompression(wrapped, 'this archive has no checksums'),
   );
 }
@@ -90,7 +90,7 @@ async function inspectFolder(path: string, context: BackupContext): Promise<Back
       );
       if (places.length > 0 && !places.some((place) => existsSync(place)))
         return notListed(
-          faultDamaged(
+          faultCorrupt(
             `the dump is incomplete: the documents of ${name.replace(/\.metadata.*$/u, '').replace('/', '.')} are missing`,
           ),
           'metadata',
@@ -101,18 +101,18 @@ async function inspectFolder(path: string, context: BackupContext): Promise<Back
       !BARE.test(name) &&
       !['', '.gz'].some((end) => existsSync(file.path.replace(/\.bson(?:\.gz)?$/u, `.metadata.json${end}`)))
     )
-      return notListed(faultDamaged(`the dump is incomplete: the metadata file for ${name} is missing`), 'metadata');
+      return notListed(faultCorrupt(`the dump is incomplete: the metadata file for ${name} is missing`), 'metadata');
     const read = await readDump(() => readCollection(file.path, file.size, context), context);
     if ('fault' in read) return notListed(prefixFault(name, read));
     reading.collections.set(name.replace(/\.bson(?:\.gz)?$/u, '').replace('/', '.'), read.collection);
     if (!read.wrapped.checksummed && file.size > 0) reading.checksummed = false;
   }
-  const bare = levelUnprovable(
+  const bare = levelUnverified(
     'the format',
     'BSON has no checksum, so corruption could go undetected; set `sums`, or dump with --gzip or --archive',
   );
   return listedOf(reading, () =>
-    reading.checksummed ? levelProven('gzip checksum', 'all gzip checksums match') : bare,
+    reading.checksummed ? levelVerified('gzip checksum', 'all gzip checksums match') : bare,
   );
 }
 
@@ -129,7 +129,7 @@ function listedOf(reading: MongoReading, intact: () => NonNullable<BackupInspect
   if (collections.length === 0)
     return { ...notListed(faultEmpty('the dump is empty: it contains no collections')), facts };
   if (documents === 0) return { ...notListed(faultEmpty(`the dump is empty: ${counted}, no documents`)), facts };
-  const listed = levelProven('every document read', `${counted}, ${pluralize(documents, 'document', 'documents')}`);
+  const listed = levelVerified('every document read', `${counted}, ${pluralize(documents, 'document', 'documents')}`);
   return { listed, intact: intact(), facts, dumpedFrom: { name: 'MongoDB', series: mongoSeries(reading.version) } };
 }
 

@@ -71,12 +71,12 @@ export function folderOptions(path: string): string[] {
 }
 
 /** Cuts the message at the first brace, because the rest contains document data. */
-export const mongoComplaint = (printed: string): string =>
+export const mongoErrorMessage = (printed: string): string =>
   /(?:Failed|error connecting to host): ([^{\n]*)/u.exec(printed)?.[1]?.replace(/[\s:]+$/u, '') ?? 'no error message';
 
 /** Only a duplicate key error indicates a bad dump regardless of the server version. */
 function explainFailure(printed: string, laptop: string | null, dump: string | null): Error {
-  const why = mongoComplaint(printed);
+  const why = mongoErrorMessage(printed);
   const duplicate = /E11000 .*?(?= dup key|$)/u.exec(why)?.[0];
   if (duplicate !== undefined) return new RestoreFailed(`MongoDB rejected the dump: ${duplicate}`);
   const advice =

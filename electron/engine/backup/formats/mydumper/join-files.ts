@@ -1,7 +1,7 @@
 /** Concatenates the files of a mydumper directory into one SQL stream. Each file must end with a complete statement. */
 import { join } from 'node:path';
 import type { BackupContext } from '../../core/context.ts';
-import { forPeople } from '../../contents/count-tables.ts';
+import { toDisplayName } from '../../contents/count-tables.ts';
 import { FaultError } from '../../core/fault.ts';
 import { ContentFault } from '../../layers/content-fault.ts';
 import { openContent } from '../../layers/open-content.ts';
@@ -38,7 +38,7 @@ export class JoinedFiles {
       const database = databases.get(file.database);
       if (database === undefined)
         throw new FaultError(
-          `the dump is incomplete: no file creates the database for ${forPeople(file.name)}`,
+          `the dump is incomplete: no file creates the database for ${toDisplayName(file.name)}`,
           'cut-off',
         );
       yield Buffer.from(`\nUSE ${database};\n`, 'latin1');
@@ -58,7 +58,7 @@ export class JoinedFiles {
   }
 
   async *#read({ name, kind }: DumpFile): AsyncGenerator<Buffer> {
-    const shown = forPeople(name);
+    const shown = toDisplayName(name);
     let tail = '';
     try {
       const opened = await openContent(join(this.#folder, name), this.#context);

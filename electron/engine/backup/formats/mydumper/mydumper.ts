@@ -8,9 +8,9 @@ import { pluralize } from '../../../../contract/wording.ts';
 import { isFolder } from '../../../base/files/file-access.ts';
 import { MYSQL_TABLES } from '../../contents/content.ts';
 import { listSome } from '../../contents/list-some.ts';
-import { faultCutOff, faultDamaged, faultEmpty, FaultError } from '../../core/fault.ts';
+import { faultTruncated, faultCorrupt, faultEmpty, FaultError } from '../../core/fault.ts';
 import { type FileFormat, notListed } from '../format.ts';
-import { levelProven, levelUnprovable } from '../../core/ladder.ts';
+import { levelVerified, levelUnverified } from '../../core/ladder.ts';
 import { MysqlNotes } from '../mysqldump/read-mysqldump.ts';
 import { restoreMysqlText } from '../mysqldump/restore-text.ts';
 import { type DumpMetadata, listDumpFiles, readMetadata } from './dump-folder.ts';
@@ -33,10 +33,10 @@ export const mydumper: FileFormat = {
   stockCommands: ({ input }) => [{ run: ['myloader', `--directory=${input.file}`] }],
 
   async inspect(path, context) {
-    if (!isFolder(path)) return notListed(faultDamaged('expected a mydumper folder but found a file'));
+    if (!isFolder(path)) return notListed(faultCorrupt('expected a mydumper folder but found a file'));
     const { finishedAt } = readMetadata(path);
     if (finishedAt === null)
-      return notListed(faultCutOff('the dump is truncated: the `metadata` file is missing or has no completion marker'));
+      return notListed(faultTruncated('the dump is truncated: the `metadata` file is missing or has no completion marker'));
     if (readdirSync(path).some((name) => /\.dat(?:\.(?:gz|zst))?$/u.test(name)))
       throw new InconclusiveError(
         'unsupported',
@@ -56,10 +56,10 @@ export const mydumper: FileFormat = {
     const content = `${pluralize(files.length, 'file', 'files')}, mydumper completion marker found`;
     const warning = `Some data files are empty: ${listSome(joined.empty)}. mydumper only writes empty files with --build-empty-files`;
     return {
-      listed: { ...levelProven('reading to the end', content), ...(joined.empty.length === 0 ? {} : { warning }) },
+      listed: { ...levelVerified('reading to the end', content), ...(joined.empty.length === 0 ? {} : { warning }) },
       intact: joined.isChecksummed
-        ? levelProven('the compression', 'all compressed files match their checksums')
-        : levelUnprovable('the format', 'plain SQL has no checksum, so corruption could go undetected'),
+        ? levelVerified('the compression', 'all compressed files match their checksums')
+        : levelUnverified('the format', 'plain SQL has no checksum, so corruption could go undetected'),
       restoredSize,
       madeAt: { at: finishedAt, by: 'the dump metadata', local: true },
     };

@@ -3,13 +3,13 @@
  * temporary server.
  */
 import { serverSeries } from '../../contents/mariadb/mysql-server.ts';
-import { levelProven, levelUnprovable } from '../../core/ladder.ts';
+import { levelVerified, levelUnverified } from '../../core/ladder.ts';
 import type { StatedBackupTime } from '../../names/made-at.ts';
 import { readMysqlDump, type DumpPart, type MysqlReading } from './read-mysqldump.ts';
 import { restoreMysqlText } from './restore-text.ts';
 import { intactByCompression, readOrDescribeFault } from '../../layers/read-compressed.ts';
 import { type BackupInspection, notListed, type FileFormat, originBy } from '../format.ts';
-import { faultCutOff, faultDamaged, faultEmpty, type FoundFault } from '../../core/fault.ts';
+import { faultTruncated, faultCorrupt, faultEmpty, type FoundFault } from '../../core/fault.ts';
 import { MYSQL_TABLES } from '../../contents/content.ts';
 import { listedXormText } from '../xorm-text.ts';
 import { loadedByClient } from '../../stock/load-commands.ts';
@@ -76,12 +76,12 @@ function listedBy({
     const filtered = `The dump contains only a subset of the rows of ${pluralize(filteredTables, 'table', 'tables')}. Dump without --where`;
     const warning = filteredTables === 0 ? adminer.warning : { warning: filtered };
     return {
-      listed: { ...levelProven(by, `${content}, ${writer} completion marker found`), ...warning },
+      listed: { ...levelVerified(by, `${content}, ${writer} completion marker found`), ...warning },
     };
   }
   return {
     listed: {
-      ...levelUnprovable(by, `${content}, no completion marker`),
+      ...levelUnverified(by, `${content}, no completion marker`),
       warning:
         'The dump has no completion marker, so truncation could go undetected. Create dumps with mysqldump, without --compact',
     },
@@ -96,21 +96,21 @@ function timeOf(parts: readonly DumpPart[]): { madeAt?: StatedBackupTime } {
 
 /** Returns the fault found by reading the whole dump, or null if there is none. */
 function faultOf({ parts, tables, inserts, message, endsInside, adminer }: MysqlReading): FoundFault | null {
-  if (adminer.cutOff !== null) return faultCutOff(`the dump is truncated: ${adminer.cutOff}`);
+  if (adminer.cutOff !== null) return faultTruncated(`the dump is truncated: ${adminer.cutOff}`);
   const isWhole = parts.length > 0 && parts.every(({ complete }) => complete);
   if (message !== null && !isWhole)
-    return faultCutOff(`the dump is truncated: mysqldump stopped with the message on line ${message.line}: ${message.text}`);
+    return faultTruncated(`the dump is truncated: mysqldump stopped with the message on line ${message.line}: ${message.text}`);
   if (parts.length === 0 && !adminer.isSeen && tables === 0 && inserts === 0)
-    return faultDamaged('the file is not a mysqldump or mariadb-dump file: unrecognised header');
+    return faultCorrupt('the file is not a mysqldump or mariadb-dump file: unrecognised header');
   const cut = parts.findIndex(({ complete }) => !complete);
   const which = parts.length === 1 ? 'the dump' : `dump ${cut + 1} of ${parts.length} in this file`;
   if (cut >= 0)
-    return faultCutOff(
+    return faultTruncated(
       `${which} is truncated: the mysqldump ${parts[cut]?.hasComments === true ? 'completion marker is' : 'closing statements are'} missing`,
     );
-  if (endsInside) return faultCutOff('the dump is truncated: it ends in the middle of a statement');
+  if (endsInside) return faultTruncated('the dump is truncated: it ends in the middle of a statement');
   if (message !== null)
-    return faultDamaged(
+    return faultCorrupt(
       `the dump is corrupt: line ${message.line} is a mysqldump message, not SQL (${message.text}). Delete that line, and create dumps without \`2>&1\``,
     );
   if (tables === 0 && inserts === 0) return faultEmpty('the dump is empty: it contains no tables or rows');

@@ -47,7 +47,7 @@ export interface MysqlText {
 }
 
 /** Only this many characters of each line are inspected, because INSERT lines can be megabytes long. */
-const LOOKED_AT = 300;
+const LINE_PREFIX_LENGTH = 300;
 
 /** Matches only a complete footer. --skip-dump-date omits the timestamp. */
 const LAST_LINE = /^-- Dump completed(?: on \d{4}-\d\d-\d\d +\d{1,2}:\d\d:\d\d)?$/u;
@@ -105,7 +105,7 @@ export class MysqlNotes {
     for (let at = 0; at < chunk.length;) {
       const end = chunk.indexOf(0x0a, at);
       const stop = end < 0 ? chunk.length : end;
-      const room = LOOKED_AT - this.#line.length;
+      const room = LINE_PREFIX_LENGTH - this.#line.length;
       if (room > 0) this.#line += chunk.toString('latin1', at, Math.min(stop, at + room));
       if (stop > at) this.#last = (this.#last + chunk.toString('latin1', Math.max(at, stop - 2), stop)).slice(-2);
       if (end >= 0) this.#read();

@@ -17,7 +17,7 @@ import {
   serverSeries,
   MYSQL_8_OR_NEWER,
 } from '../../contents/mariadb/mysql-server.ts';
-import { mariaDbComplaint, type ScratchMariaDb, startScratchMariaDb } from '../../contents/mariadb/scratch-mariadb.ts';
+import { mariaDbErrorLine, type ScratchMariaDb, startScratchMariaDb } from '../../contents/mariadb/scratch-mariadb.ts';
 import { withLoadProgress } from '../../contents/mariadb/with-load-progress.ts';
 import type { RestoreOptions } from '../format.ts';
 import type { MysqlText } from './read-mysqldump.ts';
@@ -72,7 +72,7 @@ export async function restoreMysqlText(
       exported: exportMariaDb(scratch, context, { database: inside, isNamed: (await scratch.databases()).length > 1 }),
       detail: `into a temporary ${server} server`,
       ...(warnings.length === 0 ? {} : { warning: warnings.join('. ') }),
-      ...(mysql === undefined ? {} : { note: describeStandIn(scratch.server, mysql, text) }),
+      ...(mysql === undefined ? {} : { note: describeSubstituteServer(scratch.server, mysql, text) }),
     };
   } catch (thrown) {
     await stop();
@@ -95,7 +95,7 @@ async function feed(file: string, text: MysqlText, scratch: ScratchMariaDb, cont
     throw (
       mariaDbLaptopFault(outcome.stderr.text, scratch.log()) ??
       (await findServerEnded(scratch, context)) ??
-      (await refusal(mysqlMessageWithoutValues(mariaDbComplaint(outcome)), file, text, scratch.server))
+      (await classifyRestoreError(mysqlMessageWithoutValues(mariaDbErrorLine(outcome)), file, text, scratch.server))
     );
   rmSync(file);
   return outcome.stdout.text;
@@ -111,7 +111,7 @@ async function findServerEnded(scratch: ScratchMariaDb, { signal }: BackupContex
 const isStandIn = (laptop: MysqlServer, server: MysqlServer): boolean =>
   laptop.kind !== server.kind || (server !== MYSQL_8_OR_NEWER && laptop.version !== server.version);
 
-function describeStandIn(laptop: MysqlServer, mysql: MysqlServer, { indexesOnExpressions: left }: MysqlText): string {
+function describeSubstituteServer(laptop: MysqlServer, mysql: MysqlServer, { indexesOnExpressions: left }: MysqlText): string {
   const without =
     left === 0 || laptop.kind === 'MySQL'
       ? ''
@@ -131,7 +131,7 @@ function findRefusedByMysql(printed: string): string[] {
  * An error caused by a newer or different source server does not indicate a bad dump. Row syntax is the same on all
  * servers.
  */
-async function refusal(
+async function classifyRestoreError(
   complaint: string,
   text: string,
   { servers, tables }: MysqlText,

@@ -1,7 +1,7 @@
 /** Builds the pgBackRest commands for a manual restore. */
-import type { StockCommand, StockPlaces } from '../../stock/stock-command.ts';
+import type { StockCommand, StockCommandInputs } from '../../stock/stock-command.ts';
 
-export function pgBackRestCommands({ input, source, folder, copy, keyFile }: StockPlaces): StockCommand[] {
+export function pgBackRestCommands({ input, source, folder, copy, keyFile }: StockCommandInputs): StockCommand[] {
   const variables = { PGBACKREST_REPO1_CIPHER_TYPE: 'aes-256-cbc', PGBACKREST_REPO1_CIPHER_PASS: 'PASSPHRASE' };
   return [
     ...(keyFile === null ? [] : [{ variables }]),

@@ -10,7 +10,7 @@ import type { BackupContext } from '../../core/context.ts';
 import { POSTGRES_TABLES } from '../../contents/content.ts';
 import type { RepositoryFormat } from '../format.ts';
 import { detectEncryption } from '../../layers/detect-encryption.ts';
-import type { Place } from '../../sources/place.ts';
+import type { BackupLocation } from '../../sources/place.ts';
 import { isS3Address } from '../../sources/s3/s3-address.ts';
 import { listPgBackRest, readPgBackRest } from './pgbackrest.ts';
 import { withLocalMirror, withReadableRepository } from '../../sources/with-local-mirror.ts';
@@ -55,7 +55,7 @@ export const pgbackrest: RepositoryFormat = {
 async function readStanzas(
   source: BackupSource,
   indexes: readonly string[],
-  place: Place,
+  place: BackupLocation,
   context: BackupContext,
 ): Promise<Pick<RecognisedBackup, 'source' | 'cipher' | 'other_stanzas'>> {
   const stanzas = indexes.map((index) => posix.basename(posix.dirname(index)));

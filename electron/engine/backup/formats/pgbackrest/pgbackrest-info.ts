@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { parseJson } from '../../../base/platform/attempt.ts';
 import type { RepositoryCopy } from '../format.ts';
-import { faultDamaged, faultEmpty, faultUnproven, type FoundFault } from '../../core/fault.ts';
+import { faultCorrupt, faultEmpty, faultUnproven, type FoundFault } from '../../core/fault.ts';
 import type { BackupSpec } from '../../core/spec.ts';
 
 const Status = z.object({ code: z.int(), message: z.string() });
@@ -70,10 +70,10 @@ export function parsePgBackRestInfo(
     return unreadable;
   if (found.backup.length === 0)
     return faultEmpty(`stanza ${found.name} contains no readable backup (${found.status.message})`);
-  if (found.status.code !== 0) return faultDamaged(`stanza ${found.name} reports an error: ${found.status.message}`);
+  if (found.status.code !== 0) return faultCorrupt(`stanza ${found.name} reports an error: ${found.status.message}`);
   const backup = set === undefined ? found.backup.at(-1) : found.backup.find((one) => one.label === set);
   if (backup === undefined) return { fault: 'missing', detail: `backup ${set ?? ''} was not found in the repository` };
-  if (backup.error === true) return faultDamaged(`backup ${backup.label} was taken with page checksum errors`);
+  if (backup.error === true) return faultCorrupt(`backup ${backup.label} was taken with page checksum errors`);
   const version = found.db.find((one) => one.id === backup.database.id)?.version ?? '';
   const archive = found.archive.find((one) => one.database.id === backup.database.id);
   const { start, stop } = backup.archive ?? {};

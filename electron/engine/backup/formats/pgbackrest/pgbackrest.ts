@@ -1,4 +1,5 @@
 /** Verifies a local repository with pgBackRest and restores it into a temporary server. */
+import { pluralize } from '../../../../contract/wording.ts';
 import { basename, dirname, join, relative } from 'node:path';
 import { isFolder, listFiles } from '../../../base/files/file-access.ts';
 import { ageSeconds } from '../../core/age.ts';
@@ -7,9 +8,9 @@ import { runAsAccount, makeFolderFor } from '../../contents/postgres/account.ts'
 import { restoreJobs } from '../../contents/postgres/scratch-postgres.ts';
 import { clientEnv } from '../../contents/postgres/server.ts';
 import {
-  makeScratchPlace,
+  makeScratchWorkspace,
   runServerProgram,
-  type ScratchPlace,
+  type ScratchWorkspace,
   withPrograms,
   writePrivateFile,
 } from '../../contents/postgres-files/cluster-programs.ts';
@@ -19,21 +20,21 @@ import { findWalGap, segmentOf } from '../../contents/postgres-files/wal-names.t
 import { type BackupContext, requireSecret } from '../../core/context.ts';
 import type { RepositoryListing } from '../format.ts';
 import { lastErrorLine, runProgram, requireProgram } from '../../core/run-program.ts';
-import { levelFailed, levelProven, type LevelResult } from '../../core/ladder.ts';
+import { levelFailed, levelVerified, type LevelResult } from '../../core/ladder.ts';
 import { parsePgBackRestInfo, type RepositoryInfo } from './pgbackrest-info.ts';
 import { requirePgBackRestVersion, type CallPgBackRest } from './pgbackrest-version.ts';
 import { notListable } from '../read-snapshots.ts';
 import { withFreeSpace } from '../../core/with-free-space.ts';
-import { backupFailed, faultDamaged, type FoundFault } from '../../core/fault.ts';
+import { backupFailed, faultCorrupt, type FoundFault } from '../../core/fault.ts';
 import { InconclusiveError, type Verdict } from '../../core/outcome.ts';
 import { RestoreFailed } from '../../core/restored.ts';
-import { type BackupSpec, nothingProven } from '../../core/spec.ts';
+import { type BackupSpec, emptyBackupFacts } from '../../core/spec.ts';
 import type { BackupFacts } from '../../../../contract/backup-facts.ts';
 import { replayArchive, noteRecoverableTime } from '../../contents/postgres-files/replay-archive.ts';
 import type { ReadTask } from '../../core/reading.ts';
 
 /** The repository under test, with its pgBackRest command line and working directory. */
-interface Repository extends ScratchPlace {
+interface Repository extends ScratchWorkspace {
   spec: BackupSpec;
   context: BackupContext;
   path: string;
@@ -61,8 +62,8 @@ async function withRepository<T>(
 ): Promise<T | Verdict> {
   const path = context.resolve(spec.at);
   if (!isFolder(path))
-    return backupFailed('missing', `No pgBackRest repository was found at ${path}.`, nothingProven(spec, path));
-  const { account, folder } = makeScratchPlace(context);
+    return backupFailed('missing', `No pgBackRest repository was found at ${path}.`, emptyBackupFacts(spec, path));
+  const { account, folder } = makeScratchWorkspace(context);
   try {
     return await work(withProgram({ spec, context, path, account, folder }));
   } finally {
@@ -83,9 +84,9 @@ async function readRepository(repository: Repository, task: ReadTask): Promise<n
   }
   reading.label = `The ${info.type} backup ${info.label}`;
   reading.note(factsOfBackup(info, context.clock.now()));
-  reading.set('seen', levelProven('pgbackrest info', `${info.backups} backups, latest ${info.label}`));
+  reading.set('seen', levelVerified('pgbackrest info', `${pluralize(info.backups, 'backup', 'backups')}, latest ${info.label}`));
   const detail = `${info.type} backup ${info.label} of PostgreSQL ${info.version}, WAL up to ${info.walMax ?? 'none'}`;
-  reading.set('listed', levelProven('pgbackrest info', detail));
+  reading.set('listed', levelVerified('pgbackrest info', detail));
   let replayedMs: number | null = null;
   if (reading.wants('intact') && reading.set('intact', await verify(repository, info)) && reading.wants('restored')) {
     replayedMs = await withFreeSpace(context, info.size, (guarded) => {
@@ -123,7 +124,7 @@ function listSegments({ path }: Repository, { stanza, archiveId }: RepositoryInf
 /** Uses a new temporary directory, because the restore has already removed the repository's. */
 async function searchNewestSegments(repository: Repository, info: RepositoryInfo): Promise<number | null> {
   const { context } = repository;
-  const place = makeScratchPlace(context);
+  const place = makeScratchWorkspace(context);
   try {
     const cluster = withPrograms(place, info.major, context);
     const { program } = withProgram({ ...repository, ...place });
@@ -156,7 +157,7 @@ async function askInfo({ call, spec, account }: Repository): Promise<RepositoryI
       `The repository cannot be read${account === null ? '' : ` by the account ${account.name}, which runs the PostgreSQL tools on this laptop`}: ${lastErrorLine(outcome)}.`,
     );
   }
-  if (!outcome.ok) return faultDamaged(`the repository cannot be read: ${lastErrorLine(outcome)}`);
+  if (!outcome.ok) return faultCorrupt(`the repository cannot be read: ${lastErrorLine(outcome)}`);
   return parsePgBackRestInfo(outcome.stdout.text, spec);
 }
 
@@ -175,17 +176,17 @@ async function verify(repository: Repository, info: RepositoryInfo): Promise<Lev
   if (!outcome.ok)
     return levelFailed(
       'pgbackrest verify',
-      faultDamaged(`the repository cannot be verified: ${lastErrorLine(outcome)}`),
+      faultCorrupt(`the repository cannot be verified: ${lastErrorLine(outcome)}`),
     );
   const text = outcome.stdout.text;
   if (/^status: ok$/mu.test(text) && /total valid files: [1-9]/u.test(text))
-    return levelProven('pgbackrest verify', 'all file and WAL segment checksums match');
+    return levelVerified('pgbackrest verify', 'all file and WAL segment checksums match');
   const faults = [...text.matchAll(/(missing|checksum invalid|size invalid|other): ([1-9]\d*)/gu)].map(
     (match) => `${match[2] ?? ''} ${match[1] ?? ''}`,
   );
   return levelFailed(
     'pgbackrest verify',
-    faultDamaged(
+    faultCorrupt(
       `the repository is corrupt: ${faults.length === 0 ? 'verify did not report status ok' : `files ${faults.join(', ')}`}`,
     ),
   );

@@ -119,12 +119,12 @@ function endsEarly(path: string, compression: BlockCompression | 'gzip', isCopy:
 
 /** Reads the whole tar stream, which starts with `toc.dat`. Its data is never compressed. See pg_backup_tar.c. */
 export async function* tarBlocks(...parts: Parameters<typeof readTar>): AsyncGenerator<ArchiveBlock> {
-  for await (const { data, ...block } of tellTarDamage(readTar(...parts)))
-    yield { ...block, data: tellTarDamage(data, DataLost) };
+  for await (const { data, ...block } of mapTarErrors(readTar(...parts)))
+    yield { ...block, data: mapTarErrors(data, DataLost) };
 }
 
 /** tar-stream errors have no class or code, so they are matched by message. */
-async function* tellTarDamage<T>(read: AsyncIterable<T>, Damage = DumpDamaged): AsyncGenerator<T> {
+async function* mapTarErrors<T>(read: AsyncIterable<T>, Damage = DumpDamaged): AsyncGenerator<T> {
   try {
     yield* read;
   } catch (thrown) {

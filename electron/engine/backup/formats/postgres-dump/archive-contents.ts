@@ -26,11 +26,11 @@ export interface ArchiveEntry {
 
 const EMPTY = Buffer.alloc(0);
 /** No real database has this many objects, so a larger count means corruption. */
-const MOST_ENTRIES = 50_000_000;
+const MAX_ENTRIES = 50_000_000;
 
 export async function readArchiveContents(bytes: ArchiveBytes, head: ArchiveHead): Promise<ArchiveEntry[]> {
   const count = await bytes.takeInt();
-  if (count < 0 || count > MOST_ENTRIES) throw new DumpDamaged('the table of contents is corrupt');
+  if (count < 0 || count > MAX_ENTRIES) throw new DumpDamaged('the table of contents is corrupt');
   const entries: ArchiveEntry[] = [];
   for (let index = 0; index < count; index += 1) entries.push(await readEntry(bytes, head));
   for (const { sql, type, name } of entries) refuseLongStatement(sql, `the ${type.toLowerCase()} ${name}`);
@@ -56,7 +56,7 @@ async function readEntry(bytes: ArchiveBytes, { version, kind, offsetSize }: Arc
   const owner = await text('latin1');
   await bytes.takeText(); // WITH OIDS flag.
   for (let needed = await bytes.takeText(); needed !== null; needed = await bytes.takeText()) continue;
-  const place = kind === 'custom' ? await readPlace(bytes, offsetSize) : { file: await text() };
+  const place = kind === 'custom' ? await readDataOffset(bytes, offsetSize) : { file: await text() };
   const file = 'file' in place && place.file !== '' ? place.file : null;
   const hasData = hasDumper && (kind === 'custom' ? 'hasData' in place && place.hasData : file !== null);
   requireFittingType(type, hasDumper);
@@ -85,7 +85,7 @@ function requireFittingType(type: string, hasDumper: boolean): void {
 }
 
 /** The offset is ignored, because the archive is read sequentially. State 3 means that the entry has no data. */
-async function readPlace(bytes: ArchiveBytes, offsetSize: number): Promise<{ hasData: boolean }> {
+async function readDataOffset(bytes: ArchiveBytes, offsetSize: number): Promise<{ hasData: boolean }> {
   const state = await bytes.takeByte();
   await bytes.take(offsetSize);
   if (state < 1 || state > 3) throw new DumpDamaged('the table of contents is corrupt');

@@ -3,7 +3,7 @@ import type { DatabaseError } from 'pg';
 import { installPostgresAdvice, postgresAdvice, postgresImageAdvice } from '../../servers/install-advice.ts';
 import { postgresMessageWithoutValues } from '../../core/without-values.ts';
 import { adviseOnRefusal } from './refusal-causes.ts';
-import { STAND_IN_CALLED } from './stand-ins.ts';
+import { STUB_CALLED } from './stand-ins.ts';
 import { formatDumpPosition } from './statement.ts';
 import { NOT_SUPPORTED } from './statement-rules.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
@@ -32,9 +32,9 @@ export function explainRefusal(refusal: StatementRefusal): InconclusiveError | R
   const { fault, at, writtenBy, server, missingLocale, missingExtension, leftOut } = refusal;
   const code = fault.code ?? '';
   const place = formatDumpPosition(at);
-  const message = code === STAND_IN_CALLED ? fault.message : postgresMessageWithoutValues(fault);
+  const message = code === STUB_CALLED ? fault.message : postgresMessageWithoutValues(fault);
   if (code.startsWith('53') || code === '58030') return noRoom(code, message);
-  if (code === STAND_IN_CALLED)
+  if (code === STUB_CALLED)
     return new InconclusiveError(
       'extension-missing',
       `The restore requires ${message}, which is not run in a restore test (${place}). To test the dump, restore it on a separate server.`,

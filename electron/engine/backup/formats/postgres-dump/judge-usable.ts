@@ -1,6 +1,6 @@
 /** Collects the warnings and notes for a PostgreSQL dump that restored without errors. */
 import { pluralize } from '../../../../contract/wording.ts';
-import { forPeople } from '../../contents/count-tables.ts';
+import { toDisplayName } from '../../contents/count-tables.ts';
 import { findPostgresGaps } from '../../contents/postgres/find-gaps.ts';
 import type { ScratchPostgres } from '../../contents/postgres/scratch-postgres.ts';
 import type { RestoredBackup } from '../../core/restored.ts';
@@ -10,7 +10,7 @@ import type { RestoredDump } from './restore-dump.ts';
 import { DUMP_ROLE } from './scratch-cluster.ts';
 import { TIMESCALE_NOTE } from './timescale-restore.ts';
 
-export async function judgeUsable(
+export async function collectRestoreWarnings(
   scratch: ScratchPostgres,
   opened: OpenedDump,
   { filled, missingExtensions, missingLocale, hidesRows, hasTimescale, ...found }: RestoredDump,
@@ -21,12 +21,12 @@ export async function judgeUsable(
   warnings.unshift(...found.warnings, ...findFileWarnings(opened));
   for (const database of filled) {
     const gaps = await findPostgresGaps((sql) => scratch.query(sql, database, DUMP_ROLE), { hidesRows });
-    warnings.push(...gaps.map((gap) => (filled.length > 1 ? `Database ${forPeople(database)}: ${gap}` : gap)));
+    warnings.push(...gaps.map((gap) => (filled.length > 1 ? `Database ${toDisplayName(database)}: ${gap}` : gap)));
   }
   const notes = [...found.notes, ...(hasTimescale ? [TIMESCALE_NOTE] : [])];
   if (missingLocale !== null)
     notes.push(
-      `The locale ${forPeople(missingLocale)} is not installed on this laptop, so text was sorted in byte order. A restore with psql requires a server with this locale.`,
+      `The locale ${toDisplayName(missingLocale)} is not installed on this laptop, so text was sorted in byte order. A restore with psql requires a server with this locale.`,
     );
   return {
     ...unproven,

@@ -1,6 +1,6 @@
 /** Extracts the roles and tablespaces that a statement references, because the restore must create them first. */
 import { sqlName } from '../../../../contract/quoting.ts';
-import type { SqlWord } from './sql-words.ts';
+import type { SqlToken } from './sql-words.ts';
 
 /** Keywords that can appear instead of a role name, and roles that exist on every server. */
 const NO_ROLES = new Set([
@@ -15,8 +15,8 @@ const NO_ROLES = new Set([
 ]);
 
 /** Returns the roles that the statement requires, as written in the statement. */
-export function rolesNamedBy(head: string, words: readonly SqlWord[]): string[] {
-  const found: SqlWord[] = [];
+export function rolesNamedBy(head: string, words: readonly SqlToken[]): string[] {
+  const found: SqlToken[] = [];
   if (/^(?:create|alter|drop|comment on) (?:role|user|group) (?!mapping )/u.test(head))
     found.push(...listFrom(words, words[0]?.value === 'comment' ? 3 : 2).slice(0, 1));
   if (/^(?:create|alter|drop) user mapping/u.test(head)) found.push(...listAfter(words, ['for']));
@@ -35,12 +35,12 @@ export function rolesNamedBy(head: string, words: readonly SqlWord[]): string[] 
 }
 
 /** Matches `ALTER … OWNER TO role`. */
-export function isOwnerChange(words: readonly SqlWord[]): boolean {
+export function isOwnerChange(words: readonly SqlToken[]): boolean {
   return words[0]?.value === 'alter' && words.at(-3)?.value === 'owner' && words.at(-2)?.value === 'to';
 }
 
 /** Returns the tablespaces in a clause or setting. An empty name means the database default. */
-export function tablespacesNamedBy(words: readonly SqlWord[]): string[] {
+export function tablespacesNamedBy(words: readonly SqlToken[]): string[] {
   return words.flatMap((word, place) => {
     if (word.kind !== 'word' || (word.value !== 'tablespace' && word.value !== 'default_tablespace')) return [];
     const next = words[place + 1];
@@ -56,14 +56,14 @@ export function tablespacesNamedBy(words: readonly SqlWord[]): string[] {
 }
 
 /** Returns the list of names after the first (or last) unquoted occurrence of one of the `after` keywords. */
-function listAfter(words: readonly SqlWord[], after: readonly string[], which: 'first' | 'last' = 'first'): SqlWord[] {
-  const fits = (word: SqlWord): boolean => word.kind === 'word' && after.includes(word.value);
+function listAfter(words: readonly SqlToken[], after: readonly string[], which: 'first' | 'last' = 'first'): SqlToken[] {
+  const fits = (word: SqlToken): boolean => word.kind === 'word' && after.includes(word.value);
   const place = which === 'first' ? words.findIndex(fits) : words.findLastIndex(fits);
   return place < 0 ? [] : listFrom(words, place + 1);
 }
 
-function listFrom(words: readonly SqlWord[], from: number): SqlWord[] {
-  const found: SqlWord[] = [];
+function listFrom(words: readonly SqlToken[], from: number): SqlToken[] {
+  const found: SqlToken[] = [];
   for (let place = from; place < words.length; place += 2) {
     let word = words[place];
     if (word?.value === 'group' && word.kind === 'word') word = words[(place += 1)];
@@ -75,11 +75,11 @@ function listFrom(words: readonly SqlWord[], from: number): SqlWord[] {
 }
 
 /** `SET SESSION AUTHORIZATION 'name'` gives the role as a string literal. */
-function asRole({ kind, raw, value }: SqlWord): string {
+function asRole({ kind, raw, value }: SqlToken): string {
   return kind === 'text' ? sqlName(value) : raw;
 }
 
 /** @param words Tokens of a CREATE EXTENSION statement. */
-export function extensionCreatedBy(words: readonly SqlWord[]): SqlWord | undefined {
+export function extensionCreatedBy(words: readonly SqlToken[]): SqlToken | undefined {
   return words.slice(2).find(({ value }) => !['if', 'not', 'exists'].includes(value));
 }

@@ -6,7 +6,7 @@ import { statSync } from 'node:fs';
 import { listFiles } from '../../../base/files/file-access.ts';
 import { restoreJobs } from '../../contents/postgres/scratch-postgres.ts';
 import type { BackupContext } from '../../core/context.ts';
-import { faultDamaged, type FoundFault } from '../../core/fault.ts';
+import { faultCorrupt, type FoundFault } from '../../core/fault.ts';
 import { RestoreFailed } from '../../core/restored.ts';
 import { openContent } from '../../layers/open-content.ts';
 import type { CompressionFacts } from '../../layers/read-compressed.ts';
@@ -43,7 +43,7 @@ export async function openDump(path: string, context: BackupContext): Promise<Op
   if (statSync(path).isDirectory()) {
     const archive = await openArchive(path, null, context, jobsFor(path));
     return archive === null
-      ? faultDamaged('the folder is not a pg_dump archive: the table of contents (toc.dat) is missing')
+      ? faultCorrupt('the folder is not a pg_dump archive: the table of contents (toc.dat) is missing')
       : { archive, items: archive.items, wrapped: { wrapping: 'none', checksummed: false } };
   }
   const wrapped = await openContent(path, context);

@@ -7,7 +7,7 @@ import { readAt, withFile } from '../../../base/files/file-access.ts';
 import { postgresLaptopFault, serverEnded } from '../../core/laptop-faults.ts';
 import { findImagesForDump } from '../../contents/postgres/find-postgres.ts';
 import { chooseImage } from './choose-image.ts';
-import { judgeUsable } from './judge-usable.ts';
+import { collectRestoreWarnings } from './judge-usable.ts';
 import { DUMP_ROLE } from './scratch-cluster.ts';
 import { startScratchPostgres, type ScratchPostgres } from '../../contents/postgres/scratch-postgres.ts';
 import { ConnectionLost, isDatabaseError } from '../../contents/postgres/sql-session.ts';
@@ -20,11 +20,11 @@ import { readAhead } from './read-ahead.ts';
 import { reportTables } from './report-tables.ts';
 import { restoreDump, type RestoredDump } from './restore-dump.ts';
 import type { SqlDumpNotes } from './sql-dump-notes.ts';
-import { STAND_IN_CALLED } from './stand-ins.ts';
+import { STUB_CALLED } from './stand-ins.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { ContentFault } from '../../layers/content-fault.ts';
 import { openContent } from '../../layers/open-content.ts';
-import { levelProven, levelUnprovable, type LevelResult } from '../../core/ladder.ts';
+import { levelVerified, levelUnverified, type LevelResult } from '../../core/ladder.ts';
 import { type BackupInspection, type RestoreOptions, notListed, type FileFormat, originBy } from '../format.ts';
 import {
   intactByCompression,
@@ -32,7 +32,7 @@ import {
   describeContentFault,
   type CompressionFacts,
 } from '../../layers/read-compressed.ts';
-import { faultCutOff, faultDamaged, faultEmpty, faultQuotingFile, type FoundFault } from '../../core/fault.ts';
+import { faultTruncated, faultCorrupt, faultEmpty, faultQuotingFile, type FoundFault } from '../../core/fault.ts';
 import { listedXormText } from '../xorm-text.ts';
 import { POSTGRES_TABLES } from '../../contents/content.ts';
 import { Readable } from 'node:stream';
@@ -137,7 +137,7 @@ async function previewText(path: string, context: BackupContext): Promise<Backup
   if (series === null || !isUsual) return null;
   return {
     dumpedFrom: { name: 'PostgreSQL', series: String(series) },
-    listed: levelProven('reading to the end', 'all statements read, pg_dump completion marker found'),
+    listed: levelVerified('reading to the end', 'all statements read, pg_dump completion marker found'),
     intact: intactByCompression(wrapped, 'plain SQL has no checksum'),
   };
 }
@@ -179,17 +179,17 @@ function listedBy({ statements, dumps, hasDatabase, hasLastKey, adminer }: SqlDu
   const by = 'reading to the end';
   if (adminer.isSeen)
     return {
-      ...levelProven(by, `${statements} statements, Adminer completion marker found`),
+      ...levelVerified(by, `${statements} statements, Adminer completion marker found`),
       ...adminer.warning,
     };
   const [first] = dumps;
   if (first !== undefined) {
-    const intact = levelProven(by, `${statements} statements, ${first.writer} completion marker found`);
+    const intact = levelVerified(by, `${statements} statements, ${first.writer} completion marker found`);
     return hasDatabase ? intact : { ...intact, warning: `The dump contains no database, ${ONLY_GLOBALS}` };
   }
-  if (hasLastKey) return levelProven(by, `${statements} statements, closing pg_dump \\unrestrict key found`);
+  if (hasLastKey) return levelVerified(by, `${statements} statements, closing pg_dump \\unrestrict key found`);
   return {
-    ...levelUnprovable(by, `${statements} statements, no pg_dump completion marker`),
+    ...levelUnverified(by, `${statements} statements, no pg_dump completion marker`),
     warning:
       'The dump has no completion marker, so truncation could go undetected. Do not strip the pg_dump comments',
   };
@@ -205,10 +205,10 @@ function faultOf({ command, cutOff, dumps, statements, hasDatabase }: SqlDumpNot
     );
   const isOfServer = dumps.some(({ writer }) => writer === 'pg_dumpall');
   if (of === 'cluster' && !isOfServer)
-    return faultDamaged(
+    return faultCorrupt(
       'the file is not a pg_dumpall dump: unrecognised header. For a single-database dump, use the postgres-plain engine',
     );
-  if (cutOff !== null) return faultCutOff(`the dump is truncated: ${cutOff}`);
+  if (cutOff !== null) return faultTruncated(`the dump is truncated: ${cutOff}`);
   if (of === 'database' && isOfServer && !hasDatabase)
     return faultEmpty(`the file contains no database, ${ONLY_GLOBALS}`);
   return statements === 0 ? faultEmpty('the dump is empty: it contains no statements') : null;
@@ -218,7 +218,7 @@ function inspectArchive({ format, head, entries }: Archive, wrapped: Compression
   if (entries.every(({ type }) => ['ENCODING', 'STDSTRINGS', 'SEARCHPATH', 'DATABASE'].includes(type)))
     return faultEmpty('the dump is empty: its table of contents lists no objects');
   return {
-    listed: levelProven(
+    listed: levelVerified(
       'reading to the end',
       `${entries.length} entries in ${format} format, read in full`,
     ),
@@ -232,12 +232,12 @@ function inspectArchive({ format, head, entries }: Archive, wrapped: Compression
 
 function intactByBlocks(compression: Archive['head']['compression'], format: Archive['format']): LevelResult {
   if (compression === 'zlib' && format !== 'tar')
-    return levelProven('zlib checksums', 'all compressed blocks match their checksums');
+    return levelVerified('zlib checksums', 'all compressed blocks match their checksums');
   const why =
     compression === 'none' || format === 'tar'
       ? 'the dump is not compressed'
       : `${compression} blocks in a dump have no checksum`;
-  return levelUnprovable('the format', `${why}, so corruption could go undetected; set \`sums\` or \`sha256\``);
+  return levelUnverified('the format', `${why}, so corruption could go undetected; set \`sums\` or \`sha256\``);
 }
 
 /** Throws RestoreFailed if the backup is at fault, or InconclusiveError for a local problem. */
@@ -298,17 +298,17 @@ async function restoreOpened(
         ? ''
         : `, excluding ${restored.leftOut.slice(0, 3).join(', ')}${restored.leftOut.length > 3 ? ' and others' : ''}`;
     return {
-      query: (sql) => askRestored(scratch, sql, inside),
+      query: (sql) => queryRestored(scratch, sql, inside),
       databases,
       stop: scratch.stop,
       isIsolated: scratch.isIsolated,
       exported: exportPostgres(scratch, context, {
         database: inside,
         isNamed: of === 'cluster' || inside !== own || restored.filled.length > 1,
-        findMissing: (name) => findStandIns(scratch, name, restored),
+        findMissing: (name) => findOmittedObjects(scratch, name, restored),
       }),
       detail: `into a temporary PostgreSQL ${scratch.programs.major} server${image === undefined ? '' : ` (image ${image.image})`}${leftOut}`,
-      ...(await judgeUsable(scratch, opened, restored, major, image)),
+      ...(await collectRestoreWarnings(scratch, opened, restored, major, image)),
     };
   } catch (thrown) {
     const log = scratch.log();
@@ -320,13 +320,13 @@ async function restoreOpened(
 }
 
 /** The temporary server runs no untrusted code and has no external access, so it may contain less than the dump. */
-async function findStandIns(
+async function findOmittedObjects(
   scratch: ScratchPostgres,
   database: string,
   restored: RestoredDump,
 ): Promise<string | null> {
   if (!restored.missingExtensions.isEmpty) return 'objects that require an extension missing on this laptop';
-  const sql = `SELECT 'functions in an untrusted language' FROM pg_proc WHERE prosrc LIKE '%${STAND_IN_CALLED}%'
+  const sql = `SELECT 'functions in an untrusted language' FROM pg_proc WHERE prosrc LIKE '%${STUB_CALLED}%'
     UNION SELECT 'its foreign tables' FROM pg_foreign_data_wrapper`;
   return restored.leftOut[0] ?? ((await scratch.query(sql, database)).split('\n')[0] || null);
 }
@@ -341,17 +341,17 @@ async function listRestored(
   const [only = scratch.database] = filled;
   const isOwnOnly = filled.length === 1 && only === scratch.database;
   if (isOwnOnly || (of === 'database' && filled.length <= 1)) return { database: only, databases: [] };
-  return listRestoredDatabases(scratch, wanted, (sql, database) => askRestored(scratch, sql, database));
+  return listRestoredDatabases(scratch, wanted, (sql, database) => queryRestored(scratch, sql, database));
 }
 
 /** Runs the query as the unprivileged role that owns the restored objects. */
-async function askRestored(scratch: ScratchPostgres, sql: string, database: string): Promise<string> {
+async function queryRestored(scratch: ScratchPostgres, sql: string, database: string): Promise<string> {
   try {
     return await scratch.query(sql, database, DUMP_ROLE);
   } catch (thrown) {
     const cause = thrown instanceof QueryFailed ? thrown.cause : null;
     const code = isDatabaseError(cause) ? (cause.code ?? '') : '';
-    if ([STAND_IN_CALLED, '55000', '42501'].includes(code) || code.startsWith('HV'))
+    if ([STUB_CALLED, '55000', '42501'].includes(code) || code.startsWith('HV'))
       throw new InconclusiveError(
         'refused',
         `A query in the check requires data or programs from outside the dump, which is not allowed: ${cause instanceof Error ? cause.message : ''}.`,

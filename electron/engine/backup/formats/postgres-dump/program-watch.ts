@@ -5,7 +5,7 @@
  */
 import type { DatabaseError } from 'pg';
 import type { ScratchCluster } from './scratch-cluster.ts';
-import { readSqlWords, type SqlWord } from './sql-words.ts';
+import { tokenizeSql, type SqlToken } from './sql-words.ts';
 import type { Statement } from './statement.ts';
 
 /** The only SELECT statements that pg_dump writes are calls to pg_catalog functions. */
@@ -81,8 +81,8 @@ export class ProgramWatch {
 /** @param sql One or more statements. */
 function runsProgram(sql: string): boolean {
   if (!/program/iu.test(sql)) return false;
-  const words = readSqlWords(sql, Infinity);
-  const is = (word: SqlWord | undefined, ...values: string[]): boolean =>
+  const words = tokenizeSql(sql, Infinity);
+  const is = (word: SqlToken | undefined, ...values: string[]): boolean =>
     word !== undefined && word.kind !== 'text' && word.kind !== 'name' && values.includes(word.value);
   let isCopy = false;
   return words.some((word, place) => {

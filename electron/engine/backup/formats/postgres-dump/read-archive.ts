@@ -38,7 +38,7 @@ const SETTINGS = [
   'row_security = off',
 ];
 /** Database-level entries are skipped, because the database already exists on the temporary server. */
-const OF_DATABASE = /^DATABASE\b/u;
+const DATABASE_ENTRY = /^DATABASE\b/u;
 /** These depend on all other privileges and data, so pg_restore runs them last. */
 const LAST = new Set(['MATERIALIZED VIEW DATA', 'EVENT TRIGGER']);
 
@@ -221,7 +221,7 @@ function largeObjectsOf(entries: readonly ArchiveEntry[]): Set<number> {
 
 async function* readTables(blocks: AsyncIterable<ArchiveBlock>): DumpItems {
   for await (const { entry, data } of blocks) {
-    yield [{ type: 'copy', sql: entry.copy, at: placeOf(entry) }];
+    yield [{ type: 'copy', sql: entry.copy, at: describeEntry(entry) }];
     for await (const bytes of data) yield [{ type: 'rows', bytes }];
     yield [{ type: 'rows-end' }];
   }
@@ -238,7 +238,7 @@ async function* readBlock(
     yield asItems(splitter.end(), entry);
     return;
   }
-  const at = placeOf(entry);
+  const at = describeEntry(entry);
   yield statements.settingsOf(entry);
   yield [
     oid === null
@@ -251,7 +251,7 @@ async function* readBlock(
 
 function asItems(pieces: ReturnType<SqlSplitter['push']>, entry: ArchiveEntry): DumpItem[] {
   return pieces.flatMap((piece) =>
-    piece.type === 'statement' ? [{ type: 'statement', sql: piece.sql, at: placeOf(entry) }] : [],
+    piece.type === 'statement' ? [{ type: 'statement', sql: piece.sql, at: describeEntry(entry) }] : [],
   );
 }
 
@@ -278,8 +278,8 @@ class ArchiveStatements {
       const entry = this.#entries[this.#next];
       if (
         entry === undefined ||
-        OF_DATABASE.test(entry.type) ||
-        (OF_DATABASE.test(entry.name) && ['COMMENT', 'ACL', 'SECURITY LABEL'].includes(entry.type))
+        DATABASE_ENTRY.test(entry.type) ||
+        (DATABASE_ENTRY.test(entry.name) && ['COMMENT', 'ACL', 'SECURITY LABEL'].includes(entry.type))
       )
         continue;
       const items = [...this.settingsOf(entry), ...this.#statementsOf(entry)];
@@ -293,7 +293,7 @@ class ArchiveStatements {
   }
 
   settingsOf(entry: ArchiveEntry): DumpItem[] {
-    const at = placeOf(entry);
+    const at = describeEntry(entry);
     return [
       ...(this.#needsSchema && (entry.schema ?? '') !== ''
         ? this.#change('search_path', `${sqlName(entry.schema ?? '')}, pg_catalog`, at)
@@ -315,7 +315,7 @@ class ArchiveStatements {
 
   #statementsOf(entry: ArchiveEntry): DumpItem[] {
     if (entry.type === 'BLOB METADATA')
-      return [{ type: 'statement', sql: Buffer.from(makeObjects(entry.sql.toString())), at: placeOf(entry) }];
+      return [{ type: 'statement', sql: Buffer.from(makeObjects(entry.sql.toString())), at: describeEntry(entry) }];
     if (entry.type === 'STDSTRINGS') this.escapes = entry.sql.includes("'off'");
     if (entry.sql.length === 0) return [];
     const splitter = new SqlSplitter({ escapes: this.escapes });
@@ -324,7 +324,7 @@ class ArchiveStatements {
 }
 
 /** Returns a description such as "the table data pages". */
-function placeOf({ type, name }: ArchiveEntry): string {
+function describeEntry({ type, name }: ArchiveEntry): string {
   return `the ${type.toLowerCase()} ${name}`;
 }
 

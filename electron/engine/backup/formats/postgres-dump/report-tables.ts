@@ -1,6 +1,6 @@
 /** Reports which table is being loaded. */
 import type { DumpItems } from './dump-item.ts';
-import { forPeople } from '../../contents/count-tables.ts';
+import { toDisplayName } from '../../contents/count-tables.ts';
 import type { ProgressTracker } from '../../core/track-progress.ts';
 
 const TABLE = /^COPY (?:public\.)?((?:"[^"]*"|[^\s"(])+)/iu;
@@ -12,7 +12,7 @@ export async function* reportTables(items: DumpItems, tracker: ProgressTracker |
       if (item.type === 'readers') item.readers = item.readers.map((reader) => reportTables(reader, tracker));
       if (item.type !== 'copy' && item.type !== 'rows-end') continue;
       if (item.type === 'copy') table = TABLE.exec(item.sql.toString('utf8', 0, 300))?.[1];
-      if (table !== undefined) tracker?.table(forPeople(table), item.type === 'rows-end');
+      if (table !== undefined) tracker?.table(toDisplayName(table), item.type === 'rows-end');
     }
     yield group;
   }

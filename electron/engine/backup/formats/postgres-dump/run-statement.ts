@@ -10,15 +10,15 @@ import { extensionCreatedBy, isOwnerChange, rolesNamedBy, tablespacesNamedBy } f
 import { OutsideObjects } from './outside-objects.ts';
 import { ProgramWatch } from './program-watch.ts';
 import type { ScratchCluster } from './scratch-cluster.ts';
-import type { SqlWord } from './sql-words.ts';
+import type { SqlToken } from './sql-words.ts';
 import {
   isLanguageExtension,
   isWrapperExtension,
   languageOf,
   isNetworkExtension,
-  STAND_IN_CALLED,
-  standInFunction,
-  standInWrapper,
+  STUB_CALLED,
+  stubFunction,
+  stubWrapper,
 } from './stand-ins.ts';
 import { formatDumpPosition, readStatement, type Statement } from './statement.ts';
 import { isDuplicate, isIgnorable, isLeftOut, isMissing, mayHaveAllRights, nameOfLeftOut } from './statement-rules.ts';
@@ -201,7 +201,7 @@ export class StatementRunner {
     return made;
   }
 
-  async #replaceCollation(words: readonly SqlWord[], fault: DatabaseError, at: string | number): Promise<void> {
+  async #replaceCollation(words: readonly SqlToken[], fault: DatabaseError, at: string | number): Promise<void> {
     const open = words.findIndex(({ value }) => value === '(' || value === 'from');
     const name = words.slice(2, open).filter(({ value }) => !['if', 'not', 'exists'].includes(value));
     if (!(await this.#copyCollation(name.map(({ raw }) => raw).join(''), name.at(-1)?.value ?? '')))
@@ -233,7 +233,7 @@ export class StatementRunner {
   }
 
   async #createWrapper(name: string, { head, at }: Statement): Promise<void> {
-    const { fault } = await this.#cluster.runWithAllRights(Buffer.from(standInWrapper(name), 'latin1'));
+    const { fault } = await this.#cluster.runWithAllRights(Buffer.from(stubWrapper(name), 'latin1'));
     if (fault !== null && !isDuplicate(fault)) throw this.#judge(fault, head, at, null);
   }
 
@@ -279,7 +279,7 @@ export class StatementRunner {
     const { sql, text, words, at } = statement;
     const language = languageOf(words)?.value ?? 'sql';
     const stands = !(await this.#isTrusted(language));
-    const fault = await this.#attempt(stands ? Buffer.from(standInFunction(text, words), 'latin1') : sql);
+    const fault = await this.#attempt(stands ? Buffer.from(stubFunction(text, words), 'latin1') : sql);
     if (fault === null || (stands && this.#leaveOut(fault, statement))) return;
     if (stands)
       throw new InconclusiveError(
@@ -324,11 +324,11 @@ export class StatementRunner {
 
 /** Returns true if the rows come from a foreign table or from a function that a restore test does not run. */
 function needsOtherServers({ code = '' }: DatabaseError): boolean {
-  return ['55000', '42501', STAND_IN_CALLED].includes(code) || code.startsWith('HV');
+  return ['55000', '42501', STUB_CALLED].includes(code) || code.startsWith('HV');
 }
 
 /** Returns each `schema.name` as written. pg_catalog objects are excluded, because they exist on every server. */
-function namesWithSchema(words: readonly SqlWord[]): string[] {
+function namesWithSchema(words: readonly SqlToken[]): string[] {
   return words.flatMap(({ kind, value, raw }, place) => {
     const [dot, name] = words.slice(place + 1, place + 3);
     return dot?.value !== '.' || name === undefined || kind === 'sign' || value === 'pg_catalog'

@@ -12,7 +12,7 @@ import { EngineError } from '../../../../contract/errors.ts';
 /** Most dumps use this name for the owner role. */
 export const DUMP_ROLE = 'postgres';
 const MOST_RELOAD_POLLS = 2500;
-const THERE_ALREADY = new Set(['42710', '42P04', '42P06']);
+const ALREADY_EXISTS = new Set(['42710', '42P04', '42P06']);
 
 export class ScratchCluster {
   /** A requested locale that is not installed and was substituted. */
@@ -150,7 +150,7 @@ export class ScratchCluster {
     locale: string | null,
   ): Promise<DatabaseError | null> {
     const first = (await this.runWithAllRights(sql)).fault;
-    if (first === null || THERE_ALREADY.has(first.code ?? '')) return null;
+    if (first === null || ALREADY_EXISTS.has(first.code ?? '')) return null;
     const second = await this.runWithAllRights(
       Buffer.from(
         `CREATE DATABASE ${name} TEMPLATE template0 LC_COLLATE 'C' LC_CTYPE 'C'${encoding === null ? '' : ` ENCODING '${encoding}'`}`,

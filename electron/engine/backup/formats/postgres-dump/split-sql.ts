@@ -96,9 +96,9 @@ export class SqlSplitter {
     this.#counted -= from; // A meta-command inside a statement advances the count past the statement start.
     if (this.#start >= 0) this.#start = 0;
     this.#pieces = [];
-    let goesOn = true;
-    while (goesOn && this.#at < this.#bytes.length)
-      goesOn =
+    let canContinue = true;
+    while (canContinue && this.#at < this.#bytes.length)
+      canContinue =
         this.#mode === 'sql'
           ? this.#readSql(final)
           : this.#mode === 'rows'
@@ -191,8 +191,8 @@ export class SqlSplitter {
   /** Returns false if more input is needed. */
   #readSql(final: boolean): boolean {
     while (this.#at < this.#bytes.length && this.#mode === 'sql') {
-      const goesOn = this.#inside === 'nothing' ? this.#readToken(final) : this.#readInside(final);
-      if (!goesOn) return false;
+      const canContinue = this.#inside === 'nothing' ? this.#readToken(final) : this.#readInside(final);
+      if (!canContinue) return false;
     }
     return true;
   }

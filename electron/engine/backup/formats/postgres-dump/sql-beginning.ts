@@ -2,7 +2,7 @@
  * Checks that a file starts like an SQL dump. If not, its first bytes usually explain the problem better than "not a
  * dump".
  */
-import { faultDamaged, faultEmpty, faultQuotingFile, type FoundFault } from '../../core/fault.ts';
+import { faultCorrupt, faultEmpty, faultQuotingFile, type FoundFault } from '../../core/fault.ts';
 
 const SHOWN = 200;
 const SQL =
@@ -30,7 +30,7 @@ export function faultInBeginning(head: Buffer): FoundFault | null {
   // A dump tool's message is stored in the test result, so cut it before any rows that follow.
   const beginning = /^(?:pg_|mysql|mariadb-|mongo)dump.*/u.exec(text)?.[0] ?? text;
   return /[\0\ufffd]/u.test(text.slice(0, SHOWN))
-    ? faultDamaged('the file is not a pg_dump file: it does not start with PGDMP or SQL')
+    ? faultCorrupt('the file is not a pg_dump file: it does not start with PGDMP or SQL')
     : faultQuotingFile('the file is not a pg_dump file: it starts with', shorten(beginning));
 }
 

@@ -18,10 +18,10 @@ const COMPLETE = ' complete';
 /**
  * Matches a dump header embedded in the data of a truncated COPY. None of its three lines is a valid multi-column row.
  */
-const SWALLOWED = /--\r?\n-- PostgreSQL database (?:cluster )?dump\r?\n--\r?\n/u;
-const SWALLOWED_MARK = Buffer.from('\n-- PostgreSQL database ');
+const EMBEDDED_HEADER = /--\r?\n-- PostgreSQL database (?:cluster )?dump\r?\n--\r?\n/u;
+const EMBEDDED_HEADER_PREFIX = Buffer.from('\n-- PostgreSQL database ');
 /** Must be longer than the three header lines. */
-const SWALLOWED_BYTES = 64;
+const EMBEDDED_HEADER_BYTES = 64;
 /**
  * psql commands that pg_dump writes or that users add around a dump. None of them runs a program. An unquoted backslash
  * would start a second command.
@@ -160,16 +160,16 @@ export class SqlDumpNotes {
   #lookIntoRows(bytes: Buffer): void {
     const rows = this.#rowsOf;
     if (rows === null || !rows.hasColumns) return;
-    const joint = Buffer.concat([this.#tail, bytes.subarray(0, SWALLOWED_BYTES)]);
+    const joint = Buffer.concat([this.#tail, bytes.subarray(0, EMBEDDED_HEADER_BYTES)]);
     if (holdsBeginning(joint) || holdsBeginning(bytes))
       this.cutOff ??= `it ends in the middle of the COPY data that starts on line ${rows.line}, and another dump follows`;
-    this.#tail = Buffer.from((bytes.length < SWALLOWED_BYTES ? joint : bytes).subarray(-SWALLOWED_BYTES));
+    this.#tail = Buffer.from((bytes.length < EMBEDDED_HEADER_BYTES ? joint : bytes).subarray(-EMBEDDED_HEADER_BYTES));
   }
 }
 
 function holdsBeginning(bytes: Buffer): boolean {
-  for (let at = bytes.indexOf(SWALLOWED_MARK); at >= 0; at = bytes.indexOf(SWALLOWED_MARK, at + 1)) {
-    if (SWALLOWED.test(bytes.toString('latin1', Math.max(0, at - 3), at + SWALLOWED_BYTES))) return true;
+  for (let at = bytes.indexOf(EMBEDDED_HEADER_PREFIX); at >= 0; at = bytes.indexOf(EMBEDDED_HEADER_PREFIX, at + 1)) {
+    if (EMBEDDED_HEADER.test(bytes.toString('latin1', Math.max(0, at - 3), at + EMBEDDED_HEADER_BYTES))) return true;
   }
   return false;
 }

@@ -2,7 +2,7 @@
  * Tokenizes an SQL statement just enough to determine its kind and the names it references. Full parsing is left to the
  * server.
  */
-export interface SqlWord {
+export interface SqlToken {
   kind: 'word' | 'name' | 'text' | 'sign';
   /** The normalised value: keywords are lower-cased, and identifiers and strings are unquoted. */
   value: string;
@@ -19,8 +19,8 @@ const TOKEN =
  * @param sql Decoded as Latin-1, so string offsets equal byte offsets.
  * @param most Maximum number of tokens to return.
  */
-export function readSqlWords(sql: string, most = 5_000): SqlWord[] {
-  const words: SqlWord[] = [];
+export function tokenizeSql(sql: string, most = 5_000): SqlToken[] {
+  const words: SqlToken[] = [];
   for (let at = 0; at < sql.length && words.length < most;) {
     if (sql.startsWith('/*', at)) {
       at = endOfComment(sql, at);
@@ -41,7 +41,7 @@ function wordOf(
   groups: Record<string, string | undefined>,
   raw: string,
   opening: string,
-): Pick<SqlWord, 'kind' | 'value'> | null {
+): Pick<SqlToken, 'kind' | 'value'> | null {
   if (groups['space'] !== undefined) return null;
   if (groups['dollar'] !== undefined) return { kind: 'text', value: raw.slice(opening.length, -opening.length) };
   if (groups['text'] !== undefined)

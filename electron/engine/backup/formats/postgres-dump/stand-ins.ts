@@ -2,15 +2,15 @@
  * Stubs for objects that a dump needs but a restore test must not run: functions in untrusted languages, and foreign
  * data wrappers that would contact other servers. Objects that only reference them restore normally.
  */
-import type { SqlWord } from './sql-words.ts';
+import type { SqlToken } from './sql-words.ts';
 
 /**
  * SQLSTATE raised when a stub is called. PostgreSQL does not use this class. The message describes the stubbed object.
  */
-export const STAND_IN_CALLED = 'BS001';
+export const STUB_CALLED = 'BS001';
 
 /** Returns the index of a function clause, or -1. A parameter, column or type can have the same name as the keyword. */
-function findClause(words: readonly SqlWord[], keyword: string): number {
+function findClause(words: readonly SqlToken[], keyword: string): number {
   let depth = 0;
   return words.findIndex(({ kind, value }, place) => {
     if (kind === 'sign') depth += Number(value === '(') - Number(value === ')');
@@ -21,19 +21,19 @@ function findClause(words: readonly SqlWord[], keyword: string): number {
 }
 
 /** Returns the function's language, or null if it has no LANGUAGE clause (`BEGIN ATOMIC`). */
-export function languageOf(words: readonly SqlWord[]): SqlWord | null {
+export function languageOf(words: readonly SqlToken[]): SqlToken | null {
   const place = findClause(words, 'language');
   return place < 0 ? null : (words[place + 1] ?? null);
 }
 
 /** Returns the same function with a body that raises an error about the unavailable language. */
-export function standInFunction(sql: string, words: readonly SqlWord[]): string {
+export function stubFunction(sql: string, words: readonly SqlToken[]): string {
   const language = languageOf(words);
   const body = findClause(words, 'as');
   const last = words[body + 2]?.value === ',' ? words[body + 3] : words[body + 1]; // A C function has a file and a symbol.
   const first = words[body + 1];
   if (language === null || first === undefined || last === undefined || body < 0) return sql;
-  const raise = `$blackstart$ BEGIN RAISE EXCEPTION USING ERRCODE = '${STAND_IN_CALLED}', MESSAGE = 'a function in the language ${language.value.replace(/[^\w]/gu, '')}'; END $blackstart$`;
+  const raise = `$blackstart$ BEGIN RAISE EXCEPTION USING ERRCODE = '${STUB_CALLED}', MESSAGE = 'a function in the language ${language.value.replace(/[^\w]/gu, '')}'; END $blackstart$`;
   const changes = [
     { word: language, by: 'plpgsql', to: language.end },
     { word: first, by: raise, to: last.end },
@@ -42,7 +42,7 @@ export function standInFunction(sql: string, words: readonly SqlWord[]): string 
 }
 
 /** A wrapper without a handler accepts any server, table and option, but never connects. */
-export const standInWrapper = (name: string): string => `CREATE FOREIGN DATA WRAPPER ${name}`;
+export const stubWrapper = (name: string): string => `CREATE FOREIGN DATA WRAPPER ${name}`;
 
 /** Matches extensions that only provide a foreign data wrapper. */
 export const isWrapperExtension = (extension: string): boolean => /_fdw$/u.test(extension);

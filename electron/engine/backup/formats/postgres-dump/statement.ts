@@ -1,13 +1,13 @@
 /** A dump statement, parsed only as far as the restore requires. */
 import { InconclusiveError } from '../../core/outcome.ts';
 import { DumpDamaged } from './dump-item.ts';
-import { readSqlWords, type SqlWord } from './sql-words.ts';
+import { tokenizeSql, type SqlToken } from './sql-words.ts';
 
 export interface Statement {
   sql: Buffer;
   /** Decoded as Latin-1, so offsets match `sql`. Contains only the start of an INSERT. */
   text: string;
-  words: readonly SqlWord[];
+  words: readonly SqlToken[];
   /** The first tokens in lower case, for pattern matching. Quoted identifiers become `"` and strings become `'`. */
   head: string;
   /** A line number in an SQL dump, or an object description in an archive. */
@@ -38,11 +38,11 @@ export function refuseLongStatement(sql: Buffer, at: string | number): void {
 
 export function readStatement(sql: Buffer, at: string | number): Statement {
   const text = sql.toString('latin1', 0, isInsert(sql) ? HEAD_OF_ROWS_BYTES : sql.length);
-  const words = readSqlWords(text);
+  const words = tokenizeSql(text);
   return { sql, text, words, head: headOf(words), at };
 }
 
-function headOf(words: readonly SqlWord[]): string {
+function headOf(words: readonly SqlToken[]): string {
   const shown = { name: () => '"', text: () => "'", word: (value: string) => value, sign: (value: string) => value };
   return words
     .slice(0, HEAD_WORDS)

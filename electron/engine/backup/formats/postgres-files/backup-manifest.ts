@@ -6,7 +6,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { z } from 'zod';
 import { parseJson } from '../../../base/platform/attempt.ts';
-import { forPeople } from '../../contents/count-tables.ts';
+import { toDisplayName } from '../../contents/count-tables.ts';
 import { FaultError } from '../../core/fault.ts';
 import { Crc32c } from '../../sources/s3/s3-crc.ts';
 import type { DataFileReader } from './data-files.ts';
@@ -65,9 +65,9 @@ export class ManifestCheck {
   /** Call after all files have been read. Throws FaultError if a file differs or is missing. */
   finish(): void {
     if (this.#changed !== null)
-      throw new FaultError(`${forPeople(this.#changed)} is corrupt: it does not match backup_manifest`);
+      throw new FaultError(`${toDisplayName(this.#changed)} is corrupt: it does not match backup_manifest`);
     const [missing] = this.#unseen.keys();
     if (missing !== undefined)
-      throw new FaultError(`${forPeople(missing)} is listed in backup_manifest but is missing`);
+      throw new FaultError(`${toDisplayName(missing)} is listed in backup_manifest but is missing`);
   }
 }

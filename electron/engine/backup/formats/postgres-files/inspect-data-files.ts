@@ -2,13 +2,13 @@
 import { countOf, formatBytes } from '../../../../contract/wording.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { FaultError } from '../../core/fault.ts';
-import { levelProven, type LevelResult, levelUnprovable } from '../../core/ladder.ts';
+import { levelVerified, type LevelResult, levelUnverified } from '../../core/ladder.ts';
 import { ManifestCheck } from './backup-manifest.ts';
 import { type DataFileReader, type DataPiece, readDataFiles } from './data-files.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 
 const CONTROL_FILE = 'global/pg_control';
-const TELLING_FILES = new Set(['PG_VERSION', 'backup_label', CONTROL_FILE]);
+const METADATA_FILES = new Set(['PG_VERSION', 'backup_label', CONTROL_FILE]);
 const CONTROL_BYTES = 8192;
 /** Values of `DBState` in pg_control.h. */
 const [SHUT_DOWN, SHUT_DOWN_AS_STANDBY, IN_PRODUCTION] = [1, 2, 6];
@@ -36,14 +36,14 @@ export interface InspectedDataFiles extends DataFolderFacts {
 }
 
 /** Captures the small metadata files of a data directory while all files are read. */
-export class TellingFiles {
+export class MetadataFiles {
   readonly #chunks = new Map<string, Buffer[]>();
 
   /** Returns a reader that also forwards every file to `next`. */
   before(next: DataFileReader): DataFileReader {
     return (name, size) => {
       const take = next(name, size);
-      if (!TELLING_FILES.has(name) || size > CONTROL_BYTES) return take;
+      if (!METADATA_FILES.has(name) || size > CONTROL_BYTES) return take;
       const chunks: Buffer[] = [];
       this.#chunks.set(name, chunks);
       return (chunk) => {
@@ -55,7 +55,7 @@ export class TellingFiles {
 
   /** Throws FaultError if the metadata is corrupt, or InconclusiveError for an incremental backup. */
   facts(): DataFolderFacts {
-    const [version, label, control] = [...TELLING_FILES].map((name) => Buffer.concat(this.#chunks.get(name) ?? []));
+    const [version, label, control] = [...METADATA_FILES].map((name) => Buffer.concat(this.#chunks.get(name) ?? []));
     const major = Number(/^(\d{1,2})(?:\.\d)?\s*$/u.exec(version?.toString() ?? '')?.[1]);
     if (Number.isNaN(major)) throw new FaultError('PG_VERSION is missing or corrupt');
     if (control?.length !== CONTROL_BYTES) throw new FaultError(`${CONTROL_FILE} is missing or corrupt`);
@@ -91,7 +91,7 @@ export async function inspectDataFiles(
   context: BackupContext,
 ): Promise<InspectedDataFiles> {
   const manifest = manifestPath === null ? null : new ManifestCheck(manifestPath);
-  const telling = new TellingFiles();
+  const telling = new MetadataFiles();
   const ownSegments: string[] = [];
   let [files, size] = [0, 0];
   const isChecksummed = await readDataFiles(
@@ -112,9 +112,9 @@ export async function inspectDataFiles(
     detail: `PostgreSQL ${facts.major}, ${countOf(files, 'data file', 'data files')}, ${formatBytes(size)}`,
     intact:
       manifest?.hasChecksums === true
-        ? levelProven('backup_manifest', `all ${manifest.count} files match their checksums`)
+        ? levelVerified('backup_manifest', `all ${manifest.count} files match their checksums`)
         : isChecksummed
-          ? levelProven('the compression', 'all compressed archives match their checksums')
-          : levelUnprovable('the format', 'the backup has no manifest with file checksums; set `sums`'),
+          ? levelVerified('the compression', 'all compressed archives match their checksums')
+          : levelUnverified('the format', 'the backup has no manifest with file checksums; set `sums`'),
   };
 }

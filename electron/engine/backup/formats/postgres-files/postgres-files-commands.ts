@@ -1,9 +1,9 @@
 /** Builds the standard commands that restore a PostgreSQL data directory. */
 import { existsSync } from 'node:fs';
-import { copyFolder, type StockCommand, type StockPlaces } from '../../stock/stock-command.ts';
+import { copyFolder, type StockCommand, type StockCommandInputs } from '../../stock/stock-command.ts';
 import { namesInFolder } from '../../../base/files/file-access.ts';
 
-export function postgresFilesCommands({ input, folder }: StockPlaces): StockCommand[] {
+export function postgresFilesCommands({ input, folder }: StockCommandInputs): StockCommand[] {
   const start = { run: ['pg_ctl', `--pgdata=${folder}`, 'start'] };
   if (!namesInFolder(input.file).some((name) => name.startsWith('base.tar'))) {
     const advice = { comment: 'If the folder contains base.tar, extract it instead, and extract pg_wal.tar into pg_wal.' };

@@ -8,11 +8,11 @@ import { isFile, namesInFolder } from '../../../base/files/file-access.ts';
 import { pathBelow } from '../../../base/platform/paths.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { POSTGRES_TABLES } from '../../contents/content.ts';
-import { makeScratchPlace, withPrograms } from '../../contents/postgres-files/cluster-programs.ts';
+import { makeScratchWorkspace, withPrograms } from '../../contents/postgres-files/cluster-programs.ts';
 import { startDataFiles, RECOVERED_FOLDER } from '../../contents/postgres-files/start-data-files.ts';
-import { FaultError, faultDamaged } from '../../core/fault.ts';
+import { FaultError, faultCorrupt } from '../../core/fault.ts';
 import { type BackupInspection, type FileFormat, notListed } from '../format.ts';
-import { levelProven } from '../../core/ladder.ts';
+import { levelVerified } from '../../core/ladder.ts';
 import { type DataPiece, findLinkedPieces, findTarPieces } from './data-files.ts';
 import { inspectDataFiles } from './inspect-data-files.ts';
 import { restoreDataFiles } from './restore-data-files.ts';
@@ -22,7 +22,7 @@ import { InconclusiveError } from '../../core/outcome.ts';
 /** There are several markers, so a backup that is missing one is still detected and then fails the test. */
 const MARK = /\/(?:global\/pg_(?:control|filenode\.map)|backup_manifest|pg_wal\.tar(?:\.\w+)*)$/u;
 
-const UNANNOUNCED =
+const LIVE_COPY_WARNING =
   'this data directory was copied while the server was running, which is only safe with an atomic snapshot. Rows may be missing even though the server starts. Use pg_basebackup or pg_dump';
 
 export const postgresFiles: FileFormat = {
@@ -39,12 +39,12 @@ export const postgresFiles: FileFormat = {
       const { firstSegment, madeMs } = found;
       if (firstSegment !== null && !found.ownSegments.includes(firstSegment))
         return notListed(
-          faultDamaged(
+          faultCorrupt(
             `PostgreSQL cannot start from the backup: WAL segment ${firstSegment} is missing. If pg_wal.tar is next to the backup, specify the folder that contains both. Otherwise, run pg_basebackup with -X stream`,
           ),
         );
       return {
-        listed: levelProven('reading the data files', found.detail),
+        listed: levelVerified('reading the data files', found.detail),
         intact: found.intact,
         restoredSize: found.size,
         facts: { data_files: true },
@@ -58,12 +58,12 @@ export const postgresFiles: FileFormat = {
   },
 
   async restore(path, context, { database, dumpedFrom }) {
-    const place = makeScratchPlace(context);
+    const place = makeScratchWorkspace(context);
     try {
       const cluster = withPrograms(place, Number(dumpedFrom?.series), context);
       const { isUnannounced } = await restoreDataFiles(findPieces(path, context), place, context);
       const started = await startDataFiles(context, cluster, { database });
-      return isUnannounced ? { ...started, warning: started.warning ?? UNANNOUNCED } : started;
+      return isUnannounced ? { ...started, warning: started.warning ?? LIVE_COPY_WARNING } : started;
     } catch (thrown) {
       place.folder.remove();
       throw thrown;

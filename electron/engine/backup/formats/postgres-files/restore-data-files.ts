@@ -6,11 +6,11 @@ import { closeSync, existsSync, openSync, symlinkSync, writeFileSync } from 'nod
 import { dirname, join } from 'node:path';
 import { namesInFolder } from '../../../base/files/file-access.ts';
 import type { BackupContext } from '../../core/context.ts';
-import { handOver, type ScratchPlace } from '../../contents/postgres-files/cluster-programs.ts';
+import { chownToServer, type ScratchWorkspace } from '../../contents/postgres-files/cluster-programs.ts';
 import { makeFolderFor } from '../../contents/postgres/account.ts';
 import { FaultError } from '../../core/fault.ts';
 import { type DataPiece, readDataFiles } from './data-files.ts';
-import { type DataFolderFacts, TellingFiles } from './inspect-data-files.ts';
+import { type DataFolderFacts, MetadataFiles } from './inspect-data-files.ts';
 import { RestoreFailed } from '../../core/restored.ts';
 
 /**
@@ -25,7 +25,7 @@ const FOLDERS = [
 /** Throws RestoreFailed if the backup is corrupt. */
 export async function restoreDataFiles(
   pieces: readonly DataPiece[],
-  place: ScratchPlace,
+  place: ScratchWorkspace,
   context: BackupContext,
 ): Promise<DataFolderFacts> {
   const { dataDir } = place.folder;
@@ -35,7 +35,7 @@ export async function restoreDataFiles(
     makeFolder(dirname(path));
     makeFolderFor(place.account, path);
   };
-  const telling = new TellingFiles();
+  const telling = new MetadataFiles();
   let open: number | null = null;
   const close = (): void => {
     if (open !== null) closeSync(open);
@@ -49,7 +49,7 @@ export async function restoreDataFiles(
     makeFolder(dirname(path));
     const file = openSync(path, 'w', 0o600);
     open = file;
-    handOver(place, path);
+    chownToServer(place, path);
     return (chunk) => writeFileSync(file, chunk);
   });
   try {

@@ -7,9 +7,9 @@ import { readAt, withFile } from '../../../base/files/file-access.ts';
 import type { BackupContext } from '../../core/context.ts';
 import type { Content } from '../../contents/content.ts';
 import { keyContent, queryKeyCounts } from '../../contents/keys.ts';
-import { faultCutOff, faultDamaged } from '../../core/fault.ts';
+import { faultTruncated, faultCorrupt } from '../../core/fault.ts';
 import { type FileFormat, notListed, originBy } from '../format.ts';
-import { levelFailed, levelProven, levelUnprovable, type LevelResult } from '../../core/ladder.ts';
+import { levelFailed, levelVerified, levelUnverified, type LevelResult } from '../../core/ladder.ts';
 import { Crc64 } from '../../sources/s3/s3-crc.ts';
 import { loadIntoRedis } from './load-into-redis.ts';
 import { writePlain } from '../../stock/stock-command.ts';
@@ -51,7 +51,7 @@ export const redis: FileFormat = {
   async inspect(path, context) {
     const { size } = statSync(path);
     const head = readText(path, 0, HEAD_BYTES);
-    if (!MARK.test(head)) return notListed(faultDamaged('the file is not a Redis snapshot'), 'header');
+    if (!MARK.test(head)) return notListed(faultCorrupt('the file is not a Redis snapshot'), 'header');
     if (/\xfa(?:\x0caof-preamble|\x08aof-base)\xc0\x01/u.test(head))
       throw new InconclusiveError(
         'unsupported',
@@ -61,21 +61,21 @@ export const redis: FileFormat = {
     const end = END.exec(tail);
     const extra = await findBytesAfterChecksum(path, size - tail.length, tail, context);
     if (extra === null && end === null)
-      return notListed(faultCutOff('the snapshot is truncated: the end marker is missing'), 'end mark');
+      return notListed(faultTruncated('the snapshot is truncated: the end marker is missing'), 'end mark');
     const warning = `The snapshot is complete, but the file ends with ${countOf(extra ?? 0, 'unexpected byte', 'unexpected bytes')}, which Redis ignores. Check that the backup job does not append to the file`;
     if (MARK.test(tail.slice(tail.length - (extra ?? 0))))
-      return notListed(faultDamaged('the file contains two snapshots, and Redis reads only the first'), 'end mark');
+      return notListed(faultCorrupt('the file contains two snapshots, and Redis reads only the first'), 'end mark');
     const isExact = extra === null || extra === (end?.[1]?.length ?? 0);
     const made = numberIn(head, 'ctime');
     return {
       listed: {
-        ...levelProven('header and end mark', 'header and end marker found'),
+        ...levelVerified('header and end mark', 'header and end marker found'),
         ...(isExact ? {} : { warning }),
       },
       intact:
         extra === null
           ? judgeWithoutMatch(end?.[0] ?? '')
-          : levelProven('CRC-64', 'the trailing checksum matches'),
+          : levelVerified('CRC-64', 'the trailing checksum matches'),
       ...(made === null ? {} : { madeAt: { at: made * 1000, by: 'the snapshot' } }),
     };
   },
@@ -136,6 +136,6 @@ async function findBytesAfterChecksum(
 /** @param end The end marker and all bytes after it. */
 function judgeWithoutMatch(end: string): LevelResult {
   return end.slice(1, 1 + CRC_BYTES) === '\0'.repeat(CRC_BYTES)
-    ? levelUnprovable('the format', 'not checked: checksums are disabled on the server (rdbchecksum no)')
-    : levelFailed('CRC-64', faultDamaged('the snapshot is corrupt: checksum mismatch'));
+    ? levelUnverified('the format', 'not checked: checksums are disabled on the server (rdbchecksum no)')
+    : levelFailed('CRC-64', faultCorrupt('the snapshot is corrupt: checksum mismatch'));
 }

@@ -7,7 +7,7 @@ import { capitalize } from '../../../../contract/wording.ts';
 import { createTemporaryFolder } from '../../../base/tool/temporary-folder.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { lastErrorLine, runProgram } from '../../core/run-program.ts';
-import { type SqliteQuestion, SqliteAnswer } from './sqlite-protocol.ts';
+import { type SqliteRequest, SqliteResponse } from './sqlite-protocol.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import { type RestoredBackup, QueryFailed, RestoreFailed } from '../../core/restored.ts';
 
@@ -50,7 +50,7 @@ export async function restoreSqlite(
       stop,
       exported: { database: 'main', isNamed: false, write: (file, _, table) => writeCopy(copy, file, table, context) },
       detail: `${how}; SQLite found no corruption`,
-      ...(notes.length === 0 ? {} : { warning: spokenNotes(notes) }),
+      ...(notes.length === 0 ? {} : { warning: summarizeNotes(notes) }),
     };
   } catch (thrown) {
     await stop();
@@ -69,7 +69,7 @@ async function writeCopy(path: string, into: string, table: string | null, conte
     );
 }
 
-function spokenNotes([first = '', ...others]: readonly string[]): string {
+function summarizeNotes([first = '', ...others]: readonly string[]): string {
   return `${capitalize(first)}${others.length === 0 ? '' : ` (and ${others.length} similar)`}`;
 }
 
@@ -86,7 +86,7 @@ async function rowsOf(path: string, sql: string, context: BackupContext): Promis
 }
 
 /** Spawns one child process per request, so a file that crashes the library only fails that request. */
-export async function askSqlite(question: SqliteQuestion, context: BackupContext): Promise<SqliteAnswer> {
+export async function askSqlite(question: SqliteRequest, context: BackupContext): Promise<SqliteResponse> {
   const outcome = await runProgram(context, {
     argv: [context.nodePath, '--disable-warning=ExperimentalWarning', CHILD],
     cwd: context.scratchDir,
@@ -100,10 +100,10 @@ export async function askSqlite(question: SqliteQuestion, context: BackupContext
       'internal',
       `The SQLite reader process exited without a response: ${lastErrorLine(outcome)}.`,
     );
-  return SqliteAnswer.parse(JSON.parse(outcome.stdout.text));
+  return SqliteResponse.parse(JSON.parse(outcome.stdout.text));
 }
 
-export function faultText(answer: SqliteAnswer): string {
+export function faultText(answer: SqliteResponse): string {
   return answer.said === 'fault'
     ? answer.message
     : 'the SQLite reader process returned an unexpected response';

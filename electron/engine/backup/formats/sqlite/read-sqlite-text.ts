@@ -8,7 +8,7 @@ import { splitSqliteText, type TextStatement } from './split-sqlite-text.ts';
 /** `.dump` needs `writable_schema` to insert virtual tables directly into the schema. */
 const MAKES_DATABASE =
   /^(?:(?:CREATE|INSERT|REPLACE|UPDATE|DELETE|DROP|ALTER)\s|PRAGMA\s+(?:writable_schema|user_version|application_id)\s*=\s*-?\w+\s*;$)/iu;
-const PASSED_OVER = /^(?:;|(?:PRAGMA|ANALYZE|REINDEX|SELECT)\b|VACUUM\s*;$)/iu;
+const SKIPPED = /^(?:;|(?:PRAGMA|ANALYZE|REINDEX|SELECT)\b|VACUUM\s*;$)/iu;
 /** `.dump` writes these comments when it cannot read part of the database. */
 const DUMP_ERROR = /\/\*{4,} (?:CORRUPTION )?ERROR/u;
 const SOURCE_DAMAGED =
@@ -30,7 +30,7 @@ export function readSqliteText(path: string, take: (statement: TextStatement) =>
     else if (/^BEGIN\b/iu.test(sql)) {
       if (isInTransaction) throw new FaultError(`the dump is truncated: another dump starts on line ${line}`, 'cut-off');
       isInTransaction = true;
-    } else if (!PASSED_OVER.test(sql))
+    } else if (!SKIPPED.test(sql))
       throw new FaultError(
         `line ${line} is not allowed in a dump because it does not create tables or rows. It was not executed`,
       );

@@ -10,14 +10,14 @@ import { errorMessage } from '../../../base/platform/attempt.ts';
 import { FaultError } from '../../core/fault.ts';
 import { readSqliteText } from './read-sqlite-text.ts';
 import type { TextStatement } from './split-sqlite-text.ts';
-import { type SqliteAnswer, SqliteQuestion } from './sqlite-protocol.ts';
+import { type SqliteResponse, SqliteRequest } from './sqlite-protocol.ts';
 
 /** The SQLite storage classes. */
 const Row = z.array(z.union([z.null(), z.bigint(), z.number(), z.string(), z.instanceof(Buffer)]));
 const Lines = z.array(z.string());
 const ANSWER_CHARACTERS = 16 * 1024 * 1024;
 
-function answer(question: SqliteQuestion): SqliteAnswer {
+function answer(question: SqliteRequest): SqliteResponse {
   if (question.ask === 'text') return answerOfText(question.path, question.into);
   if (question.ask === 'replay') return { said: 'replayed', whole: replayLogs(question.path, question.logs) };
   if (question.ask === 'table') return { said: 'rows', text: String(copyTable(question)) };
@@ -38,7 +38,7 @@ function answer(question: SqliteQuestion): SqliteAnswer {
   }
 }
 
-function copyTable({ path, table, into }: Extract<SqliteQuestion, { ask: 'table' }>): number {
+function copyTable({ path, table, into }: Extract<SqliteRequest, { ask: 'table' }>): number {
   const database = new Database(into);
   try {
     database.exec('PRAGMA trusted_schema = OFF; PRAGMA foreign_keys = OFF; PRAGMA ignore_check_constraints = ON');
@@ -59,7 +59,7 @@ function copyTable({ path, table, into }: Extract<SqliteQuestion, { ask: 'table'
   }
 }
 
-function answerOfText(path: string, into: string | null): SqliteAnswer {
+function answerOfText(path: string, into: string | null): SqliteResponse {
   try {
     return { said: 'text', ...(into === null ? { tables: readSqliteText(path), notes: [] } : loadText(path, into)) };
   } catch (thrown) {
@@ -144,7 +144,7 @@ function tablesOf(database: Database.Database): string[] {
   return Lines.parse(database.prepare(sql).pluck().all());
 }
 
-function list(database: Database.Database): SqliteAnswer {
+function list(database: Database.Database): SqliteResponse {
   const tables = countOf(database, "sqlite_schema WHERE type = 'table' AND name NOT LIKE 'sqlite_%'");
   const pragma = (name: string): number => z.int().parse(database.pragma(name, { simple: true }));
   return { said: 'list', tables, pages: pragma('page_count'), page_size: pragma('page_size') };
@@ -247,9 +247,9 @@ function printed(value: z.infer<typeof Row>[number]): string {
   return typeof value === 'object' ? `\\x${value.toString('hex')}` : String(value);
 }
 
-let said: SqliteAnswer;
+let said: SqliteResponse;
 try {
-  said = answer(SqliteQuestion.parse(JSON.parse(readFileSync(0, 'utf8'))));
+  said = answer(SqliteRequest.parse(JSON.parse(readFileSync(0, 'utf8'))));
 } catch (thrown) {
   said = { said: 'fault', message: errorMessage(thrown), missing: isMissing(thrown) };
 }

@@ -29,12 +29,12 @@ export function copySqliteFiles(path: string, folder: string): string {
 function copyJournal(path: string, copy: string): void {
   const journal = `${copy}-journal`;
   copyFileSync(`${path}-journal`, journal);
-  const common = withFile(openSync(journal, 'r+'), takeCommonFile);
+  const common = withFile(openSync(journal, 'r+'), stripSuperJournalName);
   if (common !== null && !existsSync(join(dirname(path), basename(common)))) rmSync(journal);
 }
 
 /** Removes the super-journal name from the end of the journal. Returns the name, or null if there is none. */
-function takeCommonFile(file: number): string | null {
+function stripSuperJournalName(file: number): string | null {
   const { size } = fstatSync(file);
   if (size < AROUND_NAME) return null;
   const end = readAt(file, size - 16, 16);

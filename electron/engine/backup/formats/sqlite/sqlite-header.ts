@@ -4,7 +4,7 @@
  */
 import { existsSync, fstatSync, openSync, readSync } from 'node:fs';
 import { withFile } from '../../../base/files/file-access.ts';
-import { faultCutOff, faultDamaged, type FoundFault } from '../../core/fault.ts';
+import { faultTruncated, faultCorrupt, type FoundFault } from '../../core/fault.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 
 const MAGIC = 'SQLite format 3\0';
@@ -29,10 +29,10 @@ export function checkSqliteHeader(path: string): FoundFault | null {
   const { bytes, size } = firstBytes(path);
   const isSqlite = bytes.toString('latin1', 0, MAGIC.length) === MAGIC;
   if (bytes.every((byte) => byte === 0))
-    return faultDamaged('the file contains only zeros: it was allocated but never written');
+    return faultCorrupt('the file contains only zeros: it was allocated but never written');
   if (!(isSqlite && ROOT_PAGES.has(bytes[HEADER_BYTES] ?? 0)) && looksEncrypted(bytes.subarray(HEADER_BYTES), size))
     throw new InconclusiveError('encrypted', ENCRYPTED);
-  if (!isSqlite) return faultDamaged('the file is not an SQLite database: it does not start with "SQLite format 3"');
+  if (!isSqlite) return faultCorrupt('the file is not an SQLite database: it does not start with "SQLite format 3"');
   if ((bytes[19] ?? 0) > NEWEST_READ_VERSION)
     throw new InconclusiveError(
       'unsupported',
@@ -51,7 +51,7 @@ function missingPages(header: Buffer, size: number): FoundFault | null {
   const pages = header.readUInt32BE(24) === header.readUInt32BE(92) ? header.readUInt32BE(28) : 0;
   return size >= pages * pageSize
     ? null
-    : faultCutOff(`the file is truncated: it has ${Math.floor(size / pageSize)} of ${pages} database pages`);
+    : faultTruncated(`the file is truncated: it has ${Math.floor(size / pageSize)} of ${pages} database pages`);
 }
 
 /**

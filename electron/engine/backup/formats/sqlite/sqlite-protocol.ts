@@ -1,7 +1,7 @@
 /** The protocol between the engine and the SQLite child process: one request about one file, as JSON on stdin. */
 import { z } from 'zod';
 
-export const SqliteQuestion = z.discriminatedUnion('ask', [
+export const SqliteRequest = z.discriminatedUnion('ask', [
   /** Reads the schema and counts the tables. */
   z.object({ ask: z.literal('list'), path: z.string() }),
   /**
@@ -17,9 +17,9 @@ export const SqliteQuestion = z.discriminatedUnion('ask', [
   /** Reads an SQL dump to the end, and loads it into a new database if `into` is set. */
   z.object({ ask: z.literal('text'), path: z.string(), into: z.string().nullable() }),
 ]);
-export type SqliteQuestion = z.infer<typeof SqliteQuestion>;
+export type SqliteRequest = z.infer<typeof SqliteRequest>;
 
-export const SqliteAnswer = z.discriminatedUnion('said', [
+export const SqliteResponse = z.discriminatedUnion('said', [
   z.object({ said: z.literal('list'), tables: z.int(), pages: z.int(), page_size: z.int() }),
   z.object({ said: z.literal('integrity'), problems: z.array(z.string()), notes: z.array(z.string()) }),
   z.object({ said: z.literal('rows'), text: z.string() }),
@@ -30,4 +30,4 @@ export const SqliteAnswer = z.discriminatedUnion('said', [
   /** `missing` is true if the error was caused by a feature that only the source application provides. */
   z.object({ said: z.literal('fault'), message: z.string(), missing: z.boolean() }),
 ]);
-export type SqliteAnswer = z.infer<typeof SqliteAnswer>;
+export type SqliteResponse = z.infer<typeof SqliteResponse>;

@@ -7,7 +7,7 @@ import type { BackupContext } from '../../core/context.ts';
 import { SQLITE_TABLES } from '../../contents/content.ts';
 import { faultEmpty, type FoundFault } from '../../core/fault.ts';
 import { type FileFormat, notListed } from '../format.ts';
-import { levelProven, levelUnprovable } from '../../core/ladder.ts';
+import { levelVerified, levelUnverified } from '../../core/ladder.ts';
 import { askSqlite, faultText, restoreSqlite } from './ask-sqlite.ts';
 import { feed } from '../../stock/stock-command.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
@@ -29,8 +29,8 @@ export const sqliteText: FileFormat = {
     if ('fault' in read) return notListed(read);
     if (read.tables === 0) return notListed(faultEmpty('the dump is empty: it contains no tables'));
     return {
-      listed: levelProven('reading to the end', pluralize(read.tables, 'table', 'tables')),
-      intact: levelUnprovable('the format', 'not checked: the backup has no checksum'),
+      listed: levelVerified('reading to the end', pluralize(read.tables, 'table', 'tables')),
+      intact: levelUnverified('the format', 'not checked: the backup has no checksum'),
     };
   },
 

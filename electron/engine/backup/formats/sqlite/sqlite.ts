@@ -2,13 +2,13 @@
 import { existsSync } from 'node:fs';
 import { pluralize } from '../../../../contract/wording.ts';
 import { notListed, type FileFormat } from '../format.ts';
-import { levelProven, levelUnprovable } from '../../core/ladder.ts';
+import { levelVerified, levelUnverified } from '../../core/ladder.ts';
 import { askSqlite, faultText, restoreSqlite } from './ask-sqlite.ts';
 import { copySqliteFiles } from './sqlite-copy.ts';
 import { checkSqliteHeader, usesWriteAheadLog } from './sqlite-header.ts';
 import { hasLostCommits } from './sqlite-log.ts';
 import { createTemporaryFolder, removeAfter } from '../../../base/tool/temporary-folder.ts';
-import { faultDamaged, faultEmpty } from '../../core/fault.ts';
+import { faultCorrupt, faultEmpty } from '../../core/fault.ts';
 import { SQLITE_TABLES } from '../../contents/content.ts';
 import { writePlain } from '../../stock/stock-command.ts';
 import type { RestoredBackup } from '../../core/restored.ts';
@@ -35,11 +35,11 @@ export const sqlite: FileFormat = {
     return removeAfter(createTemporaryFolder(context.scratchDir), async (folder) => {
       const answer = await askSqlite({ ask: 'list', path: copySqliteFiles(path, folder) }, context);
       if (answer.said !== 'list')
-        return notListed(faultDamaged(`the schema cannot be read: ${faultText(answer)}`), 'schema');
+        return notListed(faultCorrupt(`the schema cannot be read: ${faultText(answer)}`), 'schema');
       if (answer.tables === 0) return notListed(faultEmpty('the database is empty: it contains no tables'), 'schema');
       return {
-        listed: levelProven('schema and page count', pluralize(answer.tables, 'table', 'tables')),
-        intact: levelUnprovable('the format', 'not checked: the backup has no checksum'),
+        listed: levelVerified('schema and page count', pluralize(answer.tables, 'table', 'tables')),
+        intact: levelUnverified('the format', 'not checked: the backup has no checksum'),
       };
     });
   },

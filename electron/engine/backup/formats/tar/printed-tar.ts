@@ -15,7 +15,7 @@ interface TarPrinter {
   stdin?: Uint8Array | undefined;
 }
 
-export function passOverPrintedTar({ program, words, cwd, env, stdin }: TarPrinter): FilePass {
+export function streamTarOutput({ program, words, cwd, env, stdin }: TarPrinter): FilePass {
   return async (visit, context) => {
     async function* printed(): AsyncGenerator<Buffer> {
       const input = new ByteSource(Readable.from(stdin === undefined ? [] : [stdin]));

@@ -5,7 +5,7 @@ import { ByteSource } from '../../layers/byte-source.ts';
 import { openContent } from '../../layers/open-content.ts';
 import { type CompressionFacts, readOrDescribeFault } from '../../layers/read-compressed.ts';
 import type { EntryVisitor } from '../../core/file-pass.ts';
-import { faultCutOff, faultDamaged, faultEmpty, type FoundFault, prefixFault } from '../../core/fault.ts';
+import { faultTruncated, faultCorrupt, faultEmpty, type FoundFault, prefixFault } from '../../core/fault.ts';
 import { TarFault } from './tar-fault.ts';
 import { type Member, readMembers } from './tar-members.ts';
 
@@ -87,11 +87,11 @@ export async function orTarFault<T>({ signal }: BackupContext, read: () => Promi
 
 export function describeTarFault({ members, files, unsafe, ended }: TarReading): FoundFault | null {
   if (unsafe !== null)
-    return faultDamaged(
+    return faultCorrupt(
       `the member "${unsafe.slice(0, 80)}" would be extracted outside the target folder; tar does not normally create such members`,
     );
   if (members === 0) return faultEmpty('the archive is empty: it has no members');
-  if (!ended) return faultCutOff('the archive is truncated: the end-of-archive marker is missing');
+  if (!ended) return faultTruncated('the archive is truncated: the end-of-archive marker is missing');
   if (files.size === 0)
     return faultEmpty(
       `the archive contains no files, only ${members} ${members === 1 ? 'folder or link' : 'folders or links'}`,

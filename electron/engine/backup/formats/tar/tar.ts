@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { countOf, formatBytes } from '../../../../contract/wording.ts';
 import { diskFull, saysDiskFull } from '../../core/laptop-faults.ts';
 import type { BackupContext } from '../../core/context.ts';
-import { runProgram, mostTellingLine, requireProgram } from '../../core/run-program.ts';
+import { runProgram, findErrorLine, requireProgram } from '../../core/run-program.ts';
 import {
   makeAccessibleToOwner,
   removeRestoredFolder,
@@ -15,7 +15,7 @@ import {
 } from '../../../base/tool/temporary-folder.ts';
 import { openContent } from '../../layers/open-content.ts';
 import { queryFolder } from '../../contents/folder-query.ts';
-import { levelProven } from '../../core/ladder.ts';
+import { levelVerified } from '../../core/ladder.ts';
 import { ByteSource } from '../../layers/byte-source.ts';
 import { feedProgram } from '../../../base/tool/pipe-through.ts';
 import { intactByCompression } from '../../layers/read-compressed.ts';
@@ -102,7 +102,7 @@ function inspect(state: TarState | FoundFault): BackupInspection {
   if ('fault' in state) return notListed(state);
   const size = bytesOf(state);
   return {
-    listed: levelProven(
+    listed: levelVerified(
       'reading to the end',
       `${countOf(state.files.size, 'file', 'files')}, ${formatBytes(size)}, end-of-archive marker found`,
     ),
@@ -143,19 +143,19 @@ async function unpack(
       ]
     : [];
   const { content } = await openContent(path, context);
-  const words = ['-x', '-f', '-', '-C', toSlashes(target), ...careful];
-  if (context.keepsFiles !== true) words.push('--no-same-owner');
+  const args = ['-x', '-f', '-', '-C', toSlashes(target), ...careful];
+  if (context.keepsFiles !== true) args.push('--no-same-owner');
   // On Windows, tar would decode names with the console code page.
-  if (!gnu && process.platform === 'win32') words.push('--options', 'hdrcharset=UTF-8');
-  if (specials.length > 0) words.push('-X', without);
-  const end = await feedProgram(new ByteSource(content), program, words, {
+  if (!gnu && process.platform === 'win32') args.push('--options', 'hdrcharset=UTF-8');
+  if (specials.length > 0) args.push('-X', without);
+  const end = await feedProgram(new ByteSource(content), program, args, {
     cwd: folder,
     env: { LC_ALL: 'C', TAR_OPTIONS: '' },
     host: context,
   });
   if (end.exitCode === 0) return;
   if (saysDiskFull(end.words)) throw diskFull();
-  throw new RestoreFailed(mostTellingLine(end.words) ?? `tar exited with code ${end.exitCode ?? 'unknown'}`);
+  throw new RestoreFailed(findErrorLine(end.words) ?? `tar exited with code ${end.exitCode ?? 'unknown'}`);
 }
 
 /** Verifies that the extracted files match the archive listing. Beyond that, an exit code of 0 from tar is trusted. */

@@ -7,7 +7,7 @@ import { NotStreamable } from '../../streamed/entry-tree.ts';
 import type { EntryVisitor, PassedEntry } from '../../core/file-pass.ts';
 import { type Archive, sevenZipCall } from './seven-zip.ts';
 
-export async function passOverPrintedFiles(
+export async function streamSevenZipOutput(
   archive: Archive,
   entries: readonly PassedEntry[],
   visit: EntryVisitor,

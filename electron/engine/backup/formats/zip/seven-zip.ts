@@ -5,7 +5,7 @@ import type { ToolOutcome } from '../../../base/tool/tool.ts';
 import { diskFull, saysDiskFull } from '../../core/laptop-faults.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { type ProgramRequest, runProgram } from '../../core/run-program.ts';
-import { faultCutOff, faultDamaged, type FoundFault } from '../../core/fault.ts';
+import { faultTruncated, faultCorrupt, type FoundFault } from '../../core/fault.ts';
 import type { PassedEntry } from '../../core/file-pass.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 
@@ -126,9 +126,9 @@ export function faultOfSevenZip({ stdout, stderr, stages, how }: ToolOutcome): F
     throw new InconclusiveError('no-memory', '7-Zip was stopped, possibly because it ran out of memory. Try again.');
   if (/Wrong password/iu.test(text))
     return { fault: 'wrong-key', detail: 'the passphrase is incorrect, or the archive is corrupt' };
-  if (/Unexpected end/iu.test(text)) return faultCutOff('the archive is truncated: unexpected end of file');
+  if (/Unexpected end/iu.test(text)) return faultTruncated('the archive is truncated: unexpected end of file');
   const found = /CRC Failed|Data Error|Headers Error|Cannot open the file as|Can ?not open the file as/iu.exec(text);
-  if (found !== null) return faultDamaged(`the archive is corrupt: 7-Zip reports "${found[0].replace(/ as$/u, '')}"`);
+  if (found !== null) return faultCorrupt(`the archive is corrupt: 7-Zip reports "${found[0].replace(/ as$/u, '')}"`);
   throw new InconclusiveError(
     'unsupported',
     /Unsupported Method/iu.test(text)

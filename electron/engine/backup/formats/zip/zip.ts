@@ -5,10 +5,10 @@ import { FILES } from '../../contents/content.ts';
 import { restoreIntoFolder } from '../../contents/restore-into-folder.ts';
 import { faultEmpty, type FoundFault } from '../../core/fault.ts';
 import { type BackupInspection, type FileFormat, notListed } from '../format.ts';
-import { levelProven } from '../../core/ladder.ts';
+import { levelVerified } from '../../core/ladder.ts';
 import { BACKUP_SECRET } from '../../core/spec.ts';
 import { NotStreamable } from '../../streamed/entry-tree.ts';
-import { passOverPrintedFiles } from './printed-files.ts';
+import { streamSevenZipOutput } from './printed-files.ts';
 import { type Archive, type ArchiveListing, faultOfSevenZip, listArchive, runSevenZip } from './seven-zip.ts';
 import { withPlainFile } from '../../stock/stock-command.ts';
 import { RestoreFailed } from '../../core/restored.ts';
@@ -51,7 +51,7 @@ function archiveFormat(type: Archive['type'], bytes: RegExp): FileFormat {
       return async (visit, context) => {
         listing ??= await listArchive(archiveAt(path, context), context);
         if ('fault' in listing) throw new NotStreamable(listing.detail);
-        await passOverPrintedFiles(archiveAt(path, context), listing.entries, visit, context);
+        await streamSevenZipOutput(archiveAt(path, context), listing.entries, visit, context);
         return inspectListing(type, listing);
       };
     },
@@ -76,8 +76,8 @@ async function inspectList(archive: Archive, context: BackupContext): Promise<Ba
 function inspectListing(type: Archive['type'], { files, bytes }: ArchiveListing): BackupInspection {
   if (files === 0) return notListed(faultEmpty('the archive is empty: it contains no files'));
   return {
-    listed: levelProven('reading to the end', `${countOf(files, 'file', 'files')}, ${formatBytes(bytes)}`),
-    intact: levelProven(`${type} checksums`, 'all file checksums match'),
+    listed: levelVerified('reading to the end', `${countOf(files, 'file', 'files')}, ${formatBytes(bytes)}`),
+    intact: levelVerified(`${type} checksums`, 'all file checksums match'),
     restoredSize: bytes,
     facts: { files },
   };

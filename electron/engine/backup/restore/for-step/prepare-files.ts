@@ -2,7 +2,7 @@
 import { lstatSync, readdirSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { EngineError } from '../../../../contract/errors.ts';
-import type { StageOrder } from '../../../../contract/stage-order.ts';
+import type { StageRequest } from '../../../../contract/stage-request.ts';
 import { countOf, formatBytes } from '../../../../contract/wording.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 import type { FileOwner, FileOwners } from '../../core/restored-files.ts';
@@ -22,11 +22,11 @@ interface Content {
 
 export async function prepareFiles(
   staged: Staged,
-  order: StageOrder,
+  request: StageRequest,
   into: string,
   signal: AbortSignal,
 ): Promise<PreparedInput> {
-  const { top, names } = chooseContent(staged, order);
+  const { top, names } = chooseContent(staged, request);
   const owners: FileOwners = (staged.kind === 'files' ? staged.owners : undefined) ?? new Map();
   const main = mainOwnerOf(owners, top);
   const ownerOf = (name: string, mode: number): FileOwner => {
@@ -49,7 +49,7 @@ export async function prepareFiles(
       // PostgreSQL rejects a world-readable data folder.
       mode: staged.kind === 'plain' && staged.file === null ? '700' : (owners.get(top)?.mode.toString(8) ?? ''),
       main_owner: String(main?.uid ?? 0),
-      owners: order.owner === '' ? (main === undefined ? 'present' : 'backup') : 'place',
+      owners: request.owner === '' ? (main === undefined ? 'present' : 'backup') : 'place',
     },
     notes: [`${what} in the backup.`, ...(main === undefined ? ['The backup does not record file ownership.'] : [])],
   };
@@ -67,7 +67,7 @@ function isFolderIn(folder: string, path: string): boolean {
   return isOne && (path === '' || isFolderIn(folder, parentOf(path)));
 }
 
-function chooseContent(staged: Staged, { backup: { only }, known_as: path }: StageOrder): Content {
+function chooseContent(staged: Staged, { backup: { only }, known_as: path }: StageRequest): Content {
   if (staged.kind !== 'files') return { top: '', names: staged.file === null ? null : [staged.file] };
   if (staged.paths === null)
     return { top: only === '.' ? '' : findFolderOfPlace(staged, plainPath(path) ?? ''), names: null };

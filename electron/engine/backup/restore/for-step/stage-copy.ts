@@ -1,7 +1,7 @@
 /** Reads a backup in full through all layers, evaluates it, and prepares the input files for the standard commands. */
 import { EngineError } from '../../../../contract/errors.ts';
 import type { DatedCopy, RecognisedBackup } from '../../../../contract/prove.ts';
-import type { StageOrder } from '../../../../contract/stage-order.ts';
+import type { StageRequest } from '../../../../contract/stage-request.ts';
 import { createTemporaryFolder, removeRestoredFolder } from '../../../base/tool/temporary-folder.ts';
 import type { BackupContext } from '../../core/context.ts';
 import {
@@ -25,7 +25,7 @@ import { describeFinding, explainNothingStaged } from '../conclude-restore.ts';
 import { partOf } from '../../plan/opened-path.ts';
 import { printOpening } from '../../plan/plan.ts';
 import { judgeStaging, type LevelFinding, stageBackup } from '../stage-backup.ts';
-import { levelOfCopy, programOfTarget, type RestoreOrder, type Staged, takes } from '../staged.ts';
+import { levelOfCopy, programOfTarget, type BackupRestoreRequest, type Staged, takes } from '../staged.ts';
 import { prepareDatabase } from '../prepare-database.ts';
 import { prepareFiles } from './prepare-files.ts';
 import type { PreparedInput } from '../prepared-input.ts';
@@ -33,14 +33,14 @@ import { unknown, type Verdict } from '../../core/outcome.ts';
 import type { BackupSpec } from '../../core/spec.ts';
 
 interface Choice {
-  order: StageOrder;
+  order: StageRequest;
   backup: RecognisedBackup;
   copy: DatedCopy;
 }
 
 const CONTENTS = { postgres: POSTGRES_TABLES, mysql: MYSQL_TABLES, mongodb: MONGO_COLLECTIONS, sqlite: SQLITE_TABLES };
 
-function targetOf({ into, all_databases: isAll, known_as: at }: StageOrder): RestoreOrder['target'] {
+function targetOf({ into, all_databases: isAll, known_as: at }: StageRequest): BackupRestoreRequest['target'] {
   if (into === 'folder') return { kind: 'folder', at };
   if (into === 'sqlite') return { kind: 'file', at, dialect: SQLITE };
   if (isAll === true) return { kind: 'all-databases', content: CONTENTS[into] };
@@ -59,7 +59,7 @@ export async function stageCopy(choice: Choice, context: BackupContext): Promise
   if (mismatch !== null) return mismatch;
   const wanted = new WantedPaths(holds);
   const step = { newest: order.newest, wanted };
-  const asked: RestoreOrder = { target, only: only === '.' ? null : only, database, takesOwners: () => true, step };
+  const asked: BackupRestoreRequest = { target, only: only === '.' ? null : only, database, takesOwners: () => true, step };
   const level = levelOfCopy(backup, copy, spec.engine);
   const scratchDir = createTemporaryFolder(context.scratchDir);
   try {
@@ -84,7 +84,7 @@ export async function stageCopy(choice: Choice, context: BackupContext): Promise
   }
 }
 
-function findMismatch({ engine }: BackupSpec, target: RestoreOrder['target']): Verdict | null {
+function findMismatch({ engine }: BackupSpec, target: BackupRestoreRequest['target']): Verdict | null {
   const { content } = FORMATS[engine];
   if (content === FILES || target.kind === 'folder' || takes({ target }, content)) return null;
   const place = programOfTarget(target);
@@ -95,7 +95,7 @@ function findMismatch({ engine }: BackupSpec, target: RestoreOrder['target']): V
 function chooseStaged(
   staged: readonly Staged[],
   findings: readonly LevelFinding[],
-  order: RestoreOrder,
+  order: BackupRestoreRequest,
 ): Staged | Verdict {
   const [first, ...more] = staged;
   const worst = (first === undefined ? ['fail', 'unknown'] : ['fail']).flatMap((outcome) =>
@@ -113,7 +113,7 @@ function chooseStaged(
 }
 
 /** @param wanted null if the paths may be in an unopened archive */
-function findMissing(staged: Staged, { backup }: StageOrder, wanted: WantedPaths | null): string | null {
+function findMissing(staged: Staged, { backup }: StageRequest, wanted: WantedPaths | null): string | null {
   const missing = wanted?.describeMissing() ?? null;
   if (missing !== null || staged.kind !== 'database' || staged.tables.length === 0) return missing;
   if ((backup.rows ?? []).length > 0) return describeFewRows(backup, staged.tables);
@@ -165,7 +165,7 @@ function describeInput(
   };
 }
 
-function newestOf(staged: Staged, { newest: query }: StageOrder, now: number): { at: string | null; notes: string[] } {
+function newestOf(staged: Staged, { newest: query }: StageRequest, now: number): { at: string | null; notes: string[] } {
   const byCopy = 'Data loss is measured from the backup time';
   if (staged.kind !== 'database' || query.trim() === '') return { at: null, notes: [`${byCopy}.`] };
   const { newest = { problem: 'this laptop could not restore the dump to query it' } } = staged;

@@ -5,10 +5,10 @@
 import { isAbsolute } from 'node:path';
 import { EngineError } from '../../../../contract/errors.ts';
 import type { DatedCopy, RecognisedBackup } from '../../../../contract/prove.ts';
-import type { StageOrder } from '../../../../contract/stage-order.ts';
+import type { StageRequest } from '../../../../contract/stage-request.ts';
 import { formatUtcDateTime } from '../../../../contract/wording.ts';
 import { parseCapturedValue } from '../../../base/assertion/capture.ts';
-import { findingOf } from '../../core/finding-of.ts';
+import { verdictFromError } from '../../core/finding-of.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { backupFailed } from '../../core/fault.ts';
 import { gaveNoCopy, type NamedBackup, NO_SOURCE, recogniseNamed, sourcesOf } from '../../recognise/recognise-named.ts';
@@ -23,20 +23,20 @@ import { unknown, type Verdict } from '../../core/outcome.ts';
  * @returns a verdict with the reason if nothing can be restored
  */
 export async function stageForStep(
-  asked: StageOrder,
+  asked: StageRequest,
   isFirstDown: boolean,
   given: BackupContext,
 ): Promise<PreparedInput | Verdict> {
   const context = { ...given, hidesData: true, passwordSecret: asked.backup.cipher?.secret };
-  const order = isFirstDown ? asked : await withNameForPath(asked, context);
-  const before = order.before === '' ? { text: null } : parseCapturedValue(order.before, 'datetime');
+  const request = isFirstDown ? asked : await withNameForPath(asked, context);
+  const before = request.before === '' ? { text: null } : parseCapturedValue(request.before, 'datetime');
   if ('problem' in before) return unknown('refused', `The field before is invalid: ${before.problem}`);
   const stageAt = (source: NamedBackup): Promise<PreparedInput | Verdict> =>
-    stageSource({ ...order, backup: source }, before.text, context).catch((thrown: unknown) =>
+    stageSource({ ...request, backup: source }, before.text, context).catch((thrown: unknown) =>
       explain(thrown, context),
     );
   const [source, other] = sourcesOf(
-    isPath(order.copy) ? { ...order.backup, at: order.copy ?? '', or_at: undefined } : order.backup,
+    isPath(request.copy) ? { ...request.backup, at: request.copy ?? '', or_at: undefined } : request.backup,
   );
   if (source === undefined) return NO_SOURCE;
   const first =
@@ -53,16 +53,16 @@ export async function stageForStep(
 const isPath = (copy = ''): boolean => isAbsolute(copy) || /^\.\.?[/\\]|:\/\//u.test(copy);
 
 /** Converts the path of a backup in this series to its name, so that the step can tell whether it is the latest. */
-async function withNameForPath(order: StageOrder, context: BackupContext): Promise<StageOrder> {
-  const [source] = sourcesOf(order.backup);
-  if (source === undefined || !isPath(order.copy)) return order;
+async function withNameForPath(request: StageRequest, context: BackupContext): Promise<StageRequest> {
+  const [source] = sourcesOf(request.backup);
+  if (source === undefined || !isPath(request.copy)) return request;
   const backup = await recogniseNamed(source, context);
-  const found = 'outcome' in backup ? undefined : backup.copies.find(({ at }) => at === order.copy);
-  return found === undefined ? order : { ...order, copy: found.name };
+  const found = 'outcome' in backup ? undefined : backup.copies.find(({ at }) => at === request.copy);
+  return found === undefined ? request : { ...request, copy: found.name };
 }
 
 /** restic snapshots are named by their short ID. */
-function isMeant({ name }: DatedCopy, { copy = '' }: StageOrder): boolean {
+function isMeant({ name }: DatedCopy, { copy = '' }: StageRequest): boolean {
   return (
     ['', 'latest', name].includes(copy) || isPath(copy) || (/^[\da-f]{8,64}$/u.test(copy) && copy.slice(0, 8) === name)
   );
@@ -71,29 +71,29 @@ function isMeant({ name }: DatedCopy, { copy = '' }: StageOrder): boolean {
 /** Replaces the hint of an error, because the original refers to command-line options. */
 function explain(thrown: unknown, { signal }: BackupContext): Verdict {
   if (!(thrown instanceof EngineError) || !['usage', 'not-found'].includes(thrown.code))
-    return findingOf(thrown, signal);
+    return verdictFromError(thrown, signal);
   return unknown('refused', `${thrown.message} Set the field only or database in the system file to select what to restore.`);
 }
 
 async function stageSource(
-  order: StageOrder,
+  request: StageRequest,
   before: string | null,
   context: BackupContext,
 ): Promise<PreparedInput | Verdict> {
-  const backup = await recogniseNamed(order.backup, context);
+  const backup = await recogniseNamed(request.backup, context);
   if ('outcome' in backup) return backup;
   const isEarly = (time: string | undefined): boolean => before === null || Date.parse(time ?? '') < Date.parse(before);
-  const named = backup.copies.filter((copy) => isMeant(copy, order));
-  if (named.length === 0) return unknown('refused', `The backup ${order.name} has no restore point ${order.copy ?? ''}.`);
+  const named = backup.copies.filter((copy) => isMeant(copy, request));
+  if (named.length === 0) return unknown('refused', `The backup ${request.name} has no restore point ${request.copy ?? ''}.`);
   for (const copy of named.filter(({ made_at }) => isEarly(made_at))) {
-    const input = await stageCopy({ order: demandsOn(copy, backup, order), backup, copy }, context);
+    const input = await stageCopy({ order: demandsOn(copy, backup, request), backup, copy }, context);
     // A full read may reveal that the backup is more recent than its name suggests.
     if ('outcome' in input || isEarly(input.facts.made_at)) return input;
   }
-  if (!['', 'latest'].includes(order.copy ?? ''))
+  if (!['', 'latest'].includes(request.copy ?? ''))
     return unknown(
       'refused',
-      `The restore point ${order.copy ?? ''} was not created before ${formatUtcDateTime(before ?? '')}. Select another restore point.`,
+      `The restore point ${request.copy ?? ''} was not created before ${formatUtcDateTime(before ?? '')}. Select another restore point.`,
     );
   const oldest = formatUtcDateTime(backup.copies.at(-1)?.made_at ?? '');
   return backupFailed(
@@ -104,6 +104,6 @@ async function stageSource(
 }
 
 /** `rows` and `holds` only apply to the latest backup. An older one may predate a table or file. */
-function demandsOn(copy: DatedCopy, { copies }: RecognisedBackup, order: StageOrder): StageOrder {
-  return copy === copies[0] ? order : { ...order, backup: { ...order.backup, rows: [], holds: [] } };
+function demandsOn(copy: DatedCopy, { copies }: RecognisedBackup, request: StageRequest): StageRequest {
+  return copy === copies[0] ? request : { ...request, backup: { ...request.backup, rows: [], holds: [] } };
 }

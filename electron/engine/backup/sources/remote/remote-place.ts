@@ -7,9 +7,9 @@ import { z } from 'zod';
 import { findProgramPath } from '../../../base/tool/find-program.ts';
 import { pipeThroughProgram } from '../../../base/tool/pipe-through.ts';
 import type { BackupContext } from '../../core/context.ts';
-import { mostTellingLine, runProgram } from '../../core/run-program.ts';
+import { findErrorLine, runProgram } from '../../core/run-program.ts';
 import { isPattern } from '../../names/series.ts';
-import { type Place, type PlacedFile, NO_BACKUPS, DEEPEST } from '../place.ts';
+import { type BackupLocation, type ListedFile, NO_BACKUPS, DEEPEST } from '../place.ts';
 import { readRemoteAddress } from './remote-address.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 
@@ -18,7 +18,7 @@ const LISTING_BYTES = 256 * 1024 * 1024;
 /** rclone exit codes for "directory not found" and "file not found". */
 const NOT_THERE = [3, 4];
 
-export class RemotePlace implements Place {
+export class RemotePlace implements BackupLocation {
   readonly isLocal = false;
   readonly #credentials: string | undefined;
   readonly #context: BackupContext;
@@ -34,7 +34,7 @@ export class RemotePlace implements Place {
     [this.#credentials, this.#context, this.#program] = [credentials, context, program];
   }
 
-  async list(address: string, { depth } = { depth: DEEPEST }): Promise<PlacedFile[]> {
+  async list(address: string, { depth } = { depth: DEEPEST }): Promise<ListedFile[]> {
     const at = address.replace(/\/+$/u, '');
     if (isPattern(at)) {
       const base = posix.dirname(at.replace(/[*?[{].*$/su, '*'));
@@ -58,9 +58,9 @@ export class RemotePlace implements Place {
   async copyBeginning(at: string, bytes: number, to: string): Promise<void> {
     const [program, context] = [this.#program, this.#context];
     const { target, env } = readRemoteAddress(at, this.#credentials, context);
-    const [words, run] = [['cat', `--head=${bytes}`, target], { cwd: context.scratchDir, env, host: context }];
+    const [args, run] = [['cat', `--head=${bytes}`, target], { cwd: context.scratchDir, env, host: context }];
     async function* read(): AsyncGenerator<Buffer> {
-      const end = yield* pipeThroughProgram({ next: async () => null }, program, words, run);
+      const end = yield* pipeThroughProgram({ next: async () => null }, program, args, run);
       if (end.exitCode !== 0) throw explain(end.words);
     }
     const copied = pipeline(read, createWriteStream(to, { mode: 0o600 }));
@@ -79,7 +79,7 @@ export class RemotePlace implements Place {
       throw new InconclusiveError('changed', `${at} changed during the download. Try again.`);
   }
 
-  async #below(folder: string, depth: number): Promise<PlacedFile[]> {
+  async #below(folder: string, depth: number): Promise<ListedFile[]> {
     const answer = await this.#run('lsjson', folder, ['-R', `--max-depth=${depth}`, '--files-only', '--no-mimetype']);
     return z
       .array(Entry)
@@ -89,10 +89,10 @@ export class RemotePlace implements Place {
   }
 
   /** Returns stdout, or null if the path does not exist. */
-  async #run(command: string, at: string, words: readonly string[], input = ''): Promise<string | null> {
+  async #run(command: string, at: string, args: readonly string[], input = ''): Promise<string | null> {
     const { target, env } = readRemoteAddress(at, this.#credentials, this.#context);
     const outcome = await runProgram(this.#context, {
-      argv: [this.#program, command, target, ...words],
+      argv: [this.#program, command, target, ...args],
       cwd: this.#context.scratchDir,
       env,
       stdin: { bytes: Buffer.from(input) },
@@ -106,7 +106,7 @@ export class RemotePlace implements Place {
   }
 }
 
-function toPlaced(at: string, { Size, ModTime }: z.infer<typeof Entry>): PlacedFile {
+function toPlaced(at: string, { Size, ModTime }: z.infer<typeof Entry>): ListedFile {
   return { at, size: Size, mtimeMs: Date.parse(ModTime) || 0 };
 }
 
@@ -122,6 +122,6 @@ function explain(log: string): InconclusiveError {
       'credentials',
       'The server did not accept any SSH key from this laptop. Specify a key without a passphrase with --credentials, or load the key into ssh-agent.',
     );
-  const line = mostTellingLine(log)?.replace(/^[\d/: ]+/u, '') ?? 'no error message';
+  const line = findErrorLine(log)?.replace(/^[\d/: ]+/u, '') ?? 'no error message';
   return new InconclusiveError('unreachable', `rclone cannot read the backup: ${line}.`);
 }

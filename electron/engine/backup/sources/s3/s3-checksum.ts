@@ -1,12 +1,12 @@
 /** Verifies a downloaded file against the checksums stored with its object. */
 import { Worker } from 'node:worker_threads';
 import { awaitDigest } from '../../../base/files/hash-file.ts';
-import { levelFailed, levelProven, levelUnprovable, type LevelResult } from '../../core/ladder.ts';
+import { levelFailed, levelVerified, levelUnverified, type LevelResult } from '../../core/ladder.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { computeS3Digests } from './s3-digest.ts';
-import { type Digests, type DigestQuestion, DigestMessage } from './s3-digest-protocol.ts';
+import { type Digests, type DigestRequest, DigestMessage } from './s3-digest-protocol.ts';
 import type { ObjectHead, S3Store } from './s3-store.ts';
-import { faultDamaged } from '../../core/fault.ts';
+import { faultCorrupt } from '../../core/fault.ts';
 
 const MIB = 1024 * 1024;
 /** Below this size, starting a worker thread takes longer than hashing inline. */
@@ -24,14 +24,14 @@ export async function compareWithStore(
   const multipart = /^[0-9a-f]{32}-(\d+)$/iu.exec(head.etag);
   const parts = multipart === null ? null : await partSizes(head, Number(multipart[1]), store);
   const recorded = head.checksums.map(({ algorithm }) => algorithm).filter((one) => one !== 'SHA256');
-  const question: DigestQuestion = { path, algorithms: ['SHA256', 'MD5', ...recorded], parts: parts?.sizes ?? [] };
+  const question: DigestRequest = { path, algorithms: ['SHA256', 'MD5', ...recorded], parts: parts?.sizes ?? [] };
   const digests = await digest(question, head.size, context);
   return { proof: judge(head, digests, parts?.certain ?? false), sha256: digests.whole['SHA256'] ?? '' };
 }
 
 function judge(head: ObjectHead, digests: Digests, certain: boolean): LevelResult {
   if (digests.size !== head.size)
-    return levelFailed('size', faultDamaged(`expected ${head.size} bytes but downloaded ${digests.size}`));
+    return levelFailed('size', faultCorrupt(`expected ${head.size} bytes but downloaded ${digests.size}`));
   const [first] = head.checksums;
   if (first !== undefined) {
     const wrong = head.checksums.find(
@@ -41,10 +41,10 @@ function judge(head: ObjectHead, digests: Digests, certain: boolean): LevelResul
           : digests.whole[algorithm]) !== value,
     );
     return wrong === undefined
-      ? levelProven(`S3 ${first.algorithm}`, 'the object matches the checksum recorded at upload')
+      ? levelVerified(`S3 ${first.algorithm}`, 'the object matches the checksum recorded at upload')
       : levelFailed(
           `S3 ${wrong.algorithm}`,
-          faultDamaged(`the object is corrupt: its ${wrong.algorithm} does not match the stored checksum`),
+          faultCorrupt(`the object is corrupt: its ${wrong.algorithm} does not match the stored checksum`),
         );
   }
   return judgeEtag(head, digests, certain);
@@ -53,26 +53,26 @@ function judge(head: ObjectHead, digests: Digests, certain: boolean): LevelResul
 /** An ETag is only the MD5 of the content if the object is unencrypted or uses SSE-S3. */
 function judgeEtag(head: ObjectHead, digests: Digests, certain: boolean): LevelResult {
   const etag = head.etag.toLowerCase();
-  const mismatch = (why: string): LevelResult => levelUnprovable('S3 etag', why);
+  const mismatch = (why: string): LevelResult => levelUnverified('S3 etag', why);
   if (head.encryption !== null && head.encryption !== 'AES256')
     return mismatch(`the store has no content checksum (encryption ${head.encryption})`);
   if (etag.includes('-')) {
     if (digests.etags.some((one) => one.etag === etag))
-      return levelProven('S3 etag', 'the MD5 of the parts matches the ETag');
+      return levelVerified('S3 etag', 'the MD5 of the parts matches the ETag');
     return certain && head.encryption === null
       ? levelFailed(
           'S3 etag',
-          faultDamaged('the object is corrupt: the MD5 of its parts does not match the ETag'),
+          faultCorrupt('the object is corrupt: the MD5 of its parts does not match the ETag'),
         )
       : mismatch('the store only has a multipart checksum and does not report the part size');
   }
   if (!/^[0-9a-f]{32}$/u.test(etag)) return mismatch('the store has no content checksum');
   if (digests.whole['MD5'] === etag)
-    return levelProven('S3 etag (MD5)', 'the object matches the checksum recorded at upload');
+    return levelVerified('S3 etag (MD5)', 'the object matches the checksum recorded at upload');
   return head.encryption === null
     ? levelFailed(
         'S3 etag (MD5)',
-        faultDamaged('the object is corrupt: its MD5 does not match the ETag'),
+        faultCorrupt('the object is corrupt: its MD5 does not match the ETag'),
       )
     : mismatch('the ETag is not the MD5 of the content, which is normal with encryption');
 }
@@ -97,7 +97,7 @@ async function partSizes(
   };
 }
 
-async function digest(question: DigestQuestion, total: number, context: BackupContext): Promise<Digests> {
+async function digest(question: DigestRequest, total: number, context: BackupContext): Promise<Digests> {
   if (total <= IN_PLACE_BYTES) return computeS3Digests(question, () => {});
   context.signal.throwIfAborted();
   const worker = new Worker(new URL('./s3-digest-worker.ts', import.meta.url), { workerData: question });

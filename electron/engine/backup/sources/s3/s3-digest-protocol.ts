@@ -1,13 +1,13 @@
 /** The request and response messages of the digest worker thread. */
 import { z } from 'zod';
 
-export const DigestQuestion = z.object({
+export const DigestRequest = z.object({
   path: z.string(),
   algorithms: z.array(z.enum(['SHA256', 'SHA1', 'MD5', 'CRC32', 'CRC32C', 'CRC64NVME'])),
   /** Part sizes in bytes. A multipart ETag is computed for each size. */
   parts: z.array(z.int().min(1)),
 });
-export type DigestQuestion = z.infer<typeof DigestQuestion>;
+export type DigestRequest = z.infer<typeof DigestRequest>;
 
 export const Digests = z.object({
   size: z.int(),

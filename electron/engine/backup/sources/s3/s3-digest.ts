@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { crc32 } from 'node:zlib';
 import { readChunks } from '../../../base/files/file-access.ts';
 import { checksumToBase64, Crc32c, Crc64, CRC64_NVME_POLYNOMIAL } from './s3-crc.ts';
-import type { DigestQuestion, Digests } from './s3-digest-protocol.ts';
+import type { DigestRequest, Digests } from './s3-digest-protocol.ts';
 
 const TELL_BYTES = 64 * 1024 * 1024;
 
@@ -12,7 +12,7 @@ interface Digest {
   end(): string;
 }
 
-const DIGESTS: Readonly<Record<DigestQuestion['algorithms'][number], () => Digest>> = {
+const DIGESTS: Readonly<Record<DigestRequest['algorithms'][number], () => Digest>> = {
   SHA256: () => ofNode('sha256', 'hex'),
   SHA1: () => ofNode('sha1', 'base64'),
   MD5: () => ofNode('md5', 'hex'),
@@ -68,7 +68,7 @@ function ofParts(size: number): Digest {
  * Blocks the calling thread.
  * @param tell Progress callback that receives the number of bytes read.
  */
-export function computeS3Digests(question: DigestQuestion, tell: (done: number) => void): Digests {
+export function computeS3Digests(question: DigestRequest, tell: (done: number) => void): Digests {
   const whole = question.algorithms.map((algorithm) => ({ algorithm, digest: DIGESTS[algorithm]() }));
   const parts = question.parts.map((size) => ({ size, digest: ofParts(size) }));
   let [done, reportedAt] = [0, 0];

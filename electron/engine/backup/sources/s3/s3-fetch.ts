@@ -11,7 +11,7 @@ import { namesInFolder } from '../../../base/files/file-access.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { toS3Fault, isBrokenConnection, throwS3Fault } from './s3-faults.ts';
 import type { ObjectHead, S3Store } from './s3-store.ts';
-import { renamePatiently } from '../../../base/files/durable-file.ts';
+import { renameWithRetry } from '../../../base/files/durable-file.ts';
 import { DAY_MS } from '../../../../contract/wording.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 
@@ -47,7 +47,7 @@ export async function fetchObject(
   const resumedAt = claim(parked, to, head.size);
   const start = context.clock.uptime();
   try {
-    await fetchOn(store, head, to, context);
+    await fetchWithResume(store, head, to, context);
   } catch (thrown) {
     park(to, parked);
     throw thrown;
@@ -56,7 +56,7 @@ export async function fetchObject(
 }
 
 /** Resumes from the current offset after each dropped connection. */
-async function fetchOn(store: S3Store, head: ObjectHead, to: string, context: BackupContext): Promise<void> {
+async function fetchWithResume(store: S3Store, head: ObjectHead, to: string, context: BackupContext): Promise<void> {
   const what = `s3://${store.bucket}/${head.key}`;
   if (head.size === 0) return writeFileSync(to, '', { mode: 0o600 });
   for (let [tries, done] = [0, sizeOf(to)]; done < head.size;) {
@@ -85,14 +85,14 @@ async function fetchOn(store: S3Store, head: ObjectHead, to: string, context: Ba
 
 function canRetry(thrown: unknown): boolean {
   return (
-    thrown instanceof Silent ||
+    thrown instanceof IdleTimeoutError ||
     (thrown instanceof InconclusiveError && thrown.reason === 'unreachable') ||
     isBrokenConnection(thrown)
   );
 }
 
 /** Distinguishes an idle timeout from a cancelled check, which also aborts the stream. */
-class Silent extends Error {
+class IdleTimeoutError extends Error {
   readonly code = 'ETIMEDOUT';
 }
 
@@ -104,7 +104,7 @@ async function stream(
   context: BackupContext,
 ): Promise<void> {
   const silent = new AbortController();
-  const alarm = setTimeout(() => silent.abort(new Silent('the store stopped responding')), SILENT_MS);
+  const alarm = setTimeout(() => silent.abort(new IdleTimeoutError('the store stopped responding')), SILENT_MS);
   const signal = AbortSignal.any([context.signal, silent.signal]);
   let done = from;
   const counted = new Transform({
@@ -119,7 +119,7 @@ async function stream(
     const body = await store.read(head, from, signal);
     await pipeline(body, counted, createWriteStream(to, { flags: from === 0 ? 'w' : 'a', mode: 0o600 }), { signal });
   } catch (thrown) {
-    if (silent.signal.aborted && !context.signal.aborted) throw new Silent('the store stopped responding');
+    if (silent.signal.aborted && !context.signal.aborted) throw new IdleTimeoutError('the store stopped responding');
     throw thrown;
   } finally {
     clearTimeout(alarm);
@@ -140,7 +140,7 @@ function nameOf(store: S3Store, head: ObjectHead): string {
  */
 function claim(parked: string, to: string, size: number): number {
   try {
-    renamePatiently(parked, to);
+    renameWithRetry(parked, to);
   } catch {
     return 0; // There is no partial download, or another check claimed it.
   }
@@ -152,7 +152,7 @@ function claim(parked: string, to: string, size: number): number {
 function park(from: string, parked: string): void {
   if (sizeOf(from) < WORTH_KEEPING) return rmSync(from, { force: true });
   mkdirSync(join(parked, '..'), { recursive: true, mode: 0o700 });
-  renamePatiently(from, parked);
+  renameWithRetry(from, parked);
 }
 
 /** Removes partial downloads that are older than a day, and returns their count. */

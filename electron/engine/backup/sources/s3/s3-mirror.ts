@@ -1,7 +1,7 @@
 /** Mirrors all objects under a prefix into a directory, for backups that consist of many files. */
 import { chmodSync, mkdirSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { levelFailed, levelProven, levelUnprovable, type LevelResult } from '../../core/ladder.ts';
+import { levelFailed, levelVerified, levelUnverified, type LevelResult } from '../../core/ladder.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { compareWithStore } from './s3-checksum.ts';
 import { fetchObject } from './s3-fetch.ts';
@@ -72,8 +72,8 @@ export async function mirrorObjects(
 function verdict(proofs: readonly LevelResult[]): LevelResult {
   const proven = proofs.filter(({ ok }) => ok === true).length;
   return proven < proofs.length || proven === 0
-    ? levelUnprovable('S3 checksums', `the store has checksums for ${proven} of ${proofs.length} objects`)
-    : levelProven('S3 checksums', `all ${proven} objects match the checksums recorded at upload`);
+    ? levelUnverified('S3 checksums', `the store has checksums for ${proven} of ${proofs.length} objects`)
+    : levelVerified('S3 checksums', `all ${proven} objects match the checksums recorded at upload`);
 }
 
 async function fetchOne(

@@ -3,13 +3,13 @@ import { createWriteStream } from 'node:fs';
 import { pipeline } from 'node:stream/promises';
 import { EngineError } from '../../../../contract/errors.ts';
 import type { BackupContext } from '../../core/context.ts';
-import type { Place, PlacedFile } from '../place.ts';
+import type { BackupLocation, ListedFile } from '../place.ts';
 import { listedPrefix, matchesAddress, readS3Address, writeS3Address } from './s3-address.ts';
 import type { S3Store } from './s3-store.ts';
 
-export function placeInStore(store: S3Store, context: BackupContext): Place {
+export function placeInStore(store: S3Store, context: BackupContext): BackupLocation {
   /** @param alone Stops the listing at this key, because an exact match excludes all others. */
-  const below = async (prefix: string, alone?: string): Promise<(PlacedFile & { key: string })[]> => {
+  const below = async (prefix: string, alone?: string): Promise<(ListedFile & { key: string })[]> => {
     const files = [];
     for await (const { key, size, modifiedMs } of store.list(prefix)) {
       if (key.endsWith('/')) continue;

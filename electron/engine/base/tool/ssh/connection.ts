@@ -27,7 +27,7 @@ export interface ConnectionSetting {
 const IDLE_MS = 30_000;
 const KEPT_CHARACTERS = 64 * 1024;
 /** Time to wait for a late error message from the `ssh` for a jump host. */
-const LAST_WORDS_MS = 500;
+const STDERR_GRACE_MS = 500;
 
 export const randomId = (): string => randomBytes(12).toString('hex');
 
@@ -66,7 +66,7 @@ export class Connection {
       for (const answer of this.#asked.values()) answer(null);
     };
     this.#child.on('error', end).on('close', end);
-    this.#child.on('exit', () => setTimeout(end, LAST_WORDS_MS).unref());
+    this.#child.on('exit', () => setTimeout(end, STDERR_GRACE_MS).unref());
     stdin.on('error', () => {}); // The failure is reported when the process exits.
     stderr.on('data', (chunk) => {
       this.#stderr = `${this.#stderr}${String(chunk)}`.slice(-KEPT_CHARACTERS);

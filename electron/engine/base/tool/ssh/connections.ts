@@ -5,7 +5,7 @@ import { Connection, type ConnectionSetting } from './connection.ts';
 /** Longer than OpenSSH's own timeouts, which do not cover a hung login shell or a blocked agent. */
 const CONNECT_MS = 90_000;
 /** Timeout for the liveness check. A rebooted or rebuilt host leaves a stale connection that still looks open. */
-const STILL_THERE_MS = 3_000;
+const LIVENESS_TIMEOUT_MS = 3_000;
 
 export class Connections {
   readonly #open = new Map<string, Connection>();
@@ -18,7 +18,7 @@ export class Connections {
     this.#open.set(name, connection);
     const wasUp = connection.hasAnswered;
     connection.hold();
-    if ((await connection.ask(':', wasUp ? STILL_THERE_MS : CONNECT_MS, signal)) !== null) return connection;
+    if ((await connection.ask(':', wasUp ? LIVENESS_TIMEOUT_MS : CONNECT_MS, signal)) !== null) return connection;
     if (!signal.aborted) connection.retire();
     connection.release();
     return wasUp && !signal.aborted ? this.reach(setting, signal) : connection.failure();

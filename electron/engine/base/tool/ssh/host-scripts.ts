@@ -97,7 +97,7 @@ echo ready $(usable /dev/shm /tmp /var/tmp) $(usable ${STATE_FOLDERS.join(' ')})
 }
 
 /** Uploads the command and prints `left` on success. */
-export function leaveScript(command: HostCommand): string {
+export function uploadScript(command: HostCommand): string {
   const needs =
     command.input === 'stream'
       ? `[ "$(printf ab | head -c -1 2>&1)" = a ] || { echo 'The host requires head from coreutils or BusyBox.'; return; }\n`

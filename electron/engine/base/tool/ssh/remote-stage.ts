@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import type { SshProblem } from '../tool.ts';
 import { type Connection, randomId } from './connection.ts';
-import { endScript, type HostCommand, leaveScript, readyScript, stopScript } from './host-scripts.ts';
+import { endScript, type HostCommand, uploadScript, readyScript, stopScript } from './host-scripts.ts';
 import { withHostSecrets } from './host-secrets.ts';
 import type { SshStage } from './ssh-stage.ts';
 
@@ -18,7 +18,7 @@ const ANSWER_MS = 30_000;
  * command is not known to have started, which counts as an `ssh` failure. The ID is also appended to stdin as an end
  * marker.
  */
-const AROUND_SSH = String.raw`
+const SSH_WRAPPER = String.raw`
 skip() {
   held=
   while IFS= read -r line; do
@@ -66,7 +66,7 @@ export class RemoteStage {
       return notStarted(stage, ready === null ? null : 'The host has no writable temporary folder.');
     const file = `${secretsIn}/blackstart-${connection.id}-${id}`;
     const command = { id, file, key, input, stateIn, ...withHostSecrets(stage.line, `${secretsIn}/blackstart-${id}`) };
-    const left = await connection.ask(leaveScript(command), ANSWER_MS);
+    const left = await connection.ask(uploadScript(command), ANSWER_MS);
     return left?.trim() === 'left' ? new RemoteStage(stage, connection, command) : notStarted(stage, left);
   }
 
@@ -75,7 +75,7 @@ export class RemoteStage {
     const { id, file, input } = this.#command;
     const ssh = this.#connection.command(input === 'terminal' ? '-tt' : '-T', `exec sh ${file}`);
     const withEnvironment = ['/usr/bin/env', ...environment, ...ssh];
-    return input === 'terminal' ? withEnvironment : ['/bin/sh', '-c', AROUND_SSH, id, input, ...withEnvironment];
+    return input === 'terminal' ? withEnvironment : ['/bin/sh', '-c', SSH_WRAPPER, id, input, ...withEnvironment];
   }
 
   /** Call this after `ssh` exits with 255 or on a signal. Returns null if 255 was the program's own exit code. */

@@ -20,7 +20,7 @@ const OPTIONS = new Map([
   ['-i', { name: 'key file', form: /^[^\0]+$/u, example: 'a path' }],
 ]);
 
-export function goesToSshPlace([program, mark]: readonly string[]): boolean {
+export function hasSshTarget([program, mark]: readonly string[]): boolean {
   return program === 'ssh' && mark?.startsWith(PLACE_OPTION) === true;
 }
 

@@ -7,7 +7,7 @@ import type { RunTool, ToolOutcome, ToolRequest } from '../tool.ts';
 import { Connection } from './connection.ts';
 import { Connections } from './connections.ts';
 import { RemoteStage, type StageProblem } from './remote-stage.ts';
-import { goesToSshPlace, readSshStage, type SshStage } from './ssh-stage.ts';
+import { hasSshTarget, readSshStage, type SshStage } from './ssh-stage.ts';
 
 export interface SshDeps {
   runTool: RunTool;
@@ -42,7 +42,7 @@ export class SshTransport {
   }
 
   readonly runTool: RunTool = (request) =>
-    request.stages.some(goesToSshPlace) ? this.#run(request) : this.#deps.runTool(request);
+    request.stages.some(hasSshTarget) ? this.#run(request) : this.#deps.runTool(request);
 
   close(): void {
     this.#connections.close();
@@ -70,7 +70,7 @@ export class SshTransport {
     const limit = timeoutMs === undefined ? [] : [AbortSignal.timeout(Math.ceil(Math.min(timeoutMs, 2 ** 31 - 1)))];
     const signal = AbortSignal.any([...(stop === undefined ? [] : [stop]), ...limit]);
     for (const [index, argv] of request.stages.entries()) {
-      if (!goesToSshPlace(argv)) continue;
+      if (!hasSshTarget(argv)) continue;
       const stage = readSshStage(argv);
       if ('problem' in stage) return { reason: stage.problem };
       const connection = await this.#reach(stage, request, signal);

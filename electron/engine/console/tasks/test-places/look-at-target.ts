@@ -1,16 +1,16 @@
 /**
  * Inspects the target of a `restore` step for server version, existing data and free space. All commands are read-only.
  */
-import type { PlaceFinding, PlaceRoom } from '../../../../contract/place-tests.ts';
+import type { PlaceFinding, TargetDiskSpace } from '../../../../contract/place-tests.ts';
 import { quoteTemplate } from '../../../../contract/quoting.ts';
-import type { StageOrder } from '../../../../contract/stage-order.ts';
+import type { StageRequest } from '../../../../contract/stage-request.ts';
 import { pluralize } from '../../../../contract/wording.ts';
 import type { ResolvedPlace } from '../../../runbooks/format/system/places/place-kind.ts';
 import { COUNT_ON_SERVER } from '../../../runbooks/format/system/restore/require-empty.ts';
-import { machineOf } from '../../../runbooks/format/system/scene.ts';
-import type { AskPlace } from './place-access.ts';
+import { machineOf } from '../../../runbooks/format/system/resolved-targets.ts';
+import type { RunOnTarget } from './place-access.ts';
 
-type Disk = Omit<PlaceRoom, 'needs'>;
+type Disk = Omit<TargetDiskSpace, 'needs'>;
 
 interface Seen {
   version?: string | undefined;
@@ -31,10 +31,10 @@ const LOOKS = {
 };
 
 /** @param orders The requests of the steps that restore to this target. */
-export async function lookAtTarget(
+export async function inspectTarget(
   place: ResolvedPlace,
-  orders: readonly StageOrder[],
-  ask: AskPlace,
+  orders: readonly StageRequest[],
+  ask: RunOnTarget,
 ): Promise<{ findings?: PlaceFinding[]; disk?: Disk | undefined }> {
   const [order] = orders;
   if (order === undefined) return {};
@@ -47,7 +47,7 @@ export async function lookAtTarget(
   return { findings, disk };
 }
 
-async function lookAtServer(place: ResolvedPlace, { into }: StageOrder, ask: AskPlace): Promise<Seen['content']> {
+async function lookAtServer(place: ResolvedPlace, { into }: StageRequest, ask: RunOnTarget): Promise<Seen['content']> {
   if (into !== 'postgres' && into !== 'mysql') return null;
   const anywhere = into === 'postgres' ? '--dbname=postgres' : '--database=information_schema';
   const [count] = (await ask(place, [...(place.behaviour.ask?.([COUNT_ON_SERVER[into]]) ?? []), anywhere])) ?? [];
@@ -55,7 +55,7 @@ async function lookAtServer(place: ResolvedPlace, { into }: StageOrder, ask: Ask
   return count === '0' ? 'absent' : { what: 'The server contains data' };
 }
 
-function describeContent(content: Seen['content'], { into, replace }: StageOrder): PlaceFinding {
+function describeContent(content: Seen['content'], { into, replace }: StageRequest): PlaceFinding {
   const about = 'content';
   if (content === null) return { about, outcome: 'unknown', words: 'Could not determine whether the target is empty.' };
   if (content === 'absent')
@@ -92,7 +92,7 @@ const READ_PATH = [
   'df -Pk -- "$d" || true',
 ].join('; ');
 
-async function lookAtPath(place: ResolvedPlace, ask: AskPlace): Promise<Seen> {
+async function lookAtPath(place: ResolvedPlace, ask: RunOnTarget): Promise<Seen> {
   const lines = await ask(machineOf(place), ['sh', '-c', READ_PATH, 'sh', place.behaviour.fields['path'] ?? '']);
   const found = lines?.[0]?.trim();
   const isFolder = typeof place.definition === 'object' && 'folder' in place.definition;
@@ -111,7 +111,7 @@ async function lookAtPath(place: ResolvedPlace, ask: AskPlace): Promise<Seen> {
 const READ_SERVER_DISK = '[ "$(head -n 3 "$1/postmaster.pid" | tr -cd 0-9)" = "$2" ] && df -Pk -- "$1/base/."';
 const LOCK_DIGITS = `SELECT regexp_replace(array_to_string((string_to_array(pg_read_file('postmaster.pid'), chr(10)))[1:3], ''), '[^0-9]', '', 'g')`;
 
-async function lookAtPostgres(place: ResolvedPlace, ask: AskPlace): Promise<Seen> {
+async function lookAtPostgres(place: ResolvedPlace, ask: RunOnTarget): Promise<Seen> {
   const sql = (statements: string[], ...more: string[]) =>
     ask(place, [...(place.behaviour.ask?.(statements) ?? []), ...more]);
   const name = quoteTemplate(place.behaviour.fields['database'] ?? '', '|sql');
@@ -143,7 +143,7 @@ async function lookAtPostgres(place: ResolvedPlace, ask: AskPlace): Promise<Seen
 }
 
 /** Free space stays unknown, because there is no reliable way to confirm that a folder belongs to this server. */
-async function lookAtMysql(place: ResolvedPlace, ask: AskPlace): Promise<Seen> {
+async function lookAtMysql(place: ResolvedPlace, ask: RunOnTarget): Promise<Seen> {
   const name = `'${quoteTemplate(place.behaviour.fields['database'] ?? '', '|mysql')}'`;
   const statements = [
     'SELECT version()',

@@ -5,9 +5,9 @@ import { toolEnvironment } from '../../../base/tool/environment.ts';
 import { runWithSecrets } from '../../../proof/readiness/run-with-secrets.ts';
 import { withToolbox } from '../../../proof/readiness/readiness.ts';
 import { runbookFolder } from '../../../recovery/run/manager/start.ts';
-import { asWords } from '../../../runbooks/format/system/places/command-words.ts';
+import { toArgv } from '../../../runbooks/format/system/places/command-words.ts';
 import type { ResolvedPlace } from '../../../runbooks/format/system/places/place-kind.ts';
-import { reach } from '../../../runbooks/format/system/scene.ts';
+import { wrapForTarget } from '../../../runbooks/format/system/resolved-targets.ts';
 import { fillAroundSecretFiles, fillTemplate, withoutEmptyOptions } from '../../../runbooks/format/template.ts';
 import type { DataFolder } from '../../data-folder/open-data-folder.ts';
 import { withRunbookSecrets } from '../../data-folder/run-readiness-checks.ts';
@@ -21,7 +21,7 @@ type Values = Readonly<Record<string, string>>;
  * @param more Template values in addition to the runbook's.
  * @returns The output lines, or null if the command failed.
  */
-export type AskPlace = (
+export type RunOnTarget = (
   place: ResolvedPlace | null,
   argv: readonly string[],
   more?: Values,
@@ -33,7 +33,7 @@ export function withPlaceAccess<T>(
   folder: DataFolder,
   runbook: Runbook,
   values: Values,
-  work: (ask: AskPlace) => Promise<T>,
+  work: (ask: RunOnTarget) => Promise<T>,
 ): Promise<T> {
   const env = withToolbox(toolEnvironment(folder.options.env, runbook.front.env_pass ?? []), folder.dataDir);
   const request = { cwd: runbookFolder(runbook), env, timeoutMs: PATIENCE_MS };
@@ -43,7 +43,7 @@ export function withPlaceAccess<T>(
     (secrets) =>
       folder.proofs.withContext({ at: '' }, { secrets }, (context) =>
         work(async (place, written, more) => {
-          const argv = fillCommand(asWords(reach(place, { argv: written, env: {} })), { ...values, ...more });
+          const argv = fillCommand(toArgv(wrapForTarget(place, { argv: written, env: {} })), { ...values, ...more });
           const outcome = argv && (await runWithSecrets(context, { ...request, argv }).catch(nullIfInconclusive));
           return outcome?.ok === true ? outcome.stdout.text.trim().split(/\r?\n/u) : null;
         }),

@@ -1,19 +1,19 @@
 /** Tests whether the targets of a live run are reachable and what they currently contain. Does not modify them. */
-import type { PlaceFinding, PlaceRoom, PlaceTest } from '../../../../contract/place-tests.ts';
+import type { PlaceFinding, TargetDiskSpace, PlaceTest } from '../../../../contract/place-tests.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
-import type { StageOrder } from '../../../../contract/stage-order.ts';
-import { stageOrderOf } from '../../../../contract/step.ts';
+import type { StageRequest } from '../../../../contract/stage-request.ts';
+import { stageRequestOf } from '../../../../contract/step.ts';
 import { soleValueIn } from '../../../recovery/copies/copy-values.ts';
 import { paramsOfScope, valuesOfPlaceTests } from '../../../recovery/run/manager/start.ts';
 import { fillForDisplay } from '../../../recovery/run/rules/template-variables.ts';
 import { PLACE_CHECK_PREFIX, testedPlace } from '../../../runbooks/format/system/derived-checks.ts';
-import { forReadiness, withOpenValues } from '../../../runbooks/format/system/open-values.ts';
+import { forReadiness, withExposedParams } from '../../../runbooks/format/system/open-values.ts';
 import type { ResolvedPlace } from '../../../runbooks/format/system/places/place-kind.ts';
-import { describePlace, Scene } from '../../../runbooks/format/system/scene.ts';
+import { describePlace, ResolvedTargets } from '../../../runbooks/format/system/resolved-targets.ts';
 import type { DataFolder } from '../../data-folder/open-data-folder.ts';
 import { runReadinessChecks, valuesFor } from '../../data-folder/run-readiness-checks.ts';
-import { knock, listServers } from './knock.ts';
-import { lookAtTarget } from './look-at-target.ts';
+import { testTcpPort, listServers } from './test-tcp-port.ts';
+import { inspectTarget } from './look-at-target.ts';
 import { withPlaceAccess } from './place-access.ts';
 import { defaultsOf, describeHostMismatch, followHost } from '../../../runbooks/format/system/works-address.ts';
 
@@ -25,7 +25,7 @@ type Values = Readonly<Record<string, string>>;
  */
 export async function testPlaces(folder: DataFolder, id: string, params: Values, run?: string): Promise<PlaceTest[]> {
   const read = folder.library.find(id).runbook;
-  const opened = withOpenValues(read);
+  const opened = withExposedParams(read);
   const tested = valuesOfPlaceTests(opened);
   if (run !== undefined && !tested.some((name) => name in params)) return [];
   const ofRun =
@@ -40,8 +40,8 @@ export async function testPlaces(folder: DataFolder, id: string, params: Values,
   const values = valuesFor(folder, runbook, changed).known;
   const fill = (text: string): string => fillForDisplay(text, { values, captures: new Set() });
   const logins = await testLogins(folder, runbook, changed);
-  const knocked = logins.size === 0 ? await Promise.all(listServers(read, fill).map(knock)) : [];
-  const scene = new Scene(runbook.system?.definition ?? null, 'check');
+  const knocked = logins.size === 0 ? await Promise.all(listServers(read, fill).map(testTcpPort)) : [];
+  const scene = new ResolvedTargets(runbook.system?.definition ?? null, 'check');
   const targets = listTargets(opened);
   const isReached = (place: ResolvedPlace): boolean => {
     const through = testedPlace(place);
@@ -54,7 +54,7 @@ export async function testPlaces(folder: DataFolder, id: string, params: Values,
         const [title, orders] = [fill(describePlace(place)), targets.get(name) ?? []];
         // Values that only exist during a run, such as the run folder, are still unresolved.
         const mayLook = isReached(place) && !title.includes('{{');
-        const { findings = [], disk } = mayLook ? await lookAtTarget(place, orders, ask) : {};
+        const { findings = [], disk } = mayLook ? await inspectTarget(place, orders, ask) : {};
         const room = disk === undefined ? {} : { room: { ...disk, needs: orders.map(findNeed) } };
         return { title, findings: [...[logins.get(name) ?? []].flat(), ...findings], ...room };
       }),
@@ -92,10 +92,10 @@ async function testLogins(folder: DataFolder, runbook: Runbook, params: Values):
 }
 
 /** Returns the restore requests, keyed by target name. */
-function listTargets({ steps }: Runbook): Map<string, StageOrder[]> {
-  const targets = new Map<string, StageOrder[]>();
+function listTargets({ steps }: Runbook): Map<string, StageRequest[]> {
+  const targets = new Map<string, StageRequest[]>();
   for (const { block } of steps) {
-    const order = stageOrderOf(block);
+    const order = stageRequestOf(block);
     if (order === undefined || block.at === undefined || (block.modes?.live ?? 'run') !== 'run') continue;
     targets.set(block.at.name, [...(targets.get(block.at.name) ?? []), order]);
   }
@@ -103,7 +103,7 @@ function listTargets({ steps }: Runbook): Map<string, StageOrder[]> {
 }
 
 /** A restore test measures all files in a backup, but only one of its databases. */
-function findNeed({ copy, into, backup, all_databases: isAll }: StageOrder): PlaceRoom['needs'][number] {
+function findNeed({ copy, into, backup, all_databases: isAll }: StageRequest): TargetDiskSpace['needs'][number] {
   const slot = soleValueIn(copy);
   if (slot === undefined || isAll === true || (into !== 'folder' && backup.database !== undefined)) return null;
   return { slot, as: into === 'folder' ? 'files_bytes' : 'database_bytes' };

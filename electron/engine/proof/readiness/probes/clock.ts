@@ -12,7 +12,7 @@ import { runProgram } from '../../../backup/core/run-program.ts';
 import { fail, unknown, pass } from '../../../backup/core/outcome.ts';
 import type { ProbeContext, ProbeRunner } from '../probe.ts';
 
-interface Witness {
+interface TimeSource {
   name: string;
   /** Wall clock time minus this source's time, in seconds. */
   skew_s: number;
@@ -30,17 +30,17 @@ export const probeClock: ProbeRunner<'clock'> = async (probe, context) => {
     );
   const witnesses = [
     ...sinceJournal(context),
-    ...readBatteryClocks('/sys/class/rtc', context.clock.now()),
+    ...readHardwareClocks('/sys/class/rtc', context.clock.now()),
     ...(await timeDaemon(context)),
   ];
   const evidence: Evidence = {
     max_skew_s: limit,
     witnesses: witnesses.map(({ name, skew_s }) => ({ name, skew_s: Math.round(skew_s) })),
   };
-  const liar = witnesses.find((witness) => Math.abs(witness.skew_s) > limit);
-  if (liar !== undefined)
+  const skewed = witnesses.find((witness) => Math.abs(witness.skew_s) > limit);
+  if (skewed !== undefined)
     return fail(
-      `The system clock is ${formatDuration(liar.skew_s)} ${liar.skew_s > 0 ? 'ahead of' : 'behind'} ${liar.name}; the limit is ${formatDuration(limit)}.`,
+      `The system clock is ${formatDuration(skewed.skew_s)} ${skewed.skew_s > 0 ? 'ahead of' : 'behind'} ${skewed.name}; the limit is ${formatDuration(limit)}.`,
       evidence,
     );
   const independent = witnesses.filter((witness) => !isRecordAsWitness(witness.name));
@@ -71,13 +71,13 @@ function behindJournal({ lastClock, clock }: ProbeContext): number | null {
 }
 
 /** Within one boot, the wall clock must advance by the same amount as the uptime. */
-function sinceJournal({ lastClock, clock }: ProbeContext): Witness[] {
+function sinceJournal({ lastClock, clock }: ProbeContext): TimeSource[] {
   if (lastClock === undefined || lastClock === null || lastClock.boot !== clock.bootId()) return [];
   return [{ name: JOURNAL, skew_s: (clock.now() - lastClock.wall - (clock.uptime() - lastClock.up)) / 1000 }];
 }
 
 /** Reads the hardware clocks (RTC). They have a resolution of one second, so a skew of up to one second is ignored. */
-export function readBatteryClocks(folder: string, now: number): Witness[] {
+export function readHardwareClocks(folder: string, now: number): TimeSource[] {
   return namesInFolder(folder).flatMap((name) => {
     const seconds = tryReadText(join(folder, name, 'since_epoch'));
     if (seconds === null) return []; // Skip unreadable clocks.
@@ -87,7 +87,7 @@ export function readBatteryClocks(folder: string, now: number): Witness[] {
 }
 
 /** chrony reports the offset and whether it is synchronised. An unsynchronised chrony is ignored. */
-async function timeDaemon(context: ProbeContext): Promise<Witness[]> {
+async function timeDaemon(context: ProbeContext): Promise<TimeSource[]> {
   const chronyc = findProgramPath('chronyc', context.env);
   if (chronyc === null) return [];
   const outcome = await runProgram(context, {
@@ -102,7 +102,7 @@ async function timeDaemon(context: ProbeContext): Promise<Witness[]> {
  * Parses `chronyc -c tracking`. The fields are reference id, address, stratum, time and system clock offset in seconds,
  * with the leap status last.
  */
-export function parseChronyTracking(line: string): Witness[] {
+export function parseChronyTracking(line: string): TimeSource[] {
   const fields = line.trim().split(',');
   const [offset, leap] = [Number(fields[4]), fields.at(-1)];
   return fields.length < 13 || Number.isNaN(offset) || leap === 'Not synchronised'

@@ -81,9 +81,9 @@ export const probeEncryption: ProbeRunner<'encryption'> = async (probe, context)
       // FileVault status only applies to the startup disk.
       if (realpathSync(path).startsWith('/Volumes/'))
         return checkYourself(`Cannot determine whether the disk that contains ${path} is encrypted.`, { path });
-      return asked(context, ['fdesetup', 'status'], /FileVault is On/u, /FileVault is Off/u, path);
+      return queryEncryptionTool(context, ['fdesetup', 'status'], /FileVault is On/u, /FileVault is Off/u, path);
     case 'win32':
-      return asked(context, ['manage-bde', '-status', path.slice(0, 2)], /Protection On/u, /Protection Off/u, path);
+      return queryEncryptionTool(context, ['manage-bde', '-status', path.slice(0, 2)], /Protection On/u, /Protection Off/u, path);
     default:
       return checkYourself('Cannot detect disk encryption on this platform.', { path });
   }
@@ -124,7 +124,7 @@ async function linuxEncryption(path: string, context: ProbeContext): Promise<Pro
 }
 
 /** Queries the platform's own encryption tool. It may give no result without administrator rights. */
-async function asked(
+async function queryEncryptionTool(
   context: ProbeContext,
   argv: string[],
   yes: RegExp,

@@ -52,7 +52,7 @@ export const probeTls: ProbeRunner<'tls'> = async (probe, context) => {
   if (sent.length + issuers.length > 1) requireKnownKeys([...sent, ...issuers]);
   const { fault, note } = await judgeChain(leaf, sent, anchors, probe, now);
   if (fault !== null) return fail(fault, evidence);
-  const holds = `The certificate is valid for another ${formatDuration(validity.left_s)}${proven(probe)}.`;
+  const holds = `The certificate is valid for another ${formatDuration(validity.left_s)}${describeCheckedProperties(probe)}.`;
   if (leaf !== own[0] && probe.key !== undefined)
     return warn(
       `${holds} It is not the first certificate in ${basename(at)}, which most servers require. Move it to the top.`,
@@ -80,7 +80,7 @@ function serverCertificate(own: readonly X509Certificate[]): X509Certificate | u
 }
 
 /** Mentions only the properties that were actually checked. */
-function proven(probe: ProbeOf<'tls'>): string {
+function describeCheckedProperties(probe: ProbeOf<'tls'>): string {
   const parts = [
     probe.key === undefined ? [] : ['the key matches'],
     probe.ca === undefined && probe.chain === undefined ? [] : ['the chain is valid'],

@@ -25,7 +25,7 @@ import { parseIncidentTimes } from '../../incident/incident-times.ts';
 import { runbooksIn } from '../../../../contract/run/snapshot.ts';
 import type { RunManagerDeps } from './run-manager-deps.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
-import { leaveOutUnstartable } from './leave-out-application.ts';
+import { simulateUnstartableApplications } from './leave-out-application.ts';
 import type { ReadinessReport } from '../../../../contract/readiness.ts';
 import { asChosen } from '../../copies/chosen-copies.ts';
 import { judgeStart } from './judge-start.ts';
@@ -68,7 +68,7 @@ export async function createRun(
   const run = createRunId(clock.now());
   const options = { given: params, mode: request.mode, runDir: runDirPath(dataDir, run), complete: true };
   const frozen = createRunSnapshot(sources, found.runbook, options, measured);
-  const snapshot = request.mode === 'rehearsal' ? await leaveOutUnstartable(frozen, deps) : frozen;
+  const snapshot = request.mode === 'rehearsal' ? await simulateUnstartableApplications(frozen, deps) : frozen;
   if (answers !== undefined) checkAnswers(answers, planRun(snapshot));
   const down = findDownAtStart(
     request.mode,

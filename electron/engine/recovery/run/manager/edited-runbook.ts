@@ -9,7 +9,7 @@ import type { RunState, StepState } from '../../../../contract/run/state.ts';
 import type { Phase, Runbook, Step } from '../../../../contract/runbook.ts';
 import { type FoundRunbook, type StartContext, refuseCircularCall, freezeRunbook } from './start.ts';
 import { isSettled } from '../../../../contract/run/final-status.ts';
-import { withOpenValues } from '../../../runbooks/format/system/open-values.ts';
+import { withExposedParams } from '../../../runbooks/format/system/open-values.ts';
 
 export interface RunbookEdit {
   view: EditedRunbook;
@@ -84,10 +84,10 @@ function freezeNewText(sources: StartContext, runState: RunState): NewText {
   const written = new Map<string, Step>();
   const calls: Record<string, RunbookSnapshot> = {};
   const freeze = (scope: string, read: Runbook, chain: readonly string[]): RunbookSnapshot => {
-    const text = runState.mode === 'live' ? withOpenValues(read) : read;
+    const text = runState.mode === 'live' ? withExposedParams(read) : read;
     for (const step of text.steps) written.set(pathInScope(scope, step.id), step);
     const before = scope === '' ? snapshot.root : snapshot.calls[scope];
-    const runbook = before === undefined ? text : withPast(runState, scope, before.runbook, text);
+    const runbook = before === undefined ? text : keepPastSteps(runState, scope, before.runbook, text);
     for (const { id, block } of runbook.steps) {
       if (block.kind !== 'call') continue;
       const path = pathInScope(scope, id);
@@ -135,7 +135,7 @@ function givenValues(
  * Merges the edited runbook with the previous version of each past step. Steps that have started are kept even if the
  * edit removes them.
  */
-function withPast(runState: RunState, scope: string, before: Runbook, now: Runbook): Runbook {
+function keepPastSteps(runState: RunState, scope: string, before: Runbook, now: Runbook): Runbook {
   const stateOf = (id: string): StepState | undefined => runState.steps.get(pathInScope(scope, id));
   const old = new Map(before.steps.map((step) => [step.id, step]));
   const steps = now.steps.map((step): Step => {

@@ -142,12 +142,12 @@ async function resolveCommand(
 ): Promise<ResolvedCommand> {
   switch (command.do) {
     case 'approve':
-      return { do: 'approve', step: command.step, proof: await proveApprover(live, people, command, unattended) };
+      return { do: 'approve', step: command.step, proof: await authenticateApprover(live, people, command, unattended) };
     case 'refuse':
       return {
         do: 'refuse',
         step: command.step,
-        proof: await proveApprover(live, people, command, unattended),
+        proof: await authenticateApprover(live, people, command, unattended),
         reason: command.reason,
       };
     case 'secret':
@@ -224,7 +224,7 @@ function shortened(live: LiveRun, text: string): string {
 }
 
 /** Unlocks the approver's key with their passphrase and signs the approval statement. */
-async function proveApprover(
+async function authenticateApprover(
   live: LiveRun,
   people: People,
   command: Extract<RunCommand, { do: 'approve' | 'refuse' }>,

@@ -29,7 +29,7 @@ export async function judgeStart(
   const own = paramsOfScope(params, '');
   const offers =
     mode === 'live'
-      ? ((await deps.offerCopies?.(freezeWhatIsThere(sources, runbook, params), { listings })) ?? [])
+      ? ((await deps.offerCopies?.(snapshotAvailableRunbooks(sources, runbook, params), { listings })) ?? [])
       : [];
   // A backup check always examines the latest restore point, regardless of the selection.
   const isCopy = (name: string): boolean => offers.some((offer) => offer.name === name && offer.chosen !== null);
@@ -49,7 +49,7 @@ export async function judgeStart(
 }
 
 /** Tolerates a missing called runbook. Readiness reports it, and starting the run fails. */
-function freezeWhatIsThere(sources: StartContext, runbook: Runbook, given: StartRequest['params']): RunToRestore {
+function snapshotAvailableRunbooks(sources: StartContext, runbook: Runbook, given: StartRequest['params']): RunToRestore {
   const options = { mode: 'live', runDir: '', given } as const;
   return (
     attempt(() => createRunSnapshot(sources, runbook, options, {})) ?? {

@@ -19,7 +19,7 @@ type Laptop = Pick<RunManagerDeps, 'dataDir' | 'blackstart' | 'processEnv'>;
 export const isOfApplication = ({ block }: Pick<Step, 'block'>): boolean =>
   block.at?.does === STARTS_APPLICATION || block.at?.does === ASKS_APPLICATION;
 
-export async function leaveOutUnstartable(snapshot: RunSnapshot, laptop: Laptop): Promise<RunSnapshot> {
+export async function simulateUnstartableApplications(snapshot: RunSnapshot, laptop: Laptop): Promise<RunSnapshot> {
   const all = [snapshot.root, ...Object.values(snapshot.calls)];
   const judge = (frozen: RunbookSnapshot): Promise<RunbookSnapshot> =>
     judgeRunbook(
@@ -45,7 +45,7 @@ async function judgeRunbook(
   for (const step of runbook.steps) {
     const { block } = step;
     if (block.kind === 'run' && block.at?.does === STARTS_APPLICATION)
-      lacking = findUnfilled(step, [...others, ...steps]) ?? (await askLaptop(block, frozen, laptop));
+      lacking = findUnfilled(step, [...others, ...steps]) ?? (await findMissingPrerequisite(block, frozen, laptop));
     const modes = { ...block.modes, rehearsal: 'simulate' } as const;
     steps.push(
       lacking === null || !isOfApplication(step) ? step : { ...step, block: { ...block, modes, proven_by: lacking } },
@@ -81,7 +81,7 @@ function findUnfilled(step: Step, before: readonly Step[]): string | null {
 }
 
 /** Returns the missing prerequisite on this laptop, or null if there is none. */
-async function askLaptop(
+async function findMissingPrerequisite(
   { run = [], env = {} }: StepOf<'run'>,
   frozen: RunbookSnapshot,
   laptop: Laptop,

@@ -31,7 +31,7 @@ import { planRun } from '../../../../contract/run/plan.ts';
 import type { ExerciseState } from '../../../../contract/tabletop/state.ts';
 import { packageDigest } from '../../../base/tool/installation.ts';
 import type { AdmittedRun } from '../../incident/admit-run.ts';
-import { forecastLongestWay } from '../rules/longest-way.ts';
+import { forecastLongestPath } from '../rules/longest-path.ts';
 import { estimateRecoveryMs } from '../rules/estimate-recovery.ts';
 import { removeLeftoverSecretFiles } from '../../../record/credentials/secret-file.ts';
 import { createSecretStore } from '../../../base/secrets/secret-store.ts';
@@ -424,7 +424,7 @@ export class RunManager {
     const now = { wall: clock.now(), boot: clock.bootId(), up: clock.uptime() };
     return summariseRun(runState, {
       now,
-      forecast: forecastLongestWay(runState, now),
+      forecast: forecastLongestPath(runState, now),
       alive: this.live(run) !== null || this.isActiveElsewhere(run),
     });
   }

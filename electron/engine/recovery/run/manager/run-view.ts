@@ -17,7 +17,7 @@ import { isLeftOut, rowStepsOf } from '../steps/table-step.ts';
 import { fillNestedTemplates } from '../../../runbooks/format/nested-templates.ts';
 import { describeAssertion } from '../../../../contract/describe-assertion.ts';
 import { destructiveEffectOfStep } from '../rules/line-gate.ts';
-import { type RuleOut, createRuleOut, forecastLongestWay } from '../rules/longest-way.ts';
+import { type RuleOut, createRuleOut, forecastLongestPath } from '../rules/longest-path.ts';
 import { modeRule } from '../rules/mode-rules.ts';
 import { type TemplateVariables, fillForDisplay, pastScratchVariables } from '../rules/template-variables.ts';
 import { TYPED_BY_PERSON } from '../steps/obtain-secrets.ts';
@@ -56,7 +56,7 @@ export function createRunView(run: RunViewSource, isOwned: boolean): RunView {
   const sources = createViewSources(run, isOwned);
   const view = viewRun(run.runState, {
     ...sources,
-    forecast: forecastLongestWay(run.runState, sources.now, sources.ruledOut),
+    forecast: forecastLongestPath(run.runState, sources.now, sources.ruledOut),
   });
   const warnings = listOpenWarnings(run.runState);
   return {

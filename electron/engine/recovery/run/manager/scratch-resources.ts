@@ -52,11 +52,11 @@ export function createScratchResources(): ScratchResources {
     async start(host) {
       const renewed: string[] = [];
       for (const [name, spec] of Object.entries(allSpecs(host.runState.plan.snapshot))) {
-        if (!waitsOnDisk(spec)) cancelRemoval ??= scheduleRemovalOnKill({ scratchDir: join(host.dataDir, 'scratch') });
+        if (!persistsOnDisk(spec)) cancelRemoval ??= scheduleRemovalOnKill({ scratchDir: join(host.dataDir, 'scratch') });
         const resource = await startOne(host, name, spec);
         resources.set(name, { spec, resource });
         const before = host.runState.scratch.get(name);
-        if (before !== undefined && (!waitsOnDisk(spec) || before.gone)) renewed.push(name);
+        if (before !== undefined && (!persistsOnDisk(spec) || before.gone)) renewed.push(name);
         const isolation = resource.server === undefined ? {} : { isolated: resource.server.isolated };
         await host.record(() => [
           { type: 'scratch.started', data: { name, kind: spec.kind, values: resource.values, ...isolation } },
@@ -66,7 +66,7 @@ export function createScratchResources(): ScratchResources {
     },
     async stop(host, why) {
       for (const [name, { spec, resource }] of resources) {
-        if (why === 'left' && waitsOnDisk(spec)) continue;
+        if (why === 'left' && persistsOnDisk(spec)) continue;
         await stopOne(host, name, resource);
         resources.delete(name);
       }
@@ -124,13 +124,13 @@ function temporaryFolder(parent: string): Resource {
   };
 }
 
-function waitsOnDisk(spec: ScratchSpec): boolean {
+function persistsOnDisk(spec: ScratchSpec): boolean {
   return spec.kind === 'directory' && spec.temporary !== true;
 }
 
 async function startOne(context: RunContext, name: string, spec: ScratchSpec): Promise<Resource> {
   const parent = join(context.dataDir, 'scratch');
-  if (spec.kind === 'directory') return waitsOnDisk(spec) ? scratchFolder(context, name) : temporaryFolder(parent);
+  if (spec.kind === 'directory') return persistsOnDisk(spec) ? scratchFolder(context, name) : temporaryFolder(parent);
   const host: ScratchHost = {
     clock: context.clock,
     runTool: (request) => context.runTool({ ...request, output: discardOutput() }),

@@ -18,7 +18,7 @@ import { refuseUnreviewed } from '../../../runbooks/format/unreviewed.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 import { runbookForMode } from '../../../runbooks/format/system/for-mode.ts';
 import { withRenamedValues, withValuesOfCalled } from '../../../runbooks/format/system/shared-values.ts';
-import { withOpenValues } from '../../../runbooks/format/system/open-values.ts';
+import { withExposedParams } from '../../../runbooks/format/system/open-values.ts';
 import { WORKS_ADDRESS } from '../../../runbooks/format/system/works-address.ts';
 import { parsePersonName } from '../../../record/people/person-name.ts';
 
@@ -108,7 +108,7 @@ export function prepareStart(
 ): StartPreparation {
   const { runbook, signature } = sources.findRunbook(request.id);
   refuseUnreviewed(runbook);
-  const asking = withCalled(sources, request.mode === 'live' ? withOpenValues(runbook) : runbook);
+  const asking = withCalled(sources, request.mode === 'live' ? withExposedParams(runbook) : runbook);
   const { questions: all, confirm } = resolveParams(asking, paramsOfScope(request.params, ''), request.mode, {
     builtIns: { ...sources.builtIns, runbook_dir: runbookFolder(runbook) },
     ...(sources.now === undefined ? {} : { now: sources.now() }),

@@ -26,7 +26,7 @@ import { type StartContext, freezeRunbook } from './start.ts';
 import { readTakenOverEvents, serializeEvents } from './taken-over-events.ts';
 import { asEventData } from './live-run.ts';
 import { replayRun } from './run-index.ts';
-import { withOpenValues } from '../../../runbooks/format/system/open-values.ts';
+import { withExposedParams } from '../../../runbooks/format/system/open-values.ts';
 
 /** A run from another laptop whose bundle has just been verified. */
 export interface TakeOverSource {
@@ -94,7 +94,7 @@ export function prepareTakeOver(
       `This laptop has already taken over run ${source.run} from ${source.device} as run ${before.id}.`,
       { hint: `To resume it, run: blackstart resume ${before.id}` },
     );
-  const there = readStateThere(source);
+  const there = replaySourceRun(source);
   if (there.finished !== null)
     throw new EngineError(
       'refused',
@@ -110,10 +110,10 @@ export function prepareTakeOver(
       hint: 'Verify the key against a copy from another source and add it to the trust folder. To continue anyway, add --accept-unknown-laptop REASON. The reason is recorded in the audit log.',
     });
   }
-  return { ...freezeHere(sources, there, request, place), there };
+  return { ...createLocalSnapshot(sources, there, request, place), there };
 }
 
-function readStateThere({ run, reader }: TakeOverSource): RunState {
+function replaySourceRun({ run, reader }: TakeOverSource): RunState {
   const runState = replayRun(run, reader.events({ run }), reader);
   if (runState === null)
     throw new EngineError('refused', `The start of run ${run} is missing from the bundle.`, {
@@ -123,7 +123,7 @@ function readStateThere({ run, reader }: TakeOverSource): RunState {
 }
 
 /** Uses the local runbook if it is identical. Otherwise uses the bundled one, provided the user accepts that. */
-function freezeHere(
+function createLocalSnapshot(
   sources: StartContext,
   there: RunState,
   request: TakeOverRequest,
@@ -153,7 +153,7 @@ function freezeHere(
   const freeze = (one: typeof main, given: Readonly<Record<string, string>>, complete: boolean): RunbookSnapshot =>
     freezeRunbook(
       sources,
-      { ...(there.mode === 'live' ? withOpenValues(one.runbook) : one.runbook), steps: one.frozen.runbook.steps },
+      { ...(there.mode === 'live' ? withExposedParams(one.runbook) : one.runbook), steps: one.frozen.runbook.steps },
       { given, mode: there.mode, runDir, complete },
     );
   const copiesOf = ({ params }: RunbookSnapshot, scope: string): Record<string, string> =>
@@ -207,7 +207,7 @@ export interface TakeOverRecord {
 }
 
 /** Maximum number of blobs referenced by one event. */
-const NAMED_AT_ONCE = 100;
+const MAX_BLOBS_PER_EVENT = 100;
 
 /** Stores the entries and outputs as blobs, then journals the run and its step states atomically. */
 export function recordTakeOver(journal: Journal, record: TakeOverRecord): void {
@@ -227,8 +227,8 @@ export function recordTakeOver(journal: Journal, record: TakeOverRecord): void {
     entries.flatMap((entry) => readRunEvent(entry) ?? []),
     source.reader,
   );
-  const chunks = Array.from({ length: Math.ceil(outputs.length / NAMED_AT_ONCE) }, (_, index) =>
-    outputs.slice(index * NAMED_AT_ONCE, (index + 1) * NAMED_AT_ONCE),
+  const chunks = Array.from({ length: Math.ceil(outputs.length / MAX_BLOBS_PER_EVENT) }, (_, index) =>
+    outputs.slice(index * MAX_BLOBS_PER_EVENT, (index + 1) * MAX_BLOBS_PER_EVENT),
   );
   const bodies: RunEventBody[] = [
     created,

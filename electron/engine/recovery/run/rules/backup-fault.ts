@@ -4,7 +4,7 @@ import type { ObservedFault } from '../../../../contract/suspect.ts';
 import { programsStartedBy } from '../../../runbooks/format/commands.ts';
 
 /** Order matters: a wrong key makes the data look corrupt, and a truncated file also fails its checksum. */
-const SAID: readonly (readonly [kind: BackupFault, words: RegExp])[] = [
+const FAULT_PATTERNS: readonly (readonly [kind: BackupFault, words: RegExp])[] = [
   [
     'wrong-key',
     /\bbad decrypt\b|wrong (?:password|key|passphrase)|incorrect (?:password|key|passphrase)|no identity matched|decryption failed|unable to decrypt|no key could be found/iu,
@@ -55,7 +55,7 @@ export function diagnoseBackupFault(
       ? { kind: 'empty', words: reason.slice(0, 500) }
       : null;
   const lines = texts.flatMap((text) => text.slice(-TAIL).split('\n')).map((line) => line.trim());
-  for (const [kind, words] of SAID) {
+  for (const [kind, words] of FAULT_PATTERNS) {
     const line = lines.findLast((one) => words.test(one));
     if (line !== undefined) return { kind, words: line.slice(0, 500) };
   }

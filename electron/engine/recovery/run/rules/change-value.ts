@@ -11,7 +11,7 @@ import { evaluateCondition, type TemplateVariables } from './template-variables.
 import { runbookOf } from '../../../../contract/run/plan.ts';
 import { followHost, WORKS_ADDRESS } from '../../../runbooks/format/system/works-address.ts';
 
-export interface ValueChangeOrder {
+export interface ValueChangeRequest {
   value: RunValue;
   /** The new value, normalised for the parameter type. */
   now: string;
@@ -23,7 +23,7 @@ export interface ValueChangeOrder {
 
 export function changeValue(
   runState: RunState,
-  { value, now, reason, step, repeat, by }: ValueChangeOrder,
+  { value, now, reason, step, repeat, by }: ValueChangeRequest,
   namesIn: (scope: string) => TemplateVariables,
 ): CommandDecision {
   const refusal = whyUnchangeable(runState, value);
@@ -40,9 +40,9 @@ export function changeValue(
   const followed = followChange(runState, value, was, now);
   const changes = [{ value, was, now }, ...followed];
   const own = Object.fromEntries(changes.map((one) => [one.value.name, one.now]));
-  const passed = passOn(runState, value, own, namesIn);
+  const passed = propagateToCalls(runState, value, own, namesIn);
   const changed = new Map([[value.scope, own], ...passed.map(({ call, params }) => [call, params] as const)]);
-  const decided = users.find((one) => isSettled(one) && wouldGoOtherWay(runState, one, changed.get(one.plan.scope)));
+  const decided = users.find((one) => isSettled(one) && wouldChangeBranch(runState, one, changed.get(one.plan.scope)));
   if (decided !== undefined)
     return reject(
       `${value.path} cannot be changed to this value. It determined whether step ${decided.plan.number} runs, and the run is already past that step.`,
@@ -88,12 +88,12 @@ function withRestart({ order }: RunState, restores: readonly StepState[]): StepS
 }
 
 /** A run must take exactly one of two mutually exclusive branches, so detect changes that would flip a condition. */
-function wouldGoOtherWay(runState: RunState, step: StepState, changed: Readonly<Record<string, string>> = {}): boolean {
+function wouldChangeBranch(runState: RunState, step: StepState, changed: Readonly<Record<string, string>> = {}): boolean {
   return !isDeepStrictEqual(evaluateCondition(runState, step), evaluateCondition(runState, step, changed));
 }
 
 /** Propagates the change to calls that have started, outermost first. */
-function passOn(
+function propagateToCalls(
   runState: RunState,
   { scope, reach }: RunValue,
   own: Record<string, string>,

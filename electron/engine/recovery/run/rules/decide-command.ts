@@ -309,7 +309,7 @@ function handOver(
 }
 
 /** Returns true if the step failed, has an unknown outcome, was deferred or is offered again at the end. */
-function isOpenQuestion({ state, abandonedByGoto, waitingFor }: StepState): boolean {
+function needsOperatorDecision({ state, abandonedByGoto, waitingFor }: StepState): boolean {
   return (
     !abandonedByGoto &&
     (state === 'failed' ||
@@ -326,7 +326,7 @@ function defaultRetryReason({ state, looked }: StepState): string {
 
 function retry(runState: RunState, step: StepState, reason: string, by: string): CommandDecision {
   const { path } = step.plan;
-  if (!isOpenQuestion(step)) return reject(`Step ${path} cannot be retried: it is ${describeState(step)}.`);
+  if (!needsOperatorDecision(step)) return reject(`Step ${path} cannot be retried: it is ${describeState(step)}.`);
   if (step.survivors.length > 0)
     return reject(
       `Step ${path} cannot be retried: processes from the previous attempt are still running (PID ${step.survivors.map(({ pid }) => pid).join(', ')}).`,
@@ -346,7 +346,7 @@ function markByHand(
   const { path, block } = step.plan;
   const { do: how, reason } = command;
   if (reason.trim() === '') return reject(`A reason is required for step ${path}. It is recorded in the audit log.`);
-  if (!isOpenQuestion(step) && step.state !== 'waiting')
+  if (!needsOperatorDecision(step) && step.state !== 'waiting')
     return reject(`Step ${path} cannot be marked manually: it is ${describeState(step)}.`);
   if (block.kind === 'approve' && how !== 'defer')
     return reject(

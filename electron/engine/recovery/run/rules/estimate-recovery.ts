@@ -3,7 +3,7 @@ import { createRunState } from '../../../../contract/run/reduce-run.ts';
 import { planRun } from '../../../../contract/run/plan.ts';
 import type { RunSnapshot } from '../../../../contract/run/snapshot.ts';
 import type { Mode } from '../../../../contract/vocabulary.ts';
-import { forecastLongestWay } from './longest-way.ts';
+import { forecastLongestPath } from './longest-path.ts';
 
 /** Returns the longest path in milliseconds, based on budgets and measured times, or null if no step has either. */
 export function estimateRecoveryMs(snapshot: RunSnapshot, mode: Mode): number | null {
@@ -34,6 +34,6 @@ export function estimateRecoveryMs(snapshot: RunSnapshot, mode: Mode): number | 
       run_dir: '',
     },
   });
-  const { restored } = forecastLongestWay(runState, runState.createdAt);
+  const { restored } = forecastLongestPath(runState, runState.createdAt);
   return restored === null || restored === 0 ? null : Math.round(restored);
 }

@@ -4,7 +4,7 @@ import { programsStartedBy } from '../../../runbooks/format/commands.ts';
 import { variablesIn } from '../../../runbooks/format/template.ts';
 
 /** Patterns that match the start of a meta-command in an argument, keyed by client. */
-const BEGINS: Readonly<Record<string, RegExp>> = {
+const META_COMMAND_PATTERNS: Readonly<Record<string, RegExp>> = {
   psql: /^(?:-c|--command=)?\s*\\/u,
   sqlite3: /^(?:-cmd=?)?\s*\./u,
   mysql: /^(?:-e|--execute=)?\s*(?:\\|system\b)/iu,
@@ -23,7 +23,7 @@ export function refuseMetaCommands(written: readonly string[], filled: readonly 
   // Compare each nested program separately, so that a client invoked through ssh is also detected.
   const asWritten = programsStartedBy(written);
   for (const [index, { program, args }] of programsStartedBy(filled).entries()) {
-    const begins = BEGINS[program];
+    const begins = META_COMMAND_PATTERNS[program];
     if (begins === undefined) continue;
     for (const [at, element] of args.entries()) {
       const before = asWritten[index]?.args[at] ?? '';
@@ -44,7 +44,7 @@ export function refuseMetaCommandsInStdin(
   values: Readonly<Record<string, string>>,
   argv: readonly string[],
 ): void {
-  const client = programsStartedBy(argv).find(({ program }) => Object.hasOwn(BEGINS, program));
+  const client = programsStartedBy(argv).find(({ program }) => Object.hasOwn(META_COMMAND_PATTERNS, program));
   if (client === undefined) return;
   const isMeta = client.program === 'sqlite3' ? /^\s*\.|[\n;]\s*\./u : /\\/u;
   const name = variablesIn(text).find((each) => isMeta.test(values[each] ?? ''));

@@ -23,7 +23,7 @@ import {
 } from './mode-rules.ts';
 import { isStepOver } from '../../../../contract/run/final-status.ts';
 import { hasAttendedLines, isLineRunning, goesByLines } from '../../../../contract/run/line-pace.ts';
-import { waitsInLine } from './line-gate.ts';
+import { waitsForStageStart } from './line-gate.ts';
 import { emptyResult } from './common-events.ts';
 import type { ConditionResult } from './template-variables.ts';
 import { awaitsRepeatedStep, reopenSteps } from './reopen-steps.ts';
@@ -112,7 +112,7 @@ function nextActionsOfStep(runState: RunState, step: StepState, rules: StepEvalu
   if (step.undoing !== null) return launch(step, 'undo');
   if (step.retrying !== null) return launch(step, 'work', step.retrying.delayMs);
   if (step.state === 'failed') return retry(step);
-  if (needsLook(runState, step)) return launch(step, 'look');
+  if (needsInspection(runState, step)) return launch(step, 'look');
   if (step.state === 'running' && step.plan.block.kind === 'call') return closeCall(runState, step);
   if (step.state !== 'pending') return NOTHING;
   const unmade = unmadeCall(runState, step);
@@ -124,7 +124,7 @@ function nextActionsOfStep(runState: RunState, step: StepState, rules: StepEvalu
  * Returns true if an interrupted step should be inspected before the operator is asked. Steps that ran on another
  * laptop cannot be inspected.
  */
-export function needsLook({ pace, mode, aborted }: RunState, step: StepState): boolean {
+export function needsInspection({ pace, mode, aborted }: RunState, step: StepState): boolean {
   const isOpen = step.state === 'unknown' && !step.abandonedByGoto && step.looked === null;
   return (
     isOpen &&
@@ -285,7 +285,7 @@ function gate(runState: RunState, step: StepState): NextActions | null {
 function startsByHand(runState: RunState, step: StepState): boolean {
   const { block } = step.plan;
   if (runState.pace !== 'step' || isByHand(runState, step)) return false;
-  if (hasAttendedLines(runState)) return waitsInLine(runState, step);
+  if (hasAttendedLines(runState)) return waitsForStageStart(runState, step);
   return block.kind === 'run' || (block.kind === 'secret' && block.run !== undefined);
 }
 

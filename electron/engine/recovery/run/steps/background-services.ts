@@ -18,7 +18,7 @@ export async function stopServices(
 ): Promise<void> {
   for (const [path, service] of services) {
     const step = requireStep(context.runState, path);
-    if (step.service === 'running' && goesOn(context, step)) {
+    if (step.service === 'running' && outlivesRun(context, step)) {
       await leaveRunning(context, step, service);
       continue;
     }
@@ -36,7 +36,7 @@ export async function stopServices(
 }
 
 /** A recovered service keeps running after the run, unless the runbook marks it as temporary. */
-function goesOn({ runState }: RunContext, { plan: { block } }: StepState): boolean {
+function outlivesRun({ runState }: RunContext, { plan: { block } }: StepState): boolean {
   return (
     runState.mode === 'live' &&
     block.kind === 'run' &&

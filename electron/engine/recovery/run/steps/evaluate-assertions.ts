@@ -116,7 +116,7 @@ function contextOf(
         signal: given.signal,
         timeoutMs: timeout === undefined ? timeoutMs : Math.min(timeoutMs, durationSeconds(timeout) * 1000),
       });
-      if (outcome.ssh?.kind === 'host-key' && hasOnlyLooked(step)) throw new HostKeyNeeded(outcome.ssh.key);
+      if (outcome.ssh?.kind === 'host-key' && isReadOnlyEffect(step)) throw new HostKeyNeeded(outcome.ssh.key);
       onOutcome(outcome);
       return outcome;
     },
@@ -124,7 +124,7 @@ function contextOf(
 }
 
 /** Returns true if the current effect is read-only and therefore safe to restart. */
-function hasOnlyLooked({ effect, plan: { block } }: StepState): boolean {
+function isReadOnlyEffect({ effect, plan: { block } }: StepState): boolean {
   return effect?.purpose === 'verify' || block.kind === 'wait' || block.kind === 'check';
 }
 
@@ -139,7 +139,7 @@ const QUIET_MS = 4000;
 const MOST_SHOWN = 5;
 
 /** Publishes the poll result once polling has failed for a while, and again whenever the result changes. */
-function tellingLooks(
+function createPollReporter(
   context: RunContext,
   { plan }: StepState,
   { within }: WaitUntil,
@@ -176,7 +176,7 @@ export async function pollUntil(
   );
   const refusals: string[] = [];
   let said = '';
-  const tell = tellingLooks(context, step, wait);
+  const tell = createPollReporter(context, step, wait);
   const noteRefusal = ({ ssh, reason, stderr }: ToolOutcome): void => {
     said = stderr.text.trim().slice(-400);
     if (ssh?.kind === 'host-key') refusals.push(`${reason ?? ''} Retry the step to be prompted for the host key.`);

@@ -16,22 +16,22 @@ import { executeCheckStep } from './check-step.ts';
 import { executeSecretStep } from './secret-step.ts';
 import { executeTableStep, rowStepsOf, underRowName } from './table-step.ts';
 import { executeServiceStep } from './service-step.ts';
-import { findRunningCopy, executeProgramStep, recordIntent } from './program-step.ts';
+import { findRunningAttempt, executeProgramStep, recordIntent } from './program-step.ts';
 import { describeFailures, createResult, createJudgedResult } from './step-result.ts';
-import { holdPlaces } from './pin-places.ts';
+import { verifyPinnedTargets } from './pin-places.ts';
 import { rowsOf } from '../../../runbooks/format/table-rows.ts';
 import { exclusiveName, requireKeysOfChecks, throwSshProblem } from './ssh-problems.ts';
 import { valuesForCall } from '../rules/passed-values.ts';
 import type { StepLaunch } from '../rules/next-actions.ts';
-import { lookAtInterrupted } from './look-at-interrupted.ts';
+import { inspectInterruptedStep } from './inspect-interrupted.ts';
 
 export async function executeStep(
   context: RunContext,
   execution: StepExecution,
   purpose: StepLaunch['purpose'],
 ): Promise<void> {
-  if (purpose === 'look') return lookAtInterrupted(context, execution);
-  await holdPlaces(context, execution);
+  if (purpose === 'look') return inspectInterruptedStep(context, execution);
+  await verifyPinnedTargets(context, execution);
   switch (purpose) {
     case 'call':
       return executeCallStep(context, execution);
@@ -167,7 +167,7 @@ async function undoStep(context: RunContext, execution: StepExecution): Promise<
   const { step, signal } = execution;
   const { block, path, scope } = step.plan;
   if (block.undo === undefined) return;
-  const copy = findRunningCopy(context, path);
+  const copy = findRunningAttempt(context, path);
   if (copy !== null) return context.record(() => [copy]);
   const names = context.templateVariables(scope);
   const wanted = findStepSecrets(block, []);

@@ -27,7 +27,7 @@ export async function pinAtStart(context: RunContext): Promise<void> {
 }
 
 /** @throws EngineError if a cluster used by the step is not found or differs from the pinned one. */
-export async function holdPlaces(context: RunContext, { step: { plan }, signal }: StepExecution): Promise<void> {
+export async function verifyPinnedTargets(context: RunContext, { step: { plan }, signal }: StepExecution): Promise<void> {
   const places = runbookOf(context.runState.plan, plan.scope).system?.pins ?? [];
   const text = places.length === 0 || context.runState.mode === 'tabletop' ? '' : JSON.stringify(plan.block);
   for (const place of places.filter(({ name }) => text.includes(`{{place.${name}.`)))

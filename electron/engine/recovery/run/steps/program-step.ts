@@ -75,7 +75,7 @@ export function prepareProgram(context: RunContext, { step }: StepExecution): Pr
  * Returns a halt event if an earlier attempt is still running, or null. The marker also finds orphaned processes. A
  * step without attempts cannot have any, because every start is journaled first.
  */
-export function findRunningCopy(context: RunContext, step: string): RunEventOf<'step.halted'> | null {
+export function findRunningAttempt(context: RunContext, step: string): RunEventOf<'step.halted'> | null {
   if (requireStep(context.runState, step).attempts === 0) return null;
   const left = findSurvivors({ processes: [], marker: `${context.id}/${step}/` }).slice(0, 100);
   if (left.length === 0) return null;
@@ -152,7 +152,7 @@ export interface Attempt {
  * @returns Null if an earlier attempt is still running, which is journaled instead.
  */
 export async function beginAttempt(context: RunContext, execution: StepExecution): Promise<Attempt | null> {
-  const copy = findRunningCopy(context, execution.step.plan.path);
+  const copy = findRunningAttempt(context, execution.step.plan.path);
   if (copy !== null) {
     await context.record(() => [copy]);
     return null;

@@ -4,7 +4,7 @@ import { isAbsolute, join, resolve } from 'node:path';
 import { EngineError } from '../../../../contract/errors.ts';
 import { SIZE_LIMITS } from '../../../../contract/limits.ts';
 import type { RunState, StepState } from '../../../../contract/run/state.ts';
-import { actionsOf, ownPrograms, stageOrderOf, type StepBlock, type StepOf } from '../../../../contract/step.ts';
+import { actionsOf, ownPrograms, stageRequestOf, type StepBlock, type StepOf } from '../../../../contract/step.ts';
 import { secretNameIn, variablesIn, withoutEmptyOptions } from '../../../runbooks/format/template.ts';
 import { secretForEnvironment } from '../../../record/credentials/secret-file.ts';
 import { decodeText } from '../../../base/files/decode-text.ts';
@@ -52,7 +52,7 @@ export function findStepSecrets(block: StepBlock, stages: readonly (readonly str
       ...findAssertionSecrets(block),
       ...stdin,
       ...ofActions,
-      ...(stageOrderOf(block)?.secrets ?? []),
+      ...(stageRequestOf(block)?.secrets ?? []),
     ]),
   ];
 }

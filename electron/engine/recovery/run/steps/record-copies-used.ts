@@ -4,7 +4,7 @@
  */
 import { statSync } from 'node:fs';
 import type { RunEventBody } from '../../../../contract/run/events.ts';
-import { stageOrderOf } from '../../../../contract/step.ts';
+import { stageRequestOf } from '../../../../contract/step.ts';
 import { hashFile } from '../../../base/files/hash-file.ts';
 import { listRunValues } from '../rules/run-values.ts';
 import type { RunContext } from './run-context.ts';
@@ -19,7 +19,7 @@ export async function recordCopiesUsed(context: RunContext): Promise<void> {
     const last = steps.findLast(({ offPath }) => !offPath);
     if (
       last?.state !== 'succeeded' ||
-      stageOrderOf(last.plan.block) !== undefined ||
+      stageRequestOf(last.plan.block) !== undefined ||
       runState.restoredCopies.has(last.plan.path)
     )
       continue;

@@ -7,15 +7,15 @@ import { join } from 'node:path';
 import { EngineError } from '../../../../contract/errors.ts';
 import type { RunEventBody } from '../../../../contract/run/events.ts';
 import { requireStep, type StepState } from '../../../../contract/run/state.ts';
-import { PREVIOUS, STAGE_FACTS, type StageFact, StageOrder } from '../../../../contract/stage-order.ts';
-import { type StepAction, stageOrderOf } from '../../../../contract/step.ts';
+import { PREVIOUS, STAGE_FACTS, type StageFact, StageRequest } from '../../../../contract/stage-request.ts';
+import { type StepAction, stageRequestOf } from '../../../../contract/step.ts';
 import { formatBytes, formatUtcDateTime } from '../../../../contract/wording.ts';
 import { removeWhenKilled } from '../../../base/tool/remove-when-killed.ts';
 import { createTemporaryFolder, removeRestoredFolder } from '../../../base/tool/temporary-folder.ts';
 import type { ToolOutcome } from '../../../base/tool/tool.ts';
 import { MARIADB_CLIENT } from '../../../backup/contents/mariadb/mariadb-client.ts';
 import { POSTGRES_CLIENT } from '../../../backup/contents/postgres/postgres-client.ts';
-import { mongoComplaint } from '../../../backup/formats/mongodump/restore-mongodump.ts';
+import { mongoErrorMessage } from '../../../backup/formats/mongodump/restore-mongodump.ts';
 import { stageForStep } from '../../../backup/restore/for-step/stage-for-step.ts';
 import { removeLeftoverData } from '../../../proof/prove/proof-context.ts';
 import { fillNestedTemplates } from '../../../runbooks/format/nested-templates.ts';
@@ -34,7 +34,7 @@ export async function withStagingFolder(
   step: StepState,
   work: (folder: string) => Promise<void>,
 ): Promise<void> {
-  if (stageOrderOf(step.plan.block) === undefined) return work('');
+  if (stageRequestOf(step.plan.block) === undefined) return work('');
   const parent = join(context.dataDir, 'scratch');
   removeLeftoverData(context.dataDir);
   return removeWhenKilled({ scratchDir: parent }, async () => {
@@ -56,7 +56,7 @@ interface Staging {
 export async function executeStageAction(
   context: RunContext,
   { step, signal }: StepExecution,
-  written: StageOrder,
+  written: StageRequest,
   { attempt, folder, print }: Staging,
 ): Promise<ResultData> {
   const order = fillOrder(context, step, written);
@@ -88,9 +88,9 @@ export async function executeStageAction(
   return { ...result, ok: true, how: 'judged', reason: null, captures: Object.fromEntries(captures) };
 }
 
-function fillOrder(context: RunContext, { plan }: StepState, written: StageOrder): StageOrder {
+function fillOrder(context: RunContext, { plan }: StepState, written: StageRequest): StageRequest {
   const names = context.templateVariables(plan.scope);
-  const filled = StageOrder.safeParse(fillNestedTemplates(written, (text) => fillWithVariables(text, names, 'text')));
+  const filled = StageRequest.safeParse(fillNestedTemplates(written, (text) => fillWithVariables(text, names, 'text')));
   if (filled.success) return filled.data;
   throw new EngineError('refused', `A value in the rows field of backup ${written.name} is not an integer.`, {
     hint: 'Correct the value.',
@@ -104,7 +104,7 @@ function fillOrder(context: RunContext, { plan }: StepState, written: StageOrder
 function namesOfAttempt(
   context: RunContext,
   { plan }: StepState,
-  { into, target }: StageOrder,
+  { into, target }: StageRequest,
 ): Partial<Record<StageFact, string>> {
   const ofRun = createHash('sha256').update(`${context.id}/${plan.path}`).digest('hex').slice(0, 8);
   const now = new Date(context.clock.now()).toISOString().slice(0, 19).replace(/[-:]/gu, '').replace('T', '_');
@@ -115,7 +115,7 @@ function namesOfAttempt(
 
 /** Replaces the client's output in the outcome with just the server's error message. */
 export function withoutRows(outcome: ToolOutcome, server: NonNullable<StepAction['hides_rows']>): ToolOutcome {
-  const { complaint } = { postgres: POSTGRES_CLIENT, mysql: MARIADB_CLIENT, mongodb: { complaint: mongoComplaint } }[
+  const { complaint } = { postgres: POSTGRES_CLIENT, mysql: MARIADB_CLIENT, mongodb: { complaint: mongoErrorMessage } }[
     server
   ];
   const counts = /(\d+) document\(s\) restored successfully\. (\d+) document/u.exec(outcome.stderr.text);
@@ -130,7 +130,7 @@ export function withoutRows(outcome: ToolOutcome, server: NonNullable<StepAction
  * other kinds of steps.
  */
 export function restoreEvents({ runState }: RunContext, { plan }: StepState): RunEventBody[] {
-  const order = stageOrderOf(plan.block);
+  const order = stageRequestOf(plan.block);
   if (order === undefined) return [];
   const { captures } = requireStep(runState, plan.path);
   const fact = (name: StageFact | typeof PREVIOUS): string => captures[`${order.prefix}_${name}`] ?? '';

@@ -4,7 +4,7 @@ import { describeHostKey, type HostKey } from '../../../../contract/host-key.ts'
 import type { BlobReference, RunEventBody } from '../../../../contract/run/events.ts';
 import { runbookOf } from '../../../../contract/run/plan.ts';
 import { requireStep } from '../../../../contract/run/state.ts';
-import { goesToSshPlace } from '../../../base/tool/ssh/ssh-stage.ts';
+import { hasSshTarget } from '../../../base/tool/ssh/ssh-stage.ts';
 import type { ToolOutcome } from '../../../base/tool/tool.ts';
 import { commandLinesOf } from '../../../runbooks/format/commands.ts';
 import { rowsOf } from '../../../runbooks/format/table-rows.ts';
@@ -73,7 +73,7 @@ export async function requireKeysOfChecks(context: RunContext, { step, signal }:
     selectPrograms(context.runState, { ...step, plan: { ...step.plan, block: first } }).stages.map(hostOf),
   );
   for (const { argv, use } of commandLinesOf(block)) {
-    if (!goesToSshPlace(argv) || seen.has(hostOf(argv)) || ['rehearsal', 'alternate', 'undo'].includes(use)) continue;
+    if (!hasSshTarget(argv) || seen.has(hostOf(argv)) || ['rehearsal', 'alternate', 'undo'].includes(use)) continue;
     seen.add(hostOf(argv));
     const host = fillIfKnown(context, scope, argv.slice(0, -1));
     if (host === null) continue;

@@ -50,11 +50,11 @@ export function createResult(
 }
 
 /** Maximum number of trailing output characters in the result. The full output is stored in the blob. */
-const LAST_WORDS = 1000;
+const OUTPUT_TAIL_CHARACTERS = 1000;
 
 /** Returns the last lines of output, which usually explain a failure. stderr is preferred over stdout. */
 export function lastOutputLines({ stderr, stdout }: Pick<ToolOutcome, 'stderr' | 'stdout'>): Pick<ResultData, 'said'> {
-  const texts = [stderr, stdout].map(({ text }) => plainText(text.slice(-4 * LAST_WORDS)).trim());
+  const texts = [stderr, stdout].map(({ text }) => plainText(text.slice(-4 * OUTPUT_TAIL_CHARACTERS)).trim());
   const said = texts
     .find((text) => text !== '')
     ?.split('\n')
@@ -62,7 +62,7 @@ export function lastOutputLines({ stderr, stdout }: Pick<ToolOutcome, 'stderr' |
     .filter((line) => line !== '')
     .slice(-8)
     .join('\n')
-    .slice(-LAST_WORDS);
+    .slice(-OUTPUT_TAIL_CHARACTERS);
   return said === undefined ? {} : { said };
 }
 

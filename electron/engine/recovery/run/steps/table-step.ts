@@ -4,7 +4,7 @@
  */
 import type { AssertionResult } from '../../../../contract/assertion.ts';
 import type { StepState } from '../../../../contract/run/state.ts';
-import { type StepAction, stageOrderOf } from '../../../../contract/step.ts';
+import { type StepAction, stageRequestOf } from '../../../../contract/step.ts';
 import { toSentence } from '../../../../contract/wording.ts';
 import { rowsOf, tableOf, withColumnNames } from '../../../runbooks/format/table-rows.ts';
 import type { OutputSink } from '../../../base/tool/tool.ts';
@@ -12,7 +12,7 @@ import { emptyResult, type ResultData } from '../rules/common-events.ts';
 import { fillForDisplay, type TemplateVariables } from '../rules/template-variables.ts';
 import {
   type Attempt,
-  findRunningCopy,
+  findRunningAttempt,
   judgeProgram,
   prepareProgram,
   recordIntent,
@@ -67,7 +67,7 @@ interface TableOutput {
 }
 
 export async function executeTableStep(context: RunContext, execution: StepExecution): Promise<void> {
-  const copy = findRunningCopy(context, execution.step.plan.path);
+  const copy = findRunningAttempt(context, execution.step.plan.path);
   if (copy !== null) return context.record(() => [copy]);
   return withStagingFolder(context, execution.step, (folder) => executeRows(context, execution, folder));
 }
@@ -75,7 +75,7 @@ export async function executeTableStep(context: RunContext, execution: StepExecu
 async function executeRows(context: RunContext, execution: StepExecution, folder: string): Promise<void> {
   const { step, signal } = execution;
   // A restore always starts over, because its staged data is gone and the target may have changed.
-  const rowsDone = stageOrderOf(step.plan.block) === undefined ? step.rowsDone : [];
+  const rowsDone = stageRequestOf(step.plan.block) === undefined ? step.rowsDone : [];
   const rows = rowStepsOf({ ...step, rowsDone }, context.templateVariables(step.plan.scope));
   const open = rows.filter(({ isDone }) => !isDone);
   // Prepare all table rows up front, so that an error in the last row surfaces before anything changes. Actions are

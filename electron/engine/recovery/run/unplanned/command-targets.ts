@@ -6,9 +6,9 @@ import { quoteValue } from '../../../../contract/quoting.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
 import type { CommandTarget } from '../../../../contract/run/unplanned.ts';
 import { kindOf } from '../../../runbooks/format/system/places/behaviour-of.ts';
-import { asWords } from '../../../runbooks/format/system/places/command-words.ts';
-import { PlaceMistake, type ResolvedPlace } from '../../../runbooks/format/system/places/place-kind.ts';
-import { describePlace, reach, Scene, THIS_LAPTOP } from '../../../runbooks/format/system/scene.ts';
+import { toArgv } from '../../../runbooks/format/system/places/command-words.ts';
+import { TargetError, type ResolvedPlace } from '../../../runbooks/format/system/places/place-kind.ts';
+import { describePlace, wrapForTarget, ResolvedTargets, THIS_LAPTOP } from '../../../runbooks/format/system/resolved-targets.ts';
 
 export interface ReachableTarget extends CommandTarget {
   /** May contain templates, as may the title. */
@@ -25,7 +25,7 @@ const INTERACTIVE_SHELL = ['sh', '-c', 'command -v bash >/dev/null && exec bash;
  * @param hasTerminal True for an interactive session.
  */
 export function listCommandTargets({ system }: Runbook, hasTerminal = false): ReachableTarget[] {
-  const scene = new Scene(system?.definition ?? null, 'live');
+  const scene = new ResolvedTargets(system?.definition ?? null, 'live');
   const places = Object.keys(system?.definition.places ?? {}).map((name) => scene.place(name));
   return [...places.filter(({ definition }) => definition !== 'laptop'), scene.place(THIS_LAPTOP)].flatMap((place) =>
     targetsAt(place, hasTerminal),
@@ -35,7 +35,7 @@ export function listCommandTargets({ system }: Runbook, hasTerminal = false): Re
 function targetsAt(place: ResolvedPlace, hasTerminal: boolean): ReachableTarget[] {
   const { name, behaviour, definition } = place;
   const title = describePlace(place);
-  const reached = (argv: string[]): string[] => asWords(reach(place, { argv, env: {}, readsInput: true, hasTerminal }));
+  const reached = (argv: string[]): string[] => toArgv(wrapForTarget(place, { argv, env: {}, readsInput: true, hasTerminal }));
   // The MongoDB database tools do not include an interactive client.
   if (kindOf(definition) === 'mongodb') return [];
   try {
@@ -63,7 +63,7 @@ function targetsAt(place: ResolvedPlace, hasTerminal: boolean): ReachableTarget[
     ];
   } catch (thrown) {
     // Skip the invalid target. Steps cannot reach it either.
-    if (thrown instanceof PlaceMistake) return [];
+    if (thrown instanceof TargetError) return [];
     throw thrown;
   }
 }

@@ -12,7 +12,7 @@ import { plainText } from '../../../base/tool/terminal-text.ts';
 import type { ToolOutcome, ToolRequest } from '../../../base/tool/tool.ts';
 import { storeSecret } from '../../../record/credentials/obtain-secret.ts';
 import { secretFilesIn } from '../../../runbooks/format/template.ts';
-import { THIS_LAPTOP } from '../../../runbooks/format/system/scene.ts';
+import { THIS_LAPTOP } from '../../../runbooks/format/system/resolved-targets.ts';
 import type { Actor } from '../rules/decide-command.ts';
 import { fillForDisplay } from '../rules/template-variables.ts';
 import { fetchFromSources } from '../steps/obtain-secrets.ts';
@@ -23,12 +23,12 @@ import { exitCodes } from '../steps/step-result.ts';
 import { inputFor, listCommandTargets, type ReachableTarget } from './command-targets.ts';
 import { HeldOutputs } from './held-outputs.ts';
 
-type Order = Extract<RunCommand, { do: 'command' }>;
+type CommandRequest = Extract<RunCommand, { do: 'command' }>;
 
 const refused = (message: string, hint: string): EngineError => new EngineError('refused', message, { hint });
 
 /** Closing a terminal is not a failure, unless some of its processes may still be running. */
-function findProblem({ ok, how, reason, survivors, ssh }: ToolOutcome, { terminal }: Order): string | null {
+function findProblem({ ok, how, reason, survivors, ssh }: ToolOutcome, { terminal }: CommandRequest): string | null {
   const isClosed = terminal !== undefined && how === 'killed' && survivors.length === 0 && ssh === undefined;
   return ok || isClosed ? null : (reason ?? 'The command failed.');
 }
@@ -76,7 +76,7 @@ export class UnplannedCommands {
    * Resolves once the command has started.
    * @throws EngineError `refused`
    */
-  async start(order: Order, actor: Actor): Promise<void> {
+  async start(order: CommandRequest, actor: Actor): Promise<void> {
     const context = this.#context;
     const { runState } = context;
     const target = this.#findTarget(order, actor);
@@ -122,7 +122,7 @@ export class UnplannedCommands {
     );
   }
 
-  #findTarget({ target: id, text, password, step, terminal }: Order, actor: Actor): ReachableTarget {
+  #findTarget({ target: id, text, password, step, terminal }: CommandRequest, actor: Actor): ReachableTarget {
     const { mode, operator, plan, aborted, steps } = this.#context.runState;
     if (mode !== 'live')
       throw refused('Ad-hoc commands are only available in a live run.', 'Add a step to the runbook instead.');
@@ -163,7 +163,7 @@ export class UnplannedCommands {
   }
 
   /** A command receives its text on stdin. A terminal handles input and output like a step with `tty`. */
-  #connect({ text, password, terminal }: Order, target: ReachableTarget, number: number): Partial<ToolRequest> {
+  #connect({ text, password, terminal }: CommandRequest, target: ReachableTarget, number: number): Partial<ToolRequest> {
     if (terminal === undefined)
       return { names: ['The command'], stdin: { bytes: Buffer.from(inputFor(target, text, password)) } };
     const name = terminalName(number);
@@ -180,7 +180,7 @@ export class UnplannedCommands {
   }
 
   async #run(
-    given: { order: Order; target: ReachableTarget; step: StepState; secrets: string[]; number: number },
+    given: { order: CommandRequest; target: ReachableTarget; step: StepState; secrets: string[]; number: number },
     signal: AbortSignal,
   ): Promise<void> {
     const context = this.#context;

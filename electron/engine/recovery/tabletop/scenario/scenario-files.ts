@@ -15,7 +15,7 @@ import { createFreeId, parseScenario } from './parse-scenario.ts';
 import { writeScenario } from './write-scenario.ts';
 
 /** Built-in scenario IDs, in display order. */
-const READY_IDS = ['ransomware', 'region-lost', 'administrator-gone', 'supplier-down'];
+const BUILT_IN_IDS = ['ransomware', 'region-lost', 'administrator-gone', 'supplier-down'];
 const LARGEST_FILE = 256 * 1024;
 
 export interface ScenarioFile {
@@ -41,13 +41,13 @@ function locateScenarios(dataDir: string): Located[] {
   const own = new Map<string, string>();
   for (const name of existsSync(folder) ? readdirSync(folder).sort() : [])
     if (/^[^.].*\.md$/iu.test(name)) own.set(idOfFile(name, [...own.keys()]), join(folder, name));
-  const ready = READY_IDS.map((id): Located => {
+  const ready = BUILT_IN_IDS.map((id): Located => {
     const path = own.get(id);
     return path === undefined
       ? { id, source: 'ready', path: fileOf(join(findInstallation().runbooks, 'scenarios'), id) }
       : { id, source: 'edited', path };
   });
-  const others = [...own].filter(([id]) => !READY_IDS.includes(id));
+  const others = [...own].filter(([id]) => !BUILT_IN_IDS.includes(id));
   return [...ready, ...others.map(([id, path]): Located => ({ id, source: 'own', path }))];
 }
 

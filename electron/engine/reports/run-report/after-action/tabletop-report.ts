@@ -13,7 +13,7 @@ export type TabletopReport = Report & { exercise: ReportedExercise };
 
 export const NOTHING_WAS_RUN = 'TABLETOP EXERCISE: discussion only, no commands were run';
 
-export function isOfTabletop(report: Report): report is TabletopReport {
+export function isTabletopReport(report: Report): report is TabletopReport {
   return report.exercise !== null && report.exercise !== undefined;
 }
 

@@ -23,7 +23,7 @@ const INTERACTIVE = wordSet('vi vim nano emacs less more top htop watch passwd v
 const FOLDER_TOOLS = wordSet('git make terraform tofu docker-compose npm yarn bundle ls tar unzip wget pwd');
 const FILE_TOOLS = wordSet('rm mv cp mkdir rmdir touch cat ln find rsync chmod chown');
 
-export function wordsOf({ name, args }: Command): string[] {
+export function argvOf({ name, args }: Command): string[] {
   return name === undefined ? [] : [name.value, ...args.map((arg) => (arg.type === 'Word' ? arg.value : arg.text))];
 }
 
@@ -33,7 +33,7 @@ export function wordsOf({ name, args }: Command): string[] {
  */
 function opensSession(command: Command): boolean {
   // In combined options such as `sudo -iu postgres`, the last option takes the value.
-  const words = wordsOf(command).flatMap((word) =>
+  const words = argvOf(command).flatMap((word) =>
     /^-[AEHist]+[uipl]$/u.test(word) ? [word.slice(0, -1), `-${word.slice(-1)}`] : word,
   );
   const { program, args } = programsStartedBy(words).at(-1) ?? { program: '', args: words };
@@ -85,13 +85,13 @@ function hasRelativePath(words: readonly string[]): boolean {
   );
 }
 
-interface Place {
+interface ShellContext {
   inSubshell: boolean;
   hasInput: boolean;
 }
 
-function examineCommand(command: Command, { inSubshell, hasInput }: Place, effects: Effects): void {
-  const words = wordsOf(command);
+function examineCommand(command: Command, { inSubshell, hasInput }: ShellContext, effects: Effects): void {
+  const words = argvOf(command);
   const [name = '', ...args] = words;
   const endsWell = name === 'exit' && !/^[1-9]/u.test(args[0] ?? '');
   if (!inSubshell && (CHANGES_SHELL.has(name) || endsWell || (name === 'printf' && args[0] === '-v')))
@@ -133,7 +133,7 @@ export function effectsOf(nodes: readonly SyntaxNode[], functions: ReadonlyMap<s
       }
     }
   };
-  const visit = (node: SyntaxNode, place: Place, inFunction: boolean): void => {
+  const visit = (node: SyntaxNode, place: ShellContext, inFunction: boolean): void => {
     noteReads(node, inFunction);
     if (node.type === 'For') effects.writes.add(node.name.value);
     if (node.type === 'Select') effects.needsPerson ??= 'select';
@@ -154,7 +154,7 @@ export function effectsOf(nodes: readonly SyntaxNode[], functions: ReadonlyMap<s
     };
     forEachChild(node, (child) => visit(child, inner, inFunction || node.type === 'Function'));
   };
-  const visitFunction = (name: string, place: Place): void => {
+  const visitFunction = (name: string, place: ShellContext): void => {
     const called = functions.get(name);
     if (called === undefined || effects.functions.has(name)) return;
     effects.functions.add(name);

@@ -1,7 +1,7 @@
 /** Converts a plain `ssh HOST` command to a target for the system file. */
 import type { Statement } from 'unbash';
 import type { PlaceOf } from '../../../../contract/system.ts';
-import { wordsOf } from './effects.ts';
+import { argvOf } from './effects.ts';
 
 export type SshPlace = PlaceOf<'ssh'>;
 
@@ -12,7 +12,7 @@ const VALUED = new Set(['-p', '-i', '-J', '-l']);
  */
 export function readSshLogin(node: Statement | Statement['command']): SshPlace | null {
   if (node.type !== 'Command' || node.prefix.length + node.redirects.length > 0) return null;
-  const [program, ...rest] = wordsOf(node);
+  const [program, ...rest] = argvOf(node);
   if (program !== 'ssh' || rest.some((word) => /[$`‹{*]/u.test(word))) return null;
   const options = new Map<string, string>();
   const operands: string[] = [];

@@ -17,10 +17,10 @@ import { isSecretName, REMOVED_SECRET } from '../find-secrets.ts';
 import { escapeTemplate, shorten } from '../runbook-text.ts';
 import { lineAt, type CommandPiece, type SourceInput } from '../source.ts';
 import { assignedValue, toDirectCommand, type ProgramFields } from './direct-command.ts';
-import { DECLARATIONS, effectsOf, hasSession, wordsOf, type Effects } from './effects.ts';
+import { DECLARATIONS, effectsOf, hasSession, argvOf, type Effects } from './effects.ts';
 import { Sessions } from './sessions.ts';
 import { readSshLogin } from './ssh-login.ts';
-import { markBlanks, removePrompts, unmarkBlanks } from './typed-commands.ts';
+import { markPlaceholders, removePrompts, unmarkPlaceholders } from './typed-commands.ts';
 import { SHELL_VARIABLES, TOOL_VARIABLE, Variables, type Value } from './variables.ts';
 
 type Node = Statement['command'];
@@ -101,7 +101,7 @@ export class ShellTranslator {
     const typed = isScript
       ? { text: piece.text, hasOutput: false, doubt: null, host: undefined }
       : removePrompts(piece.text);
-    const text = isScript ? typed.text : markBlanks(typed.text);
+    const text = isScript ? typed.text : markPlaceholders(typed.text);
     const script = parse(text);
     const doubt = piece.byHand ?? typed.doubt ?? findDoubt(text, script);
     if (doubt === null) {
@@ -146,7 +146,7 @@ export class ShellTranslator {
     const { text } = piece;
     const results: Translated[] = [];
     const add = (outcome: Outcome, from: number, to?: number): void => {
-      const [own, last] = [unmarkBlanks(text.slice(from, to)).trim(), results.at(-1)];
+      const [own, last] = [unmarkPlaceholders(text.slice(from, to)).trim(), results.at(-1)];
       if (outcome.kind === 'by-hand' && last?.kind === 'by-hand' && last.reason === outcome.reason) {
         last.text += `${/^\s*&&/u.test(text.slice(end, from)) ? ' && ' : '\n'}${own}`;
         last.context = [...new Set([...last.context, ...outcome.context])];
@@ -235,7 +235,7 @@ export class ShellTranslator {
         `This command refers to ${host}, so it may be meant for a different host. Check the page for the correct host, and run it there.`,
         false,
       );
-    if (opens) sessions.open(`Run this command in the session opened by "${shorten(unmarkBlanks(text), 80)}".`);
+    if (opens) sessions.open(`Run this command in the session opened by "${shorten(unmarkPlaceholders(text), 80)}".`);
     const session = sessions.innermost;
     if (session === undefined) return null;
     if (/^(?:exit|logout|\.?quit|\\q)$/u.test(text)) sessions.closeInnermost();
@@ -273,7 +273,7 @@ export class ShellTranslator {
     const effects = effectsOf([node], this.#functions);
     const setting =
       node.type === 'Command' && effects.needsPerson === null ? this.#applySetting(node, text, effects) : null;
-    if (setting !== null) return setting.kind === 'by-hand' ? inseparable(shorten(unmarkBlanks(text), 40)) : setting;
+    if (setting !== null) return setting.kind === 'by-hand' ? inseparable(shorten(unmarkPlaceholders(text), 40)) : setting;
     const around = [
       later,
       ...[...this.#functions].flatMap(([name, one]) => (effects.functions.has(name) ? [] : one.text)),
@@ -308,7 +308,7 @@ export class ShellTranslator {
 
   /** Handles `cd`, `set -e`, assignments and `echo` messages. Returns null for anything else. */
   #applySetting(command: Command, text: string, effects: Effects): Outcome | null {
-    const [name, ...args] = wordsOf(command);
+    const [name, ...args] = argvOf(command);
     if (command.redirects.length > 0 || (name !== undefined && command.prefix.length > 0)) return null;
     if (name === 'echo' && /^echo(?: +(?:"[^"$`]*"|'[^']*'))?$/u.test(text)) return { kind: 'comment' };
     if (name === 'set' && args.every((arg) => /^(?:[-+][efuxvEo]+|pipefail|errexit|nounset|xtrace)$/u.test(arg))) {

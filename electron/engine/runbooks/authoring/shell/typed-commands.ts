@@ -7,13 +7,13 @@ export const BLANK = /‹([^›]+)›/gu;
 const CRONTAB_LINE =
   /^[ \t]*(?:(?:[\d*][\d*,/-]*[ \t]+){3}(?:[\w*,/-]+[ \t]+){2}|@(?:reboot|hourly|daily|weekly|monthly)[ \t]+)\S/mu;
 
-export function markBlanks(text: string): string {
+export function markPlaceholders(text: string): string {
   return text.replace(/(?<!<)<([A-Za-z](?:[\w .-]*\w)?)>/gu, (all, name: string) =>
     text.includes(`</${name.split(' ')[0]}>`) ? all : `‹${name.replaceAll(' ', '·')}›`,
   );
 }
 
-export function unmarkBlanks(text: string): string {
+export function unmarkPlaceholders(text: string): string {
   return text.replace(BLANK, (_all, name: string) => `<${name.replaceAll('·', ' ')}>`);
 }
 

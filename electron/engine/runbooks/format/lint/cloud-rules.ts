@@ -1,8 +1,8 @@
 /** Lint rules for aws and terraform, and for list commands whose exit code does not reflect the result. */
-import { kubectlVerb, kubectlWords } from '../commands.ts';
-import { type Judge, hasOption, isInnermost, hasOutputAssertion, optionValue, positionalArguments } from './subject.ts';
+import { kubectlVerb, kubectlOperands } from '../commands.ts';
+import { type CommandRule, hasOption, isInnermost, hasOutputAssertion, optionValue, positionalArguments } from './subject.ts';
 
-export const s3Glob: Judge = ({ command }) => {
+export const s3Glob: CommandRule = ({ command }) => {
   if (command.program !== 'aws' || !command.args.includes('s3')) return null;
   const url = command.args.find((arg) => arg.startsWith('s3://') && /[*?]/u.test(arg));
   return url === undefined
@@ -13,7 +13,7 @@ export const s3Glob: Judge = ({ command }) => {
       };
 };
 
-export const rdsEngine: Judge = ({ command }) =>
+export const rdsEngine: CommandRule = ({ command }) =>
   command.program === 'aws' &&
   command.args.includes('restore-db-cluster-from-snapshot') &&
   !command.args.includes('help') &&
@@ -24,7 +24,7 @@ export const rdsEngine: Judge = ({ command }) =>
       }
     : null;
 
-export const terraformPlan: Judge = ({ command }) => {
+export const terraformPlan: CommandRule = ({ command }) => {
   if (
     !['terraform', 'tofu'].includes(command.program) ||
     positionalArguments(command.args)[0] !== 'apply' ||
@@ -39,7 +39,7 @@ export const terraformPlan: Judge = ({ command }) => {
   };
 };
 
-export const awsUnsorted: Judge = ({ command }) => {
+export const awsUnsorted: CommandRule = ({ command }) => {
   const query = command.program === 'aws' ? optionValue(command.args, '--query') : undefined;
   const one =
     command.args.some((arg) => /^--(?:[a-z-]*(?:identifier|id|name|arn)s?|services|tasks)(?:=|$)/u.test(arg)) &&
@@ -57,7 +57,7 @@ function alwaysAnswers(query: string): boolean {
   return /^length\(/u.test(query) || (/\[(?:\*|\?[^\]]*)?\]/u.test(query) && !/\[-?\d+\]/u.test(query));
 }
 
-export const awsNone: Judge = ({ subject, command, used }) => {
+export const awsNone: CommandRule = ({ subject, command, used }) => {
   const block = subject.step?.block;
   if (
     command.program !== 'aws' ||
@@ -91,7 +91,7 @@ export const awsNone: Judge = ({ subject, command, used }) => {
  */
 function namesOneObject(args: readonly string[]): boolean {
   if (!/^(?:|yaml|json|name|wide)$/u.test(optionValue(args, '-o', '--output') ?? '')) return false;
-  const [, kind = '', name] = kubectlWords(
+  const [, kind = '', name] = kubectlOperands(
     args.filter((_, at) => !/^(?:-[ol]|--output|--selector|--field-selector|--sort-by)$/u.test(args[at - 1] ?? '')),
   );
   return (
@@ -102,7 +102,7 @@ function namesOneObject(args: readonly string[]): boolean {
   );
 }
 
-export const listingUnasserted: Judge = (found) => {
+export const listingUnasserted: CommandRule = (found) => {
   const { subject, command, used } = found;
   if (
     subject.step === null ||
@@ -129,7 +129,7 @@ export const listingUnasserted: Judge = (found) => {
     : null;
 };
 
-export const objectLockUnasserted: Judge = ({ subject, command, used }) => {
+export const objectLockUnasserted: CommandRule = ({ subject, command, used }) => {
   if (
     command.program !== 'aws' ||
     !command.args.includes('get-object-lock-configuration') ||
@@ -151,7 +151,7 @@ export const objectLockUnasserted: Judge = ({ subject, command, used }) => {
       };
 };
 
-export const rdsStatusInfos: Judge = ({ command }) =>
+export const rdsStatusInfos: CommandRule = ({ command }) =>
   command.program === 'aws' && (optionValue(command.args, '--query') ?? '').includes('StatusInfos')
     ? {
         message:
@@ -164,7 +164,7 @@ export const rdsStatusInfos: Judge = ({ command }) =>
 const ROUTE53_REGIONS: ReadonlySet<string> = new Set(['us-east-1', 'us-gov-west-1', 'cn-northwest-1']);
 
 /** Without a custom endpoint, the AWS CLI selects the Route 53 region automatically. */
-export const route53Region: Judge = ({ subject, command: { program, args } }) => {
+export const route53Region: CommandRule = ({ subject, command: { program, args } }) => {
   if (program !== 'aws' || !args.includes('route53')) return null;
   const params = subject.draft.runbook.front.params ?? {};
   const valueOf = (option: string): string =>

@@ -40,11 +40,11 @@ import {
   shellWord,
   substitutionInArgv,
 } from './shell-rules.ts';
-import { type Judge, isInnermost } from './subject.ts';
+import { type CommandRule, isInnermost } from './subject.ts';
 import { isLocalWrapper } from '../commands.ts';
 
 /** In an imported kit, only the files in the toolbox are executable. */
-const kitProgram: Judge = ({ subject, used, command }) => {
+const kitProgram: CommandRule = ({ subject, used, command }) => {
   if (used.use === 'rehearsal' || !command.inside.every(isLocalWrapper)) return null;
   const params = subject.draft.runbook.front.params ?? {};
   const filled = (text: string): string =>
@@ -62,7 +62,7 @@ const kitProgram: Judge = ({ subject, used, command }) => {
 };
 
 /** Allows pulling from a local bundle or path, whose contents are fixed. */
-const gitPull: Judge = ({ command: { program, args } }) =>
+const gitPull: CommandRule = ({ command: { program, args } }) =>
   program === 'git' &&
   args.find((arg, at) => !arg.startsWith('-') && !/^-[cC]$/u.test(args[at - 1] ?? '')) === 'pull' &&
   !args.includes('--help') &&
@@ -74,7 +74,7 @@ const gitPull: Judge = ({ command: { program, args } }) =>
     : null;
 
 /** The log query language that AKKO's notation suggests accepts only a duration or two timestamps. */
-const logsAgo: Judge = (found) =>
+const logsAgo: CommandRule = (found) =>
   isInnermost(found) && /_time:\s*\[[^\]]*\bago\b/u.test(found.used.argv.join(' '))
     ? {
         message: 'The log query language does not support "ago" in a time range.',
@@ -82,7 +82,7 @@ const logsAgo: Judge = (found) =>
       }
     : null;
 
-export const COMMAND_RULES: Readonly<Record<string, Judge>> = {
+export const COMMAND_RULES: Readonly<Record<string, CommandRule>> = {
   'kit-program': kitProgram,
   'psql-several-statements': psqlSeveralStatements,
   'psql-on-error-stop': psqlOnErrorStop,

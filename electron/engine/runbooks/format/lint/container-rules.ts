@@ -1,9 +1,9 @@
 /** Lint rules for kubectl, velero and containers. */
 import semver from 'semver';
-import { kubectlVerb, kubectlWords, programBaseName } from '../commands.ts';
-import { type ProgramUse, type Judge, hasOption, hasWait, optionValue, positionalArguments } from './subject.ts';
+import { kubectlVerb, kubectlOperands, programBaseName } from '../commands.ts';
+import { type ProgramUse, type CommandRule, hasOption, hasWait, optionValue, positionalArguments } from './subject.ts';
 
-export const ttyFlag: Judge = ({ subject, command, used }) => {
+export const ttyFlag: CommandRule = ({ subject, command, used }) => {
   const verb = positionalArguments(command.args)[0];
   const container =
     ['kubectl', 'oc', 'docker', 'podman', 'nerdctl'].includes(command.program) &&
@@ -22,7 +22,7 @@ export const ttyFlag: Judge = ({ subject, command, used }) => {
       };
 };
 
-export const veleroWait: Judge = ({ subject, command }) => {
+export const veleroWait: CommandRule = ({ subject, command }) => {
   const [noun, verb] = positionalArguments(command.args);
   const creates =
     command.program === 'velero' &&
@@ -40,7 +40,7 @@ export const veleroWait: Judge = ({ subject, command }) => {
       };
 };
 
-export const veleroFromBackup: Judge = ({ command }) => {
+export const veleroFromBackup: CommandRule = ({ command }) => {
   const name = command.program === 'velero' ? optionValue(command.args, '--from-backup') : undefined;
   const isRule =
     name !== undefined &&
@@ -55,7 +55,7 @@ export const veleroFromBackup: Judge = ({ command }) => {
       };
 };
 
-export const kubectlRunOverrides: Judge = ({ command }) => {
+export const kubectlRunOverrides: CommandRule = ({ command }) => {
   if (command.program !== 'kubectl' || !command.args.includes('run')) return null;
   const end = command.args.indexOf('--');
   const own = end < 0 ? command.args : command.args.slice(0, end);
@@ -69,12 +69,12 @@ export const kubectlRunOverrides: Judge = ({ command }) => {
     : null;
 };
 
-export const movingTag: Judge = ({ command }) => {
+export const movingTag: CommandRule = ({ command }) => {
   const { program, args } = command;
   const builds =
     ['docker', 'podman', 'nerdctl', 'skopeo', 'buildah'].includes(program) &&
     args.some((arg) => ['build', 'push', 'pull', 'run', 'copy'].includes(arg));
-  const sets = program === 'kubectl' && kubectlWords(args).slice(0, 2).join(' ') === 'set image';
+  const sets = program === 'kubectl' && kubectlOperands(args).slice(0, 2).join(' ') === 'set image';
   if (!builds && !sets) return null;
   const tag =
     args.find((arg) => /:latest\b/u.test(arg)) ??
@@ -93,7 +93,7 @@ export const movingTag: Judge = ({ command }) => {
       };
 };
 
-export const followWithoutTimeout: Judge = ({ subject, command }) => {
+export const followWithoutTimeout: CommandRule = ({ subject, command }) => {
   const follows =
     (command.program === 'kubectl' && kubectlVerb(command.args) === 'logs') ||
     ['tail', 'journalctl', 'docker', 'podman', 'stern'].includes(command.program);
@@ -110,9 +110,9 @@ export const followWithoutTimeout: Judge = ({ subject, command }) => {
     : null;
 };
 
-export const rolloutUndoRevision: Judge = ({ command }) =>
+export const rolloutUndoRevision: CommandRule = ({ command }) =>
   command.program === 'kubectl' &&
-  kubectlWords(command.args).slice(0, 2).join(' ') === 'rollout undo' &&
+  kubectlOperands(command.args).slice(0, 2).join(' ') === 'rollout undo' &&
   !hasOption(command.args, '--to-revision') &&
   !command.args.some((arg) => /^(?:--dry-run(?:=(?:client|server))?|--help|-h)$/u.test(arg))
     ? {
@@ -132,10 +132,10 @@ function hasNewerKubectl({ draft }: ProgramUse['subject'], old: string): boolean
   );
 }
 
-export const rolloutRestartSelector: Judge = ({ subject, command }) =>
+export const rolloutRestartSelector: CommandRule = ({ subject, command }) =>
   command.program === 'kubectl' &&
   !hasNewerKubectl(subject, '1.20.0') &&
-  kubectlWords(command.args).slice(0, 2).join(' ') === 'rollout restart' &&
+  kubectlOperands(command.args).slice(0, 2).join(' ') === 'rollout restart' &&
   hasOption(command.args, '--selector', '-l')
     ? {
         message: 'rollout restart --selector is not supported by kubectl 1.20.',
@@ -172,9 +172,9 @@ const IN_NAMESPACE: ReadonlySet<string> = new Set([
   'events',
 ]);
 
-export const kubectlNamespace: Judge = ({ command }) => {
+export const kubectlNamespace: CommandRule = ({ command }) => {
   if (command.program !== 'kubectl') return null;
-  const [verb = '', ...operands] = kubectlWords(command.args);
+  const [verb = '', ...operands] = kubectlOperands(command.args);
   const end = command.args.indexOf('--');
   const own = end < 0 ? command.args : command.args.slice(0, end);
   if (

@@ -2,7 +2,7 @@
 import { variablesIn } from '../template.ts';
 import {
   type ProgramUse,
-  type Judge,
+  type CommandRule,
   hasOption,
   hasOutputAssertion,
   optionValue,
@@ -18,7 +18,7 @@ function sqlOf(args: readonly string[]): string[] {
   ];
 }
 
-export const psqlSeveralStatements: Judge = ({ command }) => {
+export const psqlSeveralStatements: CommandRule = ({ command }) => {
   if (command.program !== 'psql') return null;
   const crowded = sqlOf(command.args).find(
     (sql) =>
@@ -49,7 +49,7 @@ export function isPsqlScript({ subject, used, command }: ProgramUse): boolean {
   );
 }
 
-export const psqlOnErrorStop: Judge = (found) => {
+export const psqlOnErrorStop: CommandRule = (found) => {
   if (!isPsqlScript(found)) return null;
   const set = found.command.args.some((arg) =>
     /\bON_ERROR_STOP=(?:1|on|true|yes)$/iu.test(arg.replace(/^-[a-zA-Z]*v/u, '')),
@@ -62,7 +62,7 @@ export const psqlOnErrorStop: Judge = (found) => {
       };
 };
 
-export const pgRestoreRecoveryTarget: Judge = ({ command }) =>
+export const pgRestoreRecoveryTarget: CommandRule = ({ command }) =>
   command.program === 'pg_restore' && command.args.some((arg) => arg.startsWith('--recovery-target'))
     ? {
         message: 'pg_restore has no recovery target option. A dump does not support point-in-time recovery.',
@@ -70,7 +70,7 @@ export const pgRestoreRecoveryTarget: Judge = ({ command }) =>
       }
     : null;
 
-export const pgbackrestTarget: Judge = ({ subject, command }) => {
+export const pgbackrestTarget: CommandRule = ({ subject, command }) => {
   if (command.program !== 'pgbackrest') return null;
   if (hasOption(command.args, '--target-time'))
     return {
@@ -95,7 +95,7 @@ export const pgbackrestTarget: Judge = ({ subject, command }) => {
       };
 };
 
-export const psqlInPod: Judge = ({ command, used }) => {
+export const psqlInPod: CommandRule = ({ command, used }) => {
   const inPod =
     command.program === 'psql' &&
     command.inside.some((wrapper) => wrapper === 'kubectl exec' || wrapper === 'docker exec');
@@ -117,7 +117,7 @@ export const psqlInPod: Judge = ({ command, used }) => {
 const ACTING_QUERY =
   /^\s*select\s+(?:\w+\.)?(?:pg_(?:wal_replay_\w+|switch_wal|create_\w+|drop_\w+|copy_\w+|reload_conf|rotate_logfile|promote|backup_\w+|start_backup|stop_backup|terminate_backend|cancel_backend|replication_\w+)|setval|set_config|lo_\w+|dblink_exec|timescaledb_\w+|create_\w+|schedule)\s*\(|^\s*with\b[^]*\b(?:insert\s+into|update|delete\s+from)\b/iu;
 
-export const selectUnasserted: Judge = ({ subject, command, used }) => {
+export const selectUnasserted: CommandRule = ({ subject, command, used }) => {
   if (subject.step?.block.kind !== 'run' || used.use !== 'run' || hasOutputAssertion(subject)) return null;
   return command.program === 'psql' &&
     sqlOf(command.args).some((sql) => /^\s*(?:select|with|show|table)\b/iu.test(sql) && !ACTING_QUERY.test(sql))

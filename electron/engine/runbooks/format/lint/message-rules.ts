@@ -7,13 +7,13 @@ import { readTextFile } from '../../../base/files/read-text-file.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 import type { RunbookDraft } from '../draft.ts';
 import { ancestorsOf } from '../rules/order-rules.ts';
-import { waysThrough } from './ways.ts';
+import { executionPaths } from './execution-paths.ts';
 
 const BACK =
-  /\b(?:(?:is|are) (?:back|restored|resolved)|(?:works?|answers?|(?:is|are) (?:up|available|online)) again)\b/iu;
+  /\b(?:(?:is|are|(?:has|have) been) (?:back|restored|resolved|recovered)|we have (?:restored|recovered)|(?:works?|answers?|(?:is|are) (?:up|available|online)) again)\b/iu;
 const NOT_YET = /\b(?:when|once|until|if|before|while|as soon as)\b/iu;
 
-function saysBack(runbook: Runbook, { block }: Step): boolean {
+function announcesRecovery(runbook: Runbook, { block }: Step): boolean {
   if (block.kind !== 'notify') return false;
   const file = block.template_file;
   const text =
@@ -35,10 +35,10 @@ function proofsOf({ steps }: Runbook): Step[] {
 
 export function* backTooEarly({ runbook, steps }: RunbookDraft): Iterable<LintFinding> {
   for (const [step, locate] of steps) {
-    if (!saysBack(runbook, step)) continue;
+    if (!announcesRecovery(runbook, step)) continue;
     const before = ancestorsOf(runbook.steps, step);
     const proofs = proofsOf(runbook).filter(({ id }) => id === step.id || before.has(id));
-    if (waysThrough(runbook).every((way) => !way.has(step) || proofs.some((proof) => way.has(proof)))) continue;
+    if (executionPaths(runbook).every((way) => !way.has(step) || proofs.some((proof) => way.has(proof)))) continue;
     yield warningAt(
       locate(['id']),
       'back-too-early',
@@ -57,7 +57,7 @@ export function* backTooEarly({ runbook, steps }: RunbookDraft): Iterable<LintFi
 export function findEarlyMessage(caller: Runbook, call: Step, called: Runbook): Step | undefined {
   const goesOn = caller.steps.some(
     (step) =>
-      (step.block.restores_service === true || saysBack(caller, step)) && ancestorsOf(caller.steps, step).has(call.id),
+      (step.block.restores_service === true || announcesRecovery(caller, step)) && ancestorsOf(caller.steps, step).has(call.id),
   );
-  return goesOn ? called.steps.find((step) => step.block.when === undefined && saysBack(called, step)) : undefined;
+  return goesOn ? called.steps.find((step) => step.block.when === undefined && announcesRecovery(called, step)) : undefined;
 }

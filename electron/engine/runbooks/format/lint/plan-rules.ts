@@ -9,7 +9,7 @@ import { variablesIn } from '../template.ts';
 import { commandLinesOf } from '../commands.ts';
 import { backTooEarly } from './message-rules.ts';
 import { sequenceRules } from './sequence-rules.ts';
-import { waysThrough } from './ways.ts';
+import { executionPaths } from './execution-paths.ts';
 import { findPlaceholder } from './shell-rules.ts';
 import { DAY_S } from '../../../../contract/wording.ts';
 import { actionsOf, capturesOf } from '../../../../contract/step.ts';
@@ -49,7 +49,7 @@ function inDependencyOrder(steps: readonly Step[]): Step[] {
 
 /** Returns the longest path through the step budgets across all branches, in seconds. */
 export function longestRecoverySeconds(runbook: Runbook): number {
-  return Math.max(...waysThrough(runbook).map((way) => recoverySeconds(runbook.steps, way)));
+  return Math.max(...executionPaths(runbook).map((way) => recoverySeconds(runbook.steps, way)));
 }
 
 function* overRto(draft: RunbookDraft): Iterable<LintFinding> {
@@ -67,7 +67,7 @@ function* overRto(draft: RunbookDraft): Iterable<LintFinding> {
 
 function* phaseBudgets(draft: RunbookDraft): Iterable<LintFinding> {
   if (draft.runbook.phases.every(({ budget }) => budget === undefined)) return;
-  const ways = waysThrough(draft.runbook);
+  const ways = executionPaths(draft.runbook);
   for (const phase of draft.runbook.phases) {
     if (phase.budget === undefined) continue;
     const steps = draft.runbook.steps.filter((step) => phase.steps.includes(step.id));

@@ -1,6 +1,6 @@
 /** Checks that a change to a workload is followed by a rollout check. */
 import type { StepBlock } from '../../../../contract/step.ts';
-import { kubectlVerb, kubectlWords, programBaseName, commandLinesOf } from '../commands.ts';
+import { kubectlVerb, kubectlOperands, programBaseName, commandLinesOf } from '../commands.ts';
 import { type LintSubject, hasOption, optionValue, type SubjectAdvice, mainPrograms } from './subject.ts';
 
 /** `kubectl apply`, `scale`, `set` and `rollout restart|undo` return before any pod has been updated. */
@@ -33,7 +33,7 @@ interface PodChange {
 
 function rollsOut(args: readonly string[]): PodChange | null {
   const verb = kubectlVerb(args);
-  const [, ...operands] = kubectlWords(args);
+  const [, ...operands] = kubectlOperands(args);
   if (
     args.some(
       (arg) => (arg.startsWith('--dry-run') && arg !== '--dry-run=none') || arg === '--list' || arg === '--local',
@@ -83,7 +83,7 @@ function followsRollout(
     const at = argv.findIndex((word) => programBaseName(word) === 'kubectl');
     if (at < 0) return false;
     const args = argv.slice(at + 1);
-    const [verb, object = ''] = kubectlWords(args);
+    const [verb, object = ''] = kubectlOperands(args);
     const waits = use === 'poll' || verb === 'wait' || (verb === 'rollout' && object === 'status');
     const checks = waits || (verb === 'get' && (use === 'verify' || block.kind === 'check'));
     const general = hasOption(args, '-l', '--selector', '-f', '-k', '--filename') || args.includes('--all');

@@ -1,6 +1,6 @@
 /** Lint rules for commands that expose, print or extract secrets. */
-import { kubectlVerb, kubectlWords } from '../commands.ts';
-import { type Judge, isInnermost, optionValue } from './subject.ts';
+import { kubectlVerb, kubectlOperands } from '../commands.ts';
+import { type CommandRule, isInnermost, optionValue } from './subject.ts';
 
 /** Excludes Vault's own metadata and public data. */
 const VAULT_PRINTS =
@@ -10,7 +10,7 @@ const VAULT_PRINTS =
 function kubectlPrintsSecret(args: readonly string[]): boolean {
   if (
     kubectlVerb(args) !== 'get' ||
-    !kubectlWords(args)
+    !kubectlOperands(args)
       .slice(1)
       .some((word) => /^secrets?(?:\/|$)/u.test(word))
   )
@@ -33,7 +33,7 @@ const PRINTERS: readonly [program: string, pattern: RegExp][] = [
   ['pass', /^(?:show )?\S+\/\S+/u],
 ];
 
-export const printsSecret: Judge = ({ subject, command, used }) => {
+export const printsSecret: CommandRule = ({ subject, command, used }) => {
   if (subject.step?.block.kind === 'secret' && used.use === 'run') return null;
   const line = command.args.join(' ');
   const kube = (command.program === 'kubectl' || command.program === 'oc') && kubectlPrintsSecret(command.args);
@@ -61,7 +61,7 @@ export const TEXT_TOOLS: ReadonlySet<string> = new Set([
   'expr',
 ]);
 
-export const plainSecret: Judge = (found) => {
+export const plainSecret: CommandRule = (found) => {
   if (!isInnermost(found) || TEXT_TOOLS.has(found.command.program)) return null;
   const arg = found.used.argv.find((word) => {
     const groups = SECRET_ARGUMENT.exec(word)?.groups;
@@ -76,7 +76,7 @@ export const plainSecret: Judge = (found) => {
       };
 };
 
-export const passwordByPattern: Judge = ({ command }) => {
+export const passwordByPattern: CommandRule = ({ command }) => {
   const { program, args } = command;
   const cuts =
     (program === 'grep' && args.some((arg) => /^-[A-Za-z]*o/u.test(arg) || arg === '--only-matching')) ||

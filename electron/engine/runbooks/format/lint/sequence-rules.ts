@@ -1,5 +1,5 @@
 /** Lint rules for steps that are valid individually but in the wrong order. */
-import { kubectlWords, type StartedProgram } from '../commands.ts';
+import { kubectlOperands, type StartedProgram } from '../commands.ts';
 import type { LintFinding } from '../../../../contract/runbook.ts';
 import { warningAt } from '../../../base/files/lint-finding.ts';
 import type { RunbookDraft } from '../draft.ts';
@@ -72,7 +72,7 @@ function awaitedBy({ argvs }: LintSubject): { kind: string; name: string | undef
   return argvs.flatMap(({ commands, use }) =>
     kubectlArguments(commands).flatMap((args) => {
       const verb = use === 'poll' ? /^(?:wait|rollout status|get) (.+)/u : /^(?:wait|rollout status) (.+)/u;
-      const [kind, name] = verb.exec(kubectlWords(args).join(' '))?.[1]?.split(/[ /]/u) ?? [];
+      const [kind, name] = verb.exec(kubectlOperands(args).join(' '))?.[1]?.split(/[ /]/u) ?? [];
       const isForItsEnd = optionValue(args, '--for') === 'delete' || hasOption(args, '--ignore-not-found');
       return kind === undefined || isForItsEnd ? [] : [{ kind, name }];
     }),
@@ -86,7 +86,7 @@ function makes({ programs, text }: Placed, kind: string, name: string | undefine
       text,
     );
   return kubectlArguments(programs).some((args) => {
-    const [verb, first = '', ...rest] = kubectlWords(args);
+    const [verb, first = '', ...rest] = kubectlOperands(args);
     if (verb === 'run') return kind.startsWith('po') && first === name;
     return verb === 'create' && name !== undefined && rest.includes(name) && first.slice(0, 3) === kind.slice(0, 3);
   });

@@ -3,7 +3,7 @@ import { isReadByShell, isShell, kubectlVerb, inlineShellScript, isLocalWrapper 
 import type { RunbookDraft } from '../draft.ts';
 import { withoutSecretLoader } from '../system/places/command-words.ts';
 import { TEXT_TOOLS } from './secret-rules.ts';
-import { type ProgramUse, type Judge, isInnermost, positionalArguments, optionValues } from './subject.ts';
+import { type ProgramUse, type CommandRule, isInnermost, positionalArguments, optionValues } from './subject.ts';
 
 /** Programs that expand globs themselves, or whose arguments are in another language. */
 const OWN_PATTERNS: ReadonlySet<string> = new Set([
@@ -73,7 +73,7 @@ function isFilePattern(word: string): boolean {
   return text.includes('*') ? /[/.]/u.test(text) || text === '*' : text.includes('/') && /\?|\[[^\]]+\]/u.test(text);
 }
 
-export const globInArgv: Judge = ({ command }) => {
+export const globInArgv: CommandRule = ({ command }) => {
   if (OWN_PATTERNS.has(command.program) || isReadByShell(command) || command.args.includes('--wildcards')) return null;
   const found = command.args.find(
     (arg, at) => isFilePattern(arg) && !PATTERN_OPTION.test(arg) && !PATTERN_OPTION.test(command.args[at - 1] ?? ''),
@@ -98,7 +98,7 @@ const OWN_BACKTICKS: ReadonlySet<string> = new Set([
   'spark-sql',
 ]);
 
-export const substitutionInArgv: Judge = (found) => {
+export const substitutionInArgv: CommandRule = (found) => {
   const { command } = found;
   if (isReadByShell(command) || !isInnermost(found)) return null;
   const commands = OWN_BACKTICKS.has(command.program) ? /\$\(/u : /\$\(|`[^`]*`/u;
@@ -132,7 +132,7 @@ function endsExec(argv: readonly string[], index: number): boolean {
   return argv[index] === ';' && argv.slice(0, index).some((arg) => /^-(?:exec|execdir|ok|okdir)$/u.test(arg));
 }
 
-export const shellSyntaxInArgv: Judge = (found) => {
+export const shellSyntaxInArgv: CommandRule = (found) => {
   const word =
     isInnermost(found) && !isReadByShell(found.command) && found.command.program !== 'expr'
       ? found.used.argv.find(
@@ -152,7 +152,7 @@ export const shellSyntaxInArgv: Judge = (found) => {
 const loadsSecret = ({ program, args }: ProgramUse['command']): boolean =>
   withoutSecretLoader([program, ...args]).length <= args.length;
 
-export const shell: Judge = ({ command }) =>
+export const shell: CommandRule = ({ command }) =>
   (isShell(command.program) &&
     !loadsSecret(command) &&
     (inlineShellScript(command.program, command.args) !== null ||
@@ -200,7 +200,7 @@ function isPinned(draft: RunbookDraft, file: string): boolean {
   });
 }
 
-export const opaqueScript: Judge = ({ subject, command, used }) => {
+export const opaqueScript: CommandRule = ({ subject, command, used }) => {
   const word = used.argv[command.index] ?? command.program;
   const operand = positionalArguments(command.args)[0];
   const interprets =
@@ -223,7 +223,7 @@ export const opaqueScript: Judge = ({ subject, command, used }) => {
       };
 };
 
-export const shellWord: Judge = ({ used, command }) => {
+export const shellWord: CommandRule = ({ used, command }) => {
   if (command.inside.length > 0 && isReadByShell(command)) return null;
   const word =
     used.commands[0] === command && command.index > 0
@@ -268,7 +268,7 @@ const OWN_FOLDER: ReadonlySet<string> = new Set([
 ]);
 
 /** Flags arguments and program paths that are relative to the working directory. */
-export const relativePath: Judge = (found) => {
+export const relativePath: CommandRule = (found) => {
   if (!isInnermost(found) || !found.command.inside.every(isLocalWrapper)) return null;
   const { args, program } = found.command;
   const step = found.subject.step?.block;
@@ -311,7 +311,7 @@ export function findPlaceholder(text: string): string | null {
   return PLACEHOLDER.exec(text)?.[0] ?? null;
 }
 
-export const placeholder: Judge = (found) => {
+export const placeholder: CommandRule = (found) => {
   if (!isInnermost(found) || TEXT_TOOLS.has(found.command.program)) return null;
   const word = found.used.argv.find(
     (arg) => findPlaceholder(arg) !== null && !/^<\w+>$/u.test(arg) && !arg.includes('mktemp'),

@@ -25,7 +25,7 @@ import {
 } from './subject.ts';
 import { rolloutCheck } from './rollout-rules.ts';
 import { vacuous } from './vacuous-rules.ts';
-import { stageOrderOf } from '../../../../contract/step.ts';
+import { stageRequestOf } from '../../../../contract/step.ts';
 
 function* unreviewed({ step }: LintSubject): SubjectAdvice {
   if (step?.block.unreviewed !== true) return;
@@ -120,9 +120,9 @@ function* ungated({ step, argvs, draft }: LintSubject): SubjectAdvice {
     block.point_of_no_return === true ||
     block.approve !== undefined ||
     block.teardown === true ||
-    stageOrderOf(block)?.replace === false ||
+    stageRequestOf(block)?.replace === false ||
     isApprovedBefore(step, draft.runbook.steps) ||
-    stageOrderOf(block)?.is_new === true ||
+    stageRequestOf(block)?.is_new === true ||
     block.modes?.live === 'skip' ||
     block.modes?.live === 'simulate'
   )

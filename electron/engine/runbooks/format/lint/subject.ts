@@ -35,7 +35,7 @@ export interface LintAdvice {
   fix: string;
 }
 
-export type Judge = (found: ProgramUse) => LintAdvice | null;
+export type CommandRule = (found: ProgramUse) => LintAdvice | null;
 
 /** A rule's findings for a step or check. `path` is the affected field and defaults to `id`. */
 export type SubjectAdvice = Iterable<LintAdvice & { path?: FieldPath }>;

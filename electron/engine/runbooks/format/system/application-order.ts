@@ -7,8 +7,8 @@ import type { Place } from '../../../../contract/system.ts';
 import { kindOf } from './places/behaviour-of.ts';
 import type { ResolvedPlace } from './places/place-kind.ts';
 import type { System } from './system.ts';
-import { machineOf, Scene } from './scene.ts';
-import { NothingToAsk } from './works.ts';
+import { machineOf, ResolvedTargets } from './resolved-targets.ts';
+import { NoHealthCheckTarget } from './works.ts';
 
 export function isDataPlace(place: Place | undefined): boolean {
   return place !== undefined && ['postgres', 'mysql', 'sqlite', 'folder'].includes(kindOf(place));
@@ -22,14 +22,14 @@ const option = (name: string, value: string | number | undefined): string[] =>
  * targets.
  * @throws NoHealthCheckTarget
  */
-export function orderOf(application: Application, works: Works, system: System, scene: Scene): string[] {
-  const live = new Scene(system.definition, 'check');
+export function buildIsolationArgs(application: Application, works: Works, system: System, scene: ResolvedTargets): string[] {
+  const live = new ResolvedTargets(system.definition, 'check');
   const places = Object.keys(system.definition.places ?? {}).map((name) => live.place(name));
   const data = places.filter(({ name, definition }) => application.data?.includes(name) ?? isDataPlace(definition));
   const words = [
     ...('http' in works ? ['--address', works.http] : []),
     ...option('--port', application.port),
-    ...data.flatMap((place) => dataWords(place, temporaryFor(place, scene))),
+    ...data.flatMap((place) => dataArgs(place, temporaryFor(place, scene))),
   ];
   if ('compose' in application) {
     const project = places.find(({ definition }) => kindOf(definition) === 'compose')?.behaviour.fields['path'];
@@ -48,15 +48,15 @@ export function orderOf(application: Application, works: Works, system: System, 
   ].map((word) => live.fill(word));
 }
 
-function temporaryFor({ name }: ResolvedPlace, scene: Scene): ResolvedPlace {
+function temporaryFor({ name }: ResolvedPlace, scene: ResolvedTargets): ResolvedPlace {
   const place = scene.place(name);
   if (place.isTemporary) return place;
-  throw new NothingToAsk(
+  throw new NoHealthCheckTarget(
     `The rehearsal.works field in the system file. The application runs without network access, so it cannot reach the sandbox for ${name}.`,
   );
 }
 
-function dataWords(live: ResolvedPlace, temporary: ResolvedPlace): string[] {
+function dataArgs(live: ResolvedPlace, temporary: ResolvedPlace): string[] {
   const [real, copy] = [live.behaviour.fields, temporary.behaviour.fields];
   const machine = machineOf(live)?.behaviour.fields ?? {};
   const kind = kindOf(live.definition);

@@ -1,15 +1,15 @@
 /** Derives implicit checks from the system file and the runbook's steps. */
 import type { CheckBlock } from '../../../../contract/check.ts';
 import type { Check, Runbook, Step } from '../../../../contract/runbook.ts';
-import { stageOrderOf } from '../../../../contract/step.ts';
+import { stageRequestOf } from '../../../../contract/step.ts';
 import type { SystemFile } from '../../../../contract/system.ts';
 import { commandLinesOf } from '../commands.ts';
 import { evaluateExpression, valueTypes } from '../expression.ts';
 import { neededPrograms } from '../needed-programs.ts';
 import { checkIdOfBackup, checkOfBackup } from './backups.ts';
-import { asWords } from './places/command-words.ts';
+import { toArgv } from './places/command-words.ts';
 import type { ResolvedPlace } from './places/place-kind.ts';
-import { describePlace, machineOf, reach, Scene } from './scene.ts';
+import { describePlace, machineOf, wrapForTarget, ResolvedTargets } from './resolved-targets.ts';
 
 /** A target's check id is this prefix followed by the target name. */
 export const PLACE_CHECK_PREFIX = 'place-';
@@ -75,7 +75,7 @@ function backupChecks({ front, steps }: Unfinished, system: SystemFile, named: r
     return {
       block: checkOfBackup(name, backup, system, front),
       steps: steps.filter(({ block }) =>
-        block.kind === 'check' ? block.check === id : stageOrderOf(block)?.name === name,
+        block.kind === 'check' ? block.check === id : stageRequestOf(block)?.name === name,
       ),
       isNamed: [...named, ...ofComponents].includes(id),
     };
@@ -107,7 +107,7 @@ function keyChecks(steps: readonly Step[], { secrets = {} }: SystemFile): Derive
  * be what was lost.
  */
 function placeChecks(steps: readonly Step[], system: SystemFile): Derived[] {
-  const scene = new Scene(system, 'check');
+  const scene = new ResolvedTargets(system, 'check');
   const testedBy = (step: Step): string | undefined =>
     step.block.at === undefined ? undefined : testedPlace(scene.place(step.block.at.name))?.name;
   return [...new Set(steps.flatMap((step) => testedBy(step) ?? []))].map((name) => {
@@ -117,7 +117,7 @@ function placeChecks(steps: readonly Step[], system: SystemFile): Derived[] {
       kind: 'command',
       id: `${PLACE_CHECK_PREFIX}${name}`,
       title: `Target ${name} is reachable: ${describePlace(place)}`.slice(0, 200).replace(/\{\{?\w*\}?$/u, ''),
-      run: asWords(reach(place, { argv: run, env: {} })),
+      run: toArgv(wrapForTarget(place, { argv: run, env: {} })),
       verify,
       timeout: '30s',
       severity: 'warning',

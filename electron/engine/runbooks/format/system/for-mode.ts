@@ -3,7 +3,7 @@ import type { Runbook } from '../../../../contract/runbook.ts';
 import type { Mode } from '../../../../contract/vocabulary.ts';
 import { withoutOpenCondition } from './rehearsed-steps.ts';
 import { namesUsedIn } from './shared-values.ts';
-import { withOpenValues } from './open-values.ts';
+import { withExposedParams } from './open-values.ts';
 
 /**
  * For a rehearsal, removes all commands for live targets. Unused parameters are dropped, so they do not appear in the
@@ -11,7 +11,7 @@ import { withOpenValues } from './open-values.ts';
  * @param given Names of the parameters that the user provided.
  */
 export function runbookForMode(read: Runbook, mode: Mode, given: readonly string[]): Runbook {
-  const runbook = mode === 'live' ? withOpenValues(read) : read;
+  const runbook = mode === 'live' ? withExposedParams(read) : read;
   const isRehearsal = mode === 'rehearsal';
   const chosen = runbook.steps.map(({ rehearsed, written: _, ...step }) =>
     isRehearsal && rehearsed !== undefined ? { ...step, block: { ...rehearsed, ...ofPart(step) } } : step,

@@ -10,18 +10,18 @@ import type { WrittenCheck, WrittenStep } from '../../../../contract/written-ste
 import { errorAt } from '../../../base/files/lint-finding.ts';
 import type { FieldLocator } from '../draft.ts';
 import { deriveChecks } from './derived-checks.ts';
-import { PlaceMistake } from './places/place-kind.ts';
+import { TargetError } from './places/place-kind.ts';
 import type { System } from './system.ts';
 import { namesPlace, rehearseStep } from './rehearsed-steps.ts';
-import { Scene } from './scene.ts';
-import { spellOutCheck, spellOutStep } from './spell-out.ts';
+import { ResolvedTargets } from './resolved-targets.ts';
+import { compileCheck, compileStep } from './compile.ts';
 import { listPlaceFiles } from './place-files.ts';
-import { asksWorks } from './works.ts';
+import { isHealthCheckStep } from './works.ts';
 
 export class SystemJoiner {
   readonly #system: System | null;
   readonly #findings: LintFinding[];
-  readonly #live: Scene;
+  readonly #live: ResolvedTargets;
   readonly #steps = new Map<StepBlock, { written: WrittenStep; locate: FieldLocator }>();
   readonly #checks: WrittenCheck[] = [];
 
@@ -29,12 +29,12 @@ export class SystemJoiner {
   constructor(system: System | null, findings: LintFinding[]) {
     this.#system = system;
     this.#findings = findings;
-    this.#live = new Scene(system?.definition ?? null, 'live');
+    this.#live = new ResolvedTargets(system?.definition ?? null, 'live');
   }
 
   /** Returns null if the step is invalid. */
   step(written: WrittenStep, locate: FieldLocator): StepBlock | null {
-    const block = this.#trying(locate, () => spellOutStep(written, this.#live));
+    const block = this.#trying(locate, () => compileStep(written, this.#live));
     if (block !== null) this.#steps.set(block, { written, locate });
     return block;
   }
@@ -46,7 +46,7 @@ export class SystemJoiner {
       this.#findings.push(
         errorAt(locate(['id']), 'system', 'The id "works" is reserved by the system file.', 'Choose another id.'),
       );
-    return this.#trying(locate, () => spellOutCheck(written, new Scene(this.#live.system, 'check')));
+    return this.#trying(locate, () => compileCheck(written, new ResolvedTargets(this.#live.system, 'check')));
   }
 
   /**
@@ -57,7 +57,7 @@ export class SystemJoiner {
     runbook: Pick<Runbook, 'front' | 'steps' | 'checks'>,
     named: readonly string[],
   ): Pick<Runbook, 'checks' | 'system'> {
-    const scene = new Scene(this.#live.system, 'rehearsal');
+    const scene = new ResolvedTargets(this.#live.system, 'rehearsal');
     const before: Step[] = [];
     for (const step of runbook.steps) {
       const read = this.#steps.get(step.block);
@@ -67,7 +67,7 @@ export class SystemJoiner {
           rehearseStep(step, read.written, { scene, checks: this.#checks, before, system: this.#system }),
         );
       const hasAddress = (written: WrittenStep): boolean =>
-        step.block.at !== undefined || namesPlace(written) || asksWorks(written, this.#live.system);
+        step.block.at !== undefined || namesPlace(written) || isHealthCheckStep(written, this.#live.system);
       if (read !== undefined && this.#system !== null && hasAddress(read.written)) step.written = read.written;
       before.push(step);
     }
@@ -103,7 +103,7 @@ export class SystemJoiner {
     try {
       return spell();
     } catch (thrown) {
-      if (!(thrown instanceof PlaceMistake)) throw thrown;
+      if (!(thrown instanceof TargetError)) throw thrown;
       this.#findings.push(errorAt(locate(thrown.path), 'place', thrown.message, thrown.fix));
       return null;
     }

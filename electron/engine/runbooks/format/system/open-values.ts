@@ -4,14 +4,14 @@
  * defaults come from the system file.
  */
 import type { Param } from '../../../../contract/front-matter.ts';
-import type { Check, OpenedValue, Runbook, Step } from '../../../../contract/runbook.ts';
-import { stageOrderOf, type StepBlock } from '../../../../contract/step.ts';
+import type { Check, ExposedParam, Runbook, Step } from '../../../../contract/runbook.ts';
+import { stageRequestOf, type StepBlock } from '../../../../contract/step.ts';
 import type { Place, SystemFile } from '../../../../contract/system.ts';
 import type { WrittenStep } from '../../../../contract/written-step.ts';
 import { valuesFilledInto } from '../template.ts';
 import { deriveChecks, PLACE_CHECK_PREFIX } from './derived-checks.ts';
-import { Scene } from './scene.ts';
-import { spellOutCheck, spellOutStep } from './spell-out.ts';
+import { ResolvedTargets } from './resolved-targets.ts';
+import { compileCheck, compileStep } from './compile.ts';
 import {
   ADDRESS_PATTERN,
   defaultsOf,
@@ -75,9 +75,9 @@ const asName = (...words: string[]): string => words.join('_').replaceAll('-', '
 
 const copyValueOf = (backup: string): string => asName('copy_of', backup);
 
-class Opener {
+class ParamExposer {
   readonly params: Record<string, Param> = {};
-  readonly opened: Record<string, OpenedValue> = {};
+  readonly opened: Record<string, ExposedParam> = {};
   readonly #isWanted: (name: string) => boolean;
 
   constructor(isWanted: (name: string) => boolean) {
@@ -123,43 +123,43 @@ class Opener {
  * Idempotent.
  * @param only The parameters to expose. Defaults to all.
  */
-export function withOpenValues(runbook: Runbook, only?: readonly string[]): Runbook {
+export function withExposedParams(runbook: Runbook, only?: readonly string[]): Runbook {
   const { system, front } = runbook;
   if (system === undefined || system.opened !== undefined) return runbook;
   const taken = new Set([...Object.keys(front.params ?? {}), ...valuesFilledInto([runbook.steps, runbook.checks])]);
-  const opener = new Opener((name) => !taken.has(name) && name.length <= 64 && (only?.includes(name) ?? true));
+  const opener = new ParamExposer((name) => !taken.has(name) && name.length <= 64 && (only?.includes(name) ?? true));
   const places = Object.entries(system.definition.places ?? {}).map(
     ([name, place]) => [name, opener.place(name, place)] as const,
   );
   const definition = opener.works({ ...system.definition, places: Object.fromEntries(places) }, front);
-  const scene = new Scene(definition, 'live');
+  const scene = new ResolvedTargets(definition, 'live');
   const steps = runbook.steps.map(({ written, ...step }): Step =>
-    written === undefined ? step : { ...step, block: asBefore(spellOutStep(opener.step(written), scene), step.block) },
+    written === undefined ? step : { ...step, block: asBefore(compileStep(opener.step(written), scene), step.block) },
   );
   return {
     ...runbook,
     steps,
-    checks: respellChecks({ ...runbook, steps }, definition),
+    checks: recompileChecks({ ...runbook, steps }, definition),
     front: { ...front, params: { ...front.params, ...opener.params } },
     system: { ...system, definition, opened: opener.opened, pins: scene.pins() },
   };
 }
 
 /** Preserves a part's changes to the step, and the name used to find the database or folder in a backup. */
-function asBefore(spelled: StepBlock, before: StepBlock): StepBlock {
+function asBefore(compiled: StepBlock, before: StepBlock): StepBlock {
   const { needs, when, restores_service } = before;
-  const order = stageOrderOf(spelled);
-  if (order !== undefined) order.known_as = stageOrderOf(before)?.known_as ?? order.known_as;
-  return { ...spelled, needs, when, restores_service };
+  const order = stageRequestOf(compiled);
+  if (order !== undefined) order.known_as = stageRequestOf(before)?.known_as ?? order.known_as;
+  return { ...compiled, needs, when, restores_service };
 }
 
-function respellChecks(runbook: Runbook, definition: SystemFile): Check[] {
-  const scene = new Scene(definition, 'check');
+function recompileChecks(runbook: Runbook, definition: SystemFile): Check[] {
+  const scene = new ResolvedTargets(definition, 'check');
   const derived = deriveChecks({ ...runbook, checks: [] }, definition, []).filter(({ id }) =>
     id.startsWith(PLACE_CHECK_PREFIX),
   );
   return runbook.checks.map(({ written, ...check }) => {
-    if (written !== undefined) return { ...check, block: spellOutCheck(written, scene) };
+    if (written !== undefined) return { ...check, block: compileCheck(written, scene) };
     return (check.follows === undefined ? undefined : derived.find(({ id }) => id === check.id)) ?? check;
   });
 }
@@ -174,11 +174,11 @@ export function forReadiness(
 ): { runbook: Runbook; params: Record<string, string> } {
   const foreign = Object.keys(given).filter((name) => runbook.front.params?.[name] === undefined);
   if (foreign.length === 0) return { runbook, params: { ...given } };
-  const { front, system } = withOpenValues(runbook, foreign);
+  const { front, system } = withExposedParams(runbook, foreign);
   const isLeftOut = ([name, value]: [string, string]): boolean => {
     const opened = system?.opened?.[name];
     return opened !== undefined && (!('place' in opened) || front.params?.[name]?.default === value);
   };
   const params = Object.fromEntries(Object.entries(given).filter((entry) => !isLeftOut(entry)));
-  return { runbook: withOpenValues(runbook, Object.keys(params)), params };
+  return { runbook: withExposedParams(runbook, Object.keys(params)), params };
 }

@@ -1,11 +1,11 @@
 /** Lists the local files that a system's targets refer to. */
-import type { SystemShare } from '../../../../contract/runbook.ts';
+import type { InheritedSystem } from '../../../../contract/runbook.ts';
 import type { Place, SystemFile } from '../../../../contract/system.ts';
 
 type Places = Readonly<Record<string, Place | 'temporary' | 'none'>>;
 
 /** Returns the paths as written, with templates unexpanded. */
-export function listPlaceFiles({ places = {}, rehearsal }: SystemFile): SystemShare['files'] {
+export function listPlaceFiles({ places = {}, rehearsal }: SystemFile): InheritedSystem['files'] {
   const all = [places, { ...places, ...rehearsal?.places }].flatMap((named: Places) =>
     Object.values(named).flatMap((place) => (typeof place === 'object' && isOnLaptop(place, named) ? [place] : [])),
   );

@@ -3,17 +3,17 @@ import { Probe } from '../../../../contract/check.ts';
 import type { Step } from '../../../../contract/runbook.ts';
 import { capturesOf, type StepBlock } from '../../../../contract/step.ts';
 import type { WrittenCheck, WrittenStep } from '../../../../contract/written-step.ts';
-import { NoSandbox, type Scene } from './scene.ts';
-import { spellOutCheck, spellOutStep } from './spell-out.ts';
-import { asksWorks, NothingToAsk } from './works.ts';
-import { askApplication } from './application-steps.ts';
+import { NoSandbox, type ResolvedTargets } from './resolved-targets.ts';
+import { compileCheck, compileStep } from './compile.ts';
+import { isHealthCheckStep, NoHealthCheckTarget } from './works.ts';
+import { compileApplicationCheck } from './application-steps.ts';
 import type { System } from './system.ts';
 import { valuesFilledInto } from '../template.ts';
 
 const OF_CHECK_ALONE = /^(?:id|title|severity|expires|remedy|suspects|needs_alive|covers|target)$/u;
 
-interface Surroundings {
-  scene: Scene;
+interface RehearsalContext {
+  scene: ResolvedTargets;
   checks: readonly WrittenCheck[];
   before: readonly Step[];
   system: System | null;
@@ -23,28 +23,28 @@ interface Surroundings {
  * Sets `rehearsed` if it differs from the live block.
  * @throws TargetError
  */
-export function rehearseStep(step: Step, written: WrittenStep, { scene, checks, before, system }: Surroundings): void {
+export function rehearseStep(step: Step, written: WrittenStep, { scene, checks, before, system }: RehearsalContext): void {
   if (isLeftOut(step.block)) return;
   const block = inSandbox(step.block, written, { scene, checks, before, system });
-  const missing = scene.system === null ? undefined : valueNeverTaken(block, before);
+  const missing = scene.system === null ? undefined : findOmittedDependency(block, before);
   const rehearsed = missing === undefined ? block : notProven(step.block, `A rehearsal of step ${missing}.`);
   if (JSON.stringify(rehearsed) !== JSON.stringify(step.block)) step.rehearsed = rehearsed;
 }
 
 const isLeftOut = ({ modes }: StepBlock): boolean => modes?.rehearsal === 'simulate' || modes?.rehearsal === 'skip';
 
-function inSandbox(live: StepBlock, written: WrittenStep, { scene, checks, before, system }: Surroundings): StepBlock {
+function inSandbox(live: StepBlock, written: WrittenStep, { scene, checks, before, system }: RehearsalContext): StepBlock {
   try {
-    if (system !== null && asksWorks(written, scene.system) && system.definition.rehearsal?.works === undefined)
-      return askApplication(written, { scene, system, before });
-    const block = spellOutStep(written, scene);
+    if (system !== null && isHealthCheckStep(written, scene.system) && system.definition.rehearsal?.works === undefined)
+      return compileApplicationCheck(written, { scene, system, before });
+    const block = compileStep(written, scene);
     const check = block.kind === 'check' ? checks.find(({ id }) => id === block.check) : undefined;
     if (block.kind !== 'check' || check === undefined || !namesPlace(check)) return block;
-    const fields = Object.entries(spellOutCheck(check, scene)).filter(([field]) => !OF_CHECK_ALONE.test(field));
+    const fields = Object.entries(compileCheck(check, scene)).filter(([field]) => !OF_CHECK_ALONE.test(field));
     return { ...block, check: Probe.parse(Object.fromEntries(fields)) };
   } catch (thrown) {
     if (!(thrown instanceof NoSandbox)) throw thrown;
-    if (thrown instanceof NothingToAsk) return notProven(live, thrown.message);
+    if (thrown instanceof NoHealthCheckTarget) return notProven(live, thrown.message);
     // Interactive steps still run, unless they have assertions that would query the live target.
     if (['decide', 'approve', 'notify'].includes(live.kind) && live.verify === undefined) return live;
     return notProven(live, `A sandbox for target ${thrown.message}, defined under rehearsal.places in the system file.`);
@@ -63,10 +63,10 @@ function notProven(live: StepBlock, provenBy: string): StepBlock {
  * An omitted step captures nothing, so any step that uses its captures is omitted too.
  * @returns The id of the first omitted step that this block depends on.
  */
-function valueNeverTaken(block: StepBlock, before: readonly Step[]): string | undefined {
+function findOmittedDependency(block: StepBlock, before: readonly Step[]): string | undefined {
   if (isLeftOut(block) || ['decide', 'approve', 'notify', 'manual'].includes(block.kind)) return undefined;
   const names = [...valuesFilledInto({ ...block, at: undefined }), ...(block.when?.match(/\w+/gu) ?? [])];
-  return leftOutTaker(names, before);
+  return findOmittedProducer(names, before);
 }
 
 /**
@@ -74,11 +74,11 @@ function valueNeverTaken(block: StepBlock, before: readonly Step[]): string | un
  * does not wait for it.
  */
 export function withoutOpenCondition(step: Step, steps: readonly Step[]): Step {
-  const isOpen = isLeftOut(step.block) && leftOutTaker(step.block.when?.match(/\w+/gu) ?? [], steps) !== undefined;
+  const isOpen = isLeftOut(step.block) && findOmittedProducer(step.block.when?.match(/\w+/gu) ?? [], steps) !== undefined;
   return isOpen ? { ...step, block: { ...step.block, when: undefined } } : step;
 }
 
-function leftOutTaker(names: readonly string[], before: readonly Step[]): string | undefined {
+function findOmittedProducer(names: readonly string[], before: readonly Step[]): string | undefined {
   return names
     .map((name) => before.filter((step) => name in capturesOf(step.block)))
     .find((takers) => takers.length > 0 && takers.every((step) => isLeftOut(step.rehearsed ?? step.block)))?.[0]?.id;

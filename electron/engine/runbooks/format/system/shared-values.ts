@@ -52,7 +52,7 @@ export function namesUsedIn({
 }
 
 /** Makes a parameter optional, so it is accepted but never prompted for, and no file lookup is done. */
-export function withoutDemands(param: Param): Param {
+export function asOptionalParam(param: Param): Param {
   if (param.type === 'file' || param.type === 'directory') return { type: param.type };
   const relaxed = { ...param, required: false, confirm: false };
   delete relaxed.rehearsal;
@@ -67,7 +67,7 @@ export function withSystemNames(runbook: Runbook, { values, former }: System, ow
   const params = { ...runbook.front.params };
   const unasked: Record<string, Param> = {};
   for (const [name, param] of Object.entries(values).filter(([one]) => !own.includes(one))) {
-    params[name] = used.has(name) ? param : withoutDemands(param);
+    params[name] = used.has(name) ? param : asOptionalParam(param);
     if (!used.has(name)) unasked[name] = param;
   }
   // A former name in a runbook may match another system parameter, provided the runbook does not use that parameter.

@@ -4,14 +4,14 @@ import type { EnvValue } from '../../../../contract/step.ts';
 import type { Expected, WrittenAssertion, WrittenStage, WrittenWait } from '../../../../contract/written-step.ts';
 import { destructiveEffectOfLine } from '../commands.ts';
 import { kindOf } from './places/behaviour-of.ts';
-import { asWords } from './places/command-words.ts';
-import { type PlacedCommand, PlaceMistake, type ResolvedPlace } from './places/place-kind.ts';
-import { machineOf, reach, type Scene, THIS_LAPTOP } from './scene.ts';
+import { toArgv } from './places/command-words.ts';
+import { type PlacedCommand, TargetError, type ResolvedPlace } from './places/place-kind.ts';
+import { machineOf, wrapForTarget, type ResolvedTargets, THIS_LAPTOP } from './resolved-targets.ts';
 
 type Settings = Partial<Omit<PlacedCommand, 'argv'>>;
 
 export class StepPlacer {
-  readonly scene: Scene;
+  readonly scene: ResolvedTargets;
   /** Environment for the processes started on this laptop. */
   readonly env: Record<string, EnvValue> = {};
   /** Whether every command that can modify something is confined to a target. */
@@ -20,7 +20,7 @@ export class StepPlacer {
   readonly #hasEnv: boolean;
 
   /** @param hasEnv Whether the step supports environment variables. If not, they are embedded in the commands. */
-  constructor(scene: Scene, on: string | undefined, hasEnv: boolean) {
+  constructor(scene: ResolvedTargets, on: string | undefined, hasEnv: boolean) {
     this.scene = scene;
     this.#on = on;
     this.#hasEnv = hasEnv;
@@ -33,14 +33,14 @@ export class StepPlacer {
 
   /** Wraps any program to run on exactly this target. */
   at(place: ResolvedPlace | null, argv: readonly string[], settings: Settings = {}): string[] {
-    const reached = reach(place, { env: {}, ...settings, argv });
+    const reached = wrapForTarget(place, { env: {}, ...settings, argv });
     if (!confines(place, argv)) this.isConfined = false;
     const fits = Object.entries(reached.env).every(
       ([name, value]) => JSON.stringify(this.env[name] ?? value) === JSON.stringify(value),
     );
-    if (!this.#hasEnv || !fits) return asWords(reached);
+    if (!this.#hasEnv || !fits) return toArgv(reached);
     Object.assign(this.env, reached.env);
-    return asWords({ ...reached, env: {} });
+    return toArgv({ ...reached, env: {} });
   }
 
   /** Wraps a program that only modifies this folder or file, which does not have to exist. */
@@ -77,7 +77,7 @@ export class StepPlacer {
     const place = this.place(on);
     const argv = place.behaviour.ask?.([statements].flat());
     if (argv === undefined)
-      throw new PlaceMistake(`Target ${place.name} is not a database.`, 'Specify a postgres, mysql or sqlite target.');
+      throw new TargetError(`Target ${place.name} is not a database.`, 'Specify a postgres, mysql or sqlite target.');
     return this.at(place, argv);
   }
 

@@ -3,15 +3,15 @@ import type { StepAction, StepOf } from '../../../../contract/step.ts';
 import type { WrittenStepOf } from '../../../../contract/written-step.ts';
 import { kindOf } from './places/behaviour-of.ts';
 import { composeProgram } from './places/compose.ts';
-import { PlaceMistake } from './places/place-kind.ts';
-import { NoSandbox, THIS_LAPTOP } from './scene.ts';
+import { TargetError } from './places/place-kind.ts';
+import { NoSandbox, THIS_LAPTOP } from './resolved-targets.ts';
 import type { StepPlacer } from './step-placer.ts';
 
-type Switching = WrittenStepOf<'stop' | 'start'>;
-type Spelled = { actions: StepAction[] } & Pick<StepOf<'run'>, 'undo'>;
+type StopOrStartStep = WrittenStepOf<'stop' | 'start'>;
+type CompiledActions = { actions: StepAction[] } & Pick<StepOf<'run'>, 'undo'>;
 
-interface Order {
-  step: Switching;
+interface ServiceRequest {
+  step: StopOrStartStep;
   names: string[];
   /** Wraps a command for the step's target. */
   there(...argv: string[]): string[];
@@ -19,13 +19,13 @@ interface Order {
 }
 
 /** The replica count is stored in the cluster, so it survives an aborted run or a laptop failure. */
-const SIZE_NOTE = 'blackstart-size';
+const REPLICAS_ANNOTATION = 'blackstart-size';
 
-export function spellSwitching(step: Switching, placer: StepPlacer): Spelled {
+export function compileStopOrStart(step: StopOrStartStep, placer: StepPlacer): CompiledActions {
   const place = placer.place();
   // Services on this laptop are live services.
   if (place.name === THIS_LAPTOP && placer.scene.isRehearsal) throw new NoSandbox(place.name);
-  const order: Order = {
+  const request: ServiceRequest = {
     step,
     names: [step.what].flat(),
     there: (...argv) => placer.at(place, argv),
@@ -34,38 +34,38 @@ export function spellSwitching(step: Switching, placer: StepPlacer): Spelled {
   const { definition } = place;
   const kind = kindOf(definition);
   if (kind !== 'kubernetes' && step.kind === 'start' && step.size !== undefined)
-    throw new PlaceMistake('The size field only applies to Kubernetes workloads.', 'Remove size.', ['size']);
-  if (kind === 'kubernetes') return step.kind === 'stop' ? stopWorkloads(order) : startWorkloads(order, step.size);
+    throw new TargetError('The size field only applies to Kubernetes workloads.', 'Remove size.', ['size']);
+  if (kind === 'kubernetes') return step.kind === 'stop' ? stopWorkloads(request) : startWorkloads(request, step.size);
   if (typeof definition === 'object' && 'compose' in definition)
-    return switchServices(order, composeProgram(definition));
-  if (kind === 'ssh' || kind === 'laptop') return switchUnits(order);
-  throw new PlaceMistake(
+    return switchServices(request, composeProgram(definition));
+  if (kind === 'ssh' || kind === 'laptop') return switchUnits(request);
+  throw new TargetError(
     `Target ${place.name} does not support stop or start steps.`,
     'Specify a cluster, a Compose project or a host with systemd.',
   );
 }
 
 /** Reads the current replica count, falling back to the saved count for a stopped workload, and then to 1. */
-function readSize({ step, there }: Order, name: string, index: number): { action: StepAction; size: string } {
+function readSize({ step, there }: ServiceRequest, name: string, index: number): { action: StepAction; size: string } {
   const size = `${step.id.replaceAll('-', '_').slice(0, 50)}_size${index === 0 ? '' : `_${index + 1}`}`;
   const run = there(
     'kubectl',
     'get',
     name,
-    `--output=jsonpath={.spec.replicas} {.metadata.annotations.${SIZE_NOTE}} 1`,
+    `--output=jsonpath={.spec.replicas} {.metadata.annotations.${REPLICAS_ANNOTATION}} 1`,
   );
   const capture = { [size]: { regex: String.raw`\b([1-9]\d*)`, type: 'int' } } as const;
   return { action: { title: `Read the replica count of ${name}`, run, capture }, size: `{{${size}}}` };
 }
 
-function stopWorkloads(order: Order): Spelled {
-  const { names, there, patience } = order;
-  const read = names.map((name, index) => ({ name, ...readSize(order, name, index) }));
+function stopWorkloads(request: ServiceRequest): CompiledActions {
+  const { names, there, patience } = request;
+  const read = names.map((name, index) => ({ name, ...readSize(request, name, index) }));
   const noted = read.flatMap(({ name, action, size }) => [
     action,
     {
       title: `Save the replica count of ${name}`,
-      run: there('kubectl', 'annotate', '--overwrite', name, `${SIZE_NOTE}=${size}`),
+      run: there('kubectl', 'annotate', '--overwrite', name, `${REPLICAS_ANNOTATION}=${size}`),
     },
   ]);
   const stopped = names.map((name) => ({
@@ -85,10 +85,10 @@ function stopWorkloads(order: Order): Spelled {
   };
 }
 
-function startWorkloads(order: Order, wanted: string | number | undefined): Spelled {
-  const { names, there, patience } = order;
+function startWorkloads(request: ServiceRequest, wanted: string | number | undefined): CompiledActions {
+  const { names, there, patience } = request;
   const actions = names.flatMap((name, index) => {
-    const read = wanted === undefined ? readSize(order, name, index) : null;
+    const read = wanted === undefined ? readSize(request, name, index) : null;
     const start: StepAction = {
       title: `Start ${name}`,
       run: there('kubectl', 'scale', name, `--replicas=${read?.size ?? String(wanted)}`),
@@ -106,7 +106,7 @@ function startWorkloads(order: Order, wanted: string | number | undefined): Spel
   return { actions };
 }
 
-function switchServices({ step, names, there, patience }: Order, compose: string[]): Spelled {
+function switchServices({ step, names, there, patience }: ServiceRequest, compose: string[]): CompiledActions {
   const up = [...compose, 'up', '--detach', '--no-deps'];
   const actions = names.map((name) => {
     const running = there(...compose, 'ps', '--quiet', '--status=running', name);
@@ -130,7 +130,7 @@ function switchServices({ step, names, there, patience }: Order, compose: string
 }
 
 /** Does not block on systemd, because a unit can wait for other units, as an etcd member does. */
-function switchUnits({ step, names, there, patience }: Order): Spelled {
+function switchUnits({ step, names, there, patience }: ServiceRequest): CompiledActions {
   const isStop = step.kind === 'stop';
   const actions = names.map((name) => ({
     title: `${isStop ? 'Stop' : 'Start'} ${name}`,

@@ -7,9 +7,9 @@ import { isRecord } from '../../../base/files/plain-data.ts';
 import { paramValueProblem } from '../params.ts';
 import { BUILT_IN_VARIABLES, parseTemplate, valuesFilledInto } from '../template.ts';
 import { checkIdOfBackup } from './backups.ts';
-import { kindOf, MAY_LIE_ON } from './places/behaviour-of.ts';
+import { kindOf, ALLOWED_PARENTS } from './places/behaviour-of.ts';
 import type { SystemFault } from './system.ts';
-import { parentNameOf, THIS_LAPTOP } from './scene.ts';
+import { parentNameOf, THIS_LAPTOP } from './resolved-targets.ts';
 import { checkWorks } from './works-rules.ts';
 
 type Values = Readonly<Record<string, Param>>;
@@ -108,7 +108,7 @@ function* checkParent(path: string[], place: Place, all: Places, above: string[]
   const name = parentNameOf(place);
   if (name === undefined) return;
   const parent = name === THIS_LAPTOP ? 'laptop' : all[name];
-  const allowed = MAY_LIE_ON[kindOf(place)];
+  const allowed = ALLOWED_PARENTS[kindOf(place)];
   if (above.includes(name))
     yield { path, message: `These targets form a cycle: ${above.join(', ')}.`, fix: 'Remove one of the "on" fields.' };
   else if (parent === undefined) yield* above.length === 1 ? [unknown(path, 'place', name, Object.keys(all))] : [];

@@ -5,7 +5,7 @@
 import type { Works } from '../../../../contract/application.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
 import type { SystemFile } from '../../../../contract/system.ts';
-import { THIS_LAPTOP } from './scene.ts';
+import { THIS_LAPTOP } from './resolved-targets.ts';
 
 type Values = Readonly<Record<string, string>>;
 

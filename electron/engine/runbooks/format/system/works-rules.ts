@@ -3,7 +3,7 @@ import type { Works } from '../../../../contract/application.ts';
 import type { Param } from '../../../../contract/front-matter.ts';
 import type { SystemFile } from '../../../../contract/system.ts';
 import type { SystemFault } from './system.ts';
-import { THIS_LAPTOP } from './scene.ts';
+import { THIS_LAPTOP } from './resolved-targets.ts';
 import { isDataPlace } from './application-order.ts';
 import { BUILT_IN_VARIABLES } from '../template.ts';
 

@@ -3,19 +3,19 @@ import { WORKS, type Works } from '../../../../contract/application.ts';
 import type { OutputAssertion } from '../../../../contract/assertion.ts';
 import type { SystemFile } from '../../../../contract/system.ts';
 import type { WrittenStep, WrittenStepOf } from '../../../../contract/written-step.ts';
-import { NoSandbox, type Scene, THIS_LAPTOP } from './scene.ts';
+import { NoSandbox, type ResolvedTargets, THIS_LAPTOP } from './resolved-targets.ts';
 import { expectations } from './step-placer.ts';
 
-export const PATIENCE = '5m';
+export const DEFAULT_HEALTH_CHECK_TIMEOUT = '5m';
 export const WHAT_TO_ADD = 'The application or rehearsal.works field in the system file.';
 
 /**
  * Thrown when a rehearsal has nothing to run the health check against. The message states what is required to verify
  * the step.
  */
-export class NothingToAsk extends NoSandbox {}
+export class NoHealthCheckTarget extends NoSandbox {}
 
-export function asksWorks(step: WrittenStep, system: SystemFile | null): step is WrittenStepOf<'check'> & IsWorks {
+export function isHealthCheckStep(step: WrittenStep, system: SystemFile | null): step is WrittenStepOf<'check'> & IsWorks {
   return step.kind === 'check' && step.check === WORKS && system?.works !== undefined;
 }
 type IsWorks = { check: typeof WORKS };
@@ -24,11 +24,11 @@ type IsWorks = { check: typeof WORKS };
  * Converts the health check to the equivalent `wait` step.
  * @throws NoHealthCheckTarget
  */
-export function asWaitStep(step: WrittenStepOf<'check'>, scene: Scene): WrittenStepOf<'wait'> {
+export function asWaitStep(step: WrittenStepOf<'check'>, scene: ResolvedTargets): WrittenStepOf<'wait'> {
   const works = scene.isRehearsal ? scene.system?.rehearsal?.works : scene.system?.works;
-  if (works === undefined) throw new NothingToAsk(WHAT_TO_ADD);
+  if (works === undefined) throw new NoHealthCheckTarget(WHAT_TO_ADD);
   const { check: _, ...own } = step;
-  const question = questionOf(works);
+  const question = healthCheckPoll(works);
   return {
     budget: question.within,
     ...own,
@@ -39,8 +39,8 @@ export function asWaitStep(step: WrittenStepOf<'check'>, scene: Scene): WrittenS
 }
 
 /** Returns the health check's command, expected output and polling settings. */
-export function questionOf(works: Works) {
-  const patience = { every: '2s', within: works.within ?? PATIENCE };
+export function healthCheckPoll(works: Works) {
+  const patience = { every: '2s', within: works.within ?? DEFAULT_HEALTH_CHECK_TIMEOUT };
   if ('run' in works) return { run: works.run, expect: works.expect && expectations(works.expect), ...patience };
   const { http, status = 200, contains } = works;
   // Write the status code to stderr, so it cannot be confused with the response body.

@@ -26,7 +26,7 @@ interface ScenarioPreviewProps {
 }
 
 /** Injects that contain a variable are expanded by default. */
-function Hour({ scenario, facts }: { scenario: Scenario; facts: Facts }) {
+function InjectSchedule({ scenario, facts }: { scenario: Scenario; facts: Facts }) {
   const injects = listComingInjects(scenario, facts);
   if (injects.length === 0) return null;
   return (
@@ -80,7 +80,7 @@ function Story({ scenario, facts, onFacts }: { scenario: Scenario; facts: Facts;
         <dt>{PREVIEW.objectives}</dt>
         <dd>{scenario.objectives.flatMap((text) => fillText(text, facts) || []).join(' · ')}</dd>
       </dl>
-      <Hour scenario={scenario} facts={facts} />
+      <InjectSchedule scenario={scenario} facts={facts} />
     </>
   );
 }

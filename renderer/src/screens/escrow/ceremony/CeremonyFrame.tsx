@@ -44,7 +44,7 @@ export function CeremonyFrame({
   return (
     <>
       <div className="entry" role="main">
-        {focused ? <h1>{title}</h1> : <Arrival covered={covered}>{title}</Arrival>}
+        {focused ? <h1>{title}</h1> : <FocusedHeading covered={covered}>{title}</FocusedHeading>}
         {lead !== undefined && <p>{lead}</p>}
         {children}
         <ErrorMessage error={error} />
@@ -71,7 +71,7 @@ export function CeremonyFrame({
  * Focuses the heading on mount and after a dialog closes. The focus must not return to the button that opened the
  * dialog, so that Enter triggers the primary action again.
  */
-function Arrival({ covered, children }: { covered: boolean; children: ReactNode }) {
+function FocusedHeading({ covered, children }: { covered: boolean; children: ReactNode }) {
   const place = useRef<HTMLHeadingElement>(null);
   // Focus before paint. Otherwise an enclosing dialog moves the lost focus to its first button, which Enter would then
   // press.

@@ -20,12 +20,12 @@ import { useCall } from '../../../engine-context.ts';
 import { NEW_BAG, holderName } from './texts.ts';
 import { inputFormOf, ShareBuffer } from './share-buffer.ts';
 
-type Wish = { x: number; tries: number; wish: 'again' | 'seal' };
+type ResultChoice = { x: number; tries: number; wish: 'again' | 'seal' };
 
 export function CeremonyPanel(props: CeremonyPanelProps) {
   const { ceremony, onView, onEnd } = props;
   const [place, setPlace] = useState<CeremonyPosition>(() => initialPosition(ceremony));
-  const [wish, setWish] = useState<Wish | null>(null);
+  const [wish, setWish] = useState<ResultChoice | null>(null);
   /** Length of the input typed so far, or null if the share was loaded from a file. */
   const [typed, setTyped] = useState<number | null>(0);
   const over = ceremony.state === 'signing' || ceremony.state === 'finished';

@@ -19,7 +19,7 @@ const ICON = { size: 16, strokeWidth: 1.75, 'aria-hidden': true } as const;
 const MANY = 18;
 const MOST = 200;
 
-interface Plate {
+interface InputCell {
   name: string;
   /** Mask dots, or the actual characters if this cell is revealed. */
   characters: string[];
@@ -29,13 +29,13 @@ interface Plate {
   awaited: number;
 }
 
-function platesOf(buffer: ShareBuffer, total: number | null, isShown: boolean): Plate[] {
+function inputCellsOf(buffer: ShareBuffer, total: number | null, isShown: boolean): InputCell[] {
   const parts = buffer.parts();
   const { part: current, offset } = buffer.position;
   const isGrouped = buffer.form === 'characters' || buffer.form === 'text';
   const numbers = parts.map((part) => (buffer.form === 'lines' ? buffer.printedNumber(part) : null));
   const isNumbered = numbers.some((number) => number !== null);
-  const typed = parts.map((part, at): Plate => {
+  const typed = parts.map((part, at): InputCell => {
     const dots = buffer.form === 'words' ? GROUP_LENGTH : part.characters;
     const isOpen = isShown && at === current;
     return {
@@ -46,7 +46,7 @@ function platesOf(buffer: ShareBuffer, total: number | null, isShown: boolean): 
     };
   });
   const awaited = total === null || !isGrouped ? 0 : Math.ceil(total / GROUP_LENGTH);
-  const empty = Array.from({ length: Math.max(awaited, 1, typed.length) - typed.length }, (_, at): Plate => {
+  const empty = Array.from({ length: Math.max(awaited, 1, typed.length) - typed.length }, (_, at): InputCell => {
     const before = (typed.length + at) * GROUP_LENGTH;
     const isFirst = typed.length + at === 0;
     const size = Math.min(GROUP_LENGTH, (total ?? 0) - before);
@@ -62,7 +62,7 @@ function platesOf(buffer: ShareBuffer, total: number | null, isShown: boolean): 
   return [...typed.map((plate) => ({ ...plate, caret: null })), { name: '', characters: [], caret: 0, awaited: 0 }];
 }
 
-function PlateView({ plate: { name, characters, caret, awaited }, onChoose }: { plate: Plate; onChoose(): void }) {
+function InputCellView({ plate: { name, characters, caret, awaited }, onChoose }: { plate: InputCell; onChoose(): void }) {
   const own = useRef<HTMLDivElement>(null);
   const isHere = caret !== null;
   useLayoutEffect(() => {
@@ -139,7 +139,7 @@ export function ShareBox({ what, buffer, total, onChange, children }: BoxProps) 
   };
   const { length, form } = buffer;
   const unit = ENTRY.unit(form === 'words');
-  const plates = platesOf(buffer, total, isShown);
+  const plates = inputCellsOf(buffer, total, isShown);
   const layout = form === 'lines' ? ' in-lines' : form === 'words' ? ' in-words' : plates.length > MANY ? ' many' : '';
   return (
     <>
@@ -157,7 +157,7 @@ export function ShareBox({ what, buffer, total, onChange, children }: BoxProps) 
           <p className="long tn">{ENTRY.hiddenLength(length.toLocaleString('en'))}</p>
         ) : (
           plates.map((plate, at) => (
-            <PlateView key={at} plate={plate} onChoose={() => change(() => buffer.moveToPart(at))} />
+            <InputCellView key={at} plate={plate} onChoose={() => change(() => buffer.moveToPart(at))} />
           ))
         )}
       </div>

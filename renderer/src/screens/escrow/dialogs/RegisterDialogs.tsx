@@ -18,7 +18,7 @@ import { FORM } from '../../../components/texts.ts';
 import { useCall } from '../../../engine-context.ts';
 import { AWAY, CUSTODY, DATE_PLACEHOLDER, DESTROYED, RETIRE, REVOKE } from './texts.ts';
 
-type Verb = Extract<
+type RegisterMethod = Extract<
   MethodName,
   | 'escrow.custody'
   | 'escrow.away'
@@ -38,7 +38,7 @@ export interface RegisterDialogProps {
 export type VersionDialogProps = RegisterDialogProps & { keyId: string; version: KeyVersionView };
 type CustodianDialogProps = RegisterDialogProps & { custodian: string };
 
-interface VerbDialogProps<M extends Verb> extends RegisterDialogProps {
+interface VerbDialogProps<M extends RegisterMethod> extends RegisterDialogProps {
   title: string;
   label: string;
   method: M;
@@ -50,8 +50,8 @@ interface VerbDialogProps<M extends Verb> extends RegisterDialogProps {
 }
 
 /** A form dialog that submits a single change to the register. */
-export function RegisterActionDialog<M extends Verb>({ method, params, danger, onDone, ...form }: VerbDialogProps<M>) {
-  const send = useCall<Verb>(method, params, (view) => {
+export function RegisterActionDialog<M extends RegisterMethod>({ method, params, danger, onDone, ...form }: VerbDialogProps<M>) {
+  const send = useCall<RegisterMethod>(method, params, (view) => {
     onDone(view);
     form.onClose();
   });

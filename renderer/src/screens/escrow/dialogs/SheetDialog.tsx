@@ -29,7 +29,7 @@ function EscapeCloses({ onClose }: { onClose(): void }) {
   return null;
 }
 
-export function Sheet({ title, html, error, name, data, onClose }: SheetProps) {
+export function PrintPreviewDialog({ title, html, error, name, data, onClose }: SheetProps) {
   const { dialogs } = useEngine();
   const [written, setWritten] = useState<string | null>(null);
   const pdf = useAction(async () => {
@@ -86,7 +86,7 @@ export function VerificationReportDialog({ id, onClose }: { id: string; onClose(
     ).path;
   };
   return (
-    <Sheet
+    <PrintPreviewDialog
       title={SHEET.verificationRecord}
       html={report.result?.html ?? null}
       error={report.error}
@@ -102,7 +102,7 @@ export function CustodianCardDialog({ keyId, x, onClose, ...of }: VersionDialogP
   const { version } = of.version;
   const card = useQuery('escrow.card', { key: keyId, version, ...(x === null ? {} : { x }) });
   return (
-    <Sheet
+    <PrintPreviewDialog
       title={SHEET.cards(x === null)}
       html={card.result?.html ?? null}
       error={card.error}

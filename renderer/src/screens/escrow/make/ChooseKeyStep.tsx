@@ -4,7 +4,7 @@ import { EngineError } from '../../../../../electron/contract/errors.ts';
 import type { EscrowKeyView } from '../../../../../electron/contract/escrow-register.ts';
 import { OLD_SHEETS_STILL_WORK } from '../../../../../electron/contract/escrow-sheets.ts';
 import type { MethodParams } from '../../../../../electron/contract/methods.ts';
-import type { ChosenKeyView, MakingView } from '../../../../../electron/contract/sheet-methods.ts';
+import type { ChosenKeyView, EscrowSetupView } from '../../../../../electron/contract/sheet-methods.ts';
 import { PrimaryButton } from '../../../components/Buttons.tsx';
 import { CheckField, PassphraseField, RadioField, TextField, usePassphrase } from '../../../components/Fields.tsx';
 import { FileButton } from '../../../components/FileButton.tsx';
@@ -13,7 +13,7 @@ import { PathField } from '../../../components/PathField.tsx';
 import { Notice } from '../../../components/StatusLabels.tsx';
 import { useAction, useEngine } from '../../../engine-context.ts';
 import { readChosenShareFile } from '../ceremony/read-file.ts';
-import { MakeFrame, type Way } from './MakeFrame.tsx';
+import { MakeFrame, type WizardState } from './MakeFrame.tsx';
 import { OldSheets, useOldSheets } from './OldSheets.tsx';
 import { CHOOSE_KEY } from './texts.ts';
 
@@ -21,10 +21,10 @@ type Source = keyof typeof CHOOSE_KEY.sources;
 type From = MethodParams<'sheets.choose-key'>['from'];
 
 interface Props {
-  way: Way;
+  way: WizardState;
   as: ChosenKeyView['as'];
   before: EscrowKeyView | null;
-  onDone(making: MakingView): void;
+  onDone(making: EscrowSetupView): void;
 }
 
 export function ChooseKeyStep({ way, as, before, onDone }: Props) {

@@ -4,7 +4,7 @@
  */
 import { useEffect, useState } from 'react';
 import type { EscrowKeyView } from '../../../../../electron/contract/escrow-register.ts';
-import type { MakingView, NewKey } from '../../../../../electron/contract/sheet-methods.ts';
+import type { EscrowSetupView, NewKey } from '../../../../../electron/contract/sheet-methods.ts';
 import { LoadingPage, Page } from '../../../app/Page.tsx';
 import { useNavigation } from '../../../app/navigation.ts';
 import type { ScreenProps } from '../../../app/route.ts';
@@ -15,7 +15,7 @@ import { RefusedShare } from '../RefusedShare.tsx';
 import { useShareGuard } from '../share-guard.ts';
 import { useEscrow } from '../use-escrow.ts';
 import { ChooseKeyStep } from './ChooseKeyStep.tsx';
-import type { MakeStep, Way } from './MakeFrame.tsx';
+import type { MakeStep, WizardState } from './MakeFrame.tsx';
 import { CountStep, PeopleStep, type Plan } from './PlanSteps.tsx';
 import { NewKeyStep, PrintStep } from './PrintStep.tsx';
 import { ReadBackSteps } from './ReadBackSteps.tsx';
@@ -23,7 +23,7 @@ import { MAKE } from './texts.ts';
 import '../escrow.css';
 import './make.css';
 
-const NOTHING: MakingView = { chosen: null, draft: null, held: null };
+const NOTHING: EscrowSetupView = { chosen: null, draft: null, held: null };
 const BEFORE_PAPER: readonly MakeStep[] = ['key', 'count', 'people', 'print'];
 
 export function MakeEscrowScreen({ route }: ScreenProps<'make-escrow'>) {
@@ -62,7 +62,7 @@ function Steps({ route, keys }: Pick<ScreenProps<'make-escrow'>, 'route'> & { ke
   const leave = (): void => go({ screen: 'escrow', id });
   if ((route.as === 'finish' || making.draft?.is_enrolled === true) && key !== null && version?.sheets !== undefined) {
     const { threshold, total, shares, sheets } = version;
-    const way: Way = {
+    const way: WizardState = {
       ...{ title: key.title, threshold, total, leave, leaveLabel: MAKE.later },
       people: shares.flatMap(({ custody }) => custody?.custodian ?? []),
       printedAt: formatDayTime(making.draft?.printed?.at ?? sheets.printed_at, now),
@@ -79,13 +79,13 @@ function Steps({ route, keys }: Pick<ScreenProps<'make-escrow'>, 'route'> & { ke
       <ReadBackSteps way={way} view={key} version={version} sheets={sheets} making={making} onMaking={setMaking} />
     );
   }
-  const way: Way = {
+  const way: WizardState = {
     ...{ ...plan, leave, leaveLabel: MAKE.cancel, printedAt: null, unread: null },
     title: making.chosen?.title ?? null,
     people: making.draft?.people ?? [],
     done: BEFORE_PAPER.slice(0, BEFORE_PAPER.indexOf(asked)),
   };
-  const after = (next: MakeStep) => (view: MakingView) => {
+  const after = (next: MakeStep) => (view: EscrowSetupView) => {
     setMaking(view);
     setAsked(next);
   };

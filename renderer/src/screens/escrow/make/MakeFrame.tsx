@@ -8,12 +8,12 @@ import { DialogBox } from '../../../components/DialogBox.tsx';
 import { ErrorMessage } from '../../../components/ErrorMessage.tsx';
 import { Glyph } from '../../../components/Glyph.tsx';
 import { useQuery } from '../../../engine-context.ts';
-import { MAKE, PRINT, WAY } from './texts.ts';
+import { MAKE, PRINT, WIZARD_STEPS } from './texts.ts';
 
 export type MakeStep = 'key' | 'count' | 'people' | 'print' | 'read' | 'prove';
 
 /** The choices made so far. */
-export interface Way {
+export interface WizardState {
   title: string | null;
   threshold: number;
   total: number;
@@ -27,7 +27,7 @@ export interface Way {
 }
 
 interface FrameProps {
-  way: Way;
+  way: WizardState;
   step: MakeStep | null;
   title: string;
   lead: string;
@@ -68,12 +68,12 @@ function Steps({ way, step }: Pick<FrameProps, 'way' | 'step'>) {
   const [isSampleOpen, setSampleOpen] = useState(false);
   const { threshold, total } = way;
   const steps: readonly (readonly [MakeStep, string, string])[] = [
-    ['key', WAY.key, WAY.keyDetail(way.title)],
-    ['count', WAY.count(threshold, total), WAY.countDetail(threshold, total)],
-    ['people', WAY.people, WAY.peopleDetail(way.people)],
-    ['print', WAY.print, WAY.printDetail(total, way.printedAt)],
-    ['read', WAY.read, WAY.readDetail(way.unread)],
-    ['prove', WAY.prove, WAY.proveDetail],
+    ['key', WIZARD_STEPS.key, WIZARD_STEPS.keyDetail(way.title)],
+    ['count', WIZARD_STEPS.count(threshold, total), WIZARD_STEPS.countDetail(threshold, total)],
+    ['people', WIZARD_STEPS.people, WIZARD_STEPS.peopleDetail(way.people)],
+    ['print', WIZARD_STEPS.print, WIZARD_STEPS.printDetail(total, way.printedAt)],
+    ['read', WIZARD_STEPS.read, WIZARD_STEPS.readDetail(way.unread)],
+    ['prove', WIZARD_STEPS.prove, WIZARD_STEPS.proveDetail],
   ];
   return (
     <>
@@ -92,7 +92,7 @@ function Steps({ way, step }: Pick<FrameProps, 'way' | 'step'>) {
                 {heading}
                 {name === 'print' && (
                   <button type="button" className="plain sample" onClick={() => setSampleOpen(true)}>
-                    {WAY.sample}
+                    {WIZARD_STEPS.sample}
                   </button>
                 )}
               </h2>

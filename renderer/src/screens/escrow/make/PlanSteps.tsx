@@ -1,14 +1,14 @@
 /** The wizard steps for choosing the threshold, the number of shares and the custodians. */
 import { useState } from 'react';
 import { MOST_SHEETS } from '../../../../../electron/contract/escrow-sheets.ts';
-import type { MakingView } from '../../../../../electron/contract/sheet-methods.ts';
+import type { EscrowSetupView } from '../../../../../electron/contract/sheet-methods.ts';
 import { Button, PrimaryButton } from '../../../components/Buttons.tsx';
 import { RadioField, SelectField, TextField } from '../../../components/Fields.tsx';
 import { emptyToNull, firstMissing } from '../../../components/FormDialog.tsx';
 import { NameField, useYourName } from '../../../components/NameField.tsx';
 import { Notice } from '../../../components/StatusLabels.tsx';
 import { useCall, useQuery } from '../../../engine-context.ts';
-import { MakeFrame, type Way } from './MakeFrame.tsx';
+import { MakeFrame, type WizardState } from './MakeFrame.tsx';
 import { COUNT, MAKE, PEOPLE } from './texts.ts';
 
 export interface Plan {
@@ -18,7 +18,7 @@ export interface Plan {
 }
 
 interface PlanProps {
-  way: Way;
+  way: WizardState;
   plan: Plan;
   onChange(plan: Plan): void;
 }
@@ -99,7 +99,7 @@ export function PeopleStep({
   onChange,
   onBack,
   onDone,
-}: PlanProps & { onBack(): void; onDone(making: MakingView): void }) {
+}: PlanProps & { onBack(): void; onDone(making: EscrowSetupView): void }) {
   const [by, setBy] = useYourName();
   const [organisation, setOrganisation] = useState('');
   const names = Array.from({ length: plan.total }, (_, at) => plan.people[at] ?? '');

@@ -1,13 +1,13 @@
 /** Prints the share sheets or saves them as PDF, and shows a newly generated key once. */
 import { useState } from 'react';
-import { NEW_KEY_ADVICE, WHAT_KEEPS_SHEETS } from '../../../../../electron/contract/escrow-sheets.ts';
+import { NEW_KEY_ADVICE, SHEET_RETENTION_WARNINGS } from '../../../../../electron/contract/escrow-sheets.ts';
 import type { MethodResult } from '../../../../../electron/contract/methods.ts';
-import type { MakingView, NewKey } from '../../../../../electron/contract/sheet-methods.ts';
+import type { EscrowSetupView, NewKey } from '../../../../../electron/contract/sheet-methods.ts';
 import { Button, PrimaryButton } from '../../../components/Buttons.tsx';
 import { CopyField, RadioField } from '../../../components/Fields.tsx';
 import { Notice, SavedNotice } from '../../../components/StatusLabels.tsx';
 import { type Action, useAction, useCall, useEngine, useQuery } from '../../../engine-context.ts';
-import { MakeFrame, type Way } from './MakeFrame.tsx';
+import { MakeFrame, type WizardState } from './MakeFrame.tsx';
 import { MAKE, NEW_KEY, PRINT } from './texts.ts';
 
 /** Printer names cannot contain a slash, so this value never collides with one. */
@@ -57,7 +57,7 @@ export function PrintChoice({ printing: { printers, target, isPdf, choose, done 
           { value: PDF, label: PRINT.pdf, ...(printers.length === 0 ? { detail: PRINT.noPrinter } : {}) },
         ]}
       />
-      <Notice tone="amber">{WHAT_KEEPS_SHEETS[isPdf ? 'pdf' : 'printer']}</Notice>
+      <Notice tone="amber">{SHEET_RETENTION_WARNINGS[isPdf ? 'pdf' : 'printer']}</Notice>
       {done !== null && (
         <div role="status">
           {done.path === null ? (
@@ -74,8 +74,8 @@ export function PrintChoice({ printing: { printers, target, isPdf, choose, done 
 }
 
 interface PrintProps {
-  way: Way;
-  making: MakingView;
+  way: WizardState;
+  making: EscrowSetupView;
   onBack(): void;
   onDone(enrolled: MethodResult<'sheets.enroll'>): void;
 }
@@ -124,7 +124,7 @@ export function NewKeyStep({
   newKey: { kind, text, recipient },
   onDone,
 }: {
-  way: Way;
+  way: WizardState;
   newKey: NewKey;
   onDone(): void;
 }) {

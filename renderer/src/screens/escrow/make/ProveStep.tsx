@@ -17,11 +17,11 @@ import { useYourName } from '../../../components/NameField.tsx';
 import { PathField } from '../../../components/PathField.tsx';
 import { Notice } from '../../../components/StatusLabels.tsx';
 import { useCall } from '../../../engine-context.ts';
-import { MakeFrame, type Way } from './MakeFrame.tsx';
+import { MakeFrame, type WizardState } from './MakeFrame.tsx';
 import { CHOOSE_KEY, MAKE, PROVE, READ } from './texts.ts';
 
 interface Props {
-  way: Way;
+  way: WizardState;
   view: EscrowKeyView;
   version: KeyVersionView;
   sheets: SheetProgress;

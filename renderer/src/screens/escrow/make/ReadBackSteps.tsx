@@ -8,7 +8,7 @@ import type {
   VerificationRecord,
 } from '../../../../../electron/contract/escrow-register.ts';
 import type { SheetProgress } from '../../../../../electron/contract/escrow-sheets.ts';
-import type { MakingView } from '../../../../../electron/contract/sheet-methods.ts';
+import type { EscrowSetupView } from '../../../../../electron/contract/sheet-methods.ts';
 import { Button, PrimaryButton } from '../../../components/Buttons.tsx';
 import { DialogBox } from '../../../components/DialogBox.tsx';
 import { RadioField } from '../../../components/Fields.tsx';
@@ -18,7 +18,7 @@ import { Flag } from '../../../components/StatusLabels.tsx';
 import { useAction, useEngine } from '../../../engine-context.ts';
 import { useNow } from '../../../use-now.ts';
 import { formatDayTime } from '../../../wording.ts';
-import { MakeFrame, type Way } from './MakeFrame.tsx';
+import { MakeFrame, type WizardState } from './MakeFrame.tsx';
 import { PrintChoice, usePrinting } from './PrintStep.tsx';
 import { ProveStep } from './ProveStep.tsx';
 import { readSheetFiles } from './read-sheet-files.ts';
@@ -26,12 +26,12 @@ import { SheetLines, useTypedSheet } from './SheetLines.tsx';
 import { LINES, MAKE, PEOPLE, PRINT, READ } from './texts.ts';
 
 interface Props {
-  way: Way;
+  way: WizardState;
   view: EscrowKeyView;
   version: KeyVersionView;
   sheets: SheetProgress;
-  making: MakingView;
-  onMaking(making: MakingView): void;
+  making: EscrowSetupView;
+  onMaking(making: EscrowSetupView): void;
 }
 
 const nameOf = ({ custody }: ShareRow): string => custody?.custodian ?? READ.nobody;

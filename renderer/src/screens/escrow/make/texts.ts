@@ -14,7 +14,7 @@ export const MAKE = {
   stepState: { done: 'Done: ', now: 'Current: ', open: 'To do: ' },
 };
 
-export const WAY = {
+export const WIZARD_STEPS = {
   key: 'Select the key',
   keyDetail: (title: string | null) =>
     title === null ? 'Use an existing key or generate a new one.' : `Key for ${title}`,

@@ -9,7 +9,7 @@ import { useNow } from '../../../use-now.ts';
 import { secondsUntilDue, DUE_SOON_S } from './due-notifications.ts';
 import { AUDIENCES, describeCondition, describeLastNotification, formatDueIn } from './texts.ts';
 
-function standing({ wanted, told }: AudienceView, in_s: number | null): StatusLabel {
+function audienceStatus({ wanted, told }: AudienceView, in_s: number | null): StatusLabel {
   if (wanted === false) return AUDIENCES.notRequired;
   const word = in_s === null ? AUDIENCES.nothingDue : formatDueIn(in_s);
   if (in_s === null && told.length > 0) return { word, shape: 'confirmed', tone: 'green' };
@@ -18,7 +18,7 @@ function standing({ wanted, told }: AudienceView, in_s: number | null): StatusLa
 }
 
 function Row({ audience, in_s, onTell }: { audience: AudienceView; in_s: number | null; onTell: (() => void) | null }) {
-  const { shape, tone, word } = standing(audience, in_s);
+  const { shape, tone, word } = audienceStatus(audience, in_s);
   const down = audience.channels.filter((channel) => channel.dead !== null).map(({ name }) => name);
   const tried = audience.channels.filter((channel) => channel.tried.length > 0).map(({ name }) => name);
   return (

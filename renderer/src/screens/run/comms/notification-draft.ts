@@ -46,7 +46,7 @@ export interface NotificationTarget {
 }
 
 /** Masks digits before drafts are compared, so that changing timestamps alone do not make a draft stale. */
-function timeless(draft: string): string {
+function maskDigits(draft: string): string {
   return draft.replace(/\d+/gu, '0');
 }
 
@@ -75,7 +75,7 @@ export function useNotificationDraft(run: RunSession, view: RunView, target: Not
     setSubject: (subject) => setWords({ ...words, subject }),
     text: words.text,
     setText: (text) => setWords({ ...words, text }),
-    isOld: timeless(draft) !== timeless(taken),
+    isOld: maskDigits(draft) !== maskDigits(taken),
     refresh: () => {
       setTaken(draft);
       setWords(splitDraft(draft));

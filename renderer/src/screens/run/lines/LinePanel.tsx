@@ -56,7 +56,7 @@ function Head({ title, detail }: { title: string; detail: string }) {
 }
 
 /** Lists the most recent passed checks. */
-function Found({ lines }: { lines: readonly RunLine[] }) {
+function PassedChecks({ lines }: { lines: readonly RunLine[] }) {
   const facts = lines.flatMap(({ number, steps }) =>
     steps
       .filter(({ state, simulated, assertions }) => state === 'succeeded' && !simulated && assertions.length > 0)
@@ -98,7 +98,7 @@ function ComingStops({ lines, now }: { lines: readonly RunLine[]; now: number })
 }
 
 /** A prompt stays selected until it is answered, so a more urgent step is announced above it. */
-function Elsewhere({ step, onSelect }: { step: StepView; onSelect(id: string): void }) {
+function UrgentStepNotice({ step, onSelect }: { step: StepView; onSelect(id: string): void }) {
   const hasFailed = step.state === 'failed';
   useShortcuts([{ key: 'g', label: LINE_PANEL.goThere, run: () => onSelect(step.id) }]);
   return (
@@ -134,7 +134,7 @@ export function LinePanel({ view, step, children, onSelect }: LinePanelProps) {
           title={LINE_PANEL.ended(view.state === 'aborted')}
           detail={LINE_PANEL.linesDone(done.length, needed.length)}
         />
-        <Found lines={lines} />
+        <PassedChecks lines={lines} />
       </>
     );
   }
@@ -158,10 +158,10 @@ export function LinePanel({ view, step, children, onSelect }: LinePanelProps) {
   const listsRest = step.starts_line === true && step.waiting_for !== 'approval' && step.waiting_for !== 'decision';
   return (
     <>
-      {isAsked && urgent !== undefined && <Elsewhere step={urgent} onSelect={onSelect} />}
+      {isAsked && urgent !== undefined && <UrgentStepNotice step={urgent} onSelect={onSelect} />}
       {isWorking(step) && view.pace === 'lines' && <ComingStops lines={lines} now={now} />}
       {children}
-      {isAsked && line !== undefined && <Found lines={lines} />}
+      {isAsked && line !== undefined && <PassedChecks lines={lines} />}
       {step.starts_line === true && line !== undefined && ahead.length > 1 && (
         <section>
           <h2 className="label">{LINE_PANEL.thenRuns(line.number)}</h2>

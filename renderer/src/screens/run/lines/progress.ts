@@ -21,7 +21,7 @@ function percent(done: string): Progress {
 }
 
 /** Match only formats known to report overall progress. Other percentages may refer to disk usage or a single file. */
-const FORMS: readonly [pattern: RegExp, read: (done: string, total: string) => Progress][] = [
+const PROGRESS_PATTERNS: readonly [pattern: RegExp, read: (done: string, total: string) => Progress][] = [
   [/: (?:restore|backup) file .*B, (\d+(?:\.\d+)?)%\)/u, percent], // pgBackRest
   [/\d kB \((\d+)%\), \d+\/\d+ tablespace/u, percent], // pg_basebackup
   [
@@ -37,7 +37,7 @@ const FORMS: readonly [pattern: RegExp, read: (done: string, total: string) => P
 export function readProgress(output: string): Progress | null {
   const lines = output.trimEnd().split(/[\r\n]+/u);
   for (const line of lines.slice(-RECENT_LINES).reverse())
-    for (const [pattern, read] of FORMS) {
+    for (const [pattern, read] of PROGRESS_PATTERNS) {
       const [, done, total = ''] = pattern.exec(line) ?? [];
       if (done === undefined) continue;
       const progress = read(done, total);

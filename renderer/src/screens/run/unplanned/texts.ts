@@ -19,7 +19,7 @@ export const TOOLS = {
   handOver: 'Hand over…',
 };
 
-export const WAYS = {
+export const STEP_PARAMS = {
   title: 'Parameters used by this step',
   change: 'Change…',
   changeNamed: ({ label }: ValueView) => `Change: ${label}`,

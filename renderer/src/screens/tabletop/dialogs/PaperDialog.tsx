@@ -1,6 +1,6 @@
 import type { ExercisePaper } from '../../../../../electron/contract/tabletop/papers.ts';
 import { useQuery } from '../../../engine-context.ts';
-import { Sheet } from '../../escrow/dialogs/SheetDialog.tsx';
+import { PrintPreviewDialog } from '../../escrow/dialogs/SheetDialog.tsx';
 import type { TabletopDialogProps } from '../use-exercise.ts';
 import { PAPER_TITLES } from './texts.ts';
 
@@ -8,7 +8,7 @@ export function ExercisePaperDialog({ table, paper, onClose }: TabletopDialogPro
   const { id } = table.view;
   const { result, error } = useQuery('tabletop.paper', { run: id, paper });
   return (
-    <Sheet
+    <PrintPreviewDialog
       title={PAPER_TITLES[paper]}
       html={result?.html ?? null}
       error={error}

@@ -1,7 +1,7 @@
 import { chmodSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { readBatteryClocks, parseChronyTracking } from '../../../../../electron/engine/proof/readiness/probes/clock.ts';
+import { readHardwareClocks, parseChronyTracking } from '../../../../../electron/engine/proof/readiness/probes/clock.ts';
 import { judgePower } from '../../../../../electron/engine/proof/readiness/probes/laptop.ts';
 import { makeBench, type Bench } from '../../../../support/probe.ts';
 import { setClock } from '../../../../support/set-clock.ts';
@@ -95,8 +95,8 @@ describe('clock', () => {
 
   it('compares with the battery clock in whole seconds', () => {
     const folder = sysfs({ 'rtc0/since_epoch': '1000', 'rtc1/name': 'silent' });
-    expect(readBatteryClocks(folder, 1_000_900)).toEqual([{ name: 'the battery clock', skew_s: 0 }]);
-    expect(readBatteryClocks(folder, 1_060_000)).toEqual([{ name: 'the battery clock', skew_s: 60 }]);
+    expect(readHardwareClocks(folder, 1_000_900)).toEqual([{ name: 'the battery clock', skew_s: 0 }]);
+    expect(readHardwareClocks(folder, 1_060_000)).toEqual([{ name: 'the battery clock', skew_s: 60 }]);
   });
 });
 

@@ -15,9 +15,9 @@ import { z } from 'zod';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { openCredentialFile } from '../../../../../electron/engine/record/credentials/credential-file.ts';
 import {
-  type BreakingLine,
+  type FaultyProxy,
   type ObjectStore,
-  breakingLine,
+  startFaultyProxy,
   KEYS,
   missingForObjectStore,
   startObjectStore,
@@ -334,9 +334,9 @@ describe.skipIf(missing.length > 0)('an object in a real store', () => {
   });
 
   describe('over a line that breaks', () => {
-    let line: BreakingLine;
+    let line: FaultyProxy;
     beforeAll(async () => {
-      line = await breakingLine(store.port);
+      line = await startFaultyProxy(store.port);
     });
     afterAll(async () => {
       await line.stop();

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { RunState, StepState } from '../../../../../electron/contract/run/state.ts';
 import type { ResolvedCommand } from '../../../../../electron/engine/recovery/run/rules/resolved-command.ts';
-import { paperRun, type PaperRun } from '../../../../support/paper-run.ts';
+import { simulatedRun, type SimulatedRun } from '../../../../support/paper-run.ts';
 
 const IDS = ['a', 'b', 'c', 'd', 'e', 'f'] as const;
 
@@ -63,10 +63,10 @@ function blockOf(kind: string, id: string, last: string): unknown {
   }
 }
 
-function open({ kinds, needs, mode, pace }: Book): PaperRun {
+function open({ kinds, needs, mode, pace }: Book): SimulatedRun {
   const ids = IDS.slice(0, kinds.length);
   const last = ids.at(-1) ?? 'a';
-  return paperRun(
+  return simulatedRun(
     kinds.map((kind, index) => blockOf(kind, ids[index] ?? 'a', last)),
     {
       mode,
@@ -151,7 +151,7 @@ function satisfies({ state, bypassed }: StepState): boolean {
 }
 
 /** Applies all automatic transitions, checking the invariants along the way, and returns the steps that may start. */
-function settle(run: PaperRun): string[] {
+function settle(run: SimulatedRun): string[] {
   const launch = run.settle();
   for (const { step: path, purpose } of launch) {
     const step = run.runState.steps.get(path);
@@ -168,7 +168,7 @@ function settle(run: PaperRun): string[] {
   return launch.map(({ step }) => step);
 }
 
-function make(run: PaperRun, { move, at }: Move): void {
+function make(run: SimulatedRun, { move, at }: Move): void {
   const path = IDS[at] ?? 'a';
   const step = run.runState.steps.get(path);
   if (step === undefined) return;
@@ -268,7 +268,7 @@ describe('the rules of a run', () => {
 });
 
 /** Drives the run to its end, with every prompt confirmed and every tool succeeding. */
-function finishAll(run: PaperRun, ok: boolean): void {
+function finishAll(run: SimulatedRun, ok: boolean): void {
   for (let turn = 0; turn < 200 && run.runState.finished === null; turn += 1) {
     for (const path of settle(run)) make(run, { move: 'begin', at: IDS.findIndex((id) => id === path) });
     for (const step of run.runState.order) {
@@ -285,8 +285,8 @@ function finishAll(run: PaperRun, ok: boolean): void {
 }
 
 describe('needs', () => {
-  const two = (): PaperRun =>
-    paperRun([
+  const two = (): SimulatedRun =>
+    simulatedRun([
       { kind: 'run', id: 'a', run: ['x'] },
       { kind: 'run', id: 'b', run: ['x'] },
     ]);

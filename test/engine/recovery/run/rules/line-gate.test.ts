@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { RunCommand } from '../../../../../electron/contract/run.ts';
 import { approvalScope } from '../../../../../electron/contract/run/approval-scope.ts';
 import { linesOfRun, linesOfRunbook } from '../../../../../electron/contract/run/lines.ts';
-import { paperRun, type PaperOptions, type PaperRun } from '../../../../support/paper-run.ts';
+import { simulatedRun, type SimulatedRunOptions, type SimulatedRun } from '../../../../support/paper-run.ts';
 import { openLab, step } from '../../../../support/run-lab.ts';
 import { runView, stepView } from '../../../../support/run-view.ts';
 
@@ -19,14 +19,14 @@ const proof = {
   signature: null,
 };
 
-function open(blocks: unknown[], options: PaperOptions = {}): PaperRun {
-  const paper = paperRun(blocks, { mode: 'live', pace: 'step', front: { pace: 'lines' }, ...options });
+function open(blocks: unknown[], options: SimulatedRunOptions = {}): SimulatedRun {
+  const paper = simulatedRun(blocks, { mode: 'live', pace: 'step', front: { pace: 'lines' }, ...options });
   paper.settle();
   return paper;
 }
 
 /** Completes steps successfully until user input is needed, and returns the steps that ran. */
-function work(paper: PaperRun, command?: Parameters<PaperRun['does']>[0]): string[] {
+function work(paper: SimulatedRun, command?: Parameters<SimulatedRun['does']>[0]): string[] {
   if (command !== undefined) expect(paper.does(command).ok).toBe(true);
   const [next] = paper.settle();
   if (next === undefined) return [];
@@ -34,9 +34,9 @@ function work(paper: PaperRun, command?: Parameters<PaperRun['does']>[0]): strin
   paper.ends(next.step, true);
   return [next.step, ...work(paper)];
 }
-const start = (paper: PaperRun, id: string): string[] => work(paper, { do: 'start', step: id });
+const start = (paper: SimulatedRun, id: string): string[] => work(paper, { do: 'start', step: id });
 
-function resume(paper: PaperRun): void {
+function resume(paper: SimulatedRun): void {
   paper.take({ type: 'run.resumed', data: { operator: null, pace: 'step', engine: paper.runState.engine } });
 }
 

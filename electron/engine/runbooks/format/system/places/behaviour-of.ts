@@ -13,7 +13,7 @@ export type PlaceWord = PlaceKindName | 'laptop';
 const MACHINES = ['laptop', 'ssh', 'pod', 'container'] as const;
 
 /** The parent types allowed for each target type. */
-export const MAY_LIE_ON: Readonly<Record<PlaceWord, readonly PlaceWord[]>> = {
+export const ALLOWED_PARENTS: Readonly<Record<PlaceWord, readonly PlaceWord[]>> = {
   laptop: [],
   ssh: [],
   kubernetes: ['laptop', 'ssh'],

@@ -2,7 +2,7 @@
 import { quoteTemplate } from '../../../../../contract/quoting.ts';
 import { programBaseName } from '../../commands.ts';
 import { secretFilesIn } from '../../template.ts';
-import { type PlacedCommand, PlaceMistake } from './place-kind.ts';
+import { type PlacedCommand, TargetError } from './place-kind.ts';
 
 export const programOf = (argv: readonly string[]): string => programBaseName(argv[0] ?? '');
 
@@ -41,7 +41,7 @@ export function withPlainSettings({ argv, env, cwd, ...rest }: PlacedCommand): P
  * Returns the complete command as an argv. Secrets are loaded into variables from files, so they never appear in an
  * argument.
  */
-export function asWords(command: PlacedCommand): string[] {
+export function toArgv(command: PlacedCommand): string[] {
   const { argv, env } = withPlainSettings(command);
   return Object.entries(env).reduce<string[]>(
     (inner, [name, value]) =>
@@ -81,8 +81,8 @@ export function refuseSecretFiles({ argv }: PlacedCommand, where: string): void 
   if (secret !== undefined) throw secretCannotEnter(secret, where);
 }
 
-export function secretCannotEnter(secret: string, where: string): PlaceMistake {
-  return new PlaceMistake(
+export function secretCannotEnter(secret: string, where: string): TargetError {
+  return new TargetError(
     `The secret ${secret} cannot be passed to ${where} this way.`,
     `Pass it with stdin: {secret: ${secret}}.`,
   );

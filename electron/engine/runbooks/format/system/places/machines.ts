@@ -4,7 +4,7 @@ import { PLACE_OPTION } from '../../../../base/tool/ssh-place.ts';
 import {
   asAccount,
   asShellLine,
-  asWords,
+  toArgv,
   refuseSecretFiles,
   secretCannotEnter,
   withPlainSettings,
@@ -26,7 +26,7 @@ export function sshHost({ ssh, via, port, identity, sudo }: PlaceOf<'ssh'>, { na
     title: via === undefined ? ssh : `${ssh} via ${via}`,
     fields: { host: ssh },
     enter(command) {
-      const words = asWords(sudo === true ? asAccount(command, 'root', false) : command);
+      const words = toArgv(sudo === true ? asAccount(command, 'root', false) : command);
       const argv = ['ssh', `${PLACE_OPTION}${name}`, ...options, '--', ssh, asShellLine(words)];
       return { argv, env: {}, readsInput: command.readsInput };
     },

@@ -58,7 +58,7 @@ export interface PlaceBehaviour {
 }
 
 /** Thrown when a step or check cannot be compiled. */
-export class PlaceMistake extends Error {
+export class TargetError extends Error {
   override readonly name = 'PlaceMistake';
   readonly fix: string;
   readonly path: FieldPath;

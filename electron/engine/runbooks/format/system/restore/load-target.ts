@@ -1,6 +1,6 @@
 /** Defines the restore target and the helpers shared by all restore plans. All strings are templates. */
 import { CREATED } from '../../../../../contract/run/created-roles.ts';
-import { PREVIOUS, type StageFact, type StageOrder } from '../../../../../contract/stage-order.ts';
+import { PREVIOUS, type StageFact, type StageRequest } from '../../../../../contract/stage-request.ts';
 import type { StepAction } from '../../../../../contract/step.ts';
 
 /**
@@ -13,7 +13,7 @@ import type { StepAction } from '../../../../../contract/step.ts';
 export type LoadMode = 'replace' | 'new' | 'create' | 'add' | 'all-databases';
 
 export interface LoadTarget {
-  into: StageOrder['into'];
+  into: StageRequest['into'];
   mode: LoadMode;
   /** Database name or path. */
   name: string;

@@ -17,7 +17,7 @@ import type { Session } from '../session.ts';
 import type { Colour, Terminal } from '../terminal.ts';
 import { CliCommand } from '../cli-command.ts';
 import { wholeNumber } from '../option-values.ts';
-import { registerForPeople } from '../../engine/escrow/register/view-register.ts';
+import { formatRegisterForDisplay } from '../../engine/escrow/register/view-register.ts';
 import { systemClock } from '../../engine/base/platform/clock.ts';
 
 export function escrowStatusCommand(): CliCommand {
@@ -74,7 +74,7 @@ const COLOUR: Readonly<Record<EscrowKeyView['state'] | 'none', Colour>> = {
 };
 
 function printStatus(terminal: Terminal, shown: Shown): void {
-  const { headline, detail, state, keys, due, away, combines } = registerForPeople(shown);
+  const { headline, detail, state, keys, due, away, combines } = formatRegisterForDisplay(shown);
   terminal.line(terminal.paint(COLOUR[state], headline));
   terminal.line(`  ${detail}`);
   if (keys.length === 0) terminal.line('  To split a key and print share sheets, run: blackstart escrow create');
@@ -117,8 +117,8 @@ function printKey(terminal: Terminal, key: EscrowKeyView): void {
     terminal.line(`  To resume, run: blackstart escrow read-back --key ${key.key}`);
 }
 
-type Paper = Parameters<typeof renderEscrowDocument>[1];
-interface PaperOptions {
+type EscrowDocumentKind = Parameters<typeof renderEscrowDocument>[1];
+interface ExportOptions {
   key?: string;
   keyVersion?: number;
   share?: number;
@@ -128,10 +128,10 @@ interface PaperOptions {
   format?: 'html' | 'md' | 'csv';
 }
 
-async function writePaper(
+async function writeDocument(
   session: Session,
-  what: Paper,
-  { key, keyVersion, share, id, output, format }: PaperOptions,
+  what: EscrowDocumentKind,
+  { key, keyVersion, share, id, output, format }: ExportOptions,
 ): Promise<void> {
   const text = renderEscrowDocument((await session.signing()).escrow.host, what, {
     key,
@@ -158,7 +158,7 @@ export function escrowExportCommand(): CliCommand {
     .option('--key-version <n>', 'key version; default: the current version', wholeNumber())
     .requiredOption('-o, --output <file>', 'output file; - writes to standard output')
     .example('blackstart escrow export --key ampora-master -o ampora-master.commitments')
-    .handle((session, options: PaperOptions) => writePaper(session, 'commitments', options));
+    .handle((session, options: ExportOptions) => writeDocument(session, 'commitments', options));
 }
 
 export function escrowCardCommand(): CliCommand {
@@ -169,7 +169,7 @@ export function escrowCardCommand(): CliCommand {
     .option('--share <x>', 'export only this share; default: all shares', wholeNumber())
     .requiredOption('-o, --output <file>', 'HTML output file; - writes to standard output')
     .example('blackstart escrow card --key ampora-master --share 2 -o card.html')
-    .handle((session, options: PaperOptions) => writePaper(session, 'card', options));
+    .handle((session, options: ExportOptions) => writeDocument(session, 'card', options));
 }
 
 export function escrowCalendarCommand(): CliCommand {
@@ -178,7 +178,7 @@ export function escrowCalendarCommand(): CliCommand {
     .option('--key <id>', 'export only this key')
     .requiredOption('-o, --output <file>', '.ics output file; - writes to standard output')
     .example('blackstart escrow ics -o escrow.ics')
-    .handle((session, options: PaperOptions) => writePaper(session, 'calendar', options));
+    .handle((session, options: ExportOptions) => writeDocument(session, 'calendar', options));
 }
 
 const RECORD_FORMATS = ['json', 'html', 'md', 'csv'] as const;
@@ -208,7 +208,7 @@ export function escrowRecordCommand(): CliCommand {
         );
         return EXIT.good;
       }
-      return writePaper(session, format === 'json' ? 'record' : 'report', {
+      return writeDocument(session, format === 'json' ? 'record' : 'report', {
         id,
         ...(output === undefined ? {} : { output }),
         ...(format === 'json' ? {} : { format }),

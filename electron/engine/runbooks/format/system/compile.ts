@@ -4,25 +4,25 @@ import { type StepAction, StepBlock } from '../../../../contract/step.ts';
 import type { WrittenCheck, WrittenStep, WrittenStepOf } from '../../../../contract/written-step.ts';
 import { isRecord } from '../../../base/files/plain-data.ts';
 import { kindOf } from './places/behaviour-of.ts';
-import { PlaceMistake } from './places/place-kind.ts';
-import { spellRestore } from './restore/spell-restore.ts';
-import { describePlace, machineOf, type Scene } from './scene.ts';
+import { TargetError } from './places/place-kind.ts';
+import { compileRestore } from './restore/compile-restore.ts';
+import { describePlace, machineOf, type ResolvedTargets } from './resolved-targets.ts';
 import { expectations, StepPlacer } from './step-placer.ts';
-import { spellSwitching } from './stop-and-start.ts';
-import { asksWorks, asWaitStep } from './works.ts';
+import { compileStopOrStart } from './stop-and-start.ts';
+import { isHealthCheckStep, asWaitStep } from './works.ts';
 
 type Fields = Record<string, unknown>;
 
 const BUDGETS: Partial<Record<WrittenStep['kind'], string>> = { sql: '1m', stop: '2m', start: '5m', restore: '15m' };
 
 /** @throws TargetError, or NoSandbox in a rehearsal. */
-export function spellOutStep(written: WrittenStep, scene: Scene): StepBlock {
-  if (asksWorks(written, scene.system)) return spellOutStep(asWaitStep(written, scene), scene);
+export function compileStep(written: WrittenStep, scene: ResolvedTargets): StepBlock {
+  if (isHealthCheckStep(written, scene.system)) return compileStep(asWaitStep(written, scene), scene);
   const step = scene.isRehearsal ? withRehearsalCommand(written) : written;
   const { on, ...own } = step;
   const budget = BUDGETS[step.kind];
   const placer = new StepPlacer(scene, on, step.kind === 'run' || step.kind === 'secret' || budget !== undefined);
-  const fields: Fields = { ...(budget === undefined ? {} : { budget }), ...own, ...spellWork(step, placer) };
+  const fields: Fields = { ...(budget === undefined ? {} : { budget }), ...own, ...compileWork(step, placer) };
   if (Object.keys(placer.env).length > 0) fields['env'] = placer.env;
   const instead = written.modes?.rehearsal;
   // The live block only records that a rehearsal runs a different command.
@@ -39,7 +39,7 @@ export function spellOutStep(written: WrittenStep, scene: Scene): StepBlock {
 }
 
 /** @throws TargetError, or NoSandbox in a rehearsal. */
-export function spellOutCheck(written: WrittenCheck, scene: Scene): CheckBlock {
+export function compileCheck(written: WrittenCheck, scene: ResolvedTargets): CheckBlock {
   if (!('on' in written)) return CheckBlock.parse(finish(written, scene));
   const { on, ...check } = written;
   const placer = new StepPlacer(scene, on, false);
@@ -70,27 +70,27 @@ function commandIn({ run, pipe, modes }: Fields): unknown {
   return pipe === undefined && isRecord(modes) ? modes['rehearsal'] : { pipe };
 }
 
-function spellWork(step: WrittenStep, placer: StepPlacer): Fields {
+function compileWork(step: WrittenStep, placer: StepPlacer): Fields {
   switch (step.kind) {
     case 'run':
     case 'secret':
-      return spellProgram(step, placer);
+      return compileProgram(step, placer);
     case 'sql': {
       const run = placer.sql(step.query);
-      return { kind: 'run', query: undefined, run, ...spellResults(step, placer) };
+      return { kind: 'run', query: undefined, run, ...compileResults(step, placer) };
     }
     case 'restore': {
-      const { actions, needs_alive } = spellRestore(step, placer);
+      const { actions, needs_alive } = compileRestore(step, placer);
       const written = { backup: undefined, before: undefined, copy: undefined, only: undefined, replace: undefined };
       return { kind: 'run', ...written, all_databases: undefined, needs_alive, ...withActions(step, actions, placer) };
     }
     case 'stop':
     case 'start': {
-      const { actions, undo } = spellSwitching(step, placer);
+      const { actions, undo } = compileStopOrStart(step, placer);
       return { kind: 'run', what: undefined, size: undefined, ...withActions(step, actions, placer, undo) };
     }
     default:
-      return spellResults(step, placer);
+      return compileResults(step, placer);
   }
 }
 
@@ -102,18 +102,18 @@ function withActions(
   ownUndo?: StepBlock['undo'],
 ): Fields {
   if (step.capture !== undefined || typeof step.modes?.rehearsal === 'object')
-    throw new PlaceMistake(
+    throw new TargetError(
       `A ${step.kind} step does not support capture or a separate rehearsal command.`,
       'Move it to a separate step.',
       [step.capture === undefined ? 'modes' : 'capture'],
     );
-  const { verify = [], undo = ownUndo, ...rest } = spellResults(step, placer);
+  const { verify = [], undo = ownUndo, ...rest } = compileResults(step, placer);
   const last = actions.at(-1);
   if (last !== undefined && verify.length > 0) last.verify = [...(last.verify ?? []), ...verify];
   return { ...rest, actions, undo, verify: undefined };
 }
 
-function spellProgram(step: WrittenStepOf<'run' | 'secret'>, placer: StepPlacer): Fields {
+function compileProgram(step: WrittenStepOf<'run' | 'secret'>, placer: StepPlacer): Fields {
   const { run, env = {}, cwd, on, stdin } = step;
   const pipe = step.kind === 'run' ? step.pipe : undefined;
   const place = placer.place();
@@ -125,7 +125,7 @@ function spellProgram(step: WrittenStepOf<'run' | 'secret'>, placer: StepPlacer)
   const settings = { ...(travels ? { env } : {}), ...(movesCwd ? { cwd } : {}) };
   if (!travels) Object.assign(placer.env, env);
   if (travels && step.kind === 'run' && step.tty === true)
-    throw new PlaceMistake('A step on a remote host cannot use a terminal.', 'Remove tty.', ['tty']);
+    throw new TargetError('A step on a remote host cannot use a terminal.', 'Remove tty.', ['tty']);
   const main = (argv: string[]): string[] =>
     on === undefined
       ? placer.beside(argv, on)
@@ -137,11 +137,11 @@ function spellProgram(step: WrittenStepOf<'run' | 'secret'>, placer: StepPlacer)
     run: run && main(run),
     pipe: pipe && placer.pipe(pipe, stdin !== undefined, on, settings),
     background: background && { ...background, stop: placer.beside(background.stop, undefined, settings) },
-    ...spellResults(step, placer, settings),
+    ...compileResults(step, placer, settings),
   };
 }
 
-function spellResults(step: WrittenStep, placer: StepPlacer, settings: Parameters<StepPlacer['beside']>[2] = {}) {
+function compileResults(step: WrittenStep, placer: StepPlacer, settings: Parameters<StepPlacer['beside']>[2] = {}) {
   const { undo, alternate } = step;
   const wait = 'wait_until' in step ? step.wait_until : undefined;
   const expected = 'expect' in step && step.expect !== undefined ? expectations(step.expect) : [];
@@ -157,7 +157,7 @@ function spellResults(step: WrittenStep, placer: StepPlacer, settings: Parameter
 }
 
 /** Expands target templates and drops undefined fields. */
-function finish(fields: object, scene: Scene): unknown {
+function finish(fields: object, scene: ResolvedTargets): unknown {
   return JSON.parse(
     JSON.stringify(fields, (_key, value: unknown) =>
       typeof value === 'string' && value.includes('{{place.') ? scene.fill(value) : value,

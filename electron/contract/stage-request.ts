@@ -7,7 +7,7 @@ import { BackupToProve } from './check.ts';
 import { Id, Name } from './scalars.ts';
 
 /** The strings are templates. An empty string counts as unset. */
-export const StageOrder = z.strictObject({
+export const StageRequest = z.strictObject({
   /** Name of the backup in the system file. */
   name: Id,
   backup: BackupToProve,
@@ -33,7 +33,7 @@ export const StageOrder = z.strictObject({
   /** Each fact is captured as PREFIX_FACT. */
   prefix: Name,
 });
-export type StageOrder = z.infer<typeof StageOrder>;
+export type StageRequest = z.infer<typeof StageRequest>;
 
 /** The facts that the action captures. */
 export const STAGE_FACTS = [

@@ -9,7 +9,7 @@ const FOLDER =
   /(?:^|\/)(?:[^/]*[._-])?(?:sessions?|(?:py)?caches?|te?mp|queues?|spool|logs?|locks?|trash(?:bin)?|thumb(?:nail)?s|previews?|indexers|git)_*\//iu;
 const FILE = /(?:\.(?:log|lock|pid|tmp|swp)(?:[.-][\d.-]+)?(?:\.gz)?|-(?:wal|shm|journal)|\.(?:git)?keep)$/iu;
 
-export const isPassingTable = (name: string): boolean => TABLE.test(name.replace(/(?<=[a-z])(?=[A-Z])/gu, '_'));
+export const isTransientTable = (name: string): boolean => TABLE.test(name.replace(/(?<=[a-z])(?=[A-Z])/gu, '_'));
 /** @param path a folder with a trailing slash, or a file in that folder */
-export const isInPassingFolder = (path: string): boolean => FOLDER.test(path);
-export const isPassingFile = (name: string): boolean => FILE.test(name);
+export const isInTransientFolder = (path: string): boolean => FOLDER.test(path);
+export const isTransientFile = (name: string): boolean => FILE.test(name);

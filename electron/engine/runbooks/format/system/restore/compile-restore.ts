@@ -1,7 +1,7 @@
 /**
  * Compiles a `restore` step. The backup is read, loaded next to the existing data and counted before it is swapped in.
  */
-import { STAGE_FACTS, type StageOrder } from '../../../../../contract/stage-order.ts';
+import { STAGE_FACTS, type StageRequest } from '../../../../../contract/stage-request.ts';
 import type { StepAction } from '../../../../../contract/step.ts';
 import type { Backup, Place } from '../../../../../contract/system.ts';
 import type { WrittenStepOf } from '../../../../../contract/written-step.ts';
@@ -9,8 +9,8 @@ import { closestWord } from '../../../../base/files/lint-finding.ts';
 import { probeOfBackup } from '../backups.ts';
 import { kindOf } from '../places/behaviour-of.ts';
 import { withQuotedValues } from '../places/command-words.ts';
-import { PlaceMistake, type ResolvedPlace } from '../places/place-kind.ts';
-import { Scene } from '../scene.ts';
+import { TargetError, type ResolvedPlace } from '../places/place-kind.ts';
+import { ResolvedTargets } from '../resolved-targets.ts';
 import type { StepPlacer } from '../step-placer.ts';
 import type { LoadTarget } from './load-target.ts';
 import { planLoad } from './plan-load.ts';
@@ -26,7 +26,7 @@ const KINDS = {
   folder: { quotes: {}, input: 'a tar archive of the folder\'s contents' },
 } as const;
 
-export function spellRestore(
+export function compileRestore(
   step: Restore,
   placer: StepPlacer,
 ): Pick<Restore, 'needs_alive'> & { actions: StepAction[] } {
@@ -34,7 +34,7 @@ export function spellRestore(
   const place = placer.place();
   const into = kindOf(place.definition);
   if (!isTarget(into))
-    throw new PlaceMistake(
+    throw new TargetError(
       `Target ${place.name} does not support restores.`,
       'Specify a postgres, mysql, mongodb, sqlite or folder target.',
     );
@@ -53,7 +53,7 @@ export function spellRestore(
     fact: (fact) => `{{${named(fact)}}}`,
   };
   const { system } = placer.scene;
-  const stage: StageOrder = {
+  const stage: StageRequest = {
     name: step.backup,
     backup: probeOfBackup({ ...backup, only: step.only ?? backup.only }),
     needs_alive: backup.needs_alive ?? [],
@@ -64,7 +64,7 @@ export function spellRestore(
     all_databases: mode === 'all-databases' ? true : undefined,
     newest: withQuotedValues(backup.newest ?? '', KINDS[into].quotes),
     into,
-    known_as: targetOf(new Scene(system, 'check').place(system?.places?.[step.on] === undefined ? 'laptop' : step.on)),
+    known_as: targetOf(new ResolvedTargets(system, 'check').place(system?.places?.[step.on] === undefined ? 'laptop' : step.on)),
     target,
     owner: owner ?? '',
     is_new: isNewFolder(system?.places?.[step.on]) ? true : undefined,
@@ -77,17 +77,17 @@ export function spellRestore(
   };
 }
 
-const isTarget = (kind: string): kind is StageOrder['into'] => Object.hasOwn(KINDS, kind);
+const isTarget = (kind: string): kind is StageRequest['into'] => Object.hasOwn(KINDS, kind);
 
 /** A MongoDB dump always specifies its own databases. */
-function modeOf({ all_databases: isAll, replace }: Restore, into: StageOrder['into']): LoadTarget['mode'] {
+function modeOf({ all_databases: isAll, replace }: Restore, into: StageRequest['into']): LoadTarget['mode'] {
   if (isAll !== true && into !== 'mongodb') return replace === false ? 'new' : 'replace';
   if (into === 'folder' || into === 'sqlite')
-    throw new PlaceMistake('all_databases requires a database server.', 'Remove it, or specify a different target.', [
+    throw new TargetError('all_databases requires a database server.', 'Remove it, or specify a different target.', [
       'all_databases',
     ]);
   if (replace === true)
-    throw new PlaceMistake('This restore cannot replace existing data.', 'Remove replace, and use an empty server.', [
+    throw new TargetError('This restore cannot replace existing data.', 'Remove replace, and use an empty server.', [
       'replace',
     ]);
   return 'all-databases';
@@ -97,12 +97,12 @@ const isNewFolder = (place?: Place): boolean => typeof place === 'object' && 'fo
 
 const targetOf = ({ behaviour: { fields } }: ResolvedPlace): string => fields['database'] ?? fields['path'] ?? '';
 
-function findBackup({ backup: name }: Restore, { system }: Scene): Backup {
+function findBackup({ backup: name }: Restore, { system }: ResolvedTargets): Backup {
   const backup = system?.backups?.[name];
   if (backup !== undefined) return backup;
   const meant = closestWord(name, Object.keys(system?.backups ?? {}));
   const fix = meant === null ? 'Add it to backups in the system file.' : `Did you mean ${meant}?`;
-  throw new PlaceMistake(`Unknown backup: ${name}.`, fix, ['backup']);
+  throw new TargetError(`Unknown backup: ${name}.`, fix, ['backup']);
 }
 
 /** `credentials` can refer to a secret, a profile or a file. */
@@ -111,7 +111,7 @@ function secretsOf({ key, credentials, or_at: other }: Backup): string[] {
   return names.flatMap((name) => name?.replace(/^secret:/u, '') ?? []);
 }
 
-function stageAction(stage: StageOrder, { named, fact }: LoadTarget): StepAction {
+function stageAction(stage: StageRequest, { named, fact }: LoadTarget): StepAction {
   const { name, backup, before, into, all_databases: isAll = false } = stage;
   const { at, or_at: other, only, cipher } = backup;
   const sentences = [

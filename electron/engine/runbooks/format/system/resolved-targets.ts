@@ -5,9 +5,9 @@ import type { PinnedPlace } from '../../../../contract/runbook.ts';
 import type { Place, SystemFile } from '../../../../contract/system.ts';
 import { closestWord } from '../../../base/files/lint-finding.ts';
 import { behaviourOf, kindOf } from './places/behaviour-of.ts';
-import { asWords } from './places/command-words.ts';
+import { toArgv } from './places/command-words.ts';
 import { ASK_CLUSTER, PINNED_FIELDS } from './places/kubernetes.ts';
-import { type PlacedCommand, PlaceMistake, type ResolvedPlace } from './places/place-kind.ts';
+import { type PlacedCommand, TargetError, type ResolvedPlace } from './places/place-kind.ts';
 
 /** This target always exists. Its steps run locally in every mode. */
 export const THIS_LAPTOP = 'laptop';
@@ -22,7 +22,7 @@ export const parentNameOf = (place: Place): string | undefined =>
 
 const scratchName = (place: string): string => `place_${place.replaceAll('-', '_')}`;
 
-export class Scene {
+export class ResolvedTargets {
   readonly system: SystemFile | null;
   readonly isRehearsal: boolean;
   /** Sandbox resources required by the temporary targets resolved so far. */
@@ -75,12 +75,12 @@ export class Scene {
     return this.#resolved(name, made.place, null, true);
   }
 
-  #unknown(name: string): PlaceMistake {
+  #unknown(name: string): TargetError {
     const message = `Unknown target: ${name}.`;
     if (this.system === null)
-      return new PlaceMistake(message, 'Define targets in system.yaml, in the runbook\'s folder.');
+      return new TargetError(message, 'Define targets in system.yaml, in the runbook\'s folder.');
     const meant = closestWord(name, Object.keys(this.system.places ?? {}));
-    return new PlaceMistake(
+    return new TargetError(
       message,
       meant === null ? 'Add it to the places field in the system file.' : `Did you mean ${meant}?`,
     );
@@ -97,7 +97,7 @@ export class Scene {
         if (value !== undefined) return quoteTemplate(value, marks);
         if (kindOf(definition) === 'kubernetes' && PINNED_FIELDS.some((one) => one === field)) return whole;
         const known = Object.keys(behaviour.fields).filter((one) => behaviour.fields[one] !== undefined);
-        throw new PlaceMistake(`Target ${name} has no field ${field}.`, `Available fields: ${known.join(', ') || 'none'}.`, [
+        throw new TargetError(`Target ${name} has no field ${field}.`, `Available fields: ${known.join(', ') || 'none'}.`, [
           'id',
         ]);
       },
@@ -106,14 +106,14 @@ export class Scene {
 
   /** Returns the clusters to pin in this mode. */
   pins(): PinnedPlace[] {
-    const unpinned = new Scene(this.system, this.isRehearsal ? 'rehearsal' : 'live', false);
+    const unpinned = new ResolvedTargets(this.system, this.isRehearsal ? 'rehearsal' : 'live', false);
     const names = Object.keys({ ...this.system?.places, ...(this.isRehearsal ? this.system?.rehearsal?.places : {}) });
     return names.flatMap((name) => {
       const definition =
         (this.isRehearsal ? this.system?.rehearsal?.places : this.system?.places)?.[name] ??
         this.system?.places?.[name];
       if (typeof definition !== 'object' || !('kubernetes' in definition) || !this.#has(name)) return [];
-      const ask = (scene: Scene): string[] => asWords(reach(scene.place(name), { argv: ASK_CLUSTER, env: {} }));
+      const ask = (scene: ResolvedTargets): string[] => toArgv(wrapForTarget(scene.place(name), { argv: ASK_CLUSTER, env: {} }));
       const { kubeconfig = '', new: isNew = false } = definition;
       return [{ name, ask: ask(unpinned), ask_again: ask(this), kubeconfig, is_new: isNew }];
     });
@@ -135,8 +135,8 @@ function hasOwnAddress(place: Place): boolean {
 }
 
 /** Wraps the command so that it runs on the target when started from this laptop. */
-export function reach(place: ResolvedPlace | null, command: PlacedCommand): PlacedCommand {
-  return place === null ? command : reach(place.parent, place.behaviour.enter(command));
+export function wrapForTarget(place: ResolvedPlace | null, command: PlacedCommand): PlacedCommand {
+  return place === null ? command : wrapForTarget(place.parent, place.behaviour.enter(command));
 }
 
 /**

@@ -8,7 +8,7 @@ const LINE_FEED = 10;
 /** Flush a partial line once it exceeds this size, because progress bars never print a newline. */
 const HELD_BYTES = 4096;
 
-export class LineProgress {
+export class StageProgress {
   readonly #at: Pick<TerminalPrompt, 'terminal' | 'questions'>;
   readonly #shownStates = new Map<string, string>();
   /** Buffered output after the last newline, keyed by running step. */

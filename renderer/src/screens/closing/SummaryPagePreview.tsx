@@ -3,7 +3,7 @@ import type { OutagePage } from '../../../../electron/contract/outage-words.ts';
 import { Flag } from '../../components/StatusLabels.tsx';
 import { CLOSING } from './texts.ts';
 
-export function BossPage({ page: { headline, figures, sections } }: { page: OutagePage }) {
+export function SummaryPagePreview({ page: { headline, figures, sections } }: { page: OutagePage }) {
   return (
     <aside className="card boss-page" aria-label={CLOSING.page}>
       <p className="label">{CLOSING.page}</p>

@@ -4,19 +4,19 @@ import { type EvaluatedExpression, type ValueTypes, evaluateExpression, valueTyp
 
 const MAX_WORLDS = 512;
 
-type World = Readonly<Record<string, string>>;
+type VariableAssignment = Readonly<Record<string, string>>;
 
 /**
  * Returns every combination of decisions, enums and booleans that can affect the run, or none if there are too many.
  */
-function worldsOf(runbook: Runbook): World[] {
+function enumerateAssignments(runbook: Runbook): VariableAssignment[] {
   const axes: [name: string, values: string[]][] = [];
   for (const [name, param] of Object.entries(runbook.front.params ?? {})) {
     if (param.type === 'enum') axes.push([name, param.values]);
     if (param.type === 'bool') axes.push([name, ['true', 'false']]);
   }
   for (const { block } of runbook.steps) if (block.kind === 'decide') axes.push([block.as, Object.keys(block.options)]);
-  let worlds: World[] = [{}];
+  let worlds: VariableAssignment[] = [{}];
   for (const [name, values] of axes) {
     worlds = worlds.flatMap((world) => values.map((value) => ({ ...world, [name]: value })));
     if (worlds.length > MAX_WORLDS) return [];
@@ -27,7 +27,7 @@ function worldsOf(runbook: Runbook): World[] {
 /**
  * Returns the steps that run for one combination of values, excluding those skipped by `when`, by mode or by a jump.
  */
-function executedIn(runbook: Runbook, world: World, conditionIn: Conditions): Set<Step> {
+function executedIn(runbook: Runbook, world: VariableAssignment, conditionIn: Conditions): Set<Step> {
   const executed = new Set<Step>();
   let resumeAt = 0;
   runbook.steps.forEach((step, index) => {
@@ -49,7 +49,7 @@ function executedIn(runbook: Runbook, world: World, conditionIn: Conditions): Se
 const CONDITION_MS = 400;
 const MOST_SLOW = 3;
 
-type Conditions = (text: string, world: World) => EvaluatedExpression | null;
+type Conditions = (text: string, world: VariableAssignment) => EvaluatedExpression | null;
 
 /**
  * Evaluates each condition once per combination of the values that it uses. A condition that times out is not retried,
@@ -73,9 +73,9 @@ const known = new WeakMap<Runbook, Set<Step>[]>();
 /**
  * Returns the steps on each execution path. If there are too many paths, returns one path with every step that can run.
  */
-export function waysThrough(runbook: Runbook): Set<Step>[] {
+export function executionPaths(runbook: Runbook): Set<Step>[] {
   const conditions = conditionsOver(valueTypes(runbook));
-  const worlds = worldsOf(runbook);
+  const worlds = enumerateAssignments(runbook);
   const ways =
     known.get(runbook) ?? (worlds.length === 0 ? [{}] : worlds).map((world) => executedIn(runbook, world, conditions));
   known.set(runbook, ways);

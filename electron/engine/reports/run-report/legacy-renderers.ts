@@ -14,12 +14,12 @@ const FOLDER = fileURLToPath(new URL('../../../../assets/report-drawings/', impo
 const NEWEST_FIRST = ['85f2703', 'f91b718'];
 
 type Render = (report: unknown, format: ReportFormat) => string;
-const Drawing = z.object({ renderReport: z.custom<Render>((value) => typeof value === 'function') });
+const LegacyRenderer = z.object({ renderReport: z.custom<Render>((value) => typeof value === 'function') });
 
 /** Yields nothing for later reports, because the legacy renderers do not know the `integrity.files_signed` field. */
-export function* drawAsReleased(report: unknown, format: ReportFormat): Generator<string, undefined> {
+export function* renderWithLegacyRenderers(report: unknown, format: ReportFormat): Generator<string, undefined> {
   for (const release of NEWEST_FIRST) {
-    const render = Drawing.parse(createRequire(import.meta.url)(`${FOLDER}${release}.cjs`)).renderReport;
+    const render = LegacyRenderer.parse(createRequire(import.meta.url)(`${FOLDER}${release}.cjs`)).renderReport;
     // If a release drops any field, it cannot have written this report, and its output would be incomplete.
     const known = attempt(() => toCanonicalJson(JSON.parse(render(report, 'json'))));
     if (known === toCanonicalJson(report)) yield render(report, format);

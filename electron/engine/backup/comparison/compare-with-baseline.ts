@@ -13,7 +13,7 @@ import { attempt } from '../../base/platform/attempt.ts';
 import { isDated, seriesPattern, untaggedPattern } from '../names/series.ts';
 import { compareCopies, examineFirstCopy } from './compare-copies.ts';
 import type { CountedCopy } from './counts.ts';
-import { isTrusted, type KeptCounts } from './kept-counts.ts';
+import { isTrusted, type CountsStore } from './kept-counts.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 
 /** Checks only know snapshot times to the second. */
@@ -36,7 +36,7 @@ export function nameOfCopy({ snapshot, label, path }: BackupFacts): string {
   return posix.basename(name.replaceAll('\\', '/')).replace(/^([\da-f]{8})[\da-f]{56}$/u, '$1');
 }
 
-export interface Comparing {
+export interface ComparisonOptions {
   /** Modification time of the file. */
   stamp: unknown;
   /**
@@ -47,11 +47,11 @@ export interface Comparing {
 }
 
 /** Returns null if there is no earlier backup and nothing is suspicious. */
-export function holdAgainstBefore(
-  kept: KeptCounts,
+export function compareWithBaseline(
+  kept: CountsStore,
   backup: string,
   copy: CountedCopy,
-  { stamp, against }: Comparing,
+  { stamp, against }: ComparisonOptions,
 ): Comparison | null {
   const id = kept.idOf(backup, copy, stamp);
   const all = kept.copiesOf(backup);

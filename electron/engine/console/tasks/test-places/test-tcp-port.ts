@@ -21,7 +21,7 @@ export function listServers({ steps }: Runbook, fill: (text: string) => string):
   return [...new Map(reachable.map((one) => [`${one.host} ${one.port}`, one])).values()];
 }
 
-export function knock({ host, port }: { host: string; port: number }): Promise<PlaceTest> {
+export function testTcpPort({ host, port }: { host: string; port: number }): Promise<PlaceTest> {
   return new Promise((resolve) => {
     const socket = connect({ host, port, timeout: CONNECT_MS });
     const end = (ok: boolean, words: string): void => {

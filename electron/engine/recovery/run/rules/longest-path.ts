@@ -21,7 +21,7 @@ interface Choice {
   goto: StepState | undefined;
 }
 
-interface Way {
+interface BranchPath {
   choices: readonly Choice[];
   forecast: Forecast;
   /** The first decision on this path that has no assumed option. */
@@ -55,13 +55,13 @@ export function createRuleOut(runState: RunState): RuleOut {
 }
 
 /** A choice can only remove steps, so repeatedly split the longest path at its next decision until it has none left. */
-export function forecastLongestWay(
+export function forecastLongestPath(
   runState: RunState,
   now: ClockReading,
   isRuledOut = createRuleOut(runState),
 ): Forecast {
   const open = runState.order.filter((step) => step.plan.block.kind === 'decide' && !isSettled(step));
-  const follow = (choices: readonly Choice[]): Way => {
+  const follow = (choices: readonly Choice[]): BranchPath => {
     const isSkipped = (step: StepState): boolean =>
       step.state === 'pending' &&
       !choices.some(({ goto }) => goto === step) &&
@@ -74,7 +74,7 @@ export function forecastLongestWay(
     };
   };
   let longest = follow([]);
-  const others: Way[] = [];
+  const others: BranchPath[] = [];
   for (let splits = 0; splits < MOST_SPLITS && longest.next !== undefined; splits += 1) {
     for (const choice of choicesOf(runState, longest.next)) others.push(follow([...longest.choices, choice]));
     longest = others.sort(compareLength).pop() ?? longest;
@@ -98,6 +98,6 @@ function jumpsOver({ decision, goto }: Choice, { plan: { index } }: StepState): 
 }
 
 /** The RTO applies to service restoration, so compare that time first and the end of the run second. */
-function compareLength({ forecast: a }: Way, { forecast: b }: Way): number {
+function compareLength({ forecast: a }: BranchPath, { forecast: b }: BranchPath): number {
   return (a.restored ?? 0) - (b.restored ?? 0) || (a.finish ?? 0) - (b.finish ?? 0);
 }

@@ -14,9 +14,9 @@ const OF_MYSQL = ['tables_priv', 'proxies_priv', 'time_zone_name'];
 /** The mysql system database has fewer tables than this in every version. */
 const MOST_OF_MYSQL = 40;
 
-export const ONLY_SERVERS_OWN = 'The dump contains only roles or system data, and no application data.';
+export const ONLY_SYSTEM_DATA = 'The dump contains only roles or system data, and no application data.';
 
-export const hasServersOwnName = (name: string): boolean =>
+export const hasSystemDumpName = (name: string): boolean =>
   ROLES.test(backupName(name)) || MAINTENANCE.test(backupName(name));
 
 /** A dump of an empty table is smaller than this. */
@@ -24,9 +24,9 @@ const MOST_EMPTY_BYTES = 8192;
 
 /** Such a dump may be empty if another dump next to it has data, so it is tested last. */
 export const mayBeEmpty = ({ name, copies }: Pick<RecognisedBackup, 'name' | 'copies'>): boolean =>
-  hasServersOwnName(name) || (/\.sql\b/iu.test(copies[0]?.name ?? '') && (copies[0]?.size ?? 0) < MOST_EMPTY_BYTES);
+  hasSystemDumpName(name) || (/\.sql\b/iu.test(copies[0]?.name ?? '') && (copies[0]?.size ?? 0) < MOST_EMPTY_BYTES);
 
-export function holdsOnlyServersOwn(tables: readonly CountedTable[], name: string): boolean {
+export function hasOnlySystemData(tables: readonly CountedTable[], name: string): boolean {
   if (tables.length === 0) return ROLES.test(name);
   const isOfMysql = OF_MYSQL.every((one) => tables.some((table) => table.name === one));
   return isOfMysql && tables.length < MOST_OF_MYSQL && tables.every(({ part }) => part === undefined);
@@ -39,7 +39,7 @@ export function holdsOnlyServersOwn(tables: readonly CountedTable[], name: strin
 export function excuseEmptyDump(result: Verdict, name: string, tables: readonly CountedTable[]): Verdict {
   const { fault, ...evidence } = result.evidence;
   const hasNoData = result.outcome === 'warn' || (result.outcome === 'fail' && fault === 'empty');
-  if (hasNoData && hasServersOwnName(name)) return pass(ONLY_SERVERS_OWN, evidence);
+  if (hasNoData && hasSystemDumpName(name)) return pass(ONLY_SYSTEM_DATA, evidence);
   const table = tables.length === 1 ? (tables[0]?.name.split('.').at(-1) ?? '') : '';
   if (fault !== 'empty' || table === '' || !backupName(name).endsWith(table)) return result;
   return warn(

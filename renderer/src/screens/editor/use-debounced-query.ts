@@ -6,7 +6,7 @@ import { useQuery } from '../../engine-context.ts';
 const PAUSE_MS = 250;
 
 /** @param params Must keep its identity while its contents are unchanged. */
-export function useSettledQuery<M extends MethodName>(method: M, params: MethodParams<M>) {
+export function useDebouncedQuery<M extends MethodName>(method: M, params: MethodParams<M>) {
   const [settled, setSettled] = useState(params);
   useEffect(() => {
     const timer = setTimeout(() => setSettled(params), PAUSE_MS);

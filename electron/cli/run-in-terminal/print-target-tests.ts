@@ -6,7 +6,7 @@ import type { Questions } from './questions.ts';
 
 const LABELS = { pass: 'ok', warn: 'note', fail: 'FAILED', unknown: 'unknown' };
 
-export function sayPlaceTests(questions: Questions, tests: readonly PlaceTest[], slots: readonly CopySlot[]): void {
+export function printTargetTests(questions: Questions, tests: readonly PlaceTest[], slots: readonly CopySlot[]): void {
   for (const { title, findings } of listFindings(tests, slots)) {
     questions.say(`${capitalize(title)}:`);
     for (const { outcome, words } of findings) questions.say(`  ${LABELS[outcome].padEnd(7)}  ${words}`);

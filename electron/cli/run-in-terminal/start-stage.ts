@@ -1,8 +1,8 @@
 /** Prompt for starting a stage. Shows the run's progress and the steps that will run, then waits for Enter. */
 import type { RunView, StepView } from '../../contract/run.ts';
 import { linesOfRun, needsPerson, openSteps } from '../../contract/run/lines.ts';
-import { formatLine } from '../run-text.ts';
-import { showInShort, type PromptResult, type TerminalPrompt } from './terminal-prompt.ts';
+import { formatStage } from '../run-text.ts';
+import { showCommandPreview, type PromptResult, type TerminalPrompt } from './terminal-prompt.ts';
 
 export async function askToStart(at: TerminalPrompt, view: RunView, step: StepView): Promise<PromptResult> {
   const { questions, terminal } = at;
@@ -14,7 +14,7 @@ export async function askToStart(at: TerminalPrompt, view: RunView, step: StepVi
     for (const one of openSteps(line))
       questions.say(`    ${one.title}${needsPerson(one) ? terminal.paint('amber', ' (needs input)') : ''}`);
   else if (step.simulated) questions.say('  Simulated: no commands will run.');
-  else showInShort(at, step);
+  else showCommandPreview(at, step);
   const what = isWhole ? `${line.status === 'ready' ? 'start' : 'continue'} stage ${line.number}` : 'run this step';
   const other = view.pace === 'lines' ? 'step mode' : 'stage mode';
   await questions.discardTypedLines();
@@ -31,10 +31,10 @@ export function switchPace({ pace }: RunView): PromptResult {
 }
 
 /** Prints all stages before the first prompt of each stage. */
-export function showLinesBefore({ questions, terminal }: TerminalPrompt, view: RunView, step: StepView): void {
+export function showStagesBefore({ questions, terminal }: TerminalPrompt, view: RunView, step: StepView): void {
   if (step.starts_line !== true) return;
   const lines = linesOfRun(view, Date.now());
-  questions.print(['', ...lines.map((line) => formatLine(terminal, line, lines))].join('\n'));
+  questions.print(['', ...lines.map((line) => formatStage(terminal, line, lines))].join('\n'));
 }
 
 export function stepHeading(view: RunView, step: StepView): string {

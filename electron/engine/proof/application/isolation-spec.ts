@@ -25,10 +25,10 @@ export interface RestoredDatabase {
   server: string;
 }
 
-export type Order = ReturnType<typeof readOrder>;
+export type IsolationSpec = ReturnType<typeof parseIsolationArgs>;
 
-export function readOrder(words: readonly string[], environment: Readonly<Record<string, string | undefined>>) {
-  const { given, argv } = splitOptions(words);
+export function parseIsolationArgs(args: readonly string[], environment: Readonly<Record<string, string | undefined>>) {
+  const { given, argv } = splitOptions(args);
   const all = (name: string): string[][] => given.flatMap(([option, ...rest]) => (option === name ? [rest] : []));
   const one = (name: string): string | undefined => all(name)[0]?.[0];
   const databases = (option: string, usualPort: number): RestoredDatabase[] =>
@@ -70,27 +70,27 @@ export function readOrder(words: readonly string[], environment: Readonly<Record
   };
 }
 
-function splitOptions(words: readonly string[]): { given: string[][]; argv: string[] } {
+function splitOptions(args: readonly string[]): { given: string[][]; argv: string[] } {
   const given: string[][] = [];
   let at = 0;
-  while (at < words.length && words[at] !== '--') {
-    const count = OPTIONS[words[at] ?? ''];
+  while (at < args.length && args[at] !== '--') {
+    const count = OPTIONS[args[at] ?? ''];
     if (count === undefined)
-      throw new EngineError('usage', `Unknown option ${words[at] ?? ''}.`, { hint: 'Start a new rehearsal.' });
-    given.push(words.slice(at, at + count + 1));
+      throw new EngineError('usage', `Unknown option ${args[at] ?? ''}.`, { hint: 'Start a new rehearsal.' });
+    given.push(args.slice(at, at + count + 1));
     at += count + 1;
   }
-  return { given, argv: words.slice(at + 1) };
+  return { given, argv: args.slice(at + 1) };
 }
 
 /** Thrown if this laptop cannot start the application in isolation. The message names the missing prerequisite. */
-export class Lacking extends Error {
+export class MissingPrerequisiteError extends Error {
   override readonly name = 'MissingPrerequisiteError';
 }
 
 /** @throws MissingPrerequisiteError */
-export function requireProgram({ tools }: Order, name: string, inPackage: string): string {
+export function requireProgram({ tools }: IsolationSpec, name: string, inPackage: string): string {
   const path = findProgramPath(name, { ...tools, PATH: `${tools['PATH'] ?? ''}:/usr/sbin:/sbin` });
-  if (path === null) throw new Lacking(`Program ${name} on this laptop. Install ${inPackage}.`);
+  if (path === null) throw new MissingPrerequisiteError(`Program ${name} on this laptop. Install ${inPackage}.`);
   return path;
 }

@@ -4,10 +4,10 @@
  */
 import { describeError } from '../../../../contract/errors.ts';
 import type { StepState } from '../../../../contract/run/state.ts';
-import { actionsOf, stageOrderOf } from '../../../../contract/step.ts';
+import { actionsOf, stageRequestOf } from '../../../../contract/step.ts';
 import { toSentence } from '../../../../contract/wording.ts';
 import { HAS_PROCESS_TABLE } from '../../../base/tool/process-table.ts';
-import { goesToSshPlace } from '../../../base/tool/ssh/ssh-stage.ts';
+import { hasSshTarget } from '../../../base/tool/ssh/ssh-stage.ts';
 import { commandLinesOf } from '../../../runbooks/format/commands.ts';
 import { fillForDisplay } from '../rules/template-variables.ts';
 import { separateAssertions } from './evaluate-assertions.ts';
@@ -18,13 +18,13 @@ import { describeFailures } from './step-result.ts';
 import { isLeftOut, rowStepsOf } from './table-step.ts';
 import { verifyWithoutOutput } from './verify-without-output.ts';
 
-interface Look {
+interface Inspection {
   holds: boolean | null;
   words: string;
   is_safe_to_retry?: boolean;
 }
 
-export async function lookAtInterrupted(context: RunContext, execution: StepExecution): Promise<void> {
+export async function inspectInterruptedStep(context: RunContext, execution: StepExecution): Promise<void> {
   const { step, signal } = execution;
   const found = await look(context, execution).catch((thrown: unknown) => ({
     holds: null,
@@ -32,7 +32,7 @@ export async function lookAtInterrupted(context: RunContext, execution: StepExec
   }));
   // The operator may have resolved the step in the meantime.
   if (step.state !== 'unknown' || signal.aborted) return;
-  const isRemote = commandLinesOf(step.plan.block).some(({ argv }) => goesToSshPlace(argv));
+  const isRemote = commandLinesOf(step.plan.block).some(({ argv }) => hasSshTarget(argv));
   const ended = isRemote ? 'No local process is still running.' : 'The command has exited.';
   // Without a process table, we cannot tell whether the command has exited. The step's reason already explains this.
   const words = context
@@ -42,9 +42,9 @@ export async function lookAtInterrupted(context: RunContext, execution: StepExec
   await context.record(() => [{ type: 'step.looked', data: { ...found, step: step.plan.path, words } }]);
 }
 
-async function look(context: RunContext, { step, signal }: StepExecution): Promise<Look> {
+async function look(context: RunContext, { step, signal }: StepExecution): Promise<Inspection> {
   const { block } = step.plan;
-  if (actionsOf(block).length > 0 || 'for_each' in block) return howFar(context, step);
+  if (actionsOf(block).length > 0 || 'for_each' in block) return inspectProgress(context, step);
   const { judgeable, open } = separateAssertions(context, { ...step, byHand: '' });
   if (judgeable.length === 0) return { holds: null, words: 'The step has no check that can confirm its result.' };
   for (const name of findAssertionSecrets(block))
@@ -59,11 +59,11 @@ async function look(context: RunContext, { step, signal }: StepExecution): Promi
 }
 
 /** The last action of a restore swaps in the restored data, so live data is unchanged until then. */
-function howFar(context: RunContext, step: StepState): Look {
+function inspectProgress(context: RunContext, step: StepState): Inspection {
   const names = context.templateVariables(step.plan.scope);
   const [next, ...later] = rowStepsOf(step, names).filter((row) => !row.isDone && !isLeftOut(row, names));
   if (next === undefined) return { holds: null, words: 'All parts of the step completed, but its result was not recorded.' };
-  const order = stageOrderOf(step.plan.block);
+  const order = stageRequestOf(step.plan.block);
   const isUntouched = order !== undefined && order.into !== 'mysql' && order.all_databases !== true && later.length > 0;
   const advice = isUntouched ? ' Live data was not modified, so it is safe to retry.' : '';
   const left = next.action?.on_failure?.left;
