@@ -399,7 +399,7 @@ describe('the record and the report', () => {
     const refused = await run('record', 'verify', '--accept-damage', 'again', '--by', 'Kim Lee', '--json');
     expect([refused.status, errorOf(refused).message]).toEqual([
       4,
-      'There is no damage to accept: the end of the record is as it was signed.',
+      'There is nothing to accept: the end of the audit log matches what was signed.',
     ]);
   });
 

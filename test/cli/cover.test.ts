@@ -188,7 +188,7 @@ test('a proof stops counting when a check fails on a later copy', () => {
     [{ ...check, name: 'shop/restores', engine: null, aliases: [], isGood: false }],
     Date.parse(checked_at),
   );
-  expect(proven?.fault).toBe('failed its last test');
+  expect(proven?.fault).toBe('failed its last restore test');
 });
 
 const STACK = `name: blog

@@ -104,7 +104,7 @@ describe('a key is tried on a place', { timeout: 600_000 }, () => {
     rmSync(at('nas'), { recursive: true });
     const gone = await verify();
     expect(gone).toMatchObject({ status: 1, verdicts: { nas: 'cannot-tell' } });
-    expect(gone.result).toContain('could not be tried');
+    expect(gone.result).toContain('could not be tested');
     expect((await status()).status).toBe(1);
     await here.run('escrow', 'record', 'last', '-o', 'record.html');
     expect(readFileSync(at('record.html'), 'utf8')).toMatch(/<html.*Not verified/su);

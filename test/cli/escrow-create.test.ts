@@ -264,7 +264,7 @@ describe('escrow create', () => {
     const sit = (...argv: string[]) =>
       spawnInTerminal(['escrow', ...argv, '--data-dir', here.data], { env: { PATH }, cwd: here.folder, patienceMs: 120_000 });
     const person = sit('create');
-    await person.at('Who gets a sheet?', 'Nina, Tomas, Aylin');
+    await person.at('Assign custodians', 'Nina, Tomas, Aylin');
     await person.at('rebuild the key? [2]', '');
     await person.at('Where are the backups', 'restic');
     await person.at('A short id', 'shop');

@@ -119,7 +119,7 @@ describe('a whole key on paper', { timeout: LONG }, () => {
 
 describe('a file that a key opens', { timeout: LONG }, () => {
   it.each([
-    ['an Ansible Vault', Buffer.from('$ANSIBLE_VAULT;1.1;AES256\n6231\n')],
+    ['an Ansible Vault file', Buffer.from('$ANSIBLE_VAULT;1.1;AES256\n6231\n')],
     ['SOPS', Buffer.from('password: ENC[AES256_GCM,data:p673w==,iv:YY=,tag:UQ=,type:str]\nsops:\n')],
     ['a KeePass database', Buffer.from('03d9a29a67fb4bb501000400', 'hex')],
   ])('is named: %s', async (name, bytes) => {

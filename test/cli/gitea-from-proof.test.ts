@@ -35,10 +35,10 @@ async function answerQuestions(cli: CommandFolder, home: string, { jump, host }:
     for (const question of questions) await kim.at(question, '');
   };
   await enter('Make a system', 'Enter confirms', 'write an age', 'write an age', 'Enter to skip');
-  await enter('Name of the system [forge]', 'Folder for', 'Back within', 'Lose at most');
+  await enter('Name of the system [forge]', 'Folder for', 'Back within', 'RPO');
   await kim.at('Restore onto', `root@${host.address}`);
   await kim.at('Jump host', `root@${jump.address}:${jump.port}`);
-  await kim.at('Name of the database', 'gitea');
+  await kim.at('Database name', 'gitea');
   await enter('Owner,', 'Folder [/srv/gitea]', 'Owner,', 'Folder [/srv/settings]', 'Owner,');
   await kim.at('Service to stop', 'gitea');
   await kim.at('How to see', `${GITEA_ADDRESS}/api/v1/users/ada`);

@@ -33,7 +33,7 @@ it(
     await first.at('Since when', '10 min ago');
     await first.at('Not proven. It has 33 % of the usual size');
     await first.at('Enter for 2', 'p 1');
-    await first.at('Failed its proof');
+    await first.at('Failed');
     await first.at('Enter for 2', '');
     await first.at('Change a value?', ''); // The target check failed, but the operator continues anyway.
     await first.at('What now?', 'v');
@@ -54,8 +54,8 @@ it(
     await second.at('The program has ended. Its check passes: The cache is there');
     await second.at('What now?', 'h');
     await second.at('What now?', 'm');
-    await second.at('How long until it is back?', '20');
-    await second.at('How long until the next update?', '');
+    await second.at('Estimated time to recovery', '20');
+    await second.at('Time until the next update', '');
     await second.at('The disk died. We are at step 3 of 3');
     await second.at('Whom have you told?', 'Aylin, by phone');
     await second.at('What now?', 'c');
@@ -71,12 +71,12 @@ it(
     await second.at('Does Shop work again?', 'yes');
     await second.at('How did you see that?', 'I placed an order');
     await second.at('ALTER ROLE "reporting" LOGIN');
-    await second.at('What is still open?', 'Point the backups at the new server');
-    await second.at('What is still open?', '');
-    await second.at('Should the runbook keep this?', 'y');
+    await second.at('Open action items', 'Point the backups at the new server');
+    await second.at('Open action items', '');
+    await second.at('Save this change to the runbook?', 'y');
     await second.at('GRANT SELECT');
     await second.at('The earlier command “CREATE ROLE shop_web');
-    await second.at('Should the runbook keep this?', 'y');
+    await second.at('Save this change to the runbook?', 'y');
     await second.at('Passphrase of', NINA.passphrase);
     const { status, shown } = await second.end();
     expect(status, shown).toBe(0);

@@ -39,11 +39,11 @@ afterAll(() => here.remove());
 
 it('names each step that was left out, also in called runbooks, with what would prove it', () => {
   expect(report.not_proven?.map(({ id, why, proven_by }) => [id, why, proven_by])).toEqual([
-    ['skipped', 'Left out of rehearsals', 'Switch the staging zone.'],
-    ['replaced', 'Another command ran in its place', expect.stringContaining('Run the step as written')],
+    ['skipped', 'Skipped in rehearsals', 'Switch the staging zone.'],
+    ['replaced', 'A substitute command was run', expect.stringContaining('Run the step as written')],
     ['made/two', 'Only simulated', 'Ask the bank.'],
-    ['unmade/one', 'Left out of rehearsals', 'The yearly drill.'],
-    ['unmade/two', 'Left out of rehearsals', 'The yearly drill.'],
+    ['unmade/one', 'Skipped in rehearsals', 'The yearly drill.'],
+    ['unmade/two', 'Skipped in rehearsals', 'The yearly drill.'],
   ]);
   expect(report.not_taken?.map(({ id }) => id)).toEqual(['other-way', 'other-way-live']);
   expect(report.results.verdict).toContain('5 steps are not proven');

@@ -81,7 +81,7 @@ it('fails a fresh copy of stale data, and restores live only into a new folder',
   const chosen = ['--param', `backup=${older}`, '--param', `folder=${cli.folder}/other`, '--answers', answers];
   await cli.run('ready', 'shop-restore', ...chosen.slice(0, 4));
   // The checks only tested the latest backup, so this one is still not verified.
-  expect(await live(...chosen)).toMatchObject({ status: 5, stderr: expect.stringContaining('is not proven') });
+  expect(await live(...chosen)).toMatchObject({ status: 5, stderr: expect.stringContaining('is not verified') });
   await cli.run('prove', older);
   expect(await live(...chosen)).toMatchObject({ status: 0 });
   const count = execFileSync('sqlite3', [`${cli.folder}/other/shop.db`, 'SELECT count(*) FROM "my {{orders}}"']);

@@ -148,11 +148,11 @@ it.runIf(isLongRun)('asks at a terminal before a rehearsal without isolation, an
   await saving.at('Rehearse without isolation? [y/N]', '');
   expect(await saving.end()).toMatchObject({
     status: 0,
-    shown: expect.stringContaining('The rehearsal was declined.'),
+    shown: expect.stringContaining('The rehearsal was skipped on request.'),
   });
   const running = spawnInTerminal(['run', 'shop-restore', '--mode', 'rehearsal', '--data-dir', cli.data], place);
   await running.at('Rehearse without isolation? [y/N]', '');
-  expect(await running.end()).toMatchObject({ status: 5, shown: expect.stringContaining('Nothing was started.') });
+  expect(await running.end()).toMatchObject({ status: 5, shown: expect.stringContaining('The run was not started.') });
 });
 
 it.runIf(process.getuid?.() === 0)('says so when the server of a restore test had the network', async () => {

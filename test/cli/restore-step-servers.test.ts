@@ -38,7 +38,7 @@ async function openAfterOutage(): Promise<string[]> {
   await bench.cli.run('report', 'last', '--format', 'json', '-o', bench.at('report.json'));
   const { outage } = Report.parse(JSON.parse(readFileSync(bench.at('report.json'), 'utf8')));
   const { sections = [] } = outage === undefined ? {} : describeOutage(outage);
-  return sections.find(({ title }) => title === 'What is still open')?.paragraphs ?? [];
+  return sections.find(({ title }) => title === 'Open items')?.paragraphs ?? [];
 }
 
 async function findingsOfPlace(): Promise<string[]> {
@@ -200,9 +200,9 @@ describe('PostgreSQL', () => {
     save('shop-1.sql', dump('plain').toString().replaceAll('"Read\'er"', '"Prüf\'er"'));
     write("ro'les", {}, { step: { verify: [{ file: bench.at('allowed'), exists: true }] } });
     expect(await findingsOfPlace()).toEqual([
-      'It answers and lets you in.',
+      'Connected and authenticated.',
       expect.stringMatching(/^It runs PostgreSQL \d+/u),
-      'It is not there yet: nothing will be overwritten.',
+      'The target does not exist yet. Nothing will be overwritten.',
       expect.stringMatching(/^[\d.]+ \w+ free\./u),
     ]);
     expect((await bench.run('live')).steps).toMatchObject([{ state: 'failed' }]);
@@ -315,10 +315,10 @@ describe.runIf(isLongRun)('MariaDB', () => {
     expect(await openAfterOutage()).toContainEqual(expect.stringContaining(mend));
     source.sql(mend);
     expect(await findingsOfPlace()).toEqual([
-      'It answers and lets you in.',
+      'Connected and authenticated.',
       expect.stringMatching(/^It runs MariaDB \d+\.\d/u),
       'It holds 3 tables and views. What is replaced will be kept under another name.',
-      'The free room is not known.',
+      'Free space is unknown.',
     ]);
     const rehearsal = await bench.run('rehearsal');
     expect(rehearsal.steps, rehearsal.why).toMatchObject([{ state: 'succeeded' }]);

@@ -59,7 +59,7 @@ describe('an included file', () => {
   });
 
   it.each([
-    ['missing.md', 'cannot be read'],
+    ['missing.md', 'unreadable'],
     ['../shared.md', 'without a path'],
     ['shared.md', 'includes another file'],
     ['wiki.runbook.md', 'has front matter'],

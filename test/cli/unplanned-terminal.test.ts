@@ -66,7 +66,7 @@ it.runIf(isLongRun)('gives psql, sqlite3 and a shell, and is unknown after a kil
   await first.at('does not exist');
   await first.at('postgres=', 'CREATE TABLE orders AS SELECT 4711 AS id;');
   await first.at('SELECT 1', '\\q');
-  await first.at('The terminal is closed');
+  await first.at('Terminal closed');
   await first.at('Keep its output', '');
   expect(await server.query('SELECT id FROM orders', 'postgres')).toBe('4711');
   expect(filesWith(cli.data, 'CREATE TABLE orders')).toEqual([]);
@@ -77,7 +77,7 @@ it.runIf(isLongRun)('gives psql, sqlite3 and a shell, and is unknown after a kil
   await first.at('sqlite>', "SELECT upper('größe');");
   await first.at('GRößE');
   first.press(CLOSE_KEY);
-  await first.at('The terminal is closed');
+  await first.at('Terminal closed');
   await first.at('Keep its output', 'y');
 
   await open(first, 'laptop');
@@ -129,7 +129,7 @@ it.runIf(isLongRun && CAN_RUN_SSHD)(
     const daemons = (): number[] => pidsWithEnv(`DAEMON_MARK=${host.home}`);
     await expect.poll(daemons, { timeout: 20_000 }).toHaveLength(1);
     typist.press(CLOSE_KEY);
-    await typist.at('The terminal is closed');
+    await typist.at('Terminal closed');
     await typist.at('Keep its output', '');
     await expect.poll(left, { timeout: 20_000 }).toEqual([]);
     expect(daemons()).toHaveLength(1);
@@ -138,7 +138,7 @@ it.runIf(isLongRun && CAN_RUN_SSHD)(
     await typist.at('# ', 'OWN_MARK=$HOME sleep 600');
     await expect.poll(left, { timeout: 20_000 }).toHaveLength(1);
     typist.press(CLOSE_KEY);
-    await typist.at('The terminal is closed');
+    await typist.at('Terminal closed');
     await typist.at('Keep its output', '');
     await expect.poll(left, { timeout: 20_000 }).toEqual([]);
 

@@ -201,16 +201,16 @@ describe('what the vault keeps', () => {
     expect(facts['named']).toMatchObject({ reason: 'unreachable', from });
     expect(facts['gone']).toMatchObject({
       reason: 'credentials-missing',
-      summary: expect.stringContaining('the credential store has no such entry'),
+      summary: expect.stringContaining('the entry was not found in the credential store'),
     });
     const locked = ReadyAnswer.parse((await run('ready', 's3.runbook.md', '--json')).json());
     expect(locked.checks.find(({ id }) => id === 'named')).toMatchObject({
       outcome: 'unknown',
-      summary: expect.stringContaining('the vault is locked'),
+      summary: expect.stringContaining('the credential file is locked'),
     });
     expect(locked.checks.find(({ id }) => id === 'unnamed')).toMatchObject({
       outcome: 'unknown',
-      summary: expect.stringContaining('the vault is locked'),
+      summary: expect.stringContaining('the credential file is locked'),
     });
     expect(filesWith(here.folder, MARKER)).toEqual([]);
   });

@@ -85,7 +85,7 @@ it.runIf(isLongRun)(
     const { page } = opened;
     await goTo(page, 'Systems');
     await page.getByRole('button', { name: SYSTEMS.recoverNamed('shop') }).click();
-    const [host, address] = [page.getByLabel(/^host/iu), page.getByLabel('The address of the health check')];
+    const [host, address] = [page.getByLabel(/^host/iu), page.getByLabel('Health check address')];
     await host.fill('new.invalid');
     await host.blur();
     await expect.poll(() => address.inputValue()).toBe('http://new.invalid:8003/health');

@@ -65,7 +65,7 @@ describe('a backup that was damaged', () => {
     await page.keyboard.press('s');
     const dialog = page.getByRole('dialog');
     await dialog.waitFor();
-    expect(await primaryLabel(page)).toContain('Skip the step');
+    expect(await primaryLabel(page)).toContain('Skip step');
     await page.keyboard.press('Enter');
     expect(await dialog.isVisible()).toBe(true);
     await typeHere(page, 'Yesterday’s backup is taken instead');

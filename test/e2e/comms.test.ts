@@ -212,13 +212,13 @@ describe('a run', () => {
       '✓ both signatures are valid',
       'Grüße from the quay',
       'sms; phone is down',
-      'Attempts without an answer',
+      'Unanswered contact attempts',
       'Marta Silva',
     ])
       expect(text).toContain(words);
     await report.getByText('Handover from Jonas Weidmann to Ruth Adeyemi').scrollIntoViewIfNeeded();
     await takePictures(opened, pictures, 'report-people');
-    await report.getByText('Attempts without an answer').scrollIntoViewIfNeeded();
+    await report.getByText('Unanswered contact attempts').scrollIntoViewIfNeeded();
     await takePictures(opened, pictures, 'report-told');
     expect(opened.complaints).toEqual([]);
   });

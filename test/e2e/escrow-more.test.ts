@@ -327,7 +327,7 @@ describe('escrow in the window, beyond the quorum of strangers', { retry: 0 }, (
     await sealAgain('C-1');
     await page
       .getByRole('navigation', { name: CEREMONY.stepsOfCeremony })
-      .getByRole('button', { name: 'Write the record' })
+      .getByRole('button', { name: 'Record the result' })
       .press('Enter');
     await heading('1 of 1 share matched').waitFor();
     await recordIt(/^Why share/u, /Recorded/u);
@@ -353,7 +353,7 @@ describe('escrow in the window, beyond the quorum of strangers', { retry: 0 }, (
     await page.getByText('log-old.enc').waitFor();
     await recordIt(/^Why share/u, /Recorded/u);
     await toRegister();
-    await page.getByRole('cell', { name: KEY_OPENS }).getByText('opens oldest and newest', { exact: false }).waitFor();
+    await page.getByRole('cell', { name: KEY_OPENS }).getByText('decrypts oldest and latest', { exact: false }).waitFor();
   });
 
   it('changes the set, and removes it with a reason', async () => {
@@ -447,7 +447,7 @@ describe('escrow in the window, beyond the quorum of strangers', { retry: 0 }, (
     await page.getByText(VERDICT.opensBackups(2)).waitFor();
     await look('whole-match');
     await sealAgain('T-2');
-    await enterTo('This is the enrolled key');
+    await enterTo('The key matches the enrolled key');
     await look('whole-end', false);
     await enterTo(TEXTS.ceremonyRecorded);
     await signAll(page, Object.entries(PASSPHRASE));

@@ -320,7 +320,7 @@ describe('escrow in the window', () => {
     await look('ceremony-entry');
     await page.keyboard.press('Escape');
     await enterTo(/^Type the share/u); // Pausing and resuming clears the input.
-    await page.getByText('Nothing is entered yet.').waitFor();
+    await page.getByText('Nothing has been entered yet.').waitFor();
     await typeShare(share);
     await enterTo('Share 1 is unchanged');
     expect(await wholePage(page)).not.toContain(share);

@@ -96,8 +96,8 @@ describe('the end of a run', () => {
       'The wiki back within an hour, with two people.',
     );
     await write(page, dialog.getByLabel('What went well'), 'The dump was whole.');
-    await write(page, dialog.getByLabel('What went badly'), 'The key came 22 minutes late.');
-    await write(page, dialog.getByLabel('Why it happened like this'), 'Nobody knew the drawer.');
+    await write(page, dialog.getByLabel('What went wrong'), 'The key came 22 minutes late.');
+    await write(page, dialog.getByLabel('Why it happened'), 'Nobody knew the drawer.');
     await write(page, dialog.getByLabel('Your name'), 'Ruth Adeyemi');
     await look('hot-wash', false);
     await tabTo(page, dialog.locator('[data-primary]'));

@@ -36,7 +36,7 @@ afterAll(async () => {
 describe('the First drill in the window', () => {
   it('is offered on a fresh laptop', async () => {
     await opened.page.getByRole('heading', { name: TEXTS.nothingSetUp }).waitFor();
-    await opened.page.getByRole('button', { name: 'Run the First drill (5 min)' }).waitFor();
+    await opened.page.getByRole('button', { name: 'Run the demo (5 min)' }).waitFor();
     await picture('home');
   });
 

@@ -58,7 +58,7 @@ describe('what is guarded on this laptop', { timeout: 240_000 }, () => {
     const { page } = opened;
     await page.getByText('Not protected: anybody who').waitFor();
     await look('guards');
-    await press(page, page.getByRole('button', { name: 'Protect the key…' }));
+    await press(page, page.getByRole('button', { name: 'Protect key…' }));
     const dialog = page.getByRole('dialog');
     await choose(page, dialog, /^A passphrase/u);
     await write(page, dialog.getByLabel('New passphrase'), DEVICE);

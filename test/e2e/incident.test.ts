@@ -70,7 +70,7 @@ async function confirmStep(heading: string): Promise<void> {
 /** Same as `confirmStep`, but for the last step. */
 async function confirmLast(heading: string): Promise<void> {
   await expect.poll(() => stepHeading(page)).toContain(heading);
-  await enterUntil(page, async () => (await primaryLabel(page))?.startsWith('Open the report') === true);
+  await enterUntil(page, async () => (await primaryLabel(page))?.startsWith('Open report') === true);
 }
 async function backToIncident(): Promise<void> {
   await pressUntil(page, 'Control+i', page.locator('.members'));
@@ -175,7 +175,7 @@ describe('an incident', () => {
       .toMatch(/Total recovery time 0:2\d:\d\d.*3 of 3 every target met.*Booking Portal/u);
     await more('Report');
     const sheet = page.frameLocator('iframe.sheet');
-    await sheet.getByText('Systems: target and result').waitFor();
+    await sheet.getByText('Recovery time by system').waitFor();
     expect((await sheet.locator('body').innerText()).replace(/\s+/gu, ' ')).toMatch(
       /REHEARSAL.*MET ?All 3 systems were back 2\d min.*name-service.*✓ met.*Started before harbour-ledger was back/u,
     );
@@ -252,12 +252,12 @@ describe('the run of a laptop that died', () => {
     await look('imported');
     await take.click();
     await dialog.waitFor();
-    await write(page, dialog.getByLabel('Who takes over'), 'Jonas Weidmann');
+    await write(page, dialog.getByLabel('New operator'), 'Jonas Weidmann');
     await write(page, dialog.getByLabel('Reason'), 'The first laptop smokes');
     await write(page, dialog.getByLabel(/does not know the key of the other laptop/u), 'Mira handed me the stick');
     await look('takeover-dialog');
     await page.getByRole('button', { name: /^Take over the run/u }).click();
-    await expect.poll(() => stepHeading(page)).toContain('Print the sheets');
+    await expect.poll(() => stepHeading(page)).toContain('Print the share sheets');
     expect(await text(page.locator('.step-head').first())).toContain('Outcome unknown');
     expect(await text(page.locator('.clocks'))).toMatch(/Elapsed since the outage.* 0:5\d:\d\d/u);
     await page

@@ -86,13 +86,13 @@ it.runIf(isLongRun)(
     };
 
     // Changing the pace is what resumes the run.
-    await page.getByRole('button', { name: 'Go step by step' }).waitFor();
+    await page.getByRole('button', { name: 'Switch to step mode' }).waitFor();
     await page.keyboard.press('l');
     await typeHere(page, ENV.INES);
     await enterUntil(page, async () => !(await dialog.isVisible()));
     await page.getByRole('button', { name: LINES.switchPace(false) }).waitFor();
     await page.keyboard.press('l');
-    await page.getByRole('button', { name: 'Go step by step' }).waitFor();
+    await page.getByRole('button', { name: 'Switch to step mode' }).waitFor();
 
     const atStop: Record<string, () => Promise<void>> = {
       'table-0': async () => {

@@ -157,7 +157,7 @@ describe('before the day', () => {
     await write(page, dialog.getByLabel('Your name'), ADA.name);
     await look('readiness-attest');
     await sendWords(page, dialog, dialog.getByLabel('How do you know?'), 'I looked at 02:40; the seal is whole');
-    await page.locator('.detail').getByText('Confirmed by a person').first().waitFor();
+    await page.locator('.detail').getByText('Confirmed manually').first().waitFor();
     await page.locator('.systempage').getByText('Not ready').first().waitFor();
     await look('readiness-mixed');
   });
@@ -327,7 +327,7 @@ describe('the run', () => {
     await dialog.waitFor();
     await sendWords(page, dialog, dialog.getByRole('textbox'), 'Needs daylight');
     await isAt('Fill the lock', /^Run step 12/u);
-    expect(await stateOf('Paint the gate')).toContain('Left for later');
+    expect(await stateOf('Paint the gate')).toContain('Deferred');
   });
 
   it('asks what happened when the engine was killed under a tool that lives on', async () => {
@@ -357,7 +357,7 @@ describe('the run', () => {
     // Simulate opening the last valve manually. The engine verifies the step's assertions regardless of what the
     // operator claims.
     writeFileSync(join(runs, dirname(begun), 'full'), 'full\n');
-    await choose(page, dialog, 'The step worked');
+    await choose(page, dialog, 'The step succeeded');
     await look('outcome');
     await sendWords(page, dialog, dialog.getByLabel(OUTCOME.reason.label), 'The gauge at the lock says full');
     await isAt('Measure the lock', /^Run step 13/u);

@@ -55,7 +55,7 @@ it.runIf(process.platform === 'linux')(
     const second = await launchConsole({ dataDir, env: { DISPLAY: again.display } });
     // A run that is waiting for input opens immediately. An interrupted run is offered on Home.
     await expect.poll(() => primaryLabel(second.page)).toMatch(/^(?:Back to the open run|Resume the run|Confirm)/u);
-    await enterUntil(second.page, async () => (await primaryLabel(second.page)) !== 'Back to the open run');
+    await enterUntil(second.page, async () => (await primaryLabel(second.page)) !== 'Return to open run');
     await expect.poll(() => primaryLabel(second.page)).toMatch(/^(?:Resume the run|Confirm)/u);
     expect(await stepHeading(second.page)).toBe(heading);
     // The demo's wrong parameter value must be fixed manually. Its answers file covers the rest.

@@ -53,7 +53,7 @@ async function startFromProvenCopy(opened: LaunchedConsole): Promise<void> {
   await page.getByText(WARNINGS.noAnswer).waitFor(); // The operator continues anyway.
   await look(opened, 'start');
   await press(page, page.getByRole('button', { name: COPIES.prove }));
-  await page.locator('.copies .radio:not(.on)', { hasText: 'Failed its proof' }).waitFor({ timeout: 60_000 });
+  await page.locator('.copies .radio:not(.on)', { hasText: 'Failed' }).waitFor({ timeout: 60_000 });
   await write(page, page.getByLabel(TEXTS.passphrase), NINA.passphrase);
   await submitStart(page);
 }
@@ -109,9 +109,9 @@ async function tellBossAndAddRole(opened: LaunchedConsole): Promise<void> {
   await pressUntil(page, 'x', dialog);
   await write(page, dialog.locator('textarea'), "CREATE ROLE shop_web LOGIN PASSWORD '$PASSWORD'");
   await write(page, dialog.getByLabel(COMMAND.password, { exact: true }), ROLE_PASSWORD);
-  await enterUntil(page, () => dialog.getByText('Ended without error').isVisible());
+  await enterUntil(page, () => dialog.getByText('Succeeded').isVisible());
   await write(page, dialog.locator('textarea'), 'GRANT SELECT ON orders TO shop_web');
-  await enterUntil(page, async () => (await dialog.getByText('Ended without error').count()) === 2);
+  await enterUntil(page, async () => (await dialog.getByText('Succeeded').count()) === 2);
   await look(opened, 'command');
   expect(await wholePage(page)).not.toContain(ROLE_PASSWORD);
   await page.keyboard.press('Escape');

@@ -30,7 +30,7 @@ const size = ({ app }: LaunchedConsole): Promise<number[] | undefined> =>
 it('theme, zoom and size are kept across starts', async () => {
   const first = await start();
   expect(await theme(first)).toBe('dark');
-  await first.page.getByRole('button', { name: 'Switch to the light theme' }).press('Enter');
+  await first.page.getByRole('button', { name: 'Switch to light theme' }).press('Enter');
   await until(first.page, 'document.documentElement.dataset.theme === "light"');
   await first.app.evaluate(({ BrowserWindow }) => {
     BrowserWindow.getAllWindows()[0]?.setContentSize(1111, 777);
@@ -43,7 +43,7 @@ it('theme, zoom and size are kept across starts', async () => {
   expect(await size(second)).toEqual([1111, 777]);
   await expect.poll(() => zoom(second)).toBe(0.5);
   expect(second.complaints).toEqual([]);
-  await second.page.getByRole('button', { name: 'Switch to the dark theme' }).press('Enter');
+  await second.page.getByRole('button', { name: 'Switch to dark theme' }).press('Enter');
   await expect.poll(() => JSON.parse(readFileSync(file, 'utf8'))).toMatchObject({ theme: 'dark' });
 });
 

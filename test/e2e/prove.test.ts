@@ -178,7 +178,7 @@ describe('proving a backup in the window', { retry: 0, timeout: 180_000 }, () =>
 
   it('puts the auditor’s words on the signed page', async () => {
     await button(RESULT.again).click();
-    await page.getByLabel('The auditor picks').check();
+    await page.getByLabel('Auditor’s sample').check();
     await expect.poll(() => page.getByLabel(CHOSEN.name).inputValue()).toBe('Kim Lee');
     await page.getByLabel(PICK.words).fill('blue heron 42');
     await button(CHOSEN.start).click();

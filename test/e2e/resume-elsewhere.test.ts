@@ -79,7 +79,7 @@ it('goes on with a recovery that a terminal left, with the text as it was correc
   const passphrase = dialog.getByLabel(TEXTS.passphrase);
   // The required field must already have focus, because letters typed outside a field act as shortcuts.
   await expect.poll(() => passphrase.evaluate((field) => field === document.activeElement)).toBe(true);
-  await choose(page, dialog, 'Use the new text');
+  await choose(page, dialog, 'Use the new version');
   await write(page, passphrase, PER.passphrase);
   await enterUntil(page, () => dialog.locator('.wrong').isVisible());
   await look('wrong-passphrase');
@@ -120,7 +120,7 @@ it('goes on with a recovery that a terminal left, with the text as it was correc
   await typeHere(page, 'wipe');
   await page.keyboard.press('Enter');
   await expect.poll(() => primaryLabel(page)).toMatch(/^Close the outage/u);
-  const left = page.getByText('A service that this recovery started is still running.').locator('..');
+  const left = page.getByText('A service started by this recovery is still running.').locator('..');
   const [, pid = ''] = /process (\d+)/u.exec(await left.innerText()) ?? [];
   onTestFinished(() => {
     process.kill(Number(pid));

@@ -201,7 +201,7 @@ describe('the quiet screens', () => {
     await look('kit-stranger');
     await typeHere(page, stick.signer.vkey);
     await enterUntil(page, () => dialog.getByText('Number 7', { exact: true }).isVisible());
-    await tabTo(page, dialog.getByLabel('Who imports it'));
+    await tabTo(page, dialog.getByLabel('Imported by'));
     await page.keyboard.type('Jonas Weidmann');
     await look('kit-plan');
     await enterUntil(page, () => page.getByRole('heading', { name: IMPORT.inPlace(7) }).isVisible());
@@ -219,10 +219,10 @@ describe('the quiet screens', () => {
     await typeHere(page, stick.signer.vkey);
     await enterUntil(page, () => dialog.getByText('it is kit 6, and kit 7 was imported on').isVisible());
     await dialog.getByText('toolbox/bell').first().waitFor();
-    await tabTo(page, dialog.getByLabel('Who imports it'));
+    await tabTo(page, dialog.getByLabel('Imported by'));
     await page.keyboard.type('Jonas Weidmann');
     await look('kit-older');
-    await dialog.getByText('A reason for the older kit is missing.').waitFor();
+    await dialog.getByText('Enter a reason for importing an older kit.').waitFor();
     await page.keyboard.press('Escape');
     await page.getByRole('cell', { name: /^kit 7, made on / }).waitFor();
     await goTo(page, 'People');

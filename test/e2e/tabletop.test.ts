@@ -215,7 +215,7 @@ describe('a tabletop', () => {
     await dialog.waitFor();
     await tabTo(page, dialog.getByRole('button', { name: 'Change Helena Brandt' }));
     await page.keyboard.press('Enter');
-    await pick(page, dialog.getByLabel('Presence'), 'at the table');
+    await pick(page, dialog.getByLabel('Presence'), 'present');
     await write(page, dialog.getByLabel('Reason (optional)'), 'landed early');
     await enterUntil(page, () => dialog.getByText('at the table: landed early').isVisible());
     await page.keyboard.press('Escape');

@@ -124,7 +124,7 @@ describe('the way into a recovery', { retry: 0, timeout: 120_000 }, () => {
     await look('correct');
     await enterUntil(page, async () => !(await dialog.isVisible()));
     await driveRun(page, { passphrase: '' }, 60_000);
-    await button('Open the report');
+    await button('Open report');
     const report = page.frameLocator('iframe.sheet');
     await report
       .getByText(/by Nina Vogt .*The first alert/u)

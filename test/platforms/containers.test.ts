@@ -233,7 +233,7 @@ describe.runIf(process.getuid?.() === 0).each([
       await typist.at('/ # ', 'echo here >> /tmp/visits; stty size');
       await typist.at('50 200');
       typist.press(closing);
-      await typist.at('The terminal is closed');
+      await typist.at('Terminal closed');
       await typist.at('Keep its output', '');
     }
     await typist.at('What now?', 'q');

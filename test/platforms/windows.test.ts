@@ -91,7 +91,7 @@ describe.runIf(hasPinnedNode)('on Windows under Wine', () => {
     // The warning shows that the scheduled command started and read the data folder.
     expect(await answerOf(0, 'timer', 'set', '--at', '04:08')).toMatchObject({
       timer: { system: 'task-scheduler' },
-      warnings: expect.arrayContaining([expect.stringContaining('No runbook of your own')]),
+      warnings: expect.arrayContaining([expect.stringContaining('No runbooks added')]),
     });
     expect(tasks().map((file) => readFileSync(file, 'utf8'))).toEqual([expect.stringContaining('>PT79500S<')]);
     await answerOf(0, 'timer', 'remove');

@@ -84,7 +84,7 @@ describe('an interrupted set-up', () => {
     expect(existsSync(join(project, '.cache', 'install.lock'))).toBe(true);
 
     const next = spawnSync(process.execPath, install, { cwd: project, encoding: 'utf8' });
-    expect(next.stderr).toContain('packages are installed');
+    expect(next.stderr).toContain('packages installed');
     expect(next.status).toBe(0);
     expect(readFileSync(dependency(), 'utf8')).toContain('lit');
     expect(spawnSync(process.execPath, install, { cwd: project, encoding: 'utf8' }).stderr).toBe('');

@@ -104,7 +104,7 @@ const READINESS: ReadinessReport = {
     check('wall', 'clock', {
       witnesses: [
         { name: 'the last entry of the record', skew_s: 0 },
-        { name: 'the battery clock', skew_s: 1 },
+        { name: 'the hardware clock', skew_s: 1 },
       ],
     }),
     check(
@@ -294,7 +294,7 @@ export function sourcesOf(more: Partial<ReportSources> = {}): ReportSources {
           number: 3,
           title: 'Move DNS',
           state: 'skipped',
-          reason: 'Left out of rehearsals',
+          reason: 'Skipped in rehearsals',
           started_at: null,
           finished_at: null,
           attempts: 0,

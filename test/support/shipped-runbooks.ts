@@ -13,7 +13,7 @@ export function shippedParts(): Runbook[] {
 /** @throws if a runbook cannot be read, or if two have the same ID */
 export function shippedRunbooks(): Runbook[] {
   return listRunbooks([SHIPPED]).map(({ runbook, path, error }) => {
-    if (runbook === null) throw new Error(`${path}: ${error?.message ?? 'cannot be read'}`);
+    if (runbook === null) throw new Error(`${path}: ${error?.message ?? 'unreadable'}`);
     return runbook;
   });
 }

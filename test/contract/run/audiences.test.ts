@@ -240,7 +240,7 @@ describe('words', () => {
       'every 30 min',
       'once, within 4 h',
       'if it lasts longer than 1 h',
-      'whenever there is news',
+      'as updates are available',
       'first within 10 min, then every 1 h',
       'when there is news',
     ]);

@@ -56,7 +56,7 @@ describe('the result of a tabletop', () => {
       { points: 0, scored: 1 },
       '1 of 1 objective met. The expected actions earned 0 of 40 points, with 30 needed; 3 actions were not scored.',
     ],
-    ['held', [], null, 'It had no objectives and no points to earn.'],
+    ['held', [], null, 'The exercise had no objectives or scored actions.'],
   ])('is %s with the ratings %j and %j', (outcome, ratings, given, summary) => {
     expect(judgeExercise(exercise(ratings, given), false)).toEqual({ outcome, summary });
   });

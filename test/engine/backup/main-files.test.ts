@@ -196,7 +196,7 @@ describe('a named file in an unknown format', () => {
     ['disk.img.gz', 'take disk.img.gz', 'unknown', 'No fault was found in its gzip compression'],
     ['disk.img.gz', 'take disk.img.gz; cut disk.img.gz', 'fail', 'cut off'],
     ['disk.qcow2.gz', 'take disk.qcow2; cut disk.qcow2; gzip -1 disk.qcow2', 'fail', 'truncated'],
-    ['top.qcow2', OVERLAY, 'unknown', 'the files that it depends on'],
+    ['top.qcow2', OVERLAY, 'unknown', 'its backing files'],
     ['top.qcow2', `${OVERLAY}; rm disk.qcow2`, 'fail', 'disk.qcow2, which is missing'],
     ['top.qcow2', `${OVERLAY}; cut disk.qcow2`, 'fail', 'disk.qcow2: the file is truncated'],
     [

@@ -89,7 +89,7 @@ describe('a backup of mariabackup', () => {
 
   it.each([
     ['without the files of InnoDB', "--exclude='ib*' --exclude=backup-my.cnf .", 'Data folder of MariaDB or MySQL'],
-    ['of one database', 'ferry', 'Table files of MariaDB or MySQL'],
+    ['of one database', 'ferry', 'MariaDB or MySQL table files'],
   ])('is not proven as a tar %s', async (name, members, title) => {
     execFileSync('sh', ['-c', `tar -cf "$0.tar" -C "$0" ${members}`, unpack(name)]);
     const { proof } = await proveOnce({}, at(`${name}.tar`));

@@ -128,7 +128,7 @@ describe('data files of PostgreSQL', () => {
 
   it('as plain files are intact by their manifest', async () => {
     const found = await bench.probe({ ...probe, at: at('plain'), level: 'intact' });
-    expect(found).toMatchObject({ outcome: 'pass', evidence: { dated_by: 'its file pg_control' } });
+    expect(found).toMatchObject({ outcome: 'pass', evidence: { dated_by: 'pg_control' } });
   });
 
   it.each<[string, string, (copy: string) => void]>([

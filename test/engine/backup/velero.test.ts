@@ -114,7 +114,7 @@ describe('a backup of Velero', () => {
       {},
       {},
       {},
-      { level: 'restored', ok: null, detail: 'its objects were unpacked, but not restored into a cluster' },
+      { level: 'restored', ok: null, detail: 'objects extracted, not restored into a cluster' },
       { level: 'asserted', ok: true },
       { level: 'key-proven', ok: true },
     ]);
@@ -208,7 +208,7 @@ describe('a backup of Velero', () => {
       'damaged',
       'v1/Secret akko/realm is in the resource list, but not in the tarball',
     ],
-    ['of nothing', { objects: [] }, 'empty', 'the backup is empty: it contains no object'],
+    ['of nothing', { objects: [] }, 'empty', 'the backup is empty: it contains no objects'],
     [
       'with what is no object',
       {

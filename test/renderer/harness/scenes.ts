@@ -416,7 +416,7 @@ const READINESS: ReadinessReport = {
   checks: [
     check({
       id: 'newest',
-      title: 'The newest backup restores',
+      title: 'The latest backup can be restored',
       kind: 'backup',
       summary: 'key-proven',
       evidence: {
@@ -867,7 +867,7 @@ export function answersOf(scene: string): ReadonlyMap<string, unknown> {
         vkey: 'device/1c0ffee1+00000000+AQ==',
         guards: ['keyring', 'passphrase'],
         locked: null,
-        words: 'Protected by the keyring of this system and by a passphrase: either one unlocks it.',
+        words: 'Protected by the system keyring and a passphrase. Either one unlocks the key.',
       },
     ],
     [

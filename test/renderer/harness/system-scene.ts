@@ -27,7 +27,7 @@ export function systemView(row: SystemRow): SystemView {
     backups: [backup('database', 6.4e9, 'failed'), backup('uploads', 2e9, 'proven'), backup('settings', 4e4, 'proven')],
     places: [{ name: 'db', title: 'standby-2:5432 as deploy', fields, tested }],
     contacts: [],
-    keys: [{ title: 'Key to the backups', sources: ['the custodians of its shares'], escrow: 'backups' }],
+    keys: [{ title: 'Key to the backups', sources: ['key escrow'], escrow: 'backups' }],
     runbooks: [{ id: 'akko-a', title: 'Rebuild AKKO', steps: 7, path: '/kit/akko.runbook.md', signature }],
     drill_every: '3 months',
     fixed: null,

@@ -60,9 +60,9 @@ const BY_KEYS = {
   },
   match: async (page) => {
     await page.getByRole('button', { name: 'This laptop' }).click();
-    await page.getByRole('button', { name: 'Compare with a checkpoint…' }).click();
+    await page.getByRole('button', { name: 'Compare with checkpoint…' }).click();
     await page
-      .getByLabel('Number of entries and the twelve words')
+      .getByLabel('Entry count and 12 words')
       .fill('1388 wreck romance can forward dilemma economy discover normal notable frequent chase object');
     await page.getByRole('button', { name: /Compare the words/ }).click();
   },

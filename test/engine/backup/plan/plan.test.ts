@@ -97,7 +97,7 @@ describe('planLoad', () => {
     ['folder', 'new'],
   ] as const)('checks %s first in the mode %s, and says what a failed load leaves', (into, mode) => {
     const actions = actionsFor(into, mode);
-    expect(actions[0]?.title).toBe('Check that nothing would be replaced');
+    expect(actions[0]?.title).toBe('Check that no data would be overwritten');
     const loads = actions.filter(({ stdin }) => JSON.stringify(stdin ?? '').includes('/data'));
     expect(new Set(loads.map(({ on_failure: one }) => typeof one?.left))).toEqual(new Set(['string']));
   });

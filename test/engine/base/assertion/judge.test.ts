@@ -282,7 +282,7 @@ describe('a query', () => {
     ).toMatchObject({ ok: false, expected: 'the answer contains "4", and the answer as a number is at most 40' });
     expect(await judgeQueryAssertion({ query: 'q' }, '', redactor)).toMatchObject({
       ok: true,
-      expected: 'the query is answered',
+      expected: 'the query succeeds',
     });
   });
 });

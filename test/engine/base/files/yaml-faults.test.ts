@@ -141,7 +141,7 @@ describe('a value that its field does not take', () => {
 
   it('keeps no letter that only looks like a Latin one', () => {
     const read = checkYaml(Fields, 'id: w\u0456ki');
-    expect(read.ok ? null : read.faults[0]?.fix).toBe('Type it again in ASCII letters.');
+    expect(read.ok ? null : read.faults[0]?.fix).toBe('Retype the value using ASCII letters.');
   });
 });
 

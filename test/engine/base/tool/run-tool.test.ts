@@ -146,7 +146,7 @@ describe.each(SPAWN_MODES)('%s:', (_, options) => {
     });
 
     it.each([
-      ['is not there', 'nothing-here'],
+      ['does not exist', 'nothing-here'],
       ['is a folder', '.'],
     ])('that %s keeps the tool from starting', async (_, name) => {
       const outcome = await runTool(toolRequest(['cat'], { stdin: { file: join(folder, name) } }));
@@ -277,7 +277,7 @@ describe.each(SPAWN_MODES)('%s:', (_, options) => {
 
   describe('a tool that cannot start', () => {
     it.each([
-      ['is not there', ['no-such-program-here'], 'was not found: looked in /usr/local/bin, /usr/bin, /bin'],
+      ['does not exist', ['no-such-program-here'], 'was not found: looked in /usr/local/bin, /usr/bin, /bin'],
       ['is not executable', ['/etc/passwd'], '/etc/passwd is not executable'],
       ['has no name', [''], 'name of the program is empty'],
       ['is a folder', ['/usr'], 'no program at /usr'],

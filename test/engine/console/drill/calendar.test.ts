@@ -11,7 +11,7 @@ const quarterly: NonNullable<FrontMatter['drills']>[number] = {
   kind: 'rehearsal',
   title: 'Quarterly drill',
   every: '3mo',
-  objective: 'The newest backup restores',
+  objective: 'The latest backup can be restored',
   success: ['Users are counted'],
   duration: '2h',
 };
@@ -42,7 +42,7 @@ describe('the calendar of drills', () => {
         overdue_days: 31,
         duration_s: 7200,
         scope: null,
-        objective: 'The newest backup restores',
+        objective: 'The latest backup can be restored',
         success: ['Users are counted'],
       },
     ]);

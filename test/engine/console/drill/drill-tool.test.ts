@@ -116,7 +116,7 @@ describe('reading the restored database', () => {
     writeFileSync(other, 'not the key of that time\n');
     await expect(
       drillTool('open-credential', '--database', database, '--warden', 'Ines Marlowe', '--master-key-file', other),
-    ).rejects.toMatchObject({ code: 'bad', message: 'The master key does not open the stored value.' });
+    ).rejects.toMatchObject({ code: 'bad', message: 'The master key does not decrypt the stored value.' });
   });
   it('says when a warden has no gate code', async () => {
     await expect(

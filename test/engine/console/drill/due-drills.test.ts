@@ -146,7 +146,7 @@ describe('a runbook whose rehearsal runs on an emulation', () => {
     const { drills, results } = after('rehearsal');
     expect(drills[0]).toMatchObject({ last: null, overdue_days: 32, rehearsal_emulates: 'AWS' });
     expect(results).toMatchObject([
-      { status: 'unmeasured', rto_s: null, note: 'On an emulation, so it does not count' },
+      { status: 'unmeasured', rto_s: null, note: 'Emulated, not counted' },
     ]);
   });
 

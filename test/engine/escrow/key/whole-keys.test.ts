@@ -121,7 +121,7 @@ describe('a private key of openssl', () => {
   });
 
   it('is refused with a wrong passphrase, without one, and when it is none', async () => {
-    expect(await open('pkcs8', file('rsa-locked.pem'))).toBe('the key is locked: its passphrase is needed');
+    expect(await open('pkcs8', file('rsa-locked.pem'))).toBe('the key is encrypted and requires a passphrase');
     expect(await open('pkcs8', file('rsa-locked.pem'), 'falsch')).toContain(`${TEXTS.passphraseDoesNotUnlock} the key`);
     expect(await open('pkcs8', file('rsa-locked.der'), 'falsch')).toContain(`${TEXTS.passphraseDoesNotUnlock} it`);
     expect(await open('pkcs8', file('rsa.crt'))).toContain('this is a certificate');
@@ -242,7 +242,7 @@ describe('a sound key', () => {
   it.each<[string, KeyFormat, string]>([
     ['ssh-locked', 'pkcs8', 'OpenSSH key is locked with a passphrase'],
     ['key.ppk', 'pkcs8', 'a PuTTY key'],
-    ['ssh-rsa.pub', 'pkcs8', 'a public key of SSH'],
+    ['ssh-rsa.pub', 'pkcs8', 'an SSH public key'],
     ['rsa.pub', 'pkcs8', 'a public key'],
     ['rsa.cer', 'raw', 'a certificate'],
     ['rsa.crt', 'passphrase', 'a certificate'],

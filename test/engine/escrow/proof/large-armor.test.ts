@@ -52,7 +52,7 @@ describe('an armored age file of more than 64 MiB', () => {
     const cut = readSample(await largeFile('cut.asc', ''), ANSWER);
     expect(await proveSamples(ANSWER, Buffer.from(identity), [cut], 0)).toMatchObject({
       verdict: 'refused',
-      detail: 'the armored age file is cut off: its last line is missing',
+      detail: 'the armored age file is truncated: its last line is missing',
     });
   });
 
@@ -65,7 +65,7 @@ describe('an armored age file of more than 64 MiB', () => {
     closeSync(file);
     expect(await proveSamples(ANSWER, Buffer.from(identity), [readSample(path, ANSWER)], 0)).toMatchObject({
       verdict: 'refused',
-      detail: 'the armored age file is damaged',
+      detail: 'the armored age file is corrupt',
     });
   });
 });

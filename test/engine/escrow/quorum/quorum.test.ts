@@ -536,7 +536,7 @@ describe('L4, the rebuilt key on samples', () => {
     expect(() => loadTrial('canary', answer, (name) => name)).toThrow('has no sample');
     expect(() =>
       loadTrial('canary', KnownAnswer.parse({ ...answer, file: 'none' }), (name) => join(folder, name)),
-    ).toThrow('cannot be read');
+    ).toThrow('unreadable');
     expect(
       loadTrial(
         'cert',
@@ -563,7 +563,7 @@ describe('a share file', () => {
       `${path} is too large for a share: 10485760 bytes, where ssss has at most 65536.`,
     );
     expect(() => readShareFile(folder, 'vault')).toThrow('is not a file');
-    expect(() => readShareFile(join(folder, 'none'), 'vault')).toThrow('cannot be read');
+    expect(() => readShareFile(join(folder, 'none'), 'vault')).toThrow('unreadable');
     writeFileSync(path, vaults[0] ?? '');
     expect(Buffer.from(readShareFile(path, 'vault')).equals(vaults[0] ?? Buffer.alloc(0))).toBe(true);
   });

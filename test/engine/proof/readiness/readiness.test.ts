@@ -158,7 +158,7 @@ describe('the state of a runbook', () => {
     const report = await readiness.check(harmless, run());
     expect(report.state).toBe('NEEDS_VERIFICATION');
     expect(report.warnings).toContain(
-      'The runbook has no check that must pass, so nothing proves that a recovery would work. Add one, with “severity: blocker”.',
+      'The runbook has no required check to verify that a recovery would work. Add one with “severity: blocker”.',
     );
   });
 

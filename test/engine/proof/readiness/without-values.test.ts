@@ -12,7 +12,7 @@ it.each([
   [{ code: '42601', message: 'syntax error at or near "Ada"' }, 'syntax error at or near …'],
   [
     { code: '23514', message: 'Ada is too young', routine: 'exec_stmt_raise' },
-    'a function of the dump raised an error',
+    'a function in the dump raised an error',
   ],
   [
     { code: '22P02', message: 'invalid input syntax for type json', where: 'JSON data, line 1: {Ada' },

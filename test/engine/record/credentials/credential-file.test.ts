@@ -126,10 +126,10 @@ describe('the vault', () => {
     await (await open()).write('blackstart', 'pg', bytes(MARKER));
     const locked = openCredentialFile(data);
     expect(locked.state()).toEqual({ kind: 'locked' });
-    expect(await locked.read('blackstart', 'pg')).toEqual({ kind: 'locked', why: 'the vault is locked' });
+    expect(await locked.read('blackstart', 'pg')).toEqual({ kind: 'locked', why: 'the credential file is locked' });
     expect(await locked.write('blackstart', 'pg', bytes('another'))).toEqual({
       kind: 'locked',
-      why: 'the vault is locked',
+      why: 'the credential file is locked',
     });
     let asked = 0;
     const asking = openCredentialFile(data, async () => {

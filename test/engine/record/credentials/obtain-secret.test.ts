@@ -97,12 +97,12 @@ describe('a secret', () => {
     );
     expect(obtained).toMatchObject({ kind: 'missing', prompt: true });
     expect(obtained.kind === 'missing' && obtained.tried.map((answer) => answer.why)).toEqual([
-      'there is no such file',
+      'file not found',
       'it is not a file',
       'it has 2000000 bytes, too many for a secret',
       'the variable is not set',
       'the keychain is locked; unlock it and try again',
-      'no escrow can be asked here',
+      'key escrow is not available here',
       'it needs vault, which is down',
     ]);
   });
@@ -161,7 +161,7 @@ describe('a source', () => {
       obtain: async (key: string): Promise<SecretSourceResult> =>
         key === 'master'
           ? { kind: 'found', source: 'escrow master, shares 1, 2', bytes: Buffer.from('rebuilt-key') }
-          : { kind: 'absent', source: `escrow ${key}`, why: 'its custodians must bring their shares' },
+          : { kind: 'absent', source: `escrow ${key}`, why: 'the custodians must provide their shares' },
     };
     const asked = {
       ...context,
@@ -176,7 +176,7 @@ describe('a source', () => {
     expect(await obtainSecret('other', { sources: [{ escrow: 'none' }, 'prompt'] }, asked)).toMatchObject({
       kind: 'missing',
       prompt: true,
-      tried: [{ why: 'its custodians must bring their shares' }],
+      tried: [{ why: 'the custodians must provide their shares' }],
     });
   });
 

@@ -403,7 +403,7 @@ describe.skipIf(!hasKeyring)('a device key in a real keyring', () => {
       // Protect the key with only the keyring, then delete the keyring. The locked key must report the cause.
       expect(deed('unlocked', 'keyring')).toEqual({ guards: ['keyring'] });
       rmSync(join(session.home, 'data', 'keyrings'), { recursive: true });
-      expect(deed('unlocked', 'look')).toMatchObject({ locked: 'the keyring has lost the key that opens it' });
+      expect(deed('unlocked', 'look')).toMatchObject({ locked: 'the keyring entry that unlocks it is missing' });
     } finally {
       session.remove();
     }

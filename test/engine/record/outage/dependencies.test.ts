@@ -55,7 +55,7 @@ describe('what leans on a thing that can die', () => {
       'secrets: { oil: { sources: [{ env: OIL, needs_alive: [store] }, prompt] } }\n',
     );
     expect(of(book, 'store')).toEqual([
-      ['oil', 'typed by a person'],
+      ['oil', 'entered manually'],
       ['in-store', null],
       ['call', 'Ask the neighbour.'],
       ['fetch', 'Step carry'],

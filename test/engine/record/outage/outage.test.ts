@@ -163,6 +163,6 @@ describe('the outage switchboard', () => {
   it('refuses a mark without a name', () => {
     expect(() => {
       saveOutageStatus(data.journal, [book()], ['store'], ' ');
-    }).toThrow('Your name is missing.');
+    }).toThrow('Your name is required.');
   });
 });

@@ -74,7 +74,7 @@ describe('contact cards', () => {
   it('say why there are none', () => {
     const of = (dir: string, people?: string): string | null =>
       readAudienceContacts(book, dir, { ...BOARD, people }, NOW).problem;
-    expect(of(folder())).toBe('The runbook has no phone list for these people. Use your own if you need one.');
+    expect(of(folder())).toBe('The runbook has no contact list for this audience. Use your own list if needed.');
     expect(of(folder(null), 'contacts.yaml#executives')).toMatch(/There is no file contacts\.yaml/u);
     expect(of(folder('a: [oops'), 'contacts.yaml')).toMatch(/^contacts\.yaml:1: .* a \[ is never closed/u);
     expect(of(folder('a: [{ name: A, fone: 1 }]'), 'contacts.yaml')).toMatch(

@@ -97,7 +97,7 @@ describe('after the engine was killed', () => {
     await expect(lab.runs.executeCommand(run(lab), { do: 'retry', step: 'long' })).rejects.toThrow('still running');
     await lab.runs.executeCommand(run(lab), { do: 'survivors', step: 'long', then: 'kill' });
     expect(live.view().survivors).toEqual([]);
-    expect(live.view().steps[0]?.reason).toBe('Blackstart stopped during this step; its processes have ended');
+    expect(live.view().steps[0]?.reason).toBe('Blackstart stopped during this step; the step’s processes have exited');
     expect(findSurvivors({ processes: [], marker: `${run(lab)}/` })).toEqual([]);
     await lab.runs.executeCommand(run(lab), { do: 'done', step: 'long', reason: 'it had finished, I looked' });
     await live.whenIdle();

@@ -287,7 +287,7 @@ describe('time', () => {
     const stop = new AbortController();
     const driving = runWithAnswers(live, {}, { people: lab.people, env: {}, folder: lab.folder, signal: stop.signal });
     stop.abort();
-    expect(await driving).toMatchObject({ state: 'failed', exit: 1, why: 'It was interrupted' });
+    expect(await driving).toMatchObject({ state: 'failed', exit: 1, why: 'The run was interrupted' });
     expect(lab.runs.view(live.id).steps[0]).toMatchObject({ state: 'failed', attempts: 1 });
     expect(findSurvivors({ processes: [], marker: `${live.id}/` })).toEqual([]);
     const again = await lab.runs.resume(live.id, { pace: 'auto' });

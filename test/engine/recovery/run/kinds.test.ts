@@ -510,7 +510,7 @@ describe('the other kinds', () => {
         'Subject: The book has begun\n\nIt has begun.',
         'It goes on.',
         'Subject: The book has begun\n\nIt has begun.',
-        'service is back',
+        'service is restored',
       ].map(markExerciseMessage),
     );
   });
@@ -566,7 +566,7 @@ describe('the other kinds', () => {
       lab.drive(step('sub', 'kind: call\nrunbook: child\nmodes: { rehearsal: { run: [echo, pretend] } }'), {
         mode: 'rehearsal',
       }),
-    ).rejects.toThrow('only simulate or skip can stand in for a call');
+    ).rejects.toThrow('a call can only be replaced with simulate or skip');
     expect(lab.runs.list()).toEqual([]);
   });
 

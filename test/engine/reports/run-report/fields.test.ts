@@ -26,9 +26,9 @@ const FIELDS: readonly (readonly [string, string, string, string])[] = [
   ['2 Scope', 'components', 'scope.components.0', 'Tenant database'],
   ['2 Scope', 'data classes', 'scope.data_classes.0', 'Tenant ledgers'],
   ['2 Scope', 'third parties', 'scope.third_parties.0', 'Colocation Frankfurt'],
-  ['2 Scope', 'target environment', 'scope.environment', 'Scratch targets, separate from production'],
+  ['2 Scope', 'target environment', 'scope.environment', 'Sandbox, separate from production'],
   ['2 Scope', 'segregation', 'scope.segregation', 'VLAN 77, no route to production'],
-  ['2 Scope', 'exclusions that the run made', 'scope.exclusions.0.reason', 'Left out of rehearsals'],
+  ['2 Scope', 'exclusions that the run made', 'scope.exclusions.0.reason', 'Skipped in rehearsals'],
   ['2 Scope', 'exclusions that a person names', 'scope.exclusions.1.reason', 'rebuilt weekly'],
   ['3 Objectives', 'success criteria', 'objectives.success.0', 'All tenants back'],
   ['3 Objectives', 'RTO target', 'objectives.rto_s', '4 h'],
@@ -86,7 +86,7 @@ const FIELDS: readonly (readonly [string, string, string, string])[] = [
   ['7 Execution', 'attempts', 'execution.0.attempts', '1 attempt'],
   ['7 Execution', 'human wait', 'execution.0.human_s', '1 min 35 s'],
   ['7 Execution', 'deviation', 'deviations.0.who', 'Jonas Weidmann: “The manager is authoritative”'],
-  ['7 Execution', 'step not executed and why', 'not_executed.0.why', 'Left out of rehearsals'],
+  ['7 Execution', 'step not executed and why', 'not_executed.0.why', 'Skipped in rehearsals'],
   ['8 Data', 'backup id', 'data.backups.0.id', 'ampora-0915.dump'],
   ['8 Data', 'backup time', 'data.backups.0.taken_at', '2026-09-15 00:02:00 UTC'],
   ['8 Data', 'backup location', 'data.backups.0.location', '/vault/ampora-0915.dump'],
@@ -141,7 +141,7 @@ const FIELDS: readonly (readonly [string, string, string, string])[] = [
   ['13 Approval', 'retention', 'approval.retention', '10 years'],
   ['13 Approval', 'next test due', 'approval.next_due', '2026-12-15'],
   ['13 Approval', 'correction', 'approval.corrections.0.was', '7 years'],
-  ['14 Integrity', 'clock source', 'integrity.clock.source', 'the battery clock'],
+  ['14 Integrity', 'clock source', 'integrity.clock.source', 'the hardware clock'],
   ['14 Integrity', 'clock offset', 'integrity.clock.offset_s', '1 s'],
   ['14 Integrity', 'wall clock', 'integrity.clock.wall_ms', 'wall clock 14.000 s'],
   ['14 Integrity', 'monotonic clock', 'integrity.clock.monotonic_ms', 'time since boot 14.000 s'],
@@ -219,7 +219,7 @@ describe('a run of which everything is known has each field', () => {
     const groups = [...new Set(FIELDS.map(([group]) => group))];
     expect(groups).toHaveLength(14);
     expect([...markdown.matchAll(/^## (.+)$/gmu)].map(([, title]) => title)).toEqual([
-      'The recovery in short',
+      'Recovery summary',
       'Not proven',
       ...groups,
     ]);
@@ -256,7 +256,7 @@ describe('a run of which everything is known has each field', () => {
 
   it('says in the CSV why a step was not executed', () => {
     const rows = renderReport(full, 'csv').split('\r\n').map(cells);
-    expect(rows[3]?.[rows[0]?.indexOf('deviation') ?? -1]).toBe('Left out of rehearsals');
+    expect(rows[3]?.[rows[0]?.indexOf('deviation') ?? -1]).toBe('Skipped in rehearsals');
   });
 });
 
@@ -333,7 +333,7 @@ describe('a run of which nothing is known says so, and makes nothing up', () => 
     ['10 Communications', 'Regulator notified', 'not recorded'],
     ['13 Approval', 'Reviewer', 'not recorded'],
     ['13 Approval', 'Retention', 'not recorded'],
-    ['14 Integrity', 'Clock compared with', 'not recorded'],
+    ['14 Integrity', 'Reference clock', 'not recorded'],
     ['2 Scope', 'Components', 'none'],
     ['14 Integrity', 'Hidden secrets', 'none'],
   ])('%s: %s reads "%s"', (group, label, word) => {
@@ -345,14 +345,14 @@ describe('a run of which nothing is known says so, and makes nothing up', () => 
   });
 
   it.each([
-    ['4 People', 'Nobody signed in.'],
+    ['4 People', 'No participants recorded.'],
     ['6 Readiness', 'Readiness was not checked.'],
-    ['8 Data', 'No backup was checked.'],
+    ['8 Data', 'No backups were checked.'],
     ['8 Data', 'Nothing was compared.'],
-    ['10 Communications', 'No notification was due.'],
+    ['10 Communications', 'No notifications were due.'],
     ['12 Escrowed keys', 'No escrowed key was used.'],
-    ['13 Approval', 'Nobody has signed this revision.'],
-    ['14 Integrity', 'No checkpoint was signed yet.'],
+    ['13 Approval', 'This revision has not been signed.'],
+    ['14 Integrity', 'No checkpoint has been signed yet.'],
   ])('%s says "%s"', (group, sentence) => {
     expect(partOf(seen, group)).toContain(sentence);
     expect(partOf(told, group).replaceAll('\\', '')).toContain(sentence);

@@ -186,7 +186,7 @@ describe('the report keeps what was not as written', () => {
       event(2, 'step.released', { step: 'restore', typed_id: false }),
     ]);
     expect(deviations.map(({ what, who }) => [what, who])).toEqual([
-      ['Started with a runbook that no trusted person has signed', 'Mara Okafor: “read line by line”'],
+      ['Started with a runbook that has no trusted signature', 'Mara Okafor: “read line by line”'],
       ['Started although the readiness checks had not passed (not ready)', 'Mara Okafor: “the pump is not needed”'],
     ]);
     expect(execution[0]?.executor).toBe('Mara Okafor');

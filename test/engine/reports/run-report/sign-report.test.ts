@@ -126,7 +126,7 @@ describe('a report that three people signed', { timeout: 120_000 }, () => {
   });
 
   it('holds in words that this version never writes', () => {
-    const reworded = renderReport(report, 'html').replaceAll('Signatures of this revision', 'Who signed');
+    const reworded = renderReport(report, 'html').replaceAll('Signatures on this revision', 'Who signed');
     expect(reworded).not.toBe(renderReport(report, 'html'));
     expect(kindsOf(signFile('html', reworded, device), known)).toEqual([]);
   });

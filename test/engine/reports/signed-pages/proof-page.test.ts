@@ -48,8 +48,8 @@ test('another laptop needs the key', async () => {
 
 test.each<[Partial<BackupProof>, string]>([
   [{ outcome: 'fail' }, 'failed its test'],
-  [{ outcome: 'unknown' }, 'is not proven'],
-  [{ level: 'intact' }, 'is not proven'],
+  [{ outcome: 'unknown' }, 'is not verified'],
+  [{ level: 'intact' }, 'is not verified'],
 ])('%o is no success', (changed, words) => {
   expect(pageOf(changed)).toContain(`<h1>The shop backup ${words}</h1>`);
 });

@@ -300,7 +300,7 @@ describe('a value of the wrong make is told in words that lead on', () => {
       'owner: operations',
       'owner: operations\nscratch: { d: { kind: oracle } }',
       'kind "oracle" does not exist; there are postgres, mariadb, directory.',
-      'Choose one of them.',
+      'Use one of these values.',
     ],
     [
       'owner: operations',
@@ -312,7 +312,7 @@ describe('a value of the wrong make is told in words that lead on', () => {
       'owner: operations',
       'owner: operations\nenv_pass: [NODE_OPTIONS]',
       'The variable NODE_OPTIONS must not be passed to tools: it can make them run other code.',
-      'Remove it from the field env_pass.',
+      'Remove it from env_pass.',
     ],
     [
       'owner: operations',
@@ -331,7 +331,7 @@ describe('a value of the wrong make is told in words that lead on', () => {
       rule: 'front-matter',
       message: 'The front matter has no closing --- line.',
     });
-    expect(first('')).toMatchObject({ rule: 'front-matter', message: 'The file does not begin with front matter.' });
+    expect(first('')).toMatchObject({ rule: 'front-matter', message: 'The file does not start with front matter.' });
   });
 
   it('a check without its level, an inject at no time', () => {

@@ -219,7 +219,7 @@ describe('resolving all of them', () => {
     const { values, questions } = resolveParams(book, {}, 'live', { builtIns: {} });
     expect(values).toBeNull();
     expect(questions).toMatchObject([
-      { name: 'a', prompt: 'First', required: true, problem: 'a value is needed' },
+      { name: 'a', prompt: 'First', required: true, problem: 'a value is required' },
       { name: 'b', value: '3', problem: null },
       { name: 'c', value: null, problem: null },
     ]);

@@ -118,7 +118,7 @@ describe('the kit board', () => {
     const { itself } = board([check({ id: 'a', kind: 'attest' }), check({ id: 'b', kind: 'power' })]);
     expect(itself.slice(1).map(({ what, state }) => [what, state])).toEqual([
       ['This laptop', 'measured'],
-      ['Sign-offs by people', 'said'],
+      ['Sign-offs', 'said'],
     ]);
   });
 

@@ -162,7 +162,7 @@ describe('a key that is held whole', () => {
       'Check the seal',
       'Enter the key',
       'Result',
-      'Seal a new bag',
+      'Seal in a new bag',
     ]);
     expect(stagesOf(false).map(({ word }) => word)).toContain('Enter the share');
     for (const result of ['match', 'no-match', 'unreadable'] as const) {
@@ -298,10 +298,10 @@ describe('the words of the register', () => {
         ],
       }),
     ).toMatchObject({
-      word: 'Does not open',
+      word: 'Does not decrypt',
       shape: 'failed',
     });
-    expect(coverageLabel({ level: 'L4', state: 'good', samples: [] }).word).toBe('The key opens it');
+    expect(coverageLabel({ level: 'L4', state: 'good', samples: [] }).word).toBe('Decrypts');
     expect(coverageLabel({ level: null, state: 'none', samples: [] }).tone).toBe('grey');
   });
 

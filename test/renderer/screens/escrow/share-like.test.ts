@@ -31,10 +31,10 @@ const PROSE = [
 
 describe('what looks like a share', () => {
   it.each(VECTORS)('is a share of Vault: %#', (share) => {
-    expect(describeShareLike(share)).toBe('a share in base64');
-    expect(describeShareLike(`please keep ${share} safe`)).toBe('a share in base64');
-    expect(describeShareLike((share.match(/.{1,4}/gu) ?? []).join(' '))).toBe('a share in groups');
-    expect(describeShareLike(Buffer.from(share, 'base64').toString('hex'))).toBe('a share in hex');
+    expect(describeShareLike(share)).toBe('a base64-encoded share');
+    expect(describeShareLike(`please keep ${share} safe`)).toBe('a base64-encoded share');
+    expect(describeShareLike((share.match(/.{1,4}/gu) ?? []).join(' '))).toBe('a share written in groups');
+    expect(describeShareLike(Buffer.from(share, 'base64').toString('hex'))).toBe('a hex-encoded share');
   });
 
   it.runIf(process.platform === 'linux')('is what the real programs print, each of them', async () => {
@@ -46,7 +46,7 @@ describe('what looks like a share', () => {
     for (const share of ssssShares('correct horse', 3, 2))
       expect(describeShareLike(share.toString('latin1'))).toBe(REFUSED_SHARE.ssssShare);
     for (const share of slip39Shares(secret, [[2, 3]])[0] ?? [])
-      expect(describeShareLike(share.toString('latin1'))).toBe('a share in words');
+      expect(describeShareLike(share.toString('latin1'))).toBe('a mnemonic share');
     expect(describeShareLike(horcruxFixture('vault-key_1_of_5.horcrux').toString('latin1'))).toBe('a Horcrux share');
   });
 

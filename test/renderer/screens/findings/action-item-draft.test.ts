@@ -50,9 +50,9 @@ describe('a form about a finding', () => {
     expect(missingInDraft(EMPTY_ACTION_ITEM_DRAFT, null)).toBe('Enter a title.');
     expect(missingInDraft({ ...EMPTY_ACTION_ITEM_DRAFT, title: 'x' }, null)).toBe('Enter your name.');
     expect(missingInDraft({ ...EMPTY_ACTION_ITEM_DRAFT, title: 'x', by: 'Ruth' }, null)).toBeUndefined();
-    expect(missingInDraft(draft, FINDING)).toBe('Nothing has changed yet.');
-    expect(missingInDraft({ ...draft, owner: 'Jonas', reason: ' ' }, FINDING)).toBe('Enter the reason for the change.');
-    expect(missingInDraft({ ...draft, due: 'soon' }, FINDING)).toBe('Correct the marked field.');
+    expect(missingInDraft(draft, FINDING)).toBe('No changes to save.');
+    expect(missingInDraft({ ...draft, owner: 'Jonas', reason: ' ' }, FINDING)).toBe('Enter a reason for the change.');
+    expect(missingInDraft({ ...draft, due: 'soon' }, FINDING)).toBe('Fix the highlighted field.');
     expect(actionItemProblems({ ...draft, due: '2026-02-30' }).due).toBe(TEXTS.dateForm);
   });
 

@@ -111,7 +111,7 @@ describe('what an incident asks for next', () => {
     expect(nextIncidentAction(incident(back), back).kind).toBe('close');
     const goesOn = member('dns', 'recovered', aRun('waiting'));
     expect(nextIncidentAction(incident(goesOn), goesOn).kind).toBe('run');
-    expect(memberStatusLabel(goesOn).word).toBe('Back, steps remain');
+    expect(memberStatusLabel(goesOn).word).toBe('Recovered, steps remain');
     expect(nextIncidentAction({ ...incident(back), state: 'closed' }, back).kind).toBe('report');
   });
 });

@@ -33,7 +33,7 @@ describe('what is offered beside the primary action', () => {
   it('does not put off a second time what was deferred, and does not call it failed', () => {
     const due = { kind: 'manual', state: 'waiting', waiting_for: 'answer' } as const;
     expect(offered(due)).toEqual(['block', 'byHand', 'override', 'skip']);
-    expect(waitingLabel(stepView({ id: 'a', number: 1, ...due }))).toBe('left for later, due now');
+    expect(waitingLabel(stepView({ id: 'a', number: 1, ...due }))).toBe('deferred, now due');
     expect(waitingLabel(stepView({ id: 'a', number: 1, state: 'failed', waiting_for: 'answer' }))).toContain('failed');
   });
 });

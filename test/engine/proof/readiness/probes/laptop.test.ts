@@ -95,8 +95,8 @@ describe('clock', () => {
 
   it('compares with the battery clock in whole seconds', () => {
     const folder = sysfs({ 'rtc0/since_epoch': '1000', 'rtc1/name': 'silent' });
-    expect(readHardwareClocks(folder, 1_000_900)).toEqual([{ name: 'the battery clock', skew_s: 0 }]);
-    expect(readHardwareClocks(folder, 1_060_000)).toEqual([{ name: 'the battery clock', skew_s: 60 }]);
+    expect(readHardwareClocks(folder, 1_000_900)).toEqual([{ name: 'the hardware clock', skew_s: 0 }]);
+    expect(readHardwareClocks(folder, 1_060_000)).toEqual([{ name: 'the hardware clock', skew_s: 60 }]);
   });
 });
 

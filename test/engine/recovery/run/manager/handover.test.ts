@@ -138,7 +138,7 @@ describe('a handover', () => {
     ]);
     expect(buildHandovers(run, facts, [], () => null).handovers?.[0]).toMatchObject({
       signed: false,
-      done: 'no longer in the record',
+      done: 'missing from the audit log',
     });
     expect(buildHandovers('x', { ...facts, handovers: [] }, [], () => null)).toEqual({});
   });

@@ -181,7 +181,7 @@ describe('a run of a dead laptop', () => {
     ]);
     const html = renderReport(report, 'html');
     for (const words of [
-      'Taken over from another laptop',
+      'Takeover from another laptop',
       first.journal.device.name,
       second.journal.device.name,
       'running, outcome unknown',

@@ -95,7 +95,7 @@ describe('what a handover begins with', () => {
       current: 'a',
     });
     expect([describeDoneSteps(view), describeRunningSteps(view)]).toEqual([
-      'No step is done yet.',
+      'No steps completed yet.',
       'Nothing is running. Next: Step 1 “Open the vault”',
     ]);
   });
