@@ -27,7 +27,9 @@ export function programRoot(): string {
 
 /** Tests can set a shorter timeout. */
 function startTimeoutMs(): number {
-  return __UNPACKAGED__ ? Number(process.env['BLACKSTART_ENGINE_PATIENCE_MS'] ?? STARTUP_TIMEOUT_MS) : STARTUP_TIMEOUT_MS;
+  return __UNPACKAGED__
+    ? Number(process.env['BLACKSTART_ENGINE_PATIENCE_MS'] ?? STARTUP_TIMEOUT_MS)
+    : STARTUP_TIMEOUT_MS;
 }
 
 function forkEngine(options: EngineProcessOptions): UtilityProcess {

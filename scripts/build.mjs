@@ -90,9 +90,7 @@ function buildTarget(target, { out, isShipping }) {
       killSignal: 'SIGKILL',
     });
     if (status !== 0)
-      stop(
-        `failed to build ${target}${error === undefined ? '; see the output above' : ` (${error.message})`}`,
-      );
+      stop(`failed to build ${target}${error === undefined ? '; see the output above' : ` (${error.message})`}`);
   }
   writeFileSync(join(fresh, '.stamp'), state);
   // Keep the old bundle intact until the new one is complete. A running command keeps its open files.

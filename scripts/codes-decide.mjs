@@ -28,7 +28,9 @@ export const codesDecide = {
   meta: {
     type: 'problem',
     schema: [],
-    messages: { wording: 'This depends on the wording of “{{name}}”. Add a code where it is created, and check that instead.' },
+    messages: {
+      wording: 'This depends on the wording of “{{name}}”. Add a code where it is created, and check that instead.',
+    },
   },
   create(context) {
     /**

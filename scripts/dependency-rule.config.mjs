@@ -88,7 +88,7 @@ export const config = {
     ),
     rule(
       'verifier-is-independent',
-      "The verifier must not share code with the journal writer.",
+      'The verifier must not share code with the journal writer.',
       { path: at([`${ENGINE}record/verify/`]) },
       { path: at([ENGINE]), pathNot: at([`${ENGINE}(record/verify|base/signed-note)/`]) },
     ),
@@ -118,6 +118,11 @@ export const config = {
       { path: '^renderer/src/app/', pathNot: '^renderer/src/app/screens\\.tsx$' },
       { path: '^renderer/src/screens/.*Screen\\.tsx$' },
     ),
-    rule('no-circles', 'Circular imports are not allowed.', { path: '^(electron|renderer|scripts)/' }, { circular: true }),
+    rule(
+      'no-circles',
+      'Circular imports are not allowed.',
+      { path: '^(electron|renderer|scripts)/' },
+      { circular: true },
+    ),
   ],
 };

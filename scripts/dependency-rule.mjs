@@ -48,7 +48,8 @@ async function report(root) {
     process.stderr.write(
       `${from} → ${to}: ${rule} (${config.forbidden.find(({ name }) => name === rule)?.comment ?? ''})\n`,
     );
-  if (read < present) process.stderr.write(`only ${read} of ${present} modules were read, so the result is not reliable\n`);
+  if (read < present)
+    process.stderr.write(`only ${read} of ${present} modules were read, so the result is not reliable\n`);
   process.stderr.write(`dependency rule: ${read} modules read, ${violations.length} violations\n`);
   return read >= present && violations.length === 0;
 }

@@ -34,7 +34,7 @@ async function startPageServer() {
     const address = /(http:\/\/127\.0\.0\.1:\d+)/.exec(line)?.[1];
     if (address !== undefined) return address;
   }
-  throw new Error("the dev server exited before it was ready");
+  throw new Error('the dev server exited before it was ready');
 }
 
 function openConsole(runtime, page) {

@@ -19,7 +19,8 @@ export async function makePackage(targets = []) {
   await ensureBuilt(['engine', 'renderer']);
   await ensureBuilt(['shell'], { out, isShipping: true });
   const runtime = await ensureElectron();
-  if (runtime.isStandIn) say('the official Electron download is unavailable: this package is for testing only and must not be shipped');
+  if (runtime.isStandIn)
+    say('the official Electron download is unavailable: this package is for testing only and must not be shipped');
   stagePackage(join(out, 'stage'), join(out, 'shell'));
   const script = fileURLToPath(new URL('./make-package.mjs', import.meta.url));
   // Under a test runner, electron-builder creates hard links instead of copies, which could be modified through the

@@ -10,8 +10,7 @@ import { ensureSystemPackages } from './system-packages.mjs';
 const known = Object.keys(PICTURES);
 const tests = process.argv.length > 2 ? process.argv.slice(2) : known;
 for (const test of tests)
-  if (!known.includes(test))
-    stop(`the manual has no screenshots from ${test}. Available tests: ${known.join(', ')}`);
+  if (!known.includes(test)) stop(`the manual has no screenshots from ${test}. Available tests: ${known.join(', ')}`);
 ensureSystemPackages(['pngquant']);
 
 for (const test of tests) {

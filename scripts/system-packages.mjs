@@ -109,10 +109,7 @@ export function installPackages(names) {
   say(`installing Debian packages: ${names.join(' ')}`);
   if (missingPackages(names).includes('openssh-server')) {
     mkdirSync('/etc/ssh', { recursive: true });
-    writeFileSync(
-      NO_SSHD,
-      'The Blackstart tests installed openssh-server. Remove this file to run it as a service.\n',
-    );
+    writeFileSync(NO_SSHD, 'The Blackstart tests installed openssh-server. Remove this file to run it as a service.\n');
   }
   const install = () =>
     apt(['install', '-y', '-o', 'DPkg::Lock::Timeout=300', '--no-install-recommends', ...namesToInstall(names)]);

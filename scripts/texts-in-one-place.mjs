@@ -19,7 +19,7 @@ function isRead(node) {
 
 /** @type {import('eslint').Rule.RuleModule} */
 export const textsInOnePlace = {
-  meta: { type: 'suggestion', schema: [], messages: { words: 'Move this text to the folder\'s texts.ts.' } },
+  meta: { type: 'suggestion', schema: [], messages: { words: "Move this text to the folder's texts.ts." } },
   create(context) {
     const check = (node, text) => {
       if (typeof text === 'string' && /\p{L}{2}/u.test(text) && isRead(node))

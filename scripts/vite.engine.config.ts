@@ -32,7 +32,9 @@ function placeKeeper(): Plugin {
     transform(code, id) {
       if (!id.startsWith(ROOT) || id.includes('node_modules') || !code.includes('import.meta.url')) return null;
       if (COMPUTED_PLACE.test(code))
-        throw new Error(`${id} computes a URL relative to import.meta.url; use a string literal so that the bundler can rewrite it`);
+        throw new Error(
+          `${id} computes a URL relative to import.meta.url; use a string literal so that the bundler can rewrite it`,
+        );
       const changed = code.replace(PLACE, (_whole, _quote, place: string) => {
         const target = resolve(dirname(id), place);
         if (!place.endsWith('.ts')) {

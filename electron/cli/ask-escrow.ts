@@ -53,8 +53,7 @@ export async function askBackups(
   isKnown: boolean,
 ): Promise<BackupsPlace | null> {
   const mayAsk = session.terminal.interactive && !isKnown;
-  const question =
-    'Backups encrypted with this key (folder, repository or URL; press Enter to skip): ';
+  const question = 'Backups encrypted with this key (folder, repository or URL; press Enter to skip): ';
   const typed = options.backups ?? (mayAsk ? await askLine(session, question) : '');
   if (typed === '') return null;
   const named = options.backups !== undefined || typed.includes('://') ? typed : session.typedPath(typed);
@@ -142,11 +141,13 @@ export async function askPeople(
 ): Promise<Pick<SplitPlan, 'people' | 'threshold'>> {
   const once = async (): Promise<Pick<SplitPlan, 'people' | 'threshold'>> => {
     if (options.people === undefined)
-      requireTerminal(session, '--people', 'Specify one custodian per share sheet, or a single custodian for a sealed copy.');
+      requireTerminal(
+        session,
+        '--people',
+        'Specify one custodian per share sheet, or a single custodian for a sealed copy.',
+      );
     const people = namesIn(
-      options.people ?? [
-        await askLine(session, 'Custodians (comma-separated; a single name creates a sealed copy): '),
-      ],
+      options.people ?? [await askLine(session, 'Custodians (comma-separated; a single name creates a sealed copy): ')],
     );
     const threshold = options.threshold ?? (people.length < 2 ? 1 : await askThreshold(session, people.length));
     requireSplitPlan(host, { people, threshold });
@@ -156,7 +157,11 @@ export async function askPeople(
 }
 
 async function askThreshold(session: Session, total: number): Promise<number> {
-  requireTerminal(session, '--threshold', 'Specify how many shares are required to reconstruct the key, for example --threshold 3.');
+  requireTerminal(
+    session,
+    '--threshold',
+    'Specify how many shares are required to reconstruct the key, for example --threshold 3.',
+  );
   const offered = Math.floor(total / 2) + 1;
   for (;;) {
     const answer = await askLine(session, `Shares required to reconstruct the key, out of ${total} [${offered}]: `);
@@ -175,11 +180,18 @@ export function sheetDestinationOf(session: Session, { printer, folder }: Create
   return null;
 }
 
-export async function askSheetDestination(session: Session, { env }: EscrowRegisterHost, key: string): Promise<SheetDestination> {
+export async function askSheetDestination(
+  session: Session,
+  { env }: EscrowRegisterHost,
+  key: string,
+): Promise<SheetDestination> {
   const printers = listPrinters(env);
   const offered = existsSync('/dev/shm') ? `/dev/shm/${key}-sheets` : `${key}-sheets`;
-  if (printers.length > 0) session.terminal.progress(`Printers: ${printers.join(', ')}. ${SHEET_RETENTION_WARNINGS.printer}`);
-  session.terminal.progress(`If you choose a folder, Blackstart writes one printable HTML file per custodian. ${SHEET_RETENTION_WARNINGS.folder}`);
+  if (printers.length > 0)
+    session.terminal.progress(`Printers: ${printers.join(', ')}. ${SHEET_RETENTION_WARNINGS.printer}`);
+  session.terminal.progress(
+    `If you choose a folder, Blackstart writes one printable HTML file per custodian. ${SHEET_RETENTION_WARNINGS.folder}`,
+  );
   const answer = await askLine(session, `Output ${printers.length > 0 ? 'printer or ' : ''}folder [${offered}]: `);
   return printers.includes(answer) ? { printer: answer } : { folder: session.typedPath(answer || offered) };
 }

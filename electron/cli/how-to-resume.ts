@@ -49,10 +49,7 @@ export function printHowToResume(session: Session, folder: DataFolder, { view, g
   } else say('Provide your answers in a file:');
   const file = writeAnswers(session, view, needs, given);
   session.terminal.progress('', ...file.text.trimEnd().split('\n'), '');
-  session.terminal.progress(
-    file.isWritten ? 'This template was saved to:' : 'Add these lines to:',
-    `  ${file.path}`,
-  );
+  session.terminal.progress(file.isWritten ? 'This template was saved to:' : 'Add these lines to:', `  ${file.path}`);
   for (const { words, command } of needs.flatMap(({ before = [] }) => before)) {
     say(words);
     if (command !== undefined) session.terminal.progress(`  ${command}`);

@@ -45,7 +45,9 @@ export function formatManualPage(program: Command): string {
     '.SH SYNOPSIS',
     '\\fBblackstart\\fR [options] [command]',
     '.SH DESCRIPTION',
-    escapeRoff(`${program.description()} Without a command, it opens the application window. To try the demo, run: blackstart drill first`),
+    escapeRoff(
+      `${program.description()} Without a command, it opens the application window. To try the demo, run: blackstart drill first`,
+    ),
     '.SH OPTIONS',
     ...all.slice(0, 1).flatMap(describeOptions),
     '.SH COMMANDS',

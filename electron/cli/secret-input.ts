@@ -28,7 +28,9 @@ export async function readNamedSecret(
   { io, path }: { io: ProcessContext; path(named: string): string },
 ): Promise<Uint8Array | null> {
   if ([env, file, stdin === true ? 'stdin' : undefined].filter((one) => one !== undefined).length > 1)
-    throw new EngineError('usage', `${what} was provided by more than one option.`, { hint: 'Specify only one of them.' });
+    throw new EngineError('usage', `${what} was provided by more than one option.`, {
+      hint: 'Specify only one of them.',
+    });
   if (env !== undefined) return Buffer.from(readVariable(io, env), 'utf8');
   if (file !== undefined) return fromFile(path(file), file, what);
   if (stdin === true) return readStdinSecret(io, what, SIZE_LIMITS.short);
@@ -77,7 +79,10 @@ function fromFile(path: string, named: string, what: string): Uint8Array {
   }
   try {
     const state = fstatSync(file);
-    if (!state.isFile()) throw new EngineError('refused', `${what} could not be read: ${named} is not a regular file.`, { hint: 'Specify a regular file.' });
+    if (!state.isFile())
+      throw new EngineError('refused', `${what} could not be read: ${named} is not a regular file.`, {
+        hint: 'Specify a regular file.',
+      });
     return readWhole(file, what);
   } finally {
     closeSync(file);

@@ -18,7 +18,9 @@ export function printStarters(session: Session): void {
   for (const { name, title } of starters) session.terminal.line(`${name.padEnd(15)}${title}`);
   session.terminal.line(`To copy a template, run: ${session.command(['runbook', 'new', '--from', 'NAME'])}`);
   session.terminal.line(`Example systems: ${examples.map(({ name }) => name).join(', ')}`);
-  session.terminal.line(`To copy an example system, run: ${session.command(['runbook', 'new', '--from', 'SYSTEM', '--as', 'NAME'])}`);
+  session.terminal.line(
+    `To copy an example system, run: ${session.command(['runbook', 'new', '--from', 'SYSTEM', '--as', 'NAME'])}`,
+  );
 }
 
 function backupPattern(session: Session, typed: string): string {

@@ -45,7 +45,9 @@ function nextLineOfIdentity(typed: readonly string[]): string | null {
     .filter((line) => !line.startsWith('#'))
     .join('')
     .replace(/[\s-]/gu, '');
-  return solid.length >= 71 || typed.at(-1)?.trim() === '' ? null : 'Next line (input hidden; press Enter if there is none): ';
+  return solid.length >= 71 || typed.at(-1)?.trim() === ''
+    ? null
+    : 'Next line (input hidden; press Enter if there is none): ';
 }
 
 /**
@@ -86,7 +88,9 @@ export async function correctEntries(
   entries: readonly TypedEntry[],
 ): Promise<TypedEntry[] | null> {
   const which =
-    entries.length === 1 ? 'Type y to correct the entry' : `To correct an entry, type its number (1 to ${entries.length})`;
+    entries.length === 1
+      ? 'Type y to correct the entry'
+      : `To correct an entry, type its number (1 to ${entries.length})`;
   const answer = (await requireAnswer(new Questions(io).line(`${which}, or press Enter to cancel: `))).trim();
   if (answer === '' || /^n/iu.test(answer)) return null;
   const chosen = entries.length === 1 ? entries[0] : entries[Number(answer) - 1];

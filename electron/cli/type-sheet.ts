@@ -33,9 +33,7 @@ async function typeLine(io: ProcessContext, label: string, note = '', first?: st
     const line = withoutLabel(label, typed);
     if (fitsCheckGroup(line)) return line;
     const isWithoutCheck = [SHARE_LINE_DIGITS, KEY_LINE_DIGITS].includes(typedDigits(line).length);
-    const advice = isWithoutCheck
-      ? `Include the ${CHECK_DIGITS} characters in the Check column.`
-      : 'Type it again.';
+    const advice = isWithoutCheck ? `Include the ${CHECK_DIGITS} characters in the Check column.` : 'Type it again.';
     new Questions(io).say(`  Line ${label} does not match its checksum. ${advice}`);
   }
   return null;
@@ -50,7 +48,9 @@ export async function typeSheet(
   layout: SheetLayout,
   number: number | null,
 ): Promise<Uint8Array | null> {
-  session.terminal.progress('Type each line including its checksum (Check column). Input is hidden. An empty line cancels.');
+  session.terminal.progress(
+    'Type each line including its checksum (Check column). Input is hidden. An empty line cancels.',
+  );
   const lines: TypedLine[] = [];
   for (const label of lineLabels(layout)) {
     const line = await typeLine(session.io, label);

@@ -8,7 +8,9 @@ export function usageError({ message }: CommanderError, program: Command, argv: 
   const commandPath = ['blackstart'];
   let intendedCommand = program;
   for (const word of argv) {
-    const next = intendedCommand.commands.find((command) => command.name() === word || command.aliases().includes(word));
+    const next = intendedCommand.commands.find(
+      (command) => command.name() === word || command.aliases().includes(word),
+    );
     if (next === undefined) continue;
     commandPath.push(word);
     intendedCommand = next;
@@ -25,7 +27,9 @@ export function usageError({ message }: CommanderError, program: Command, argv: 
     .replace(/^command-argument value '(.*)' is invalid for argument '(\S+)'\./u, 'Invalid value "$1" for <$2>.')
     .replace('Allowed choices are', 'Use one of:')
     .replace(/ \((Did you mean .*\?)\)$/u, '. $1');
-  return new EngineError('usage', toSentence(capitalize(said)), { hint: `For help, run: ${commandPath.join(' ')} --help` });
+  return new EngineError('usage', toSentence(capitalize(said)), {
+    hint: `For help, run: ${commandPath.join(' ')} --help`,
+  });
 }
 
 /** Lists all missing options, because commander only reports the first. */

@@ -25,7 +25,10 @@ export const Works = z.union([
     http: z
       .string()
       .max(1024)
-      .regex(/^(?:https?:\/\/[^\s/@]+(?:\/\S*)?|\{\{\w+\}\}\S*)$/u, 'expected an http or https URL without credentials'),
+      .regex(
+        /^(?:https?:\/\/[^\s/@]+(?:\/\S*)?|\{\{\w+\}\}\S*)$/u,
+        'expected an http or https URL without credentials',
+      ),
     status: z.int().min(100).max(599).optional(),
     contains: z.string().min(1).optional(),
     ...asked,

@@ -36,7 +36,11 @@ export const BackupEngine = z.enum([
 export type BackupEngine = z.infer<typeof BackupEngine>;
 
 const OneValue = z.string().regex(/^\{\{[a-z]\w*\}\}$/u, 'expected a literal value or {{name}}');
-export const RowCount = z.union([z.int().min(0), z.string().regex(/^\d+$/u, 'expected a number or {{name}}'), OneValue]);
+export const RowCount = z.union([
+  z.int().min(0),
+  z.string().regex(/^\d+$/u, 'expected a number or {{name}}'),
+  OneValue,
+]);
 export const BackupAge = z.union([Duration, OneValue]);
 
 export const keeping = {

@@ -39,6 +39,9 @@ export const CoverFile = z.record(
   z.string(),
   z
     .strictObject({ backup: Text, check: Text, kit: Text, elsewhere: Text, ignore: Text })
-    .refine((entry) => Object.keys(entry).length === 1, 'exactly one of backup, check, kit, elsewhere or ignore is required'),
+    .refine(
+      (entry) => Object.keys(entry).length === 1,
+      'exactly one of backup, check, kit, elsewhere or ignore is required',
+    ),
 );
 export type CoverFile = z.infer<typeof CoverFile>;

@@ -80,7 +80,11 @@ export class EngineError extends Error {
 export function toEnvelope(thrown: unknown): ErrorEnvelope {
   if (thrown instanceof EngineError) return thrown.toEnvelope();
   const message = thrown instanceof z.ZodError ? describeInvalidValues(thrown) : messageOf(thrown);
-  return { code: 'internal', message, hint: 'This is a bug in Blackstart. Set BLACKSTART_DEBUG=1 to see the stack trace.' };
+  return {
+    code: 'internal',
+    message,
+    hint: 'This is a bug in Blackstart. Set BLACKSTART_DEBUG=1 to see the stack trace.',
+  };
 }
 
 /** Builds a short message, because the message of a `ZodError` is a long JSON dump. */

@@ -53,9 +53,7 @@ export const ESCROW_METHODS = {
       algorithm: z.string().optional(),
       witnesses: z.int().min(0).max(8).optional(),
       /** The shares were created with ssss -D. */ no_diffusion: z.boolean().optional(),
-      /** The secret is a random key of at least 128 bits, so a fast hash is safe. */ generated: z
-        .boolean()
-        .optional(),
+      /** The secret is a random key of at least 128 bits, so a fast hash is safe. */ generated: z.boolean().optional(),
       passphrase: z.instanceof(Uint8Array).optional(),
     }),
     /** `notes` contains notices for the user who enrolled the key. */

@@ -167,7 +167,9 @@ export const FrontMatter = z.strictObject({
     .optional(),
   env_pass: z
     .array(
-      z.string().regex(/^[A-Za-z_][A-Za-z0-9_]*$/u, 'an environment variable name may only contain letters, digits and "_"'),
+      z
+        .string()
+        .regex(/^[A-Za-z_][A-Za-z0-9_]*$/u, 'an environment variable name may only contain letters, digits and "_"'),
     )
     .optional(),
   category: z.array(z.string()).optional(),

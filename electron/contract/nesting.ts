@@ -54,7 +54,10 @@ const CONTAINERS = new RegExp(
 export function findDeepMarkdown(text: string): DeepMarkdown | null {
   const line = CONTAINERS.exec(text);
   if (line !== null)
-    return { offset: line.index, message: `Lists or block quotes are nested more than ${DEPTH_LIMITS.written} levels deep on one line.` };
+    return {
+      offset: line.index,
+      message: `Lists or block quotes are nested more than ${DEPTH_LIMITS.written} levels deep on one line.`,
+    };
   const offset = findDeepMarkup(text);
   return offset === null
     ? null

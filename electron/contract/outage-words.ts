@@ -85,7 +85,9 @@ function figuresOf(one: OutageSystem, since: string, isNamed: boolean): OutageFi
   return [
     {
       label: label(
-        one.back_at === null ? `Down since ${from} UTC` : `Downtime, ${from} to ${timeInOutage(one.back_at, since)} UTC`,
+        one.back_at === null
+          ? `Down since ${from} UTC`
+          : `Downtime, ${from} to ${timeInOutage(one.back_at, since)} UTC`,
       ),
       value: one.down_s === null ? (one.state === 'restored' ? 'Unknown' : 'Ongoing') : roundedDuration(one.down_s),
       met: metRto(one),
@@ -141,7 +143,9 @@ function describeTroubles(troubles: Attempt['troubles']): string[] {
   const mended = troubles.filter(({ end }) => end === 'mended').map(({ title }) => `“${title}”`);
   return [
     ...(mended.length === 0 ? [] : [`${joinWithAnd(mended)} ${STEP_PROBLEM_LABELS.mended}.`]),
-    ...troubles.filter(({ end }) => end !== 'mended').map(({ title, end }) => `“${title}” ${STEP_PROBLEM_LABELS[end]}.`),
+    ...troubles
+      .filter(({ end }) => end !== 'mended')
+      .map(({ title, end }) => `“${title}” ${STEP_PROBLEM_LABELS[end]}.`),
   ];
 }
 
@@ -154,7 +158,8 @@ function describeAttempt(attempt: Attempt, since: string, isAgain: boolean): str
     `${first} started ${isAgain ? 'another attempt' : `the recovery of ${systemName(attempt.system)}`} at ${timeInOutage(attempt.begun_at, since)}.`,
     ...later.map((name) => `${name} took over.`),
     ...describeTroubles(troubles.slice(0, MAX_LISTED_PROBLEMS)),
-    troubles.length > MAX_LISTED_PROBLEMS && `${pluralize(troubles.length - MAX_LISTED_PROBLEMS, 'more step', 'more steps')} did not go as planned.`,
+    troubles.length > MAX_LISTED_PROBLEMS &&
+      `${pluralize(troubles.length - MAX_LISTED_PROBLEMS, 'more step', 'more steps')} did not go as planned.`,
     changes.length > 0 && `${pluralize(changes.length, 'parameter was', 'parameters were')} changed during the run.`,
     commands.length > terminals &&
       `${pluralize(commands.length - terminals, 'ad-hoc command was', 'ad-hoc commands were')} run.`,
@@ -220,7 +225,8 @@ function whatIsOpen({ systems, attempts, closing, roles_to_mend = [] }: OutageSu
     ...systems
       .filter(({ state }) => state !== 'back')
       .map(
-        ({ system, state }) => `${state === 'restored' ? 'Confirm that' : 'Ensure that'} ${systemName(system)} is working.`,
+        ({ system, state }) =>
+          `${state === 'restored' ? 'Confirm that' : 'Ensure that'} ${systemName(system)} is working.`,
       ),
     ...lastOfEach.flatMap(({ open_warnings = [] }) => open_warnings),
     ...lastOfEach.flatMap(({ troubles }) =>
@@ -242,7 +248,9 @@ function whatIsOpen({ systems, attempts, closing, roles_to_mend = [] }: OutageSu
         ({ system }) =>
           `Test the newer backup of ${systemName(system)}. It may contain the lost data or reveal a problem with the backups.`,
       ),
-    ...(closing?.unkept ?? []).map((words) => `This correction has not been saved to the runbook yet. ${toSentence(words)}`),
+    ...(closing?.unkept ?? []).map(
+      (words) => `This correction has not been saved to the runbook yet. ${toSentence(words)}`,
+    ),
     ...roles_to_mend.map(describeCreatedRole),
     ...(closing?.open ?? []).map(({ title: what, owner, due }) => {
       const who = [owner, due === null ? '' : `due ${due}`].filter((part) => part !== '').join(', ');

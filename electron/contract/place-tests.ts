@@ -26,7 +26,11 @@ export const TargetDiskSpace = z.object({
 });
 export type TargetDiskSpace = z.infer<typeof TargetDiskSpace>;
 
-export const PlaceTest = z.object({ title: z.string(), findings: z.array(PlaceFinding), room: TargetDiskSpace.optional() });
+export const PlaceTest = z.object({
+  title: z.string(),
+  findings: z.array(PlaceFinding),
+  room: TargetDiskSpace.optional(),
+});
 export type PlaceTest = z.infer<typeof PlaceTest>;
 
 export function findFailure(tests: readonly PlaceTest[]): PlaceFinding['about'] | null {
@@ -43,7 +47,10 @@ export function listFindings(
     const needs = tests.flatMap((other) => (other.room?.disk === room.disk ? other.room.needs : []));
     const sizes = needs.map((need) => need && slots.find(({ name }) => name === need.slot)?.chosen?.[need.as]);
     const needed = sizes.reduce<number>((sum, size) => sum + (size ?? Number.NaN), 0);
-    return { title, findings: [...findings, checkFreeSpace(room.free_bytes, needed, needs.length > room.needs.length)] };
+    return {
+      title,
+      findings: [...findings, checkFreeSpace(room.free_bytes, needed, needs.length > room.needs.length)],
+    };
   });
 }
 
@@ -54,5 +61,9 @@ function checkFreeSpace(free: number, needed: number, isShared: boolean): PlaceF
     return { about, outcome: 'unknown', words: `${formatBytes(free)} free. The required space is unknown.` };
   const words = `${formatBytes(free)} free, about ${formatBytes(needed)} required${isShared ? ' on this disk' : ''}.`;
   if (free >= 2 * needed) return { about, outcome: 'pass', words };
-  return { about, outcome: 'warn', words: `${words} ${free < needed ? 'The restore may not fit.' : 'There is little headroom.'}` };
+  return {
+    about,
+    outcome: 'warn',
+    words: `${words} ${free < needed ? 'The restore may not fit.' : 'There is little headroom.'}`,
+  };
 }

@@ -39,16 +39,19 @@ export const RESERVED_NAMES: ReadonlySet<string> = new Set([
 /** Ids of steps, checks, audiences, injects and symptoms. */
 export const Id = z
   .string()
-  .regex(/^[a-z][a-z0-9-]{0,63}$/u, 'an id must start with a letter and contain only a-z, 0-9 and "-", up to 64 characters')
+  .regex(
+    /^[a-z][a-z0-9-]{0,63}$/u,
+    'an id must start with a letter and contain only a-z, 0-9 and "-", up to 64 characters',
+  )
   .refine((id) => !FORBIDDEN_KEYS.has(id), 'a reserved word cannot be used as an id');
 /** Names of parameters, secrets and captures. */
 export const Name = z
   .string()
-  .regex(/^[a-z][a-z0-9_]{0,63}$/u, 'a name must start with a letter and contain only a-z, 0-9 and "_", up to 64 characters')
-  .refine(
-    (name) => !RESERVED_NAMES.has(name) && !FORBIDDEN_KEYS.has(name),
-    'a reserved word cannot be used as a name',
-  );
+  .regex(
+    /^[a-z][a-z0-9_]{0,63}$/u,
+    'a name must start with a letter and contain only a-z, 0-9 and "_", up to 64 characters',
+  )
+  .refine((name) => !RESERVED_NAMES.has(name) && !FORBIDDEN_KEYS.has(name), 'a reserved word cannot be used as a name');
 
 const DURATION = /^(?:(\d+)d)?(?:(\d+)h)?(?:(\d+)m)?(?:(\d+)s)?$/u;
 export const Duration = z

@@ -97,7 +97,9 @@ const program = {
   stdin: Stdin.optional(),
   env: z
     .record(
-      z.string().regex(/^[A-Za-z_][A-Za-z0-9_]*$/u, 'an environment variable name may only contain letters, digits and "_"'),
+      z
+        .string()
+        .regex(/^[A-Za-z_][A-Za-z0-9_]*$/u, 'an environment variable name may only contain letters, digits and "_"'),
       EnvValue,
     )
     .optional(),

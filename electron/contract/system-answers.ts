@@ -61,7 +61,10 @@ export type TextAnswer = 'rto' | 'rpo' | 'host' | 'via' | 'service' | 'works' | 
 export const SYSTEM_QUESTIONS: Readonly<Record<TextAnswer, { label: string; hint: string }>> = {
   rto: { label: 'RTO', hint: 'Recovery time objective: the maximum acceptable downtime, such as 4h.' },
   rpo: { label: 'RPO', hint: 'Recovery point objective: the maximum age of the latest backup, such as 24h.' },
-  host: { label: 'Target host', hint: 'An SSH host, such as root@shop.example.com. Leave empty to restore to this laptop.' },
+  host: {
+    label: 'Target host',
+    hint: 'An SSH host, such as root@shop.example.com. Leave empty to restore to this laptop.',
+  },
   via: { label: 'Jump host', hint: 'Only required if the target host is reached through another SSH host.' },
   service: {
     label: 'Service to stop and start',
@@ -71,8 +74,14 @@ export const SYSTEM_QUESTIONS: Readonly<Record<TextAnswer, { label: string; hint
     label: 'Health check',
     hint: 'A URL that returns 200, or a command to run on the host. Leave empty to check manually.',
   },
-  works_text: { label: 'Expected text', hint: 'Text that the response must contain, ideally from the data, such as a product name.' },
-  notify: { label: 'Contact to notify', hint: 'A name, optionally followed by email addresses and phone numbers, separated by commas.' },
+  works_text: {
+    label: 'Expected text',
+    hint: 'Text that the response must contain, ideally from the data, such as a product name.',
+  },
+  notify: {
+    label: 'Contact to notify',
+    hint: 'A name, optionally followed by email addresses and phone numbers, separated by commas.',
+  },
 };
 
 /** Matches `USER@HOST:PORT`. An IPv6 address must be in brackets. */
@@ -163,7 +172,9 @@ function worksProblem(text: string): string | null {
       ? null
       : 'Enter an http or https URL without credentials or spaces.';
   if (/^[\w-]+(?:\.[\w-]+)+(?::\d+)?(?:\/\S*)?$/u.test(text)) return 'A URL must start with https:// or http://.';
-  return splitCommand(text) === null ? 'Enter a single command with its arguments. Shell syntax is not supported.' : null;
+  return splitCommand(text) === null
+    ? 'Enter a single command with its arguments. Shell syntax is not supported.'
+    : null;
 }
 
 /** Returns a validation message, or null if the answer is valid. */
@@ -189,7 +200,8 @@ export function targetProblem(part: SystemPart, typed: string): string | null {
   if (isOnServer(part))
     return parseDatabase(to) === null ? 'Enter the database as NAME, :PORT/NAME or USER@HOST:PORT/NAME.' : null;
   if (!/^(?:\/|[A-Za-z]:)/u.test(to) || to.split('/').includes('..')) return 'Enter an absolute path.';
-  if (part.kind === 'sqlite') return to.endsWith('/') || isSharedFolder(to) ? 'Enter the path to a file, not a folder.' : null;
+  if (part.kind === 'sqlite')
+    return to.endsWith('/') || isSharedFolder(to) ? 'Enter the path to a file, not a folder.' : null;
   return part.keeps_others !== true && isSharedFolder(to)
     ? `Everything in ${to} would be replaced. Enter a folder that only this system uses.`
     : null;

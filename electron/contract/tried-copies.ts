@@ -55,7 +55,8 @@ export function warnOfOldCopies(
  */
 export function describeBackupInSet(backup: BackupInSet, hasAnswer: boolean, now: number): string {
   const { encryption, copies, oldest, newest } = backup;
-  if (backup.is_repository) return `${newest.name}: ${encryption ?? ''}. Restore points are listed when the key is tested.`;
+  if (backup.is_repository)
+    return `${newest.name}: ${encryption ?? ''}. Restore points are listed when the key is tested.`;
   const found =
     copies === 1
       ? describeCopy(newest, now)

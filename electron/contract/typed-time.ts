@@ -115,7 +115,10 @@ export const TypedTimestamp = z
     const read = ISO.test(text) ? null : parseTypedTime(text, null);
     return read !== null && 'at' in read ? new Date(read.at).toISOString().replace('.000Z', 'Z') : text;
   })
-  .refine((text) => ISO.test(text) && 'at' in parseTypedTime(text, null), 'expected a time such as 2026-04-25 14:30 UTC');
+  .refine(
+    (text) => ISO.test(text) && 'at' in parseTypedTime(text, null),
+    'expected a time such as 2026-04-25 14:30 UTC',
+  );
 
 function unknown(text: string): TypedTime {
   const zone = /\b(?!utc|gmt)([a-z]{2,4}t)\b/iu.exec(text)?.[1];

@@ -15,7 +15,7 @@ import type { Session } from '../session.ts';
 import { drillPrintCommand } from './drill-print.ts';
 import { drillScoreCommand } from './drill-score.ts';
 import { CliCommand } from '../cli-command.ts';
-import { DAY_MS , pluralize } from '../../contract/wording.ts';
+import { DAY_MS, pluralize } from '../../contract/wording.ts';
 import { wholeNumber } from '../option-values.ts';
 
 export function drillCommand(): CliCommand {

@@ -135,9 +135,13 @@ function validateOptions({ terminal, path }: Session, options: CreateOptions): v
       });
   }
   if (generate !== undefined && newKeyFile === undefined && !terminal.interactive)
-    throw new EngineError('usage', 'A new key is only shown in a terminal, because redirected output may end up in a log.', {
-      hint: 'Add --new-key-file FILE, and configure the backup job to use that file.',
-    });
+    throw new EngineError(
+      'usage',
+      'A new key is only shown in a terminal, because redirected output may end up in a log.',
+      {
+        hint: 'Add --new-key-file FILE, and configure the backup job to use that file.',
+      },
+    );
   if (newKeyFile !== undefined && generate === undefined)
     throw new EngineError('usage', '--new-key-file requires --generate.', {
       hint: 'Add --generate, or provide an existing key with --secret-file.',
@@ -195,8 +199,7 @@ function outputSheets({ terminal }: Session, draft: EscrowDraft, place: SheetDes
 
 function handOverNewKey({ terminal, path, io }: Session, { made, secret }: ChosenKey, file: string | undefined): void {
   if (made === null) return;
-  if (file === undefined)
-    io.stderr.write(`\nNew key (shown only once):\n\n  ${secret.toString('latin1')}\n\n`);
+  if (file === undefined) io.stderr.write(`\nNew key (shown only once):\n\n  ${secret.toString('latin1')}\n\n`);
   else {
     withDiskErrors(`writing the new key to ${file}`, () => {
       writeSecretDurably(path(file), Buffer.concat([secret, Buffer.from('\n')]));

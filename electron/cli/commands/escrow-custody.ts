@@ -212,7 +212,7 @@ export function escrowObserveCommand(): CliCommand {
 
 export function escrowPlaceCommand(): CliCommand {
   return new CliCommand('place')
-    .description('set the folder that runs search for share files, such as the custodians\' USB drive')
+    .description("set the folder that runs search for share files, such as the custodians' USB drive")
     .requiredOption('--key <id>', 'key ID')
     .option('--folder <dir>', 'folder to search; omit to clear the setting')
     .option(...BY_OPTION)

@@ -22,9 +22,7 @@ import { systemClock } from '../../engine/base/platform/clock.ts';
 
 export function escrowStatusCommand(): CliCommand {
   return new CliCommand('status')
-    .description(
-      'show keys, backup coverage, custodians and due verifications; exits with 1 if a key is not reliable',
-    )
+    .description('show keys, backup coverage, custodians and due verifications; exits with 1 if a key is not reliable')
     .option('--key <id>', 'show only this key')
     .example('blackstart escrow status --json')
     .handle((session, { key }: { key?: string }) => {
@@ -163,7 +161,9 @@ export function escrowExportCommand(): CliCommand {
 
 export function escrowCardCommand(): CliCommand {
   return new CliCommand('card')
-    .description('export printable custodian cards with share details, verification steps and due dates; no secrets included')
+    .description(
+      'export printable custodian cards with share details, verification steps and due dates; no secrets included',
+    )
     .requiredOption('--key <id>', 'key ID')
     .option('--key-version <n>', 'key version', wholeNumber())
     .option('--share <x>', 'export only this share; default: all shares', wholeNumber())
@@ -221,7 +221,7 @@ export function escrowSignCommand(): CliCommand {
     .description('sign a verification record as operator or witness')
     .argument('<id>', 'verification ID, or "last"')
     .requiredOption('--as <person>', 'ID of the enrolled signer')
-    .option('--passphrase-env <variable>', 'environment variable with the signer\'s passphrase')
+    .option('--passphrase-env <variable>', "environment variable with the signer's passphrase")
     .option('--role <role>', 'operator or witness', 'witness')
     .example('blackstart escrow sign last --as ruth-adeyemi')
     .handle(

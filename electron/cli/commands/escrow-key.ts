@@ -219,9 +219,13 @@ async function readKeyFiles(
   const orType = FILE_ONLY_FORMATS.has(format) ? '' : ' To type from a printout, run the command in a terminal.';
   if (scheme === undefined) {
     if (secretFile !== undefined) return [{ label: secretFile, bytes: await readKeyInput(session, secretFile) }];
-    throw new EngineError('usage', `--secret-file is required because a ${format} key is enrolled from a single file.`, {
-      hint: `Specify the key file, or - to read standard input.${orType}`,
-    });
+    throw new EngineError(
+      'usage',
+      `--secret-file is required because a ${format} key is enrolled from a single file.`,
+      {
+        hint: `Specify the key file, or - to read standard input.${orType}`,
+      },
+    );
   }
   if (fromDir === undefined)
     throw new EngineError('usage', '--from-dir is required.', {
@@ -327,9 +331,7 @@ async function combine(session: Session, options: CombineOptions) {
       terminal.line(
         terminal.paint('amber', `Skipped shares that do not match the enrolled ones: ${made.leftOut.join(', ')}`),
       );
-    terminal.line(
-      'Delete the file immediately after use, and reseal the opened shares.',
-    );
+    terminal.line('Delete the file immediately after use, and reseal the opened shares.');
     return EXIT.good;
   } finally {
     for (const { bytes } of shares) bytes.fill(0);

@@ -30,7 +30,9 @@ type Reading = SheetReading & { file: string };
 
 export function escrowReadBackCommand(): CliCommand {
   return new CliCommand('read-back')
-    .description('finish escrow setup: read back the printed share sheets and decrypt a backup with the reconstructed key')
+    .description(
+      'finish escrow setup: read back the printed share sheets and decrypt a backup with the reconstructed key',
+    )
     .requiredOption('--key <id>', 'key ID')
     .option('--sheets <file...>', 'photos, scans or typed text files of the share sheets, or a folder of them')
     .option('--backups <place>', 'backup location, if not passed to "escrow create"')

@@ -72,7 +72,11 @@ async function verifyAgainstRegister(session: Session, { key, share }: ShareOpti
 }
 
 /** Verifies against an exported public hash file only. Nothing is recorded. */
-async function verifyAgainstHashFile(session: Session, { key, share, trust }: ShareOptions, named: string): Promise<ExitStatus> {
+async function verifyAgainstHashFile(
+  session: Session,
+  { key, share, trust }: ShareOptions,
+  named: string,
+): Promise<ExitStatus> {
   const { file, signers } = readCommitments(
     session.read(named, SIZE_LIMITS.text),
     trust.map((text) => parseVerifier(readVerifierKey(session, text))),

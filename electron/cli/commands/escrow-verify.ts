@@ -65,11 +65,17 @@ export function escrowVerifyCommand(): CliCommand {
     )
     .option('--set <id>', 'backup set that the sample belongs to')
     .option('--sample <which>', 'position of the sample in that set: "oldest" or "newest"')
-    .option('--backups', 'decrypt the oldest and latest backups of every backup set, including those of systems that use the key')
+    .option(
+      '--backups',
+      'decrypt the oldest and latest backups of every backup set, including those of systems that use the key',
+    )
     .option('--key-version <n>', 'key version; default: detected from the shares', wholeNumber())
     .option('--purpose <purpose>', `purpose of the verification: ${VerificationPurpose.options.join(', ')}`, 'routine')
     .option('--operator <person>', 'enrolled person who performs the verification')
-    .option('--operator-env <variable>', 'environment variable with the operator\'s passphrase, used to sign the verification record')
+    .option(
+      '--operator-env <variable>',
+      "environment variable with the operator's passphrase, used to sign the verification record",
+    )
     .repeatableOption(
       '--witness <person=variable>',
       'enrolled witness; add =VARIABLE to sign the verification record with the passphrase in that environment variable',
@@ -93,15 +99,12 @@ async function verify(session: Session, options: VerifyOptions): Promise<Verific
   requireDualControl(host, present, key, keyVersion);
   const trials = trialsFor(session, options);
   const passphrase = passphraseFromVariable(session, options.passphraseEnv);
-  const purpose = parseChoice(
-    VerificationPurpose,
-    options.purpose,
-    `Unknown --purpose "${options.purpose}".`,
-  );
+  const purpose = parseChoice(VerificationPurpose, options.purpose, `Unknown --purpose "${options.purpose}".`);
   const brought = await readKeyMaterial(session, options, currentGeneration(keyVersion).enrolled);
   const many = 'shares' in brought && brought.shares.length > 1;
   const network = many ? inspectNetwork(host.clock.now()) : null;
-  if (network !== null && !network.off) session.terminal.progress(`${network.words} This will be noted in the verification record.`);
+  if (network !== null && !network.off)
+    session.terminal.progress(`${network.words} This will be noted in the verification record.`);
   const id = newEscrowRecordId(host.clock.now());
   const witnesses = people.witnesses.map(({ id: person, name }) => ({ id: person, name }));
   if (network !== null)
@@ -146,7 +149,9 @@ async function readKeyMaterial(
   if ((shares === undefined) === (secretFile === undefined))
     throw new EngineError(
       'usage',
-      shares === undefined ? '--shares or --secret-file is required.' : '--shares and --secret-file cannot be used together.',
+      shares === undefined
+        ? '--shares or --secret-file is required.'
+        : '--shares and --secret-file cannot be used together.',
       {
         hint: 'Use --shares for a split key and --secret-file for an unsplit key.',
       },

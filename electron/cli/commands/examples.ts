@@ -2,7 +2,8 @@ import { areExamplesHidden, setExamplesHidden } from '../../engine/runbooks/form
 import { CliCommand } from '../cli-command.ts';
 import type { Session } from '../session.ts';
 
-const AFFECTED_VIEWS = 'systems, readiness, service status, incidents, action items, exercises, the call tree and the kit';
+const AFFECTED_VIEWS =
+  'systems, readiness, service status, incidents, action items, exercises, the call tree and the kit';
 
 export function examplesCommand(): CliCommand {
   return new CliCommand('examples')

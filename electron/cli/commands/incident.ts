@@ -30,12 +30,7 @@ function openCommand(): CliCommand {
   return new CliCommand('open')
     .description('open an incident; recovery time for all its runs is measured from the incident start')
     .argument('<title>', 'short description of the incident')
-    .choiceOption(
-      '--mode <mode>',
-      'mode for all runs in the incident',
-      ['live', 'rehearsal'],
-      'live',
-    )
+    .choiceOption('--mode <mode>', 'mode for all runs in the incident', ['live', 'rehearsal'], 'live')
     .option('--outage-at <time>', 'incident start time; optional for a rehearsal')
     .option('--declared-at <time>', 'time the disaster was declared')
     .option('--runbook <id...>', 'runbooks of the affected systems, in recovery order')
@@ -61,7 +56,11 @@ function addCommand(): CliCommand {
     .argument('<incident>', INCIDENT)
     .argument('<runbook...>', 'runbook IDs')
     .option('--after <name...>', 'runbooks or systems in the incident that must be recovered first', [])
-    .option('--place <number>', 'position in the recovery order, starting at 1 (default: last, or unchanged)', wholeNumber(1, 999))
+    .option(
+      '--place <number>',
+      'position in the recovery order, starting at 1 (default: last, or unchanged)',
+      wholeNumber(1, 999),
+    )
     .requiredOption('--by <name>', 'your name, recorded in the audit log')
     .example('blackstart incident add last akko-full-cluster --after ampora --by "Priya Raman"')
     .handle(
@@ -83,7 +82,9 @@ function removeCommand(): CliCommand {
     .argument('<runbook>', 'runbook ID')
     .requiredOption('--by <name>', 'your name, recorded in the audit log')
     .requiredOption('--reason <text>', 'reason, recorded in the audit log')
-    .example('blackstart incident remove last veza-cluster-rebuild --by "Priya Raman" --reason "Running at another site"')
+    .example(
+      'blackstart incident remove last veza-cluster-rebuild --by "Priya Raman" --reason "Running at another site"',
+    )
     .handle(({ terminal, writer }, incident: string, runbook: string, options: { by: string; reason: string }) => {
       printIncident(terminal, writer().incidents.remove(incident, { runbook, ...options }));
     });
@@ -107,7 +108,9 @@ function listCommand(): CliCommand {
       const incidents = reader().incidents.list();
       terminal.document({ incidents });
       for (const { id, mode, state, title, total } of incidents)
-        terminal.line(`${id}  ${mode.padEnd(9)}  ${state.padEnd(6)}  ${total.recovered} of ${total.of} recovered  ${title}`);
+        terminal.line(
+          `${id}  ${mode.padEnd(9)}  ${state.padEnd(6)}  ${total.recovered} of ${total.of} recovered  ${title}`,
+        );
       if (incidents.length === 0) terminal.line('No incidents yet.');
     });
 }
@@ -191,8 +194,7 @@ function printIncident(terminal: Terminal, incident: IncidentView): void {
   terminal.line(terminal.paint('bold', `${title}${state === 'closed' ? ' (closed)' : ''}`));
   terminal.line(`${id}, ${mode}, started ${formatUtcDateTime(outage_at)}`);
   for (const member of members) terminal.line(memberLine(terminal, member));
-  if (members.length === 0)
-    terminal.line('This incident has no systems yet. To add one, run: blackstart incident add');
+  if (members.length === 0) terminal.line('This incident has no systems yet. To add one, run: blackstart incident add');
   else terminal.line(totalLine(total));
   for (const { system, from, to, measured, why } of critical)
     terminal.line(

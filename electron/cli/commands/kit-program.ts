@@ -146,7 +146,9 @@ export function kitRollbackCommand(): CliCommand {
     .example('blackstart kit rollback "Blank window after the update"')
     .handle(async (session, reason: string, { by }: { by?: string }) => {
       if (reason.trim() === '')
-        throw new EngineError('usage', 'A reason is required.', { hint: 'Specify the reason for the rollback. It is recorded in the audit log.' });
+        throw new EngineError('usage', 'A reason is required.', {
+          hint: 'Specify the reason for the rollback. It is recorded in the audit log.',
+        });
       const program = await changeProgram(session, by, (change) => rollBackProgram(change, reason.trim()));
       session.terminal.document({ program });
       session.terminal.line(`Rolled back to Blackstart ${program.version}.`);
@@ -160,6 +162,8 @@ function printMissingServers(session: Session, kit: string): void {
       const series = seriesOf(name, version);
       const add = session.command(['kit', 'add', `${name}@${series}`, '--save', join(kit, 'servers')]);
       if (!inKit.includes(`${name}@${series}`))
-        session.terminal.line(`  ! ${SERVERS[name].title} ${series} is not in the kit. To add it while online, run: ${add}`);
+        session.terminal.line(
+          `  ! ${SERVERS[name].title} ${series} is not in the kit. To add it while online, run: ${add}`,
+        );
     }
 }

@@ -52,7 +52,9 @@ export function kitSignCommand(): CliCommand {
       const { name, vkey } = signer;
       session.terminal.document({ kit: summariseKit(kit), signer: vkey });
       session.terminal.line(`Signed kit ${kit.number} (${formatKitSize(kit)}) as ${name}.`);
-      session.terminal.line(`A laptop that does not trust this key yet will ask you to compare these fingerprint words: ${keyToWords(vkey)}`);
+      session.terminal.line(
+        `A laptop that does not trust this key yet will ask you to compare these fingerprint words: ${keyToWords(vkey)}`,
+      );
     });
 }
 
@@ -127,7 +129,9 @@ export function kitImportCommand(): CliCommand {
 
 export function requireNameForOlder({ by, allowOlder }: Omit<ImportOptions, 'trust'>): void {
   if (allowOlder !== undefined && (allowOlder.trim() === '' || by === undefined))
-    throw new EngineError('usage', '--allow-older requires a reason and --by NAME.', { hint: 'Provide both. They are recorded in the audit log.' });
+    throw new EngineError('usage', '--allow-older requires a reason and --by NAME.', {
+      hint: 'Provide both. They are recorded in the audit log.',
+    });
 }
 
 export function importKitFolder(
@@ -159,7 +163,9 @@ export function printImported({ terminal, command }: Session, kit: InstalledKit)
   printMissingItems(terminal, kit, own);
   const others = kit.lacks.length - own.length;
   if (others > 0)
-    terminal.line(`Other systems need ${others} of the missing items. To list them, run: ${command(['kit', 'status'])}`);
+    terminal.line(
+      `Other systems need ${others} of the missing items. To list them, run: ${command(['kit', 'status'])}`,
+    );
 }
 
 /** Prints the items missing from the installed kit, and the files removed since the previous kit. */

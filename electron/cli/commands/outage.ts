@@ -51,7 +51,8 @@ function correctCommand(): CliCommand {
         const document = toRunDocument(runs.correctOutageTime({ run, outage_at: outageAt, reason, by }));
         terminal.document({ run: document });
         printResult(terminal, document);
-        if (document.incident !== undefined) terminal.line('The new time also applies to the incident and its other runs.');
+        if (document.incident !== undefined)
+          terminal.line('The new time also applies to the incident and its other runs.');
       },
     );
 }

@@ -143,7 +143,9 @@ async function provePaths(
         proven.push({ proof: first, passphrase: opened.passphrase });
       } catch (thrown) {
         const cause = signal.aborted
-          ? new EngineError('bad', 'The restore test was cancelled.', { hint: 'Run the command again to test the backup.' })
+          ? new EngineError('bad', 'The restore test was cancelled.', {
+              hint: 'Run the command again to test the backup.',
+            })
           : thrown;
         if (sources.length === 1) throw cause;
         const error = toEnvelope(cause);

@@ -31,9 +31,7 @@ interface ProtectOptions extends NewPassphraseOptions {
 
 export function recordProtectKeyCommand(): CliCommand {
   return new CliCommand('protect-key')
-    .description(
-      'protect the device key with the system keyring, a passphrase, or both (either one unlocks it)',
-    )
+    .description('protect the device key with the system keyring, a passphrase, or both (either one unlocks it)')
     .option('--keyring', 'use the system keyring')
     .option('--passphrase', 'prompt for a new passphrase')
     .option('--new-passphrase-env <variable>', 'read the new passphrase from an environment variable')

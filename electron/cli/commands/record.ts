@@ -194,9 +194,7 @@ function cosignCommand(): CliCommand {
         terminal.line(
           `${cosigned.by} witnessed ${pluralize(cosigned.size, 'entry', 'entries')} of ${cosigned.origin}. Wrote ${path(options.output)}`,
         );
-        terminal.line(
-          `Save this witness key as trust/NAME.vkey in the other laptop’s data folder: ${cosigned.vkey}`,
-        );
+        terminal.line(`Save this witness key as trust/NAME.vkey in the other laptop’s data folder: ${cosigned.vkey}`);
       },
     );
 }

@@ -78,8 +78,6 @@ async function chooseRunbookVersion(
     );
     return 'old';
   }
-  const said = await new Questions(session.io).line(
-    'Use the new version for steps that have not run? [y/N] ',
-  );
+  const said = await new Questions(session.io).line('Use the new version for steps that have not run? [y/N] ');
   return /^y(?:es)?$/iu.test(said.trim()) ? 'new' : 'old';
 }

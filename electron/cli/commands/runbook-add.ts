@@ -46,7 +46,9 @@ export function runbookAddCommand(): CliCommand {
         `${before === null ? 'Added' : 'Updated'} ${namesOf(added)}: ${pluralize(files.length, 'file', 'files')} ${isLink ? 'linked' : 'copied'}.`,
       );
       if (!isLink && files.some(({ data }) => data))
-        terminal.line('Backup files were copied in their current state. To pick up new backups, add the runbook with --link.');
+        terminal.line(
+          'Backup files were copied in their current state. To pick up new backups, add the runbook with --link.',
+        );
       terminal.line(
         added.signature.state === 'signed'
           ? `Signed by ${added.signature.signers.join(', ')}.`

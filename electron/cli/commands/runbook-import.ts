@@ -52,9 +52,7 @@ export function runbookImportCommand(): CliCommand {
       const errors = findings.filter(({ severity }) => severity === 'error');
       for (const { line, message, fix } of errors)
         terminal.line(`${path}:${line}: ${terminal.paint('red', 'error')} ${message} ${fix}`);
-      terminal.line(
-        `\nReview every step before running this runbook: ${session.command(['runbook', 'review', path])}`,
-      );
+      terminal.line(`\nReview every step before running this runbook: ${session.command(['runbook', 'review', path])}`);
       return errors.length === 0 ? EXIT.good : EXIT.bad;
     });
 }
@@ -81,11 +79,7 @@ export function runbookReviewCommand(): CliCommand {
           const reviewed = markReviewed(text, step.id);
           questions.print(`\n${reviewed.section}`);
           await questions.discardTypedLines();
-          if (
-            !/^\s*y(?:es)?\s*$/iu.test(
-              await questions.line(`Accept step ${index + 1} of ${steps.length}? [y/N] `),
-            )
-          )
+          if (!/^\s*y(?:es)?\s*$/iu.test(await questions.line(`Accept step ${index + 1} of ${steps.length}? [y/N] `)))
             continue;
           text = reviewed.text;
           digest = saveRunbook(runbook.path, text, digest);

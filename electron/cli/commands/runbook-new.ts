@@ -36,15 +36,10 @@ async function askMissing({ terminal, io }: Session, given: NewOptions): Promise
 }
 
 export function runbookNewCommand(): CliCommand {
-  const command = new CliCommand('new').description(
-    'create a runbook from five questions or from a template',
-  );
+  const command = new CliCommand('new').description('create a runbook from five questions or from a template');
   for (const { name, question } of NEW_RUNBOOK_QUESTIONS) command.option(`--${name} <text>`, `answer to "${question}"`);
   return command
-    .option(
-      '--from [name]',
-      'copy a template, such as wordpress, or an example system; omit the name to list them',
-    )
+    .option('--from [name]', 'copy a template, such as wordpress, or an example system; omit the name to list them')
     .option('--as <name>', 'name for the copy of an example system')
     .option(
       '--param <name=value>',
@@ -60,8 +55,8 @@ export function runbookNewCommand(): CliCommand {
       if ((options.as ?? options.param) !== undefined)
         throw new EngineError('usage', '--as and --param only apply when copying an example system.', {
           hint: `Add --from with one of: ${listExamples()
-                .map(({ name }) => name)
-                .join(', ')}.`,
+            .map(({ name }) => name)
+            .join(', ')}.`,
         });
       if (options.from !== undefined) return copyStarter(session, options.from, options);
       const { terminal } = session;

@@ -113,7 +113,8 @@ function copyCommand(): CliCommand {
     .handle((session, named: string, target: string | undefined) => {
       const { id, text } = openScenario(session, named);
       const path = session.path(target ?? `${id}${SCENARIO_SUFFIX}`);
-      if (existsSync(path)) throw new EngineError('refused', `${path} already exists.`, { hint: 'Specify a different file name.' });
+      if (existsSync(path))
+        throw new EngineError('refused', `${path} already exists.`, { hint: 'Specify a different file name.' });
       writeReport(path, text);
       session.terminal.document({ id, path });
       session.terminal.line(`Wrote ${path}`);

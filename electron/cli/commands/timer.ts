@@ -85,11 +85,18 @@ async function setUp(session: Session, options: SetOptions): Promise<void> {
       `Webhook format: ${WEBHOOK_SERVICE_NAMES[readWebhook(request.webhookFile, request.webhookService).service]}.`,
     );
   if (warnings.length === 0)
-    terminal.line(`${outcomeSign(terminal, 'pass')} The scheduled job can find all backups, and all keys are available.`);
-  else terminal.line(terminal.paint('amber', 'The nightly run may fail. Fix these problems, then set the schedule again:'));
+    terminal.line(
+      `${outcomeSign(terminal, 'pass')} The scheduled job can find all backups, and all keys are available.`,
+    );
+  else
+    terminal.line(
+      terminal.paint('amber', 'The nightly run may fail. Fix these problems, then set the schedule again:'),
+    );
   for (const warning of warnings) terminal.line(`  ${warning}`);
   if (options.mail.length === 0 && options.webhookFile === undefined && options.prometheus === undefined)
-    terminal.line(terminal.paint('amber', 'No notifications are configured. Add --mail, --webhook-file or --prometheus.'));
+    terminal.line(
+      terminal.paint('amber', 'No notifications are configured. Add --mail, --webhook-file or --prometheus.'),
+    );
   terminal.line(`To remove the schedule, run: ${session.command(['timer', 'remove'])}`);
 }
 

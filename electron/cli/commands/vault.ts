@@ -77,9 +77,7 @@ function setCommand(): CliCommand {
 async function valueOf(session: Session, { valueEnv, valueFile, valueStdin }: SetOptions): Promise<Uint8Array> {
   const named = await readNamedSecret({ env: valueEnv, file: valueFile, stdin: valueStdin }, 'The value', session);
   const value =
-    named === null
-      ? await askSecret(session.io, 'Value (input hidden): ')
-      : Uint8Array.from(normalizeSecret(named));
+    named === null ? await askSecret(session.io, 'Value (input hidden): ') : Uint8Array.from(normalizeSecret(named));
   named?.fill(0);
   if (value !== null) return value;
   throw new EngineError('waiting', 'A value is required, but no terminal is available to prompt for it.', {

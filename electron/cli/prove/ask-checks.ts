@@ -11,7 +11,10 @@ import type { BackupToKeep } from '../../engine/console/runbook-from-proof/try-c
 import type { Dialog } from './dialog.ts';
 
 /** @param location a table, `TABLE.COLUMN` or a file path */
-export function findBackupContaining<T extends { proof: BackupProof }>(backups: readonly T[], place: string): T | undefined {
+export function findBackupContaining<T extends { proof: BackupProof }>(
+  backups: readonly T[],
+  place: string,
+): T | undefined {
   const has = ({ proof }: T): boolean =>
     ownTables(proof).some(({ name }) => place === name || place.startsWith(`${name}.`) || place.startsWith(`${name}/`));
   return backups.find(has) ?? backups.find(({ proof }) => unitsOf(proof.backup).item === 'file') ?? backups[0];

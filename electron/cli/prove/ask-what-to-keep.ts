@@ -99,9 +99,7 @@ async function askName(dialog: Dialog, proposed: KeepChoice): Promise<KeepChoice
   const names = systems.map(({ name }) => name).join(', ');
   dialog.say(names === '' ? '' : `\nTo add to an existing system, enter its name: ${names}.`);
   for (;;) {
-    const typed = await dialog.askValue('System name', proposed.name, (text) =>
-      text === '' ? 'Enter a name.' : null,
-    );
+    const typed = await dialog.askValue('System name', proposed.name, (text) => (text === '' ? 'Enter a name.' : null));
     const name = typed.replace(/(?:\.runbook)?\.md$/u, '');
     const own = systems.find((one) => one.name === systemIdOf(name));
     if (own !== undefined) {
@@ -156,7 +154,9 @@ async function askTarget(dialog: Dialog, part: SystemPart, choice: KeepChoice, h
   dialog.say(`\n${part.title}`);
   if (isOnServer(part)) {
     const { port, user } = usualDatabaseLogin(part, host);
-    dialog.say(`  The defaults are port ${port} and user ${user}. To override them, enter :PORT/NAME or USER@HOST:PORT/NAME.`);
+    dialog.say(
+      `  The defaults are port ${port} and user ${user}. To override them, enter :PORT/NAME or USER@HOST:PORT/NAME.`,
+    );
   }
   const to = await dialog.askValue(`  ${labels.to}`, usual, (text) => targetProblem(part, text));
   if (labels.owner === null) return { id, to, owner: '' };

@@ -40,7 +40,9 @@ export async function compareInTerminal(
   signal: AbortSignal,
 ): Promise<BackupProof[]> {
   if (paths.length > 2)
-    throw new EngineError('usage', '--compare accepts at most two restore points.', { hint: 'If you used a pattern, put it in quotes.' });
+    throw new EngineError('usage', '--compare accepts at most two restore points.', {
+      hint: 'If you used a pattern, put it in quotes.',
+    });
   const open = (path: string, typed?: Uint8Array): Promise<OpenedBackup> =>
     openBackup(session, sourceOf(session, path, options), signal, typed, refuseSeveral);
   const later = await open(paths.at(-1) ?? '');

@@ -17,8 +17,7 @@ export interface KeepOptions {
 
 function parsePair(text: string): Pair {
   const [, name, value] = /^(.+?)=(.+)$/su.exec(text) ?? [];
-  if (name === undefined || value === undefined)
-    throw new InvalidArgumentError('Expected NAME=VALUE.');
+  if (name === undefined || value === undefined) throw new InvalidArgumentError('Expected NAME=VALUE.');
   return [name, value];
 }
 
@@ -31,7 +30,10 @@ export function withKeepOptions(command: CliCommand): CliCommand {
   return command
     .option('--save', 'save NAME.runbook.md and NAME.system.yaml with the suggested checks, and run one rehearsal')
     .option('--no-save', 'do not offer to save a system')
-    .option('--name <name>', 'with --save: save all backups as one system with this name (default: one system per backup)')
+    .option(
+      '--name <name>',
+      'with --save: save all backups as one system with this name (default: one system per backup)',
+    )
     .option('--into <folder>', 'with --save: output folder for the runbook (default: the current folder)')
     .option(
       '--min-rows <table=number>',
@@ -67,5 +69,7 @@ export function checkKeepOptions({ save, name, into, minRows, planted, appKey, r
       hint: 'Add --save.',
     });
   if (planted !== undefined && appKey !== undefined)
-    throw new EngineError('usage', '--planted and --app-key cannot be used together.', { hint: 'Specify only one of them.' });
+    throw new EngineError('usage', '--planted and --app-key cannot be used together.', {
+      hint: 'Specify only one of them.',
+    });
 }

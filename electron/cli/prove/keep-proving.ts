@@ -80,7 +80,9 @@ export function withKeepProvingOptions(command: CliCommand): CliCommand {
     .optionsGroup('Nightly run (see also: blackstart timer set):')
     .option('--all', 'test the backups of all your own runbooks')
     .option('--dry-run', 'only locate each backup and try its key; do not restore or send notifications')
-    .addOption(new Option('--report-killed', 'used by the scheduler to report that the nightly run was killed').hideHelp());
+    .addOption(
+      new Option('--report-killed', 'used by the scheduler to report that the nightly run was killed').hideHelp(),
+    );
   return withNightlyOptions(command)
     .optionsGroup('Older restore points:')
     .option('--since-when', 'search for the first restore point that fails')
@@ -140,7 +142,8 @@ export async function runNightlyTests(session: Session, options: Options, signal
   };
   try {
     const limitS = options.timeLimit ?? Infinity;
-    result = options.reportKilled === true ? killedRunResult(clock) : await withTimeLimit({ clock, limitS, signal }, prove);
+    result =
+      options.reportKilled === true ? killedRunResult(clock) : await withTimeLimit({ clock, limitS, signal }, prove);
   } catch (thrown) {
     result = emptyNightlyResult(clock, describeError(thrown));
     failure = exitStatusOf(toEnvelope(thrown).code);
@@ -201,7 +204,8 @@ export async function searchSinceWhen(
     for (const { from, to, count } of search.not_checked)
       terminal.line(count === 1 ? `  ${from}` : `  ${from} to ${to} (${count})`);
   }
-  if (stanzas.length > 0) terminal.line(`Other backups at this location were not searched (use --stanza): ${stanzas.join(', ')}`);
+  if (stanzas.length > 0)
+    terminal.line(`Other backups at this location were not searched (use --stanza): ${stanzas.join(', ')}`);
   return search.answer === 'not-broken' ? EXIT.good : EXIT.bad;
 }
 

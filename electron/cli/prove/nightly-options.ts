@@ -7,16 +7,16 @@ import { wholeNumber } from '../option-values.ts';
 
 export function withNightlyOptions(command: CliCommand): CliCommand {
   return command
-    .option('--older-every <days>', 'days between tests of a random older restore point; 0 disables them (default: 7)', wholeNumber())
+    .option(
+      '--older-every <days>',
+      'days between tests of a random older restore point; 0 disables them (default: 7)',
+      wholeNumber(),
+    )
     .repeatableOption('--skip <runbook>', 'skip a runbook, or a single check as RUNBOOK/CHECK')
     .option('--prometheus <file>', 'write metrics for the Prometheus textfile collector')
     .repeatableOption('--mail <address>', 'email the result using the local sendmail')
     .option('--webhook-file <file>', 'post the result to the webhook URL in this file')
-    .choiceOption(
-      '--webhook-service <name>',
-      'webhook service type, if self-hosted',
-      WebhookService.options,
-    )
+    .choiceOption('--webhook-service <name>', 'webhook service type, if self-hosted', WebhookService.options)
     .option('--only-problems', 'do not notify if everything passes, except for Healthchecks')
     .option(
       '--time-limit <duration>',

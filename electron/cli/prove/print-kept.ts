@@ -58,7 +58,8 @@ export async function offerSigning(dialog: Dialog, { path, sign_path, files, pro
       .filter((name) => !files.some((one) => basename(one.path) === name));
     if (others.length > 0) dialog.say(`\nThe signature also covers ${others.join(', ')}.`);
     await dialog.discardTypedLines();
-    if (!(await dialog.agrees(`\nSign both files as ${proof.by}, confirming that you have reviewed them?`, false))) return false;
+    if (!(await dialog.agrees(`\nSign both files as ${proof.by}, confirming that you have reviewed them?`, false)))
+      return false;
     await added.add({ path, digest: plan.digest, link: true, sign: true, by: proof.by });
     return true;
   } catch (thrown) {

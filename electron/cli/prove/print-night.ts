@@ -30,6 +30,8 @@ export function printNightlyResult(terminal: Terminal, result: DeliveredResult):
   for (const at of result.not_included) terminal.line(`  Not included: ${at}`);
   for (const { channel, problem } of result.deliveries)
     terminal.line(
-      problem === null ? DELIVERED[channel] : `${outcomeSign(terminal, 'fail')} Delivery failed (${channel}): ${problem}`,
+      problem === null
+        ? DELIVERED[channel]
+        : `${outcomeSign(terminal, 'fail')} Delivery failed (${channel}): ${problem}`,
     );
 }

@@ -88,9 +88,7 @@ function formatProgress(
 
 export function printProof(terminal: Terminal, proof: BackupProof): void {
   const [colour, verdict] = VERDICTS[proof.outcome];
-  terminal.line(
-    `${terminal.paint(colour, verdict)}: ${proof.summary}`,
-  );
+  terminal.line(`${terminal.paint(colour, verdict)}: ${proof.summary}`);
   if (proof.tree !== undefined && proof.tree.parts.length > 0) printTree(terminal, proof.tree);
   for (const group of groupTables(proof).slice(0, GROUPS_SHOWN)) printTables(terminal, group);
   if (proof.comparison !== undefined) printComparison(terminal, proof.comparison);
@@ -100,7 +98,9 @@ export function printProof(terminal: Terminal, proof: BackupProof): void {
   const newest = findNewestEntry(proof);
   const ended = Date.parse(proof.ended_at);
   if (newest !== undefined)
-    terminal.line(`  Latest record: ${formatAgo(newest.at, ended)} (${partDisplayName(newest.name)}, ${newest.column}).`);
+    terminal.line(
+      `  Latest record: ${formatAgo(newest.at, ended)} (${partDisplayName(newest.name)}, ${newest.column}).`,
+    );
   const { size = 0, restore_ms: took, full_size: full = size, projected_ms: projected = 0 } = factsOf(proof.evidence);
   if (took !== undefined) {
     terminal.line(
@@ -117,7 +117,9 @@ export function printProof(terminal: Terminal, proof: BackupProof): void {
     );
   if (factsOf(proof.evidence).server_isolated === false)
     terminal.line(terminal.paint('amber', `  ${NOT_ISOLATED.restoreTest}`));
-  terminal.line(`  Recorded as restore test ${proof.id}.${took === undefined ? '' : ' The restored data has been deleted.'}`);
+  terminal.line(
+    `  Recorded as restore test ${proof.id}.${took === undefined ? '' : ' The restored data has been deleted.'}`,
+  );
 }
 
 /**

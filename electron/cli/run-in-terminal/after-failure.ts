@@ -58,7 +58,12 @@ export async function chooseStepAction(at: TerminalPrompt, view: RunView, step: 
   }
 }
 
-async function performAction(at: TerminalPrompt, view: RunView, step: StepView, { way }: StepAction): Promise<PromptResult> {
+async function performAction(
+  at: TerminalPrompt,
+  view: RunView,
+  step: StepView,
+  { way }: StepAction,
+): Promise<PromptResult> {
   const { id } = step;
   switch (way) {
     case 'leave':

@@ -97,7 +97,8 @@ async function askCopies(
     const { copies } = await prepare({ ...request, params });
     const slot = copies.find((one) => !(one.name in params) && one.chosen !== null);
     if (slot?.chosen == null) {
-      for (const { title, problem } of copies) if (problem !== null) questions.say(`Restore points for ${title}: ${problem}`);
+      for (const { title, problem } of copies)
+        if (problem !== null) questions.say(`Restore points for ${title}: ${problem}`);
       return params;
     }
     const prove = async ({ name: copy }: OfferedCopy): Promise<void> => {
@@ -186,15 +187,10 @@ async function askReasons({ questions, prepare }: Start, request: StartRequest):
   const known = { ...request };
   const { needs, signature, readiness, short_of, doubt } = await prepare(known);
   if (needs.includes('unsigned') && known.acknowledge_unsigned === undefined) {
-    known.acknowledge_unsigned = await askWhy(
-      questions,
-      `This runbook has no trusted signature (${signature.state}).`,
-    );
+    known.acknowledge_unsigned = await askWhy(questions, `This runbook has no trusted signature (${signature.state}).`);
   }
   if (needs.includes('not-ready') && known.proceed_not_ready === undefined) {
-    const few = short_of.map(
-      ({ role, wanted, enrolled }) => `${role}: ${wanted} required, ${enrolled} enrolled`,
-    );
+    const few = short_of.map(({ role, wanted, enrolled }) => `${role}: ${wanted} required, ${enrolled} enrolled`);
     known.proceed_not_ready = await askWhy(
       questions,
       [WHY_NOT_READY[readiness], doubt ?? '', ...few.map((one) => `Not enough people with the role ${one}.`)]
@@ -229,7 +225,9 @@ async function askOutageTime(questions: Questions): Promise<string> {
 async function askWhy(questions: Questions, what: string): Promise<string> {
   questions.say(what);
   for (;;) {
-    const reason = (await questions.line('Reason for starting anyway (recorded in the audit log; Ctrl-C to cancel): ')).trim();
+    const reason = (
+      await questions.line('Reason for starting anyway (recorded in the audit log; Ctrl-C to cancel): ')
+    ).trim();
     if (reason !== '') return reason;
   }
 }
@@ -237,9 +235,13 @@ async function askWhy(questions: Questions, what: string): Promise<string> {
 async function askOperatorName(questions: Questions, folder: DataFolder): Promise<string> {
   const people = folder.people.list().filter(({ revoked_at }) => revoked_at === null);
   if (people.length === 0)
-    throw new EngineError('usage', 'A live run requires an enrolled operator, but no people are enrolled on this laptop.', {
-      hint: 'To enroll yourself, run: blackstart people enroll "YOUR NAME" --role operator',
-    });
+    throw new EngineError(
+      'usage',
+      'A live run requires an enrolled operator, but no people are enrolled on this laptop.',
+      {
+        hint: 'To enroll yourself, run: blackstart people enroll "YOUR NAME" --role operator',
+      },
+    );
   for (;;) {
     const person = await chooseFrom({ questions }, people, 'Operator (number or name): ');
     if (person !== null) return person.id;

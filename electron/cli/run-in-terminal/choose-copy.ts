@@ -26,7 +26,8 @@ export async function chooseCopy(
 ): Promise<OfferedCopy | null> {
   const best = recommendCopy(slot);
   if (best === undefined) return null;
-  const only = slot.before === undefined ? '' : ` Only restore points before ${formatUtcDateTime(slot.before)} are listed.`;
+  const only =
+    slot.before === undefined ? '' : ` Only restore points before ${formatUtcDateTime(slot.before)} are listed.`;
   questions.say(`\nSelect a restore point for ${slot.title}.${only}`);
   for (const [index, copy] of slot.copies.entries()) {
     if (index >= SHOWN && copy !== best) continue;
@@ -49,7 +50,8 @@ export async function chooseCopy(
     const [, isProof, number] = /^(p)? *(\d+)$/iu.exec(said) ?? [];
     const copy =
       said === '' ? best : (slot.copies.find(({ name }) => name === said) ?? slot.copies[Number(number) - 1]);
-    if (copy === undefined) questions.say(`  "${said}" does not match any of the ${slot.copies.length} restore points.`);
+    if (copy === undefined)
+      questions.say(`  "${said}" does not match any of the ${slot.copies.length} restore points.`);
     else if (isProof === undefined || prove === undefined) return copy;
     else return prove(copy).then(() => null);
   }

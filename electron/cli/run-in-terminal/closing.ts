@@ -67,10 +67,13 @@ async function ask(questions: Questions, folder: DataFolder, id: string, by: str
   }
   const keep: string[] = [];
   for (const offer of listKeepOffers(runs))
-    if (await askYesOrNo({ questions }, [offer.words, ...offer.cautions, 'Save this change to the runbook?'].join('\n')))
+    if (
+      await askYesOrNo({ questions }, [offer.words, ...offer.cautions, 'Save this change to the runbook?'].join('\n'))
+    )
       keep.push(offer.id);
   const person = folder.people.findNamed(by);
-  if (person !== null) questions.say('Enter your passphrase to sign the report, or leave it empty to close the incident unsigned.');
+  if (person !== null)
+    questions.say('Enter your passphrase to sign the report, or leave it empty to close the incident unsigned.');
   const passphrase = person === null ? null : await askPassphrase({ folder, questions }, person);
   await closeOutage(folder, { id, by, answers, keep, passphrase: passphrase ?? undefined });
   return true;

@@ -128,8 +128,7 @@ async function decide(
 async function secret(at: TerminalPrompt, step: StepView): Promise<PromptResult> {
   const { prompt = step.title, sources = [] } = step.asks?.kind === 'secret' ? step.asks : {};
   const tried = sources.filter((source) => source !== 'prompt');
-  if (tried.length > 0)
-    at.questions.say(`  The secret was not found in: ${tried.join(', ')}.`);
+  if (tried.length > 0) at.questions.say(`  The secret was not found in: ${tried.join(', ')}.`);
   const isEscrowed = tried.some((source) => source.startsWith('escrow '));
   const value = await at.questions.hidden(
     `${prompt}${isEscrowed ? ' (input hidden; Enter to use share files instead)' : ' (input hidden; Enter for more options)'}: `,
@@ -163,7 +162,10 @@ async function notify(
   );
   questions.say(indent(draft, '    '));
   const said = (
-    await questions.line(`Person contacted (${of.length > 1 ? 'Enter if there was no answer; ' : ''}${OTHERS}): `, signal)
+    await questions.line(
+      `Person contacted (${of.length > 1 ? 'Enter if there was no answer; ' : ''}${OTHERS}): `,
+      signal,
+    )
   ).trim();
   if (said === '?') return 'other-ways';
   const name = channel?.name ?? channels[0] ?? 'phone';
@@ -178,10 +180,7 @@ async function attest(at: TerminalPrompt, view: RunView, step: StepView): Promis
     `  Confirmation required: ${toSentence(step.asks?.kind === 'attest' ? step.asks.statement : step.title)}`,
   );
   const who = (
-    await questions.line(
-      `Confirmed by (name; Enter for ${view.operator?.name ?? 'the operator'}; ${OTHERS}): `,
-      signal,
-    )
+    await questions.line(`Confirmed by (name; Enter for ${view.operator?.name ?? 'the operator'}; ${OTHERS}): `, signal)
   ).trim();
   if (who === '?') return 'other-ways';
   const person = who === '' ? null : folder.people.findNamed(who);

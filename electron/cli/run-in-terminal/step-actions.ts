@@ -42,12 +42,7 @@ export function availableStepActions(view: RunView, step: StepView): StepAction[
     [isStillRunning, 'k', 'kill', `stop the processes that are still running (PID ${survivors.join(', ')})`],
     [isStillRunning, 'w', 'look', 'check again whether they are still running'],
     [isStopped && !isStillRunning, 'r', 'retry', isDeferred ? 'run the step now' : 'retry the step'],
-    [
-      needsDecision && !isStillRunning && typed.length > 0,
-      't',
-      'retype',
-      `re-enter ${typed.join(', ')} and retry`,
-    ],
+    [needsDecision && !isStillRunning && typed.length > 0, 't', 'retype', `re-enter ${typed.join(', ')} and retry`],
     [
       view.values.length > 0 && !isStillRunning,
       'v',

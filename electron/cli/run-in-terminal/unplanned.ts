@@ -29,7 +29,8 @@ export async function askToChange(at: TerminalPrompt, view: RunView, step: StepV
     .filter(({ is_copy }) => !is_copy || view.mode !== 'live')
     .map((value) => ({ id: value.name, name: `${value.name} = ${value.value || '(not set)'}: ${value.label}`, value }));
   const { value } =
-    (await chooseFrom({ ...at, empty: null }, listed, 'Parameter to change (number or name; Enter to go back): ')) ?? {};
+    (await chooseFrom({ ...at, empty: null }, listed, 'Parameter to change (number or name; Enter to go back): ')) ??
+    {};
   if (value === undefined) return 'again';
   if (value.refusal !== null) return say(at, value.refusal);
   const now = (
@@ -53,7 +54,9 @@ export async function askOtherCopy(at: TerminalPrompt, view: RunView, step: Step
   );
   const offered = (ofStep.length > 0 ? ofStep : slots).map((slot) => ({ id: slot.name, name: slot.title, slot }));
   const { slot } =
-    (offered.length > 1 ? await chooseFrom({ ...at, empty: null }, offered, 'Backup (number or name): ') : offered[0]) ?? {};
+    (offered.length > 1
+      ? await chooseFrom({ ...at, empty: null }, offered, 'Backup (number or name): ')
+      : offered[0]) ?? {};
   const value = view.values.find(({ name }) => name === slot?.name);
   if (slot === undefined || value === undefined) return 'again';
   const copy = await chooseCopy(at.questions, slot, Date.parse(view.outage_at ?? ''));

@@ -98,7 +98,10 @@ export interface MessageDraft {
  */
 export function draftMessage(moment: MessageContext): MessageDraft {
   const { subject, text } = templateOf(moment);
-  const { draft, unknown } = substituteBuiltIns(subject === undefined ? text : `Subject: ${subject}\n\n${text}`, moment);
+  const { draft, unknown } = substituteBuiltIns(
+    subject === undefined ? text : `Subject: ${subject}\n\n${text}`,
+    moment,
+  );
   switch (moment.runState.mode) {
     case 'live':
       return { draft, unknown };

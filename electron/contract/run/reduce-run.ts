@@ -327,7 +327,9 @@ function edited(
     .map(({ id, before, now }) => `${id} (checksum changed from ${before.slice(0, 12)} to ${now.slice(0, 12)})`)
     .join(', ');
   if (snapshot === null) {
-    runState.lookout.push(`The runbook was edited after the run started: ${texts}. The run continues with the old version`);
+    runState.lookout.push(
+      `The runbook was edited after the run started: ${texts}. The run continues with the old version`,
+    );
     return;
   }
   runState.lookout.push(

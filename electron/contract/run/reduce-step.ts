@@ -262,10 +262,16 @@ function waits(run: RunState, step: StepState, data: RunEventOf<'step.waiting'>[
   open(run, step, data.for === 'approval' ? 'approval' : data.for === 'third-party' ? 'blocked' : 'human', at);
 }
 
-function applyServiceEvent(run: RunState, step: StepState, { state, left, detail }: RunEventOf<'step.service'>['data']): void {
+function applyServiceEvent(
+  run: RunState,
+  step: StepState,
+  { state, left, detail }: RunEventOf<'step.service'>['data'],
+): void {
   Object.assign(step, { service: state, leftRunning: left ?? null });
   if (state === 'died')
-    run.lookout.push(`The service started by step ${step.plan.number} (${step.plan.title}) exited unexpectedly: ${detail}`);
+    run.lookout.push(
+      `The service started by step ${step.plan.number} (${step.plan.title}) exited unexpectedly: ${detail}`,
+    );
 }
 
 function applyIntent(run: RunState, step: StepState, data: RunEventOf<'step.intent'>['data'], at: ClockReading): void {
@@ -330,13 +336,7 @@ function results(run: RunState, step: StepState, data: RunEventOf<'step.result'>
   if (!data.ok && step.byHand !== null)
     return halts(run, step, 'failed', `${step.byHand}; verification failed: ${data.reason ?? 'no reason given'}`, at);
   if (!data.ok) {
-    halts(
-      run,
-      step,
-      'failed',
-      step.stopped ? `Stopped: ${step.reason ?? ''}` : (data.reason ?? 'The step failed'),
-      at,
-    );
+    halts(run, step, 'failed', step.stopped ? `Stopped: ${step.reason ?? ''}` : (data.reason ?? 'The step failed'), at);
     step.retryable =
       data.purpose === 'work' &&
       !step.stopped &&

@@ -106,7 +106,10 @@ export const REPORT_PAGE = {
 };
 
 export const FAILED_SCREEN = {
-  head: { title: 'This screen failed to load', detail: 'Runs are not affected and no data was lost. Reload the screen.' },
+  head: {
+    title: 'This screen failed to load',
+    detail: 'Runs are not affected and no data was lost. Reload the screen.',
+  },
   reloadScreen: 'Reload screen',
   advice:
     'If this happens again, close and reopen the window. You can also view the run from the command line: blackstart status last.',

@@ -63,7 +63,8 @@ function manualVerificationLabel({ assertions, unjudged }: Judged): string {
 /** Automated results and manual confirmations always use different icons. */
 function doneLabel(step: Judged): StatusLabel {
   if (step.simulated) return { word: 'Simulated', shape: 'sim', tone: 'violet' };
-  if (step.by_hand === true) return { word: `Done manually, ${manualVerificationLabel(step)}`, shape: 'confirmed', tone: 'green' };
+  if (step.by_hand === true)
+    return { word: `Done manually, ${manualVerificationLabel(step)}`, shape: 'confirmed', tone: 'green' };
   return CONFIRMED_KINDS.has(step.kind)
     ? { word: 'Done, confirmed', shape: 'confirmed', tone: 'green' }
     : { word: 'Done, automated', shape: 'sensed', tone: 'green' };

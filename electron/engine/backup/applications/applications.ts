@@ -33,7 +33,11 @@ export const APPLICATIONS: readonly Application[] = [
         { called: ['LFS object', 'LFS objects'], from: '%lfs_meta_object', path: '{oid:4}' },
       ],
     },
-    key: { file: /app\.ini$/u, called: 'app.ini', ifAbsent: 'Without it, two-factor credentials and stored secrets are lost.' },
+    key: {
+      file: /app\.ini$/u,
+      called: 'app.ini',
+      ifAbsent: 'Without it, two-factor credentials and stored secrets are lost.',
+    },
   },
   {
     name: 'GitLab',
@@ -48,11 +52,15 @@ export const APPLICATIONS: readonly Application[] = [
       admits: [
         { field: ':skipped', is: /\bdb\b/u, text: 'The manifest shows that the database was skipped (skipped: db).' },
         { field: ':skipped', is: /\brepositories\b/u, text: 'The manifest shows that the repositories were skipped.' },
-        { field: ':skipped', is: /\b(?:uploads|lfs)\b/u, text: 'The manifest shows that uploads or LFS objects were skipped.' },
+        {
+          field: ':skipped',
+          is: /\b(?:uploads|lfs)\b/u,
+          text: 'The manifest shows that uploads or LFS objects were skipped.',
+        },
         {
           field: ':repositories_server_side',
           is: /^true$/u,
-          text: 'The backup contains no repositories: they were backed up server-side to Gitaly\'s object storage. Test that backup too.',
+          text: "The backup contains no repositories: they were backed up server-side to Gitaly's object storage. Test that backup too.",
         },
       ],
     },

@@ -33,6 +33,8 @@ export function findDumpTruncation(tables: readonly CountedTable[], copy: string
     tables.find(({ name }) => name.split('.').at(-1) === table)?.rows;
   for (const { name, database: { dump } = {} } of APPLICATIONS)
     if (dump?.name.test(copy) === true && dump.early.some((one) => rowsOf(one) !== undefined) && !rowsOf(dump.last))
-      return faultTruncated(`the dump is truncated: the table ${dump.last}, which ${name} writes last, is missing or empty`);
+      return faultTruncated(
+        `the dump is truncated: the table ${dump.last}, which ${name} writes last, is missing or empty`,
+      );
   return null;
 }

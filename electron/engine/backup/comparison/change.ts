@@ -8,6 +8,7 @@ export interface FoundChange extends Omit<CopyChange, 'path'> {
 /** Smaller losses are normal day-to-day variation, even if they amount to a quarter of the items. */
 const FEWEST_LOST = 10;
 
-export const isSignificantLoss = (before: number, now: number): boolean => before - now >= Math.max(FEWEST_LOST, before / 4);
+export const isSignificantLoss = (before: number, now: number): boolean =>
+  before - now >= Math.max(FEWEST_LOST, before / 4);
 
 export const formatCount = (count: number): string => count.toLocaleString('en-US');

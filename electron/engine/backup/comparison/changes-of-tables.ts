@@ -38,7 +38,11 @@ function compareTables(before: DatabaseCounts, now: DatabaseCounts): FoundChange
         : [{ kind: 'gone', count, text: `The ${group} ${name} is missing (previously ${amountOf(now, had)}).` }];
     if (!isSignificantLoss(had, has) && (has > 0 || had < FEWEST_OF_EMPTIED)) return [];
     return [
-      { kind: 'fewer', count, text: `The ${group} ${name} has ${amountOf(now, has)} (previously ${formatCount(had)}).` },
+      {
+        kind: 'fewer',
+        count,
+        text: `The ${group} ${name} has ${amountOf(now, has)} (previously ${formatCount(had)}).`,
+      },
     ];
   });
 }

@@ -77,9 +77,7 @@ function countEncrypted(had: ContentCounts, has: ContentCounts): number {
 function compareShareOfNoise(before: FileCounts, now: FileCounts): FoundChange[] {
   if (Math.min(before.sampled, now.sampled) < FEWEST_FILES) return [];
   const [had = 0, has = 0] = [before, now].map(({ noise, sampled }) => Math.round((100 * noise) / sampled));
-  return asSigns([
-    has >= 50 && has - had >= 40 && `${has}% of the sampled files are encrypted (previously ${had}%).`,
-  ]);
+  return asSigns([has >= 50 && has - had >= 40 && `${has}% of the sampled files are encrypted (previously ${had}%).`]);
 }
 
 function findSignsWithoutHistory({ locked, notes, unreadable, renamed }: ContentCounts): FoundChange[] {

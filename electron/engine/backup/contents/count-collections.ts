@@ -20,6 +20,11 @@ export async function countCollections(query: RestoredQuery, onCounted: (table: 
       const at = await query(question);
       if (Date.parse(at) > (newest === null ? 0 : Date.parse(newest.at))) newest = { at, column, query: question };
     }
-    onCounted({ name: toDisplayName(name), rows: Number(await query(`count ${word}`)), query: `count ${word}`, newest });
+    onCounted({
+      name: toDisplayName(name),
+      rows: Number(await query(`count ${word}`)),
+      query: `count ${word}`,
+      newest,
+    });
   }
 }

@@ -24,7 +24,8 @@ export function queryKeyCounts(counts: KeyCounts): RestoredQuery {
   return async (question) => {
     if (question.trim() === 'groups') return JSON.stringify([...counts.keys()]);
     const name = /^\s*count\s+(.+?)\s*$/su.exec(question)?.[1];
-    if (name === undefined) throw new QueryFailed('a key-value store supports only the queries "groups" and "count GROUP"');
+    if (name === undefined)
+      throw new QueryFailed('a key-value store supports only the queries "groups" and "count GROUP"');
     return String(counts.get(name) ?? 0);
   };
 }

@@ -82,7 +82,10 @@ async function waitUntilReady(start: ScratchServerOptions, hasEnded: () => boole
   while (!start.isReady()) {
     start.signal?.throwIfAborted();
     if (hasEnded())
-      throw new EngineError('bad', `The temporary ${start.name} server failed to start: ${lastServerError(start.log)}.`);
+      throw new EngineError(
+        'bad',
+        `The temporary ${start.name} server failed to start: ${lastServerError(start.log)}.`,
+      );
     if (start.clock.uptime() > deadline)
       throw new EngineError(
         'bad',

@@ -56,9 +56,7 @@ export async function detectOtherContent(
   const { bytes, isAll, isWrapped } = head;
   if (bytes.length === 0)
     return isWrapped
-      ? faultEmpty(
-          'the file is empty after decompression. This happens when the command before `| gzip` fails',
-        )
+      ? faultEmpty('the file is empty after decompression. This happens when the command before `| gzip` fails')
       : null;
   const encoding = wideText(bytes);
   if (encoding !== null)

@@ -113,7 +113,12 @@ function baseOf(at: string, items: readonly JoinedItem[] | null): string {
 }
 
 /** @param listedAs the backup's name in an earlier listing of the whole series */
-export function timestampCopy(item: JoinedItem, base: string, place: BackupLocation, listedAs?: string): TimestampedCopy {
+export function timestampCopy(
+  item: JoinedItem,
+  base: string,
+  place: BackupLocation,
+  listedAs?: string,
+): TimestampedCopy {
   const name = item.at.slice(base.length).replace(/^\//u, '');
   const format = place.isLocal && item.folder?.engine != null ? FORMATS[item.folder.engine] : null;
   const stated = format === null || 'repository' in format ? undefined : format.statedTime?.(item.at);

@@ -119,7 +119,10 @@ function identifyBeginning(
     const isText = /^(?:-----|U2Fs)/u.test(firstBytes(from).toString('latin1'));
     return {
       ...closed,
-      fault: { fault: 'wrong-key', detail: `the ${needs} does not decrypt the file${otherwise}, or the file is corrupt` },
+      fault: {
+        fault: 'wrong-key',
+        detail: `the ${needs} does not decrypt the file${otherwise}, or the file is corrupt`,
+      },
       isWrongKey: !isText,
     };
   });
@@ -136,9 +139,15 @@ export function resultOfUnopened(
 ): Verdict {
   const seen: BackupFacts = { path: copy.at, size: copy.size, level: 'seen' };
   if (kind.needs !== undefined && kind.fault === undefined)
-    return unknown('secret-missing', `${copy.name ?? 'The file'} is encrypted, and its ${kind.needs} is missing.`, seen);
+    return unknown(
+      'secret-missing',
+      `${copy.name ?? 'The file'} is encrypted, and its ${kind.needs} is missing.`,
+      seen,
+    );
   const isOdd = isLikeOthers && kind.advice === undefined;
-  const found = kind.fault ?? (isOdd ? faultCorrupt('the file is corrupt: its header does not match the other backups in the series') : null);
+  const found =
+    kind.fault ??
+    (isOdd ? faultCorrupt('the file is corrupt: its header does not match the other backups in the series') : null);
   if (found === null)
     return unknown(
       'unsupported',

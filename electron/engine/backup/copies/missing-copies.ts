@@ -66,7 +66,9 @@ function warnOfDanglingLink({ newest }: Copies, place: BackupLocation): string[]
 function warnOfAbandonedCopy({ newest }: Copies, unfinished: readonly FoundCopy[]): string[] {
   const left = unfinished.find(({ mtimeMs }) => mtimeMs > newest.mtimeMs && Date.now() - mtimeMs > DAY_MS);
   if (left === undefined) return [];
-  return [`The incomplete backup ${toDisplayName(left.name)} has not been modified for over a day. Check the backup job.`];
+  return [
+    `The incomplete backup ${toDisplayName(left.name)} has not been modified for over a day. Check the backup job.`,
+  ];
 }
 
 /** Returns the dated folder of a backup, which is either an ancestor or the backup itself. */

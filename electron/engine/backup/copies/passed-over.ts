@@ -50,7 +50,9 @@ export function warnOfUnprovenBackups(files: PassedFiles, proven: readonly Found
   return [
     ...warnOfUnreadable(unreadable),
     ...(suspects.length === 0 ? [] : [`${nameSome(suspects)} ${verbs} not tested.`]),
-    ...(unseen.length === 0 ? [] : ['The location has too many files to inspect them all. Specify the folder of each backup.']),
+    ...(unseen.length === 0
+      ? []
+      : ['The location has too many files to inspect them all. Specify the folder of each backup.']),
   ];
 }
 

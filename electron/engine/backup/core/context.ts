@@ -55,7 +55,12 @@ export interface BackupContext {
 }
 
 /** @param consequence what fails if the secret is missing, such as "the repository cannot be opened" */
-export function requireSecret({ secrets }: BackupContext, name: string, consequence: string, facts?: BackupFacts): SecretHandle {
+export function requireSecret(
+  { secrets }: BackupContext,
+  name: string,
+  consequence: string,
+  facts?: BackupFacts,
+): SecretHandle {
   const secret = secrets.get(name);
   if (secret !== null) return secret;
   throw new InconclusiveError('secret-missing', `The secret ${name} is not available, so ${consequence}.`, {

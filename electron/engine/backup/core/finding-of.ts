@@ -17,10 +17,7 @@ export function verdictFromError(thrown: unknown, signal: AbortSignal): Verdict 
     return unknown(thrown.code === 'disk' ? 'no-space' : thrown.code, describeError(thrown));
   const code = errorCode(thrown);
   if (code === 'ENOSPC' || code === 'EDQUOT')
-    return unknown(
-      'no-space',
-      'The check stopped because this laptop\'s disk is full. Free up space and try again.',
-    );
+    return unknown('no-space', "The check stopped because this laptop's disk is full. Free up space and try again.");
   if (code === 'EACCES' || code === 'EPERM')
     return unknown(
       'no-permission',

@@ -1,7 +1,7 @@
 /** Restore failures that are caused by something missing on this laptop, not by the backup. */
 import { InconclusiveError } from './outcome.ts';
 
-const NO_SPACE = 'The restore stopped because this laptop\'s disk is full. Free up space and try again.';
+const NO_SPACE = "The restore stopped because this laptop's disk is full. Free up space and try again.";
 const NO_MEMORY = 'This laptop does not have enough memory for the restore. Close other programs and try again.';
 
 /**

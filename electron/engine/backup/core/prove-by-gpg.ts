@@ -65,7 +65,9 @@ export async function tryGpg(
     const verdict = laptopFault(outcome) ?? judgeGpgStatus(outcome.ok, outcome.stdout.text);
     return verdict.opens === false &&
       isSealedByRfc9580(withFile(openSync(path, 'r'), (file) => readAt(file, 0, HEAD_BYTES)))
-      ? sampleUndecided('the message uses RFC 9580 encryption, which gpg does not support: use another tool, such as sq')
+      ? sampleUndecided(
+          'the message uses RFC 9580 encryption, which gpg does not support: use another tool, such as sq',
+        )
       : verdict;
   } finally {
     await endAgent(host, home, folder);

@@ -61,7 +61,8 @@ export function requireProgram(name: string, { env }: ProgramHost): string {
 /** Returns a failed tool's error as a single line that is short enough for a summary. */
 export function lastErrorLine(outcome: ToolOutcome): string {
   return (
-    findErrorLine(`${outcome.stderr.text}\n${outcome.stdout.text}`) ?? (outcome.reason ?? 'no error message').slice(0, 300)
+    findErrorLine(`${outcome.stderr.text}\n${outcome.stdout.text}`) ??
+    (outcome.reason ?? 'no error message').slice(0, 300)
   );
 }
 

@@ -56,7 +56,9 @@ function judgeKeeping(keeps: Keeps, copies: readonly number[], now: number): str
     const oldest = copies.reduce((a, b) => Math.min(a, b));
     const due = addPeriod(new Date(oldest), keeps.for).getTime();
     return due > now + DAY_S * 1000
-      ? [`Backups go back only ${formatDuration((now - oldest) / 1000)}; the expected retention is ${formatPeriod(keeps.for)}.`]
+      ? [
+          `Backups go back only ${formatDuration((now - oldest) / 1000)}; the expected retention is ${formatPeriod(keeps.for)}.`,
+        ]
       : [];
   }
   const spans = { daily: DAY_S, weekly: 7 * DAY_S, monthly: 30 * DAY_S, yearly: 365 * DAY_S } as const;

@@ -39,7 +39,7 @@ export async function withFreeSpace<T>(
     if (!low.signal.aborted || context.signal.aborted) throw thrown;
     throw new InconclusiveError(
       'no-space',
-      'This laptop\'s disk is full. The restore was stopped to leave space for the audit log. Free up space and try again.',
+      "This laptop's disk is full. The restore was stopped to leave space for the audit log. Free up space and try again.",
     );
   } finally {
     clearInterval(watch);

@@ -26,9 +26,7 @@ export class AdminerExport {
 
   /** Describes the truncation, or returns null if the export is complete. */
   get cutOff(): string | null {
-    return this.#isOpen || this.#wasCut
-      ? 'the timestamp at the end of the Adminer export is missing'
-      : null;
+    return this.#isOpen || this.#wasCut ? 'the timestamp at the end of the Adminer export is missing' : null;
   }
 
   get warning(): { warning?: string } {

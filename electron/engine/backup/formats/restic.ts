@@ -194,7 +194,12 @@ function storeOptions({ endpoint }: S3Store, context: BackupContext): string[] {
 }
 
 /** Writes the password to a 0600 file, on a memory-backed file system if possible, and removes it afterwards. */
-async function withUnlocked<T>(spec: BackupSpec, context: BackupContext, place: ResticLocation, work: Work<T>): Promise<T> {
+async function withUnlocked<T>(
+  spec: BackupSpec,
+  context: BackupContext,
+  place: ResticLocation,
+  work: Work<T>,
+): Promise<T> {
   const program = requireProgram('restic', context);
   if (spec.cipher === undefined)
     throw new InconclusiveError(
@@ -354,7 +359,7 @@ async function fetchSnapshots({ call, spec, context }: Repository): Promise<Snap
   if (!read.success)
     throw new InconclusiveError(
       'not-understood',
-      'Blackstart cannot parse the snapshot list from this restic version. Add a different restic version to the kit\'s toolbox.',
+      "Blackstart cannot parse the snapshot list from this restic version. Add a different restic version to the kit's toolbox.",
     );
   const { stanza, restore } = spec;
   return (read.data ?? [])
@@ -386,7 +391,12 @@ async function check({ call, spec, context, reading }: RepositoryTask): Promise<
 }
 
 /** Treats a restic error as a repository fault, unless it is a network, local disk or permission problem. */
-function classifyResticError({ at }: BackupSpec, outcome: ToolOutcome, wrongPassword: string, by = 'restic'): FailedLevel {
+function classifyResticError(
+  { at }: BackupSpec,
+  outcome: ToolOutcome,
+  wrongPassword: string,
+  by = 'restic',
+): FailedLevel {
   const text = `${outcome.stderr.text}\n${outcome.stdout.text}`;
   if (/wrong password|no key found/iu.test(text)) return levelFailed(by, { fault: 'wrong-key', detail: wrongPassword });
   if (saysDiskFull(text)) throw diskFull();
@@ -410,10 +420,7 @@ function classifyResticError({ at }: BackupSpec, outcome: ToolOutcome, wrongPass
       'Permission denied: some files in the repository belong to another account. Grant read access (chmod -R a+rX), or run as root.',
     );
   if (/access denied|permission denied|SignatureDoesNotMatch|InvalidAccessKeyId/iu.test(text))
-    throw new InconclusiveError(
-      'denied',
-      `Access to the repository was denied: ${lastErrorLine(outcome)}.`,
-    );
+    throw new InconclusiveError('denied', `Access to the repository was denied: ${lastErrorLine(outcome)}.`);
   return levelFailed(by, faultCorrupt(`the repository is corrupt: ${faultLine(outcome)}`));
 }
 

@@ -70,7 +70,12 @@ export const UNOPENED_KINDS: readonly UnopenedKind[] = [
     'kopia snapshot verify --verify-files-percent=100',
   ),
   {
-    ...unsupportedFormat('WAL-G backup of PostgreSQL', { folder: /\/basebackups_005\/.+$/u }, true, 'wal-g backup-fetch'),
+    ...unsupportedFormat(
+      'WAL-G backup of PostgreSQL',
+      { folder: /\/basebackups_005\/.+$/u },
+      true,
+      'wal-g backup-fetch',
+    ),
     findFault: findWalGFault,
   },
   unsupportedFormat('Proxmox disk image', { bytes: /^VMA\0/u }, false, 'vma verify'),

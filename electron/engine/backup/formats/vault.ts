@@ -54,7 +54,7 @@ export const vault: FileFormat = {
     const entries = [...state.counts.values()].reduce((sum, count) => sum + count, 0);
     return {
       listed: levelVerified('reading to the end', countOf(entries, 'sealed value', 'sealed values')),
-      intact: levelVerified('SHA256SUMS', 'the snapshot\'s checksums match'),
+      intact: levelVerified('SHA256SUMS', "the snapshot's checksums match"),
     };
   },
 
@@ -83,7 +83,8 @@ async function readSnapshot(path: string, context: BackupContext): Promise<State
   const fault = describeTarFault(reading);
   if (fault !== null) return fault;
   const missing = MEMBERS.find((name) => (reading.files.get(name) ?? 0) === 0);
-  if (missing !== undefined) return faultCorrupt(`${missing} is missing from the snapshot, so Vault will not restore it`);
+  if (missing !== undefined)
+    return faultCorrupt(`${missing} is missing from the snapshot, so Vault will not restore it`);
   const textOf = (name: string): string => Buffer.concat(read.get(name)?.chunks ?? []).toString('utf8');
   const sums = textOf('SHA256SUMS').split('\n');
   const changed = SUMMED.find((name) => !sums.includes(`${read.get(name)?.hash.digest('hex') ?? ''}  ${name}`));
@@ -91,7 +92,9 @@ async function readSnapshot(path: string, context: BackupContext): Promise<State
     return faultCorrupt(`the snapshot is corrupt: ${changed} does not match its checksum in SHA256SUMS`);
   if (Meta.safeParse(parseJson(textOf('meta.json'))).data?.Size !== reading.files.get('state.bin') || !state.isWhole)
     return faultCorrupt('the snapshot is corrupt: state.bin is incomplete or does not match meta.json');
-  return state.hasKeyring ? state : faultCorrupt('the snapshot has no keyring (core/keyring), so it cannot be decrypted');
+  return state.hasKeyring
+    ? state
+    : faultCorrupt('the snapshot has no keyring (core/keyring), so it cannot be decrypted');
 }
 
 /** Counts the entries of state.bin as it is streamed. */

@@ -90,8 +90,7 @@ export const velero: FileFormat = {
 
 async function inspectFolder(path: string, context: BackupContext): Promise<BackupInspection> {
   const record = recordOf(path);
-  if (record === null)
-    return notListed(faultCorrupt(`${RECORD} is corrupt: it is not a Velero Backup object`), RECORD);
+  if (record === null) return notListed(faultCorrupt(`${RECORD} is corrupt: it is not a Velero Backup object`), RECORD);
   const fault =
     phaseFault(record) ??
     (existsSync(tarballIn(path)) ? null : faultCorrupt(`the tarball ${basename(tarballIn(path))} is missing`));
@@ -121,7 +120,7 @@ async function inspectTarball(
       ? levelVerified('gzip checksum', 'all gzip checksums match')
       : levelFailed(
           'gzip checksum',
-          faultCorrupt('the tarball has no checksum because it is not compressed, unlike Velero\'s own tarballs'),
+          faultCorrupt("the tarball has no checksum because it is not compressed, unlike Velero's own tarballs"),
         ),
     restoredSize: [...reading.files.values()].reduce((sum, size) => sum + size, 0),
     facts: { objects: objects.keys.size, namespaces: objects.namespaces.size },

@@ -7,7 +7,11 @@ import type { BackupLocation } from '../sources/place.ts';
 /** A completed backup has a sentinel file, named after its first WAL segment. */
 const FINISHED = /\/base_([0-9A-F]{24})\w*_backup_stop_sentinel\.json$/u;
 
-export async function findWalGFault(at: string, marks: readonly string[], place: BackupLocation): Promise<FoundFault | null> {
+export async function findWalGFault(
+  at: string,
+  marks: readonly string[],
+  place: BackupLocation,
+): Promise<FoundFault | null> {
   const first = marks
     .flatMap((mark) => FINISHED.exec(mark)?.[1] ?? [])
     .toSorted()

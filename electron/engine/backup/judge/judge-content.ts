@@ -28,7 +28,9 @@ export function judgeAsserted(content: NodeContent, counts: JudgedCounts, { isCh
   if (counts.isEmpty && !counts.isOnlyRoles && isCheck !== true)
     return levelFailed(
       'counting',
-      faultEmpty(`the restore succeeded, but the backup is empty: ${counts.amount}. Check the source and options of the backup job`),
+      faultEmpty(
+        `the restore succeeded, but the backup is empty: ${counts.amount}. Check the source and options of the backup job`,
+      ),
     );
   const failed = answers.find(({ ok }) => !ok);
   if (failed !== undefined) {

@@ -17,5 +17,7 @@ export function judgeMainFiles(
   const more = findings.length - shown.length;
   if (more > 0) shown.push(`${countOf(more, 'more file has', 'more files have')} errors`);
   if (shown.length > 0) return { warning: shown.join('. ') };
-  return onlyRead === null ? {} : { note: `The main content (${onlyRead}) was read, but its format was not validated.` };
+  return onlyRead === null
+    ? {}
+    : { note: `The main content (${onlyRead}) was read, but its format was not validated.` };
 }

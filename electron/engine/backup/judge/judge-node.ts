@@ -69,7 +69,10 @@ function judgeRestored(
   };
   if ('error' in content.counts && wording.isCheck !== true) {
     delete climb.levels.restored;
-    return inconclusive('not-counted', `The restore succeeded, but the rows could not be counted: ${content.counts.error}.`);
+    return inconclusive(
+      'not-counted',
+      `The restore succeeded, but the rows could not be counted: ${content.counts.error}.`,
+    );
   }
   if (ofParts !== null && ofParts.notRestored > 0) climb.facts.databases_not_restored = ofParts.notRestored;
   if (ofParts?.outcome === 'fail') {

@@ -74,7 +74,8 @@ function findWorst(listed: JudgedParts['listed'], hasData: boolean): PartsVerdic
     const [worst, ...more] = listed.filter((part) => meaningOf(part, part.shown, hasData) === outcome);
     if (worst === undefined) continue;
     const { fault = 'damaged', reason = 'unsupported' } = worst.result.evidence;
-    const others = more.length === 0 ? '' : ` The same applies to ${pluralize(more.length, 'more part', 'more parts')}.`;
+    const others =
+      more.length === 0 ? '' : ` The same applies to ${pluralize(more.length, 'more part', 'more parts')}.`;
     return { outcome, notRestored, fault, reason, text: `${describePart(worst.shown)}${others}` };
   }
   return null;
@@ -136,7 +137,10 @@ function judgeEmpty(part: JudgedPart, hasData: boolean): { outcome: ProofOutcome
   // GitLab creates an archive for every feature, even unused ones. A git repository may simply be new.
   if (isArchive && found.share < 1)
     return found.layout === undefined && found.folder === undefined
-      ? { outcome: 'warn', summary: 'The archive contains no files. Check that the source folder was mounted when it was created.' }
+      ? {
+          outcome: 'warn',
+          summary: 'The archive contains no files. Check that the source folder was mounted when it was created.',
+        }
       : { outcome: 'pass', summary: 'Contains no files.' };
   if (holds === 'database' && hasData && isTransientTable(posix.basename(name)))
     return { outcome: 'pass', summary: 'Contains no rows.' };

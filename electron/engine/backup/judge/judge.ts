@@ -37,7 +37,11 @@ export function judge(tree: BackupNode, demands: Demands): NodeVerdict {
 function withMissing(verdict: Verdict, missing: readonly (string | null)[]): Verdict {
   const sentences = missing.filter((one) => one !== null);
   if (sentences.length === 0 || !isProven(verdict.outcome)) return verdict;
-  const summary = [verdict.summary, 'However, the backup does not meet the requirements of the check.', ...sentences].join(' ');
+  const summary = [
+    verdict.summary,
+    'However, the backup does not meet the requirements of the check.',
+    ...sentences,
+  ].join(' ');
   return verdict.evidence.databases_not_restored === undefined
     ? backupFailed('wrong-content', summary, verdict.evidence)
     : unknown('part-not-opened', summary, verdict.evidence);

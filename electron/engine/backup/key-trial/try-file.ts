@@ -16,7 +16,13 @@ const HEAD_BYTES = 64 * 1024;
 
 type FileCopy = Pick<FoundCopy, 'at' | 'size' | 'split' | 'folder'>;
 
-function copyBeginning(copy: FileCopy, bytes: number, to: string, place: BackupLocation, signal: AbortSignal): Promise<void> {
+function copyBeginning(
+  copy: FileCopy,
+  bytes: number,
+  to: string,
+  place: BackupLocation,
+  signal: AbortSignal,
+): Promise<void> {
   return copy.split === undefined
     ? place.copyBeginning(copy.at, bytes, to)
     : writeJoined(copy.split, to, signal, bytes, place);
@@ -32,7 +38,11 @@ async function detectKind(copy: FileCopy, place: BackupLocation, context: Backup
 }
 
 /** Only 7-Zip can detect whether an archive is password-protected. */
-export async function nameEncryption(copy: FileCopy, place: BackupLocation, context: BackupContext): Promise<string | null> {
+export async function nameEncryption(
+  copy: FileCopy,
+  place: BackupLocation,
+  context: BackupContext,
+): Promise<string | null> {
   return (await detectKind(copy, place, context))?.name ?? null;
 }
 

@@ -41,7 +41,10 @@ export function detectLayer(head: string): SealedKind | null {
         return sampleRefused(`the file was encrypted with ${program} for a different ${needs} or is corrupt`);
       if (file.isWhole) return sampleRefused('the key is correct, but the file is corrupt or truncated');
       // gpg checks the integrity code only at the end of the message.
-      return sampleOpened(program === 'age' ? 'authenticated' : 'structural', `${program} decrypted the start of the file`);
+      return sampleOpened(
+        program === 'age' ? 'authenticated' : 'structural',
+        `${program} decrypted the start of the file`,
+      );
     },
   };
 }
@@ -78,7 +81,9 @@ async function tryOpenssl(
   }
   return hadPadding
     ? sampleUndecided('the decrypted content is not recognisable, so a wrong passphrase cannot be ruled out')
-    : sampleRefused('the passphrase does not decrypt the file with the common openssl enc options, or the file is corrupt');
+    : sampleRefused(
+        'the passphrase does not decrypt the file with the common openssl enc options, or the file is corrupt',
+      );
 }
 
 /** 256 random bytes contain about 162 distinct values. */

@@ -74,8 +74,7 @@ async function* readEntry(zip: ZipFile, entry: Entry): AsyncGenerator<Buffer> {
     [sum, length] = [crc32(chunk, sum), length + chunk.length];
     yield chunk;
   }
-  if (sum !== entry.crc32 || length !== entry.uncompressedSize)
-    throw new ContentFault('damaged', 'CRC-32 mismatch');
+  if (sum !== entry.crc32 || length !== entry.uncompressedSize) throw new ContentFault('damaged', 'CRC-32 mismatch');
 }
 
 function asContentFault(thrown: unknown): Error {

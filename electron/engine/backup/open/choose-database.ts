@@ -24,9 +24,9 @@ export function chooseDatabase(all: readonly RestoredDatabase[], choice: Databas
     throw new InconclusiveError(
       'refused',
       `The backup contains several databases (${ofApplications
-      .map(({ name }) => name)
-      .toSorted()
-      .join(', ')}). Set \`database\` in the check to select one.`,
+        .map(({ name }) => name)
+        .toSorted()
+        .join(', ')}). Set \`database\` in the check to select one.`,
     );
   return ((hasQueries || mustBeClear ? ofApplications[0] : undefined) ?? all[0])?.name;
 }

@@ -7,7 +7,10 @@ import type { BackupSpec } from '../core/spec.ts';
 
 /** A part may use a different key than the outer backup, so a decryption failure is not reported as corruption. */
 export const hasOwnKey = (): Verdict =>
-  unknown('secret-missing', 'This part is encrypted with a separate key. Restore the backup, then test the part with that key.');
+  unknown(
+    'secret-missing',
+    'This part is encrypted with a separate key. Restore the backup, then test the part with that key.',
+  );
 
 /** Returns a spec for the latest backup of each series, or a verdict that explains why there is none. */
 export async function specsOfRepository(

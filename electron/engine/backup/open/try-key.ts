@@ -43,7 +43,9 @@ async function decryptSamples(
   }
   const values = answer.split('\n').filter((value) => value !== '' && value !== '\\N');
   if (values.length === 0)
-    return { result: levelFailed(BY, faultUnproven('the query returned no encrypted values, so the key was not tested')) };
+    return {
+      result: levelFailed(BY, faultUnproven('the query returned no encrypted values, so the key was not tested')),
+    };
   context.progress('testing the key on an encrypted value');
   const samples = values.slice(0, MOST_SAMPLES).map((value) => toSample(Buffer.from(value, 'utf8')));
   const proof = await proveKnownAnswer(

@@ -8,7 +8,12 @@ import { joinSplitFiles } from '../copies/split-file.ts';
 import { FORMATS, repositoryOf } from '../formats/formats.ts';
 import { fetchCommands } from '../stock/fetch-commands.ts';
 import { through, throughLayer } from '../stock/layer-commands.ts';
-import { formatStockCommand, type StockCommand, type StockInput, type StockCommandInputs } from '../stock/stock-command.ts';
+import {
+  formatStockCommand,
+  type StockCommand,
+  type StockInput,
+  type StockCommandInputs,
+} from '../stock/stock-command.ts';
 import type { Level, OpenedPath } from './opened-path.ts';
 
 export const SPARE_DATABASE = 'restored';

@@ -45,9 +45,6 @@ export async function judgeFolderSums(
   }
   const missing = [...listed.keys()].find((path) => pathBelow(folder, path) !== null);
   if (missing !== undefined)
-    return levelFailed(
-      by,
-      faultCorrupt(`${relative(folder, missing)} is listed in ${basename(sums)} but is missing`),
-    );
+    return levelFailed(by, faultCorrupt(`${relative(folder, missing)} is listed in ${basename(sums)} but is missing`));
   return levelVerified(by, `all ${files.length} files match their recorded SHA-256 checksums`);
 }

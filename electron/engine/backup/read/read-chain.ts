@@ -187,7 +187,8 @@ class EarlierFile implements EarlierBackup {
     const { context } = this.#task;
     if (this.#copy.size === 0) return faultEmpty('the file is empty');
     const taken = await this.#location.take(this.#copy);
-    if ('outcome' in taken) throw new InconclusiveError('archived', `The backup may depend on ${this.name}. ${taken.summary}`);
+    if ('outcome' in taken)
+      throw new InconclusiveError('archived', `The backup may depend on ${this.name}. ${taken.summary}`);
     const folder = taken.toFetch === 0 ? '' : this.#keep(createTemporaryFolder(context.scratchDir));
     const fetched = await withFreeSpace(context, taken.toFetch, (guarded) => taken.fetch(folder, guarded));
     this.#fetched = fetched;
@@ -200,7 +201,10 @@ class EarlierFile implements EarlierBackup {
     // A raw AEAD file has no signature.
     if (detectEncryption(path) === null && cipher?.answer?.kind !== 'aead') return path;
     if (cipher === undefined)
-      throw new InconclusiveError('secret-missing', `The backup may depend on ${this.name}, which is encrypted. Provide its key.`);
+      throw new InconclusiveError(
+        'secret-missing',
+        `The backup may depend on ${this.name}, which is encrypted. Provide its key.`,
+      );
     const plain = join(this.#keep(createPrivateTemporaryFolder(context.scratchDir, this.#copy.size)), 'backup');
     const opened = await decryptSealedBackup(cipher, path, plain, context);
     this.#seal = intactByEncryption(cipher);

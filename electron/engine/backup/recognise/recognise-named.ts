@@ -73,7 +73,10 @@ function whyClosed({ needs, summary }: RecognisedBackup, { cipher }: NamedBackup
   if (needs === null) return null;
   if (needs === 'store-keys') return unknown('credentials-missing', toSentence(summary));
   if (cipher === undefined)
-    return unknown('secret-missing', `The backup is encrypted. Set the field key to the name of the secret that holds its ${needs}.`);
+    return unknown(
+      'secret-missing',
+      `The backup is encrypted. Set the field key to the name of the secret that holds its ${needs}.`,
+    );
   if (secrets.get(cipher.secret) !== null) return backupFailed('wrong-key', toSentence(summary), { level: 'seen' });
   return unknown('secret-missing', `The secret ${cipher.secret} is not available, so the backup cannot be opened.`, {
     missing_secret: cipher.secret,

@@ -19,7 +19,8 @@ import { type BackupRestoreRequest, takes } from './staged.ts';
 /** Has `node` if it cannot be opened. */
 export type InnerBackup = IdentifiedPart | PartNode;
 
-const REPOSITORY = 'This part is a repository and was not opened. Restore it to a folder, then restore from that folder.';
+const REPOSITORY =
+  'This part is a repository and was not opened. Restore it to a folder, then restore from that folder.';
 
 /** @param way path to the backup that contains the parts */
 export async function listParts(
@@ -52,7 +53,11 @@ export const isWholePart = ({ only }: BackupRestoreRequest, part: string): boole
  * @param above path of the enclosing backup, with a trailing slash
  * @returns the databases, then the archives, which are opened only if no database matched
  */
-export function chooseParts(all: readonly InnerBackup[], above: string, request: BackupRestoreRequest): InnerBackup[][] {
+export function chooseParts(
+  all: readonly InnerBackup[],
+  above: string,
+  request: BackupRestoreRequest,
+): InnerBackup[][] {
   const { only, database } = request;
   const named = all.filter(({ found }) => isWholePart(request, `${above}${found.name}`));
   const parts = named.length > 0 ? named : all;

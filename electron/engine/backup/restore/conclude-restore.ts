@@ -24,7 +24,10 @@ export function nothingWritten(outcome: 'fail' | 'unknown', why: string, notes: 
 }
 
 /** @throws EngineError `not-found` if the backup is intact but does not contain the requested data */
-export function explainNothingStaged(findings: readonly LevelFinding[], { only, target }: BackupRestoreRequest): RestoreResult {
+export function explainNothingStaged(
+  findings: readonly LevelFinding[],
+  { only, target }: BackupRestoreRequest,
+): RestoreResult {
   for (const outcome of ['fail', 'unknown'] as const) {
     const found = findings.filter((one) => one.outcome === outcome);
     if (found.length > 0) return nothingWritten(outcome, found.map(describeFinding).join(' '));
@@ -55,16 +58,19 @@ export function concludeRestore(
   const damaged = findings.filter(({ outcome }) => outcome === 'fail').map(describeFinding);
   const warnings = [
     ...findings.filter(({ outcome }) => outcome === 'warn' || outcome === 'unknown').map(describeFinding),
-    ...(tables.length > 0 && counted.isEmpty ? ['The restored tables are empty. Check that this is the right backup.'] : []),
+    ...(tables.length > 0 && counted.isEmpty
+      ? ['The restored tables are empty. Check that this is the right backup.']
+      : []),
   ];
   const done = `Restored ${amount} to ${target.at}.`;
   const sound = warnings.length > 0 ? 'warn' : 'pass';
   return {
     outcome: damaged.length > 0 ? 'fail' : delivery.fault === null ? sound : 'unknown',
     written: delivery.written,
-    summary: [delivery.fault ?? done, ...(damaged.length > 0 ? ['However, the backup is corrupt.', ...damaged] : [])].join(
-      ' ',
-    ),
+    summary: [
+      delivery.fault ?? done,
+      ...(damaged.length > 0 ? ['However, the backup is corrupt.', ...damaged] : []),
+    ].join(' '),
     parts: staged.map(({ way }) => partOf(way)).filter((part) => part !== ''),
     files,
     tables: tables.map(({ name, rows }) => ({ name, rows })),

@@ -73,7 +73,9 @@ export async function prepareDatabase(
       owners: keepsOwners ? 'backup' : 'place',
     },
     notes:
-      owned.mainOwner === null ? ['The backup does not record owners, so all objects are assigned to the database owner.'] : [],
+      owned.mainOwner === null
+        ? ['The backup does not record owners, so all objects are assigned to the database owner.']
+        : [],
   };
 }
 

@@ -33,7 +33,8 @@ export async function putInFile(staged: string, target: string): Promise<Deliver
     return DONE;
   } catch (thrown) {
     if (errorCode(thrown) !== 'EEXIST') rmSync(target, { force: true, maxRetries: 0 });
-    const why = errorCode(thrown) === 'ENOSPC' ? `the disk that contains ${dirname(target)} is full` : errorMessage(thrown);
+    const why =
+      errorCode(thrown) === 'ENOSPC' ? `the disk that contains ${dirname(target)} is full` : errorMessage(thrown);
     return { written: 'nothing', fault: `Failed to write the file: ${why}.`, notes: [] };
   }
 }

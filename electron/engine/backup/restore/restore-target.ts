@@ -83,9 +83,13 @@ function requireEmpty(folder: string): void {
       hint: 'If no restore is running, delete the folder and try again.',
     });
   if (names.length > 0)
-    throw new EngineError('refused', `The folder ${folder} is not empty, and a restore never overwrites existing data.`, {
-      hint: 'Specify a new or empty folder.',
-    });
+    throw new EngineError(
+      'refused',
+      `The folder ${folder} is not empty, and a restore never overwrites existing data.`,
+      {
+        hint: 'Specify a new or empty folder.',
+      },
+    );
 }
 
 /** Also works for a path that does not exist yet. */

@@ -40,7 +40,9 @@ export async function runPlan(
       if (isCount) return end('all', null, `Row counts could not be verified on the server: ${errorMessage(thrown)}.`);
       const left = await cleanUp(action, values, server);
       if (!(thrown instanceof ServerRefused) && !signal.aborted) throw thrown;
-      const why = signal.aborted ? 'The restore was cancelled.' : `The server rejected the restore: ${errorMessage(thrown)}.`;
+      const why = signal.aborted
+        ? 'The restore was cancelled.'
+        : `The server rejected the restore: ${errorMessage(thrown)}.`;
       return left === null ? end('nothing', why) : end('some', `${why} ${left}`);
     }
   }

@@ -52,9 +52,13 @@ export async function stageDatabase(staging: DatabaseStaging, asked: string | nu
   if (owned === undefined) {
     const missing = table === null ? await exported.findMissing?.(name) : null;
     if (missing != null)
-      throw new EngineError('refused', `This laptop cannot transfer the complete database: ${missing} would be missing.`, {
-        hint: 'Restore the backup to a folder, then load it with the printed commands.',
-      });
+      throw new EngineError(
+        'refused',
+        `This laptop cannot transfer the complete database: ${missing} would be missing.`,
+        {
+          hint: 'Restore the backup to a folder, then load it with the printed commands.',
+        },
+      );
     context.progress('exporting the data from the temporary database');
     await exported.write(join(folder, file), name, table);
   }

@@ -67,7 +67,9 @@ export function describeStockRestore(
   return {
     place: backup?.pattern ?? source?.at ?? null,
     packages: [...new Set([...programs, ...helpers].flatMap((name) => PACKAGES[name] ?? []))],
-    advice: isRemote ? `You also need the credentials for that location, which are not on this sheet. ${advice}` : advice,
+    advice: isRemote
+      ? `You also need the credentials for that location, which are not on this sheet. ${advice}`
+      : advice,
     commands,
   };
 }
@@ -115,7 +117,10 @@ function repositoryInstructions(source: BackupSource, engine: BackupEngine): Way
   };
 }
 
-function fileInstructions({ source, pattern, engine, layers, cipher, copies, needs }: RecognisedBackup, kind: KeyKind): Way {
+function fileInstructions(
+  { source, pattern, engine, layers, cipher, copies, needs }: RecognisedBackup,
+  kind: KeyKind,
+): Way {
   const [newest] = copies;
   const isSeries = pattern.includes('*');
   const at = isSeries ? `${pattern.slice(0, pattern.lastIndexOf('/', pattern.indexOf('*')))}/${NEWEST}` : pattern;
@@ -143,7 +148,10 @@ const AGE_IDENTITY = KnownAnswer.parse({ kind: 'age', identity: 'identity' });
 
 function genericInstructions(source: BackupSource | null, kind: KeyKind): Way {
   if (kind === 'age')
-    return { advice: 'Replace FILE with the latest backup:', commands: [`age --decrypt -i ${KEY_FILE} FILE > ${TARGET}`] };
+    return {
+      advice: 'Replace FILE with the latest backup:',
+      commands: [`age --decrypt -i ${KEY_FILE} FILE > ${TARGET}`],
+    };
   const restic = resticRestore({
     at: source?.at ?? 'FOLDER',
     source: source ?? {},

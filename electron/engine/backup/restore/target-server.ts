@@ -107,7 +107,7 @@ export class TargetServer {
     const { passwordVariable, passwordFile } = this.client;
     if (!isPassword)
       return new EngineError('not-found', `Cannot connect to the database ${this.database}: ${message}.`, {
-        hint: 'Check the address, the user\'s privileges, and that the server is running.',
+        hint: "Check the address, the user's privileges, and that the server is running.",
       });
     return new EngineError('waiting', `The server requires a valid password: ${message}.`, {
       reason: 'password-needed',

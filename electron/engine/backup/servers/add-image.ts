@@ -64,7 +64,7 @@ export async function addImage(server: ImageServer, request: ImageRequest): Prom
   if (server === 'postgres' && isMappedToRoot)
     throw new EngineError(
       'refused',
-      'Rootless Docker shares your files only with the container\'s root user, and PostgreSQL does not run as root.',
+      "Rootless Docker shares your files only with the container's root user, and PostgreSQL does not run as root.",
       {
         hint: 'Use --container podman, which also works without root.',
       },

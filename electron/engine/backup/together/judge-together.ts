@@ -113,7 +113,7 @@ function judgeApplication(
     ...(unproven.length === 0 ? [] : [note('Some parts of the application were not verified.')]),
     ...findingsOf(layouts),
     ...lacking.map((layout) => located(describeNoDatabase(layout), layout, layouts)),
-    ...(isDatabaseOnly && rows.length === 0 ? [note('The application\'s files were not checked.')] : []),
+    ...(isDatabaseOnly && rows.length === 0 ? [note("The application's files were not checked.")] : []),
     ...rows.map(({ finding }) => finding),
     ...describeKey(application, [own, ...beside]),
   ];
@@ -159,5 +159,7 @@ function describeKey({ key }: Application, system: readonly Inventory[]): Findin
     fileLists.some((list) => list.some(({ name, size }) => size > 0 && pattern.test(name)));
   const holder = system.findIndex(hasKey);
   if (holder < 0) return [note(`The key file ${key.called} is not in this backup. ${key.ifAbsent}`)];
-  return [note(`The key file ${key.called} is in ${holder === 0 ? 'this backup' : 'another backup at this location'}.`)];
+  return [
+    note(`The key file ${key.called} is in ${holder === 0 ? 'this backup' : 'another backup at this location'}.`),
+  ];
 }

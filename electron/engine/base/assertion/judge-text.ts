@@ -49,8 +49,7 @@ export async function judgeJsonAssertion(assertion: JsonAssertion, output: Captu
   if (document === undefined) return fails(`output that is not valid JSON: ${quote(removeLastNewline(output.text))}`);
   const pointed = resolveJsonPointer(document, assertion.json);
   if (pointed.found && isNestedTooDeeply(pointed.value)) return fails(`JSON ${NESTED_TOO_DEEPLY}`);
-  if (assertion.exists === false)
-    return pointed.found ? fails(JSON.stringify(pointed.value)) : holds('no such field');
+  if (assertion.exists === false) return pointed.found ? fails(JSON.stringify(pointed.value)) : holds('no such field');
   if (!pointed.found) return fails('no such field');
   return judgeValue(assertion, pointed.value);
 }

@@ -52,9 +52,7 @@ export function describeCharacter(bad: BadCharacter): string {
 /** Describes the first non-ASCII character, or returns null. A homoglyph of `a` would produce a different ID. */
 export function describeNonAscii(text: string): string | null {
   const match = /[^\0-\x7f]/u.exec(text);
-  return match === null
-    ? null
-    : `contains the non-ASCII character "${match[0]}" (${formatCodePoint(match[0])})`;
+  return match === null ? null : `contains the non-ASCII character "${match[0]}" (${formatCodePoint(match[0])})`;
 }
 
 /** Returns true if a word mixes Latin letters with Cyrillic or Greek homoglyphs. */

@@ -13,7 +13,10 @@ const DISK_ERRORS: Readonly<Record<string, [message: string, hint: string]>> = {
   EDQUOT: ['The disk quota is exceeded.', 'Free up disk space and try again. No recorded work was lost.'],
   EROFS: ['The disk is read-only.', 'Check the disk. It may have been remounted read-only after an error.'],
   EIO: ['The disk reported an I/O error.', 'Copy the data folder to another disk and continue there.'],
-  EACCES: ['This account does not have write permission for the data folder.', 'Check the folder\'s owner and permissions.'],
+  EACCES: [
+    'This account does not have write permission for the data folder.',
+    "Check the folder's owner and permissions.",
+  ],
 };
 
 /** These errors indicate a wrong path, not a disk problem. */

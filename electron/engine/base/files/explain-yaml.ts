@@ -41,7 +41,11 @@ function explain(error: YAMLError, document: Document, text: string): Omit<Expla
         fix: 'Remove one of the two.',
       };
     case 'MULTIPLE_DOCS':
-      return { rule: 'yaml-documents', message: 'The --- line starts a second YAML document.', fix: 'Remove the --- line.' };
+      return {
+        rule: 'yaml-documents',
+        message: 'The --- line starts a second YAML document.',
+        fix: 'Remove the --- line.',
+      };
     case 'TAG_RESOLVE_FAILED':
       return {
         rule: 'yaml-tag',
@@ -160,10 +164,13 @@ function explainBareLine(text: string, offset: number): Omit<Explanation, 'at'> 
     };
   const [, name, value = ''] = /^([\w-]+)\s*=\s*(.*)$/u.exec(line) ?? [];
   if (name !== undefined)
-    return { rule: 'yaml', message: 'A field name must be followed by a colon, not "=".', fix: `Use: ${name}: ${value}` };
+    return {
+      rule: 'yaml',
+      message: 'A field name must be followed by a colon, not "=".',
+      fix: `Use: ${name}: ${value}`,
+    };
   const isHeading = /^[\w-]+$/u.test(line) && (/^\s*- /u.test(next) || indentOf(next) > indentOf(lineAt(text, offset)));
-  if (isHeading)
-    return { rule: 'yaml', message: `A colon is missing after "${line}".`, fix: `Use: ${line}:` };
+  if (isHeading) return { rule: 'yaml', message: `A colon is missing after "${line}".`, fix: `Use: ${line}:` };
   return {
     rule: 'yaml',
     message: 'This line is not a field and is not indented as a continuation of the previous value.',

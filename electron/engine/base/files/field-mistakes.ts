@@ -38,8 +38,7 @@ export function findFieldMistake(
 /** Inside braces, a comma ends the value and the rest is parsed as the next field. */
 function explainBareKey(key: string, around: Readonly<Record<string, unknown>>): FieldMistake | null {
   const [, name, rest = ''] = /^([\w-]+):(\S.*)$/u.exec(key) ?? [];
-  if (name !== undefined)
-    return { message: `A space is missing after "${name}:".`, fix: `Use: ${name}: ${rest}` };
+  if (name !== undefined) return { message: `A space is missing after "${name}:".`, fix: `Use: ${name}: ${rest}` };
   const fields = Object.entries(around);
   const [number, amount] = /^\d{3}$/u.test(key) ? (fields.find(([, value]) => typeof value === 'number') ?? []) : [];
   if (number !== undefined)

@@ -19,8 +19,16 @@ const BEGINNINGS: readonly (readonly [begin: string | RegExp, what: string, fix:
   ['{\\rtf', 'a rich text document (RTF)', AS_TEXT],
   ['\u00d0\u00cf\u0011\u00e0', 'a legacy office document (.doc, .xls)', AS_TEXT],
   ['bplist00', 'a macOS property list', AS_TEXT],
-  ['PGDMP\u0001', 'a PostgreSQL dump', 'Specify the text file instead. To use a dump, reference it in a check of kind backup.'],
-  ['SQLite format 3', 'an SQLite database', 'Specify the text file instead. To use a database, reference it in a check of kind backup.'],
+  [
+    'PGDMP\u0001',
+    'a PostgreSQL dump',
+    'Specify the text file instead. To use a dump, reference it in a check of kind backup.',
+  ],
+  [
+    'SQLite format 3',
+    'an SQLite database',
+    'Specify the text file instead. To use a database, reference it in a check of kind backup.',
+  ],
   ['\u001f\u008b', 'a gzip-compressed file', UNPACK],
   [/^BZh[1-9]1AY&SY/u, 'a bzip2-compressed file', UNPACK],
   ['\u00fd7zXZ', 'an xz-compressed file', UNPACK],

@@ -38,7 +38,8 @@ export function parseYamlOrThrow<S extends z.ZodType>(schema: S, text: string, p
   const read = checkYaml(schema, text);
   if (read.ok) return read.value;
   const [first] = read.faults;
-  if (first === undefined) throw new EngineError('internal', `${path ?? 'The input'} failed validation, but no error was reported.`);
+  if (first === undefined)
+    throw new EngineError('internal', `${path ?? 'The input'} failed validation, but no error was reported.`);
   const more = read.faults.length > 1 ? ` (and ${read.faults.length - 1} more)` : '';
   throw new EngineError('refused', `${first.message}${more}`, {
     hint: first.fix,

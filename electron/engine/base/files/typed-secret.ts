@@ -16,9 +16,13 @@ import { removeFinalNewline } from './final-newline.ts';
 export function normalizePassphrase(bytes: Uint8Array, what: string): Buffer {
   const decoded = decodeText(bytes);
   if (!decoded.ok)
-    throw new EngineError('refused', `${what} cannot be typed at a prompt in its saved form. ${decoded.fault.message}`, {
-      hint: decoded.fault.fix,
-    });
+    throw new EngineError(
+      'refused',
+      `${what} cannot be typed at a prompt in its saved form. ${decoded.fault.message}`,
+      {
+        hint: decoded.fault.fix,
+      },
+    );
   const text = stripTrailingNewlines(decoded.text).toString('utf8').trimEnd(); // Trailing whitespace is invisible.
   const why = text.includes('\n')
     ? 'it has multiple lines'

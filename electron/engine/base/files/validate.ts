@@ -194,11 +194,7 @@ function wrongType(path: FieldPath, name: string, expected: string, block: Block
     );
   }
   const shown =
-    typeof value !== 'number'
-      ? kindOf(value)
-      : Number.isFinite(value)
-        ? `the number ${value}`
-        : 'a non-finite number';
+    typeof value !== 'number' ? kindOf(value) : Number.isFinite(value) ? `the number ${value}` : 'a non-finite number';
   return errorAt(
     block.locate(path),
     'wrong-type',

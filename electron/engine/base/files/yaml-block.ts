@@ -322,7 +322,12 @@ function judgeScalar(node: Scalar, use: Use, spot: (offset: number) => TextPosit
   const at = spot(node.range?.[0] ?? 0);
   if (use === 'argv' && OLD_BOOLEAN.test(source))
     return [
-      errorAt(at, 'quote-it', `${source} may be parsed as a boolean instead of a string.`, `Quote the value: "${source}".`),
+      errorAt(
+        at,
+        'quote-it',
+        `${source} may be parsed as a boolean instead of a string.`,
+        `Quote the value: "${source}".`,
+      ),
     ];
   if (typeof node.value !== 'number' || !ODD_NUMBER.test(source)) return [];
   return [

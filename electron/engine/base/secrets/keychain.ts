@@ -135,8 +135,7 @@ export function createKeytarKeychain(load: () => Promise<unknown> = loadKeytar, 
         } catch {
           return { kind: 'unavailable', why: 'keytar cannot store binary data' };
         }
-        if (value.includes('\0'))
-          return { kind: 'unavailable', why: 'keytar cannot store binary data' };
+        if (value.includes('\0')) return { kind: 'unavailable', why: 'keytar cannot store binary data' };
         await keytar.setPassword(service, account, value);
         return { kind: 'done' };
       }),

@@ -309,7 +309,8 @@ async function stagesRunningAfter(stages: readonly StartedStage[], ms: number): 
 }
 
 function ended(stage: StageOutcome, name = stage.program === null ? 'a stage' : basename(stage.program)): string {
-  if (stage.signal !== null) return `${name} was terminated by ${stage.signal} (exit code ${stage.exitCode ?? 'unknown'})`;
+  if (stage.signal !== null)
+    return `${name} was terminated by ${stage.signal} (exit code ${stage.exitCode ?? 'unknown'})`;
   return `${name} exited with code ${stage.exitCode ?? 'unknown'}`;
 }
 

@@ -168,11 +168,7 @@ async function startViaSpawner(
     stderr: errors.path,
   });
   if (spawned === 'lost')
-    throw new StartFailure(
-      `${program} could not be started: the spawner process exited.`,
-      before,
-      true,
-    );
+    throw new StartFailure(`${program} could not be started: the spawner process exited.`, before, true);
   if ('code' in spawned) throw new StartFailure(whyNotStarted(stage, spawned.code ?? undefined), before);
   const { pid, startTime, forget } = spawned;
   return {

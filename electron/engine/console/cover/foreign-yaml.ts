@@ -40,7 +40,8 @@ function childrenOf(node: unknown): unknown[] | null {
 
 const TOO_DEEP = { documents: [], fault: `the file is ${NESTED_TOO_DEEPLY}` };
 
-const withNoBreakSpace = (line: number): string => `line ${line} contains a no-break space. Replace it with a regular space`;
+const withNoBreakSpace = (line: number): string =>
+  `line ${line} contains a no-break space. Replace it with a regular space`;
 
 /**
  * Indenting with no-break spaces can still be valid YAML. They become part of the key, so the service would be missed.

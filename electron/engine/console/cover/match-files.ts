@@ -84,5 +84,8 @@ export function matchFiles(
   const held = `${files.length - absent.length} of ${pluralize(files.length, 'file', 'files')}`;
   // Unrelated folders can share a boilerplate file, so one match is not enough.
   if (older > 0 || absent.length * 2 >= files.length) return { isWhole: false, words: `contains only ${held}` };
-  return { isWhole: true, words: `contains ${held}${absent.length === 0 ? '' : '; the rest are newer than the backup'}` };
+  return {
+    isWhole: true,
+    words: `contains ${held}${absent.length === 0 ? '' : '; the rest are newer than the backup'}`,
+  };
 }

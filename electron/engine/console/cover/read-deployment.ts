@@ -36,7 +36,9 @@ const KINDS = 'a Compose file, a Kubernetes manifest, a crontab or a system file
 export function readDeployment(paths: readonly string[], { deployedAt, namespace }: DeploymentOptions): Inventory {
   const absent = paths.find((path) => !existsSync(path));
   if (absent !== undefined)
-    throw new EngineError('not-found', `${absent} does not exist.`, { hint: `Specify ${KINDS}, or a folder that contains them.` });
+    throw new EngineError('not-found', `${absent} does not exist.`, {
+      hint: `Specify ${KINDS}, or a folder that contains them.`,
+    });
   const first = paths.find((path) => isFile(path) || isFolder(path)) ?? process.cwd();
   const base = isFolder(first) ? first : dirname(first);
   const { systems, faults } = findSystems(paths, base);
@@ -104,7 +106,9 @@ function composeFilesOf(
       ? filesBeside(path).find((one) => /^(?:docker-)?compose\.ya?ml$/u.test(basename(one)))
       : undefined;
     if (file === undefined)
-      inventory.unread.add(`The Compose project in ${path} is not on this laptop. Also pass a copy of its Compose file.`);
+      inventory.unread.add(
+        `The Compose project in ${path} is not on this laptop. Also pass a copy of its Compose file.`,
+      );
     return file === undefined ? [] : withOverride(file);
   });
 }

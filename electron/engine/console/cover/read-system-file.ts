@@ -106,7 +106,10 @@ function addBackupKeys(inventory: Inventory, { front, checks }: Runbook, system:
     const [file] = sources.flatMap((source) =>
       'file' in source ? resolve(system.folder, fill(system, source.file)) : [],
     );
-    const id = inventory.add({ kind: 'secret', name, path: file, loss: 'key', hint: 'Required to decrypt a backup.' }, user);
+    const id = inventory.add(
+      { kind: 'secret', name, path: file, loss: 'key', hint: 'Required to decrypt a backup.' },
+      user,
+    );
     const escrow = checks.find(
       ({ block: one }) =>
         one.kind === 'escrow' && sources.some((source) => 'escrow' in source && source.escrow === one.key),

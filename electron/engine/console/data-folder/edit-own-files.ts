@@ -26,7 +26,8 @@ export function entriesOfSystem({ library }: DataFolder, system: string): OwnEnt
 /** Returns the reason why the files are read-only, or null if they can be edited. */
 export function whyReadOnly({ dataDir, added }: DataFolder, entry: OwnEntry): string | null {
   if (isExample(entry)) return 'This is a built-in example. Copy it to make changes.';
-  if (entry.path.startsWith(kitRoot(dataDir))) return 'Its files were imported from the recovery kit. Edit them on the laptop that builds the kit.';
+  if (entry.path.startsWith(kitRoot(dataDir)))
+    return 'Its files were imported from the recovery kit. Edit them on the laptop that builds the kit.';
   const addition = added.list().find(({ runbooks }) => runbooks.some(({ path }) => path === entry.path));
   const isGone = addition?.linked === false && added.originalOf(entry.path) === entry.path;
   return isGone ? `The original, ${addition.from}, was not found.` : null;

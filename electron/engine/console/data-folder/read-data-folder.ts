@@ -153,7 +153,7 @@ function hasJournal(dataDir: string): boolean {
   } catch (cause) {
     if (!['EACCES', 'EPERM'].includes(errorCode(cause))) return false;
     throw new EngineError('disk', `Cannot read the data folder ${dataDir}: permission denied.`, {
-      hint: 'Run the command as the folder\'s owner, or specify another folder with --data-dir.',
+      hint: "Run the command as the folder's owner, or specify another folder with --data-dir.",
       cause,
     });
   }

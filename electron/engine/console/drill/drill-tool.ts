@@ -103,7 +103,7 @@ function readOptions(name: string, tool: Tool, rest: readonly string[]): Partial
 function readInput(path: string, what: string): Buffer {
   if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true)
     throw new EngineError('not-found', `No ${what} was found at ${path}.`, {
-      hint: 'To create the demo\'s sample service, run: blackstart drill prepare',
+      hint: "To create the demo's sample service, run: blackstart drill prepare",
     });
   return readFileSync(path);
 }

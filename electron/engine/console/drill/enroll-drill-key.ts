@@ -49,8 +49,7 @@ export async function enrollDrillKey(host: EscrowRegisterHost, material: string)
       setCustody(host, { key: FIRST_DRILL_KEY, x }, { custodian: who.name, role: who.role, place: who.place }, BY);
   }
   setShareFolder(host, FIRST_DRILL_KEY, folder, BY);
-  if (before !== null)
-    retireKeyVersion(host, FIRST_DRILL_KEY, before.version, 'the sample service was recreated', BY);
+  if (before !== null) retireKeyVersion(host, FIRST_DRILL_KEY, before.version, 'the sample service was recreated', BY);
   await proveOnCanary(host, material, shares);
   return true;
 }

@@ -62,8 +62,7 @@ async function makeDatabase(
     env: toolEnvironment(process.env, []),
     marker: 'drill/database',
   });
-  if (problem !== null)
-    throw new EngineError('internal', `Failed to create the demo database: ${toSentence(problem)}`);
+  if (problem !== null) throw new EngineError('internal', `Failed to create the demo database: ${toSentence(problem)}`);
 }
 
 async function enrollPeople({ people }: DataFolder): Promise<void> {

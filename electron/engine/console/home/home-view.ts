@@ -167,7 +167,8 @@ function headline(systems: readonly SystemRow[], open: readonly RunSummary[], is
     return isFresh
       ? {
           headline: 'No backups verified yet',
-          detail: 'Blackstart restores a backup on this laptop and counts the restored data. The backup is not modified.',
+          detail:
+            'Blackstart restores a backup on this laptop and counts the restored data. The backup is not modified.',
         }
       : {
           headline: 'No systems added yet',
@@ -242,15 +243,16 @@ function why(reports: readonly ReadinessReport[]): string {
     return 'No required check verifies that a recovery would work. Add one (severity: blocker) to the runbook.';
   const never = blockers.filter(({ checked_at }) => checked_at === null);
   if (never.length === blockers.length)
-    return blockers.length === 1 ? 'The required check has not run yet.' : `None of the ${blockers.length} required checks has run yet.`;
+    return blockers.length === 1
+      ? 'The required check has not run yet.'
+      : `None of the ${blockers.length} required checks has run yet.`;
   const unproven = blockers.filter(({ outcome, expired }) => outcome === 'unknown' || expired);
   if (unproven.length > 0)
     return `${pluralize(unproven.length, 'check needs', 'checks need')} to run, starting with “${unproven[0]?.title ?? ''}”.`;
   const overridden = checks.find(({ outcome }) => outcome === 'overridden');
   if (overridden !== undefined)
     return `“${overridden.title}” was overridden by ${overridden.override?.by ?? 'an unknown user'}.`;
-  if (checks.some(({ outcome }) => outcome === 'fail' || outcome === 'unknown'))
-    return 'All required checks passed.';
+  if (checks.some(({ outcome }) => outcome === 'fail' || outcome === 'unknown')) return 'All required checks passed.';
   return checks.length === 1 ? 'The check passed.' : `All ${checks.length} checks passed.`;
 }
 

@@ -40,9 +40,15 @@ const sharesAt = ({ shares }: PaperKey, lost: NeedSource | undefined): number =>
   shares.filter((share) => (lost?.kind === 'person' || lost?.kind === 'place') && isSame(share[lost.kind], lost.name))
     .length;
 
-const hasQuorum = (key: PaperKey, lost?: NeedSource): boolean => key.shares.length - sharesAt(key, lost) >= key.threshold;
+const hasQuorum = (key: PaperKey, lost?: NeedSource): boolean =>
+  key.shares.length - sharesAt(key, lost) >= key.threshold;
 
-function isOpen(graph: DependencyGraph, way: NeedSource, back: ReadonlySet<SystemNeeds>, { lost, isStrict }: Assumed): boolean {
+function isOpen(
+  graph: DependencyGraph,
+  way: NeedSource,
+  back: ReadonlySet<SystemNeeds>,
+  { lost, isStrict }: Assumed,
+): boolean {
   if (way.kind === 'paper')
     return graph.keys.some(
       (key) => key.key === way.name && hasQuorum(key, lost) && (isStrict !== true || key.doubt === null),
@@ -119,7 +125,12 @@ function findDoubts(graph: DependencyGraph, surely: ReadonlySet<SystemNeeds>): P
     });
 }
 
-function describeUnavailableSource(graph: DependencyGraph, { kind, name }: NeedSource, of: SystemNeeds, isCircle: boolean): string {
+function describeUnavailableSource(
+  graph: DependencyGraph,
+  { kind, name }: NeedSource,
+  of: SystemNeeds,
+  isCircle: boolean,
+): string {
   if (kind === 'paper') return `in key escrow ${name}, which has too few valid shares left`;
   const other = findSystem(graph, name);
   if (other === of) return `in ${of.title} itself`;
@@ -154,7 +165,8 @@ function findSinglePoints(graph: DependencyGraph, back: ReadonlySet<SystemNeeds>
             need.ways.some((way) => way.kind === lost.kind && isSame(way.name, lost.name)),
         )
         .map(
-          ({ what }) => `${capitalize(what)} for ${title} is stored only ${lost === THIS_LAPTOP ? 'on this laptop' : at}.`,
+          ({ what }) =>
+            `${capitalize(what)} for ${title} is stored only ${lost === THIS_LAPTOP ? 'on this laptop' : at}.`,
         ),
     );
     const loss = lost.kind === 'person' ? `If ${lost.name} is unavailable` : 'If that location is lost';

@@ -108,7 +108,8 @@ const hasOnlyDoubtedCopy = (backup: SystemBackup): boolean =>
 const IN_DOUBT = {
   recoverable: 'unknown',
   answer: 'Not verified',
-  because: 'The latest backup differs significantly from the previous one, and the changes have not been accepted. No other backup is verified.',
+  because:
+    'The latest backup differs significantly from the previous one, and the changes have not been accepted. No other backup is verified.',
 } as const;
 
 function whileDown(

@@ -40,7 +40,8 @@ export function requirePinnedElectron(system = `${process.platform}-${process.ar
  * `disk`.
  */
 export async function addElectron(pinned: PinnedPackage, request: AddElectronRequest): Promise<void> {
-  const addressHint = 'To install offline, download the file on another laptop with --save FOLDER, then use --from FOLDER.';
+  const addressHint =
+    'To install offline, download the file on another laptop with --save FOLDER, then use --from FOLDER.';
   const bytes = await fetchPackage(request.from, pinned, { ...request, addressHint });
   await putInPlace(electronFolder(request.programsDir), async (into) => {
     if (request.save !== undefined) savePackage(request.save, pinned, bytes);

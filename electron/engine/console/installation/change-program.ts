@@ -47,9 +47,13 @@ export async function updateProgram(change: ProgramChange, olderBecause?: string
   const { journal, dataDir, programsDir, running, signal, progress } = change;
   const offered = findImportedProgram(journal, dataDir);
   if (offered === null)
-    throw new EngineError('not-found', `No imported recovery kit contains Blackstart for this platform (${THIS_SYSTEM}).`, {
-      hint: 'On a laptop with the same platform and the new version, run: blackstart kit pack FOLDER',
-    });
+    throw new EngineError(
+      'not-found',
+      `No imported recovery kit contains Blackstart for this platform (${THIS_SYSTEM}).`,
+      {
+        hint: 'On a laptop with the same platform and the new version, run: blackstart kit pack FOLDER',
+      },
+    );
   const { version, path, sha256 } = offered;
   if (version === running?.version) return running;
   const isOlder = running !== null && compareVersions(version, running.version) < 0;

@@ -15,7 +15,11 @@ export function describeWaitingUpdate(journal: Pick<JournalReader, 'events'>, da
     : `The recovery kit contains Blackstart ${version} (installed: ${VERSION}). To test and install it, run: blackstart kit update`;
 }
 
-export function listProgramRows(journal: Pick<JournalReader, 'events'>, dataDir: string, place: WindowContext): KitRow[] {
+export function listProgramRows(
+  journal: Pick<JournalReader, 'events'>,
+  dataDir: string,
+  place: WindowContext,
+): KitRow[] {
   const found = { Window: findWindowProblem(place), Blackstart: describeWaitingUpdate(journal, dataDir) };
   return Object.entries(found).flatMap(([what, text]): KitRow[] =>
     text === null ? [] : [{ what, state: 'unknown', found: text, verified_at: null, good_until: null }],

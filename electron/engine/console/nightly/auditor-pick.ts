@@ -64,7 +64,9 @@ export async function proveAuditorPick(folder: DataFolder, request: PickRequest)
   const position = drawNumber(words, among);
   const copy = backup.copies[among - position];
   if (copy === undefined)
-    throw new EngineError('refused', 'The restore points of this backup cannot be listed.', { hint: 'Provide the decryption key.' });
+    throw new EngineError('refused', 'The restore points of this backup cannot be listed.', {
+      hint: 'Provide the decryption key.',
+    });
   const own = findOwnBackup(folder, backup, request.runbook);
   const earlier = listEarlierPicks(folder, backup);
   const list = backup.copies.map(({ name }) => `${name}\n`).reverse();

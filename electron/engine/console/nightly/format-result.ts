@@ -71,11 +71,19 @@ export function formatMetrics({ outcome, ended_at, backups }: NightlyResult): st
       return value === null ? [] : [[labels, value]];
     });
   const gauges: [name: string, help: string, samples: Sample[]][] = [
-    ['prove_success', '1 if at least one backup exists and all backups were verified.', [['', Number(isProven(outcome))]]],
+    [
+      'prove_success',
+      '1 if at least one backup exists and all backups were verified.',
+      [['', Number(isProven(outcome))]],
+    ],
     ['prove_last_run_timestamp_seconds', 'Unix time at which the last run ended.', [['', seconds(ended_at)]]],
     ['backup_proven', '1 if the backup was verified.', each((item) => Number(isProven(item.outcome)))],
     ['backup_warning', '1 if the backup was verified with a warning.', each((item) => Number(item.outcome === 'warn'))],
-    ['backup_failed', '1 if the test failed because of a problem with the backup itself.', each((item) => Number(item.outcome === 'fail'))],
+    [
+      'backup_failed',
+      '1 if the test failed because of a problem with the backup itself.',
+      each((item) => Number(item.outcome === 'fail')),
+    ],
     [
       'backup_made_timestamp_seconds',
       'Unix time at which the backup was created.',
@@ -88,8 +96,16 @@ export function formatMetrics({ outcome, ended_at, backups }: NightlyResult): st
         at === null || !isProven(result) ? null : seconds(at),
       ),
     ],
-    ['backup_ransomware', '1 if the backup shows signs of ransomware.', each((item) => Number(item.ransomware !== undefined))],
-    ['backup_proof_duration_seconds', 'Duration of the restore test in seconds.', each(({ duration_ms: ms }) => (ms === null ? null : ms / 1000))],
+    [
+      'backup_ransomware',
+      '1 if the backup shows signs of ransomware.',
+      each((item) => Number(item.ransomware !== undefined)),
+    ],
+    [
+      'backup_proof_duration_seconds',
+      'Duration of the restore test in seconds.',
+      each(({ duration_ms: ms }) => (ms === null ? null : ms / 1000)),
+    ],
   ];
   return gauges
     .flatMap(([name, help, samples]) => [

@@ -119,7 +119,8 @@ async function startApplication(
     unknown('not-started', describeError(thrown)),
   );
   const item = toItem(runbook.front.id, WORKS, result);
-  const brief = result.outcome === 'fail' ? 'FAILED (the application does not work with the restored data)' : item.brief;
+  const brief =
+    result.outcome === 'fail' ? 'FAILED (the application does not work with the restored data)' : item.brief;
   return { ...item, is_application: true, brief, duration_ms: Math.round(folder.options.clock.uptime() - start) };
 }
 
@@ -162,7 +163,8 @@ async function proveNewest(
   const result = checks.find(({ id }) => id === check.id);
   if (result === undefined || result.outcome === 'overridden') return unknown('fault', 'The check returned no result.');
   const secret = factsOf(result.evidence).reason === 'secret-missing' ? (check.cipher ?? check.key)?.secret : undefined;
-  const advice = secret === undefined ? '' : ` A nightly run cannot prompt for secrets. ${howToProvideSecret(runbook, secret)}`;
+  const advice =
+    secret === undefined ? '' : ` A nightly run cannot prompt for secrets. ${howToProvideSecret(runbook, secret)}`;
   return warnOfWeakCheck({ ...result, summary: `${result.summary}${advice}`, outcome: result.outcome }, check);
 }
 
@@ -231,7 +233,8 @@ function describeBriefly({ outcome, evidence }: ProbeResult): string {
   const alarm = findAlarm(evidence);
   if (alarm !== undefined) return `FAILED (${RANSOMWARE.toLowerCase()}; ${describeLastClean(alarm)})`;
   if (outcome === 'warn' && changes !== undefined) return 'verified, but differs from the previous backup';
-  if (outcome === 'warn' && unopened !== undefined) return 'verified with a warning (a database in the backup was not restored)';
+  if (outcome === 'warn' && unopened !== undefined)
+    return 'verified with a warning (a database in the backup was not restored)';
   if (isProven(outcome)) return outcome === 'pass' ? 'verified' : 'verified with a warning';
   const cause = outcome === 'fail' ? fault : reason;
   return `${outcome === 'fail' ? 'FAILED' : 'NOT verified'}${cause === undefined ? '' : ` (${cause.replaceAll('-', ' ')})`}`;

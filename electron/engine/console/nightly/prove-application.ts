@@ -144,7 +144,8 @@ function judge({ order, aborted }: RunState, { front }: Runbook, signal: AbortSi
   const failed = own.find(({ state, attempts }) => state === 'failed' && attempts > 0);
   if (failed !== undefined)
     return fail(`The application does not work with the latest backups: step ${failed.plan.path} failed. ${next}`);
-  if (own.at(-1)?.state === 'succeeded') return pass('The application started with the latest backups and passed its health check.');
+  if (own.at(-1)?.state === 'succeeded')
+    return pass('The application started with the latest backups and passed its health check.');
   const open =
     order.find(({ state }) => state !== 'succeeded' && state !== 'skipped')?.plan.path ?? own.at(-1)?.plan.path;
   return unknown(

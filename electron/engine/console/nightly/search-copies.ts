@@ -94,7 +94,8 @@ function conclude(copies: readonly DatedCopy[], outcomes: Outcomes, checked: Sea
   const { good, bad } = findBoundary(outcomes);
   const olderBad = copies.filter((_, position) => position > good && outcomes[position] === 'fail');
   const sentences = [describeBoundary(copies[good], copies[bad], good - bad - 1)];
-  if (bad !== -1 && outcomes[0] !== 'fail') sentences.push('The latest backup has no result, so the problem may already be fixed.');
+  if (bad !== -1 && outcomes[0] !== 'fail')
+    sentences.push('The latest backup has no result, so the problem may already be fixed.');
   if (olderBad.length > 0)
     sentences.push(
       `Good and bad backups alternate, so there is no single point where the failures began. Failed backups older than the last good one: ${olderBad.map(({ name }) => name).join(', ')}.`,

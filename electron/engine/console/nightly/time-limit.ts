@@ -24,7 +24,8 @@ export async function withTimeLimit(
   };
   try {
     const result = await Promise.race([prove(cancel.signal), giveUp()]);
-    if (result === null) return unfinishedRunResult(clock, `${why()} A restore test is not responding. Check its disk or network share.`);
+    if (result === null)
+      return unfinishedRunResult(clock, `${why()} A restore test is not responding. Check its disk or network share.`);
     return cancel.signal.aborted && !isProven(result.outcome)
       ? { ...result, summary: `${result.summary} ${why()}` }
       : result;
@@ -35,9 +36,15 @@ export async function withTimeLimit(
 
 /** The scheduler sends this result, because a killed process cannot send its own. */
 export function killedRunResult(clock: Clock): NightlyResult {
-  return unfinishedRunResult(clock, 'The nightly run was killed, possibly because it exceeded its time limit or ran out of memory.');
+  return unfinishedRunResult(
+    clock,
+    'The nightly run was killed, possibly because it exceeded its time limit or ran out of memory.',
+  );
 }
 
 function unfinishedRunResult(clock: Clock, why: string): NightlyResult {
-  return { ...emptyNightlyResult(clock, why), summary: `${why} To see which backups are verified, run: blackstart status` };
+  return {
+    ...emptyNightlyResult(clock, why),
+    summary: `${why} To see which backups are verified, run: blackstart status`,
+  };
 }

@@ -44,7 +44,9 @@ const LOG_FILE = 'nightly.log';
 export function planTimer(system: TimerSystem, place: TimerContext, job: TimerJob): TimerPlan {
   const [, hour, minute] = /^([01]?\d|2[0-3]):([0-5]\d)$/u.exec(job.at) ?? [];
   if (hour === undefined || minute === undefined)
-    throw new EngineError('usage', `"${job.at}" is not a valid time of day.`, { hint: 'Use the format HH:MM, for example 03:30.' });
+    throw new EngineError('usage', `"${job.at}" is not a valid time of day.`, {
+      hint: 'Use the format HH:MM, for example 03:30.',
+    });
   if ([...job.argv, job.path, place.dataDir].some((word) => /\p{Cc}/u.test(word)))
     throw new EngineError('refused', 'A path or value for the schedule contains a line break or control character.', {
       hint: 'Remove the character and try again.',
@@ -161,9 +163,13 @@ const planLaunchd: Planner = ({ name, home, dataDir, uid }, { argv, path }, { ho
 
 const planTaskScheduler: Planner = ({ name, dataDir }, { argv, limit_s }, { hour, minute }) => {
   if (/%\w+%/u.test(argv.join(' ')))
-    throw new EngineError('refused', 'A path contains a name between percent signs, which Task Scheduler would expand as a variable.', {
-      hint: 'Use a path without percent signs.',
-    });
+    throw new EngineError(
+      'refused',
+      'A path contains a name between percent signs, which Task Scheduler would expand as a variable.',
+      {
+        hint: 'Use a path without percent signs.',
+      },
+    );
   const quote = (word: string): string => `"${word.replace(/(\\*)"/gu, '$1$1\\"').replace(/\\+$/u, '$&$&')}"`;
   const [program = '', ...rest] = argv.map(quote).map(escapeXml);
   const file = win32.join(dataDir, 'nightly-task.xml');

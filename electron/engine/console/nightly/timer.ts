@@ -73,7 +73,9 @@ export function hasLauncher({ job }: Timer): boolean {
 export async function setTimer(host: TimerHost, timer: Timer): Promise<TimerPlan> {
   const plan = previewTimer(host, timer);
   if ((timer.system === 'task-scheduler') !== (process.platform === 'win32'))
-    throw new EngineError('refused', `Scheduler ${timer.system} is not available on this laptop.`, { hint: 'Omit --system.' });
+    throw new EngineError('refused', `Scheduler ${timer.system} is not available on this laptop.`, {
+      hint: 'Omit --system.',
+    });
   const before = await removeTimer(host);
   try {
     await install(host, timer);

@@ -26,9 +26,13 @@ const TEMPORARY_PATH = /[/\\](?:\.mount_[^/]+|appimage_extracted_\w+|_npx|AppTra
 export async function dryRunSchedule(host: TimerHost, timer: Timer, channels: ResultChannels): Promise<string[]> {
   const [launcher = ''] = timer.job.argv;
   if (TEMPORARY_PATH.test(launcher))
-    throw new EngineError('refused', `Blackstart is running from a temporary location, which a scheduled job cannot use: ${launcher}.`, {
-      hint: 'Install it from a package or with npm (on macOS, move it to Applications), then set up the schedule again.',
-    });
+    throw new EngineError(
+      'refused',
+      `Blackstart is running from a temporary location, which a scheduled job cannot use: ${launcher}.`,
+      {
+        hint: 'Install it from a package or with npm (on macOS, move it to Applications), then set up the schedule again.',
+      },
+    );
   const problems = await runDry(host, timer);
   return [
     ...problems,
@@ -55,7 +59,8 @@ async function runDry(host: TimerHost, timer: Timer): Promise<string[]> {
   const outcome = await runLauncher(host, [...timer.job.argv, '--dry-run', '--json'], nightEnvironment(host, timer));
   const result = attempt(() => DryRunResult.parse(JSON.parse(outcome.stdout.text)));
   if (result !== null) return result.problems;
-  if (outcome.how === 'timed-out') return ['Timed out while accessing the backups. Check their disks, network shares and object stores.'];
+  if (outcome.how === 'timed-out')
+    return ['Timed out while accessing the backups. Check their disks, network shares and object stores.'];
   throw new EngineError('refused', `The scheduled command failed to start (${lastErrorLine(outcome)}).`, {
     hint: 'It inherits only PATH from your shell. Fix PATH, or reinstall Blackstart.',
   });

@@ -38,7 +38,9 @@ export function chooseParts(proofs: readonly BackupProof[], answers: SystemAnswe
   for (const answer of answers.parts) {
     const part = offered.find(({ id }) => id === answer.id);
     if (part === undefined)
-      throw new EngineError('usage', `Part ${answer.id} was not found in the restore test results.`, { hint: 'Test the backup again.' });
+      throw new EngineError('usage', `Part ${answer.id} was not found in the restore test results.`, {
+        hint: 'Test the backup again.',
+      });
     refuseProblem(part.title, targetProblem(part, answer.to) ?? ownerProblem(part, answer.owner));
     const chosen = { ...part, ...answer };
     const same = ordered.find((other) => replaces(chosen, other) && replaces(other, chosen));

@@ -83,9 +83,13 @@ export async function detectCipher(
       if ((await tryOn(answer)).verdict !== 'opens') continue;
       if (value === undefined || (await tryOn({ ...answer, plain_sha256: hash('sha256', value) })).opened > 0)
         return { ...one, answer: KnownAnswer.parse(answer) };
-      throw new EngineError('bad', 'Nothing was saved: the key decrypts the stored secret, but the value does not match.', {
-        hint: `Check the expected value, or omit it. Only the first ${MOST_VALUES} rows are compared.`,
-      });
+      throw new EngineError(
+        'bad',
+        'Nothing was saved: the key decrypts the stored secret, but the value does not match.',
+        {
+          hint: `Check the expected value, or omit it. Only the first ${MOST_VALUES} rows are compared.`,
+        },
+      );
     }
   }
   const isEnvFile = keys.length > 1;

@@ -23,8 +23,7 @@ export const listIn = ({ evidence }: BackupProof, field: string): string[] =>
 
 /** Detects a dump of roles or maintenance databases that is stored next to the application's dumps. */
 export const isServersOwn = ({ backup, tables }: BackupProof): boolean =>
-  hasSystemDumpName(backup.name) &&
-  (tables.every(({ rows }) => rows === 0) || hasOnlySystemData(tables, backup.name));
+  hasSystemDumpName(backup.name) && (tables.every(({ rows }) => rows === 0) || hasOnlySystemData(tables, backup.name));
 
 function databaseKindOf(engine: BackupEngine): 'postgres' | 'mysql' | 'sqlite' | null {
   const { dialect } = FORMATS[engine].content;
@@ -101,7 +100,11 @@ function offerFiles(proof: BackupProof): Offer[] {
   const isOnlyDumps =
     proof.tables.reduce((sum, { part, rows }) => sum + (part === undefined ? rows : 0), 0) <= inner.length;
   const ticked = folders.length === 0 && !(isOnlyDumps && inner.some((one) => one.ticked));
-  return [...inner, ...folders, { title: `All files from ${name}`, kind: 'folder', only: '.', usual_place: '', ticked }];
+  return [
+    ...inner,
+    ...folders,
+    { title: `All files from ${name}`, kind: 'folder', only: '.', usual_place: '', ticked },
+  ];
 }
 
 /** @param above Path of the containing archive, with a trailing slash. */

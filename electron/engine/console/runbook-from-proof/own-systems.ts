@@ -33,7 +33,8 @@ function findExtendable({ library, dataDir }: DataFolder): SystemFiles[] {
     const { runbook, path } = entry;
     if (runbook?.system === undefined || isExample(entry) || path.startsWith(`${dataDir}${sep}`)) return [];
     const { id, system } = runbook.front;
-    if (id !== `${system}-restore` && !runbook.steps.some(({ block }) => stageRequestOf(block) !== undefined)) return [];
+    if (id !== `${system}-restore` && !runbook.steps.some(({ block }) => stageRequestOf(block) !== undefined))
+      return [];
     const found = findSystem(system, readBesideOnDisk(path)).system;
     if (found === null) return [];
     const [systemPath, formerPath] = [join(dirname(path), found.file), join(dirname(path), found.formerFile)];
@@ -78,8 +79,7 @@ export function placeSystem({ library }: DataFolder, name: string, into: string)
   const taken = Object.values(files).find(isThere);
   if (taken !== undefined) throw new EngineError('refused', `File ${taken} already exists.`, { hint });
   const owner = library.list().find((entry) => entry.id === id && entry.path !== files.path);
-  if (owner !== undefined)
-    throw new EngineError('refused', `Runbook ${id} already exists: ${owner.path}.`, { hint });
+  if (owner !== undefined) throw new EngineError('refused', `Runbook ${id} already exists: ${owner.path}.`, { hint });
   // The new system file would shadow the existing one for its runbooks.
   const other = findSystem(system, readBesideOnDisk(files.path)).system;
   if (other !== null)

@@ -85,7 +85,8 @@ const LOAD_BY_HAND = {
 function addFollowUp({ plan }: PlanContext, { proof }: PlannedBackup, { kind }: SystemPart, place: string): void {
   const { engine } = proof.backup;
   if (kind === 'mongodb')
-    plan.cannotRehearse ??= 'Rehearsals do not provide a temporary MongoDB server. Specify a test server under rehearsal.places.';
+    plan.cannotRehearse ??=
+      'Rehearsals do not provide a temporary MongoDB server. Specify a test server under rehearsal.places.';
   if (kind !== 'folder' || engine === null || FORMATS[engine].content === FILES) return;
   const step = isDataFolder(engine)
     ? { ...START_SERVER, confirm: `I started PostgreSQL on target ${place}, and it accepts connections.` }
@@ -109,7 +110,11 @@ function placeOf({ kind, to, owner: typed }: ChosenPart, on: string | undefined)
 
 function neverReplaces({ kind }: SystemPart, isWholeServer = false): string {
   const obstacles = {
-    ...{ postgres: 'the database already exists', mysql: 'the database already exists', mongodb: 'the collections already contain documents' },
+    ...{
+      postgres: 'the database already exists',
+      mysql: 'the database already exists',
+      mongodb: 'the collections already contain documents',
+    },
     ...{ sqlite: 'the file already exists', folder: 'the folder is not empty' },
   };
   return `To avoid overwriting data, this step fails if ${isWholeServer ? 'the server already contains data' : obstacles[kind]}.`;
@@ -119,7 +124,12 @@ function neverReplaces({ kind }: SystemPart, isWholeServer = false): string {
  * Adds a step that replaces the existing data at the target that the user chose.
  * @param on Name of the host target.
  */
-export function addChosenPart(setting: PlanContext, backup: PlannedBackup, part: ChosenPart, on: string | undefined): void {
+export function addChosenPart(
+  setting: PlanContext,
+  backup: PlannedBackup,
+  part: ChosenPart,
+  on: string | undefined,
+): void {
   const { plan } = setting;
   const typed = placeOf(part, on);
   const wanted = nameOfPart(part, backup.name);

@@ -84,9 +84,13 @@ export async function tryChecks(
     const [named] = names;
     if (named === undefined || proof.outcome === 'unknown') throw notRestored(proof);
     if (proof.checks.some(({ title, ok }) => !ok && title === planted[0]?.title))
-      throw new EngineError('bad', `Nothing was saved: the canary value was not found in ${knownSecret?.place ?? ''}.`, {
-        hint: 'Check the location and the value. A row that you add today only appears in the next backup.',
-      });
+      throw new EngineError(
+        'bad',
+        `Nothing was saved: the canary value was not found in ${knownSecret?.place ?? ''}.`,
+        {
+          hint: 'Check the location and the value. A row that you add today only appears in the next backup.',
+        },
+      );
     // The runbook must find its backups with the same pattern that was tested here.
     return {
       proof: { ...proof, backup: { ...proof.backup, pattern } },

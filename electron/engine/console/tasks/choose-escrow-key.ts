@@ -56,7 +56,9 @@ export async function chooseEscrowKey(folder: DataFolder, choice: KeyChoice): Pr
   try {
     const before = requireKeyForAction(host, choice);
     if (choice.backups !== null && !isAbsolute(choice.backups.at) && !choice.backups.at.includes('://'))
-      throw new EngineError('usage', `"${choice.backups.at}" is not an absolute path.`, { hint: 'Specify an absolute path.' });
+      throw new EngineError('usage', `"${choice.backups.at}" is not an absolute path.`, {
+        hint: 'Specify an absolute path.',
+      });
     const { secret, made } = await obtainSecret(host, choice, before);
     requirePrintableSize(secret);
     const place = choice.backups ?? placeOfKey(before);

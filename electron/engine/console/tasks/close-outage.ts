@@ -44,11 +44,7 @@ export async function closeOutage(
   const person = people.findNamed(by);
   const name = person?.name ?? by;
   if (passphrase !== undefined) await people.unlock(person?.id ?? by, passphrase);
-  const works_at = parseIncidentTime(
-    'Service restored at',
-    answers.works_at ?? undefined,
-    options.clock.now(),
-  );
+  const works_at = parseIncidentTime('Service restored at', answers.works_at ?? undefined, options.clock.now());
   if (works_at !== null && Date.parse(works_at) < Date.parse(outage_at))
     throw new EngineError('usage', 'The service restoration time is earlier than the incident start.', {
       hint: 'Enter a later time.',

@@ -15,7 +15,8 @@ import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { findPlannedRehearsal } from '../drill/due-drills.ts';
 import { defaultsOf, followHost, withAddress, WORKS_ADDRESS } from '../../runbooks/format/system/works-address.ts';
 
-const invalid = (message: string, hint = 'Correct the value and try again.'): EngineError => new EngineError('usage', message, { hint });
+const invalid = (message: string, hint = 'Correct the value and try again.'): EngineError =>
+  new EngineError('usage', message, { hint });
 
 /** Returns whether the system is signed after the edit. */
 export async function editSystem(
@@ -42,7 +43,8 @@ export async function editSystem(
 function setTarget(files: RunbookFileEditor, which: string, typed: string): void {
   const { system } = files.runbook;
   const duration = parseTypedDuration(typed);
-  if (duration === null) throw invalid(`"${typed}" is not a valid duration.`, 'Use a value such as 90 min, 4 h or 2 days.');
+  if (duration === null)
+    throw invalid(`"${typed}" is not a valid duration.`, 'Use a value such as 90 min, 4 h or 2 days.');
   let isOwn = system === undefined;
   files.edit(files.runbookFile, (text) =>
     withFrontMatter(text, (front) => {
@@ -57,7 +59,10 @@ function setTarget(files: RunbookFileEditor, which: string, typed: string): void
 function setDrillPeriod(files: RunbookFileEditor, index: number | undefined, typed: string): void {
   const every = parseTypedPeriod(typed);
   if (every === null)
-    throw invalid(`"${typed}" is not a valid interval of at least one day.`, 'Use a value such as 2 weeks, 3 months or 1 year.');
+    throw invalid(
+      `"${typed}" is not a valid interval of at least one day.`,
+      'Use a value such as 2 weeks, 3 months or 1 year.',
+    );
   files.edit(files.runbookFile, (text) =>
     withFrontMatter(text, (front) =>
       index === undefined
@@ -122,7 +127,11 @@ function setHealthCheckAddress(files: RunbookFileEditor, was: string, now: strin
 }
 
 /** Adds the contact to the runbook's first contact group, and creates a group if there is none. */
-function setContact(files: RunbookFileEditor, { name, phone, email }: NonNullable<SystemEdit['contact']>, now: Date): void {
+function setContact(
+  files: RunbookFileEditor,
+  { name, phone, email }: NonNullable<SystemEdit['contact']>,
+  now: Date,
+): void {
   const named = files.runbook.audiences.find(({ people }) => people !== undefined)?.people;
   const [file = '', group = 'team'] = (named ?? 'contacts.yaml#team').split('#');
   const person = {

@@ -65,7 +65,10 @@ export function requireSplitPlan(
     )
       refuse(`"${name}" is listed twice.`, 'Assign each share sheet to a different person.');
     if (host.registerState().revoked.has(name))
-      refuse(`"${name}" was revoked as a custodian, so their share would not count towards the quorum.`, 'Choose a different custodian.');
+      refuse(
+        `"${name}" was revoked as a custodian, so their share would not count towards the quorum.`,
+        'Choose a different custodian.',
+      );
   }
 }
 

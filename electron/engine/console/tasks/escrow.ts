@@ -82,7 +82,9 @@ export async function enrollEscrowKey(host: EscrowRegisterHost, request: Enrolme
  */
 export async function requireBackups(host: EscrowRegisterHost, at: string): Promise<void> {
   if (!isAbsolute(at) && !at.includes('://'))
-    throw new EngineError('usage', `"${at}" is not an absolute path.`, { hint: 'Specify the absolute path of the backup.' });
+    throw new EngineError('usage', `"${at}" is not an absolute path.`, {
+      hint: 'Specify the absolute path of the backup.',
+    });
   const { backups, obstacles } = await host.backups.findBackups({ at });
   if (backups.length === 0)
     throw new EngineError('not-found', toSentence(obstacles[0] ?? `No backup was found in ${at}`), {
@@ -120,9 +122,13 @@ function areGfsplitShares({ scheme, shares }: EnrolmentRequest): boolean {
 /** gfsplit shares look like random bytes and can only be recognised by their file names. */
 function namingGfsplit(request: EnrolmentRequest, thrown: unknown): unknown {
   if (!(thrown instanceof EngineError) || thrown.code !== 'refused' || !areGfsplitShares(request)) return thrown;
-  return new EngineError('refused', `${request.shares[0]?.label ?? ''} is not a valid share for scheme ${request.scheme}.`, {
-    hint: `${capitalize(GFSPLIT_SHARE)}.`,
-  });
+  return new EngineError(
+    'refused',
+    `${request.shares[0]?.label ?? ''} is not a valid share for scheme ${request.scheme}.`,
+    {
+      hint: `${capitalize(GFSPLIT_SHARE)}.`,
+    },
+  );
 }
 
 async function enrollByScheme(host: EscrowRegisterHost, request: EnrolmentRequest): Promise<EnrolmentResult> {

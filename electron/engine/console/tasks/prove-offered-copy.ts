@@ -29,7 +29,9 @@ export async function proveOfferedCopy(
     );
     const found = backup.copies.find(({ name }) => name === copy);
     if (found === undefined)
-      throw new EngineError('not-found', `Backup ${copy} was not found at ${at}.`, { hint: 'Test the backup by its path instead.' });
+      throw new EngineError('not-found', `Backup ${copy} was not found at ${at}.`, {
+        hint: 'Test the backup by its path instead.',
+      });
     return proveCopy(
       folder,
       own,

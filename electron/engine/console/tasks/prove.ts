@@ -56,7 +56,9 @@ export async function compareTwoCopies(
 export function requireTable({ tables }: BackupProof, name: string): CountedTable {
   const table = tables.find((one) => one.name === name);
   if (table !== undefined) return table;
-  throw new EngineError('usage', `Table ${name} was not found in the backup.`, { hint: 'Use the name shown in the restore test results.' });
+  throw new EngineError('usage', `Table ${name} was not found in the backup.`, {
+    hint: 'Use the name shown in the restore test results.',
+  });
 }
 
 /** @param table If set, only checks that this table has rows, instead of running the runbook's checks. */

@@ -33,9 +33,13 @@ export function resolveChannels(typed: ResultChannels, resolve: (path: string) =
       hint: 'Save the webhook URL in a file, and pass that file with --webhook-file.',
     });
   if (webhookFile?.includes('://') === true)
-    throw new EngineError('usage', 'A webhook URL is a secret, and command-line arguments are visible to other users.', {
-      hint: 'Save the URL in a file, and pass that file instead.',
-    });
+    throw new EngineError(
+      'usage',
+      'A webhook URL is a secret, and command-line arguments are visible to other users.',
+      {
+        hint: 'Save the URL in a file, and pass that file instead.',
+      },
+    );
   return {
     mail,
     onlyProblems,

@@ -62,7 +62,9 @@ function audienceOf(
 ): { audience: Audience; runbook: Runbook; folder: string } {
   const scope = step === null ? '' : runState.steps.get(step)?.plan.scope;
   if (scope === undefined)
-    throw new EngineError('not-found', `Step "${step ?? ''}" was not found in this run.`, { hint: 'Select a step from this run.' });
+    throw new EngineError('not-found', `Step "${step ?? ''}" was not found in this run.`, {
+      hint: 'Select a step from this run.',
+    });
   const runbook = runbookOf(runState.plan, scope);
   const audience = runbook.audiences.find((one) => one.id === id);
   if (audience === undefined)

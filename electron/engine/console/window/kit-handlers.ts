@@ -23,9 +23,13 @@ class KitImport {
   async import(request: Request): Promise<InstalledKit> {
     const live = this.#folders.liveRuns().map(({ id }) => id);
     if (live.length > 0)
-      throw new EngineError('refused', `Cannot import a recovery kit while a run is in progress (${live.join(', ')}).`, {
-        hint: 'Finish the run first, then import the kit.',
-      });
+      throw new EngineError(
+        'refused',
+        `Cannot import a recovery kit while a run is in progress (${live.join(', ')}).`,
+        {
+          hint: 'Finish the run first, then import the kit.',
+        },
+      );
     if (this.#now !== null)
       throw new EngineError('refused', 'Another kit import is in progress.', {
         hint: 'Wait for it to finish, or cancel it.',

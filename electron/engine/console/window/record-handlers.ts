@@ -112,5 +112,7 @@ async function matchAny({ folders }: RecordHandlerDeps, text: string): Promise<R
 function paperText(text: string | undefined, path: string | undefined): string {
   if (text !== undefined && path === undefined) return text;
   if (path !== undefined && text === undefined) return readPrintedCheckpoint(readNamedFile(path, SIZE_LIMITS.picture));
-  throw new EngineError('usage', 'Provide either the checkpoint words or a file, not both.', { hint: 'Remove one of them.' });
+  throw new EngineError('usage', 'Provide either the checkpoint words or a file, not both.', {
+    hint: 'Remove one of them.',
+  });
 }

@@ -85,9 +85,7 @@ function requirementRow({ requirements, tests, gaps }: YearReport, kind: TestKin
   const found = [
     h('p', [
       renderStatus(
-        open === 0
-          ? statusMark('good', 'All systems tested')
-          : statusMark('bad', pluralize(open, 'gap', 'gaps')),
+        open === 0 ? statusMark('good', 'All systems tested') : statusMark('bad', pluralize(open, 'gap', 'gaps')),
       ),
     ]),
     h(

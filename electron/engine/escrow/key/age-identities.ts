@@ -97,8 +97,7 @@ function describeTypo(identity: string, number: number): string {
 
 function whatLineIs(line: string): string {
   const plugin = /^AGE-PLUGIN-([A-Z0-9+._-]+?)-1/u.exec(line)?.[1]?.toLowerCase();
-  if (plugin !== undefined)
-    return `refers to a key held by the age plugin ${plugin}, so only age itself can use it`;
+  if (plugin !== undefined) return `refers to a key held by the age plugin ${plugin}, so only age itself can use it`;
   if (/^age1/u.test(line)) return 'is a recipient (public key): identities start with AGE-SECRET-KEY-';
   return 'is not an age identity: identities start with AGE-SECRET-KEY-';
 }

@@ -51,8 +51,7 @@ function readKeyFile(text: string): BorgKey | string {
 
 function readPaper(lines: readonly string[]): BorgKey | string {
   const at = lines.findIndex((line) => ID_LINE.test(line));
-  if (at < 0)
-    return 'not a Borg key: expected a paper key with an "id:" line, or a key file that starts with BORG_KEY';
+  if (at < 0) return 'not a Borg key: expected a paper key with an "id:" line, or a key file that starts with BORG_KEY';
   const id = correctHexDigits((lines[at] ?? '').replace(/^\s*id\s*:|\s/giu, '')).toLowerCase();
   const [, checked = '', count = '', repository = '', total, check] = /^((\d+)\/(\w+)\/(\w+))-(\w+)$/u.exec(id) ?? [];
   if (check !== checksum(checked, 2))

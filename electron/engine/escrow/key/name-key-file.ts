@@ -46,7 +46,9 @@ export function describeOtherKeyFormat(format: KeyFormat, bytes: Buffer): string
     return 'PuTTY keys (.ppk) are not supported: convert the key with "puttygen KEY.ppk -O private-openssh -o KEY.pem" and use that file with the pkcs8 format';
   const shape = detectKeyFormat(bytes);
   const named = shape === 'openpgp' && isPaperkey(bytes) ? 'a paperkey printout' : FORMATS[shape];
-  return shape === format || named === undefined ? null : `this is ${named}: use the ${shape} format instead of ${format}`;
+  return shape === format || named === undefined
+    ? null
+    : `this is ${named}: use the ${shape} format instead of ${format}`;
 }
 
 function isDerCertificate(bytes: Buffer): boolean {

@@ -12,7 +12,8 @@ import { describeLockedFile } from './locked-file.ts';
 /** Returns the key, or an error message that contains no key material. */
 export async function openKey(format: KeyFormat, input: KeyInput): Promise<OpenedKey | string> {
   const locked = describeLockedFile(input.bytes);
-  if (input.bytes.length > MAX_KEY_BYTES) return locked ?? `the input is too large for a key (${input.bytes.length} bytes)`;
+  if (input.bytes.length > MAX_KEY_BYTES)
+    return locked ?? `the input is too large for a key (${input.bytes.length} bytes)`;
   if (locked !== null && format !== 'raw') return locked;
   if (input.bytes.length === 0) return 'the input is empty';
   const bytes = format === 'raw' ? input.bytes : toPlainUtf8(input.bytes); // Every byte of a raw key is significant.

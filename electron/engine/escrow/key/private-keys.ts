@@ -106,8 +106,7 @@ export function openJwk({ bytes }: KeyInput): OpenedKey | string {
 export function openKeyObject(key: KeyObject): OpenedKey | string {
   const open = createPublicKey(key);
   const fitting = isMatchingKeyPair(key, open);
-  if (fitting === null)
-    return `the key was not checked because key type ${algorithmOf(key)} is not supported`;
+  if (fitting === null) return `the key was not checked because key type ${algorithmOf(key)} is not supported`;
   if (!fitting) return 'the private key is corrupt: it does not match its public key';
   const spki = open.export({ type: 'spki', format: 'der' });
   const secret = Buffer.from(key.export({ type: 'pkcs8', format: 'pem' }));

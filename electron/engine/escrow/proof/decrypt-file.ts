@@ -53,8 +53,7 @@ async function decryptInto(
     case 'age':
       return decryptAge(answer, secret, from, to);
     case 'aead': {
-      if (statSync(from).size > AEAD_BYTES)
-        return { undecided: 'AEAD messages larger than 1 GiB are not supported' };
+      if (statSync(from).size > AEAD_BYTES) return { undecided: 'AEAD messages larger than 1 GiB are not supported' };
       const plain = openAeadSample(answer, secret, readFileSync(from));
       if (typeof plain === 'string') return plain;
       writeFileSync(to, plain, { mode: 0o600 });
@@ -78,8 +77,7 @@ async function decryptOpenssl(
   from: string,
   to: string,
 ): Promise<DecryptionFault | null> {
-  if (getCipherInfo(answer.cipher) === undefined)
-    return { undecided: `cipher ${answer.cipher} is not supported` };
+  if (getCipherInfo(answer.cipher) === undefined) return { undecided: `cipher ${answer.cipher} is not supported` };
   if (answer.encoding !== undefined && answer.encoding !== 'raw') return decryptOpensslText(answer, secret, from, to);
   const header = firstBytes(from, SALT_HEADER_BYTES);
   if (header.toString('latin1', 0, 8) !== 'Salted__' || header.length < SALT_HEADER_BYTES)
@@ -96,7 +94,12 @@ async function decryptOpenssl(
 }
 
 /** Handles the base64 output of `openssl enc -a`. */
-function decryptOpensslText(answer: OpensslEncAnswer, secret: Buffer, from: string, to: string): DecryptionFault | null {
+function decryptOpensslText(
+  answer: OpensslEncAnswer,
+  secret: Buffer,
+  from: string,
+  to: string,
+): DecryptionFault | null {
   if (statSync(from).size > TEXT_BYTES)
     return { undecided: 'text-encoded backups larger than 256 MiB are not supported' };
   const bytes = decodeStrictly(readFileSync(from), answer.encoding ?? 'raw');
@@ -122,8 +125,7 @@ async function decryptAge(
   const decrypter = createAgeDecrypter(answer, secret);
   if (typeof decrypter === 'string') return decrypter;
   if (firstBytes(from, 10).toString('latin1') === '-----BEGIN') {
-    if (statSync(from).size > TEXT_BYTES)
-      return { undecided: 'armored backups larger than 256 MiB are not supported' };
+    if (statSync(from).size > TEXT_BYTES) return { undecided: 'armored backups larger than 256 MiB are not supported' };
     writeFileSync(to, await decrypter.decrypt(armor.decode(readFileSync(from, 'latin1'))), { mode: 0o600 });
     return null;
   }

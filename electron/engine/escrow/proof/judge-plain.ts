@@ -92,7 +92,13 @@ const STRENGTHS: readonly ProofStrength[] = ['none', 'structural', 'authenticate
 export function toKeyProof(verdicts: readonly SampleVerdict[]): Omit<KeyProof, 'sample_sha256'> {
   const [samples, opened] = [verdicts.length, verdicts.filter(({ opens }) => opens === true).length];
   if (samples === 0)
-    return { verdict: 'refused', strength: 'none', detail: 'no sample is available to test the key against', samples, opened };
+    return {
+      verdict: 'refused',
+      strength: 'none',
+      detail: 'no sample is available to test the key against',
+      samples,
+      opened,
+    };
   const worst = verdicts.find(({ opens }) => opens === false) ?? verdicts.find(({ opens }) => opens === null);
   if (worst !== undefined) {
     const detail =

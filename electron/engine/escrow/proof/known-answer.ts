@@ -31,7 +31,8 @@ export async function proveKnownAnswer(request: ProofRequest, options: KeyChildO
     payloads,
     options,
   );
-  if (reply.do !== 'prove') throw new EngineError('internal', 'The key verification process returned an unexpected response.');
+  if (reply.do !== 'prove')
+    throw new EngineError('internal', 'The key verification process returned an unexpected response.');
   return { ...reply.proof, sample_sha256: samples[0] === undefined ? null : sampleDigest(samples[0]) };
 }
 
@@ -52,7 +53,8 @@ export async function decryptBackupFile(
       ...options,
     },
   );
-  if (reply.do !== 'unseal') throw new EngineError('internal', 'The key verification process returned an unexpected response.');
+  if (reply.do !== 'unseal')
+    throw new EngineError('internal', 'The key verification process returned an unexpected response.');
   return reply.fault;
 }
 

@@ -37,9 +37,7 @@ export function proveOpensslEnc(answer: OpensslEncAnswer, secret: Buffer, sample
   const stored = sample.tail.length === 0 ? decodeStrictly(sample.head, answer.encoding ?? 'raw') : sample.head;
   if (stored === null) return sampleRefused(`the sample is not valid ${answer.encoding ?? 'raw'}`);
   if (!stored.subarray(0, 8).equals(SALTED))
-    return sampleRefused(
-      'the sample is not a password-based `openssl enc` file: it does not start with "Salted__"',
-    );
+    return sampleRefused('the sample is not a password-based `openssl enc` file: it does not start with "Salted__"');
   if (stored.length < SALT_HEADER_BYTES + 1) return sampleRefused('the sample is truncated after its salt');
   const block = { cipher: answer.cipher, ...deriveOpensslKey(answer, secret, stored.subarray(8, SALT_HEADER_BYTES)) };
   const size = sample.tail.length === 0 ? stored.length : sample.size;
@@ -152,8 +150,7 @@ function openCbcHmac(
 function judgeAuthenticated(block: Block, text: Buffer, digest: string | undefined): SampleVerdict {
   const padded = decipherTail(block, text.subarray(-2 * BLOCK));
   if (padded === null) return sampleRefused('the MAC matches, but the sample was encrypted with a different key');
-  if (digest === undefined)
-    return sampleOpened('authenticated', 'the key decrypts the sample and the MAC matches');
+  if (digest === undefined) return sampleOpened('authenticated', 'the key decrypts the sample and the MAC matches');
   const plain = decipherHead(block, text);
   return judgePlaintext(plain.subarray(0, plain.length - padded), { plain_sha256: digest }, true, 0);
 }
@@ -169,8 +166,7 @@ function judgeCbc(
   size: number,
   wanted: { magic?: string | undefined; plain_sha256?: string | undefined },
 ): SampleVerdict {
-  if (size === 0 || size % BLOCK !== 0)
-    return sampleRefused('the sample is truncated: its last block is incomplete');
+  if (size === 0 || size % BLOCK !== 0) return sampleRefused('the sample is truncated: its last block is incomplete');
   const whole = tail.length === 0;
   const padded = decipherTail(block, whole ? text.subarray(-2 * BLOCK) : tail.subarray(-2 * BLOCK));
   if (padded === null)

@@ -28,11 +28,12 @@ export function proveFernet(answer: Fernet, secret: Buffer, sample: EncryptedSam
     .filter((key) => key !== '')
     .map(canonicalBase64url);
   if (keys.length === 0 || keys.some((key) => key?.length !== 32))
-    return sampleRefused('the secret is not a Fernet key: expected 32 bytes in base64url, or a comma-separated list of such keys');
+    return sampleRefused(
+      'the secret is not a Fernet key: expected 32 bytes in base64url, or a comma-separated list of such keys',
+    );
   const plain = keys.map((key) => (key === null ? null : open(token, key))).find((text) => text !== null);
   for (const key of keys) key?.fill(0);
-  if (plain === undefined || plain === null)
-    return sampleRefused('the key does not decrypt the sample: MAC mismatch');
+  if (plain === undefined || plain === null) return sampleRefused('the key does not decrypt the sample: MAC mismatch');
   const late = answer.ttl === undefined ? null : checkTtl(token, answer.ttl, now);
   if (late !== null) return sampleRefused(late);
   if (answer.plain_sha256 !== undefined) return judgePlaintext(plain, { plain_sha256: answer.plain_sha256 }, true, 0);

@@ -44,9 +44,13 @@ export async function enrollShares(
   options: KeyChildOptions = {},
 ): Promise<EnrolledShares> {
   if (set.scheme === 'vault' && set.threshold === 1 && set.shares.length > 1)
-    throw new EngineError('usage', `HashiCorp Vault does not allow a threshold of 1 with ${set.shares.length} shares.`, {
-      hint: 'Use the threshold that was passed to "vault operator init" (-key-threshold).',
-    });
+    throw new EngineError(
+      'usage',
+      `HashiCorp Vault does not allow a threshold of 1 with ${set.shares.length} shares.`,
+      {
+        hint: 'Use the threshold that was passed to "vault operator init" (-key-threshold).',
+      },
+    );
   const reply = await ask({ do: 'enroll', source: sourceOf(set), method: set.method }, payloadsOf(set), options);
   if (reply.header.do === 'refused') throw refusal(set, reply.header);
   if (reply.header.do !== 'enrolled-shares') throw unexpectedResponse();
@@ -189,7 +193,9 @@ export function readShareFile(path: string, scheme: ShareScheme): Uint8Array {
     const state = fstatSync(file);
     const most = LARGEST_SHARE[scheme];
     if (!state.isFile())
-      throw new EngineError('refused', `${path} is not a file.`, { hint: 'Specify a file that contains a single share.' });
+      throw new EngineError('refused', `${path} is not a file.`, {
+        hint: 'Specify a file that contains a single share.',
+      });
     if (state.size > most)
       throw new EngineError(
         'refused',

@@ -30,7 +30,9 @@ export function commitShares(source: ShareSource, asked: CommitmentMethod | null
     if (doubt !== null) return refuse(doubt);
     const method = asked ?? commitmentMethodFor(secret);
     if (method === 'sha256' && secret.length < MIN_GENERATED_KEY_BYTES)
-      return refuse('the key is too short for SHA-256 public hashes, which would allow its shares to be guessed: use scrypt');
+      return refuse(
+        'the key is too short for SHA-256 public hashes, which would allow its shares to be guessed: use scrypt',
+      );
     const shares = usable.map(({ share, index }) => ({
       index,
       x: share.x,

@@ -80,7 +80,8 @@ function release(
 ): ChildResponse {
   const { state } = verdict.key;
   const may =
-    secret !== null && (state === 'match' || state === 'self-proven' || (state === 'unproven' && releaseOptions.acceptUnproven));
+    secret !== null &&
+    (state === 'match' || state === 'self-proven' || (state === 'unproven' && releaseOptions.acceptUnproven));
   const reply = (released: boolean, writeFault: string | null = null): EscrowReply => ({
     do: 'examined',
     verdict,

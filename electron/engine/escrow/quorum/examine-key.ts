@@ -10,11 +10,7 @@ import type { KeyCheckMessage, LoadedKeyCheck } from './protocol.ts';
 import { isShareFault } from '../share/share.ts';
 import { readSheet } from '../sheet/read-sheet.ts';
 
-export async function examineKey(
-  format: KeyFormat,
-  input: KeyInput,
-  asked: LoadedKeyCheck,
-): Promise<ExaminedKey> {
+export async function examineKey(format: KeyFormat, input: KeyInput, asked: LoadedKeyCheck): Promise<ExaminedKey> {
   const sheet = readSheet(input.bytes);
   const opened =
     sheet !== null && isShareFault(sheet)

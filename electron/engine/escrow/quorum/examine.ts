@@ -164,7 +164,9 @@ async function rebuild<S extends Share>(
   if (fit.state !== 'disagree') return notReconstructed(tooFew(good.length, threshold));
   if (commitment === null)
     return notReconstructed(
-      quorum === null ? tooFew(good.length, threshold) : 'the shares are inconsistent, so the key was not reconstructed',
+      quorum === null
+        ? tooFew(good.length, threshold)
+        : 'the shares are inconsistent, so the key was not reconstructed',
     );
   return (
     (await findQuorum(scheme, selected, passphrase, commitment)) ?? {
@@ -181,7 +183,8 @@ async function rebuild<S extends Share>(
 export const sharesOf = <S>(usable: readonly { share: S }[]): S[] => usable.map(({ share }) => share);
 
 function tooFew(count: number, threshold: number): string {
-  if (count < threshold) return `found ${count} usable ${count === 1 ? 'share' : 'shares'}, but ${threshold} are required`;
+  if (count < threshold)
+    return `found ${count} usable ${count === 1 ? 'share' : 'shares'}, but ${threshold} are required`;
   return 'no share group is complete, so the key cannot be reconstructed';
 }
 
@@ -304,11 +307,7 @@ function sentence(found: Omit<EscrowVerdict, 'ok' | 'level' | 'detail'>, opens: 
 }
 
 /** Tests the reconstructed or parsed key against backup samples (L4). */
-export async function tryKey(
-  secret: Buffer,
-  asked: LoadedKeyCheck,
-  context: ProofContext,
-): Promise<NamedProof[]> {
+export async function tryKey(secret: Buffer, asked: LoadedKeyCheck, context: ProofContext): Promise<NamedProof[]> {
   const proofs: NamedProof[] = [];
   const hex = hexOfBinaryKey(secret);
   for (const { id, answer, samples } of asked.trials) {

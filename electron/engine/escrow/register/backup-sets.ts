@@ -47,7 +47,9 @@ export function checkBackupSet(set: NewBackupSet, sets: RegisteredKey['sets'] = 
     });
   const relative = [samples, oldest, newest].find((at) => at !== null && !isAbsolute(at) && !at.includes('://'));
   if (relative !== undefined)
-    throw new EngineError('usage', `"${relative ?? ''}" is not an absolute path.`, { hint: 'Specify an absolute path.' });
+    throw new EngineError('usage', `"${relative ?? ''}" is not an absolute path.`, {
+      hint: 'Specify an absolute path.',
+    });
   return read.data;
 }
 

@@ -70,10 +70,7 @@ function card(key: EscrowKeyView, version: KeyVersionView, share: ShareRow, boxe
     ...(boxes === null
       ? []
       : [
-          h(
-            'h2',
-            'Write the share here, four characters per box. Seal this card in the bag and keep no other copy',
-          ),
+          h('h2', 'Write the share here, four characters per box. Seal this card in the bag and keep no other copy'),
           h(
             'div',
             { class: 'boxes' },

@@ -174,7 +174,9 @@ export class Ceremony {
     const [found] = findings.shares;
     const isOther = found?.result === 'match' && found.x !== x;
     const result = found === undefined ? 'unreadable' : isOther ? 'no-match' : found.result;
-    const detail = isOther ? `Expected ${this.#slot(x)} but found ${found.slot ?? 'another share'}.` : (found?.detail ?? '');
+    const detail = isOther
+      ? `Expected ${this.#slot(x)} but found ${found.slot ?? 'another share'}.`
+      : (found?.detail ?? '');
     this.#journal(x, 'share', detail, { result });
     this.#showVerdict(x, step, result, detail);
     if (result === 'match' && this.#request.goal !== 'L1') this.#keep(x, bytes, passphrase);
@@ -247,9 +249,13 @@ export class Ceremony {
       const { threshold } = currentGeneration(this.#version).enrolled;
       const inputs = this.#inputs();
       if (this.#request.goal === 'L1')
-        throw new EngineError('refused', 'This ceremony verifies each share separately and does not reconstruct the key.', {
-          hint: 'Finish this ceremony, then start a new one to reconstruct the key.',
-        });
+        throw new EngineError(
+          'refused',
+          'This ceremony verifies each share separately and does not reconstruct the key.',
+          {
+            hint: 'Finish this ceremony, then start a new one to reconstruct the key.',
+          },
+        );
       if (inputs.length < threshold)
         throw new EngineError('refused', `Not enough shares: ${inputs.length} entered, ${threshold} required.`, {
           hint: 'Continue with the next custodian.',
@@ -333,7 +339,9 @@ export class Ceremony {
     if (this.#state !== 'signing')
       throw new EngineError(
         'refused',
-        this.#state === 'finished' ? 'All participants have already signed.' : 'There is no verification record to sign yet.',
+        this.#state === 'finished'
+          ? 'All participants have already signed.'
+          : 'There is no verification record to sign yet.',
         { hint: 'Finish the ceremony first.' },
       );
     const may = role === 'operator' ? this.#request.operator === person : this.#request.witnesses.includes(person);

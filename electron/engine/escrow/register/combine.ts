@@ -46,13 +46,9 @@ export interface CombinedKey {
  */
 export async function combineKeyToFile(host: EscrowRegisterHost, request: CombineRequest): Promise<CombinedKey> {
   if (existsSync(request.out))
-    throw new EngineError(
-      'refused',
-      `${request.out} already exists and will not be overwritten with the key.`,
-      {
-        hint: 'Specify a different file with --out.',
-      },
-    );
+    throw new EngineError('refused', `${request.out} already exists and will not be overwritten with the key.`, {
+      hint: 'Specify a different file with --out.',
+    });
   const found = await ownerOf(host, request);
   const id = newEscrowRecordId(host.clock.now());
   const { key, version } = found;

@@ -249,7 +249,11 @@ export function unprovenSetAlarms(key: RegisteredKey): EscrowAlarm[] {
     if (newest === undefined)
       return isProvenElsewhere ? [warn(`The key has not been tested against the latest backup of “${title}”`)] : [];
     if (newest.opens === null)
-      return [warn(`The key could not be tested against the latest backup of “${title}”. See the last verification record for details`)];
+      return [
+        warn(
+          `The key could not be tested against the latest backup of “${title}”. See the last verification record for details`,
+        ),
+      ];
     return warnOfOldCopies([newest], Date.parse(newest.at)).map((text) =>
       warn(`As of ${newest.at.slice(0, 10)}: ${text}`),
     );

@@ -88,7 +88,9 @@ export function setCustodianAway(
 ): void {
   requireCustodian(host.registerState(), custodian);
   if (until !== null && !Day.safeParse(until).success)
-    throw new EngineError('usage', `Invalid date "${until}".`, { hint: 'Use the format YYYY-MM-DD, for example 2026-04-25.' });
+    throw new EngineError('usage', `Invalid date "${until}".`, {
+      hint: 'Use the format YYYY-MM-DD, for example 2026-04-25.',
+    });
   host.journal.append(toEscrowEvent('escrow.away', { custodian, away, until, by }));
 }
 

@@ -169,11 +169,9 @@ function requireNumbers(threshold: number | null, total: number, given: number):
       hint: `Specify a number from 1 to ${total}.`,
     });
   if (given < threshold)
-    throw new EngineError(
-      'refused',
-      `Not enough shares to enroll the key: ${threshold} required, ${given} provided.`,
-      { hint: 'Provide more shares, or enroll the full key.' },
-    );
+    throw new EngineError('refused', `Not enough shares to enroll the key: ${threshold} required, ${given} provided.`, {
+      hint: 'Provide more shares, or enroll the full key.',
+    });
 }
 
 interface EnrollmentTarget {
@@ -188,7 +186,10 @@ export function requireEnrollable(host: EscrowRegisterHost, details: EnrolmentDe
   resolveEnrollmentTarget(host, details);
 }
 
-function resolveEnrollmentTarget({ registerState }: EscrowRegisterHost, { key, as }: EnrolmentDetails): EnrollmentTarget {
+function resolveEnrollmentTarget(
+  { registerState }: EscrowRegisterHost,
+  { key, as }: EnrolmentDetails,
+): EnrollmentTarget {
   const named = EscrowKeyId.safeParse(key);
   if (!named.success)
     throw new EngineError('usage', `Invalid key ID "${key}": ${named.error.issues[0]?.message ?? ''}.`, {
@@ -205,13 +206,9 @@ function resolveEnrollmentTarget({ registerState }: EscrowRegisterHost, { key, a
     return { version: 1, generation: 1, why: 'first', before };
   }
   if (as === 'new')
-    throw new EngineError(
-      'refused',
-      `Key "${key}" is already enrolled (version ${currentVersion(before).version}).`,
-      {
-        hint: 'Add --reshare for new shares of the same key, --rotate for a new key, or --correct to fix a typo in the enrollment.',
-      },
-    );
+    throw new EngineError('refused', `Key "${key}" is already enrolled (version ${currentVersion(before).version}).`, {
+      hint: 'Add --reshare for new shares of the same key, --rotate for a new key, or --correct to fix a typo in the enrollment.',
+    });
   const newest = before.versions.at(-1)?.version ?? 0;
   if (as === 'rotate') return { version: newest + 1, generation: 1, why: 'rotation', before };
   const current = currentVersion(before);
@@ -253,9 +250,13 @@ async function requireRightKey(
       hint: 'If this is a new key, use --rotate.',
     });
   if (as === 'rotate' && same)
-    throw new EngineError('refused', `This key is identical to ${key} version ${current.version}, so it was not rotated.`, {
-      hint: 'For new shares of the same key, use --reshare.',
-    });
+    throw new EngineError(
+      'refused',
+      `This key is identical to ${key} version ${current.version}, so it was not rotated.`,
+      {
+        hint: 'For new shares of the same key, use --reshare.',
+      },
+    );
 }
 
 interface Facts extends Pick<

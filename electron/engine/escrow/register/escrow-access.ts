@@ -35,7 +35,11 @@ async function orReason(key: string, asked: Promise<SecretSourceResult>): Promis
   }
 }
 
-async function obtain(host: EscrowRegisterHost, key: string, keyRequest: EscrowKeyRequest): Promise<SecretSourceResult> {
+async function obtain(
+  host: EscrowRegisterHost,
+  key: string,
+  keyRequest: EscrowKeyRequest,
+): Promise<SecretSourceResult> {
   const absent = (why: string): SecretSourceResult => ({ kind: 'absent', source: `escrow ${key}`, why });
   const found = host.registerState().keys.get(key);
   if (found === undefined) return absent('the key is not enrolled on this laptop');
@@ -78,7 +82,9 @@ function answerOf(name: string, { key, record }: VerificationOutcome & { key: Ui
   const hint = { hint: 'Use another custodian’s share, and investigate what happened to this one.' };
   throw new EngineError(
     'bad',
-    bad.length > 0 ? `A share of escrowed key ${name} failed verification. ${bad.join(' ')}` : capitalize(record.result),
+    bad.length > 0
+      ? `A share of escrowed key ${name} failed verification. ${bad.join(' ')}`
+      : capitalize(record.result),
     hint,
   );
 }

@@ -84,7 +84,8 @@ export function renderEscrowDocument(
 }
 
 function needed(value: string | undefined, what: string): string {
-  if (value === undefined) throw new EngineError('usage', `The ID of ${what} is required.`, { hint: 'Specify the ID.' });
+  if (value === undefined)
+    throw new EngineError('usage', `The ID of ${what} is required.`, { hint: 'Specify the ID.' });
   return value;
 }
 

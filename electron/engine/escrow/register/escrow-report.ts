@@ -75,7 +75,9 @@ function verdictOf({ ok, result, shares, quorum, proofs, ended_at }: Verificatio
     shares.some((share) => share.result !== 'match' && share.result !== 'not-entered') &&
     (quorum?.state === 'match' || quorum?.state === 'self-proven') &&
     proofs.every(({ verdict }) => verdict === 'opens');
-  return works ? { met: null, answer: 'Partially verified', sentence } : { met: false, answer: 'Not verified', sentence };
+  return works
+    ? { met: null, answer: 'Partially verified', sentence }
+    : { met: false, answer: 'Not verified', sentence };
 }
 
 function keyPart(record: VerificationRecord): ReportPart {
@@ -92,10 +94,7 @@ function keyPart(record: VerificationRecord): ReportPart {
           ],
           ['Purpose', record.key_purpose],
           ['Algorithm', record.algorithm],
-          [
-            'Public hash',
-            record.commitment === null ? 'none (cannot be verified offline)' : record.commitment,
-          ],
+          ['Public hash', record.commitment === null ? 'none (cannot be verified offline)' : record.commitment],
           ['Public hash as words', record.words ?? '–'],
           [
             'Format',

@@ -23,16 +23,13 @@ export function parseKnownAnswer(text: string, path: string | null): KnownAnswer
     : checkYaml(KnownAnswer, text, SIZE_LIMITS.short);
   if (read.ok) return read.value;
   const [fault] = read.faults;
-  if (fault === undefined) throw new EngineError('internal', 'The canary definition was rejected without an error message.');
+  if (fault === undefined)
+    throw new EngineError('internal', 'The canary definition was rejected without an error message.');
   const { line, column, message, fix } = fault;
-  throw new EngineError(
-    'refused',
-    `The backup encryption definition is invalid. Line ${line}: ${message}`,
-    {
-      hint: fix,
-      at: { ...(path === null ? {} : { file: path }), line, column },
-    },
-  );
+  throw new EngineError('refused', `The backup encryption definition is invalid. Line ${line}: ${message}`, {
+    hint: fix,
+    at: { ...(path === null ? {} : { file: path }), line, column },
+  });
 }
 
 function unwrapped(read: YamlResult<z.output<typeof Wrapped>>): YamlResult<KnownAnswer> {

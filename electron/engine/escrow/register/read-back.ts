@@ -71,7 +71,11 @@ export class SheetReadBack {
       const { layout } = this.progress();
       const wrapped = requireWholeSheet({ label, bytes }, layout);
       if (wrapped !== null && createHash('sha256').update(wrapped).digest('hex') !== layout.wrapped_sha256)
-        return { x: null, result: 'no-match', detail: 'The wrapped key on this sheet does not match the enrolled one.' };
+        return {
+          x: null,
+          result: 'no-match',
+          detail: 'The wrapped key on this sheet does not match the enrolled one.',
+        };
       const isSealed = layout.share_lines === 0;
       const brought = isSealed ? { whole: bytes } : { shares: [{ label, bytes }] };
       const { record } = await verifyKey(this.#host, { ...this.#request(), brought, sharesOnly: !isSealed });

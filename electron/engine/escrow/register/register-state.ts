@@ -337,7 +337,10 @@ function takeCustody(
   const share = found.shares.get(x) ?? unseenShare(x);
   const owner = findVersion(register, key, version);
   if (share.custody !== null && share.custody.custodian !== custody.custodian && owner !== null)
-    owner.changed = { at: wall, why: `share ${x} was transferred from ${share.custody.custodian} to ${custody.custodian}` };
+    owner.changed = {
+      at: wall,
+      why: `share ${x} was transferred from ${share.custody.custodian} to ${custody.custodian}`,
+    };
   found.shares.set(x, { ...share, custody });
 }
 

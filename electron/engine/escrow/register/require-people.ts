@@ -16,7 +16,9 @@ export function requireDualControl(
 ): void {
   for (const id of [...(operator === null ? [] : [operator]), ...witnesses]) people.require(id);
   if (new Set(witnesses).size !== witnesses.length)
-    throw new EngineError('refused', 'The same witness was specified twice.', { hint: 'Specify each witness only once.' });
+    throw new EngineError('refused', 'The same witness was specified twice.', {
+      hint: 'Specify each witness only once.',
+    });
   if (operator !== null && witnesses.includes(operator))
     throw new EngineError('refused', `${operator} is the ceremony operator and cannot also be a witness.`, {
       hint: 'Choose another witness.',

@@ -285,9 +285,13 @@ async function examineWholeKey(
 ): Promise<Examination> {
   const { enrolled } = currentGeneration(version);
   if (enrolled.sheets?.share_lines === 0 && readSheet(bytes) === null)
-    throw new EngineError('refused', 'The input is not the printed sheet of the sealed copy, so it cannot verify that sheet.', {
-      hint: 'Provide a photo of the sheet, or type the lines that start with K, including their checksums.',
-    });
+    throw new EngineError(
+      'refused',
+      'The input is not the printed sheet of the sealed copy, so it cannot verify that sheet.',
+      {
+        hint: 'Provide a photo of the sheet, or type the lines that start with K, including their checksums.',
+      },
+    );
   const key: WholeKey = {
     format: wholeFormat(enrolled.scheme),
     bytes,

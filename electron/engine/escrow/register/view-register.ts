@@ -204,11 +204,7 @@ function* versionAlarms(key: RegisteredKey, view: KeyVersionView): Iterable<Escr
     words,
   });
   if (view.kms !== null) {
-    yield alarm(
-      'unverifiable',
-      'warning',
-      `Version ${view.version} is held by a KMS and cannot be tested offline`,
-    );
+    yield alarm('unverifiable', 'warning', `Version ${view.version} is held by a KMS and cannot be tested offline`);
     return;
   }
   if (currentGeneration(version).shownToBe === 'wrong') {

@@ -25,9 +25,7 @@ export function compareShares<T>(
 ): ShareComparison {
   const spare = points.length - threshold;
   if (spare <= 0)
-    return inconclusiveComparison(
-      `${pluralize(points.length, 'share is', 'shares are')} not enough for a cross-check`,
-    );
+    return inconclusiveComparison(`${pluralize(points.length, 'share is', 'shares are')} not enough for a cross-check`);
   const broken = syndromesOf(field, points, columns, spare).filter(
     (syndromes) => !syndromes.every((one) => field.isZero(one)),
   );

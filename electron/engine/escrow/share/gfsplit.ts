@@ -81,9 +81,7 @@ function combine(shares: readonly Share[], programs: string): Buffer | string {
       keepsOutput: true,
       encoding: 'latin1',
     });
-    return status === 0 && stdout !== ''
-      ? Buffer.from(stdout, 'latin1')
-      : 'gfcombine failed on this laptop';
+    return status === 0 && stdout !== '' ? Buffer.from(stdout, 'latin1') : 'gfcombine failed on this laptop';
   } finally {
     for (const file of files) closeSync(file);
     rmSync(folder, { recursive: true, force: true });

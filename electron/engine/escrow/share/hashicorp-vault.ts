@@ -35,9 +35,9 @@ function parseWith(shareOf: (bytes: Buffer) => Share | ShareFault, bytes: Buffer
   const readings = shareCandidates(text).flatMap(decoded);
   const sealed = readings.map(encryptedShareFault).find((one) => one !== null);
   if (sealed !== undefined) return sealed;
-  if (countWhole(text) > 1) return shareFault('encoding', 'the input contains multiple shares: save each in a separate file');
-  if (readings.length === 0 && isProse(text))
-    return shareFault('alphabet', 'expected base64 or hex but found words');
+  if (countWhole(text) > 1)
+    return shareFault('encoding', 'the input contains multiple shares: save each in a separate file');
+  if (readings.length === 0 && isProse(text)) return shareFault('alphabet', 'expected base64 or hex but found words');
   if (readings.length === 0)
     return isBase64Text(Buffer.from(removeGrouping(shareCandidates(text)[0] ?? text)))
       ? shareFault('structure', 'invalid base64 or hex: characters are missing or extra')
@@ -75,9 +75,7 @@ function countWhole(text: string): number {
 function pointOf(bytes: Buffer): Share | ShareFault {
   const x = bytes.at(-1) ?? 0;
   if (bytes.length < 2) return shareFault('too-short', 'the share is too short: expected at least two bytes');
-  return x === 0
-    ? shareFault('index', 'share number 0 is invalid')
-    : { x, slot: `share ${x}`, canonical: bytes };
+  return x === 0 ? shareFault('index', 'share number 0 is invalid') : { x, slot: `share ${x}`, canonical: bytes };
 }
 
 /** Splits shares in Vault's layout into x coordinates and columns of y values. */
@@ -104,7 +102,10 @@ export const hashicorpVault: ShareSchemeReader<Share> = {
     const lengths = findOutliers(
       shares.map((share) => (share === null ? null : String(share.canonical.length))),
       (known) =>
-        shareFault('length', known ? 'its length differs from that of the other shares' : 'the shares have different lengths'),
+        shareFault(
+          'length',
+          known ? 'its length differs from that of the other shares' : 'the shares have different lengths',
+        ),
     );
     return faultsWithDuplicates(shares, lengths);
   },

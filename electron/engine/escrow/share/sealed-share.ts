@@ -52,10 +52,7 @@ export function encryptedShareFault(decoded: Buffer): ShareFault | null {
 }
 
 function sealed(by: string, how: string): ShareFault {
-  return shareFault(
-    'sealed',
-    `the share is still encrypted (${by}): its custodian must first decrypt it ${how}`,
-  );
+  return shareFault('sealed', `the share is still encrypted (${by}): its custodian must first decrypt it ${how}`);
 }
 
 /**

@@ -329,7 +329,10 @@ export const slip39: ShareSchemeReader<Slip39Share> = {
   parse,
   faultsOfSet(shares) {
     const mixed = (known: boolean): ShareFault =>
-      shareFault('mixed-set', known ? 'it belongs to a different set of shares' : 'the shares belong to different sets');
+      shareFault(
+        'mixed-set',
+        known ? 'it belongs to a different set of shares' : 'the shares belong to different sets',
+      );
     const sets = findOutliers(
       shares.map((share) =>
         share === null

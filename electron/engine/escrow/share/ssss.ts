@@ -51,8 +51,7 @@ function readShare(text: string): SsssShare | ShareFault {
   const [, before = '', digits = ''] = /^([^]*)-([^-]*)$/u.exec(text) ?? [];
   const [, token, index = ''] = /^(?:([^]*)-)?([^-]*)$/u.exec(before) ?? [];
   const number = correctHexDigits(index.split('\n').at(-1)?.trim() ?? ''); // Use only the last line, because a title may precede the index.
-  if (!/^\d{1,5}$/u.test(number))
-    return shareFault('structure', 'expected the format INDEX-HEX or TOKEN-INDEX-HEX');
+  if (!/^\d{1,5}$/u.test(number)) return shareFault('structure', 'expected the format INDEX-HEX or TOKEN-INDEX-HEX');
   return readDigits(token, number, digits);
 }
 
@@ -167,12 +166,18 @@ export function ssss(diffusion: boolean): ShareSchemeReader<SsssShare> {
       const lengths = findOutliers(
         shares.map((share) => (share === null ? null : String(share.canonical.length))),
         (known) =>
-          shareFault('length', known ? 'its length differs from that of the other shares' : 'the shares have different lengths'),
+          shareFault(
+            'length',
+            known ? 'its length differs from that of the other shares' : 'the shares have different lengths',
+          ),
       );
       const tokens = findOutliers(
         shares.map((share) => share?.token ?? null),
         (known) =>
-          shareFault('mixed-set', known ? 'its token differs from that of the other shares' : 'the shares have different tokens'),
+          shareFault(
+            'mixed-set',
+            known ? 'its token differs from that of the other shares' : 'the shares have different tokens',
+          ),
       );
       return faultsWithDuplicates(shares, lengths, tokens);
     },

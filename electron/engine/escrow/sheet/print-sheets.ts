@@ -36,9 +36,13 @@ export function sendToPrinter(sheets: readonly SheetContent[], printer: string |
   const pdfs = sheets.map(sheetAsPdf);
   const missing = [...new Set(pdfs.flatMap((pdf) => [...pdf.missing]))];
   if (missing.length > 0)
-    throw new EngineError('refused', `The standard printer fonts do not support these characters: "${missing.join(' ')}".`, {
-      hint: 'Save the sheets and print them with another program, or use only Western European characters in the names.',
-    });
+    throw new EngineError(
+      'refused',
+      `The standard printer fonts do not support these characters: "${missing.join(' ')}".`,
+      {
+        hint: 'Save the sheets and print them with another program, or use only Western European characters in the names.',
+      },
+    );
   for (const [at, pdf] of pdfs.entries()) {
     const input = pdf.bytes();
     const argv = [program, ...(printer === null ? [] : ['-d', printer]), '-t', 'Sheet', '-o', 'sides=one-sided'];

@@ -54,10 +54,7 @@ export function readSheet(bytes: Uint8Array): ReadSheet | ShareFault | null {
   if (typeof key !== 'string') return key;
   const [[number], [code = null]] = [numbers, codes];
   if (digits !== '' && number === undefined)
-    return shareFault(
-      'structure',
-      'the sheet number is missing: add it above the lines, for example "Share number 4"',
-    );
+    return shareFault('structure', 'the sheet number is missing: add it above the lines, for example "Share number 4"');
   return { share: digits === '' ? code : `${number ?? 0}-${digits}`, wrapped: toBytes(wrapped), key: toBytes(key) };
 }
 

@@ -213,12 +213,12 @@ function sealedSteps({ restore }: SheetFacts, { text }: { text: string | null })
 
 function restoreSteps({ restore: { place, advice, commands } }: SheetFacts): Paragraph[] {
   const where: Run[] =
-    place === null
-      ? []
-      : ['The backups are at ', { code: place }, '. If they have moved, adjust the location. '];
+    place === null ? [] : ['The backups are at ', { code: place }, '. If they have moved, adjust the location. '];
   return [
     { runs: [...where, advice], commands: commands.flatMap(continueLines) },
-    { runs: ['When you are done, delete all photos of the sheets and the key file: ', { code: `shred -u ${KEY_FILE}` }] },
+    {
+      runs: ['When you are done, delete all photos of the sheets and the key file: ', { code: `shred -u ${KEY_FILE}` }],
+    },
   ];
 }
 

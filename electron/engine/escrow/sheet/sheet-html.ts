@@ -31,7 +31,10 @@ const MOST_LARGE_ROWS = 6;
 /** Each sheet starts on a new page. */
 export function sheetsAsHtml(sheets: readonly SheetContent[]): string {
   const [only] = sheets;
-  return htmlPage({ title: sheets.length === 1 ? (only?.number ?? '') : 'Share sheets', css: STYLE }, sheets.map(sheet));
+  return htmlPage(
+    { title: sheets.length === 1 ? (only?.number ?? '') : 'Share sheets', css: STYLE },
+    sheets.map(sheet),
+  );
 }
 
 function sheet({ top, number, title, lead, tables, sections }: SheetContent): Element {

@@ -64,9 +64,13 @@ export function requirePrintableSize(key: Buffer): void {
       hint: 'Provide the passphrase or the key file.',
     });
   if (key.length > MOST_KEY_BYTES)
-    throw new EngineError('refused', `The key is ${key.length} bytes long, but a sheet holds at most ${MOST_KEY_BYTES} bytes.`, {
-      hint: 'Encrypt the key file with a passphrase, store it with the backups, and escrow that passphrase instead.',
-    });
+    throw new EngineError(
+      'refused',
+      `The key is ${key.length} bytes long, but a sheet holds at most ${MOST_KEY_BYTES} bytes.`,
+      {
+        hint: 'Encrypt the key file with a passphrase, store it with the backups, and escrow that passphrase instead.',
+      },
+    );
 }
 
 /** @throws EngineError `not-found` */

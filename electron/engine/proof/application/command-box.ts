@@ -46,7 +46,8 @@ export function createCommandRuntime(spec: IsolationSpec): AppRuntime {
     port: spec.address === null ? null : (spec.port ?? livePortOf(spec)),
     async check() {
       const missing = spec.reads.find((path) => !existsSync(path));
-      if (missing !== undefined) throw new MissingPrerequisiteError(`Path ${missing} on this laptop, which the application reads.`);
+      if (missing !== undefined)
+        throw new MissingPrerequisiteError(`Path ${missing} on this laptop, which the application reads.`);
       const tried = await askProgram([...bwrap, ...readOnly(shown, []), '--', 'true'], { PATH: SYSTEM_PATH });
       if (tried.status !== 0)
         throw new MissingPrerequisiteError(`A working bubblewrap installation. Error: ${lastLineOf(tried)}`);
@@ -81,7 +82,8 @@ function findOnLaptop(name: string, spec: IsolationSpec, files: readonly Mount[]
 
 /** For `PREFIX/bin/NAME`, exposes the whole prefix for its libraries, but never the home folder or the data folder. */
 function installationOf(program: string, { folder }: IsolationSpec): string[] {
-  const isPrivate = (path: string): boolean => [homedir(), folder].some((one) => relativePathWithin(path, one) !== null);
+  const isPrivate = (path: string): boolean =>
+    [homedir(), folder].some((one) => relativePathWithin(path, one) !== null);
   return [program, realpathSync(program)].map((path) => {
     const prefix = dirname(dirname(path));
     return /^s?bin$/u.test(basename(dirname(path))) && !isPrivate(prefix) ? prefix : path;

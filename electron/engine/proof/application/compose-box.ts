@@ -108,26 +108,34 @@ export class ComposeRuntime implements AppRuntime {
 
   async check(): Promise<void> {
     const [first] = this.#services;
-    if (first === undefined) throw new MissingPrerequisiteError('At least one service other than the database in the Compose file.');
+    if (first === undefined)
+      throw new MissingPrerequisiteError('At least one service other than the database in the Compose file.');
     await this.#removeLeftovers();
     for (const { name, image } of this.#services) {
       if (image === undefined)
-        throw new MissingPrerequisiteError(`An image for service ${name} in the Compose file. Building images is not supported.`);
+        throw new MissingPrerequisiteError(
+          `An image for service ${name} in the Compose file. Building images is not supported.`,
+        );
       if ((await this.#ask('image', 'exists', '--', this.#fill(image))).status !== 0)
-        throw new MissingPrerequisiteError(`Image ${this.#fill(image)} on this laptop. Add it with podman pull or podman load.`);
+        throw new MissingPrerequisiteError(
+          `Image ${this.#fill(image)} on this laptop. Add it with podman pull or podman load.`,
+        );
     }
     this.#remove = this.#removeAtEnd(this.#name, []);
     const made = await this.#ask('create', ...this.#isolation('trial'), ...this.#program(first));
     const tried = made.status === 0 ? await this.#ask('init', `${this.#name}-trial`) : made;
     await this.stop();
     if (tried.status !== 0)
-      throw new MissingPrerequisiteError(`A Podman installation that can start service ${first.name}. Error: ${lastLineOf(tried)}`);
+      throw new MissingPrerequisiteError(
+        `A Podman installation that can start service ${first.name}. Error: ${lastLineOf(tried)}`,
+      );
   }
 
   /** Removes containers and volumes left behind by a power failure. */
   async #removeLeftovers(): Promise<void> {
     const containers = await this.#ask('ps', '--all', '--format={{.Names}}');
-    if (containers.status !== 0) throw new MissingPrerequisiteError(`A working Podman installation. Error: ${lastLineOf(containers)}`);
+    if (containers.status !== 0)
+      throw new MissingPrerequisiteError(`A working Podman installation. Error: ${lastLineOf(containers)}`);
     const names = `${containers.stdout}\n${(await this.#ask('volume', 'ls', '--quiet')).stdout}`;
     for (const [name, pid, startTime = ''] of names.matchAll(
       new RegExp(String.raw`^${PREFIX}-(\d+)-(\d+)(?=-)`, 'gmu'),

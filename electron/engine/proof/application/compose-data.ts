@@ -65,7 +65,9 @@ function restoredAt(path: string | undefined, spec: IsolationSpec): { from: stri
       const [within, below] = [relativePathWithin(live, path), relativePathWithin(path, live)];
       if (within !== null) return [{ from: pathInCopy(copy, within), below: '' }];
       const outer = spec.files.find((other) => (relativePathWithin(other.copy, copy) ?? '') !== '') ?? { copy };
-      return below === null ? [] : [{ from: pathInCopy(outer.copy, relativePathWithin(outer.copy, copy) ?? ''), below }];
+      return below === null
+        ? []
+        : [{ from: pathInCopy(outer.copy, relativePathWithin(outer.copy, copy) ?? ''), below }];
     });
 }
 

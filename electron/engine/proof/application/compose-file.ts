@@ -73,10 +73,12 @@ const ComposeFile = z.looseObject({
  * @throws MissingPrerequisiteError
  */
 export function readComposeFile({ file, sha256 }: { file: string; sha256: string }): ComposeService[] {
-  const needed = (what: string): MissingPrerequisiteError => new MissingPrerequisiteError(`A Compose file ${basename(file)} ${what}`);
+  const needed = (what: string): MissingPrerequisiteError =>
+    new MissingPrerequisiteError(`A Compose file ${basename(file)} ${what}`);
   const bytes = attempt(() => readNamedFile(file, SIZE_LIMITS.runbook));
   if (bytes === null) throw needed('next to the system file.');
-  if (hash('sha256', bytes) !== sha256) throw needed('that has not changed since the runbook was loaded. Run the rehearsal again.');
+  if (hash('sha256', bytes) !== sha256)
+    throw needed('that has not changed since the runbook was loaded. Run the rehearsal again.');
   const checked = <T>(schema: z.ZodType<T>, value: unknown, where: string[]): T => {
     const { data, error } = schema.safeParse(value);
     if (data !== undefined) return data;

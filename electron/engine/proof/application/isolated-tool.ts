@@ -36,7 +36,10 @@ const failure = (why: string): ProgramAnswer => ({ status: 1, stdout: '', stderr
 /** Imports the startup modules lazily, because `ask` runs frequently and does not need them. */
 async function isolate(spec: IsolationSpec, verb: 'start' | 'check'): Promise<void> {
   await (await import('./own-network.ts')).enterNetworkNamespace(spec);
-  if (spec.mysql.length > 1) throw new MissingPrerequisiteError('An application with at most one MySQL database. Specify it in application.data.');
+  if (spec.mysql.length > 1)
+    throw new MissingPrerequisiteError(
+      'An application with at most one MySQL database. Specify it in application.data.',
+    );
   if (spec.address !== null) requireProgram(spec, 'curl', 'curl');
   const box =
     spec.compose === undefined

@@ -28,12 +28,16 @@ export async function enterNetworkNamespace(spec: IsolationSpec): Promise<void> 
     replaceProcess(program, [...words, ...again], { ...process.env, [LEFT]: here });
   }
   if (left === here || Object.keys(networkInterfaces()).length > 0)
-    throw new MissingPrerequisiteError('An isolated network namespace for the application. The current one can reach the host.');
+    throw new MissingPrerequisiteError(
+      'An isolated network namespace for the application. The current one can reach the host.',
+    );
   const addresses = [...new Set(spec.hosts)].filter((host) => isIPv4(host) && !host.startsWith('127.'));
   for (const words of [['link', 'set', 'lo', 'up'], ...addresses.map((one) => ['address', 'add', one, 'dev', 'lo'])]) {
     const done = await askProgram([ip, ...words], {});
     if (done.status !== 0)
-      throw new MissingPrerequisiteError(`Permission for the current user to configure a network namespace. Error: ${lastLineOf(done)}`);
+      throw new MissingPrerequisiteError(
+        `Permission for the current user to configure a network namespace. Error: ${lastLineOf(done)}`,
+      );
   }
   // Let the unprivileged application bind to low ports such as 80.
   await askProgram(['/bin/sh', '-c', 'echo 0 > /proc/sys/net/ipv4/ip_unprivileged_port_start'], {});

@@ -68,7 +68,11 @@ async function untilAskedOrOrphaned(scratch: string, signal: AbortSignal): Promi
  * Keeps the production host name in the request, so the application recognises it. Emulates the proxy if production
  * terminates TLS at one.
  */
-async function askAddress(curl: readonly string[], { tools }: IsolationSpec, { port }: AppRuntime): Promise<ProgramAnswer> {
+async function askAddress(
+  curl: readonly string[],
+  { tools }: IsolationSpec,
+  { port }: AppRuntime,
+): Promise<ProgramAnswer> {
   const address = curl.at(-1) ?? '';
   const isSecure = address.startsWith('https:');
   const speaksTls =

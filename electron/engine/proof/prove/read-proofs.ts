@@ -34,7 +34,9 @@ export function findProof(proofs: readonly BackupProof[], wanted: string): Backu
   if (found !== undefined && second === undefined) return found;
   throw new EngineError(
     'not-found',
-    found === undefined ? `Restore test "${wanted}" not found.` : `More than one restore test id starts with "${wanted}".`,
+    found === undefined
+      ? `Restore test "${wanted}" not found.`
+      : `More than one restore test id starts with "${wanted}".`,
     {
       hint: 'To list restore tests, run: blackstart prove --list',
     },

@@ -154,7 +154,8 @@ function warningsOf({ runbook: { front }, checks }: CheckPlan, now: number): str
     );
   }
   if (reviewed.getTime() > now) warnings.push(`The runbook review date (${front.reviewed}) is in the future.`);
-  if (front.draft === true) warnings.push('The runbook is a draft. Add an RTO, an RPO and contacts, then remove "draft: true".');
+  if (front.draft === true)
+    warnings.push('The runbook is a draft. Add an RTO, an RPO and contacts, then remove "draft: true".');
   else if (front.targets?.rto === undefined)
     warnings.push('The runbook has no RTO (recovery time objective). Add one, for example “targets: { rto: 4h }”.');
   if (!checks.some(({ block }) => block.severity === 'blocker'))

@@ -22,12 +22,14 @@ export function brokenPathRule(path: readonly X509Certificate[]): string | null 
       .map(({ pathLenConstraint }) => pathLenConstraint)
       .find((length) => typeof length === 'number');
     const between = issuers.slice(0, below).filter((one) => !one.subject.isEqual(one.issuer)).length;
-    if (most !== undefined && between > most) return `${who} has more intermediate CAs below it than its path length constraint allows`;
+    if (most !== undefined && between > most)
+      return `${who} has more intermediate CAs below it than its path length constraint allows`;
     for (const { permittedSubtrees = [], excludedSubtrees = [] } of extensionsOf(issuer, NameConstraints)) {
       const refused = names.find(
         (name) => excludedSubtrees.some(({ base }) => isInSubtree(name, base)) || !isPermitted(name, permittedSubtrees),
       );
-      if (refused !== undefined) return `${who} is not permitted to issue certificates for ${formatGeneralName(refused)}`;
+      if (refused !== undefined)
+        return `${who} is not permitted to issue certificates for ${formatGeneralName(refused)}`;
     }
   }
   return null;
@@ -101,5 +103,5 @@ function bytesOf({ value }: GeneralName): Uint8Array {
 
 function formatGeneralName(name: GeneralName): string {
   const address = [...bytesOf(name)].join('.');
-  return name.type === IP ? (isIP(address) === 0 ? 'the certificate\'s IP address' : address) : String(name.value);
+  return name.type === IP ? (isIP(address) === 0 ? "the certificate's IP address" : address) : String(name.value);
 }

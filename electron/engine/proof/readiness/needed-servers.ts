@@ -87,6 +87,9 @@ function judgeOther(name: string, series: string | undefined, { env, dataDir }: 
   const added = readAddedImage(dataDir, isMongo ? 'mongodb' : 'mariadb');
   if (added !== null) return judgeImages([added]);
   if ((isMongo ? findMongoDb(env) : attempt(() => requireMariaDb(env))) !== null)
-    return { state: 'measured', found: `Uses the installed ${isMongo ? name : 'MariaDB'}, which may be a different version.` };
+    return {
+      state: 'measured',
+      found: `Uses the installed ${isMongo ? name : 'MariaDB'}, which may be a different version.`,
+    };
   return { state: 'unknown', found: `Not installed. ${isMongo ? mongoDbAdvice() : mariaDbAdvice()}` };
 }

@@ -270,7 +270,9 @@ export class ActionItems {
 
   #who(by: string): { name: string; actor: string } {
     if (by.trim() === '')
-      throw new EngineError('usage', 'Your name is required.', { hint: 'Provide your name. It is recorded in the audit log.' });
+      throw new EngineError('usage', 'Your name is required.', {
+        hint: 'Provide your name. It is recorded in the audit log.',
+      });
     const id = this.#host.people.idOf(by);
     const person = this.#host.people.find(id);
     const refusal = revokedRefusal(person);
@@ -333,9 +335,13 @@ export class ActionItems {
         { hint: 'To list all runs, run: blackstart runs' },
       );
     if (view.state !== 'succeeded')
-      throw new EngineError('refused', `Run ${view.id} cannot be used as a retest, because its status is ${view.state}.`, {
-        hint: 'Specify a run that completed successfully.',
-      });
+      throw new EngineError(
+        'refused',
+        `Run ${view.id} cannot be used as a retest, because its status is ${view.state}.`,
+        {
+          hint: 'Specify a run that completed successfully.',
+        },
+      );
     return view.id;
   }
 }

@@ -131,8 +131,7 @@ function readSealed(path: string): Uint8Array {
     withFile(openSync(path, 'r'), (file) => {
       const state = fstatSync(file);
       if (!state.isFile()) throw damaged(path, 'it is not a regular file');
-      if (state.size > LARGEST_FILE)
-        throw damaged(path, `it is too large for a credential file (${state.size} bytes)`);
+      if (state.size > LARGEST_FILE) throw damaged(path, `it is too large for a credential file (${state.size} bytes)`);
       return readFileSync(file);
     }),
   );

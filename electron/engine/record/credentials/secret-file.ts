@@ -118,9 +118,13 @@ export function secretForEnvironment(secret: SecretHandle): string {
   const bytes = Buffer.from(secret.bytes());
   const text = bytes.toString('utf8');
   if (bytes.includes(0) || !Buffer.from(text).equals(bytes)) {
-    throw new EngineError('refused', `The secret ${secret.name} contains bytes that are not valid in an environment variable.`, {
-      hint: `Pass it as {{secret_file:${secret.name}}} or on stdin.`,
-    });
+    throw new EngineError(
+      'refused',
+      `The secret ${secret.name} contains bytes that are not valid in an environment variable.`,
+      {
+        hint: `Pass it as {{secret_file:${secret.name}}} or on stdin.`,
+      },
+    );
   }
   return text;
 }

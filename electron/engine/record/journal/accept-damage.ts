@@ -23,7 +23,9 @@ export interface DamageAcceptance {
  */
 export function acceptDamage({ dataDir, clock, actor, reason, openedKey }: DamageAcceptance): string {
   if (reason.trim() === '')
-    throw new EngineError('refused', 'A reason is required.', { hint: 'Provide a reason. It is recorded in the audit log.' });
+    throw new EngineError('refused', 'A reason is required.', {
+      hint: 'Provide a reason. It is recorded in the audit log.',
+    });
   requireDamage(dataDir, clock);
   const journal = openJournal({ dataDir, clock, openedKey, acceptDamage: { actor, reason: reason.trim() } });
   try {

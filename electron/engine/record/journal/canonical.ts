@@ -24,7 +24,8 @@ function canonicalInteger(value: number): string {
 }
 
 function canonicalString(value: string): string {
-  if (/\p{Cs}/u.test(value)) throw new Error('An event contains an unpaired surrogate, which cannot be encoded as UTF-8.');
+  if (/\p{Cs}/u.test(value))
+    throw new Error('An event contains an unpaired surrogate, which cannot be encoded as UTF-8.');
   return JSON.stringify(value);
 }
 
@@ -34,8 +35,7 @@ function canonicalObject(value: { [key: string]: EventValue }, depth: number): s
     .map((key) => {
       const member = value[key];
       if (member === undefined) throw new Error(`The event field ${key} is undefined.`);
-      if (!/^[\x20-\x7e]+$/u.test(key))
-        throw new Error(`The event field name ${JSON.stringify(key)} is not ASCII.`);
+      if (!/^[\x20-\x7e]+$/u.test(key)) throw new Error(`The event field name ${JSON.stringify(key)} is not ASCII.`);
       return `${JSON.stringify(key)}:${canonicalJson(member, depth + 1)}`;
     });
   return `{${members.join(',')}}`;

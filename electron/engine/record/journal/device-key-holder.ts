@@ -46,7 +46,7 @@ export class DeviceKeyHolder {
       return false;
     }
     if (opened.signer.vkey !== this.#key.identity.vkey)
-      throw new EngineError('refused', 'The key does not match this laptop\'s device key.', {
+      throw new EngineError('refused', "The key does not match this laptop's device key.", {
         hint: 'Check that you are using the correct data folder.',
       });
     this.#key = { ...this.#key, signer: opened.signer };

@@ -83,7 +83,7 @@ function withoutOtherRuns(note: string, run: string): string {
 
 function requireReports(reports: BundleRequest['reports']): void {
   if (reports.length === 0)
-    throw new EngineError('usage', 'An evidence bundle requires a report.', { hint: 'Add the run\'s report.' });
+    throw new EngineError('usage', 'An evidence bundle requires a report.', { hint: "Add the run's report." });
   const odd = reports.find(({ name }) => !REPORT_NAME.test(name));
   if (odd !== undefined)
     throw new EngineError('usage', `${odd.name} is not a valid report file name for a bundle.`, {

@@ -51,11 +51,10 @@ export function toDeviceKeyView({ name, vkey, guards, locked }: Omit<DeviceIdent
 
 function guardedBy(guards: readonly DeviceKeyGuard[]): string {
   const [keyring, passphrase] = [guards.includes('keyring'), guards.includes('passphrase')];
-  if (keyring && passphrase)
-    return 'Protected by the system keyring and a passphrase. Either one unlocks the key.';
+  if (keyring && passphrase) return 'Protected by the system keyring and a passphrase. Either one unlocks the key.';
   if (keyring) return 'Protected by the system keyring. If the keyring is lost, the key is lost too.';
   if (passphrase) return 'Protected by a passphrase.';
-  return 'Not protected. Anyone who can read this account\'s files can copy the key.';
+  return "Not protected. Anyone who can read this account's files can copy the key.";
 }
 
 /**
@@ -85,7 +84,9 @@ function describeLockPeriod(from: JournalEvent, to: JournalEvent | null): string
 
 function guardsIn(folder: string): string {
   try {
-    return existsSync(deviceKeyPath(folder)) ? guardedBy(readDeviceKey(folder).identity.guards) : 'Not found in this data folder.';
+    return existsSync(deviceKeyPath(folder))
+      ? guardedBy(readDeviceKey(folder).identity.guards)
+      : 'Not found in this data folder.';
   } catch (thrown) {
     if (thrown instanceof EngineError) return thrown.message;
     throw thrown;

@@ -131,11 +131,9 @@ async function openForChange({ dataDir, journal, keyring, current }: ProtectKeyR
   const openers = { keyring, passphrase: current };
   const seed = await openWrappedSeed(wrapped, openers);
   if ('why' in seed)
-    throw new EngineError(
-      'waiting',
-      `Cannot change the protection, because the device key is locked: ${seed.why}.`,
-      { hint: 'Provide the current passphrase, or unlock the keyring.' },
-    );
+    throw new EngineError('waiting', `Cannot change the protection, because the device key is locked: ${seed.why}.`, {
+      hint: 'Provide the current passphrase, or unlock the keyring.',
+    });
   if (journal.device.locked !== null) journal.unlockDeviceKey(await openWrappedKey(wrapped, openers));
   return seed.bytes;
 }

@@ -51,7 +51,9 @@ export function saveOutageStatus(
 ): void {
   const name = by.trim();
   if (name === '')
-    throw new EngineError('usage', 'Your name is required.', { hint: 'Provide your name. It is recorded in the audit log.' });
+    throw new EngineError('usage', 'Your name is required.', {
+      hint: 'Provide your name. It is recorded in the audit log.',
+    });
   requireKnownDependencies(runbooks, down, ['No runbook depends on', 'Use one of the known services']);
   journal.append({
     type: OUTAGE_EVENT_TYPE,

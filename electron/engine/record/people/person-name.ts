@@ -55,5 +55,7 @@ export function parsePersonName(typed: string): string {
   const bad = findBadCharacter(name, ['control', 'bidi']);
   if (bad === null && !name.includes('\n')) return name.normalize('NFC').replace(/\s+/gu, ' ');
   const what = bad === null ? 'a line break' : describeCharacter(bad);
-  throw new EngineError('refused', `The name "${name}" contains ${what}.`, { hint: 'Remove that character from the name.' });
+  throw new EngineError('refused', `The name "${name}" contains ${what}.`, {
+    hint: 'Remove that character from the name.',
+  });
 }

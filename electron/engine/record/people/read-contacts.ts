@@ -46,11 +46,14 @@ export function readContacts(path: string): Contacts | string {
 /** Returns why the contact details are unusable, or null if they are valid. */
 export function findContactProblem({ name, phone, email, sms }: Contact): string | null {
   const isGiven = (way: string | undefined): way is string => way !== undefined && way.trim() !== '';
-  if (![phone, email, sms].some(isGiven)) return `${name} cannot be reached: no phone number, email address or SMS number is listed`;
+  if (![phone, email, sms].some(isGiven))
+    return `${name} cannot be reached: no phone number, email address or SMS number is listed`;
   for (const number of [phone, sms].filter(isGiven)) {
     const fault = findPhoneProblem(number);
     if (fault !== null) return `${name} cannot be reached: the phone number "${number}" is invalid because ${fault}`;
   }
   const fault = isGiven(email) ? findEmailProblem(email) : null;
-  return fault === null ? null : `${name} cannot be reached: the email address "${email ?? ''}" is invalid because ${fault}`;
+  return fault === null
+    ? null
+    : `${name} cannot be reached: the email address "${email ?? ''}" is invalid because ${fault}`;
 }

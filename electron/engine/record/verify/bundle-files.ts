@@ -111,8 +111,7 @@ async function judgeSeal(path: string, zip: ZipFile, problems: Problems): Promis
     highWaterMark: 1024 * 1024,
   }))
     if (Buffer.isBuffer(chunk)) digest.update(chunk);
-  if (digest.digest('hex') !== comment)
-    problems.add('bundle.seal', null, 'The ZIP file was modified after export.');
+  if (digest.digest('hex') !== comment) problems.add('bundle.seal', null, 'The ZIP file was modified after export.');
 }
 
 async function listEntries(zip: ZipFile, limits: BundleLimits, problems: Problems): Promise<Map<string, Entry> | null> {
@@ -120,13 +119,18 @@ async function listEntries(zip: ZipFile, limits: BundleLimits, problems: Problem
   const spans: { from: number; to: number }[] = [];
   let bytes = 0;
   if (zip.entryCount > limits.files)
-    problems.add('bundle.limit', null, `The bundle contains too many files: ${zip.entryCount} (limit ${limits.files}).`);
+    problems.add(
+      'bundle.limit',
+      null,
+      `The bundle contains too many files: ${zip.entryCount} (limit ${limits.files}).`,
+    );
   for await (const entry of zip.eachEntry()) {
     bytes += entry.uncompressedSize;
     if (bytes > limits.bytes)
       problems.add('bundle.limit', null, `The bundle's uncompressed size exceeds ${limits.bytes} bytes.`);
     if (problems.list.some(({ kind }) => kind === 'bundle.limit')) return null;
-    if (entries.has(entry.fileName)) problems.add('file.duplicate', null, `The bundle contains ${entry.fileName} twice.`);
+    if (entries.has(entry.fileName))
+      problems.add('file.duplicate', null, `The bundle contains ${entry.fileName} twice.`);
     spans.push(await judgeEntry(zip, entry, problems));
     entries.set(entry.fileName, entry);
   }
@@ -144,7 +148,11 @@ async function judgeEntry(zip: ZipFile, entry: Entry, problems: Problems): Promi
   const { fileName } = entry;
   const kind = (entry.externalFileAttributes >>> 16) & FILE_KIND;
   if (!FILE_NAME.test(fileName))
-    problems.add('file.name', null, `The bundle contains an unexpected file: ${JSON.stringify(fileName.slice(0, 120))}.`);
+    problems.add(
+      'file.name',
+      null,
+      `The bundle contains an unexpected file: ${JSON.stringify(fileName.slice(0, 120))}.`,
+    );
   if ((kind !== 0 && kind !== REGULAR_FILE) || entry.isEncrypted())
     problems.add('file.kind', null, `${fileName} is not a regular, unencrypted file.`);
   const local = await zip.readLocalFileHeaderPromise(entry);

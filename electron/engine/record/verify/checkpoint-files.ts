@@ -156,8 +156,7 @@ function judgeSigners(
       null,
       `${label} is for the audit log of ${origin ?? 'another device'} and is not signed by ${found.device.name}.`,
     );
-  if (byDevice === 'wrong')
-    problems.add(`${source}.signature`, null, `The device signature on ${label} is invalid.`);
+  if (byDevice === 'wrong') problems.add(`${source}.signature`, null, `The device signature on ${label} is invalid.`);
   for (const witness of found.witnesses) {
     if (checkSignature(signed, witness) === 'wrong')
       problems.add(`${source}.signature`, null, `The signature by ${witness.name} on ${label} is invalid.`);
@@ -167,11 +166,19 @@ function judgeSigners(
   for (const { name, id } of signed.signatures.filter((signature) => signature.name.startsWith('run/'))) {
     const span = found.runKeys.find(({ key }) => key.name === name && key.id === id);
     if (span === undefined)
-      problems.add('key.uncertified', null, `${label} is signed by ${name} with a key that is not certified by any entry.`);
+      problems.add(
+        'key.uncertified',
+        null,
+        `${label} is signed by ${name} with a key that is not certified by any entry.`,
+      );
     else if (checkSignature(signed, span.key) === 'wrong')
       problems.add(`${source}.signature`, null, `The signature by ${name} on ${label} is invalid.`);
     else if (size < span.from)
-      problems.add('key.before-start', size, `${label} is signed by ${name}, whose key is not valid before entry ${span.from}.`);
+      problems.add(
+        'key.before-start',
+        size,
+        `${label} is signed by ${name}, whose key is not valid before entry ${span.from}.`,
+      );
     else if (size >= span.to)
       problems.add('key.after-end', size, `${label} is signed by ${name}, whose key expired at entry ${span.to}.`);
   }

@@ -110,6 +110,6 @@ function hasOurSchema(db: Database.Database, problems: Problems): boolean {
   if (encoding !== 'UTF-8')
     problems.add('database.schema', null, `The database encoding is ${String(encoding)}; expected UTF-8.`);
   const isThere = schema.length > foreign.length && encoding === 'UTF-8';
-  if (!isThere) problems.add('database.schema', null, "The database does not contain the audit log table.");
+  if (!isThere) problems.add('database.schema', null, 'The database does not contain the audit log table.');
   return isThere;
 }

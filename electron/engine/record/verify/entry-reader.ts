@@ -95,7 +95,11 @@ export class EntryReader {
 
   #parse(seq: number, entry: string | Buffer): { event: ReadEvent; text: string } | null {
     if (entry.length > MAX_BYTES)
-      this.#problems.add('entry.too-long', seq, `Entry ${seq} is too large: ${entry.length} bytes (limit ${MAX_BYTES}).`);
+      this.#problems.add(
+        'entry.too-long',
+        seq,
+        `Entry ${seq} is too large: ${entry.length} bytes (limit ${MAX_BYTES}).`,
+      );
     const read = readStrictJson(entry);
     if ('fault' in read) {
       const said = read.fault === 'unreadable' ? 'is not valid JSON' : 'is not in canonical form';

@@ -96,9 +96,13 @@ function readWords(text: string): PrintedCheckpoint {
   const words = given.map((word) => {
     const known =
       wordlist.find((one) => one === word) ??
-      (word.length >= UNIQUE_PREFIX_LENGTH ? wordlist.find((one) => one.slice(0, UNIQUE_PREFIX_LENGTH) === word.slice(0, UNIQUE_PREFIX_LENGTH)) : undefined);
+      (word.length >= UNIQUE_PREFIX_LENGTH
+        ? wordlist.find((one) => one.slice(0, UNIQUE_PREFIX_LENGTH) === word.slice(0, UNIQUE_PREFIX_LENGTH))
+        : undefined);
     if (known === undefined)
-      throw new EngineError('refused', `"${word.slice(0, 30)}" is not a valid checkpoint word.`, { hint: nearest(word) });
+      throw new EngineError('refused', `"${word.slice(0, 30)}" is not a valid checkpoint word.`, {
+        hint: nearest(word),
+      });
     return known;
   });
   return { kind: 'words', size, hash: null, words: words.join(' '), origin: null, signed: null };

@@ -105,11 +105,7 @@ function readManifest(bytes: Buffer | null, device: PublicKey | null, problems: 
     problems.add('bundle.manifest', null, `MANIFEST is not signed by ${device.name}.`);
   const manifest = parseManifest(signed.text);
   if (manifest === null)
-    problems.add(
-      'bundle.manifest',
-      null,
-      'MANIFEST is not a valid evidence manifest, or lists a file twice.',
-    );
+    problems.add('bundle.manifest', null, 'MANIFEST is not a valid evidence manifest, or lists a file twice.');
   return manifest;
 }
 

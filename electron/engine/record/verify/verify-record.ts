@@ -131,7 +131,11 @@ function deviceKey(dataDir: string, reader: EntryReader, problems: Problems): Pu
     reader.tree.size > 0 &&
     (journaled === null || !journaled.raw.equals(stored.raw) || journaled.name !== stored.name)
   ) {
-    problems.add('key.other', 1, 'The device key in keys/device.vkey does not match the key at the start of the audit log.');
+    problems.add(
+      'key.other',
+      1,
+      'The device key in keys/device.vkey does not match the key at the start of the audit log.',
+    );
   }
   return stored ?? journaled;
 }

@@ -24,7 +24,10 @@ export function readPng(bytes: Uint8Array): { width: number; height: number; dat
     return picture;
   } catch (cause) {
     if (cause instanceof EngineError) throw cause;
-    throw new EngineError('refused', 'The image is corrupt.', { hint: 'Take the photo again, or copy the file again.', cause });
+    throw new EngineError('refused', 'The image is corrupt.', {
+      hint: 'Take the photo again, or copy the file again.',
+      cause,
+    });
   }
 }
 

@@ -45,7 +45,11 @@ function bookOf({ system, path, runbooks, groups, problem, max_age_days: days }:
     ),
     ...(problem === null ? [] : [h('p', renderStatus(statusMark('bad', problem)))]),
     ...groups.map((group) =>
-      h('section', { class: 'group' }, [h('h3', groupTitle(group)), ...renderNotificationRules(group), peopleTable(group.people)]),
+      h('section', { class: 'group' }, [
+        h('h3', groupTitle(group)),
+        ...renderNotificationRules(group),
+        peopleTable(group.people),
+      ]),
     ),
   ];
 }

@@ -101,7 +101,9 @@ export function createContactBooks(runbooks: readonly LocatedRunbook[], now: num
   const users = new Map<string, LocatedRunbook[]>();
   for (const one of runbooks) {
     const paths = new Set(
-      one.runbook.audiences.flatMap(({ people }) => (people === undefined ? [] : [resolveContactsReference(people, one.folder).path])),
+      one.runbook.audiences.flatMap(({ people }) =>
+        people === undefined ? [] : [resolveContactsReference(people, one.folder).path],
+      ),
     );
     for (const path of paths) users.set(path, [...(users.get(path) ?? []), one]);
   }

@@ -108,9 +108,7 @@ function findBefore(uses: readonly CopyUse[]): number | string {
     const text = nullIfRefused(() => fillTemplate(written, values, { in: 'text' }));
     if (text === null) {
       const isAsked = variablesIn(written).every((name) => runbook.front.params?.[name]?.required === true);
-      return isAsked
-        ? 'Enter the cutoff time to list the restore points that predate it.'
-        : FOUND_IN_RUN;
+      return isAsked ? 'Enter the cutoff time to list the restore points that predate it.' : FOUND_IN_RUN;
     }
     if (text === '') continue;
     const read = parseCapturedValue(text, 'datetime');
@@ -177,7 +175,8 @@ function judge(
 ): Pick<CopyOffer, 'copies' | 'chosen' | 'problem' | 'obstacle' | 'mark' | 'isChosen'> {
   const place = { at: listing.at, check: use.check?.id ?? null };
   const { type } = use.runbook.front.params?.[use.name] ?? {};
-  const markOf = (copy: DatedCopy): ProofMark | null => marks.findLast((mark) => matchesRestorePoint(mark, copy, place)) ?? null;
+  const markOf = (copy: DatedCopy): ProofMark | null =>
+    marks.findLast((mark) => matchesRestorePoint(mark, copy, place)) ?? null;
   // Like the restore step, check both the time in the name and the time found by reading the backup.
   const isEarly = (copy: DatedCopy): boolean =>
     before === Infinity || [copy.made_at, markOf(copy)?.made_at ?? copy.made_at].every((at) => Date.parse(at) < before);

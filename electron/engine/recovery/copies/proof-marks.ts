@@ -125,7 +125,11 @@ const withoutSlash = (path: string | null | undefined): string => (path ?? '').r
  * A file that was overwritten under the same name counts as a different backup.
  * @param place The backup location and the ID of its check.
  */
-export function matchesRestorePoint(mark: ProofMark, copy: DatedCopy, place: { at: string; check: string | null }): boolean {
+export function matchesRestorePoint(
+  mark: ProofMark,
+  copy: DatedCopy,
+  place: { at: string; check: string | null },
+): boolean {
   if (copy.at === undefined) {
     const name = mark.snapshot ?? mark.label ?? '';
     const isSamePlace =

@@ -60,7 +60,9 @@ export function admitRun(
     throw new EngineError('refused', `This incident already has an open run of ${runbook}: ${open.id}.`, {
       hint: `To resume it, run: blackstart resume ${open.id}`,
     });
-  const lacking = member.after.filter((before) => !own.some((run) => run.created.runbook.id === before && hasRecoveredSystem(run)));
+  const lacking = member.after.filter(
+    (before) => !own.some((run) => run.created.runbook.id === before && hasRecoveredSystem(run)),
+  );
   const reason = despite.trim();
   if (lacking.length > 0 && (reason === '' || by === null)) {
     const systems = lacking

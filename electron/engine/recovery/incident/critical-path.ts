@@ -78,11 +78,7 @@ export function findCriticalPath(
 }
 
 /** Returns the last dependency to recover before this node started, or null if there is none. */
-function waitedFor(
-  one: PathNode,
-  nodes: readonly PathNode[],
-  placed: ReadonlyMap<string, NodeTimes>,
-): PathNode | null {
+function waitedFor(one: PathNode, nodes: readonly PathNode[], placed: ReadonlyMap<string, NodeTimes>): PathNode | null {
   const from = placed.get(one.runbook)?.from ?? 0;
   const before = nodes
     .filter(({ runbook }) => one.after.includes(runbook))

@@ -139,9 +139,7 @@ function deviations(members: readonly IncidentMember[]): ReportBlock {
             `${m.despite.by}: “${m.despite.reason}”`,
           ],
         ]),
-    ...(m.run?.from == null
-      ? []
-      : [[m.system, `Run taken over from laptop ${m.run.from}`, m.run.operator ?? '–']]),
+    ...(m.run?.from == null ? [] : [[m.system, `Run taken over from laptop ${m.run.from}`, m.run.operator ?? '–']]),
     ...(m.earlier.length === 0
       ? []
       : [[m.system, `${pluralize(m.earlier.length, 'other run', 'other runs')}`, m.earlier.join(', ')]]),

@@ -50,7 +50,9 @@ export function openIncident(
   const now = clock.now();
   const begun = new Date(now).toISOString();
   if (title.trim() === '')
-    throw new EngineError('usage', 'An incident title is required.', { hint: 'Enter a title such as "Data centre failure".' });
+    throw new EngineError('usage', 'An incident title is required.', {
+      hint: 'Enter a title such as "Data centre failure".',
+    });
   if (mode === 'live' && outage_at === undefined)
     throw new EngineError(
       'usage',
@@ -124,9 +126,13 @@ function membersCalled(name: string, self: string, known: readonly { id: string;
     throw new EngineError('usage', `${self} cannot depend on itself.`, { hint: 'Specify a different system.' });
   if (found.length > 0) return found;
   if (known.some(({ system }) => system === name))
-    throw new EngineError('not-found', `${self} is the only runbook for ${name} in this incident and cannot depend on itself.`, {
-      hint: 'Specify a different system.',
-    });
+    throw new EngineError(
+      'not-found',
+      `${self} is the only runbook for ${name} in this incident and cannot depend on itself.`,
+      {
+        hint: 'Specify a different system.',
+      },
+    );
   const meant = closestWord(
     name,
     known.map(({ id }) => id),

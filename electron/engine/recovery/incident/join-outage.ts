@@ -31,7 +31,8 @@ export function findOutageToJoin(
   const open = readIncidents(journal).filter(({ mode, closed }) => mode === 'live' && closed === null);
   return open.findLast((incident) => {
     const own = runsOf(incident, runs);
-    const isMemberBack = (id: string): boolean => own.some((run) => run.created.runbook.id === id && hasRecoveredSystem(run));
+    const isMemberBack = (id: string): boolean =>
+      own.some((run) => run.created.runbook.id === id && hasRecoveredSystem(run));
     const down = incident.members.filter(({ runbook }) => !isMemberBack(runbook.id));
     const member = incident.members.find(({ runbook }) => runbook.id === front.id);
     if (own.some((run) => run.created.runbook.id === front.id && run.finished === null)) return false;
@@ -73,7 +74,11 @@ export function joinOutage(
     openIncident(journal, clock, { title, mode: 'live', ...parseIncidentTimes(joining, clock.now()), by, run });
   const givenUp = found?.members.find((member) => {
     const tried = runsOf(found, runs).filter(({ created }) => created.runbook.id === member.runbook.id);
-    return member.system === system && tried.length > 0 && tried.every((one) => one.finished !== null && !hasRecoveredSystem(one));
+    return (
+      member.system === system &&
+      tried.length > 0 &&
+      tried.every((one) => one.finished !== null && !hasRecoveredSystem(one))
+    );
   });
   addToIncident(journal, incident, [{ runbook, expected_ms, after: [], replaces: givenUp?.runbook.id }], by);
   return incident;

@@ -44,9 +44,13 @@ const BOX = '☐';
 /** @throws EngineError `refused` if the run is not a tabletop exercise. */
 export function paperSourceOf({ id, exercise, phases, steps }: RunView): PaperSource {
   if (exercise === undefined)
-    throw new EngineError('refused', `Run ${id} is not a tabletop exercise, so it has no facilitator’s sheet or handout.`, {
-      hint: 'To see the mode of each run, run: blackstart runs',
-    });
+    throw new EngineError(
+      'refused',
+      `Run ${id} is not a tabletop exercise, so it has no facilitator’s sheet or handout.`,
+      {
+        hint: 'To see the mode of each run, run: blackstart runs',
+      },
+    );
   const stages = phases.map((phase) => ({
     title: phase.title,
     steps: steps.filter((step) => step.phase === phase.id && step.off_path !== true),
@@ -130,10 +134,7 @@ function handout(source: PaperSource): Element[] {
       ...questionsOf(inject),
     ]),
   );
-  const keepBack = h(
-    'p.quiet',
-    'Facilitator: cut out these cards and hand out each one when you announce its inject.',
-  );
+  const keepBack = h('p.quiet', 'Facilitator: cut out these cards and hand out each one when you announce its inject.');
   return [
     ...opening(source, 'EXERCISE. All events in this handout are fictional.', 'Scenario'),
     ...stagesOf(source),
@@ -148,14 +149,13 @@ function sheet(source: PaperSource): Element[] {
   const invited = people.map(({ name, role }) => [name, role, BOX]);
   const blank = Array.from({ length: people.length === 0 ? 6 : 2 }, () => ['', '', BOX]);
   return [
-    ...opening(
-      source,
-      'EXERCISE. Facilitator’s sheet: do not share with participants.',
-      'Scenario (read aloud)',
-    ),
+    ...opening(source, 'EXERCISE. Facilitator’s sheet: do not share with participants.', 'Scenario (read aloud)'),
     ...(plan.note === undefined ? [] : [h('h2', 'Facilitator notes'), ...paragraph('private', plan.note)]),
     ...stagesOf(source),
-    h('section.inject', [h('h2', 'Attendance'), renderTable(['Name', 'Role', 'Present'], [...invited, ...blank], 'form')]),
+    h('section.inject', [
+      h('h2', 'Attendance'),
+      renderTable(['Name', 'Role', 'Present'], [...invited, ...blank], 'form'),
+    ]),
     ...injects.map((inject, index) => injectOnSheet(source, inject, index + 1)),
     h('div.page', debrief(plan)),
   ];

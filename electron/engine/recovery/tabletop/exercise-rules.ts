@@ -262,7 +262,8 @@ function fire({ runState, exercise, h_ms, by }: ActContext, id: string): Command
       `Inject "${id}" was withdrawn: ${toSentence(one.withdrawn.reason)}`,
       'To use it again, reschedule it.',
     );
-  if (exercise.inDebrief) return reject('Injects cannot be announced during the debrief.', 'Return to the injects first.');
+  if (exercise.inDebrief)
+    return reject('Injects cannot be announced during the debrief.', 'Return to the injects first.');
   return accept(...createInjectEvents(runState, exercise, one, h_ms, by));
 }
 
@@ -297,9 +298,7 @@ function refuseInject(runState: RunState, inject: ExerciseInject): CommandDecisi
   ]);
   const unknown = (inject.affects ?? []).find((target) => !known.has(target));
   if (unknown !== undefined)
-    return reject(
-      `Inject "${inject.id}" affects "${unknown}", which is not a step or check in this runbook.`,
-    );
+    return reject(`Inject "${inject.id}" affects "${unknown}", which is not a step or check in this runbook.`);
   if (inject.after !== undefined && !runState.plan.steps.some(({ block }) => block.id === inject.after))
     return reject(`Inject "${inject.id}" is scheduled after "${inject.after}", which is not a step in this runbook.`);
   return null;
@@ -327,7 +326,8 @@ function withdraw({ exercise, h_ms, by }: ActContext, id: string, reason: string
   const one = findInject(exercise, id);
   if (one === undefined) return reject(`Inject "${id}" not found in this exercise.`);
   if (one.withdrawn !== null) return reject(`Inject "${id}" was already withdrawn.`);
-  if (reason.trim() === '') return reject('A reason is required to withdraw an inject. It is recorded in the audit log.');
+  if (reason.trim() === '')
+    return reject('A reason is required to withdraw an inject. It is recorded in the audit log.');
   return accept({ type: 'inject.withdrawn', data: { h_ms, by, inject: id, reason } });
 }
 
@@ -335,8 +335,7 @@ function score({ exercise, h_ms, by }: ActContext, act: Extract<ResolvedAct, { a
   const one = findInject(exercise, act.inject);
   if (one === undefined) return reject(`Inject "${act.inject}" not found in this exercise.`);
   if (one.withdrawn !== null) return reject(`Inject "${act.inject}" was withdrawn and cannot be scored.`);
-  if (one.fired === null)
-    return reject(`Inject "${act.inject}" cannot be scored before it is announced.`);
+  if (one.fired === null) return reject(`Inject "${act.inject}" cannot be scored before it is announced.`);
   if (act.expectation >= expectationsOf(one.inject).length)
     return reject(`Inject "${act.inject}" has no expected action ${act.expectation + 1}.`);
   const seen_ms = act.seen_ms ?? h_ms;
@@ -365,7 +364,8 @@ function note(
   if (act.text.trim() === '') return reject('The text is empty.');
   if (act.inject !== undefined && findInject(exercise, act.inject) === undefined)
     return reject(`Inject "${act.inject}" not found in this exercise.`);
-  if (act.step !== undefined && !runState.steps.has(act.step)) return reject(`Step "${act.step}" not found in this run.`);
+  if (act.step !== undefined && !runState.steps.has(act.step))
+    return reject(`Step "${act.step}" not found in this run.`);
   return accept({
     type: 'exercise.noted',
     data: {

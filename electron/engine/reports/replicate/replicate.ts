@@ -293,8 +293,7 @@ const CODES: Readonly<Record<string, EngineError['code']>> = {
 
 function faultOf(thrown: unknown, signal: AbortSignal | undefined): EngineError {
   if (thrown instanceof EngineError) return thrown;
-  if (signal?.aborted === true)
-    return new EngineError('waiting', 'The copy was interrupted. Run it again to resume.');
+  if (signal?.aborted === true) return new EngineError('waiting', 'The copy was interrupted. Run it again to resume.');
   if (thrown instanceof NoSuchBucket)
     return new EngineError('not-found', 'The bucket does not exist.', {
       hint: 'Check the address and endpoint, or create the bucket with Object Lock enabled.',

@@ -75,7 +75,8 @@ async function judge(
     [first, ...later].map((version) => bucket.look(version.key, version.versionId).then((head) => ({ version, head }))),
   );
   const others = [];
-  for (const { version, head } of heads) if (!(await hasSameContent(bucket, object, version, head))) others.push(version);
+  for (const { version, head } of heads)
+    if (!(await hasSameContent(bucket, object, version, head))) others.push(version);
   const lock = heads[0]?.head.lock ?? null;
   const problems = [
     ...(others.includes(first) ? [`${object.key} does not match the local audit log.`] : []),

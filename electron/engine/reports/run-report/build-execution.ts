@@ -135,9 +135,7 @@ function deviationOf({ state, reason: why, due, unjudged }: StepView): string | 
   const open =
     unjudged === undefined ? undefined : `Not checked because the command did not run: ${unjudged.join('; ')}`;
   const late =
-    due?.met === false && due.by !== null
-      ? `Missed deadline: due by ${formatUtcTime(due.by)} UTC`
-      : undefined;
+    due?.met === false && due.by !== null ? `Missed deadline: due by ${formatUtcTime(due.by)} UTC` : undefined;
   const reasons = [reason, open, late].filter((part) => part !== undefined);
   return reasons.length === 0 ? null : reasons.join('. ');
 }

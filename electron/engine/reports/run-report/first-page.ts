@@ -86,8 +86,7 @@ function resultBoxes({ results, execution }: Report): Element {
   const held = asserted.filter(({ ok }) => ok).length;
   const box = (label: string, value: string, mark: StatusMark): Element =>
     h('div', [h('div', { class: 'label' }, label), h('div', { class: 'value' }, value), renderStatus(mark)]);
-  const target = (seconds: number | null): string =>
-    seconds === null ? 'not set' : formatDuration(seconds);
+  const target = (seconds: number | null): string => (seconds === null ? 'not set' : formatDuration(seconds));
   return h('div', { class: 'results' }, [
     box(`Recovery time (RTO ${target(results.rto.target_s)})`, measured(results.rto), judged(results.rto)),
     box(`Data loss (RPO ${target(results.rpo.target_s)})`, measured(results.rpo), judged(results.rpo)),

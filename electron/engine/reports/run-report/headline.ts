@@ -15,13 +15,9 @@ export function headlineOf({ results, identity, outage }: Report): ReportSheet['
   if (system?.state === 'restored')
     return { met: null, sentence: 'The runbook completed. The system has not been confirmed as operational.' };
   const judged = system === undefined ? [rto.met, rpo.met] : [metRto(system), metRpo(system)];
-  if (judged.includes(false)) return { met: false, sentence: 'The system was recovered, but the incident exceeded its RTO or RPO.' };
+  if (judged.includes(false))
+    return { met: false, sentence: 'The system was recovered, but the incident exceeded its RTO or RPO.' };
   if (!judged.includes(null)) return { met, sentence };
-  const open =
-    rpo.met !== null
-      ? ''
-      : rpo.target_s === null
-        ? ' No RPO is defined.'
-        : ' Data loss was not measured.';
+  const open = rpo.met !== null ? '' : rpo.target_s === null ? ' No RPO is defined.' : ' Data loss was not measured.';
   return { met: null, answer: 'Partly assessed', sentence: `${sentence}${open}` };
 }

@@ -345,7 +345,9 @@ function findings({ findings: all, hot_wash: wash }: Report): ReportBlock[] {
 function escrow({ escrow: keys, data: d }: Report): ReportBlock[] {
   if (keys.length === 0) {
     const others =
-      d.keys.length === 0 ? '' : ` ${pluralize(d.keys.length, 'secret', 'secrets')} came from other sources; see part 8.`;
+      d.keys.length === 0
+        ? ''
+        : ` ${pluralize(d.keys.length, 'secret', 'secrets')} came from other sources; see part 8.`;
     return [{ kind: 'text', text: `No escrowed keys were used.${others}` }];
   }
   return keys.flatMap((key): ReportBlock[] => [

@@ -81,7 +81,10 @@ export function readReport(record: ReportRecord, view: RunView, revision?: numbe
       : revisions.find(({ number }) => number === revision);
   if (revision !== undefined && wanted === undefined)
     throw new EngineError('not-found', `The report for ${view.id} has no revision ${revision}.`, {
-      hint: revisions.length === 0 ? 'No revision has been signed yet.' : `Choose a revision from 1 to ${revisions.length}.`,
+      hint:
+        revisions.length === 0
+          ? 'No revision has been signed yet.'
+          : `Choose a revision from 1 to ${revisions.length}.`,
     });
   const frozen = wanted === undefined ? undefined : readFrozen(record.reader, wanted.sha256);
   if (wanted !== undefined && frozen !== undefined) return withSignatures(frozen, wanted.signatures);

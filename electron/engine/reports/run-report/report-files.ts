@@ -54,7 +54,9 @@ export function readReportFile(
   if (report.approval.signatures.length === 0) return { text: renderReport(report, format), unsigned: 'draft' };
   const { revisions } = readReportedRun(record, view).history;
   const files = revisions.find(({ number }) => number === report.approval.revision.number)?.files.at(-1);
-  const text = files ? readIntactBlob(record, files[format].sha256) : renderWithLegacyRenderers(report, format).next().value;
+  const text = files
+    ? readIntactBlob(record, files[format].sha256)
+    : renderWithLegacyRenderers(report, format).next().value;
   return text === undefined
     ? { text: renderReport(report, format), unsigned: 'file-missing' }
     : { text, unsigned: null };

@@ -10,12 +10,18 @@ export function takenOverPart({ execution, integrity, identity }: Report, taken:
       text: `This run started on laptop ${taken.device}. ${taken.by} took it over on ${integrity.device}: “${taken.reason}”`,
     },
     pairs([
-      ['Original laptop', `${taken.device}, run ${taken.run}${taken.operator === null ? '' : `, operator ${taken.operator}`}`],
+      [
+        'Original laptop',
+        `${taken.device}, run ${taken.run}${taken.operator === null ? '' : `, operator ${taken.operator}`}`,
+      ],
       ['New laptop', `${integrity.device}, run ${identity.run}`],
       ['Last entry before takeover', formatReportDateTime(taken.at)],
       ['Original audit log', `${taken.head.size} entries, root ${taken.head.hash}`],
       ['Bundle SHA-256', taken.bundle],
-      ['Original device key', `${taken.vkey}${taken.known ? '' : `, untrusted; accepted with reason: “${taken.stranger ?? ''}”`}`],
+      [
+        'Original device key',
+        `${taken.vkey}${taken.known ? '' : `, untrusted; accepted with reason: “${taken.stranger ?? ''}”`}`,
+      ],
       [
         'Runbook',
         taken.runbook === 'same'

@@ -115,9 +115,7 @@ export function integrityPart({ integrity: i }: Report): ReportBlock[] {
             ? statusMark('good', 'all entries')
             : statusMark('bad', 'failed; for details, run: blackstart record verify'),
       ],
-      ...(i.device_key === undefined
-        ? []
-        : [['Device key protection', i.device_key] satisfies [string, string]]),
+      ...(i.device_key === undefined ? [] : [['Device key protection', i.device_key] satisfies [string, string]]),
       ['Masked secrets', formatList(i.masked)],
     ]),
     ...(checkpoint === null

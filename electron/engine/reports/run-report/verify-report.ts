@@ -164,15 +164,11 @@ function findFileProblems(report: Report, { format, text, value }: EmbeddedData,
   const split = splitSignedFile(format, text);
   const signed = split === null ? null : readByteSignature(split.note);
   if (split === null || signed === null) {
-    if (report.integrity.files_signed)
-      return problem('file.unsigned', 'The file signature is missing or corrupt.');
+    if (report.integrity.files_signed) return problem('file.unsigned', 'The file signature is missing or corrupt.');
     return [...renderWithLegacyRenderers(value, format)].includes(text) ? [] : changed;
   }
   if (signed.key.vkey !== device?.vkey)
-    return problem(
-      'file.other-key',
-      'The file was not signed with the key of the laptop that created the report.',
-    );
+    return problem('file.other-key', 'The file was not signed with the key of the laptop that created the report.');
   return signed.sha256 === hash('sha256', split.content) ? [] : changed;
 }
 

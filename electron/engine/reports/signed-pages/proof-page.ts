@@ -161,9 +161,7 @@ function treeSection({ tree }: BackupProof): Element[] {
       shorten(node.summary, 90),
       statusMark(NODE_TONES[node.outcome], describeNodeOutcome(node)),
     ]);
-  return [
-    section('Contents', [renderTable(['Part', 'Details', 'Result'], rows), ...more(nodes.length - rows.length)]),
-  ];
+  return [section('Contents', [renderTable(['Part', 'Details', 'Result'], rows), ...more(nodes.length - rows.length)])];
 }
 
 function comparisonSection({ comparison }: BackupProof): Element[] {
@@ -221,10 +219,7 @@ function timeSection(proof: BackupProof, target: number | null): Element[] {
   if (factsOf(proof.evidence).streamed === true)
     return [
       section('Recovery time', [
-        h(
-          'p',
-          'All files were read and counted, but not extracted. Restore time was not measured.',
-        ),
+        h('p', 'All files were read and counted, but not extracted. Restore time was not measured.'),
       ]),
     ];
   if (times === null) return [];
@@ -234,20 +229,14 @@ function timeSection(proof: BackupProof, target: number | null): Element[] {
       : ` At that rate, restoring the full ${formatBytes(times.fullSize)} would take ${formatElapsed(times.full * 1000)}.`;
   const measured = `The restore took ${formatElapsed(times.measured * 1000)} on this laptop.${projected}`;
   if (target === null)
-    return [
-      section('Recovery time', [
-        h('p', `${measured} Server, network and manual work were not measured.`),
-      ]),
-    ];
+    return [section('Recovery time', [h('p', `${measured} Server, network and manual work were not measured.`)])];
   const left = formatDuration(target - times.full);
   const rest =
     times.full > target
       ? `That exceeds the RTO by ${left}.`
       : `That leaves ${left} for server, network and manual work, which were not measured.`;
   const bar = h('div.target', [h('i', { style: `width:${Math.min(100, (100 * times.full) / target).toFixed(1)}%` })]);
-  return [
-    section(`RTO (recovery time objective): ${formatDuration(target)}`, [bar, h('p', `${measured} ${rest}`)]),
-  ];
+  return [section(`RTO (recovery time objective): ${formatDuration(target)}`, [bar, h('p', `${measured} ${rest}`)])];
 }
 
 function backupSection({ id, backup, copy, choice, evidence, level, runbook, checks }: BackupProof): Element {
@@ -261,7 +250,10 @@ function backupSection({ id, backup, copy, choice, evidence, level, runbook, che
     ...backup.layers,
   ];
   const rows: [string, string | undefined][] = [
-    ['Restore point', `${shorten(copy.name, 80)}, ${formatBytes(copy.size)}, created ${formatUtcDateTime(copy.made_at)}`],
+    [
+      'Restore point',
+      `${shorten(copy.name, 80)}, ${formatBytes(copy.size)}, created ${formatUtcDateTime(copy.made_at)}`,
+    ],
     ['Source', shorten(backup.source.at, 90)],
     ['SHA-256', typeof sha256 === 'string' ? sha256 : undefined],
     ['Format', format.join(', ')],

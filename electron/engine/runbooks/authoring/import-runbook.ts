@@ -39,7 +39,8 @@ export interface ImportedRunbook {
 
 const INTRODUCTION =
   'These steps act on real systems, so a rehearsal only simulates them. All time budgets (`budget`) are estimates.';
-const RUNS_HERE = 'Commands run on this laptop, without the environment variables of your shell. Check which host the original ran on.';
+const RUNS_HERE =
+  'Commands run on this laptop, without the environment variables of your shell. Check which host the original ran on.';
 const RUNS_THERE =
   'Commands between "ssh" and "exit" run on the remote host, which is defined as a target in the system file. They run without a terminal, so sudo cannot prompt for a password.';
 /** Rules that apply to the structure of the draft rather than to the imported commands. */

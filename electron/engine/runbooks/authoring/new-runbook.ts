@@ -48,9 +48,13 @@ export function writeNewRunbook(
   known: KnownBackup | null,
 ): { id: string; text: string } {
   if (Object.values(answers).some((answer) => findSecrets(answer).length > 0))
-    throw new EngineError('refused', 'An answer appears to contain a password. Runbooks are copied and printed, so they must not contain secrets.', {
-      hint: 'Remove the password.',
-    });
+    throw new EngineError(
+      'refused',
+      'An answer appears to contain a password. Runbooks are copied and printed, so they must not contain secrets.',
+      {
+        hint: 'Remove the password.',
+      },
+    );
   const [what, tell] = [shorten(tidy(answers.what), 150), tidy(answers.tell)];
   const [backup, onto, works] = [tidy(answers.backup), tidy(answers.onto), tidy(answers.works)];
   const system = toId(what.replace(/^(?:the|our|my) /iu, ''), 'service');

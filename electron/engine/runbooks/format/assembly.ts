@@ -96,7 +96,12 @@ export class Assembly {
     for (const section of this.outline.sections) this.readSection(section, front?.value.title ?? '');
     const draft = front === null ? null : this.draft(front.value, front.locate);
     for (const { locate } of this.former.slice(1))
-      this.refuse(locate([]).line, 'former-ids', 'The runbook has more than one former-ids block.', 'Merge them into one block.');
+      this.refuse(
+        locate([]).line,
+        'former-ids',
+        'The runbook has more than one former-ids block.',
+        'Merge them into one block.',
+      );
     return { draft, findings: this.findings, id: this.id, parts: this.parts, lookup, ownParams };
   }
 
@@ -288,7 +293,12 @@ export class Assembly {
     const [language, word = ''] = info.split(/\s+/u);
     if (language === 'yaml' && BLOCK_WORDS.includes(word))
       this.findings.push(
-        errorAt(at, 'block-nested', `A ${word} block is nested in a list or block quote.`, 'Move it to the left margin.'),
+        errorAt(
+          at,
+          'block-nested',
+          `A ${word} block is nested in a list or block quote.`,
+          'Move it to the left margin.',
+        ),
       );
   }
 
@@ -343,7 +353,12 @@ export class Assembly {
       return;
     }
     if (section.fences.some((other) => other.info === 'yaml phase' && other.line < fence.line))
-      this.refuse(fence.line, 'phase-block', `"${phase.title}" has more than one "yaml phase" block.`, 'Remove all but one.');
+      this.refuse(
+        fence.line,
+        'phase-block',
+        `"${phase.title}" has more than one "yaml phase" block.`,
+        'Remove all but one.',
+      );
     const [read] = this.readBlock(fence, BLOCKS.phase);
     if (read?.value.budget !== undefined) phase.budget = read.value.budget;
   }

@@ -91,9 +91,7 @@ function includedLines(fence: Fence, readBeside: ReadBeside, whole: WholeText): 
   const bytes = readBeside(file);
   whole.included[file] = digestOf(bytes);
   if (bytes === null)
-    return refuse(
-      refusal(fence, `Cannot read ${file}.`, 'Put the file in the runbook\'s folder, or correct the name.'),
-    );
+    return refuse(refusal(fence, `Cannot read ${file}.`, "Put the file in the runbook's folder, or correct the name."));
   const decoded = decodeRunbook(bytes);
   if ('finding' in decoded) {
     const { line, message, fix } = decoded.finding;
@@ -103,7 +101,13 @@ function includedLines(fence: Fence, readBeside: ReadBeside, whole: WholeText): 
   if (outline.frontMatter !== null)
     return refuse(refusal(fence, `${file} has front matter.`, 'To run another runbook, use a step of kind call.'));
   if (includesIn(outline).length > 0)
-    return refuse(refusal(fence, `${file} includes another file. Nested includes are not supported.`, 'Include both files directly from the runbook.'));
+    return refuse(
+      refusal(
+        fence,
+        `${file} includes another file. Nested includes are not supported.`,
+        'Include both files directly from the runbook.',
+      ),
+    );
   return outline.lines.map((text, index) => ({ text, line: fence.line, within: { file, line: index + 1 } }));
 }
 

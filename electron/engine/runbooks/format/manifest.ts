@@ -67,7 +67,10 @@ export function signRunbooks(
   if (!Number.isSafeInteger(version) || version < 1) refuse('The version must be a positive integer.');
   const present = existingManifestVersion(dir);
   if (present !== null && version <= present)
-    refuse(`Version ${version} is not higher than the current version (${present}).`, `Sign it as version ${present + 1}.`);
+    refuse(
+      `Version ${version} is not higher than the current version (${present}).`,
+      `Sign it as version ${present + 1}.`,
+    );
   const lines = [...readTree(dir)].map(([path, bytes]) => `${hash('sha256', bytes)} ${bytes.length} ${path}\n`);
   if (lines.length === 0)
     refuse(`There are no files to sign in ${dir}.`, 'Add runbooks to the folder, or specify a different folder.');
@@ -89,7 +92,9 @@ export function verifyRunbooks(
   options: VerifyRunbooksOptions = {},
 ): VerifiedRunbooks {
   if (!isFolder(dir))
-    throw new EngineError('not-found', `${dir} is not a folder.`, { hint: 'Specify the folder that contains the runbooks.' });
+    throw new EngineError('not-found', `${dir} is not a folder.`, {
+      hint: 'Specify the folder that contains the runbooks.',
+    });
   const note = readManifestNote(dir);
   if (note === null)
     throw new EngineError('not-found', `${dir} is not signed: it has no ${MANIFEST_FILE}.`, {
@@ -163,8 +168,7 @@ export function readManifestNote(dir: string): string | null {
 export function parseManifest(text: string): { version: number; lines: ManifestLine[] } {
   const [header, versionLine = '', ...rest] = text.split('\n');
   const version = /^version ([1-9]\d{0,14})$/u.exec(versionLine)?.[1];
-  if (header !== HEADER || version === undefined)
-    refuse(`The manifest does not start with "${HEADER}" and a version.`);
+  if (header !== HEADER || version === undefined) refuse(`The manifest does not start with "${HEADER}" and a version.`);
   return { version: Number(version), lines: parseFileLines(rest, MAX_FILES, parseLine) };
 }
 

@@ -284,8 +284,7 @@ function readDuration(text: string): Checked {
 }
 
 function checkInt(param: Extract<Param, { type: 'int' }>, text: string): Checked {
-  if (!/^-?(?:0|[1-9]\d{0,15})$/u.test(text) || !Number.isSafeInteger(Number(text)))
-    return bad('must be an integer');
+  if (!/^-?(?:0|[1-9]\d{0,15})$/u.test(text) || !Number.isSafeInteger(Number(text))) return bad('must be an integer');
   const value = Number(text);
   if (param.min !== undefined && value < param.min) return bad(`must be at least ${param.min}`);
   return param.max !== undefined && value > param.max ? bad(`must be at most ${param.max}`) : good(text);

@@ -77,7 +77,8 @@ function parseLine(line: string): KitFile {
   const [, sha256 = '', size = '', modified = '', word = '', path = ''] =
     /^([0-9a-f]{64}) (0|[1-9]\d{0,14}) (0|[1-9]\d{0,11}) ([a-z]+) (.+)$/u.exec(line) ?? [];
   const kind = KitKind.safeParse(word);
-  if (!kind.success) refuseKit(`The manifest line "${line.slice(0, 80)}" is invalid. Expected "sha256 size modified kind path".`);
+  if (!kind.success)
+    refuseKit(`The manifest line "${line.slice(0, 80)}" is invalid. Expected "sha256 size modified kind path".`);
   requireSafePath(path);
   return { sha256, size: Number(size), modified: Number(modified), kind: kind.data, path };
 }

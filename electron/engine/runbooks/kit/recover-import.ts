@@ -20,7 +20,10 @@ export function recoverImport(journal: Journal, dataDir: string): void {
       const end: Pick<NewEvent, 'type' | 'data'> =
         activeKitName(dataDir) === name
           ? { type: KIT_IMPORTED, data: { name, root, after_crash: true } }
-          : { type: KIT_IMPORT_FAILED, data: { name, root, reason: 'The import was interrupted before the kit was installed.' } };
+          : {
+              type: KIT_IMPORT_FAILED,
+              data: { name, root, reason: 'The import was interrupted before the kit was installed.' },
+            };
       journal.append({ ...end, run: null, actor: 'engine' });
     }
     for (const name of leftoverKits(dataDir)) removeKit(dataDir, name);

@@ -42,7 +42,10 @@ export async function signKit(folder: string, request: SignKitRequest): Promise<
     );
   const paths = listKitPaths(folder).sort((a, b) => (isBefore(a, b) ? -1 : 1));
   if (paths.length === 0)
-    refuseKit(`There are no files to sign in ${folder}.`, 'Add the kit\'s files to the folder, or specify a different folder.');
+    refuseKit(
+      `There are no files to sign in ${folder}.`,
+      "Add the kit's files to the folder, or specify a different folder.",
+    );
   if (paths.length > MAX_KIT_FILES)
     refuseKit(`${folder} contains ${paths.length} files. A kit can have at most ${MAX_KIT_FILES}.`);
   refusePathCollisions(paths);

@@ -138,7 +138,9 @@ export class AddedRunbookManager {
   #requireReady(by: string): string {
     if (this.#isCopying) refuse('Another runbook is being copied.', 'Wait for the copy to finish.');
     if (by.trim() !== '') return by.trim();
-    throw new EngineError('usage', 'Your name is required.', { hint: 'Provide your name. It is recorded in the audit log.' });
+    throw new EngineError('usage', 'Your name is required.', {
+      hint: 'Provide your name. It is recorded in the audit log.',
+    });
   }
 
   /** An open run may still need the runbook's supporting files. */

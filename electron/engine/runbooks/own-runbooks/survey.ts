@@ -105,9 +105,13 @@ export function surveyFiles({ folder, file }: RunbookPlace, entries: readonly Li
       if (data.has(absolute)) return { path, size, sha256: null };
       total += size;
       if (total > MAX_SIGNED_BYTES)
-        throw new EngineError('refused', `Adding ${path} exceeds the total size limit of ${formatBytes(MAX_SIGNED_BYTES)}.`, {
-          hint: `Large files belong in a kit. ${TOO_MUCH}`,
-        });
+        throw new EngineError(
+          'refused',
+          `Adding ${path} exceeds the total size limit of ${formatBytes(MAX_SIGNED_BYTES)}.`,
+          {
+            hint: `Large files belong in a kit. ${TOO_MUCH}`,
+          },
+        );
       const content = readBytesWithLimit(absolute, { largest: MAX_SIGNED_BYTES });
       bytes.set(path, content);
       return { path, size: content.length, sha256: hash('sha256', content) };

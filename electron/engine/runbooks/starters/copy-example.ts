@@ -153,7 +153,9 @@ function writeValue({ files, system }: ExampleCopy, name: string, value: string)
   }
   const problem = paramValueProblem(param, value);
   if (problem !== null)
-    throw new EngineError('usage', `The value of ${name} is invalid: ${problem}.`, { hint: 'Specify a different value.' });
+    throw new EngineError('usage', `The value of ${name} is invalid: ${problem}.`, {
+      hint: 'Specify a different value.',
+    });
   const isPlain = param.type === 'int' || param.type === 'bool';
   const [start, end] = node.range;
   files.set(

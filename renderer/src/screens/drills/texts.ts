@@ -48,7 +48,8 @@ export function inDays(at: string, now: number): string {
 }
 
 export function dueState({ overdue_days, at }: ScheduledDrill, now: number): StatusLabel {
-  if (overdue_days > 0) return { word: `${pluralize(overdue_days, 'day', 'days')} overdue`, shape: 'failed', tone: 'red' };
+  if (overdue_days > 0)
+    return { word: `${pluralize(overdue_days, 'day', 'days')} overdue`, shape: 'failed', tone: 'red' };
   return Date.parse(at) - now < 14 * DAY_MS
     ? { word: 'Due soon', shape: 'needs', tone: 'amber' }
     : { word: 'Scheduled', shape: 'pending', tone: 'grey' };
@@ -70,7 +71,8 @@ export const CALENDAR = {
     `${rehearsal_emulates === undefined ? 'Start' : 'Rehearse anyway'}: ${title}`,
   afterEvents: 'Event-triggered exercises',
   afterEvent: (event: string, runbook: string) => `after ${event}, “${runbook}”`,
-  lastDone: (last: string | null, now: number) => (last === null ? 'never run' : `last run ${formatShortDay(last, now)}`),
+  lastDone: (last: string | null, now: number) =>
+    last === null ? 'never run' : `last run ${formatShortDay(last, now)}`,
   start: ({ kind, rehearsal_emulates }: ScheduledDrill | TriggeredDrill) => {
     if (rehearsal_emulates !== undefined) return 'Rehearse anyway…';
     return DRILL_KINDS[kind].mode === null ? 'Check…' : 'Start…';
@@ -84,7 +86,8 @@ export const RESULTS = {
     `${mode === null ? 'from runbook history' : MODE_LABELS[mode]}${note === null ? '' : `: ${note}`}`,
   reportOf: (drill: string) => `Report: ${drill}`,
   report: 'Report',
-  empty: 'No results yet. Completed rehearsals and tabletop exercises appear here, along with past results listed in runbooks.',
+  empty:
+    'No results yet. Completed rehearsals and tabletop exercises appear here, along with past results listed in runbooks.',
   resultsOf: (runbook: string) => `Results: ${runbook}`,
   rto: 'Recovery time (RTO)',
   rpo: 'Data loss (RPO)',

@@ -71,13 +71,7 @@ export const EXAMPLES = {
 
 export const SYSTEMS = {
   label: 'Systems',
-  columns: [
-    'System',
-    'Recoverable',
-    'Recovery time',
-    'Data loss',
-    { hidden: 'Action' },
-  ],
+  columns: ['System', 'Recoverable', 'Recovery time', 'Data loss', { hidden: 'Action' }],
   about: ({ system, title, runbooks }: SystemRow) => {
     if (runbooks.length > 1) return `${runbooks.length} runbooks`;
     return title.toLowerCase() === systemName(system).toLowerCase() ? '' : title;

@@ -172,7 +172,8 @@ export function describePathPart(
   const state = members.find(({ runbook }) => runbook === part.runbook)?.state;
   if (state === 'ready') return `Recovery can start now. ${role}`;
   if (state === 'ended') return `${role} Recovery must be retried.`;
-  if (state === 'blocked') return before === undefined ? role : `${role} Recovery can start once ${before} has recovered.`;
+  if (state === 'blocked')
+    return before === undefined ? role : `${role} Recovery can start once ${before} has recovered.`;
   const delay = part.idle_s < 60 ? 'immediately' : formatMinutes(part.idle_s);
   return `${role} Recovery started ${delay} after ${before === undefined ? 'the incident began' : `${before} recovered`}.`;
 }

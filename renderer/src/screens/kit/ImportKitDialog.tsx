@@ -26,7 +26,8 @@ function ChangeLine({ word, paths }: { word: string; paths: readonly string[] })
     <>
       <dt>{word}</dt>
       <dd>
-        <b className="med tn">{paths.length}</b> <span className="t2 anywhere">{shortList(paths, MAX_LISTED_PATHS)}</span>
+        <b className="med tn">{paths.length}</b>{' '}
+        <span className="t2 anywhere">{shortList(paths, MAX_LISTED_PATHS)}</span>
       </dd>
     </>
   );
@@ -78,7 +79,9 @@ function FocusedStatus({ children }: { children: ReactNode }) {
 
 function Copying({ progress }: { progress: KitImportProgress | null }) {
   return (
-    <FocusedStatus>{progress === null ? <p className="t2">{IMPORT.preparing}</p> : <ImportProgress progress={progress} />}</FocusedStatus>
+    <FocusedStatus>
+      {progress === null ? <p className="t2">{IMPORT.preparing}</p> : <ImportProgress progress={progress} />}
+    </FocusedStatus>
   );
 }
 

@@ -5,8 +5,7 @@ import { formatShortDay } from '../../wording.ts';
 
 export const PEOPLE = {
   title: 'People',
-  introduction:
-    'Each person has a passphrase, which is verified offline and used to sign their approvals.',
+  introduction: 'Each person has a passphrase, which is verified offline and used to sign their approvals.',
   enrolled: (count: number) =>
     count === 0
       ? 'No people enrolled yet'

@@ -43,7 +43,9 @@ export function ChosenBackup({ first, others }: { first: BackupSource; others: r
     () => go({ screen: 'proving' }),
   );
   const isOpen = backup?.needs === null;
-  useDroppedOrPastedBackup(backup?.needs == null ? undefined : ([path = '']) => access.field('key_file').onChange(path));
+  useDroppedOrPastedBackup(
+    backup?.needs == null ? undefined : ([path = '']) => access.field('key_file').onChange(path),
+  );
   // Use the same Page element as below. Remounting it would take the focus from the passphrase field.
   if (access.isLoading)
     return (

@@ -166,14 +166,18 @@ export const PROVING = {
     search: 'The search could not be completed',
   },
   back: 'Back to backup',
-  interrupted: { title: 'The restore was interrupted', detail: 'Blackstart restarted during the test. The backup was not verified.' },
+  interrupted: {
+    title: 'The restore was interrupted',
+    detail: 'Blackstart restarted during the test. The backup was not verified.',
+  },
   chooseAgain: 'Select backup',
 };
 
 export const STOP = {
   open: 'Stop restore…',
   title: 'Stop the restore?',
-  consequence: 'The temporary data will be deleted and this test will not verify the backup. The backup is not modified.',
+  consequence:
+    'The temporary data will be deleted and this test will not verify the backup. The backup is not modified.',
   submit: 'Stop restore',
   stopped: { title: 'Restore stopped', detail: 'The temporary data was deleted. The backup was not modified.' },
 };
@@ -198,8 +202,7 @@ export const COMPARED = {
   accepted: { shape: 'sensed', tone: 'green', word: 'Accepted' } as const,
   intended: 'Mark as expected…',
   question: 'Accept these changes?',
-  caution:
-    'Accept only if you know who encrypted or renamed these files. The backup will then be listed as verified.',
+  caution: 'Accept only if you know who encrypted or renamed these files. The backup will then be listed as verified.',
   meaning: 'This backup becomes the baseline for later comparisons. Your name is recorded in the audit log.',
   by: 'Your name',
   accept: 'Accept changes',
@@ -234,7 +237,8 @@ export const RESULT = {
       return { title: `${RANSOMWARE} in ${named(backup.name)}`, detail: sentence(summary) };
     if (comparison?.before != null && needsAccepting(comparison))
       return { title: `${named(backup.name)} differs from the previous backup`, detail: sentence(summary) };
-    const verdict = outcome === 'fail' ? 'failed the restore test' : isRestored ? good : 'could not be verified on this laptop';
+    const verdict =
+      outcome === 'fail' ? 'failed the restore test' : isRestored ? good : 'could not be verified on this laptop';
     return { title: `${named(backup.name)} ${verdict}`, detail: sentence(summary) };
   },
   copy: ({ copy }: BackupProof) => `${copy.name}, ${formatBytes(copy.size)}, created ${formatMoment(copy.made_at)} UTC`,
@@ -282,7 +286,10 @@ export const KEEP = {
   rehearse: 'Rehearse now in a sandbox on this laptop',
   rehearseWithoutIsolation: 'Rehearse now, without isolation',
   secret: 'Also check that the backup contains a known value, such as a stored password',
-  place: { label: 'Location of the value', hint: 'A column, such as settings.smtp_password, or a file in the archive.' },
+  place: {
+    label: 'Location of the value',
+    hint: 'A column, such as settings.smtp_password, or a file in the archive.',
+  },
   needPlace: 'Enter the location of the value.',
   keyFile: 'Application key file (if the value is encrypted)',
   value: (hasKey: boolean) => ({
@@ -302,7 +309,8 @@ export const KEPT = {
   sign: 'Sign both files…',
   whySign: 'Review and sign both files. A live recovery with unsigned files requires a reason.',
   open: 'Open runbook',
-  took: ({ tried, took_ms }: KeptStep) => (!tried ? 'not tested' : took_ms === null ? 'passed' : formatElapsed(took_ms)),
+  took: ({ tried, took_ms }: KeptStep) =>
+    !tried ? 'not tested' : took_ms === null ? 'passed' : formatElapsed(took_ms),
   rehearse: 'Rehearse…',
   nightly: 'Schedule nightly test…',
 };

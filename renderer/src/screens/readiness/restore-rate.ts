@@ -33,7 +33,12 @@ export function restoreRate(check: Pick<CheckResult, 'evidence'>, rto: string | 
   const fetched = fetch_ms === undefined ? '' : BACKUP.fetched(formatRestoreTime(fetch_ms));
   const targetSeconds = rto === null ? null : durationSeconds(rto);
   return {
-    measured: BACKUP.restored(fetched, formatBytes(restored_bytes), formatRestoreTime(restore_ms), formatBytes(restore_rate)),
+    measured: BACKUP.restored(
+      fetched,
+      formatBytes(restored_bytes),
+      formatRestoreTime(restore_ms),
+      formatBytes(restore_rate),
+    ),
     projected: BACKUP.projected(formatBytes(full_size), formatRestoreTime(projected_ms)),
     verdict: targetSeconds === null ? null : against(projected_ms / 1000, targetSeconds),
     projectedSeconds: projected_ms / 1000,

@@ -63,7 +63,14 @@ function factFields(
 /**
  * Details that apply to a tabletop exercise, which has no disaster declaration, stand-down or regulator notification.
  */
-const TABLETOP_FACTS: ReportFactName[] = ['people', 'reviewer', 'retention', 'next_due', 'third_parties', 'assumptions'];
+const TABLETOP_FACTS: ReportFactName[] = [
+  'people',
+  'reviewer',
+  'retention',
+  'next_due',
+  'third_parties',
+  'assumptions',
+];
 
 export function CompleteReportDialog({
   status,

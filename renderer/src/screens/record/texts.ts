@@ -24,8 +24,7 @@ export const VERIFICATION = {
   recordIsIntact: 'The audit log is intact.',
   verified: (entries: number, checkpoints: number) =>
     `${pluralize(entries, 'entry', 'entries')} verified${checkpoints === 0 ? '. To detect a rollback to an older copy of the log, create a checkpoint and store it off this laptop' : `; ${pluralize(checkpoints, 'checkpoint matches', 'checkpoints match')}. To detect a rollback to an older copy of the log, compare it with a checkpoint stored elsewhere`}.`,
-  withoutFirstDrill:
-    'The demo has a separate audit log, which was not verified. Open the demo report to verify it.',
+  withoutFirstDrill: 'The demo has a separate audit log, which was not verified. Open the demo report to verify it.',
   rootHash: (count: number, hash: ReactNode) => rich`Entries: ${count}, root hash ${hash}`,
   damaged: (count: number, entries: number) =>
     `The audit log was modified or is corrupt: ${pluralize(count, 'problem', 'problems')} in ${pluralize(entries, 'entry', 'entries')}.`,
@@ -204,8 +203,7 @@ export function keyState({ guards, locked }: DeviceKeyView): StatusLabel {
 
 export const PROTECT = {
   title: 'Protect device key',
-  introduction:
-    'This key signs all checkpoints and reports. Anyone who has it can forge an audit log for this laptop.',
+  introduction: 'This key signs all checkpoints and reports. Anyone who has it can forge an audit log for this laptop.',
   protectItWith: 'Protection method',
   currentPassphrase: 'Current passphrase',
   needNew: 'Enter the new passphrase twice.',
@@ -342,7 +340,8 @@ export const COMPLETE = {
   dialog: { title: 'Add audit details', label: 'Add to report' },
   introduction: (isUnsigned: boolean) =>
     `Only the fields you fill in are added, under your name. Previous answers remain in the audit log${isUnsigned ? '' : '. This creates a new revision of the signed report'}.`,
-  lacking: (count: number) => `Optional: auditors may ask for ${count === 1 ? 'this detail' : `these ${count} details`}`,
+  lacking: (count: number) =>
+    `Optional: auditors may ask for ${count === 1 ? 'this detail' : `these ${count} details`}`,
   others: 'Other details and corrections',
   reasonForCorrection: 'Reason for correction',
   correctionHint: { hint: 'Required only when you change a previous answer.' },
@@ -379,7 +378,8 @@ export const NO_CHANGE = { value: '', label: 'No change' };
 export const SIGN_REPORT = {
   dialog: { title: 'Sign report', label: 'Sign report' },
   firstSignature: 'You are signing the current version of the report. Later changes create a new revision.',
-  laterSignature: (revision: number | string) => `You are signing revision ${revision}, the same revision as the other signers.`,
+  laterSignature: (revision: number | string) =>
+    `You are signing revision ${revision}, the same revision as the other signers.`,
   role: 'Role',
   whoSigns: 'Signer',
   noSigner: 'No enrolled person can sign in this role.',

@@ -19,7 +19,8 @@ export const REPORTS = {
     ];
     return `${parts.join(' and ')} ${outages + runs === 1 ? 'is' : 'are'} recorded`;
   },
-  introduction: 'Each incident has one report that covers all attempts. Each rehearsal and tabletop exercise has its own report.',
+  introduction:
+    'Each incident has one report that covers all attempts. Each rehearsal and tabletop exercise has its own report.',
   chooseBundle: 'Evidence bundle from another laptop',
   reportToVerify: 'Report to verify',
   importedReadOnly: 'Imported (read-only):',

@@ -24,7 +24,8 @@ export const CLOCKS = {
   verdict: (isMet: boolean, by: string) => (isMet ? `RTO met with ${by} to spare` : `RTO exceeded by ${by}`),
   elapsedWithoutTarget: 'Elapsed (no RTO set)',
   since: (since: number | null) => (since === null ? 'not started' : `since ${formatHourMinute(since)} UTC`),
-  timeLeft: (late: boolean, target: string) => (late ? `RTO exceeded (target ${target})` : `RTO remaining (target ${target})`),
+  timeLeft: (late: boolean, target: string) =>
+    late ? `RTO exceeded (target ${target})` : `RTO remaining (target ${target})`,
   until: (time: string) => `deadline ${time} UTC`,
   ended: 'Ended',
   utc: 'UTC',
@@ -72,7 +73,8 @@ export const STEP_LIST = {
 export const STEP = {
   budget: (budget: string) => `planned ${budget}`,
   ofBudget: (budget: string) => `of ${budget}`,
-  forecast: (isOnTime: boolean, when: string) => (isOnTime ? `estimated finish ${when}` : 'taking longer than expected'),
+  forecast: (isOnTime: boolean, when: string) =>
+    isOnTime ? `estimated finish ${when}` : 'taking longer than expected',
   noUndoWhenLive: 'In a live recovery, this step cannot be undone.',
   noUndo: 'This step cannot be undone.',
   edited: 'The runbook was edited after this run started. The run still uses the previous version.',

@@ -63,13 +63,17 @@ export const ADD = {
       .join(' ') || 'No runbooks or scripts have changed since they were added.',
   files: (count: number, bytes: number) => `${pluralize(count, 'file', 'files')}, ${formatBytes(bytes)}`,
   fileSize: (size: number, isData: boolean) => `${formatBytes(size)}${isData ? ', backup data, not signed' : ''}`,
-  onlyNamed: 'Only files referenced by the runbook are included. If its scripts need other files, add the entire folder.',
+  onlyNamed:
+    'Only files referenced by the runbook are included. If its scripts need other files, add the entire folder.',
   how: 'Storage',
   copy: (hasData: boolean) => ({
     label: 'Copy to this laptop',
     detail: `Works without the original.${hasData ? ' Backups added to the original folder later are not copied.' : ''}`,
   }),
-  link: { label: 'Link to the original', detail: 'Changes apply immediately. The original must be available during an incident.' },
+  link: {
+    label: 'Link to the original',
+    detail: 'Changes apply immediately. The original must be available during an incident.',
+  },
   sign: 'I have reviewed this runbook and trust its commands. Sign it with the device key.',
   unsigned: 'Without a trusted signature, a live recovery requires a reason.',
   needTrust: 'Confirm your review to sign.',
@@ -114,7 +118,10 @@ export const SUMMARY = {
   when: 'When to use',
   declaredBy: (roles: readonly string[]) => `Disaster declared by: ${roles.join(' or ')}.`,
   targets: (rto: string | undefined, rpo: string | undefined) =>
-    [rto && `RTO (recovery time objective): ${durationText(rto)}.`, rpo && `RPO (recovery point objective): ${durationText(rpo)}.`].join(' '),
+    [
+      rto && `RTO (recovery time objective): ${durationText(rto)}.`,
+      rpo && `RPO (recovery point objective): ${durationText(rpo)}.`,
+    ].join(' '),
   needs: 'Prerequisites',
   nothingNeeded: 'None listed.',
   people: 'People',
@@ -150,7 +157,8 @@ export const FACTS = {
   version: 'Version',
   digest: (sha256: string) => `sha256:${sha256.replace(/^sha256:/u, '').slice(0, 12)}`,
   signature: 'Signature',
-  aboutUnsigned: 'You can run it, but a live recovery requires a reason. Sign your own runbooks under Settings > Runbooks.',
+  aboutUnsigned:
+    'You can run it, but a live recovery requires a reason. Sign your own runbooks under Settings > Runbooks.',
   otherTargets: (name: string) => `Other objectives (${name})`,
   steps: 'Steps',
   stepCount: (count: number, seconds: number) => `${count}, planned time ${formatDuration(seconds)}`,

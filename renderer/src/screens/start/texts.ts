@@ -139,8 +139,7 @@ export const OUTAGE = {
   time: formatLocalAndUtc,
   kept: (at: number, now: number) =>
     `${formatLocalAndUtc(at, now)}. This attempt uses the start time of the open incident.`,
-  understood: (seconds: number) =>
-    `${formatMinutes(seconds)} ago. An estimate is fine; you can correct it later.`,
+  understood: (seconds: number) => `${formatMinutes(seconds)} ago. An estimate is fine; you can correct it later.`,
   format: 'Enter a time such as 01:12, or 2026-09-15 01:12 for another day. An estimate is fine.',
   future: 'This time is in the future. Enter an earlier time.',
   optional: 'Leave empty to measure from the start of the run.',

@@ -142,7 +142,10 @@ export const EDIT = {
   rto: { label: 'RTO', hint: 'Recovery time objective: the maximum downtime, such as 90 min or 4 h.' },
   rpo: { label: 'RPO', hint: 'Recovery point objective: the maximum data loss, such as 24 h.' },
   drill: 'Schedule exercise',
-  every: { label: 'Rehearse every', hint: 'For example, 2 weeks, 3 months or 1 year. The due date is shown under Exercises.' },
+  every: {
+    label: 'Rehearse every',
+    hint: 'For example, 2 weeks, 3 months or 1 year. The due date is shown under Exercises.',
+  },
   needTarget: 'Enter a duration.',
   place: (name: string) => `Edit target ${name}`,
   newContact: 'Add contact',

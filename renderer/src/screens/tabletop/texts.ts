@@ -15,8 +15,7 @@ export const EXERCISE_BAR = {
     isDebrief ? 'the debrief' : inject === undefined ? 'the story' : `inject ${inject}`,
   mode: (ended: ExerciseView['ended']) =>
     ended === null ? 'Exercise (simulated)' : ended.why === 'over' ? 'Exercise ended' : 'Exercise stopped',
-  participantsSee: (isOpen: boolean, shown: string) =>
-    isOpen ? `Participants see ${shown}` : 'Projector view closed',
+  participantsSee: (isOpen: boolean, shown: string) => (isOpen ? `Participants see ${shown}` : 'Projector view closed'),
   home: 'Systems',
 };
 

@@ -75,7 +75,8 @@ export async function checkRelations(
   const { checked, doubtful } = findings;
   const more = doubtful.length > 3 ? ` and ${doubtful.length - 3} more` : '';
   return {
-    checked: checked === 0 ? 'amcheck is not installed' : `amcheck checked ${countOf(checked, 'relation', 'relations')}`,
+    checked:
+      checked === 0 ? 'amcheck is not installed' : `amcheck checked ${countOf(checked, 'relation', 'relations')}`,
     warning:
       doubtful.length === 0
         ? null

@@ -55,7 +55,12 @@ export function runServerProgram(
 }
 
 /** Writes a file that only the server's account can read, and returns its path. */
-export function writePrivateFile(place: ScratchWorkspace, name: string, text: string, into = place.folder.base): string {
+export function writePrivateFile(
+  place: ScratchWorkspace,
+  name: string,
+  text: string,
+  into = place.folder.base,
+): string {
   const path = join(into, name);
   writeFileSync(path, text, { mode: 0o600 });
   chownToServer(place, path);

@@ -65,13 +65,9 @@ function shortTemp(): string {
     Buffer.byteLength(join(folder, LONGEST_NAME, 's', '.s.PGSQL.5432')) <= SOCKET_BYTES;
   const folder = [tmpdir(), '/tmp'].find(fits);
   if (folder === undefined) {
-    throw new EngineError(
-      'refused',
-      `The temporary folder path ${tmpdir()} is too long for a server socket.`,
-      {
-        hint: 'Set TMPDIR to a short path, such as /tmp.',
-      },
-    );
+    throw new EngineError('refused', `The temporary folder path ${tmpdir()} is too long for a server socket.`, {
+      hint: 'Set TMPDIR to a short path, such as /tmp.',
+    });
   }
   return folder;
 }

@@ -75,8 +75,7 @@ class Exchange implements Submittable {
   }
 
   handleReadyForQuery(): void {
-    if (this.#bytes > MOST_BYTES)
-      this.#outcome.fail(new RangeError('the query result is too large (over 16 MiB)'));
+    if (this.#bytes > MOST_BYTES) this.#outcome.fail(new RangeError('the query result is too large (over 16 MiB)'));
     else this.#outcome.answer({ fault: null, text: this.#rows.join('\n') });
   }
 

@@ -131,7 +131,8 @@ async function readServer(given: ReadTask): Promise<Verdict | null> {
     replayedMs: reading.wants('listed') ? await readLevels(task) : null,
     findLastCommit: () => searchNewestSegments(task),
   });
-  if (unfinished.length > 0) reading.remarks.push(`Newer backups that are unfinished and were not checked: ${unfinished.join(', ')}.`);
+  if (unfinished.length > 0)
+    reading.remarks.push(`Newer backups that are unfinished and were not checked: ${unfinished.join(', ')}.`);
   return null;
 }
 

@@ -96,7 +96,10 @@ async function listArchives(run: BorgRunner, shadow: string): Promise<Repository
   const { archives } = Archives.parse(JSON.parse(await run(['list', '--json'])));
   // If the last segments are missing, Borg silently rolls back to an earlier state.
   if (lastTransaction(shadow) < indexed)
-    throw new FaultError('the repository is truncated: the last segments in its index are missing or incomplete', 'cut-off');
+    throw new FaultError(
+      'the repository is truncated: the last segments in its index are missing or incomplete',
+      'cut-off',
+    );
   return archives.map(({ name, start }) => ({
     name,
     size: 0,
@@ -114,9 +117,12 @@ async function openArchive(run: BorgRunner, archive: string, home: string): Prom
   const [links, specials] = [new Set<string>(), new Array<string>()];
   let size = 0;
   for (const [, type = '', bytes, health, path = ''] of listed.matchAll(/(\S) (\d+) (\w*) ([^\0]*)\0/gu)) {
-    if (health === 'broken') throw new FaultError('the archive is corrupt: a repair replaced lost file data with zeros');
+    if (health === 'broken')
+      throw new FaultError('the archive is corrupt: a repair replaced lost file data with zeros');
     if (links.has(path) || [...path.matchAll(/\//gu)].some(({ index }) => links.has(path.slice(0, index))))
-      throw new FaultError('the archive contains a path through a symlink, which could be written outside the target folder');
+      throw new FaultError(
+        'the archive contains a path through a symlink, which could be written outside the target folder',
+      );
     if (type === 'l') links.add(path);
     if ('bcp'.includes(type) && !path.includes('\n')) specials.push(`pf:${path}\n`);
     size += Number(bytes);

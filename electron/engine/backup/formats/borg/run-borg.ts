@@ -71,8 +71,7 @@ export function borgRunner(repository: string, home: string, hidden: string, con
       stdin: { file: join(hidden, 'passphrase') },
       keepBytes: MOST_LISTED_BYTES,
     });
-    if (stdout.truncated)
-      throw new InconclusiveError('unsupported', 'The archive contains too many files to list.');
+    if (stdout.truncated) throw new InconclusiveError('unsupported', 'The archive contains too many files to list.');
     if (ok) return stdout.text;
     throw classifyBorgError(stderr.text, { name, hasPassphrase: passphrase !== undefined, isKey }, args[0] ?? '');
   };

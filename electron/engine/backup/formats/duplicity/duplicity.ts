@@ -144,7 +144,8 @@ async function restoreChain(home: string, passphrase: Uint8Array | undefined, co
   const text = `${stderr.text}\n${stdout.text}`;
   if (saysDiskFull(text)) throw diskFull();
   // After these errors, Duplicity skips the file and still exits with 0.
-  if (/^Error '.*' patching /mu.test(text)) throw new FaultError('the chain is corrupt: an incremental patch does not apply to its file');
+  if (/^Error '.*' patching /mu.test(text))
+    throw new FaultError('the chain is corrupt: an incremental patch does not apply to its file');
   if (ok) return;
   if (/Bad session key/iu.test(text)) throw new FaultError('the passphrase is incorrect', 'wrong-key');
   if (/Permission denied/u.test(text))

@@ -41,7 +41,7 @@ export const etcd: FileFormat = {
     if (/[/\\]snap[/\\]db$/u.test(path))
       throw new InconclusiveError(
         'unsupported',
-        "This file is the database from an etcd data directory, not a snapshot. Create the backup with: etcdctl snapshot save",
+        'This file is the database from an etcd data directory, not a snapshot. Create the backup with: etcdctl snapshot save',
       );
     return { listed: levelVerified('header', 'etcd buckets found'), intact: await checkHash(path, context) };
   },

@@ -127,7 +127,9 @@ function classifyGitError(text: string, hasExited: boolean): Error {
   const found = /missing (?:blob|tree|commit|tag)|corrupt|is empty|invalid sha1 pointer|bad object|mismatch/iu.exec(
     text,
   );
-  return new RestoreFailed(`the backup is corrupt: ${found === null ? 'git rejected it' : `git reports "${found[0]}"`}`);
+  return new RestoreFailed(
+    `the backup is corrupt: ${found === null ? 'git rejected it' : `git reports "${found[0]}"`}`,
+  );
 }
 
 /**

@@ -46,10 +46,7 @@ export async function readFacts(path: string, context: BackupContext): Promise<B
     );
   const value = (name: string): string => new RegExp(`^${name} = (.*)$`, 'mu').exec(text)?.[1]?.trim() ?? '';
   if (value('server_version') === '' || value('backup_type') === '')
-    throw new FaultError(
-      'the backup did not finish: the files that mariabackup writes last are missing',
-      'cut-off',
-    );
+    throw new FaultError('the backup did not finish: the files that mariabackup writes last are missing', 'cut-off');
   const server = parseServerVersion(value('server_version'));
   if (server.kind !== 'MariaDB')
     refuse('XtraBackup backups of MySQL are not supported. Test this backup with: xtrabackup --prepare');

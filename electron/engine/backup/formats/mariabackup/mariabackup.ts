@@ -159,8 +159,7 @@ const prepareCopy =
     });
     if (!outcome.ok)
       throw (
-        laptopFault(outcome.stderr.text) ??
-        new RestoreFailed(`mariabackup --prepare failed: ${lastErrorLine(outcome)}`)
+        laptopFault(outcome.stderr.text) ?? new RestoreFailed(`mariabackup --prepare failed: ${lastErrorLine(outcome)}`)
       );
     return layout.map((line) => `--${line}`);
   };

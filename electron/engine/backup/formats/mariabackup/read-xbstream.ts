@@ -35,7 +35,8 @@ export async function readXbstream(path: string, context: BackupContext, read: C
 }
 
 async function readChunks(source: ByteSource, read: ChunkReader): Promise<void> {
-  const cutOff = (): FaultError => new FaultError('the stream is truncated: it ends in the middle of a file', 'cut-off');
+  const cutOff = (): FaultError =>
+    new FaultError('the stream is truncated: it ends in the middle of a file', 'cut-off');
   const damaged = (why: string): FaultError => new FaultError(`the stream is corrupt: ${why}`);
   const take = async (count: number, most = count): Promise<Buffer> => {
     if (count > most) throw damaged('invalid chunk length');

@@ -27,7 +27,8 @@ export function documentLength(bytes: Buffer, at = 0): number {
 export function readDocument(bytes: Buffer, depth = 0): Map<string, BsonValue> {
   if (depth > MOST_DEPTH) throw new BsonFault('documents are nested too deeply');
   const end = documentLength(bytes) - 1;
-  if (end + 1 !== bytes.length || bytes[end] !== 0) throw new BsonFault('a document does not match its declared length');
+  if (end + 1 !== bytes.length || bytes[end] !== 0)
+    throw new BsonFault('a document does not match its declared length');
   const found = new Map<string, BsonValue>();
   for (let at = 4; at < end;) {
     const stop = bytes.indexOf(0, at + 1);

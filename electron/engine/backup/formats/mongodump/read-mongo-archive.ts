@@ -50,7 +50,8 @@ export class MongoArchive {
   /** Throws BsonFault if the archive is truncated or a checksum does not match. */
   end(): MongoReading {
     this.#stream.end();
-    if (this.#place !== 'segment') throw new BsonFault('the archive ends before all collections are complete', 'cut-off');
+    if (this.#place !== 'segment')
+      throw new BsonFault('the archive ends before all collections are complete', 'cut-off');
     const hasEnded = (name: string): boolean => (this.#namespaces.get(name)?.said ?? null) !== null;
     const open =
       [...this.#namespaces.keys()].find((name) => !hasEnded(name)) ??

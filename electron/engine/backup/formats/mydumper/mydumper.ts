@@ -36,7 +36,9 @@ export const mydumper: FileFormat = {
     if (!isFolder(path)) return notListed(faultCorrupt('expected a mydumper folder but found a file'));
     const { finishedAt } = readMetadata(path);
     if (finishedAt === null)
-      return notListed(faultTruncated('the dump is truncated: the `metadata` file is missing or has no completion marker'));
+      return notListed(
+        faultTruncated('the dump is truncated: the `metadata` file is missing or has no completion marker'),
+      );
     if (readdirSync(path).some((name) => /\.dat(?:\.(?:gz|zst))?$/u.test(name)))
       throw new InconclusiveError(
         'unsupported',

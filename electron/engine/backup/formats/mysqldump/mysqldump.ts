@@ -99,7 +99,9 @@ function faultOf({ parts, tables, inserts, message, endsInside, adminer }: Mysql
   if (adminer.cutOff !== null) return faultTruncated(`the dump is truncated: ${adminer.cutOff}`);
   const isWhole = parts.length > 0 && parts.every(({ complete }) => complete);
   if (message !== null && !isWhole)
-    return faultTruncated(`the dump is truncated: mysqldump stopped with the message on line ${message.line}: ${message.text}`);
+    return faultTruncated(
+      `the dump is truncated: mysqldump stopped with the message on line ${message.line}: ${message.text}`,
+    );
   if (parts.length === 0 && !adminer.isSeen && tables === 0 && inserts === 0)
     return faultCorrupt('the file is not a mysqldump or mariadb-dump file: unrecognised header');
   const cut = parts.findIndex(({ complete }) => !complete);

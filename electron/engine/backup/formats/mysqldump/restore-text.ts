@@ -111,7 +111,11 @@ async function findServerEnded(scratch: ScratchMariaDb, { signal }: BackupContex
 const isStandIn = (laptop: MysqlServer, server: MysqlServer): boolean =>
   laptop.kind !== server.kind || (server !== MYSQL_8_OR_NEWER && laptop.version !== server.version);
 
-function describeSubstituteServer(laptop: MysqlServer, mysql: MysqlServer, { indexesOnExpressions: left }: MysqlText): string {
+function describeSubstituteServer(
+  laptop: MysqlServer,
+  mysql: MysqlServer,
+  { indexesOnExpressions: left }: MysqlText,
+): string {
   const without =
     left === 0 || laptop.kind === 'MySQL'
       ? ''

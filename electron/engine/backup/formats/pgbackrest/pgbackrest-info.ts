@@ -46,7 +46,8 @@ export interface RepositoryInfo {
   walMax: string | null;
 }
 
-const UNREADABLE = 'the repository index cannot be read: the passphrase is incorrect or missing, or the index is corrupt';
+const UNREADABLE =
+  'the repository index cannot be read: the passphrase is incorrect or missing, or the index is corrupt';
 
 /** `restore.set` selects a backup by label and defaults to the latest. */
 export function parsePgBackRestInfo(

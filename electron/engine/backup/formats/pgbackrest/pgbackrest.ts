@@ -84,7 +84,10 @@ async function readRepository(repository: Repository, task: ReadTask): Promise<n
   }
   reading.label = `The ${info.type} backup ${info.label}`;
   reading.note(factsOfBackup(info, context.clock.now()));
-  reading.set('seen', levelVerified('pgbackrest info', `${pluralize(info.backups, 'backup', 'backups')}, latest ${info.label}`));
+  reading.set(
+    'seen',
+    levelVerified('pgbackrest info', `${pluralize(info.backups, 'backup', 'backups')}, latest ${info.label}`),
+  );
   const detail = `${info.type} backup ${info.label} of PostgreSQL ${info.version}, WAL up to ${info.walMax ?? 'none'}`;
   reading.set('listed', levelVerified('pgbackrest info', detail));
   let replayedMs: number | null = null;

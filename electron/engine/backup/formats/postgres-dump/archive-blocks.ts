@@ -41,8 +41,7 @@ export async function* customBlocks(
     if ((await bytes.peek(5)).toString('latin1') === 'PGDMP') throw secondDump();
     const kind = await bytes.takeByte();
     const entry = kind === ROWS || kind === LARGE_OBJECTS ? pending.get(await bytes.takeInt()) : undefined;
-    if (entry === undefined)
-      throw new DumpDamaged('the dump cannot be fully read: a data block header is corrupt');
+    if (entry === undefined) throw new DumpDamaged('the dump cannot be fully read: a data block header is corrupt');
     pending.delete(entry.id);
     if (kind === ROWS) {
       yield {

@@ -48,8 +48,7 @@ export async function readArchiveHead(bytes: ArchiveBytes, layout?: number): Pro
     throw new DumpDamaged('the dump header is corrupt');
   const compression =
     version >= 15 ? COMPRESSIONS[await bytes.takeByte()] : (await bytes.takeInt()) === 0 ? 'none' : 'zlib';
-  if (compression === undefined)
-    throw new DumpDamaged('the dump header is corrupt: unknown compression method');
+  if (compression === undefined) throw new DumpDamaged('the dump header is corrupt: unknown compression method');
   const madeAt = await readLocalTime(bytes);
   await bytes.takeText(); // Database name.
   const [server, writer] = [await bytes.takeText(), await bytes.takeText()];

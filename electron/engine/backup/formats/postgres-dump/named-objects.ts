@@ -56,7 +56,11 @@ export function tablespacesNamedBy(words: readonly SqlToken[]): string[] {
 }
 
 /** Returns the list of names after the first (or last) unquoted occurrence of one of the `after` keywords. */
-function listAfter(words: readonly SqlToken[], after: readonly string[], which: 'first' | 'last' = 'first'): SqlToken[] {
+function listAfter(
+  words: readonly SqlToken[],
+  after: readonly string[],
+  which: 'first' | 'last' = 'first',
+): SqlToken[] {
   const fits = (word: SqlToken): boolean => word.kind === 'word' && after.includes(word.value);
   const place = which === 'first' ? words.findIndex(fits) : words.findLastIndex(fits);
   return place < 0 ? [] : listFrom(words, place + 1);

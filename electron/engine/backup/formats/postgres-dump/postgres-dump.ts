@@ -190,8 +190,7 @@ function listedBy({ statements, dumps, hasDatabase, hasLastKey, adminer }: SqlDu
   if (hasLastKey) return levelVerified(by, `${statements} statements, closing pg_dump \\unrestrict key found`);
   return {
     ...levelUnverified(by, `${statements} statements, no pg_dump completion marker`),
-    warning:
-      'The dump has no completion marker, so truncation could go undetected. Do not strip the pg_dump comments',
+    warning: 'The dump has no completion marker, so truncation could go undetected. Do not strip the pg_dump comments',
   };
 }
 
@@ -218,10 +217,7 @@ function inspectArchive({ format, head, entries }: Archive, wrapped: Compression
   if (entries.every(({ type }) => ['ENCODING', 'STDSTRINGS', 'SEARCHPATH', 'DATABASE'].includes(type)))
     return faultEmpty('the dump is empty: its table of contents lists no objects');
   return {
-    listed: levelVerified(
-      'reading to the end',
-      `${entries.length} entries in ${format} format, read in full`,
-    ),
+    listed: levelVerified('reading to the end', `${entries.length} entries in ${format} format, read in full`),
     dumpedFrom: { name: 'PostgreSQL', series: majorVersion(head.server ?? '')?.toString() ?? null },
     intact: wrapped.checksummed ? intactByCompression(wrapped, '') : intactByBlocks(head.compression, format),
     ...(head.madeAt === null

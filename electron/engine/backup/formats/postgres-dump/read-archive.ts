@@ -104,9 +104,7 @@ async function openTar(bytes: ArchiveBytes): Promise<Archive | null> {
   const blocks = tarBlocks(bytes.rest(), async (toc) => {
     const contents = await readContentsFile(toc);
     if (contents === null)
-      throw new DumpDamaged(
-        'the file is a tar archive but not a pg_dump archive: toc.dat does not start with PGDMP',
-      );
+      throw new DumpDamaged('the file is a tar archive but not a pg_dump archive: toc.dat does not start with PGDMP');
     found.push(contents);
     return contents.entries;
   });

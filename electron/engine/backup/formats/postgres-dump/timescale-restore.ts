@@ -52,9 +52,7 @@ export class TimescaleRestore {
       await this.#cluster.connect(database);
       const [dumped, here] = (await this.#cluster.session.run(OTHER_VERSION)).text.split('\t');
       if (here !== undefined)
-        throw this.#otherVersion(
-          `The dump is from TimescaleDB ${dumped ?? ''}, but the temporary server has ${here}.`,
-        );
+        throw this.#otherVersion(`The dump is from TimescaleDB ${dumped ?? ''}, but the temporary server has ${here}.`);
       if (hasAllTables) await this.#requireWholeHypertables();
       await this.#cluster.setInDatabase('timescaledb.restoring = off');
     }

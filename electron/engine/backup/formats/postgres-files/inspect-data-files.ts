@@ -66,8 +66,7 @@ export class MetadataFiles {
         'This is an incremental PostgreSQL backup. Combine it with the earlier backups (pg_combinebackup), then test the result.',
       );
     const firstSegment = /^START WAL LOCATION: \S+ \(file ([0-9A-F]{24})\)/u.exec(labelText)?.[1] ?? null;
-    if (firstSegment === null && this.#chunks.has('backup_label'))
-      throw new FaultError('backup_label is corrupt');
+    if (firstSegment === null && this.#chunks.has('backup_label')) throw new FaultError('backup_label is corrupt');
     // The offsets of these pg_control fields have not changed since PostgreSQL 9.
     const [catalog, state, seconds] = [control.readUInt32LE(12), control.readUInt32LE(16), control.readUInt32LE(24)];
     const isDated = state === SHUT_DOWN || (state === IN_PRODUCTION && firstSegment !== null);

@@ -6,7 +6,9 @@ import { namesInFolder } from '../../../base/files/file-access.ts';
 export function postgresFilesCommands({ input, folder }: StockCommandInputs): StockCommand[] {
   const start = { run: ['pg_ctl', `--pgdata=${folder}`, 'start'] };
   if (!namesInFolder(input.file).some((name) => name.startsWith('base.tar'))) {
-    const advice = { comment: 'If the folder contains base.tar, extract it instead, and extract pg_wal.tar into pg_wal.' };
+    const advice = {
+      comment: 'If the folder contains base.tar, extract it instead, and extract pg_wal.tar into pg_wal.',
+    };
     const copy = [copyFolder(input.file, folder), { run: ['chmod', '700', folder] }, start];
     // A directory inside an archive or on a remote host cannot be inspected here.
     return existsSync(input.file) ? copy : [advice, ...copy];

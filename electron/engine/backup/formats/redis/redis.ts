@@ -73,9 +73,7 @@ export const redis: FileFormat = {
         ...(isExact ? {} : { warning }),
       },
       intact:
-        extra === null
-          ? judgeWithoutMatch(end?.[0] ?? '')
-          : levelVerified('CRC-64', 'the trailing checksum matches'),
+        extra === null ? judgeWithoutMatch(end?.[0] ?? '') : levelVerified('CRC-64', 'the trailing checksum matches'),
       ...(made === null ? {} : { madeAt: { at: made * 1000, by: 'the snapshot' } }),
     };
   },

@@ -104,7 +104,5 @@ export async function askSqlite(question: SqliteRequest, context: BackupContext)
 }
 
 export function faultText(answer: SqliteResponse): string {
-  return answer.said === 'fault'
-    ? answer.message
-    : 'the SQLite reader process returned an unexpected response';
+  return answer.said === 'fault' ? answer.message : 'the SQLite reader process returned an unexpected response';
 }

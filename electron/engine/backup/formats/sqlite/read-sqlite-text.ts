@@ -28,7 +28,8 @@ export function readSqliteText(path: string, take: (statement: TextStatement) =>
       take(statement);
     } else if (/^(?:COMMIT|END)\b/iu.test(sql)) isInTransaction = false;
     else if (/^BEGIN\b/iu.test(sql)) {
-      if (isInTransaction) throw new FaultError(`the dump is truncated: another dump starts on line ${line}`, 'cut-off');
+      if (isInTransaction)
+        throw new FaultError(`the dump is truncated: another dump starts on line ${line}`, 'cut-off');
       isInTransaction = true;
     } else if (!SKIPPED.test(sql))
       throw new FaultError(

@@ -27,7 +27,8 @@ function unlockFolders(top: string, names: Iterable<string>): [string, Stats][] 
   return [...foldersAround([names])].toSorted().map((name) => {
     const path = join(top, name);
     const state = lstatSync(path, { throwIfNoEntry: false });
-    if (state?.isDirectory() !== true) throw new RestoreFailed('a directory listed in the archive was not restored as a directory');
+    if (state?.isDirectory() !== true)
+      throw new RestoreFailed('a directory listed in the archive was not restored as a directory');
     chmodSync(path, state.mode | 0o700);
     return [path, state];
   });

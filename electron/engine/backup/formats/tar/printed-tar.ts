@@ -25,7 +25,8 @@ export function streamTarOutput({ program, words, cwd, env, stdin }: TarPrinter)
     context.progress('reading all files');
     const source = new ByteSource(printed());
     try {
-      if (!(await readMembers(source, visit)).ended) throw new NotStreamable('The tar stream has no end-of-archive marker.');
+      if (!(await readMembers(source, visit)).ended)
+        throw new NotStreamable('The tar stream has no end-of-archive marker.');
     } finally {
       await source.close();
     }

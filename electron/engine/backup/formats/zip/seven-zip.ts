@@ -79,10 +79,7 @@ export async function listArchive(archive: Archive, context: BackupContext): Pro
   const outcome = await runSevenZip(archive, ['l', '-slt'], context, { keepBytes: MOST_LISTED_BYTES });
   if (!outcome.ok) return faultOfSevenZip(outcome);
   if (outcome.stdout.truncated)
-    throw new InconclusiveError(
-      'unsupported',
-      'The archive contains too many files to list. Test it with: 7zz t',
-    );
+    throw new InconclusiveError('unsupported', 'The archive contains too many files to list. Test it with: 7zz t');
   const text = outcome.stdout.text.replaceAll('\r\n', '\n');
   const listing: ArchiveListing = { files: 0, bytes: 0, firstLocked: null, entries: [] };
   // A name can contain other line terminators, such as a carriage return.
@@ -121,7 +118,10 @@ export function faultOfSevenZip({ stdout, stderr, stages, how }: ToolOutcome): F
   const text = `${stderr.text}\n${/^ERRORS:\s+.*/mu.exec(stdout.text)?.[0] ?? ''}`;
   if (saysDiskFull(text)) throw diskFull();
   if (/Permission denied/iu.test(text))
-    throw new InconclusiveError('no-permission', 'Permission denied for the archive. Grant your account read access, or run as root.');
+    throw new InconclusiveError(
+      'no-permission',
+      'Permission denied for the archive. Grant your account read access, or run as root.',
+    );
   if (how !== 'exited' || stages[0]?.exitCode === 8 || /Can't allocate/iu.test(text))
     throw new InconclusiveError('no-memory', '7-Zip was stopped, possibly because it ran out of memory. Try again.');
   if (/Wrong password/iu.test(text))

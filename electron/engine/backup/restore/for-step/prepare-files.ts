@@ -40,7 +40,9 @@ export async function prepareFiles(
     signal,
   );
   const what =
-    names === null ? `The folder is restored from /${top}` : `The restore is limited to ${listSome(names)} from /${top}`;
+    names === null
+      ? `The folder is restored from /${top}`
+      : `The restore is limited to ${listSome(names)} from /${top}`;
   return {
     facts: {
       form: names === null ? 'folder' : 'files',

@@ -59,7 +59,13 @@ export async function stageCopy(choice: Choice, context: BackupContext): Promise
   if (mismatch !== null) return mismatch;
   const wanted = new WantedPaths(holds);
   const step = { newest: order.newest, wanted };
-  const asked: BackupRestoreRequest = { target, only: only === '.' ? null : only, database, takesOwners: () => true, step };
+  const asked: BackupRestoreRequest = {
+    target,
+    only: only === '.' ? null : only,
+    database,
+    takesOwners: () => true,
+    step,
+  };
   const level = levelOfCopy(backup, copy, spec.engine);
   const scratchDir = createTemporaryFolder(context.scratchDir);
   try {
@@ -72,7 +78,11 @@ export async function stageCopy(choice: Choice, context: BackupContext): Promise
     if ('outcome' in staged) return staged;
     const missing = findMissing(staged, order, staging.archivesLeft > 0 ? null : wanted);
     if (missing !== null)
-      return backupFailed('wrong-content', `${copy.name} does not meet the requirements in the system file. ${missing}`, {});
+      return backupFailed(
+        'wrong-content',
+        `${copy.name} does not meet the requirements in the system file. ${missing}`,
+        {},
+      );
     const { into, owner } = order;
     const input =
       staged.kind === 'database' && into !== 'folder'
@@ -165,7 +175,11 @@ function describeInput(
   };
 }
 
-function newestOf(staged: Staged, { newest: query }: StageRequest, now: number): { at: string | null; notes: string[] } {
+function newestOf(
+  staged: Staged,
+  { newest: query }: StageRequest,
+  now: number,
+): { at: string | null; notes: string[] } {
   const byCopy = 'Data loss is measured from the backup time';
   if (staged.kind !== 'database' || query.trim() === '') return { at: null, notes: [`${byCopy}.`] };
   const { newest = { problem: 'this laptop could not restore the dump to query it' } } = staged;

@@ -72,7 +72,10 @@ function isMeant({ name }: DatedCopy, { copy = '' }: StageRequest): boolean {
 function explain(thrown: unknown, { signal }: BackupContext): Verdict {
   if (!(thrown instanceof EngineError) || !['usage', 'not-found'].includes(thrown.code))
     return verdictFromError(thrown, signal);
-  return unknown('refused', `${thrown.message} Set the field only or database in the system file to select what to restore.`);
+  return unknown(
+    'refused',
+    `${thrown.message} Set the field only or database in the system file to select what to restore.`,
+  );
 }
 
 async function stageSource(
@@ -84,7 +87,8 @@ async function stageSource(
   if ('outcome' in backup) return backup;
   const isEarly = (time: string | undefined): boolean => before === null || Date.parse(time ?? '') < Date.parse(before);
   const named = backup.copies.filter((copy) => isMeant(copy, request));
-  if (named.length === 0) return unknown('refused', `The backup ${request.name} has no restore point ${request.copy ?? ''}.`);
+  if (named.length === 0)
+    return unknown('refused', `The backup ${request.name} has no restore point ${request.copy ?? ''}.`);
   for (const copy of named.filter(({ made_at }) => isEarly(made_at))) {
     const input = await stageCopy({ order: demandsOn(copy, backup, request), backup, copy }, context);
     // A full read may reveal that the backup is more recent than its name suggests.

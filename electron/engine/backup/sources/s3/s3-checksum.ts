@@ -60,20 +60,14 @@ function judgeEtag(head: ObjectHead, digests: Digests, certain: boolean): LevelR
     if (digests.etags.some((one) => one.etag === etag))
       return levelVerified('S3 etag', 'the MD5 of the parts matches the ETag');
     return certain && head.encryption === null
-      ? levelFailed(
-          'S3 etag',
-          faultCorrupt('the object is corrupt: the MD5 of its parts does not match the ETag'),
-        )
+      ? levelFailed('S3 etag', faultCorrupt('the object is corrupt: the MD5 of its parts does not match the ETag'))
       : mismatch('the store only has a multipart checksum and does not report the part size');
   }
   if (!/^[0-9a-f]{32}$/u.test(etag)) return mismatch('the store has no content checksum');
   if (digests.whole['MD5'] === etag)
     return levelVerified('S3 etag (MD5)', 'the object matches the checksum recorded at upload');
   return head.encryption === null
-    ? levelFailed(
-        'S3 etag (MD5)',
-        faultCorrupt('the object is corrupt: its MD5 does not match the ETag'),
-      )
+    ? levelFailed('S3 etag (MD5)', faultCorrupt('the object is corrupt: its MD5 does not match the ETag'))
     : mismatch('the ETag is not the MD5 of the content, which is normal with encryption');
 }
 
@@ -104,7 +98,7 @@ async function digest(question: DigestRequest, total: number, context: BackupCon
   return awaitDigest(worker, context.signal, (value) => {
     const message = DigestMessage.parse(value);
     if ('whole' in message) return message;
-    context.progress("verifying the object checksum", message.done, total, 'bytes');
+    context.progress('verifying the object checksum', message.done, total, 'bytes');
     return null;
   });
 }

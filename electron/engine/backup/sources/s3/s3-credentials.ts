@@ -53,7 +53,8 @@ export function findS3Access(named: string | undefined, context: AsksStore): S3A
   const secret = context.secrets.get(name);
   if (secret !== null)
     return withKeys(pairIn(textOfSecret(secret.bytes()), `The secret ${name}`), `secret ${name}`, env);
-  if (name !== named) throw noCredentials(`The secret ${name} is not available, so the object store cannot be accessed.`);
+  if (name !== named)
+    throw noCredentials(`The secret ${name} is not available, so the object store cannot be accessed.`);
   if (/[/\\]/u.test(named) || isFile(context.resolve(named))) return fromFile(context.resolve(named), env);
   return fromProfile(named, env);
 }
@@ -66,9 +67,7 @@ function fromStored({ stored = [], secrets }: AsksStore, env: Env): S3Access {
       return withKeys(pairIn(textOfSecret(secret.bytes()), `The entry ${answer.entry}`), secret.source, env);
   }
   const [why] = stored.flatMap((answer) => ('why' in answer ? `${answer.entry}: ${answer.why}` : []));
-  throw noCredentials(
-    `The object store credentials are not available. ${why ?? 'No credential store is accessible'}.`,
-  );
+  throw noCredentials(`The object store credentials are not available. ${why ?? 'No credential store is accessible'}.`);
 }
 
 function fromEnvironment(env: Env, context: AsksStore): S3Access {
@@ -118,7 +117,9 @@ function fromFile(path: string, env: Env): S3Access {
 function fromProfile(profile: string, env: Env): S3Access {
   const values = profileValues(profile, env);
   if (values === null)
-    throw noCredentials(`No secret or AWS profile named "${profile}" was found, so the object store cannot be accessed.`);
+    throw noCredentials(
+      `No secret or AWS profile named "${profile}" was found, so the object store cannot be accessed.`,
+    );
   const [configFilepath, filepath] = profileFiles(env);
   return {
     ...keysOf(values, `The profile ${profile}`, { profile, filepath, configFilepath }),

@@ -3,6 +3,4 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { computeS3Digests } from './s3-digest.ts';
 import { DigestRequest } from './s3-digest-protocol.ts';
 
-parentPort?.postMessage(
-  computeS3Digests(DigestRequest.parse(workerData), (done) => parentPort?.postMessage({ done })),
-);
+parentPort?.postMessage(computeS3Digests(DigestRequest.parse(workerData), (done) => parentPort?.postMessage({ done })));

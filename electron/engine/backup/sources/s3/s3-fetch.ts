@@ -63,7 +63,10 @@ async function fetchWithResume(store: S3Store, head: ObjectHead, to: string, con
     try {
       await stream(store, head, to, done, context);
       if (sizeOf(to) < head.size)
-        throw new InconclusiveError('unreachable', `${store.where} closed the connection before ${what} was fully downloaded.`);
+        throw new InconclusiveError(
+          'unreachable',
+          `${store.where} closed the connection before ${what} was fully downloaded.`,
+        );
     } catch (thrown) {
       context.signal.throwIfAborted();
       const reached = sizeOf(to);

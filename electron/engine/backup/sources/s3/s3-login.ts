@@ -36,7 +36,10 @@ export async function logInToAws(
         `${login.whose} uses a credential service that is unreachable (${code}), so the object store was not contacted.`,
         { code },
       );
-    throw new InconclusiveError('login', `${login.whose} currently has no valid credentials${reasonIn(message)}. ${login.advice}.`);
+    throw new InconclusiveError(
+      'login',
+      `${login.whose} currently has no valid credentials${reasonIn(message)}. ${login.advice}.`,
+    );
   }
   return async () => {
     const keys = first ?? (await provide());

@@ -93,10 +93,7 @@ async function fetchOne(
 function safeName(name: string): string {
   const parts = name.split('/');
   if (name === '' || /[\\\0]/u.test(name) || parts.some((part) => part === '' || part === '.' || part === '..'))
-    throw new InconclusiveError(
-      'refused',
-      `The object name "${name.slice(0, 100)}" points outside the target folder.`,
-    );
+    throw new InconclusiveError('refused', `The object name "${name.slice(0, 100)}" points outside the target folder.`);
   return requireStorableName(name);
 }
 

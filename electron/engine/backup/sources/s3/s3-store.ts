@@ -345,10 +345,7 @@ function readEndpoint(text: string): URL {
   if (url === null || (url.protocol !== 'http:' && url.protocol !== 'https:'))
     throw new InconclusiveError('refused', `The endpoint ${text} is not a valid HTTP or HTTPS URL.`);
   if (url.username !== '' || url.password !== '')
-    throw new InconclusiveError(
-      'refused',
-      'The endpoint contains a user name or password. Use `credentials` instead.',
-    );
+    throw new InconclusiveError('refused', 'The endpoint contains a user name or password. Use `credentials` instead.');
   return url;
 }
 

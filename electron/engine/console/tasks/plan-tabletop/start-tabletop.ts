@@ -67,16 +67,24 @@ export async function createUnattendedTabletop(
 ): Promise<LiveRun> {
   const { reuse, plan, ratings = {} } = answers.exercise ?? {};
   if (reuse !== undefined)
-    throw new EngineError('refused', 'The answers file cannot reuse an earlier plan, because a scenario defines its own.', {
-      hint: 'Remove "reuse" from the answers file.',
-    });
+    throw new EngineError(
+      'refused',
+      'The answers file cannot reuse an earlier plan, because a scenario defines its own.',
+      {
+        hint: 'Remove "reuse" from the answers file.',
+      },
+    );
   const planned = plan === undefined ? exercise.plan : withScenarioPlan(exercise.plan, plan);
   const ids = planned.objectives.map(({ id }) => id);
   const unknown = Object.keys(ratings).find((id) => !ids.includes(id));
   if (unknown !== undefined)
-    throw new EngineError('refused', `The answers file rates "${unknown}", which is not an objective of this scenario.`, {
-      hint: `Use one of: ${ids.join(', ')}.`,
-    });
+    throw new EngineError(
+      'refused',
+      `The answers file rates "${unknown}", which is not an objective of this scenario.`,
+      {
+        hint: `Use one of: ${ids.join(', ')}.`,
+      },
+    );
   const { runbook } = exercise;
   const titled = { ...runbook, front: { ...runbook.front, title: planned.title } };
   return createTabletop(folder, { runbook: titled, plan: planned }, answers);

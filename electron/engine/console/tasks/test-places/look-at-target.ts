@@ -63,7 +63,11 @@ function describeContent(content: Seen['content'], { into, replace }: StageReque
   const { what } = content;
   // Apply the same rule as the step, which accepts an empty folder but not an empty database.
   if (replace === false && (what !== null || into !== 'folder'))
-    return { about, outcome: 'fail', words: `${what ?? 'The target exists'}. The step would fail because it does not replace existing data.` };
+    return {
+      about,
+      outcome: 'fail',
+      words: `${what ?? 'The target exists'}. The step would fail because it does not replace existing data.`,
+    };
   if (what === null) return { about, outcome: 'pass', words: 'The target is empty. Nothing will be overwritten.' };
   return { about, outcome: 'warn', words: `${what}. Replaced data will be kept under a different name.` };
 }
@@ -134,7 +138,9 @@ async function lookAtPostgres(place: ResolvedPlace, ask: RunOnTarget): Promise<S
       : null,
   ]);
   const present =
-    databases === '1' ? (holding(tables?.[0], 'table or view', 'tables and views') ?? { what: 'The database exists' }) : null;
+    databases === '1'
+      ? (holding(tables?.[0], 'table or view', 'tables and views') ?? { what: 'The database exists' })
+      : null;
   return {
     version: nameVersion('PostgreSQL', version),
     content: databases === '0' ? 'absent' : present,

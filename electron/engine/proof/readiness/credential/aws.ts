@@ -110,11 +110,7 @@ function judgePair(profile: string, values: ReadonlyMap<string, string>, check: 
   const written = EXPIRIES.map((name) => values.get(name)).find((value) => value !== undefined);
   const expires = written === undefined ? null : Date.parse(written);
   if (expires !== null && Number.isNaN(expires))
-    return unknown(
-      'unreadable',
-      `Profile ${profile} has an invalid expiry date. Check it manually.`,
-      evidence,
-    );
+    return unknown('unreadable', `Profile ${profile} has an invalid expiry date. Check it manually.`, evidence);
   if (expires === null && values.has('aws_session_token'))
     return warn(`Profile ${profile} uses a temporary session with an unknown expiry time.`, evidence);
   if (expires === null) return pass(`Profile ${profile} has long-lived keys that do not expire.`, evidence);

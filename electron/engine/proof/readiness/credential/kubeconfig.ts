@@ -41,8 +41,7 @@ export async function judgeKubeconfig(text: string, check: CredentialCheck): Pro
   if (chosen === undefined) return fail(`Context "${wanted}" was not found in ${path}.`, { path });
   const user = config.users?.find((one) => one.name === chosen.user)?.user;
   const evidence: Evidence = { path, context: wanted, user: chosen.user, cluster: chosen.cluster };
-  if (user === undefined)
-    return fail(`User "${chosen.user}" of context ${wanted} was not found in ${path}.`, evidence);
+  if (user === undefined) return fail(`User "${chosen.user}" of context ${wanted} was not found in ${path}.`, evidence);
   const certificate = clientCertificate(user, path);
   const ofUser = { ...check, evidence };
   return certificate === null ? judgeToken(user, ofUser) : judgeCertificate(certificate, ofUser);

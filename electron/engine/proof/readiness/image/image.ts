@@ -120,7 +120,9 @@ export async function contentDigest(
     }
   } catch (thrown) {
     if (thrown instanceof ContentFault)
-      throw new ImageFault(`a layer cannot be unpacked because it is ${thrown.kind === 'cut-off' ? 'truncated' : 'corrupt'}`);
+      throw new ImageFault(
+        `a layer cannot be unpacked because it is ${thrown.kind === 'cut-off' ? 'truncated' : 'corrupt'}`,
+      );
     throw thrown;
   } finally {
     await source.close();

@@ -126,9 +126,7 @@ function chooseManifests(
     throw new ImageFault(tag === undefined ? 'no image was found' : `no image with tag ${tag} was found`);
   const found = tagged.flatMap((one) => imagesBelow(folder, one, [], platform));
   if (found.length === 0)
-    throw new ImageFault(
-      platform === undefined ? 'no complete image was found' : `no image for ${platform} was found`,
-    );
+    throw new ImageFault(platform === undefined ? 'no complete image was found' : `no image for ${platform} was found`);
   return [...new Map(found.map((one) => [one.digest, one])).values()]; // Two tags may refer to the same image.
 }
 

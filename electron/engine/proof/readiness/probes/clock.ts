@@ -107,5 +107,5 @@ export function parseChronyTracking(line: string): TimeSource[] {
   const [offset, leap] = [Number(fields[4]), fields.at(-1)];
   return fields.length < 13 || Number.isNaN(offset) || leap === 'Not synchronised'
     ? []
-    : [{ name: 'chrony\'s time servers', skew_s: offset }];
+    : [{ name: "chrony's time servers", skew_s: offset }];
 }

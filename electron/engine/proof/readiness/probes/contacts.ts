@@ -38,6 +38,11 @@ function faultOf(person: Contact, now: number, maxAge: string | undefined): stri
   const fault = findContactProblem(person);
   if (fault !== null || maxAge === undefined) return fault;
   if (person.verified === undefined) return `The entry for ${person.name} has never been verified`;
-  const age = judgeAge(`The last verification for ${person.name}`, Date.parse(`${person.verified}T00:00:00Z`), now, maxAge);
+  const age = judgeAge(
+    `The last verification for ${person.name}`,
+    Date.parse(`${person.verified}T00:00:00Z`),
+    now,
+    maxAge,
+  );
   return age.ok ? null : age.summary.replace(/\.$/u, '');
 }

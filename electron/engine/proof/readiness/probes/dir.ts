@@ -35,7 +35,10 @@ export const probeDir: ProbeRunner<'dir'> = async (probe, context) => {
   if (probe.sha256 !== undefined) {
     const digest = await folderDigest(path, files, context);
     if (digest !== normalizeDigest(probe.sha256))
-      return fail(`${path} was modified: its digest does not match the expected value.`, { ...evidence, sha256: digest });
+      return fail(`${path} was modified: its digest does not match the expected value.`, {
+        ...evidence,
+        sha256: digest,
+      });
     evidence['sha256'] = digest;
   }
   // Schedule and retention problems are only warnings, because the existing backups are intact.
@@ -71,8 +74,7 @@ export async function verifySumsFile(
     else if (!(await matchesChecksum(entry, entry.path, { signal: context.signal, size })))
       faults.push(`${entry.name} was modified or is corrupt`);
   }
-  const more =
-    faults.length > 1 ? ` (${pluralize(faults.length - 1, 'other file', 'other files')} also failed)` : '';
+  const more = faults.length > 1 ? ` (${pluralize(faults.length - 1, 'other file', 'other files')} also failed)` : '';
   return {
     checked: entries.length,
     fault: faults[0] === undefined ? null : `${faults[0]}: its checksum in ${basename(path)} does not match${more}.`,

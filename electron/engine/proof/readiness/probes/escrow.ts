@@ -57,10 +57,7 @@ function judgeLevel(
   const said = { ...evidence, level: reached };
   const warning = view.alarms.find(({ kind }) => kind !== 'never-proven' || wanted === 'L4');
   return warning === undefined
-    ? pass(
-        `Verified for key ${view.key}: ${ESCROW_LEVEL_MEANINGS[reached]}. ${quorumSentences(current.quorum)}.`,
-        said,
-      )
+    ? pass(`Verified for key ${view.key}: ${ESCROW_LEVEL_MEANINGS[reached]}. ${quorumSentences(current.quorum)}.`, said)
     : warn(toSentence(describeAlarm(warning, view)), said);
 }
 

@@ -98,10 +98,7 @@ async function authorities(path: string | undefined, context: ProbeContext): Pro
   if (ca === undefined) return {};
   const found = await readCertificates(ca).catch(() => []);
   if (found.length === 0)
-    throw new InconclusiveError(
-      'refused',
-      `${path ?? ''} does not contain a CA certificate, so no request was sent.`,
-    );
+    throw new InconclusiveError('refused', `${path ?? ''} does not contain a CA certificate, so no request was sent.`);
   return { ca: found.map((one) => one.toString()) };
 }
 
@@ -115,10 +112,7 @@ function material(
   try {
     return { [name]: readNamedFile(context.resolve(path), SIZE_LIMITS.text) };
   } catch {
-    throw new InconclusiveError(
-      'refused',
-      `Cannot read the TLS ${name === 'key' ? 'key' : 'certificate'} ${path}.`,
-    );
+    throw new InconclusiveError('refused', `Cannot read the TLS ${name === 'key' ? 'key' : 'certificate'} ${path}.`);
   }
 }
 
@@ -129,8 +123,7 @@ function unanswered(thrown: unknown, url: URL, probe: Http, evidence: Evidence):
     return unknown('unreachable', `${probe.url} did not respond within ${probe.timeout}.`, evidence);
   const codes = errorCodes(thrown);
   const code = codes.find(isUnreachable);
-  if (code !== undefined)
-    return unknown('unreachable', `${url.host} is unreachable (${code}).`, { ...evidence, code });
+  if (code !== undefined) return unknown('unreachable', `${url.host} is unreachable (${code}).`, { ...evidence, code });
   const message = errorMessage(thrown);
   if (url.protocol === 'https:' && codes.some((one) => UNTRUSTED.test(one)))
     return fail(`The TLS connection to ${url.host} failed: ${message}.`, evidence);

@@ -26,7 +26,12 @@ export const probeKnownAnswer: ProbeRunner<'known-answer'> = async (probe, conte
     ...(sample === null ? {} : { path: sample }),
   };
   if (probe.answer.kind === 'command')
-    return verdict(await proveByCommand(probe.answer, secret.bytes(), context), probe.secret, 'the command\'s test data', evidence);
+    return verdict(
+      await proveByCommand(probe.answer, secret.bytes(), context),
+      probe.secret,
+      "the command's test data",
+      evidence,
+    );
   if (named === null || sample === null)
     return unknown('refused', 'The check does not specify a sample. Add `file` to its `answer`.', evidence);
   if (probe.answer.kind === 'openpgp')

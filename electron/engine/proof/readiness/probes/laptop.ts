@@ -47,8 +47,7 @@ export const probePower: ProbeRunner<'power'> = async () => judgePower('/sys/cla
 
 /** @param folder A folder in the Linux sysfs layout, with one subfolder per power supply. */
 export function judgePower(folder: string): ProbeResult {
-  if (process.platform !== 'linux')
-    return checkYourself('Cannot detect the power source on this platform.');
+  if (process.platform !== 'linux') return checkYourself('Cannot detect the power source on this platform.');
   const supplies = existsSync(folder) ? readdirSync(folder) : [];
   const says = (name: string, field: string, text: string): boolean => value(folder, name, field) === text;
   const batteries = supplies.filter((name) => says(name, 'type', 'Battery') && !says(name, 'scope', 'Device'));
@@ -83,7 +82,13 @@ export const probeEncryption: ProbeRunner<'encryption'> = async (probe, context)
         return checkYourself(`Cannot determine whether the disk that contains ${path} is encrypted.`, { path });
       return queryEncryptionTool(context, ['fdesetup', 'status'], /FileVault is On/u, /FileVault is Off/u, path);
     case 'win32':
-      return queryEncryptionTool(context, ['manage-bde', '-status', path.slice(0, 2)], /Protection On/u, /Protection Off/u, path);
+      return queryEncryptionTool(
+        context,
+        ['manage-bde', '-status', path.slice(0, 2)],
+        /Protection On/u,
+        /Protection Off/u,
+        path,
+      );
     default:
       return checkYourself('Cannot detect disk encryption on this platform.', { path });
   }
@@ -106,7 +111,10 @@ async function linuxEncryption(path: string, context: ProbeContext): Promise<Pro
   const device = source.replace(/\[.*\]$/u, '');
   const evidence: Evidence = { path, source: device, filesystem: type };
   if (/^(?:tmpfs|ramfs)$/u.test(type))
-    return warn('The folder is on an in-memory file system. It is not encrypted, but its contents are lost at power-off.', evidence);
+    return warn(
+      'The folder is on an in-memory file system. It is not encrypted, but its contents are lost at power-off.',
+      evidence,
+    );
   if (!mount.ok || !device.startsWith('/dev/'))
     return checkYourself(
       `Cannot determine whether ${path} is encrypted: it is on ${type === '' ? 'an unknown file system' : type}.`,
@@ -120,7 +128,10 @@ async function linuxEncryption(path: string, context: ProbeContext): Promise<Pro
       'This is a virtual machine, so Blackstart cannot determine whether the host encrypts the disk.',
       evidence,
     );
-  return fail(`The disk that contains ${path} is not encrypted. Anyone with physical access to the laptop can read it.`, evidence);
+  return fail(
+    `The disk that contains ${path} is not encrypted. Anyone with physical access to the laptop can read it.`,
+    evidence,
+  );
 }
 
 /** Queries the platform's own encryption tool. It may give no result without administrator rights. */
@@ -135,12 +146,9 @@ async function queryEncryptionTool(
   if (yes.test(outcome.stdout.text)) return pass('The disk is encrypted.', { path });
   if (no.test(outcome.stdout.text))
     return fail('The disk is not encrypted. Anyone with physical access to the laptop can read it.', { path });
-  return checkYourself(
-    `Cannot determine whether the disk is encrypted: ${argv[0] ?? ''} did not report a status.`,
-    {
-      path,
-    },
-  );
+  return checkYourself(`Cannot determine whether the disk is encrypted: ${argv[0] ?? ''} did not report a status.`, {
+    path,
+  });
 }
 
 /** The kernel omits attributes that a power supply does not report. */

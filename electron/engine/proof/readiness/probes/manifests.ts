@@ -86,7 +86,8 @@ async function judgeKustomization(probe: Manifests, path: string, context: Probe
   const evidence: Evidence = { path, objects: kinds.length, kinds: [...new Set(kinds)].slice(0, 50) };
   if (kinds.length === 0) return fail(`${basename(path)} renders no objects.`, evidence);
   const missing = (probe.contains ?? []).find((text) => !outcome.stdout.text.includes(text));
-  if (missing !== undefined) return fail(`The rendered output of ${basename(path)} does not contain "${missing}".`, evidence);
+  if (missing !== undefined)
+    return fail(`The rendered output of ${basename(path)} does not contain "${missing}".`, evidence);
   return pass(`${basename(path)} renders ${pluralize(kinds.length, 'object', 'objects')}.`, evidence);
 }
 

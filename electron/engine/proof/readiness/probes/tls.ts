@@ -41,9 +41,15 @@ export const probeTls: ProbeRunner<'tls'> = async (probe, context) => {
   if (key !== null) return fail(key, evidence);
   const name = (probe.names ?? []).find((one) => !covers(leaf, one));
   if (name !== undefined)
-    return fail(`The certificate is not valid for ${name}. Subject alternative names: ${leaf.subjectAltName ?? 'none'}.`, evidence);
+    return fail(
+      `The certificate is not valid for ${name}. Subject alternative names: ${leaf.subjectAltName ?? 'none'}.`,
+      evidence,
+    );
   if (probe.names !== undefined && !isForServers(leaf))
-    return fail('The certificate is only valid for client authentication. Clients will reject a server that uses it.', evidence);
+    return fail(
+      'The certificate is only valid for client authentication. Clients will reject a server that uses it.',
+      evidence,
+    );
   const [chain, anchors] = [await certificatesAt(probe.chain, context), await certificatesAt(probe.ca, context)];
   if (typeof chain === 'string') return fail(chain, evidence);
   if (typeof anchors === 'string') return fail(anchors, evidence);
@@ -158,9 +164,7 @@ async function judgeChain(
   for (const path of certificatePaths(leaf, others, anchors)) {
     const late = path
       .slice(1)
-      .map((issuer) =>
-        validityFault(`Issuer "${nameOf(issuer)}"`, validityOf(issuer, now), now, probe.min_validity),
-      )
+      .map((issuer) => validityFault(`Issuer "${nameOf(issuer)}"`, validityOf(issuer, now), now, probe.min_validity))
       .find((one) => one !== null);
     const fault = late ?? brokenRule(path);
     const end = path.at(-1) ?? leaf;

@@ -20,8 +20,7 @@ const ANY_VERSION = String.raw`(\d+\.\d+(?:\.\d+)?(?:-[0-9A-Za-z.-]+)?|\d+)`;
 
 export const probeTool: ProbeRunner<'tool'> = async (probe, context) => {
   const path = findProgramPath(/[\\/]/u.test(probe.tool) ? context.resolve(probe.tool) : probe.tool, context.env);
-  if (path === null)
-    return fail(`${probe.tool} was not found in the kit's toolbox or in PATH.`, { tool: probe.tool });
+  if (path === null) return fail(`${probe.tool} was not found in the kit's toolbox or in PATH.`, { tool: probe.tool });
   const evidence: Evidence = {
     path,
     from: toolboxFolders(context.dataDir).some((folder) => path.startsWith(folder)) ? 'toolbox' : 'PATH',

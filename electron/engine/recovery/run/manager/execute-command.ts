@@ -142,7 +142,11 @@ async function resolveCommand(
 ): Promise<ResolvedCommand> {
   switch (command.do) {
     case 'approve':
-      return { do: 'approve', step: command.step, proof: await authenticateApprover(live, people, command, unattended) };
+      return {
+        do: 'approve',
+        step: command.step,
+        proof: await authenticateApprover(live, people, command, unattended),
+      };
     case 'refuse':
       return {
         do: 'refuse',
@@ -237,13 +241,9 @@ async function authenticateApprover(
   const outage_at = firstOutageTime(live.runState.created.outage_at, live.runState.outageCorrections);
   const isLate = live.runState.mode === 'live' && !mayApprove(enrolled, id, outage_at);
   if (isLate && someoneEnrolledBefore(enrolled, outage_at)) {
-    throw new EngineError(
-      'refused',
-      `${person.name} was enrolled after the incident start and cannot approve yet.`,
-      {
-        hint: `A person who was enrolled earlier must confirm their identity, under People or with: blackstart people endorse ${id} --by THEIR-ID`,
-      },
-    );
+    throw new EngineError('refused', `${person.name} was enrolled after the incident start and cannot approve yet.`, {
+      hint: `A person who was enrolled earlier must confirm their identity, under People or with: blackstart people endorse ${id} --by THEIR-ID`,
+    });
   }
   const step = stepFor(live, command.step);
   const role = (approvalRequirement(step)?.by ?? []).find((name) => person.roles.includes(name)) ?? '-';

@@ -45,7 +45,7 @@ function wordsOf(live: LiveRun, { done, running, worries }: Handover): HandoverN
   const empty = Object.entries({
     'completed work': words.done,
     'work in progress': words.running,
-    'concerns': words.worries,
+    concerns: words.worries,
   }).find(([, text]) => text === '');
   if (empty !== undefined)
     throw new EngineError(

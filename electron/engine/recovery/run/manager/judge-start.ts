@@ -49,7 +49,11 @@ export async function judgeStart(
 }
 
 /** Tolerates a missing called runbook. Readiness reports it, and starting the run fails. */
-function snapshotAvailableRunbooks(sources: StartContext, runbook: Runbook, given: StartRequest['params']): RunToRestore {
+function snapshotAvailableRunbooks(
+  sources: StartContext,
+  runbook: Runbook,
+  given: StartRequest['params'],
+): RunToRestore {
   const options = { mode: 'live', runDir: '', given } as const;
   return (
     attempt(() => createRunSnapshot(sources, runbook, options, {})) ?? {

@@ -322,10 +322,14 @@ function unreadable(run: string, cause: unknown): EngineError {
       hint: 'To see what is missing, run: blackstart record verify',
       cause,
     });
-  return new EngineError('refused', `Run ${run} cannot be loaded: it was recorded by a different version of Blackstart.`, {
-    hint: 'Open it with that version, or export its evidence bundle. The audit log is intact.',
-    cause,
-  });
+  return new EngineError(
+    'refused',
+    `Run ${run} cannot be loaded: it was recorded by a different version of Blackstart.`,
+    {
+      hint: 'Open it with that version, or export its evidence bundle. The audit log is intact.',
+      cause,
+    },
+  );
 }
 
 function resolveId(ids: readonly string[], name: string): string {

@@ -92,7 +92,8 @@ export async function runWithAnswers(live: LiveRun, given: Answers, options: Ans
 function howItEnded(live: LiveRun): RunOutcome {
   const state = live.state();
   const left = live.view().left_behind;
-  if (state !== 'succeeded') return { state, exit: EXIT.bad, why: `The run was aborted: ${live.runState.aborted ?? ''}` };
+  if (state !== 'succeeded')
+    return { state, exit: EXIT.bad, why: `The run was aborted: ${live.runState.aborted ?? ''}` };
   return left === undefined
     ? { state, exit: EXIT.good, why: 'The run succeeded' }
     : { state, exit: EXIT.bad, why: `The run finished, but cleanup was incomplete: ${left.join('; ')}` };
@@ -341,7 +342,11 @@ class RemainingAnswers {
     const { retry } = this.#options;
     return retry === undefined || !this.#failedBefore.includes(path)
       ? null
-      : this.#once(`retry ${path}`, { do: 'retry', step: path, reason: 'The run was resumed to retry the step' }, retry);
+      : this.#once(
+          `retry ${path}`,
+          { do: 'retry', step: path, reason: 'The run was resumed to retry the step' },
+          retry,
+        );
   }
 
   /** Returns the next unused failure answer for the step. A check override counts as one. */

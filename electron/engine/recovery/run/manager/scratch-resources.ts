@@ -52,7 +52,8 @@ export function createScratchResources(): ScratchResources {
     async start(host) {
       const renewed: string[] = [];
       for (const [name, spec] of Object.entries(allSpecs(host.runState.plan.snapshot))) {
-        if (!persistsOnDisk(spec)) cancelRemoval ??= scheduleRemovalOnKill({ scratchDir: join(host.dataDir, 'scratch') });
+        if (!persistsOnDisk(spec))
+          cancelRemoval ??= scheduleRemovalOnKill({ scratchDir: join(host.dataDir, 'scratch') });
         const resource = await startOne(host, name, spec);
         resources.set(name, { spec, resource });
         const before = host.runState.scratch.get(name);
@@ -149,8 +150,7 @@ async function startOne(context: RunContext, name: string, spec: ScratchSpec): P
   }
 }
 
-const serverLeft = (folder: string) => () =>
-  existsSync(folder) ? `server folder ${folder} still exists` : null;
+const serverLeft = (folder: string) => () => (existsSync(folder) ? `server folder ${folder} still exists` : null);
 
 /** MariaDB accounts are restricted whether or not a sandbox is available. */
 async function startMariaDb(host: ScratchHost, parent: string): Promise<Resource> {

@@ -248,7 +248,9 @@ function requireCopiesOfCalled(given: StartRequest['params'], run: RunToRestore)
       });
     const slash = path.lastIndexOf('/');
     if (run.calls[path.slice(0, slash)]?.params[path.slice(slash + 1)] === undefined)
-      throw new EngineError('usage', `Restore point ${value} not found for ${path}.`, { hint: 'Specify a different restore point.' });
+      throw new EngineError('usage', `Restore point ${value} not found for ${path}.`, {
+        hint: 'Specify a different restore point.',
+      });
   }
 }
 

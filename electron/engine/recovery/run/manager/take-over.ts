@@ -106,9 +106,13 @@ export function prepareTakeOver(
       hint: 'Start the exercise again on this laptop.',
     });
   if (!source.known && (request.accept_unknown_laptop ?? '').trim() === '') {
-    throw new EngineError('waiting', `The key of ${source.device} is not trusted on this laptop, so the bundle could be forged.`, {
-      hint: 'Verify the key against a copy from another source and add it to the trust folder. To continue anyway, add --accept-unknown-laptop REASON. The reason is recorded in the audit log.',
-    });
+    throw new EngineError(
+      'waiting',
+      `The key of ${source.device} is not trusted on this laptop, so the bundle could be forged.`,
+      {
+        hint: 'Verify the key against a copy from another source and add it to the trust folder. To continue anyway, add --accept-unknown-laptop REASON. The reason is recorded in the audit log.',
+      },
+    );
   }
   return { ...createLocalSnapshot(sources, there, request, place), there };
 }

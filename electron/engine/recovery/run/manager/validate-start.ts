@@ -81,7 +81,9 @@ function unsigned({ state, reason }: SignatureState): EngineError | null {
   return new EngineError(
     'waiting',
     `This runbook has no trusted signature (${state}${reason === undefined ? '' : `: ${reason}`}).`,
-    { hint: 'To start without a signature, add --acknowledge-unsigned REASON. The reason is recorded in the audit log.' },
+    {
+      hint: 'To start without a signature, add --acknowledge-unsigned REASON. The reason is recorded in the audit log.',
+    },
   );
 }
 

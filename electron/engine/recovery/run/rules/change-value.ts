@@ -28,7 +28,8 @@ export function changeValue(
 ): CommandDecision {
   const refusal = whyUnchangeable(runState, value);
   if (refusal !== null) return reject(`${value.path} cannot be changed. ${refusal}`);
-  if (reason.trim() === '') return reject('A reason is required to change a parameter. It is recorded in the audit log.');
+  if (reason.trim() === '')
+    return reject('A reason is required to change a parameter. It is recorded in the audit log.');
   const was = presentValue(runState, value.scope, value.name);
   if (was === now)
     return reject(`${value.path} already has this value.`, 'Enter a different value, or retry the step unchanged.');
@@ -88,7 +89,11 @@ function withRestart({ order }: RunState, restores: readonly StepState[]): StepS
 }
 
 /** A run must take exactly one of two mutually exclusive branches, so detect changes that would flip a condition. */
-function wouldChangeBranch(runState: RunState, step: StepState, changed: Readonly<Record<string, string>> = {}): boolean {
+function wouldChangeBranch(
+  runState: RunState,
+  step: StepState,
+  changed: Readonly<Record<string, string>> = {},
+): boolean {
   return !isDeepStrictEqual(evaluateCondition(runState, step), evaluateCondition(runState, step, changed));
 }
 

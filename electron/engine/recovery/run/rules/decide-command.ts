@@ -247,7 +247,10 @@ function chooseOption(runState: RunState, step: StepState, option: string, by: s
   if (step.waitingFor !== 'decision' || block.kind !== 'decide') return notAsked(step, 'a decision');
   const chosen = Object.hasOwn(block.options, option) ? block.options[option] : undefined;
   if (chosen === undefined)
-    return reject(`"${option}" is not a valid option for ${path}.`, `Valid options: ${Object.keys(block.options).join(', ')}.`);
+    return reject(
+      `"${option}" is not a valid option for ${path}.`,
+      `Valid options: ${Object.keys(block.options).join(', ')}.`,
+    );
   const target = chosen.goto === undefined ? null : siblingPath(step.plan, chosen.goto);
   const problem = target === null ? null : jumpProblem(runState, step, target);
   return problem === null
@@ -294,7 +297,9 @@ function refuse(step: StepState, proof: ApprovalProof, reason: string): CommandD
   if (wanted === null || step.waitingFor !== 'approval') return notAsked(step, 'an approval');
   const role = wanted.by.find((name) => proof.roles.includes(name));
   if (role === undefined)
-    return reject(`${proof.name} is not authorised to refuse ${step.plan.path}. Required role: ${wanted.by.join(' or ')}.`);
+    return reject(
+      `${proof.name} is not authorised to refuse ${step.plan.path}. Required role: ${wanted.by.join(' or ')}.`,
+    );
   return accept({ type: 'step.refused', data: { step: step.plan.path, by: proof.id, name: proof.name, role, reason } });
 }
 
@@ -354,10 +359,7 @@ function markByHand(
       'Get the approval, refuse or defer it, continue at another step, or abort the run.',
     );
   if ((how === 'done' || how === 'override') && !canBeDoneByHand(block.kind))
-    return reject(
-      `Step ${path} is a decision that later steps depend on.`,
-      'Select an option, or skip the step.',
-    );
+    return reject(`Step ${path} is a decision that later steps depend on.`, 'Select an option, or skip the step.');
   if (command.do === 'done' && command.pasted !== undefined && rowsOf(block).length > 0)
     return reject(
       `Step ${path} has several rows, which cannot be verified from a single output.`,
@@ -422,7 +424,9 @@ function mayVerify(runState: RunState, step: StepState): boolean {
 function goTo(runState: RunState, step: StepState, to: string, reason: string, by: string): CommandDecision {
   const { path } = step.plan;
   if (step.abandonedByGoto || (step.state !== 'failed' && step.state !== 'unknown'))
-    return reject(`Continuing at another step is only possible after a failure, but ${path} is ${describeState(step)}.`);
+    return reject(
+      `Continuing at another step is only possible after a failure, but ${path} is ${describeState(step)}.`,
+    );
   const target = runState.steps.has(to) ? to : siblingPath(step.plan, to);
   const problem = jumpProblem(runState, step, target);
   return problem === null
@@ -434,7 +438,8 @@ function goTo(runState: RunState, step: StepState, to: string, reason: string, b
 function jumpProblem(runState: RunState, from: StepState, target: string): string | null {
   const to = runState.steps.get(target);
   if (to === undefined) return `Step "${target}" not found in this run.`;
-  if (to.plan.index <= from.plan.index) return `Step ${target} comes before ${from.plan.path}. A run can only move forward.`;
+  if (to.plan.index <= from.plan.index)
+    return `Step ${target} comes before ${from.plan.path}. A run can only move forward.`;
   if (to.plan.scope !== from.plan.scope) return `Steps ${target} and ${from.plan.path} belong to different runbooks.`;
   return to.state === 'pending' || to.state === 'waiting' || to.state === 'deferred'
     ? null

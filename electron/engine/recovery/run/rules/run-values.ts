@@ -99,7 +99,9 @@ export function whyUnchangeable(runState: RunState, { param, reach, users }: Run
   const busy = runState.order.find(
     ({ plan, effect, retrying }) => (effect ?? retrying) !== null && users.includes(plan.path),
   );
-  return busy === undefined ? null : `Step ${busy.plan.number} is currently using it. Wait for that step to finish, or stop it.`;
+  return busy === undefined
+    ? null
+    : `Step ${busy.plan.number} is currently using it. Wait for that step to finish, or stop it.`;
 }
 
 export const labelOf = ({ name, param }: Pick<RunValue, 'name' | 'param'>): string => param.prompt ?? name;

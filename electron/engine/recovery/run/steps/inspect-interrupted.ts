@@ -55,14 +55,18 @@ async function look(context: RunContext, { step, signal }: StepExecution): Promi
   if (failed !== null) return { holds: false, words: `A check failed. ${toSentence(failed)}` };
   const passed = results.map(({ title, expected, actual }) => `${title ?? expected} (${actual})`).join('; ');
   const rest = open.length === 0 ? '' : ' The output was lost and was not checked.';
-  return { holds: true, words: `${results.length === 1 ? 'The check passed' : 'The checks passed'}: ${passed}.${rest}` };
+  return {
+    holds: true,
+    words: `${results.length === 1 ? 'The check passed' : 'The checks passed'}: ${passed}.${rest}`,
+  };
 }
 
 /** The last action of a restore swaps in the restored data, so live data is unchanged until then. */
 function inspectProgress(context: RunContext, step: StepState): Inspection {
   const names = context.templateVariables(step.plan.scope);
   const [next, ...later] = rowStepsOf(step, names).filter((row) => !row.isDone && !isLeftOut(row, names));
-  if (next === undefined) return { holds: null, words: 'All parts of the step completed, but its result was not recorded.' };
+  if (next === undefined)
+    return { holds: null, words: 'All parts of the step completed, but its result was not recorded.' };
   const order = stageRequestOf(step.plan.block);
   const isUntouched = order !== undefined && order.into !== 'mysql' && order.all_databases !== true && later.length > 0;
   const advice = isUntouched ? ' Live data was not modified, so it is safe to retry.' : '';

@@ -27,7 +27,10 @@ export async function pinAtStart(context: RunContext): Promise<void> {
 }
 
 /** @throws EngineError if a cluster used by the step is not found or differs from the pinned one. */
-export async function verifyPinnedTargets(context: RunContext, { step: { plan }, signal }: StepExecution): Promise<void> {
+export async function verifyPinnedTargets(
+  context: RunContext,
+  { step: { plan }, signal }: StepExecution,
+): Promise<void> {
   const places = runbookOf(context.runState.plan, plan.scope).system?.pins ?? [];
   const text = places.length === 0 || context.runState.mode === 'tabletop' ? '' : JSON.stringify(plan.block);
   for (const place of places.filter(({ name }) => text.includes(`{{place.${name}.`)))
@@ -52,16 +55,20 @@ async function pinPlace(context: RunContext, place: PinnedPlace, scope: string, 
   const [current = '', address = ''] = outcome.stdout.text.trim().split('\n');
   if (!outcome.ok || address === '')
     throw new EngineError('not-found', `Cluster for target ${name} not found: ${lastErrorLine(outcome)}.`, {
-      hint: 'Check the target\'s context and kubeconfig in the system file, then try again.',
+      hint: "Check the target's context and kubeconfig in the system file, then try again.",
     });
   // After a takeover, this laptop's kubeconfig must point to the same cluster.
   const inherited =
     runState.created.taken_over === undefined ? undefined : runState.pins.find((pin) => pin.name === name);
   const known = (before ?? inherited?.values)?.['address'];
   if (known !== undefined && known !== address)
-    throw new EngineError('refused', `Target ${name} was pinned to ${known}, but its context now points to ${address}.`, {
-      hint: 'Restore the previous kubeconfig, or start a new run.',
-    });
+    throw new EngineError(
+      'refused',
+      `Target ${name} was pinned to ${known}, but its context now points to ${address}.`,
+      {
+        hint: 'Restore the previous kubeconfig, or start a new run.',
+      },
+    );
   // The first kubeconfig that sets a current context wins. Prepending this file gives scripts the pinned context
   // without copying any credentials.
   const choice = join(context.runDir, `${name}.${current.replace(/[^\w.-]/gu, '_').slice(-80)}.context`);

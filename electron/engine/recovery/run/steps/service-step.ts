@@ -123,6 +123,9 @@ async function recordUnexpectedEnd(
   if (asked.aborted || outcome.ok) return; // It was stopped or detached on request, or it daemonised.
   if (step.service === 'running')
     await context.record(() => [
-      { type: 'step.service', data: { step: step.plan.path, state: 'died', detail: outcome.reason ?? 'the process exited' } },
+      {
+        type: 'step.service',
+        data: { step: step.plan.path, state: 'died', detail: outcome.reason ?? 'the process exited' },
+      },
     ]);
 }

@@ -104,7 +104,8 @@ async function executeRows(context: RunContext, execution: StepExecution, folder
   try {
     for (const row of open) {
       if (isLeftOut(row, context.templateVariables(step.plan.scope))) continue;
-      if (signal.aborted) data = { ...data, ok: false, how: 'killed', reason: `The step was stopped before ${row.name}.` };
+      if (signal.aborted)
+        data = { ...data, ok: false, how: 'killed', reason: `The step was stopped before ${row.name}.` };
       else
         data = await executeRow(context, { ...execution, step: row.step }, row, { attempt, output, results, folder });
       if (data.ok) continue;
@@ -176,7 +177,8 @@ async function executeRow(
         ? await runRow(context, execution, { number: attempt, prepared }, { output, hides: row.action?.hides_rows })
         : { data: await executeStageAction(context, execution, stage, { attempt, folder, print }), results: [] };
     results.push(...underRowName(row.name, judged.results));
-    if (!judged.data.ok) return { ...judged.data, reason: `${row.name}: ${judged.data.reason ?? 'The command failed.'}` };
+    if (!judged.data.ok)
+      return { ...judged.data, reason: `${row.name}: ${judged.data.reason ?? 'The command failed.'}` };
     const { captures } = judged.data;
     const found = Object.keys(captures).length === 0 ? {} : { captures };
     await context.record(() => [

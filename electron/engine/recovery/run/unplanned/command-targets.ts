@@ -8,7 +8,12 @@ import type { CommandTarget } from '../../../../contract/run/unplanned.ts';
 import { kindOf } from '../../../runbooks/format/system/places/behaviour-of.ts';
 import { toArgv } from '../../../runbooks/format/system/places/command-words.ts';
 import { TargetError, type ResolvedPlace } from '../../../runbooks/format/system/places/place-kind.ts';
-import { describePlace, wrapForTarget, ResolvedTargets, THIS_LAPTOP } from '../../../runbooks/format/system/resolved-targets.ts';
+import {
+  describePlace,
+  wrapForTarget,
+  ResolvedTargets,
+  THIS_LAPTOP,
+} from '../../../runbooks/format/system/resolved-targets.ts';
 
 export interface ReachableTarget extends CommandTarget {
   /** May contain templates, as may the title. */
@@ -35,7 +40,8 @@ export function listCommandTargets({ system }: Runbook, hasTerminal = false): Re
 function targetsAt(place: ResolvedPlace, hasTerminal: boolean): ReachableTarget[] {
   const { name, behaviour, definition } = place;
   const title = describePlace(place);
-  const reached = (argv: string[]): string[] => toArgv(wrapForTarget(place, { argv, env: {}, readsInput: true, hasTerminal }));
+  const reached = (argv: string[]): string[] =>
+    toArgv(wrapForTarget(place, { argv, env: {}, readsInput: true, hasTerminal }));
   // The MongoDB database tools do not include an interactive client.
   if (kindOf(definition) === 'mongodb') return [];
   try {

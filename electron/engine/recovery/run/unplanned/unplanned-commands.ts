@@ -64,7 +64,10 @@ export class UnplannedCommands {
   requireOwnTerminal(name: string, actor: Actor): void {
     const terminal = this.#running?.terminal;
     if (terminal?.name === name && terminal.of !== actor.id)
-      throw refused('Only the operator who opened this terminal can type into it.', 'Close it and open a new terminal.');
+      throw refused(
+        'Only the operator who opened this terminal can type into it.',
+        'Close it and open a new terminal.',
+      );
   }
 
   shownOutput(number: number): string | null {
@@ -129,15 +132,22 @@ export class UnplannedCommands {
     if (actor.id !== operator?.id || aborted !== null)
       throw refused('Only the operator of an active run can run ad-hoc commands.', 'Resume the run as the operator.');
     if (terminal !== undefined && (text !== '' || password !== undefined))
-      throw refused('A terminal cannot be opened with a command or a password.', 'Open the terminal first, then type into it.');
+      throw refused(
+        'A terminal cannot be opened with a command or a password.',
+        'Open the terminal first, then type into it.',
+      );
     if (terminal === undefined && text.trim() === '') throw refused('The command is empty.', 'Enter a command.');
-    if (step !== null && !steps.has(step)) throw refused(`Step "${step}" not found in this run.`, 'Specify a step from this run.');
+    if (step !== null && !steps.has(step))
+      throw refused(`Step "${step}" not found in this run.`, 'Specify a step from this run.');
     const targets = listCommandTargets(runbookOf(plan, ''), terminal !== undefined);
     const target = targets.find((one) => one.id === id);
     if (target === undefined)
       throw refused(`Target ${id} not found.`, `Available targets: ${targets.map((one) => one.id).join(', ')}.`);
     if (target.language === 'sql' && password !== undefined && !text.includes('$PASSWORD'))
-      throw refused('The statement does not use the password.', 'Use $PASSWORD in the statement where the password is needed.');
+      throw refused(
+        'The statement does not use the password.',
+        'Use $PASSWORD in the statement where the password is needed.',
+      );
     return target;
   }
 
@@ -163,7 +173,11 @@ export class UnplannedCommands {
   }
 
   /** A command receives its text on stdin. A terminal handles input and output like a step with `tty`. */
-  #connect({ text, password, terminal }: CommandRequest, target: ReachableTarget, number: number): Partial<ToolRequest> {
+  #connect(
+    { text, password, terminal }: CommandRequest,
+    target: ReachableTarget,
+    number: number,
+  ): Partial<ToolRequest> {
     if (terminal === undefined)
       return { names: ['The command'], stdin: { bytes: Buffer.from(inputFor(target, text, password)) } };
     const name = terminalName(number);

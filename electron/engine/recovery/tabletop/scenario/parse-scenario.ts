@@ -89,7 +89,8 @@ function readExpectation(item: Line): InjectExpectation {
     /^(.+?) \((?=within |\d)(?:within ([^,()]+))?(?:(?:, )?(\d+) points?)?\)$/u.exec(item.text) ?? [];
   const within = time === undefined ? undefined : parseTypedDuration(time);
   if (action === undefined || within === null) return { action: item.text };
-  if (Number(points) > 1000) throw refuseLine(item, 'An action can be worth at most 1000 points.', 'Reduce the number of points.');
+  if (Number(points) > 1000)
+    throw refuseLine(item, 'An action can be worth at most 1000 points.', 'Reduce the number of points.');
   return {
     action,
     ...(within === undefined ? {} : { within }),

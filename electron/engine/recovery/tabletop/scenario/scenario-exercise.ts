@@ -55,10 +55,14 @@ export function createScenarioExercise(
     ...(facts.organisation === undefined ? {} : { organisation: facts.organisation }),
   });
   if (plan === undefined || Buffer.byteLength(JSON.stringify(plan)) > MAX_PLAN_BYTES)
-    throw new EngineError('refused', 'The scenario is too long for the audit log after its placeholders are expanded.', {
-      hint: 'Shorten the title, summary, story, objectives or note.',
-      at: { file: path },
-    });
+    throw new EngineError(
+      'refused',
+      'The scenario is too long for the audit log after its placeholders are expanded.',
+      {
+        hint: 'Shorten the title, summary, story, objectives or note.',
+        at: { file: path },
+      },
+    );
   const front = {
     blackstart: 1,
     id: `scenario-${id}`.slice(0, 64),

@@ -128,6 +128,8 @@ export function importScenario(dataDir: string, path: string): string {
 export function removeScenario(dataDir: string, id: string): void {
   const { source, path } = locateScenario(dataDir, id);
   if (source === 'ready')
-    throw new EngineError('refused', 'Built-in scenarios cannot be deleted.', { hint: 'Select one of your own scenarios.' });
+    throw new EngineError('refused', 'Built-in scenarios cannot be deleted.', {
+      hint: 'Select one of your own scenarios.',
+    });
   withDiskErrors('deleting the scenario', () => rmSync(path));
 }

@@ -151,9 +151,7 @@ export function expectedActionBlocks({ exercise }: TabletopReport): ReportBlock[
   const head = ['Inject', 'Expected action', 'Result', 'Points'];
   return [
     ...(rows.length === 0 ? [] : [{ kind: 'table' as const, head, rows, none: '' }]),
-    ...(unused.length === 0
-      ? []
-      : [{ kind: 'text' as const, text: `Unused injects: ${unused.join('; ')}.` }]),
+    ...(unused.length === 0 ? [] : [{ kind: 'text' as const, text: `Unused injects: ${unused.join('; ')}.` }]),
   ];
 }
 

@@ -167,7 +167,13 @@ function improvementPlan(report: TabletopReport): ReportBlock {
       Retest: retest,
     });
     const more = details.flatMap(([label, value]) => (value === null ? [] : `${label}: ${value}`));
-    return [[item.title, ...more].join(' · '), item.owner ?? 'unassigned', item.due ?? 'no due date', item.status, item.id];
+    return [
+      [item.title, ...more].join(' · '),
+      item.owner ?? 'unassigned',
+      item.due ?? 'no due date',
+      item.status,
+      item.id,
+    ];
   });
   return table(['Action item', 'Owner', 'Due', 'Status', 'ID'], rows, NONE.improvements);
 }

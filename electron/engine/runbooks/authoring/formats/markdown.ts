@@ -120,8 +120,7 @@ class PageReader {
         : start.line + (end.line - start.line >= text.split('\n').length ? 1 : 0);
     const piece: CommandPiece = { kind: 'commands', text, line, language: 'sh', runsIn: 'terminal' };
     if (this.source.format === RUNME) Object.assign(piece, readCell(node.meta ?? '', this.#front));
-    else if (text.startsWith('#!'))
-      piece.byHand = 'This is a complete script, which may need to be saved as a file.';
+    else if (text.startsWith('#!')) piece.byHand = 'This is a complete script, which may need to be saved as a file.';
     if (!isShell) {
       piece.language = named || 'text';
       piece.byHand = OTHER_LANGUAGES.has(named)

@@ -93,14 +93,16 @@ function whyByHand(code: string | undefined, rest: Fields, { inputs }: Source): 
   if (rest['enabled'] === 'false') return 'This step is disabled in Rundeck.';
   if (['args', 'scriptargs', 'scriptInterpreter', 'scriptinterpreter'].some((name) => textOf(rest[name]) !== undefined))
     return 'Rundeck runs this script with arguments or a custom interpreter.';
-  if (/(?:\$\{|@)(?:node|job|data|globals|file|export)\./u.test(code)) return 'This step uses variables that are only available in Rundeck.';
+  if (/(?:\$\{|@)(?:node|job|data|globals|file|export)\./u.test(code))
+    return 'This step uses variables that are only available in Rundeck.';
   if (
     [...code.matchAll(OPTION)].some(([, one, other]) =>
       /[\s"'$*]/u.test(inputs?.get(variableOf(one ?? other ?? ''))?.value ?? ''),
     )
   )
     return 'Rundeck substitutes an option that contains quotes or spaces into this command.';
-  if (/\\(?:\$\{(?:unquoted)?|@)option\./u.test(code)) return 'Rundeck substitutes an option after a backslash in this command.';
+  if (/\\(?:\$\{(?:unquoted)?|@)option\./u.test(code))
+    return 'Rundeck substitutes an option after a backslash in this command.';
   const literals = code.match(/<<-? *["'\\][^]*|"[^"]*"|'[^']*'/gu) ?? [];
   return literals.some((text) => !text.startsWith('"') && text.search(OPTION) >= 0)
     ? 'Rundeck substitutes an option inside a quoted string in this command.'

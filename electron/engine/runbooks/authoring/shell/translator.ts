@@ -119,7 +119,11 @@ export class ShellTranslator {
     const quits = /(?:^|\s)(?:\\q|quit;?)\s*$/u.test(text);
     const mayLogOut = this.sessions.login !== null && /\b(?:exit|logout)\b/u.test(text);
     if (quits && this.sessions.innermost?.by === 'command') this.sessions.closeInnermost();
-    else if (mayLogOut) this.sessions.moveTo('The SSH session may have ended here. Check the page for the correct host, and run this command there.', false);
+    else if (mayLogOut)
+      this.sessions.moveTo(
+        'The SSH session may have ended here. Check the page for the correct host, and run this command there.',
+        false,
+      );
     else if (typed.host !== undefined)
       this.sessions.moveTo(
         `The last prompt shown was ${typed.host.trim()}. Check the page for the correct host, and run this command there.`,
@@ -273,7 +277,8 @@ export class ShellTranslator {
     const effects = effectsOf([node], this.#functions);
     const setting =
       node.type === 'Command' && effects.needsPerson === null ? this.#applySetting(node, text, effects) : null;
-    if (setting !== null) return setting.kind === 'by-hand' ? inseparable(shorten(unmarkPlaceholders(text), 40)) : setting;
+    if (setting !== null)
+      return setting.kind === 'by-hand' ? inseparable(shorten(unmarkPlaceholders(text), 40)) : setting;
     const around = [
       later,
       ...[...this.#functions].flatMap(([name, one]) => (effects.functions.has(name) ? [] : one.text)),
@@ -416,7 +421,9 @@ export class ShellTranslator {
       text,
       effects,
       change ??
-        (showsSecret ? 'The shell may pass a secret as an argument, where it is visible to other processes.' : undefined),
+        (showsSecret
+          ? 'The shell may pass a secret as an argument, where it is visible to other processes.'
+          : undefined),
     );
   }
 
@@ -466,10 +473,7 @@ export class ShellTranslator {
   #folder(): string {
     return (
       this.#cwd ??
-      (this.startFolder ??= this.variables.addParam(
-        'start folder',
-        'Absolute path of the initial working directory',
-      ))
+      (this.startFolder ??= this.variables.addParam('start folder', 'Absolute path of the initial working directory'))
     );
   }
 
@@ -507,7 +511,8 @@ function findDoubt(text: string, { errors = [], shebang = 'sh' }: ParsedScript):
   if (!/\b(?:ba|da|a|k|z)?sh\b/u.test(shebang)) return 'This is not a shell script.';
   if (errors.length > 0) return 'This is not valid shell syntax.';
   const code = text.replace(/(?:^|\s)#.*|"[^"\n]*"|'[^'\n]*'/gu, '');
-  if (/[“”‘’„]|\s[–—−]/u.test(code)) return 'This command contains typographic quotes or dashes. Replace them with ASCII characters.';
+  if (/[“”‘’„]|\s[–—−]/u.test(code))
+    return 'This command contains typographic quotes or dashes. Replace them with ASCII characters.';
   if (/\\[ \t]+$|\\\n\n/mu.test(code))
     return 'Whitespace after a backslash would split this command in two. Remove the whitespace.';
   return null;

@@ -1,6 +1,13 @@
 /** Lint rules for aws and terraform, and for list commands whose exit code does not reflect the result. */
 import { kubectlVerb, kubectlOperands } from '../commands.ts';
-import { type CommandRule, hasOption, isInnermost, hasOutputAssertion, optionValue, positionalArguments } from './subject.ts';
+import {
+  type CommandRule,
+  hasOption,
+  isInnermost,
+  hasOutputAssertion,
+  optionValue,
+  positionalArguments,
+} from './subject.ts';
 
 export const s3Glob: CommandRule = ({ command }) => {
   if (command.program !== 'aws' || !command.args.includes('s3')) return null;
@@ -33,8 +40,7 @@ export const terraformPlan: CommandRule = ({ command }) => {
     return null;
   if (positionalArguments(command.args).length > 1) return null;
   return {
-    message:
-      'terraform apply without a plan file either applies unreviewed changes or fails because it cannot prompt.',
+    message: 'terraform apply without a plan file either applies unreviewed changes or fails because it cannot prompt.',
     fix: 'Run terraform plan -out=FILE, have the plan approved, then run terraform apply FILE.',
   };
 };
@@ -154,8 +160,7 @@ export const objectLockUnasserted: CommandRule = ({ subject, command, used }) =>
 export const rdsStatusInfos: CommandRule = ({ command }) =>
   command.program === 'aws' && (optionValue(command.args, '--query') ?? '').includes('StatusInfos')
     ? {
-        message:
-          'StatusInfos shows the replication state, not the lag, and is null for most instances.',
+        message: 'StatusInfos shows the replication state, not the lag, and is null for most instances.',
         fix: 'Query the database (pg_stat_replication, aurora_replica_status) or the replica lag metric.',
       }
     : null;
@@ -174,7 +179,8 @@ export const route53Region: CommandRule = ({ subject, command: { program, args }
   return valueOf('--endpoint-url') === '' || ROUTE53_REGIONS.has(valueOf('--region'))
     ? null
     : {
-        message: 'With --endpoint-url, aws signs requests for your default region, but Route 53 only accepts us-east-1.',
+        message:
+          'With --endpoint-url, aws signs requests for your default region, but Route 53 only accepts us-east-1.',
         fix: 'Add --region=us-east-1, or run the step on an aws target.',
       };
 };

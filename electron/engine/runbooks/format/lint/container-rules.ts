@@ -36,7 +36,7 @@ export const veleroWait: CommandRule = ({ subject, command }) => {
     ? null
     : {
         message: 'velero restore create returns before the restore has finished.',
-        fix: 'Add --wait, or a wait_until that polls the restore\'s status.phase.',
+        fix: "Add --wait, or a wait_until that polls the restore's status.phase.",
       };
 };
 

@@ -107,7 +107,7 @@ export const psqlInPod: CommandRule = ({ command, used }) => {
       .some((word) => /^(?:--env=)?PG(?:USER|DATABASE|SERVICE)=|^(?:-u|--user)(?:=|$)/u.test(word));
   return inPod && !says
     ? {
-        message: 'psql in a pod connects with the pod\'s default user and database.',
+        message: "psql in a pod connects with the pod's default user and database.",
         fix: 'Specify the user and database: -U … -d ….',
       }
     : null;

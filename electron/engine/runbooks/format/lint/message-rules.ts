@@ -57,7 +57,10 @@ export function* backTooEarly({ runbook, steps }: RunbookDraft): Iterable<LintFi
 export function findEarlyMessage(caller: Runbook, call: Step, called: Runbook): Step | undefined {
   const goesOn = caller.steps.some(
     (step) =>
-      (step.block.restores_service === true || announcesRecovery(caller, step)) && ancestorsOf(caller.steps, step).has(call.id),
+      (step.block.restores_service === true || announcesRecovery(caller, step)) &&
+      ancestorsOf(caller.steps, step).has(call.id),
   );
-  return goesOn ? called.steps.find((step) => step.block.when === undefined && announcesRecovery(called, step)) : undefined;
+  return goesOn
+    ? called.steps.find((step) => step.block.when === undefined && announcesRecovery(called, step))
+    : undefined;
 }

@@ -78,12 +78,7 @@ function* judgeCalls(draft: RunbookDraft, neighbours: OtherRunbooks): Iterable<L
     const trail = callsBack(called, draft.runbook.front.id, neighbours);
     if (trail !== null) {
       const circle = [draft.runbook.front.id, ...trail].join(' calls ');
-      yield errorAt(
-        at,
-        'call-cycle',
-        `Circular runbook call: ${circle}.`,
-        'Remove one of the calls.',
-      );
+      yield errorAt(at, 'call-cycle', `Circular runbook call: ${circle}.`, 'Remove one of the calls.');
       continue;
     }
     const params = called.front.params ?? {};
@@ -200,7 +195,14 @@ function judgePeople(draft: RunbookDraft): LintFinding[] {
     const groups = Object.keys(contacts);
     return group === undefined || groups.includes(group)
       ? []
-      : [errorAt(at, 'unknown-group', `${file} has no group ${group}.`, `Available groups: ${groups.join(', ') || 'none'}.`)];
+      : [
+          errorAt(
+            at,
+            'unknown-group',
+            `${file} has no group ${group}.`,
+            `Available groups: ${groups.join(', ') || 'none'}.`,
+          ),
+        ];
   });
 }
 

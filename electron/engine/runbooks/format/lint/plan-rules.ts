@@ -187,7 +187,8 @@ function* placeholderDefaults(draft: RunbookDraft): Iterable<LintFinding> {
     const text = param.default === undefined ? '' : String(param.default);
     const found = findPlaceholder(text);
     if (found === null && (param.type !== 'datetime' || text === '')) continue;
-    const fault = found === null ? 'is a fixed date, which will be wrong on any other day' : `contains a placeholder: ${found}`;
+    const fault =
+      found === null ? 'is a fixed date, which will be wrong on any other day' : `contains a placeholder: ${found}`;
     const at = draft.front(['params', name, 'default']);
     yield warningAt(
       at,

@@ -318,5 +318,8 @@ export const placeholder: CommandRule = (found) => {
   );
   return word === undefined || ['mktemp'].includes(found.command.program)
     ? null
-    : { message: `"${word}" contains a placeholder: ${findPlaceholder(word) ?? ''}.`, fix: 'Replace it with a parameter.' };
+    : {
+        message: `"${word}" contains a placeholder: ${findPlaceholder(word) ?? ''}.`,
+        fix: 'Replace it with a parameter.',
+      };
 };

@@ -284,7 +284,7 @@ function* dangerousEnv({ step }: LintSubject): SubjectAdvice {
     .filter((name) => DANGEROUS_ENV.test(name))
     .map((name) => ({
       message: `${name} can cause a program to load different code.`,
-      fix: 'Remove it, and use the program\'s absolute path instead.',
+      fix: "Remove it, and use the program's absolute path instead.",
       path: ['env', name],
     }));
 }

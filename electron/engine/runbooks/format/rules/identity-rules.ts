@@ -26,7 +26,8 @@ export function* checkFormerIds({ runbook, former, broken }: RunbookDraft): Iter
   for (const [old, path] of Object.entries(runbook.former?.renamed ?? {})) {
     const [first = ''] = path.split('/');
     const at = former(['renamed', old]);
-    if (!known.has(first)) yield errorAt(at, 'unknown-step', `Unknown step: ${first}.`, 'Specify a step defined in this file.');
+    if (!known.has(first))
+      yield errorAt(at, 'unknown-step', `Unknown step: ${first}.`, 'Specify a step defined in this file.');
     else if (old.endsWith('*') !== path.endsWith('*'))
       yield errorAt(at, 'former-ids', `Only one of ${old} and ${path} ends with *.`, 'Use * in both or in neither.');
   }

@@ -27,7 +27,12 @@ function* kindFaults(block: StepBlock, locate: FieldLocator): Iterable<LintFindi
   if (block.kind === 'check' && typeof block.check !== 'string')
     yield* probeFaults(block.check, (path) => locate(['check', ...path]));
   if (block.kind === 'wait' && !exactlyOne([block.for, block.wait_until]))
-    yield errorAt(locate(['kind']), 'wait-for', 'A wait step requires either for or wait_until, but not both.', keepOne);
+    yield errorAt(
+      locate(['kind']),
+      'wait-for',
+      'A wait step requires either for or wait_until, but not both.',
+      keepOne,
+    );
   if (block.kind === 'decide' && Object.keys(block.options).length === 0)
     yield errorAt(
       locate(['options']),
@@ -53,7 +58,7 @@ function* runFaults(block: StepOf<'run'>, locate: FieldLocator): Iterable<LintFi
       'Use run for a single command, or pipe for a pipeline.',
     );
   if (block.tty !== true) return;
-  const fix = 'Remove tty, because a terminal changes the tool\'s output.';
+  const fix = "Remove tty, because a terminal changes the tool's output.";
   const clash = (path: FieldPath, what: string): LintFinding =>
     errorAt(locate(path), 'tty', `tty: true cannot be combined with ${what}.`, fix);
   if (block.pipe !== undefined) yield clash(['pipe'], 'pipe');
@@ -130,7 +135,12 @@ function probeFaults(probe: Probe, locate: FieldLocator): LintFinding[] {
   if (probe.kind !== 'backup') return [];
   if ((probe.rows ?? probe.holds ?? probe.only) !== undefined && ['seen', 'listed', 'intact'].includes(probe.level))
     return [
-      errorAt(locate(['level']), 'backup-level', 'The fields "rows", "holds" and "only" require a restore.', 'Set level: restored.'),
+      errorAt(
+        locate(['level']),
+        'backup-level',
+        'The fields "rows", "holds" and "only" require a restore.',
+        'Set level: restored.',
+      ),
     ];
   if (probe.level === 'asserted' && probe.assert === undefined)
     return [
@@ -178,9 +188,7 @@ export function rehearsalRefusalReason(step: Step, params: Params): string | nul
   const names = [...new Set(texts.flatMap(variablesIn))];
   const bare = withoutRehearsalValue(names, params);
   if (bare.length > 0) return `${bare.join(', ')} ${bare.length === 1 ? 'has' : 'have'} no rehearsal value`;
-  return differsInRehearsal(names, params)
-    ? null
-    : `${block.id} has a hard-coded target`;
+  return differsInRehearsal(names, params) ? null : `${block.id} has a hard-coded target`;
 }
 
 function programTexts(block: StepBlock): string[] {

@@ -191,12 +191,7 @@ function judgeName(
   const meant = closestWord(name, [...names.values, ...extra]);
   const hint = `Define it as a parameter or capture it in an earlier step.${extra.length === 0 ? '' : ` ${extra === MESSAGE_VARIABLES ? 'A message' : 'This step'} can also use ${extra.join(', ')}.`}`;
   return [
-    errorAt(
-      at,
-      'unknown-name',
-      `Unknown variable: ${name}.`,
-      meant === null ? hint : `Did you mean {{${meant}}}?`,
-    ),
+    errorAt(at, 'unknown-name', `Unknown variable: ${name}.`, meant === null ? hint : `Did you mean {{${meant}}}?`),
   ];
 }
 

@@ -22,7 +22,12 @@ const option = (name: string, value: string | number | undefined): string[] =>
  * targets.
  * @throws NoHealthCheckTarget
  */
-export function buildIsolationArgs(application: Application, works: Works, system: System, scene: ResolvedTargets): string[] {
+export function buildIsolationArgs(
+  application: Application,
+  works: Works,
+  system: System,
+  scene: ResolvedTargets,
+): string[] {
   const live = new ResolvedTargets(system.definition, 'check');
   const places = Object.keys(system.definition.places ?? {}).map((name) => live.place(name));
   const data = places.filter(({ name, definition }) => application.data?.includes(name) ?? isDataPlace(definition));

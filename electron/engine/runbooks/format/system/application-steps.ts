@@ -34,7 +34,10 @@ interface RehearsalContext {
  * Also starts the application if no `start` step can do so.
  * @throws NoSandbox
  */
-export function compileApplicationCheck(written: WrittenStepOf<'check'>, { scene, system, before }: RehearsalContext): StepBlock {
+export function compileApplicationCheck(
+  written: WrittenStepOf<'check'>,
+  { scene, system, before }: RehearsalContext,
+): StepBlock {
   const { application, works } = system.definition;
   if (application === undefined || works === undefined) throw new NoHealthCheckTarget(WHAT_TO_ADD);
   const live = new ResolvedTargets(system.definition, 'check');
@@ -63,8 +66,16 @@ export function compileApplicationCheck(written: WrittenStepOf<'check'>, { scene
   scene.scratch[SCRATCH] = { kind: 'directory', temporary: true };
   if (starter === undefined) return compileApplicationStep({ ...asks, ...starts }, STARTS_APPLICATION, scene);
   const block = compileApplicationStep({ ...asks, kind: 'wait' }, ASKS_APPLICATION, scene);
-  const isUp = { run: ['test', '-e', `${folder}/up`], every: '1s', within: starter.block.timeout ?? DEFAULT_HEALTH_CHECK_TIMEOUT };
-  starter.rehearsed = compileApplicationStep({ ...commonFields(starter.block), ...starts, wait_until: isUp }, STARTS_APPLICATION, scene);
+  const isUp = {
+    run: ['test', '-e', `${folder}/up`],
+    every: '1s',
+    within: starter.block.timeout ?? DEFAULT_HEALTH_CHECK_TIMEOUT,
+  };
+  starter.rehearsed = compileApplicationStep(
+    { ...commonFields(starter.block), ...starts, wait_until: isUp },
+    STARTS_APPLICATION,
+    scene,
+  );
   return block;
 }
 
@@ -76,7 +87,7 @@ function healthCheckArgs(works: Works, isCompose: boolean, live: ResolvedTargets
   if (isCompose && service !== undefined) return ['--service', service];
   if (!isCompose && ['laptop', 'ssh', 'pod', 'container'].includes(kindOf(definition))) return [];
   throw new NoHealthCheckTarget(
-    'A URL in the works field, or a command that runs on the application\'s host or in one of its containers.',
+    "A URL in the works field, or a command that runs on the application's host or in one of its containers.",
   );
 }
 

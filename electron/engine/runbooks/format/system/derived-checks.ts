@@ -96,7 +96,7 @@ function keyChecks(steps: readonly Step[], { secrets = {} }: SystemFile): Derive
       key,
       severity: sources.length === 1 ? 'blocker' : 'warning',
       expires: '30d',
-      remedy: 'Enroll the key, and verify the custodians\' key shares.',
+      remedy: "Enroll the key, and verify the custodians' key shares.",
     };
     return [{ block, steps: steps.filter((step) => named.test(JSON.stringify(step.block))) }];
   });

@@ -23,7 +23,11 @@ interface RehearsalContext {
  * Sets `rehearsed` if it differs from the live block.
  * @throws TargetError
  */
-export function rehearseStep(step: Step, written: WrittenStep, { scene, checks, before, system }: RehearsalContext): void {
+export function rehearseStep(
+  step: Step,
+  written: WrittenStep,
+  { scene, checks, before, system }: RehearsalContext,
+): void {
   if (isLeftOut(step.block)) return;
   const block = inSandbox(step.block, written, { scene, checks, before, system });
   const missing = scene.system === null ? undefined : findOmittedDependency(block, before);
@@ -33,7 +37,11 @@ export function rehearseStep(step: Step, written: WrittenStep, { scene, checks, 
 
 const isLeftOut = ({ modes }: StepBlock): boolean => modes?.rehearsal === 'simulate' || modes?.rehearsal === 'skip';
 
-function inSandbox(live: StepBlock, written: WrittenStep, { scene, checks, before, system }: RehearsalContext): StepBlock {
+function inSandbox(
+  live: StepBlock,
+  written: WrittenStep,
+  { scene, checks, before, system }: RehearsalContext,
+): StepBlock {
   try {
     if (system !== null && isHealthCheckStep(written, scene.system) && system.definition.rehearsal?.works === undefined)
       return compileApplicationCheck(written, { scene, system, before });
@@ -47,7 +55,10 @@ function inSandbox(live: StepBlock, written: WrittenStep, { scene, checks, befor
     if (thrown instanceof NoHealthCheckTarget) return notProven(live, thrown.message);
     // Interactive steps still run, unless they have assertions that would query the live target.
     if (['decide', 'approve', 'notify'].includes(live.kind) && live.verify === undefined) return live;
-    return notProven(live, `A sandbox for target ${thrown.message}, defined under rehearsal.places in the system file.`);
+    return notProven(
+      live,
+      `A sandbox for target ${thrown.message}, defined under rehearsal.places in the system file.`,
+    );
   }
 }
 
@@ -74,7 +85,8 @@ function findOmittedDependency(block: StepBlock, before: readonly Step[]): strin
  * does not wait for it.
  */
 export function withoutOpenCondition(step: Step, steps: readonly Step[]): Step {
-  const isOpen = isLeftOut(step.block) && findOmittedProducer(step.block.when?.match(/\w+/gu) ?? [], steps) !== undefined;
+  const isOpen =
+    isLeftOut(step.block) && findOmittedProducer(step.block.when?.match(/\w+/gu) ?? [], steps) !== undefined;
   return isOpen ? { ...step, block: { ...step.block, when: undefined } } : step;
 }
 

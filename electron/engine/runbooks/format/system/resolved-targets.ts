@@ -78,7 +78,7 @@ export class ResolvedTargets {
   #unknown(name: string): TargetError {
     const message = `Unknown target: ${name}.`;
     if (this.system === null)
-      return new TargetError(message, 'Define targets in system.yaml, in the runbook\'s folder.');
+      return new TargetError(message, "Define targets in system.yaml, in the runbook's folder.");
     const meant = closestWord(name, Object.keys(this.system.places ?? {}));
     return new TargetError(
       message,
@@ -97,9 +97,11 @@ export class ResolvedTargets {
         if (value !== undefined) return quoteTemplate(value, marks);
         if (kindOf(definition) === 'kubernetes' && PINNED_FIELDS.some((one) => one === field)) return whole;
         const known = Object.keys(behaviour.fields).filter((one) => behaviour.fields[one] !== undefined);
-        throw new TargetError(`Target ${name} has no field ${field}.`, `Available fields: ${known.join(', ') || 'none'}.`, [
-          'id',
-        ]);
+        throw new TargetError(
+          `Target ${name} has no field ${field}.`,
+          `Available fields: ${known.join(', ') || 'none'}.`,
+          ['id'],
+        );
       },
     );
   }
@@ -113,7 +115,8 @@ export class ResolvedTargets {
         (this.isRehearsal ? this.system?.rehearsal?.places : this.system?.places)?.[name] ??
         this.system?.places?.[name];
       if (typeof definition !== 'object' || !('kubernetes' in definition) || !this.#has(name)) return [];
-      const ask = (scene: ResolvedTargets): string[] => toArgv(wrapForTarget(scene.place(name), { argv: ASK_CLUSTER, env: {} }));
+      const ask = (scene: ResolvedTargets): string[] =>
+        toArgv(wrapForTarget(scene.place(name), { argv: ASK_CLUSTER, env: {} }));
       const { kubeconfig = '', new: isNew = false } = definition;
       return [{ name, ask: ask(unpinned), ask_again: ask(this), kubeconfig, is_new: isNew }];
     });

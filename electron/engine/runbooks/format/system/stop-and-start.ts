@@ -123,7 +123,11 @@ function switchServices({ step, names, there, patience }: ServiceRequest, compos
       : {
           title: `Start ${name}`,
           run: there(...up, name),
-          wait_until: { run: running, expect: { title: 'The service is running', stdout: { matches: '\\S' } }, ...patience },
+          wait_until: {
+            run: running,
+            expect: { title: 'The service is running', stdout: { matches: '\\S' } },
+            ...patience,
+          },
         };
   });
   return { actions, ...(step.kind === 'stop' ? { undo: { run: there(...up, ...names) } } : {}) };

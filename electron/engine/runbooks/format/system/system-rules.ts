@@ -51,7 +51,8 @@ function* checkValues({ rehearsal }: SystemFile, values: Values): Iterable<Syste
       [param.rehearsal, ['rehearsal', 'values', name]],
     ] as const) {
       const problem = text === undefined ? null : paramValueProblem(param, String(text));
-      if (problem !== null) yield { path, message: `The value of ${name} is invalid: ${problem}.`, fix: 'Correct the value.' };
+      if (problem !== null)
+        yield { path, message: `The value of ${name} is invalid: ${problem}.`, fix: 'Correct the value.' };
       const other = valuesFilledInto(text ?? '').find((one) => Object.hasOwn(values, one));
       if (other !== undefined)
         yield { path, message: `A parameter cannot refer to the parameter ${other}.`, fix: 'Use a literal value.' };
@@ -130,7 +131,11 @@ function* checkSandbox(path: string[], sandbox: Place, live: Places, values: Val
   if (own !== undefined && kindOf(own) !== kindOf(sandbox) && (own !== 'laptop' || kindOf(sandbox) !== 'ssh'))
     yield { path, message: 'A sandbox must be of the same kind as its target.', fix: `Define it with ${kindOf(own)}.` };
   if ('kubernetes' in sandbox && sandbox.kubernetes === 'current' && (sandbox.kubeconfig ?? sandbox.on) === undefined)
-    yield { path, message: 'The current context may be the production cluster.', fix: 'Specify a context or a kubeconfig.' };
+    yield {
+      path,
+      message: 'The current context may be the production cluster.',
+      fix: 'Specify a context or a kubeconfig.',
+    };
   // A nested target follows its parent into the parent's sandbox.
   const parent = parentNameOf(sandbox);
   if (parent !== undefined && parent !== THIS_LAPTOP) return;

@@ -15,7 +15,10 @@ export const WHAT_TO_ADD = 'The application or rehearsal.works field in the syst
  */
 export class NoHealthCheckTarget extends NoSandbox {}
 
-export function isHealthCheckStep(step: WrittenStep, system: SystemFile | null): step is WrittenStepOf<'check'> & IsWorks {
+export function isHealthCheckStep(
+  step: WrittenStep,
+  system: SystemFile | null,
+): step is WrittenStepOf<'check'> & IsWorks {
   return step.kind === 'check' && step.check === WORKS && system?.works !== undefined;
 }
 type IsWorks = { check: typeof WORKS };

@@ -12,7 +12,8 @@ export const PLANNER = {
     const due = addPeriod(new Date(last), '1y');
     return `Your annual tabletop exercise ${due.getTime() < now ? 'was' : 'is'} due by ${formatShortDay(due.toISOString(), now)}`;
   },
-  detail: 'A tabletop exercise is a one-hour discussion of a disaster scenario. It needs no runbook and does not touch your systems.',
+  detail:
+    'A tabletop exercise is a one-hour discussion of a disaster scenario. It needs no runbook and does not touch your systems.',
   rehearse: 'Rehearse a recovery…',
   plan: 'Plan exercise',
 };

@@ -62,7 +62,13 @@ function inputCellsOf(buffer: ShareBuffer, total: number | null, isShown: boolea
   return [...typed.map((plate) => ({ ...plate, caret: null })), { name: '', characters: [], caret: 0, awaited: 0 }];
 }
 
-function InputCellView({ plate: { name, characters, caret, awaited }, onChoose }: { plate: InputCell; onChoose(): void }) {
+function InputCellView({
+  plate: { name, characters, caret, awaited },
+  onChoose,
+}: {
+  plate: InputCell;
+  onChoose(): void;
+}) {
   const own = useRef<HTMLDivElement>(null);
   const isHere = caret !== null;
   useLayoutEffect(() => {

@@ -157,7 +157,8 @@ export const SEALS: readonly { value: SealState; label: string; detail: string }
 export const SKIP_SHARE = {
   title: (slot: string) => `Skip ${slot}`,
   skipShare: 'Skip share…',
-  consequence: (slot: string) => `${slot} will be recorded as not checked, with your reason. Its verification remains due.`,
+  consequence: (slot: string) =>
+    `${slot} will be recorded as not checked, with your reason. Its verification remains due.`,
   reason: { label: 'Reason', placeholder: 'e.g. the custodian is travelling' },
 };
 
@@ -192,7 +193,8 @@ export const NEW_BAG = {
   mayLeave: (custody: { custodian: string } | null) =>
     `${custody === null ? 'The custodian' : custody.custodian} may leave.`,
   next: (name: string) => `Next: ${name}`,
-  rebuild: (busy: boolean, entered: number) => (busy ? 'Reconstructing the key' : `Reconstruct key from ${entered} shares`),
+  rebuild: (busy: boolean, entered: number) =>
+    busy ? 'Reconstructing the key' : `Reconstruct key from ${entered} shares`,
   continueToResult: 'Continue to result',
   needNumber: 'Enter the new bag number.',
   oldNumber: 'This is the old bag number. Use a new bag.',
@@ -222,7 +224,8 @@ export const END = {
     `${hasFailed ? 'Not all checks passed. ' : ''}Recorded${signers.length > 0 ? ` and signed by ${signers.join(' and ')}` : ''}`,
   readRecord: 'View verification record…',
   finish: (holdsShares: boolean) => (holdsShares ? 'Finish and wipe shares from memory' : 'Finish'),
-  needShares: (missing: number) => `${pluralize(missing, 'more matching share is', 'more matching shares are')} required`,
+  needShares: (missing: number) =>
+    `${pluralize(missing, 'more matching share is', 'more matching shares are')} required`,
   needCheck: 'No shares have been checked yet.',
   needBag: (slot: string) => `${slot} has not been resealed.`,
   needReason: (count: number) => `Enter a reason why ${pluralize(count, 'share was', 'shares were')} not checked.`,

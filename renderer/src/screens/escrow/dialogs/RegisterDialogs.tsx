@@ -50,7 +50,13 @@ interface VerbDialogProps<M extends RegisterMethod> extends RegisterDialogProps 
 }
 
 /** A form dialog that submits a single change to the register. */
-export function RegisterActionDialog<M extends RegisterMethod>({ method, params, danger, onDone, ...form }: VerbDialogProps<M>) {
+export function RegisterActionDialog<M extends RegisterMethod>({
+  method,
+  params,
+  danger,
+  onDone,
+  ...form
+}: VerbDialogProps<M>) {
   const send = useCall<RegisterMethod>(method, params, (view) => {
     onDone(view);
     form.onClose();

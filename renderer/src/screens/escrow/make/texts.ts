@@ -25,7 +25,8 @@ export const WIZARD_STEPS = {
       ? 'Anyone who reads it has the key. If it is lost, the key is lost.'
       : `${threshold} shares reconstruct the key. ${threshold === 2 ? 'A single share reveals' : `${threshold - 1} shares reveal`} nothing about it.`,
   people: 'Assign custodians',
-  peopleDetail: (names: readonly string[]) => (names.length === 0 ? 'Each custodian gets one sheet.' : joinWithAnd(names)),
+  peopleDetail: (names: readonly string[]) =>
+    names.length === 0 ? 'Each custodian gets one sheet.' : joinWithAnd(names),
   print: 'Print the share sheets',
   sample: 'View sample',
   printDetail: (total: number, at: string | null) =>
@@ -34,9 +35,7 @@ export const WIZARD_STEPS = {
       : `${pluralize(total, 'sheet', 'sheets')}, printed ${at}. Blackstart does not keep a copy.`,
   read: 'Read back each sheet',
   readDetail: (left: number | null) =>
-    left === 0
-      ? 'All sheets were read back.'
-      : `Type or scan each sheet.${left === null ? '' : ` ${left} remaining.`}`,
+    left === 0 ? 'All sheets were read back.' : `Type or scan each sheet.${left === null ? '' : ` ${left} remaining.`}`,
   prove: 'Test against a backup',
   proveDetail: 'The key is reconstructed from the sheets and must decrypt the latest backup.',
 };
@@ -157,7 +156,8 @@ export const LINES = {
   submit: (label: string | null, isTypo: boolean) =>
     label === null ? 'Verify sheet' : `Check line ${label}${isTypo ? ' again' : ''}`,
   scan: 'Select photo or scan…',
-  omitWrapped: 'The lines that start with W are identical on every sheet. To reconstruct the key, enter them from one sheet only.',
+  omitWrapped:
+    'The lines that start with W are identical on every sheet. To reconstruct the key, enter them from one sheet only.',
 };
 
 export const READ = {

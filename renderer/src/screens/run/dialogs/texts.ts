@@ -268,7 +268,11 @@ export const RESUME = {
 };
 
 export const RUNBOOK_VERSIONS = [
-  { value: 'old', label: 'Keep the previous version', detail: 'The run uses the runbook as it was when the run started.' },
+  {
+    value: 'old',
+    label: 'Keep the previous version',
+    detail: 'The run uses the runbook as it was when the run started.',
+  },
   {
     value: 'new',
     label: 'Use the new version',

@@ -31,10 +31,10 @@ export const QUESTION = {
 
 export const SECRET = {
   startCeremony: 'Start key ceremony…',
-  inEscrow: (key: ReactNode) => rich`This key is in escrow as ${key}. Its custodians can reconstruct it from their shares.`,
+  inEscrow: (key: ReactNode) =>
+    rich`This key is in escrow as ${key}. Its custodians can reconstruct it from their shares.`,
   notFound: (places: string) => `Not found in: ${places}.`,
-  label: (noKey: boolean, secret: string) =>
-    noKey ? `Secret ${secret}` : `Or enter the complete secret ${secret}`,
+  label: (noKey: boolean, secret: string) => (noKey ? `Secret ${secret}` : `Or enter the complete secret ${secret}`),
   needSecret: 'Type or paste the secret.',
   tooShort: 'The secret must be at least 6 bytes long to be masked in output.',
 };

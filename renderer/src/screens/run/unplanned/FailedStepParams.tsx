@@ -6,7 +6,15 @@ import type { RunDialog } from '../dialogs/RunDialogs.tsx';
 import { sortValues } from '../../../../../electron/contract/run/sort-values.ts';
 import { STEP_PARAMS } from './texts.ts';
 
-export function FailedStepParams({ view, step, onDialog }: { view: RunView; step: StepView; onDialog(dialog: RunDialog): void }) {
+export function FailedStepParams({
+  view,
+  step,
+  onDialog,
+}: {
+  view: RunView;
+  step: StepView;
+  onDialog(dialog: RunDialog): void;
+}) {
   const used = sortValues(view, step).filter(({ used_by, refusal }) => used_by.includes(step.id) && refusal === null);
   if (used.length === 0 || takesNoCommands(view)) return null;
   return (

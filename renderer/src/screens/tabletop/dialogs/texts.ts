@@ -118,7 +118,8 @@ export const APPROVE = {
   dialog: { escape: 'decide later', label: 'Record approval' },
   title: (number: number | string) => `Approve step ${number}`,
   needed: (roles: string) => `Required role: ${roles}. Nothing is executed, so no passphrase is needed.`,
-  noApprover: 'No participant can approve this step. Press Esc, then add a participant with this role or defer the step.',
+  noApprover:
+    'No participant can approve this step. Press Esc, then add a participant with this role or defer the step.',
   whoApproves: 'Approver',
   absentPerson: ({ name, reason }: { name: string; reason: string | null }) =>
     reason === null ? name : `${name} (${reason})`,

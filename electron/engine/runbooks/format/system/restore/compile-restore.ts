@@ -22,8 +22,8 @@ const KINDS = {
   postgres: { quotes: SQL_QUOTES, input: 'the dump' },
   mysql: { quotes: { "'": 'mysql', '`': 'mysqlname' }, input: 'the dump, with any USE statements removed,' },
   sqlite: { quotes: SQL_QUOTES, input: 'the database file' },
-  mongodb: { quotes: {}, input: 'the archive, or a tar archive of the dump folder\'s contents,' },
-  folder: { quotes: {}, input: 'a tar archive of the folder\'s contents' },
+  mongodb: { quotes: {}, input: "the archive, or a tar archive of the dump folder's contents," },
+  folder: { quotes: {}, input: "a tar archive of the folder's contents" },
 } as const;
 
 export function compileRestore(
@@ -64,7 +64,9 @@ export function compileRestore(
     all_databases: mode === 'all-databases' ? true : undefined,
     newest: withQuotedValues(backup.newest ?? '', KINDS[into].quotes),
     into,
-    known_as: targetOf(new ResolvedTargets(system, 'check').place(system?.places?.[step.on] === undefined ? 'laptop' : step.on)),
+    known_as: targetOf(
+      new ResolvedTargets(system, 'check').place(system?.places?.[step.on] === undefined ? 'laptop' : step.on),
+    ),
     target,
     owner: owner ?? '',
     is_new: isNewFolder(system?.places?.[step.on]) ? true : undefined,
@@ -126,7 +128,9 @@ function stageAction(stage: StageRequest, { named, fact }: LoadTarget): StepActi
     ...(into === 'postgres' || (into === 'mysql' && isAll)
       ? ['Instead of running roles.sql, create the roles that the dump refers to.']
       : []),
-    ...(into === 'postgres' || into === 'mysql' ? ['Instead of running counts.sql, count the rows in the main tables.'] : []),
+    ...(into === 'postgres' || into === 'mysql'
+      ? ['Instead of running counts.sql, count the rows in the main tables.']
+      : []),
   ];
   return {
     title: `Select a restore point for ${name}, fetch it and read it in full`,

@@ -72,7 +72,7 @@ export function intoFolder(target: LoadTarget): StepAction[] {
         verify: [{ title: 'The file count matches the backup', number: { equals: fact('files') } }],
       },
       {
-        title: 'Set the folder\'s owner and mode',
+        title: "Set the folder's owner and mode",
         run: there(script(OWN_THE_FOLDER, path, fresh, fact('form'), fact('mode'))),
       },
       { title: 'Create a folder for the previous files', run: there(['mkdir', '-m', '700', kept]) },
@@ -110,7 +110,7 @@ export function intoFolder(target: LoadTarget): StepAction[] {
 /** On a rebuilt host, the application's UID may differ from the one in the backup. */
 function giveFiles({ name: path, owner, named, fact, onMachine }: LoadTarget, fresh: string): StepAction[] {
   const likeFolder: StepAction = {
-    title: 'Assign the files to the folder\'s owner (if the backup has no owners)',
+    title: "Assign the files to the folder's owner (if the backup has no owners)",
     only_if: { name: named('owners'), is: 'present' },
     run: onMachine(script([`${IF_ROOT} chown -hR "$(stat -c %u:%g "$1/.")" "$2"; fi`], path, fresh)),
   };
@@ -119,7 +119,7 @@ function giveFiles({ name: path, owner, named, fact, onMachine }: LoadTarget, fr
   return [
     likeFolder,
     {
-      title: 'Reassign the main owner\'s files to the target\'s owner',
+      title: "Reassign the main owner's files to the target's owner",
       only_if: { name: named('owners'), is: 'place' },
       run: onMachine(['find', fresh, '-user', fact('main_owner'), ...chown]),
     },
@@ -162,7 +162,9 @@ export function intoSqlite(target: LoadTarget): StepAction[] {
     left: `The incomplete file ${fresh} may still exist. Delete it.`,
   };
   return [
-    ...(target.mode === 'new' ? [requireEmpty('The database does not exist yet', there(script(COUNT_FILE, path)))] : []),
+    ...(target.mode === 'new'
+      ? [requireEmpty('The database does not exist yet', there(script(COUNT_FILE, path)))]
+      : []),
     { title: 'Create the database folder if it is missing', run: there(script(MAKE_FOLDER, path, owner)) },
     ...onFailure(incomplete, [
       {
@@ -177,7 +179,7 @@ export function intoSqlite(target: LoadTarget): StepAction[] {
         run: there(['sha256sum', '--', fresh]),
         verify: [{ title: 'The checksum matches the verified backup', stdout: { contains: fact('staged_sha256') } }],
       },
-      { title: 'Set the file\'s owner and mode', run: there(script(OWN_THE_FILE, path, fresh, owner)) },
+      { title: "Set the file's owner and mode", run: there(script(OWN_THE_FILE, path, fresh, owner)) },
       { title: 'Save a copy of the existing database and its journal', run: there(script(KEEP_THE_FILE, path, kept)) },
     ]),
     {

@@ -100,9 +100,7 @@ function loadAllDatabases(target: LoadTarget): StepAction[] {
     },
     ...onFailure(incompleteServer(target), [load(NO_DATABASE, 'the server'), count(NO_DATABASE, 'all databases')]),
     // This must run last, because it may change the current user's password. It is not permitted on a temporary server.
-    ...(target.isTemporary === true
-      ? []
-      : [{ title: 'Activate the restored accounts', run: ask('FLUSH PRIVILEGES') }]),
+    ...(target.isTemporary === true ? [] : [{ title: 'Activate the restored accounts', run: ask('FLUSH PRIVILEGES') }]),
   ];
 }
 
@@ -164,7 +162,7 @@ function grantToOwner(target: LoadTarget, ask: (...statements: string[]) => stri
   const present = "group_concat(concat(quote(user), '@', quote(host)))";
   return [
     {
-      title: 'Look up the owner\'s accounts',
+      title: "Look up the owner's accounts",
       only_if: isGiven,
       run: ask(`SELECT coalesce(${present}, ${missing}) ${ofOwner}`),
       capture: { [named('accounts')]: { regex: "^'.+'$", type: 'string' } },
