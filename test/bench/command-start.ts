@@ -27,6 +27,10 @@ for (const words of [['--version'], ['status', 'last', '--data-dir', join(folder
   console.log(
     `${words.slice(0, 2).join(' ').padEnd(12)} ${own.toFixed(0)} ms; node -e 0 ${peer.toFixed(0)} ms; ${(own / peer).toFixed(1)} ×`,
   );
-  printGoal(`at most ${MARK} ×`, own <= MARK * peer, 'it loads the whole engine, and checks the run against its schemas');
+  printGoal(
+    `at most ${MARK} ×`,
+    own <= MARK * peer,
+    'it loads the whole engine, and checks the run against its schemas',
+  );
 }
 rmSync(folder, { recursive: true });

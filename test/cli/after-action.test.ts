@@ -86,10 +86,10 @@ describe('the report of a tabletop', () => {
     const [first, rest] = await pages();
     for (const words of [
       'After-action report: Q4 ransomware',
-      'nothing was run',
+      'no commands were run',
       'Passed 1 of 1 objective met.',
       'server is gone.',
-      '7 people took part',
+      '7 people attended',
       ...PEOPLE,
       'Kim Lee facilitator',
       'Met Decide about paying',
@@ -102,9 +102,11 @@ describe('the report of a tabletop', () => {
     expect(rest).toMatch(/began.*15 min .* The ransom arrives.*45 min .* The reporter arrives.*48 min .* End/u);
     const markdown = (await good('report', 'last', '--format', 'md')).stdout;
     expect([...markdown.matchAll(/^## (.*)/gmu)].map(([, title]) => title).join()).toMatch(
-      /^Scenario,Attendance,Objectives,Decisions,Strengths,Gaps,Improvement plan,What happened,/u,
+      /^Scenario,Attendance,Objectives,Decisions,Strengths,Gaps,Improvement plan,Timeline,/u,
     );
-    expect(first + rest + markdown).not.toMatch(/service restored|recovery time|outage|not recorded/iu);
+    expect(first + rest + markdown).not.toMatch(
+      /service restored|recovery time|\bRTO\b|outage|incident start|not recorded/iu,
+    );
     expect((await good('report', 'complete', 'last', '--json')).json()).toMatchObject({ open: [] });
   });
 
@@ -135,7 +137,7 @@ describe('the report of a tabletop', () => {
     await good('report', 'sign', 'last', '--as', 'kim-lee', ...PASSPHRASE);
     const [first, rest] = await pages();
     expect(first).toContain('Kim Lee Facilitator, signed');
-    expect(rest).toContain('Third parties Kistwerk (said by Kim Lee)');
+    expect(rest).toContain('Third parties Kistwerk (reported by Kim Lee)');
     for (const format of ['html', 'json', 'md']) {
       await good('report', 'last', '--format', format, '-o', 'signed');
       await good('report', 'verify', 'signed');
@@ -148,11 +150,11 @@ describe('the report of a tabletop', () => {
 describe('the result of a tabletop', () => {
   it.each([
     ['P', 'Passed. 1 of 1 objective met.', true, 'passed', 'met'],
-    ['U', 'Not passed. 0 of 1 objective met, 1 not met.', false, 'failed', 'missed'],
-    [null, 'Not judged. Nobody rated the objectives.', null, 'inconclusive', 'unmeasured'],
+    ['U', 'Failed. 0 of 1 objective met, 1 not met.', false, 'failed', 'missed'],
+    [null, 'Not evaluated. The objectives were not rated.', null, 'inconclusive', 'unmeasured'],
   ])('with all points and the rating %s is the same everywhere', async (rating, words, met, result, status) => {
     const run = await hold({ ratings: rating === null ? {} : { pay: { rating } } });
-    const line = `${words} The expected actions earned 20 of 20 points, with 15 needed.`;
+    const line = `${words} The expected actions scored 20 of 20 points (15 required to pass).`;
     expect(run.stdout).toContain(line);
     expect(run.stdout).not.toContain('Recovery time');
     const score = await here.run('drill', 'score', 'last');
@@ -234,7 +236,7 @@ describe('a tabletop that the release 85f2703 signed as met, with an objective t
     ]);
     await good('people', 'enroll', 'Ola Berg', '--role', 'witness', ...PASSPHRASE, '--device-passphrase-env', 'PHRASE');
     await good('report', 'sign', 'last', '--as', 'ola-berg', ...PASSPHRASE, '--device-passphrase-env', 'PHRASE');
-    expect((await pages())[0]).toMatch(/Not passed .*Print the phone list.*Ola Berg Witness, signed/u);
+    expect((await pages())[0]).toMatch(/Failed .*Print the phone list.*Ola Berg Witness, signed/u);
     await good('report', 'verify', 'report.html');
   });
 });

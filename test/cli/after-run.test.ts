@@ -74,7 +74,7 @@ describe('a hot wash on the command line', { timeout: 120_000 }, () => {
       said: { went_well: 'The dump was whole.' },
       earlier: 0,
     });
-    expect((await here.run('report', 'hot-wash', 'last')).stdout).toContain('What went badly: The key came late.');
+    expect((await here.run('report', 'hot-wash', 'last')).stdout).toContain('What went wrong: The key came late.');
   });
 });
 
@@ -120,7 +120,7 @@ describe('findings on the command line', { timeout: 180_000 }, () => {
     const refused = await here.run(...close, '--reason', 'it is there', '--json');
     expect([refused.status, errorOf(refused).message]).toEqual([
       4,
-      'An action item of severity high needs a retest before it is closed.',
+      'An action item of severity high requires a retest before it can be closed.',
     ]);
     expect((await here.run(...close, '--reason', 'it is there', '--retest', 'last')).status).toBe(4); // Same run that raised it.
     await drill();
@@ -141,7 +141,7 @@ describe('findings on the command line', { timeout: 180_000 }, () => {
     expect((await here.run(...add, '--severity', 'low')).status).toBe(2);
     expect(
       errorOf(await here.run(...add, '--severity', 'low', '--run', 'last', '--due', 'soon', '--json')).message,
-    ).toContain('--due: "soon" is not a day');
+    ).toContain('--due: "soon" is not a valid date');
     expect((await here.run(...add, '--severity', 'low', '--runbook', 'no-such-book')).status).toBe(3);
     expect((await here.run('finding', 'show', 'no-such-finding')).status).toBe(3);
     expect(
@@ -165,7 +165,7 @@ describe('replicate on the command line', { timeout: 180_000 }, () => {
     expect(done.stderr).toMatch(/copying: \d+ of \d+ objects/u);
     expect(done.stdout + done.stderr).not.toContain(SECRET);
     expect((await here.run('record', 'verify')).status).toBe(0);
-    expect((await go()).stdout).toMatch(/copied up to entry \d+, and the copy was verified/u);
+    expect((await go()).stdout).toMatch(/Replicated the audit log up to entry \d+ and verified the copy/u);
   });
 
   it('is 1 when the copy differs, 2 for a wrong address, 3 without a network, 4 without Object Lock, 5 without credentials', async () => {
@@ -174,7 +174,10 @@ describe('replicate on the command line', { timeout: 180_000 }, () => {
     const { body } = first;
     first.body = Buffer.alloc(body.length);
     const differs = await go();
-    expect([differs.status, differs.stdout]).toEqual([1, expect.stringContaining('holds something else')]);
+    expect([differs.status, differs.stdout]).toEqual([
+      1,
+      expect.stringContaining('does not match the local audit log'),
+    ]);
     first.body = body;
     expect((await here.run('replicate', '--to', 'records')).status).toBe(2);
     expect((await go('--retain', 'ever')).status).toBe(2);
@@ -186,7 +189,7 @@ describe('replicate on the command line', { timeout: 180_000 }, () => {
       'http://127.0.0.1:9',
       '--json',
     );
-    expect([away.status, errorOf(away).hint]).toEqual([3, expect.stringContaining('then copy again')]);
+    expect([away.status, errorOf(away).hint]).toEqual([3, expect.stringContaining('then try again')]);
     store.locks = false;
     expect((await go()).status).toBe(4);
     store.locks = true;

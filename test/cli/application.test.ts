@@ -77,10 +77,10 @@ it('starts nothing, and says what is lacking, without the program or without res
   const system = shop(cli, { http: 'http://shop.invalid/' });
   const unfilled = await rehearse(cli, system, STEPS.slice(2));
   expect(unfilled.states).toEqual({ start: 'not proven', works: 'not proven' });
-  expect(await unfilled.report()).toContain('An earlier step that restores the place files.');
+  expect(await unfilled.report()).toContain('An earlier step that restores target files.');
   const lacking = await rehearse(cli, { ...system, application: { run: ['no-such-shop'] } }, STEPS);
   expect(lacking.states).toMatchObject({ fill: 'succeeded', start: 'not proven', works: 'not proven' });
-  expect(await lacking.report()).toContain('The program no-such-shop on this laptop.');
+  expect(await lacking.report()).toContain('Program no-such-shop on this laptop.');
 });
 
 it.runIf(isLongRun)('counts a change of the Compose file as a change of the signed runbook', async () => {
@@ -104,7 +104,7 @@ it.runIf(isLongRun)('starts nothing where the laptop gives no network of its own
     const laptop = folderOfTest({ PATH: `${join(cli.folder, 'code')}:${process.env['PATH'] ?? ''}` });
     const { states, report } = await rehearse(laptop, system, STEPS);
     expect(states).toMatchObject({ start: 'not proven', works: 'not proven' });
-    expect(await report()).toContain('network of its own');
+    expect(await report()).toContain('network namespace');
   }
 });
 
@@ -117,7 +117,7 @@ it.runIf(isLongRun)(
     expect(good.states, good.why).toEqual({ fill: 'succeeded', works: 'succeeded' });
     const ends = await rehearse(cli, { ...system, application: { run: ['ls', '/no-settings'] } }, STEPS);
     expect(ends.states).toMatchObject({ start: 'failed' });
-    expect(ends.printed).toContain('ls ended with exit status 2');
+    expect(ends.printed).toContain('ls exited with status 2');
   },
 );
 

@@ -46,7 +46,7 @@ describe('a tool that is missing', () => {
         {
           state: 'failed',
           exit_codes: [],
-          reason: expect.stringMatching(/pg_restore_of_nobody was not found: looked in \//u),
+          reason: expect.stringMatching(/pg_restore_of_nobody was not found \(searched \//u),
         },
       ],
     });
@@ -90,7 +90,7 @@ describe.runIf(isRoot)('a disk', () => {
     expect(errorOf(full)).toMatchObject({
       code: 'disk',
       message: expect.stringMatching(/^The disk is full\./u),
-      hint: expect.stringContaining('Free some space'),
+      hint: expect.stringContaining('Free up disk space'),
     });
     rmSync(join(data, 'ballast'));
     expect((await run('runs', '--json')).json()).toEqual({ runs: [] });
@@ -136,7 +136,7 @@ describe('a data folder', () => {
       writeFileSync(data, '');
       const result = await run(...argv, '--json');
       expect(result.status).toBe(2);
-      expect(errorOf(result).message).toBe(`The data folder cannot be ${data}: ${data} is a file.`);
+      expect(errorOf(result).message).toBe(`Cannot use ${data} as the data folder because ${data} is a file.`);
     },
   );
 });
@@ -145,10 +145,10 @@ describe('a time on the command line', () => {
   it.each([
     ['that is to come', '2199-01-01T00:00:00Z', 'is in the future'],
     ['that could be two days', '04/05/2026 14:30', 'could be 2026-05-04 or 2026-04-05'],
-    ['with a zone that could be two', '2026-04-25 14:30 CST', 'its distance from UTC'],
-    ['that no calendar has', '2026-02-30T00:00:00Z', 'is not a time'],
-    ['that is a year alone', '2026', 'is not a time'],
-    ['in words', 'yesterday', 'is not a time'],
+    ['with a zone that could be two', '2026-04-25 14:30 CST', 'with a UTC offset'],
+    ['that no calendar has', '2026-02-30T00:00:00Z', 'is not a valid time'],
+    ['that is a year alone', '2026', 'is not a valid time'],
+    ['in words', 'yesterday', 'is not a valid time'],
   ])('%s is refused, and no run is created', async (_, time, words) => {
     const file = write('a.runbook.md', GOOD);
     for (const option of ['--outage-at', '--declared-at']) {
@@ -271,7 +271,7 @@ describe('a reader of the output', () => {
       });
       child.once('close', (status) => resolve({ status, stderr }));
     });
-    expect(full).toEqual({ status: 7, stderr: expect.stringContaining('the output could not be written') });
+    expect(full).toEqual({ status: 7, stderr: expect.stringContaining('failed to write output') });
   });
 });
 

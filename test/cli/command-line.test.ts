@@ -335,7 +335,7 @@ ${wikiStep('greet', 'kind: run\nrun: [echo, hello]\nverify: [{ stdout: { equals:
     const other = await run('ready', file, '--prove', 'note', '--json');
     expect([other.status, errorOf(other)]).toMatchObject([
       2,
-      { message: '--prove note: that check is not a backup check.', hint: 'Its backups: newest.' },
+      { message: '--prove note: not a backup check.', hint: 'Backup checks in this runbook: newest.' },
     ]);
     expect((await run('ready', file, '--prove', 'newest', '--only', 'note')).status).toBe(2);
     expect((await run('ready', file, '--prove', 'nothing-such')).status).toBe(3);
@@ -433,7 +433,7 @@ describe('the record and the report', () => {
   it('say when a report cannot be written there', async () => {
     const result = await run('report', 'last', '--format', 'md', '-o', 'no/such/folder/report.md');
     expect(result.status).toBe(7);
-    expect(result.stderr).toContain('could not be written');
+    expect(result.stderr).toContain('Failed to write');
   });
 });
 

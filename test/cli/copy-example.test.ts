@@ -61,7 +61,7 @@ it('lets later values follow a given one, keeps the variables of programs, and p
   const { stdout } = await cli.run('runbook', 'show', path, '--commands');
   expect(stdout).toMatch(/\$ kubectl .* patch cronjobs lake-pg-backup /u);
   expect(stdout).toContain(
-    'Take the newest copy at s3://my-shop-backups/pg/keycloak_20*.sql.gz, or else at /srv/spare/dumps/',
+    'Use the latest backup at s3://my-shop-backups/pg/keycloak_20*.sql.gz, falling back to /srv/spare/dumps/',
   );
 });
 
@@ -69,7 +69,7 @@ it('keeps the label that the chart gives the pods, says so, and prints the comma
   const said = await cli.run('runbook', 'new', '--from', 'kravn', '--as', 'torva', '--param', 'release=prod');
   expect(said.stdout).toMatch(/were kept: .*KRAVN_SECRET, app\.kubernetes\.io\/name=kravn\./u);
   const { stdout } = await cli.run('runbook', 'show', join('torva', 'torva-restore.runbook.md'), '--commands');
-  expect(stdout).toMatch(/waits for: \$ kubectl .*name=kravn,app\.kubernetes\.io\/instance=prod/u);
+  expect(stdout).toMatch(/wait until: \$ kubectl .*name=kravn,app\.kubernetes\.io\/instance=prod/u);
   expect(stdout).toContain('https://torva.example.com/api/bootstrap');
 });
 
@@ -79,5 +79,5 @@ it('says at the value itself that it cannot use another one', async () => {
   writeFileSync(file, readFileSync(file, 'utf8').replace(/mc_config: .*/u, "mc_config: '{{kit}}/mc'"));
   const { status, stdout } = await cli.run('runbook', 'lint', join(cli.folder, 'my-shop'));
   expect(status).toBe(1);
-  expect(stdout).toMatch(/system\.yaml.*A value cannot use the value kit/u);
+  expect(stdout).toMatch(/system\.yaml.*A parameter cannot refer to the parameter kit/u);
 });

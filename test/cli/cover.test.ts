@@ -243,7 +243,7 @@ test('the places of a system file are items, each once, and what is not covered 
     'time volume:./cache',
   ]);
   expect((await run('cover', 'compose.yaml')).stdout).toMatch(
-    /gone for good.*\.\/media.*keys.*APP_KEY.*takes time.*\.\/cache/su,
+    /lost permanently.*\.\/media.*keys.*APP_KEY.*delays recovery.*\.\/cache/su,
   );
   expect((await cover('system.yaml')).unread).toEqual([expect.stringContaining('/srv/blog is not on this laptop')]);
 });

@@ -35,7 +35,7 @@ it('shows the dates to come, late ones first, those that follow an event, and wh
   expect(answer.after_events).toMatchObject([{ title: 'After a rotation', after: 'rotation' }]);
   expect(answer.results).toMatchObject([{ test: 'Monthly drill', rto_s: 3600, said: 'pass' }]);
   const text = await here.run('drill', 'schedule', '--days', '90', '--runbooks', here.folder);
-  expect(text.stdout).toMatch(/^2001-01-31 {2}rehearsal .* days late$/mu);
+  expect(text.stdout).toMatch(/^2001-01-31 {2}rehearsal .* days overdue$/mu);
   expect(text.stdout).toMatch(/^after rotation {2}tabletop/mu);
 });
 
@@ -51,7 +51,7 @@ it('writes them for the calendar that people look at', async () => {
 
 it('says in the lists and in the calendar file that a rehearsal on an emulation does not count', async () => {
   here.write('wiki.runbook.md', wikiRunbook(WORK, `${DRILLS}rehearsal_emulates: AWS\n`));
-  const note = 'A rehearsal does not count: it only emulates AWS.';
+  const note = 'A rehearsal does not count because it only emulates AWS.';
   for (const words of [['due'], ['schedule', '--ics', 'drills.ics']])
     expect((await here.run('drill', ...words, '--runbooks', here.folder)).stdout.split(note)).toHaveLength(2);
   expect(readFileSync(join(here.folder, 'drills.ics'), 'utf8').replaceAll('\r\n ', '')).toContain(note);
@@ -60,12 +60,12 @@ it('says in the lists and in the calendar file that a rehearsal on an emulation 
 it.each(['0', '1.5', 'soon', '4000'])('refuses to look %s days ahead', async (days) => {
   const { status, stderr } = await here.run('drill', 'schedule', '--days', days);
   expect(status).toBe(2);
-  expect(stderr).toContain('a whole number from 1 to 3650');
+  expect(stderr).toContain('an integer from 1 to 3650');
 });
 
 it('says where the calendar file cannot be written', async () => {
   const { status, stderr } = await here.run('drill', 'schedule', '--ics', 'nowhere/drills.ics');
   expect(status).toBe(7);
-  expect(stderr).toContain('could not be written to');
+  expect(stderr).toContain('Failed to write');
   expect(stderr).toContain('nowhere');
 });

@@ -10,7 +10,7 @@ it('drill print writes the sheet and the handout of a tabletop, each to a file o
   const [sheet, handout] = [join(here.folder, 'sheet.html'), join(here.folder, 'handout.html')];
   await here.run('run', join(ROOT, 'test/fixtures/tabletop/harbour.runbook.md'), '--mode', 'tabletop');
   for (const wrong of [[], ['--sheet', sheet, '--handout', sheet]])
-    expect((await here.run('drill', 'print', 'last', ...wrong)).stderr).toContain('needs a file of its own');
+    expect((await here.run('drill', 'print', 'last', ...wrong)).stderr).toContain('requires a separate output file');
   const result = await here.run('drill', 'print', 'last', '--sheet', sheet, '--handout', handout, '--json');
   expect(result.status, result.stderr).toBe(0);
   expect(result.json()).toMatchObject({ sheet, handout });

@@ -68,7 +68,7 @@ describe('the score of a tabletop', () => {
     });
     const text = await here.run('drill', 'score', 'last');
     expect(text.stdout).toContain(
-      `${passed ? 'Passed' : 'Not passed'}. The expected actions earned ${points} of 10 points, with 8 needed.`,
+      `${passed ? 'Passed' : 'Failed'}. The expected actions scored ${points} of 10 points (8 required to pass).`,
     );
     expect(text.stdout).toMatch(/^EXERCISE/u);
   });

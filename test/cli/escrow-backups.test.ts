@@ -182,7 +182,7 @@ describe.runIf(isLongRun)('a key is tried', { timeout: 600_000 }, () => {
     here.write('vault', '$ANSIBLE_VAULT;1.1;AES256\n00\n');
     await enrol();
     await escrow('set', 'right', '--backups', 'vault');
-    expect((await verify()).result).toMatch(/could not be tried.*Install the package ansible-core/u);
+    expect((await verify()).result).toMatch(/could not be tested.*Install the ansible-core package/u);
   });
 
   it('and what is not encrypted, cut off or empty is never green', async () => {
@@ -206,8 +206,8 @@ describe.runIf(isLongRun)('a key is tried', { timeout: 600_000 }, () => {
     expect((await verify()).status).toBe(1);
     expect((await status()).status).toBe(1);
     rmSync(at(`nas/files-${day(0)}.tar.age`));
-    expect(await verify()).toMatchObject({ status: 0, deviations: [expect.stringContaining('shop.db.age, is old')] });
-    expect((await status()).key?.alarms.at(-1)?.words).toContain('is old');
+    expect(await verify()).toMatchObject({ status: 0, deviations: [expect.stringContaining('shop.db.age, is stale')] });
+    expect((await status()).key?.alarms.at(-1)?.words).toContain('is stale');
   });
 
   it('as hex, when its shares give back bytes', async () => {
@@ -236,7 +236,7 @@ describe.runIf(isLongRun)('a key is tried', { timeout: 600_000 }, () => {
     const { verdicts, proofs } = await verify();
     expect(verdicts).toEqual({ given: 'refused', fixed: 'cannot-tell', broken: 'cannot-tell' });
     expect(proofs).toContainEqual(expect.objectContaining({ set: 'given', which: 'oldest', verdict: 'opens' }));
-    expect(proofs.find(({ set }) => set === 'broken')?.detail).toContain('exit status 3: cannot reach ‹masked›');
+    expect(proofs.find(({ set }) => set === 'broken')?.detail).toContain('exit code 3: cannot reach ‹masked›');
   });
 
   it('on the backups of a system that names it, and a night that fails shows in the status', async () => {

@@ -206,7 +206,7 @@ describe('escrow create', () => {
         '--folder',
         'new',
       );
-      expect(again.stdout).toContain('The old sheets still make the key');
+      expect(again.stdout).toContain('The old share sheets can still reconstruct the key');
       expect((await keyOf(here)).alarms).toEqual(['unfinished']);
       expect(await readBack(here, typed(here, [1, 2], 'new'))).toMatchObject({ status: 0 });
       expect((await keyOf(here)).alarms).toEqual(expect.arrayContaining(['not-destroyed']));
@@ -262,25 +262,29 @@ describe('escrow create', () => {
     const password = 'lantern harbour tide';
     resticRepository(here.folder, password);
     const sit = (...argv: string[]) =>
-      spawnInTerminal(['escrow', ...argv, '--data-dir', here.data], { env: { PATH }, cwd: here.folder, patienceMs: 120_000 });
+      spawnInTerminal(['escrow', ...argv, '--data-dir', here.data], {
+        env: { PATH },
+        cwd: here.folder,
+        patienceMs: 120_000,
+      });
     const person = sit('create');
     await person.at('Assign custodians', 'Nina, Tomas, Aylin');
-    await person.at('rebuild the key? [2]', '');
-    await person.at('Where are the backups', 'restic');
-    await person.at('A short id', 'shop');
-    await person.at('Name the file with the key', '');
-    await person.at('The key (hidden', password);
-    await person.at('once more', password);
-    await person.at('a folder [', 'sheets');
+    await person.at('reconstruct the key, out of 3 [2]', '');
+    await person.at('Backups encrypted with this key', 'restic');
+    await person.at('Key ID [', 'shop');
+    await person.at('Key file (Enter to type', '');
+    await person.at('Key (input hidden', password);
+    await person.at('Confirm key', password);
+    await person.at('folder [', 'sheets');
     await person.at('Sheet 1, Nina. Name', '');
     for (const { label, groups, check } of linesOfPage(pageOf(here, 1))) {
       if (label === '3')
-        await person.at('Line 3: ', `${withTypo(groups)} ${check}`).then(() => person.at('Line 3 does not fit'));
+        await person.at('Line 3: ', `${withTypo(groups)} ${check}`).then(() => person.at('Line 3 does not match'));
       await person.at(`Line ${label}: `, `${label} ${groups} ${check}`);
     }
     await person.at('Sheet 2, Tomas. Name', 's');
     await person.at('Sheet 3, Aylin. Name', typed(here, [3])[0]);
-    await person.at('The key shop version 1 opens');
+    await person.at('Key shop version 1 decrypts');
     const { status, shown } = await person.end();
     expect(status).toBe(5);
     for (const secret of [password, linesOfPage(pageOf(here, 1))[0]?.groups]) expect(shown).not.toContain(secret);
@@ -290,7 +294,7 @@ describe('escrow create', () => {
       await tomas.at(label === '1' ? 'line 1 of its sheet' : `Line ${label} `, `${groups} ${check}`);
     await tomas.at('Line 5 ', '');
     await tomas.at('Line W1 ', '');
-    await tomas.at('Number of the sheet', '2');
+    await tomas.at('Sheet number', '2');
     expect((await tomas.end()).status).toBe(0);
     expect((await keyOf(here)).state).toBe('good');
   });

@@ -127,7 +127,7 @@ describe('a key held whole', { timeout: LONG }, () => {
     writeFileSync(at('bent.txt'), flipped(readFileSync(at('age.txt')), readFileSync(at('age.txt')).length * 8 - 80));
     const bent = await escrow('enroll', '--key', 'one', '--scheme', 'age', '--secret-file', at('bent.txt'), '--json');
     expect(bent.status).toBe(4);
-    expect(errorOf(bent).message).toContain('has a wrong character');
+    expect(errorOf(bent).message).toContain('has an invalid checksum');
   });
 });
 

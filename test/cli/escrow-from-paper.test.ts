@@ -54,7 +54,7 @@ describe('a whole key on paper', { timeout: LONG }, () => {
       identity.toLowerCase().replaceAll('0', 'o'),
     ])
       expect(await open('age', typed)).toBe(identity);
-    expect(await open('age', mistype(identity, 'KEY-1'))).toContain('has a wrong character');
+    expect(await open('age', mistype(identity, 'KEY-1'))).toContain('has an invalid checksum');
     expect(await open('age', identity.slice(0, -1))).toContain('has 58 characters');
   });
 
@@ -72,7 +72,7 @@ describe('a whole key on paper', { timeout: LONG }, () => {
     expect(await open('openpgp', printed.replace(/^ {2}4:.*\n/mu, ''), publicKey)).toMatch(/line 4 .* is missing/u);
     expect(await open('openpgp', printed)).toContain('--public-key');
     expect(await open('openpgp', printed, read('secret.gpg'))).toContain('is not an OpenPGP public key');
-    expect(await open('passphrase', printed)).toContain('this is a paperkey printout');
+    expect(await open('passphrase', printed)).toContain('this paperkey printout can only be restored');
   });
 
   it('is the first line of a passphrase file, or 48 digits however they are divided', async () => {
@@ -107,7 +107,7 @@ describe('a whole key on paper', { timeout: LONG }, () => {
     expect(enrolledVariants('raw', read('typed.txt'))[0]?.material.toString()).toBe(paper);
     expect(await open('borg', mistype(paper, '^id: '))).toMatch(/^refused/u);
     const typos = await Promise.all([4, 5].map((line) => open('borg', mistype(paper, `^ ${line}: `))));
-    expect(typos.join()).toMatch(/line [45] of the Borg paper key does not fit/u); // 1 typo in 256 passes the line checksum.
+    expect(typos.join()).toMatch(/line [45] of the Borg paper key does not match/u); // 1 typo in 256 passes the line checksum.
     expect((await escrow('enroll --key b --scheme raw --secret-file paper.txt --json')).json()).toMatchObject({
       scheme: 'borg',
     });
@@ -147,14 +147,14 @@ describe('shares of gfsplit', { timeout: LONG }, () => {
 
   it.runIf(isLongRun)('are named under another scheme, agree under their own, and a changed one is found', async () => {
     const other = await escrow('enroll --key g --scheme ssss --threshold 3 --from-dir s');
-    expect(other.stderr.replace(/\s+/gu, ' ')).toContain('with the scheme gfsplit');
+    expect(other.stderr.replace(/\s+/gu, ' ')).toContain('with the gfsplit scheme');
     const enrol = 'enroll --scheme gfsplit --threshold 3 --from-dir s --generated --json --key';
     expect((await escrow(`${enrol} g`)).json()).toMatchObject({ verified: true, total: 5 });
     const [first = ''] = readdirSync(join(here.folder, 's'));
     here.write('typed', `${first.slice(-3)}-${read(`s/${first}`).toString('hex').replace(/.{4}/gu, '$& ')}`);
     expect((await escrow('verify-share --key g --share typed')).status).toBe(0);
     sh(`printf abcd | dd of=s/${first} conv=notrunc`);
-    expect((await escrow(`${enrol} h`)).stderr).toContain(`${first} cannot be enrolled: it does not fit`);
+    expect((await escrow(`${enrol} h`)).stderr).toContain(`Cannot enroll share ${first}: it is inconsistent`);
   });
 });
 
@@ -168,7 +168,7 @@ describe('exactly as many shares as the key needs', { timeout: LONG }, () => {
   });
 
   it('are not verified until one more agrees', async () => {
-    expect((await escrow(`${ENROL} three`)).stdout).toContain('In escrow, not verified');
+    expect((await escrow(`${ENROL} three`)).stdout).toContain('Enrolled, not verified');
     expect(await status()).toContain('The shares are not verified');
     expect((await escrow('verify --key k --shares three all/5.share')).status).toBe(0);
     expect(await status()).toContain('3 of 5 shares are verified');
@@ -181,7 +181,7 @@ describe('exactly as many shares as the key needs', { timeout: LONG }, () => {
     expect((await escrow(`${ENROL} three --correct --backups erp.sql.age --json`)).json()).toMatchObject({
       verified: true,
     });
-    expect((await escrow(`${ENROL} three --correct`)).stderr).toContain('was confirmed');
+    expect((await escrow(`${ENROL} three --correct`)).stderr).toContain('was already confirmed');
   });
 
   it.runIf(isLongRun).each(['all', 'all/1.share all/2.share all/4.share'])(
@@ -192,9 +192,9 @@ describe('exactly as many shares as the key needs', { timeout: LONG }, () => {
       await escrow('custodian set --key k --share 4 --name Ada');
       const checked = await escrow(`verify --key k --shares ${shares} --backups`);
       expect(checked.status).toBe(1);
-      expect(checked.stdout).toContain('The register is wrong');
-      expect(checked.stdout).not.toMatch(/failed the check|✕ \d/u);
-      expect(await status()).toMatch(/The register is wrong.*--correct/u);
+      expect(checked.stdout).toContain('The register is incorrect');
+      expect(checked.stdout).not.toMatch(/failed verification|following failed|✕ \d/u);
+      expect(await status()).toMatch(/the register is incorrect.*--correct/u);
       expect((await escrow(`${ENROL} all --correct`)).status).toBe(0);
       expect(await status()).toMatch(/5 of 5 shares are verified.*Ada/u);
       expect((await escrow('verify --key k --shares all --backups')).status).toBe(0);
@@ -207,7 +207,7 @@ describe('exactly as many shares as the key needs', { timeout: LONG }, () => {
     here.write('three/4.share', mistype(read('all/4.share').toString(), '4-'));
     const checked = await escrow('verify --key k --shares three --backups');
     expect(checked.status).toBe(1);
-    expect(checked.stdout).not.toContain('The register is wrong');
+    expect(checked.stdout).not.toContain('The register is incorrect');
   });
 });
 
@@ -246,14 +246,14 @@ describe.runIf(isLongRun)('enrolment at a terminal', { timeout: LONG }, () => {
       ['entry 1 (hidden', first],
       ['157 characters in 40 groups', ''],
       ['entry 2 (hidden', `${second.slice(0, 20)}zzzz${second.slice(24)}`],
-      ['Enter to go on', ''],
+      ['Enter to continue', ''],
       ['entry 3 (hidden', ''],
-      ['to try now', 'nowhere'],
-      ['to try now', 'erp.sql.age'],
+      ['to test now', 'nowhere'],
+      ['to test now', 'erp.sql.age'],
       ['To correct an entry', '2'],
-      ['Enter to go on', '6'],
+      ['Enter to continue', '6'],
       ['Type group 6 again', second.slice(20, 24)],
-      ['Enter to go on', ''],
+      ['Enter to continue', ''],
     ]);
     expect(shown).toMatch(/zzzz[^]*opens erp\.sql\.age/u);
     for (const share of [first, second]) expect(shown).not.toContain(share.slice(24, 32));
@@ -264,14 +264,14 @@ describe.runIf(isLongRun)('enrolment at a terminal', { timeout: LONG }, () => {
     const printed = read('printed.txt').toString();
     const line = /^ {2}3: (.*)$/mu.exec(printed)?.[1] ?? '';
     const shown = await typeAt('enroll --key k --scheme openpgp --public-key public.asc', [
-      ['Secret (hidden', mistype(printed, '  3: ').replaceAll('\n', '\r')],
-      ['Its passphrase', ''],
-      ['Correct it?', 'y'],
-      ['Enter to go on', '3'],
-      ['Type line 3 again', line],
-      ['Enter to go on', ''],
+      ['Secret (input hidden', mistype(printed, '  3: ').replaceAll('\n', '\r')],
+      ['Passphrase (press Enter for none)', ''],
+      ['Type y to correct the entry', 'y'],
+      ['Enter to continue', '3'],
+      ['Retype line 3', line],
+      ['Enter to continue', ''],
     ]);
-    expect(shown).toMatch(/line 3 of the paperkey printout[^]*In escrow/u);
+    expect(shown).toMatch(/line 3 of the paperkey printout[^]*Enrolled/u);
     expect(shown).not.toContain(/^ {2}2: (.*)$/mu.exec(printed)?.[1]);
   });
 });

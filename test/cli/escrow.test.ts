@@ -733,5 +733,5 @@ it('a verification that was asked to open the backups says so when no backup set
   await enrollVault();
   const { stdout, status } = await run('escrow', 'verify', '--key', 'vault-key', '--shares', at('v'), '--backups');
   expect(status).toBe(1);
-  expect(stdout).toContain('! No backup set was opened');
+  expect(stdout).toContain('! No backups were tested');
 });

@@ -21,18 +21,18 @@ it.runIf(isLongRun)('has one step that fails and is mended by changing a value',
     patienceMs: 90_000,
   });
   await drill.at('Type yes to confirm', 'yes');
-  await drill.at('Who was contacted?', 'Mira');
+  await drill.at('Person contacted', 'Mira');
   await drill.at('to start stage 2', '');
   await drill.at('old-disk/SHA256SUMS does not exist');
-  await drill.at('What now?', 'v');
-  await drill.at('Which value?', 'backup_folder');
-  await drill.at('New value of backup_folder', 'backup');
+  await drill.at('Select an action', 'v');
+  await drill.at('Parameter to change', 'backup_folder');
+  await drill.at('New value for backup_folder', 'backup');
   await drill.at('Reason', 'The backups were moved');
-  await drill.at('Number of your choice', '1');
-  await drill.at('Who approves?', '1');
+  await drill.at('Select an option by number', '1');
+  await drill.at('Approved by (number or name', '1');
   await drill.at('Passphrase of Ada Keeper', 'light the north quay');
   for (const stage of [3, 4, 5]) await drill.at(`to start stage ${stage}`, '');
-  await drill.at('Who was contacted?', 'Mira');
+  await drill.at('Person contacted', 'Mira');
   await drill.at('Type yes to confirm', 'yes');
   const { status, shown } = await drill.end();
   expect(status, shown).toBe(0);

@@ -34,17 +34,17 @@ async function answerQuestions(cli: CommandFolder, home: string, { jump, host }:
   const enter = async (...questions: string[]): Promise<void> => {
     for (const question of questions) await kim.at(question, '');
   };
-  await enter('Make a system', 'Enter confirms', 'write an age', 'write an age', 'Enter to skip');
-  await enter('Name of the system [forge]', 'Folder for', 'Back within', 'RPO');
-  await kim.at('Restore onto', `root@${host.address}`);
+  await enter('as a system, with checks', 'toggle a component', 'toggle a check', 'toggle a check', 'Enter to skip');
+  await enter('System name [forge]', 'Output folder', 'RTO [', 'RPO');
+  await kim.at('Target host', `root@${host.address}`);
   await kim.at('Jump host', `root@${jump.address}:${jump.port}`);
   await kim.at('Database name', 'gitea');
   await enter('Owner,', 'Folder [/srv/gitea]', 'Owner,', 'Folder [/srv/settings]', 'Owner,');
   await kim.at('Service to stop', 'gitea');
-  await kim.at('How to see', `${GITEA_ADDRESS}/api/v1/users/ada`);
-  await kim.at('Text that', '"login":"ada"');
-  await enter('Whom to notify', 'Rehearse now');
-  await kim.at('do you sign', 'y');
+  await kim.at('Health check', `${GITEA_ADDRESS}/api/v1/users/ada`);
+  await kim.at('Expected text', '"login":"ada"');
+  await enter('Contact to notify', 'Rehearse now');
+  await kim.at('Sign both files', 'y');
   const { status, shown } = await kim.end();
   expect(status, shown).toBe(0);
 }

@@ -66,11 +66,9 @@ it('names the machine of each command on a page that works on several', async ()
     `Stop it:${sh('systemctl stop blog')}Pack it on the old machine:${sh('cd /srv\ntar -cf a.tar blog')}Then on your new host:${sh('tar -xf a.tar')}`,
   );
   expect(places).toEqual(['person', 'person', 'person']);
-  expect(steps.map(({ prose }) => /By hand: The page (\w+ "[^"]+")/u.exec(prose)?.[1])).toEqual([
-    'works "on the old machine"',
-    'says "on the old machine"',
-    'says "on your new host"',
-  ]);
+  expect(
+    steps.map(({ prose }) => /Manual step: The page ((?:also runs commands|says) "[^"]+")/u.exec(prose)?.[1]),
+  ).toEqual(['also runs commands "on the old machine"', 'says "on the old machine"', 'says "on your new host"']);
   expect([text.includes('same terminal'), existsSync(join(cli.folder, 'system.yaml'))]).toEqual([false, false]);
 });
 

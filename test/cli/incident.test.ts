@@ -74,7 +74,10 @@ describe('blackstart incident', () => {
 
     const blocked = await run('run', 'lamps-relight', '--mode', 'rehearsal', '--incident', 'last', '--json');
     expect(blocked.status).toBe(5);
-    expect(errorOf(blocked)).toMatchObject({ code: 'waiting', message: 'lamps depends on wiki, which is not back.' });
+    expect(errorOf(blocked)).toMatchObject({
+      code: 'waiting',
+      message: 'lamps depends on wiki, which is not recovered yet.',
+    });
     const early = await run(
       'run',
       'lamps-relight',
@@ -105,7 +108,7 @@ describe('blackstart incident', () => {
     const shown = await run('incident', 'show');
     expect(shown.stdout).toMatch(/● back wiki: wiki-restore after \d+ d.*, target 1 h, missed/u);
     expect(shown.stdout).toMatch(/● back lamps: lamps-relight.*, met/u);
-    expect(shown.stdout).toMatch(/All 2 systems back after \d+ d.*; not every target was met\./u);
+    expect(shown.stdout).toMatch(/2 systems recovered in \d+ d.*; not all RTOs were met\./u);
     expect(viewOf(await run('incident', 'show', '--json')).total).toMatchObject({ met: false, recovered: 2, of: 2 });
     expect((await run('incident', 'report', 'last', '-o', 'incident.html')).status).toBe(0);
     expect(readFileSync(join(here.folder, 'incident.html'), 'utf8')).toContain('× missed');
@@ -183,6 +186,6 @@ describe('blackstart takeover', () => {
     ).toBe(3);
     expect((await there('takeover', bundle, '--reason', 'nobody')).status).toBe(2);
     const own = await here.run('takeover', bundle, '--operator', 'Kim Lee', '--reason', 'on the same laptop', '--json');
-    expect([own.status, errorOf(own).message]).toEqual([4, expect.stringContaining('is from this laptop')]);
+    expect([own.status, errorOf(own).message]).toEqual([4, expect.stringContaining('was exported from this laptop')]);
   });
 });

@@ -106,9 +106,9 @@ describe('prove --all', () => {
     makeCopy(30, 4);
     makeCopy(1, 12);
     const first = await cli.run('prove', '--all', ...OWN, ...CHANNELS);
-    expect(first.stdout).toContain('1 of 1 backup and 1 of 1 older copy proven.');
+    expect(first.stdout).toContain('1 of 1 backup and 1 of 1 older backup verified.');
     expect(first.status).toBe(0);
-    expect(read('mail')).toMatch(/^To: root\n.*Subject: Backups proven/su);
+    expect(read('mail')).toMatch(/^To: root\n.*Subject: Backups verified/su);
     expect(read('night.prom')).toContain(
       'blackstart_backup_proven{runbook="wiki-restore",check="restores",copy="older"} 1',
     );
@@ -123,7 +123,7 @@ describe('prove --all', () => {
     cli.write('nas/wiki-1.db', `7\t${ROW}\n`);
     cli.write('own/wiki.runbook.md', read('own/wiki.runbook.md').replace('sqlite', 'postgres-plain'));
     const { stdout } = await cli.run('prove', '--all', ...OWN, '--json');
-    expect(stdout).toContain('not a dump of pg_dump');
+    expect(stdout).toContain('not a pg_dump file');
     expect([stdout.includes(ROW), isStored(ROW)]).toEqual([false, false]);
   });
 
@@ -144,7 +144,7 @@ describe('prove --all', () => {
         .replace('asserted', 'seen'),
     );
     const { stdout } = await cli.run('prove', '--all', ...OWN, ...CHANNELS, '--only-problems');
-    expect(stdout).toMatch(/content was not checked.*30 days old/u);
+    expect(stdout).toMatch(/contents were not checked.*30 days old/u);
     expect(posts[0]).toContain('"outcome":"warn"');
     expect(read('night.prom')).toMatch(/^blackstart_backup_warning\{.*\} 1$/mu);
     expect((await cli.run('prove', '--all', ...OWN, ...CHANNELS, '--skip', 'wiki-restore')).status).toBe(3);
@@ -167,8 +167,8 @@ describe('prove --all', () => {
   });
 
   it.each([
-    [0, 0, /older than the runbook.*"Planted", "Tags"/u],
-    [40, 1, /fails the check "Planted"/u],
+    [0, 0, /predates the runbook.*"Planted", "Tags"/u],
+    [40, 1, /the check "Planted" failed/u],
   ])(
     'judges a month-old copy without a planted row and a table, by a runbook of %i days',
     async (days, status, words) => {
@@ -189,19 +189,19 @@ describe('prove --all', () => {
     cli.write(`nas/${makeCopy(30, 4)}`, '');
     makeCopy(1, 12);
     expect((await cli.run('prove', '--all', ...OWN, ...CHANNELS)).status).toBe(1);
-    expectAlarm('an older copy: FAILED');
+    expectAlarm('older backup: FAILED');
   });
 
   it('does not count the examples, and reports that there is nothing to prove', async () => {
     expect((await cli.run('prove', '--all', ...CHANNELS, '--only-problems')).status).toBe(3);
-    expectAlarm('Nothing was proven');
+    expectAlarm('No backups were verified');
   });
 
   it('reports a locked data folder', async () => {
     const journal = openJournal({ dataDir: cli.data, clock: systemClock() });
     const { status } = await cli.run('prove', '--all', ...OWN, ...CHANNELS).finally(() => journal.close());
     expect(status).toBe(6);
-    expectAlarm('holds the data folder');
+    expectAlarm('is locked by another Blackstart process');
   });
 
   it('reports a missing key and an invalid runbook', async () => {
@@ -241,7 +241,7 @@ describe('prove --all', () => {
 
   it.each([
     ['/moved', 'json', 'status 307'],
-    ['/deleted', 'healthchecks', 'no such check'],
+    ['/deleted', 'healthchecks', 'the check was not found'],
   ] as const)('takes the answer of a webhook that is %s for a failure', async (path, service, words) => {
     const request = composeRequest({ address: new URL(path, read('hook')), service }, killedRunResult(systemClock()));
     expect(await postWebhook(request, {})).toContain(words);
@@ -261,15 +261,15 @@ describe('prove --since-when', () => {
   it('finds the day on which rows were lost, with the checks of the runbook', async () => {
     const names = [12, 12, 12, 12, 3, 3, 3].map((rows, day) => makeCopy(20 - day, rows));
     const { status, stdout } = await cli.run('prove', 'nas', '--since-when', '--cross-checks', '0', ...OWN);
-    expect(stdout).toContain(`Broken since ${names[4] ?? '?'}`);
-    expect(stdout).toContain('Not checked: 4 of 7 copies');
+    expect(stdout).toContain(`Failing since ${names[4] ?? '?'}`);
+    expect(stdout).toContain('Not checked: 4 of 7 restore points');
     expect(status).toBe(1);
   });
 
   it('does not call a job good that has stopped', async () => {
     for (const daysAgo of [9, 8]) makeCopy(daysAgo, 12);
     const { status, stdout } = await cli.run('prove', 'nas', '--since-when', '--cross-checks', '0', ...OWN);
-    expect(stdout).toContain('no copy came after it');
+    expect(stdout).toContain('no newer backup has been created');
     expect(status).toBe(1);
   });
 });
@@ -298,7 +298,7 @@ describe('prove --pick', () => {
     expect(second.stdout + second.stderr).not.toContain(ROW);
     expect(isStored(ROW)).toBe(false);
     expect((await cli.run('prove', 'nas', '--pick', 'third', '--record-rows', ...OWN)).stdout).toContain(
-      '2 earlier picks',
+      '2 earlier samples',
     );
     expect(isStored(ROW)).toBe(true);
   });

@@ -45,7 +45,7 @@ it('finds the variable that opens the column, and the saved runbook reads it fro
 });
 
 it('says so when the variable that is named is not in the file', async () => {
-  expect(errorOf(await save('.env#APP_KEY')).message).toContain('gives the variable APP_KEY no value');
+  expect(errorOf(await save('.env#APP_KEY')).message).toContain('Variable APP_KEY is not set in');
 });
 
 it('reads each value exactly', () => {

@@ -152,14 +152,14 @@ describe('a kit', () => {
       what: 'Imported kit',
       state: 'unknown',
       found: expect.stringMatching(
-        /^kit 2, made on \d{4}-\d\d-\d\d, signed by kit-maker, 2 files; \d+ items are missing, \d+ of them block a recovery\. To see which, run the readiness checks$/u,
+        /^kit 2, created \d{4}-\d\d-\d\d, signed by kit-maker, 2 files; \d+ items are missing, of which \d+ block a recovery\. Run the readiness checks for details$/u,
       ),
     });
     expect((await kit('status')).stdout).toContain('tool gong-of-nobody, for wiki-restore');
     rmSync(join(here.data, 'kit/current/contacts/wiki/contacts.yaml'));
     expect(z.object({ kit: KitOverview }).parse((await kit('status', '--json')).json()).kit.itself[0]).toMatchObject({
       state: 'failed',
-      found: 'contacts/wiki/contacts.yaml is missing from the kit in place.',
+      found: 'contacts/wiki/contacts.yaml is missing from the installed kit.',
     });
   });
 
@@ -171,7 +171,7 @@ describe('a kit', () => {
     const older = await kit('import', 'stick', '--trust', vkey, '--json');
     expect([older.status, older.stdout]).toEqual([4, '']);
     expect(errorOf(older)).toMatchObject({
-      message: expect.stringContaining('it is kit 4, and kit 5 was imported on'),
+      message: expect.stringContaining('Kit 4 is older than the installed kit: kit 5 was imported on'),
       hint: expect.stringContaining('--allow-older'),
     });
     expect((await kit('import', 'stick', '--trust', vkey, '--allow-older', 'kit 5 is spoiled')).status).toBe(2);
@@ -195,7 +195,7 @@ describe('a kit', () => {
 
   it('of this device needs nobody’s word, and its runbooks are not at hand where other folders are named', async () => {
     expect((await kit('sign', 'stick')).status).toBe(0);
-    expect((await kit('import', 'stick')).stdout).toContain('Imported: kit 1 of');
+    expect((await kit('import', 'stick')).stdout).toContain('Imported kit 1: created');
     expect((await here.run('runbook', 'show', 'wiki-restore')).status).toBe(0);
     expect(
       (await here.run('runbook', 'show', 'wiki-restore', '--runbooks', stick.folder, '--json')).json(),

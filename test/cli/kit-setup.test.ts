@@ -24,7 +24,7 @@ let words: string;
 
 async function packAndSign(): Promise<void> {
   packed = (await first.run('kit', 'pack', stick, '--no-program')).stdout;
-  words = /its words: (.+)/u.exec((await first.run('kit', 'sign', stick)).stdout)?.[1] ?? 'no words';
+  words = /fingerprint words: (.+)/u.exec((await first.run('kit', 'sign', stick)).stdout)?.[1] ?? 'no words';
 }
 
 function freshLaptop(): CommandFolder {
@@ -45,7 +45,7 @@ beforeAll(async () => {
 afterAll(() => first.remove());
 
 it('packs the signed runbooks, and names the one that it leaves out', () => {
-  expect(packed).toMatch(/Runbooks.*: wiki-restore\.\n.+unread\.runbook\.md is left out.+runbook add .+ --sign/u);
+  expect(packed).toMatch(/Runbooks.*: wiki-restore\.\n.+Skipped .*unread\.runbook\.md\..+runbook add .+ --sign/u);
   expect(packed).toContain('wiki-restore reads its backup from /nas/wiki.tar');
 });
 
@@ -59,7 +59,7 @@ it.each([
     cwd: laptop.folder,
   });
   await person.at(words);
-  await person.at('yes or no: ', answer);
+  await person.at('(yes/no): ', answer);
   expect(await person.end()).toMatchObject({ status });
   expect(existsSync(join(laptop.data, 'trust'))).toBe(status === 0);
   expect((await laptop.run('runbook', 'list')).stdout.includes('wiki-restore')).toBe(status === 0);

@@ -22,8 +22,8 @@ it('leaves the data loss unjudged in the terminal, in JSON and in the report', a
   expect(rpo).toMatchObject({ achieved_s: null, met: null, has_late_copy: true });
   await cli.run('report', 'last', '--format', 'html', '-o', 'report.html');
   const report = readFileSync(join(cli.folder, 'report.html'), 'utf8');
-  expect(report).toContain(`That is not known. ${LATE_COPY.warning}`);
-  expect(report).toContain('not judged against');
+  expect(report).toContain(`The data loss is unknown. ${LATE_COPY.warning}`);
+  expect(report).toContain('not evaluated against');
 });
 
 it('promises no loss on the start page while the system is down', async () => {
@@ -62,20 +62,20 @@ it.runIf(isLongRun)('repeats the restore by default when another backup is selec
     cwd: cli.folder,
     patienceMs: 20_000,
   });
-  await seat.at('Passphrase of', KIM.passphrase);
+  await seat.at('Passphrase for', KIM.passphrase);
   await seat.at('Type yes to start', 'yes');
   for (const [copy, answer] of [
     ['2', 'n'],
     ['3', ''],
   ] as const) {
-    await seat.at('What now?', 'b');
+    await seat.at('Select an action', 'b');
     await seat.at('Number or name', copy);
-    await seat.at('Do it again? y or n (Enter for yes)', answer);
+    await seat.at('Run it again? [Y/n]', answer);
     await seat.at('Reason', 'It is from after the attack');
-    await seat.at(`Warning: The server still holds ${copyOfDay(3)}`);
+    await seat.at(`Warning: The server still contains ${copyOfDay(3)}`);
   }
   await seat.at('Type yes to start', 'yes');
-  await seat.at('work again?', '');
+  await seat.at('working again?', '');
   await seat.end();
   expect(readFileSync(join(cli.folder, 'live', 'day.txt'), 'utf8')).toBe('day 1');
 });

@@ -40,13 +40,13 @@ describe('a file of 3 GB that is named by mistake', () => {
     ['runbook import huge', '16 MiB'],
   ])('is refused unread: %s', async (command, limit) => {
     expect(await say(...command.split(' '))).toMatch(
-      new RegExp(`huge is too large: more than ${limit}[^]*status 4$`, 'u'),
+      new RegExp(`huge is too large: the limit is ${limit}[^]*status 4$`, 'u'),
     );
   });
 
   it('is no anchor', async () => {
     await here.run('run', 'w.runbook.md', '--mode', 'rehearsal');
-    expect(await say('record', 'verify', '--anchor', 'huge')).toMatch(/huge is not a checkpoint[^]*status 1$/u);
+    expect(await say('record', 'verify', '--anchor', 'huge')).toMatch(/huge is not a valid checkpoint[^]*status 1$/u);
   });
 
   it.each(['kind: tls, cert: huge', 'kind: credential, what: aws, path: huge', 'kind: contacts, path: huge'])(
@@ -62,7 +62,7 @@ describe('a file of 3 GB that is named by mistake', () => {
     here.write('w.runbook.md', wikiRunbook(step, 'secrets: { pw: { sources: [prompt] } }\n'));
     here.write('a.yaml', 'secrets: { pw: { file: huge } }');
     for (const command of [['ready'], ['run', '--mode', 'rehearsal']])
-      expect(await say(...command, 'w.runbook.md', '--answers', 'a.yaml')).toContain('too large: more than 1 MiB');
+      expect(await say(...command, 'w.runbook.md', '--answers', 'a.yaml')).toContain('too large: the limit is 1 MiB');
   });
 
   it('is no message, for the linter and in the run', async () => {
@@ -75,12 +75,12 @@ describe('a file of 3 GB that is named by mistake', () => {
       ['runbook', 'lint'],
       ['run', '--mode', 'rehearsal'],
     ])
-      expect(await say(...command, 'w.runbook.md')).toContain('too large: more than 256 KiB');
+      expect(await say(...command, 'w.runbook.md')).toContain('too large: the limit is 256 KiB');
   });
 
   it('has another exit status than one that cannot be read', async () => {
     expect(await say('report', 'verify', '.')).toMatch(/is a folder[^]*status 3$/u);
-    expect(await say('report', 'verify', 'nothing')).toMatch(/cannot be read[^]*status 3$/u);
+    expect(await say('report', 'verify', 'nothing')).toMatch(/Cannot read the file[^]*status 3$/u);
   });
 });
 
@@ -101,7 +101,7 @@ describe('what people bring fits', () => {
       'w.runbook.md',
       wikiRunbook(check('kind: contacts, path: contacts.yaml') + audience + LOOK),
     );
-    expect(await say('ready', path)).toMatch(/5,?000 people can be reached/u);
+    expect(await say('ready', path)).toMatch(/5,?000 people have contact details/u);
     const { runbook } = parseRunbook(readFileSync(path), path);
     const people = (): number[] | undefined =>
       runbook?.audiences.map((one) => readAudienceContacts(runbook, here.folder, one, 0).people.length);
@@ -136,7 +136,7 @@ describe('deep nesting is refused in words', () => {
     ['job.xml', `<joblist>${'<a>'.repeat(20_000)}${'</a>'.repeat(20_000)}</joblist>`],
   ])('in %s to import', async (name, text) => {
     const said = await say('runbook', 'import', here.write(name, text), '--out', 'new.runbook.md');
-    expect(said).toMatch(/cannot be imported[^]*use fewer levels[^]*status 4$/u);
+    expect(said).toMatch(/cannot be imported[^]*Reduce the nesting[^]*status 4$/u);
     expect(existsSync(join(here.folder, 'new.runbook.md'))).toBe(false);
   });
 

@@ -49,11 +49,19 @@ describe('cover', () => {
   const web = 'services:\n  web:\n    image: nginx\n';
 
   it.each([
-    ['a size above the limit', web.padEnd(16 * 1024 * 1024 + 1, '#'), 'more than 16 MiB'],
+    ['a size above the limit', web.padEnd(16 * 1024 * 1024 + 1, '#'), 'larger than 16 MiB'],
     ['a tab', 'services:\n  web:\n\timage: nginx\n', 'line 3 is indented with a tab'],
-    ['a no-break space', 'services:\n  web:\n  \u00a0\u00a0image: nginx\n', 'line 3 has a no-break space'],
-    ['a no-break space after a colon', `${web}    user:\u00a0web\n    init: true\n`, 'line 4 has a no-break space'],
-    ['a service behind no-break spaces', `${web}\u00a0\u00a0db:\n    image: postgres\n`, 'line 4 has a no-break space'],
+    ['a no-break space', 'services:\n  web:\n  \u00a0\u00a0image: nginx\n', 'line 3 contains a no-break space'],
+    [
+      'a no-break space after a colon',
+      `${web}    user:\u00a0web\n    init: true\n`,
+      'line 4 contains a no-break space',
+    ],
+    [
+      'a service behind no-break spaces',
+      `${web}\u00a0\u00a0db:\n    image: postgres\n`,
+      'line 4 contains a no-break space',
+    ],
   ])('names %s', async (_what, text, cause) => {
     expect(errorOf(await here.run('cover', writeForTest('compose.yaml', text), '--json')).message).toContain(cause);
   });
@@ -93,7 +101,7 @@ it.runIf(mayMount)('restore names the target whose disk is full', async () => {
   here.write('big.txt', randomBytes(1_000_000).toString('hex'));
   spawnSync('tar', ['-czf', 'big.tar.gz', 'big.txt'], { cwd: here.folder });
   const { status, stdout } = await here.run('restore', 'big.tar.gz', '--to', join(disk.path, 'back'));
-  expect(stdout).toContain(`The disk of ${join(disk.path, 'back')} is full.`);
+  expect(stdout).toContain(`The disk that contains ${join(disk.path, 'back')} is full.`);
   expect(status).toBe(1);
 });
 
@@ -115,7 +123,7 @@ describe.runIf(process.platform === 'linux')('a data folder without permission',
   ])('is named by %s, which prints nothing on stdout', (command, data) => {
     const said = runWithMode(0o000, data, command);
     expect(said).toMatchObject({ status: 7, stdout: '' });
-    expect(errorOf(said)).toMatchObject({ code: 'disk', message: expect.stringContaining('may not read') });
+    expect(errorOf(said)).toMatchObject({ code: 'disk', message: expect.stringContaining('permission denied') });
   });
 
   it('makes restore suggest another one', () => {

@@ -5,7 +5,10 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { Report } from '../../electron/contract/report.ts';
 import { personId } from '../../electron/engine/record/people/person-name.ts';
-import { attendanceOf, isTabletopReport } from '../../electron/engine/reports/run-report/after-action/tabletop-report.ts';
+import {
+  attendanceOf,
+  isTabletopReport,
+} from '../../electron/engine/reports/run-report/after-action/tabletop-report.ts';
 import { commandFolder, errorOf, wikiRunbook, wikiStep } from '../support/command-folder.ts';
 
 const here = commandFolder({ PASS: 'four words of a kind' });

@@ -28,19 +28,19 @@ it(
     });
 
     const first = sit('run', 'shop-restore', '--mode', 'live', '--what', 'The disk died');
-    await first.at('Who is the operator?', '1');
-    await first.at('Passphrase of', NINA.passphrase);
-    await first.at('Since when', '10 min ago');
-    await first.at('Not proven. It has 33 % of the usual size');
+    await first.at('Operator (number or name)', '1');
+    await first.at('Passphrase for', NINA.passphrase);
+    await first.at('Incident start (UTC)', '10 min ago');
+    await first.at('Not verified. This backup is 33 % of the usual size');
     await first.at('Enter for 2', 'p 1');
     await first.at('Failed');
     await first.at('Enter for 2', '');
-    await first.at('Change a value?', ''); // The target check failed, but the operator continues anyway.
-    await first.at('What now?', 'v');
-    await first.at('Which value?', 'db_port');
-    await first.at('New value of db_port', night.port);
-    await first.at('It answers and lets you in');
-    await first.at('It is not there yet: nothing will be overwritten');
+    await first.at('Parameter to change', ''); // The target check failed, but the operator continues anyway.
+    await first.at('Select an action', 'v');
+    await first.at('Parameter to change', 'db_port');
+    await first.at('New value for db_port', night.port);
+    await first.at('Connected and authenticated');
+    await first.at('The target does not exist yet. Nothing will be overwritten');
     await first.at('Reason', 'The spare server has another port');
     await first.at('Warning: The restore created the role reporting without login');
     await night.slowStepBegun();
@@ -50,26 +50,26 @@ it(
     await night.finishSlowStep();
 
     const second = sit('resume', 'last');
-    await second.at('Passphrase of', NINA.passphrase);
-    await second.at('The program has ended. Its check passes: The cache is there');
-    await second.at('What now?', 'h');
-    await second.at('What now?', 'm');
+    await second.at('Passphrase for', NINA.passphrase);
+    await second.at('The command has exited. The check passed: The cache is there');
+    await second.at('Select an action', 'h');
+    await second.at('Select an action', 'm');
     await second.at('Estimated time to recovery', '20');
     await second.at('Time until the next update', '');
-    await second.at('The disk died. We are at step 3 of 3');
-    await second.at('Whom have you told?', 'Aylin, by phone');
-    await second.at('What now?', 'c');
-    await second.at('Where? Number (Enter to go back)', '1');
+    await second.at('The disk died. We are on step 3 of 3');
+    await second.at('Update sent to', 'Aylin, by phone');
+    await second.at('Select an action', 'c');
+    await second.at('Target (number; Enter to go back)', '1');
     await second.at('Enter to go back', "CREATE ROLE shop_web LOGIN PASSWORD '$PASSWORD'");
     await second.at('Password:', ROLE_PASSWORD);
-    await second.at('Keep this output', 'y');
+    await second.at('Save this output', 'y');
     await second.at('Enter to go back', "GRANT SELECT ON orders TO shop_web; SELECT upper('a private row')");
     await second.at('A PRIVATE ROW');
-    await second.at('Keep this output', '');
+    await second.at('Save this output', '');
     await second.at('Enter to go back', '');
-    await second.at('What now?', 'r');
-    await second.at('Does Shop work again?', 'yes');
-    await second.at('How did you see that?', 'I placed an order');
+    await second.at('Select an action', 'r');
+    await second.at('Is Shop working again?', 'yes');
+    await second.at('How did you verify this?', 'I placed an order');
     await second.at('ALTER ROLE "reporting" LOGIN');
     await second.at('Open action items', 'Point the backups at the new server');
     await second.at('Open action items', '');
@@ -77,12 +77,12 @@ it(
     await second.at('GRANT SELECT');
     await second.at('The earlier command “CREATE ROLE shop_web');
     await second.at('Save this change to the runbook?', 'y');
-    await second.at('Passphrase of', NINA.passphrase);
+    await second.at('Passphrase for', NINA.passphrase);
     const { status, shown } = await second.end();
     expect(status, shown).toBe(0);
-    expect(shown).toMatch(/Shop was down for 1\d min\. It works again\./u);
-    expect(shown).toMatch(/Data lost: 6 h 5\d min, within the 1 d allowed/u);
-    expect(shown).toContain('A newer copy existed, and was not used. It had failed a proof.');
+    expect(shown).toMatch(/Shop was down for 1\d min\. Service is restored\./u);
+    expect(shown).toMatch(/Data loss: 6 h 5\d min, within the 1 d RPO/u);
+    expect(shown).toContain('A newer backup existed but was not used. It had failed a restore test.');
     expect(shown).toContain('Point the backups at the new server (Nina Vogt)');
 
     expect(await night.ask("SELECT rolpassword IS NOT NULL FROM pg_authid WHERE rolname = 'shop_web'")).toBe('t');
@@ -93,7 +93,7 @@ it(
       .digest('hex');
     expect(data.backups).toMatchObject([{ id: copies.proven, sha256, restored_by: 1, level: 'restored' }]);
     expect(deviations.map(({ what }) => what).join('\n')).toMatch(
-      /Changed db_port[^]*by itself[^]*Unplanned command 2/u,
+      /Changed db_port[^]*despite the interruption[^]*Ad-hoc command 2/u,
     );
     expect(outage).toMatchObject({
       systems: [{ state: 'back', copies: [{ standing: 'proven', newer: 1 }] }],
@@ -110,7 +110,7 @@ it(
       new RegExp(`port: ${night.port}, user: \\S+ \\} # the spare server`, 'u'),
     );
     expect(night.read('shop/shop-restore.runbook.md')).toMatch(
-      /cannot be kept[^]*query: "?GRANT SELECT[^]*### Does the shop work/u,
+      /cannot be saved[^]*query: "?GRANT SELECT[^]*### Does the shop work/u,
     );
     expect((await cli.run('runbook', 'list')).stdout).toMatch(/shop-restore +signed/u);
   },

@@ -41,13 +41,13 @@ it('names each step that was left out, also in called runbooks, with what would 
   expect(report.not_proven?.map(({ id, why, proven_by }) => [id, why, proven_by])).toEqual([
     ['skipped', 'Skipped in rehearsals', 'Switch the staging zone.'],
     ['replaced', 'A substitute command was run', expect.stringContaining('Run the step as written')],
-    ['made/two', 'Only simulated', 'Ask the bank.'],
+    ['made/two', 'Simulated only', 'Ask the bank.'],
     ['unmade/one', 'Skipped in rehearsals', 'The yearly drill.'],
     ['unmade/two', 'Skipped in rehearsals', 'The yearly drill.'],
   ]);
   expect(report.not_taken?.map(({ id }) => id)).toEqual(['other-way', 'other-way-live']);
-  expect(report.results.verdict).toContain('5 steps are not proven');
-  expect(renderReport(report, 'html')).toMatch(/Not proven.*Switch the staging zone.*Ways not taken/su);
+  expect(report.results.verdict).toContain('5 steps were not verified');
+  expect(renderReport(report, 'html')).toMatch(/Not verified.*Switch the staging zone.*Branches not taken/su);
 });
 
 it('shows each line with result and target, and its steps below it', () => {

@@ -43,7 +43,7 @@ describe('the outage switchboard', () => {
     const marked = await here.run('outage', 'mark', 'cluster', 'dns', '--by', 'Kim Lee');
     expect(marked.status, marked.stderr).toBe(0);
     expect(marked.stdout).toMatch(/^Set by Kim Lee at /u);
-    expect(marked.stdout).toMatch(/down cluster: used in \d+ places in \d+ runbooks?\n/u);
+    expect(marked.stdout).toMatch(/down cluster: \d+ references in \d+ runbooks?\n/u);
     const view = await shown();
     expect(view.marked?.by).toBe('Kim Lee');
     expect([isDead(view, 'cluster'), isDead(view, 'dns'), isDead(view, 'chat')]).toEqual([true, true, false]);
@@ -116,7 +116,10 @@ describe('a drill on the command line', () => {
       'store',
       '--json',
     );
-    expect([live.status, errorOf(live).message]).toEqual([2, expect.stringContaining('--dead only works in a drill')]);
+    expect([live.status, errorOf(live).message]).toEqual([
+      2,
+      expect.stringContaining('--dead is only supported in an exercise'),
+    ]);
     expect((await here.run('runs', '--json')).json()).toEqual({ runs: [] });
   });
 });

@@ -37,9 +37,9 @@ it('keeps every outage time, of a paused run and after its report was signed, in
 });
 
 it('refuses a time that cannot be, a missing reason, and a tabletop', async () => {
-  expect(errorOf(await correct('now')).message).toContain('after it was declared');
+  expect(errorOf(await correct('now')).message).toContain('later than its declaration');
   expect(errorOf(await correct('2026-01-02 03:00')).message).toContain('already');
-  expect(errorOf(await correct('soon')).message).toContain('is not a time');
+  expect(errorOf(await correct('soon')).message).toContain('is not a valid time');
   expect(errorOf(await correct('2026-01-02 02:00', ' ')).message).toContain('a reason');
   await here.run('run', 'wiki.runbook.md', '--mode', 'tabletop');
   expect(errorOf(await correct('2026-01-02 02:00')).message).toContain('exercise clock');

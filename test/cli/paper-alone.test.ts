@@ -94,7 +94,7 @@ it('asks once where a secret is kept, names a circle and what waits for it, and 
 
   await kept('shop', '--in', 'The Vault');
   expect(await status()).toMatchObject({ answers: { shop: 'unknown' }, open: ['vault'] });
-  expect((await kept('vault', '--in', 'vault')).stdout).toContain('is kept only in The vault itself');
+  expect((await kept('vault', '--in', 'vault')).stdout).toContain('is stored only in The vault itself');
   expect(await status()).toMatchObject({
     answers: { shop: 'no', vault: 'no' },
     warnings: ['circle vault', 'out-of-reach shop'],
@@ -141,9 +141,9 @@ it('names the place of too many sheets, a secret that only this laptop has, and 
   await addSystem('shop', '[{ escrow: k }, prompt]');
   await place('Safe', 'safe', 'Safe ');
   expect(await status()).toMatchObject({ answers: { shop: 'yes' }, warnings: ['single-place shop'], open: [] });
-  expect((await status()).words).toContain('All 3 sheets of the key k are in one place');
+  expect((await status()).words).toContain('All 3 shares of key k are in a single location');
   await place('Safe', 'Safe', 'Bank');
-  expect((await status()).words).toContain('needs 2 of its 3 sheets, and 2 sheets are in one place, Safe');
+  expect((await status()).words).toContain('requires 2 of 3 shares, and 2 shares are in a single location (Safe)');
   await place('Safe', 'Home', 'Bank');
   expect((await status()).warnings).toEqual([]);
 

@@ -16,6 +16,6 @@ it('takes restic snapshots with dated names for one backup, and saves no runbook
   const file = join(cli.folder, 'db.runbook.md');
   expect((await cli.run(...save, '--stanza', '/db-2026-04-02.csv')).stderr).toContain('changes with the date');
   expect(existsSync(file)).toBe(false);
-  expect((await cli.run(...save)).stdout).toContain('1 older copy');
+  expect((await cli.run(...save)).stdout).toContain('1 older backup');
   expect(readFileSync(join(cli.folder, 'db.system.yaml'), 'utf8')).not.toMatch(/db-2026|stanza|--path/u);
 });

@@ -44,8 +44,8 @@ describe('the parts of a backup', () => {
       expect.objectContaining({ name: 'users', rows: 2, part: 'data.tar/app.db.gz' }),
     );
     const { stdout } = await place.run('prove', archive, '--no-save');
-    expect(stdout).toContain('      ✓ Proven: app.db.gz');
-    expect(stdout).toMatch(/Newest entry: .* \(users, created_at\)/u);
+    expect(stdout).toContain('      ✓ Verified: app.db.gz');
+    expect(stdout).toMatch(/Latest record: .* \(users, created_at\)/u);
   });
 
   it.each([

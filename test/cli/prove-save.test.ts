@@ -52,7 +52,7 @@ it('saves a rehearsed draft that lints clean, is never overwritten, and judges t
   expect((await cli.run('runbook', 'list')).stdout).toContain('Restore shop (draft)');
   expect((await cli.run('ready', kept.id)).status).toBe(0);
   const text = cli.text();
-  expect(text.split('\n').filter((line) => /draft|whom to notify/u.test(line))).toEqual([
+  expect(text.split('\n').filter((line) => /draft|who to notify/u.test(line))).toEqual([
     expect.stringMatching(/^draft: true # /u),
   ]);
   expect((await cli.save()).stderr).toContain('already exists');
@@ -69,7 +69,7 @@ it('fails a fresh copy of stale data, and restores live only into a new folder',
   const older = cli.addCopy(2, { rows: 1300 });
   cli.addCopy(1);
   await cli.save('--no-rehearse');
-  expect(cli.text()).toContain('**Untried.** The rehearsal was declined.');
+  expect(cli.text()).toContain('**Untested.** The rehearsal was skipped on request.');
   await cli.run('people', 'enroll', 'Kim', '--role', 'operator', '--passphrase-env', 'PASS');
   const live = (...more: string[]) =>
     cli.run('run', 'shop-restore', '--mode', 'live', '--operator', 'Kim', '--acknowledge-unsigned', 'test', ...more);
@@ -90,7 +90,7 @@ it('fails a fresh copy of stale data, and restores live only into a new folder',
   cli.addCopy(0, { staleDays: 5 });
   expect(await cli.run('ready', 'shop-restore')).toMatchObject({
     status: 1,
-    stdout: expect.stringContaining('Newest entry'),
+    stdout: expect.stringContaining('Latest entry'),
   });
 });
 
@@ -116,30 +116,30 @@ it('asks at a terminal, and proves the key without writing the secret', async ()
     env: { PATH: process.env['PATH'] ?? '' },
   });
   for (const value of ['another value', 'smtp-secret']) {
-    await person.at('Make a system', '');
+    await person.at('as a system, with checks', '');
     expect(existsSync(cli.path)).toBe(false);
-    await person.at('write an age as', '1=1,000');
-    await person.at('write an age as', '');
+    await person.at('toggle a check', '1=1,000');
+    await person.at('toggle a check', '');
     await person.at('Enter to skip', 'notes.text');
     await person.at('not encrypted', 'app.key');
-    await person.at('Enter for any', value);
+    await person.at('Enter to accept any', value);
     for (const question of [
-      'Name of',
-      'Folder for',
-      'Back within',
-      'Lose at',
-      'Restore onto',
-      'Path of',
+      'System name',
+      'Output folder',
+      'RTO [',
+      'RPO [',
+      'Target host',
+      'File path',
       'Owner,',
       'Service to',
-      'How to see',
-      'Whom to',
+      'Health check',
+      'Contact to notify',
     ])
       await person.at(question, '');
     await person.at('Rehearse now', 'n');
   }
   await person.at('Untried: Restore database');
-  await person.at('do you sign', '');
+  await person.at('Sign both files', '');
   const { shown } = await person.end();
   const system = readFileSync(join(cli.folder, 'shop.system.yaml'), 'utf8');
   expect(system).toMatch(/: 1000\b.*app_key:/su);

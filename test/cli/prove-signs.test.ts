@@ -20,7 +20,7 @@ describe('the .git of a working copy', () => {
     const [shallow, holed] = [await prove('shallow.tar'), await prove('holed.tar')];
     expect([shallow.outcome, shallow.tree?.parts[0]?.summary]).toEqual([
       'pass',
-      '1 repository with 1 commit came back.',
+      'Contains 1 repository with 1 commit.',
     ]);
     expect([holed.outcome, holed.tree?.parts[0]?.name]).toEqual(['warn', 'origin/.git']);
     expect(holed.summary).toContain('missing blob');
@@ -43,7 +43,7 @@ it('an SQLite file that was open and lacks its log is a warning, and a safe copy
     'pass',
     2,
   ]);
-  expect(open.summary).toContain('the -wal file with the newest changes is missing');
+  expect(open.summary).toContain('the -wal file with the latest changes is missing');
 });
 
 describe('the log of an SQLite file', () => {
@@ -60,7 +60,7 @@ describe('the log of an SQLite file', () => {
     shell(`dd if=/dev/zero of=${copy}-wal bs=4096 seek=${block} count=1 conv=notrunc`);
     const proof = await prove(copy);
     expect([proof.outcome, proof.tables[0]?.rows]).toEqual(['warn', 1]);
-    expect(proof.summary).toContain('Its -wal file is damaged');
+    expect(proof.summary).toContain('The -wal file is corrupt');
   });
 
   it.each([
@@ -79,7 +79,7 @@ it('a zip of one database warns when its settings are gone, and not when they ar
     await proveIn(place, '--compare', 'without.zip', 'with.zip'),
   ];
   expect(lost.proofs[1]?.comparison?.changes.map(({ text }) => text)).toEqual([
-    'The settings or key file .env is gone.',
+    'The config or key file .env is missing.',
   ]);
   expect([lost.outcome, gained.outcome]).toEqual(['warn', 'pass']);
 });
@@ -91,7 +91,7 @@ it('the empty folder for the files of an application is a warning, also after a 
   for (const proof of [await prove('blog.tar'), await prove('blog.tar', '--full-size', '1GB')])
     expect([proof.outcome, proof.summary]).toEqual([
       'warn',
-      expect.stringContaining('4 attachments have a row and no file'),
+      expect.stringContaining('4 attachments have a database row but no file'),
     ]);
 });
 
@@ -113,8 +113,5 @@ it.each([
   shell(`mkdir ${folder}; echo text > page; for day in ${days.join(' ')}; do
     tar -cf ${folder}/pages-$day.tar page; touch -d $day ${folder}/pages-$day.tar; done`);
   const proof = await prove(folder);
-  expect([proof.outcome, /No copy has come for 2[01] days/u.test(proof.summary)]).toEqual([
-    outcome,
-    outcome === 'warn',
-  ]);
+  expect([proof.outcome, /No new backup for 2[01] days/u.test(proof.summary)]).toEqual([outcome, outcome === 'warn']);
 });

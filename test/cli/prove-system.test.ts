@@ -26,27 +26,35 @@ it('makes a signed system of the parts of an archive, adds a backup to it, and r
     for (const question of questions) await person.at(question, '');
   };
   const first = prove('desk.tar.gz');
-  await enter(first, 'Make a system', 'Enter confirms', 'write an age', 'Enter to skip', 'Name of', 'Folder for');
-  await first.at('Back within', 'soon');
-  await first.at('Back within', '2 hours');
-  await enter(first, 'Lose at', 'Restore onto', 'Path of', 'Owner,', '  Folder', 'Owner,');
+  await enter(
+    first,
+    'as a system, with checks',
+    'toggle a component',
+    'toggle a check',
+    'Enter to skip',
+    'System name',
+    'Output folder',
+  );
+  await first.at('RTO [', 'soon');
+  await first.at('RTO [', '2 hours');
+  await enter(first, 'RPO [', 'Target host', 'File path', 'Owner,', '  Folder', 'Owner,');
   await first.at('  Folder', '/var');
   await first.at('would be replaced');
   await enter(first, '  Folder', 'Owner,', 'Service to');
-  await first.at('How to see', `cat '${cli.folder}/desk-restored/uploads/a'`);
-  await first.at('Text that', 'one');
-  await first.at('Whom to', 'Support, help@desk.example');
+  await first.at('Health check', `cat '${cli.folder}/desk-restored/uploads/a'`);
+  await first.at('Expected text', 'one');
+  await first.at('Contact to notify', 'Support, help@desk.example');
   await enter(first, 'Rehearse now');
   await first.at('kind: restore');
-  await first.at('do you sign', 'y');
-  expect(await first.end()).toMatchObject({ status: 0, shown: expect.stringContaining('Both files are signed') });
+  await first.at('Sign both files', 'y');
+  expect(await first.end()).toMatchObject({ status: 0, shown: expect.stringContaining('Signed both files') });
 
   cli.write('desk.system.yaml', `# Ask Kim.\n${read('desk.system.yaml')}`);
-  cli.write('desk.runbook.md', read('desk.runbook.md').replace('Nothing may write', 'Call Kim. Nothing may write'));
+  cli.write('desk.runbook.md', read('desk.runbook.md').replace('Prevent writes', 'Call Kim. Prevent writes'));
   const second = prove('pictures.tar.gz');
-  await enter(second, 'Make a system', 'Enter confirms', 'write an age', 'Enter to skip');
-  await second.at('Name of', 'desk');
-  await enter(second, 'signed again', 'Restore onto', '  Folder', 'Owner,', 'Rehearse now', 'do you sign');
+  await enter(second, 'as a system, with checks', 'toggle a component', 'toggle a check', 'Enter to skip');
+  await second.at('System name', 'desk');
+  await enter(second, 'signed again', 'Target host', '  Folder', 'Owner,', 'Rehearse now', 'Sign both files');
   expect(await second.end()).toMatchObject({ status: 0, shown: expect.stringContaining('✓ Restore media') });
   expect(read('desk.system.yaml') + read('desk.runbook.md')).toMatch(/^# Ask Kim.*rto: 2h.*Call Kim/su);
   expect((await cli.run('runbook', 'lint', 'desk.runbook.md')).stdout).toContain('0 errors, 0 warnings');

@@ -62,7 +62,7 @@ describe('in one backup', () => {
       .probe({ kind: 'backup', engine: 'tar', at, level: 'restored' })
       .finally(() => bench.remove());
     expect(checked.outcome).toBe('warn');
-    expect(checked.summary).toContain('2 entries of notes.scan have a row and no file, of 5.');
+    expect(checked.summary).toContain('2 entries in notes.scan have a database row but no file (out of 5).');
   });
 
   it('a column of which few values are found names no files, and another key is a warning', async () => {
@@ -78,7 +78,7 @@ describe('in one backup', () => {
     expect(proof.tree?.parts.at(-1)).toMatchObject({
       title: 'not compared',
       outcome: 'unknown',
-      summary: 'The files for 4 entries of scans.file_path are not among those that were opened.',
+      summary: 'The files for 4 entries in scans.file_path were not found in the opened backups.',
     });
   });
 
@@ -100,7 +100,7 @@ describe('across the backups of a folder', () => {
       'warn',
       [['app.db', 'warn']],
     ]);
-    expect((await place.run('prove', 'nas', '--no-save')).stdout).toContain('2 of 2 backups passed, 1 with a warning.');
+    expect((await place.run('prove', 'nas', '--no-save')).stdout).toContain('2 of 2 backups passed, 1 with warnings.');
     const listed = z
       .object({ proofs: z.array(BackupProof) })
       .parse((await place.run('prove', '--list', '--json')).json());

@@ -45,7 +45,7 @@ describe('prove', () => {
       ['wiki-files', 'tar'],
     ]);
     expect(status).toBe(0);
-    expect(proof.backup.summary).toMatch(/^SQLite database, \d+ bytes, made \d+ d ago; 1 older copy$/u);
+    expect(proof.backup.summary).toMatch(/^SQLite database, \d+ bytes, created \d+ d ago; 1 older backup$/u);
     expect(proof.backup.pattern).toBe(join(place.folder, 'nas/wiki-[0-9]*.sql'));
     expect(rowsOf(proof)).toEqual({ pages: 2, order: 1, tags: 0 });
     expect(proof.tables.map(({ newest }) => newest?.at)).toEqual([
@@ -74,8 +74,8 @@ describe('prove', () => {
     shell('head -c 9000 noise > odd/mail.vbk; cp site.tgz odd/site.tgz.part');
     const { status, stdout } = await place.run('prove', 'odd');
     expect(status).toBe(0);
-    expect(stdout).toMatch(/with a warning.*site\.tgz\.part and 1 more look like backups/su);
-    expect(stdout).toMatch(/Passed over: site\.tgz\.part \(not finished\); mail\.vbk, backup\.sh/u);
+    expect(stdout).toMatch(/with warning.*site\.tgz\.part and 1 more look like backups/su);
+    expect(stdout).toMatch(/Skipped: site\.tgz\.part \(incomplete\); mail\.vbk, backup\.sh/u);
   });
 
   it('goes on beside a repository that cannot be listed, and beside 600 other files', async () => {
@@ -144,7 +144,7 @@ describe('prove', () => {
       INSERT INTO public.log VALUES (1500000000);`,
       ),
     );
-    expect(proof.summary).toBe('shop is restored as a test. 2 tables with 4 rows came back.');
+    expect(proof.summary).toBe('shop is restorable. It contains 2 tables with 4 rows.');
     expect(proof.backup.summary).toMatch(/^PostgreSQL 15 dump/u);
     expect(proof.tables.map(({ name, newest }) => [name, newest?.at])).toEqual([
       ['Shop.user', '2020-01-01T00:00:00.000Z'],
@@ -170,7 +170,9 @@ CREATE DATABASE a;\nUSE a;\nCREATE TABLE none (x int);\nCREATE DATABASE b;\nUSE 
 INSERT INTO \`order\` VALUES ('2020-01-01', 1500000000), ('2999-01-01', 0);\n-- Dump completed on 2020-01-02  3:00:00\n`,
       ),
     );
-    expect(proof.summary).toContain('Of its 2 databases, b has 1 table with 2 rows; a has 1 table with 0 rows.');
+    expect(proof.summary).toContain(
+      'The backup has 2 databases: b has 1 table with 2 rows; a has 1 table with 0 rows.',
+    );
     expect(proof).toMatchObject({
       backup: { version: '10.11.6', source: { database: 'b' } },
       tables: [

@@ -50,6 +50,6 @@ test('proofs stand under each requirement, a failure stays a gap, and an example
   expect((await run('report', 'verify', 'year.html')).status).toBe(0);
   const { stdout } = await run('report', 'year', '--format', 'csv');
   expect(stdout).toMatch(/^DORA,Art\. 12\(2\),.*,'=Kim,passed,/mu);
-  expect(stdout).toMatch(/^ISO 27001,A\.8\.13,.*,gap,.*no later test of it passed/mu);
+  expect(stdout).toMatch(/^ISO 27001,A\.8\.13,.*,gap,.*did not pass a later test/mu);
   expect((await year('2020')).tests).toEqual([]);
 });

@@ -48,7 +48,7 @@ describe.runIf(mayMount)('a full disk', () => {
       { state: 'failed', reason: expect.stringContaining('The incomplete data was removed.') },
     ]);
     const to = `${disk.path}/${kind === 'folder' ? 'new' : 'new.db'}`;
-    expect((await restoreIn(bench.cli, 'backups', '--to', to)).summary).toContain(`disk of ${disk.path}`);
+    expect((await restoreIn(bench.cli, 'backups', '--to', to)).summary).toContain(`disk that contains ${disk.path}`);
     expect(sh(`cd ${disk.path}; find . -mindepth 1; cat site/old`)).toBe('./site\n./site/old\nold');
   });
 });
@@ -76,7 +76,7 @@ describe('a folder', () => {
       );
       expect(sh(`ls -A ${kept}; ls -A live | wc -l`)).toBe('.new\n2');
       await bench.cli.run('report', 'last', '--format', 'html', '-o', bench.at('report.html'));
-      expect(sh('grep -o "is kept as [^<]*" report.html')).toContain(kept);
+      expect(sh('grep -o "is preserved as [^<]*" report.html')).toContain(kept);
     },
   );
 
@@ -181,9 +181,11 @@ describe('the check of a backup', () => {
         return `${outcome}: ${summary}`;
       };
       expect(await judge({ holds: ['.env'], max_age: '1d' }, { targets: { rpo: '1h' } })).toMatch(/^pass/u);
-      expect(await judge({ holds: ['.env', 'app.ini'] })).toMatch(/^fail.* does not hold app\.ini/u);
+      expect(await judge({ holds: ['.env', 'app.ini'] })).toMatch(/^fail.* Not found in the backup: app\.ini/u);
       expect(await judge({}, { targets: { rpo: '1h' } })).toMatch(/^fail.* old/u);
-      expect(await judge({}, { secrets: { key: { sources: [{ env: 'PASS' }] } } })).toMatch(/^fail.* does not open/u);
+      expect(await judge({}, { secrets: { key: { sources: [{ env: 'PASS' }] } } })).toMatch(
+        /^fail.* does not decrypt/u,
+      );
       expect(await judge({}, { secrets: { key: { sources: [{ env: 'ABSENT' }] } } })).toMatch(
         /^unknown.* not available/u,
       );
@@ -236,10 +238,12 @@ describe('the linter', () => {
   });
 
   it('names a backup, a place, a key and a value that are wrong', async () => {
-    expect(await lint([{ backup: 'al', on: 'pg' }])).toContain('There is no backup al.');
-    expect(await lint([{ backup: 'all', on: 'server' }])).toContain('Nothing can be restored onto server.');
+    expect(await lint([{ backup: 'al', on: 'pg' }])).toContain('Unknown backup: al.');
+    expect(await lint([{ backup: 'all', on: 'server' }])).toContain('Target server does not support restores.');
     const wrong = await lint(steps, { backups: { all: { at: '/a', key: 'hunter2', rows: { '{{tabel}}': 1 } } } });
-    expect(wrong).toMatch(/no value tabel.*key must name a secret|key must name a secret.*no value tabel/su);
+    expect(wrong).toMatch(
+      /Unknown parameter: tabel.*key field must be the name of a secret|key field must be the name of a secret.*Unknown parameter: tabel/su,
+    );
   });
 
   it('knows the check of a backup that a step names', async () => {

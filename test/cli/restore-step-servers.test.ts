@@ -206,11 +206,13 @@ describe('PostgreSQL', () => {
       expect.stringMatching(/^[\d.]+ \w+ free\./u),
     ]);
     expect((await bench.run('live')).steps).toMatchObject([{ state: 'failed' }]);
-    expect((await findingsOfPlace())[2]).toMatch(/^It holds \d tables and views. What is replaced will be kept/u);
+    expect((await findingsOfPlace())[2]).toMatch(
+      /^The target contains \d tables and views. Replaced data will be kept/u,
+    );
     writeFileSync(bench.at('allowed'), '');
     expect((await bench.retry()).status).toBe(0);
     expect((await openAfterOutage()).filter((line) => line.includes('role'))).toEqual([
-      `The restore created the role Prüf'er without login. If it must log in, run this on the database: ALTER ROLE "Prüf'er" LOGIN PASSWORD '$PASSWORD'`,
+      `The restore created the role Prüf'er with NOLOGIN. If it needs to log in, run this on the database: ALTER ROLE "Prüf'er" LOGIN PASSWORD '$PASSWORD'`,
     ]);
   });
 
@@ -317,7 +319,7 @@ describe.runIf(isLongRun)('MariaDB', () => {
     expect(await findingsOfPlace()).toEqual([
       'Connected and authenticated.',
       expect.stringMatching(/^It runs MariaDB \d+\.\d/u),
-      'It holds 3 tables and views. What is replaced will be kept under another name.',
+      'The target contains 3 tables and views. Replaced data will be kept under a different name.',
       'Free space is unknown.',
     ]);
     const rehearsal = await bench.run('rehearsal');

@@ -106,7 +106,7 @@ describe.runIf(isLongRun)('a saved runbook', { timeout: 240_000 }, () => {
     const kept = await cli.save('backup');
     expect([kept.rehearsal?.ok, kept.steps.map(({ id }) => id)]).toEqual([true, ['restore', 'start']]);
     const run = await cli.live({ folder: join(cli.folder, 'new') });
-    expect(run.stderr).toContain('Step start needs a confirmation');
+    expect(run.stderr).toContain('Step start requires confirmation');
     expect(statSync(join(cli.folder, 'new/data')).mode & 0o777).toBe(0o700);
     const postgres = join(requirePostgres({ PATH: process.env['PATH'] ?? '' }).folder, 'postgres');
     const asOwner = process.getuid?.() === 0 ? 'chown -R postgres new && runuser -u postgres --' : '';
@@ -153,7 +153,7 @@ describeWithConda('MongoDB', () => {
       const count = (db: string): string =>
         shell(`mongoexport --quiet --uri=${target} --db=${db} --collection="my orders" | wc -l`);
 
-      expect((await cli.save('shop.archive.gz')).untried).toContain('no temporary MongoDB');
+      expect((await cli.save('shop.archive.gz')).untried).toContain('do not provide a temporary MongoDB');
       const run = await cli.live({ server: target });
       expect([run.status, count('shop')], run.stdout + run.stderr).toEqual([0, '30']);
       expect(await cli.live({ server: target })).toMatchObject({

@@ -32,41 +32,41 @@ describe('a live recovery in a terminal', () => {
     await run('people', 'enroll', 'Ruth Adeyemi', '--role', 'approver', '--passphrase-env', 'RUTH');
     const env = { PATH: process.env['PATH'] ?? '' };
     const first = spawnInTerminal(['run', book, '--mode', 'live', '--data-dir', data], { env, cwd: folder });
-    await first.at('Who is the operator?', 'Priya Raman');
+    await first.at('Operator (number or name)', 'Priya Raman');
     await first.at('Passphrase of Priya Raman:', 'something else');
     await first.at('Passphrase of Priya Raman:', ENV.PRIYA);
-    await first.at('Since when', '');
-    await first.at('Since when', 'lunch');
-    await first.at('Since when', '2999-01-01 10:00');
+    await first.at('Incident start (UTC)', '');
+    await first.at('Incident start (UTC)', 'lunch');
+    await first.at('Incident start (UTC)', '2999-01-01 10:00');
     await first.at('is in the future');
-    await first.at('Since when', '2020-04-25 14:30');
+    await first.at('Incident start (UTC)', '2020-04-25 14:30');
     await first.at('Reason for starting anyway', 'a drill');
     await first.at('Reason for starting anyway', 'no checks yet');
     await first.at('No such file or directory');
     write('wiki.dump', 'pages');
     write('known', 'right-secret');
-    await first.at('What now?', 'a');
+    await first.at('Select an action', 'a');
     await first.at('Type abort', 'a'); // Anything but the full word lets the run continue.
-    await first.at('What now?', 'r');
-    await first.at('Number of your choice', '?');
-    await first.at('What now?', ''); // Return to the prompt.
-    await first.at('Number of your choice', '7');
+    await first.at('Select an action', 'r');
+    await first.at('Select an option by number', '?');
+    await first.at('Select an action', ''); // Return to the prompt.
+    await first.at('Select an option by number', '7');
     await first.at('is not in the list');
-    await first.at('Number of your choice', '2');
-    await first.at('Who approves?', '\u0003');
+    await first.at('Select an option by number', '2');
+    await first.at('Approved by (number or name', '\u0003');
     const left = await first.end();
     expect(left.status).toBe(5);
-    expect(left.shown).toMatch(/To continue:\s+npm .*run -s blackstart -- resume \S+ --data-dir/u);
+    expect(left.shown).toMatch(/To resume, run:\s+npm .*run -s blackstart -- resume \S+ --data-dir/u);
 
     const second = spawnInTerminal(['resume', 'last', '--data-dir', data], { env, cwd: folder });
     await second.at('Passphrase of Priya Raman:', ENV.PRIYA);
-    await second.at('Who approves?', '1');
+    await second.at('Approved by (number or name', '1');
     await second.at('Passphrase of Ruth Adeyemi:', ENV.RUTH);
     await second.at('Password of the wiki', 'wrong-secret');
-    await second.at('What now?', 't');
+    await second.at('Select an action', 't');
     await second.at('Password of the wiki', 'right-secret');
     await second.at('The team knows.', 'yes');
-    await second.at('Does Wiki work again?', '');
+    await second.at('Is Wiki working again?', '');
     const done = await second.end();
     expect(done.status, done.shown).toBe(0);
     expect(`${left.shown}${done.shown}`).not.toMatch(/(?:right|wrong)-secret|opens the/u); // Secrets are never echoed.
@@ -80,12 +80,15 @@ describe('a live recovery in a terminal', () => {
     await run('people', 'enroll', 'Priya Raman', '--role', 'operator', '--passphrase-env', 'PRIYA');
     const answers = write('answers.yaml', 'confirmations: { told: { note: By phone } }');
     const given = ['--operator', 'priya-raman', '--acknowledge-unsigned', 'a drill', '--proceed-not-ready', 'a drill'];
-    const typist = spawnInTerminal(['run', book, '--mode', 'live', '--data-dir', data, '--answers', answers, ...given], {
-      env: { PATH: process.env['PATH'] ?? '' },
-      cwd: folder,
-    });
+    const typist = spawnInTerminal(
+      ['run', book, '--mode', 'live', '--data-dir', data, '--answers', answers, ...given],
+      {
+        env: { PATH: process.env['PATH'] ?? '' },
+        cwd: folder,
+      },
+    );
     await typist.at('Passphrase of Priya Raman:', ENV.PRIYA);
-    await typist.at('No --outage-at was given');
+    await typist.at('Without --outage-at');
     expect((await typist.end()).status).toBe(0);
   });
 });
@@ -122,7 +125,9 @@ describe('a runbook with lines in a terminal', () => {
     await typist.at('Press Enter to continue stage 2', '');
     await typist.at('Type yes to start this step', '\u0003');
     expect((await typist.end()).status).toBe(5);
-    expect((await run('status', 'last')).stdout).toMatch(/1 +Fetch +Done.*\n.*2 +Restore +Needs you[^]*wipe +waiting/u);
+    expect((await run('status', 'last')).stdout).toMatch(
+      /1 +Fetch +Done.*\n.*2 +Restore +Needs input[^]*wipe +waiting/u,
+    );
     expect((await run('status', 'last', '--steps')).stdout).toMatch(/one +succeeded/u);
   });
 });
@@ -135,7 +140,7 @@ describe('a run that nobody attends', () => {
     );
     const waiting = await run('run', book, '--mode', 'rehearsal');
     expect(waiting.status).toBe(5);
-    expect(waiting.stderr).toContain('Step told needs a confirmation: The team knows.');
+    expect(waiting.stderr).toContain('Step told requires confirmation: The team knows.');
     const file = /--answers (\S+)/u.exec(waiting.stderr)?.[1] ?? '';
     expect(readFileSync(file, 'utf8')).toBe('confirmations:\n  told: {}\n');
     const failed = await run('resume', 'last', '--answers', file);

@@ -97,7 +97,7 @@ it('lists a link whose original is gone as broken', async () => {
   await add('wiki', '--link');
   rmSync(at('wiki'), { recursive: true });
   expect((await here.run('runbook', 'list')).stdout).toContain(
-    `broken: There is no runbook at ${at('wiki')} any more.`,
+    `broken: The runbook at ${at('wiki')} no longer exists.`,
   );
 });
 
@@ -116,13 +116,13 @@ it('an update and a removal leave what a run wrote beside the copy', async () =>
 it.each([
   ['an error', () => writeBook('own', wikiStep('odd', 'kind: rnu')), /own\.runbook\.md:\d+:\d+: error/u],
   ['a taken id', () => writeBook('first-drill', SCRIPT), /:3:1: error The id first-drill is already used/u],
-  ['a folder without runbooks', () => 'wiki/backup', /There is no runbook in/u],
+  ['a folder without runbooks', () => 'wiki/backup', /No runbook was found in/u],
   ['a file that is not there', () => 'gone.runbook.md', /does not exist/u],
-  ['the folder around the data folder', () => '.', /holds the data folder/u],
+  ['the folder around the data folder', () => '.', /contains the Blackstart data folder/u],
   [
     'a copy of a secret',
     () => writeBook('own', SCRIPT, 'secrets: { key: { sources: [{ file: table.yaml }] } }\n'),
-    /table\.yaml holds a secret/u,
+    /table\.yaml contains a secret/u,
   ],
   [
     'a copy that would miss a file',

@@ -47,9 +47,9 @@ it('starts nothing that is unreviewed, not from another runbook either', async (
     wikiRunbook(`## Work\n${wikiStep('call', 'kind: call\nrunbook: work')}`),
   );
   for (const mode of ['live', 'rehearsal', 'tabletop'])
-    expect((await run(DRAFT, mode)).stderr).toContain('nobody has reviewed');
-  expect((await run(caller)).stderr).toContain('nobody has reviewed');
-  expect((await here.run('runbook', 'review', DRAFT)).stderr).toContain('needs a person');
+    expect((await run(DRAFT, mode)).stderr).toContain('unreviewed imported step');
+  expect((await run(caller)).stderr).toContain('unreviewed imported step');
+  expect((await here.run('runbook', 'review', DRAFT)).stderr).toContain('requires an interactive terminal');
   expect(existsSync(join(here.folder, 'out'))).toBe(false);
 });
 

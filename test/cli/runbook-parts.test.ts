@@ -55,7 +55,7 @@ describe('an included file', () => {
   it('has its errors named by file and line, and moves no line of the runbook', async () => {
     save(include + manual('last', 'needs: [lost]'));
     here.write('books/shared.md', manual('shared', 'needs: [gone]'));
-    expect(await errors()).toEqual(['14: In shared.md, line 11: There is no step gone.', '27: There is no step lost.']);
+    expect(await errors()).toEqual(['14: In shared.md, line 11: Unknown step: gone.', '27: Unknown step: lost.']);
   });
 
   it.each([
@@ -122,7 +122,7 @@ describe('a part', () => {
 
   it('is refused when it depends on what it leaves out', async () => {
     save(whole + part(''), front);
-    expect(await errors()).toEqual([expect.stringMatching(/In the part wiki-short: .*way/u)]);
+    expect(await errors()).toEqual([expect.stringMatching(/In part wiki-short: .*way/u)]);
   });
 });
 

@@ -166,7 +166,7 @@ describe.runIf(CAN_RUN_SSHD)('a place by SSH', { timeout: 180_000 }, () => {
       await enrolKim();
       const first = await start();
       const { id } = first.run;
-      expect(reasonOf(first)).toContain(`waiting: The host key of ${jump.name} is new: ${jump.fingerprint()}`);
+      expect(reasonOf(first)).toContain(`waiting: The host key for ${jump.name} is new: ${jump.fingerprint()}`);
       expect(reasonOf(await resume(id, keysOf(jump)))).toContain(`${host.name} is new: ${host.fingerprint()}`);
 
       const running = resume(id, keysOf(host));
@@ -182,11 +182,11 @@ describe.runIf(CAN_RUN_SSHD)('a place by SSH', { timeout: 180_000 }, () => {
       const former = host.fingerprint();
       await host.rebuild();
       expect(reasonOf(await resume(id, again))).toMatch(
-        `has changed: it is now ${host.fingerprint()} (ssh-ed25519), and it was ${former}`,
+        `has changed from ${former} to ${host.fingerprint()} (ssh-ed25519)`,
       );
       expect((await resume(id, keysOf(host))).run.state).toBe('succeeded');
       await jump.rebuild();
-      expect(reasonOf(await start())).toContain(`waiting: The host key of ${jump.name} has changed`);
+      expect(reasonOf(await start())).toContain(`waiting: The host key for ${jump.name} has changed`);
     },
   );
 });

@@ -49,11 +49,11 @@ it('offers, recommends and judges only copies from before the time, also those o
     for (const late of [copyOfDay(3), join(cli.folder, 'backups', copyOfDay(3))])
       expect(await prepare(id, { last_good: NOON_OF_DAY_2, [name]: late })).toMatchObject({
         readiness: 'NOT_READY',
-        copies: [{ chosen: null, problem: expect.stringContaining('was not made before 2026-03-02') }],
+        copies: [{ chosen: null, problem: expect.stringContaining('is not older than 2026-03-02') }],
       });
     expect(await prepare(id, { last_good: '2026-02-01T00:00:00Z' })).toMatchObject({
       readiness: 'NOT_READY',
-      copies: [{ copies: [], problem: expect.stringContaining('No copy was made before') }],
+      copies: [{ copies: [], problem: expect.stringContaining('No restore point is older than') }],
     });
   }
 
@@ -73,7 +73,7 @@ it.runIf(isLongRun)(
         ...['run', 'after-attack', '--mode', 'live', '--operator', KIM.name, '--proceed-not-ready', 'a test', '--json'],
         ...['--param', `last_good=${NOON_OF_DAY_2}`, '--param', param],
       );
-    expect(errorOf(await run(`files/copy_of_files=${copyOfDay(3)}`)).message).toContain('was not made before');
+    expect(errorOf(await run(`files/copy_of_files=${copyOfDay(3)}`)).message).toContain('is not older than');
     expect(errorOf(await run('files/live_path=/elsewhere')).message).toContain('no parameter files/live_path');
     const done = await run(`files/copy_of_files=${copyOfDay(1)}`);
     expect(done.status, done.stderr).toBe(0);
@@ -95,21 +95,23 @@ it('says what a folder holds and how much room it has, and changes nothing', asy
       .map(({ outcome, words }) => `${outcome}: ${words}`);
 
   expect(await find()).toEqual([
-    'pass: It is not there yet: nothing will be overwritten.',
+    'pass: The target does not exist yet. Nothing will be overwritten.',
     expect.stringMatching(/^pass: [\d.]+ \w+ free, about 4.* needed\.$/u),
   ]);
   expect(existsSync(live)).toBe(false);
   mkdirSync(live);
   expect(await find({ copy_of_files: copyOfDay(1) })).toEqual([
-    'pass: It is empty: nothing will be overwritten.',
-    expect.stringMatching(/^unknown: .* free. How much is needed is not known/u),
+    'pass: The target is empty. Nothing will be overwritten.',
+    expect.stringMatching(/^unknown: .* free. The required space is unknown/u),
   ]);
   cli.write('live/.kept', '');
-  expect((await find())[0]).toBe('fail: It holds 1 file or folder. The step replaces nothing, so it would fail.');
+  expect((await find())[0]).toBe(
+    'fail: The target contains 1 file or folder. The step would fail because it does not replace existing data.',
+  );
   expect(readdirSync(live)).toEqual(['.kept']);
   expect(await find({ live_path: join(live, '.kept/below') })).toEqual([
-    'unknown: Whether it is empty could not be read.',
-    'unknown: The free room is not known.',
+    'unknown: Could not determine whether the target is empty.',
+    'unknown: Free space is unknown.',
   ]);
 });
 

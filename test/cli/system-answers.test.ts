@@ -8,11 +8,13 @@ import { addTill, openFolder, proveNights } from '../support/till.ts';
 it('status without a run says yes only of a system that is proven and rehearsed', async () => {
   const cli = await addTill();
   const status = async (): Promise<string> => (await cli.run('status')).stdout;
-  expect(await status()).toMatch(/Till: Not known\.[^]*You would lose: not known \(allowed 1 d\)/u);
+  expect(await status()).toMatch(/Till: Not verified\.[^]*Estimated data loss: +unknown \(RPO 1 d\)/u);
   await cli.run('ready', 'till-restore');
-  expect(await status()).toMatch(/Till: Probably\..*never rehearsed\.\n +It would take: +not known \(target 2 h\)/u);
+  expect(await status()).toMatch(
+    /Till: Probably\..*never been rehearsed\.\n +Estimated recovery time: +unknown \(RTO 2 h\)/u,
+  );
   await cli.run('run', 'till-restore', '--mode', 'rehearsal', '--by', 'Kim Lee');
-  expect(await status()).toMatch(/Till: Yes\.[^]*It would take: +\d[^]*You would lose: \d/u);
+  expect(await status()).toMatch(/Till: Yes\.[^]*Estimated recovery time: +\d[^]*Estimated data loss: +\d/u);
   expect((await cli.run('status', '--json')).json()).toMatchObject({
     systems: [{ system: 'till', recoverable: 'yes', rto_s: 7200 }],
   });

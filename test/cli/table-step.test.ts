@@ -71,15 +71,15 @@ it('begins with the first row in a resumed rehearsal, whose work may have been c
 it('checks every row when somebody did the step by hand', async () => {
   here.write('users', '');
   const step = await stepAfter({ do: 'done' });
-  expect([step?.state, step?.reason]).toEqual(['failed', expect.stringMatching(/but files: There/u)]);
+  expect([step?.state, step?.reason]).toEqual(['failed', expect.stringMatching(/verification failed: files: There/u)]);
 });
 
 it.each([
-  ['other columns', TABLE.replace('{ name: files }', '{ file: files }')],
-  ['empty or repeated', TABLE.replace('name: files', 'name: pages')],
-  ['no value with the name row.nam', TABLE.replace("'{{row.name}}']", "'{{row.nam}}']")],
+  ['columns of this row do not match', TABLE.replace('{ name: files }', '{ file: files }')],
+  ['empty or a duplicate', TABLE.replace('name: files', 'name: pages')],
+  ['Unknown variable: row.nam', TABLE.replace("'{{row.name}}']", "'{{row.nam}}']")],
   [
-    'A rehearsal would do this for real',
+    'This step could affect production in a rehearsal',
     "kind: run\nfor_each: [{ path: '{{run_dir}}/old' }, { path: wiki-pages }]\nrun: [rm, -rf, '{{row.path}}']",
   ],
 ])('refuses a runbook: %s', async (why, step) => {

@@ -47,10 +47,10 @@ describe('timer', () => {
     const check = crypto.randomUUID();
     cli.write('hook', `https://checks.invalid/ping/${check}\n`);
     const { stdout } = await setTimer('--webhook-file', 'hook');
-    expect(stdout).toMatch(/No runbook of your own.*--webhook-service healthchecks/su);
+    expect(stdout).toMatch(/None of your runbooks has a backup to test.*--webhook-service healthchecks/su);
     expect(stdout + readFileSync(join(agents(), ...readdirSync(agents())), 'utf8')).not.toContain(check);
     cli.write('data/timer.json', readFileSync(join(cli.data, 'timer.json'), 'utf8').replace('/cli/', '/moved/'));
-    expect((await cli.run('timer', 'status')).stdout).toContain('which is gone');
+    expect((await cli.run('timer', 'status')).stdout).toContain('which no longer exists');
     await cli.run('timer', 'remove');
     expect(readdirSync(agents())).toEqual([]);
     expect(readFileSync(join(home, 'calls'), 'utf8')).toMatch(/bootstrap.*bootout/su);
@@ -60,11 +60,13 @@ describe('timer', () => {
     const encrypt = `sqlite3 plain 'CREATE TABLE pages (id)'; openssl enc -aes-256-cbc -pbkdf2 -pass stdin -in plain -out wiki.db`;
     execFileSync('sh', ['-ec', encrypt], { cwd: cli.folder, input: SHELL.WIKI_KEY });
     cli.write('own/wiki.runbook.md', nightlyRunbook({ key: 'env: WIKI_KEY' }));
-    expect((await cli.run('prove', '--all', '--dry-run', '--runbooks', 'own')).stdout).toContain('no key is missing');
+    expect((await cli.run('prove', '--all', '--dry-run', '--runbooks', 'own')).stdout).toContain(
+      'all keys are available',
+    );
     const { status, stdout } = await setTimer();
-    expect(stdout).toMatch(/restores: The secret key is not available.*Nobody is notified/su);
+    expect(stdout).toMatch(/restores: Secret key is not available.*No notifications are configured/su);
     expect(status).toBe(0);
-    expect((await cli.run('timer', 'status')).stdout).toContain('no result yet');
+    expect((await cli.run('timer', 'status')).stdout).toContain('No results yet');
   });
 
   it('asks a stand-in for a store without the region of the shell, and says where to write it', async () => {
@@ -79,14 +81,14 @@ describe('timer', () => {
     const keys = cli.write('keys', 'aws_access_key_id = test-key\naws_secret_access_key = test-secret\n');
     const place = `at: s3://backups/wiki.db\nendpoint: http://127.0.0.1:${port}\ncredentials: ${keys}`;
     cli.write('own/wiki.runbook.md', nightlyRunbook({ place }));
-    expect((await setTimer()).stdout).toContain('into the field region');
+    expect((await setTimer()).stdout).toContain('in the backup\'s "region" field');
     expect([...regions]).toEqual(['us-east-1']);
   });
 
   it.each([
-    ['.mount_BlacksA1b2C3/blackstart', 'temporary place'],
-    ['.npm/_npx/0a1b/blackstart', 'temporary place'],
-    ['gone/blackstart', 'does not start'],
+    ['.mount_BlacksA1b2C3/blackstart', 'temporary location'],
+    ['.npm/_npx/0a1b/blackstart', 'temporary location'],
+    ['gone/blackstart', 'failed to start'],
   ])('refuses the launcher %s', async (launcher, words) => {
     const host = { env: {}, nodePath: process.execPath, dataDir: cli.data };
     const job = { at: '03:30', argv: [join(home, launcher)], path: '' };

@@ -34,7 +34,7 @@ async function prepare(places: (folder: string) => object, home?: string, laterS
       cwd: cli.folder,
       patienceMs: 60_000,
     });
-    await typist.at('Passphrase of', PASSPHRASE);
+    await typist.at('Passphrase for', PASSPHRASE);
     return typist;
   };
   const report = async (): Promise<string> => {
@@ -47,9 +47,9 @@ async function prepare(places: (folder: string) => object, home?: string, laterS
 }
 
 async function open(typist: TerminalDriver, place: string): Promise<void> {
-  await typist.at('What now?', 'x');
+  await typist.at('Select an action', 'x');
   await typist.at('Where?', place);
-  await typist.at('Ctrl-] closes it');
+  await typist.at('Press Ctrl-] to close it');
 }
 
 it.runIf(isLongRun)('gives psql, sqlite3 and a shell, and is unknown after a kill', { timeout: 240_000 }, async () => {
@@ -67,7 +67,7 @@ it.runIf(isLongRun)('gives psql, sqlite3 and a shell, and is unknown after a kil
   await first.at('postgres=', 'CREATE TABLE orders AS SELECT 4711 AS id;');
   await first.at('SELECT 1', '\\q');
   await first.at('Terminal closed');
-  await first.at('Keep its output', '');
+  await first.at('Save the session output', '');
   expect(await server.query('SELECT id FROM orders', 'postgres')).toBe('4711');
   expect(filesWith(cli.data, 'CREATE TABLE orders')).toEqual([]);
 
@@ -78,7 +78,7 @@ it.runIf(isLongRun)('gives psql, sqlite3 and a shell, and is unknown after a kil
   await first.at('GRößE');
   first.press(CLOSE_KEY);
   await first.at('Terminal closed');
-  await first.at('Keep its output', 'y');
+  await first.at('Save the session output', 'y');
 
   await open(first, 'laptop');
   await first.at('# ', "sh -c 'echo be$((1))gun; exec sleep 600'");
@@ -91,7 +91,7 @@ it.runIf(isLongRun)('gives psql, sqlite3 and a shell, and is unknown after a kil
   await first.end();
   await expect.poll(left, { timeout: 20_000 }).toEqual([]);
   expect(await report()).toMatch(
-    /Unplanned terminal 1\n[^]*not kept[^]*kept in the record[^]*Unplanned terminal 3\n[^]*not known: Blackstart was stopped/u,
+    /Ad-hoc terminal 1\n[^]*not stored[^]*stored in the audit log[^]*Ad-hoc terminal 3\n[^]*unknown: Blackstart was stopped/u,
   );
 });
 
@@ -110,7 +110,7 @@ it.runIf(isLongRun && CAN_RUN_SSHD)(
     const stranger = await resume();
     await open(stranger, 'server');
     await stranger.at(`is new: ${host.fingerprint()}`);
-    await stranger.at('What now?', 'q');
+    await stranger.at('Select an action', 'q');
     await stranger.end();
     expect(host.logins()).toBe(0);
     const accept = ['--only', 'place-server', '--accept-host-key', host.fingerprint(), '--by', 'Kim'];
@@ -130,7 +130,7 @@ it.runIf(isLongRun && CAN_RUN_SSHD)(
     await expect.poll(daemons, { timeout: 20_000 }).toHaveLength(1);
     typist.press(CLOSE_KEY);
     await typist.at('Terminal closed');
-    await typist.at('Keep its output', '');
+    await typist.at('Save the session output', '');
     await expect.poll(left, { timeout: 20_000 }).toEqual([]);
     expect(daemons()).toHaveLength(1);
 
@@ -139,16 +139,16 @@ it.runIf(isLongRun && CAN_RUN_SSHD)(
     await expect.poll(left, { timeout: 20_000 }).toHaveLength(1);
     typist.press(CLOSE_KEY);
     await typist.at('Terminal closed');
-    await typist.at('Keep its output', '');
+    await typist.at('Save the session output', '');
     await expect.poll(left, { timeout: 20_000 }).toEqual([]);
 
     await open(typist, 'server');
     await typist.at('# ');
     host.dropConnections();
     await typist.at('was lost');
-    await typist.at('Keep its output', '');
-    await typist.at('What now?', 'q');
+    await typist.at('Save the session output', '');
+    await typist.at('Select an action', 'q');
     await typist.end();
-    expect(await report()).toMatch(/Unplanned terminal 2\n[^]*closed; what was done[^]*The outcome is unknown/u);
+    expect(await report()).toMatch(/Ad-hoc terminal 2\n[^]*closed; session activity[^]*The outcome is unknown/u);
   },
 );

@@ -3,11 +3,11 @@ import { expect, it, onTestFinished } from 'vitest';
 import { commandFolder } from '../support/command-folder.ts';
 
 it.each([
-  ['abort last', /--reason is missing \(the reason, for the record\)\. The option --by is missing/u],
-  ['resume', '<run> is missing (id of the run'],
-  ['people revoke Kim Lee', 'takes only 1 argument, but you gave: Kim, Lee.'],
-  ['report last -o', 'The option --output needs a value.'],
-  ['report last --format doc', '--format cannot be "doc". Use one of: html'],
+  ['abort last', /--reason is required \(reason, recorded in the audit log\)\. Option --by is required/u],
+  ['resume', '<run> is required (run ID'],
+  ['people revoke Kim Lee', 'Too many arguments: Kim, Lee. This command accepts only 1 argument.'],
+  ['report last -o', 'Option --output requires a value.'],
+  ['report last --format doc', 'Invalid value "doc" for --format. Use one of: html'],
 ])('says what is wrong with "%s"', async (line, expected) => {
   const here = commandFolder();
   onTestFinished(() => here.remove());

@@ -67,7 +67,7 @@ describe('vault', () => {
     await good('vault', 'remove', 'blackstart/two', ...OPEN_VAULT);
     const checked = await good('vault', 'list', '--check', ...OPEN_VAULT);
     expect(checked.stdout).toMatch(
-      /^blackstart\/one +the credential file, since .* by priya-raman, available\nblackstart\/three +the credential file, since .*, available\n$/u,
+      /^blackstart\/one +the credential file, stored .* by priya-raman, available\nblackstart\/three +the credential file, stored .*, available\n$/u,
     );
     expect((await run('vault', 'list', '--check')).stdout).toContain('locked');
     rmSync(join(here.folder, 'value'));
@@ -81,7 +81,7 @@ describe('vault', () => {
       setting: 'auto',
       set_by: 'default',
       place: 'vault',
-      why: expect.stringMatching(/^This system has no usable keyring \(.*\), so the credential file is used\.$/u),
+      why: expect.stringMatching(/^The system keyring is not available \(.*\), so the credential file is used\.$/u),
       keyring: { state: 'unavailable' },
       vault: { state: 'none' },
     });
@@ -89,12 +89,10 @@ describe('vault', () => {
     expect(await status()).toMatchObject({ setting: 'keyring', set_by: 'record', place: 'keyring' });
     const refused = await run('vault', 'set', 'blackstart/one', '--value-file', 'value', '--json');
     expect([refused.status, errorOf(refused).code]).toEqual([3, 'not-found']);
-    expect(errorOf(refused).message).toContain('The system’s keyring could not be changed');
-    expect((await good('vault', 'list')).stdout).toBe('No credentials are stored on this laptop yet.\n');
+    expect(errorOf(refused).message).toContain('The system keyring could not be updated');
+    expect((await good('vault', 'list')).stdout).toBe('No credentials stored yet.\n');
     await good('vault', 'set', 'blackstart/one', '--value-file', 'value', '--in', 'vault', ...OPEN_VAULT);
-    expect((await good('vault', 'use', 'auto')).stdout).toContain(
-      'New credentials are stored in: the credential file.',
-    );
+    expect((await good('vault', 'use', 'auto')).stdout).toContain('Store for new credentials: the credential file.');
     expect((await run('vault', 'use', 'paper')).status).toBe(2);
   });
 
@@ -127,7 +125,7 @@ describe('vault', () => {
       'device-passphrase',
     );
     expect(wrong.status).toBe(3);
-    expect(wrong.stderr).toContain(`${TEXTS.notThePassphrase} of the credential file`);
+    expect(wrong.stderr).toContain(`${TEXTS.notThePassphrase} for the credential file`);
     await good('vault', 'passphrase', ...OPEN_VAULT, '--new-passphrase-file', 'device-passphrase');
     expect(await openedByAge(join(here.data, 'vault.age'), DEVICE)).toMatchObject({
       entries: { 'blackstart/one': { text: MARKER } },
@@ -223,7 +221,7 @@ describe('the device key on the command line', () => {
   it('is protected, is said to be locked without its passphrase, and signs with it', async () => {
     expect((await run('record', 'key')).status).toBe(3);
     const first = await good('record', 'checkpoint');
-    expect(first.stderr).toContain(`${TEXTS.signingKeyIs} Not protected: anybody who`);
+    expect(first.stderr).toContain(`${TEXTS.signingKeyIs} Not protected. Anyone who`);
     expect((await run('record', 'protect-key')).status).toBe(2);
     expect((await run('record', 'protect-key', '--passphrase')).status).toBe(5);
     expect((await run('record', 'protect-key', '--keyring')).status).toBe(3);
@@ -273,19 +271,19 @@ describe('the device key on the command line', () => {
     ]) {
       const locked = await good(...begin, ...passphrase);
       expect(locked.stderr).toContain(TEXTS.deviceKeyLocked);
-      expect(locked.stderr).toContain('signed when the key is unlocked');
+      expect(locked.stderr).toContain('signed once the key is unlocked');
     }
     await good('record', 'verify');
     expect((await run('record', 'export', 'last', '-o', 'early.zip')).status).toBe(5);
     await good('report', 'last', '--format', 'md', '-o', 'early.md');
     expect(readFileSync(join(here.folder, 'early.md'), 'utf8')).toContain(
-      'Later entries are recorded, but not signed yet',
+      'Later entries are recorded but not yet signed',
     );
     await good('record', 'export', 'last', '-o', 'evidence.zip', ...OPEN_KEY);
     await good('record', 'verify-bundle', 'evidence.zip');
     await good('report', 'last', '--format', 'md', '-o', 'late.md');
     expect(readFileSync(join(here.folder, 'late.md'), 'utf8')).toContain(
-      'The entries of that time were signed only afterwards',
+      'Entries from that period were signed afterwards',
     );
     const open = await good(...begin, ...OPEN_KEY);
     expect(open.stderr).not.toContain('is locked');

@@ -67,6 +67,6 @@ it('asks only the sandbox in a rehearsal, and nobody without one', async () => {
   }
   expect((await run('rehearsal', { works, rehearsal: { works: { http: sandbox.http } } })).status).toBe(0);
   const same = await run('rehearsal', { works, rehearsal: { works: { http: `${live.http}/other` } } });
-  expect(same.stdout + same.stderr).toContain('This is the live system');
+  expect(same.stdout + same.stderr).toContain('This health check points to the production system');
   expect(live.asked).toEqual([]);
 });

@@ -58,19 +58,21 @@ describe('the first page of an outage', () => {
   });
 
   it('says that nothing is lost only where no copy is from after the outage began', () => {
-    expect(firstPage({}, [], { lost_s: 0, is_by_copy: false })).toContain('Nothing that was entered');
+    expect(firstPage({}, [], { lost_s: 0, is_by_copy: false })).toContain(
+      'No data written before the incident was lost',
+    );
     const late = firstPage({}, [], { lost_s: null, newest_at: null, has_late_copy: true });
-    expect(late).toContain(`That is not known. ${LATE_COPY.warning}`);
-    expect(late).toContain('does not hold the damage');
+    expect(late).toContain(`The data loss is unknown. ${LATE_COPY.warning}`);
+    expect(late).toContain('does not contain the damage');
   });
 
   it('leaves a newer copy open that nobody has proven', () => {
-    expect(firstPage({ newer: 1 })).toContain('Prove the newer copy');
-    expect(firstPage({ newer: 1, newer_proven: 1 })).not.toContain('Prove the newer copy');
+    expect(firstPage({ newer: 1 })).toContain('Test the newer backup');
+    expect(firstPage({ newer: 1, newer_proven: 1 })).not.toContain('Test the newer backup');
   });
 
   it('leaves a corrected value open that the runbook does not keep', () => {
-    expect(firstPage({}, ['The port is 5433'])).toContain('does not have this correction yet. The port is 5433.');
+    expect(firstPage({}, ['The port is 5433'])).toContain('has not been saved to the runbook yet. The port is 5433.');
     expect(firstPage({})).not.toContain('correction');
   });
 });

@@ -78,17 +78,17 @@ describe('a time as people type it', () => {
     '13/13/2026',
     '2026-04-25 14:30 +25:00',
   ])('refuses "%s"', (text) => {
-    expect(instant(text)).toContain('is not a time');
+    expect(instant(text)).toContain('is not a valid time');
   });
 
   it('refuses what could be two days, and names of zones that could be two', () => {
-    expect(instant('04/05/2026 14:30')).toBe('"04/05/2026" could be 2026-05-04 or 2026-04-05');
-    expect(instant('2026-04-25 14:30 CEST')).toContain('write the zone CEST as its distance from UTC');
+    expect(instant('04/05/2026 14:30')).toBe('"04/05/2026" is ambiguous: it could be 2026-05-04 or 2026-04-05');
+    expect(instant('2026-04-25 14:30 CEST')).toContain('replace the time zone CEST with a UTC offset');
   });
 
   it('takes back what Blackstart prints', () => {
     expect(instant(formatUtcDateTime('2026-04-25T14:32:07Z'))).toBe('2026-04-25T14:32:07Z');
-    expect(instant('10 min ago', null)).toContain('is not a time');
+    expect(instant('10 min ago', null)).toContain('is not a valid time');
   });
 
   it('reads days', () => {
@@ -113,7 +113,7 @@ describe('a time as people type it', () => {
       ].map(day),
     ).toEqual([
       ...Array.from({ length: 6 }, () => '2026-12-01'),
-      '"12/1/2026" could be 2026-01-12 or 2026-12-01',
+      '"12/1/2026" is ambiguous: it could be 2026-01-12 or 2026-12-01',
       '2026-12-13',
       '2026-09-16',
       '2026-12-16',
@@ -121,7 +121,7 @@ describe('a time as people type it', () => {
       '2026-12-01',
     ]);
     expect(['2026', '2026-02-30', '1', 'soon'].map(day)).toEqual(
-      ['2026', '2026-02-30', '1', 'soon'].map((text) => `"${text}" is not a day`),
+      ['2026', '2026-02-30', '1', 'soon'].map((text) => `"${text}" is not a valid date`),
     );
   });
 });

@@ -91,9 +91,9 @@ it('never signs a text that changed after the person gave their word', async () 
 });
 
 it('on paper it begins with at most half a page', async () => {
-  await page.getByRole('button', { name: 'Bring the wiki back', exact: true }).press('Enter');
+  await page.getByRole('button', { name: 'Restore the wiki', exact: true }).press('Enter');
   const summary = page.getByRole('region', { name: SUMMARY.title });
-  expect(await summary.innerText()).toMatch(/newest backup restores.*Restore \(cannot be undone\)\s+1–3/su);
+  expect(await summary.innerText()).toMatch(/Latest backup can be restored.*Restore \(irreversible\)\s+1–3/su);
   await look('runbook');
   await page.emulateMedia({ media: 'print' });
   const box = await summary.boundingBox();
@@ -102,7 +102,7 @@ it('on paper it begins with at most half a page', async () => {
 });
 
 it('the top bar is in reach again after zooming in, scrolling and zooming out', async () => {
-  await goAnywhere(page, 'Kit');
+  await goAnywhere(page, 'Recovery kit');
   await page.getByRole('region', { name: BOARD.title }).waitFor();
   for (const factor of [2, 1]) {
     await opened.app.evaluate(
@@ -133,13 +133,13 @@ it('is removed again', async () => {
   await page.getByRole('button', { name: /^Remove/u }).press('Enter');
   await typeHere(page, 'Kim Lee');
   await submit();
-  await page.getByRole('button', { name: 'Bring the wiki back', exact: true }).waitFor({ state: 'detached' });
+  await page.getByRole('button', { name: 'Restore the wiki', exact: true }).waitFor({ state: 'detached' });
 });
 
 it('an unsigned folder is signed and imported as a kit, without the problems of other systems in the way', async () => {
   await willChoose(join(folder, 'kit'));
   rmSync(join(folder, 'kit', 'runbooks', 'backup'), { recursive: true });
-  await goAnywhere(page, 'Kit');
+  await goAnywhere(page, 'Recovery kit');
   await enterUntil(page, () => dialog().getByText(SIGN.notAKit).isVisible());
   await tick(SIGN.confirm);
   await look('kit-sign');

@@ -121,13 +121,13 @@ describe.runIf(isLongRun)('the report of a tabletop', { timeout: 600_000 }, () =
       '\f',
     );
     expect(first).toContain('Draft of revision 1');
-    expect(second.trim()).toMatch(/^What happened/u);
+    expect(second.trim()).toMatch(/^Timeline/u);
     if (name === 'crowded') for (const person of CROWDED.participants) expect(first).toContain(`${person.name} `);
   });
 
   it('is listed with its result, and signed by a facilitator who was not enrolled', async () => {
     await goTo(page, 'Reports');
-    await page.getByRole('row', { name: /^Usual .*Not passed .*2 of 4 objectives met/u }).waitFor();
+    await page.getByRole('row', { name: /^Usual .*Failed .*2 of 4 objectives met/u }).waitFor();
     await look('reports');
     await goTo(page, 'Exercises');
     const row = page.getByRole('row', { name: /Usual Not passed/u });

@@ -61,7 +61,7 @@ it.runIf(isLongRun)('shows both alarms, and clears them', { timeout: 240_000 }, 
   await see(/^Shop is down/u, 'down');
   await press(MARK_UP.open);
   await confirm(MARK_UP.submit);
-  await see(/^Shop could probably be recovered/u);
+  await see(/^Shop can probably be recovered/u);
   expect(opened.complaints).toEqual([]);
 });
 
@@ -91,7 +91,7 @@ it.runIf(isLongRun)(
     await expect.poll(() => address.inputValue()).toBe('http://new.invalid:8003/health');
     await address.fill('http://old.invalid:8003/up');
     await address.blur();
-    await page.getByText('the health check requests old.invalid').waitFor();
+    await page.getByText('the health check uses old.invalid').waitFor();
     await takePictures(opened, join(ROOT, 'screenshots', 'alarms'), 'start');
   },
 );

@@ -114,7 +114,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', { r
     await goTo(page, 'Runbooks');
     await tabTo(page, page.getByRole('button', { name: 'Rebuild Ampora after total loss', exact: true }));
     await page.keyboard.press('Enter');
-    await page.getByRole('heading', { level: 3, name: 'Tear the sandbox down' }).waitFor();
+    await page.getByRole('heading', { level: 3, name: 'Tear down the sandbox' }).waitFor();
     await look('runbook');
   });
 
@@ -130,13 +130,13 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', { r
     await enterUntil(page, async () => !(await dialog.isVisible()));
     await tabTo(page, page.getByRole('button', { name: 'Provide secret…' }));
     await enterUntil(page, () => dialog.isVisible());
-    await choose(dialog.getByLabel('Which secret'), 'master');
+    await choose(dialog.getByLabel('Secret name'), 'master');
     await tabTo(page, dialog.getByLabel('Secret', { exact: true }));
     await page.keyboard.type(masterKey);
     await enterUntil(page, async () => !(await dialog.isVisible()));
     await tabTo(page, page.locator('[data-primary]'));
-    await enterUntil(page, () => page.getByRole('button', { name: /Stop checking/u }).isVisible());
-    await page.getByRole('button', { name: /Check everything/u }).waitFor({ timeout: 90_000 });
+    await enterUntil(page, () => page.getByRole('button', { name: /Stop checks/u }).isVisible());
+    await page.getByRole('button', { name: /Run all checks/u }).waitFor({ timeout: 90_000 });
     await look('readiness');
     expect(await page.locator('.page-head, main').first().textContent()).toContain('Ready');
     const rungs = page.locator('.rungs li');
@@ -168,25 +168,25 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', { r
     expect(stops.filter(({ asked }) => asked === 'start')).toEqual([]);
     await look('end');
     expect(await page.locator('.clocks').textContent()).toContain(CLOCKS.recoveredIn(4 * 3600));
-    expect(await page.locator('.clocks').textContent()).toMatch(/Data loss, measured\d+ s/u);
+    expect(await page.locator('.clocks').textContent()).toMatch(/Measured data loss\d+ s/u);
   }, 240_000);
 
   it('shows at each step what proves it', async () => {
     const shown = await walkSteps();
     expect(shown.get('Count the tenants')).toMatch(new RegExp(`at least ${TENANTS}[^]*${TENANTS}`, 'u'));
     for (const [title, proof] of [
-      ['Check the backup', /is intact/u],
-      ['Check the certificate', /its chain is valid/u],
-      ['Restore to the time', /recovery\.signal/u],
-      ['Test the key on it', /opens sample\.txt/u],
+      ['Verify the backup', /is intact/u],
+      ['Verify the certificate', /the chain is valid/u],
+      ['Restore to the target time', /recovery\.signal/u],
+      ['Verify that the key decrypts the sample', /opens sample\.txt/u],
       ['/health/ready returns 200, with all subsystems healthy', /health\/ready answers 200/u],
-      ["Check the agents' CA", /openssl verify/u],
-      ['Tear the sandbox down', /it is not there/u],
+      ['Verify the agent CA', /openssl verify/u],
+      ['Tear down the sandbox', /no such file/u],
     ] as const) {
-      expect.soft(shown.get(title), title).toMatch(/Done by Blackstart/u);
+      expect.soft(shown.get(title), title).toMatch(/Done, automated/u);
       expect.soft(shown.get(title), title).toMatch(proof);
     }
-    expect(shown.get('Build it')).toMatch(/Not part of a rehearsal run/u);
+    expect(shown.get('Provision the infrastructure')).toMatch(/Not part of a rehearsal run/u);
     expect([...shown.values()].filter((text) => /\{\{|does not hold/u.test(text))).toEqual([]);
   });
 
@@ -210,12 +210,12 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', { r
     await frame.getByText(TEXTS.rehearsalBanner).waitFor();
     await look('report');
     const text = await frame.locator('body').innerText();
-    expect(text).toMatch(/faster than the target/u);
-    expect(text).toMatch(/Data loss, target 15 min\s+\d+ s\s+✓ Met/u);
-    expect(text).toMatch(/Results that were checked\s+(\d+) of \1 correct/u);
+    expect(text).toMatch(/Recovered within the RTO, with .* to spare/u);
+    expect(text).toMatch(/Data loss \(RPO 15 min\)\s+\d+ s\s+✓ Met/u);
+    expect(text).toMatch(/Result checks\s+(\d+) of \1 passed/u);
     for (const proof of [
       String(TENANTS),
-      'opens sample.txt. Only the right key can do this',
+      'unlocks sample.txt. This is only possible with the correct key',
       'Not part of a rehearsal run',
     ])
       expect(text).toContain(proof);

@@ -46,7 +46,7 @@ describe('a backup that was damaged', () => {
     const at = bytes.length - 100;
     bytes.writeUInt8(bytes.readUInt8(at) ^ 1, at);
     writeFileSync(backup, bytes);
-    await driveRun(page, { passphrase: '', stopAt: /^Try again/u }, 60_000);
+    await driveRun(page, { passphrase: '', stopAt: /^Retry/u }, 60_000);
     expect(await page.locator('.verdict').textContent()).not.toBe('');
     expect(await page.locator('.sus').first().textContent()).toContain(
       'The backup file was damaged after it was written',

@@ -74,9 +74,9 @@ describe('before the day', () => {
     const contacts = page.getByRole('region', { name: 'Contacts' });
     await contacts.getByText('vp@harbour.example').waitFor();
     const cards = (await contacts.innerText()).replace(/\s+/gu, ' ');
-    expect(cards).toMatch(/Marta Silva .*verified on 2026-03-01, \d+ days ago: it may be out of date/u);
+    expect(cards).toMatch(/Marta Silva .*verified on 2026-03-01, \d+ days ago; may be out of date/u);
     expect(cards).toMatch(/Jonas Weber .*never verified/u);
-    expect(cards).toContain('every 25 s, by phone, else email, else sms');
+    expect(cards).toContain('every 25 s, by phone, then email, then sms');
     await look('contacts');
     await press(page, page.getByRole('button', { name: CONTACTS.printCallTree }));
     await page.getByText('call-tree.pdf').waitFor({ timeout: 30_000 });
@@ -90,7 +90,7 @@ describe('a run', () => {
     await expect.poll(() => stepHeading(page)).toContain('Declare the disaster');
     expect(await row('Partners and clients').innerText()).toMatch(/every 15 min; not notified yet/u);
     expect(await row('Regulators').innerText()).toMatch(
-      /once, within 4 h[\s\S]*Only if regulator duty is yes; a later step decides/u,
+      /once, within 4 h[\s\S]*Only if regulator duty is yes \(decided in a later step\)/u,
     );
     const clock = page.locator('.clock.told-next');
     const place = await clock.boundingBox();
@@ -105,7 +105,7 @@ describe('a run', () => {
     await dialog.getByRole('heading', { name: 'Notify: Executive team' }).waitFor();
     const words = await dialog.getByLabel(/^Message/u).inputValue();
     expect(words).toMatch(
-      /^EXERCISE EXERCISE EXERCISE\n\n0 of 4 steps are done\. Back: nothing yet\. RTO 4 h, .* left; data: not measured yet, 15 min allowed\. Now: Declare the disaster\. Forecast: \d\d:\d\d UTC\. Ask Jonas Weidmann or the crane driver ‹crane_driver: not known›\./u,
+      /^EXERCISE EXERCISE EXERCISE\n\n0 of 4 steps finished\. Back: nothing yet\. RTO 4 h, .* remaining; data: not measured yet, RPO 15 min\. Now: Declare the disaster\. Forecast: \d\d:\d\d UTC\. Ask Jonas Weidmann or the crane driver ‹crane_driver: unknown›\./u,
     );
     await dialog.getByText('No value for crane_driver').waitFor();
     await dialog.getByText('+44 1632 960303').waitFor();
@@ -114,7 +114,7 @@ describe('a run', () => {
   });
 
   it('goes on to the next living channel where nobody is reached, and takes the words along as a mail and as text', async () => {
-    await press(page, dialog.getByRole('button', { name: 'No answer by phone' }));
+    await press(page, dialog.getByRole('button', { name: 'Record no answer by phone' }));
     await dialog.getByText(/no answer \d\d:\d\d/u).waitFor();
     await expect.poll(() => dialog.locator('.radio.on').innerText()).toBe('email');
     const area = dialog.getByLabel(/^Message/u);
@@ -138,14 +138,14 @@ describe('a run', () => {
   });
 
   it('passes over what the switchboard says is dead, and says so', async () => {
-    await more(page, 'Services down…');
+    await more(page, 'Service status…');
     await dialog.getByText('used to notify Executive team').first().waitFor();
     await tabTo(page, dialog.getByRole('checkbox', { name: /^phone/u }));
     await page.keyboard.press('Space');
     await enterUntil(page, async () => !(await dialog.isVisible()));
-    await expect.poll(() => row('Executive team').innerText()).toContain('phone is down; use another way');
+    await expect.poll(() => row('Executive team').innerText()).toContain('phone is down; use another channel');
     await press(page, row('Executive team').getByRole('button'));
-    await dialog.getByText('phone is marked as down and skipped').waitFor();
+    await dialog.getByText('phone skipped: marked as down').waitFor();
     await tabTo(page, dialog.locator('.radio input:checked'));
     await page.keyboard.press('ArrowDown');
     await dialog.getByRole('img', { name: 'Message to Nkechi Adeyemi' }).waitFor();
@@ -162,16 +162,16 @@ describe('a run', () => {
     await tabTo(page, page.locator('.ask .radio input').first());
     await page.keyboard.press('Space');
     await enterUntil(page, async () => (await stepHeading(page)).includes('Pump the hall dry'));
-    await expect.poll(() => row('Regulators').innerText()).not.toContain('a later step decides');
+    await expect.poll(() => row('Regulators').innerText()).not.toContain('decided in a later step');
     await expect.poll(() => primaryLabel(page)).toMatch(/^Run step 3/u);
     await enterUntil(page, async () => !/^Run step 3/u.test((await primaryLabel(page)) ?? ''));
     await page.getByRole('button', { name: 'Stop step…' }).waitFor();
     await page.keyboard.press('w');
     await dialog.getByRole('heading', { name: HANDOVER.title }).waitFor();
     expect(await dialog.getByLabel(HANDOVER.whatIsDone).inputValue()).toContain(
-      '2 of 4 steps are done. Last: Step 2 “Is the regulator to be told?”',
+      '2 of 4 steps completed. Last: Step 2 “Is the regulator to be told?”',
     );
-    expect(await dialog.getByLabel(/^What is running/u).inputValue()).toMatch(
+    expect(await dialog.getByLabel(/^In progress/u).inputValue()).toMatch(
       /Step 3 “Pump the hall dry” is running, started at \d\d:\d\d UTC\./u,
     );
     await write(
@@ -188,7 +188,7 @@ describe('a run', () => {
     await write(page, dialog.getByLabel(HANDOVER.newPassphrase), RUTH.passphrase);
     await enterUntil(page, async () => !(await dialog.isVisible()));
     const aside = page.getByRole('complementary', { name: 'Context' });
-    await aside.getByText('Jonas Weidmann to Ruth Adeyemi, both signed').waitFor();
+    await aside.getByText('Jonas Weidmann to Ruth Adeyemi, signed by both').waitFor();
     await aside.getByText('The pump stutters').waitFor();
     await expect.poll(() => aside.locator('li', { hasText: 'Ruth Adeyemi' }).first().innerText()).toContain('operator');
     expect(await page.getByRole('button', { name: 'Stop step…' }).isVisible()).toBe(true);
@@ -200,9 +200,9 @@ describe('a run', () => {
     const abort = page.getByRole('alertdialog');
     await abort.waitFor();
     await write(page, abort.getByLabel(ABORT.confirm), 'abort');
-    await sendWords(page, abort, abort.getByLabel('Why?'), 'The rehearsal has shown what it should');
-    await expect.poll(() => primaryLabel(page)).toMatch(/^Open the report/u);
-    await enterUntil(page, async () => !/^Open the report/u.test((await primaryLabel(page)) ?? ''));
+    await sendWords(page, abort, abort.getByLabel('Reason'), 'The rehearsal has shown what it should');
+    await expect.poll(() => primaryLabel(page)).toMatch(/^Open report/u);
+    await enterUntil(page, async () => !/^Open report/u.test((await primaryLabel(page)) ?? ''));
     await page.locator('iframe').waitFor();
     const report = page.frameLocator('iframe').locator('body');
     const text = (await report.innerText()).replace(/\s+/gu, ' ');
@@ -229,8 +229,8 @@ describe('a tabletop', () => {
     await goTo(page, 'Systems');
     await startRun(page, { runbook, mode: 'tabletop' });
     expect(await row('Partners and clients').innerText()).toContain('nothing due');
-    await expect.poll(() => primaryLabel(page)).toMatch(/^Start the exercise/u);
-    await enterUntil(page, async () => !/^Start the exercise/u.test((await primaryLabel(page)) ?? ''));
+    await expect.poll(() => primaryLabel(page)).toMatch(/^Start exercise/u);
+    await enterUntil(page, async () => !/^Start exercise/u.test((await primaryLabel(page)) ?? ''));
     await page.keyboard.press('p');
     await page.getByText(/^paused, started at/u).waitFor();
     expect(await row('Partners and clients').innerText()).toMatch(/in 1[45] min/u);

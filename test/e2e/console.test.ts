@@ -36,10 +36,10 @@ it.each([
   ['Exercises', PLANNER.detail],
   ['Keys', ESCROW_HEAD.noKey],
   ['Reports', REPORTS.count(0, 0)],
-  ['This laptop', KEYS.signingKey],
+  ['Settings', KEYS.signingKey],
   ['Action items', ACTION_ITEMS.noneOpen.title],
   ['People', PEOPLE.enrolled(0)],
-  ['Kit', BOARD.subtitle],
+  ['Recovery kit', BOARD.subtitle],
 ])('keeps the examples out of %s', async (name, onceLoaded) => {
   const { page } = opened;
   await goTo(page, name);

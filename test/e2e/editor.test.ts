@@ -58,7 +58,7 @@ it('writes a runbook from five answers, and edits its original with the errors i
   await typeHere(page, 'Kim Lee');
   await button(ADD.words.add.unsigned).click();
   await page.locator('.dialog').waitFor({ state: 'detached' });
-  await button('Bring back the wiki').click();
+  await button('Restore the wiki').click();
   await pressUntil(page, 'e', source());
   await source().fill(readFileSync(file, 'utf8').replace('kind: notify', 'kind: otify'));
   await button('Error in line').click();

@@ -57,7 +57,7 @@ describe.runIf(isLongRun)('a key that lies in a safe', { timeout: 600_000 }, () 
     page = opened.page;
     await page.getByRole('navigation', { name: 'Main' }).getByRole('button', { name: /^Keys/u }).click();
     await page
-      .getByRole('button', { name: /^Enrol/u })
+      .getByRole('button', { name: /^Enroll/u })
       .first()
       .waitFor();
   });
@@ -75,9 +75,9 @@ describe.runIf(isLongRun)('a key that lies in a safe', { timeout: 600_000 }, () 
       await click(TYPE_ENTRY.keep('share'));
     }
     await look('three-typed');
-    await click(/^Enrol 3 shares/u);
+    await click(/^Enroll 3 shares/u);
     await dialog()
-      .getByText(/entry 3 cannot be enrolled/u)
+      .getByText(/Cannot enroll share entry 3/u)
       .waitFor();
     await typeHidden(/^Correct 157 characters/u, '');
     await page.keyboard.press('ArrowUp');
@@ -88,12 +88,12 @@ describe.runIf(isLongRun)('a key that lies in a safe', { timeout: 600_000 }, () 
     await page.keyboard.type(shares[2]?.slice(152, 156) ?? '');
     expect(await wholePage(page)).not.toContain(shares[2]?.slice(148, 156));
     await click(TYPE_ENTRY.keep('share'));
-    await click(/^Enrol 3 shares/u);
+    await click(/^Enroll 3 shares/u);
     await dialog()
       .getByText(/^The shares are not verified/u)
       .waitFor();
     await click(/^Close/u);
-    await page.getByText('No share is verified yet', { exact: false }).waitFor();
+    await page.getByText('No shares verified yet', { exact: false }).waitFor();
     await look('not-verified');
   });
 
@@ -102,19 +102,19 @@ describe.runIf(isLongRun)('a key that lies in a safe', { timeout: 600_000 }, () 
       .getByRole('button', { name: /^Change/u })
       .first()
       .click();
-    await page.getByRole('menuitem', { name: /^Correct the enrolment/u }).click();
+    await page.getByRole('menuitem', { name: /^Correct enrollment/u }).click();
     await dialog().getByLabel('Your name').fill('Jonas Weidmann');
     for (const share of linesOf('shares').slice(0, 3)) {
       await typeHidden(ENROL_KEY.type(false), share);
       await click(TYPE_ENTRY.keep('share'));
     }
     await dialog().getByLabel(ENROL_KEY.backups.label).fill(join(folder, 'erp.sql.age'));
-    await click(/^Enrol 3 shares/u);
+    await click(/^Enroll 3 shares/u);
     await dialog()
       .getByText(/opens erp\.sql\.age/u)
       .waitFor();
     await click(/^Close/u);
-    await page.getByText('3 of 5 shares are available and verified', { exact: false }).waitFor();
+    await page.getByText('3 of 5 shares available and verified', { exact: false }).waitFor();
     expect(filesWith(join(folder, 'data'), linesOf('shares')[0]?.slice(9, 60) ?? '')).toEqual([]);
   });
 
@@ -124,7 +124,7 @@ describe.runIf(isLongRun)('a key that lies in a safe', { timeout: 600_000 }, () 
     await page.locator('[data-picker=public-key]').setInputFiles(join(folder, 'public.gpg'));
     await typeHidden(ENROL_KEY.type(true), `${lines.with(5, `${lines[5] ?? ''}11`).join('\n')}\n`);
     await click(TYPE_ENTRY.keep('key'));
-    await click(/^Enrol the key/u);
+    await click(/^Enroll key/u);
     await dialog()
       .getByText(/line 6 of the paperkey printout/u)
       .waitFor();
@@ -136,7 +136,7 @@ describe.runIf(isLongRun)('a key that lies in a safe', { timeout: 600_000 }, () 
     await page.keyboard.press('Backspace');
     await page.keyboard.press('Backspace');
     await click(TYPE_ENTRY.keep('key'));
-    await click(/^Enrol the key/u);
+    await click(/^Enroll key/u);
     await page.getByText('The key is not split into shares.', { exact: true }).waitFor();
   });
 });

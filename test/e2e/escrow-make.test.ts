@@ -218,7 +218,7 @@ describe.runIf(isLongRun)('making an escrow', { timeout: 600_000 }, () => {
     await button(ESCROW_HEAD.verify(false)).click();
     const dialog = page.getByRole('dialog');
     await dialog.getByText(/^This laptop is (?:offline|online)\.$/u).waitFor();
-    const why = dialog.getByLabel(/Why do you continue while online/u);
+    const why = dialog.getByLabel(/Reason for continuing online/u);
     if (await why.isVisible()) await why.fill('The test laptop cannot be cut off');
     await dialog.locator('[data-primary]').click();
     await page.getByRole('heading', { name: /check the seal/u }).waitFor();

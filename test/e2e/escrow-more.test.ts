@@ -244,7 +244,7 @@ async function begin(goal: string, { signed = false } = {}): Promise<void> {
     await tabTo(page, dialog().getByRole('checkbox', { name: /Ruth Adeyemi/u }));
     await page.keyboard.press('Space');
   }
-  const why = dialog().getByLabel(/Why do you continue while online/u);
+  const why = dialog().getByLabel(/Reason for continuing online/u);
   if (await why.isVisible()) await fill(why, 'The test laptop cannot be cut off');
 }
 
@@ -253,18 +253,18 @@ async function openBag(bag: string, photo: string | null = null): Promise<void> 
   await fill(page.getByLabel(TEXTS.bagNumber), bag);
   await tabTo(page, page.getByRole('radio').first());
   await page.keyboard.press('Space');
-  for (const box of await page.getByRole('checkbox', { name: /has seen the bag and the seal/u }).all()) {
+  for (const box of await page.getByRole('checkbox', { name: /has inspected the bag and seal/u }).all()) {
     await tabTo(page, box);
     await page.keyboard.press('Space');
   }
   if (photo !== null) {
     const chooser = page.waitForEvent('filechooser'); // The native dialog that Chromium opens for a file input.
-    await press(/^Add a photo/u);
+    await press(/^Add seal photo/u);
     await (await chooser).setFiles(photo);
     await page.getByText('seal.png').waitFor();
     await tabTo(page, page.locator('[data-primary]')); // Enter on the photo button would add another photo.
   }
-  await enterTo(/^(?:Type|Choose)/u);
+  await enterTo(/^(?:Type|Select)/u);
 }
 
 /** The field only gets focus once its step has rendered. Anything typed earlier is lost. */
@@ -276,7 +276,7 @@ async function typeHidden(secret: string): Promise<void> {
 async function sealAgain(bag: string): Promise<void> {
   await enterTo(/^Seal /u);
   await fill(page.getByLabel(TEXTS.newBagNumber), bag);
-  await enterTo(/is sealed in the new bag/u);
+  await enterTo(/is sealed in new bag/u);
 }
 
 /** Completes the last step of a ceremony and returns to the register. */
@@ -331,7 +331,7 @@ describe('escrow in the window, beyond the quorum of strangers', { retry: 0 }, (
       .press('Enter');
     await heading('1 of 1 share matched').waitFor();
     await recordIt(/^Why share/u, /Recorded/u);
-    await press(/^Read the record/u);
+    await press(/^View verification record/u);
     const sheet = page.frameLocator('iframe.escrow-sheet');
     await sheet.getByText(/, photo [0-9a-f]{16}…/u).waitFor();
     await page.keyboard.press('Escape');
@@ -348,12 +348,15 @@ describe('escrow in the window, beyond the quorum of strangers', { retry: 0 }, (
       await enterTo(/^Share \d+ is unchanged/u);
       await sealAgain(`D-${index + 1}`);
     }
-    expect(await primaryLabel(page)).toContain('Rebuild the key from 2 shares');
+    expect(await primaryLabel(page)).toContain('Reconstruct key from 2 shares');
     await enterTo(TEXTS.keyRebuilt);
     await page.getByText('log-old.enc').waitFor();
     await recordIt(/^Why share/u, /Recorded/u);
     await toRegister();
-    await page.getByRole('cell', { name: KEY_OPENS }).getByText('decrypts oldest and latest', { exact: false }).waitFor();
+    await page
+      .getByRole('cell', { name: KEY_OPENS })
+      .getByText('decrypts oldest and latest', { exact: false })
+      .waitFor();
   });
 
   it('changes the set, and removes it with a reason', async () => {
@@ -371,7 +374,7 @@ describe('escrow in the window, beyond the quorum of strangers', { retry: 0 }, (
     await fill(dialog().getByLabel('Your name'), BY);
     await look('set-remove', false);
     await enterUntil(page, closed);
-    await page.getByRole('columnheader', { name: /no backup set yet/u }).waitFor();
+    await page.getByRole('columnheader', { name: /no backup sets yet/u }).waitFor();
   });
 
   it('puts on record that the shares of an earlier splitting are destroyed', async () => {
@@ -411,7 +414,7 @@ describe('escrow in the window, beyond the quorum of strangers', { retry: 0 }, (
       await sealAgain(`X-${index + 1}`);
     }
     await enterTo(TEXTS.keyRebuilt);
-    await recordIt(/^Why /u, /Recorded/u);
+    await recordIt(/^Reason why /u, /Recorded/u);
     expect(await wholePage(page)).not.toContain(wordShares[0]?.toString().trim().split(' ').slice(4, 8).join(' '));
     await toRegister();
     await menu('Change', /^Retire v1/u);
@@ -427,7 +430,7 @@ describe('escrow in the window, beyond the quorum of strangers', { retry: 0 }, (
 
   it('compares a key that is held whole, tries it on the backups, and keeps nothing of it', async () => {
     await choose('Tide gauge key');
-    expect(await primaryLabel(page)).toContain('Verify the key');
+    expect(await primaryLabel(page)).toContain('Verify key');
     await begin(goalLabel(WHOLE_GOALS, 'L4'), { signed: true });
     expect(
       await dialog()
@@ -441,9 +444,9 @@ describe('escrow in the window, beyond the quorum of strangers', { retry: 0 }, (
     await look('whole-entry');
     await enterTo('The whole key does not match');
     await look('whole-no-match', false);
-    await enterTo('Correct the key, or type it again');
+    await enterTo('Correct or retype the key');
     await page.locator('[data-picker=share]').setInputFiles(at('tide.key'));
-    await enterTo('The whole key is the enrolled one');
+    await enterTo('The whole key matches');
     await page.getByText(VERDICT.opensBackups(2)).waitFor();
     await look('whole-match');
     await sealAgain('T-2');
@@ -452,7 +455,7 @@ describe('escrow in the window, beyond the quorum of strangers', { retry: 0 }, (
     await enterTo(TEXTS.ceremonyRecorded);
     await signAll(page, Object.entries(PASSPHRASE));
     await heading(/^Recorded and signed by/u).waitFor();
-    await press(/^Read the record/u);
+    await press(/^View verification record/u);
     const sheet = page.frameLocator('iframe.escrow-sheet');
     await sheet
       .getByText(/The key tide-gauge version 1 opens .*tide-1\.age.*tide-2\.age/u)

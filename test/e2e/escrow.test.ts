@@ -185,7 +185,7 @@ async function openBag(number: number): Promise<void> {
   await fill(page.getByLabel(TEXTS.bagNumber), `B-2041${number}`);
   await tabTo(page, page.getByRole('radio').first());
   await page.keyboard.press('Space');
-  await tabTo(page, page.getByRole('checkbox', { name: /Ruth Adeyemi is here/u }));
+  await tabTo(page, page.getByRole('checkbox', { name: /Ruth Adeyemi is present/u }));
   await page.keyboard.press('Space');
   await enterTo(/^Type the share/u);
 }
@@ -198,7 +198,7 @@ async function typeShare(text: string): Promise<void> {
 async function sealAgain(number: number): Promise<void> {
   await enterTo(/^Seal share/u);
   await fill(page.getByLabel(TEXTS.newBagNumber), `C-3041${number}`);
-  await enterTo(/is sealed in the new bag/u);
+  await enterTo(/is sealed in new bag/u);
 }
 
 describe('escrow in the window', () => {
@@ -207,11 +207,11 @@ describe('escrow in the window', () => {
     await page.keyboard.press('Enter');
     const matrix = page.getByRole('region', { name: COVERAGE.title });
     await matrix
-      .getByText('No enrolled key opens the newest backup of “Cross-region copy”', { exact: false })
+      .getByText('No enrolled key decrypts the latest backup of “Cross-region copy”', { exact: false })
       .waitFor();
     await heading('1 escrowed key is not reliable: Harbour log key').waitFor();
     expect(await matrix.getByRole('cell', { name: KEY_OPENS }).innerText()).toMatch(
-      /opens oldest and newest, \d+ \w+$/u,
+      /decrypts oldest and latest, \d+ \w+$/u,
     );
     await look('escrow-silent-rotation');
   });
@@ -231,16 +231,16 @@ describe('escrow in the window', () => {
     await enterUntil(page, closed);
     await page
       .getByRole('region', { name: 'Custodians of version 1' })
-      .getByText('5 of 5 shares are available', { exact: false })
+      .getByText('5 of 5 shares available', { exact: false })
       .waitFor();
-    await page.getByRole('row', { name: /^3 Noor Haddad enrolled from the file “share-3\.txt”/u }).waitFor();
+    await page.getByRole('row', { name: /^3 Noor Haddad enrolled from file “share-3\.txt”/u }).waitFor();
   });
 
   it('says who holds which share, and what is left while one is away', async () => {
     for (const [index, name] of holders.entries()) {
-      await menu(`Share ${index + 1}`, index === 2 ? /Change/u : /Assign a custodian/u);
+      await menu(`Share ${index + 1}`, index === 2 ? /Edit custodian/u : /Assign custodian/u);
       await fill(dialog().getByLabel(CUSTODY.custodian), name);
-      await fill(dialog().getByLabel('Place'), index === 1 ? 'Munich, bank deposit' : 'Frankfurt, safe 2');
+      await fill(dialog().getByLabel('Storage location'), index === 1 ? 'Munich, bank deposit' : 'Frankfurt, safe 2');
       await fill(dialog().getByLabel('Bag number'), `B-2041${index + 1}`);
       await fill(dialog().getByLabel('Your name'), 'Jonas Weidmann');
       if (index === 1) await look('custody');
@@ -286,7 +286,7 @@ describe('escrow in the window', () => {
     ).toBe(0);
     await tabTo(page, dialog().getByRole('checkbox', { name: /Ruth Adeyemi/u }));
     await page.keyboard.press('Space');
-    const why = dialog().getByLabel(/Why do you continue while online/u);
+    const why = dialog().getByLabel(/Reason for continuing online/u);
     if (await why.isVisible()) await fill(why, 'The test laptop cannot be cut off');
     await look('ceremony-start');
     await enterTo(/Anders Holm: check the seal/u);
@@ -312,7 +312,7 @@ describe('escrow in the window', () => {
     const [share = ''] = shares;
     await openBag(1);
     await typeShare(share.slice(0, 26));
-    expect(await primaryLabel(page)).toContain('Check this share');
+    expect(await primaryLabel(page)).toContain('Verify share');
     await page.getByText('40 characters to go').waitFor();
     await page.keyboard.press('Enter'); // Must not skip the custodian.
     await page.keyboard.press('Control+Backspace');
@@ -340,7 +340,7 @@ describe('escrow in the window', () => {
     await page.getByText('Mei Tanaka.').waitFor();
     expect(await primaryLabel(page)).toContain(VERDICT.enterItAgain);
     await look('ceremony-no-match');
-    await enterTo('Correct the share, or type it again');
+    await enterTo('Correct or retype the share');
     await page.keyboard.press('ArrowUp');
     await page.keyboard.press('Control+g');
     await page
@@ -350,7 +350,7 @@ describe('escrow in the window', () => {
     expect(await wholePage(page)).not.toContain(wrong.slice(56, 64));
     await look('ceremony-correct');
     await enterTo('Share 2 does not match');
-    await page.getByRole('button', { name: /^Keep this result/u }).press('Enter');
+    await page.getByRole('button', { name: /^Accept result/u }).press('Enter');
     await sealAgain(2);
   });
 
@@ -371,30 +371,30 @@ describe('escrow in the window', () => {
   });
 
   it('rebuilds the key from the three that match, and passes nobody over without a reason', async () => {
-    expect(await primaryLabel(page)).toContain('Rebuild the key from 3 shares');
+    expect(await primaryLabel(page)).toContain('Reconstruct key from 3 shares');
     await enterTo(TEXTS.keyRebuilt);
-    await page.getByText('Enter why 1 share was not checked.').waitFor();
-    await fill(page.getByLabel('Why share 5 was not checked'), 'David Moreau is travelling');
+    await page.getByText('Enter a reason why 1 share was not checked.').waitFor();
+    await fill(page.getByLabel('Reason why share 5 was not checked'), 'David Moreau is travelling');
     await look('ceremony-quorum');
     await enterTo(TEXTS.ceremonyRecorded);
   });
 
   it('is signed by whoever ran it and by the witness, each with their own passphrase', async () => {
-    await tabTo(page, page.getByLabel('Blackstart passphrase of Jonas Weidmann'));
+    await tabTo(page, page.getByLabel('Blackstart passphrase for Jonas Weidmann'));
     await page.keyboard.type('not the passphrase');
     await enterUntil(page, () => page.getByText(`${TEXTS.notThePassphrase} of Jonas Weidmann`).isVisible());
-    await tabTo(page, page.getByLabel('Blackstart passphrase of Jonas Weidmann'));
+    await tabTo(page, page.getByLabel('Blackstart passphrase for Jonas Weidmann'));
     await page.keyboard.type(passphrases.JONAS);
     await look('ceremony-sign');
-    await enterUntil(page, () => page.getByLabel('Blackstart passphrase of Ruth Adeyemi').isVisible());
-    await tabTo(page, page.getByLabel('Blackstart passphrase of Ruth Adeyemi'));
+    await enterUntil(page, () => page.getByLabel('Blackstart passphrase for Ruth Adeyemi').isVisible());
+    await tabTo(page, page.getByLabel('Blackstart passphrase for Ruth Adeyemi'));
     await page.keyboard.type(passphrases.RUTH);
-    await enterTo(/^Not every check passed. Recorded and signed by Jonas Weidmann and Ruth Adeyemi/u); // Because of share 2.
+    await enterTo(/^Not all checks passed. Recorded and signed by Jonas Weidmann and Ruth Adeyemi/u); // Because of share 2.
     await look('ceremony-finished');
   });
 
   it('has everything in the record that an auditor asks for, and goes back to the register', async () => {
-    await page.getByRole('button', { name: /^Read the record/u }).press('Enter');
+    await page.getByRole('button', { name: /^View verification record/u }).press('Enter');
     const sheet = page.frameLocator('iframe.escrow-sheet');
     await sheet.getByText('ampora-master version 1', { exact: false }).first().waitFor();
     const text = await sheet.locator('body').innerText();
@@ -423,7 +423,7 @@ describe('escrow in the window', () => {
     await dialog()
       .getByText(/^This laptop is (?:offline|online)\.$/u)
       .waitFor();
-    const why = dialog().getByLabel(/Why do you continue while online/u);
+    const why = dialog().getByLabel(/Reason for continuing online/u);
     if (await why.isVisible()) await fill(why, 'The test laptop cannot be cut off');
     await enterTo(/Anders Holm: check the seal/u);
     for (const number of [1, 3, 4]) {
@@ -438,7 +438,7 @@ describe('escrow in the window', () => {
       await sealAgain(number);
     }
     await enterTo(TEXTS.keyRebuilt);
-    await fill(page.getByLabel('Why share 2 and share 5 were not checked'), 'Not needed for this drill');
+    await fill(page.getByLabel('Reason why share 2 and share 5 were not checked'), 'Not needed for this drill');
     await enterTo(TEXTS.ceremonyRecorded);
     await signAll(page, [
       ['Jonas Weidmann', passphrases.JONAS],

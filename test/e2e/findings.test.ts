@@ -89,7 +89,7 @@ describe('the end of a run', () => {
     await page.getByRole('button', { name: /^Record debrief/u }).waitFor();
     await look('run-end');
     await page.keyboard.press('w');
-    await dialog.getByText('Ask everybody who took part').waitFor();
+    await dialog.getByText('Ask all participants').waitFor();
     await write(
       page,
       dialog.getByLabel('What was planned', { exact: true }),
@@ -147,7 +147,7 @@ describe('a finding', () => {
     await plan.waitFor();
     expect(await plan.getByRole('row').nth(1).innerText()).toContain('The key came late');
     await look('plan');
-    await press(page, page.getByRole('button', { name: 'Change: The key came late' }));
+    await press(page, page.getByRole('button', { name: 'Edit: The key came late' }));
     await pick(page, dialog.getByLabel('Status'), 'Done');
     await write(page, dialog.getByLabel('Your name'), 'Jonas Weidmann');
     await write(page, dialog.getByLabel(ITEM_FORM.reasonForChange), 'The register hangs in the control room');
@@ -165,8 +165,8 @@ describe('a finding', () => {
     const closed = page.getByRole('region', { name: 'Closed' });
     await closed.getByText('The key came late').waitFor();
     expect(await closed.getByRole('row').nth(1).innerText()).toContain(runs[1] ?? '');
-    await press(page, page.getByRole('button', { name: 'Change: The key came late' }));
-    await dialog.getByText('2 entries in the record').scrollIntoViewIfNeeded();
+    await press(page, page.getByRole('button', { name: 'Edit: The key came late' }));
+    await dialog.getByText('2 audit log entries').scrollIntoViewIfNeeded();
     await dialog.getByText('status open → done').waitFor();
     await look('history');
     await page.keyboard.press('Escape');
@@ -183,10 +183,10 @@ describe('a copy of the record', () => {
   }
 
   it('says plainly that the store is not there', async () => {
-    await goTo(page, 'This laptop');
+    await goTo(page, 'Settings');
     await ask('http://127.0.0.1:9');
     await tabTo(page, dialog.locator('[data-primary]'));
-    await enterUntil(page, () => dialog.getByText('cannot be reached').isVisible());
+    await enterUntil(page, () => dialog.getByText('is unreachable').isVisible());
     await look('copy-unreachable');
     await page.keyboard.press('Escape');
     await dialog.waitFor({ state: 'detached' });
@@ -195,7 +195,7 @@ describe('a copy of the record', () => {
   it('is made when it is, read back, and listed with its time, place and last entry', async () => {
     await ask(store.endpoint);
     await tabTo(page, dialog.locator('[data-primary]'));
-    await enterUntil(page, () => dialog.getByText('Each file is verified and locked').isVisible());
+    await enterUntil(page, () => dialog.getByText('All files are verified and locked').isVisible());
     await look('copied');
     await sends();
     const copies = page.getByRole('region', { name: COPIES.title });

@@ -88,7 +88,7 @@ describe('the First drill in the window', () => {
     await tabTo(page, page.getByRole('button', { name: 'Sign…' }));
     await page.keyboard.press('Enter');
     const dialog = page.getByRole('dialog');
-    await dialog.getByText('You sign the report as it is now.').waitFor();
+    await dialog.getByText('You are signing the current version of the report.').waitFor();
     await tabTo(page, dialog.locator('input[type=password]'));
     await page.keyboard.type('lanterns at dusk');
     await picture('sign');
@@ -103,7 +103,7 @@ describe('the First drill in the window', () => {
 
   it('keeps the run in the record, which is whole', async () => {
     const { page } = opened;
-    await goTo(page, 'This laptop');
+    await goTo(page, 'Settings');
     await enterUntil(page, () => page.getByText(TEXTS.recordIntact).isVisible());
     await picture('record');
   });

@@ -42,7 +42,7 @@ afterAll(async () => {
 });
 
 async function goToRecord(): Promise<void> {
-  await goTo(opened.page, 'This laptop');
+  await goTo(opened.page, 'Settings');
   await opened.page.getByRole('heading', { name: KEYS.signingKey }).waitFor();
 }
 
@@ -56,11 +56,11 @@ describe('what is guarded on this laptop', { timeout: 240_000 }, () => {
   it('is said under This laptop, and the key is protected there', async () => {
     await goToRecord();
     const { page } = opened;
-    await page.getByText('Not protected: anybody who').waitFor();
+    await page.getByText('Not protected. Anyone who').waitFor();
     await look('guards');
     await press(page, page.getByRole('button', { name: 'Protect key…' }));
     const dialog = page.getByRole('dialog');
-    await choose(page, dialog, /^A passphrase/u);
+    await choose(page, dialog, /^Passphrase/u);
     await write(page, dialog.getByLabel('New passphrase'), DEVICE);
     await write(page, dialog.getByLabel(TEXTS.repeatPassphrase), `${DEVICE}x`);
     await look('protect-key');
@@ -78,7 +78,7 @@ describe('what is guarded on this laptop', { timeout: 240_000 }, () => {
     const { page } = opened;
     await press(page, page.getByRole('button', { name: 'Manage credentials…' }));
     const dialog = page.getByRole('dialog');
-    await dialog.getByText('There are no credentials yet.').waitFor();
+    await dialog.getByText('No credentials yet.').waitFor();
     await look('credentials-none');
     await enterUntil(page, () => dialog.getByLabel('Name', { exact: true }).isVisible());
     await write(page, dialog.getByLabel('Name', { exact: true }), 'blackstart-s3/default');
@@ -102,12 +102,12 @@ describe('what is guarded on this laptop', { timeout: 240_000 }, () => {
     await open();
     await goToRecord();
     const { page } = opened;
-    await page.getByText(/It is locked now, so nothing is signed until it is unlocked/u).waitFor();
+    await page.getByText(/The key is locked: .*Nothing is signed until it is unlocked/u).waitFor();
     await look('key-locked');
     await press(page, page.getByRole('button', { name: 'Create checkpoint…', exact: true }));
     await page
       .getByRole('dialog')
-      .getByText(/The key of this laptop is locked, so nothing can be signed/u)
+      .getByText(/Cannot sign, because the device key is locked/u)
       .waitFor();
     await page.keyboard.press('Escape');
     await press(page, page.getByRole('button', { name: 'Unlock…' }));

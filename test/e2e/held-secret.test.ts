@@ -81,12 +81,12 @@ async function round(ends: string): Promise<void> {
   await row.getByText(ends).waitFor();
 }
 
-const forget = (): Locator => page.getByRole('button', { name: 'Forget secret' });
+const forget = (): Locator => page.getByRole('button', { name: 'Clear secret' });
 
 it('serves again and again, says that it is in memory, and is forgotten at a key', async () => {
   await give();
-  await round('Only the right key can do this');
-  await round('Only the right key can do this');
+  await round('This is only possible with the correct key');
+  await round('This is only possible with the correct key');
   await takePictures(opened, join(ROOT, 'screenshots'), 'readiness-held');
   await expectAccessible(page, 'readiness-held', { iframes: false });
   await page.keyboard.press('f');

@@ -109,7 +109,7 @@ describe('hostile text', () => {
     await expectInert();
     await tabTo(page, entry);
     await page.keyboard.press('Enter');
-    await page.getByText('[picture: a picture]').waitFor();
+    await page.getByText('[image: a picture]').waitFor();
     expect(await page.locator('.doc').textContent()).toContain('<script>document.title="owned"</script>');
     await expectInert();
   });

@@ -78,23 +78,23 @@ async function backToIncident(): Promise<void> {
 
 describe('an incident', () => {
   it('is opened with what is lost, under one outage time', async () => {
-    await goTo(page, 'Several systems');
+    await goTo(page, 'Multiple systems');
     await page.getByRole('heading', { name: INCIDENT.title }).waitFor();
     await look('none');
     await enterUntil(page, () => dialog.isVisible());
-    await write(page, dialog.getByLabel('What happened'), 'The machine hall burns');
+    await write(page, dialog.getByLabel('Summary'), 'The machine hall burns');
     await choose(page, dialog.locator('.radios'), 'Rehearsal');
     const outage = new Date(Date.now() - 25 * 60_000).toISOString().slice(0, 16).replace('T', ' ');
-    await write(page, dialog.getByLabel(/Outage began, UTC/u), outage);
+    await write(page, dialog.getByLabel(/Started at, UTC/u), outage);
     for (const name of [/Name Service/u, /Ledger/u, /Booking Portal/u]) await tick(name);
     await write(page, dialog.getByLabel('Your name'), 'Ruth Adeyemi');
     await look('open-dialog');
     await sendDialog();
     await card('Name Service').waitFor();
     expect(await page.evaluate('document.body.dataset.mode')).toBe('rehearsal');
-    expect(await text(card('Ledger'))).toMatch(/Can start.*target 2 h/u);
+    expect(await text(card('Ledger'))).toMatch(/Ready to start.*RTO 2 h/u);
     expect(await text(page.getByRole('region', { name: CLOCKS.label }))).toMatch(
-      /Since the outage 0:2\d:\d\d.*0 of 3/u,
+      /Since incident start 0:2\d:\d\d.*0 of 3/u,
     );
   });
 
@@ -107,23 +107,23 @@ describe('an incident', () => {
     await sendDialog();
     await expect
       .poll(() => text(card('Booking Portal')))
-      .toMatch(/Waits for another system.*Waits for Name Service and Ledger\. Earliest start/u);
+      .toMatch(/Waiting for dependency.*Waiting for Name Service and Ledger\. Earliest start/u);
     expect(await text(page.getByRole('region', { name: 'Critical path' }))).toMatch(
-      /1 Ledger.*Its recovery can start now\. Booking Portal depends on it.*2 Booking Portal.*It can start when Ledger is back/u,
+      /1 Ledger.*Recovery can start now\. Booking Portal depends on it.*2 Booking Portal.*Recovery can start once Ledger has recovered/u,
     );
     await look('ordered');
   });
 
   it('starts its runs from the keyboard, each under the incident’s outage, and comes back', async () => {
     await page.keyboard.press('1');
-    await page.getByText('Add this run to the incident').waitFor();
+    await page.getByText('Add this run to incident').waitFor();
     await look('start-dialog');
     await submitStart(page);
     await expect.poll(() => stepHeading(page)).toContain('Count the zones');
     await confirmStep('Count the zones');
     await confirmStep('Start the name service');
     await backToIncident();
-    await expect.poll(() => text(card('Name Service'))).toMatch(/Back, steps remain.*2\d min/u);
+    await expect.poll(() => text(card('Name Service'))).toMatch(/Recovered, steps remain.*2\d min/u);
     await page.keyboard.press('2');
     await submitStart(page);
     await expect.poll(() => stepHeading(page)).toContain('Fetch the dump');
@@ -131,12 +131,12 @@ describe('an incident', () => {
     await backToIncident();
     await expect
       .poll(() => text(card('Ledger')))
-      .toMatch(/Needs you.*Step 2 of 2: Restore the ledger\. Expected back at/u);
+      .toMatch(/Action needed.*Step 2 of 2: Restore the ledger\. Estimated recovery at/u);
   }, 180_000);
 
   it('lets what depends on another begin only with a reason and a name, which stand on it from then on', async () => {
     await press(page, card('Booking Portal').getByRole('button', { name: 'Start anyway: Booking Portal' }));
-    await page.getByText('Booking Portal depends on Ledger, which is not back.').waitFor();
+    await page.getByText('Booking Portal depends on Ledger, which has not recovered yet.').waitFor();
     expect(await page.locator('.missing').innerText()).toBe(JOIN.needReason('Ledger'));
     await write(page, page.getByLabel(JOIN.reason), 'Bookings can wait on paper');
     await write(page, page.getByLabel(JOIN.by), 'Jonas Weidmann');
@@ -156,8 +156,8 @@ describe('an incident', () => {
 
   it('comes first on the start page', async () => {
     await goTo(page, 'Systems');
-    await page.getByRole('heading', { name: 'An outage is being rehearsed: The machine hall burns' }).waitFor();
-    expect(await primaryLabel(page)).toMatch(/^Open the outage/u);
+    await page.getByRole('heading', { name: 'Incident rehearsal in progress: The machine hall burns' }).waitFor();
+    expect(await primaryLabel(page)).toMatch(/^View incident/u);
     await look('home');
     await enterUntil(page, () => page.locator('.members').isVisible());
   });
@@ -172,12 +172,12 @@ describe('an incident', () => {
     await backToIncident();
     await expect
       .poll(() => text(page.getByRole('region', { name: CLOCKS.label })))
-      .toMatch(/Total recovery time 0:2\d:\d\d.*3 of 3 every target met.*Booking Portal/u);
+      .toMatch(/Total recovery time 0:2\d:\d\d.*3 of 3 all RTOs met.*Booking Portal/u);
     await more('Report');
     const sheet = page.frameLocator('iframe.sheet');
     await sheet.getByText('Recovery time by system').waitFor();
     expect((await sheet.locator('body').innerText()).replace(/\s+/gu, ' ')).toMatch(
-      /REHEARSAL.*MET ?All 3 systems were back 2\d min.*name-service.*✓ met.*Started before harbour-ledger was back/u,
+      /REHEARSAL.*MET ?All 3 systems were recovered 2\d min.*name-service.*✓ met.*Started before the recovery of harbour-ledger/u,
     );
     await look('report', { iframes: false });
     await enterUntil(page, () => page.locator('.members').isVisible());
@@ -246,7 +246,7 @@ describe('the run of a laptop that died', () => {
       native.showOpenDialog = () => Promise.resolve({ canceled: false, filePaths: [path] });
     }, bundle);
     await goTo(page, 'Reports');
-    await page.getByRole('button', { name: /Import an evidence bundle/u }).click();
+    await page.getByRole('button', { name: /Import evidence bundle/u }).click();
     const take = page.getByRole('button', { name: new RegExp(`^Take over .*${run}`, 'u') });
     await take.waitFor({ timeout: 30_000 });
     await look('imported');
@@ -254,12 +254,12 @@ describe('the run of a laptop that died', () => {
     await dialog.waitFor();
     await write(page, dialog.getByLabel('New operator'), 'Jonas Weidmann');
     await write(page, dialog.getByLabel('Reason'), 'The first laptop smokes');
-    await write(page, dialog.getByLabel(/does not know the key of the other laptop/u), 'Mira handed me the stick');
+    await write(page, dialog.getByLabel(/Reason for trusting the other laptop/u), 'Mira handed me the stick');
     await look('takeover-dialog');
-    await page.getByRole('button', { name: /^Take over the run/u }).click();
+    await page.getByRole('button', { name: /^Take over run/u }).click();
     await expect.poll(() => stepHeading(page)).toContain('Print the share sheets');
     expect(await text(page.locator('.step-head').first())).toContain('Outcome unknown');
-    expect(await text(page.locator('.clocks'))).toMatch(/Elapsed since the outage.* 0:5\d:\d\d/u);
+    expect(await text(page.locator('.clocks'))).toMatch(/Elapsed since incident start.* 0:5\d:\d\d/u);
     await page
       .getByText(/Taken over from device/u)
       .first()

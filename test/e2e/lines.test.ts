@@ -119,7 +119,7 @@ it.runIf(isLongRun)(
         await panel.getByText(LINE_PANEL.elsewhere(true, 17, 'Step replay')).waitFor();
       },
       replay: async () => {
-        expect(await panel.innerText()).toMatch(/No such file[^]*What to do[^]*Fetch the log from the archive/u);
+        expect(await panel.innerText()).toMatch(/No such file[^]*Next steps[^]*Fetch the log from the archive/u);
         await page.keyboard.press('o');
         await typeHere(page, 'NO SUCH');
         await dialog.getByText(/^1: .*No such file/u).waitFor();
@@ -133,7 +133,7 @@ it.runIf(isLongRun)(
       },
       agree: async () => {
         expect(await panel.innerText()).toMatch(
-          /cannot be undone: step 33 “Step drop”[^]*The south[^]*shop[^]*wiki[^]*rm\s+-rf[^]*echo applied/u,
+          /an irreversible step: step 33 “Step drop”[^]*The south[^]*shop[^]*wiki[^]*rm\s+-rf[^]*echo applied/u,
         );
       },
       probe: async () => {

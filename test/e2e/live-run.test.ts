@@ -121,13 +121,13 @@ describe('before the day', () => {
     const judged = page.getByRole('row', { name: /The spare pump starts/u }).getByText('failed', { exact: true });
     await enterUntil(
       page,
-      async () => (await judged.isVisible()) || page.getByRole('button', { name: /Stop checking/u }).isVisible(),
+      async () => (await judged.isVisible()) || page.getByRole('button', { name: /Stop checks/u }).isVisible(),
     );
     await judged.waitFor();
-    await page.getByRole('button', { name: /Check everything/u }).waitFor({ timeout: 60_000 });
+    await page.getByRole('button', { name: /Run all checks/u }).waitFor({ timeout: 60_000 });
     await page
       .getByRole('row', { name: /The key opens the vault/u })
-      .getByText('Only the right key can do this')
+      .getByText('This is only possible with the correct key')
       .waitFor();
     await look('readiness-failed');
     await isNowhere(VAULT_KEY);
@@ -156,7 +156,7 @@ describe('before the day', () => {
     await dialog.waitFor();
     await write(page, dialog.getByLabel('Your name'), ADA.name);
     await look('readiness-attest');
-    await sendWords(page, dialog, dialog.getByLabel('How do you know?'), 'I looked at 02:40; the seal is whole');
+    await sendWords(page, dialog, dialog.getByLabel('Evidence'), 'I looked at 02:40; the seal is whole');
     await page.locator('.detail').getByText('Confirmed manually').first().waitFor();
     await page.locator('.systempage').getByText('Not ready').first().waitFor();
     await look('readiness-mixed');
@@ -175,7 +175,7 @@ describe('the start', () => {
     await write(page, screen.getByLabel(WARNINGS.whyNotReady), 'The spare pump is not needed tonight');
     await write(page, screen.getByLabel(WARNINGS.whyUnsigned), 'Read line by line with Ada Keeper');
     await look('start');
-    await enterUntil(page, () => screen.getByText(`That is not the passphrase of ${OPERATOR.name}`).isVisible());
+    await enterUntil(page, () => screen.getByText(`Incorrect passphrase for ${OPERATOR.name}`).isVisible());
     await look('start-refused');
     await write(page, screen.getByLabel(TEXTS.passphrase), OPERATOR.passphrase);
     await submitStart(page);
@@ -190,14 +190,14 @@ describe('the run', () => {
     const list = alert.getByLabel('Person');
     await list.waitFor();
     expect(await list.locator('option').allInnerTexts()).toEqual([
-      'Choose',
+      'Select',
       expect.stringContaining(ADA.name),
       expect.stringContaining(JONAS.name),
     ]);
     await pick(page, list, ADA.name);
     const passphrase = alert.getByLabel(APPROVAL.passphrase);
     await write(page, passphrase, JONAS.passphrase);
-    await enterUntil(page, () => alert.getByText(`That is not the passphrase of ${ADA.name}`).isVisible());
+    await enterUntil(page, () => alert.getByText(`Incorrect passphrase for ${ADA.name}`).isVisible());
     const isInSight = (field: HTMLElement): boolean => {
       const { x, y, height } = field.getBoundingClientRect();
       return document.elementFromPoint(x + 10, y + height - 5) === field;
@@ -274,7 +274,7 @@ describe('the run', () => {
   });
 
   it('goes to a later step after a failure, with a reason', async () => {
-    await enterUntil(page, async () => (await primaryLabel(page)) === 'Try again');
+    await enterUntil(page, async () => (await primaryLabel(page)) === 'Retry');
     expect(await page.locator('.sus').first().textContent()).toContain('Its pump has no pressure');
     await look('failed');
     const output = page.locator('.now-step .xterm textarea');
@@ -285,7 +285,7 @@ describe('the run', () => {
     await dialog.waitFor();
     expect(await dialog.getByRole('listitem').allInnerTexts()).toEqual(['8 Grease the first gate']);
     await look('goto');
-    await sendWords(page, dialog, dialog.getByLabel('Why?'), 'The river gate is enough for tonight');
+    await sendWords(page, dialog, dialog.getByLabel('Reason'), 'The river gate is enough for tonight');
     await isAt('Move the second gate', /^Run step 9/u);
     expect(await page.getByRole('main').evaluate((main) => main === document.activeElement)).toBe(true);
     expect(await stateOf('Grease the first gate')).toContain('Not run');
@@ -295,7 +295,7 @@ describe('the run', () => {
   });
 
   it('overrides what failed, with a reason', async () => {
-    await enterUntil(page, async () => (await primaryLabel(page)) === 'Try again');
+    await enterUntil(page, async () => (await primaryLabel(page)) === 'Retry');
     await more(page, 'Override…');
     await dialog.waitFor();
     await look('override');
@@ -346,14 +346,14 @@ describe('the run', () => {
     await write(page, dialog.getByLabel(TEXTS.passphrase), OPERATOR.passphrase);
     await look('resume');
     await sendDialog(dialog);
-    await isAt('Fill the lock', /^Enter what happened/u);
+    await isAt('Fill the lock', /^Confirm outcome/u);
     await look('unknown');
     await openDialog(dialog);
     await dialog.getByText('Still running:').waitFor();
     await look('outcome-alive');
     await tabTo(page, dialog.getByRole('button', { name: OUTCOME.endProcess }));
     await enterUntil(page, async () => !(await dialog.getByText('Still running:').isVisible()));
-    await dialog.getByText('The program has ended').waitFor();
+    await dialog.getByText('The command has exited').waitFor();
     // Simulate opening the last valve manually. The engine verifies the step's assertions regardless of what the
     // operator claims.
     writeFileSync(join(runs, dirname(begun), 'full'), 'full\n');
@@ -364,8 +364,8 @@ describe('the run', () => {
   });
 
   it('takes from another machine what a program printed that this laptop lacks, and judges it', async () => {
-    await enterUntil(page, async () => (await primaryLabel(page)) === 'Try again');
-    await page.getByText('read-gauge is not on this laptop.').waitFor();
+    await enterUntil(page, async () => (await primaryLabel(page)) === 'Retry');
+    await page.getByText('read-gauge was not found on this laptop.').waitFor();
     await page.getByText('Read the staff at the upper gate.').waitFor();
     await look('missing-program');
     await page.keyboard.press('h');
@@ -380,14 +380,14 @@ describe('the run', () => {
     await dialog.waitFor();
     await write(page, dialog.getByLabel(BY_HAND.outputOfCommand), 'full, level 412');
     await sendWords(page, dialog, dialog.getByLabel(BY_HAND.reason.label), 'The keeper read the right gauge');
-    await isAt('Paint the gate', /^Do step 11 now/u);
-    expect(await stateOf('Measure the lock')).toContain('Done by hand, then measured');
+    await isAt('Paint the gate', /^Run step 11 now/u);
+    expect(await stateOf('Measure the lock')).toContain('Done manually, verified');
     await look('deferred');
   });
 
   it('asks again at its end for what was deferred, and is over', async () => {
     await enterUntil(page, async () => (await primaryLabel(page)) === 'Confirm as done');
-    await enterUntil(page, async () => /^Close the outage/u.test((await primaryLabel(page)) ?? ''));
+    await enterUntil(page, async () => /^Close incident/u.test((await primaryLabel(page)) ?? ''));
     expect(await page.locator('.clock.big').textContent()).toContain(CLOCKS.recoveredIn(3600));
     await look('end');
   });
@@ -473,7 +473,7 @@ describe('the papers', () => {
 
   it('prints a checkpoint', async () => {
     await page.evaluate(`window.print = () => { document.documentElement.dataset.printed = 'yes'; }`);
-    await goTo(page, 'This laptop');
+    await goTo(page, 'Settings');
     await enterUntil(page, () => page.getByText(TEXTS.recordIntact).isVisible());
     await look('record');
     await press(page, page.getByRole('button', { name: 'Create checkpoint…', exact: true }));

@@ -9,7 +9,7 @@ import { addTill, proveNights } from '../support/till.ts';
 it('says so first in the terminal and the window, until a backup is tested again', async () => {
   const cli = await addTill();
   await proveNights(cli, [4700], 31);
-  const first = /^This laptop has tested no backup for 31 days\./u;
+  const first = /^No backup has been tested on this laptop for 31 days\./u;
   expect((await cli.run('status')).stdout).toMatch(first);
   const opened = await launchConsole({ dataDir: cli.data });
   onTestFinished(() => opened.close());
@@ -18,7 +18,7 @@ it('says so first in the terminal and the window, until a backup is tested again
   await takePictures(opened, join(ROOT, 'screenshots', 'home'), 'long-pause');
   await expectAccessible(opened.page, 'long pause');
   await proveNights(cli, [4750], 3);
-  await expect.poll(home).not.toContain('tested no backup');
+  await expect.poll(home).not.toContain('No backup has been tested on this laptop for');
   cli.write('data/timer.json', JSON.stringify({ system: 'cron', job: { at: '03:30', argv: [], path: '' } }));
-  expect((await cli.run('status')).stdout).toMatch(/^This laptop has tested no backup for 3 days\./u);
+  expect((await cli.run('status')).stdout).toMatch(/^No backup has been tested on this laptop for 3 days\./u);
 });

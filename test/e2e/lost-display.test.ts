@@ -54,9 +54,9 @@ it.runIf(process.platform === 'linux')(
     const again = await startScreen();
     const second = await launchConsole({ dataDir, env: { DISPLAY: again.display } });
     // A run that is waiting for input opens immediately. An interrupted run is offered on Home.
-    await expect.poll(() => primaryLabel(second.page)).toMatch(/^(?:Back to the open run|Resume the run|Confirm)/u);
+    await expect.poll(() => primaryLabel(second.page)).toMatch(/^(?:Return to open run|Resume run|Confirm)/u);
     await enterUntil(second.page, async () => (await primaryLabel(second.page)) !== 'Return to open run');
-    await expect.poll(() => primaryLabel(second.page)).toMatch(/^(?:Resume the run|Confirm)/u);
+    await expect.poll(() => primaryLabel(second.page)).toMatch(/^(?:Resume run|Confirm)/u);
     expect(await stepHeading(second.page)).toBe(heading);
     // The demo's wrong parameter value must be fixed manually. Its answers file covers the rest.
     await driveRun(second.page, { ...DEMO_DRIVE_OPTIONS, stopAt: /^Decide/u }, 90_000);
@@ -109,7 +109,7 @@ describe.runIf(process.platform === 'linux')('npm start, when its display goes a
     const { status, said } = await loseDisplay(data);
     expect(status).not.toBe(0);
     expect(said).toMatch(
-      /the display \(:\d+\) went away, and the window with it\. The run that was under way is kept in the journal/u,
+      /the window closed because the display \(:\d+\) was disconnected\. The run in progress is saved in the audit log/u,
     );
     const [, run = '', named] =
       /First drill.*: npm run -s blackstart -- resume (\S+) --data-dir (.+)/u.exec(said) ?? [];
@@ -120,7 +120,7 @@ describe.runIf(process.platform === 'linux')('npm start, when its display goes a
   it('names no run where none was under way', async () => {
     const { status, said } = await loseDisplay(join(folder, 'empty'));
     expect(status).not.toBe(0);
-    expect(said).toContain('No run was under way; nothing is lost.');
+    expect(said).toContain('No run was in progress, so nothing was lost.');
     expect(said).not.toContain('resume');
   });
 });

@@ -49,7 +49,7 @@ async function openStart({ page }: LaunchedConsole): Promise<void> {
 async function startFromProvenCopy(opened: LaunchedConsole): Promise<void> {
   const { page } = opened;
   await openStart(opened);
-  await page.locator('.copies .radio.on', { hasText: /loses at least 5 h 5\d min\s*Proven/u }).waitFor();
+  await page.locator('.copies .radio.on', { hasText: /at least 5 h 5\d min data loss\s*Verified/u }).waitFor();
   await page.getByText(WARNINGS.noAnswer).waitFor(); // The operator continues anyway.
   await look(opened, 'start');
   await press(page, page.getByRole('button', { name: COPIES.prove }));
@@ -67,7 +67,7 @@ async function changePort(opened: LaunchedConsole, night: Night): Promise<void> 
   await press(page, page.locator('.ways-on').getByRole('button', { name: /port/iu }));
   await write(page, dialog.getByLabel(CHANGE.now), night.port);
   await write(page, dialog.getByLabel(CHANGE.reason.label), 'The spare server has another port');
-  await dialog.getByText('It answers and lets you in').waitFor();
+  await dialog.getByText('Connected and authenticated').waitFor();
   await look(opened, 'change');
   await sendDialog(opened);
 }
@@ -84,7 +84,7 @@ async function resume(opened: LaunchedConsole): Promise<void> {
   await enterUntil(page, () => dialog.getByLabel(TEXTS.passphrase).isVisible());
   await write(page, dialog.getByLabel(TEXTS.passphrase), NINA.passphrase);
   await sendDialog(opened);
-  await page.getByText('Its check passes: The cache is there').waitFor();
+  await page.getByText('The check passed: The cache is there').waitFor();
   await enterUntil(page, () => dialog.isVisible());
   await look(opened, 'looked');
   await sendDialog(opened);
@@ -98,7 +98,7 @@ async function tellBossAndAddRole(opened: LaunchedConsole): Promise<void> {
   await write(page, dialog.getByLabel(STATUS.back.label), '20');
   await write(page, dialog.getByLabel(STATUS.whom.label), 'Aylin, by phone');
   expect(await dialog.getByLabel(STATUS.text.label).inputValue()).toMatch(
-    /The disk died.*I expect it back.*6 h 5\d min/u,
+    /The disk died.*We expect service to be restored.*6 h 5\d min/u,
   );
   await look(opened, 'status');
   await sendDialog(opened);
@@ -123,7 +123,7 @@ async function tellBossAndAddRole(opened: LaunchedConsole): Promise<void> {
 async function closeOutage(opened: LaunchedConsole): Promise<void> {
   const { page } = opened;
   await enterUntil(page, () => page.getByRole('heading', { name: CLOSING.title }).isVisible());
-  await choose(page, page.getByRole('group', { name: CLOSING.works('shop') }), 'Yes');
+  await choose(page, page.getByRole('group', { name: CLOSING.works('shop') }), /Recovered/u);
   await write(page, page.getByLabel(CLOSING.note), 'I placed an order');
   await press(page, page.getByRole('button', { name: OPEN_WORK.add }));
   await write(page, page.getByLabel(OPEN_WORK.what(1)), 'Point the backups at the new server');
@@ -133,18 +133,18 @@ async function closeOutage(opened: LaunchedConsole): Promise<void> {
   }
   await write(page, page.getByLabel(CLOSING.passphrase), NINA.passphrase);
   await page.getByText('The restore created the role reporting without login').waitFor();
-  await page.locator('.check', { hasText: /GRANT SELECT.*CREATE ROLE shop_web.*cannot be kept/u }).waitFor();
+  await page.locator('.check', { hasText: /GRANT SELECT.*CREATE ROLE shop_web.*cannot be saved/u }).waitFor();
   await look(opened, 'closing');
   await enterUntil(page, () => page.getByRole('heading', { name: CLOSING.closed }).isVisible());
   await enterUntil(page, () => page.locator('iframe.sheet').isVisible());
   const report = page.frameLocator('iframe.sheet');
   for (const answer of [
-    /Shop was down for 1\d min\. It works again/u,
+    /Shop was down for 1\d min\. Service is restored/u,
     /^6 h 5\d min/u,
     /Point the backups at the new server \(Nina/u,
   ])
     await report.getByText(answer).first().waitFor();
-  await page.getByText(/^Optional: an auditor may ask/u).waitFor();
+  await page.getByText(/^Optional: auditors may ask/u).waitFor();
   await look(opened, 'report');
   await goTo(page, 'Reports');
   await page.locator('.runs .attempt').waitFor();
@@ -207,7 +207,7 @@ it.runIf(isLongRun)(
     await enterUntil(page, () => page.locator('.startpage').isVisible());
 
     expect(await page.locator('.startpage').getByLabel(/port/iu).inputValue()).toBe(night.port);
-    await page.getByText('It answers and lets you in').waitFor();
+    await page.getByText('Connected and authenticated').waitFor();
     await page.getByText(START.knownCause('The disk died')).waitFor();
     await page.getByText(/free, about [\d.]+ \w+ needed/u).waitFor();
     await look(opened, 'start-again');
@@ -257,7 +257,7 @@ it.runIf(isLongRun)('warns of a copy from after the outage began, until an older
 async function takeAnotherCopy(opened: LaunchedConsole): Promise<void> {
   const { page } = opened;
   const dialog = page.getByRole('dialog');
-  await page.getByText('the dump is cut off').first().waitFor();
+  await page.getByText('the dump is truncated').first().waitFor();
   await look(opened, 'failed-copy');
   await press(page, page.getByRole('button', { name: STEP_PARAMS.otherCopy }));
   await choose(page, dialog.locator('.copies'), /min\s*Proven/u);
@@ -301,7 +301,7 @@ it.runIf(isLongRun)(
       await opened.close();
     });
     await openStart(opened);
-    await choose(page, page.locator('.copies'), /Not proven/u);
+    await choose(page, page.locator('.copies'), /Not verified/u);
     await write(page, page.getByLabel(WARNINGS.whyNotReady), 'It is the newest copy');
     await write(page, page.getByLabel(TEXTS.passphrase), NINA.passphrase);
     await submitStart(page);
@@ -315,11 +315,11 @@ it.runIf(isLongRun)(
     // Saving the new port must not also sign changes that someone else has made in the folder.
     night.cli.write('shop/system.yaml', `${night.read('shop/system.yaml')}# Ask Aylin.\n`);
     await enterUntil(page, () => page.getByRole('heading', { name: CLOSING.title }).isVisible());
-    await choose(page, page.getByRole('group', { name: CLOSING.works('shop') }), 'Yes');
+    await choose(page, page.getByRole('group', { name: CLOSING.works('shop') }), /Recovered/u);
     await page.getByRole('checkbox').press('Space');
     await write(page, page.getByLabel(CLOSING.passphrase), TOMAS.passphrase);
     await enterUntil(page, () => page.getByRole('heading', { name: CLOSING.closed }).isVisible());
-    await page.getByText('The changed runbook shop-restore is not signed yet.').waitFor();
+    await page.getByText('Runbook shop-restore was updated but is not signed yet.').waitFor();
     await look(opened, 'closed');
 
     expect((await night.cli.run('runbook', 'list')).stdout).not.toMatch(/shop-restore +signed/u);
@@ -361,15 +361,13 @@ PATH=\${PATH#*:} exec psql "$@"
     await enterUntil(page, () => dialog.getByLabel(TEXTS.passphrase).isVisible());
     await write(page, dialog.getByLabel(TEXTS.passphrase), NINA.passphrase);
     await sendDialog(opened);
-    await page.getByText('it is safe to try again').first().waitFor();
+    await page.getByText('it is safe to retry').first().waitFor();
     await enterUntil(page, () => dialog.isVisible());
     expect(await dialog.getByLabel(OUTCOME.reason.label).count()).toBe(0);
     await look(opened, 'safe');
     await sendDialog(opened);
     await opened.close();
     await cli.run('abort', 'last', '--reason', 'Enough', '--by', NINA.name);
-    expect(JSON.stringify(await report())).toMatch(
-      /Blackstart looked: The program has ended.*it is safe to try again/u,
-    );
+    expect(JSON.stringify(await report())).toMatch(/Automatic check: The command has exited.*it is safe to retry/u);
   },
 );

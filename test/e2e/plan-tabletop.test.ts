@@ -53,7 +53,7 @@ it.runIf(isLongRun)('asks for a fact, edits story and injects, and saves and ope
   await goTo(page, 'Exercises');
   await preview.waitFor();
   await look('exercises');
-  await page.getByRole('radio', { name: /^A supplier is down/u }).check();
+  await page.getByRole('radio', { name: /^Supplier outage/u }).check();
   await click(PREVIEW.add);
   await dialog.getByLabel(FACTS.fields.supplier, { exact: true }).fill('Kistwerk <b>');
   await look('facts');
@@ -83,7 +83,7 @@ it.runIf(isLongRun)('asks for a fact, edits story and injects, and saves and ope
   const text = readFileSync(file, 'utf8');
   expect(text).toContain('## 5 min: The bank calls');
   expect(text).not.toContain('Kistwerk');
-  writeFileSync(file, text.replace('A supplier is down', 'From a friend'));
+  writeFileSync(file, text.replace('Supplier outage', 'From a friend'));
   await opened.app.evaluate(({ dialog: shell }, path) => {
     shell.showOpenDialog = () => Promise.resolve({ canceled: false, filePaths: [path] });
   }, file);

@@ -60,7 +60,7 @@ describeWithConda('a dump of PostgreSQL 18 in the window', () => {
     await page.getByLabel(KEEP.login.port, { exact: true }).fill(port);
     await page.getByLabel(KEEP.login.user).fill(server.user);
     await button(KEEP.submit).click();
-    await page.getByText('The data came back in temporary places').waitFor({ timeout: 90_000 });
+    await page.getByText('The data was restored to temporary locations').waitFor({ timeout: 90_000 });
 
     const screen = await answerStart(page, { runbook: 'shop-restore', mode: 'live', outage: new Date().toISOString() });
     await write(page, screen.getByLabel(TEXTS.passphrase), OPERATOR.passphrase);

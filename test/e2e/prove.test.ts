@@ -119,19 +119,19 @@ describe('proving a backup in the window', { retry: 0, timeout: 180_000 }, () =>
   });
 
   it('keeps a changed limit in a system, and signs it, also when the page is left meanwhile', async () => {
-    const limit = page.getByLabel(/^Limit: At least .* in orders/u);
+    const limit = page.getByLabel(/^Threshold: At least .* in orders/u);
     await limit.fill('many');
     await page.getByText(KEEP.needLimits).waitFor();
     await limit.fill('1,111');
     await enterUntil(page, () => heading(KEEP.title).isVisible());
     await page.getByLabel(KEEP.folder, { exact: true }).fill(at('own'));
-    await page.getByLabel('Restore onto').fill('root@shop.example.com');
+    await page.getByLabel(/^Target host/u).fill('root@shop.example.com');
     await look('keep');
     await button(KEEP.submit).click();
     await button(STOP.open).waitFor();
     await page.keyboard.press('Control+h');
     await button(PROVING.showResult).click({ timeout: 90_000 });
-    await heading('Shop is proven until').waitFor();
+    await heading('Shop is verified until').waitFor();
     await look('kept');
     const system = readFileSync(at('own', 'shop.system.yaml'), 'utf8');
     expect(system).toContain('orders: 1111');
@@ -151,7 +151,7 @@ describe('proving a backup in the window', { retry: 0, timeout: 180_000 }, () =>
       .waitFor({ timeout: 90_000 });
     await older
       .locator('.row', { hasText: day(2) })
-      .getByText('Restored')
+      .getByText(/Verified/u)
       .waitFor();
     await look('searched');
   });
@@ -164,7 +164,7 @@ describe('proving a backup in the window', { retry: 0, timeout: 180_000 }, () =>
       await look('nightly');
       await button(NIGHTLY.submit(false)).click();
       await page.getByText(NIGHTLY.mayFail).waitFor();
-      await page.getByText(/The secret \w+ is not available/u).waitFor();
+      await page.getByText(/Secret \w+ is not available/u).waitFor();
       await look('nightly-warning');
       expect(readdirSync(at('config', 'systemd', 'user'))).toContainEqual(expect.stringMatching(/\.timer$/u));
     },
@@ -196,7 +196,7 @@ describe('proving a backup in the window', { retry: 0, timeout: 180_000 }, () =>
     await button(CHOSEN.start).click();
     await page
       .locator('.page-head')
-      .getByText(/needs at least 1111/u)
+      .getByText(/expected at least 1111/u)
       .waitFor();
   });
 
@@ -214,8 +214,8 @@ describe('proving a backup in the window', { retry: 0, timeout: 180_000 }, () =>
     await open(at('shop.tar.gz'));
     await button(CHOSEN.start).click();
     const rows = page.getByRole('region', { name: TREE.label }).getByRole('row');
-    expect(await rows.filter({ hasText: 'shop.tar.gz' }).innerText()).toContain('Failed inside');
-    expect(await rows.filter({ hasText: '1.db' }).innerText()).toMatch(/Proven.*1,342 rows/su);
+    expect(await rows.filter({ hasText: 'shop.tar.gz' }).innerText()).toContain('Part failed');
+    expect(await rows.filter({ hasText: '1.db' }).innerText()).toMatch(/Verified.*1,342 rows/su);
     expect(await rows.filter({ hasText: 'cut.db' }).innerText()).toContain('Failed');
     await look('tree');
     await button(RESULT.page).click();
@@ -280,7 +280,7 @@ describe('proving a backup in the window', { retry: 0, timeout: 180_000 }, () =>
     expect(readdirSync(at('data', 'scratch'))).toEqual([]);
     await goToProve(page);
     const stopped = page.getByRole('row', { name: /slow\.sql/u });
-    expect(await stopped.innerText()).toMatch(/slow\.sql\s+Not proven/u);
+    expect(await stopped.innerText()).toMatch(/slow\.sql\s+Not verified/u);
     await look('earlier');
     expect((await blackstart(['prove', at('2.db'), '--no-save'], place)).status).toBe(0);
     await page.getByRole('region', { name: EARLIER.title }).getByRole('button', { name: '2.db' }).waitFor();

@@ -70,7 +70,7 @@ it('goes on with a recovery that a terminal left, with the text as it was correc
     await expectAccessible(page, name);
   };
   const dialog = page.getByRole('dialog');
-  await expect.poll(() => primaryLabel(page)).toBe('Try again');
+  await expect.poll(() => primaryLabel(page)).toBe('Retry');
   expect(await page.locator('.said').innerText()).toContain('No such file or directory');
   await look('failed');
 
@@ -89,8 +89,8 @@ it('goes on with a recovery that a terminal left, with the text as it was correc
   const word = page.locator('.ask textarea');
   await enterUntil(page, () => word.isVisible());
   await typeHere(page, 'blue dor');
-  await enterUntil(page, async () => (await primaryLabel(page)) === 'Try again');
-  await page.getByText('The word for the door. If that was wrong').waitFor();
+  await enterUntil(page, async () => (await primaryLabel(page)) === 'Retry');
+  await page.getByText('The word for the door. Press').waitFor();
   await pressUntil(page, 'r', word);
   await typeHere(page, 'blue door');
   await enterUntil(page, async () => /^Approve step 4/u.test((await primaryLabel(page)) ?? ''));
@@ -119,7 +119,7 @@ it('goes on with a recovery that a terminal left, with the text as it was correc
   // A single Enter immediately after the last letter must be accepted.
   await typeHere(page, 'wipe');
   await page.keyboard.press('Enter');
-  await expect.poll(() => primaryLabel(page)).toMatch(/^Close the outage/u);
+  await expect.poll(() => primaryLabel(page)).toMatch(/^Close incident/u);
   const left = page.getByText('A service started by this recovery is still running.').locator('..');
   const [, pid = ''] = /process (\d+)/u.exec(await left.innerText()) ?? [];
   onTestFinished(() => {

@@ -90,10 +90,10 @@ describe('the quiet screens', () => {
   it('checks everything and shows what was found', async () => {
     await page.keyboard.press('r');
     await page.getByRole('heading', { level: 1, name: 'Lanterns' }).waitFor();
-    await page.getByRole('button', { name: /Check everything/u }).click();
+    await page.getByRole('button', { name: /Run all checks/u }).click();
     // The demo has to create its sample service first.
-    await page.getByRole('button', { name: /Stop checking/u }).waitFor({ timeout: 90_000 });
-    await page.getByRole('button', { name: /Check everything/u }).waitFor({ timeout: 90_000 });
+    await page.getByRole('button', { name: /Stop checks/u }).waitFor({ timeout: 90_000 });
+    await page.getByRole('button', { name: /Run all checks/u }).waitFor({ timeout: 90_000 });
     await page.getByText('Ready', { exact: true }).first().waitFor();
     await look('readiness');
     expect(await page.locator('.rungs .counts').count()).toBeGreaterThan(0);
@@ -102,17 +102,17 @@ describe('the quiet screens', () => {
   it('proves one backup at a press, and says what its full size would take', async () => {
     await tabTo(page, page.getByRole('button', { name: 'The backup is undamaged' }));
     await page.keyboard.press('Enter');
-    await page.getByRole('button', { name: /^Prove this backup/u }).waitFor();
+    await page.getByRole('button', { name: /^Run restore test/u }).waitFor();
     await page.keyboard.press('p');
     await expect.poll(() => page.locator('.restore-rate').isVisible(), { timeout: 60_000 }).toBe(true);
     expect(await page.locator('.restore-rate').innerText()).toMatch(
-      /Restored .* in .* a second\..*At this speed, all .* take .*of the RTO of/su,
+      /Restored .* in .* \(.*\/s\)\..*At this rate, .* would take .*of the .* RTO/su,
     );
     await look('readiness-proven');
   });
 
   it('marks what is dead, and shows what turns red with it', async () => {
-    await goTo(page, 'Services that are down');
+    await goTo(page, 'Service status');
     await page.getByRole('heading', { level: 1, name: TEXTS.nothingDown }).waitFor();
     // Select by name, because the order of services depends on the runbooks.
     await page.getByRole('button', { name: SERVICES.markNamed(false, 'cluster'), exact: true }).click();
@@ -124,7 +124,7 @@ describe('the quiet screens', () => {
     await enterUntil(page, async () => !(await page.getByRole('dialog').isVisible()));
     await page.getByRole('heading', { level: 1, name: '1 service is down' }).waitFor();
     await look('outage');
-    await goToChecks(page, 'AKKO verification commands and quarterly checklist');
+    await goToChecks(page, 'Verification commands and quarterly drill checklist');
     await page.getByRole('region', { name: READINESS.servicesDown }).getByText('cluster', { exact: true }).click();
     await look('readiness-outage');
     await page.getByRole('button', { name: READINESS.openServiceStatus }).click();
@@ -138,22 +138,22 @@ describe('the quiet screens', () => {
 
   it('shows which drills are owed and what was achieved, and begins one at a press', async () => {
     await goTo(page, 'Exercises');
-    await page.getByRole('region', { name: 'Planned drills' }).waitFor();
+    await page.getByRole('region', { name: 'Exercise schedule' }).waitFor();
     expect(
       await page
         .getByRole('region', { name: /^Results: / })
         .first()
         .innerText(),
-    ).toMatch(/from the runbook’s history/u);
+    ).toMatch(/from runbook history/u);
     await look('drills');
     await page
-      .getByRole('region', { name: 'Planned drills' })
+      .getByRole('region', { name: 'Exercise schedule' })
       .getByRole('button', { name: /^Start: /u })
       .first()
       .click();
     await page.getByRole('button', { name: /^Start (?:rehearsal|tabletop)/u }).waitFor();
     await page.keyboard.press('Escape');
-    await page.getByRole('region', { name: 'Planned drills' }).waitFor();
+    await page.getByRole('region', { name: 'Exercise schedule' }).waitFor();
   });
 
   it('enrols a person, and says when the passphrases differ', async () => {
@@ -179,8 +179,8 @@ describe('the quiet screens', () => {
   });
 
   it('shows the kit board, ready to print', async () => {
-    await goTo(page, 'Kit');
-    await page.getByRole('region', { name: 'Kit board' }).waitFor();
+    await goTo(page, 'Recovery kit');
+    await page.getByRole('region', { name: 'Kit summary' }).waitFor();
     await look('kit');
     await goTo(page, 'People');
     await page.getByRole('cell', { name: 'Jonas Weidmann', exact: true }).waitFor();
@@ -193,38 +193,40 @@ describe('the quiet screens', () => {
     await opened.app.evaluate(({ dialog }, path) => {
       dialog.showOpenDialog = () => Promise.resolve({ canceled: false, filePaths: [path] });
     }, stick.folder);
-    await goTo(page, 'Kit');
-    await page.getByRole('region', { name: 'Kit board' }).waitFor();
+    await goTo(page, 'Recovery kit');
+    await page.getByRole('region', { name: 'Kit summary' }).waitFor();
     const dialog = page.getByRole('dialog');
     await enterUntil(page, () => dialog.isVisible());
     await dialog.getByText(TEXTS.noKnownKey).waitFor();
     await look('kit-stranger');
     await typeHere(page, stick.signer.vkey);
-    await enterUntil(page, () => dialog.getByText('Number 7', { exact: true }).isVisible());
+    await enterUntil(page, () => dialog.getByText('Kit 7', { exact: true }).isVisible());
     await tabTo(page, dialog.getByLabel('Imported by'));
     await page.keyboard.type('Jonas Weidmann');
     await look('kit-plan');
     await enterUntil(page, () => page.getByRole('heading', { name: IMPORT.inPlace(7) }).isVisible());
     await look('kit-imported');
     await enterUntil(page, async () => !(await dialog.isVisible()));
-    await page.getByRole('cell', { name: /^kit 7, made on .* signed by kit-maker, 5 files/u }).waitFor();
+    await page.getByRole('cell', { name: /^kit 7, created .* signed by kit-maker, 5 files/u }).waitFor();
     await look('kit-refreshed');
     await goTo(page, 'Runbooks');
     await page.getByRole('button', { name: 'Bring the wiki back', exact: true }).waitFor();
-    await goTo(page, 'Kit');
+    await goTo(page, 'Recovery kit');
     stick.take('MANIFEST');
     stick.take('toolbox');
     await stick.sign(6);
     await enterUntil(page, () => dialog.isVisible());
     await typeHere(page, stick.signer.vkey);
-    await enterUntil(page, () => dialog.getByText('it is kit 6, and kit 7 was imported on').isVisible());
+    await enterUntil(page, () =>
+      dialog.getByText('Kit 6 is older than the installed kit: kit 7 was imported on').isVisible(),
+    );
     await dialog.getByText('toolbox/bell').first().waitFor();
     await tabTo(page, dialog.getByLabel('Imported by'));
     await page.keyboard.type('Jonas Weidmann');
     await look('kit-older');
     await dialog.getByText('Enter a reason for importing an older kit.').waitFor();
     await page.keyboard.press('Escape');
-    await page.getByRole('cell', { name: /^kit 7, made on / }).waitFor();
+    await page.getByRole('cell', { name: /^kit 7, created / }).waitFor();
     await goTo(page, 'People');
     await page.getByRole('cell', { name: 'Jonas Weidmann', exact: true }).waitFor();
   }, 240_000);
@@ -253,7 +255,7 @@ describe('the quiet screens', () => {
   });
 
   it('verifies the record and gives a checkpoint in words and as a code that a camera reads', async () => {
-    await goTo(page, 'This laptop');
+    await goTo(page, 'Settings');
     await page.getByRole('heading', { level: 1 }).waitFor();
     await enterUntil(page, () => page.getByText(TEXTS.recordIntact).isVisible());
     await look('record');
@@ -367,7 +369,7 @@ describe('a run', () => {
       .poll(async () => {
         await repeat(20);
         const label = await primaryLabel(page);
-        return label === 'Try again' ? page.locator('main').innerText() : label; // Show the on-screen error if this fails.
+        return label === 'Retry' ? page.locator('main').innerText() : label; // Show the on-screen error if this fails.
       })
       .toMatch(/^Run step 13/u);
     await repeat(300);

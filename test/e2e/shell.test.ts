@@ -247,7 +247,7 @@ describe('the window', () => {
       join(shell.folder, 'build', 'shell', 'preload.cjs'),
     );
     expect(answer.states).toEqual(['starting']);
-    expect(answer.refused).toContain('may not ask');
+    expect(answer.refused).toContain('is not allowed to make this request');
     expect(await opened.page.evaluate('ask("echo", 2)')).toBe(2);
     expect(lines(dataDir).filter((line) => line.endsWith('page open'))).toHaveLength(before);
   });
@@ -372,7 +372,7 @@ describe('the console of one data folder', () => {
   it('gives up on an engine that keeps dying before it is ready, and says so', async () => {
     const opened = await open(newDataDir(), { BLACKSTART_TEST_HOST: 'dies' });
     await opened.page.waitForURL('app://blackstart/engine-failed');
-    expect(await opened.page.innerText('main')).toContain('ended 3 times before it was ready (exit status 9)');
+    expect(await opened.page.innerText('main')).toContain('exited 3 times during startup (exit status 9)');
     await opened.close();
   });
 });

@@ -105,7 +105,7 @@ it('changes a target and signs again; the start page has it, and leads to the re
   await fillIn(PAPER.say, { [PAPER.keepers.system.label]: 'Wiki' });
   await look('kept');
   await save();
-  await page.getByText('is kept only in Pages and pictures itself').scrollIntoViewIfNeeded();
+  await page.getByText('is stored only in Pages and pictures itself').scrollIntoViewIfNeeded();
   await look('circle');
   await expectAccessible(page, 'system');
   await goTo(page, 'Systems');
@@ -123,12 +123,12 @@ it.runIf(isLongRun)('proves the backup, refuses a wrong target, and changes a pl
   await page.locator('[data-primary]').click();
   await expect.poll(() => nights.getAttribute('aria-label')).toMatch(/^1 proven/u);
   await fillIn(CARDS.changeTargets, { [EDIT.rto.label]: 'soon' });
-  await enterUntil(page, () => page.getByText('"soon" is no length of time').isVisible());
+  await enterUntil(page, () => page.getByText('"soon" is not a valid duration').isVisible());
   await look('edit');
   await write(page, page.getByLabel(EDIT.rto.label), '3 h');
   await save();
-  await page.getByText('of the RTO of 3 h').waitFor();
-  await fillIn(CARDS.changePlace('site'), { 'The path of site': join(cli.folder, 'spare') });
+  await page.getByText('of the 3 h RTO').waitFor();
+  await fillIn(CARDS.changePlace('site'), { 'Target site (path)': join(cli.folder, 'spare') });
   await save();
   expect(file('system.yaml')).toMatch(/folder: \S+spare/u);
   await fillIn(CARDS.addContact, { [EDIT.name]: 'Aylin Kaya', [EDIT.phone]: '+49 30 5550100' });
@@ -144,7 +144,7 @@ it.runIf(isLongRun)('proves the backup, refuses a wrong target, and changes a pl
   await goTo(page, 'Recover');
   await page.getByLabel(PICKER.search).waitFor();
   await look('recover');
-  await goTo(page, 'This laptop');
+  await goTo(page, 'Settings');
   await page.locator('[data-primary]').waitFor();
   await look('laptop');
 });

@@ -57,7 +57,7 @@ describe.runIf(isLongRun)('a ready scenario', { timeout: 400_000 }, () => {
     const coming = wall ?? opened.app.waitForEvent('window');
     await page.keyboard.press('w');
     wall = await coming;
-    await wall.getByText('The situation').waitFor();
+    await wall.getByText('Situation').waitFor();
     return wall;
   }
 
@@ -86,7 +86,7 @@ describe.runIf(isLongRun)('a ready scenario', { timeout: 400_000 }, () => {
     await page.keyboard.press('Escape');
     await pressUntil(page, 'r', page.getByRole('dialog'));
     await page.getByRole('button', { name: PEOPLE.named(PEOPLE.didNotCome(true), 'Paul Okafor') }).click();
-    await page.getByRole('cell', { name: 'did not come', exact: true }).waitFor();
+    await page.getByRole('cell', { name: 'absent', exact: true }).waitFor();
     await page.keyboard.press('Escape');
     await announce(1);
     await note('n', 'Kim leads');

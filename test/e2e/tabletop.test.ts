@@ -122,7 +122,7 @@ describe('a tabletop', () => {
     for (const words of [
       'The hall burned down last night.',
       'Nobody guesses',
-      'nobody outside the room',
+      'no one outside the room',
       'Time left 1:00:00',
     ])
       expect(await wallText()).toContain(words);
@@ -134,7 +134,7 @@ describe('a tabletop', () => {
   });
 
   it('begins, and walks: a step is talked through, a contact is none that could be dialled', async () => {
-    await act(/^Start the exercise/u);
+    await act(/^Start exercise/u);
     await expect.poll(clock).not.toBe('H+0:00:00');
     await page.keyboard.press('p');
     await page.getByText(/^paused, started at/u).waitFor();
@@ -198,16 +198,16 @@ describe('a tabletop', () => {
     await dialog.waitFor();
     await tabTo(page, dialog.getByRole('button', { name: 'Change Helena Brandt' }));
     await page.keyboard.press('Enter');
-    await pick(page, dialog.getByLabel('Presence'), 'not available');
+    await pick(page, dialog.getByLabel('Status'), 'unavailable');
     await write(page, dialog.getByLabel('Reason (optional)'), 'on a plane');
-    await enterUntil(page, () => dialog.getByText('not available (simulated): on a plane').isVisible());
+    await enterUntil(page, () => dialog.getByText('unavailable (simulated): on a plane').isVisible());
     await page.keyboard.press('Escape');
     await closes();
     await wall.getByText('Helena Brandt').waitFor();
     await page.keyboard.press('t');
     await page.getByRole('heading', { level: 1, name: /Restore the berths/u }).waitFor();
     await enterUntil(page, () => dialog.isVisible());
-    await dialog.getByText('Not available: Helena Brandt (on a plane)').waitFor();
+    await dialog.getByText('Unavailable: Helena Brandt (on a plane)').waitFor();
     await look(page, 'approval');
     await page.keyboard.press('Escape');
     await closes();
@@ -215,9 +215,9 @@ describe('a tabletop', () => {
     await dialog.waitFor();
     await tabTo(page, dialog.getByRole('button', { name: 'Change Helena Brandt' }));
     await page.keyboard.press('Enter');
-    await pick(page, dialog.getByLabel('Presence'), 'present');
+    await pick(page, dialog.getByLabel('Status'), 'present');
     await write(page, dialog.getByLabel('Reason (optional)'), 'landed early');
-    await enterUntil(page, () => dialog.getByText('at the table: landed early').isVisible());
+    await enterUntil(page, () => dialog.getByText('present: landed early').isVisible());
     await page.keyboard.press('Escape');
     await closes();
     await enterUntil(page, () => dialog.isVisible());
@@ -253,12 +253,12 @@ describe('a tabletop', () => {
     expect(await wall.locator('.floor').count()).toBe(0);
     await look(page, 'over');
     await look(wall, 'participants-over');
-    await expect.poll(() => primaryLabel(page)).toMatch(/^Open the report/u);
+    await expect.poll(() => primaryLabel(page)).toMatch(/^Open report/u);
     await enterUntil(page, () => page.locator('iframe').isVisible());
     const report = page.frameLocator('iframe').locator('body');
     const text = await report.innerText();
     for (const words of [
-      'nothing was run',
+      'no commands were run',
       'They asked late',
       'A journalist is on the line',
       'The key in the manager was rotated last week',
@@ -276,8 +276,8 @@ describe('a tabletop', () => {
   it('shows the longest inject that one can write without cutting it, and keeps the answer with it', async () => {
     await startTabletop();
     await page.keyboard.press('w');
-    await act(/^Start the exercise/u);
-    await wall.getByText('The situation').waitFor();
+    await act(/^Start exercise/u);
+    await wall.getByText('Situation').waitFor();
     await pressUntil(page, 'i', dialog);
     const sentence = 'The insurer asks for the logs of last night, and for the name of the person who decides. ';
     await dialog.getByLabel(INJECT_FORM.title, { exact: true }).fill('The insurer calls');

@@ -139,7 +139,7 @@ describe('the way into a recovery', { retry: 0, timeout: 120_000 }, () => {
     await page.keyboard.press('Control+h');
     await page
       .locator('.sys')
-      .getByText(/^over the target of/u)
+      .getByText(/^exceeds RTO of/u)
       .waitFor();
     await look('home');
     expect(opened.complaints).toEqual([]);

@@ -117,7 +117,7 @@ describe.runIf(canMakeRoots)('the packages for Linux', () => {
       cpSync(first.path('/media/kit'), fresh.path('/media/kit'), { recursive: true });
       fresh.must('chmod -R a=rX /media/kit && find /media/kit -type f -exec chmod a-x {} +', { asRoot: true });
       expect(fresh.run('sh /media/kit/install-linux.sh')).toMatchObject({ status: 5 });
-      expect(fresh.must(`sh /media/kit/install-linux.sh ${TRUST}`)).toContain('To open it, run: blackstart\n');
+      expect(fresh.must(`sh /media/kit/install-linux.sh ${TRUST}`)).toContain('To start it, run: blackstart\n');
       expect(fresh.must('ls -A').split('\n')).toEqual(['.local', '']);
       expect(fresh.must('blackstart people list')).toContain('Ada Keeper');
       expect(fresh.must('blackstart ready wiki-restore')).toContain('Ready');
@@ -134,7 +134,7 @@ describe.runIf(canMakeRoots)('the packages for Linux', () => {
         writeFileSync(file, readFileSync(file, 'utf8').replaceAll(`"${VERSION}"`, `"${NEWER}"`));
       first.must('next/blackstart-cli kit pack /media/kit && blackstart kit sign /media/kit && rm -r next');
       expect(first.must('blackstart kit import /media/kit')).toContain('run: blackstart kit update');
-      expect(first.must('blackstart kit update')).toContain(`Blackstart ${NEWER} passed its First drill`);
+      expect(first.must('blackstart kit update')).toContain(`Blackstart ${NEWER} ran the demo successfully`);
       expect(first.must('blackstart --version')).toBe(`${NEWER}\n`);
       expect(first.driveWindow()).toContain('First drill');
       first.must('blackstart kit rollback "It was only a test"');

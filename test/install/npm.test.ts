@@ -74,7 +74,7 @@ describe.runIf(canMakeRoots)('installed with npm', () => {
 
     it('says that it has no window yet, and how to get one', () => {
       for (const command of ['kit status', 'ready /srv/clone/docs/examples/wiki/wiki.runbook.md'])
-        expect(root.run(`blackstart ${command}`).stdout).toContain('has no window yet');
+        expect(root.run(`blackstart ${command}`).stdout).toContain('window is not installed yet');
       expect(root.run('blackstart setup')).toMatchObject({ status: 3, said: expect.stringContaining('--from FOLDER') });
     });
 
@@ -86,7 +86,7 @@ describe.runIf(canMakeRoots)('installed with npm', () => {
       );
       expect(existsSync(root.path('/home/kim/by-window/journal.sqlite'))).toBe(true);
       expect(root.driveWindow(ELECTRON)).toContain('First drill');
-      expect(root.run('blackstart kit status', { env }).stdout).not.toContain('has no window yet');
+      expect(root.run('blackstart kit status', { env }).stdout).not.toContain('window is not installed yet');
     });
   });
 

@@ -102,8 +102,8 @@ describe.skipIf(!mayMount)('a day with three recoveries, floods, a sleep, a full
     expect(new Set(day.alarms.map((text) => text.split('.')[0]))).toEqual(new Set(['The disk is full']));
     for (const { report } of day.runs) {
       const html = pageOf(report);
-      expect(html).toMatch(/The disk refused the record for \d+ s: The disk is full/u);
-      expect(html).toContain(`What step flood-${FULL_ROUND} printed could not be kept: The disk is full`);
+      expect(html).toMatch(/Writes to the audit log failed for \d+ s: The disk is full/u);
+      expect(html).toContain(`The output of step flood-${FULL_ROUND} could not be stored: The disk is full`);
     }
   });
 

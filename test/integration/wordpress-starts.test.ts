@@ -131,8 +131,8 @@ it.runIf(isLongRun)(
 
     const good = await rehearse(cli, system, STEPS);
     expect(good.states, good.why).toMatchObject({ start: 'succeeded', works: 'succeeded' });
-    for (const what of ['privileged', 'network_mode', `the mount of ${site.folder}`])
-      expect(good.printed).toContain(`Left out of the service wordpress: ${what}.`);
+    for (const what of ['privileged', 'network_mode', `mount ${site.folder}`])
+      expect(good.printed).toContain(`Skipped for service wordpress: ${what}.`);
     expect(leftInPodman()).toBe('');
 
     const empty = { id: 'empty', kind: 'sql', on: 'db', query: 'TRUNCATE wp_options' };
@@ -152,7 +152,7 @@ it.runIf(isLongRun)(
     writeFileSync(compose, readFileSync(compose, 'utf8').replace(IMAGE, 'localhost/absent'));
     const lacking = await rehearse(cli, system, STEPS);
     expect(lacking.states).toMatchObject({ start: 'not proven', works: 'not proven' });
-    expect(await lacking.report()).toContain('The image localhost/absent on this laptop.');
+    expect(await lacking.report()).toContain('Image localhost/absent on this laptop.');
     expect(listener.connections).toBe(0);
   },
 );

@@ -23,10 +23,10 @@ export function approveAtTerminal(
   const [program, ...words] = asLabAccount([BLACKSTART, 'resume', 'last', ...options]);
   const terminal = spawn(program, words, { env: { ...env, NO_COLOR: '1' }, cwd: room.folder, cols: 200, rows: 50 });
   const replies = [
-    { question: 'Who approves?', reply: '1' },
-    { question: '(l to go ', reply: '' }, // Enter starts a stage.
+    { question: 'Approved by (number or name', reply: '1' },
+    { question: '(l for ', reply: '' }, // Enter starts a stage.
     ...people.map(({ name, credentialEnv }) => ({
-      question: `Passphrase of ${name}: `,
+      question: `Passphrase for ${name}: `,
       reply: env[credentialEnv] ?? '',
     })),
   ];

@@ -169,7 +169,7 @@ describe.runIf(process.getuid?.() === 0).each([
     for (const [words, message] of [
       [postgresIn(MARIADB), 'has no postgres'],
       [['postgres@99', '--image', POSTGIS], 'not 99'],
-      [postgresIn('two words'), 'not the name of an image'],
+      [postgresIn('two words'), 'not a valid image name'],
       [postgresIn('absent:1'), 'podman failed'],
     ] as const)
       expect(errorOf(await laptop.run('kit', 'add', ...words, '--container', 'podman', '--json')).message).toContain(
@@ -226,17 +226,17 @@ describe.runIf(process.getuid?.() === 0).each([
       as: laptop.enter,
       patienceMs: 90_000,
     });
-    await typist.at('Passphrase of', laptop.env['PASSPHRASE']);
+    await typist.at('Passphrase for', laptop.env['PASSPHRASE']);
     for (const closing of ['exit\r', '\u001d']) {
-      await typist.at('What now?', 'x');
+      await typist.at('Select an action', 'x');
       await typist.at('Where?', 'app');
       await typist.at('/ # ', 'echo here >> /tmp/visits; stty size');
       await typist.at('50 200');
       typist.press(closing);
       await typist.at('Terminal closed');
-      await typist.at('Keep its output', '');
+      await typist.at('Save the session output', '');
     }
-    await typist.at('What now?', 'q');
+    await typist.at('Select an action', 'q');
     await typist.end();
     expect(laptop.podman('exec', 'app', 'cat', '/tmp/visits')).toBe('here\nhere\n');
     laptop.podman('rm', '--force', '--time=0', '--volumes', 'app');

@@ -45,8 +45,8 @@ describe.runIf(canMakeRoots && process.arch === 'x64')('the timer of systemd', (
     laptop.boot(onDay(1, '12:00'));
     night = prepareNight({ must: loginForBlackstart }, 'wiki');
     const set = night.setTimer('03:30');
-    expect(set).toContain('The timer is set (systemd)');
-    expect(set).toMatch(new RegExp(`The night may fail.*\\n.*${ADVICE}`, 'u'));
+    expect(set).toContain('Scheduled this command to run daily at 03:30 (systemd)');
+    expect(set).toMatch(new RegExp(`The nightly run may fail.*\\n.*${ADVICE}`, 'u'));
     expect(night.run('timer status || true')).toContain(ADVICE);
     expect(logins()).toHaveLength(2);
   });
@@ -56,21 +56,21 @@ describe.runIf(canMakeRoots && process.arch === 'x64')('the timer of systemd', (
     expect(laptop.must('systemctl show -P ActiveState user@1000')).toBe('inactive\n');
     expect(night.messages()).toEqual([]);
     laptop.mustLoggedIn("timeout 480 sh -c 'until test -e wiki/Kim*/nightly.json; do sleep 1; done'");
-    expect(await night.delivered()).toMatch(/^2 Backups proven/u);
+    expect(await night.delivered()).toMatch(/^2 Backups verified/u);
   });
 
   it('once the advice is followed, the warning is gone', () => {
     laptop.mustLoggedIn(ADVICE);
     expect(night.run('timer status')).not.toContain(ADVICE);
     const set = night.setTimer('03:30');
-    expect(set).toContain('The timer finds every backup');
+    expect(set).toContain('The scheduled job can find all backups');
     expect(set).not.toContain(ADVICE);
   });
 
   it('with lingering, the night is delivered after a restart, with nobody logged in', async () => {
     await restartAt(onDay(3, '03:29'));
     await expect.poll(() => laptop.must('date +%H%M').trim() >= '0330', SLOWLY).toBe(true);
-    expect(await night.delivered()).toMatch(/^2 Backups proven.*1 of 1 backup proven/u);
+    expect(await night.delivered()).toMatch(/^2 Backups verified.*1 of 1 backup verified/u);
     expect(logins()).toEqual([]);
     await expect.poll(() => night.run('timer status'), SLOWLY).toContain(onDay(3, '03:30').toISOString().slice(0, 10));
   });

@@ -52,19 +52,19 @@ describe.runIf(canMakeRoots)('the timer', () => {
       laptop.must('cron', 'root');
       const [good, bad] = [prepare('good'), prepare('bad', 'SELECT 0')];
       const [slow, killed] = [prepare('slow', ENDLESS_QUERY), prepare('killed', ENDLESS_QUERY)];
-      expect(good.setTimer(soon(), '--mail kim')).toContain('The timer finds every backup');
+      expect(good.setTimer(soon(), '--mail kim')).toContain('The scheduled job can find all backups');
       bad.setTimer(soon());
       slow.setTimer(soon(), '--time-limit 5s');
       killed.setTimer(soon());
       laptop.must("sed -i 's/KILL 79500/KILL 20/' killed/Kim*/nightly.sh");
       await killed.signal('STOP');
-      expect(await killed.delivered()).toMatch(/^4 Backups NOT proven.*was killed/u);
-      expect(await good.delivered()).toMatch(/^2 Backups proven.*1 of 1 backup proven/u);
+      expect(await killed.delivered()).toMatch(/^4 Backups NOT verified.*was killed/u);
+      expect(await good.delivered()).toMatch(/^2 Backups verified.*1 of 1 backup verified/u);
       expect(await bad.delivered()).toMatch(/^4 Backup FAILED/u);
-      expect(await slow.delivered()).toMatch(/^4 Backups NOT proven.*time limit/u);
+      expect(await slow.delivered()).toMatch(/^4 Backups NOT verified.*timed out after/u);
       const mail = () => expect.poll(() => laptop.must('cat /var/mail/kim'), SLOWLY);
-      await mail().toContain('Subject: Backups proven');
-      await mail().toContain('Not all backups are proven');
+      await mail().toContain('Subject: Backups verified');
+      await mail().toContain('Not all backups were verified');
       expect(good.run('timer status')).toContain('The webhook accepted');
       for (const night of [good, bad, slow, killed]) expect(night.messages()).toHaveLength(1);
     });
@@ -90,9 +90,9 @@ describe.runIf(canMakeRoots)('the timer', () => {
       const unit = unitOf(night.setTimer(soon(), '--mail kim --json'));
       laptop.must(': >/var/mail/kim', 'root');
       expect(systemctl(`show -P TimeoutStartUSec ${unit}`)).toBe('22h 5min\n');
-      expect(await night.delivered()).toMatch(/^2 Backups proven/u);
+      expect(await night.delivered()).toMatch(/^2 Backups verified/u);
       await expect.poll(() => systemctl(`show -P ActiveState ${unit}`), SLOWLY).toBe('inactive\n');
-      await expect.poll(() => laptop.must('cat /var/mail/kim'), SLOWLY).toContain('Subject: Backups proven');
+      await expect.poll(() => laptop.must('cat /var/mail/kim'), SLOWLY).toContain('Subject: Backups verified');
       expect(night.run('timer status')).toContain('systemd runs');
       systemctl(`stop ${unit}.timer`);
       laptop.must(`touch -d '30 days ago' .local/share/systemd/timers/stamp-${unit}.timer`);
@@ -108,7 +108,7 @@ describe.runIf(canMakeRoots)('the timer', () => {
       laptop.must(`sed -i 's/^TimeoutStartSec=.*/TimeoutStartSec=15/' .config/systemd/user/${unit}.service`);
       systemctl('daemon-reload');
       expect(() => systemctl(`start ${unit}`)).toThrow('timeout');
-      expect(await night.delivered()).toMatch(/^4 Backups NOT proven.*stopped before its end/u);
+      expect(await night.delivered()).toMatch(/^4 Backups NOT verified.*stopped before it finished/u);
       expect(night.messages()).toHaveLength(1);
     });
 
@@ -116,7 +116,7 @@ describe.runIf(canMakeRoots)('the timer', () => {
       const night = prepare('unit-killed', ENDLESS_QUERY);
       systemctl(`start --no-block ${unitOf(night.setTimer(muchLater(), '--json'))}`);
       await night.signal('KILL');
-      expect(await night.delivered()).toMatch(/^4 Backups NOT proven.*was killed/u);
+      expect(await night.delivered()).toMatch(/^4 Backups NOT verified.*was killed/u);
     });
 
     it('warns of a key that only the open keyring has, and proves the backup once the advice is followed', async () => {
@@ -126,14 +126,14 @@ describe.runIf(canMakeRoots)('the timer', () => {
         printf login | gnome-keyring-daemon --unlock --components=secrets >keyring.log 2>&1`);
       writeFileSync(root.path('/home/kim/keyring/own/wiki.runbook.md'), nightlyRunbook({ key: 'keychain: wiki/key' }));
       night.run('vault set wiki/key --value-file key --in keyring');
-      expect(night.run('prove --all --dry-run')).toContain('no key is missing');
+      expect(night.run('prove --all --dry-run')).toContain('all keys are available');
       expect(night.setTimer(muchLater())).toContain('vault set wiki/key --in vault');
       night.run('vault remove wiki/key');
       night.run('vault set wiki/key --value-file key --in vault --vault-passphrase-file phrase');
       const set = night.setTimer(muchLater(), '--vault-passphrase-file phrase --json');
       expect(JSON.parse(set)).toMatchObject({ warnings: [expect.stringContaining('enable-linger')] });
       systemctl(`start ${unitOf(set)}`);
-      expect(await night.delivered()).toMatch(/^2 Backups proven/u);
+      expect(await night.delivered()).toMatch(/^2 Backups verified/u);
     });
   });
 });

@@ -116,6 +116,6 @@ describe.runIf(canMakeRoots)('a dump of TimescaleDB', () => {
 
   it('refuses to give a hypertable alone, which would be empty', async () => {
     const { status, stdout } = await laptop.run('restore', 'whole.sql', '--only', 'readings', '--to', 'out');
-    expect({ status, stdout }).toEqual({ status: 1, stdout: expect.stringContaining('is a hypertable') });
+    expect({ status, stdout }).toEqual({ status: 1, stdout: expect.stringContaining('is a TimescaleDB hypertable') });
   });
 });

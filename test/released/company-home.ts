@@ -18,7 +18,8 @@ const ENV = {
   KIM: 'kim minds the bakery',
 };
 
-export const callCompany = (...argv: string[]): Promise<CommandOutput> => callCommand({ env: ENV, cwd: COMPANY_HOME }, ...argv);
+export const callCompany = (...argv: string[]): Promise<CommandOutput> =>
+  callCommand({ env: ENV, cwd: COMPANY_HOME }, ...argv);
 
 export const COMPANY_VIEWS: Readonly<Record<string, readonly string[]>> = {
   runs: ['runs'],

@@ -68,7 +68,7 @@ describe('the engine client', () => {
   it('rejects an answer that does not follow the contract instead of showing it', async () => {
     const { client, far } = pair();
     answering(far, ({ id }) => ({ id, result: { text: 42 } }));
-    await expect(client.call('app.echo', { text: 'a' })).rejects.toThrow('sent an invalid answer');
+    await expect(client.call('app.echo', { text: 'a' })).rejects.toThrow('sent an invalid response');
   });
 
   it('fails calls in plain words when a part of the page cannot be read', async () => {
@@ -135,7 +135,7 @@ describe('the engine client', () => {
     const lost = client.call('home.view', {});
     await arrived;
     become('lost');
-    await expect(lost).rejects.toThrow('stopped before it answered');
+    await expect(lost).rejects.toThrow('stopped before responding');
     await expect(client.call('home.view', {})).rejects.toBeInstanceOf(EngineError);
     become('connected');
     answering(far, ({ id, params }) => ({ id, result: params }));

@@ -57,7 +57,7 @@ describe('times in words', () => {
     expect([formatAgainstTarget(1_200, 7_200), formatAgainstTarget(null, 60), formatAgainstTarget(90, null)]).toEqual([
       '20 min of 2 h',
       'not measured',
-      '1 min 30 s, no target',
+      '1 min 30 s, no objective',
     ]);
   });
 });
@@ -103,12 +103,12 @@ describe('a command', () => {
 describe('an assertion in words', () => {
   it.each([
     [{ stdout: { contains: 'ok' } }, 'the output contains "ok"'],
-    [{ number: { min: 41 } }, 'the output as a number is at least 41'],
-    [{ json: '/status', equals: 'green' }, '/status of the JSON output is "green"'],
-    [{ file: '/a', min_size: '1GB' }, 'the file /a is there, has at least 1GB'],
+    [{ number: { min: 41 } }, 'the numeric output is at least 41'],
+    [{ json: '/status', equals: 'green' }, '/status in the JSON output is "green"'],
+    [{ file: '/a', min_size: '1GB' }, 'the file /a exists, is at least 1GB in size'],
     [
       { run: ['psql', '-c', 'x'], expect: { number: { equals: 1 } } },
-      'psql -c x exits with 0, and the output as a number is 1',
+      'psql -c x exits with 0, and the numeric output is 1',
     ],
     [{ run: ['true'] }, 'true exits with 0'],
     [{ stdout: { equals: 'x' }, title: 'Every tenant is back' }, 'Every tenant is back'],

@@ -75,7 +75,7 @@ describe.each(shipped.map(({ front }) => front.id))('%s at the table', (id) => {
         ]),
       );
       const done = await finish(lab, live, { decisions, failures });
-      expect(done.why).toBe('It succeeded');
+      expect(done.why).toBe('The run succeeded');
       expect(
         done.run.steps
           .filter(({ state }) => !['succeeded', 'skipped', 'overridden', 'not_executed'].includes(state))

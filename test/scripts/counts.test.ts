@@ -52,7 +52,7 @@ describe('a run whose failed files are run once more', () => {
     const counts = countsWithSecond(first, second('passed'));
     expect(counts).toEqual({ passed: 2, failed: 0, skipped: 1, flaky: ['test/e2e/b.test.ts: closes'] });
     expect(closingLines(counts)).toEqual([
-      'flaky, it failed and passed when it was run again: test/e2e/b.test.ts: closes',
+      'flaky (passed on retry): test/e2e/b.test.ts: closes',
       '2 passed, 0 failed, 1 skipped, 1 flaky',
     ]);
   });

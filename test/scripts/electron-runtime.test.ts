@@ -21,7 +21,7 @@ function runTests(words: string[], ci?: string): { status: number | null; lines:
 }
 
 describe.runIf(hasPinnedNode)('where no Electron can be had', () => {
-  const leftOut = expect.stringMatching(/^left out: the tests with a window \(e2e, shipping\)\. .+ pinned SHA-256/u);
+  const leftOut = expect.stringMatching(/^not run: window tests \(e2e, shipping\)\. .+ pinned SHA-256/u);
 
   beforeAll(() => {
     for (const folder of ['.cache', 'node_modules', 'packages']) mkdirSync(join(project, folder));

@@ -106,7 +106,7 @@ describe('an interrupted set-up', () => {
       env: { ...process.env, npm_config_cache: join(project, 'no-cache') },
     });
     expect(failed.status).toBe(1);
-    expect(failed.stderr).toContain('Nothing is marked as installed: the next call tries again.');
+    expect(failed.stderr).toContain('The install will be retried on the next run.');
     expect(existsSync(join(project, 'node_modules', '.blackstart-installed'))).toBe(false);
   });
 });

@@ -39,7 +39,7 @@ it.runIf(process.platform === 'linux')(
       expect.arrayContaining([
         expect.stringMatching(/^a test file has been running for more than 3 s \(worker \d+, S\)/u),
         expect.stringMatching(/^ {2}ended \d+ \(S\) sleep 3600$/u),
-        '  ended the worker',
+        '  killed the worker',
       ]),
     );
     expect(run.exitCode).toBe(1);

@@ -23,7 +23,7 @@ it.runIf(process.platform === 'linux')(
     );
     expect({ status, stderr }).toMatchObject({
       status: 0,
-      stderr: expect.stringContaining('no display here, so the First drill runs in this terminal'),
+      stderr: expect.stringContaining('no display available, so the demo runs in this terminal'),
     });
     expect(`${stderr}${stdout}`).toMatch(
       /▶ restore-newest +running[^]+✓ restore-newest +succeeded[^]+Recovery time .+: met/u,

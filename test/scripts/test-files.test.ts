@@ -43,6 +43,6 @@ it('a name that is neither stage nor area is refused, with what there is', () =>
   });
   expect(status).not.toBe(0);
   expect(stderr).toMatch(
-    /no-such-thing\. Stages: types, lint, .*Areas are words in the path of a test, such as .*escrow/u,
+    /no-such-thing\. Stages: types, lint, .*An area is any part of a test's path, such as .*escrow/u,
   );
 });

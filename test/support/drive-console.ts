@@ -84,7 +84,7 @@ export async function signAll(
   people: readonly (readonly [name: string, passphrase: string])[],
 ): Promise<void> {
   for (const [name, passphrase] of people) {
-    const field = page.getByLabel(`Blackstart passphrase of ${name}`);
+    const field = page.getByLabel(`Blackstart passphrase for ${name}`);
     await field.waitFor();
     await tabTo(page, field);
     await page.keyboard.type(passphrase);
@@ -132,10 +132,7 @@ export async function driveRun(page: Page, manners: DriveRunOptions, timeout: nu
   const deadline = Date.now() + timeout;
   while (Date.now() < deadline) {
     const label = await primaryLabel(page);
-    if (
-      label !== null &&
-      (/^(?:Open the report|Close the outage)/u.test(label) || manners.stopAt?.test(label) === true)
-    )
+    if (label !== null && (/^(?:Open report|Close incident)/u.test(label) || manners.stopAt?.test(label) === true))
       return seen;
     const heading = await stepHeading(page);
     if (heading !== '' && seen.at(-1) !== heading) {
@@ -155,7 +152,7 @@ async function act(page: Page, label: string | null, manners: DriveRunOptions): 
     return;
   }
   if (label.startsWith('Approve')) return approve(page, manners.passphrase);
-  if (label.startsWith('Try again') && manners.mend !== undefined) return changeValue(page, manners.mend);
+  if (label.startsWith('Retry') && manners.mend !== undefined) return changeValue(page, manners.mend);
   if (label.startsWith('Confirm')) await tickAll(page);
   if (label.startsWith('Decide')) await choose(page, manners.decide);
   if (label.startsWith('Mark as notified'))

@@ -169,7 +169,7 @@ class CountingKeyboard {
     if (
       !(await page
         .locator('.ask')
-        .getByRole('button', { name: /^Add a/u })
+        .getByRole('button', { name: /^Add (?:photo|file)/u })
         .isVisible())
     )
       return;

@@ -11,7 +11,7 @@ const MIDDLE =
  * runs".
  */
 const WHOLE =
-  /[.!?…][)"”’']*(?: \(and \d+ more\))?(?: \[[\w/-]+\])?$|\b(?:run|with|example|like this|Add this|as|of|add|set|quotes): \S.*$/u;
+  /[.!?…][)"”’']*(?: \(and \d+ more\))?(?: \[[\w/-]+\])?$|\b(?:run|with|[Ee]xample|like this|[Uu]se|as|of|[Aa]dd|set|quotes|[Qq]uote it|entire value): \S.*$/u;
 const INNER =
   /\b(?:undefined|[A-Z]\w+Error)\b|\[object \w+\]|\b(?:received|expected) (?:string|number|object|array|undefined)\b/u;
 /** A name with an underscore counts as internal, unless the message identifies it as a name. */

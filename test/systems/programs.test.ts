@@ -92,5 +92,5 @@ it('on Windows a path needs no .exe, and a script is not handed to a shell', () 
   onTestFinished(() => rmSync(folder, { recursive: true }));
   for (const name of ['tool.exe', 'script.sh']) writeFileSync(join(folder, name), '', { mode: 0o755 });
   expect(findProgram('./tool', {}, folder, 'win32')).toEqual({ path: join(folder, 'tool.exe') });
-  expect(JSON.stringify(findProgram('./script.sh', {}, folder, 'win32'))).toContain('write its interpreter');
+  expect(JSON.stringify(findProgram('./script.sh', {}, folder, 'win32'))).toContain('run it with its interpreter');
 });

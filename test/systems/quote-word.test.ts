@@ -13,7 +13,11 @@ const WORDS = [
 ] as const;
 
 it.each(WORDS)('%s is quoted for the shell of each system', (word, posix, cmd) => {
-  expect([quoteArgument(word, 'linux'), quoteArgument(word, 'darwin'), quoteArgument(word, 'win32')]).toEqual([posix, posix, cmd]);
+  expect([quoteArgument(word, 'linux'), quoteArgument(word, 'darwin'), quoteArgument(word, 'win32')]).toEqual([
+    posix,
+    posix,
+    cmd,
+  ]);
 });
 
 it('the shell of this system passes the words on unchanged', () => {

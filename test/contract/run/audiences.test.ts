@@ -122,14 +122,14 @@ describe('the draft', () => {
 
   it('says what is not known, in the words and beside them, and makes nothing up', () => {
     expect(seen(paper([EXECUTIVES]), 0)[0]).toMatchObject({
-      draft: 'Paper: 0 of 3 steps are done. Olga, ‹crane: not known›',
+      draft: 'Paper: 0 of 3 steps finished. Olga, ‹crane: unknown›',
       unknown: ['crane'],
     });
   });
 
   it('is there for an audience whose runbook gives no text', () => {
     expect(seen(paper([{ id: 'team', channels: ['chat'] }]), 0)[0]?.draft).toBe(
-      `Paper: ${TEXTS.recoveryInProgress}. 0 of 3 steps are done. Forecast: not known yet. Next update: when there is news.`,
+      `Paper: ${TEXTS.recoveryInProgress}. 0 of 3 steps finished. ETA: not yet available. Next update: when there is new information.`,
     );
   });
 
@@ -152,7 +152,9 @@ describe('the draft', () => {
       { type: 'run.restored', data: { step: 'b' } },
       { type: 'rpo.measured', data: { step: 'b', newest_at: '2026-11-21T09:50:00Z', achieved_ms: 600_000 } },
     );
-    expect(seen(run, 120)[0]?.draft).toBe('the service, since 11:30 UTC; 2 h 30 min left; 10 min lost, 15 min allowed');
+    expect(seen(run, 120)[0]?.draft).toBe(
+      'the service, since 11:30 UTC; 2 h 30 min remaining; 10 min lost, RPO 15 min',
+    );
   });
 
   it('is marked in a rehearsal, and only there and in a tabletop', () => {
@@ -213,7 +215,7 @@ describe('what people do about messages', () => {
     const run = paper([EXECUTIVES]);
     expect(
       run.does({ do: 'tell', audience: 'crowd', channel: 'email', reached: 'Kim', text: TEXT, unattended: false }),
-    ).toMatchObject({ ok: false, reason: 'This run has no audience "crowd".' });
+    ).toMatchObject({ ok: false, reason: 'Audience "crowd" not found in this run.' });
     expect(
       run.does({ do: 'tell', audience: 'executives', channel: 'email', reached: ' ', text: TEXT, unattended: false }),
     ).toMatchObject({ ok: false });
@@ -239,10 +241,10 @@ describe('words', () => {
     ).toEqual([
       'every 30 min',
       'once, within 4 h',
-      'if it lasts longer than 1 h',
+      'if the incident lasts longer than 1 h',
       'as updates are available',
       'first within 10 min, then every 1 h',
-      'when there is news',
+      'when there is an update',
     ]);
   });
 

@@ -207,7 +207,10 @@ describe('the clocks', () => {
   });
 
   it('with a copy from after the outage began, the RPO can be missed but not met', () => {
-    const paper = simulatedRun([run('a')], { front: { targets: { rpo: '15m' } }, outageAt: '2026-11-21T09:30:00.000Z' });
+    const paper = simulatedRun([run('a')], {
+      front: { targets: { rpo: '15m' } },
+      outageAt: '2026-11-21T09:30:00.000Z',
+    });
     const copy = { backup: 'shop', copy: 'c', source: '/c', size: 1, sha256: null, amount: '', kept: null };
     const measure = (newest_at: string, achieved_ms: number) => {
       paper.take({ type: 'rpo.measured', data: { step: 'a', newest_at, achieved_ms, newest_of: 'row' } });

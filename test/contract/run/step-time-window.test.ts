@@ -46,9 +46,9 @@ describe('a window of a step', () => {
     const paper = begun();
     paper.wall += 5 * MINUTE;
     expect(view(paper).steps[0]?.due?.met).toBe(false);
-    expect(view(paper).lookout).toEqual(['Step 1 assess: due by 10:05:00 UTC, but it is not finished']);
+    expect(view(paper).lookout).toEqual(['Step 1 (assess): was due by 10:05:00 UTC but has not finished']);
     paper.ends('assess', true);
-    expect(view(paper).lookout).toEqual(['Step 1 assess: due by 10:05:00 UTC, but it finished later']);
+    expect(view(paper).lookout).toEqual(['Step 1 (assess): was due by 10:05:00 UTC but finished late']);
   });
 
   it('counts no more for a step that was left out', () => {

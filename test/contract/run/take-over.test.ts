@@ -83,7 +83,7 @@ describe('a run that is taken up on another laptop', () => {
     const runState = takenUp(paper);
     expect(runState.order.map(({ state }) => state)).toEqual(['succeeded', 'unknown', 'pending']);
     expect(step(runState, 'b').reason).toBe(
-      'This step was running on the other laptop (device/far). Its outcome is unknown, and it may still run there',
+      'This step was running on the other laptop (device/far). Its outcome is unknown, and it may still be running there',
     );
     expect(runClockMs(runState, 'tool', { wall: BEGUN + 3_600_000, boot: 'here', up: 1 })).toBe(2000); // 1 s each; the gap is excluded.
     expect(inheritedStepEvents(paper.runState, TAKEN).map(({ data }) => data)).toEqual(
@@ -158,8 +158,8 @@ describe('a run that is taken up on another laptop', () => {
     paper.take({ type: 'step.undone', data: { step: 'b', by: 'Olga', reason: 'wrong disk' } });
     const runState = takenUp(paper);
     expect([step(runState, 'a').reason, step(runState, 'b').reason]).toEqual([
-      'exit code 1; it was about to run again',
-      'It was about to be undone: wrong disk',
+      'exit code 1; a retry was pending',
+      'An undo was pending: wrong disk',
     ]);
     expect(runState.order.map(({ state }) => state)).toEqual(['failed', 'failed']);
     expect(follows(runState)).toEqual({ events: [], launch: [] });
@@ -187,9 +187,12 @@ describe('a run that is taken up on another laptop', () => {
   });
 
   it('takes nothing in scratch places for granted', () => {
-    const paper = simulatedRun([run('lay', { run: ['touch', '{{scratch.place.path}}/x'] }), run('look', { needs: [] })], {
-      needs: { look: [] },
-    });
+    const paper = simulatedRun(
+      [run('lay', { run: ['touch', '{{scratch.place.path}}/x'] }), run('look', { needs: [] })],
+      {
+        needs: { look: [] },
+      },
+    );
     paper.take({ type: 'scratch.started', data: { name: 'place', kind: 'directory', values: { path: '/far/place' } } });
     for (const id of ['lay', 'look']) {
       paper.settle();
@@ -210,7 +213,7 @@ describe('a run that is taken up on another laptop', () => {
       BEGUN,
     );
     expect(() => createRunStateWithTakeover('here-1', paper.runState.plan, created, () => [])).toThrow(
-      'does not begin with its creation',
+      'do not start with run.created',
     );
   });
 });

@@ -19,34 +19,39 @@ const FULL = { points: 40, scored: 4 };
 
 describe('the result of a tabletop', () => {
   it.each<[string, (Rating | null)[], typeof FULL | null, string]>([
-    ['passed', ['P', 'S'], FULL, '2 of 2 objectives met. The expected actions earned 40 of 40 points, with 30 needed.'],
+    [
+      'passed',
+      ['P', 'S'],
+      FULL,
+      '2 of 2 objectives met. The expected actions scored 40 of 40 points (30 required to pass).',
+    ],
     ['passed', ['P'], null, '1 of 1 objective met.'],
-    ['passed', [], { points: 30, scored: 4 }, 'The expected actions earned 30 of 40 points, with 30 needed.'],
+    ['passed', [], { points: 30, scored: 4 }, 'The expected actions scored 30 of 40 points (30 required to pass).'],
     ['passed', ['P'], { points: 0, scored: 0 }, '1 of 1 objective met. The expected actions were not scored.'],
     ['passed-with-gaps', ['P', 'M'], null, '1 of 2 objectives met, 1 partly met.'],
     [
       'failed',
       ['P', 'U', null],
       FULL,
-      '1 of 3 objectives met, 1 not met, 1 not rated. The expected actions earned 40 of 40 points, with 30 needed.',
+      '1 of 3 objectives met, 1 not met, 1 not rated. The expected actions scored 40 of 40 points (30 required to pass).',
     ],
     [
       'failed',
       ['P'],
       { points: 25, scored: 4 },
-      '1 of 1 objective met. The expected actions earned 25 of 40 points, with 30 needed.',
+      '1 of 1 objective met. The expected actions scored 25 of 40 points (30 required to pass).',
     ],
     [
       'failed',
       [],
       { points: 0, scored: 2 },
-      'The expected actions earned 0 of 40 points, with 30 needed; 2 actions were not scored.',
+      'The expected actions scored 0 of 40 points (30 required to pass); 2 actions were not scored.',
     ],
     [
       'not-judged',
       [null, null],
       FULL,
-      'Nobody rated the objectives. The expected actions earned 40 of 40 points, with 30 needed.',
+      'The objectives were not rated. The expected actions scored 40 of 40 points (30 required to pass).',
     ],
     ['not-judged', ['P', null], null, '1 of 2 objectives met, 1 not rated.'],
     ['not-judged', [], { points: 0, scored: 0 }, 'The expected actions were not scored.'],
@@ -54,7 +59,7 @@ describe('the result of a tabletop', () => {
       'not-judged',
       ['P'],
       { points: 0, scored: 1 },
-      '1 of 1 objective met. The expected actions earned 0 of 40 points, with 30 needed; 3 actions were not scored.',
+      '1 of 1 objective met. The expected actions scored 0 of 40 points (30 required to pass); 3 actions were not scored.',
     ],
     ['held', [], null, 'The exercise had no objectives or scored actions.'],
   ])('is %s with the ratings %j and %j', (outcome, ratings, given, summary) => {

@@ -60,14 +60,14 @@ INSERT INTO version VALUES (323);
     const proof = await prove({ ...dump, ...repository, 'data/indexers/issues.sqlite3': '' });
     expect(proof.outcome).toBe('pass');
     expect(nodeOf(proof, 'Gitea')?.summary).toBe(
-      'No file is missing for 1 repository. Its key, app.ini, is in this backup.',
+      'All files are present for 1 repository. The key file app.ini is in this backup.',
     );
   });
 
   it('warns of a row without its repository', async () => {
     const proof = await prove(dump);
     expect([proof.outcome, nodeOf(proof, 'Gitea')?.outcome]).toEqual(['warn', 'warn']);
-    expect(proof.summary).toContain('1 repository has a row and no file');
+    expect(proof.summary).toContain('1 repository has a database row but no file');
   });
 
   it.each(['CREATE TABLE version', 'INSERT INTO version'])('fails when its SQL is cut before %s', async (statement) => {
@@ -140,7 +140,7 @@ describe('a missing part fails', () => {
     const proof = await prove({ ...sound['GitLab'], 'backup_information.yml': ':skipped: builds,repositories\n' });
     expect(proof.outcome).toBe('warn');
     expect(nodeOf(proof, 'GitLab')?.summary).toMatch(
-      /repositories were skipped.*gitlab-secrets\.json, is not in this backup/u,
+      /repositories were skipped.*gitlab-secrets\.json is not in this backup/u,
     );
   });
 
@@ -186,14 +186,14 @@ describe('rows against files, by the layout', () => {
   ])('of %s', async (application, sql, others, file) => {
     const files = { 'db.sqlite3': sqlite(sql), ...Object.fromEntries(others.map((name) => [name, 'a'])) };
     expect((await prove({ ...files, [file]: 'a' })).outcome).toBe('pass');
-    expect(nodeOf(await prove(files), application)?.summary).toMatch(/^1 [a-z ]+ has a row and no file/u);
+    expect(nodeOf(await prove(files), application)?.summary).toMatch(/^1 [a-z ]+ has a database row but no file/u);
   });
 
   it('of Odoo, in PostgreSQL', async () => {
     const dump = `--\n-- PostgreSQL database dump\n--\nCREATE TABLE public.ir_attachment (store_fname varchar);
 INSERT INTO public.ir_attachment VALUES ('ab/ab1'), ('ab/ab2'), (NULL);\n--\n-- PostgreSQL database dump complete\n--\n`;
     const proof = await prove({ 'manifest.json': '{"odoo_dump": "1"}', 'dump.sql': dump, 'filestore/ab/ab1': 'a' });
-    expect(proof.summary).toContain('1 attachment has a row and no file, of 2.');
+    expect(proof.summary).toContain('1 attachment has a database row but no file (out of 2).');
   });
 
   it('of WordPress, in the dump of UpdraftPlus', async () => {
@@ -202,6 +202,6 @@ CREATE TABLE w_posts (a int);\nCREATE TABLE w_options (a int);\nCREATE TABLE w_p
 INSERT INTO w_postmeta VALUES ('_wp_attached_file', '2026/01/é.jpg'), ('_wp_attached_file', '2026/02/é.jpg'), ('other', 'b.jpg');
 /*!40101 SET SQL_MODE=@OLD_SQL_MODE */;\n`;
     const proof = await prove({ 'backup_site-db.gz': gzipSync(dump), 'wp-content/uploads/2026/01/é.jpg': 'a' });
-    expect(proof.summary).toContain('1 attachment has a row and no file, of 2.');
+    expect(proof.summary).toContain('1 attachment has a database row but no file (out of 2).');
   });
 });

@@ -82,7 +82,7 @@ describe('Borg', () => {
       });
       rmSync(at(`borg/data/0/${Math.max(...readdirSync(at('borg/data/0')).map(Number))}`));
       const cut = await here.run('prove', 'borg', ...RIGHT, '--json');
-      expect([cut.status, errorOf(cut).message]).toEqual([1, expect.stringContaining('cut off')]);
+      expect([cut.status, errorOf(cut).message]).toEqual([1, expect.stringContaining('truncated')]);
     },
   );
 });

@@ -83,20 +83,20 @@ describe('an archive', () => {
       'depends on the disk image disk.qcow2',
     ],
     ['with a compressed image', 'take disk.img.gz; seq 9 > notes', 'pass', ''],
-    ['with a truncated compressed image', 'take disk.img.gz; cut disk.img.gz; seq 9 > notes', 'fail', 'cut off'],
+    ['with a truncated compressed image', 'take disk.img.gz; cut disk.img.gz; seq 9 > notes', 'fail', 'truncated'],
     [
       'of a folder named test',
       'mkdir test; cd test; take disk.qcow2; cut *; seq 9 > vm.xml; cd ..',
       'fail',
       'is truncated',
     ],
-    ['with a VHDX image of zeros', 'truncate -s 1M vm.vhdx; seq 9 > vm.xml', 'fail', 'does not have the signature'],
+    ['with a VHDX image of zeros', 'truncate -s 1M vm.vhdx; seq 9 > vm.xml', 'fail', 'has an invalid signature'],
     ['with VHDX and VDI images', 'for f in vhdx vdi; do qemu-img create -q -f $f vm.$f 1M; done', 'pass', ''],
     [
       'with noise named .gz',
       'head -c 9000 /dev/urandom > export.json.gz; seq 9 > README',
       'fail',
-      'does not have the signature',
+      'has an invalid signature',
     ],
     [
       'with one truncated shard of twelve',
@@ -110,7 +110,7 @@ describe('an archive', () => {
       'pass',
       '',
     ],
-    ['with a raw image', 'take disk.img', 'pass', 'its format was not checked'],
+    ['with a raw image', 'take disk.img', 'pass', 'its format was not validated'],
     ['with an empty Terraform state', 'seq 9 > main.tf; : > terraform.tfstate', 'fail', 'terraform.tfstate is empty'],
     [
       'with a remote Terraform state',
@@ -132,7 +132,7 @@ describe('an archive', () => {
       'fail',
       '25 contain an error message',
     ],
-    ['with identical exports', `each 9 'echo "{\\"panels\\":[]}" > dash$n.json'`, 'warn', 'the same content'],
+    ['with identical exports', `each 9 'echo "{\\"panels\\":[]}" > dash$n.json'`, 'warn', 'identical content'],
     [
       'with error pages for PDFs',
       `each 9 'echo "<!DOCTYPE html><title>$n</title>" > $n.pdf'`,
@@ -193,8 +193,8 @@ describe('a named file in an unknown format', () => {
   });
 
   it.each([
-    ['disk.img.gz', 'take disk.img.gz', 'unknown', 'No fault was found in its gzip compression'],
-    ['disk.img.gz', 'take disk.img.gz; cut disk.img.gz', 'fail', 'cut off'],
+    ['disk.img.gz', 'take disk.img.gz', 'unknown', 'No errors were found in its gzip compression'],
+    ['disk.img.gz', 'take disk.img.gz; cut disk.img.gz', 'fail', 'truncated'],
     ['disk.qcow2.gz', 'take disk.qcow2; cut disk.qcow2; gzip -1 disk.qcow2', 'fail', 'truncated'],
     ['top.qcow2', OVERLAY, 'unknown', 'its backing files'],
     ['top.qcow2', `${OVERLAY}; rm disk.qcow2`, 'fail', 'disk.qcow2, which is missing'],

@@ -84,11 +84,11 @@ describe('a backup of mariabackup', () => {
     rmSync(join(unpack('nameless'), 'ferry', 'piers.frm'));
     const { proof } = await proveOnce({}, at('nameless'));
     expect(proof.outcome).toBe('warn');
-    expect(proof.summary).toContain('1 table has a data file and no .frm file, and did not come back: ferry.piers.');
+    expect(proof.summary).toContain('1 table has a data file but no .frm file and could not be restored: ferry.piers.');
   });
 
   it.each([
-    ['without the files of InnoDB', "--exclude='ib*' --exclude=backup-my.cnf .", 'Data folder of MariaDB or MySQL'],
+    ['without the files of InnoDB', "--exclude='ib*' --exclude=backup-my.cnf .", 'MariaDB or MySQL data directory'],
     ['of one database', 'ferry', 'MariaDB or MySQL table files'],
   ])('is not proven as a tar %s', async (name, members, title) => {
     execFileSync('sh', ['-c', `tar -cf "$0.tar" -C "$0" ${members}`, unpack(name)]);

@@ -113,7 +113,7 @@ describe('a dump of MongoDB', () => {
       },
       { env: {} },
     );
-    expect(found.summary).toContain('Only the structure and the checksums');
+    expect(found.summary).toContain('Only the structure and checksums');
     expect(found).toMatchObject({
       outcome: 'unknown',
       evidence: { reason: 'server-missing', level: 'intact', documents: 41 },
@@ -159,7 +159,7 @@ describe('a dump of MongoDB', () => {
       'flip.archive',
       () => flipped(archive, archive.indexOf('keeper 7')),
       'damaged',
-      'CRC-64 of kredete.users',
+      'kredete.users does not match the CRC-64',
     ],
     [
       'with a flipped bit in a length',
@@ -173,14 +173,14 @@ describe('a dump of MongoDB', () => {
       () => flipped(gzipSync(archive), gzipSync(archive).length >> 1),
       'damaged',
     ],
-    ['of another kind', 'other.archive', () => 'a letter to nobody', 'damaged', 'not an archive of mongodump'],
+    ['of another kind', 'other.archive', () => 'a letter to nobody', 'damaged', 'not a mongodump archive'],
     ['of no collection', 'none.archive', () => mongoArchive({}), 'empty', 'the dump is empty'],
     [
       'of no document',
       'bare.archive',
       () => mongoArchive({ 'a.b': [], 'a.c': [] }),
       'empty',
-      'the dump is empty: 2 collections without a document',
+      'the dump is empty: 2 collections, no documents',
     ],
     ['of no byte', 'zero.archive', () => '', 'empty', '0 bytes'],
   ])('%s fails', async (_name, name, bytes, fault, why = '') => {
@@ -193,7 +193,7 @@ describe('a dump of MongoDB', () => {
     [
       'without the metadata of a collection',
       (folder) => rmSync(join(folder, 'kredete', 'users.metadata.json.gz')),
-      'has no file with its metadata',
+      'the dump is incomplete: the metadata file for',
     ],
     [
       'with torn metadata',
@@ -207,7 +207,7 @@ describe('a dump of MongoDB', () => {
           join(folder, 'kredete', 'users.bson.gz'),
           readFileSync(join(folder, 'kredete', 'users.bson.gz')).subarray(0, -9),
         ),
-      'cut off',
+      'truncated',
     ],
     [
       'with a collection cut off inside a document',
@@ -216,7 +216,7 @@ describe('a dump of MongoDB', () => {
           join(folder, 'kredete', 'users.bson.gz'),
           gzipSync(Buffer.concat([bson({ _id: 1 }), bson({ _id: 2 })]).subarray(0, -3)),
         ),
-      'ends inside a document',
+      'the last document is incomplete',
     ],
   ])('as a folder %s fails', async (name, spoil, why) => {
     const folder = at(name.replaceAll(' ', '-'));

@@ -52,9 +52,9 @@ describe('a restored dump of mariadb-dump', () => {
     const text = source.dump(['--default-character-set=utf8', 'harbour']).toString();
     writeFileSync(at('a.sql'), text.replace(/^-- Server version.*$/mu, '-- Server version\t8.4.2'));
     const { outcome, summary } = await proveCounting(bench, 'mysqldump', 'a.sql');
-    expect(summary).toContain('there are question marks in lamps.');
+    expect(summary).toContain('question marks were found in lamps.');
     expect(summary).toContain('fail when they run: note_change, tidy.');
-    expect(summary).toContain('generated columns of sums.');
+    expect(summary).toContain('generated columns in sums.');
     expect(outcome).toBe('warn');
   });
 
@@ -63,7 +63,7 @@ describe('a restored dump of mariadb-dump', () => {
       CREATE TABLE boats (owner int, FOREIGN KEY (owner) REFERENCES owners (id)); INSERT INTO boats VALUES (1), (1)`);
     writeFileSync(at('b.sql'), source.dump(['--ignore-table=dock.owners', '--where=1 limit 1', 'dock']));
     const { outcome, summary } = await proveCounting(bench, 'mysqldump', 'b.sql');
-    expect(summary).toContain('only some of the rows of 1 table.');
+    expect(summary).toContain('only a subset of the rows of 1 table.');
     expect(summary).toContain('tables that were not restored: owners.');
     expect(outcome).toBe('warn');
   });
@@ -80,8 +80,8 @@ describe('a restored dump of mariadb-dump', () => {
     const asText = crews.toString('utf8');
     writeFileSync(at('d.sql'), asText + source.dump(['pier', 'shifts']).toString());
     const { outcome, summary } = await proveCounting(bench, 'mysqldump', 'd.sql');
-    expect(summary).toContain('2 rows of shifts without one in crews.');
-    expect(summary).toContain('spoiled in crews.token:');
+    expect(summary).toContain('2 rows in shifts with no parent in crews.');
+    expect(summary).toContain('corrupt in crews.token:');
     expect(outcome).toBe('warn');
   });
 
@@ -128,7 +128,7 @@ describe('a folder of mydumper', () => {
   it('warns when the file of rows is gone from a table that has had rows', async () => {
     const name = changed('plain', () => rmSync(at('changed/quay.ships.sql')));
     const found = await proveCounting(bench, 'mydumper', name);
-    expect([found.outcome, found.summary]).toEqual(['warn', expect.stringContaining('none now: `quay`.`ships`.')]);
+    expect([found.outcome, found.summary]).toEqual(['warn', expect.stringContaining('are now empty: `quay`.`ships`.')]);
   });
 
   it('fails with fewer rows than the metadata of a newer version states', async () => {
@@ -137,7 +137,7 @@ describe('a folder of mydumper', () => {
       rmSync(at('changed/quay.ships.sql'));
     });
     const found = await proveCounting(bench, 'mydumper', name);
-    expect(found.summary).toContain('states 2 rows for `quay`.`ships`, but its files hold 0');
+    expect(found.summary).toContain('expected 2 rows in `quay`.`ships` according to the metadata, but found 0');
     expect(found.outcome).toBe('fail');
   });
 });

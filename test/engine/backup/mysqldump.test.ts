@@ -126,7 +126,7 @@ describe('a dump of MariaDB', () => {
         { query: 'SELECT name FROM tenants WHERE id = 7', stdout: { equals: 'tenant 7 of the lantern keepers ä' } },
       ],
     });
-    expect(found.summary).toContain(`restored as a test, and ${TEXTS.contentAsExpected}`);
+    expect(found.summary).toContain(`restorable, and ${TEXTS.contentAsExpected}`);
     expect(existsSync(at('owned'))).toBe(false);
   });
 
@@ -162,8 +162,8 @@ describe('a dump of MariaDB', () => {
       'cut-off',
     ],
     ['damaged in its compression', 'flip.sql.gz', () => flipped(readFileSync(at('a.sql.gz')), 2000), 'damaged'],
-    ['of another program', 'x.sql', () => 'to be written\n', 'damaged', 'not a dump of mysqldump'],
-    ['as XML', 'x.xml', () => source.dump(['--xml', 'kravn']), 'damaged', 'not a dump of mysqldump'],
+    ['of another program', 'x.sql', () => 'to be written\n', 'damaged', 'not a mysqldump or mariadb-dump file'],
+    ['as XML', 'x.xml', () => source.dump(['--xml', 'kravn']), 'damaged', 'not a mysqldump or mariadb-dump file'],
     ['of an empty database', 'none.sql', () => source.dump(['empty_one']), 'empty', 'the dump is empty'],
     ['of no byte', 'zero.sql', () => '', 'empty', '0 bytes'],
     [
@@ -171,7 +171,7 @@ describe('a dump of MariaDB', () => {
       'more.sql.gz',
       () => Buffer.concat([readFileSync(at('a.sql.gz')), Buffer.from('more')]),
       'damaged',
-      'extra bytes after its end',
+      'unexpected trailing data',
     ],
   ])('%s fails before anything is restored', async (_name, name, bytes, fault, why = '') => {
     const found = await bench.probe({ ...probe, at: write(name, bytes()), level: 'restored' });
@@ -191,7 +191,7 @@ describe('a dump of MariaDB', () => {
     );
     const found = await bench.probe({ ...probe, at: 'torn.sql', level: 'restored' });
     expect(found).toMatchObject({ outcome: 'fail', evidence: { level: 'listed' } });
-    expect(found.summary).toContain('cannot be restored');
+    expect(found.summary).toContain('the restore failed');
   });
 
   it('with a view of a view restores on a laptop without their accounts, and brings none that it names', async () => {
@@ -317,7 +317,7 @@ describe('a dump of MariaDB', () => {
     write('mysql8.sql', MYSQL8.replace('DEFAULT NULL', 'DEFAULT (uuid_to_bin(uuid()))'));
     const found = await bench.probe({ ...probe, at: 'mysql8.sql', level: 'restored' });
     expect(found).toMatchObject({ outcome: 'unknown', evidence: { reason: 'server-missing' } });
-    expect(found.summary).toMatch(/comes from MySQL 8\.4.*(?:kit add mysql@|a machine with MySQL )8\.4/u);
+    expect(found.summary).toMatch(/is from MySQL 8\.4.*(?:kit add mysql@|a machine with MySQL )8\.4/u);
     expect(mariaDbLaptopFault("ERROR 1114 (HY000): The table 't' is full")?.reason).toBe('no-space');
     expect(mariaDbLaptopFault("ERROR 1286 (42000): Unknown storage engine 'ROCKSDB'")?.reason).toBe('plugin-missing');
     expect(mariaDbLaptopFault('ERROR 5 (HY000): Out of memory (Needed 128 bytes)')?.reason).toBe('no-memory');
@@ -341,7 +341,7 @@ describe('a dump of MariaDB', () => {
       ],
     });
     expect(found.summary).toContain(TEXTS.contentAsExpected);
-    expect(found.summary).toMatch(/MariaDB [\d.]+ stood in for MySQL 8\.4\. It left out 1 index/u);
+    expect(found.summary).toMatch(/MariaDB [\d.]+ was used instead of MySQL 8\.4\. It skipped 1 functional index/u);
     expect(found.outcome).toBe('pass');
     // A leftover timer would keep the process alive after the command has finished.
     expect(process.getActiveResourcesInfo().filter((name) => name === 'Timeout').length).toBeLessThanOrEqual(timers);
@@ -393,7 +393,7 @@ describe('a dump of several databases', () => {
       database: 'veza',
       assert: [TENANTS],
     });
-    expect(wrong.summary).toContain('has no database veza');
+    expect(wrong.summary).toContain('database veza was not found in the dump');
     expect(wrong.outcome).toBe('fail');
   });
 

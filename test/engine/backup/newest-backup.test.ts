@@ -57,7 +57,7 @@ describe('of several copies', () => {
     put(name, whole.subarray(0, 60), 1);
     const found = await bench.probe(probe);
     expect(found).toMatchObject({ outcome: 'pass', evidence: { path } });
-    if (!name.startsWith('.')) expect(found.summary).toContain(`${name} is newer, but not finished`);
+    if (!name.startsWith('.')) expect(found.summary).toContain(`${name} is newer but incomplete`);
   });
 
   it('one that is written right now stands aside, and one that was cut off before does not', async () => {
@@ -69,7 +69,7 @@ describe('of several copies', () => {
       evidence: { path, unfinished: ['tuesday.sql.gz'] },
     });
     expect((await bench.probe({ ...probe, at: 'nightly/tuesday.sql.gz' })).summary).toContain(
-      'check again when it has finished',
+      'try again after it finishes',
     );
     put('tuesday.sql.gz', torn, 1);
     expect(await bench.probe(probe)).toMatchObject({ outcome: 'fail', evidence: { path: other, fault: 'cut-off' } });
@@ -140,7 +140,7 @@ describe('of several copies', () => {
     put('wiki.sql.part', dump(0), 0);
     const found = await bench.probe(probe);
     expect(found).toMatchObject({ outcome: 'fail', evidence: { fault: 'missing' } });
-    expect(found.summary).toContain('wiki.sql.part is not finished');
+    expect(found.summary).toContain('wiki.sql.part marks it as incomplete');
   });
 });
 
@@ -162,18 +162,18 @@ describe('one file', () => {
       outcome: 'fail',
       evidence: { fault: 'too-old', dated_by: TEXTS.datedByLastLine },
     });
-    expect(found.summary).toMatch(/29 d 4 h old.*according to the last line of the dump/u);
+    expect(found.summary).toMatch(/29 d 4 h old.*according to the dump footer/u);
   });
 
   it('with two dumps is whole when both are', async () => {
     expect(await judge('both.sql.gz', gzipSync(dump(1) + dump(1)))).toMatch(/^pass/u);
     expect(
       await judge('first.sql.gz', Buffer.concat([gzipSync(dump(1, { end: false })), gzipSync(dump(1))])),
-    ).toContain('part 1 of the 2 dumps in this file is cut off');
+    ).toContain('dump 1 of 2 in this file is truncated');
     expect(await judge('second.sql', dump(1) + dump(1, { end: false }))).toContain(
-      'part 2 of the 2 dumps in this file is cut off',
+      'dump 2 of 2 in this file is truncated',
     );
-    expect(await judge('torn.sql', `${dump(1)}INSERT INTO \`pages\` VALUES (7,'lan`)).toContain('cut off');
+    expect(await judge('torn.sql', `${dump(1)}INSERT INTO \`pages\` VALUES (7,'lan`)).toContain('truncated');
     expect(await judge('grants.sql', `${dump(1)}GRANT SELECT ON wiki.* TO reader;\n`)).toMatch(/^pass/u);
     // The body of a stored routine may contain text that looks like a dump header.
     expect(
@@ -216,6 +216,6 @@ describe('one file', () => {
     ).toContain('504 Gateway Time-out');
     expect(await judge('wide.sql', Buffer.from(`\ufeff${dump(1)}`, 'utf16le'), 'postgres-plain')).toContain('UTF-16');
     expect(await judge('nothing.sql.gz', gzipSync(''))).toContain('empty');
-    expect(await judge('other.sql', dump(1), 'postgres-plain')).toContain('needs the engine mysqldump');
+    expect(await judge('other.sql', dump(1), 'postgres-plain')).toContain('set the engine in the check to mysqldump');
   });
 });

@@ -131,7 +131,7 @@ describe('a pgBackRest repository', () => {
       assert: counted({ equals: 1200 }),
       restore: { target },
     });
-    expect(found.summary).toMatch(/^The full backup \S+ is restored as a test, and its content is as expected\.$/u);
+    expect(found.summary).toMatch(/^The full backup \S+ is restorable, and its content is as expected\.$/u);
     expect(found).toMatchObject({ outcome: 'pass', evidence: { level: 'asserted', stanza: 'ampora', type: 'full' } });
   });
 

@@ -173,7 +173,7 @@ describe('data files of PostgreSQL', () => {
   it('of a running server, inside an archive, come back with a warning', async () => {
     const { proof } = await proveOnce({}, at('volume.tar'));
     expect(proof.outcome).toBe('warn');
-    expect(proof.summary).toContain('copied while its server ran');
+    expect(proof.summary).toContain('copied while the server was running');
     expect(rowsOf(proof)).toMatchObject({ parcels: 500 });
   });
 
@@ -219,7 +219,7 @@ describe('a backup of Barman', () => {
     replace(walFile(server, later[1]), (bytes) => gzipSync(flip(2000)(gunzipSync(bytes))));
     const found = await bench.probe({ ...probe, at: server, level: 'restored' });
     expect(found).toMatchObject({ outcome: 'fail', evidence: { level: 'intact' } });
-    expect(found.summary).toContain(`ended at the WAL segment ${later[1] ?? ''}`);
+    expect(found.summary).toContain(`stopped at WAL segment ${later[1] ?? ''}`);
   });
 
   it('is not replayed where that would write to a tablespace of the lost server', async () => {

@@ -89,7 +89,7 @@ describe('a custom dump', () => {
     write('flip.dump', flipped(bytes, bytes.length - 400));
     const found = await bench.probe({ kind: 'backup', engine: 'postgres-custom', at: 'flip.dump', level: 'intact' });
     expect(found).toMatchObject({ outcome: 'fail', evidence: { level: 'seen' } });
-    expect(found.summary).toContain('cannot be read to its end');
+    expect(found.summary).toContain('cannot be fully read');
   });
 
   it('stops at listed when it is not compressed, and says why', async () => {
@@ -107,7 +107,7 @@ describe('a custom dump', () => {
       assert: [TENANTS],
     });
     expect(found).toMatchObject({ outcome: 'pass', evidence: { level: 'asserted' } });
-    expect(found.summary).toContain('intact could not be proven');
+    expect(found.summary).toContain('unverified levels: intact');
   });
 
   it('is intact uncompressed with a checksum from outside, and is not once a byte is flipped', async () => {
@@ -175,7 +175,7 @@ describe('a custom dump', () => {
       key: { ...PROOF, query: 'SELECT secret FROM credentials WHERE id = 2' },
     });
     expect(found).toMatchObject({ outcome: 'fail' });
-    expect(found.summary).toContain('the key was not tried');
+    expect(found.summary).toContain('the key was not tested');
   });
 
   it('leaves the key open when the secret is not available', async () => {
@@ -193,7 +193,7 @@ describe('a custom dump', () => {
     });
     const asserted = await without.probe({ ...probe, level: 'asserted' });
     expect(asserted).toMatchObject({ outcome: 'pass', evidence: { level: 'asserted', key_missing: 'master_key' } });
-    expect(asserted.summary).toContain('key-proven could not be proven');
+    expect(asserted.summary).toContain('unverified levels: key-proven');
     without.remove();
   });
 
@@ -228,7 +228,7 @@ describe('a custom dump', () => {
     write('newer.dump', bytes);
     const found = await bench.probe({ kind: 'backup', engine: 'postgres-custom', at: 'newer.dump', level: 'listed' });
     expect(found).toMatchObject({ outcome: 'unknown' });
-    expect(found.summary).toContain('new pg_dump');
+    expect(found.summary).toContain('too new for this version of Blackstart');
   });
 
   it('leaves no server and no folder behind', () => {
@@ -370,9 +370,7 @@ describe('a dump of all databases', () => {
     const text = all();
     write('cut.sql', text.subarray(0, text.length - 60));
     expect((await bench.probe({ ...probe, at: 'cut.sql', level: 'listed' })).evidence['fault']).toBe('cut-off');
-    expect((await bench.probe({ ...probe, at: 'a.sql', level: 'listed' })).summary).toContain(
-      'not a dump of pg_dumpall',
-    );
+    expect((await bench.probe({ ...probe, at: 'a.sql', level: 'listed' })).summary).toContain('not a pg_dumpall dump');
   });
 
   it('serves a check of one database, unless it holds none', async () => {
@@ -459,7 +457,7 @@ describe('age and place', () => {
     });
     const found = await bench.probe({ ...probe, rpo: '24h' }, { clock: clockAhead(86_500) });
     expect(found).toMatchObject({ outcome: 'fail', evidence: { level: 'listed' } });
-    expect(found.summary).toContain('1 d old; at most 1 d is allowed');
+    expect(found.summary).toContain('1 d old; the limit is 1 d');
   });
 
   it('take the newest of a folder and judge schedule and keeping', async () => {
@@ -484,7 +482,7 @@ describe('age and place', () => {
       outcome: 'warn',
       evidence: { path: join(other.folder, 'wed.dump'), schedule_s: 14_400, copies: 3 },
     });
-    expect(found.summary).toContain('behind its schedule');
+    expect(found.summary).toContain('behind schedule');
     expect(found.summary).toContain('3 of 7 daily copies');
     other.remove();
   });

@@ -77,7 +77,7 @@ describe('a restic repository', () => {
       full_size: '1GiB',
     });
     expect(found.summary).toMatch(
-      /^The snapshot [0-9a-f]{8} is restored as a test, its content is as expected, and the key opens it\.$/u,
+      /^The snapshot [0-9a-f]{8} is restorable, its content is as expected, and the key decrypts it\.$/u,
     );
     expect(found).toMatchObject({
       outcome: 'pass',
@@ -102,7 +102,7 @@ describe('a restic repository', () => {
       ['intact', true, 'restic check --read-data'],
       ['restored', true, 'restic restore --verify'],
       ['asserted', true, '1 query'],
-      ['key-proven', true, 'known answer, authenticated'],
+      ['key-proven', true, 'test decryption, authenticated'],
     ]);
     expect(restored).toBe(size);
     expect(projected).toBe(Math.round((took * 2 ** 30) / (size ?? 0)));
@@ -168,7 +168,7 @@ describe('a restic repository', () => {
       at: spoilt(name.replaceAll(' ', '-'), folder, spoil),
       level: 'restored',
     });
-    expect(found.summary).toContain('the repository is damaged');
+    expect(found.summary).toContain('the repository is corrupt');
     expect(found).toMatchObject({ outcome: 'fail', evidence: { fault: 'damaged' } });
     expect(factsOf(found.evidence).rungs?.find(({ ok }) => ok === false)?.level).toBe(rung);
   });
@@ -192,7 +192,7 @@ describe('a restic repository', () => {
   it('with another password, or one from after a rotation, does not open', async () => {
     const other = makeBench({ restic_password: 'not the password' });
     const found = await other.probe({ ...probe, at: at('repo'), level: 'restored' });
-    expect(found.summary).toContain('the password in the secret restic_password does not open it');
+    expect(found.summary).toContain('the password in secret restic_password is incorrect');
     expect(found).toMatchObject({ outcome: 'fail', evidence: { level: 'seen', fault: 'wrong-key' } });
     cpSync(at('repo'), at('rotated'), { recursive: true });
     writeFileSync(at('new-password'), 'from after the rotation');

@@ -82,7 +82,7 @@ describe('an object in S3', () => {
       );
       for (const found of [await bench.probe(object, keys), backup]) {
         expect(found.outcome).toBe('fail');
-        expect(found.summary).toContain('cannot be restored now');
+        expect(found.summary).toContain('cannot be restored yet');
       }
       expect(backup.evidence['fault']).toBe('archived');
       expect(await bench.probe({ ...object, retrieval: '48h' }, keys)).toMatchObject({ outcome: 'pass' });

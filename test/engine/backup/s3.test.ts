@@ -119,7 +119,7 @@ describe.skipIf(missing.length > 0)('a backup in a real object store', () => {
       full_size: '30GiB',
     });
     expect(found.summary).toBe(
-      `files_1.tar.gz is ${TEXTS.keyOpensContent}. Its main content (large) was read, but its format was not checked.`,
+      `files_1.tar.gz is ${TEXTS.keyOpensContent}. The main content (large) was read, but its format was not validated.`,
     );
     expect(found).toMatchObject({
       outcome: 'pass',
@@ -389,7 +389,7 @@ describe.skipIf(missing.length > 0)('a backup in a real object store', () => {
       assert: TWO,
       key: SECRETS,
     });
-    expect(found.summary).toContain('the key opens it');
+    expect(found.summary).toContain('the key decrypts it');
     expect(found).toMatchObject({ outcome: 'pass', evidence: { level: 'key-proven', path: 's3://kit/pgbackrest' } });
     const listed = await probe({ engine: 'pgbackrest', at: 's3://kit/pgbackrest', stanza: 'ampora', level: 'listed' });
     expect(listed).toMatchObject({ outcome: 'pass', evidence: { level: 'listed' } });
@@ -413,7 +413,7 @@ describe.skipIf(missing.length > 0)('a backup in a real object store', () => {
 
   it('in a bucket that is not there fails; a store that does not let us in or does not answer is unknown', async () => {
     const gone = await probe({ at: 's3://nowhere/tar/' });
-    expect(gone.summary).toContain('There is no bucket nowhere');
+    expect(gone.summary).toContain('Bucket nowhere was not found');
     expect(gone).toMatchObject({ outcome: 'fail', evidence: { fault: 'missing' } });
     for (const engine of ['pgbackrest', 'velero', 'mongodump', 'sqlite', 'restic']) {
       const cipher = engine === 'restic' ? { cipher: { secret: 'restic_password' } } : {};
@@ -445,7 +445,7 @@ describe.skipIf(missing.length > 0)('a backup in a real object store', () => {
     await store.client.send(new DeleteObjectCommand({ Bucket: 'versioned', Key: 'tar/2.tar.gz' }));
     const found = await probe({ at: 's3://versioned/tar/' });
     expect(found.summary).toMatch(
-      /^1\.tar\.gz is not the newest backup\. A newer one is gone: 2\.tar\.gz was deleted on \d{4}-\d\d-\d\d; the store still has it under a delete marker\.$/u,
+      /^1\.tar\.gz is not the latest backup: 2\.tar\.gz was deleted on \d{4}-\d\d-\d\d, but is still stored behind a delete marker\.$/u,
     );
     expect(found).toMatchObject({ outcome: 'fail', evidence: { fault: 'deleted' } });
     expect(await probe({ at: 's3://versioned/tar/2.tar.gz' })).toMatchObject({
@@ -488,7 +488,7 @@ describe.skipIf(missing.length > 0)('a backup in a real object store', () => {
       line.spoil(archive.subarray(archive.length >> 1, (archive.length >> 1) + 16));
       const found = await probe({ endpoint: line.endpoint });
       line.spoil(null);
-      expect(found.summary).toContain('its MD5 is not the one that the store recorded');
+      expect(found.summary).toContain('its MD5 does not match the ETag');
       expect(found).toMatchObject({ outcome: 'fail', evidence: { fault: 'damaged', level: 'seen' } });
     });
   });

@@ -47,7 +47,7 @@ describe.each([
   it('by Gitea is restored, and fails when it ends inside a statement', async () => {
     const found = await proveCounting(bench, engine, pathOf(`gitea-${server}.sql`));
     expect(found).toMatchObject({ outcome: 'pass', rows: { email_address: 1, version: 1 } });
-    expect(found.summary).toContain('no line that marks its end');
+    expect(found.summary).toContain('no completion marker');
     expect((await listed(gitea.slice(0, -2))).evidence['fault']).toBe('cut-off');
   });
 });

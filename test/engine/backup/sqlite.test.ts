@@ -62,7 +62,7 @@ describe('an SQLite backup', () => {
     });
     expect(found).toMatchObject({
       outcome: 'pass',
-      summary: `backup.db is ${TEXTS.keyOpensContent} (intact could not be proven).`,
+      summary: `backup.db is ${TEXTS.keyOpensContent}; unverified levels: intact.`,
       evidence: { level: 'key-proven', asserted: 2 },
     });
   });
@@ -170,7 +170,7 @@ describe('an SQLite backup', () => {
       assert: [{ query: 'SELECT count(*) FROM ports NOT INDEXED', number: { equals: 2 } }],
     });
     expect(found).toMatchObject({ outcome: 'warn', evidence: { level: 'asserted' } });
-    expect(found.summary).toContain('only its application can check them');
+    expect(found.summary).toContain('only the source application can check them');
     expect(
       await bench.probe({
         ...probe,
@@ -189,7 +189,7 @@ describe('an SQLite backup', () => {
     database.close();
     const found = await bench.probe({ ...probe, at: 'orphans.db', level: 'restored' });
     expect(found).toMatchObject({ outcome: 'warn', evidence: { level: 'restored' } });
-    expect(found.summary).toContain('2 rows of b refer to rows that do not exist');
+    expect(found.summary).toContain('b has 2 orphaned rows');
   });
 
   it('that is encrypted is said to be, and never called damaged', async () => {

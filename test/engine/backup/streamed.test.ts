@@ -88,7 +88,7 @@ describe('a streamed proof', () => {
       seen.push(digestsIn(await files.onDisk(files.list.map(({ name }) => name))));
     });
     expect(found.outcome, found.summary).toBe('pass');
-    expect(found.summary).toContain('is read in full without a restore.');
+    expect(found.summary).toContain('is fully readable (not extracted).');
     expect(Object.keys(seen[0] ?? {})).toEqual(['.env']);
     expect(seen[1]).toEqual(digestsIn(at('site')));
     expect(found.parts.map(({ name, outcome }) => `${name} ${outcome}`).toSorted()).toEqual([
@@ -193,7 +193,7 @@ describe('a streamed proof', () => {
   it('is what `prove` does, and says so; `--full-size` restores', async () => {
     const here = commandFolder();
     try {
-      expect((await here.run('prove', at('site.tar.gz'))).stdout).toContain('read as a stream and not restored');
+      expect((await here.run('prove', at('site.tar.gz'))).stdout).toContain('read, not extracted');
       const { evidence } = (await proveIn(here, at('site.tar.gz'), '--full-size', '1GB')).proof;
       expect(evidence).toMatchObject({ restore_ms: expect.any(Number) });
       expect(evidence).not.toHaveProperty('streamed');

@@ -71,7 +71,7 @@ describe('an archive of tar', () => {
       assert: [TENANTS, { query: 'read etc/version', stdout: { equals: '2.4.1' } }],
       key: PROOF,
     });
-    expect(found.summary).toBe(`${name} is restored as a test, its content is as expected, and the key opens it.`);
+    expect(found.summary).toBe(`${name} is restorable, its content is as expected, and the key decrypts it.`);
     expect(found).toMatchObject({
       outcome: 'pass',
       evidence: { level: 'key-proven', files: 42, key: { strength: 'authenticated', opened: 1 } },
@@ -126,10 +126,10 @@ describe('an archive of tar', () => {
     expect(await ask('json data/tenants/7.json /nothing')).toContain(String.raw`found "\\N"`);
     for (const [query, why] of [
       ['read etc/host', 'no file etc/host'],
-      ['read ../../../../etc/passwd', 'no file'],
+      ['read ../../../../etc/passwd', 'was not found in the backup'],
       ['json etc/version /a', 'is not valid JSON'],
       ['json etc/version', 'a pattern and a pointer'],
-      ['SELECT 1', 'is not a query'],
+      ['SELECT 1', 'is not a valid folder query'],
       ['newest nowhere/*', 'no file'],
     ] as const)
       expect(await ask(query), query).toContain(why);
@@ -184,10 +184,10 @@ describe('an archive of tar', () => {
       'other.tar',
       () => Buffer.from('a letter to nobody\n'.repeat(100)),
       'damaged',
-      'damaged, or not a tar',
+      'corrupt or not a tar',
     ],
-    ['of folders alone', 'hollow.tar.gz', () => read('hollow.tar.gz'), 'empty', 'contains no file'],
-    ['of no member', 'none.tar', () => Buffer.alloc(10_240), 'empty', 'empty: it has no member'],
+    ['of folders alone', 'hollow.tar.gz', () => read('hollow.tar.gz'), 'empty', 'contains no files'],
+    ['of no member', 'none.tar', () => Buffer.alloc(10_240), 'empty', 'empty: it has no members'],
     ['of no byte', 'zero.tar.gz', () => Buffer.alloc(0), 'empty', '0 bytes'],
   ])('%s fails before anything is restored', async (_name, name, bytes, fault, why = '') => {
     const found = await bench.probe({ ...probe, at: write(name, bytes()), level: 'restored' });
@@ -264,7 +264,7 @@ describe('an archive of tar', () => {
     const chunks: Buffer[] = [];
     for await (const chunk of archive) if (Buffer.isBuffer(chunk)) chunks.push(chunk);
     const found = await bench.probe({ ...probe, at: write('evil.tar', Buffer.concat(chunks)), level: 'restored' });
-    expect(found.summary).toContain('would be written outside the target folder');
+    expect(found.summary).toContain('would be extracted outside the target folder');
     expect(found.outcome).toBe('fail');
     expect(existsSync(at('data/owned'))).toBe(false);
   });

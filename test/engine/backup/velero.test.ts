@@ -85,7 +85,7 @@ describe('a backup of Velero', () => {
     });
     expect(found.evidence['rungs']).toMatchObject([
       { level: 'seen' },
-      { level: 'listed', detail: '14 objects of Kubernetes, among them all that its resource list names' },
+      { level: 'listed', detail: '14 Kubernetes objects, including all in the resource list' },
       { level: 'intact', ok: true },
     ]);
     for (const place of [
@@ -168,25 +168,25 @@ describe('a backup of Velero', () => {
       'whose list is none',
       (_, file) => writeFileSync(file('-resource-list.json.gz'), gzipSync('nothing')),
       'damaged',
-      'not a list of resources',
+      'not a resource list',
     ],
     [
       'whose list is a bomb',
       (_, file) => writeFileSync(file('-resource-list.json.gz'), gzipSync(Buffer.alloc(160 * 1024 * 1024, ' '))),
       'damaged',
-      'not a list of resources',
+      'not a resource list',
     ],
     [
       'whose record is torn',
       (folder) => writeFileSync(join(folder, 'velero-backup.json'), '{"metadata":'),
       'damaged',
-      'velero-backup.json is damaged',
+      'velero-backup.json is corrupt',
     ],
     [
       'whose record is of no byte',
       (folder) => writeFileSync(join(folder, 'velero-backup.json'), ''),
       'damaged',
-      'velero-backup.json is damaged',
+      'velero-backup.json is corrupt',
     ],
   ])('%s fails', async (name, spoil, fault, why = '') => {
     const found = await bench.probe({ ...probe, at: spoilt(name.replaceAll(' ', '-'), spoil), level: 'intact' }, NOW);
@@ -206,7 +206,7 @@ describe('a backup of Velero', () => {
       'that lacks what its list names',
       { objects, lost: [{ apiVersion: 'v1', kind: 'Secret', metadata: { name: 'realm', namespace: 'akko' } }] },
       'damaged',
-      'v1/Secret akko/realm is in the resource list, but not in the tarball',
+      'v1/Secret akko/realm is in the resource list but missing from the tarball',
     ],
     ['of nothing', { objects: [] }, 'empty', 'the backup is empty: it contains no objects'],
     [

@@ -44,9 +44,9 @@ describe('a dump in directory format is not whole', () => {
   });
 
   it.each([
-    ['3348.dat.gz', 'its file 3348.dat.gz with the data of lamps has no end'],
-    ['blob_4711.dat.gz', 'with the large object 4711 has no end'],
-    ['blobs.toc', 'the large object 4711 is missing'],
+    ['3348.dat.gz', 'the file 3348.dat.gz (the data of lamps) is incomplete'],
+    ['blob_4711.dat.gz', '(large object 4711) is incomplete'],
+    ['blobs.toc', 'large object 4711 is missing'],
   ])('when %s is empty', async (name, words) => {
     writeFileSync(file(name), '');
     await expect(read(folder)).rejects.toThrow(words);
@@ -58,7 +58,7 @@ describe('a dump in directory format is not whole', () => {
     writeFileSync(file('3348.dat'), rows);
     await read(folder);
     writeFileSync(file('3348.dat'), rows.subarray(0, rows.indexOf('\n3')));
-    await expect(read(folder)).rejects.toThrow('has no end');
+    await expect(read(folder)).rejects.toThrow('(the data of lamps) is incomplete');
   });
 
   it.each(['3349.dat', '././././', '../x.dat', '3348\0dat'])('when a table has the file %j', async (name) => {
@@ -72,7 +72,7 @@ describe('a dump in directory format is not whole', () => {
     const id = Buffer.from([0, 3348 % 256, 3348 >> 8, 0, 0, 0, 1]);
     toc[toc.indexOf(id) + id.length - 1] = 0;
     writeFileSync(file('toc.dat'), toc);
-    await expect(read(folder)).rejects.toThrow('it does not say where the data of lamps are');
+    await expect(read(folder)).rejects.toThrow('the data location of lamps is missing');
   });
 });
 
@@ -81,7 +81,7 @@ describe('a dump in custom format', () => {
     const dump = readFileSync(join(SAMPLES, 'harbour.dump'));
     // The block type and the entry ID precede the object's OID.
     const end = dump.lastIndexOf(Buffer.from([0, 4711 % 256, 4711 >> 8, 0, 0])) - 6;
-    await expect(read('', dump.subarray(0, end))).rejects.toThrow('the large object 4711 is missing');
+    await expect(read('', dump.subarray(0, end))).rejects.toThrow('large object 4711 is missing');
   });
 
   it('is not held in memory as far as a damaged length says', async () => {
@@ -178,6 +178,6 @@ it.each([
   const toc = readFileSync(new URL('../../fixtures/pg-dump/harbour/toc.dat', import.meta.url));
   toc[toc.indexOf('BLOBS') + offset] = 0;
   await expect(inFolder({ 'toc.dat': toc }, (folder) => openArchive(folder, null, bench.context()))).rejects.toThrow(
-    'does not fit its data',
+    'does not match its data',
   );
 });

@@ -72,7 +72,7 @@ describe('the output queue', () => {
       taken();
     }
     const shown = text(written);
-    expect(shown).toMatch(/\[3,145,728 bytes are left out/u);
+    expect(shown).toMatch(/\[3,145,728 bytes omitted/u);
     expect(shown.startsWith('\r\n[')).toBe(true);
     expect(shown).toContain('63.');
     expect(shown.length).toBeLessThan(1.1 * 1024 * 1024);

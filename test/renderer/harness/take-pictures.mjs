@@ -38,7 +38,7 @@ const BY_KEYS = {
     await page.getByRole('button', { name: 'Akko', exact: true }).click();
   },
   people: async (page) => {
-    await page.getByRole('button', { name: 'This laptop' }).click();
+    await page.getByRole('button', { name: 'Settings' }).click();
     await page.getByRole('button', { name: 'People' }).click();
   },
   record: async (page) => {
@@ -56,22 +56,22 @@ const BY_KEYS = {
   },
   complete: async (page) => {
     await BY_KEYS.report(page);
-    await page.getByRole('button', { name: 'Add facts…' }).click();
+    await page.getByRole('button', { name: 'Add audit details…' }).click();
   },
   match: async (page) => {
-    await page.getByRole('button', { name: 'This laptop' }).click();
+    await page.getByRole('button', { name: 'Settings' }).click();
     await page.getByRole('button', { name: 'Compare with checkpoint…' }).click();
     await page
       .getByLabel('Entry count and 12 words')
       .fill('1388 wreck romance can forward dilemma economy discover normal notable frequent chase object');
-    await page.getByRole('button', { name: /Compare the words/ }).click();
+    await page.getByRole('button', { name: /^Compare(?! with)/ }).click();
   },
   runbooks: async (page) => {
-    await page.getByRole('button', { name: 'This laptop' }).click();
+    await page.getByRole('button', { name: 'Settings' }).click();
     await page.getByRole('button', { name: 'Runbooks' }).click();
   },
   start: async (page) => {
-    await page.getByRole('button', { name: 'Something is down' }).click();
+    await page.getByRole('button', { name: 'Start recovery' }).click();
   },
   approve: async (page) => {
     await page.getByRole('button', { name: /Approve step/ }).click();

@@ -10,7 +10,11 @@ import { directTarget } from '../../../../electron/engine/backup/stock/load-comm
 import { fillForDisplay } from '../../../../electron/engine/recovery/run/rules/template-variables.ts';
 import type { LoadTarget } from '../../../../electron/engine/runbooks/format/system/restore/load-target.ts';
 import { planLoad } from '../../../../electron/engine/runbooks/format/system/restore/plan-load.ts';
-import { describePlace, wrapForTarget, ResolvedTargets } from '../../../../electron/engine/runbooks/format/system/resolved-targets.ts';
+import {
+  describePlace,
+  wrapForTarget,
+  ResolvedTargets,
+} from '../../../../electron/engine/runbooks/format/system/resolved-targets.ts';
 import { withoutEmptyOptions } from '../../../../electron/engine/runbooks/format/template.ts';
 
 const OWNED: OwnedDump = {
@@ -53,7 +57,7 @@ describe('plan', () => {
   it('takes one table through a spare server, and creates no database that exists', () => {
     const path = pathOf({ ...WHOLE, file: 'orders.sql', table: 'orders' }, level('mysqldump', 'shop.sql'));
     const lines = printPlan(plan(path, to('mysql://kim@/live?socket=/run/s'), true));
-    expect(lines.slice(lines.indexOf('# On the real server:') + 1)).toEqual([
+    expect(lines.slice(lines.indexOf('# On the target server:') + 1)).toEqual([
       expect.stringMatching(/^mariadb --user=kim --socket=\/run\/s .*--database=live < orders.sql$/u),
     ]);
   });

@@ -45,7 +45,7 @@ describe('an archive that our reader rejects', () => {
     const withoutScript = tar.subarray(0, tar.lastIndexOf('PostgreSQL database dump complete'));
     const found = await prove(withoutScript);
     expect(found).toMatchObject({ outcome: 'warn', rows: { lamps: 300, notes: 1 } });
-    expect(found.summary).toContain('pg_restore restores the dump completely');
+    expect(found.summary).toContain('pg_restore can restore the dump completely');
   });
 
   it.runIf(isLongRun)('can then be restored into a database', async () => {

@@ -127,6 +127,6 @@ describe('an archive of pg_dump', () => {
     expect(await read(Buffer.concat([whole, Buffer.from('more')]))).toMatchObject({ extraBytes: 4 });
     await expect(read(Buffer.concat([whole, Buffer.from('done\n'), whole]))).rejects.toThrow('two dumps');
     await expect(read(Buffer.concat([whole, whole]))).rejects.toThrow('two dumps');
-    await expect(read(whole.subarray(0, whole.length - 7))).rejects.toThrow(/in the middle/u);
+    await expect(read(whole.subarray(0, whole.length - 7))).rejects.toThrow(/is truncated/u);
   });
 });

@@ -133,6 +133,6 @@ describe('a very long statement', () => {
     const gigabyte = Buffer.alloc(2 ** 30 + 1);
     gigabyte.write("INSERT '");
     splitter.push(gigabyte);
-    expect(() => splitter.push(CHUNK)).toThrow('the statement in line 2 is longer than 1 GB');
+    expect(() => splitter.push(CHUNK)).toThrow('the statement on line 2 exceeds the PostgreSQL limit of 1 GB');
   });
 });

@@ -57,24 +57,24 @@ describe('a restored dump of PostgreSQL', () => {
       .toString()
       .replace(/title_in\("language"/u, 'title_in(language');
     const found = await prove(text.replace("LOCALE = 'C'", "LOCALE = 'xx_NORTH'"));
-    expect(found.summary).toContain('lacks the locale xx_NORTH');
+    expect(found.summary).toContain('locale xx_NORTH is not installed');
     expect(found).toMatchObject({ outcome: 'pass', rows: { lamps: 300, labels: 2, nights: 1 } });
   });
 
   it('warns of rows, large objects, partitions, routines and sequence values that it lacks', async () => {
     const text = source.dump(['-U', 'keeper', '--enable-row-security', '-n', 'public', '-e', '*']).toString();
     const found = await prove(text.replace(/^SELECT pg_catalog\.setval.*$/gmu, ''));
-    expect(found.summary).toContain('only those rows of lamps that');
-    expect(found.summary).toContain('does not have: lamps.photo.');
-    expect(found.summary).toContain('no partitions, and so no rows: nights.');
+    expect(found.summary).toContain('only contains the rows of lamps that');
+    expect(found.summary).toContain('missing from the backup: lamps.photo.');
+    expect(found.summary).toContain('no partitions and therefore no rows: nights.');
     expect(found.summary).toContain('can fail: note_change.');
-    expect(found.summary).toContain('are taken: labels.id, lamps.id.');
+    expect(found.summary).toContain('duplicate values: labels.id, lamps.id.');
     expect(found).toMatchObject({ outcome: 'warn', rows: { lamps: 7 } });
   });
 
   it('is a warning without an extension that only an index needs', async () => {
     const found = await prove(without('pg_trgm'));
-    expect(found.summary).toContain('lacks the PostgreSQL extension lantern_fuel');
+    expect(found.summary).toContain('does not have the PostgreSQL extension lantern_fuel');
     expect(found).toMatchObject({ outcome: 'warn', rows: { lamps: 300, labels: 2 } });
   });
 

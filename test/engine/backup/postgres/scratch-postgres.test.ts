@@ -195,7 +195,7 @@ describe.skipIf(process.getuid?.() !== 0 || process.platform !== 'linux')('a ful
       const found = await bench.probe(probe, { dataDir, scratchDir: dataDir });
       expect(found).toMatchObject({
         outcome: 'unknown',
-        summary: expect.stringContaining('to leave space for the record'),
+        summary: expect.stringContaining('to leave space for the audit log'),
         evidence: { reason: 'no-space' },
       });
       expect(readdirSync(dataDir).filter((name) => name !== 'counts')).toEqual([]);

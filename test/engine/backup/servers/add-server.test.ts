@@ -91,12 +91,12 @@ describe('a server that is added', () => {
     const stick = join(cli.folder, 'stick');
     await add(90, { save: stick, dataDir: join(cli.folder, 'other') });
     expect(await add(90, { from: stick })).toMatchObject({ version: '90.1' });
-    await expect(add(91, { from: stick })).rejects.toThrow('postgresql-91.1-0.conda is not in');
+    await expect(add(91, { from: stick })).rejects.toThrow('postgresql-91.1-0.conda was not found in');
   });
 
   it.each([
-    ['changed', 'does not have its pinned SHA-256'],
-    ['cut', 'could not be fetched'],
+    ['changed', 'does not match its pinned SHA-256'],
+    ['cut', 'could not be downloaded'],
     ['circle', 'status 302'],
     ['absent', 'status 404'],
   ])('stays as it was when a download is %s', async (kind, words) => {
@@ -126,7 +126,7 @@ describe('a server that is added', () => {
 
 it.runIf(pinnedBuilds('postgres').length > 0).each([
   [['postgres@16'], '--save FOLDER'],
-  [['postgres@16', '--from', 'nowhere'], 'neither a folder nor'],
+  [['postgres@16', '--from', 'nowhere'], 'must be an existing folder or'],
   [['postgres@9'], '13, 14, 15, 16, 17, 18'],
   [['mysql@8'], 'kit add mysql@8.4 --save FOLDER'],
   [['mysql@5.7'], '8.0, 8.4, 9.6'],

@@ -27,7 +27,7 @@ it('the kit board names the server that a checked dump needs, and says that it i
   expect(listNeededServers(backups, bench.context())).toMatchObject([
     { what: 'PostgreSQL 8.3', state: 'measured' },
     { what: 'PostgreSQL 8.4', state: 'unknown' },
-    { what: 'PostgreSQL 99', state: 'unknown', found: expect.stringContaining('Needed for shop. It is missing.') },
+    { what: 'PostgreSQL 99', state: 'unknown', found: expect.stringContaining('Required for shop. Not installed.') },
   ]);
 });
 

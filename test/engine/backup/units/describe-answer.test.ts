@@ -16,5 +16,5 @@ it.each([
 it('shows only a time as an age', () => {
   const age = { query: 'SELECT max(at) FROM orders', max_age: '1d' };
   expect(describeAnswer(age, '2020-02-03', false)).toBe('2020-02-03');
-  expect(describeAnswer(age, '91000', false)).toBe('another value');
+  expect(describeAnswer(age, '91000', false)).toBe('a different value');
 });

@@ -65,7 +65,7 @@ describe('a dump of a whole application', () => {
     ['postgres-custom', 'folder'],
   ] as const)('restores without its machine: %s, %s', async (engine, name) => {
     const found = await bench.probe({ kind: 'backup', engine, at: name, level: 'asserted', assert: HOLDS });
-    expect(found.summary).toContain(`is restored as a test, and ${TEXTS.contentAsExpected}`);
+    expect(found.summary).toContain(`is restorable, and ${TEXTS.contentAsExpected}`);
   });
 
   it('says itself when it was made', async () => {
@@ -146,7 +146,7 @@ describe('a file that is no dump', () => {
     ['pg_dump: error: connection to server failed: FATAL:  role "lamp" does not exist\n', 'role "lamp" does not exist'],
     ['<!DOCTYPE html><html><title>504 Gateway Time-out</title></html>', '504 Gateway Time-out'],
     ['\ufeff-- PostgreSQL database dump\r\n', 'UTF-16'],
-    ['-- MySQL dump 10.13\n\nCREATE TABLE a (b int);\n', 'dump of mysqldump'],
+    ['-- MySQL dump 10.13\n\nCREATE TABLE a (b int);\n', 'a mysqldump file'],
   ])('is named by what it holds: %s', async (text, expected) => {
     writeFileSync(at('other.sql'), text, expected === 'UTF-16' ? 'utf16le' : 'utf8');
     const found = await bench.probe({ kind: 'backup', engine: 'postgres-plain', at: 'other.sql', level: 'listed' });

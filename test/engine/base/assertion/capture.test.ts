@@ -56,11 +56,11 @@ describe('a capture', () => {
     ['', { stdout: true, type: 'number' }, 'not a number'],
     ['yes', { stdout: true, type: 'bool' }, 'not true or false'],
     ['{}', { json: '/x', type: 'string' }, 'no /x in the JSON'],
-    ['{', { json: '/x', type: 'string' }, 'not JSON'],
-    ['abc', { regex: 'd', type: 'string' }, 'Nothing in the output matches'],
-    ['abc', { regex: 'a(d)?', type: 'string' }, 'its group is empty'],
-    ['abc', { regex: '(', type: 'string' }, 'could not be used'],
-    [`${'a'.repeat(60)}!`, { regex: '^(a+)+$', type: 'string' }, 'longer than one second'],
+    ['{', { json: '/x', type: 'string' }, 'not valid JSON'],
+    ['abc', { regex: 'd', type: 'string' }, 'The output does not match'],
+    ['abc', { regex: 'a(d)?', type: 'string' }, 'its capture group is empty'],
+    ['abc', { regex: '(', type: 'string' }, 'could not be evaluated'],
+    [`${'a'.repeat(60)}!`, { regex: '^(a+)+$', type: 'string' }, 'timed out after 1 second'],
   ])('of %j as %o is a problem in words', async (text, spec, words) => {
     expect(await captured(text, spec)).toMatchObject({ problem: expect.stringContaining(words) });
   });

@@ -78,9 +78,7 @@ describe('the output as a text', () => {
       expected: 'the output is "ok"',
       actual: '"down"',
     });
-    expect((await judged({ stdout: { not_matches: 'error' } }, { out: 'an error' })).actual).toBe(
-      'it matches: "error"',
-    );
+    expect((await judged({ stdout: { not_matches: 'error' } }, { out: 'an error' })).actual).toBe('a match: "error"');
   });
 
   it('fails when it is too large, whatever is asked of it', async () => {
@@ -88,7 +86,7 @@ describe('the output as a text', () => {
     for (const assertion of [{ stdout: { contains: 'x' } }, { json: '', exists: true }, { number: { min: 1 } }]) {
       expect(await judged(assertion, printed)).toMatchObject({
         ok: false,
-        actual: 'too large: more than 16 MiB of output',
+        actual: 'output that is too large (more than 16 MiB)',
       });
     }
   });
@@ -106,13 +104,13 @@ describe('the output as a text', () => {
 
   it('hangs nobody with a pattern that never ends', async () => {
     const result = await judged({ stdout: { matches: '^(a+)+$' } }, { out: `${'a'.repeat(60)}!` });
-    expect(result).toMatchObject({ ok: false, actual: expect.stringContaining('longer than one second') });
+    expect(result).toMatchObject({ ok: false, actual: expect.stringContaining('timed out after 1 second') });
   });
 
   it('fails for a pattern that is none', async () => {
     expect(await judged({ stdout: { matches: '(' } }, { out: '(' })).toMatchObject({
       ok: false,
-      actual: expect.stringContaining('could not be used'),
+      actual: expect.stringContaining('could not be evaluated'),
     });
   });
 });
@@ -150,14 +148,12 @@ describe('the output as JSON', () => {
   it('must be JSON', async () => {
     expect(await judged({ json: '/a', exists: true }, { out: 'not json' })).toMatchObject({
       ok: false,
-      actual: expect.stringContaining('not JSON'),
+      actual: expect.stringContaining('not valid JSON'),
     });
   });
 
   it('says when only the kind of value differs', async () => {
-    expect((await judged({ json: '/a/b~1c/2', equals: 3 }, { out })).actual).toBe(
-      '"3", which is a text and not a number',
-    );
+    expect((await judged({ json: '/a/b~1c/2', equals: 3 }, { out })).actual).toBe('"3" (a string, not a number)');
   });
 });
 
@@ -198,24 +194,24 @@ describe('a file', () => {
     expect(await ok({ sha256: '0'.repeat(64) })).toBe(false);
     expect(await judged({ file: path, min_size: '1KiB' })).toMatchObject({
       ok: true,
-      actual: 'it is there, 2048 bytes',
+      actual: 'an existing path, 2048 bytes',
     });
   });
 
   it('that is not there, or is a folder, or lies behind a file', async () => {
     mkdirSync(join(folder, 'dir'));
     writeFileSync(join(folder, 'plain'), '');
-    expect(await judged({ file: 'gone', exists: true })).toMatchObject({ ok: false, actual: 'it is not there' });
+    expect(await judged({ file: 'gone', exists: true })).toMatchObject({ ok: false, actual: 'no such file' });
     expect(await judged({ file: 'gone', exists: false })).toMatchObject({ ok: true });
     expect(await judged({ file: 'dir', exists: true })).toMatchObject({ ok: true });
     expect(await judged({ file: 'dir', sha256: '0'.repeat(64) })).toMatchObject({
       ok: false,
-      actual: expect.stringContaining('not a file'),
+      actual: expect.stringContaining('not a regular file'),
     });
     expect(await judged({ file: 'plain/below', exists: false })).toMatchObject({ ok: true });
     expect(await judged({ file: 'a\0b', exists: false })).toMatchObject({
       ok: false,
-      actual: expect.stringContaining('cannot be looked at'),
+      actual: expect.stringContaining('an inaccessible path'),
     });
   });
 });
@@ -239,7 +235,7 @@ describe('another program', () => {
   it('that fails tells its reason and last words', async () => {
     expect(await judged({ run: ['sh', '-c', 'echo gone wrong >&2; exit 3'] })).toMatchObject({
       ok: false,
-      actual: 'sh ended with exit code 3: gone wrong',
+      actual: 'sh exited with code 3: gone wrong',
     });
     expect(await judged({ run: ['no-such-program-here'] })).toMatchObject({
       ok: false,
@@ -269,7 +265,7 @@ describe('a query', () => {
   it('is judged by its answer', async () => {
     expect(await judgeQueryAssertion({ query: 'q', number: { min: 41 } }, '41', redactor)).toEqual({
       ok: true,
-      expected: `the answer ${TEXTS.numberAtLeast} 41`,
+      expected: 'the numeric result is at least 41',
       actual: '41',
     });
     expect(await judgeQueryAssertion({ query: 'q', stdout: { equals: 'a\t\\N' } }, 'a\t\\N\n', redactor)).toMatchObject(
@@ -279,7 +275,7 @@ describe('a query', () => {
     );
     expect(
       await judgeQueryAssertion({ query: 'q', stdout: { contains: '4' }, number: { max: 40 } }, '41', redactor),
-    ).toMatchObject({ ok: false, expected: 'the answer contains "4", and the answer as a number is at most 40' });
+    ).toMatchObject({ ok: false, expected: 'the result contains "4", and the numeric result is at most 40' });
     expect(await judgeQueryAssertion({ query: 'q' }, '', redactor)).toMatchObject({
       ok: true,
       expected: 'the query succeeds',
@@ -290,16 +286,16 @@ describe('a query', () => {
 describe('an expectation in words', () => {
   it.each([
     [{ stdout: { equals: 'a', not_matches: 'b' } }, 'the output is "a" and does not match /b/'],
-    [{ stdout: { version: '>=2.4' } }, 'the output names a version >=2.4'],
-    [{ json: '/a/0', equals: null, min: 1 }, '/a/0 of the JSON output is null and is at least 1'],
-    [{ json: '', exists: true }, 'the JSON output is there'],
-    [{ json: '/a', exists: false }, '/a of the JSON output is not there'],
-    [{ number: { equals: 1 } }, 'the output as a number is 1'],
+    [{ stdout: { version: '>=2.4' } }, 'the output contains a version matching >=2.4'],
+    [{ json: '/a/0', equals: null, min: 1 }, '/a/0 in the JSON output is null and is at least 1'],
+    [{ json: '', exists: true }, 'the JSON output exists'],
+    [{ json: '/a', exists: false }, '/a in the JSON output does not exist'],
+    [{ number: { equals: 1 } }, 'the numeric output is 1'],
     [
       { file: 'x', min_size: '1KiB', max_age: '24h', sha256: 'ab' },
-      'the file x is there, has the SHA-256 ab, has at least 1KiB, is at most 24h old',
+      'the file x exists, has SHA-256 ab, is at least 1KiB in size, is at most 24h old',
     ],
-    [{ file: 'x', exists: false }, 'the file x is not there'],
+    [{ file: 'x', exists: false }, 'the file x does not exist'],
     [{ run: ['psql', '-c', 'SELECT 1'] }, 'psql -c "SELECT 1" exits with 0'],
   ])('%o', (assertion, words) => {
     expect(describeExpectation(Assertion.parse(assertion))).toBe(words);

@@ -33,7 +33,7 @@ describe('a condition of a runbook', () => {
   it('that never ends is a fault, not the end of the engine', () => {
     expect(evaluateExpression('x.matches("^(a+)+$")', types, { x: VICTIM })).toEqual({
       kind: 'fault',
-      message: expect.stringContaining('within a second'),
+      message: expect.stringContaining('timed out after 1 second'),
     });
     expect(evaluateExpression('x.matches("^(a+)+$")', types, { x: 'aaa' })).toEqual({ kind: 'value', value: true });
   });

@@ -46,7 +46,7 @@ describe('text as people save it', () => {
     [
       'bzip2',
       Buffer.from('QlpoOTFBWSZTWcso0y0AAACBgAIABEAgACGYGYMsLuSKcKEhllGmWg==', 'base64'),
-      /compressed by bzip2/u,
+      /bzip2-compressed/u,
       { line: 1, column: 1 },
     ],
     ['a dump', Buffer.from('PGDMP\u0001rest'), /PostgreSQL dump/u, { line: 1, column: 1 }],
@@ -75,7 +75,7 @@ describe('a text file', () => {
     expect([read.text, Buffer.from(read.bytes).equals(bytes)]).toEqual([WORDS, true]);
     expect(() => readTextFile(path, { largest: 8 })).toThrow(/too large/u);
     expect(() => readTextFile(folder, { largest: 8 })).toThrow(/is a folder/u);
-    expect(() => readTextFile(join(folder, 'b.yaml'), { largest: 8 })).toThrow(/There is no file/u);
+    expect(() => readTextFile(join(folder, 'b.yaml'), { largest: 8 })).toThrow(/File not found/u);
   });
 
   it.runIf(process.platform === 'linux')('is read to its end when it states no size', () => {

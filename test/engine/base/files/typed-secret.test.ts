@@ -34,14 +34,14 @@ describe('a passphrase out of a file', () => {
 
   it('is refused where nobody could type it again', () => {
     expect(() => normalizePassphrase(Buffer.from(TYPED, 'latin1'), 'The new passphrase')).toThrow(
-      'The new passphrase cannot be typed again as it is saved. The file is saved as Windows-1252',
+      'The new passphrase cannot be typed at a prompt in its saved form. The file is encoded as Windows-1252',
     );
     const saved = [
       Buffer.from([1, 0, 200, 7, 0, 0]),
       ...['one\ntwo\n', '\u001b[32mgreen', 'a zero\0'].map((text) => Buffer.from(text)),
     ];
     for (const bytes of saved)
-      expect(() => normalizePassphrase(bytes, 'The new passphrase')).toThrow('cannot be typed again');
+      expect(() => normalizePassphrase(bytes, 'The new passphrase')).toThrow('cannot be typed at a prompt');
   });
 
   it('has no blanks at its end, which nobody sees', () => {

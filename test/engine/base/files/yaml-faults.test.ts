@@ -27,48 +27,52 @@ function faultIn(text: string): string {
 
 describe('a text that YAML reads otherwise', () => {
   it.each([
-    ['text: Gate #12 was shut\n', '1: "#12 was shut" is read as a comment', "'Gate #12 was shut'"],
-    ['count: 1\ntext: #ops\n', '2: "#ops" is read as a comment', "'#ops'"],
-    ['list: [a, Room #3]\ncount: 1\n', '1: "#3]" is read as a comment', 'in quotes'],
-    ['count: 1\ntext: +49711257\n', '2: text must be text, and +49711257 is read as a number', '"+49711257"'],
-    ['text: 1.10\n', '1: text must be text, and 1.10', '"1.10"'],
-    ['text: 0711257\n', '0711257 is read', '"0711257"'],
+    ['text: Gate #12 was shut\n', '1: "#12 was shut" is parsed as a comment', "'Gate #12 was shut'"],
+    ['count: 1\ntext: #ops\n', '2: "#ops" is parsed as a comment', "'#ops'"],
+    ['list: [a, Room #3]\ncount: 1\n', '1: "#3]" is parsed as a comment', 'Quote the entire value'],
+    ['count: 1\ntext: +49711257\n', '2: text must be a string, but +49711257 is parsed as a number', '"+49711257"'],
+    ['text: 1.10\n', '1: text must be a string, but 1.10', '"1.10"'],
+    ['text: 0711257\n', '0711257 is parsed', '"0711257"'],
     ['flag: yes\n', '1: flag must be true or false', 'Write true.'],
     ['flag: Off\n', '1: flag must be true or false', 'Write false.'],
-    ['text: Note: it is late\n', '1: The text contains ": "', "text: 'Note: it is late'"],
-    ['list:\n  - Ann: she knows\n', '2: list.0 must be text; the ": " in it', '"Ann: she knows"'],
+    ['text: Note: it is late\n', '1: The value contains ": "', "text: 'Note: it is late'"],
+    ['list:\n  - Ann: she knows\n', '2: list.0 must be a string, but it contains ": "', '"Ann: she knows"'],
     ['inner:\n\tname: a\n', '2: This line is indented with a tab', 'spaces'],
-    ['count: 1\ncount: 2\n', '2: The field count is here twice', 'one of the two'],
-    ['text: @ann\n', '1: A text cannot begin with @', "text: '@ann'"],
-    ['count: 1\ntext: "late\nflag: true\n', '2: A closing quote is missing', 'Add it'],
+    ['count: 1\ncount: 2\n', '2: Duplicate field: count', 'one of the two'],
+    ['text: @ann\n', '1: A value that starts with @ must be quoted', "text: '@ann'"],
+    ['count: 1\ntext: "late\nflag: true\n', '2: A closing quote is missing', 'Add the closing quote'],
     ['count: many\n', '1: count must be a number', 'count: 1'],
-    ['inner: Ann\n', '1: inner must be made of fields', 'inner: { name: Ann Smith }'],
+    ['inner: Ann\n', '1: inner must be a mapping', 'inner: { name: Ann Smith }'],
     ['list: a\n', '1: list must be a list', 'list: [a]'],
     ['text:\ncount: 1\n', '1: text has no value', 'text: some text, or remove the line'],
-    ['txt: a\n', '1: txt is not a field', 'Did you mean text?'],
-    ['colour: a\n', '1: colour is not a field', 'Possible fields: text, list, flag, count, inner.'],
+    ['txt: a\n', '1: Unknown field txt', 'Did you mean text?'],
+    ['colour: a\n', '1: Unknown field colour', 'Valid fields: text, list, flag, count, inner.'],
     ['count: 1\ntext:late\n', '2: After "text:" a space is missing', 'text: late'],
-    ['count: 1\ntext = late\nflag: true\n', '2: A field has a colon', 'text: late'],
+    ['count: 1\ntext = late\nflag: true\n', '2: A field name must be followed by a colon', 'text: late'],
     ['count: 1\ninner\n  name: Ann\n', '2: After "inner" a colon is missing', 'inner:'],
-    ['text: late\nand dark\n', '2: This line is not a field', 'two more spaces'],
-    ['text: late\n  count: 1\n', '2: This line is not indented like the other fields', 'same number of spaces'],
-    ['inner:\n  name: Ann\n count: 1\n', '3: This line is not indented like the other fields', 'same number of spaces'],
-    ['inner:\nname: Ann\n', '2: name is not a field here, and inner above it has no value', 'two more spaces'],
-    ["text: 'Ann's turn'\n", '1: The text ends at its second quote', "text: 'Ann''s turn'"],
-    ['text: "Ann" Smith\n', '1: The text ends at its second quote', `text: '"Ann" Smith'`],
-    ['text: - late\n', '1: A text cannot begin with -', "text: '- late'"],
-    ['text: * late\n', '1: A text cannot begin with *', "text: '* late'"],
-    ['text: *late* again\n', '1: The alias *late* is not allowed', 'in quotes'],
-    ['text: !late\n', '1: !late is read as a YAML tag', 'in quotes'],
-    ['text: "C:\\data"\n', '1: In double quotes, a backslash', "'C:\\data'"],
-    ['text: "C:\\temp"\n', '1: In double quotes, a backslash', "'C:\\temp'"],
-    ['list: [a, {{b}}]\n', '1: A {{name}} must be in quotes', "'{{b}}'"],
-    ['inner: { name: Ann, Kim }\n', '1: The comma ends the text of name', "name: 'Ann, Kim'"],
+    ['text: late\nand dark\n', '2: This line is not a field', 'two spaces more'],
+    ['text: late\n  count: 1\n', '2: This line is indented differently from the other fields', 'same number of spaces'],
+    [
+      'inner:\n  name: Ann\n count: 1\n',
+      '3: This line is indented differently from the other fields',
+      'same number of spaces',
+    ],
+    ['inner:\nname: Ann\n', '2: Unknown field name. The preceding field inner has no value', 'two more spaces'],
+    ["text: 'Ann's turn'\n", '1: Unexpected text follows the closing quote', "text: 'Ann''s turn'"],
+    ['text: "Ann" Smith\n', '1: Unexpected text follows the closing quote', `text: '"Ann" Smith'`],
+    ['text: - late\n', '1: A value that starts with - must be quoted', "text: '- late'"],
+    ['text: * late\n', '1: A value that starts with * must be quoted', "text: '* late'"],
+    ['text: *late* again\n', '1: The alias *late* is not allowed', 'quote it'],
+    ['text: !late\n', '1: !late is parsed as a YAML tag', 'quote the value'],
+    ['text: "C:\\data"\n', '1: Invalid escape sequence: a backslash', "'C:\\data'"],
+    ['text: "C:\\temp"\n', '1: This path is parsed incorrectly, because a backslash', "'C:\\temp'"],
+    ['list: [a, {{b}}]\n', '1: A {{name}} placeholder must be quoted', "'{{b}}'"],
+    ['inner: { name: Ann, Kim }\n', '1: The comma ends the value of name', "name: 'Ann, Kim'"],
     ['inner: {name:Ann}\n', '1: After "name:" a space is missing', 'name: Ann'],
     ['text: [late, dark]\n', '1: text must be text, not a list', 'text: late; dark'],
     ['count: 1,200 rows\n', '1: count must be a number', 'count: 1200'],
-    ['Text: a\n', '1: Text is not a field', 'Did you mean text?'],
-    ['late\n', '1: This YAML must be made of fields', 'text: some text'],
+    ['Text: a\n', '1: Unknown field Text', 'Did you mean text?'],
+    ['late\n', '1: The YAML must be a mapping', 'text: some text'],
   ])('is told with its line and what to write: %j', (text, says, fix) => {
     expect(faultIn(text)).toContain(says);
     expect(faultIn(text)).toContain(fix);
@@ -134,7 +138,7 @@ describe('a value that its field does not take', () => {
     ['kind: command', 'Did you mean run?'],
   ])('is shown as it was meant: %s', (text, meant) => {
     const read = checkYaml(Fields, text);
-    expect(read.ok ? null : read.faults[0]?.fix).toBe(meant.endsWith('?') ? meant : `Write it like this: ${meant}`);
+    expect(read.ok ? null : read.faults[0]?.fix).toBe(meant.endsWith('?') ? meant : `Example: ${meant}`);
     const [field = ''] = meant.split(' or ');
     expect(meant.endsWith('?') || checkYaml(Fields, field).ok).toBe(true);
   });
@@ -160,7 +164,7 @@ describe('what a word processor makes of a command', () => {
     ['verify: [{ stdout: { contains: “12” } }]', 'warning', '"12"'],
     ['path: /srv/a\u202fb', 'warning', '/srv/a b'],
   ])('is told: %s', (text, severity, meant) => {
-    expect(rules(text)).toEqual([['word-character', severity, `Type it again: ${meant}`]]);
+    expect(rules(text)).toEqual([['word-character', severity, `Use: ${meant}`]]);
   });
 
   it.each([

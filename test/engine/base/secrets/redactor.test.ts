@@ -165,7 +165,7 @@ describe('masking a stream', () => {
 
 describe('a secret that is too short', () => {
   it('is refused with a reason', () => {
-    expect(() => redactorFor('12345')).toThrow(/5 bytes long; under 6 bytes/u);
+    expect(() => redactorFor('12345')).toThrow(/5 bytes long\. At least 6 bytes/u);
     expect(redactorFor('123456').text('x123456x')).toBe('x‹masked:s0›x');
   });
 });
@@ -191,6 +191,6 @@ describe('a mask', () => {
       expect(output.text()).not.toContain('hunter22');
     }
     const missing = await runTool(toolRequest(['/opt/hunter22/tool'], { redactor: redactorFor('hunter22') }));
-    expect(missing.reason).toBe('There is no program at /opt/‹masked:s0›/tool.');
+    expect(missing.reason).toBe('The program /opt/‹masked:s0›/tool was not found.');
   });
 });

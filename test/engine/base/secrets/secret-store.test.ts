@@ -60,7 +60,7 @@ describe('a fingerprint', () => {
   it('of another value is told without the value or its own fingerprint', () => {
     expect(matchesFingerprint(secret, right)).toBe(false);
     expect(matchesFingerprint(secret, 'sha256:00')).toBe(false);
-    expect(() => requireFingerprint(secret, right)).toThrow(/^The secret key from file \/kit\/key is not the one/u);
+    expect(() => requireFingerprint(secret, right)).toThrow(/^The secret key from file \/kit\/key does not match/u);
     try {
       requireFingerprint(secret, right);
     } catch (error) {

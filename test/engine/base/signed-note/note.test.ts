@@ -50,7 +50,7 @@ describe('the published vectors of Go sumdb/note', () => {
   it('ignore signatures of unknown keys, and count a repeated one once', () => {
     expect(openNote(Buffer.from(`${TEXT}\n${PETER_LINE}${ENOCH_LINE}${PETER_LINE}`), [peter]).signedBy).toHaveLength(1);
     expect(refusal(() => openNote(`${TEXT}\n${PETER_LINE}`, [enoch]))).toMatch(
-      /No known key signed this.*PeterNeumann/u,
+      /No signature is from a known key.*PeterNeumann/u,
     );
   });
 });
@@ -58,17 +58,17 @@ describe('the published vectors of Go sumdb/note', () => {
 describe('a note that is not right is refused', () => {
   const good = `${TEXT}\n${PETER_LINE}`;
   it.each([
-    ['text after the signatures', `${good}and pay Mallory\n`, /other than a signature follows/u],
-    ['an empty line and text after the signatures', `${good}\nand pay Mallory\n`, /other than a signature follows/u],
+    ['text after the signatures', `${good}and pay Mallory\n`, /invalid signature line/u],
+    ['an empty line and text after the signatures', `${good}\nand pay Mallory\n`, /invalid signature line/u],
     ['a missing last newline', good.slice(0, -1), /does not end/u],
-    ['no signature at all', `${TEXT}\n`, /does not end|no empty line/u],
-    ['no empty line', TEXT + PETER_LINE, /no empty line/u],
+    ['no signature at all', `${TEXT}\n`, /does not end|empty line .* is missing/u],
+    ['no empty line', TEXT + PETER_LINE, /empty line .* is missing/u],
     ['a control character', `a\u001b[2J\n\n${PETER_LINE}`, /control/u],
     ['a NUL', `a\u0000\n\n${PETER_LINE}`, /control/u],
-    ['a carriage return', good.replaceAll('\n', '\r\n'), /no empty line|control/u],
-    ['a changed text', good.replace('answer', 'questi'), /does not match/u],
-    ['a second spelling of the same base64', good.replace('nAM=', 'nAN='), /other than a signature follows/u],
-    ['a hyphen in place of the dash', good.replace('— ', '- '), /other than a signature follows/u],
+    ['a carriage return', good.replaceAll('\n', '\r\n'), /empty line .* is missing|control/u],
+    ['a changed text', good.replace('answer', 'questi'), /is invalid: the text was modified/u],
+    ['a second spelling of the same base64', good.replace('nAM=', 'nAN='), /invalid signature line/u],
+    ['a hyphen in place of the dash', good.replace('— ', '- '), /invalid signature line/u],
     ['a hundred and one signatures', `${TEXT}\n${PETER_LINE.repeat(101)}`, /more than 100/u],
   ])('%s', (_, note, message) => {
     expect(refusal(() => openNote(note, [peter]))).toMatch(message);
@@ -81,7 +81,7 @@ describe('a note that is not right is refused', () => {
   it('a wrong signature of one known key, though another one holds', () => {
     const wrong = `${TEXT.replace('answer', 'problem')}\n${ENOCH_LINE}`;
     const note = signNote(wrong.slice(0, wrong.indexOf('\n\n') + 1), [parseSigningKey(PETER_SKEY)]) + ENOCH_LINE;
-    expect(refusal(() => openNote(note, [peter, enoch]))).toMatch(/EnochRoot does not match/u);
+    expect(refusal(() => openNote(note, [peter, enoch]))).toMatch(/EnochRoot is invalid/u);
   });
 
   it('one signature where two are needed, also when one key signs under two names', () => {
@@ -107,7 +107,7 @@ describe('keys', () => {
   it('with the same name and id but another key are refused', () => {
     const twin = { ...enoch, name: peter.name, keyId: peter.keyId };
     expect(refusal(() => openNote(`${TEXT}\n${PETER_LINE}`, [peter, twin]))).toMatch(/Two different keys/u);
-    expect(refusal(() => openNote(`${TEXT}\n${PETER_LINE}`, [twin]))).toMatch(/does not match/u);
+    expect(refusal(() => openNote(`${TEXT}\n${PETER_LINE}`, [twin]))).toMatch(/is invalid: the text was modified/u);
   });
 
   it.each(['', 'a b', 'a+b', 'a\u00a0b', 'a\u202eb', 'a\nb', '\ud800'])('cannot be named %j', (name) => {
@@ -156,7 +156,7 @@ describe('a witness cosignature', () => {
     const bytes = Buffer.from(line, 'base64');
     bytes.writeUInt8(bytes.readUInt8(11) ^ 1, 11);
     expect(refusal(() => openNote(note.replace(line, bytes.toString('base64')), verifiers))).toMatch(
-      /witness does not match/u,
+      /witness is invalid/u,
     );
   });
 

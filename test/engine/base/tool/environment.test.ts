@@ -57,7 +57,7 @@ describe('the environment that tools inherit', () => {
   it.each(HOSTILE)('never holds %s', (name) => {
     expect(toolEnvironment({ PATH: '/usr/bin', [name]: '/tmp/evil.so' }, [])).toEqual({ PATH: '/usr/bin' });
     expect(canInjectCode(name)).toBe(true);
-    expect(() => toolEnvironment({ [name]: 'x' }, [name])).toThrow(`The variable ${name} must not be passed to tools`);
+    expect(() => toolEnvironment({ [name]: 'x' }, [name])).toThrow(`The variable ${name} cannot be passed to tools`);
   });
 
   it('has a PATH of absolute folders only, the working folder left out', () => {
@@ -122,7 +122,7 @@ describe('looking up a program', () => {
   it('refuses a bare name on Windows that stands for a batch file', () => {
     place('deploy.cmd', 0o755);
     expect(findProgram('deploy', { PATH: folder }, '/', 'win32')).toMatchObject({
-      problem: expect.stringContaining('Call the program that it starts'),
+      problem: expect.stringContaining('Run the underlying program directly'),
     });
   });
 });

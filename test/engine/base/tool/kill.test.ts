@@ -79,7 +79,7 @@ describe.each(SPAWN_MODES)('%s:', (_, options) => {
       expect(outcome).toMatchObject({
         how: 'timed-out',
         ok: false,
-        reason: 'sh took longer than 0.2 s and was stopped.',
+        reason: 'sh timed out after 0.2 s and was stopped.',
         survivors: [],
       });
       expect(pidsWithMarker(request.marker)).toEqual([]);

@@ -41,7 +41,7 @@ describe.each(SPAWN_MODES)('%s:', (_, options) => {
       expect(outcome).toMatchObject({
         how: 'exited',
         ok: false,
-        reason: 'sh ended with exit code 3',
+        reason: 'sh exited with code 3',
         stages: [{ program: '/usr/bin/sh', exitCode: 3, signal: null }],
         stdout: { text: 'out\n', truncated: false },
         stderr: { text: 'err\n' },
@@ -58,7 +58,7 @@ describe.each(SPAWN_MODES)('%s:', (_, options) => {
       });
       expect(await runTool(toolRequest(['sh', '-c', 'exit 0'], { okExitCodes: [3] }))).toMatchObject({
         ok: false,
-        reason: 'sh ended with exit code 0',
+        reason: 'sh exited with code 0',
       });
     });
 
@@ -68,7 +68,7 @@ describe.each(SPAWN_MODES)('%s:', (_, options) => {
         how: 'exited',
         ok: false,
         stages: [{ exitCode: 139, signal: 'SIGSEGV' }],
-        reason: 'sh was ended by SIGSEGV (exit code 139)',
+        reason: 'sh was terminated by SIGSEGV (exit code 139)',
       });
     });
 
@@ -162,7 +162,7 @@ describe.each(SPAWN_MODES)('%s:', (_, options) => {
       );
       expect(outcome).toMatchObject({
         ok: false,
-        reason: 'sh ended with exit code 2; sh ended with exit code 5',
+        reason: 'sh exited with code 2; sh exited with code 5',
         stdout: { text: 'a\n' },
       });
       expect(outcome.stages.map((stage) => stage.exitCode)).toEqual([2, 0, 5]);
@@ -172,7 +172,7 @@ describe.each(SPAWN_MODES)('%s:', (_, options) => {
       const outcome = await runTool(toolRequest([], { stages: [['yes'], ['head', '-n', '1']] }));
       expect(outcome).toMatchObject({
         ok: false,
-        reason: 'yes was ended by SIGPIPE (exit code 141)',
+        reason: 'yes was terminated by SIGPIPE (exit code 141)',
         stdout: { text: 'y\n' },
       });
       expect(
@@ -277,10 +277,10 @@ describe.each(SPAWN_MODES)('%s:', (_, options) => {
 
   describe('a tool that cannot start', () => {
     it.each([
-      ['does not exist', ['no-such-program-here'], 'was not found: looked in /usr/local/bin, /usr/bin, /bin'],
+      ['does not exist', ['no-such-program-here'], 'was not found (searched /usr/local/bin, /usr/bin, /bin'],
       ['is not executable', ['/etc/passwd'], '/etc/passwd is not executable'],
-      ['has no name', [''], 'name of the program is empty'],
-      ['is a folder', ['/usr'], 'no program at /usr'],
+      ['has no name', [''], 'program name is empty'],
+      ['is a folder', ['/usr'], 'The program /usr was not found'],
     ])('because it %s has the same shape of outcome', async (_, argv, words) => {
       const outcome = await runTool(toolRequest(argv));
       expect(outcome).toMatchObject({

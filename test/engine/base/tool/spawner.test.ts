@@ -88,7 +88,7 @@ describe('a spawner that is killed', () => {
       how: 'exited',
       ok: false,
       stages: [{ exitCode: null, signal: null }],
-      reason: 'sh ended with exit code unknown',
+      reason: 'sh exited with code unknown',
       stdout: { text: 'ready\nafter\n' },
       survivors: [],
     });
@@ -121,7 +121,7 @@ describe('a spawner that is killed', () => {
     expect(await running).toMatchObject({
       how: 'not-started',
       ok: false,
-      reason: '/usr/bin/sleep could not be started: the process that starts programs has ended.',
+      reason: '/usr/bin/sleep could not be started: the spawner process exited.',
       survivors: [],
     });
     expect(pidsWithMarker(request.marker)).toEqual([]);

@@ -57,7 +57,7 @@ describe.runIf(CAN_RUN_SSHD).each(TOOLS)('a command on a host with %s', { timeou
     const words = ['', ' a  b ', "it's", '"$HOME" `id` $(id)', '\\n\\', 'one\ntwo', '*', '-n', '!!', 'größe 🙂', '%s'];
     const outcome = await run(['printf', '[%s]', ...words]);
     expect([outcome.stdout.text, outcome.stderr.text]).toEqual([words.map((word) => `[${word}]`).join(''), '']);
-    expect(await run(['sh', '-c', 'exit 3'])).toMatchObject({ reason: 'ssh root@127.0.0.1 ended with exit code 3' });
+    expect(await run(['sh', '-c', 'exit 3'])).toMatchObject({ reason: 'ssh root@127.0.0.1 exited with code 3' });
     expect([host.logins(), existsSync(inHome('greeted'))]).toEqual([1, true]);
   });
 

@@ -104,7 +104,7 @@ describe('what drills achieved', () => {
       ['nothing', 'unmeasured'],
       ['untidy', 'missed'],
     ]);
-    expect(results.at(-1)?.note).toBe('Not removed: dir: it was not taken down');
+    expect(results.at(-1)?.note).toBe('Not cleaned up: dir: it was not taken down');
   });
 
   it('counts neither open nor aborted runs, nor another runbook’s', () => {
@@ -154,7 +154,7 @@ describe('the calendar file', () => {
     expect(ics).toMatch(/^BEGIN:VCALENDAR\r\n[^]*\r\nEND:VCALENDAR\r\n$/u);
     expect(ics).toContain('SUMMARY:Quarterly drill (Rebuild Harbour)');
     expect(ics.replace(/\r?\n /gu, '')).toContain(
-      'The newest backup restores\\nSuccess: Users are counted\\nRunbook: harbour-loss',
+      'The latest backup can be restored\\nSuccess: Users are counted\\nRunbook: harbour-loss',
     );
   });
 

@@ -39,7 +39,7 @@ describe('the command line of the drill tools', () => {
   it('says which option is missing', async () => {
     await expect(drillTool('query', '--database', database)).rejects.toMatchObject({
       code: 'usage',
-      message: 'The drill tool query needs --sql.',
+      message: 'Demo tool query requires --sql.',
     });
   });
   it('refuses options that it does not know', async () => {
@@ -71,7 +71,9 @@ describe('restoring', () => {
     writeFileSync(damaged, bytes);
     await expect(restore(damaged, material.path('kit/backup-identity.txt'))).rejects.toSatisfy(
       (error) =>
-        error instanceof EngineError && error.code === 'bad' && error.message.startsWith('The backup cannot be opened'),
+        error instanceof EngineError &&
+        error.code === 'bad' &&
+        error.message.startsWith('Failed to decrypt the backup'),
     );
     expect(readdirSync(material.path('work'))).not.toContain('other.sqlite');
   });

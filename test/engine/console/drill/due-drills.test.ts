@@ -145,9 +145,7 @@ describe('a runbook whose rehearsal runs on an emulation', () => {
   it('still owes the drill after a rehearsal, which meets no target', () => {
     const { drills, results } = after('rehearsal');
     expect(drills[0]).toMatchObject({ last: null, overdue_days: 32, rehearsal_emulates: 'AWS' });
-    expect(results).toMatchObject([
-      { status: 'unmeasured', rto_s: null, note: 'Emulated, not counted' },
-    ]);
+    expect(results).toMatchObject([{ status: 'unmeasured', rto_s: null, note: 'Emulated, not counted' }]);
   });
 
   it('counts a live run, and a result in its history', () => {

@@ -38,14 +38,14 @@ it('pins the files that Electron publishes for the version in package.json', () 
     const { path, sha256 } = requirePinnedElectron(system);
     expect(published[path.split('/')[1] ?? '']).toBe(sha256);
   }
-  expect(() => requirePinnedElectron('sunos-x64')).toThrow('no window for this system');
+  expect(() => requirePinnedElectron('sunos-x64')).toThrow('window is not supported on this platform');
 });
 
 it('gives an installation from npm its window, with programs and links as they were', async () => {
   const { request, pinned } = await standInElectron();
   const installation = { ...findInstallation(), kind: 'npm' as const, root: join(request.from, 'lib', 'blackstart') };
   const place = { installation, programsDir: request.programsDir, env: {} };
-  expect(findWindowProblem(place)).toContain('no window yet');
+  expect(findWindowProblem(place)).toContain('window is not installed yet');
   await addElectron(pinned, { ...request, save: join(request.from, 'saved') });
   expect(statSync(findWindowProgram(place) ?? '').mode & 0o777).toBe(0o755);
   expect(readlinkSync(join(electronFolder(request.programsDir), 'Versions', 'Current'))).toBe('A');

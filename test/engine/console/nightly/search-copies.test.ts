@@ -35,7 +35,7 @@ describe('the search for the first broken copy', () => {
   it('takes an unknown result for neither good nor bad', async () => {
     const found = await search('+++??---');
     expect(found).toMatchObject({ answer: 'broken', last_good: { name: '2' }, first_bad: { name: '5' } });
-    expect(found.summary).toContain('2 copies between them have no result');
+    expect(found.summary).toContain('2 backups in between have no result');
     expect((await search('++++?')).answer).toBe('unknown');
   });
 

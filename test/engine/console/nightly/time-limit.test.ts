@@ -15,7 +15,7 @@ it('cancels a night at its limit, and gives a result although the proof never en
   expect(signals[0]?.aborted).toBe(true);
   const { outcome, summary } = await night;
   expect(outcome).toBe('unknown');
-  expect(summary).toContain('time limit');
+  expect(summary).toContain('timed out after');
 });
 
 it('lets a night without a limit go on for days, until it is stopped', async () => {
@@ -29,5 +29,5 @@ it('lets a night without a limit go on for days, until it is stopped', async () 
   expect(signals[0]?.aborted).toBe(false);
   stop.abort();
   await clock.pass(60_000);
-  expect((await night).summary).toContain('stopped before its end');
+  expect((await night).summary).toContain('stopped before it finished');
 });

@@ -38,7 +38,7 @@ describe('the files of a timer', () => {
   });
 
   it.each(TimerSystem.options)('refuses a wrong time and a line break for %s', (system) => {
-    expect(() => planTimer(system, PLACE, { ...JOB, at: '24:00' })).toThrow('not a time of day');
+    expect(() => planTimer(system, PLACE, { ...JOB, at: '24:00' })).toThrow('not a valid time of day');
     expect(() => planTimer(system, PLACE, { ...JOB, argv: ['a\nb'] })).toThrow('line break');
   });
 });

@@ -77,6 +77,6 @@ describe.skipIf(!hasStrace)('a system after a power cut at any instant', { timeo
   });
 
   it('control: is not in use without the syncs of the data folder', async () => {
-    expect(await cuts.findLossWithoutSyncs(/^data/u, holdsAddedSystem)).toMatch(/no runbook/u);
+    expect(await cuts.findLossWithoutSyncs(/^data/u, holdsAddedSystem)).toMatch(/Runbook cache was not found/u);
   });
 });

@@ -82,7 +82,7 @@ it('holds up commands while a run is under way in it, and no longer afterwards',
   await keepBackup();
   const { run } = await call('run.start', { id: waitsForPerson(), mode: 'rehearsal', params: {} });
   const refused = await cli.start('outage', 'mark', 'dns', '--by', 'Mara Lind', '--json');
-  expect(errorOf(refused)).toMatchObject({ code: 'locked', hint: expect.stringContaining('run is under way') });
+  expect(errorOf(refused)).toMatchObject({ code: 'locked', hint: expect.stringContaining('run is in progress') });
   expect((await cli.start('prove', '--all')).status).toBe(6);
   await call('run.command', { run, command: { do: 'abort', reason: 'It was only a try' } });
   await expect.poll(async () => (await cli.start('prove', '--all')).status).toBe(0);
@@ -137,7 +137,7 @@ it('learns that the key was protected, and signs what a command left unsigned', 
   const passes = cli.write('wiki.runbook.md', wikiRunbook(wikiStep('say', 'kind: run\nrun: [echo, back]')));
   await good('run', passes, '--mode', 'rehearsal');
   const [{ id: run } = { id: '' }] = (await call('run.list', {})).runs;
-  expect((await call('report.html', { run })).html).toContain('It was locked from');
+  expect((await call('report.html', { run })).html).toContain('The key was locked from');
   expect(await call('record.verify', {})).toMatchObject({ ok: true });
 });
 

@@ -68,7 +68,7 @@ describe('a message that is taken along', () => {
       }),
     );
     expect(readFileSync(file('a.txt'), 'utf8')).toBe(
-      'To: The board (Nkechi Adeyemi, Marta Silva)\nBy: Nkechi Adeyemi +44 1632 960303, vp@kredete.example, Marta Silva +44 1632 960304\nSubject: EXERCISE: How it stands\n\nEXERCISE EXERCISE EXERCISE\n\nTo you\n\nEXERCISE EXERCISE EXERCISE\n',
+      'To: The board (Nkechi Adeyemi, Marta Silva)\nVia: Nkechi Adeyemi +44 1632 960303, vp@kredete.example, Marta Silva +44 1632 960304\nSubject: EXERCISE: How it stands\n\nEXERCISE EXERCISE EXERCISE\n\nTo you\n\nEXERCISE EXERCISE EXERCISE\n',
     );
   });
 
@@ -94,7 +94,7 @@ describe('a message that is taken along', () => {
       /no step "nowhere"/u,
     );
     await expect(call('comms.write', message(run, join(file('none'), 'c.eml')))).rejects.toThrow(
-      /could not be written/u,
+      /Failed to write the message/u,
     );
     await expect(call('comms.contacts', { run: 'no-such-run', audience: 'board' })).rejects.toThrow();
     expect(existsSync(file('c.eml'))).toBe(false);

@@ -68,7 +68,7 @@ describe('a person’s word for a check', () => {
     await call('people.enroll', { name: 'Kim Lee', roles: ['dba'], passphrase: 'four words of a kind' });
     await call('people.enroll', { name: 'Ada Keeper', roles: ['harbour-master'], passphrase: 'four words of a kind' });
     await expect(call('readiness.attest', { ...word, by: 'Kim Lee' })).rejects.toThrow(
-      'may be attested by harbour-master',
+      'Only harbour-master can attest this check',
     );
     const { checks } = await call('readiness.attest', { ...word, by: 'Ada Keeper' });
     expect(checks.find(({ id }) => id === 'envelope')).toMatchObject({

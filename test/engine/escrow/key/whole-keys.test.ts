@@ -122,13 +122,13 @@ describe('a private key of openssl', () => {
 
   it('is refused with a wrong passphrase, without one, and when it is none', async () => {
     expect(await open('pkcs8', file('rsa-locked.pem'))).toBe('the key is encrypted and requires a passphrase');
-    expect(await open('pkcs8', file('rsa-locked.pem'), 'falsch')).toContain(`${TEXTS.passphraseDoesNotUnlock} the key`);
+    expect(await open('pkcs8', file('rsa-locked.pem'), 'falsch')).toContain('the passphrase is incorrect, or the key');
     expect(await open('pkcs8', file('rsa-locked.der'), 'falsch')).toContain(`${TEXTS.passphraseDoesNotUnlock} it`);
-    expect(await open('pkcs8', file('rsa.crt'))).toContain('this is a certificate');
-    expect(await open('pkcs8', Buffer.from('hello'))).toContain('not a private key in PEM or DER');
+    expect(await open('pkcs8', file('rsa.crt'))).toContain('but found a certificate');
+    expect(await open('pkcs8', Buffer.from('hello'))).toContain('not a PEM or DER private key');
     expect(await open('pkcs8', file('rsa.pem').subarray(0, 900))).toContain('damaged');
-    expect(await open('pkcs8', Buffer.alloc(0))).toBe('it is empty');
-    expect(await open('pkcs8', Buffer.alloc(2 * 1024 * 1024))).toContain('too many for a key');
+    expect(await open('pkcs8', Buffer.alloc(0))).toBe('the input is empty');
+    expect(await open('pkcs8', Buffer.alloc(2 * 1024 * 1024))).toContain('too large for a key');
   });
 
   it('with a flipped bit is refused, or another key', async () => {
@@ -163,12 +163,12 @@ function jwkOf(name: string): Record<string, string> {
 
 describe('a PKCS#12 file', () => {
   it('is refused with a wrong password, without one, damaged, or without a key', async () => {
-    expect(await open('pkcs12', file('new.p12'), 'falsch')).toContain('the file is damaged');
-    expect(await open('pkcs12', file('new.p12'))).toContain('its passphrase is needed');
+    expect(await open('pkcs12', file('new.p12'), 'falsch')).toContain('the PKCS#12 file is corrupt');
+    expect(await open('pkcs12', file('new.p12'))).toContain('requires a passphrase');
     expect(await open('pkcs12', file('new.p12').subarray(0, 300), 'geheim')).toContain('not a PKCS#12');
-    expect(await open('pkcs12', flipped(file('new.p12'), 8 * 1000), 'geheim')).toContain('the file is damaged');
-    expect(await open('pkcs12', file('certs.p12'), 'geheim')).toContain('contains no private key');
-    expect(await open('pkcs12', file('rsa.pem'), 'geheim')).toContain('its format is pkcs8, not pkcs12');
+    expect(await open('pkcs12', flipped(file('new.p12'), 8 * 1000), 'geheim')).toContain('the PKCS#12 file is corrupt');
+    expect(await open('pkcs12', file('certs.p12'), 'geheim')).toContain('contains no readable private key');
+    expect(await open('pkcs12', file('rsa.pem'), 'geheim')).toContain('use the pkcs8 format instead of pkcs12');
   });
 });
 
@@ -236,18 +236,18 @@ describe('a sound key', () => {
   it('of PKCS#12 opens under PBMAC1, as OpenSSL writes it from 3.4 on, with its own password alone', async () => {
     const modern = withPbmac1(file('nomac.p12'), 'geheim');
     expect((await opened('pkcs12', modern, 'geheim\n')).facts.algorithm).toBe('RSA 2048');
-    expect(await open('pkcs12', modern, 'falsch')).toContain('the file is damaged');
+    expect(await open('pkcs12', modern, 'falsch')).toContain('the PKCS#12 file is corrupt');
   });
 
   it.each<[string, KeyFormat, string]>([
-    ['ssh-locked', 'pkcs8', 'OpenSSH key is locked with a passphrase'],
-    ['key.ppk', 'pkcs8', 'a PuTTY key'],
+    ['ssh-locked', 'pkcs8', 'passphrase-protected OpenSSH keys are not supported'],
+    ['key.ppk', 'pkcs8', 'PuTTY keys (.ppk)'],
     ['ssh-rsa.pub', 'pkcs8', 'an SSH public key'],
     ['rsa.pub', 'pkcs8', 'a public key'],
     ['rsa.cer', 'raw', 'a certificate'],
     ['rsa.crt', 'passphrase', 'a certificate'],
     ['age.pub', 'age', 'an age recipient'],
-    ['set.jwk', 'pkcs8', 'its format is jwk, not pkcs8'],
+    ['set.jwk', 'pkcs8', 'use the jwk format instead of pkcs8'],
   ])('of another kind, or a public one, is named: %s', async (name, format, expected) => {
     expect(await open(format, file(name))).toContain(expected);
   });
@@ -299,9 +299,11 @@ describe('a JWK', () => {
 
   it('is refused without a private half, damaged, or when it is none', async () => {
     const { kty, crv, x, y } = jwkOf('ec.pem');
-    expect(await open('jwk', Buffer.from(JSON.stringify({ kty, crv, x, y })))).toContain('this is a public JWK');
+    expect(await open('jwk', Buffer.from(JSON.stringify({ kty, crv, x, y })))).toContain(
+      'expected a private JWK but found a public one',
+    );
     expect(await open('jwk', Buffer.from('{"kty":"oct","k":"A"}'))).toContain('not valid base64url');
-    expect(await open('jwk', Buffer.from('{"kty":'))).toContain('not a JWK');
+    expect(await open('jwk', Buffer.from('{"kty":'))).toContain('not a private JWK');
     expect(await open('jwk', Buffer.from(JSON.stringify({ kty, crv, x: y, y: x, d: 'AAAA' })))).toContain('damaged');
   });
 });
@@ -330,8 +332,10 @@ describe('an age identity', () => {
     expect((await opened('age', sealed, 'blackstart\n')).material.equals(material)).toBe(true);
     expect((await opened('age', Buffer.from(armor.encode(sealed)), 'blackstart')).material.equals(material)).toBe(true);
     expect(await open('age', sealed, 'blackstop')).toContain(TEXTS.passphraseDoesNotOpen);
-    expect(await open('age', sealed)).toContain('its passphrase is needed');
-    expect(await open('age', flipped(sealed, sealed.length * 8 - 1), 'blackstart')).toContain('or the file is damaged');
+    expect(await open('age', sealed)).toContain('requires a passphrase');
+    expect(await open('age', flipped(sealed, sealed.length * 8 - 1), 'blackstart')).toContain(
+      'or the identity file is corrupt',
+    );
   });
 
   it('is refused after any altered character, and when it is of a plugin or none', async () => {
@@ -346,7 +350,7 @@ describe('an age identity', () => {
         'string',
       );
     }
-    expect(await open('age', Buffer.from('AGE-PLUGIN-YUBIKEY-1QQQQ'))).toContain('only the program age can use it');
+    expect(await open('age', Buffer.from('AGE-PLUGIN-YUBIKEY-1QQQQ'))).toContain('only age itself can use it');
     expect(await open('age', Buffer.from('# nothing\n'))).toContain('no age identity');
   });
 
@@ -422,12 +426,12 @@ describe('an OpenPGP key', () => {
 
   it('that is locked needs its passphrase', async () => {
     expect((await opened('openpgp', file('locked.gpg'), 'geheim')).facts.algorithm).toBe('OpenPGP RSA 2048');
-    expect(await open('openpgp', file('locked.gpg'), 'falsch')).toContain(`${TEXTS.passphraseDoesNotUnlock} the key`);
-    expect(await open('openpgp', file('locked.gpg'))).toContain('it is locked with a passphrase');
+    expect(await open('openpgp', file('locked.gpg'), 'falsch')).toContain('the passphrase is incorrect, or the key');
+    expect(await open('openpgp', file('locked.gpg'))).toContain('the key is passphrase-protected');
   });
 
   it('is refused when it is a public one, none, or gpg is missing', async () => {
-    expect(await open('openpgp', file('public.asc'))).toContain('this is an OpenPGP public key');
+    expect(await open('openpgp', file('public.asc'))).toContain('but found an OpenPGP public key');
     expect(await open('openpgp', Buffer.from('hello'))).toContain('not an OpenPGP secret key');
     expect(await openKey('openpgp', { bytes: file('open.gpg'), passphrase: null, programs: folder })).toContain(
       `gpg ${TEXTS.notInstalled}`,
@@ -520,8 +524,10 @@ describe('a key that a key service wrapped', () => {
       offline: 'not-verifiable',
       blob_sha256: 'sha256:fa2c8cc4f28176bbeed4b736df569a34c79cd3723e9ec42f9674b4d46ac6b8b8',
     });
-    expect(() => describeKmsKey(Buffer.from('blob'), { ...facts, arn: 'my key' })).toThrow('write an ARN as');
-    expect(await open('kms-wrapped', Buffer.from('blob'))).toContain('cannot be opened offline');
+    expect(() => describeKmsKey(Buffer.from('blob'), { ...facts, arn: 'my key' })).toThrow(
+      'expected an ARN in the form',
+    );
+    expect(await open('kms-wrapped', Buffer.from('blob'))).toContain('cannot be decrypted offline');
   });
 });
 

@@ -99,9 +99,9 @@ describe.runIf(process.platform === 'linux')('the key child', () => {
         { answer: SLOW, secret: Buffer.from(MARKER), samples: [SAMPLE], now: 0 },
         { nodePath: '/bin/false' },
       ),
-    ).rejects.toThrow('ended without a verdict');
+    ).rejects.toThrow('exited without a result');
     await expect(
       proveKnownAnswer({ answer: SLOW, secret: Buffer.from(MARKER), samples: [SAMPLE], now: 0 }, { timeoutMs: 300 }),
-    ).rejects.toThrow('ended without a verdict');
+    ).rejects.toThrow('exited without a result');
   });
 });

@@ -172,7 +172,7 @@ describe('several samples', () => {
     const flipped = SEALED.kravn.replace('AAECAw', 'AAECAx');
     const found = await proof(KRAVN, SECRET, [SEALED.kravn, SEALED.kravn, flipped]);
     expect(found).toMatchObject({ verdict: 'refused', strength: 'none', samples: 3, opened: 2 });
-    expect(found.detail).toContain('1 of 3 samples did not open');
+    expect(found.detail).toContain('1 of 3 samples were not decrypted');
   });
 
   it('are no proof when there are none', async () => {
@@ -297,7 +297,7 @@ describe('a file of the real openssl', () => {
         NOW,
       );
       expect(found.verdict).toBe('refused');
-      if (found.detail.includes('does not begin')) paddingPassed++;
+      if (found.detail.includes('plaintext does not have a')) paddingPassed++;
     }
     expect(paddingPassed).toBeGreaterThan(0);
   });
@@ -354,7 +354,7 @@ describe('a file of the real openssl', () => {
         from: path,
         to,
       }),
-    ).toContain('stated encoding');
+    ).toContain('specified encoding');
   });
 
   it('is decrypted as a whole, or leaves nothing behind', async () => {
@@ -366,7 +366,7 @@ describe('a file of the real openssl', () => {
     rmSync(to);
     truncateSync(from, 200 - (200 % 16) - 3);
     expect(await decryptBackupFile({ answer, secret: Buffer.from(SECRET), from, to })).toMatch(
-      /does not open the backup/u,
+      /does not decrypt the backup/u,
     );
     expect(() => readFileSync(to)).toThrow('ENOENT');
   });
@@ -451,7 +451,9 @@ describe('a file of the real age', () => {
     const plain = Buffer.alloc(1_000_000, 42);
     writeFileSync(from, seal(plain));
     const answer = KnownAnswer.parse({ kind: 'age' });
-    expect(await decryptBackupFile({ answer, secret: Buffer.from(theirs.secret), from, to })).toMatch(/does not open/u);
+    expect(await decryptBackupFile({ answer, secret: Buffer.from(theirs.secret), from, to })).toMatch(
+      /does not decrypt/u,
+    );
     expect(await decryptBackupFile({ answer, secret: Buffer.from(ours.secret), from, to })).toBeNull();
     expect(readFileSync(to).equals(plain)).toBe(true);
   });
@@ -501,7 +503,7 @@ describe('what other programs judge', () => {
 describe('deriving a key', () => {
   it('says why a secret cannot be a key, without any part of it', () => {
     const derivation = { encoding: 'hex', kdf: 'none' } as const;
-    expect(deriveKey(Buffer.from('zz-secret-zz'), derivation, 32)).toBe('the secret is not hex');
-    expect(deriveKey(Buffer.from('abcd'), derivation, 32)).toBe('the key has 2 bytes, and the cipher needs 32');
+    expect(deriveKey(Buffer.from('zz-secret-zz'), derivation, 32)).toBe('the secret is not valid hex');
+    expect(deriveKey(Buffer.from('abcd'), derivation, 32)).toBe('the key is 2 bytes long, but the cipher requires 32');
   });
 });

@@ -116,8 +116,8 @@ describe.runIf(process.platform === 'linux')('the escrow child', () => {
 
   it('that gives no answer is a fault, never a verdict', async () => {
     const { set } = await marked();
-    await expect(proveKey(set, {}, { nodePath: '/bin/false' })).rejects.toThrow('ended without a verdict');
-    await expect(proveKey(set, {}, { nodePath: '/bin/true' })).rejects.toThrow('ended without a verdict');
+    await expect(proveKey(set, {}, { nodePath: '/bin/false' })).rejects.toThrow('exited without a result');
+    await expect(proveKey(set, {}, { nodePath: '/bin/true' })).rejects.toThrow('exited without a result');
   });
 
   it('says nothing of what it was given when the question itself is broken', async () => {

@@ -132,22 +132,22 @@ describe('enrolment', () => {
     const bad = vaults.map((share, at) => (at === 1 ? corruptVaultShare(share) : share));
     await expect(enrollShares({ ...setOf('vault', bad), method: null })).rejects.toMatchObject({
       code: 'refused',
-      message: 'The share share-1.txt cannot be enrolled: it does not fit the other shares.',
+      message: 'Cannot enroll share share-1.txt: it is inconsistent with the other shares.',
     });
     await expect(
       enrollShares({ ...setOf('vault', [...vaults.slice(0, 4), Buffer.from('!')]), method: null }),
-    ).rejects.toThrow('share-4.txt cannot be enrolled: it contains characters');
+    ).rejects.toThrow('Cannot enroll share share-4.txt: the input contains characters');
     await expect(enrollShares({ ...setOf('vault', vaults, 4), method: null })).rejects.toThrow(
       TEXTS.threeSharesNotFour,
     );
     await expect(enrollShares({ ...setOf('vault', vaults.slice(0, 2)), method: null })).rejects.toThrow(
-      '2 shares were given, and 3 are needed',
+      '2 shares were provided, but 3 are required',
     );
     await expect(enrollShares({ ...setOf('ssss', ssssShares(SECRET, 5, 3, ['-x']), 4), method: null })).rejects.toThrow(
       TEXTS.threeSharesNotFour,
     );
     await expect(enrollShares({ ...setOf('vault', bad.slice(0, 4)), method: null })).rejects.toThrow(
-      'do not fit together',
+      'the shares are inconsistent',
     );
   });
 
@@ -241,10 +241,10 @@ describe('L1, one custodian alone', () => {
     expect(found).toMatchObject({
       commitment: 'match',
       matched: 0,
-      fault: { code: 'mixed-set', detail: 'it belongs to generation 1, which generation 2 replaced' },
+      fault: { code: 'mixed-set', detail: 'it belongs to generation 1, which was superseded by generation 2' },
     });
     expect((await examined(setOf('vault', vaults), { shareCommitments: both })).key.detail).toBe(
-      '0 shares can be used, and 3 are needed',
+      'found 0 usable shares, but 3 are required',
     );
   });
 
@@ -287,7 +287,7 @@ describe('L3, a quorum', () => {
       level: 'L3',
       used: [1, 2, 3],
       key: { state: 'match' },
-      detail: '1 of 5 shares cannot be used; the shares rebuild the enrolled key',
+      detail: '1 of 5 shares are unusable; the shares reconstruct the enrolled key',
     });
     expect(verdict.shares[0]?.commitment).toBe('mismatch');
   });
@@ -346,28 +346,20 @@ describe('L3, a quorum', () => {
   });
 
   it.each([
-    ['too few', () => vaults.slice(0, 2), '2 shares can be used, and 3 are needed'],
-    ['one twice', () => [vaults[0], vaults[1], vaults[0]], '1 of 3 shares cannot be used'],
+    ['too few', () => vaults.slice(0, 2), 'found 2 usable shares, but 3 are required'],
+    ['one twice', () => [vaults[0], vaults[1], vaults[0]], '1 of 3 shares are unusable'],
     [
       'a forged one with the number 0',
       () => [vaults[0], vaults[1], Buffer.from(Buffer.concat([randomBytes(64), Buffer.alloc(1)]).toString('base64'))],
-      '1 of 3 shares cannot be used',
+      '1 of 3 shares are unusable',
     ],
     [
       'one of another length',
       () => [vaults[0], vaults[1], Buffer.from(randomBytes(20).toString('base64'))],
-      '1 of 3 shares cannot be used',
+      '1 of 3 shares are unusable',
     ],
-    [
-      'ten megabytes',
-      () => [vaults[0], vaults[1], Buffer.alloc(10 * 1024 * 1024, 0x41)],
-      '1 of 3 shares cannot be used',
-    ],
-    [
-      'a share that is cut off',
-      () => [vaults[0], vaults[1], vaults[2]?.subarray(0, 41)],
-      '1 of 3 shares cannot be used',
-    ],
+    ['ten megabytes', () => [vaults[0], vaults[1], Buffer.alloc(10 * 1024 * 1024, 0x41)], '1 of 3 shares are unusable'],
+    ['a share that is cut off', () => [vaults[0], vaults[1], vaults[2]?.subarray(0, 41)], '1 of 3 shares are unusable'],
   ])('makes no key of %s', async (_name, shares, detail) => {
     const verdict = await examined(
       setOf(
@@ -435,7 +427,7 @@ describe('L3 in the other schemes', () => {
       { keyCommitment: key },
     );
     expect(wrong).toMatchObject({ ok: false, key: { state: 'mismatch' }, agreement: { state: 'agree' } });
-    expect(wrong.detail).toContain('their passphrase is wrong');
+    expect(wrong.detail).toContain('their passphrase is incorrect');
     expect(await examined(setOf('slip39', shares.slice(1, 4), null), {})).toMatchObject({
       ok: false,
       level: 'L2',
@@ -498,7 +490,7 @@ describe('L4, the rebuilt key on samples', () => {
       ok: true,
       level: 'L4',
       key: { state: 'match' },
-      detail: 'it is the enrolled key, and it opens all 2 samples',
+      detail: 'the key matches the enrolled key and decrypts all 2 samples',
     });
     expect(verdict.proofs).toMatchObject([
       { id: 'oldest', proof: { verdict: 'opens', strength: 'authenticated' } },
@@ -560,7 +552,7 @@ describe('a share file', () => {
     writeFileSync(path, '');
     truncateSync(path, 10 * 1024 * 1024);
     expect(() => readShareFile(path, 'ssss')).toThrow(
-      `${path} is too large for a share: 10485760 bytes, where ssss has at most 65536.`,
+      `${path} is too large for a share: 10485760 bytes, but the ssss limit is 65536.`,
     );
     expect(() => readShareFile(folder, 'vault')).toThrow('is not a file');
     expect(() => readShareFile(join(folder, 'none'), 'vault')).toThrow('unreadable');

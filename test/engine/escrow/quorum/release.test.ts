@@ -84,7 +84,7 @@ describe('a key combined into a file', () => {
       combineToFile(setOf(shares.slice(0, 3)), { keyCommitment: enrolled.key }, { path }),
     ).rejects.toMatchObject({
       code: 'refused',
-      message: `${path} already exists, and Blackstart does not overwrite a file with a key.`,
+      message: `${path} already exists and will not be overwritten with the key.`,
     });
     expect(readFileSync(path, 'utf8')).toBe('mine');
     const link = join(folder, 'link');
@@ -99,7 +99,7 @@ describe('a key combined into a file', () => {
     mkdirSync(join(folder, 'dir'));
     await expect(
       combineToFile(setOf(shares.slice(0, 3)), { keyCommitment: enrolled.key }, { path: join(folder, 'none', 'key') }),
-    ).rejects.toThrow('could not be written');
+    ).rejects.toThrow('Failed to write the key');
     await expect(
       combineToFile(setOf(shares.slice(0, 3)), { keyCommitment: enrolled.key }, { path: join(folder, 'dir') }),
     ).rejects.toThrow('already exists');

@@ -93,7 +93,7 @@ describe('a ceremony', { timeout: LONG }, () => {
     const wrong = await enter(id, 2, 1);
     expect(wrong.shares.find(({ x }) => x === numbers[1])).toMatchObject({ result: 'no-match', tries: 1 });
     expect(wrong.entered).toBe(1);
-    await expect(call('escrow.ceremony.prove', { ceremony: id })).rejects.toThrow('1 of 2 were entered');
+    await expect(call('escrow.ceremony.prove', { ceremony: id })).rejects.toThrow('1 entered, 2 required');
     await enter(id, 1);
     const proven = await call('escrow.ceremony.prove', { ceremony: id });
     expect(proven).toMatchObject({ state: 'proven', quorum: { state: 'match' } });
@@ -106,7 +106,7 @@ describe('a ceremony', { timeout: LONG }, () => {
         passphrase: 'not the one at all',
         role: 'witness',
       }),
-    ).rejects.toThrow('not the passphrase');
+    ).rejects.toThrow('Incorrect passphrase');
     await call('escrow.ceremony.sign', {
       ceremony: id,
       person: 'ruth-adeyemi',
@@ -143,7 +143,7 @@ describe('a ceremony', { timeout: LONG }, () => {
     await enter(id, 1);
     await call('escrow.ceremony.prove', { ceremony: id });
     const to = { runbook: 'first-drill', secret: 'master_key' };
-    await expect(call('escrow.ceremony.deliver', { ceremony: id, to })).rejects.toThrow('everybody has signed');
+    await expect(call('escrow.ceremony.deliver', { ceremony: id, to })).rejects.toThrow('all participants have signed');
     await call('escrow.ceremony.finish', { ceremony: id });
     for (const [person, role] of [
       ['ruth-adeyemi', 'witness'],

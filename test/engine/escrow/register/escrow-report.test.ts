@@ -78,7 +78,7 @@ describe('the report of a verification', () => {
     [
       'a key that is rebuilt beside a wrong share',
       { ok: false, shares: [share(1, 'match'), share(2, 'no-match'), share(3, 'not-entered')] },
-      /Partly verified.*A quorum rebuilds the key\. But this failed the check, and must be verified again: share 2\./u,
+      /Partially verified.*A quorum rebuilds the key\. The following failed and must be verified again: share 2\./u,
     ],
     ['a key that does not open a backup', { ok: false, proofs: [proof('refused')] }, /Not verified/u],
     ['no quorum', { ok: false, quorum: null, proofs: [] }, /Not verified/u],

@@ -33,9 +33,9 @@ describe('a known answer', () => {
   it('that lacks something is refused at the mapping that lacks it, and says the line in its words as well', () => {
     const missing = refusal('\nanswer:\n  kind: aead\n');
     expect(missing.at).toEqual({ line: 3, column: 3 });
-    expect(missing.message).toMatch(/^The description of .* is invalid\. Line 3: answer\.alg is missing/u);
+    expect(missing.message).toMatch(/^The backup encryption definition is invalid\. Line 3: answer\.alg is required/u);
     expect(refusal('just words').at).toEqual({ line: 1, column: 1 });
-    expect(refusal('').message).toMatch(/^The description of how the backups are encrypted is invalid/u);
+    expect(refusal('').message).toMatch(/^The backup encryption definition is invalid/u);
   });
 
   it('larger than 64 KiB is not parsed at all', () => {

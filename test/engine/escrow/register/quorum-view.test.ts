@@ -5,14 +5,14 @@ import { quorumSentences } from '../../../../electron/engine/escrow/register/quo
 const some = (count: number): number[] => Array.from({ length: count }, (_, index) => index + 1);
 
 it.each([
-  [5, 5, 'You can still recover if 2 shares are lost'],
-  [4, 3, 'Only 3 are available now, because a custodian is marked as away. No share is in reserve until they are back'],
-  [3, 3, 'If one is lost, you cannot recover'],
+  [5, 5, 'Recovery is still possible if 2 shares are lost'],
+  [4, 3, 'Only 3 are currently available because a custodian is away. There are no spare shares until they return'],
+  [3, 3, 'If one is lost, recovery is impossible'],
   [4, 1, 'Too many custodians are away: 1 share is available now'],
   [2, 2, 'Verify 1 more'],
 ])('says what %i verified and %i reachable shares of a 3 of 5 split mean', (verified, reachable, meaning) => {
   const quorum = { threshold: 3, total: 5, verified: some(verified), reachable: some(reachable) };
   expect(quorumSentences({ ...quorum, quorums: 0, state: 'good', words: '' })).toBe(
-    `${verified} of 5 shares are verified, and the key needs 3. ${meaning}`,
+    `${verified} of 5 shares are verified (3 required). ${meaning}`,
   );
 });

@@ -120,7 +120,7 @@ describe('a set of backups', () => {
       expect(stderr).toContain(thrown instanceof Error ? thrown.message : '');
     }
     expect(words.unknown).toContain('Line 3');
-    await expect(set({ samples: 'here/*.enc' })).rejects.toThrow('is not a full path');
+    await expect(set({ samples: 'here/*.enc' })).rejects.toThrow('is not an absolute path');
   });
 
   it('shows what its samples are today: the oldest and the newest of the pattern, unless a file is named', async () => {
@@ -136,7 +136,7 @@ describe('a set of backups', () => {
     });
     expect(await call('escrow.samples', { ...asked, newest: join(folder, 'none') })).toMatchObject({
       backups: [{ oldest: { at: first } }],
-      obstacles: [expect.stringContaining(`There is no backup at ${join(folder, 'none')}`)],
+      obstacles: [expect.stringContaining(`No backup found at ${join(folder, 'none')}`)],
     });
   });
 });

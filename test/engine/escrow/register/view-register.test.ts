@@ -188,7 +188,7 @@ describe('a key that is held whole', () => {
 
   it('is due as one item, and is off the list when it was brought whole, also by the command line', () => {
     expect(ofWhole('2026-02-01T00:00:00Z')?.due.filter(({ level }) => level === 'L3')).toMatchObject([
-      { x: 1, what: 'The whole key: check that it is unchanged', at: '2026-07-10T09:00:00.000Z' },
+      { x: 1, what: 'The whole key: verify that it is unchanged', at: '2026-07-10T09:00:00.000Z' },
     ]);
     brought('2026-08-01T09:00:00.000Z', true);
     expect(ofWhole('2026-08-02T00:00:00Z')?.due.find(({ x }) => x === 1)).toMatchObject({
@@ -214,7 +214,7 @@ describe('a key that is held whole', () => {
     const view = ofWhole('2026-02-02T00:00:00Z');
     expect(view?.state).toBe('bad');
     expect(view?.alarms.filter(({ kind }) => kind === 'share-wrong' || kind === 'key-wrong')).toMatchObject([
-      { words: 'The whole key is not the one that was enrolled' },
+      { words: 'The whole key does not match its enrolled public hash' },
     ]);
   });
 });
@@ -314,7 +314,7 @@ describe('shares', () => {
       ['L3', '2026-03-31T00:00:00.000Z'],
       ['L4', '2026-03-31T00:00:00.000Z'],
     ]);
-    expect(due[0]?.what).toContain('share 1 went from Anders to Nora');
+    expect(due[0]?.what).toContain('share 1 was transferred from Anders to Nora');
   });
 });
 

@@ -107,11 +107,11 @@ describe('a key that is held whole', { timeout: LONG }, () => {
     expect((await call('escrow.ceremony.finish', { ceremony: id })).state).toBe('finished');
     await expect(
       call('escrow.ceremony.deliver', { ceremony: id, to: { runbook: 'first-drill', secret: 'master_key' } }),
-    ).rejects.toThrow('cannot give it to the run');
+    ).rejects.toThrow('cannot release it to the run');
     expect(await call('escrow.record', { id })).toMatchObject({
       level: 'L4',
       ok: true,
-      deviations: expect.arrayContaining(['The whole key matched at the second attempt']),
+      deviations: expect.arrayContaining(['The whole key matched on the second attempt']),
       shares: [{ slot: 'the whole key', result: 'match', level: 'L3', bag_found: 'T-1', new_bag: 'T-2' }],
     });
     const [key] = (await call('escrow.view', {})).keys;
@@ -142,7 +142,7 @@ describe('a key that is held whole', { timeout: LONG }, () => {
 
   it('has no share to look at by itself, and no ceremony where a key service keeps it', async () => {
     await enrol('age', 'id.txt');
-    await expect(start('L1')).rejects.toThrow('was not split into shares (age');
+    await expect(start('L1')).rejects.toThrow('was not split (age');
     await engine.close();
     writeFileSync(join(folder, 'blob'), 'wrapped');
     const enrolled = await blackstart(

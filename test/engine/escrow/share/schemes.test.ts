@@ -85,22 +85,22 @@ describe('shares of Vault', () => {
     [
       'number 0, a forged key',
       Buffer.concat([randomBytes(32), Buffer.from([0])]).toString('base64'),
-      'index: its number is 0',
+      'index: share number 0 is invalid',
     ],
     ['one byte', 'AQ==', 'too-short:'],
     ['bits left over', 'AdILb/14H7AXcIcN0xgPT8OqUXvioM4blPgIosdBqhd=', 'structure:'],
     ['a character cut off', VECTOR[0]?.slice(0, 41) ?? '', 'structure:'],
     ['another alphabet', 'AdILb_14H7AX-IcN', 'alphabet:'],
-    ['two shares in a file', VECTOR.slice(0, 2).join('\n'), 'encoding: it contains several shares'],
+    ['two shares in a file', VECTOR.slice(0, 2).join('\n'), 'encoding: the input contains multiple shares'],
     ['nothing', '', 'empty:'],
     ['white space', ' \r\n', 'empty:'],
     [
       'bytes of no text',
       Buffer.concat([Buffer.from(VECTOR[0] ?? ''), Buffer.alloc(1)]),
-      'encoding: it cannot be read as text',
+      'encoding: the input is not valid text',
     ],
-    ['a control character', `${VECTOR[0] ?? ''}\u001b`, 'encoding: it contains control characters'],
-    ['a letter of another script', (VECTOR[0] ?? '').replace('A', '\u0410'), 'alphabet: it contains characters'],
+    ['a control character', `${VECTOR[0] ?? ''}\u001b`, 'encoding: the input contains control characters'],
+    ['a letter of another script', (VECTOR[0] ?? '').replace('A', '\u0410'), 'alphabet: the input contains characters'],
     ['ten megabytes', Buffer.alloc(10 * 1024 * 1024, 0x41), 'too-large:'],
   ])('are refused: %s', (_name, bytes, expected) => {
     expect(refusal(hashicorpVault, bytes)).toContain(expected);
@@ -185,16 +185,16 @@ describe('shares of ssss-split', () => {
   });
 
   it.each([
-    ['number 0', '0-aabb', 'index: its number is 0'],
-    ['a number beyond the field', '256-aa', 'index: its number is larger'],
+    ['number 0', '0-aabb', 'index: share number 0 is invalid'],
+    ['a number beyond the field', '256-aa', 'index: the share number is too large'],
     ['no number', 'aabbccdd', 'structure:'],
     ['a number that is none', 'x1-aabb', 'structure:'],
     ['an odd number of digits', '1-abc', 'length:'],
-    ['no digits', '1-', 'length: it has an odd number|alphabet|structure'],
+    ['no digits', '1-', 'length: the share has an odd number|alphabet|structure'],
     ['letters that are no digits', '1-zz', 'alphabet:'],
-    ['1032 bits', `1-${'aa'.repeat(129)}`, 'length: it has 1032 bits'],
+    ['1032 bits', `1-${'aa'.repeat(129)}`, 'length: the share has 1032 bits'],
     ['ten megabytes', Buffer.alloc(10 * 1024 * 1024, 0x61), 'too-large:'],
-    ['two shares in a file', '1-aabbccdd\n2-aabbccdd', 'encoding: it contains several shares'],
+    ['two shares in a file', '1-aabbccdd\n2-aabbccdd', 'encoding: the input contains multiple shares'],
   ])('are refused: %s', (_name, bytes, expected) => {
     expect(refusal(ssss(true), bytes)).toMatch(new RegExp(expected, 'u'));
   });
@@ -271,7 +271,7 @@ describe('the moduli of ssss', () => {
 
   it('are irreducible up to the largest', () => {
     for (const degree of [256, 512, 768, 1024]) expect(irreducible(degree, pentanomial(degree))).toBe(true);
-    expect(() => pentanomial(1032)).toThrow('no field');
+    expect(() => pentanomial(1032)).toThrow('unsupported field size');
   });
 });
 
@@ -348,7 +348,7 @@ describe('shares of SLIP-39', () => {
   });
 
   it.each([
-    ['an unknown word', 'zebra', 'alphabet: word 3 is not a SLIP-39 word'],
+    ['an unknown word', 'zebra', 'alphabet: word 3 is not in the SLIP-39 word list'],
     ['a word too few', '', 'length:|checksum:|too-short:'],
     ['two words in another order', 'academic acid', 'checksum:|length:|alphabet:'],
   ])('are refused: %s', (_name, put, expected) => {
@@ -394,8 +394,8 @@ describe('parts of horcrux', () => {
     expect(Buffer.from(await secretOf(horcrux, parts), 'hex').equals(horcruxFixture('letter.txt'))).toBe(true);
     const cut = (position: number): Buffer[] =>
       parts.map((part, at) => (at === position ? part.subarray(0, -70) : part));
-    expect(await secretOf(horcrux, cut(0))).toContain('one is cut off');
-    expect(await secretOf(horcrux, cut(2))).toContain('one is cut off');
+    expect(await secretOf(horcrux, cut(0))).toContain('one is truncated');
+    expect(await secretOf(horcrux, cut(2))).toContain('one is truncated');
     // Truncating the part that holds the end of the file looks like a shorter file. Only the public hash can detect it.
     expect(
       Buffer.from(await secretOf(horcrux, cut(1)), 'hex').equals(horcruxFixture('letter.txt').subarray(0, -70)),
@@ -407,16 +407,16 @@ describe('parts of horcrux', () => {
     const text = part.toString('latin1');
     const changed = (from: string | RegExp, to: string): string =>
       refusal(horcrux, Buffer.from(text.replace(from, to), 'latin1'));
-    expect(changed('-- BODY --', '-- B0DY --')).toContain('structure: it is not a horcrux file');
-    expect(changed('{"orig', '{"orig"')).toContain('structure: its header is damaged');
+    expect(changed('-- BODY --', '-- B0DY --')).toContain('structure: not a horcrux file');
+    expect(changed('{"orig', '{"orig"')).toContain('structure: the header is corrupt');
     expect(changed('"index":1', '"index":9')).toContain('contradict');
-    expect(changed(/\n/gu, '\r\n')).toContain('line ends');
+    expect(changed(/\n/gu, '\r\n')).toContain('line endings');
     expect(
       changed(
         /"keyFragment":"[^"]*"/u,
         `"keyFragment":"${Buffer.concat([randomBytes(32), Buffer.alloc(1)]).toString('base64')}"`,
       ),
-    ).toContain('index: its fragment has the number 0');
+    ).toContain('index: fragment number 0 is invalid');
     expect(refusal(horcrux, Buffer.alloc(10 * 1024 * 1024))).toContain('too-large');
     expect(refusal(horcrux, '')).toContain('empty');
   });

@@ -192,7 +192,7 @@ describe('a share that is still encrypted for its custodian', () => {
     const found = hashicorpVault.parse(Buffer.from(bytes));
     expect(isShareFault(found) ? found : 'read').toMatchObject({
       code: 'sealed',
-      detail: expect.stringContaining('must decrypt it first'),
+      detail: expect.stringContaining('must first decrypt it'),
     });
   });
 });

@@ -30,20 +30,14 @@ it('mounts only restored files and scratch volumes, and names what it leaves out
     `{ image: web, cap_add: [SYS_ADMIN], devices: [/dev/x], restart: always, volumes: ${mounts} }`,
   );
   expect(volumes()).toEqual([`${copy}/up:/up`, 'scratch-cache:/cache', `${copy}:/all/shop`]);
-  expect(left).toEqual([
-    'cap_add',
-    'devices',
-    'the mount of ../other',
-    'the mount of /srv/shop-2',
-    'the mount of /opt/x',
-  ]);
+  expect(left).toEqual(['cap_add', 'devices', 'mount ../other', 'mount /srv/shop-2', 'mount /opt/x']);
 });
 
 it('follows no link out of the restored files', () => {
   const { folder, copy, volumes, environment } = project("{ image: web, volumes: ['./up/more:/up'] }");
   for (const name of ['up', '.env']) symlinkSync(folder, join(copy, name));
-  expect(volumes).toThrow('is a link');
-  expect(environment).toThrow('is a link');
+  expect(volumes).toThrow('is a symlink');
+  expect(environment).toThrow('is a symlink');
 });
 
 it('takes the values of variables from restored settings, but no path', () => {
@@ -60,6 +54,8 @@ it('takes the values of variables from restored settings, but no path', () => {
 
 it('refuses a file that changed after the runbook was read, or that takes a part from another', () => {
   const { file } = project('{ image: web }');
-  expect(() => readComposeFile({ file, sha256: '0'.repeat(64) })).toThrow('stays as it was');
-  expect(() => project('{ extends: { file: other.yaml, service: web } }')).toThrow('without include and extends');
+  expect(() => readComposeFile({ file, sha256: '0'.repeat(64) })).toThrow(
+    'has not changed since the runbook was loaded',
+  );
+  expect(() => project('{ extends: { file: other.yaml, service: web } }')).toThrow('without include or extends');
 });

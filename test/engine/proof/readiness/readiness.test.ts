@@ -269,7 +269,9 @@ describe('an attestation', () => {
       '```yaml check\n{ id: sealed, title: Sealed, kind: attest, statement: It is sealed., by: [custodian], severity: blocker, expires: 30d }\n```\n',
     );
     const word = { by: 'Ada', note: '' };
-    expect(() => readiness.attest(asking, 'sealed', word)).toThrow('may be attested by custodian; Ada is operator');
+    expect(() => readiness.attest(asking, 'sealed', word)).toThrow(
+      'Only custodian can attest this check. Ada is enrolled as operator',
+    );
     expect(() => readiness.attest(asking, 'sealed', { ...word, by: 'Kim' })).toThrow('Kim is not enrolled');
     expect(readiness.view(asking).checks[0]?.outcome).toBe('unknown');
     expect(readiness.attest(asking, 'sealed', { ...word, by: 'Robin Vale' }).checks[0]).toMatchObject({
@@ -284,7 +286,7 @@ describe('an attestation', () => {
   it('needs a person, its evidence, and a check of its kind', () => {
     expect(() => readiness.attest(runbook, 'sealed', { by: '', note: 'x' })).toThrow('missing');
     expect(() => readiness.attest(runbook, 'sealed', { by: 'Ada', note: ' ' })).toThrow('missing');
-    expect(() => readiness.attest(runbook, 'kit', { by: 'Ada', note: 'x' })).toThrow('cannot be confirmed by a person');
+    expect(() => readiness.attest(runbook, 'kit', { by: 'Ada', note: 'x' })).toThrow('cannot be confirmed manually');
   });
 });
 
@@ -468,7 +470,7 @@ describe('warnings', () => {
   it('name a review that is overdue', () => {
     clock.pass(90 * 86_400_000);
     expect(readiness.view(runbook).warnings).toEqual([
-      'The review of the runbook is overdue: the last one was on 2026-02-01, and one is due every 90d.',
+      'The runbook review is overdue. It was last reviewed on 2026-02-01, and a review is due every 90d.',
     ]);
   });
 });

@@ -76,14 +76,14 @@ describe('a schedule', () => {
     '0 0 31 2 *',
   ])('that is not understood is never guessed, and says so: %s', (text) => {
     expect(judgeCopySchedule({ schedule: text }, [ago(100)], NOW).warnings).toEqual([
-      `Its schedule (${text}) is not understood, so Blackstart cannot tell whether it is late.`,
+      `The backup schedule (${text}) could not be parsed, so Blackstart cannot tell whether the backup is overdue.`,
     ]);
   });
 
   it('lets a copy be late by its own run time, and no more', () => {
     const warnings = (age: number): string[] => judgeCopySchedule({ schedule: 'every 4h' }, [ago(age)], NOW).warnings;
     expect(warnings(4 * HOUR + 1800)).toEqual([]);
-    expect(warnings(5 * HOUR + 1)).toEqual(['It is behind its schedule (every 4h): the newest copy is 5 h old.']);
+    expect(warnings(5 * HOUR + 1)).toEqual(['The backup is behind schedule (every 4h): the latest is 5 h old.']);
   });
 });
 
@@ -92,15 +92,15 @@ describe('keeping', () => {
     const days = (count: number): number[] => Array.from({ length: count }, (_, index) => ago(index * DAY + 100));
     expect(judgeCopySchedule({ keeps: { daily: 7 } }, days(7), NOW).warnings).toEqual([]);
     expect(judgeCopySchedule({ keeps: { daily: 7, weekly: 2 } }, days(5), NOW).warnings).toEqual([
-      'Only 5 of 7 daily copies exist.',
-      'Only 1 of 2 weekly copies exist.',
+      'Only 5 of 7 daily backups exist.',
+      'Only 1 of 2 weekly backups exist.',
     ]);
   });
 
   it('for a span wants copies that go back so far', () => {
     expect(judgeCopySchedule({ keeps: { for: '14d' } }, [ago(100), ago(14 * DAY)], NOW).warnings).toEqual([]);
     expect(judgeCopySchedule({ keeps: { for: '14d' } }, [ago(100), ago(3 * DAY)], NOW).warnings).toEqual([
-      'The copies go back 3 d, not 14 d.',
+      'Backups go back only 3 d; the expected retention is 14 d.',
     ]);
   });
 

@@ -85,13 +85,15 @@ describe('a file of checksums', () => {
     expect(await judge(sums)).toBe('pass: oil.img exists: 12 bytes, checksum matches.');
     writeFileSync(join(bench.folder, 'store/oil.img'), CONTENT.replace('l', 'L'));
     expect(await judge(sums)).toMatch(
-      /^fail: (?:oil\.img was changed or is damaged|sums has no checksum for oil\.img)/u,
+      /^fail: (?:oil\.img was modified or is corrupt|sums has no checksum for oil\.img)/u,
     );
   });
 
   it('says what a weak checksum leaves open', async () => {
-    expect(await judge(`${digest('md5')}  oil.img\n`)).toMatch(/^warn: .* MD5 shows damage, but/u);
-    expect(await judge(`SHA1(oil.img)= ${digest('sha1')}\n`)).toMatch(/^warn: .* SHA-1 shows damage, but/u);
+    expect(await judge(`${digest('md5')}  oil.img\n`)).toMatch(/^warn: .* MD5 detects corruption but not tampering/u);
+    expect(await judge(`SHA1(oil.img)= ${digest('sha1')}\n`)).toMatch(
+      /^warn: .* SHA-1 detects corruption but not tampering/u,
+    );
     expect(await judge(`${digest('md5', 'other')}  oil.img\n`)).toMatch(/^fail: /u);
     expect(await judge(`${digest('md5')}  oil.img\n${sha256}  oil.img\n`)).toMatch(/^pass: /u);
   });

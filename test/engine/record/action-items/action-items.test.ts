@@ -118,13 +118,13 @@ describe('a finding', () => {
     const close = { id, by: 'Ruth Adeyemi', reason: 'the register is there', set: { status: 'done' } } as const;
     expect(fault(() => findings.change(close))).toMatchObject({
       code: 'refused',
-      message: expect.stringContaining('needs a retest'),
+      message: expect.stringContaining('requires a retest'),
     });
     expect(fault(() => findings.change({ ...close, without_retest: '  ' })).code).toBe('refused');
     // Lowering the severity in the same change must not bypass the rule.
     expect(fault(() => findings.change({ ...close, set: { status: 'done', severity: 'low' } })).code).toBe('refused');
     expect(fault(() => findings.change({ ...close, set: { status: 'done', retest_run: run } })).message).toContain(
-      'the run in which this was found',
+      'The action item was raised in run',
     );
     const { run: again } = await lab.drive(BOOK, { front: FRONT, operator: 'jonas-weidmann' });
     expect(findings.change({ ...close, set: { status: 'done', retest_run: again.id } })).toMatchObject({
@@ -147,7 +147,7 @@ describe('a finding', () => {
     });
     const retest = (by: string): EngineError =>
       fault(() => findings.change({ id, by: 'Ruth Adeyemi', reason: 'seen', set: { retest_run: by } }));
-    expect(retest(failed.id).message).toContain('has ended');
+    expect(retest(failed.id).message).toContain('Only a finished run can be used as a retest');
     expect(retest('no-such-run').code).toBe('not-found');
     expect(
       fault(() => findings.change({ id, by: 'Ruth Adeyemi', reason: 'planned', set: { retest_drill: 'Yearly drill' } }))
@@ -167,7 +167,7 @@ describe('a finding', () => {
       fault(() => findings.change({ id, by: 'Ruth Adeyemi', reason: 'why', set: { status: 'in-work' }, ...more }));
     expect(change({ by: ' ' }).code).toBe('usage');
     expect(change({ reason: ' ' }).code).toBe('usage');
-    expect(change({ set: { status: 'open' } }).message).toContain('does not change the action item');
+    expect(change({ set: { status: 'open' } }).message).toContain('No changes were specified for the action item');
     expect(change({ id: 'the-key-came-lat' }).hint).toContain('the-key-came-late');
     expect(fault(() => findings.raise({ ...LATE }))).toMatchObject({ code: 'usage' });
     expect(fault(() => findings.raise({ ...LATE, runbook: 'buch' })).code).toBe('not-found');
@@ -196,8 +196,8 @@ describe('the improvement plan', () => {
     expect(all[1]?.overdue_days).toBe(12);
     expect(actionItemWarnings(all)).toEqual([
       'Action item “The key came late” (high) is open, 12 days overdue; owner Priya Raman.',
-      'Action item “No date yet” (low) is open, no date; no owner.',
-      '1 known problem of this runbook is not solved yet: “Nobody looks on at night”.',
+      'Action item “No date yet” (low) is open, no due date; no owner.',
+      '1 known issue in this runbook is unresolved: “Nobody looks on at night”.',
     ]);
     // A read-only view gives the same result.
     expect(
@@ -221,7 +221,7 @@ describe('the improvement plan', () => {
       }),
     ).toMatchObject({ source: 'runbook', status: 'in-work', overdue_days: 0, run: null });
     expect(actionItemWarnings(findings.plan().findings)[0]).toContain(
-      'is in work, due 2026-08-01; owner Jonas Weidmann',
+      'is in progress, due 2026-08-01; owner Jonas Weidmann',
     );
   });
 
@@ -325,7 +325,7 @@ describe('a hot wash', () => {
       operator: 'jonas-weidmann',
     });
     expect(fault(() => findings.recordHotWash(run.id, 'Ruth Adeyemi', { why: 'x' })).message).toContain(
-      'when the run has ended',
+      'after the run has finished',
     );
   });
 
@@ -337,6 +337,6 @@ describe('a hot wash', () => {
       code: 'refused',
       hint: expect.stringContaining('went_badly'),
     });
-    expect(fault(() => parseYamlOrThrow(HotWash, 'a: [', 'w.yaml')).message).toContain('cannot be read as YAML');
+    expect(fault(() => parseYamlOrThrow(HotWash, 'a: [', 'w.yaml')).message).toContain('Invalid YAML');
   });
 });

@@ -76,7 +76,7 @@ describe('the vault', () => {
     expect(await later.read('blackstart', 'raw')).toMatchObject({
       kind: 'found',
       bytes: Uint8Array.of(0, 255, 254, 1, 2, 3),
-      where: `the vault ${path}`,
+      where: `the credential file ${path}`,
     });
     expect(await later.remove('blackstart', 'pg')).toEqual({ kind: 'done' });
     expect(await later.remove('blackstart', 'pg')).toEqual({ kind: 'nothing' });
@@ -155,9 +155,9 @@ describe('the vault', () => {
     await (await open()).write('blackstart', 'pg', bytes(MARKER));
     await expect(open('not the passphrase')).rejects.toMatchObject({
       code: 'refused',
-      message: `That is not the passphrase of the credential file ${path}.`,
+      message: `Incorrect passphrase for the credential file ${path}.`,
     });
-    await expect(open('short')).rejects.toThrow('not the passphrase');
+    await expect(open('short')).rejects.toThrow('Incorrect passphrase');
   });
 
   it('overwrites the passphrases that it is given', async () => {
@@ -176,7 +176,7 @@ describe('the vault', () => {
     expect(await textOf(vault, 'pg')).toBe(MARKER);
     await vault.write('blackstart', 'pg', bytes('another'));
     expect(await textOf(await open('beyond the breakwater'), 'pg')).toBe('another');
-    await expect(open()).rejects.toThrow('not the passphrase');
+    await expect(open()).rejects.toThrow('Incorrect passphrase');
     await expect(vault.changePassphrase(bytes('short'))).rejects.toThrow('at least 8');
     await expect(openCredentialFile(data).changePassphrase(bytes('another long one'))).rejects.toThrow('locked');
   });
@@ -227,18 +227,18 @@ describe('a vault that is not as it was', () => {
   });
 
   it.each([
-    ['cut', (sealed: Buffer) => sealed.subarray(0, -5), 'altered or cut'],
-    ['cut within its header', (sealed: Buffer) => sealed.subarray(0, 60), 'cannot be used'],
+    ['cut', (sealed: Buffer) => sealed.subarray(0, -5), 'modified or truncated'],
+    ['cut within its header', (sealed: Buffer) => sealed.subarray(0, 60), 'is invalid'],
     ['empty', () => Buffer.alloc(0), 'not an age file'],
     ['something else', () => Buffer.from('{"blackstart/pg":"plain"}'), 'not an age file'],
-    ['followed by more', (sealed: Buffer) => Buffer.concat([sealed, Buffer.from('x')]), 'altered or cut'],
+    ['followed by more', (sealed: Buffer) => Buffer.concat([sealed, Buffer.from('x')]), 'modified or truncated'],
   ])('is refused with its place and what to do: %s', async (_, change, why) => {
     await (await open()).write('blackstart', 'pg', bytes(MARKER));
     writeFileSync(path, change(readFileSync(path)));
     await expect(open()).rejects.toMatchObject({
       code: 'refused',
       message: expect.stringContaining(why),
-      hint: expect.stringContaining('Restore the file from a copy'),
+      hint: expect.stringContaining('Restore the file from a backup'),
     });
   });
 
@@ -252,7 +252,7 @@ describe('a vault that is not as it was', () => {
     await sealText(text);
     const vault = openCredentialFile(data);
     await expect(vault.unlock(bytes(PASSPHRASE))).rejects.toMatchObject({
-      message: `The credential file ${path} cannot be used: it contains something other than credentials.`,
+      message: `The credential file ${path} is invalid: its content is not in the expected format.`,
     });
     expect(vault.state()).toMatchObject({ kind: 'broken' });
   });
@@ -260,12 +260,12 @@ describe('a vault that is not as it was', () => {
   it('asks for too much work, is too large, is a folder, or cannot be read', async () => {
     await sealText('{}', 10);
     writeFileSync(path, readFileSync(path).toString('latin1').replace(/ 10\n/u, ' 21\n'), 'latin1');
-    await expect(open()).rejects.toThrow('its work factor is 21, more than 20');
+    await expect(open()).rejects.toThrow('its work factor (21) exceeds the limit of 20');
     truncateSync(path, 5 * 1024 * 1024);
-    await expect(open()).rejects.toThrow('more than a credential file can have');
+    await expect(open()).rejects.toThrow('too large for a credential file');
     rmSync(path);
     mkdirSync(path);
-    await expect(open()).rejects.toThrow('cannot be used');
+    await expect(open()).rejects.toThrow('is invalid');
     rmSync(path, { recursive: true });
     await expect(readCredentialFile(path, bytes(PASSPHRASE))).rejects.toThrow();
   });
@@ -274,7 +274,7 @@ describe('a vault that is not as it was', () => {
     const encrypter = new Encrypter();
     encrypter.addRecipient('age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p');
     writeFileSync(path, await encrypter.encrypt('{}'));
-    await expect(open()).rejects.toThrow('not encrypted to a passphrase alone');
+    await expect(open()).rejects.toThrow('not encrypted with only a passphrase');
   });
 
   it('cannot be written: the old one stays', async () => {

@@ -98,8 +98,8 @@ describe('a secret', () => {
     expect(obtained).toMatchObject({ kind: 'missing', prompt: true });
     expect(obtained.kind === 'missing' && obtained.tried.map((answer) => answer.why)).toEqual([
       'file not found',
-      'it is not a file',
-      'it has 2000000 bytes, too many for a secret',
+      'not a regular file',
+      'the file is too large for a secret (2000000 bytes)',
       'the variable is not set',
       'the keychain is locked; unlock it and try again',
       'key escrow is not available here',
@@ -134,7 +134,7 @@ describe('a secret that is given', () => {
     const right = secretFingerprint(createSecretStore().put('key', Buffer.from('the-right-one'), 'test'));
     expect(() =>
       storeSecret('key', { sources: ['prompt'], fingerprint: right }, Buffer.from('a-wrong-one'), 'prompt', store),
-    ).toThrow('not the one that the runbook means');
+    ).toThrow('does not match the SHA-256 fingerprint in the runbook');
     expect(store.get('key')).toBeNull();
     expect(
       storeSecret('key', { sources: ['prompt'], fingerprint: right }, Buffer.from('the-right-one\n'), 'prompt', store)
@@ -187,11 +187,11 @@ describe('a source', () => {
   });
 
   it('in a keychain needs a service and an account', async () => {
-    await expect(readSecretSource({ keychain: 'ampora' }, context)).rejects.toThrow('names no keychain entry');
+    await expect(readSecretSource({ keychain: 'ampora' }, context)).rejects.toThrow('is not a valid keychain entry');
     expect(await readSecretSource({ keychain: 'a/b/c' }, context)).toMatchObject({
       kind: 'absent',
       source: 'keychain a/b/c',
-      why: expect.stringContaining('does not tell which'),
+      why: expect.stringContaining('does not report which'),
     });
   });
 });

@@ -67,7 +67,7 @@ describe.skipIf(!hasStrace)('the credential file after a power cut at any instan
   });
 
   it('control: is damaged without the sync of the file, and old without that of its folder', async () => {
-    expect(await cuts.findLossWithoutSyncs(/\.tmp$/u, holdsCredentials)).toMatch(/cannot be used/u);
+    expect(await cuts.findLossWithoutSyncs(/\.tmp$/u, holdsCredentials)).toMatch(/is invalid/u);
     expect(await cuts.findLossWithoutSyncs(/^data$/u, holdsCredentials)).toMatch(/change is lost/u);
   });
 });

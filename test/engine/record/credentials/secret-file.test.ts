@@ -82,10 +82,10 @@ describe('a secret in an environment', () => {
       'escrowed key',
     );
     expect(() => secretForEnvironment(store.put('nul', Buffer.from('a\0bcdef'), 'test'))).toThrow(
-      'no environment variable',
+      'not valid in an environment variable',
     );
     expect(() => secretForEnvironment(store.put('raw', Buffer.from([255, 254, 253, 252, 251, 250]), 'test'))).toThrow(
-      'no environment variable',
+      'not valid in an environment variable',
     );
   });
 });

@@ -82,7 +82,7 @@ describe.skipIf(!hasStrace)('when the disk fails at one call after the other', (
     [
       'ENOSPC at writes',
       'pwrite64:error=ENOSPC',
-      /^failed disk (?:The disk is full|The disk reports|The data folder may not)/u,
+      /^failed disk Error while .+\. (?:The disk is full|The disk reported|This account does not have write permission)/u,
     ],
     ['EIO at writes', 'pwrite64:error=EIO', /^failed disk /u],
     ['EIO at syncs', 'fsync:error=EIO', /^failed disk /u],
@@ -174,7 +174,12 @@ describe.skipIf(!mayMount)('on a disk that is really full', () => {
       const acknowledged: number[] = [];
       expect(() => {
         for (;;) acknowledged.push(append().seq);
-      }).toThrow(expect.objectContaining({ code: 'disk', message: expect.stringMatching(/^The disk is full\./u) }));
+      }).toThrow(
+        expect.objectContaining({
+          code: 'disk',
+          message: expect.stringMatching(/^Error while .+\. The disk is full\./u),
+        }),
+      );
       expect(() => journal.blobs.put(Buffer.alloc(1024 * 1024))).toThrow(expect.objectContaining({ code: 'disk' }));
       expect(acknowledged.length).toBeGreaterThan(10);
       rmSync(join(disk, 'ballast'));

@@ -117,11 +117,11 @@ describe('a device key under a passphrase', () => {
     await wrappedRecord();
     const journal = open();
     expect(toDeviceKeyView(journal.device).words).toBe(
-      'Protected by a passphrase. It is locked now, so nothing is signed until it is unlocked: it has not been unlocked yet.',
+      'Protected by a passphrase. The key is locked: it has not been unlocked yet. Nothing is signed until it is unlocked.',
     );
     journal.append({ type: 'run.noted', run: 'r1', actor: 'engine', data: {} });
     expect(() => journal.checkpoint('wanted')).toThrow(
-      `${TEXTS.deviceKeyLocked}, so nothing can be signed: it has not been unlocked yet.`,
+      'Cannot sign, because the device key is locked: it has not been unlocked yet.',
     );
     expect(() => journal.sign('text\n')).toThrow(expect.objectContaining({ code: 'waiting' }));
     expect(() => journal.deviceSigner()).toThrow(expect.objectContaining({ code: 'waiting' }));
@@ -153,7 +153,7 @@ describe('a device key under a passphrase', () => {
     expect(journal.device.locked).toBeNull();
     await expectWhole();
     expect(describeDeviceKeyForReport(dir, journal, [{ seq: 1 }, { seq: journal.head.size }])).toMatch(
-      /^Protected by a passphrase\. It was locked from .* to .* \(it has not been unlocked yet\)\. The entries of that time were signed only afterwards\.$/u,
+      /^Protected by a passphrase\. The key was locked from .* to .* \(it has not been unlocked yet\)\. Entries from that period were signed afterwards\.$/u,
     );
     expect(describeDeviceKeyForReport(dir, journal, [{ seq: 1 }, { seq: 2 }])).toBe(TEXTS.wrappedByPassphrase);
   });
@@ -222,7 +222,7 @@ describe('a device key under a passphrase', () => {
       protectDeviceKey({ dataDir: dir, journal, keyring: createSystemKeychain(), actor: 'engine', byKeyring: true }),
     ).rejects.toMatchObject({
       code: 'not-found',
-      message: expect.stringMatching(/^This laptop has no usable keyring: .* The device key was not changed\.$/u),
+      message: expect.stringMatching(/^No keyring is available on this laptop: .* The device key was not changed\.$/u),
     });
     expect(sealed()).toBe(before);
     expect(typesOf(journal).slice(-2)).toEqual(['device.protecting', 'device.protect-failed']);
@@ -272,7 +272,7 @@ describe('a wrapped key that was tampered with', () => {
     const vkey = readFileSync(join(other, 'keys', 'device.vkey'), 'utf8').trim();
     rmSync(other, { recursive: true });
     for (const [changed, message] of [
-      [text.replace(/"vkey":"[^"]*"/u, `"vkey":"${vkey}"`), 'does not belong to'],
+      [text.replace(/"vkey":"[^"]*"/u, `"vkey":"${vkey}"`), 'does not match'],
       [text.replace('"by":"passphrase"', '"by":"hope"'), 'not a device key'],
       [`${text}${' '.repeat(70_000)}`, 'not a device key'],
       ['blackstart/device-key/v1 wrapped\n', 'not a device key'],
@@ -293,14 +293,14 @@ describe('a wrapped key that was tampered with', () => {
     for (const name of readdirSync(dir)) if (name.startsWith('journal.sqlite')) rmSync(join(dir, name));
     expect(note).not.toBe('');
     const acceptance = { dataDir: dir, clock, actor: 'person/priya-raman', reason: 'the disk was exchanged' };
-    expect(() => acceptDamage(acceptance)).toThrow('nothing can be signed');
+    expect(() => acceptDamage(acceptance)).toThrow('Cannot sign, because the device key is locked');
     const { wrapped } = readDeviceKey(keys());
     if (wrapped === null) throw new Error('it is not wrapped');
     const found = acceptDamage({
       ...acceptance,
       openedKey: await openWrappedKey(wrapped, { passphrase: Buffer.from(PASSPHRASE) }),
     });
-    expect(found).toContain('the journal held');
+    expect(found).toContain('entries but found');
     open();
   });
 });

@@ -240,7 +240,7 @@ describe('a forged index', () => {
     expect(await verify()).toMatchObject({ status: 0 });
     forgeIndexFile(dir, 'entries', hideTestA);
     expect(await verifyRecord(dir)).toEqual(verified);
-    expect(await verify()).toMatchObject({ status: 1, stdout: expect.stringContaining('its index was changed') });
+    expect(await verify()).toMatchObject({ status: 1, stdout: expect.stringContaining('its index was modified') });
     const journal = open();
     expect([...journal.events({ types: ['test.a'] })]).toEqual([]);
     expect(() => journal.checkIndex()).toThrow(TEXTS.indexDiffers);

@@ -41,7 +41,7 @@ describe('the lock on a data folder', () => {
   it('still says locked when the note about the holder is gone', () => {
     const lock = lockDataFolder(dir);
     rmSync(join(dir, 'lock.pid'));
-    expect(refusal().message).toMatch(/^Another Blackstart holds/u);
+    expect(refusal().message).toMatch(/^The data folder .* is locked by another Blackstart process\.$/u);
     lock.release();
   });
 
@@ -90,7 +90,7 @@ describe('the lock on a data folder', () => {
 
   it('refuses a lock file that something else wrote', () => {
     writeFileSync(join(dir, 'lock'), 'x'.repeat(5000));
-    expect(refusal()).toMatchObject({ code: 'refused', message: expect.stringMatching(/lock file .* is damaged/u) });
+    expect(refusal()).toMatchObject({ code: 'refused', message: expect.stringMatching(/lock file .* is corrupt/u) });
   });
 
   it('cannot be taken where a folder cannot be made', () => {

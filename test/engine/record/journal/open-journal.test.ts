@@ -314,19 +314,19 @@ describe('a record that was changed while nobody looked', () => {
   }
 
   it.each([
-    ['a cut tail', 'DELETE FROM entry WHERE seq > 6', /held 7 entries and now holds 6/u],
-    ['a cut before the checkpoint', 'DELETE FROM entry WHERE seq > 3', /held 7 entries and now holds 3/u],
+    ['a cut tail', 'DELETE FROM entry WHERE seq > 6', /expected 7 entries but found 6/u],
+    ['a cut before the checkpoint', 'DELETE FROM entry WHERE seq > 3', /expected 7 entries but found 3/u],
     [
       'a changed last entry',
       `UPDATE entry SET bytes = CAST(replace(CAST(bytes AS TEXT), '"n":5', '"n":6') AS BLOB) WHERE seq = 7`,
-      /last entry, 7/u,
+      /last entry \(7\)/u,
     ],
     [
       'a changed entry after the checkpoint',
       `UPDATE entry SET bytes = CAST(replace(CAST(bytes AS TEXT), '"n":4', '"n":6') AS BLOB) WHERE seq = 6`,
-      /entry 7 does not follow/u,
+      /hash chain is broken at entry 7/u,
     ],
-    ['an empty table', 'DELETE FROM entry', /held 7 entries and now holds 0/u],
+    ['an empty table', 'DELETE FROM entry', /expected 7 entries but found 0/u],
   ])('is not written to: %s', (_, sql, message) => {
     madeRecord();
     tamper(sql);
@@ -340,13 +340,13 @@ describe('a record that was changed while nobody looked', () => {
   it('is not written to when the whole database is gone', () => {
     madeRecord();
     rmSync(join(dir, 'journal.sqlite'));
-    expect(failure(open).message).toMatch(/held 7 entries and now holds 0/u);
+    expect(failure(open).message).toMatch(/expected 7 entries but found 0/u);
   });
 
   it('is not written to when a stranger signed the newest checkpoint', () => {
     madeRecord();
     writeFileSync(join(dir, 'checkpoints/9.note'), readFileSync(join(dir, 'checkpoints/5.note')));
-    expect(failure(open).message).toMatch(/9\.note is not a checkpoint/u);
+    expect(failure(open).message).toMatch(/9\.note is not a valid checkpoint/u);
   });
 
   it('goes on when a person accepts that, and says so for ever', () => {
@@ -383,7 +383,7 @@ describe('a record that was changed while nobody looked', () => {
     }
     expect([...openJournalReader(dir).events({ types: ['record.damaged'] })]).toHaveLength(1);
     expect(() => acceptDamage({ dataDir: dir, clock, actor: 'person/amara', reason: 'again' })).toThrow(
-      'no damage to accept',
+      'nothing to accept',
     );
   });
 
@@ -457,7 +457,7 @@ describe('the device key', () => {
   it('is refused when its halves do not match or the file is of another kind', () => {
     open().close();
     appendFileSync(join(dir, 'keys/device.vkey'), 'x');
-    expect(failure(open).message).toMatch(/does not belong to/u);
+    expect(failure(open).message).toMatch(/public key .* does not match/u);
     writeFileSync(join(dir, 'keys/device.sealed'), 'something else\n');
     expect(failure(open).message).toMatch(/not a device key/u);
   });

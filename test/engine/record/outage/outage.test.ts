@@ -73,7 +73,7 @@ describe('the outage switchboard', () => {
       checks: [
         {
           outcome: 'fail',
-          summary: 'Needs store, which is marked as down.',
+          summary: 'Depends on store (marked as down).',
           evidence: { dead: ['store'], found_before: 'pass' },
         },
       ],
@@ -157,7 +157,7 @@ describe('the outage switchboard', () => {
     }
     expect(() => {
       saveOutageStatus(data.journal, [book()], ['pantheon'], 'Priya Raman');
-    }).toThrow(expect.objectContaining({ hint: 'They depend on: road, store, tower.' }));
+    }).toThrow(expect.objectContaining({ hint: 'Use one of the known services: road, store, tower.' }));
   });
 
   it('refuses a mark without a name', () => {

@@ -127,7 +127,7 @@ describe('enrolment', () => {
   it.each([
     ['a short passphrase', { ...helena, passphrase: 'short' }, 'at least 8 characters'],
     ['no role', { ...helena, roles: [] }, 'At least one role'],
-    ['a role that is none', { ...helena, roles: ['VP Engineering'] }, 'is not a role'],
+    ['a role that is none', { ...helena, roles: ['VP Engineering'] }, 'is not a valid role name'],
     ['a name without letters', { ...helena, name: '42' }, 'must contain a letter'],
   ])('is refused with %s', async (_, enrolment, message) => {
     await expect(people.enroll(enrolment)).rejects.toThrow(message);
@@ -157,7 +157,7 @@ describe('a passphrase', () => {
     await people.enroll(helena);
     await people.enroll(jonas);
     await expect(people.unlock('helena-brandt', jonas.passphrase)).rejects.toThrow(
-      'not the passphrase of Helena Brandt',
+      'Incorrect passphrase for Helena Brandt',
     );
   });
 
@@ -168,8 +168,8 @@ describe('a passphrase', () => {
   });
 
   it('of nobody is a clear error', async () => {
-    await expect(people.unlock('nobody', 'whatever it is')).rejects.toThrow('Nobody is enrolled as "nobody"');
-    await expect(people.revoke('nobody')).rejects.toThrow('Nobody is enrolled');
+    await expect(people.unlock('nobody', 'whatever it is')).rejects.toThrow('"nobody" is not enrolled');
+    await expect(people.revoke('nobody')).rejects.toThrow('is not enrolled');
   });
 });
 

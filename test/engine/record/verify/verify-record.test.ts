@@ -178,7 +178,7 @@ describe('what cannot be verified at all', () => {
   it('is said when the verifying program cannot run', async () => {
     await expect(verifyRecordInChild(dir, {}, '/nonexistent/node')).rejects.toMatchObject({
       code: 'internal',
-      message: expect.stringMatching(/could not run/u),
+      message: expect.stringMatching(/failed to run/u),
     });
   });
 

@@ -71,7 +71,7 @@ describe('a second laptop as a witness', () => {
         { ...witness(), people },
         { note, trusted: trusted(), person: { id: 'ruth-adeyemi', passphrase: 'not hers at all' } },
       ),
-    ).rejects.toThrow('not the passphrase');
+    ).rejects.toThrow('Incorrect passphrase');
   });
 
   it('never signs two histories of one size, nor an older state after a newer one', async () => {
@@ -95,7 +95,7 @@ describe('a second laptop as a witness', () => {
     [
       'a laptop whose key it does not know',
       () => ({ note: here.checkpoint('x').note, trusted: [] }),
-      'is not known here',
+      'is not trusted on this laptop',
     ],
     ['itself', () => ({ note: second.checkpoint('x').note, trusted: [] }), 'cannot be its own witness'],
     [
@@ -106,7 +106,7 @@ describe('a second laptop as a witness', () => {
     [
       'a note that was changed',
       () => ({ note: here.checkpoint('x').note.replace(/\n\d+\n/u, '\n7\n'), trusted: trusted() }),
-      'does not match the text',
+      'is invalid: the text was modified',
     ],
     [
       'another kind of note',
@@ -139,7 +139,7 @@ describe('the record that was witnessed', () => {
       (_all, before: string, letter: string, rest: string) => `${before}${letter === 'A' ? 'B' : 'A'}${rest}\n`,
     );
     const match = await matchRecord(join(root, 'here'), forged, [seen.vkey]);
-    expect(match).toMatchObject({ answer: 'differs', message: expect.stringContaining('is not valid') });
+    expect(match).toMatchObject({ answer: 'differs', message: expect.stringContaining('is invalid') });
     expect(() => recordWitnessedCheckpoint(here, forged, match)).toThrow(expect.objectContaining({ code: 'refused' }));
   });
 });

@@ -49,9 +49,9 @@ describe('a file that was kept elsewhere', () => {
   it.each([
     ['a picture without a code', () => PNG.sync.write(new PNG({ width: 160, height: 160 })), 'No readable QR code'],
     ['a JPEG', () => Buffer.from([0xff, 0xd8, 0xff, 0xe0]), 'JPEG'],
-    ['half a PNG', () => scan('grey').subarray(0, 300), 'is damaged'],
-    ['bytes', () => Buffer.from([0xc3, 0x28]), 'not a text and not'],
-    ['a long text', () => Buffer.alloc(70_000, 0x61), 'too long'],
+    ['half a PNG', () => scan('grey').subarray(0, 300), 'is corrupt'],
+    ['bytes', () => Buffer.from([0xc3, 0x28]), 'not a text file or a PNG image'],
+    ['a long text', () => Buffer.alloc(70_000, 0x61), 'too large to be a checkpoint'],
   ])('is not read from %s', (_what, bytes, words) => {
     expect(() => readPrintedCheckpoint(bytes())).toThrow(
       expect.objectContaining({ code: 'refused', message: expect.stringContaining(words) }),

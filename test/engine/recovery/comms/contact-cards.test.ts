@@ -53,7 +53,7 @@ describe('contact cards', () => {
       ['<b>No & one</b>', '2027-01-01', -41, true],
     ]);
     expect(people[3]?.problem).toBe(
-      'Blotted Out cannot be reached: "+44 **** 303" cannot be dialled, a part of it is missing',
+      'Blotted Out cannot be reached: the phone number "+44 **** 303" is invalid because it is incomplete',
     );
   });
 
@@ -75,13 +75,11 @@ describe('contact cards', () => {
     const of = (dir: string, people?: string): string | null =>
       readAudienceContacts(book, dir, { ...BOARD, people }, NOW).problem;
     expect(of(folder())).toBe('The runbook has no contact list for this audience. Use your own list if needed.');
-    expect(of(folder(null), 'contacts.yaml#executives')).toMatch(/There is no file contacts\.yaml/u);
+    expect(of(folder(null), 'contacts.yaml#executives')).toMatch(/File not found: contacts\.yaml/u);
     expect(of(folder('a: [oops'), 'contacts.yaml')).toMatch(/^contacts\.yaml:1: .* a \[ is never closed/u);
-    expect(of(folder('a: [{ name: A, fone: 1 }]'), 'contacts.yaml')).toMatch(
-      /^contacts\.yaml:1: fone is not a field here/u,
-    );
-    expect(of(folder(), 'contacts.yaml#crowd')).toMatch(/has no group "crowd"/u);
-    expect(of(folder(), 'contacts.yaml#empty')).toMatch(/has nobody in this group/u);
+    expect(of(folder('a: [{ name: A, fone: 1 }]'), 'contacts.yaml')).toMatch(/^contacts\.yaml:1: Unknown field fone/u);
+    expect(of(folder(), 'contacts.yaml#crowd')).toMatch(/Group "crowd" was not found/u);
+    expect(of(folder(), 'contacts.yaml#empty')).toMatch(/This group has no contacts/u);
   });
 
   it('of an exercise show no way to reach anybody', () => {
@@ -114,7 +112,7 @@ describe('contact books', () => {
     expect(
       createContactBooks([{ runbook: { ...book, audiences: [BOARD] }, folder: folder(null) }], NOW)[0],
     ).toMatchObject({
-      problem: 'There is no file contacts.yaml.',
+      problem: 'File not found: contacts.yaml.',
       groups: [],
     });
   });
@@ -129,13 +127,13 @@ describe('the call tree on paper', () => {
     for (const words of [
       'Call tree',
       'The board',
-      'Notify every 30 min; by phone, else chat (Slack #board)',
+      'Notify every 30 min; by phone, otherwise chat (Slack #board)',
       '+44 1632 960303',
       'vp@kredete.example',
-      '! 2026-05-01, too old',
+      '! 2026-05-01, expired',
       '! never',
       '2027-01-01, in the future',
-      'cannot be dialled',
+      'is invalid because',
       'class="box"',
       'This group is empty',
     ])

@@ -37,7 +37,7 @@ describe('what decides when the last system is back', () => {
       ['shop', 300],
     ]);
     expect(parts.map(({ why }) => why)).toEqual([
-      'Others wait for it: it waited for no other system.',
+      'Blocks other systems: it did not wait for another system.',
       `${TEXTS.lastSystemBack}: it waited for dns, and started 5 min after that.`,
     ]);
   });
@@ -50,8 +50,8 @@ describe('what decides when the last system is back', () => {
     const placed = scheduleNodes(stretches, at(10));
     expect(placed.get('shop')).toEqual({ from: at(40), to: at(70), measured: false });
     expect(findCriticalPath(stretches, placed, OUTAGE).map(({ why, measured }) => [measured, why])).toEqual([
-      [false, 'Others wait for it: it waited for no other system.'],
-      [false, `${TEXTS.lastSystemBack}, by the forecast: it cannot begin before dns is back.`],
+      [false, 'Blocks other systems: it did not wait for another system.'],
+      [false, `${TEXTS.lastSystemBack} (forecast): it cannot start until dns is recovered.`],
     ]);
   });
 
@@ -65,7 +65,7 @@ describe('what decides when the last system is back', () => {
     );
     expect(parts.map(({ runbook }) => runbook)).toEqual(['shop']);
     expect(parts[0]?.why).toBe(
-      `${TEXTS.lastSystemBack}: it waited for no other system, and started 30 min after the outage.`,
+      `${TEXTS.lastSystemBack}: it did not wait for another system, and started 30 min after the incident start.`,
     );
   });
 

@@ -120,7 +120,7 @@ describe('an incident', () => {
     data.incidents.add(id, { runbooks: ['shop'], after: ['dns'], by: BY });
     await expect(start('shop', { incident: id })).rejects.toMatchObject({
       code: 'waiting',
-      message: 'sys-shop depends on sys-dns, which is not back.',
+      message: 'sys-shop depends on sys-dns, which is not recovered yet.',
       hint: expect.stringContaining('--despite-dependencies'),
     });
     await expect(start('shop', { incident: id, despite_dependencies: 'no name' })).rejects.toMatchObject({
@@ -171,13 +171,13 @@ describe('an incident', () => {
     const despite = { by: 'Jonas Weidmann', reason: 'The names are in its hosts file', lacking: ['dns'] };
     expect(data.runs.view(shop.id).incident).toEqual({ id, despite });
     expect(data.runs.view(shop.id).lookout).toContain(
-      'Started before dns was back. Accepted by Jonas Weidmann: The names are in its hosts file',
+      'Started before dns was recovered. Accepted by Jonas Weidmann: The names are in its hosts file',
     );
     expect(data.incidents.show(id).members[1]).toMatchObject({ despite, state: 'open', lacking: ['dns'] });
     const html = renderIncidentReport(data.incidents.report(id));
     for (const words of [
       'REHEARSAL',
-      'Started before dns was back',
+      'Started before the recovery of dns',
       'Jonas Weidmann: “The names are in its hosts file”',
       'sys-mail',
       'running',
@@ -198,7 +198,7 @@ describe('an incident', () => {
       members: [{ state: 'recovered', met: false, run: { id: second.id }, earlier: [first.id] }],
       total: { met: false },
     });
-    expect(data.incidents.report(id).headline).toMatch(/^All 1 system was back 40 min/u);
+    expect(data.incidents.report(id).headline).toMatch(/^All 1 system was recovered 40 min/u);
   });
 
   it('is closed when all is over, else with a reason; then nothing of it changes any more', async () => {
@@ -207,7 +207,7 @@ describe('an incident', () => {
     expect(() => data.incidents.close(id, { by: BY })).toThrow(
       expect.objectContaining({
         code: 'waiting',
-        message: `The incident cannot be closed yet: 1 run is still open (${dns.id}), and dns, shop are not back.`,
+        message: `The incident cannot be closed yet: 1 run is still open (${dns.id}), and dns, shop are not recovered.`,
       }),
     );
     expect(data.incidents.show(id).state).toBe('open');
@@ -259,7 +259,7 @@ describe('what an incident refuses', () => {
     expect(() => data.incidents.add(id, { runbooks: ['dns'], after: ['shop'], by: BY })).toThrow(
       expect.objectContaining({
         code: 'usage',
-        message: 'These runbooks would wait for each other: dns → shop → dns.',
+        message: 'These runbooks have a circular dependency: dns → shop → dns.',
       }),
     );
     expect(() => data.incidents.add(id, { runbooks: ['dns'], after: ['mail'], by: BY })).toThrow(
@@ -271,7 +271,7 @@ describe('what an incident refuses', () => {
     const { id } = open();
     await expect(start('mail', { incident: id })).rejects.toMatchObject({
       code: 'refused',
-      message: `mail is not in the incident ${id}.`,
+      message: `mail is not part of incident ${id}.`,
     });
     await expect(start('dns', { incident: id, mode: 'tabletop' })).rejects.toMatchObject({
       code: 'refused',

@@ -83,12 +83,12 @@ describe('output that was pasted', () => {
       state: 'succeeded',
       exit_codes: [0],
       assertions: [{ ok: true, title: 'The lock is full' }],
-      reason: 'Done by hand: Read on the lock keeper’s laptop',
+      reason: 'Done manually: Read on the lock keeper’s laptop',
     });
     const view = lab.runs.view(done.live.id);
     expect(view.steps[0]).toMatchObject({ by_hand: true, captures: { level: '97' } });
     expect(kept(lab, done.live.id)).toBe('the lock is full, level 97\n');
-    expect(view.lookout).toContain('Step 1 Step gauge: run on another machine, checked with the pasted output');
+    expect(view.lookout).toContain('Step 1 (Step gauge): run on another machine and verified from the pasted output');
   });
 
   it('does not make a step succeed whose assertion does not hold', async () => {
@@ -97,7 +97,7 @@ describe('output that was pasted', () => {
     expect(done.step('gauge')).toMatchObject({
       state: 'failed',
       assertions: [{ ok: false }],
-      reason: expect.stringMatching(/^Done by hand: .*; but The lock is full: expected/u),
+      reason: expect.stringMatching(/^Done manually: .*; verification failed: The lock is full: expected/u),
     });
     expect(done.step('after').state).toBe('pending');
   });
@@ -108,7 +108,7 @@ describe('output that was pasted', () => {
       state: 'failed',
       exit_codes: [3],
       assertions: [],
-      reason: expect.stringContaining('it ended with exit 3 on the other machine'),
+      reason: expect.stringContaining('the command exited with code 3 on the other machine'),
     });
   });
 
@@ -116,7 +116,7 @@ describe('output that was pasted', () => {
     const done = await openLab(GATE).drive(READS + AFTER, { ...FRONT, answers: paste('full to the brim\n') });
     expect(done.step('gauge')).toMatchObject({
       state: 'failed',
-      reason: expect.stringContaining('level could not be taken from the output'),
+      reason: expect.stringContaining('Failed to capture level from the output'),
     });
   });
 
@@ -144,7 +144,7 @@ describe('output that was pasted', () => {
         reason: 'seen',
         pasted: { output: 'x', exit_code: 0 },
       }),
-    ).rejects.toThrow('runs no program');
+    ).rejects.toThrow('does not run a command');
     expect(lab.runs.view(live.id).steps[0]?.state).toBe('waiting');
   });
 
@@ -156,7 +156,7 @@ describe('output that was pasted', () => {
     ].map(([output, reason]) => ({ do: 'done', reason, by: 'Kim', pasted: { output, exit_code: 0 } }));
     const done = await lab.drive(READS + AFTER, { ...FRONT, answers: { failures: { gauge: both } } });
     expect(done).toMatchObject({ state: 'succeeded', exit: 0 });
-    expect(done.step('gauge').reason).toBe('Done by hand: read again');
+    expect(done.step('gauge').reason).toBe('Done manually: read again');
     expect(kept(lab, done.live.id)).toBe('full, level 97\n');
   });
 });

@@ -72,7 +72,7 @@ describe('an approval', () => {
     const approve = (person: string, passphrase: string): Promise<unknown> =>
       lab.runs.executeCommand(live.id, { do: 'approve', step: 'drop', person, passphrase });
     await expect(approve('olga-operator', 'olga olga olga')).rejects.toThrow('cannot also approve');
-    await expect(approve('nils-nobody', 'nils nils nils')).rejects.toThrow('may not approve');
+    await expect(approve('nils-nobody', 'nils nils nils')).rejects.toThrow('is not authorised to approve');
     await expect(approve('vera-vice', 'wrong wrong')).rejects.toThrow('passphrase');
     await approve('vera-vice', 'vera vera vera');
     await expect(approve('vera-vice', 'vera vera vera')).rejects.toThrow('already');
@@ -113,7 +113,7 @@ describe('an approval', () => {
       reason: 'not this backup',
     });
     await live.whenIdle();
-    expect(live.view().steps[0]).toMatchObject({ state: 'failed', reason: 'Refused by Vera Vice: not this backup' });
+    expect(live.view().steps[0]).toMatchObject({ state: 'failed', reason: 'Rejected by Vera Vice: not this backup' });
     await lab.runs.executeCommand(live.id, { do: 'retry', step: 'gate', reason: 'other backup' });
     expect(live.view().steps[0]).toMatchObject({ state: 'waiting', waiting_for: 'approval' });
     await lab.runs.executeCommand(live.id, {
@@ -174,7 +174,7 @@ describe('an approval', () => {
   it('by somebody enrolled after the outage does not count in a live run while an earlier person could vouch', async () => {
     const lab = openStaffed();
     const earliest = lab.people.all().get('olga-operator')?.enrolled_at ?? '';
-    await expect(veraApproves(lab, earliest)).rejects.toThrow('after the outage');
+    await expect(veraApproves(lab, earliest)).rejects.toThrow('after the incident start');
     // It must still be rejected after the incident start is moved to before anyone was enrolled.
     lab.runs.correctOutageTime({
       run: 'last',
@@ -189,7 +189,7 @@ describe('an approval', () => {
         person: 'vera-vice',
         passphrase: 'vera vera vera',
       }),
-    ).rejects.toThrow('after the outage');
+    ).rejects.toThrow('after the incident start');
   });
 
   it('counts where everybody was enrolled after the outage, and the record says so', async () => {
@@ -197,7 +197,9 @@ describe('an approval', () => {
     const live = await veraApproves(lab, '2020-01-01T00:00:00Z');
     await live.whenIdle();
     expect(live.state()).toBe('succeeded');
-    expect(live.runState.lookout.join()).toContain('approved by Vera Vice, who was enrolled after the outage began');
+    expect(live.runState.lookout.join()).toContain(
+      'approved by Vera Vice, who was enrolled after the incident started',
+    );
   });
 });
 
@@ -311,7 +313,7 @@ describe('somebody’s word in a run', () => {
   it('is not taken from anybody else, on the page and from a file', async () => {
     const lab = openStaffed();
     const live = await waitingAt(lab, inline);
-    const refused = 'Step word: This may be attested by vp; Olga Operator is operator, dba.';
+    const refused = 'Step word: Only vp can attest this check. Olga Operator is enrolled as operator, dba.';
     await expect(lab.runs.executeCommand(live.id, { do: 'attest', step: 'word', note: 'I looked' })).rejects.toThrow(
       refused,
     );
@@ -320,7 +322,7 @@ describe('somebody’s word in a run', () => {
     );
     const done = await finish(lab, live, { attestations: { word: { by: 'Nils Nobody', note: 'I looked' } } });
     expect(done).toMatchObject({ exit: 5 });
-    expect(done.why).toContain('This may be attested by vp; Nils Nobody is operator.');
+    expect(done.why).toContain('Only vp can attest this check. Nils Nobody is enrolled as operator.');
     expect(
       await finish(lab, await lab.runs.resume(live.id, { pace: 'auto', operator: 'olga-operator' }), {
         attestations: { word: { by: 'Vera Vice', note: 'I looked' } },
@@ -345,7 +347,7 @@ describe('a live run of a runbook that wants so many people in a role', () => {
     const id = lab.write(body, wants('3'));
     await expect(lab.runs.start({ ...live, id }, 'auto')).rejects.toMatchObject({
       code: 'waiting',
-      message: 'The runbook needs at least 3 people enrolled as dba, and there are 2.',
+      message: 'The runbook requires at least 3 people with the role dba, but only 2 are enrolled.',
       hint: expect.stringContaining('--proceed-not-ready'),
     });
     expect(lab.runs.ids()).toEqual([]);
@@ -375,7 +377,9 @@ describe('a live run of a runbook that wants so many people in a role', () => {
   it('counts nobody whose enrolment was revoked, and whoever runs it as operator', async () => {
     const lab = openStaffed();
     await lab.people.revoke('dan-data');
-    await expect(lab.runs.start({ ...live, id: lab.write(body, wants('2')) }, 'auto')).rejects.toThrow('there is one');
+    await expect(lab.runs.start({ ...live, id: lab.write(body, wants('2')) }, 'auto')).rejects.toThrow(
+      'only one is enrolled',
+    );
     expect(
       await lab.drive(body, { ...live, operator: 'vera-vice', front: 'roles:\n  operator: { min: 3 }' }),
     ).toMatchObject({ exit: 0 });

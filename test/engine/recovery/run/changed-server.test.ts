@@ -98,14 +98,14 @@ describe('the health check', () => {
     const address = `http://${OTHER}:${port}/up`;
     const run = await begin(makeFolder(), system, [WORKS], { server_host: NEW, health_check_address: address });
     expect(asked).toEqual([NEW, OTHER]);
-    expect(run.report()).toContain(`The server is now ${NEW}, but the health check requests ${OTHER}.`);
+    expect(run.report()).toContain(`The server is now ${NEW}, but the health check uses ${OTHER}.`);
   });
 
   it('warns while it requests another host than the new server', async () => {
     const { port, asked } = await startServers();
     const system = { places, works: { http: `http://${OTHER}:${port}/up` } };
     const run = await begin(makeFolder(), system, [ASK, WORKS], { server_host: NEW });
-    expect(run.view.lookout.at(-1)).toContain(`the health check requests ${OTHER}`);
+    expect(run.view.lookout.at(-1)).toContain(`the health check uses ${OTHER}`);
     expect((await run.change('health_check_address', `http://${NEW}:${port}/up`)).open_warnings).toBeUndefined();
     await run.send(CONFIRM);
     expect(asked).toEqual([NEW]);
@@ -138,8 +138,8 @@ describe('another restore point', () => {
     await run.change('copy_of_files', 'files-2026-03-01.tar');
     const { copies, rpo, lookout } = await run.send(CONFIRM);
     expect([copies[0]?.name, rpo.achieved_s]).toEqual(['files-2026-03-02.tar', 86_400]);
-    expect(lookout.at(-1)).toContain('The server still holds files-2026-03-02.tar');
-    expect(run.report()).toContain('The server still holds files-2026-03-02.tar');
+    expect(lookout.at(-1)).toContain('The server still contains files-2026-03-02.tar');
+    expect(run.report()).toContain('The server still contains files-2026-03-02.tar');
   });
 
   it('is restored and checked again if the step is repeated', async () => {

@@ -81,7 +81,7 @@ describe('a laptop that starts again in the past', () => {
     const again = openLab({ clock, folder: first.folder });
     await again.runs.resume(run, { pace: 'auto' });
     await finish(again, run);
-    expect(again.runs.view(run).lookout).toEqual([expect.stringContaining('started again with its clock 2 h behind')]);
+    expect(again.runs.view(run).lookout).toEqual([expect.stringContaining('restarted with its clock 2 h behind')]);
     await again.close();
     expect(await verifyRecord(again.dataDir)).toMatchObject({ ok: true, problems: [] });
     rmSync(first.folder, { recursive: true, force: true });

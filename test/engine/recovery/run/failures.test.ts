@@ -64,7 +64,7 @@ verify:
     expect(dark.step('breaks')).toMatchObject({
       state: 'failed',
       assertions: [{ ok: false }, { ok: false, title: 'The lamp is there' }],
-      reason: expect.stringMatching(/^Done by hand: because; but .*exits with 0/u),
+      reason: expect.stringMatching(/^Done manually: because; verification failed: .*exits with 0/u),
     });
     expect(lab.runs.view(dark.live.id).steps[0]?.by_hand).toBeUndefined();
 
@@ -75,14 +75,14 @@ verify:
     expect(lit).toMatchObject({ state: 'succeeded', exit: 0 });
     expect(lit.step('breaks')).toMatchObject({
       state: 'succeeded',
-      reason: 'Done by hand: because',
+      reason: 'Done manually: because',
       assertions: [{ ok: true }, { ok: true }],
       unjudged: ['the output is "lit"'],
     });
     const view = lab.runs.view(live.id);
     expect(view.steps[0]?.by_hand).toBe(true);
     expect(view.lookout).toContainEqual(
-      `Step 1 Step breaks: done by hand, then partly checked by Blackstart; ${TEXTS.programDidNotRun}: the output is "lit"`,
+      `Step 1 (Step breaks): done manually, then partially verified by Blackstart; ${TEXTS.programDidNotRun}: the output is "lit"`,
     );
   });
 
@@ -95,10 +95,10 @@ verify:
     expect(done.step('breaks')).toMatchObject({
       state: 'succeeded',
       assertions: [],
-      unjudged: [`the output ${TEXTS.numberAtLeast} 1`],
+      unjudged: ['the numeric output is at least 1'],
     });
     expect(lab.runs.view(done.live.id).lookout.join()).toContain(
-      `done by hand, not checked by Blackstart; ${TEXTS.programDidNotRun}`,
+      `done manually, not verified by Blackstart; ${TEXTS.programDidNotRun}`,
     );
   });
 
@@ -227,7 +227,7 @@ describe('time', () => {
       ),
     );
     expect(done.step('stuck')).toMatchObject({ state: 'failed' });
-    expect(done.step('stuck').reason).toContain('longer than');
+    expect(done.step('stuck').reason).toContain('timed out after');
     const living =
       readFileSync('/proc/self/stat', 'utf8') !== '' && lab.events(done.live.id, 'step.result')[0]?.data['survivors'];
     expect(living).toEqual([]);

@@ -85,9 +85,7 @@ describe.skipIf(!mayMount)('a disk that gets full in the middle of a run', () =>
     disk.fill();
     letEnd('long');
     await until(() => live.diskProblem !== null);
-    expect(live.view().lookout[0]).toMatch(
-      /^The disk is full\..*Nothing that was acknowledged is lost; the run waits/u,
-    );
+    expect(live.view().lookout[0]).toMatch(/^The disk is full\..*No acknowledged data was lost\. The run is paused/u);
     expect(live.view()).toMatchObject({ state: 'running', steps: [{ state: 'running' }, { state: 'pending' }] });
     // Accepted notes must be persisted, and a rejected note must give the reason.
     const refused = await note(live.id, 400);
@@ -99,7 +97,7 @@ describe.skipIf(!mayMount)('a disk that gets full in the middle of a run', () =>
       steps: [{ state: 'succeeded', attempts: 1, exit_codes: [0] }, { state: 'succeeded' }],
     });
     expect(live.view().lookout).toEqual(
-      expect.arrayContaining([expect.stringMatching(/^The disk refused the record for \d+ s: The disk is full/u)]),
+      expect.arrayContaining([expect.stringMatching(/^Writes to the audit log failed for \d+ s: The disk is full/u)]),
     );
     expect(told).toEqual(expect.arrayContaining([expect.stringMatching(/^The disk is full\./u)]));
     await holds(live.id);
@@ -123,7 +121,9 @@ describe.skipIf(!mayMount)('a disk that gets full in the middle of a run', () =>
       steps: [{ state: 'succeeded', exit_codes: [0], output: { size: 0 } }, { state: 'succeeded' }],
     });
     expect(live.view().lookout).toEqual(
-      expect.arrayContaining([expect.stringMatching(/^What step flood printed could not be kept: The disk is full/u)]),
+      expect.arrayContaining([
+        expect.stringMatching(/^The output of step flood could not be stored: The disk is full/u),
+      ]),
     );
     await holds(live.id);
   });
@@ -188,7 +188,7 @@ describe.skipIf(!mayMountImage)('a disk that fails under a run and turns read-on
       letEnd('long');
       await until(() => live.diskProblem !== null);
       expect(live.view().lookout[0]).toMatch(
-        /^The disk (?:is read-only|reports a read or write error|failed).*Nothing that was acknowledged is lost/u,
+        /^(?:The disk (?:is read-only|reported an I\/O error)|A disk operation failed).*No acknowledged data was lost/u,
       );
       await before.close().catch(() => undefined);
       failing.repair();

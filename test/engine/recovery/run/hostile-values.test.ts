@@ -99,7 +99,7 @@ describe('a value that holds a command of a database client', () => {
       params: { x },
     });
     expect(done.step('query')).toMatchObject({ state: 'failed', exit_codes: [] });
-    expect(done.step('query').reason).toContain(`a ${program} command that could start any program`);
+    expect(done.step('query').reason).toContain(`a ${program} meta-command that could run arbitrary programs`);
     expect(existsSync(mark)).toBe(false);
   });
 
@@ -156,7 +156,7 @@ describe('hostile surroundings of a run', () => {
       openLab().drive(SHOW, { front: `${front}\nenv_pass: [LD_PRELOAD]`, params: { x: 'a' } }),
     ).rejects.toMatchObject({
       code: 'refused',
-      message: expect.stringContaining('LD_PRELOAD must not be passed to tools'),
+      message: expect.stringContaining('LD_PRELOAD cannot be passed to tools'),
     });
   });
 });

@@ -151,7 +151,7 @@ describe('a run step', () => {
       ),
     );
     expect(done.step('never')).toMatchObject({ state: 'failed' });
-    expect(done.step('never').reason).toContain('Not within 1s');
+    expect(done.step('never').reason).toContain('Timed out after 1s');
   });
 
   it('says once what its condition finds while it waits', async () => {
@@ -159,7 +159,7 @@ describe('a run step', () => {
     const asks = 'wait_until: { run: [sh, -c, "echo role is missing >&2; exit 2"], every: 1s, within: 8s }';
     const done = await lab.drive(step('works', `kind: wait\n${asks}`));
     const told = lab.events(done.live.id, 'step.looked').map(({ data }) => data['words']);
-    expect(told).toEqual([expect.stringMatching(/^Not yet.*role is missing/su)]);
+    expect(told).toEqual([expect.stringMatching(/^Condition not met yet.*role is missing/su)]);
   });
 
   it('gives a tool that asks for one a real terminal', async () => {
@@ -427,7 +427,7 @@ describe('the other kinds', () => {
     const live = await lab.runs.start({ id: path, mode: 'rehearsal', params: {} }, 'auto');
     await live.whenIdle();
     expect(live.view().steps[1]?.asks).toMatchObject({
-      draft: markExerciseMessage('The book: 1 of 2 steps are done, next at as soon as there is news, Kim'),
+      draft: markExerciseMessage('The book: 1 of 2 steps finished, next at as soon as there is new information, Kim'),
       unknown: [],
     });
   });
@@ -464,7 +464,7 @@ describe('the other kinds', () => {
       status: TEXTS.recoveryInProgress,
       impact: 'A test.',
       eta: '03:20 UTC',
-      progress: '0 of 3 steps are done',
+      progress: '0 of 3 steps finished',
       next_update: '03:30 UTC',
       forecast: '03:20 UTC',
       outage_at: '2026-03-01 01:30 UTC',
@@ -476,7 +476,7 @@ describe('the other kinds', () => {
       audience: 'The board',
       rto: '4 h',
       rto_left: '2 h 30 min left',
-      rpo: 'not measured yet, no target',
+      rpo: 'not measured yet, no RPO set',
       back: 'nothing yet',
       mode: 'rehearsal',
       now: '2026-03-01 03:00 UTC',
@@ -553,7 +553,9 @@ describe('the other kinds', () => {
       const front = `params:\n  real: { type: string, default: ${precious} }`;
       const rehearsed = await lab.drive(body, { mode: 'rehearsal', front });
       expect(rehearsed.state).toBe('failed');
-      expect(rehearsed.step('sub').reason).toContain(`${TEXTS.rehearsalForReal}: what would take the place`);
+      expect(rehearsed.step('sub').reason).toContain(
+        `${TEXTS.rehearsalForReal}: what would override the rehearsal values`,
+      );
       expect(rehearsed.step('sub/wipe').state).not.toBe('succeeded');
       expect(existsSync(precious)).toBe(true);
     },
@@ -604,10 +606,10 @@ describe('the other kinds', () => {
     );
     expect(done.state, done.why).toBe('succeeded');
     expect(done.run.steps.map(({ id, state, reason }) => [id, state, reason])).toEqual([
-      ['sub', 'skipped', 'Not needed: the condition 1 > 2 is not met'],
-      ['sub/one', 'not_executed', 'The call sub was skipped: Not needed: the condition 1 > 2 is not met'],
-      ['sub/two', 'not_executed', 'The call sub was skipped: Not needed: the condition 1 > 2 is not met'],
-      ['sub/two/deep', 'not_executed', 'The call sub was skipped: Not needed: the condition 1 > 2 is not met'],
+      ['sub', 'skipped', 'Not needed: condition 1 > 2 is false'],
+      ['sub/one', 'not_executed', 'Call sub was skipped: Not needed: condition 1 > 2 is false'],
+      ['sub/two', 'not_executed', 'Call sub was skipped: Not needed: condition 1 > 2 is false'],
+      ['sub/two/deep', 'not_executed', 'Call sub was skipped: Not needed: condition 1 > 2 is false'],
       ['after', 'succeeded', undefined],
     ]);
   });

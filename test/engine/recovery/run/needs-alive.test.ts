@@ -59,7 +59,7 @@ describe('a step that needs something alive', () => {
   it.each(['override', 'skip', 'done'] as const)('can be settled with a name and a reason: %s', async (how) => {
     const { lab, live } = await begun(LOGIN, 'lost: [dns]');
     await expect(lab.runs.executeCommand(live.id, { do: how, step: 'login', reason: ' ' })).rejects.toThrow(
-      'needs a reason',
+      'A reason is required',
     );
     await lab.runs.executeCommand(
       live.id,
@@ -154,7 +154,7 @@ describe('what a drill plays as dead', () => {
     expect(lab.events(done.run.id, 'run.created')[0]?.data['dead']).toEqual(['dns', 'grid', 'idp']);
     expect(lab.runs.view(done.run.id)).toMatchObject({
       dead: ['dns', 'grid', 'idp'],
-      lookout: expect.arrayContaining(['Simulated as down in this drill: dns, grid, idp']),
+      lookout: expect.arrayContaining(['Simulated as down in this exercise: dns, grid, idp']),
     });
   });
 
@@ -176,7 +176,7 @@ describe('what a drill plays as dead', () => {
     const lab = openLab();
     await expect(lab.drive(LOGIN, { dead: ['identity-provder'] })).rejects.toMatchObject({
       code: 'not-found',
-      message: 'This drill does not depend on identity-provder.',
+      message: 'This exercise does not depend on identity-provder.',
       hint: 'Did you mean identity-provider?',
     });
     await lab.people.enroll({ name: 'Kim', roles: ['operator'], passphrase: 'four words of a kind' });

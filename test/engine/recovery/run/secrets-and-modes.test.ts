@@ -188,9 +188,9 @@ describe('modes', () => {
       expect(done).toMatchObject({
         state: 'succeeded',
         exit: 1,
-        why: expect.stringMatching(/left something behind: dir: the folder .* is still there/u),
+        why: expect.stringMatching(/cleanup was incomplete: dir: folder .* still exists/u),
       });
-      expect(done.run.left_behind).toEqual([expect.stringContaining('is still there')]);
+      expect(done.run.left_behind).toEqual([expect.stringContaining('still exists')]);
       expect(done.live.view().lookout.join(' ')).toContain('may still exist');
     } finally {
       execFileSync('sh', ['-c', 'find "$0" -name held -exec umount {} +', held]);
@@ -209,7 +209,10 @@ describe('modes', () => {
       { mode: 'rehearsal' },
     );
     expect(done).toMatchObject({ state: 'failed' });
-    expect(done.step('clean')).toMatchObject({ state: 'skipped', reason: 'Not needed: nobody decided on way == "a"' });
+    expect(done.step('clean')).toMatchObject({
+      state: 'skipped',
+      reason: 'Not needed: no decision was made for way == "a"',
+    });
   });
 
   it.each(['failed', 'aborted'])('tears down after a run that %s, with its teardown steps', async (how) => {
@@ -382,7 +385,7 @@ describe('modes', () => {
     expect(done.state, done.why).toBe('succeeded');
     expect(done.step('ask')).toMatchObject({
       state: 'succeeded',
-      reason: 'Done by hand, because vault is down',
+      reason: 'Done manually because vault is down',
       assertions: [{ ok: true }],
       unjudged: ['the output is "x"'],
     });

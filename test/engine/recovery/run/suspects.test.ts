@@ -186,7 +186,7 @@ describe('what a backup check found', () => {
     );
     expect(ranked(done, 'restore')[0]).toMatchObject({
       symptom: 'truncated-dump',
-      evidence: [{ stance: 'for', text: expect.stringContaining('cut off') }],
+      evidence: [{ stance: 'for', text: expect.stringContaining('truncated') }],
     });
   });
 

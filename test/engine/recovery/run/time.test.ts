@@ -19,7 +19,7 @@ describe('hours', () => {
       ),
     );
     expect(done.step('poll')).toMatchObject({ state: 'failed', attempts: 2 });
-    expect(done.step('poll').reason).toContain('Not within 1h');
+    expect(done.step('poll').reason).toContain('Timed out after 1h');
     expect(done.step('poll').tool_s).toBeCloseTo(2 * 3_600, 0);
     const took = Date.parse(done.step('poll').finished_at ?? '') - Date.parse(done.step('poll').started_at ?? '');
     expect(took / 3_600_000).toBeCloseTo(4, 1);
@@ -34,7 +34,9 @@ describe('hours', () => {
     expect(live.view().injects).toEqual(['late']);
     expect(lab.events(live.id, 'inject.fired')[0]?.data).toMatchObject({ by: 'schedule' });
     await expect(lab.runs.executeCommand(live.id, { do: 'inject', inject: 'late' })).rejects.toThrow('already');
-    await expect(lab.runs.executeCommand(live.id, { do: 'inject', inject: 'nothing' })).rejects.toThrow('no inject');
+    await expect(lab.runs.executeCommand(live.id, { do: 'inject', inject: 'nothing' })).rejects.toThrow(
+      'Inject "nothing" not found',
+    );
   });
 
   it('between outage and recovery are the RTO, from the newest row to the outage the RPO', async () => {

@@ -123,7 +123,7 @@ describe('a changed value', () => {
     expect((await run.approve(approved)).steps.at(-1)?.state).toBe('failed');
     const asked = await run.send({ ...GREEN, step: 'paint' });
     expect(asked.steps.at(-1)).toMatchObject({ waiting_for: 'approval', commands: [['test', 'green', '=', 'green']] });
-    await expect(run.send({ do: 'done', step: 'paint', reason: 'By hand' })).rejects.toThrow('needs an approval');
+    await expect(run.send({ do: 'done', step: 'paint', reason: 'By hand' })).rejects.toThrow('requires approval');
     expect((await run.approve('paint')).state).toBe('succeeded');
     expect(await problemsOf(data)).toEqual([]);
     expect(await bundleProblemsOf(data, run.id)).toEqual(NO_PROBLEMS);
@@ -151,7 +151,7 @@ describe('a changed value', () => {
       await laptop(step('gate', 'kind: approve\nby: [vp]\nwhen: careful') + step('paint', PAINT)),
     );
     await expect(run.send({ ...GREEN, name: 'careful', value: 'false' })).rejects.toThrow(
-      'It decides whether step 1 asks for an approval',
+      'It determines whether step 1 requires approval',
     );
     await expect(run.send({ ...GREEN, name: 'color' })).rejects.toMatchObject({ hint: 'Did you mean colour?' });
     expect(run.view()).toMatchObject({ changed_values: [], steps: [{ waiting_for: 'approval' }, {}] });
@@ -160,7 +160,7 @@ describe('a changed value', () => {
   it('is refused where it would have sent the run another way', async () => {
     const way = (id: string, when: string): string => step(id, `kind: run\nrun: ["true"]\nwhen: ${when}`);
     const run = await begin(await laptop(way('blue', 'colour == "blue"') + ASK + way('other', 'colour != "blue"')));
-    await expect(run.send({ ...GREEN, value: 'blue' })).rejects.toThrow('It has decided whether step 1 runs');
+    await expect(run.send({ ...GREEN, value: 'blue' })).rejects.toThrow('It determined whether step 1 runs');
     expect((await run.send(GREEN)).changed_values).toHaveLength(1);
   });
 
@@ -205,7 +205,7 @@ describe('an unplanned command', () => {
     'is refused in a rehearsal, from an answers file, and for everybody but the operator (%#)',
     async (order) => {
       const data = await laptop(ASK);
-      await expect((await begin(data, 'rehearsal')).send(order)).rejects.toThrow('Only a live run');
+      await expect((await begin(data, 'rehearsal')).send(order)).rejects.toThrow('only available in a live run');
       const { id } = await begin(data);
       for (const actor of ['unattended', VERA.person])
         await expect(data.runs.executeCommand(id, order, { actor: { id: actor, name: actor } })).rejects.toThrow(
@@ -231,8 +231,8 @@ describe('an unplanned command', () => {
       { open_approvals: [] },
     ]);
     const text = renderReport(data.reports.ofRun(run.id), 'md');
-    expect(text).toContain('1 of these ran while an approval was open.');
-    expect(text.match(/it ran while the approval of gate was open/gu)).toHaveLength(1);
+    expect(text).toContain('1 of these ran while an approval was pending.');
+    expect(text.match(/ran while approval of gate was pending/gu)).toHaveLength(1);
   });
 });
 
@@ -261,7 +261,7 @@ describe('an unplanned terminal', { timeout: 60_000 }, () => {
     const ended = await run.send({ do: 'input', step, text: 'never-shown\rexit\r' });
     expect(ended.commands[1]).toMatchObject({ state: 'succeeded', kept: null });
     expect(filesWith(data.dataDir, 'typed-')).toEqual([]);
-    await expect(type('x')).rejects.toThrow('This terminal does not accept input now');
+    await expect(type('x')).rejects.toThrow('This terminal is not accepting input');
     expect(listKeepOffers([await run.send({ do: 'keep-output', number: 2 })])).toEqual([]);
     expect([filesWith(data.dataDir, 'typed-42').length, filesWith(data.dataDir, 'never-shown')]).toEqual([1, []]);
     expect(await bundleProblemsOf(data, run.id)).toEqual(NO_PROBLEMS);
@@ -272,7 +272,7 @@ describe('an unplanned terminal', { timeout: 60_000 }, () => {
     const OTTO = { person: 'otto-other', passphrase: 'otto otto otto' };
     await data.people.enroll({ name: 'Otto Other', roles: ['operator'], passphrase: OTTO.passphrase });
     const run = await begin(data);
-    await expect(run.send({ ...TERMINAL, text: 'ls' })).rejects.toThrow('without a text');
+    await expect(run.send({ ...TERMINAL, text: 'ls' })).rejects.toThrow('cannot be opened with a command');
     await openTerminal(data, run.id);
     await data.runs.executeCommand(run.id, { do: 'confirm', step: 'ask', checklist: [], evidence: [] });
     await run.send({
@@ -298,8 +298,8 @@ describe('an unplanned terminal', { timeout: 60_000 }, () => {
     await expect.poll(() => pidsWithEnv(marker), { timeout: 20_000 }).toHaveLength(1);
     expect(pidsWithEnv(daemon)).toHaveLength(1);
     const text = renderReport(data.reports.ofRun(run.id), 'md');
-    expect(text).toContain('2 terminals were opened for work by hand. 2 of these ran while an approval was open.');
-    expect(text).toMatch(/Unplanned terminal 2[^]*what was done in it was not judged/u);
+    expect(text).toContain('2 terminals were opened for manual work. 2 of these ran while an approval was pending.');
+    expect(text).toMatch(/Ad-hoc terminal 2[^]*session activity was not assessed/u);
   });
 });
 
@@ -348,7 +348,7 @@ it('both verifiers refuse a command in a rehearsal, and nothing else of a bundle
   const rehearsal = await begin(data, 'rehearsal');
   const [{ actor, data: said } = expect.fail('no command')] = data.journal.events({ types: ['command.started'] });
   data.journal.appendAll([{ type: 'command.started', actor, run: rehearsal.id, data: said }]);
-  const notLive = [expect.stringContaining('not for the operator of a live run')];
+  const notLive = [expect.stringContaining('not the operator of a live recovery')];
   expect(await bundleProblemsOf(data, rehearsal.id)).toEqual({ own: notLive, python: notLive });
 });
 
@@ -390,7 +390,9 @@ it('a second attempt joins the outage, keeps its time, and stands in its one rep
   expect(second.view()).toMatchObject({ incident: { id }, outage_at: first.view().outage_at, rto: { met: false } });
   await closeOutage(data, { id, by: OLGA.person, answers: { ...NOTHING_SAID, works: { test: 'yes' } } });
   const page = incidentReportText(data, id, 'html');
-  expect(page).toContain('Test was down for 1 h 30 min. It works again.');
-  expect(page).toMatch(/This attempt was stopped at [\d :-]+: The wrong colour\.[^]*Olga Operator started again/u);
+  expect(page).toContain('Test was down for 1 h 30 min. Service is restored.');
+  expect(page).toMatch(
+    /This attempt was aborted at [\d :-]+: The wrong colour\.[^]*Olga Operator started another attempt/u,
+  );
   expect(data.incidents.list()).toMatchObject([{ id, state: 'closed' }]);
 });

@@ -116,7 +116,7 @@ describe('the exercise clock', () => {
     expect(table.fired()).toEqual(['first', 'rotated']);
     expect(table.view().injects.map(({ fired }) => fired?.h_ms ?? null)).toEqual([10 * MIN, 45 * MIN, null]);
     expect(table.view().clock).toMatchObject({ h_ms: 60 * MIN, state: 'held' });
-    await expect(table.do({ act: 'jump', to_ms: 30 * MIN })).rejects.toThrow('only goes forward');
+    await expect(table.do({ act: 'jump', to_ms: 30 * MIN })).rejects.toThrow('can only move forward');
   });
 
   it('measures the recovery time, not the real time that the table took', async () => {
@@ -217,7 +217,7 @@ describe('an inject', () => {
     await expect(table.do({ act: 'score', inject: 'rotated', expectation: 0, verdict: 'met' })).rejects.toThrow(
       'withdrawn',
     );
-    await expect(table.do({ act: 'withdraw', inject: 'by-hand', reason: ' ' })).rejects.toThrow('Give a reason');
+    await expect(table.do({ act: 'withdraw', inject: 'by-hand', reason: ' ' })).rejects.toThrow('A reason is required');
   });
 
   it('marks what it kills as dead, and makes a role unreachable', async () => {
@@ -237,7 +237,7 @@ describe('an inject', () => {
     const table = await open();
     await expect(
       table.do({ act: 'add', inject: { id: 'own-x', at: 'manual', title: 'X', affects: ['nothing'] } }),
-    ).rejects.toThrow('neither a step nor a check');
+    ).rejects.toThrow('not a step or check');
     await expect(table.do({ act: 'add', inject: { id: 'first', at: 'manual', title: 'X' } })).rejects.toThrow(
       'already',
     );
@@ -301,9 +301,9 @@ describe('the score', () => {
   });
 
   it.each([
-    [{ inject: 'nothing', expectation: 0 }, 'no inject'],
-    [{ inject: 'by-hand', expectation: 0 }, 'has not been announced yet'],
-    [{ inject: 'first', expectation: 3 }, 'no expectation 4'],
+    [{ inject: 'nothing', expectation: 0 }, 'Inject "nothing" not found'],
+    [{ inject: 'by-hand', expectation: 0 }, 'cannot be scored before it is announced'],
+    [{ inject: 'first', expectation: 3 }, 'no expected action 4'],
     [{ inject: 'rotated', expectation: 0, seen_ms: 999 * MIN }, 'is in the future'],
   ])('refuses %o', async (what, words) => {
     const table = await open();
@@ -360,15 +360,19 @@ describe('plan, notes and ratings', () => {
         { kind: 'lesson', owner: 'Claire', due: '2026-12-17' },
       ],
     });
-    await expect(table.do({ act: 'rate', objective: 'nothing', rating: 'P' })).rejects.toThrow('no objective');
-    await expect(table.do({ act: 'note', kind: 'answer', text: 'x', step: 'nowhere' })).rejects.toThrow('no step');
+    await expect(table.do({ act: 'rate', objective: 'nothing', rating: 'P' })).rejects.toThrow(
+      'Objective "nothing" not found',
+    );
+    await expect(table.do({ act: 'note', kind: 'answer', text: 'x', step: 'nowhere' })).rejects.toThrow(
+      'Step "nowhere" not found',
+    );
   });
 
   it('of which no two objectives share an id, and which fit an entry of the record', async () => {
     const table = await open();
     await expect(
       table.do({ act: 'plan', plan: { ...PLAN, objectives: [...PLAN.objectives, ...PLAN.objectives] } }),
-    ).rejects.toThrow('Two objectives');
+    ).rejects.toThrow('Duplicate objective ID');
     await expect(
       table.do({ act: 'plan', plan: { ...PLAN, rules: Array.from({ length: 20 }, () => 'ö'.repeat(500)) } }),
     ).rejects.toThrow('too long');
@@ -402,7 +406,7 @@ describe('plan, notes and ratings', () => {
       ['by-hand', null, 'to-come'],
       ['own-press', null, 'to-come'],
     ]);
-    await expect(second.do({ act: 'reuse', run: 'nobody' })).rejects.toThrow('no run');
+    await expect(second.do({ act: 'reuse', run: 'nobody' })).rejects.toThrow('Run "nobody" not found');
   });
 });
 
@@ -423,9 +427,9 @@ describe('people at the table', () => {
     expect(table.live.view().steps[0]).toMatchObject({ waiting_for: 'approval' });
     const approve = (person: string): FacilitatorAction => ({ act: 'approve', step: 'gate', person });
     await expect(table.do(approve('Helena Brandt'))).rejects.toThrow(TEXTS.unreachableInExercise);
-    await expect(table.do(approve('Priya Raman'))).rejects.toThrow('is approved by: vp, cto');
+    await expect(table.do(approve('Priya Raman'))).rejects.toThrow('requires one of: vp, cto');
     await expect(table.do(approve('Jonas Weidmann'))).rejects.toThrow('is the operator of this run');
-    await expect(table.do(approve('Somebody Else'))).rejects.toThrow('No participant');
+    await expect(table.do(approve('Somebody Else'))).rejects.toThrow('Participant "Somebody Else" not found');
     await table.do(approve('Ada Diallo'));
     expect(table.live.view().steps[0]).toMatchObject({
       state: 'succeeded',
@@ -493,7 +497,7 @@ describe('the end', () => {
       'step',
     );
     await expect(lab.runs.executeCommand(live.id, { do: 'exercise', act: { act: 'stop' } })).rejects.toThrow(
-      'Only a tabletop exercise',
+      'only available in a tabletop exercise',
     );
   });
 });
@@ -534,10 +538,10 @@ describe('injects that are tied to steps', () => {
   });
 
   it('name a step that the runbook has', async () => {
-    await expect(open(BODY + inject('tied', 'manual', 'after: nowhere'))).rejects.toThrow('There is no step nowhere');
+    await expect(open(BODY + inject('tied', 'manual', 'after: nowhere'))).rejects.toThrow('Unknown step: nowhere');
     const table = await open();
     const own = { id: 'own-1', at: 'manual', title: 'Mine', after: 'nowhere' };
-    await expect(table.do({ act: 'add', inject: own })).rejects.toThrow('is not a step of this runbook');
+    await expect(table.do({ act: 'add', inject: own })).rejects.toThrow('is not a step in this runbook');
   });
 });
 

@@ -52,13 +52,13 @@ describe('the stock library', () => {
   });
 
   it.each([
-    ['# X\n\n```yaml inject\nid: ours\nat: later\ntitle: Ours\n```\n', 'comes at H.0:45'],
+    ['# X\n\n```yaml inject\nid: ours\nat: later\ntitle: Ours\n```\n', 'a time such as H.0:45'],
     ['# X\n\n```yaml inject\nid: ours\nat: manual\ntitle: Ours\nnonsense: 1\n```\n', 'nonsense'],
     [
       '# X\n\n```yaml inject\nid: a\nat: manual\ntitle: A\n```\n\n```yaml inject\nid: a\nat: manual\ntitle: B\n```\n',
-      'two injects',
+      'duplicate inject ID',
     ],
-    [`# ${'x'.repeat(SIZE_LIMITS.runbook)}`, 'at most 2097152'],
+    [`# ${'x'.repeat(SIZE_LIMITS.runbook)}`, 'limit for a runbook is 2097152'],
   ])('with a mistake is refused with its place', (text, words) => {
     expect(() => parseStockInjects(Buffer.from(text), '/lib/injects.md')).toThrow(new RegExp(words, 'u'));
   });
@@ -75,7 +75,7 @@ describe('the stock library', () => {
     await act({ do: 'start', step: 'have' });
     expect(live.view().steps[0]).toMatchObject({
       state: 'failed',
-      reason: 'Inject: The newest dump is truncated in the middle of the archive',
+      reason: 'Inject: The latest dump is truncated',
     });
     expect(live.view().exercise?.injects[0]).toMatchObject({
       stock: 'stock-dump-truncated',

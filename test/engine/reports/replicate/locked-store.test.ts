@@ -173,7 +173,7 @@ describe.skipIf(missing.length > 0)('a record in a locked bucket of a real store
             },
           },
         ),
-      ).rejects.toThrow('was stopped');
+      ).rejects.toThrow('was interrupted');
       // The store still completes uploads that it has fully received. Wait for them, or the next replication would miss
       // them.
       let listed = -1;
@@ -190,7 +190,7 @@ describe.skipIf(missing.length > 0)('a record in a locked bucket of a real store
   it('is completed over a network that breaks and comes back', async () => {
     const line = await startFaultyProxy(store.port);
     line.breakAfter(700);
-    await expect(go('broken', { endpoint: line.endpoint })).rejects.toThrow(/cannot be reached|gave no answer/u);
+    await expect(go('broken', { endpoint: line.endpoint })).rejects.toThrow(/is unreachable|timed out/u);
     line.breakAfter(Infinity);
     expect(await go('broken', { endpoint: line.endpoint })).toMatchObject({ state: 'done', problems: [] });
     await line.stop();
@@ -216,12 +216,12 @@ describe.skipIf(missing.length > 0)('a record in a locked bucket of a real store
     const { state, problems } = await go('spoilt');
     expect(state).toBe('differs');
     expect(problems.join('\n')).toMatch(
-      /written again with other content[\s\S]*hidden by a delete marker|hidden by a delete marker[\s\S]*written again with other content/u,
+      /overwritten with different content[\s\S]*hidden by a delete marker|hidden by a delete marker[\s\S]*overwritten with different content/u,
     );
   });
 
   it('goes nowhere without a lock, without the bucket, or with wrong keys', async () => {
-    await expect(go('open')).rejects.toThrow('has no Object Lock');
+    await expect(go('open')).rejects.toThrow('Object Lock is not enabled');
     expect(await versions('open')).toEqual([]);
     await expect(go('nowhere')).rejects.toThrow('The bucket does not exist');
     const wrong = join(folder, 'wrong.ini');
@@ -230,6 +230,6 @@ describe.skipIf(missing.length > 0)('a record in a locked bucket of a real store
       'printf "[default]\\naws_access_key_id = drillkey\\naws_secret_access_key = not-the-secret-key\\n" > "$0"',
       wrong,
     ]);
-    await expect(go('records', { credentials: wrong })).rejects.toThrow('does not accept the credentials');
+    await expect(go('records', { credentials: wrong })).rejects.toThrow('rejected the credentials');
   });
 });

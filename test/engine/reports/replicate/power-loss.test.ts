@@ -79,7 +79,7 @@ describe.skipIf(!hasStrace)('a copy in a bucket after a power cut', { timeout: 1
 
   it('control: is ahead of a laptop that does not sync, and lacks an output that was not synced', async () => {
     expect(await cuts.findLossWithoutSyncs(/^data\/(?:journal|checkpoints)/u, isCompleted)).toMatch(
-      /the record here was (?:rolled back|rewritten)/u,
+      /The local audit log was (?:rolled back|rewritten)/u,
     );
     expect(await cuts.findLossWithoutSyncs(/^data\/blobs/u, isCompleted)).toMatch(/the copy is damaged/u);
   });

@@ -147,9 +147,9 @@ describe('a replication', () => {
     store.refusal = '503 SlowDown';
     const away = await fault(go());
     expect(away).toMatchObject({ code: 'not-found' });
-    expect(away.hint).toContain('then copy again');
+    expect(away.hint).toContain('then try again');
     const nowhere = await fault(go({ endpoint: 'http://127.0.0.1:9' }));
-    expect(nowhere).toMatchObject({ code: 'not-found', message: expect.stringContaining('cannot be reached') });
+    expect(nowhere).toMatchObject({ code: 'not-found', message: expect.stringContaining('is unreachable') });
     store.refusal = null;
     expect((await go()).state).toBe('done');
     expect(readReplications(journal).map(({ state }) => state)).toEqual(['done', 'failed', 'failed']);
@@ -179,7 +179,7 @@ describe('a replication', () => {
     store.locks = false;
     expect(await fault(go())).toMatchObject({
       code: 'refused',
-      message: expect.stringContaining('has no Object Lock'),
+      message: expect.stringContaining('Object Lock is not enabled'),
     });
     expect(store.versions).toEqual([]);
   });
@@ -234,25 +234,25 @@ describe('what the check afterwards finds', () => {
   it('is an object whose content is another', async () => {
     const blob = first('blobs/');
     blob.body = Buffer.from(blob.body).fill(0);
-    expect(await problems()).toContain('holds something else');
+    expect(await problems()).toContain('does not match the local audit log');
     expect(readReplications(journal)[0]?.state).toBe('differs');
   });
   it('is an object that somebody wrote again', async () => {
     const blob = first('blobs/');
     store.versions.push({ ...blob, id: 'later', body: Buffer.alloc(64), at: store.versions.length });
-    expect(await problems()).toContain('was written again with other content');
+    expect(await problems()).toContain('was overwritten with different content');
   });
   it('is a delete marker, which hides and does not delete', async () => {
     store.versions.push({ ...first('blobs/'), id: 'marker', marker: true, at: store.versions.length });
-    expect(await problems()).toContain('was hidden by a delete marker');
+    expect(await problems()).toContain('is hidden by a delete marker');
   });
   it('is a lock that is weaker, over, or not there', async () => {
     first('blobs/').lock = { mode: 'GOVERNANCE', until: '2099-01-01T00:00:00Z' };
     first('device.vkey').lock = null;
     first('checkpoints/').lock = { mode: 'COMPLIANCE', until: '2020-01-01T00:00:00Z' };
     const found = await problems();
-    for (const words of ['can lift', 'is not locked']) expect(found).toContain(words);
-    expect(found).toContain('ended at 2020-01-01');
+    for (const words of ['can bypass', 'is not locked']) expect(found).toContain(words);
+    expect(found).toContain('expired at 2020-01-01');
   });
   it('is an output that is damaged or gone on this laptop', async () => {
     write(2);
@@ -262,8 +262,8 @@ describe('what the check afterwards finds', () => {
     rmSync(journal.blobs.path(gone ?? ''));
     appendFileSync(journal.blobs.path(damaged ?? ''), 'x');
     const found = await problems();
-    expect(found).toContain(`${gone ?? ''} is not on this laptop`);
-    expect(found).toContain(`${damaged ?? ''} is damaged on this laptop`);
+    expect(found).toContain(`${gone ?? ''} is missing on this laptop`);
+    expect(found).toContain(`${damaged ?? ''} is corrupt on this laptop`);
   });
 });
 
@@ -276,7 +276,7 @@ describe('a record that is not the one in the bucket', () => {
     segment.key = segment.key.replace(/-[0-9a-f]{64}/u, `-${'0'.repeat(64)}`);
     expect(await fault(go())).toMatchObject({
       code: 'bad',
-      message: expect.stringContaining('are others here than in the bucket'),
+      message: expect.stringContaining('differ from those in the bucket'),
     });
     segment.key = segment.key.replace(/journal\/\d{12}-\d{12}/u, 'journal/000000000001-000000009999');
     expect((await fault(go())).message).toContain('rolled back');
@@ -288,7 +288,7 @@ describe('progress', () => {
   it('tells what, how much and of how much', async () => {
     const told: ReplicationProgress[] = [];
     const { objects } = await go({}, { onProgress: (progress) => told.push(progress) });
-    expect(told.at(-1)).toEqual({ doing: 'reading back', done: objects, total: objects });
+    expect(told.at(-1)).toEqual({ doing: 'verifying', done: objects, total: objects });
     expect(told.filter(({ doing }) => doing === 'copying').at(-1)).toEqual({
       doing: 'copying',
       done: objects,

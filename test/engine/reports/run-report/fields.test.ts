@@ -13,8 +13,8 @@ const FIELDS: readonly (readonly [string, string, string, string])[] = [
   ['1 Identity', 'type', 'identity.type', 'Rehearsal'],
   ['1 Identity', 'title', 'identity.title', 'Rebuild Ampora after total loss'],
   ['1 Identity', 'scenario', 'identity.scenario', 'The data centre and the cluster are gone.'],
-  ['1 Identity', 'severity', 'identity.severity', 'high (said by Ruth Adeyemi)'],
-  ['1 Identity', 'trigger', 'identity.trigger', 'incident (said by Ruth Adeyemi)'],
+  ['1 Identity', 'severity', 'identity.severity', 'high (reported by Ruth Adeyemi)'],
+  ['1 Identity', 'trigger', 'identity.trigger', 'incident (reported by Ruth Adeyemi)'],
   ['1 Identity', 'quarter', 'identity.quarter', '2026 Q4'],
   ['1 Identity', 'runbook id', 'identity.runbook.id', 'ampora-total-loss, owned by platform-operations'],
   ['1 Identity', 'version label', 'identity.runbook.version', 'version 12 of the signed set'],
@@ -47,7 +47,7 @@ const FIELDS: readonly (readonly [string, string, string, string])[] = [
   ['4 People', 'independence', 'people.2.part', 'The witnesses are independent of the operators.'],
   ['5 Activation', 'outage at', 'activation.outage_at', '2026-09-15 01:12:00 UTC'],
   ['5 Activation', 'declared at', 'activation.declared_at', '2026-09-15 01:19:00 UTC'],
-  ['5 Activation', 'declared by', 'activation.declared_by', 'Helena Brandt (said by Ruth Adeyemi)'],
+  ['5 Activation', 'declared by', 'activation.declared_by', 'Helena Brandt (reported by Ruth Adeyemi)'],
   ['5 Activation', 'criterion', 'activation.criterion', 'no return before noon'],
   ['5 Activation', 'criterion met', 'activation.criterion_met', 'hall B dark'],
   ['5 Activation', 'deactivated by', 'activation.deactivated_by', 'Tomás Ferreira'],
@@ -98,7 +98,7 @@ const FIELDS: readonly (readonly [string, string, string, string])[] = [
   ['9 Results', 'achieved RTO', 'results.rto.achieved_s', '31 min'],
   ['9 Results', 'achieved RPO', 'results.rpo.achieved_s', '11 min 30 s'],
   ['9 Results', 'verdict', 'results.verdict', 'Recovered'],
-  ['9 Results', 'who gave the verdict', 'results.verdict_by', 'Crisis board (said by Ruth Adeyemi)'],
+  ['9 Results', 'who gave the verdict', 'results.verdict_by', 'Crisis board (reported by Ruth Adeyemi)'],
   ['10 Communications', 'audience', 'communications.messages.0.audience', 'The board'],
   ['10 Communications', 'channel', 'communications.messages.0.channel', 'phone'],
   ['10 Communications', 'due', 'communications.messages.0.due_at', '01:49:00'],
@@ -133,9 +133,9 @@ const FIELDS: readonly (readonly [string, string, string, string])[] = [
     '12 Escrowed keys',
     'a key that the run took and no verification speaks for',
     'escrow.1.key',
-    'Given to this run as master_key',
+    'Provided to this run as master_key',
   ],
-  ['13 Approval', 'author', 'approval.author', 'Jonas Weidmann (said by Ruth Adeyemi)'],
+  ['13 Approval', 'author', 'approval.author', 'Jonas Weidmann (reported by Ruth Adeyemi)'],
   ['13 Approval', 'reviewer', 'approval.reviewer', 'Nadia Costa'],
   ['13 Approval', 'compliance sign-off', 'approval.compliance.name', 'Sofia Marchetti, 2026-09-15 01:57:00 UTC'],
   ['13 Approval', 'retention', 'approval.retention', '10 years'],
@@ -144,7 +144,7 @@ const FIELDS: readonly (readonly [string, string, string, string])[] = [
   ['14 Integrity', 'clock source', 'integrity.clock.source', 'the hardware clock'],
   ['14 Integrity', 'clock offset', 'integrity.clock.offset_s', '1 s'],
   ['14 Integrity', 'wall clock', 'integrity.clock.wall_ms', 'wall clock 14.000 s'],
-  ['14 Integrity', 'monotonic clock', 'integrity.clock.monotonic_ms', 'time since boot 14.000 s'],
+  ['14 Integrity', 'monotonic clock', 'integrity.clock.monotonic_ms', 'monotonic clock 14.000 s'],
   ['14 Integrity', 'what the clock did', 'integrity.clock.events.0.what', 'was set forward by 8 s'],
   ['14 Integrity', 'chain head', 'integrity.head.hash', 'e'.repeat(64)],
   ['14 Integrity', 'checkpoints', 'integrity.checkpoints.0.seq', 'Step approved'],
@@ -220,7 +220,7 @@ describe('a run of which everything is known has each field', () => {
     expect(groups).toHaveLength(14);
     expect([...markdown.matchAll(/^## (.+)$/gmu)].map(([, title]) => title)).toEqual([
       'Recovery summary',
-      'Not proven',
+      'Not verified',
       ...groups,
     ]);
   });
@@ -335,7 +335,7 @@ describe('a run of which nothing is known says so, and makes nothing up', () => 
     ['13 Approval', 'Retention', 'not recorded'],
     ['14 Integrity', 'Reference clock', 'not recorded'],
     ['2 Scope', 'Components', 'none'],
-    ['14 Integrity', 'Hidden secrets', 'none'],
+    ['14 Integrity', 'Masked secrets', 'none'],
   ])('%s: %s reads "%s"', (group, label, word) => {
     const lines = partOf(seen, group)
       .split('\n')
@@ -348,9 +348,9 @@ describe('a run of which nothing is known says so, and makes nothing up', () => 
     ['4 People', 'No participants recorded.'],
     ['6 Readiness', 'Readiness was not checked.'],
     ['8 Data', 'No backups were checked.'],
-    ['8 Data', 'Nothing was compared.'],
+    ['8 Data', 'No reconciliation was performed.'],
     ['10 Communications', 'No notifications were due.'],
-    ['12 Escrowed keys', 'No escrowed key was used.'],
+    ['12 Escrowed keys', 'No escrowed keys were used.'],
     ['13 Approval', 'This revision has not been signed.'],
     ['14 Integrity', 'No checkpoint has been signed yet.'],
   ])('%s says "%s"', (group, sentence) => {
@@ -359,7 +359,7 @@ describe('a run of which nothing is known says so, and makes nothing up', () => 
   });
 
   it('is not judged, since no target was set', () => {
-    expect(seen).toMatch(/Not judged\n+Recovered\. The runbook has no target/u);
+    expect(seen).toMatch(/Not assessed\n+Recovered\. The runbook does not define an RTO/u);
   });
 });
 
@@ -376,6 +376,6 @@ describe('each type of report says what it is', () => {
     const page = renderReport(report, 'html');
     expect(opening(page)).toContain('ESCROW VERIFICATION: no system was recovered');
     expect(page).not.toContain('class="timeline" ');
-    expect(visibleText(page)).not.toContain('What happened, in UTC');
+    expect(visibleText(page)).not.toContain('Timeline (step numbers, times in UTC)');
   });
 });

@@ -34,7 +34,7 @@ function report(view: Partial<RunView> = {}, events: JournalEvent[] = []): Repor
 describe('the report says first whether the target was met', () => {
   it('names the time to spare', () => {
     expect(report({ steps: [stepView({ id: 'restore', number: 1 })] }).results.verdict).toBe(
-      'Recovered 3 h 29 min faster than the target.',
+      'Recovered within the RTO, with 3 h 29 min to spare.',
     );
   });
 
@@ -47,7 +47,7 @@ describe('the report says first whether the target was met', () => {
     expect(results).toMatchObject({
       met: false,
       verdict: expect.stringContaining(
-        'The rehearsal did not remove everything, so it does not count: dir: the folder /scratch/dir is still there.',
+        'The rehearsal does not count because cleanup was incomplete: dir: the folder /scratch/dir is still there.',
       ),
     });
   });
@@ -63,16 +63,16 @@ describe('the report says first whether the target was met', () => {
     expect(report({ mode: 'rehearsal', steps: [late] }).deviations).toContainEqual({
       at: '2026-09-15T01:20:00.000Z',
       step: '1 Three health checks fail',
-      what: 'Later than planned: it was due by 01:14:00 UTC',
-      who: 'the clock',
+      what: 'Missed deadline: due by 01:14:00 UTC',
+      who: 'Blackstart',
     });
     expect(renderReport(report({ mode: 'rehearsal', steps: [late] }), 'html')).not.toContain(
-      'everything was done as the runbook says',
+      'All steps followed the runbook',
     );
   });
 
   it('counts what was not done as the runbook says', () => {
-    expect(report().results.verdict).toContain('1 step was not done as the runbook says.');
+    expect(report().results.verdict).toContain('1 step deviated from the runbook.');
   });
 
   it('counts what failed, was done by hand or was overridden, and says so beside the assertions that hold', () => {
@@ -82,7 +82,7 @@ describe('the report says first whether the target was met', () => {
       stepView({ id: 'c', number: 3, state: 'overridden' }),
       stepView({ id: 'd', number: 4, assertions: [{ ok: true, expected: '1', actual: '1' }] }),
     ];
-    expect(report({ steps }).results.verdict).toContain('3 steps were not done as the runbook says.');
+    expect(report({ steps }).results.verdict).toContain('3 steps deviated from the runbook.');
     expect(report({ steps }).not_proven?.map(({ id }) => id)).toEqual(['a', 'b', 'c']);
     expect(renderReport(report({ steps }), 'html')).toContain('× But 2 steps failed');
   });
@@ -94,9 +94,9 @@ describe('the report says first whether the target was met', () => {
       stepView({ id: 'restore', number: 3 }),
     ];
     expect(report({ mode: 'rehearsal', steps }).results.verdict).toContain(
-      '2 steps are not proven by this rehearsal, and a live recovery takes longer.',
+      '2 steps were not verified by this rehearsal, so a live recovery will take longer.',
     );
-    expect(report({ mode: 'live', steps }).results.verdict).not.toContain('takes longer');
+    expect(report({ mode: 'live', steps }).results.verdict).not.toContain('take longer');
   });
 
   it('says by how much a target was missed', () => {
@@ -106,7 +106,7 @@ describe('the report says first whether the target was met', () => {
   });
 
   it('never calls an unfinished run a success', () => {
-    expect(report({ state: 'aborted' }).results.verdict).toBe('The system was not recovered: the run is aborted.');
+    expect(report({ state: 'aborted' }).results.verdict).toBe('The system was not recovered (run status: aborted).');
   });
 });
 
@@ -187,7 +187,7 @@ describe('the report keeps what was not as written', () => {
     ]);
     expect(deviations.map(({ what, who }) => [what, who])).toEqual([
       ['Started with a runbook that has no trusted signature', 'Mara Okafor: “read line by line”'],
-      ['Started although the readiness checks had not passed (not ready)', 'Mara Okafor: “the pump is not needed”'],
+      ['Started without passing the readiness checks (not ready)', 'Mara Okafor: “the pump is not needed”'],
     ]);
     expect(execution[0]?.executor).toBe('Mara Okafor');
   });

@@ -352,7 +352,7 @@ describe('who may sign', () => {
     ['the operator as witness', 'jonas-weidmann', 'witness', 'cannot also sign as'],
     ['the operator as compliance officer', 'jonas-weidmann', 'compliance-officer', 'cannot also sign as'],
     ['a witness as operator', 'ruth-adeyemi', 'operator', 'was not the operator'],
-    ['a witness as compliance officer', 'ruth-adeyemi', 'compliance-officer', 'is not enrolled as compliance-officer'],
+    ['a witness as compliance officer', 'ruth-adeyemi', 'compliance-officer', 'not as compliance-officer'],
     ['in a role that the report does not ask for', 'ruth-adeyemi', 'dba', 'The role dba cannot sign this report'],
   ] as const;
 
@@ -398,7 +398,7 @@ describe('who may sign', () => {
     const { run } = await lab.drive(BOOK, {});
     const office = officeOf(lab, run.id);
     await expect(office.sign('ruth-adeyemi', 'operator')).rejects.toThrow(
-      'is not enrolled as operator, and the record names no operator',
+      'is not enrolled as an operator, and the audit log does not name one',
     );
     await office.sign('jonas-weidmann', 'operator');
     expect(office.report().approval.signatures).toMatchObject([{ role: 'operator', name: 'Jonas Weidmann' }]);
@@ -480,7 +480,7 @@ describe('what a person adds', () => {
         by: 'Ruth Adeyemi',
         facts: { people: [{ name: 'Jonas Weidmann', part: 'witness' }] },
       }),
-    ).toThrow(refused('cannot be its witness'));
+    ).toThrow(refused('cannot also be a witness'));
     expect(() =>
       office.reports.complete({ ...view, mode: 'live' }, { by: 'Ruth Adeyemi', facts: { type: 'restore test' } }),
     ).toThrow(refused('cannot be a restore test'));
@@ -536,6 +536,6 @@ describe('the canonical text', () => {
     expect(bytesToSign(report)).toEqual(
       bytesToSign({ ...report, approval: { ...report.approval, signatures: [], compliance: null } }),
     );
-    expect(() => bytesToSign({ blackstart_report: 1 })).toThrow('no approval group');
+    expect(() => bytesToSign({ blackstart_report: 1 })).toThrow('the approval section is missing');
   });
 });

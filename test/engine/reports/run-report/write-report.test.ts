@@ -44,7 +44,7 @@ it.runIf(mayMount)('leaves the old report when the disk has no room for the new 
     const file = join(disk.path, 'report.html');
     writeFileSync(file, 'old');
     disk.fill();
-    expect(() => writeReport(file, 'new'.repeat(10_000))).toThrow('could not be written');
+    expect(() => writeReport(file, 'new'.repeat(10_000))).toThrow('Failed to write');
     expect(readFileSync(file, 'utf8')).toBe('old');
   } finally {
     disk.unmount();

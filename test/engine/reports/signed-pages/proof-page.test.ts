@@ -23,7 +23,7 @@ test('the page says what was restored and who chose it, and verifies', async () 
   const page = pageOf();
   for (const text of ['3 min 40 s', '1,342', '2 min before the backup', 'from 42 copies', 'copper &#x3C;b>meadow'])
     expect(page).toContain(text);
-  expect((await verify(page)).stdout).toContain('The page is valid: "The shop backup can be restored"');
+  expect((await verify(page)).stdout).toContain('The report is valid: "The shop backup can be restored"');
 });
 
 test('a page in words that this version never writes verifies', async () => {
@@ -47,7 +47,7 @@ test('another laptop needs the key', async () => {
 });
 
 test.each<[Partial<BackupProof>, string]>([
-  [{ outcome: 'fail' }, 'failed its test'],
+  [{ outcome: 'fail' }, 'failed its restore test'],
   [{ outcome: 'unknown' }, 'is not verified'],
   [{ level: 'intact' }, 'is not verified'],
 ])('%o is no success', (changed, words) => {
@@ -62,8 +62,8 @@ test('a failed check is never among those that are left out', () => {
 test('prove writes the page, and never over a backup', async () => {
   auditor.write('note.txt', 'hello');
   execFileSync('tar', ['-czf', 'site.tgz', 'note.txt'], { cwd: auditor.folder });
-  expect((await auditor.run('prove', '--page', 'site.tgz', 'site.tgz')).stderr).toContain('ends in .html');
-  const [, written = ''] = /Signed page: (.*)/u.exec((await auditor.run('prove', 'site.tgz')).stdout) ?? [];
+  expect((await auditor.run('prove', '--page', 'site.tgz', 'site.tgz')).stderr).toContain('must end in .html');
+  const [, written = ''] = /Test report: (.*)/u.exec((await auditor.run('prove', 'site.tgz')).stdout) ?? [];
   await auditor.run('report', 'proof', 'last', '-o', 'again.html');
   for (const file of [written, 'again.html'])
     expect((await auditor.run('report', 'verify', file)).stdout).toContain('valid: "The site backup was read in full"');

@@ -199,7 +199,9 @@ it('keeps a block of the runbook format as text, and lists it with the pictures'
     'Call Kim.\n\n![Map](map.png)\n\n```yaml check\n{id: x, kind: command, run: [date]}\n```',
   );
   expect(runbook?.checks).toEqual([]);
-  expect(summary.join('\n')).toMatch(/Line 3 of the original: .*map\.png.*\nLine 5 of the original: .*kept as text/u);
+  expect(summary.join('\n')).toMatch(
+    /Line 3 of the original: .*map\.png.*\nLine 5 of the original: .*imported as text/u,
+  );
 });
 
 it('reads a job that was copied from a wiki, and names the line of one that is broken', () => {

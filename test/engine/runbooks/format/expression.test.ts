@@ -56,7 +56,7 @@ describe('a condition', () => {
   it('says what does not fit its type', () => {
     expect(evaluateExpression('n > 1', TYPES, { n: 'many' })).toMatchObject({
       kind: 'fault',
-      message: expect.stringContaining('not of type int'),
+      message: expect.stringContaining('not a valid int'),
     });
     expect(evaluateExpression('ok', TYPES, { ok: 'yes' })).toMatchObject({ kind: 'fault' });
     expect(evaluateExpression('at == at', TYPES, { at: 'noon' })).toMatchObject({ kind: 'fault' });
@@ -73,7 +73,7 @@ describe('a condition', () => {
     expect(checkExpression('n == "x"', TYPES)).toMatchObject({ ok: false, offset: 0 });
     expect(checkExpression('n + 1', TYPES)).toMatchObject({
       ok: false,
-      message: expect.stringContaining('true or false'),
+      message: expect.stringContaining('must be of type bool'),
     });
     expect(checkExpression('ok &&', TYPES)).toMatchObject({ ok: false, offset: 5 });
     expect(checkExpression('', TYPES)).toMatchObject({ ok: false });

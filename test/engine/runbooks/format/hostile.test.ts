@@ -144,7 +144,7 @@ describe('a hostile runbook is refused', () => {
     '%s in an argv must be quoted',
     (word) => {
       const { findings } = parse({ body: step('a', `run: [tool, ${word}]`) });
-      expect(findings).toMatchObject([{ rule: 'quote-it', severity: 'error', fix: `Quote it: "${word}".` }]);
+      expect(findings).toMatchObject([{ rule: 'quote-it', severity: 'error', fix: `Quote the value: "${word}".` }]);
       expect(rulesOf({ body: step('a', `env: {A: ${word}}`) })).toEqual(['quote-it']);
       expect(rulesOf({ body: step('a', `verify: [{run: [x, ${word}]}]`) })).toEqual(['quote-it']);
       expect(parse({ body: step('a', `run: [tool, "${word}"]\nenv: {A: '${word}'}`) }).findings).toEqual([]);
@@ -248,7 +248,7 @@ describe('a value that no program could be given', () => {
     expect(first({ body: step('a', `run: [echo, "${half}"]`) })).toMatchObject({
       rule: 'control-character',
       line: 21,
-      message: expect.stringContaining('half of a character'),
+      message: expect.stringContaining('unpaired surrogate'),
     });
     expect(rulesOf({ front: `params: { x: { type: string, default: "${half}" } }` })).toEqual(['control-character']);
     expect(rulesOf({ body: step('a', `"${half}": 1`) })).toContain('control-character');
@@ -261,63 +261,59 @@ describe('a value that no program could be given', () => {
 
 describe('a value of the wrong make is told in words that lead on', () => {
   it.each([
-    [
-      'ok_exit_codes: [1e400]',
-      'ok_exit_codes.0 must be a number, not a number beyond all bounds.',
-      'Write it like this',
-    ],
-    ['ok_exit_codes: [99999999999999999999]', 'ok_exit_codes.0 must be at most 255.', 'Write it like this'],
-    ['ok_exit_codes: [-1]', 'ok_exit_codes.0 must be at least 0.', 'Write it like this'],
-    ['ok_exit_codes: [0.5]', 'ok_exit_codes.0 must be a whole number, not the number 0.5.', 'Write it like this'],
-    ['on_fail: { retry: 9007199254740993 }', 'on_fail.retry must be at most 20.', 'Write it like this'],
-    ['timeout: 1h30', 'timeout: write a duration as 90s, 15m, 4h, 1h30m or 30d.', 'timeout: 1h30m'],
-    ['timeout: 90', 'timeout must be text, and 90 is read as a number.', 'timeout: 90s or 90m'],
+    ['ok_exit_codes: [1e400]', 'ok_exit_codes.0 must be a number, not a non-finite number.', 'Example:'],
+    ['ok_exit_codes: [99999999999999999999]', 'ok_exit_codes.0 must be at most 255.', 'Example:'],
+    ['ok_exit_codes: [-1]', 'ok_exit_codes.0 must be at least 0.', 'Example:'],
+    ['ok_exit_codes: [0.5]', 'ok_exit_codes.0 must be an integer, not the number 0.5.', 'Example:'],
+    ['on_fail: { retry: 9007199254740993 }', 'on_fail.retry must be at most 20.', 'Example:'],
+    ['timeout: 1h30', 'timeout: expected a duration such as 90s, 15m, 4h, 1h30m or 30d.', 'timeout: 1h30m'],
+    ['timeout: 90', 'timeout must be a string, but 90 is parsed as a number.', 'timeout: 90s or 90m'],
     [
       'verify: [{file: x, min_size: 200}]',
-      'verify.0.min_size must be text, and 200 is read as a number.',
+      'verify.0.min_size must be a string, but 200 is parsed as a number.',
       'min_size: 200B or 200MB',
     ],
-    ['verify: [{file: x, min_size: -5MiB}]', 'verify.0.min_size: write a size as 200MiB or 1GB.', 'Write it like this'],
-    ['run: []', 'run must have at least 1 item.', 'Write it like this'],
-    ['approve: { by: [] }', 'approve.by must have at least 1 item.', 'Write it like this'],
-    ['stdin: { file: a, text: b }', 'text is not a field here.', 'another form of this block'],
+    ['verify: [{file: x, min_size: -5MiB}]', 'verify.0.min_size: expected a size such as 200MiB or 1GB.', 'Example:'],
+    ['run: []', 'run must have at least 1 item.', 'Example:'],
+    ['approve: { by: [] }', 'approve.by must have at least 1 item.', 'Example:'],
+    ['stdin: { file: a, text: b }', 'Unknown field text.', 'another variant of this block'],
     [
       'env: { "a=b": c }',
-      'a=b: the name of an environment variable is letters, digits and "_".',
+      'a=b: an environment variable name may only contain letters, digits and "_".',
       'Choose another name',
     ],
-    ['when: ""', 'Unexpected token: EOF.', 'Write a CEL condition'],
+    ['when: ""', 'Unexpected token: EOF.', 'Use a CEL expression'],
   ])('%s', (yaml, message, fix) => {
     const { findings } = parse({ body: step('a', yaml) });
     expect(findings).toMatchObject([{ severity: 'error', message, fix: expect.stringContaining(fix) }]);
   });
 
   it.each([
-    ['reviewed: 2026-04-25', 'reviewed: 2026-02-31', 'reviewed: the calendar has no such day.', 'Write it like this'],
+    ['reviewed: 2026-04-25', 'reviewed: 2026-02-31', 'reviewed: this date does not exist.', 'Example:'],
     ['blackstart: 1', 'blackstart: 2', 'blackstart must be 1.', 'Write 1.'],
-    ['blackstart: 1', 'blackstart: "1"', 'blackstart must be 1.', 'Write 1, without quotes.'],
+    ['blackstart: 1', 'blackstart: "1"', 'blackstart must be 1.', 'Use 1, without quotes.'],
     [
       'owner: operations',
       'owner: operations\nscratch: { d: { kind: oracle } }',
-      'kind "oracle" does not exist; there are postgres, mariadb, directory.',
+      'Unknown kind "oracle"; expected one of postgres, mariadb, directory.',
       'Use one of these values.',
     ],
     [
       'owner: operations',
       'owner: operations\nsecrets: { k: { sources: [{ file: a, keychain: b }] } }',
-      'keychain is not a field here.',
-      'Remove it',
+      'Unknown field keychain.',
+      'Remove the field',
     ],
     [
       'owner: operations',
       'owner: operations\nenv_pass: [NODE_OPTIONS]',
-      'The variable NODE_OPTIONS must not be passed to tools: it can make them run other code.',
+      'The variable NODE_OPTIONS must not be passed to tools, because it allows code injection.',
       'Remove it from env_pass.',
     ],
     [
       'owner: operations',
       'owner: operations\nenv_pass: [A B]',
-      'env_pass.0: the name of an environment variable is letters, digits and "_".',
+      'env_pass.0: an environment variable name may only contain letters, digits and "_".',
       'Correct the value.',
     ],
   ])('front matter: %s → %s', (before, after, message, fix) => {
@@ -342,9 +338,9 @@ describe('a value of the wrong make is told in words that lead on', () => {
           '{ id: b, title: B, kind: backup, engine: sqlite, at: x, severity: blocker, expires: 1d }',
         ),
       }).findings,
-    ).toMatchObject([{ rule: 'missing-field', message: 'level is missing.', fix: 'Add this: level: seen' }]);
+    ).toMatchObject([{ rule: 'missing-field', message: 'level is missing.', fix: 'Add: level: seen' }]);
     expect(parse({ body: block('inject', 'id: i\nat: H+1:99\ntitle: x') }).findings).toMatchObject([
-      { message: 'at: an inject comes at H+0:45 or is manual.' },
+      { message: 'at: expected a time such as H+0:45, or "manual".' },
     ]);
   });
 
@@ -360,19 +356,19 @@ describe('a value of the wrong make is told in words that lead on', () => {
 
 describe('a parameter that could never be used', () => {
   it.each([
-    ['{ type: int, default: x }', 'whole number'],
+    ['{ type: int, default: x }', 'must be an integer'],
     ['{ type: enum, values: [x], default: y }', 'one of x'],
     ['{ type: duration, default: 1h30 }', TEXTS.durationForm],
     ['{ type: host, default: a b }', 'must be a host name'],
     ['{ type: url, default: "javascript:x" }', 'not allowed'],
-    ['{ type: string, default: "-x" }', 'must not begin with "-"'],
-    ['{ type: file, default: "-x" }', 'must not begin with "-"'],
+    ['{ type: string, default: "-x" }', 'must not start with "-"'],
+    ['{ type: file, default: "-x" }', 'must not start with "-"'],
     ['{ type: bool, default: maybe }', 'true or false'],
     ['{ type: string, pattern: "^a$", default: b }', 'must match'],
-    ['{ type: datetime, default: 2026-13-45 }', 'is not a time'],
+    ['{ type: datetime, default: 2026-13-45 }', 'is not a valid time'],
     ['{ type: string, default: "a\\nb" }', 'line break'],
     ['{ type: host, rehearsal: a b }', 'must be a host name'],
-    ['{ type: string, pattern: "^(a+)+$", default: "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa!" }', 'takes too long'],
+    ['{ type: string, pattern: "^(a+)+$", default: "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa!" }', 'timed out'],
   ])('%s is an error of the runbook', (spec, why) => {
     expect(parse({ front: `params: { p: ${spec} }` }).findings).toMatchObject([
       { rule: 'param-value', severity: 'error', line: 10, message: expect.stringContaining(why) },
@@ -449,7 +445,7 @@ describe('a file that is no runbook file', () => {
     );
     expect(files.map(({ findings }) => findings.map(({ rule, message }) => `${rule}: ${message}`).join())).toEqual([
       expect.stringContaining('not a regular file'),
-      expect.stringContaining('at most 2097152'),
+      expect.stringContaining('limit for a runbook is 2097152'),
       '',
       expect.stringContaining('not a regular file'),
     ]);

@@ -33,7 +33,7 @@ describe('the library', () => {
       ['broken', false],
       ['site', true],
     ]);
-    expect(entries.map(entryError)).toEqual([null, expect.stringContaining('must be text'), null]);
+    expect(entries.map(entryError)).toEqual([null, expect.stringContaining('must be a string'), null]);
     expect(entries[1]?.error?.at).toMatchObject({ line: 21, column: 10 });
   });
 
@@ -44,7 +44,7 @@ describe('the library', () => {
   });
 
   it('says what is not there, and what was meant', () => {
-    expect(() => findRunbook('sitte', folders())).toThrow('There is no runbook sitte.');
+    expect(() => findRunbook('sitte', folders())).toThrow('Runbook sitte was not found.');
     try {
       findRunbook('sitte', folders());
     } catch (error) {

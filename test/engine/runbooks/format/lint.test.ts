@@ -1023,11 +1023,12 @@ describe('linting files', () => {
       findings.filter(({ rule }) => rule === 'call-not-rehearsed').map(({ message, line }) => [id, line > 20, message]),
     );
     expect(Object.fromEntries(found.map(([id, , message]) => [id, message]))).toEqual({
-      simulated: 'In a rehearsal {{v}} has no value: s is not run then.',
-      skipped: 'In a rehearsal {{v}} has no value: s is not run then.',
-      outer: 'A rehearsal stops at aims/a: host would make host use the production system.',
-      asks: 'A rehearsal stops at aims/a: host would make host use the production system.',
-      folder: 'In a rehearsal scratch.s is the directory of this runbook, and server wants a postgres.',
+      simulated: '{{v}} is not set in a rehearsal, because rehearsals do not run s.',
+      skipped: '{{v}} is not set in a rehearsal, because rehearsals do not run s.',
+      outer: 'A rehearsal would stop at aims/a: host would make host use the production system.',
+      asks: 'A rehearsal would stop at aims/a: host would make host use the production system.',
+      folder:
+        'In a rehearsal, scratch.s is of kind directory as defined in this runbook, but server expects kind postgres.',
     });
     expect(found.every(([, isInBlock]) => isInBlock)).toBe(true);
   });
@@ -1041,7 +1042,7 @@ describe('linting files', () => {
       {
         rule: 'rehearsal-hits-production',
         severity: 'error',
-        message: `${TEXTS.rehearsalForReal}: only simulate or skip can stand in for a call.`,
+        message: `${TEXTS.rehearsalForReal}: a call can only be replaced with simulate or skip.`,
       },
     ]);
   });
@@ -1075,7 +1076,7 @@ describe('linting files', () => {
     expect(found).toEqual({
       asks: [],
       between: [],
-      lost: ['The step asks/ask needs cluster, which is down in this scenario, so it would wait forever.'],
+      lost: ['Step asks/ask depends on cluster, which is down in this scenario, so it would wait forever.'],
       other: [],
       spare: [],
       well: [],
@@ -1122,8 +1123,8 @@ describe('linting files', () => {
       ['unknown-name', 'unknown-name'],
     ]);
     expect(lintPaths([join(dir, 'h.runbook.md')], { at: AT }).files[0]?.findings).toMatchObject([
-      { message: 'In worse.txt: There is no value with the name next_updat.', fix: 'Did you mean {{next_update}}?' },
-      { fix: expect.stringContaining('A message can also say title, system') },
+      { message: 'In worse.txt: Unknown variable: next_updat.', fix: 'Did you mean {{next_update}}?' },
+      { fix: expect.stringContaining('A message can also use title, system') },
     ]);
   });
 });

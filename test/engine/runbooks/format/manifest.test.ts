@@ -69,8 +69,8 @@ describe('a signed folder of runbooks', () => {
   it('can be signed anew with a higher version only', () => {
     signRunbooks(dir, [release], 7);
     expect(existingManifestVersion(dir)).toBe(7);
-    expect(() => signRunbooks(dir, [release], 7)).toThrow('Version 7 is not higher than the present one, 7.');
-    expect(() => signRunbooks(dir, [release], 0)).toThrow('whole number');
+    expect(() => signRunbooks(dir, [release], 7)).toThrow('Version 7 is not higher than the current version (7).');
+    expect(() => signRunbooks(dir, [release], 0)).toThrow('positive integer');
     signRunbooks(dir, [release], 8);
     expect(verify().version).toBe(8);
   });
@@ -183,14 +183,14 @@ describe('a hostile bundle is refused', () => {
   it('older but validly signed', () => {
     signRunbooks(dir, [release], 7);
     expect(verify({ minimumVersion: 7 }).version).toBe(7);
-    expect(() => verify({ minimumVersion: 8 })).toThrow('version 8 was accepted before');
+    expect(() => verify({ minimumVersion: 8 })).toThrow('version 8 has already been accepted');
   });
 
   it.each([
     ['/etc/passwd', 'is absolute'],
     ['C:/x', 'is absolute'],
-    ['../x', 'leads out'],
-    ['ampora/../../x', 'leads out'],
+    ['../x', 'points outside'],
+    ['ampora/../../x', 'points outside'],
     ['./x', 'is not allowed'],
     ['a//b', 'is not allowed'],
     ['a\\b', 'is not allowed'],
@@ -221,14 +221,14 @@ describe('a hostile bundle is refused', () => {
     const signature = Buffer.from(forged.trimEnd().split(' ').at(-1) ?? '', 'base64').subarray(4);
     const encoded = Buffer.concat([Buffer.from(release.keyId, 'hex'), signature]).toString('base64');
     writeFileSync(join(dir, 'MANIFEST'), `${note.slice(0, note.indexOf('\n\n') + 2)}\u2014 release ${encoded}\n`);
-    expect(verify).toThrow('The signature of release does not match');
+    expect(verify).toThrow('The signature by release is invalid');
   });
 
   it('one signature where two are needed', () => {
     signRunbooks(dir, [release], 7);
     expect(() => verify({ require: 2 })).toThrow(TEXTS.oneOfTwoSignatures);
     plant(lines.join(''), [release, release]);
-    expect(() => verify({ require: 2 })).toThrow('2 trusted signatures are needed');
+    expect(() => verify({ require: 2 })).toThrow('Not enough trusted signatures: 2 required');
     plant(lines.join(''), [release, second]);
     expect(verify({ require: 2 }).signers).toEqual(['release', 'person/amara']);
   });
@@ -244,7 +244,7 @@ describe('a hostile bundle is refused', () => {
 
   it('lies about a size, another order, another header, no version', () => {
     plant([lines[0]?.replace(' 10 ', ' 11 '), lines[1], lines[2]].join(''));
-    expect(verify).toThrow('was changed');
+    expect(verify).toThrow('was modified');
     plant([lines[1], lines[0], lines[2]].join(''));
     expect(verify).toThrow('not sorted');
     for (const text of [
@@ -253,8 +253,10 @@ describe('a hostile bundle is refused', () => {
       'blackstart/runbooks/v1\nversion 01\n',
       'blackstart/runbooks/v1\nversion -1\n',
     ])
-      expect(() => parseManifest(text)).toThrow('does not begin');
-    expect(() => parseManifest('blackstart/runbooks/v1\nversion 1\nzz 1 x\n')).toThrow('is not "sha256 size path"');
+      expect(() => parseManifest(text)).toThrow('does not start');
+    expect(() => parseManifest('blackstart/runbooks/v1\nversion 1\nzz 1 x\n')).toThrow(
+      'is invalid. Expected "sha256 size path"',
+    );
   });
 });
 

@@ -62,9 +62,9 @@ describe('a parameter', () => {
     ['{ type: enum, values: [kubernetes, vm] }', 'VM', 'must be one of kubernetes, vm'],
     ['{ type: int, min: 1 }', '0', 'at least 1'],
     ['{ type: int, max: 9 }', '10', 'at most 9'],
-    ['{ type: int }', '1.5', 'whole number'],
-    ['{ type: int }', '0x10', 'whole number'],
-    ['{ type: int }', '99999999999999999', 'whole number'],
+    ['{ type: int }', '1.5', 'must be an integer'],
+    ['{ type: int }', '0x10', 'must be an integer'],
+    ['{ type: int }', '99999999999999999', 'must be an integer'],
     ['{ type: bool }', 'yes', 'true or false'],
     ['{ type: duration }', 'soon', TEXTS.durationForm],
     ['{ type: host }', 'a b', 'must be a host name'],
@@ -79,17 +79,17 @@ describe('a parameter', () => {
   });
 
   it('begins with "-" only where the runbook says so', () => {
-    expect(resolve('{ type: string }', '-rf').problem).toContain('must not begin with "-"');
-    expect(resolve('{ type: file }', '-x').problem).toContain('must not begin with "-"');
+    expect(resolve('{ type: string }', '-rf').problem).toContain('must not start with "-"');
+    expect(resolve('{ type: file }', '-x').problem).toContain('must not start with "-"');
   });
 
   it('never smuggles an ssh option', () => {
     for (const type of ['string', 'host', 'url', 'file', 'directory'])
-      expect(resolve(`{ type: ${type} }`, '-oProxyCommand=reboot').problem).toContain('must not begin with "-"');
+      expect(resolve(`{ type: ${type} }`, '-oProxyCommand=reboot').problem).toContain('must not start with "-"');
   });
 
   it('never smuggles a tar checkpoint', () => {
-    expect(resolve('{ type: string }', '--checkpoint-action=exec=sh').problem).toContain('must not begin with "-"');
+    expect(resolve('{ type: string }', '--checkpoint-action=exec=sh').problem).toContain('must not start with "-"');
   });
 
   it('holds neither newline nor NUL', () => {
@@ -181,7 +181,7 @@ describe('a file', () => {
     expect(resolve('{ type: file, glob: backups/*.dump, pick: oldest }').value).toBe(join(dir, 'backups/old.dump'));
     expect(resolve('{ type: file, glob: backups/*.dump, pick: only }').problem).toContain('3 match');
     expect(resolve('{ type: file, glob: backups/old*, pick: only }').value).toBe(join(dir, 'backups/old.dump'));
-    expect(resolve('{ type: file, glob: backups/*.gz, pick: newest }').problem).toContain('nothing matches');
+    expect(resolve('{ type: file, glob: backups/*.gz, pick: newest }').problem).toContain('no matches for');
   });
 
   it('must exist and be of the right kind', () => {

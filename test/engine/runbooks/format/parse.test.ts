@@ -112,7 +112,7 @@ describe('reading a runbook', () => {
   it('names the block that was not closed, rather than what it swallows', () => {
     const body = `### A\n\n\`\`\`yaml step\nid: a\nkind: run\nrun: [x]\n\n${step('b')}`;
     expect(parse({ body }).findings).toMatchObject([
-      { rule: 'fence-open', line: 16, message: expect.stringContaining('before the next one begins in line 25') },
+      { rule: 'fence-open', line: 16, message: expect.stringContaining('before the next one starts on line 25') },
     ]);
   });
 
@@ -209,7 +209,7 @@ describe('the place of an error', () => {
     const { findings } = parse({ body: step('a', 'budget: soon\nrun: [tool, 8080]') });
     expect(findings).toMatchObject([
       { rule: 'wrong-form', line: 21, column: 9, message: expect.stringContaining(TEXTS.durationForm) },
-      { rule: 'quote-it', line: 22, column: 13, fix: 'Quote it: "8080".' },
+      { rule: 'quote-it', line: 22, column: 13, fix: 'Quote the value: "8080".' },
     ]);
   });
 
@@ -242,13 +242,16 @@ describe('the place of an error', () => {
 
   it('is told for the alternative that was meant', () => {
     expect(parse({ body: step('a', 'verify:\n  - { stdout: { matchs: x } }') }).findings).toMatchObject([
-      { rule: 'unknown-field', message: 'matchs is not a field here.' },
+      { rule: 'unknown-field', message: 'Unknown field matchs.' },
     ]);
     expect(
       parse({ body: step('a', 'verify:\n  - { json: /x, equals: 1, stdout: { equals: x } }') }).findings,
     ).toMatchObject([{ rule: 'assertion-subject', message: expect.stringContaining('stdout and json') }]);
     expect(parse({ body: step('a', 'verify:\n  - { json: /x }') }).findings).toMatchObject([
-      { rule: 'wrong-form', message: expect.stringContaining('say what the value must be') },
+      {
+        rule: 'wrong-form',
+        message: expect.stringContaining('one of equals, min, max, matches or exists is required'),
+      },
     ]);
     expect(parse({ body: step('a', 'kind: ruin') }).findings[0]).toMatchObject({
       rule: 'wrong-value',
@@ -276,7 +279,7 @@ describe('loading a runbook', () => {
     expect(thrown).toMatchObject({
       code: 'refused',
       at: { file: path, line: 20, column: 19 },
-      hint: 'Quote it: "5432".',
+      hint: 'Quote the value: "5432".',
     });
   });
 

@@ -44,7 +44,7 @@ describe('filling a template', () => {
   });
 
   it('refuses a name without a value', () => {
-    expect(() => fillTemplate('{{lag}}', {}, argv)).toThrow('{{lag}} has no value yet.');
+    expect(() => fillTemplate('{{lag}}', {}, argv)).toThrow('{{lag}} is not set yet.');
     expect(() => fillTemplate('{{constructor}}', {}, argv)).toThrow(EngineError);
   });
 
@@ -55,7 +55,7 @@ describe('filling a template', () => {
 
   it('refuses a captured value that would become an option, and lets a negative number pass', () => {
     const options = { in: 'argv', captures: new Set(['v']) } as const;
-    expect(() => fillTemplate('{{v}}', { v: '-oProxyCommand=x' }, options)).toThrow('begins with "-"');
+    expect(() => fillTemplate('{{v}}', { v: '-oProxyCommand=x' }, options)).toThrow('starts with "-"');
     expect(fillTemplate('{{v}}', { v: '-3' }, options)).toBe('-3');
     expect(fillTemplate('--x={{v}}', { v: '-o' }, options)).toBe('--x=-o');
   });
@@ -64,7 +64,7 @@ describe('filling a template', () => {
     const values = { 'secret_file:key': '/run/key' };
     expect(fillTemplate('{{secret_file:key}}', values, argv)).toBe('/run/key');
     expect(fillTemplate('{{secret_file:key}}', values, { in: 'env' })).toBe('/run/key');
-    expect(() => fillTemplate('{{secret_file:key}}', values, { in: 'text' })).toThrow('cannot be part of a text');
+    expect(() => fillTemplate('{{secret_file:key}}', values, { in: 'text' })).toThrow('is not allowed in a text');
   });
 });
 

@@ -151,7 +151,7 @@ describe('an older kit', () => {
     await stick.sign(6);
     await expect(bring()).rejects.toMatchObject({
       code: 'refused',
-      message: expect.stringMatching(/^This kit is too old: it is kit 6, and kit 7 was imported on /u),
+      message: expect.stringMatching(/^Kit 6 is older than the installed kit: kit 7 was imported on /u),
       hint: expect.stringContaining('--allow-older'),
     });
     expect(kitFiles(dataDir)['toolbox/bell']).toContain('ding');
@@ -168,7 +168,7 @@ describe('an older kit', () => {
     await stick.sign(7);
     await expect(bring()).rejects.toMatchObject({
       code: 'refused',
-      message: expect.stringContaining('the same number as the present one, 7, but other content'),
+      message: expect.stringContaining('the same number (7) as the installed kit, but different contents'),
     });
   });
 });
@@ -235,7 +235,7 @@ describe('a stick that nobody vouches for', () => {
       () => {
         stick.put('toolbox/bell', '#!/bin/sh\necho dang\n');
       },
-      'toolbox/bell was changed after it was signed',
+      'toolbox/bell was modified after signing',
     ],
     [
       'an unknown signer',
@@ -244,7 +244,7 @@ describe('a stick that nobody vouches for', () => {
         other.signLines(9, []);
         stick.put('MANIFEST', readFileSync(join(other.folder, 'MANIFEST')));
       },
-      'No known key signed this. It is signed as stranger',
+      'No signature is from a known key. The signer is given as stranger',
     ],
     [
       'another key under the same name',
@@ -258,7 +258,7 @@ describe('a stick that nobody vouches for', () => {
       () => {
         stick.put('MANIFEST', readFileSync(join(stick.folder, 'MANIFEST'), 'utf8').replace('number 7', 'number 9'));
       },
-      'does not match the text',
+      'is invalid: the text was modified',
     ],
     [
       'text after the signatures',
@@ -272,7 +272,7 @@ describe('a stick that nobody vouches for', () => {
       () => {
         stick.signLines(9, [line('../../outside')]);
       },
-      'leads out of its folder',
+      'points outside its folder',
     ],
     [
       'an absolute path',
@@ -293,7 +293,7 @@ describe('a stick that nobody vouches for', () => {
       () => {
         stick.signLines(9, [line('toolbox/Bell', 'tool'), line('toolbox/bell', 'tool')]);
       },
-      'upper and lower case',
+      'differ only in case',
     ],
     [
       'a line twice',
@@ -314,7 +314,7 @@ describe('a stick that nobody vouches for', () => {
       () => {
         stick.signLines(9, [line('a', 'magic')]);
       },
-      'is not "sha256 size modified kind path"',
+      'is invalid. Expected "sha256 size modified kind path"',
     ],
     [
       'signed runbooks, which are no kit',
@@ -359,14 +359,14 @@ describe('a stick that changes while it is read', () => {
       () => {
         appendFileSync(join(stick.folder, 'a-long-one'), 'more');
       },
-      'a-long-one changed while it was read',
+      'a-long-one changed while it was being read',
     ],
     [
       'a file that is still to come gets other bytes',
       () => {
         stick.put('toolbox/bell', '#!/bin/sh\necho dang\n');
       },
-      'toolbox/bell was changed after it was signed',
+      'toolbox/bell was modified after signing',
     ],
     [
       'a file that is still to come becomes a link',
@@ -448,7 +448,9 @@ describe.skipIf(!mayMount)('on a disk that is too small', () => {
         ),
       ).rejects.toMatchObject({
         code: 'disk',
-        message: expect.stringMatching(/^The kit needs 42\.\d MB on this laptop's disk, and 3\d(?:\.\d)? MB are free/u),
+        message: expect.stringMatching(
+          /^The kit requires 42\.\d MB of disk space on this laptop, but only 3\d(?:\.\d)? MB is available/u,
+        ),
       });
       expect([...own.events({ types: KIT_EVENTS })]).toEqual([]);
     } finally {

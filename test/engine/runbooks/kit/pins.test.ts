@@ -67,12 +67,12 @@ describe('a pinned tool', () => {
     await pinTools(journal, ['lamp'], env);
     expect(await check('lamp')).toMatchObject({
       outcome: 'pass',
-      summary: 'lamp is available, with the pinned digest.',
+      summary: 'lamp is available and matches the pinned digest.',
     });
     program('lamp', 'lamp 1.2, but another');
     expect(await check('lamp')).toMatchObject({
       outcome: 'fail',
-      summary: expect.stringContaining('is not the pinned lamp'),
+      summary: expect.stringContaining('does not match the pinned SHA-256 for lamp'),
     });
   });
 
@@ -92,6 +92,6 @@ describe('a pinned tool', () => {
   });
 
   it('is named, not pointed at', async () => {
-    await expect(pinTools(journal, ['/usr/bin/lamp'], env)).rejects.toThrow('is not the name of a program');
+    await expect(pinTools(journal, ['/usr/bin/lamp'], env)).rejects.toThrow('is not a valid program name');
   });
 });

@@ -256,9 +256,9 @@ describe('who may begin a ceremony', () => {
   it('says what is missing: people under dual control, and a reason while the network is on', () => {
     expect(missingToStartCeremony(form, { witnesses: 1 }, LOOK)).toBeUndefined();
     expect(missingToStartCeremony({ ...form, witnesses: [] }, { witnesses: 1 }, LOOK)).toMatch(/1 more witness/u);
-    expect(missingToStartCeremony({ ...form, operator: '' }, { witnesses: 1 }, LOOK)).toMatch(/who runs/u);
+    expect(missingToStartCeremony({ ...form, operator: '' }, { witnesses: 1 }, LOOK)).toMatch(/Select an operator/u);
     expect(missingToStartCeremony({ ...form, operator: '', witnesses: [] }, { witnesses: 0 }, LOOK)).toBeUndefined();
-    expect(missingToStartCeremony(form, { witnesses: 1 }, { ...LOOK, off: false })).toMatch(/while online/u);
+    expect(missingToStartCeremony(form, { witnesses: 1 }, { ...LOOK, off: false })).toMatch(/continuing online/u);
     expect(
       missingToStartCeremony({ ...form, why: 'no other laptop' }, { witnesses: 1 }, { ...LOOK, off: false }),
     ).toBeUndefined();
@@ -278,11 +278,9 @@ describe('the words of the register', () => {
   });
 
   it('say how many are available, and what one more loss does', () => {
-    expect(describeQuorum(quorum([1, 2, 3]))).toBe(
-      '3 of 5 shares are available and verified, 3 are needed: no share in reserve',
-    );
-    expect(describeQuorum(quorum([1, 2]))).toMatch(/1 share is missing for a recovery$/u);
-    expect(describeQuorum(quorum([1, 2, 3, 4]))).toMatch(/1 share in reserve$/u);
+    expect(describeQuorum(quorum([1, 2, 3]))).toBe('3 of 5 shares available and verified, 3 required: no spare shares');
+    expect(describeQuorum(quorum([1, 2]))).toMatch(/1 more share is needed for recovery$/u);
+    expect(describeQuorum(quorum([1, 2, 3, 4]))).toMatch(/1 spare share$/u);
   });
 
   it('tell an overdue proof from one that failed', () => {
@@ -306,7 +304,7 @@ describe('the words of the register', () => {
   });
 
   it('say late in days, and never a green word for a share that was not seen', () => {
-    expect(formatEscrowDueDate('2026-11-12T00:00:00Z', Date.parse('2026-11-21T00:00:00Z'))).toBe('9 days late');
+    expect(formatEscrowDueDate('2026-11-12T00:00:00Z', Date.parse('2026-11-21T00:00:00Z'))).toBe('9 days overdue');
     expect(formatEscrowDueDate('2026-11-20T20:00:00Z', Date.parse('2026-11-21T00:00:00Z'))).toBe('due now');
     expect(formatEscrowDueDate('2026-12-24T00:00:00Z', Date.parse('2026-11-21T00:00:00Z'))).toBe('24 Dec');
     for (const state of ['overdue', 'failed', 'never', 'away', 'revoked', 'uncommitted'] as const)

@@ -94,7 +94,7 @@ describe('what an incident asks for next', () => {
       kind: 'start',
       runbook: 'shop-book',
       label: 'Start Shop…',
-      missing: 'It waits for Dns.',
+      missing: 'Waiting for Dns.',
     });
     expect(nextIncidentAction(view, member('dns', 'ended', aRun('aborted')))).toMatchObject({
       label: 'Start Dns again…',
@@ -140,20 +140,20 @@ describe('the critical path in words', () => {
     [
       'ready',
       'blocked',
-      'Its recovery can start now. Shop depends on it.',
-      'It is expected to be back last. It can start when Ledger is back.',
+      'Recovery can start now. Shop depends on it.',
+      'It is expected to recover last. Recovery can start once Ledger has recovered.',
     ],
     [
       'recovered',
       'ended',
-      'Shop depends on it. Its recovery started right after the outage.',
-      'It is expected to be back last. Its recovery must start again.',
+      'Shop depends on it. Recovery started immediately after the incident began.',
+      'It is expected to recover last. Recovery must be retried.',
     ],
     [
       'recovered',
       'recovered',
-      'Shop depends on it. Its recovery started right after the outage.',
-      'It was the last system back. Its recovery started 5 min after Ledger was back.',
+      'Shop depends on it. Recovery started immediately after the incident began.',
+      'It was the last system to recover. Recovery started 5 min after Ledger recovered.',
     ],
   ] as const)('names what waits for what: %s, then %s', (first, second, ...expected) => {
     const members = [member('ledger', first), member('shop', second)];

@@ -78,7 +78,7 @@ describe('readiness in words', () => {
       check({ checked_at: null }),
     ];
     expect(summariseChecks(report(checks))).toBe(
-      '2 of 8 checks passed, one failed, one could not be checked, one is overridden, one has expired, 2 never ran.',
+      '2 of 8 checks passed, 1 failed, 1 could not be checked, 1 overridden, 1 expired, 2 not checked.',
     );
     expect(summariseChecks(report([]))).toContain('no checks');
   });
@@ -193,9 +193,9 @@ describe('what a restore took', () => {
 
   it('is said with the projection for the full size, as a share of the RTO', () => {
     expect(restoreRate(check({ evidence: restored }), '4h')).toMatchObject({
-      measured: 'Restored 2.1 GB in 3 min 12 s, 10.9 MB a second.',
-      projected: 'At this speed, all 48 GB take 1 h 13 min',
-      verdict: { within: true, words: '30 % of the RTO of 4 h' },
+      measured: 'Restored 2.1 GB in 3 min 12 s (10.9 MB/s).',
+      projected: 'At this rate, 48 GB would take 1 h 13 min',
+      verdict: { within: true, words: '30 % of the 4 h RTO' },
     });
     expect(restoreRate(check({ evidence: { ...restored, fetch_ms: 61_000 } }), null)).toMatchObject({
       measured: expect.stringMatching(/^Fetched in 1 min 1 s\. Restored/u),
@@ -206,13 +206,13 @@ describe('what a restore took', () => {
   it('says how many times the RTO it would take, where that is too long', () => {
     expect(restoreRate(check({ evidence: restored }), '30m')?.verdict).toEqual({
       within: false,
-      words: '2.4 times the RTO of 30 min',
+      words: '2.4 times the 30 min RTO',
     });
     expect(
       restoreRate(check({ evidence: { ...restored, restore_ms: 1_240, projected_ms: 20_000 } }), '1h'),
     ).toMatchObject({
-      measured: 'Restored 2.1 GB in 1.2 s, 10.9 MB a second.',
-      verdict: { words: 'less than 1 % of the RTO of 1 h' },
+      measured: 'Restored 2.1 GB in 1.2 s (10.9 MB/s).',
+      verdict: { words: 'less than 1 % of the 1 h RTO' },
     });
   });
 

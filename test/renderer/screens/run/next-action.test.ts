@@ -54,7 +54,7 @@ describe('the one primary action of a run', () => {
   it('offers another try after a failure, and asks first when something of it still runs', () => {
     expect(at({ state: 'failed', waiting_for: 'answer' })).toMatchObject({
       kind: 'command',
-      label: 'Try again',
+      label: 'Retry',
       command: { do: 'retry' },
     });
     expect(
@@ -66,11 +66,11 @@ describe('the one primary action of a run', () => {
 
   it('asks for what was deferred by its number, at the end as before', () => {
     expect(at({ state: 'deferred', waiting_for: null })).toMatchObject({
-      label: 'Do step 7 now',
+      label: 'Run step 7 now',
       command: { do: 'retry' },
     });
     expect(at({ state: 'waiting', waiting_for: 'answer' })).toMatchObject({
-      label: 'Do step 7 now',
+      label: 'Run step 7 now',
       command: { do: 'retry' },
     });
   });

@@ -26,7 +26,7 @@ describe('the output joiner', () => {
     const { join, text } = joiner();
     join.begin(0, bytes('abc'));
     join.live(1_203, bytes('xyz'));
-    expect(text()).toBe('abc\r\n[1,200 bytes are left out here; open the full output to see them]\r\nxyz');
+    expect(text()).toBe('abc\r\n[1,200 bytes omitted; open the full output to see them]\r\nxyz');
   });
 
   it('shows every byte once, however the pieces overlap', () => {

@@ -99,7 +99,7 @@ describe('a verdict', () => {
       }),
     ).toEqual({
       verdict: 'Opened 0 of 3 samples',
-      how: 'The command ended normally, exit code 0. One of two expectations is not met.',
+      how: 'The command exited with code 0. One of two assertions failed.',
     });
   });
 
@@ -114,7 +114,7 @@ describe('a verdict', () => {
       }),
     ).toEqual({
       verdict: 'All tenants: expected 1250, measured 0',
-      how: 'The command ended with exit code 1. The result is not as expected. Attempt 2.',
+      how: 'The command exited with code 1. The assertion failed. Attempt 2.',
     });
   });
 

@@ -54,7 +54,7 @@ describe('the timeline', () => {
       layoutTimeline(view(), NOON + 60 * 60_000, 1_000)
         .marks.map(({ label }) => label)
         .sort(),
-    ).toEqual(['Forecast 15:00', 'Now 13:00', 'Outage 12:00', 'Step 3: no undo', 'Target 16:00']);
+    ).toEqual(['Forecast 15:00', 'Incident 12:00', 'Now 13:00', 'RTO 16:00', 'Step 3: irreversible']);
   });
 
   it('shows no forecast of a run that is over', () => {

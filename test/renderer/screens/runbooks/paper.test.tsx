@@ -21,7 +21,7 @@ it('the half page counts the approvals and points of no return of a called runbo
   );
   expect(summariseRunbook(outer, [inner])).toMatchObject({
     people: ['dba'],
-    approvals: [['dba, not the operator', [1]]],
+    approvals: [['dba, excluding the operator', [1]]],
     lines: [{ noReturn: true }],
     missingCalls: [],
   });

@@ -38,20 +38,20 @@ function readAloud(file: string, folder = join(ROOT, 'runbooks', 'ampora')): str
 
 /** One sample fact for each kind of runbook content. `test/runbooks/facts.test.ts` checks all facts. */
 const SHOWN: readonly (readonly [string, RegExp])[] = [
-  ['the scenario', /The data centre is gone and the cluster with it.*backups, the secret manager/su],
+  ['the scenario', /The data centre and the cluster are gone.*backups, your secret manager/su],
   ['the introduction', /Read this once before you ever need it/su],
-  ['the targets', /RTO 4 h.*RPO 15 min.*as recommended/su],
-  ['a list in prose', /newest PostgreSQL backup, in object storage away from the cluster/su],
-  ['the options of a decision', /pgBackRest to the approved time[^/]*\/ Point-in-time recovery of the managed/su],
+  ['the targets', /RTO 4 h.*RPO 15 min.*\(recommended\)/su],
+  ['a list in prose', /Most recent PostgreSQL backup in off-cluster object storage/su],
+  ['the options of a decision', /pgBackRest to the approved time[^/]*\/ Managed service point-in-time recovery/su],
   ['a command', /--type=time.*--target-action=promote/su],
   ['a query with its place, and the values', /username=ampora.*count\(\*\) FROM.*newdb.acme.io/su],
   ['the command of a secret', /get-secret-value --secret-id.*--query SecretString --output text/su],
   ['a check in a step', /\/health\/live answers 200/su],
-  ['what a person confirms', /An agent is connected again/su],
+  ['what a person confirms', /An agent has reconnected/su],
   ['a symptom', /reads as gibberish.*Wrong master key.*KeyProtection.MasterKey rotation/su],
-  ['an inject', /valid but corrupt for the application.*disk ran full in the middle of archiving/su],
-  ['a known gap', /this is the first thing to repair after a drill/su],
-  ['the source', /Written from.*Certificate rotation.*ADR-051/su],
+  ['an inject', /valid but corrupt at the application layer.*disk filled up during archiving/su],
+  ['a known gap', /fix that first after a drill/su],
+  ['the source', /Sources.*Certificate rotation.*ADR-051/su],
 ];
 
 describe('the runbook of Ampora, as it is read on screen and on paper', () => {

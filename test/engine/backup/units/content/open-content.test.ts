@@ -78,7 +78,7 @@ describe('what may stand beside the data', () => {
     expect(await open(Buffer.concat([pack('gzip'), Buffer.alloc(5_000)]))).toMatchObject({ content: TEXT });
     expect(await open(Buffer.concat([pack('gzip'), Buffer.alloc(700), Buffer.from('more')]))).toMatchObject({
       fault: 'damaged',
-      detail: expect.stringContaining('extra bytes after its end'),
+      detail: expect.stringContaining('unexpected trailing data'),
     });
     const skipped = Buffer.from('502a4d1803000000ffffff', 'hex');
     expect(await open(Buffer.concat([skipped, pack('zstd'), skipped, skipped, pack('zstd'), skipped]))).toMatchObject({
@@ -126,7 +126,7 @@ it('without the program that opens it, a file is not to blame, and the program i
     await expect(open(pack(name), { PATH: '/nowhere' })).rejects.toMatchObject({
       name: 'InconclusiveError',
       reason: 'tool-missing',
-      message: expect.stringContaining(`does not have the program ${name}. Install the package`),
+      message: expect.stringContaining(`compressed with ${name}, which is not installed on this laptop. Install the`),
     });
   expect(await open(pack('zstd'), { PATH: '/nowhere' })).toMatchObject({ content: TEXT });
 });

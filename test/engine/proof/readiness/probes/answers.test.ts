@@ -72,7 +72,9 @@ describe('http', () => {
   });
 
   it('fails by status or content', async () => {
-    expect((await bench.probe({ kind: 'http', url: url('/other') })).summary).toContain('answers 503; 200 is expected');
+    expect((await bench.probe({ kind: 'http', url: url('/other') })).summary).toContain(
+      'returned HTTP 503; expected 200',
+    );
     expect(
       (await bench.probe({ kind: 'http', url: url('/health'), verify: [{ json: '/lanterns', min: 42 }] })).outcome,
     ).toBe('fail');
@@ -110,7 +112,7 @@ describe('http', () => {
     expect((await bench.probe(probe)).outcome).toBe('pass');
     const wrong = await bench.probe({ ...probe, ca: 'other-ca.crt' });
     expect(wrong.outcome).toBe('fail');
-    expect(wrong.summary).toContain('no secure connection');
+    expect(wrong.summary).toContain('The TLS connection to');
     const without = await bench.probe({ kind: 'http', url: probe.url, ca: 'ca.crt' });
     expect(['fail', 'unknown']).toContain(without.outcome);
     expect((await bench.probe({ ...probe, ca: 'none.crt' })).outcome).toBe('unknown');
@@ -165,9 +167,9 @@ describe('command', () => {
   });
 
   it.each([
-    ['ends badly', ['false'], 'fail', 'ended with exit code 1'],
-    ['is missing', ['no-such-tool-4711'], 'unknown', 'could not be started'],
-    ['takes too long', ['sleep', '60'], 'unknown', 'did not answer in time'],
+    ['ends badly', ['false'], 'fail', 'exited with code 1'],
+    ['is missing', ['no-such-tool-4711'], 'unknown', 'failed to start'],
+    ['takes too long', ['sleep', '60'], 'unknown', 'timed out'],
   ])('that %s never passes', async (_name, run, outcome, why) => {
     const found = await bench.probe({ kind: 'command', run, verify: [{ stdout: { equals: '' } }], timeout: '1s' });
     expect(found.outcome).toBe(outcome);
@@ -218,7 +220,7 @@ describe('known-answer', () => {
     const gullible = await probe(['cat'], 'secret');
     expect(gullible.outcome).toBe('unknown');
     expect(gullible.summary).toContain('accepts any secret');
-    expect((await probe(['true'])).summary).toContain('is not given the secret');
+    expect((await probe(['true'])).summary).toContain('the secret is not passed to the command');
     expect((await probe(['no-such-tool-4711'], 'secret')).outcome).toBe('unknown');
   });
 });
@@ -297,7 +299,7 @@ describe('known-answer by gpg', () => {
       outcome: 'pass',
       evidence: { strength: 'authenticated' },
     });
-    expect((await judge(key(theirs), 'made.gpg')).summary).toContain('made for another key');
+    expect((await judge(key(theirs), 'made.gpg')).summary).toContain('encrypted for a different key');
     expect((await judge('-----BEGIN PGP PRIVATE KEY BLOCK-----\nnonsense', 'made.gpg')).outcome).toBe('fail');
   });
 });
@@ -308,7 +310,7 @@ describe('attest', () => {
   it("is unknown without a person's word and passes with it", async () => {
     expect(await bench.probe(probe)).toMatchObject({
       outcome: 'unknown',
-      summary: 'custodian has to confirm: The bag is sealed.',
+      summary: 'custodian must confirm: The bag is sealed.',
       evidence: { reason: 'not-attested' },
     });
     expect(

@@ -86,7 +86,7 @@ describe('manifests that kustomize renders', () => {
     });
     expect((await bench.probe({ ...probe, contains: ['namespace: kravn'] })).outcome).toBe('fail');
     writeFileSync(at('overlay', 'kustomization.yaml'), 'resources: [gone.yaml]\n');
-    expect((await bench.probe(probe)).summary).toContain('cannot be rendered');
+    expect((await bench.probe(probe)).summary).toContain('failed to render');
     writeFileSync(at('overlay', 'kustomization.yaml'), 'resources: []\n');
     expect((await bench.probe(probe)).outcome).toBe('fail');
   });
@@ -99,7 +99,7 @@ describe('manifests with checksums', () => {
     writeFileSync(at('files', 'SHA256SUMS'), `${createHash('sha256').update('a').digest('hex')}  a.yaml\n`);
     expect(await bench.probe({ kind: 'manifests', path: 'files', how: 'sums' })).toMatchObject({
       outcome: 'pass',
-      summary: '1 file is as recorded in SHA256SUMS.',
+      summary: '1 file matches SHA256SUMS.',
     });
     writeFileSync(at('files', 'a.yaml'), 'b');
     expect((await bench.probe({ kind: 'manifests', path: 'files', how: 'sums' })).outcome).toBe('fail');
@@ -151,23 +151,28 @@ describe('contacts', () => {
       }),
     ).toMatchObject({
       outcome: 'pass',
-      summary: '2 people can be reached, and every entry was verified recently.',
+      summary: '2 people have contact details, all verified recently.',
       evidence: { people: 2, groups: 2 },
     });
     expect((await judge(`keepers: [${ADA}]\noffice: []\n`, { path: 'contacts.yaml#keepers' })).outcome).toBe('pass');
   });
 
   it.each([
-    ['with nobody', '{}', {}, 'names nobody'],
+    ['with nobody', '{}', {}, 'contains no contacts'],
     ['with an empty group', `keepers: [${ADA}]\noffice: []\n`, {}, 'group "office"'],
-    ['without the group', `keepers: [${ADA}]\n`, { path: 'contacts.yaml#office' }, 'has no group "office"'],
+    ['without the group', `keepers: [${ADA}]\n`, { path: 'contacts.yaml#office' }, 'Group "office" was not found'],
     ['with somebody who cannot be reached', 'keepers: [{ name: Ada, role: keeper }]\n', {}, 'Ada cannot be reached'],
-    ['with a masked number', 'keepers: [{ name: Ada, phone: "+49 30 xxxx" }]\n', {}, 'cannot be dialled'],
-    ['verified too long ago', `keepers: [${ADA}]\n`, { max_age: '20d' }, 'at most 20 d'],
-    ['never verified', 'keepers: [{ name: Ada, phone: "1234567" }]\n', { max_age: '90d' }, 'was never verified'],
-    ['of another shape', 'keepers: [{ name: Ada, telefon: "1" }]\n', {}, 'contacts.yaml:1: telefon is not a field'],
-    ['that is no YAML', 'keepers: [', {}, 'cannot be read as YAML'],
-    ['that is missing', '', { path: 'none.yaml' }, 'There is no file none.yaml'],
+    [
+      'with a masked number',
+      'keepers: [{ name: Ada, phone: "+49 30 xxxx" }]\n',
+      {},
+      'the phone number "+49 30 xxxx" is invalid',
+    ],
+    ['verified too long ago', `keepers: [${ADA}]\n`, { max_age: '20d' }, 'the limit is 20 d'],
+    ['never verified', 'keepers: [{ name: Ada, phone: "1234567" }]\n', { max_age: '90d' }, 'has never been verified'],
+    ['of another shape', 'keepers: [{ name: Ada, telefon: "1" }]\n', {}, 'contacts.yaml:1: Unknown field telefon'],
+    ['that is no YAML', 'keepers: [', {}, 'Invalid YAML'],
+    ['that is missing', '', { path: 'none.yaml' }, 'File not found: none.yaml'],
   ])('%s fail', async (_name, text, more, why) => {
     const found = await judge(text, more);
     expect(found.outcome).toBe('fail');

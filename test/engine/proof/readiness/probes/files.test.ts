@@ -48,7 +48,7 @@ describe('file', () => {
     ['is too small', { path: 'kit.tar', min_size: '5B' }, 'at least 5 bytes'],
     ['was changed', { path: 'kit.tar', sha256: '0'.repeat(64) }, TEXTS.damaged],
     ['is not in the sums', { path: 'kit.tar', sums: 'sums' }, 'has no checksum for kit.tar'],
-    ['is too old', { path: 'old', max_age: '1h' }, 'at most 1 h is allowed'],
+    ['is too old', { path: 'old', max_age: '1h' }, 'the limit is 1 h'],
   ])('fails when it %s', async (_name, probe, why) => {
     write('kit.tar', 'rope');
     write('empty', '');
@@ -86,7 +86,9 @@ describe('dir', () => {
     const probe = { kind: 'dir', path: 'kit', sums: 'kit/SHA256SUMS' } as const;
     expect(await bench.probe(probe)).toMatchObject({ outcome: 'pass', evidence: { files: 3, checked: 2 } });
     write('kit/b/c', 'lamq');
-    expect((await bench.probe(probe)).summary).toBe(`b/c ${TEXTS.damaged}: its checksum in SHA256SUMS does not match.`);
+    expect((await bench.probe(probe)).summary).toBe(
+      'b/c was modified or is corrupt: its checksum in SHA256SUMS does not match.',
+    );
     rmSync(join(bench.folder, 'kit/b/c'));
     expect((await bench.probe(probe)).summary).toContain('b/c is missing');
   });
@@ -156,15 +158,15 @@ describe('tool', () => {
     expect(
       (await bench.probe({ kind: 'tool', tool: 'openssl', version_run: ['openssl', 'version'], version: '>=99' }))
         .summary,
-    ).toMatch(/openssl is \d.*; >=99 is needed/u);
+    ).toMatch(/openssl \d.* is installed, but >=99 is required/u);
   });
 
   it.each([
     ['is missing', { tool: 'no-such-tool-4711' }, 'was not found in the kit'],
-    ['is too old', { tool: 'old', version: '>=2' }, 'old is 1.5; >=2 is needed'],
-    ['does not run', { tool: 'broken', version: '>=1' }, 'does not run'],
-    ['shows no version', { tool: 'silent', version: '>=1' }, 'shows no version'],
-    ['is asked for a range that is none', { tool: 'old', version: 'newest' }, 'is not a range'],
+    ['is too old', { tool: 'old', version: '>=2' }, 'old 1.5 is installed, but >=2 is required'],
+    ['does not run', { tool: 'broken', version: '>=1' }, 'failed to run'],
+    ['shows no version', { tool: 'silent', version: '>=1' }, 'did not print a version'],
+    ['is asked for a range that is none', { tool: 'old', version: 'newest' }, 'is not a valid version range'],
   ])('fails when it %s', async (_name, probe, why) => {
     script('data/toolbox/old', 'echo 1.5');
     script('data/toolbox/broken', 'echo "cannot open shared object" >&2; exit 127');

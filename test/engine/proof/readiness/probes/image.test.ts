@@ -84,9 +84,9 @@ describe('an OCI layout', () => {
   });
 
   it.each([
-    ['another image', { digest: `sha256:${'0'.repeat(64)}` }, 'is another image'],
+    ['another image', { digest: `sha256:${'0'.repeat(64)}` }, 'is not the expected image'],
     ['of another platform', { platform: 'linux/arm64' }, 'for linux/arm64'],
-    ['without the tag', { tag: 'v2' }, 'no image with the tag v2'],
+    ['without the tag', { tag: 'v2' }, 'no image with tag v2'],
     ['that is not there', { at: 'none' }, 'does not exist'],
     ['that is no layout', { at: 'data' }, 'not an OCI image layout'],
   ])('%s fails', async (_name, change, why) => {
@@ -119,7 +119,7 @@ describe('an OCI layout', () => {
     );
     writeFileSync(at('forged', 'index.json'), index.replace(digest.slice(7), manifestDigest));
     expect((await bench.probe({ kind: 'image', at: 'forged', format: 'oci' })).summary).toContain(
-      'does not have the content',
+      'does not match the content digest',
     );
   });
 
@@ -127,7 +127,7 @@ describe('an OCI layout', () => {
     writeFileSync(at('evil'), 'x');
     execFileSync('tar', ['-C', at('oci'), '-Pcf', at('evil.tar'), 'oci-layout', 'index.json', 'blobs', at('evil')]);
     expect((await bench.probe({ kind: 'image', at: 'evil.tar', format: 'oci' })).summary).toContain(
-      'does not belong into an image layout',
+      'is not a valid path in an image layout',
     );
     truncateSync(at('oci.tar'), 3000);
     expect((await bench.probe({ kind: 'image', at: 'oci.tar', format: 'oci' })).outcome).toBe('fail');
@@ -278,13 +278,13 @@ describe('a docker archive', () => {
       'a changed config',
       (folder: string) =>
         appendFileSync(join(folder, readdirSync(folder).find((name) => /^[0-9a-f]{64}\.json$/u.test(name)) ?? ''), ' '),
-      'config was changed',
+      'config was modified',
     ],
     ['no manifest', (folder: string) => rmSync(join(folder, 'manifest.json')), 'not a docker archive'],
     [
       'a manifest of the expected form',
       (folder: string) => writeFileSync(join(folder, 'manifest.json'), '[]'),
-      'the expected form',
+      'has an unexpected structure',
     ],
   ])('with %s fails', async (_name, change, why) => {
     makeDockerArchive('bad.tar', change);

@@ -1,7 +1,10 @@
 import { chmodSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { readHardwareClocks, parseChronyTracking } from '../../../../../electron/engine/proof/readiness/probes/clock.ts';
+import {
+  readHardwareClocks,
+  parseChronyTracking,
+} from '../../../../../electron/engine/proof/readiness/probes/clock.ts';
 import { judgePower } from '../../../../../electron/engine/proof/readiness/probes/laptop.ts';
 import { makeBench, type Bench } from '../../../../support/probe.ts';
 import { setClock } from '../../../../support/set-clock.ts';

@@ -107,17 +107,13 @@ describe.skipIf(missing.length > 0)('an object in a real store', () => {
   });
 
   it.each([
-    ['an empty bucket', { url: 's3://empty/' }, 'There is no object at s3://empty/.'],
-    ['a beginning that nothing has', { url: 's3://plain/mysql/' }, 'There is no object'],
-    ['no bucket', { url: 's3://nowhere/' }, 'There is no bucket nowhere'],
+    ['an empty bucket', { url: 's3://empty/' }, 'No object was found at s3://empty/.'],
+    ['a beginning that nothing has', { url: 's3://plain/mysql/' }, 'No object was found'],
+    ['no bucket', { url: 's3://nowhere/' }, 'Bucket nowhere was not found'],
     ['an empty object', { url: 's3://plain/zero/' }, 'is empty: 0 bytes'],
-    ['a small object', { min_size: '1MiB' }, 'at least 1 MB are expected'],
-    [
-      'another encryption',
-      { encryption: 'aws:kms' },
-      'is not encrypted, as far as the store says; aws:kms is expected',
-    ],
-    ['another class', { storage_class: 'DEEP_ARCHIVE' }, 'is in the storage class STANDARD; DEEP_ARCHIVE is expected'],
+    ['a small object', { min_size: '1MiB' }, 'expected at least 1 MB'],
+    ['another encryption', { encryption: 'aws:kms' }, 'is not encrypted, according to the store; expected aws:kms'],
+    ['another class', { storage_class: 'DEEP_ARCHIVE' }, 'has storage class STANDARD; expected DEEP_ARCHIVE'],
     ['another content', { url: 's3://plain/pg/keycloak_1.sql.gz', sha256: '0'.repeat(64) }, TEXTS.damaged],
     ['no lock', { lock: { mode: 'GOVERNANCE' } }, 'is not locked'],
     ['no lock in a bucket that could', { url: 's3://unlocked/', lock: { mode: 'COMPLIANCE' } }, 'is not locked'],
@@ -141,8 +137,8 @@ describe.skipIf(missing.length > 0)('an object in a real store', () => {
 
   it('is behind its schedule, or has too few others beside it: that can only warn', async () => {
     const found = await probe({ schedule: '0 */4 * * *', keeps: { for: '90d' } }, { clock: clockAhead(6 * 3_600) });
-    expect(found.summary).toContain('behind its schedule (0 */4 * * *)');
-    expect(found.summary).toContain('The copies go back 6 h, not 90 d.');
+    expect(found.summary).toContain('behind schedule (0 */4 * * *)');
+    expect(found.summary).toContain('Backups go back only 6 h; the expected retention is 90 d.');
     expect(found).toMatchObject({ outcome: 'warn', evidence: { copies: 3, schedule_s: 14_400 } });
   });
 
@@ -158,7 +154,7 @@ describe.skipIf(missing.length > 0)('an object in a real store', () => {
       outcome: 'pass',
     });
     const short = await probe({ ...locked, lock: { mode: 'COMPLIANCE', min_left: '366d' } });
-    expect(short.summary).toMatch(/is locked for another (?:364 d 23 h|365 d); at least 366 d must be left/u);
+    expect(short.summary).toMatch(/is locked for another (?:364 d 23 h|365 d); at least 366 d is required/u);
     expect(short.outcome).toBe('fail');
   });
 
@@ -169,7 +165,7 @@ describe.skipIf(missing.length > 0)('an object in a real store', () => {
     });
     const governed = { url: 's3://unlocked/governed' };
     expect((await probe({ ...governed, lock: { mode: 'COMPLIANCE' } })).summary).toContain(
-      'a privileged account can remove',
+      'a privileged account can bypass',
     );
     expect(await probe({ ...governed, lock: { mode: 'GOVERNANCE', min_left: '20d' } })).toMatchObject({
       outcome: 'pass',
@@ -184,7 +180,7 @@ describe.skipIf(missing.length > 0)('an object in a real store', () => {
     await store.client.send(new DeleteObjectCommand({ Bucket: 'versioned', Key: 'dumps/1' }));
     const found = await probe({ url: 's3://versioned/dumps/1' });
     expect(found.summary).toMatch(
-      /^There is no object at s3:\/\/versioned\/dumps\/1: 1 was deleted, last on \d{4}-\d\d-\d\d\. The store still has the versions under the delete markers\.$/u,
+      /^No object was found at s3:\/\/versioned\/dumps\/1: 1 was deleted, most recently on \d{4}-\d\d-\d\d\. The previous versions still exist behind delete markers\.$/u,
     );
     expect(found).toMatchObject({ outcome: 'fail', evidence: { deleted: 1, newest_deleted: 'dumps/1' } });
   });
@@ -198,7 +194,7 @@ describe.skipIf(missing.length > 0)('an object in a real store', () => {
       await store.client.send(new PutObjectCommand({ Bucket: 'versioned', Key: 'wal/2', Body: dump }));
     await store.client.send(new DeleteObjectCommand({ Bucket: 'versioned', Key: 'wal/2' }));
     const found = await probe({ url: 's3://versioned/wal/' });
-    expect(found.summary).toMatch(/^1 is not the newest one: 2 was deleted on \d{4}-/u);
+    expect(found.summary).toMatch(/^1 is not the latest object: 2 was deleted on \d{4}-/u);
     expect(found).toMatchObject({ outcome: 'fail', evidence: { key: 'wal/1', deleted: 2, newest_deleted: 'wal/2' } });
   });
 
@@ -389,7 +385,7 @@ describe('an object store that is not there', () => {
     async (endpoint) => {
       const found = await probe({ endpoint });
       expect(found).toMatchObject({ outcome: 'unknown', evidence: { reason: 'unreachable' } });
-      expect(found.summary).toContain('cannot be reached');
+      expect(found.summary).toContain('is unreachable');
     },
   );
 

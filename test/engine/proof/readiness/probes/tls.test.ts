@@ -37,7 +37,7 @@ describe('tls', () => {
     const found = await bench.probe(whole);
     expect(found.outcome).toBe('pass');
     expect(found.summary).toMatch(
-      /^The certificate is valid for another (?:90 d|89 d \d+ h); the key belongs to it, its chain is valid, it is for the right names\.$/u,
+      /^The certificate is valid for another (?:90 d|89 d \d+ h); the key matches, the chain is valid, the names match\.$/u,
     );
     expect(found.evidence).toMatchObject({
       fingerprint: new X509Certificate(read('server.crt')).fingerprint256.replaceAll(':', '').toLowerCase(),
@@ -51,19 +51,25 @@ describe('tls', () => {
     expect((await bench.probe({ kind: 'tls', cert: 'deep.crt', chain: 'middle.crt', ca: 'ca.crt' })).outcome).toBe(
       'pass',
     );
-    expect((await bench.probe({ kind: 'tls', cert: 'deep.crt', ca: 'ca.crt' })).summary).toContain('no valid chain');
+    expect((await bench.probe({ kind: 'tls', cert: 'deep.crt', ca: 'ca.crt' })).summary).toContain(
+      'no valid certificate path',
+    );
   });
 
   it.each([
-    ['has another key', { key: 'second.key' }, 'server.key'.replace('server', 'second') + ' does not belong'],
+    [
+      'has another key',
+      { key: 'second.key' },
+      'server.key'.replace('server', 'second') + ' does not match the certificate',
+    ],
     ['has a key that is missing', { key: 'none.key' }, 'does not exist'],
     ['was issued by another authority', { ca: 'other-ca.crt' }, 'was not issued by other-ca.crt'],
-    ['is for another name', { names: ['kravn.example'] }, 'is not for kravn.example'],
-    ['is for clients', { cert: 'client.crt', key: 'client.key' }, 'only for clients'],
-    ['is for another address', { names: ['10.0.0.1'] }, 'is not for 10.0.0.1'],
-    ['has too little time left', { min_validity: '91d' }, 'at least 91 d must be left'],
+    ['is for another name', { names: ['kravn.example'] }, 'is not valid for kravn.example'],
+    ['is for clients', { cert: 'client.crt', key: 'client.key' }, 'only valid for client authentication'],
+    ['is for another address', { names: ['10.0.0.1'] }, 'is not valid for 10.0.0.1'],
+    ['has too little time left', { min_validity: '91d' }, 'at least 91 d of validity is required'],
     ['is missing', { cert: 'none.crt' }, 'none.crt does not exist'],
-    ['is not a certificate', { cert: 'server.key' }, 'contains no certificate'],
+    ['is not a certificate', { cert: 'server.key' }, 'does not contain a certificate'],
     ['has an authority that is missing', { ca: 'none.crt' }, 'none.crt does not exist'],
   ])('fails when the certificate %s', async (_name, change, why) => {
     const found = await bench.probe({ ...whole, ...change });
@@ -136,7 +142,7 @@ describe('tls', () => {
     });
     expect(
       (await bench.probe({ kind: 'tls', cert: 'outside.crt', chain: 'narrow.crt', ca: 'ca.crt' })).summary,
-    ).toContain('may not issue certificates for kravn.example');
+    ).toContain('is not permitted to issue certificates for kravn.example');
     execFileSync(
       'openssl',
       [
@@ -187,7 +193,7 @@ describe('tls', () => {
         .replace(/(?<=CERTIFICATE-----\n[^]*CERTIFICATE-----\n)M/u, 'N'),
     );
     expect((await bench.probe({ kind: 'tls', cert: 'torn.pem', ca: 'ca.crt' })).summary).toContain(
-      'certificate 2 is damaged',
+      'certificate 2 is corrupt',
     );
   });
 
@@ -240,7 +246,7 @@ describe('tls', () => {
     });
     const found = await bench.probe({ ...whole, key: 'locked.key' });
     expect(found).toMatchObject({ outcome: 'unknown', evidence: { reason: 'locked' } });
-    expect(found.summary).toContain('locked with a passphrase');
+    expect(found.summary).toContain('is passphrase-protected');
   });
 });
 
@@ -266,7 +272,7 @@ describe('credential', () => {
     }
     expect(
       (await bench.probe({ kind: 'credential', what: 'kubeconfig', path: 'kube-data', profile: 'lost' })).summary,
-    ).toContain('has no user "gone"');
+    ).toContain('User "gone" of context lost was not found');
     expect(
       (await bench.probe({ kind: 'credential', what: 'kubeconfig', path: 'kube-data', profile: 'nothing' })).outcome,
     ).toBe('fail');
@@ -345,13 +351,13 @@ describe('credential', () => {
     expect((await bench.probe({ ...probe, profile: 'dr' }, { clock: clockAhead(3700) })).outcome).toBe('fail');
     expect((await bench.probe({ ...probe, profile: 'half' })).outcome).toBe('fail');
     expect((await bench.probe({ ...probe, profile: 'endless' })).outcome).toBe('warn');
-    expect((await bench.probe({ ...probe, profile: 'none' })).summary).toContain('has no profile "none"');
+    expect((await bench.probe({ ...probe, profile: 'none' })).summary).toContain('Profile "none" was not found');
   });
 
   it('fails for files that are missing or something else', async () => {
     write('noise', 'users: [1, 2');
     expect((await bench.probe({ kind: 'credential', what: 'kubeconfig', path: 'noise' })).summary).toContain(
-      'is not a kubeconfig',
+      'is not a valid kubeconfig',
     );
     expect((await bench.probe({ kind: 'credential', what: 'aws', path: 'nowhere' })).outcome).toBe('fail');
     expect((await bench.probe({ kind: 'credential', what: 'certificate', path: 'noise' })).outcome).toBe('fail');

@@ -20,10 +20,10 @@ notes: { drop: at last }
 
   it.each([
     ['an unknown part', 'decision: { a: b }', 'decision'],
-    ['an unknown field', 'failures: { a: [{ do: retry, reason: r, by: k, why: x }] }', 'why is not a field'],
+    ['an unknown field', 'failures: { a: [{ do: retry, reason: r, by: k, why: x }] }', 'Unknown field why'],
     ['an unknown deed', 'failures: { a: [{ do: ignore, reason: r, by: k }] }', 'failures.a.0.do'],
     ['a failure without a reason', 'failures: { a: [{ do: retry, by: k }] }', 'failures.a.0.reason'],
-    ['a duplicate key', 'decisions: { a: b, a: c }', 'is here twice'],
+    ['a duplicate key', 'decisions: { a: b, a: c }', 'Duplicate field'],
     ['an alias', 'notes: { a: &x text, b: *x }', 'a.yaml'],
     ['no YAML at all', 'a: [', 'YAML'],
   ])('is refused for %s', (_what, text, where) => {

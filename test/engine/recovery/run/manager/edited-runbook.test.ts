@@ -41,7 +41,7 @@ describe('a runbook that is edited while its run is left', () => {
         { id: 'book', before: expect.stringMatching(/^[0-9a-f]{64}$/u), now: expect.stringMatching(/^[0-9a-f]{64}$/u) },
       ],
     });
-    expect(lab.runs.view('last').lookout).toContainEqual(expect.stringContaining('chose the new text'));
+    expect(lab.runs.view('last').lookout).toContainEqual(expect.stringContaining('chose the new version'));
   });
 
   it('changes nothing by itself; the record says that the old text was used', async () => {
@@ -87,7 +87,7 @@ describe('what a rehearsal had in scratch places that are gone', () => {
       done.run.steps.map(({ state }) => state),
       done.why,
     ).toEqual(['succeeded', 'succeeded', 'succeeded', 'succeeded']);
-    expect(done.live.view().lookout).toContainEqual(expect.stringContaining('done again: restore'));
+    expect(done.live.view().lookout).toContainEqual(expect.stringContaining('are repeated: restore'));
   });
 
   it('so is what a teardown took away that worked elsewhere', async () => {

@@ -161,26 +161,26 @@ describe('a handover that may not be', () => {
     [
       'from somebody who does not lead it',
       { outgoing: HELENA },
-      /Helena Brandt cannot hand this run over, because Jonas Weidmann is the operator/u,
+      /Helena Brandt cannot hand over this run because Jonas Weidmann is the operator/u,
     ],
     [
       'with a wrong passphrase of who leaves',
       { outgoing: { ...JONAS, passphrase: 'wrong' } },
-      /not the passphrase of Jonas Weidmann/u,
+      /Incorrect passphrase for Jonas Weidmann/u,
     ],
     [
       'with a wrong passphrase of who comes',
       { incoming: { ...RUTH, passphrase: 'wrong' } },
-      /not the passphrase of Ruth Adeyemi/u,
+      /Incorrect passphrase for Ruth Adeyemi/u,
     ],
-    ['to a stranger', { incoming: { person: 'nobody', passphrase: 'x' } }, /Nobody is enrolled as "nobody"/u],
-    ['without saying what to watch', { worries: '  ' }, /write what to watch/u],
+    ['to a stranger', { incoming: { person: 'nobody', passphrase: 'x' } }, /"nobody" is not enrolled/u],
+    ['without saying what to watch', { worries: '  ' }, /Describe the concerns/u],
   ];
   it('is refused with the reason, and leaves no trace: the wrong people, passphrases, words', async () => {
     const { lab, run, send, end } = await begin();
     for (const [name, change, why] of refused) await expect(send({ ...TURN, ...change }), name).rejects.toThrow(why);
     await lab.people.revoke(RUTH.person);
-    await expect(send(TURN)).rejects.toThrow(/The enrolment of Ruth Adeyemi was revoked/u);
+    await expect(send(TURN)).rejects.toThrow(/The enrollment of Ruth Adeyemi was revoked/u);
     expect(lab.events(run, 'run.handed-over')).toEqual([]);
     expect(lab.runs.view(run).operator?.id).toBe('jonas-weidmann');
     await end();
@@ -205,7 +205,7 @@ describe('a handover that may not be', () => {
       },
     ]);
     await expect(send(TURN)).rejects.toThrow(
-      /Ruth Adeyemi cannot take the run now: they approved step restore, which has not finished/u,
+      /Ruth Adeyemi cannot take over yet: they approved step restore, which has not finished/u,
     );
     await end();
   });

@@ -30,7 +30,9 @@ describe('a run that another version recorded', () => {
   );
 
   it('says so when it is asked for by name', () => {
-    expect(() => new RunIndex(journal).runState('of-tomorrow')).toThrow('recorded by another version of Blackstart');
+    expect(() => new RunIndex(journal).runState('of-tomorrow')).toThrow(
+      'recorded by a different version of Blackstart',
+    );
   });
 
   it('hides neither itself from the ids nor the other runs from the list', () => {
@@ -85,7 +87,7 @@ describe('the shelf of runs', () => {
     const shelf = new RunIndex(lab.journal);
     expect(shelf.readableIds()).toEqual([whole.run.id]);
     expect(() => shelf.runState(lost.run.id)).toThrow(
-      `Run ${lost.run.id} cannot be loaded: The stored output ${snapshot} is missing.`,
+      `Run ${lost.run.id} cannot be loaded: The stored output ${snapshot} was not found.`,
     );
   });
 });

@@ -136,7 +136,7 @@ describe('what is long', () => {
       ),
     );
     expect(done.step('big')).toMatchObject({ state: 'failed' });
-    expect(done.step('big').reason).toContain('a step may capture');
+    expect(done.step('big').reason).toContain('bytes per step');
   });
 });
 

@@ -146,7 +146,7 @@ describe('a run of a dead laptop', () => {
     );
     expect(view.steps.map((one) => one.state)).toEqual(['succeeded', 'unknown', 'succeeded', 'unknown', 'pending']);
     expect(view.steps.find(({ id }) => id === 'slow')?.reason).toContain('Its outcome is unknown');
-    expect(view.steps.find(({ id }) => id === 'lay')?.reason).toContain('temporary places');
+    expect(view.steps.find(({ id }) => id === 'lay')?.reason).toContain('temporary storage');
 
     await second.runs.executeCommand(live.id, { do: 'retry', step: 'lay', reason: 'its place is another one' });
     await until(second, live.id, (now) => state(now, 'lay') === 'succeeded');
@@ -172,7 +172,7 @@ describe('a run of a dead laptop', () => {
     expect(report.deviations).toContainEqual(
       expect.objectContaining({
         what: `Taken over from ${first.journal.device.name}, run ${run}`,
-        who: 'Jonas Weidmann: “The first laptop smokes”, from a laptop whose key is not known here: “Mira handed me the stick”',
+        who: 'Jonas Weidmann: “The first laptop smokes”, from a laptop with an untrusted key: “Mira handed me the stick”',
       }),
     );
     expect(report.people).toMatchObject([
@@ -283,7 +283,7 @@ describe('what cannot be taken over', () => {
     await third.imported.add(over);
     await expect(third.imported.takeOver(run, request())).rejects.toMatchObject({
       code: 'refused',
-      message: expect.stringContaining('has ended'),
+      message: expect.stringContaining('already ended'),
     });
   });
 

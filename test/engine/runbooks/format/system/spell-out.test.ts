@@ -194,13 +194,16 @@ describe('the system file', () => {
   const STEP = { kind: 'run', run: ['true'] };
 
   it.each([
-    [{ places: { db: { postgres: 'shop', on: 'sever' }, server: PLACES.server } }, 'no place sever'],
-    [{ places: { a: { folder: 'a', on: 'b' }, b: { folder: 'b', on: 'a' } } }, 'lie on each other'],
-    [{ places: { pod: { pod: 'p', on: 'server' }, server: PLACES.server } }, 'cannot lie on server'],
-    [{ places: { db: { postgres: 'shop', password: 'hunter2' } } }, 'must name a secret'],
+    [{ places: { db: { postgres: 'shop', on: 'sever' }, server: PLACES.server } }, 'Unknown target: sever'],
+    [{ places: { a: { folder: 'a', on: 'b' }, b: { folder: 'b', on: 'a' } } }, 'form a cycle'],
+    [{ places: { pod: { pod: 'p', on: 'server' }, server: PLACES.server } }, 'cannot be on server'],
+    [{ places: { db: { postgres: 'shop', password: 'hunter2' } } }, 'must be the name of a secret'],
     [{ places: { db: { postgres: '{{nam}}' } }, values: { name: 'x' } }, 'no value nam'],
-    [{ ...SYSTEM, rehearsal: { places: { server: { ssh: 'kim@shop.example.com' } } } }, 'is the live place server'],
-    [{ ...SYSTEM, rehearsal: { places: { cluster: { kubernetes: 'current' } } } }, 'may be the live cluster'],
+    [
+      { ...SYSTEM, rehearsal: { places: { server: { ssh: 'kim@shop.example.com' } } } },
+      'is the same as the live target server',
+    ],
+    [{ ...SYSTEM, rehearsal: { places: { cluster: { kubernetes: 'current' } } } }, 'may be the production cluster'],
   ])('is refused with its line when it has %j', (system, words) => {
     const { runbook, findings } = read([STEP], system);
     expect(runbook).toBeNull();

@@ -73,10 +73,10 @@ describe('what a handover begins with', () => {
       audiences: [audience('board', -5, { title: 'The board' })],
     });
     expect(describeDoneSteps(view)).toBe(
-      '1 of 4 steps are done. Last: Step 1 “Open the vault”\nStep 3 “DNS”: skipped, no zone',
+      '1 of 4 steps completed. Last: Step 1 “Open the vault”\nStep 3 “DNS”: skipped, no zone',
     );
     expect(describeRunningSteps(view)).toBe(
-      'Step 2 “Restore” is running, started at 01:14 UTC.\nStep 4 “Prove” failed: exit code 1.\nThe notification to “The board” is late.',
+      'Step 2 “Restore” is running, started at 01:14 UTC.\nStep 4 “Prove” failed: exit code 1.\nThe notification to “The board” is overdue.',
     );
   });
 
@@ -96,7 +96,7 @@ describe('what a handover begins with', () => {
     });
     expect([describeDoneSteps(view), describeRunningSteps(view)]).toEqual([
       'No steps completed yet.',
-      'Nothing is running. Next: Step 1 “Open the vault”',
+      'No steps are running. Next: Step 1 “Open the vault”',
     ]);
   });
 });
