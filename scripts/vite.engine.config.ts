@@ -90,7 +90,7 @@ export default defineConfig({
     rollupOptions: {
       input: {
         blackstart: resolve(ROOT, 'electron/cli/main.ts'),
-        'command-line': resolve(ROOT, 'electron/cli/program.ts'),
+        'command-line': resolve(ROOT, 'electron/cli/command-line.ts'),
         'engine-host': resolve(ROOT, 'electron/engine/console/window/engine-host.ts'),
         ...programs(),
       },

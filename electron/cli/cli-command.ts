@@ -13,7 +13,7 @@ export type CommandRunner = (
 ) => Promise<void>;
 
 export class CliCommand extends Command {
-  /** Set by `buildProgram`. */
+  /** Set by `loadProgram`. */
   runner: CommandRunner = () => Promise.reject(new Error(`command ${this.name()} is not registered with a program`));
 
   readonly notes: string[] = [];

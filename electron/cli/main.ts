@@ -69,7 +69,7 @@ async function run(io: ProcessContext): Promise<ExitStatus> {
   const hasCommonOption = / (?:-h|-V|--help|--version|--json|--data-dir|--runbooks|--(?:device|vault)-)/u.test(line);
   if (line.startsWith('drill tool ') && !hasCommonOption) return runAsDrillTool(io);
   await import('../contract/no-eval.ts');
-  return (await import('./program.ts')).runCommandLine(io);
+  return (await import('./command-line.ts')).runCommandLine(io);
 }
 
 const argv = process.argv.slice(2);
