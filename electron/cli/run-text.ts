@@ -42,7 +42,7 @@ export function formatStepLines(terminal: Terminal, step: RunStepDocument, elaps
       ({ title, expected, actual }) =>
         `      ${title === undefined ? '' : `${title}: `}expected ${expected}, got ${actual}`,
     );
-  const open = (step.unjudged ?? []).map((words) => `      not checked because the program did not run: ${words}`);
+  const open = (step.unjudged ?? []).map((words) => `      not verified because the command did not run: ${words}`);
   return [head.trimEnd(), ...why, ...said, ...broken, ...open];
 }
 

@@ -8,7 +8,7 @@ import { formatBytes, formatUtcDateTime } from './wording.ts';
 
 const Count = z.int().nonnegative();
 
-/** A count such as "Rows of orders", for both the earlier and the current backup. */
+/** A count such as "Rows in orders", for both the earlier and the current backup. */
 export const ComparedCount = z.object({
   title: z.string(),
   before: Count,

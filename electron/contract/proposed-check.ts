@@ -82,7 +82,7 @@ export function formatAmount(amount: number, unit: ProposedCheck['unit']): strin
 /** Returns the label text before and after the limit, so that a form can put an input field between them. */
 export function labelAroundLimit({ kind, table }: ProposedCheck): [before: string, after: string] {
   if (kind === 'copy-age') return ['Latest backup newer than', ''];
-  if (kind === 'entry-age') return [`Latest entry in ${table ?? ''} at most`, 'older than the backup'];
+  if (kind === 'entry-age') return [`Latest record in ${table ?? ''} at most`, 'older than the backup'];
   return ['At least', table === null ? '' : `in ${table}`];
 }
 

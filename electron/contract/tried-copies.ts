@@ -3,8 +3,8 @@ import type { BackupInSet, SampleProof } from './escrow-register.ts';
 import { DAY_MS, formatAgo, formatBytes } from './wording.ts';
 
 export const TRIAL_VERDICTS: Readonly<Record<SampleProof['verdict'], string>> = {
-  opens: 'opens',
-  refused: 'does not open',
+  opens: 'decrypts',
+  refused: 'does not decrypt',
   'cannot-tell': 'could not be tested',
 };
 

@@ -63,7 +63,7 @@ async function hold(changes: object = {}) {
 async function pages(): Promise<[string, string]> {
   await good('report', 'last', '-o', 'report.html');
   const body = readFileSync(join(here.folder, 'report.html'), 'utf8').split('<body>')[1] ?? '';
-  const end = body.indexOf('<h2 id="what-happened"');
+  const end = body.indexOf('<h2 id="timeline"');
   const textOf = (html: string): string => html.replace(/<[^>]*>/gu, ' ').replace(/\s+/gu, ' ');
   return [textOf(body.slice(0, end)), textOf(body.slice(end))];
 }
@@ -95,11 +95,13 @@ describe('the report of a tabletop', () => {
       'Met Decide about paying',
       'Do not pay Aylin Kaya',
       'One person led',
-      'Nobody knew the insurer (no owner)',
+      'Nobody knew the insurer (unassigned)',
       'Print the phone list Nina Vogt by 2040-01-31 open',
     ])
       expect(first).toContain(words);
-    expect(rest).toMatch(/began.*15 min .* The ransom arrives.*45 min .* The reporter arrives.*48 min .* End/u);
+    expect(rest).toMatch(
+      /Exercise started.*15 min .* The ransom arrives.*45 min .* The reporter arrives.*48 min .* End/u,
+    );
     const markdown = (await good('report', 'last', '--format', 'md')).stdout;
     expect([...markdown.matchAll(/^## (.*)/gmu)].map(([, title]) => title).join()).toMatch(
       /^Scenario,Attendance,Objectives,Decisions,Strengths,Gaps,Improvement plan,Timeline,/u,

@@ -268,7 +268,7 @@ describe('escrow create', () => {
         patienceMs: 120_000,
       });
     const person = sit('create');
-    await person.at('Assign custodians', 'Nina, Tomas, Aylin');
+    await person.at('Custodians (comma-separated', 'Nina, Tomas, Aylin');
     await person.at('reconstruct the key, out of 3 [2]', '');
     await person.at('Backups encrypted with this key', 'restic');
     await person.at('Key ID [', 'shop');
@@ -276,14 +276,14 @@ describe('escrow create', () => {
     await person.at('Key (input hidden', password);
     await person.at('Confirm key', password);
     await person.at('folder [', 'sheets');
-    await person.at('Sheet 1, Nina. Name', '');
+    await person.at('Sheet 1, Nina. Photo or file', '');
     for (const { label, groups, check } of linesOfPage(pageOf(here, 1))) {
       if (label === '3')
         await person.at('Line 3: ', `${withTypo(groups)} ${check}`).then(() => person.at('Line 3 does not match'));
       await person.at(`Line ${label}: `, `${label} ${groups} ${check}`);
     }
-    await person.at('Sheet 2, Tomas. Name', 's');
-    await person.at('Sheet 3, Aylin. Name', typed(here, [3])[0]);
+    await person.at('Sheet 2, Tomas. Photo or file', 's');
+    await person.at('Sheet 3, Aylin. Photo or file', typed(here, [3])[0]);
     await person.at('Key shop version 1 decrypts');
     const { status, shown } = await person.end();
     expect(status).toBe(5);

@@ -243,19 +243,19 @@ describe.runIf(isLongRun)('enrolment at a terminal', { timeout: LONG }, () => {
     );
     const [first = '', second = ''] = read('shares').toString().split('\n');
     const shown = await typeAt('enroll --key k --scheme ssss --threshold 2 --shares 3 --generated', [
-      ['entry 1 (hidden', first],
+      ['entry 1 (input hidden', first],
       ['157 characters in 40 groups', ''],
-      ['entry 2 (hidden', `${second.slice(0, 20)}zzzz${second.slice(24)}`],
+      ['entry 2 (input hidden', `${second.slice(0, 20)}zzzz${second.slice(24)}`],
       ['Enter to continue', ''],
-      ['entry 3 (hidden', ''],
+      ['entry 3 (input hidden', ''],
       ['to test now', 'nowhere'],
       ['to test now', 'erp.sql.age'],
       ['To correct an entry', '2'],
       ['Enter to continue', '6'],
-      ['Type group 6 again', second.slice(20, 24)],
+      ['Retype group 6', second.slice(20, 24)],
       ['Enter to continue', ''],
     ]);
-    expect(shown).toMatch(/zzzz[^]*opens erp\.sql\.age/u);
+    expect(shown).toMatch(/zzzz[^]*decrypts erp\.sql\.age/u);
     for (const share of [first, second]) expect(shown).not.toContain(share.slice(24, 32));
   });
 

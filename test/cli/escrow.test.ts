@@ -340,11 +340,11 @@ describe('the key on the backups', { timeout: LONG }, () => {
         passphrase,
         ...words,
       );
-    expect((await prove('PASSPHRASE')).stdout).toContain('opens');
+    expect((await prove('PASSPHRASE')).stdout).toContain('decrypts');
     expect((await prove('PASSPHRASE', '--format', 'raw')).status).not.toBe(0);
     const wrong = await prove('OTHER', '--json');
     expect(wrong.status).toBe(4);
-    expect(errorOf(wrong).message).toContain(`${TEXTS.passphraseDoesNotOpen} the PKCS#12 file`);
+    expect(errorOf(wrong).message).toContain(`${TEXTS.passphraseIncorrect}, or the PKCS#12 file`);
   });
 
   it('of a quorum shows in the matrix; a backup that only another key opens is a silent rotation', async () => {

@@ -30,7 +30,7 @@ it.runIf(isLongRun)('has one step that fails and is mended by changing a value',
   await drill.at('Reason', 'The backups were moved');
   await drill.at('Select an option by number', '1');
   await drill.at('Approved by (number or name', '1');
-  await drill.at('Passphrase of Ada Keeper', 'light the north quay');
+  await drill.at('Passphrase for Ada Keeper', 'light the north quay');
   for (const stage of [3, 4, 5]) await drill.at(`to start stage ${stage}`, '');
   await drill.at('Person contacted', 'Mira');
   await drill.at('Type yes to confirm', 'yes');

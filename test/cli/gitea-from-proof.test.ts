@@ -39,7 +39,7 @@ async function answerQuestions(cli: CommandFolder, home: string, { jump, host }:
   await kim.at('Target host', `root@${host.address}`);
   await kim.at('Jump host', `root@${jump.address}:${jump.port}`);
   await kim.at('Database name', 'gitea');
-  await enter('Owner,', 'Folder [/srv/gitea]', 'Owner,', 'Folder [/srv/settings]', 'Owner,');
+  await enter('Owner (default', 'Folder [/srv/gitea]', 'Owner (default', 'Folder [/srv/settings]', 'Owner (default');
   await kim.at('Service to stop', 'gitea');
   await kim.at('Health check', `${GITEA_ADDRESS}/api/v1/users/ada`);
   await kim.at('Expected text', '"login":"ada"');

@@ -107,7 +107,7 @@ describe('blackstart incident', () => {
 
     const shown = await run('incident', 'show');
     expect(shown.stdout).toMatch(/● back wiki: wiki-restore after \d+ d.*, target 1 h, missed/u);
-    expect(shown.stdout).toMatch(/● back lamps: lamps-relight.*, met/u);
+    expect(shown.stdout).toMatch(/● recovered lamps: lamps-relight.*, RTO [^,]+ met/u);
     expect(shown.stdout).toMatch(/2 systems recovered in \d+ d.*; not all RTOs were met\./u);
     expect(viewOf(await run('incident', 'show', '--json')).total).toMatchObject({ met: false, recovered: 2, of: 2 });
     expect((await run('incident', 'report', 'last', '-o', 'incident.html')).status).toBe(0);

@@ -42,7 +42,7 @@ it(
     await first.at('Connected and authenticated');
     await first.at('The target does not exist yet. Nothing will be overwritten');
     await first.at('Reason', 'The spare server has another port');
-    await first.at('Warning: The restore created the role reporting without login');
+    await first.at('Warning: The restore created the role reporting with NOLOGIN');
     await night.slowStepBegun();
     first.kill();
     expect((await first.end()).shown).not.toContain('Warning: it drops'); // This restore overwrites nothing.
@@ -71,8 +71,8 @@ it(
     await second.at('Is Shop working again?', 'yes');
     await second.at('How did you verify this?', 'I placed an order');
     await second.at('ALTER ROLE "reporting" LOGIN');
-    await second.at('Open action items', 'Point the backups at the new server');
-    await second.at('Open action items', '');
+    await second.at('Remaining work (one item per line', 'Point the backups at the new server');
+    await second.at('Remaining work (one item per line', '');
     await second.at('Save this change to the runbook?', 'y');
     await second.at('GRANT SELECT');
     await second.at('The earlier command “CREATE ROLE shop_web');

@@ -90,7 +90,7 @@ it('fails a fresh copy of stale data, and restores live only into a new folder',
   cli.addCopy(0, { staleDays: 5 });
   expect(await cli.run('ready', 'shop-restore')).toMatchObject({
     status: 1,
-    stdout: expect.stringContaining('Latest entry'),
+    stdout: expect.stringContaining('Latest record'),
   });
 });
 
@@ -99,7 +99,7 @@ it('says which steps are untried when a program is missing, and leaves no run op
   cli.addCopy(0);
   const result = await cli.save();
   expect([result.status, keptOf(result).untried]).toEqual([1, expect.stringContaining('Install')]);
-  expect(cli.text()).toContain('**Untried.**');
+  expect(cli.text()).toContain('**Untested.**');
   expect((await cli.run('runs', '--json')).stdout).toContain('aborted');
 });
 
@@ -130,7 +130,7 @@ it('asks at a terminal, and proves the key without writing the secret', async ()
       'RPO [',
       'Target host',
       'File path',
-      'Owner,',
+      'Owner (default',
       'Service to',
       'Health check',
       'Contact to notify',
@@ -138,7 +138,7 @@ it('asks at a terminal, and proves the key without writing the secret', async ()
       await person.at(question, '');
     await person.at('Rehearse now', 'n');
   }
-  await person.at('Untried: Restore database');
+  await person.at('Not tested: Restore database');
   await person.at('Sign both files', '');
   const { shown } = await person.end();
   const system = readFileSync(join(cli.folder, 'shop.system.yaml'), 'utf8');

@@ -37,10 +37,10 @@ it('makes a signed system of the parts of an archive, adds a backup to it, and r
   );
   await first.at('RTO [', 'soon');
   await first.at('RTO [', '2 hours');
-  await enter(first, 'RPO [', 'Target host', 'File path', 'Owner,', '  Folder', 'Owner,');
+  await enter(first, 'RPO [', 'Target host', 'File path', 'Owner (default', '  Folder', 'Owner (default');
   await first.at('  Folder', '/var');
   await first.at('would be replaced');
-  await enter(first, '  Folder', 'Owner,', 'Service to');
+  await enter(first, '  Folder', 'Owner (default', 'Service to');
   await first.at('Health check', `cat '${cli.folder}/desk-restored/uploads/a'`);
   await first.at('Expected text', 'one');
   await first.at('Contact to notify', 'Support, help@desk.example');
@@ -54,7 +54,7 @@ it('makes a signed system of the parts of an archive, adds a backup to it, and r
   const second = prove('pictures.tar.gz');
   await enter(second, 'as a system, with checks', 'toggle a component', 'toggle a check', 'Enter to skip');
   await second.at('System name', 'desk');
-  await enter(second, 'signed again', 'Target host', '  Folder', 'Owner,', 'Rehearse now', 'Sign both files');
+  await enter(second, 'signed again', 'Target host', '  Folder', 'Owner (default', 'Rehearse now', 'Sign both files');
   expect(await second.end()).toMatchObject({ status: 0, shown: expect.stringContaining('✓ Restore media') });
   expect(read('desk.system.yaml') + read('desk.runbook.md')).toMatch(/^# Ask Kim.*rto: 2h.*Call Kim/su);
   expect((await cli.run('runbook', 'lint', 'desk.runbook.md')).stdout).toContain('0 errors, 0 warnings');

@@ -201,7 +201,7 @@ describe('PostgreSQL', () => {
     write("ro'les", {}, { step: { verify: [{ file: bench.at('allowed'), exists: true }] } });
     expect(await findingsOfPlace()).toEqual([
       'Connected and authenticated.',
-      expect.stringMatching(/^It runs PostgreSQL \d+/u),
+      expect.stringMatching(/^Running PostgreSQL \d+/u),
       'The target does not exist yet. Nothing will be overwritten.',
       expect.stringMatching(/^[\d.]+ \w+ free\./u),
     ]);
@@ -318,7 +318,7 @@ describe.runIf(isLongRun)('MariaDB', () => {
     source.sql(mend);
     expect(await findingsOfPlace()).toEqual([
       'Connected and authenticated.',
-      expect.stringMatching(/^It runs MariaDB \d+\.\d/u),
+      expect.stringMatching(/^Running MariaDB \d+\.\d/u),
       'The target contains 3 tables and views. Replaced data will be kept under a different name.',
       'Free space is unknown.',
     ]);

@@ -33,8 +33,8 @@ describe('a live recovery in a terminal', () => {
     const env = { PATH: process.env['PATH'] ?? '' };
     const first = spawnInTerminal(['run', book, '--mode', 'live', '--data-dir', data], { env, cwd: folder });
     await first.at('Operator (number or name)', 'Priya Raman');
-    await first.at('Passphrase of Priya Raman:', 'something else');
-    await first.at('Passphrase of Priya Raman:', ENV.PRIYA);
+    await first.at('Passphrase for Priya Raman:', 'something else');
+    await first.at('Passphrase for Priya Raman:', ENV.PRIYA);
     await first.at('Incident start (UTC)', '');
     await first.at('Incident start (UTC)', 'lunch');
     await first.at('Incident start (UTC)', '2999-01-01 10:00');
@@ -59,9 +59,9 @@ describe('a live recovery in a terminal', () => {
     expect(left.shown).toMatch(/To resume, run:\s+npm .*run -s blackstart -- resume \S+ --data-dir/u);
 
     const second = spawnInTerminal(['resume', 'last', '--data-dir', data], { env, cwd: folder });
-    await second.at('Passphrase of Priya Raman:', ENV.PRIYA);
+    await second.at('Passphrase for Priya Raman:', ENV.PRIYA);
     await second.at('Approved by (number or name', '1');
-    await second.at('Passphrase of Ruth Adeyemi:', ENV.RUTH);
+    await second.at('Passphrase for Ruth Adeyemi:', ENV.RUTH);
     await second.at('Password of the wiki', 'wrong-secret');
     await second.at('Select an action', 't');
     await second.at('Password of the wiki', 'right-secret');
@@ -87,7 +87,7 @@ describe('a live recovery in a terminal', () => {
         cwd: folder,
       },
     );
-    await typist.at('Passphrase of Priya Raman:', ENV.PRIYA);
+    await typist.at('Passphrase for Priya Raman:', ENV.PRIYA);
     await typist.at('Without --outage-at');
     expect((await typist.end()).status).toBe(0);
   });

@@ -48,7 +48,7 @@ async function prepare(places: (folder: string) => object, home?: string, laterS
 
 async function open(typist: TerminalDriver, place: string): Promise<void> {
   await typist.at('Select an action', 'x');
-  await typist.at('Where?', place);
+  await typist.at('Target (number', place);
   await typist.at('Press Ctrl-] to close it');
 }
 

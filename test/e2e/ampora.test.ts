@@ -178,8 +178,8 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', { r
       ['Verify the backup', /is intact/u],
       ['Verify the certificate', /the chain is valid/u],
       ['Restore to the target time', /recovery\.signal/u],
-      ['Verify that the key decrypts the sample', /opens sample\.txt/u],
-      ['/health/ready returns 200, with all subsystems healthy', /health\/ready answers 200/u],
+      ['Verify that the key decrypts the sample', /unlocks sample\.txt/u],
+      ['Check that /health/ready returns 200 with all subsystems healthy', /health\/ready returned HTTP 200/u],
       ['Verify the agent CA', /openssl verify/u],
       ['Tear down the sandbox', /no such file/u],
     ] as const) {

@@ -115,7 +115,7 @@ describe('a run', () => {
 
   it('goes on to the next living channel where nobody is reached, and takes the words along as a mail and as text', async () => {
     await press(page, dialog.getByRole('button', { name: 'Record no answer by phone' }));
-    await dialog.getByText(/no answer \d\d:\d\d/u).waitFor();
+    await dialog.getByText(/no answer at \d\d:\d\d/u).waitFor();
     await expect.poll(() => dialog.locator('.radio.on').innerText()).toBe('email');
     const area = dialog.getByLabel(/^Message/u);
     await write(page, area, 'Grüße from the quay – all hands are well.');
@@ -182,7 +182,7 @@ describe('a run', () => {
     await write(page, dialog.getByLabel(HANDOVER.oldPassphrase), JONAS.passphrase);
     await pick(page, dialog.getByLabel('Person', { exact: true }), RUTH.name);
     await write(page, dialog.getByLabel(HANDOVER.newPassphrase), 'not her passphrase');
-    await enterUntil(page, () => dialog.getByText(`${TEXTS.notThePassphrase} of Ruth Adeyemi.`).isVisible());
+    await enterUntil(page, () => dialog.getByText(`${TEXTS.notThePassphrase} for Ruth Adeyemi.`).isVisible());
     await look('handover');
     await write(page, dialog.getByLabel(HANDOVER.oldPassphrase), JONAS.passphrase);
     await write(page, dialog.getByLabel(HANDOVER.newPassphrase), RUTH.passphrase);

@@ -111,7 +111,7 @@ describe.runIf(isLongRun)('a key that lies in a safe', { timeout: 600_000 }, () 
     await dialog().getByLabel(ENROL_KEY.backups.label).fill(join(folder, 'erp.sql.age'));
     await click(/^Enroll 3 shares/u);
     await dialog()
-      .getByText(/opens erp\.sql\.age/u)
+      .getByText(/decrypts erp\.sql\.age/u)
       .waitFor();
     await click(/^Close/u);
     await page.getByText('3 of 5 shares available and verified', { exact: false }).waitFor();

@@ -330,7 +330,7 @@ describe('escrow in the window, beyond the quorum of strangers', { retry: 0 }, (
       .getByRole('button', { name: 'Record the result' })
       .press('Enter');
     await heading('1 of 1 share matched').waitFor();
-    await recordIt(/^Why share/u, /Recorded/u);
+    await recordIt(/^Reason why share/u, /Recorded/u);
     await press(/^View verification record/u);
     const sheet = page.frameLocator('iframe.escrow-sheet');
     await sheet.getByText(/, photo [0-9a-f]{16}…/u).waitFor();
@@ -351,7 +351,7 @@ describe('escrow in the window, beyond the quorum of strangers', { retry: 0 }, (
     expect(await primaryLabel(page)).toContain('Reconstruct key from 2 shares');
     await enterTo(TEXTS.keyRebuilt);
     await page.getByText('log-old.enc').waitFor();
-    await recordIt(/^Why share/u, /Recorded/u);
+    await recordIt(/^Reason why share/u, /Recorded/u);
     await toRegister();
     await page
       .getByRole('cell', { name: KEY_OPENS })
@@ -458,7 +458,7 @@ describe('escrow in the window, beyond the quorum of strangers', { retry: 0 }, (
     await press(/^View verification record/u);
     const sheet = page.frameLocator('iframe.escrow-sheet');
     await sheet
-      .getByText(/The key tide-gauge version 1 opens .*tide-1\.age.*tide-2\.age/u)
+      .getByText(/Key tide-gauge version 1 decrypts .*tide-1\.age.*tide-2\.age/u)
       .first()
       .waitFor();
     expect(await sheet.locator('body').innerText()).toMatch(/the whole key\s+✓ match/u);

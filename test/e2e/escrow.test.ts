@@ -382,7 +382,7 @@ describe('escrow in the window', () => {
   it('is signed by whoever ran it and by the witness, each with their own passphrase', async () => {
     await tabTo(page, page.getByLabel('Blackstart passphrase for Jonas Weidmann'));
     await page.keyboard.type('not the passphrase');
-    await enterUntil(page, () => page.getByText(`${TEXTS.notThePassphrase} of Jonas Weidmann`).isVisible());
+    await enterUntil(page, () => page.getByText(`${TEXTS.notThePassphrase} for Jonas Weidmann`).isVisible());
     await tabTo(page, page.getByLabel('Blackstart passphrase for Jonas Weidmann'));
     await page.keyboard.type(passphrases.JONAS);
     await look('ceremony-sign');

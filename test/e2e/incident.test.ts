@@ -253,7 +253,7 @@ describe('the run of a laptop that died', () => {
     await take.click();
     await dialog.waitFor();
     await write(page, dialog.getByLabel('New operator'), 'Jonas Weidmann');
-    await write(page, dialog.getByLabel('Reason'), 'The first laptop smokes');
+    await write(page, dialog.getByLabel(/^Reason(?! for)/u), 'The first laptop smokes');
     await write(page, dialog.getByLabel(/Reason for trusting the other laptop/u), 'Mira handed me the stick');
     await look('takeover-dialog');
     await page.getByRole('button', { name: /^Take over run/u }).click();

@@ -375,7 +375,7 @@ describe('the run', () => {
     await write(page, dialog.getByLabel(BY_HAND.outputOfCommand), 'empty, level 3');
     await look('by-hand');
     await sendWords(page, dialog, dialog.getByLabel(BY_HAND.reason.label), 'The keeper, at the lock');
-    await page.getByText('but The lock is full: expected').waitFor();
+    await page.getByText('verification failed: The lock is full: expected').waitFor();
     await page.keyboard.press('h');
     await dialog.waitFor();
     await write(page, dialog.getByLabel(BY_HAND.outputOfCommand), 'full, level 412');

@@ -260,7 +260,7 @@ async function takeAnotherCopy(opened: LaunchedConsole): Promise<void> {
   await page.getByText('the dump is truncated').first().waitFor();
   await look(opened, 'failed-copy');
   await press(page, page.getByRole('button', { name: STEP_PARAMS.otherCopy }));
-  await choose(page, dialog.locator('.copies'), /min\s*Proven/u);
+  await choose(page, dialog.locator('.copies'), /min data loss\s*Verified/u);
   await write(page, dialog.getByLabel(CHANGE.reason.label), 'The newest copy is cut off');
   await look(opened, 'other-copy');
   await sendDialog(opened);

@@ -244,7 +244,7 @@ describe('proving a backup in the window', { retry: 0, timeout: 180_000 }, () =>
     pack('rm site/.env; sqlite3 site/shop.db "DELETE FROM orders WHERE id > 107"; echo text > site/page', 0);
     await open(at(`site-${day(0)}.tar.gz`));
     await button(CHOSEN.start).click();
-    await page.getByRole('row', { name: /Rows of orders 1,342 107 −92 %/u }).waitFor();
+    await page.getByRole('row', { name: /Rows in orders 1,342 107 −92 %/u }).waitFor();
     await look('compared');
     await button(COMPARED.intended).click();
     await page.getByLabel(COMPARED.by).fill('the operator');
@@ -254,7 +254,7 @@ describe('proving a backup in the window', { retry: 0, timeout: 180_000 }, () =>
     await button(RESULT.page).click();
     await page
       .frameLocator('iframe.sheet')
-      .getByRole('row', { name: /Rows of orders.*−92 %/u })
+      .getByRole('row', { name: /Rows in orders.*−92 %/u })
       .waitFor();
     await look('compared-page');
   });

@@ -246,7 +246,7 @@ describe('the quiet screens', () => {
     await tabTo(page, dialog.getByLabel(FORM.passphrase));
     await page.keyboard.type('copper lantern harbour tid');
     await look('endorse');
-    await enterUntil(page, () => dialog.getByText(`${TEXTS.notThePassphrase} of Jonas Weidmann`).isVisible());
+    await enterUntil(page, () => dialog.getByText(`${TEXTS.notThePassphrase} for Jonas Weidmann`).isVisible());
     await tabTo(page, dialog.getByLabel(FORM.passphrase));
     await page.keyboard.type('copper lantern harbour tide');
     await enterUntil(page, async () => !(await dialog.isVisible()));

@@ -229,7 +229,7 @@ describe.runIf(process.getuid?.() === 0).each([
     await typist.at('Passphrase for', laptop.env['PASSPHRASE']);
     for (const closing of ['exit\r', '\u001d']) {
       await typist.at('Select an action', 'x');
-      await typist.at('Where?', 'app');
+      await typist.at('Target (number', 'app');
       await typist.at('/ # ', 'echo here >> /tmp/visits; stty size');
       await typist.at('50 200');
       typist.press(closing);

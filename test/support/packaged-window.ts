@@ -127,7 +127,7 @@ export async function startFirstDrill(window: PackagedWindow): Promise<void> {
   await waitUntil(
     async () => {
       const isRunning = await window.evaluate(`(() => {
-      [...document.querySelectorAll('button')].find((button) => button.textContent.includes('Run the First drill'))?.click();
+      [...document.querySelectorAll('button')].find((button) => button.textContent.includes('Run the demo'))?.click();
       return document.querySelector('.clocks') !== null;
     })()`);
       return isRunning === true;

@@ -46,7 +46,7 @@ export function escrowProveCommand(): CliCommand {
       session.terminal.document({ ok, level: ok ? 'L4' : null, proofs });
       for (const { name, verdict, strength, detail } of proofs)
         session.terminal.line(
-          `${verdict === 'opens' ? session.terminal.paint('green', 'opens') : session.terminal.paint('red', verdict === 'refused' ? verdict : TRIAL_VERDICTS[verdict])} ${name} (${strength}): ${detail}`,
+          `${verdict === 'opens' ? session.terminal.paint('green', TRIAL_VERDICTS.opens) : session.terminal.paint('red', TRIAL_VERDICTS[verdict])} ${name} (${strength}): ${detail}`,
         );
       return ok ? EXIT.good : EXIT.bad;
     });

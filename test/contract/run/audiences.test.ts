@@ -142,7 +142,7 @@ describe('the draft', () => {
       targets: { rto: '4h', rpo: '15m' },
     };
     const run = paper([{ id: 'team', channels: ['chat'], template: '{{back}}; {{rto_left}}; {{rpo}}' }], { front });
-    expect(seen(run, 60)[0]?.draft).toBe('nothing yet; 3 h left; not measured yet, 15 min allowed');
+    expect(seen(run, 60)[0]?.draft).toBe('nothing yet; 3 h remaining; not measured yet, RPO 15 min');
     run.settle();
     run.does({ do: 'confirm', step: 'a', evidence: [] });
     run.settle();

@@ -143,7 +143,7 @@ describe('a pgBackRest repository', () => {
 
   it('is recognised by `prove`, which does not take the emptied table for a backup', async () => {
     const prove = (passphrase: string) => proveOnce({ KEY: passphrase }, repository(), '--passphrase-env', 'KEY');
-    await expect(prove('another passphrase')).rejects.toThrow(`${TEXTS.passphraseDoesNotOpen} it`);
+    await expect(prove('another passphrase')).rejects.toThrow(TEXTS.passphraseIncorrect);
     expect((await prove(PASSPHRASE)).proof).toMatchObject({
       backup: { name: 'ampora', engine: 'pgbackrest' },
       evidence: { level: 'restored', fault: 'empty' },

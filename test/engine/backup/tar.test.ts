@@ -125,7 +125,7 @@ describe('an archive of tar', () => {
     expect(await ask('json data/tenants/1*.json /name')).toContain('lantern 1\\nlantern 10');
     expect(await ask('json data/tenants/7.json /nothing')).toContain(String.raw`found "\\N"`);
     for (const [query, why] of [
-      ['read etc/host', 'no file etc/host'],
+      ['read etc/host', 'the file etc/host was not found'],
       ['read ../../../../etc/passwd', 'was not found in the backup'],
       ['json etc/version /a', 'is not valid JSON'],
       ['json etc/version', 'a pattern and a pointer'],

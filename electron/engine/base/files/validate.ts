@@ -242,7 +242,7 @@ function unquotedText(path: FieldPath, name: string, value: unknown, block: Bloc
 }
 
 const TYPE_WORDS: Readonly<Record<string, string>> = {
-  string: 'text',
+  string: 'a string',
   array: 'a list',
   object: 'a mapping',
   record: 'a mapping',
@@ -263,8 +263,8 @@ const OLD_BOOLEANS: ReadonlyMap<string, boolean> = new Map([
 function kindOf(value: unknown): string {
   if (value === null) return 'nothing';
   if (Array.isArray(value)) return 'a list';
-  if (typeof value === 'object') return 'fields';
-  if (typeof value === 'string') return 'text';
+  if (typeof value === 'object') return 'a mapping';
+  if (typeof value === 'string') return 'a string';
   return typeof value === 'boolean' ? 'a boolean' : 'a number';
 }
 

@@ -133,7 +133,7 @@ function measureSeconds({ id, started_at, finished_at }: StepView, { readings }:
 function deviationOf({ state, reason: why, due, unjudged }: StepView): string | null {
   const reason = state === 'overridden' && why !== undefined ? `Overridden: ${why}` : why;
   const open =
-    unjudged === undefined ? undefined : `Not checked because the command did not run: ${unjudged.join('; ')}`;
+    unjudged === undefined ? undefined : `Not verified because the command did not run: ${unjudged.join('; ')}`;
   const late =
     due?.met === false && due.by !== null ? `Missed deadline: due by ${formatUtcTime(due.by)} UTC` : undefined;
   const reasons = [reason, open, late].filter((part) => part !== undefined);

@@ -220,10 +220,7 @@ function addStartDeviations(facts: RunFacts, { data, wall }: RunEvent & { type: 
   if (data.acknowledged_unsigned !== null)
     add('Started with a runbook that has no trusted signature', data.acknowledged_unsigned);
   for (const { role, wanted, enrolled } of data.short_of ?? [])
-    add(
-      `Started with ${enrolled} of the ${wanted} people required for the role ${role}`,
-      data.proceeded_not_ready ?? '',
-    );
+    add(`Started with ${enrolled} of ${wanted} required people in the ${role} role`, data.proceeded_not_ready ?? '');
   if (data.proceeded_not_ready !== null && data.readiness?.startsWith('READY') !== true)
     add(`Started without passing the readiness checks (${state})`, data.proceeded_not_ready);
 }

@@ -242,7 +242,7 @@ function compare(lines: readonly ManifestLine[], files: ReadonlyMap<string, Uint
     if (bytes === undefined) refuse(`${path} is missing.`, 'Restore the file, or sign the folder again.');
     if (bytes.length !== size || hash('sha256', bytes) !== sha256)
       refuse(
-        `${path} was modified after signing.`,
+        `${path} was modified after it was signed.`,
         'Restore the signed file, or review the change and sign the folder again.',
       );
   }

@@ -165,7 +165,10 @@ async function copyFiles(
     try {
       const read = await readKitFile(folder, file.path, { signal, onBytes, take: (chunk) => writeAll(target, chunk) });
       if (read.size !== file.size || read.sha256 !== file.sha256)
-        refuseKit(`${file.path} was modified after signing.`, 'Restore the signed file, or sign the folder again.');
+        refuseKit(
+          `${file.path} was modified after it was signed.`,
+          'Restore the signed file, or sign the folder again.',
+        );
       await target.utimes(file.modified, file.modified);
       await target.sync();
     } finally {

@@ -63,7 +63,7 @@ export function judgeKitRunbooks(
 
 /**
  * Reads the runbooks listed in a signed kit.
- * @throws EngineError `refused` if a runbook was modified after signing.
+ * @throws EngineError `refused` if a runbook was modified after it was signed.
  */
 export function runbooksOfSignedKit(folder: string, kit: SignedKit): RunbookSignatures {
   return {
@@ -84,7 +84,10 @@ function readRunbookFiles(folder: string, kit: SignedKit): Map<string, Uint8Arra
     if (file === undefined) refuseKit(`${RUNBOOKS}/${path} is not in the kit's manifest.`, 'Import the kit again.');
     const bytes = readRegularFile(join(folder, path), `${RUNBOOKS}/${path}`);
     if (hash('sha256', bytes) !== file.sha256)
-      refuseKit(`${RUNBOOKS}/${path} was modified after signing.`, 'Import the kit again from an unmodified copy.');
+      refuseKit(
+        `${RUNBOOKS}/${path} was modified after it was signed.`,
+        'Import the kit again from an unmodified copy.',
+      );
     files.set(path, bytes);
   }
   const gone = [...listed.keys()].find((path) => !files.has(path));

@@ -43,7 +43,7 @@ export async function requireFilesMatchList(folder: string, files: readonly KitF
     if (state.size !== size)
       refuseKit(
         `${path} has the wrong size: expected ${size} bytes, but found ${state.size}.`,
-        'The copy is incomplete, or the file was modified after signing. Copy the kit again.',
+        'The copy is incomplete, or the file was modified after it was signed. Copy the kit again.',
       );
   }
 }

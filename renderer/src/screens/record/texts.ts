@@ -27,7 +27,7 @@ export const VERIFICATION = {
   withoutFirstDrill: 'The demo has a separate audit log, which was not verified. Open the demo report to verify it.',
   rootHash: (count: number, hash: ReactNode) => rich`Entries: ${count}, root hash ${hash}`,
   damaged: (count: number, entries: number) =>
-    `The audit log was modified or is corrupt: ${pluralize(count, 'problem', 'problems')} in ${pluralize(entries, 'entry', 'entries')}.`,
+    `The audit log is corrupt or was modified: ${pluralize(count, 'problem', 'problems')} in ${pluralize(entries, 'entry', 'entries')}.`,
   problem: (seq: number | null, message: string) => `${seq === null ? '' : `Entry ${seq}: `}${message}`,
   reportValid: (run: string, revision: number, count: number) =>
     `The report is valid: run ${run}, revision ${revision}, ${pluralize(count, 'signature', 'signatures')}.`,

@@ -55,7 +55,7 @@ describe('a capture', () => {
     ['9007199254740993', { stdout: true, type: 'int' }, 'not an integer'],
     ['', { stdout: true, type: 'number' }, 'not a number'],
     ['yes', { stdout: true, type: 'bool' }, 'not true or false'],
-    ['{}', { json: '/x', type: 'string' }, 'no /x in the JSON'],
+    ['{}', { json: '/x', type: 'string' }, '/x was not found in the JSON'],
     ['{', { json: '/x', type: 'string' }, 'not valid JSON'],
     ['abc', { regex: 'd', type: 'string' }, 'The output does not match'],
     ['abc', { regex: 'a(d)?', type: 'string' }, 'its capture group is empty'],

@@ -224,7 +224,7 @@ describe('another program', () => {
     };
     expect(await judged(expectation, { out: 'not this' })).toMatchObject({
       ok: true,
-      expected: `sh -c "echo 41; echo warning >&2" exits with 0, and the output ${TEXTS.numberAtLeast} 41, and the error output contains "warning"`,
+      expected: `sh -c "echo 41; echo warning >&2" exits with 0, and the numeric output ${TEXTS.numberAtLeast} 41, and the error output contains "warning"`,
     });
     expect(await judged({ ...expectation, expect: { number: { min: 42 } } })).toMatchObject({
       ok: false,
@@ -241,7 +241,7 @@ describe('another program', () => {
       ok: false,
       actual: expect.stringContaining('not found'),
     });
-    expect(await judged({ run: ['true'] })).toMatchObject({ ok: true, actual: 'true exited with 0' });
+    expect(await judged({ run: ['true'] })).toMatchObject({ ok: true, actual: 'true exited with code 0' });
   });
 });
 

@@ -91,7 +91,7 @@ describe('a message that is taken along', () => {
       /has no audience "crowd"/u,
     );
     await expect(call('comms.write', message(run, file('c.eml'), { step: 'nowhere' }))).rejects.toThrow(
-      /no step "nowhere"/u,
+      /Step "nowhere" was not found/u,
     );
     await expect(call('comms.write', message(run, join(file('none'), 'c.eml')))).rejects.toThrow(
       /Failed to write the message/u,

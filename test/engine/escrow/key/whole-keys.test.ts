@@ -123,10 +123,10 @@ describe('a private key of openssl', () => {
   it('is refused with a wrong passphrase, without one, and when it is none', async () => {
     expect(await open('pkcs8', file('rsa-locked.pem'))).toBe('the key is encrypted and requires a passphrase');
     expect(await open('pkcs8', file('rsa-locked.pem'), 'falsch')).toContain('the passphrase is incorrect, or the key');
-    expect(await open('pkcs8', file('rsa-locked.der'), 'falsch')).toContain(`${TEXTS.passphraseDoesNotUnlock} it`);
+    expect(await open('pkcs8', file('rsa-locked.der'), 'falsch')).toContain(`or ${TEXTS.passphraseIncorrect}`);
     expect(await open('pkcs8', file('rsa.crt'))).toContain('but found a certificate');
     expect(await open('pkcs8', Buffer.from('hello'))).toContain('not a PEM or DER private key');
-    expect(await open('pkcs8', file('rsa.pem').subarray(0, 900))).toContain('damaged');
+    expect(await open('pkcs8', file('rsa.pem').subarray(0, 900))).toContain('corrupt');
     expect(await open('pkcs8', Buffer.alloc(0))).toBe('the input is empty');
     expect(await open('pkcs8', Buffer.alloc(2 * 1024 * 1024))).toContain('too large for a key');
   });
@@ -146,7 +146,7 @@ describe('a private key of openssl', () => {
   it("whose public numbers are somebody else's is refused", async () => {
     const [mine, theirs] = [jwkOf('ec.pem'), jwkOf('ec2.pem')];
     expect(typeof (await open('jwk', Buffer.from(JSON.stringify(mine))))).toBe('object');
-    expect(await open('jwk', Buffer.from(JSON.stringify({ ...mine, d: theirs['d'] })))).toMatch(/damaged/u);
+    expect(await open('jwk', Buffer.from(JSON.stringify({ ...mine, d: theirs['d'] })))).toMatch(/corrupt/u);
   });
 });
 
@@ -304,7 +304,7 @@ describe('a JWK', () => {
     );
     expect(await open('jwk', Buffer.from('{"kty":"oct","k":"A"}'))).toContain('not valid base64url');
     expect(await open('jwk', Buffer.from('{"kty":'))).toContain('not a private JWK');
-    expect(await open('jwk', Buffer.from(JSON.stringify({ kty, crv, x: y, y: x, d: 'AAAA' })))).toContain('damaged');
+    expect(await open('jwk', Buffer.from(JSON.stringify({ kty, crv, x: y, y: x, d: 'AAAA' })))).toContain('corrupt');
   });
 });
 
@@ -331,7 +331,7 @@ describe('an age identity', () => {
     const { material } = await opened('age', file('age.txt'));
     expect((await opened('age', sealed, 'blackstart\n')).material.equals(material)).toBe(true);
     expect((await opened('age', Buffer.from(armor.encode(sealed)), 'blackstart')).material.equals(material)).toBe(true);
-    expect(await open('age', sealed, 'blackstop')).toContain(TEXTS.passphraseDoesNotOpen);
+    expect(await open('age', sealed, 'blackstop')).toContain(TEXTS.passphraseIncorrect);
     expect(await open('age', sealed)).toContain('requires a passphrase');
     expect(await open('age', flipped(sealed, sealed.length * 8 - 1), 'blackstart')).toContain(
       'or the identity file is corrupt',
@@ -434,7 +434,7 @@ describe('an OpenPGP key', () => {
     expect(await open('openpgp', file('public.asc'))).toContain('but found an OpenPGP public key');
     expect(await open('openpgp', Buffer.from('hello'))).toContain('not an OpenPGP secret key');
     expect(await openKey('openpgp', { bytes: file('open.gpg'), passphrase: null, programs: folder })).toContain(
-      `gpg ${TEXTS.notInstalled}`,
+      `gpg is required to read OpenPGP keys but ${TEXTS.notInstalled}`,
     );
   });
 

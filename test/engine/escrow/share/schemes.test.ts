@@ -409,7 +409,7 @@ describe('parts of horcrux', () => {
       refusal(horcrux, Buffer.from(text.replace(from, to), 'latin1'));
     expect(changed('-- BODY --', '-- B0DY --')).toContain('structure: not a horcrux file');
     expect(changed('{"orig', '{"orig"')).toContain('structure: the header is corrupt');
-    expect(changed('"index":1', '"index":9')).toContain('contradict');
+    expect(changed('"index":1', '"index":9')).toContain('part numbers in the header are inconsistent');
     expect(changed(/\n/gu, '\r\n')).toContain('line endings');
     expect(
       changed(

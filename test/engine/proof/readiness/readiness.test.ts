@@ -242,7 +242,7 @@ describe('an override', () => {
     ['  ', 'a reason'],
     ['Ada', ' '],
   ])('needs a name and a reason', (by, reason) => {
-    expect(() => readiness.override(runbook, 'kit', { by, reason })).toThrow('missing');
+    expect(() => readiness.override(runbook, 'kit', { by, reason })).toThrow('is required');
     expect(readiness.view(runbook).state).toBe('NOT_READY');
   });
 
@@ -284,8 +284,8 @@ describe('an attestation', () => {
   });
 
   it('needs a person, its evidence, and a check of its kind', () => {
-    expect(() => readiness.attest(runbook, 'sealed', { by: '', note: 'x' })).toThrow('missing');
-    expect(() => readiness.attest(runbook, 'sealed', { by: 'Ada', note: ' ' })).toThrow('missing');
+    expect(() => readiness.attest(runbook, 'sealed', { by: '', note: 'x' })).toThrow('is required');
+    expect(() => readiness.attest(runbook, 'sealed', { by: 'Ada', note: ' ' })).toThrow('is required');
     expect(() => readiness.attest(runbook, 'kit', { by: 'Ada', note: 'x' })).toThrow('cannot be confirmed manually');
   });
 });

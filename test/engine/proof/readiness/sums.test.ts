@@ -85,7 +85,7 @@ describe('a file of checksums', () => {
     expect(await judge(sums)).toBe('pass: oil.img exists: 12 bytes, checksum matches.');
     writeFileSync(join(bench.folder, 'store/oil.img'), CONTENT.replace('l', 'L'));
     expect(await judge(sums)).toMatch(
-      /^fail: (?:oil\.img was modified or is corrupt|sums has no checksum for oil\.img)/u,
+      /^fail: (?:oil\.img is corrupt or was modified|sums has no checksum for oil\.img)/u,
     );
   });
 

@@ -103,7 +103,7 @@ describe('a secret', () => {
       'the variable is not set',
       'the keychain is locked; unlock it and try again',
       'key escrow is not available here',
-      'it needs vault, which is down',
+      'it depends on vault, which is down',
     ]);
   });
 

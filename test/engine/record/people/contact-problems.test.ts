@@ -26,8 +26,8 @@ describe('a number', () => {
     ['tbd', 'no digits'],
     ['ask Ann', 'no digits'],
     ['-', 'no digits'],
-    ['+44 1632 xxx', 'missing'],
-    ['+44 1632 …', 'missing'],
+    ['+44 1632 xxx', 'incomplete'],
+    ['+44 1632 …', 'incomplete'],
     ['+49', 'too short'],
     ['+0711 2345', 'country code'],
     ['00000000', 'placeholder'],
@@ -58,8 +58,8 @@ describe('an address', () => {
     ['ann@example,org', 'not a valid domain'],
     ['ann@example..org', 'not a valid domain'],
     ['ann @example.org', 'space'],
-    ['@example.org', 'missing'],
-    ['***@example.org', 'missing'],
+    ['@example.org', 'incomplete'],
+    ['***@example.org', 'incomplete'],
     ['ann.@example.org', 'mailbox'],
   ])('cannot: %s', (address, why) => {
     expect(findEmailProblem(address)).toContain(why);

@@ -362,7 +362,7 @@ describe('a live run of a runbook that wants so many people in a role', () => {
     const done = await lab.drive(body, { ...live, front: wants('3'), proceed_not_ready: 'the third is on a plane' });
     expect(done).toMatchObject({ exit: 0 });
     expect(lab.runs.view(done.run.id).lookout).toEqual([
-      `${TEXTS.startedShortOfDbas}, because: the third is on a plane`,
+      `${TEXTS.startedShortOfDbas}. Reason: the third is on a plane`,
     ]);
     expect(lab.events(done.run.id, 'run.created')[0]?.data['short_of']).toEqual([
       { role: 'dba', wanted: 3, enrolled: 2 },

@@ -475,7 +475,7 @@ describe('the other kinds', () => {
       operator: '{{who}} {{title}}',
       audience: 'The board',
       rto: '4 h',
-      rto_left: '2 h 30 min left',
+      rto_left: '2 h 30 min remaining',
       rpo: 'not measured yet, no RPO set',
       back: 'nothing yet',
       mode: 'rehearsal',

@@ -53,7 +53,7 @@ describe('a step that needs something alive', () => {
     const { lab, live } = await begun(LOGIN, 'lost: [dns]');
     await lab.runs.executeCommand(live.id, { do: 'unblock', step: 'login' });
     await live.whenIdle();
-    expect(live.view().steps[0]).toMatchObject({ state: 'waiting', reason: 'It needs dns, which is down' });
+    expect(live.view().steps[0]).toMatchObject({ state: 'waiting', reason: 'Requires dns, which is down' });
   });
 
   it.each(['override', 'skip', 'done'] as const)('can be settled with a name and a reason: %s', async (how) => {
@@ -76,7 +76,7 @@ describe('a step that needs something alive', () => {
     expect(alone).toMatchObject({
       exit: 5,
       state: 'waiting',
-      why: 'Step login is blocked: It needs dns, which is down',
+      why: 'Step login is blocked: Requires dns, which is down',
     });
     const done = await finish(lab, await lab.runs.resume(alone.run.id, { pace: 'auto' }), {
       failures: { login: [{ do: 'skip', reason: 'no single sign-on today', by: 'Kim' }] },
@@ -106,7 +106,7 @@ describe('a step that needs something alive', () => {
       '```yaml check\n{ id: there, title: There, kind: file, path: /etc/hostname, needs_alive: [dns], severity: warning, expires: 1d }\n```\n';
     expect(
       (await openLab().drive(check + step('look', 'kind: check\ncheck: there'), { front: 'lost: [dns]' })).step('look'),
-    ).toMatchObject({ state: 'waiting', reason: 'It needs dns, which is down' });
+    ).toMatchObject({ state: 'waiting', reason: 'Requires dns, which is down' });
   });
 
   it('is blocked on paper as well', async () => {

@@ -126,7 +126,7 @@ const FIELDS: readonly (readonly [string, string, string, string])[] = [
   ['12 Escrowed keys', 'custodian', 'escrow.0.shares.0.custodian', 'Ines Duarte'],
   ['12 Escrowed keys', 'seal before', 'escrow.0.shares.0.seal_before', 'bag 4410 whole'],
   ['12 Escrowed keys', 'seal after', 'escrow.0.shares.0.seal_after', 'bag 4587 closed'],
-  ['12 Escrowed keys', 'quorum', 'escrow.0.quorum.present', '3 present, 3 needed, 3 verified'],
+  ['12 Escrowed keys', 'quorum', 'escrow.0.quorum.present', '3 present, 3 required, 3 verified'],
   ['12 Escrowed keys', 'destruction of temporary material', 'escrow.0.destruction', 'child ended, memory zeroed'],
   ['12 Escrowed keys', 'witness', 'escrow.0.witnesses.0', 'Ruth Adeyemi'],
   [

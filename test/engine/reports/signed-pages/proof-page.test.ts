@@ -21,7 +21,13 @@ afterAll(() => {
 
 test('the page says what was restored and who chose it, and verifies', async () => {
   const page = pageOf();
-  for (const text of ['3 min 40 s', '1,342', '2 min before the backup', 'from 42 copies', 'copper &#x3C;b>meadow'])
+  for (const text of [
+    '3 min 40 s',
+    '1,342',
+    '2 min before the backup',
+    'from 42 restore points',
+    'copper &#x3C;b>meadow',
+  ])
     expect(page).toContain(text);
   expect((await verify(page)).stdout).toContain('The report is valid: "The shop backup can be restored"');
 });

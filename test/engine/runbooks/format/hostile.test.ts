@@ -290,7 +290,7 @@ describe('a value of the wrong make is told in words that lead on', () => {
 
   it.each([
     ['reviewed: 2026-04-25', 'reviewed: 2026-02-31', 'reviewed: this date does not exist.', 'Example:'],
-    ['blackstart: 1', 'blackstart: 2', 'blackstart must be 1.', 'Write 1.'],
+    ['blackstart: 1', 'blackstart: 2', 'blackstart must be 1.', 'Use 1.'],
     ['blackstart: 1', 'blackstart: "1"', 'blackstart must be 1.', 'Use 1, without quotes.'],
     [
       'owner: operations',
@@ -338,7 +338,7 @@ describe('a value of the wrong make is told in words that lead on', () => {
           '{ id: b, title: B, kind: backup, engine: sqlite, at: x, severity: blocker, expires: 1d }',
         ),
       }).findings,
-    ).toMatchObject([{ rule: 'missing-field', message: 'level is missing.', fix: 'Add: level: seen' }]);
+    ).toMatchObject([{ rule: 'missing-field', message: 'level is required.', fix: 'Add: level: seen' }]);
     expect(parse({ body: block('inject', 'id: i\nat: H+1:99\ntitle: x') }).findings).toMatchObject([
       { message: 'at: expected a time such as H+0:45, or "manual".' },
     ]);

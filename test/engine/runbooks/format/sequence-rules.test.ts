@@ -54,6 +54,26 @@ it.each([
   expect(rulesOf(good)).not.toContain(rule);
 });
 
+it.each([
+  'The wiki is restored.',
+  'The wiki has been restored.',
+  'All services have been recovered.',
+  'The wiki has recovered.',
+  'The incident is resolved.',
+  'We have restored the wiki.',
+  'The wiki is available again.',
+])('reports "%s" only if it is sent before the recovery is verified', (message) => {
+  expect(rulesOf(notify(message) + proof)).toContain('back-too-early');
+  expect(rulesOf(proof + notify(message))).not.toContain('back-too-early');
+});
+
+it.each(['We will call once the wiki is restored.', 'The wiki is being restored.', 'The wiki has not recovered.'])(
+  'does not treat "%s" as an announcement of recovery',
+  (message) => {
+    expect(rulesOf(notify(message) + proof)).not.toContain('back-too-early');
+  },
+);
+
 it('suggests lines for a long runbook, until it names its pace', () => {
   const long = Array.from({ length: 8 }, (_, index) => `## Phase ${index}\n\n${step(`s${index}`)}`).join('');
   expect(rulesOf(long)).toContain('pace');

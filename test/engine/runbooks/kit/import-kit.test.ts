@@ -228,14 +228,14 @@ describe('a stick that nobody vouches for', () => {
       () => {
         stick.put('wiki/backups/wiki.dump', 'dum');
       },
-      'wrong size: 3 bytes',
+      'bytes, but found 3.',
     ],
     [
       'other bytes of the same length',
       () => {
         stick.put('toolbox/bell', '#!/bin/sh\necho dang\n');
       },
-      'toolbox/bell was modified after signing',
+      'toolbox/bell was modified after it was signed',
     ],
     [
       'an unknown signer',
@@ -265,7 +265,7 @@ describe('a stick that nobody vouches for', () => {
       () => {
         stick.put('MANIFEST', `${readFileSync(join(stick.folder, 'MANIFEST'), 'utf8')}number 9\n`);
       },
-      'damaged',
+      'corrupt',
     ],
     [
       'a path that leads out',
@@ -366,7 +366,7 @@ describe('a stick that changes while it is read', () => {
       () => {
         stick.put('toolbox/bell', '#!/bin/sh\necho dang\n');
       },
-      'toolbox/bell was modified after signing',
+      'toolbox/bell was modified after it was signed',
     ],
     [
       'a file that is still to come becomes a link',
@@ -410,7 +410,7 @@ describe('a stick that changes while it is read', () => {
           stop.abort();
         }),
       }),
-    ).rejects.toMatchObject({ code: 'bad', message: expect.stringContaining('Stopped') });
+    ).rejects.toMatchObject({ code: 'bad', message: expect.stringContaining('Cancelled') });
     expect(kitFiles(dataDir)['a-long-one']).toBeUndefined();
     expect(countStrayKitEntries(dataDir)).toBe(0);
   });

@@ -86,7 +86,10 @@ export function throwS3Fault(thrown: unknown, where: string, what: string): neve
   if (name === 'RequestTimeTooSkewed')
     throw fault('clock', `${where} rejected the request because this laptop's clock is wrong.`);
   if (name === 'InvalidObjectState')
-    throw fault('archived', `${what} is in archive storage and must be retrieved first, which takes hours.`);
+    throw fault(
+      'archived',
+      `The object is in archive storage (${what}). It must be retrieved first, which takes hours.`,
+    );
   if (status === 403 || status === 401 || name === 'AccessDenied')
     throw fault('denied', `${where} denied access: ${what} (${name}). The credentials lack a required permission.`);
   if (status !== null && status >= 500)

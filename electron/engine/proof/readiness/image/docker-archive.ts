@@ -71,7 +71,7 @@ function judgeImage(entries: Entries, { Config, Layers, LayerSources }: SavedIma
   const bytes = required(entries, Config);
   const digest = createHash('sha256').update(bytes).digest('hex');
   const named = /([0-9a-f]{64})/u.exec(Config)?.[1];
-  if (named !== undefined && named !== digest) throw new ImageFault('the config was modified or is corrupt');
+  if (named !== undefined && named !== digest) throw new ImageFault('the config is corrupt or was modified');
   const config = parseImageJson(bytes, ImageConfig, 'the config');
   const [layers, contents] = [Layers ?? [], config.rootfs.diff_ids];
   if (contents.length !== layers.length) throw new ImageFault('the config and the manifest list different layers');
@@ -99,7 +99,7 @@ function isThere(
   if (found === undefined && (sources[diffId]?.urls ?? []).length > 0) return false;
   if (found === undefined) throw new ImageFault(`layer ${name} is missing`);
   if (`sha256:${found}` !== diffId)
-    throw new ImageFault(`layer ${name} was modified or is corrupt (its digest does not match the config)`);
+    throw new ImageFault(`layer ${name} is corrupt or was modified (its digest does not match the config)`);
   return true;
 }
 

@@ -101,7 +101,7 @@ async function checkBlobs(folder: string, context: ProbeContext): Promise<number
   for (const [index, { algorithm, name, path }] of blobs.entries()) {
     context.progress(`checking blob ${name.slice(0, 12)}`, index, blobs.length, 'items');
     if ((await digestFile(path, algorithm, { signal: context.signal })).digest !== name)
-      throw new ImageFault(`blob ${name.slice(0, 12)}… was modified or is corrupt`);
+      throw new ImageFault(`blob ${name.slice(0, 12)}… is corrupt or was modified`);
   }
   return blobs.length;
 }

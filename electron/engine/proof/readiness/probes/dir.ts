@@ -72,7 +72,7 @@ export async function verifySumsFile(
     reportChecking(context, { name: entry.name, size: size ?? 0 }, index, entries.length);
     if (size === null) faults.push(`${entry.name} is missing`);
     else if (!(await matchesChecksum(entry, entry.path, { signal: context.signal, size })))
-      faults.push(`${entry.name} was modified or is corrupt`);
+      faults.push(`${entry.name} is corrupt or was modified`);
   }
   const more = faults.length > 1 ? ` (${pluralize(faults.length - 1, 'other file', 'other files')} also failed)` : '';
   return {

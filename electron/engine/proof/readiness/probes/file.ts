@@ -71,7 +71,7 @@ async function judgeContent(
   if (sum === null)
     return { fault: fail(`${probe.sums ?? ''} has no checksum for ${name}.`, evidence), weakness: null };
   const changed = (algorithm: string, expected: string): ProbeResult =>
-    fail(`${name} was modified or is corrupt: ${algorithm} checksum mismatch.`, { ...evidence, expected });
+    fail(`${name} is corrupt or was modified: ${algorithm} checksum mismatch.`, { ...evidence, expected });
   const pinned = probe.sha256 === undefined ? sha256 : normalizeDigest(probe.sha256);
   if (pinned !== sha256) return { fault: changed('SHA-256', pinned), weakness: null };
   if (sum === undefined || (await matchesChecksum(sum, path, { signal: context.signal, known: sha256 })))

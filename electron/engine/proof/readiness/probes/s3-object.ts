@@ -167,7 +167,7 @@ async function judgeContent(
   evidence['sha256'] = found;
   return found === normalizeDigest(probe.sha256)
     ? null
-    : fail(`${basename(head.key)} was modified or is corrupt: SHA-256 checksum mismatch.`, {
+    : fail(`${basename(head.key)} is corrupt or was modified: SHA-256 checksum mismatch.`, {
         ...evidence,
         expected: normalizeDigest(probe.sha256),
       });

@@ -101,7 +101,7 @@ export function gapsOf(report: TabletopReport): string[] {
     if (verdict === 'partly') return `Partly done: ${action}`;
     return late ? `Done late: ${action}` : [];
   });
-  return [...lessons.map(({ text }) => `${text} (no owner)`), ...shortfalls];
+  return [...lessons.map(({ text }) => `${text} (unassigned)`), ...shortfalls];
 }
 
 /** Revisions frozen by earlier versions have no improvement plan, so fall back to their lessons. */

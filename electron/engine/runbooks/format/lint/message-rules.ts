@@ -10,7 +10,7 @@ import { ancestorsOf } from '../rules/order-rules.ts';
 import { executionPaths } from './execution-paths.ts';
 
 const BACK =
-  /\b(?:(?:is|are|(?:has|have) been) (?:back|restored|resolved|recovered)|we have (?:restored|recovered)|(?:works?|answers?|(?:is|are) (?:up|available|online)) again)\b/iu;
+  /\b(?:(?:is|are|(?:has|have) been) (?:back|restored|resolved|recovered)|(?:has|have) recovered|we have restored|(?:works?|answers?|(?:is|are) (?:up|available|online)) again)\b/iu;
 const NOT_YET = /\b(?:when|once|until|if|before|while|as soon as)\b/iu;
 
 function announcesRecovery(runbook: Runbook, { block }: Step): boolean {

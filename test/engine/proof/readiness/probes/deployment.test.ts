@@ -159,7 +159,7 @@ describe('contacts', () => {
 
   it.each([
     ['with nobody', '{}', {}, 'contains no contacts'],
-    ['with an empty group', `keepers: [${ADA}]\noffice: []\n`, {}, 'group "office"'],
+    ['with an empty group', `keepers: [${ADA}]\noffice: []\n`, {}, 'Group "office" in contacts.yaml is empty'],
     ['without the group', `keepers: [${ADA}]\n`, { path: 'contacts.yaml#office' }, 'Group "office" was not found'],
     ['with somebody who cannot be reached', 'keepers: [{ name: Ada, role: keeper }]\n', {}, 'Ada cannot be reached'],
     [

@@ -87,7 +87,7 @@ describe('dir', () => {
     expect(await bench.probe(probe)).toMatchObject({ outcome: 'pass', evidence: { files: 3, checked: 2 } });
     write('kit/b/c', 'lamq');
     expect((await bench.probe(probe)).summary).toBe(
-      'b/c was modified or is corrupt: its checksum in SHA256SUMS does not match.',
+      'b/c is corrupt or was modified: its checksum in SHA256SUMS does not match.',
     );
     rmSync(join(bench.folder, 'kit/b/c'));
     expect((await bench.probe(probe)).summary).toContain('b/c is missing');

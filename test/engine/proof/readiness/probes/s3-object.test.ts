@@ -110,7 +110,7 @@ describe.skipIf(missing.length > 0)('an object in a real store', () => {
     ['an empty bucket', { url: 's3://empty/' }, 'No object was found at s3://empty/.'],
     ['a beginning that nothing has', { url: 's3://plain/mysql/' }, 'No object was found'],
     ['no bucket', { url: 's3://nowhere/' }, 'Bucket nowhere was not found'],
-    ['an empty object', { url: 's3://plain/zero/' }, 'is empty: 0 bytes'],
+    ['an empty object', { url: 's3://plain/zero/' }, 'is empty (0 bytes)'],
     ['a small object', { min_size: '1MiB' }, 'expected at least 1 MB'],
     ['another encryption', { encryption: 'aws:kms' }, 'is not encrypted, according to the store; expected aws:kms'],
     ['another class', { storage_class: 'DEEP_ARCHIVE' }, 'has storage class STANDARD; expected DEEP_ARCHIVE'],

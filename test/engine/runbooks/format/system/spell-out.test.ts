@@ -198,7 +198,7 @@ describe('the system file', () => {
     [{ places: { a: { folder: 'a', on: 'b' }, b: { folder: 'b', on: 'a' } } }, 'form a cycle'],
     [{ places: { pod: { pod: 'p', on: 'server' }, server: PLACES.server } }, 'cannot be on server'],
     [{ places: { db: { postgres: 'shop', password: 'hunter2' } } }, 'must be the name of a secret'],
-    [{ places: { db: { postgres: '{{nam}}' } }, values: { name: 'x' } }, 'no value nam'],
+    [{ places: { db: { postgres: '{{nam}}' } }, values: { name: 'x' } }, 'Unknown parameter: nam'],
     [
       { ...SYSTEM, rehearsal: { places: { server: { ssh: 'kim@shop.example.com' } } } },
       'is the same as the live target server',
