@@ -128,7 +128,7 @@ async function askOldShares(session: Session, key: RegisteredKey, scheme: ShareS
   return inputs;
 }
 
-const namesIn = (texts: readonly string[]): string[] =>
+export const namesIn = (texts: readonly string[]): string[] =>
   texts
     .flatMap((text) => text.split(','))
     .map((name) => name.trim())

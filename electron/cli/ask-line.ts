@@ -1,6 +1,7 @@
 /** Prompts for commands that do not execute a run. */
 import { EngineError } from '../contract/errors.ts';
-import { QuestionCancelled, Questions } from './run-in-terminal/questions.ts';
+import { QuestionCancelled } from './question-cancelled.ts';
+import { Questions } from './run-in-terminal/questions.ts';
 import type { Session } from './session.ts';
 
 /**

@@ -12,11 +12,24 @@ export type CommandRunner = (
   action: (session: Session) => Outcome | Promise<Outcome>,
 ) => Promise<void>;
 
+export class CliOption extends Option {
+  formerName: string | undefined;
+
+  /** Commander calls this to match a flag on the command line. */
+  is(flag: string): boolean {
+    return flag === this.long || flag === this.short || flag === this.formerName;
+  }
+}
+
 export class CliCommand extends Command {
   /** Set by `loadProgram`. */
   runner: CommandRunner = () => Promise.reject(new Error(`command ${this.name()} is not registered with a program`));
 
   readonly notes: string[] = [];
+
+  override createOption(flags: string, description?: string): CliOption {
+    return new CliOption(flags, description);
+  }
 
   /** @param action called with the session, the positional arguments and the options, in that order */
   handle<Given extends unknown[]>(action: (session: Session, ...given: Given) => Outcome | Promise<Outcome>): this {
@@ -39,12 +52,28 @@ export class CliCommand extends Command {
   }
 
   choiceOption(flags: string, description: string, choices: readonly string[], byDefault?: string): this {
-    return this.addOption(new Option(flags, description).choices(choices).default(byDefault));
+    return this.addOption(this.createOption(flags, description).choices(choices).default(byDefault));
   }
 
   runArgument(): this {
     return this.argument('<run>', 'run ID, ID prefix, or "last"');
   }
+}
+
+/** Returns the words that follow `blackstart` for this command, such as `['kit', 'sign']`. */
+export function wordsOf(command: Command): string[] {
+  return command.parent === null ? [] : [...wordsOf(command.parent), command.name()];
+}
+
+/** Returns the current names of the command's own options that were given on the command line. */
+export function givenFlags(command: Command): string[] {
+  return command.options.flatMap((one) =>
+    command.getOptionValueSource(one.attributeName()) === 'cli' ? (one.long ?? []) : [],
+  );
+}
+
+export function findSubcommand({ commands }: Command, word: string): Command | undefined {
+  return commands.find((one) => one.name() === word || one.aliases().includes(word));
 }
 
 /** Returns the command and all its subcommands, recursively. */

@@ -1,48 +1,71 @@
 /** Builds the CLI: global options, commands and top-level error handling. */
-import { type Command, CommanderError } from 'commander';
+import type { Command, CommanderError } from 'commander';
 import { toEnvelope } from '../contract/errors.ts';
 import { EXIT, EXIT_HELP, exitStatusOf, type ExitStatus } from '../contract/exit-codes.ts';
 import { rewriteCommandHints } from './own-command.ts';
-import { openSession } from './session.ts';
+import { asEngineError } from './question-cancelled.ts';
 import { createTerminal, type ProcessContext } from './terminal.ts';
 import { VERSION } from '../engine/base/platform/version.ts';
-import { type CommandRunner, CliCommand, descendants } from './cli-command.ts';
-import { commandsNeededFor } from './command-table.ts';
-import { optionDescription } from './command-tree.ts';
+import { type CommandRunner, CliCommand, CliOption, descendants, wordsOf } from './cli-command.ts';
+import { COMMANDS, commandsNeededFor } from './command-table.ts';
+import { FORMER_NAMES } from './former-names.ts';
+import { HELP_FORMAT } from './help-format.ts';
 import { usageError } from './usage-error.ts';
 
+/** Commander stopped parsing at `command`, because of a usage error or because it printed the help or the version. */
+class ParseStopped extends Error {
+  readonly reason: CommanderError;
+  readonly command: Command;
+
+  constructor(reason: CommanderError, command: Command) {
+    super(reason.message);
+    this.reason = reason;
+    this.command = command;
+  }
+}
+
 /** Builds the program with the commands that `args` needs. Without `args`, it has all commands. */
-export async function loadProgram(runAction: CommandRunner, args: readonly string[] = []): Promise<Command> {
+export async function loadProgram(runAction: CommandRunner, args?: readonly string[]): Promise<Command> {
   const program = new CliCommand('blackstart')
-    .description('Offline disaster recovery console: test backups, run timed recoveries and keep a signed audit log.')
+    .description('Offline disaster recovery console: test backups, rehearse and run recoveries.')
     .version(VERSION, '-V, --version', 'print the version')
-    .option('--json', 'print the result as JSON on stdout, and errors as JSON on stderr')
+    .option('--json', 'print results (stdout) and errors (stderr) as JSON')
     .option('--data-dir <dir>', 'data folder (or set BLACKSTART_DATA)')
     .option('--device-passphrase-env <variable>', 'read the device key passphrase from an environment variable')
     .option('--device-passphrase-file <file>', 'read the device key passphrase from a file')
-    .option('--vault-passphrase-env <variable>', 'read the credential file passphrase from an environment variable')
-    .option('--vault-passphrase-file <file>', 'read the credential file passphrase from a file')
+    .option(
+      '--credentials-passphrase-env <variable>',
+      'read the credential file passphrase from an environment variable',
+    )
+    .option('--credentials-passphrase-file <file>', 'read the credential file passphrase from a file')
     .option(
       '--runbooks <dir>',
       'load runbooks only from this folder (repeatable)',
       (dir: string, all: string[]) => [...all, dir],
       [],
     );
-  for (const row of commandsNeededFor(program, args))
-    program.addCommand((await row.load()).aliases(row.aliases ?? []).helpGroup(row.group));
-  program.commandsGroup('Settings:').helpCommand(true);
+  const needed = args === undefined ? COMMANDS : commandsNeededFor(program, args);
+  for (const row of COMMANDS) {
+    // A command that is not needed is only listed, in the help and in suggestions.
+    const command = needed.includes(row) ? await row.load() : new CliCommand(row.name);
+    program.addCommand(command.summary(row.summary).helpGroup(row.group), { hidden: row.isHidden === true });
+  }
   for (const command of descendants(program)) finish(command, runAction);
   return program;
 }
 
-/** Appends the exit codes to the help, and stops commander from calling `process.exit`. */
+/** Applies our help format and the former names, and stops commander from calling `process.exit`. */
 function finish(command: Command, runner: CommandRunner): void {
   if (command instanceof CliCommand) command.runner = runner;
-  command
-    .exitOverride()
-    .configureHelp({ showGlobalOptions: true, optionDescription })
-    .addHelpText('after', EXIT_HELP)
-    .showSuggestionAfterError(true);
+  const words = wordsOf(command);
+  const formerName = FORMER_NAMES.get(words.join(' '));
+  if (formerName !== undefined) command.alias(formerName);
+  for (const option of command.options)
+    if (option instanceof CliOption) option.formerName = FORMER_NAMES.get([...words, option.long].join(' '));
+  command.configureHelp(HELP_FORMAT).exitOverride((error) => {
+    throw new ParseStopped(error, command);
+  });
+  if (command.parent !== null) command.addHelpText('after', EXIT_HELP);
 }
 
 /** Runs one command and returns its exit code. Never throws. */
@@ -51,6 +74,7 @@ export async function runCommandLine(io: ProcessContext): Promise<ExitStatus> {
   let status: ExitStatus = EXIT.good;
   const args = io.argv.length === 0 ? (await import('./commands/window.ts')).defaultArguments(io.env) : io.argv;
   const program = await loadProgram(async (command, action) => {
+    const { openSession } = await import('./session.ts');
     const session = openSession(io, command.optsWithGlobals());
     try {
       status = (await action(session)) ?? EXIT.good;
@@ -71,14 +95,15 @@ export async function runCommandLine(io: ProcessContext): Promise<ExitStatus> {
     await program.parseAsync(args, { from: 'user' });
     return status;
   } catch (thrown) {
-    if (thrown instanceof CommanderError && thrown.code === 'commander.help' && !json) {
+    const stopped = thrown instanceof ParseStopped ? thrown : null;
+    if (stopped?.reason.exitCode === 0) return EXIT.good;
+    if (stopped?.reason.code === 'commander.help' && !json) {
       io.stderr.write(`${rewriteCommandHints(help, io)}\nSpecify one of the commands above.\n`);
       return EXIT.usage;
     }
-    if (thrown instanceof CommanderError && thrown.exitCode === 0) return EXIT.good;
-    if (!(thrown instanceof CommanderError) && io.env['BLACKSTART_DEBUG'] === '1' && thrown instanceof Error)
+    if (stopped === null && io.env['BLACKSTART_DEBUG'] === '1' && thrown instanceof Error)
       io.stderr.write(`${thrown.stack ?? ''}\n`);
-    const error = toEnvelope(thrown instanceof CommanderError ? usageError(thrown, program, io.argv) : thrown);
+    const error = toEnvelope(stopped === null ? asEngineError(thrown) : usageError(stopped.reason, stopped.command));
     createTerminal(io, json, program.opts<{ dataDir?: string }>().dataDir).error(error);
     return exitStatusOf(error.code);
   }

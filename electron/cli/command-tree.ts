@@ -9,8 +9,13 @@ export interface ListedCommand {
   options: Option[];
 }
 
+/** Omits commander's implicit `help` subcommand. */
+export function visibleSubcommands(command: Command): Command[] {
+  return new Help().visibleCommands(command).filter((one) => command.commands.includes(one));
+}
+
 export function listCommands(command: Command, path = command.name()): ListedCommand[] {
-  const commands = new Help().visibleCommands(command).filter((one) => command.commands.includes(one));
+  const commands = visibleSubcommands(command);
   const options = command.options.filter(({ hidden }) => !hidden);
   return [
     { path, command, commands, options },

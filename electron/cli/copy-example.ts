@@ -13,7 +13,8 @@ import {
   saveCopy,
   setValue,
 } from '../engine/runbooks/starters/copy-example.ts';
-import { QuestionCancelled, Questions } from './run-in-terminal/questions.ts';
+import { QuestionCancelled } from './question-cancelled.ts';
+import { Questions } from './run-in-terminal/questions.ts';
 import type { Session } from './session.ts';
 import { RUNBOOK_SUFFIX } from '../engine/runbooks/format/library.ts';
 

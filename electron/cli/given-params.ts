@@ -1,10 +1,9 @@
-import { EngineError } from '../contract/errors.ts';
 import type { Runbook } from '../contract/runbook.ts';
 import type { Mode } from '../contract/vocabulary.ts';
 import { builtInsOf } from '../engine/console/data-folder/run-readiness-checks.ts';
 import { resolveParams } from '../engine/runbooks/format/params.ts';
 import type { Session } from './session.ts';
-import type { ParamQuestion } from '../contract/run-methods.ts';
+import { requireValidParams } from '../engine/runbooks/format/invalid-params.ts';
 import { withExposedParams } from '../engine/runbooks/format/system/open-values.ts';
 
 /**
@@ -25,12 +24,4 @@ export function readGivenParams(
   requireValidParams(named);
   const paths = named.filter(({ type }) => type === 'file' || type === 'directory');
   return { ...given, ...Object.fromEntries(paths.map(({ name, value }) => [name, value ?? ''])) };
-}
-
-export function requireValidParams(questions: readonly ParamQuestion[]): void {
-  const wrong = questions.find(({ problem }) => problem !== null);
-  if (wrong !== undefined)
-    throw new EngineError('usage', `Invalid value for parameter ${wrong.name}: ${wrong.problem ?? ''}.`, {
-      hint: `Add --param ${wrong.name}=VALUE (${wrong.prompt}).`,
-    });
 }

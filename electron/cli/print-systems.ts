@@ -1,11 +1,16 @@
-/** Implements `status` without a run ID, which prints the same summary as the start page. */
-import type { HomeView, Recoverable } from '../contract/home.ts';
+/** Prints the state of all systems, as on the start page, or of one system. */
+import type { HomeView, Recoverable, SystemRow } from '../contract/home.ts';
 import { describeLongPause } from '../contract/long-pause.ts';
 import { roundedDuration } from '../contract/outage-words.ts';
+import { withParts } from '../contract/runbook-parts.ts';
 import { formatDuration, systemName } from '../contract/wording.ts';
 import { EXIT, type ExitStatus } from '../contract/exit-codes.ts';
+import type { DataFolderReader } from '../engine/console/data-folder/read-data-folder.ts';
+import { readHome } from '../engine/console/home/read-home.ts';
+import { type NamedSystem, validRunbooksOf } from '../engine/console/tasks/find-system.ts';
+import { describeEntry } from './system-argument.ts';
 import type { Session } from './session.ts';
-import type { Colour } from './terminal.ts';
+import type { Colour, Terminal } from './terminal.ts';
 
 const COLOURS: Readonly<Record<Recoverable, Colour>> = {
   down: 'red',
@@ -18,7 +23,59 @@ const COLOURS: Readonly<Record<Recoverable, Colour>> = {
 const figure = (seconds: number | null, limit: number | null, word: string): string =>
   `${seconds === null ? 'unknown' : roundedDuration(seconds)}${limit === null ? '' : ` (${word} ${formatDuration(limit)})`}`;
 
-export function printSystems({ terminal, command }: Pick<Session, 'terminal' | 'command'>, home: HomeView): ExitStatus {
+type Output = Pick<Session, 'terminal' | 'command'>;
+
+export function paintAnswer(terminal: Terminal, { recoverable, answer }: SystemRow): string {
+  return terminal.paint(COLOURS[recoverable], answer);
+}
+
+function printRow(terminal: Terminal, row: SystemRow): void {
+  terminal.line(`${systemName(row.system)}: ${paintAnswer(terminal, row)}. ${row.because}`);
+  terminal.line(`  Estimated recovery time: ${figure(row.takes_s, row.rto_s, 'RTO')}`);
+  terminal.line(`  Estimated data loss:     ${figure(row.lost_s, row.rpo_s, 'RPO')}`);
+}
+
+function printNextSteps({ terminal, command }: Output, systems: readonly SystemRow[]): void {
+  for (const id of systems.flatMap(({ ransomware }) => ransomware?.accept_id ?? []))
+    terminal.line('\nIf the file changes are expected, run:', `  ${command(['prove', '--accept', id])}`);
+  for (const { system } of systems.filter(({ is_left_down }) => is_left_down))
+    terminal.line(
+      `\nIf ${systemName(system)} is working again, run:`,
+      `  ${command(['incident', 'mark-up', system, '--by', 'NAME'])}`,
+    );
+}
+
+/** @throws EngineError `refused` if none of the system's runbooks is valid */
+export function printSystem(output: Output, folder: DataFolderReader, named: NamedSystem): ExitStatus {
+  const { terminal, command } = output;
+  const home = readHome(folder, Date.now(), validRunbooksOf(named));
+  const [system] = home.systems;
+  if (system === undefined) throw named.entries[0]?.error ?? new Error(`system ${named.id} has no runbooks`);
+  const ids = withParts(validRunbooksOf(named)).map(({ front }) => front.id);
+  const open = home.open_runs.filter(({ runbook }) => ids.includes(runbook.id));
+  const runbooks = named.entries.map(({ id, path, runbook, error }) => ({
+    id,
+    title: runbook?.front.title ?? null,
+    path,
+    error: error?.toEnvelope() ?? null,
+  }));
+  terminal.document({ system, is_example: named.isExample, runbooks, open_runs: open });
+  printRow(terminal, system);
+  terminal.line('', named.isExample ? 'Runbooks (built-in example):' : 'Runbooks:');
+  for (const entry of named.entries)
+    terminal.line(`  ${entry.runbook === null ? terminal.paint('red', describeEntry(entry)) : describeEntry(entry)}`);
+  printNextSteps(output, [system]);
+  printOpenRuns(output, open);
+  if (!system.checked) terminal.line('', 'To run its readiness checks, run:', `  ${command(['ready', named.id])}`);
+  return system.ransomware === undefined ? EXIT.good : EXIT.bad;
+}
+
+function printOpenRuns({ terminal, command }: Output, open: HomeView['open_runs']): void {
+  for (const { id, title } of open)
+    terminal.line(`\n“${title}” is not finished. To resume, run:`, `  ${command(['resume', id])}`);
+}
+
+export function printSystems({ terminal, command }: Output, home: HomeView): ExitStatus {
   const { headline, detail, systems, incidents = [], open_runs: open } = home;
   terminal.document({ headline, systems, incidents, open_runs: open, last_tested: home.last_tested ?? null });
   const pause = describeLongPause(home, Date.now());
@@ -33,20 +90,12 @@ export function printSystems({ terminal, command }: Pick<Session, 'terminal' | '
     );
   terminal.line(terminal.paint('bold', headline));
   if (systems.length === 0 || incidents.length > 0 || alarms.length > 0) terminal.line(detail);
-  for (const { system, recoverable, answer, because, takes_s, rto_s, lost_s, rpo_s } of systems) {
-    terminal.line(`\n${systemName(system)}: ${terminal.paint(COLOURS[recoverable], answer)}. ${because}`);
-    terminal.line(`  Estimated recovery time: ${figure(takes_s, rto_s, 'RTO')}`);
-    terminal.line(`  Estimated data loss:     ${figure(lost_s, rpo_s, 'RPO')}`);
+  for (const row of systems) {
+    terminal.line('');
+    printRow(terminal, row);
   }
-  for (const id of alarms.flatMap(({ accept_id }) => accept_id ?? []))
-    terminal.line('\nIf the file changes are expected, run:', `  ${command(['prove', '--accept', id])}`);
-  for (const { system } of systems.filter(({ is_left_down }) => is_left_down))
-    terminal.line(
-      `\nIf ${systemName(system)} is working again, run:`,
-      `  ${command(['incident', 'mark-up', system, '--by', 'NAME'])}`,
-    );
-  for (const { id, title } of open)
-    terminal.line(`\n“${title}” is not finished. To resume, run:`, `  ${command(['resume', id])}`);
+  printNextSteps({ terminal, command }, systems);
+  printOpenRuns({ terminal, command }, open);
   if (open.length === 0 && incidents.length > 0)
     terminal.line('\nTo close the incident, run:', `  ${command(['incident', 'close', '--by', 'NAME'])}`);
   if (systems.length === 0) terminal.line('\nTo get started, run:', `  ${command(['prove', 'PATH'])}`);

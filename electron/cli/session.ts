@@ -26,8 +26,8 @@ const Options = z.looseObject({
   runbooks: z.array(z.string()).default([]),
   devicePassphraseEnv: z.string().optional(),
   devicePassphraseFile: z.string().optional(),
-  vaultPassphraseEnv: z.string().optional(),
-  vaultPassphraseFile: z.string().optional(),
+  credentialsPassphraseEnv: z.string().optional(),
+  credentialsPassphraseFile: z.string().optional(),
 });
 
 export interface Session {
@@ -93,9 +93,9 @@ export function openSession(io: ProcessContext, given: unknown): Session {
     throw new EngineError('usage', `Cannot use ${dataDir} as the data folder because ${file} is a file.`, {
       hint: 'Specify a folder with --data-dir or BLACKSTART_DATA.',
     });
-  const { devicePassphraseEnv, devicePassphraseFile, vaultPassphraseEnv, vaultPassphraseFile } = options;
+  const { devicePassphraseEnv, devicePassphraseFile, credentialsPassphraseEnv, credentialsPassphraseFile } = options;
   const device: SecretInputOptions = { env: devicePassphraseEnv, file: devicePassphraseFile };
-  const vault: SecretInputOptions = { env: vaultPassphraseEnv, file: vaultPassphraseFile };
+  const vault: SecretInputOptions = { env: credentialsPassphraseEnv, file: credentialsPassphraseFile };
   const folders = [
     // Include a folder set by BLACKSTART_DATA too, because the command may be pasted into a shell with a different
     // environment.

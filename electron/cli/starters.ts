@@ -1,7 +1,6 @@
 /** Lists, copies and suggests runbook templates. */
 import { existsSync, statSync } from 'node:fs';
 import { EngineError } from '../contract/errors.ts';
-import { NEW_RUNBOOK_QUESTIONS, type NewRunbookAnswers } from '../contract/new-runbook.ts';
 import type { BackupProof } from '../contract/prove.ts';
 import { listStarters, readStarter, starterFor, takesBackup } from '../engine/runbooks/starters/starters.ts';
 import { saveStarter } from '../engine/runbooks/starters/save-starter.ts';
@@ -32,16 +31,7 @@ function backupPattern(session: Session, typed: string): string {
   return path;
 }
 
-export function copyStarter(
-  session: Session,
-  from: string,
-  options: Partial<NewRunbookAnswers> & { out?: string },
-): void {
-  const unused = NEW_RUNBOOK_QUESTIONS.find(({ name }) => name !== 'backup' && options[name] !== undefined);
-  if (unused !== undefined)
-    throw new EngineError('usage', `--${unused.name} cannot be used with --from.`, {
-      hint: 'Omit it, and edit the runbook afterwards.',
-    });
+export function copyStarter(session: Session, from: string, options: { backup?: string; out?: string }): void {
   const starter = readStarter(from);
   const { id, tried, untried } = starter;
   const backups = options.backup === undefined ? null : backupPattern(session, options.backup);

@@ -2,19 +2,12 @@
 import type { Command, CommanderError } from 'commander';
 import { EngineError } from '../contract/errors.ts';
 import { capitalize, pluralize, toSentence } from '../contract/wording.ts';
+import { wordsOf } from './cli-command.ts';
+import { unknownCommandError } from './unknown-command.ts';
 
-/** The hint points to the help for the intended command. */
-export function usageError({ message }: CommanderError, program: Command, argv: readonly string[]): EngineError {
-  const commandPath = ['blackstart'];
-  let intendedCommand = program;
-  for (const word of argv) {
-    const next = intendedCommand.commands.find(
-      (command) => command.name() === word || command.aliases().includes(word),
-    );
-    if (next === undefined) continue;
-    commandPath.push(word);
-    intendedCommand = next;
-  }
+/** The hint points to the help for the command that rejected the arguments. */
+export function usageError({ code, message }: CommanderError, intendedCommand: Command): EngineError {
+  if (code === 'commander.unknownCommand') return unknownCommandError(intendedCommand, intendedCommand.args[0] ?? '');
   const said = message
     .replace(/^error: /u, '')
     .replace(/\s+/gu, ' ')
@@ -28,7 +21,7 @@ export function usageError({ message }: CommanderError, program: Command, argv: 
     .replace('Allowed choices are', 'Use one of:')
     .replace(/ \((Did you mean .*\?)\)$/u, '. $1');
   return new EngineError('usage', toSentence(capitalize(said)), {
-    hint: `For help, run: ${commandPath.join(' ')} --help`,
+    hint: `For help, run: ${['blackstart', ...wordsOf(intendedCommand)].join(' ')} --help`,
   });
 }
 

@@ -19,8 +19,8 @@ import { DAY_MS, pluralize } from '../../contract/wording.ts';
 import { wholeNumber } from '../option-values.ts';
 
 export function drillCommand(): CliCommand {
-  return new CliCommand('drill')
-    .description('run the demo, schedule exercises and score tabletop exercises')
+  return new CliCommand('exercises')
+    .description('show the exercise schedule, and print or score tabletop exercises')
     .addCommand(firstCommand())
     .addCommand(prepareCommand())
     .addCommand(dueCommand())

@@ -15,7 +15,7 @@ import { withDiskErrors, writeSecretDurably } from '../../engine/base/files/dura
 import { isFolder } from '../../engine/base/files/file-access.ts';
 import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
 import { chooseEscrowKey, type ChosenKey, requireKeyForAction } from '../../engine/console/tasks/choose-escrow-key.ts';
-import { draftEscrow, type EscrowDraft } from '../../engine/console/tasks/escrow-draft.ts';
+import { draftEscrow, type EscrowDraft, requireThreshold } from '../../engine/console/tasks/escrow-draft.ts';
 import { SheetReadBack } from '../../engine/escrow/register/read-back.ts';
 import { requireSplitProgram } from '../../engine/escrow/sheet/split-key.ts';
 import {
@@ -25,6 +25,7 @@ import {
   askPeople,
   askSheetDestination,
   type CreateOptions,
+  namesIn,
   type SheetDestination,
   sheetDestinationOf,
 } from '../ask-escrow.ts';
@@ -68,6 +69,7 @@ export function escrowCreateCommand(): CliCommand {
 }
 
 async function create(session: Session, options: CreateOptions): Promise<ExitStatus> {
+  validateShareNumbers(session, options);
   validateOptions(session, options);
   const givenPlace = sheetDestinationOf(session, options);
   const folder = await session.signing();
@@ -118,6 +120,19 @@ async function finish(session: Session, readBack: SheetReadBack, made: object): 
   printNextStep(session, readBack);
   session.terminal.document({ ...made, finished: false, unread: readBack.progress().unread, proven: false });
   return EXIT.good;
+}
+
+/** Impossible numbers are reported before anything that is merely missing. */
+function validateShareNumbers({ path }: Session, { people, threshold, shares = [] }: CreateOptions): void {
+  // `--shares` takes files here, but a count in most other secret sharing tools.
+  const count = shares.length === 1 ? shares.find((one) => /^\d+$/u.test(one) && !existsSync(path(one))) : undefined;
+  if (count !== undefined) {
+    if (threshold !== undefined) requireThreshold(threshold, Number(count));
+    throw new EngineError('usage', '--shares takes the files of old share sheets, not a number.', {
+      hint: 'To set the number of shares, name one custodian per share with --people.',
+    });
+  }
+  if (people !== undefined && threshold !== undefined) requireThreshold(threshold, namesIn(people).length);
 }
 
 function validateOptions({ terminal, path }: Session, options: CreateOptions): void {

@@ -29,7 +29,7 @@ interface CustodianOptions {
   role?: string;
   acknowledged?: string;
   deputy?: string;
-  place?: string;
+  location?: string;
   bag?: string;
   seal?: string;
   by?: string;
@@ -45,7 +45,7 @@ function setCustodianCommand(): CliCommand {
     .option('--role <text>', 'custodian role')
     .option('--acknowledged <day>', 'date the custodian accepted the role in writing')
     .option('--deputy <name>', 'deputy name')
-    .option('--place <text>', 'storage location of the share')
+    .option('--location <text>', 'storage location of the share')
     .option('--bag <number>', 'tamper-evident bag number')
     .option('--seal <number>', 'seal number')
     .option(...BY_OPTION)
@@ -63,7 +63,7 @@ function setCustodianCommand(): CliCommand {
           role,
           acknowledged,
           deputy,
-          place,
+          location: place,
           bag,
           seal,
           by,
@@ -106,7 +106,7 @@ function revokeCommand(): CliCommand {
 }
 
 export function escrowAwayCommand(): CliCommand {
-  return new CliCommand('away')
+  return new CliCommand('mark-away')
     .description('mark a custodian as away or back')
     .argument('<name>', 'custodian name')
     .option('--until <day>', 'last day of absence')
@@ -138,7 +138,7 @@ interface DestroyedOptions {
 }
 
 export function escrowDestroyedCommand(): CliCommand {
-  return new CliCommand('destroyed')
+  return new CliCommand('mark-destroyed')
     .description('record the destruction of old shares')
     .requiredOption('--key <id>', 'key ID')
     .option('--key-version <n>', 'key version; default: the current version', wholeNumber())
@@ -191,7 +191,7 @@ export function escrowRetireCommand(): CliCommand {
 }
 
 export function escrowObserveCommand(): CliCommand {
-  return new CliCommand('observe')
+  return new CliCommand('record-fingerprint')
     .description('record which key encrypted the latest backup, to detect key rotation')
     .requiredOption('--key <id>', 'ID of the escrowed key')
     .requiredOption('--set <id>', 'backup set ID')
@@ -211,7 +211,7 @@ export function escrowObserveCommand(): CliCommand {
 }
 
 export function escrowPlaceCommand(): CliCommand {
-  return new CliCommand('place')
+  return new CliCommand('share-folder')
     .description("set the folder that runs search for share files, such as the custodians' USB drive")
     .requiredOption('--key <id>', 'key ID')
     .option('--folder <dir>', 'folder to search; omit to clear the setting')

@@ -29,7 +29,7 @@ const FLAGS = [
 ] as const;
 
 export function escrowKeptCommand(): CliCommand {
-  return new CliCommand('kept')
+  return new CliCommand('secret-location')
     .description('record where a recovery secret is stored; omit the location to mark it as unknown')
     .requiredOption('--system <id>', 'system that needs the secret for recovery')
     .requiredOption('--secret <name>', 'secret name')

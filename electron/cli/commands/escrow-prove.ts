@@ -14,7 +14,7 @@ import { TRIAL_VERDICTS } from '../../contract/tried-copies.ts';
 
 interface ProveOptions {
   secretFile: string;
-  knownAnswer: string[];
+  canary: string[];
   passphraseEnv?: string;
   format?: KeyFormat;
 }
@@ -26,7 +26,7 @@ export function escrowProveCommand(): CliCommand {
     )
     .requiredOption('--secret-file <file>', 'key file; - reads standard input')
     .requiredOption(
-      '--known-answer <file>',
+      '--canary <file>',
       'YAML file that describes the encrypted sample (repeatable)',
       (value: string, all: string[] | undefined) => [...(all ?? []), value],
     )
@@ -37,8 +37,8 @@ export function escrowProveCommand(): CliCommand {
       ),
     )
     .example('blackstart escrow prove --secret-file master.key --known-answer answer.yaml')
-    .handle(async (session, { secretFile, knownAnswer, passphraseEnv, format }: ProveOptions) => {
-      const trials = readKnownAnswers(session, knownAnswer);
+    .handle(async (session, { secretFile, canary, passphraseEnv, format }: ProveOptions) => {
+      const trials = readKnownAnswers(session, canary);
       const bytes = await readKeyInput(session, secretFile);
       const passphrase = passphraseFromVariable(session, passphraseEnv);
       const proofs = await testUnsplitKey(session, { bytes, format, passphrase }, trials);

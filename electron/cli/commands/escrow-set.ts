@@ -19,27 +19,27 @@ interface SetOptions extends SourceOptions {
   set?: string;
   title?: string;
   backups?: string;
-  knownAnswer?: string;
+  canary?: string;
   samples?: string;
   oldest?: string;
-  newest?: string;
+  latest?: string;
   remove?: boolean;
   reason?: string;
   by?: string;
 }
 
 export function escrowSetCommand(): CliCommand {
-  const command = new CliCommand('set')
+  const command = new CliCommand('backup-set')
     .description('add or remove a set of backups encrypted with a key')
     .requiredOption('--key <id>', 'key ID')
     .option('--backups <place>', 'file, pattern, folder, repository, or s3:// or sftp:// URL, as for "prove"')
     .option('--set <id>', 'backup set ID; default: derived from the backup location')
     .option('--title <text>', 'display name of the backup set');
   return withLocationOptions(command)
-    .option('--known-answer <file>', 'YAML file that describes the encryption, if Blackstart does not detect it')
+    .option('--canary <file>', 'YAML file that describes the encryption, if Blackstart does not detect it')
     .option('--samples <pattern>', 'alias for --backups')
     .option('--oldest <file>', 'oldest backup; default: the oldest in the backup location')
-    .option('--newest <file>', 'latest backup; default: the latest in the backup location')
+    .option('--latest <file>', 'latest backup; default: the latest in the backup location')
     .option('--remove', 'remove the backup set but keep its history')
     .option('--reason <text>', 'reason for removal')
     .option(...BY_OPTION)
@@ -49,13 +49,13 @@ export function escrowSetCommand(): CliCommand {
 
 async function define(session: Session, options: SetOptions): Promise<ExitStatus> {
   const { terminal, writer, readText, path } = session;
-  const { key, set: id, title, knownAnswer, backups, samples = backups, oldest, newest, by } = options;
+  const { key, set: id, title, canary, backups, samples = backups, oldest, latest, by } = options;
   if (backups !== undefined && samples !== backups)
     throw new EngineError('usage', '--backups and --samples cannot be used together.', { hint: 'Remove --samples.' });
-  const answer = knownAnswer === undefined ? undefined : parseKnownAnswer(readText(knownAnswer), path(knownAnswer));
+  const answer = canary === undefined ? undefined : parseKnownAnswer(readText(canary), path(canary));
   const at = (named = ''): string | null => (named === '' ? null : sourceOf(session, named, options).at);
   const { endpoint, region, credentials, stanza } = sourceOf(session, '.', options);
-  const place = { samples: at(samples), oldest: at(oldest), newest: at(newest), endpoint, region, credentials, stanza };
+  const place = { samples: at(samples), oldest: at(oldest), newest: at(latest), endpoint, region, credentials, stanza };
   const { host } = writer().escrow;
   const set = defineBackupSet(host, key, { id, title, answer, ...place }, actorName(by));
   const found = await findBackupsOfSet(host.backups, set, answer !== undefined);

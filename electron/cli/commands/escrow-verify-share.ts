@@ -22,7 +22,7 @@ import { joinPages } from '../../engine/escrow/sheet/join-pages.ts';
 interface ShareOptions {
   key?: string;
   share: string[];
-  commitments?: string;
+  publicHashes?: string;
   trust: string[];
 }
 
@@ -31,13 +31,13 @@ export function escrowVerifyShareCommand(): CliCommand {
     .description('verify that a single share is unchanged (level L1; does not reconstruct the key)')
     .option('--key <id>', 'key ID; not required with --commitments')
     .requiredOption('--share <file...>', 'share file or share sheet photo; - reads standard input')
-    .option('--commitments <file>', 'file created by "escrow export"; no data folder is needed with this option')
+    .option('--public-hashes <file>', 'file created by "escrow export"; no data folder is needed with this option')
     .repeatableOption('--trust <vkey>', 'with --commitments: the public key that must have signed the file')
     .example('blackstart escrow verify-share --key ampora-master --share - < my.share')
     .handle((session, options: ShareOptions) =>
-      options.commitments === undefined
+      options.publicHashes === undefined
         ? verifyAgainstRegister(session, options)
-        : verifyAgainstHashFile(session, options, options.commitments),
+        : verifyAgainstHashFile(session, options, options.publicHashes),
     );
 }
 

@@ -32,7 +32,7 @@ interface VerifyOptions {
   shares?: string[];
   secretFile?: string;
   passphraseEnv?: string;
-  knownAnswer: string[];
+  canary: string[];
   set?: string;
   sample?: string;
   backups?: boolean;
@@ -60,7 +60,7 @@ export function escrowVerifyCommand(): CliCommand {
       'environment variable with the passphrase for the SLIP-39 shares or key file',
     )
     .repeatableOption(
-      '--known-answer <file>',
+      '--canary <file>',
       'YAML file that describes an encrypted sample, such as a backup, that the key must decrypt',
     )
     .option('--set <id>', 'backup set that the sample belongs to')
@@ -169,12 +169,12 @@ async function readKeyMaterial(
   return { shares: await readOrTypeShares(session, shares ?? [], split) };
 }
 
-function trialsFor(session: Session, { knownAnswer, set, sample }: VerifyOptions): SampleTrial[] {
+function trialsFor(session: Session, { canary, set, sample }: VerifyOptions): SampleTrial[] {
   if (sample !== undefined && sample !== 'oldest' && sample !== 'newest')
     throw new EngineError('usage', '--sample must be "oldest" or "newest".', {
       hint: 'Add --sample oldest or --sample newest.',
     });
-  return readKnownAnswers(session, knownAnswer, { set: set ?? null, which: sample ?? 'given' });
+  return readKnownAnswers(session, canary, { set: set ?? null, which: sample ?? 'given' });
 }
 
 interface Named {

@@ -26,7 +26,7 @@ import { escrowCreateCommand } from './escrow-create.ts';
 import { escrowReadBackCommand } from './escrow-read-back.ts';
 
 export function escrowCommand(): CliCommand {
-  const escrow = new CliCommand('escrow').description(
+  const escrow = new CliCommand('keys').description(
     'key escrow: print shares for custodians and verify that they still reconstruct your backup key',
   );
   for (const make of [

@@ -1,4 +1,3 @@
-import { EngineError } from '../../contract/errors.ts';
 import { pluralize, formatDuration, formatUtcDateTime, formatUtcTime, systemName } from '../../contract/wording.ts';
 import type { IncidentMember, IncidentMode, IncidentView } from '../../contract/incident-view.ts';
 import type { Colour, Terminal } from '../terminal.ts';
@@ -10,6 +9,8 @@ import { EXIT } from '../../contract/exit-codes.ts';
 import { closeOutage } from '../../engine/console/tasks/close-outage.ts';
 import { isInteractiveSession } from '../run-in-terminal.ts';
 import { askToClose } from '../run-in-terminal/closing.ts';
+import { newReportFile } from '../new-report-file.ts';
+import { incidentCorrectCommand } from './incident-correct.ts';
 
 const INCIDENT = 'incident ID, ID prefix, or "last" for the latest open incident';
 
@@ -20,6 +21,7 @@ export function incidentCommand(): CliCommand {
     .addCommand(addCommand())
     .addCommand(removeCommand())
     .addCommand(showCommand())
+    .addCommand(incidentCorrectCommand())
     .addCommand(listCommand())
     .addCommand(closeCommand())
     .addCommand(markUpCommand())
@@ -31,7 +33,7 @@ function openCommand(): CliCommand {
     .description('open an incident; recovery time for all its runs is measured from the incident start')
     .argument('<title>', 'short description of the incident')
     .choiceOption('--mode <mode>', 'mode for all runs in the incident', ['live', 'rehearsal'], 'live')
-    .option('--outage-at <time>', 'incident start time; optional for a rehearsal')
+    .option('--incident-start <time>', 'incident start time; optional for a rehearsal')
     .option('--declared-at <time>', 'time the disaster was declared')
     .option('--runbook <id...>', 'runbooks of the affected systems, in recovery order')
     .requiredOption('--by <name>', 'your name, recorded in the audit log')
@@ -42,9 +44,9 @@ function openCommand(): CliCommand {
       (
         { terminal, writer },
         title: string,
-        options: { mode: IncidentMode; outageAt?: string; declaredAt?: string; runbook?: string[]; by: string },
+        options: { mode: IncidentMode; incidentStart?: string; declaredAt?: string; runbook?: string[]; by: string },
       ) => {
-        const { mode, outageAt: outage_at, declaredAt: declared_at, runbook: runbooks = [], by } = options;
+        const { mode, incidentStart: outage_at, declaredAt: declared_at, runbook: runbooks = [], by } = options;
         printIncident(terminal, writer().incidents.open({ title, mode, outage_at, declared_at, runbooks, by }));
       },
     );
@@ -57,7 +59,7 @@ function addCommand(): CliCommand {
     .argument('<runbook...>', 'runbook IDs')
     .option('--after <name...>', 'runbooks or systems in the incident that must be recovered first', [])
     .option(
-      '--place <number>',
+      '--position <number>',
       'position in the recovery order, starting at 1 (default: last, or unchanged)',
       wholeNumber(1, 999),
     )
@@ -68,9 +70,9 @@ function addCommand(): CliCommand {
         { terminal, writer },
         incident: string,
         runbooks: string[],
-        options: { after: string[]; place?: number; by: string },
+        { after, position: place, by }: { after: string[]; position?: number; by: string },
       ) => {
-        printIncident(terminal, writer().incidents.add(incident, { runbooks, ...options }));
+        printIncident(terminal, writer().incidents.add(incident, { runbooks, after, place, by }));
       },
     );
 }
@@ -122,7 +124,7 @@ function closeCommand(): CliCommand {
     .requiredOption('--by <name>', 'your name, recorded in the audit log')
     .option('--reason <text>', 'reason for closing early, recorded in the audit log')
     .choiceOption(
-      '--works <answer>',
+      '--recovered <answer>',
       'whether the systems are working again; prompted for in a terminal',
       WorksAnswer.options,
     )
@@ -132,7 +134,12 @@ function closeCommand(): CliCommand {
       async (
         session,
         id: string,
-        { by, reason, works, open }: { by: string; reason?: string; works?: WorksAnswer; open: string[] },
+        {
+          by,
+          reason,
+          recovered: works,
+          open,
+        }: { by: string; reason?: string; recovered?: WorksAnswer; open: string[] },
       ) => {
         const folder = await session.signing();
         const { mode, members, state } = folder.incidents.show(id);
@@ -171,7 +178,7 @@ function reportCommand(): CliCommand {
     .description('export an incident report covering all recovery attempts')
     .argument('[incident]', INCIDENT, 'last')
     .choiceOption('--format <format>', 'output format', ['html', 'json'], 'html')
-    .option('-o, --output <file>', 'output file')
+    .option('-o, --output <file>', 'output file (default: incident-ID.html or .json)')
     .example('blackstart incident report last -o incident.html')
     .handle(
       (
@@ -179,11 +186,14 @@ function reportCommand(): CliCommand {
         incident: string,
         { format, output }: { format: 'html' | 'json'; output?: string },
       ) => {
-        if (output === undefined)
-          throw new EngineError('usage', 'An output file is required.', { hint: 'Add -o FILE.' });
-        writeIncidentReport(reader(), incident, format, path(output));
-        terminal.document({ path: path(output) });
-        terminal.line(`Wrote ${path(output)}`);
+        const folder = reader();
+        const file =
+          output === undefined
+            ? newReportFile(path(`incident-${folder.incidents.show(incident).id}`), format)
+            : path(output);
+        writeIncidentReport(folder, incident, format, file);
+        terminal.document({ path: file });
+        terminal.line(`Wrote ${file}`);
       },
     );
 }

@@ -26,7 +26,8 @@ import { listBuildsIn, SERVER_NAMES, SERVERS } from '../../engine/backup/servers
 import { CliCommand } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';
 import { BY_OPTION, requireFolder, TRUST_OPTION } from '../option-values.ts';
-import { QuestionCancelled, Questions } from '../run-in-terminal/questions.ts';
+import { QuestionCancelled } from '../question-cancelled.ts';
+import { Questions } from '../run-in-terminal/questions.ts';
 import type { Session } from '../session.ts';
 import { readVerifierKey, readVerifiers } from '../signing-keys.ts';
 import { changeProgram, describeUpdate } from './kit-program.ts';

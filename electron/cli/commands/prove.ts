@@ -36,9 +36,9 @@ import { hasSystemDumpName, mayBeEmpty } from '../../engine/backup/contents/syst
 import { findAlarm } from '../../contract/comparison.ts';
 
 interface Options extends SourceOptions, KeepOptions, KeepProvingOptions, CompareOptions {
-  copy?: string;
+  restorePoint?: string;
   fullSize?: string;
-  page?: string;
+  report?: string;
   by?: string;
   list?: boolean;
 }
@@ -56,10 +56,10 @@ export function proveCommand(): CliCommand {
   const command = withKeepOptions(withSourceOptions(new CliCommand('prove')))
     .description('test a backup by restoring it on this laptop; no runbook required')
     .argument('[path...]', 'backup file, folder of dated backups, repository (such as restic) or s3:// URL')
-    .option('--copy <name>', 'file, snapshot or backup set to test (default: the latest)')
+    .option('--restore-point <name>', 'file, snapshot or backup set to test (default: the latest)')
     .option('--full-size <size>', 'size of the production backup when testing a sample, such as 300GB', parseSize)
     .option(
-      '--page <file>',
+      '--report <file>',
       'write the signed HTML test report to this file (default: pages/ in the data folder)',
       parsePageFile,
     )
@@ -74,7 +74,7 @@ export function proveCommand(): CliCommand {
         throw new EngineError('usage', 'No backup specified.', {
           hint: 'Specify a file or folder, for example: blackstart prove /mnt/nas/backups',
         });
-      if (options.page !== undefined && (options.all === true || options.sinceWhen === true))
+      if (options.report !== undefined && (options.all === true || options.bisect === true))
         throw new EngineError('usage', '--page cannot be used with --all or --since-when.', {
           hint: 'Omit --page. To export a test report afterwards, run: blackstart report proof ID -o FILE.html',
         });
@@ -82,10 +82,10 @@ export function proveCommand(): CliCommand {
       return interruptible(['SIGINT', 'SIGTERM', 'SIGHUP'], async (signal) => {
         const named = { ...options, by: options.by ?? accountName() };
         if (options.all === true) return runNightlyTests(session, named, signal);
-        if (options.sinceWhen === true) return searchSinceWhen(session, paths[0] ?? '', named, signal);
+        if (options.bisect === true) return searchSinceWhen(session, paths[0] ?? '', named, signal);
         if (options.compare === undefined) return provePaths(session, paths, options, signal);
         const proofs = await compareInTerminal(session, backupPaths, named, signal);
-        const pages = await writePages(session, proofs.slice(1), options.page);
+        const pages = await writePages(session, proofs.slice(1), options.report);
         return printSummary(session, { proofs, runbooks: [], errors: [], unsaved: [] }, pages);
       });
     });
@@ -125,7 +125,7 @@ async function provePaths(
       try {
         signal.throwIfAborted();
         const opened = await openBackup(session, source, signal, typed.at(-1), (backup) => {
-          if (options.copy === undefined) sources.push(...otherSources(source, backup, sources));
+          if (options.restorePoint === undefined) sources.push(...otherSources(source, backup, sources));
         });
         if (opened.passphrase !== undefined) typed.push(opened.passphrase);
         // Test roles, maintenance databases and empty tables last: they only pass if another backup alongside them
@@ -162,7 +162,7 @@ async function provePaths(
   } finally {
     for (const passphrase of typed) passphrase.fill(0);
   }
-  return printSummary(session, results, await writePages(session, results.proofs, options.page));
+  return printSummary(session, results, await writePages(session, results.proofs, options.report));
 }
 
 /**
@@ -221,7 +221,7 @@ async function proveOne(
   signal: AbortSignal,
 ): Promise<BackupProof> {
   const { terminal } = session;
-  const { copy, fullSize, runbook, recordRows, by = accountName() } = options;
+  const { restorePoint: copy, fullSize, runbook, recordRows, by = accountName() } = options;
   terminal.line(`${terminal.paint('bold', opened.backup.name)}: ${opened.backup.summary}`);
   const words = readSampleSeed(session, options);
   const result = await withProgressLine(session, (onProgress) =>

@@ -21,13 +21,15 @@ import type { Colour, Terminal } from '../terminal.ts';
 import { CliCommand } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';
 import { appendParam } from '../option-values.ts';
-import { readGivenParams, requireValidParams } from '../given-params.ts';
+import { readGivenParams } from '../given-params.ts';
+import { chooseRunbook, SYSTEM_OR_RUNBOOK } from '../system-argument.ts';
 import {
   type CheckPlan,
   checksNamed,
   chooseChecks,
   withCalledSecrets,
 } from '../../engine/proof/readiness/plan-checks.ts';
+import { formatParamOptions } from '../../engine/runbooks/format/invalid-params.ts';
 import { withCurrentCheckIds } from '../../contract/current-check-id.ts';
 import { acceptNamedKeys, readNamedKeys } from '../accept-host-keys.ts';
 import { HostKey, hostKeyAdvice } from '../../contract/host-key.ts';
@@ -46,8 +48,8 @@ interface Options {
 
 export function readyCommand(): CliCommand {
   return new CliCommand('ready')
-    .description('run the readiness checks of a runbook')
-    .argument('<runbook>', 'runbook ID or path')
+    .description('run the readiness checks of a system or runbook')
+    .argument(...SYSTEM_OR_RUNBOOK)
     .option('--param <name=value>', 'set a parameter (repeatable)', appendParam)
     .repeatableOption('--only <check>', 'run only this check')
     .repeatableOption(
@@ -76,15 +78,12 @@ async function runChecks(
   const answers: Answers = file === undefined ? {} : parseAnswers(session.readText(file), file);
   const hostKeys = readNamedKeys(acceptHostKey, by, answers);
   const folder = session.writer();
-  const { runbook } = folder.library.find(wanted);
+  const { runbook } = folder.library.find(await chooseRunbook(session, folder.library, wanted));
   const secrets = createSecretStore();
   try {
     const params = readGivenParams(session, runbook, 'live', param);
     const plan = folder.readiness.plan(runbook, params);
     requireBackups(plan, only, prove);
-    requireValidParams(
-      valuesFor(folder, runbook, params).questions.filter(({ required, value }) => required && value === null),
-    );
     const named = [...only, ...prove];
     const chosen = chooseChecks(plan, named.length === 0 ? undefined : named).map(({ id }) => id);
     const request = { params, secrets, signal, prove: prove.length > 0 };
@@ -105,6 +104,13 @@ async function runChecks(
     const missing_programs = findMissingPrograms(runbook, { ...session.folderOptions, find });
     const report = folder.readiness.view(runbook, params);
     const warnings = report.warnings.concat(findWindowProblem(findWindowContext(session.io.env)) ?? []);
+    const unset = valuesFor(folder, runbook, params).questions.filter(
+      ({ required, value }) => required && value === null,
+    );
+    if (unset.length > 0)
+      warnings.push(
+        `Required parameters are not set, so any check that uses one is not checked. Add ${formatParamOptions(unset)}.`,
+      );
     return { ...report, warnings, missing_programs };
   } finally {
     secrets.forgetAll();
@@ -220,6 +226,27 @@ function describeFullRestoreTime({ evidence }: CheckResult): string | null {
     : `Estimated time for a full restore${size === undefined ? '' : ` (${formatBytes(size)})`} on this laptop: ${formatEstimate(time)}.`;
 }
 
+function printCheck(terminal: Terminal, check: CheckResult): void {
+  const [mark, tone] = MARK[check.outcome];
+  const isUnchecked = check.outcome === 'unknown' && check.evidence['reason'] === 'not-filled';
+  terminal.line(
+    `  ${terminal.paint(tone, mark)} ${check.title}${check.severity === 'warning' ? ' (warning only)' : ''}`,
+  );
+  terminal.line(
+    `      ${isUnchecked ? 'Not checked. ' : ''}${check.summary}${check.duration_ms === null || isUnchecked ? '' : ` (${formatElapsed(check.duration_ms)})`}${check.expired ? ' — expired' : ''}`,
+  );
+  const full = describeFullRestoreTime(check);
+  if (full !== null) terminal.line(`      ${full}`);
+  const hostKey = HostKey.safeParse(check.evidence['host_key']);
+  if (hostKey.success) terminal.line(`      ${hostKeyAdvice(hostKey.data)}`);
+  else if (check.evidence['reason'] === 'not-attested')
+    terminal.line(
+      `      Confirm it in the window, or pass --answers FILE containing: attestations: { ${check.id}: { by: NAME, note: TEXT } }`,
+    );
+  else if ((check.outcome === 'fail' || check.outcome === 'unknown') && check.remedy !== null && !isUnchecked)
+    terminal.line(`      Fix: ${check.remedy}`);
+}
+
 function printReadiness(
   terminal: Terminal,
   { runbook, state, checks, dependencies, missing_programs: missing = [], warnings }: ReadinessReport,
@@ -236,25 +263,7 @@ function printReadiness(
         ]
       : verdict;
   terminal.line(`${terminal.paint('bold', runbook.id)}: ${terminal.paint(colour, word)}`);
-  for (const check of checks) {
-    const [mark, tone] = MARK[check.outcome];
-    terminal.line(
-      `  ${terminal.paint(tone, mark)} ${check.title}${check.severity === 'warning' ? ' (warning only)' : ''}`,
-    );
-    terminal.line(
-      `      ${check.summary}${check.duration_ms === null ? '' : ` (${formatElapsed(check.duration_ms)})`}${check.expired ? ' — expired' : ''}`,
-    );
-    const full = describeFullRestoreTime(check);
-    if (full !== null) terminal.line(`      ${full}`);
-    const hostKey = HostKey.safeParse(check.evidence['host_key']);
-    if (hostKey.success) terminal.line(`      ${hostKeyAdvice(hostKey.data)}`);
-    else if (check.evidence['reason'] === 'not-attested')
-      terminal.line(
-        `      Confirm it in the window, or pass --answers FILE containing: attestations: { ${check.id}: { by: NAME, note: TEXT } }`,
-      );
-    else if ((check.outcome === 'fail' || check.outcome === 'unknown') && check.remedy !== null)
-      terminal.line(`      Fix: ${check.remedy}`);
-  }
+  for (const check of checks) printCheck(terminal, check);
   for (const { program, steps } of missing)
     terminal.line(
       `  ${terminal.paint('red', '✕')} ${program} not found (required by ${steps.length === 1 ? 'step' : 'steps'} ${steps.join(', ')}). Install it, or add it to the kit's toolbox.`,

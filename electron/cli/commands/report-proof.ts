@@ -3,9 +3,9 @@ import { CliCommand } from '../cli-command.ts';
 import { writePage } from '../prove/write-page.ts';
 
 export function reportProofCommand(): CliCommand {
-  return new CliCommand('proof')
+  return new CliCommand('restore-test')
     .description('export a restore test as a signed HTML test report')
-    .argument('[proof]', 'ID from "prove --list", or an ID prefix', 'last')
+    .argument('[test]', 'ID from "prove --list", or an ID prefix', 'last')
     .example('blackstart report proof last -o test-report.html')
     .handle(async (session, id: string, _options: unknown, command: CliCommand) => {
       const { output, format } = command.optsWithGlobals<{ output?: string; format: string }>();

@@ -5,6 +5,8 @@ import { pluralize, formatUtcDateTime } from '../../contract/wording.ts';
 import { exportReport } from '../../engine/console/tasks/export-report.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
 import { SIZE_LIMITS } from '../../contract/limits.ts';
+import { readOwnOrImported } from '../../engine/console/tasks/own-or-imported.ts';
+import { newReportFile } from '../new-report-file.ts';
 import { readPassphrase } from '../passphrase.ts';
 import type { Terminal } from '../terminal.ts';
 import { ReportFacts } from '../../contract/report-facts.ts';
@@ -39,19 +41,24 @@ export function reportCommand(): CliCommand {
       ['html', 'pdf', 'json', 'csv', 'md'],
       'html',
     )
-    .option('-o, --output <file>', 'output file (default for json, csv and md: standard output)')
+    .option('-o, --output <file>', 'output file (default: report-RUN.html; for json, csv and md, standard output)')
     .option('--revision <number>', 'signed revision to export (default: the latest content)', wholeNumber(1))
-    .example('blackstart report last --format html -o report.html')
+    .example('blackstart report last')
     .handle(async ({ io, terminal, reader, path }, run: string, { format, output, revision }: Options) => {
-      const isText = format === 'md' || format === 'csv' || format === 'json';
-      if (output === undefined && (!isText || terminal.json))
-        throw new EngineError('usage', 'An output file is required.', { hint: 'Add -o FILE.' });
       if (format === 'pdf')
         throw new EngineError('not-found', 'PDF export is not supported on the command line.', {
           hint: 'Export the PDF from the window, or use --format html and print that file.',
         });
-      const file = output === undefined ? undefined : path(output);
-      const { text, unsigned } = await exportReport(reader(), { run, format, revision, path: file });
+      const folder = reader();
+      let file = output === undefined ? undefined : path(output);
+      if (file === undefined && (format === 'html' || terminal.json)) {
+        const { id } = await readOwnOrImported(
+          () => folder.runs.view(run),
+          () => folder.imported.view(run),
+        );
+        file = newReportFile(path(`report-${id}`), format);
+      }
+      const { text, unsigned } = await exportReport(folder, { run, format, revision, path: file });
       // Bypass `terminal`, which rewrites commands in the text and would invalidate the signature.
       if (file === undefined) io.stdout.write(text);
       else terminal.line(`Wrote ${file}`);
@@ -60,7 +67,7 @@ export function reportCommand(): CliCommand {
       return EXIT.good;
     })
     .addCommand(completeCommand())
-    .addCommand(hotWashCommand())
+    .addCommand(debriefCommand())
     .addCommand(reportProofCommand())
     .addCommand(reportYearCommand())
     .addCommand(signCommand())
@@ -97,8 +104,8 @@ function completeCommand(): CliCommand {
     );
 }
 
-function hotWashCommand(): CliCommand {
-  return new CliCommand('hot-wash')
+function debriefCommand(): CliCommand {
+  return new CliCommand('debrief')
     .description('record the debrief of a run; without --answers, show it')
     .runArgument()
     .option('--answers <file>', 'YAML file with the fields planned, happened, went_well, went_badly and why')

@@ -20,7 +20,7 @@ const PASSWORD_TRIES = 3;
 interface Options extends SourceOptions {
   to: string;
   only?: string;
-  copy?: string;
+  restorePoint?: string;
   by?: string;
 }
 
@@ -33,12 +33,12 @@ export function restoreCommand(): CliCommand {
       'restore target: a new or empty folder, postgres://USER@HOST/NAME, mysql://USER@HOST/NAME, or a new NAME.sqlite file',
     )
     .option('--only <table-or-path>', 'restore only this table, or the files matching this path or pattern')
-    .option('--copy <name>', 'file, snapshot or backup set to restore (default: the latest)')
+    .option('--restore-point <name>', 'file, snapshot or backup set to restore (default: the latest)')
     .option('--by <name>', 'your name, recorded in the audit log (default: your username)');
   return withSourceOptions(command)
     .example('blackstart restore /mnt/nas/backups --to postgres://postgres@localhost/shop --only orders')
     .handle(async (session, path: string, options: Options) => {
-      const { copy, only, by = accountName() } = options;
+      const { restorePoint: copy, only, by = accountName() } = options;
       if (path === '' || only?.trim() === '')
         throw new EngineError('usage', path === '' ? 'No backup specified.' : '--only must not be empty.', {
           hint: 'Check that the shell variables in your command are set.',

@@ -11,15 +11,16 @@ import { appendParam } from '../option-values.ts';
 import { readGivenParams } from '../given-params.ts';
 import { requireTabletopAnswers } from '../../engine/recovery/run/manager/answers.ts';
 import { isBlankYaml } from '../../engine/base/files/read-yaml.ts';
+import type { ExitStatus } from '../../contract/exit-codes.ts';
+import { chooseRunbook, SYSTEM_OR_RUNBOOK } from '../system-argument.ts';
 
 export interface RunOptions {
-  mode: Mode;
   param?: Record<string, string>;
-  outageAt?: string;
+  incidentStart?: string;
   declaredAt?: string;
-  what?: string;
+  description?: string;
   operator?: string;
-  dead?: string[];
+  simulateDown?: string[];
   answers?: string;
   jsonLines?: boolean;
   acknowledgeUnsigned?: string;
@@ -29,21 +30,49 @@ export interface RunOptions {
   by?: string;
 }
 
+const ALL_MODES: readonly Mode[] = ['live', 'rehearsal', 'tabletop'];
+
+export function recoverCommand(): CliCommand {
+  return withRunOptions(new CliCommand('recover'), ['live'])
+    .description('start a live recovery, which changes the real targets')
+    .argument(...SYSTEM_OR_RUNBOOK)
+    .example('blackstart recover shop --incident-start "20 min ago"')
+    .handle((session, name: string, options: RunOptions) => startRun(session, name, 'live', options));
+}
+
+export function rehearseCommand(): CliCommand {
+  return withRunOptions(new CliCommand('rehearse'), ['rehearsal'])
+    .description('rehearse a recovery in a sandbox, and measure the recovery time')
+    .argument(...SYSTEM_OR_RUNBOOK)
+    .example('blackstart rehearse shop')
+    .handle((session, name: string, options: RunOptions) => startRun(session, name, 'rehearsal', options));
+}
+
 export function runCommand(): CliCommand {
-  return new CliCommand('run')
-    .description('start a live recovery, rehearsal or tabletop exercise from a runbook')
-    .argument('<runbook>', 'runbook ID or path')
+  const command = new CliCommand('run')
+    .description('start a run in any mode; the same as "recover", "rehearse" or "tabletop"')
+    .argument(...SYSTEM_OR_RUNBOOK)
     .addOption(
-      new Option('--mode <mode>', 'run mode: live, rehearsal or tabletop')
-        .choices(['live', 'rehearsal', 'tabletop'])
-        .makeOptionMandatory(),
-    )
+      new Option('--mode <mode>', 'run mode: live, rehearsal or tabletop').choices(ALL_MODES).makeOptionMandatory(),
+    );
+  return withRunOptions(command, ALL_MODES)
+    .example('blackstart rehearse shop --answers answers.yaml --json')
+    .handle((session, name: string, options: RunOptions & { mode: Mode }) =>
+      startRun(session, name, options.mode, options),
+    );
+}
+
+/** Adds the options that apply to at least one of the modes. */
+export function withRunOptions(command: CliCommand, modes: readonly Mode[]): CliCommand {
+  command
     .option('--param <name=value>', 'set a parameter (repeatable)', appendParam)
-    .option('--outage-at <time>', 'incident start time, from which recovery time is measured')
-    .option('--what <text>', 'incident description for the first page of the report')
+    .option('--incident-start <time>', 'incident start time, from which recovery time is measured')
+    .option('--description <text>', 'incident description for the first page of the report')
     .option('--declared-at <time>', 'time the disaster was declared')
-    .option('--operator <name>', 'operator name; must be enrolled for a live run')
-    .option('--dead <name...>', 'services to simulate as down in this exercise')
+    .option('--operator <name>', 'operator name; must be enrolled for a live run');
+  if (modes.some((mode) => mode !== 'live'))
+    command.option('--simulate-down <name...>', 'services to simulate as down in this exercise');
+  return command
     .option('--answers <file>', 'read answers from a YAML file instead of prompting')
     .option('--json-lines', 'stream events as JSON lines, followed by a run summary')
     .option(
@@ -59,38 +88,39 @@ export function runCommand(): CliCommand {
       '--despite-dependencies <reason>',
       'start even if systems this one depends on are not recovered yet; the reason is recorded',
     )
-    .option('--by <name>', 'your name, if --operator is not set')
-    .example('blackstart run ampora-total-loss --mode rehearsal --answers answers.yaml --json')
-    .handle(async (session, id: string, options: RunOptions) => {
-      const { param, mode, incident } = options;
-      const folder = await session.signing();
-      const { runbook } = folder.library.find(id);
-      warnOfOpenIncident(session, folder, runbook.front.id, mode, incident);
-      const request: StartRequest = {
-        id,
-        mode,
-        params: { ...param, ...readGivenParams(session, runbook, mode, paramsOfScope(param ?? {}, '')) },
-        outage_at: options.outageAt,
-        declared_at: options.declaredAt,
-        what: options.what,
-        operator: options.operator,
-        acknowledge_unsigned: options.acknowledgeUnsigned,
-        proceed_not_ready: options.proceedNotReady,
-        dead: options.dead,
-        incident,
-        despite_dependencies: options.despiteDependencies,
-        by: options.by,
-      };
-      const isAsked = isInteractiveSession(session) && mode !== 'tabletop';
-      const isScripted = options.answers !== undefined || options.jsonLines === true;
-      const complete = isAsked ? await askBeforeStart(session, folder, request, { isScripted }) : request;
-      return runInTerminal(session, folder, options, async (answers, text) => {
-        // Scripts pass `{}` or the null device to state explicitly that there are no answers.
-        if (mode === 'tabletop' && options.answers !== undefined && options.answers !== devNull && isBlankYaml(text))
-          requireTabletopAnswers(answers, options.answers);
-        return folder.runs.start(complete, paceAtTerminal(session, mode, runbook.front, options), answers);
-      });
-    });
+    .option('--by <name>', 'your name, if --operator is not set');
+}
+
+export async function startRun(session: Session, name: string, mode: Mode, options: RunOptions): Promise<ExitStatus> {
+  const { param, incident } = options;
+  const folder = await session.signing();
+  const id = await chooseRunbook(session, folder.library, name);
+  const { runbook } = folder.library.find(id);
+  warnOfOpenIncident(session, folder, runbook.front.id, mode, incident);
+  const request: StartRequest = {
+    id,
+    mode,
+    params: { ...param, ...readGivenParams(session, runbook, mode, paramsOfScope(param ?? {}, '')) },
+    outage_at: options.incidentStart,
+    declared_at: options.declaredAt,
+    what: options.description,
+    operator: options.operator,
+    acknowledge_unsigned: options.acknowledgeUnsigned,
+    proceed_not_ready: options.proceedNotReady,
+    dead: options.simulateDown,
+    incident,
+    despite_dependencies: options.despiteDependencies,
+    by: options.by,
+  };
+  const isAsked = isInteractiveSession(session) && mode !== 'tabletop';
+  const isScripted = options.answers !== undefined || options.jsonLines === true;
+  const complete = isAsked ? await askBeforeStart(session, folder, request, { isScripted }) : request;
+  return runInTerminal(session, folder, options, async (answers, text) => {
+    // Scripts pass `{}` or the null device to state explicitly that there are no answers.
+    if (mode === 'tabletop' && options.answers !== undefined && options.answers !== devNull && isBlankYaml(text))
+      requireTabletopAnswers(answers, options.answers);
+    return folder.runs.start(complete, paceAtTerminal(session, mode, runbook.front, options), answers);
+  });
 }
 
 /**

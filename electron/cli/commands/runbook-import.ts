@@ -12,7 +12,8 @@ import {
 import { decodeTextOrThrow } from '../../engine/base/files/read-text-file.ts';
 import { unreviewedSteps } from '../../engine/runbooks/format/unreviewed.ts';
 import { CliCommand } from '../cli-command.ts';
-import { QuestionCancelled, Questions } from '../run-in-terminal/questions.ts';
+import { QuestionCancelled } from '../question-cancelled.ts';
+import { Questions } from '../run-in-terminal/questions.ts';
 import { newRunbookPath, OUT_OPTION, saveNewRunbook } from '../runbook-file.ts';
 import { importDraft } from '../../engine/console/tasks/runbooks.ts';
 

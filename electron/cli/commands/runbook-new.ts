@@ -3,7 +3,8 @@ import { homedir } from 'node:os';
 import { EngineError } from '../../contract/errors.ts';
 import { NEW_RUNBOOK_QUESTIONS, NO_ANSWERS, type NewRunbookAnswers } from '../../contract/new-runbook.ts';
 import { CliCommand } from '../cli-command.ts';
-import { QuestionCancelled, Questions } from '../run-in-terminal/questions.ts';
+import { QuestionCancelled } from '../question-cancelled.ts';
+import { Questions } from '../run-in-terminal/questions.ts';
 import { OUT_OPTION, saveNewRunbook } from '../runbook-file.ts';
 import type { Session } from '../session.ts';
 import { copyStarter, printStarters } from '../starters.ts';
@@ -13,14 +14,24 @@ import { listExamples } from '../../engine/runbooks/starters/copy-example.ts';
 import { copyExampleSystem, type CopyOptions } from '../copy-example.ts';
 import { appendParam } from '../option-values.ts';
 
-type NewOptions = Partial<NewRunbookAnswers> & CopyOptions & { from?: string | true };
+/** The option that answers each question. */
+const ANSWER_OPTIONS = {
+  what: { flag: '--system', key: 'system' },
+  backup: { flag: '--backup', key: 'backup' },
+  onto: { flag: '--target', key: 'target' },
+  works: { flag: '--health-check', key: 'healthCheck' },
+  tell: { flag: '--notify', key: 'notify' },
+} as const;
+
+type NewOptions = Partial<Record<(typeof ANSWER_OPTIONS)[keyof NewRunbookAnswers]['key'], string>> &
+  CopyOptions & { from?: string | true };
 
 async function askMissing({ terminal, io }: Session, given: NewOptions): Promise<NewRunbookAnswers> {
   const answers = { ...NO_ANSWERS };
-  for (const { name } of NEW_RUNBOOK_QUESTIONS) answers[name] = given[name]?.trim() ?? '';
+  for (const { name } of NEW_RUNBOOK_QUESTIONS) answers[name] = given[ANSWER_OPTIONS[name].key]?.trim() ?? '';
   const missing = NEW_RUNBOOK_QUESTIONS.filter(({ name }) => answers[name] === '');
   const unanswered = new EngineError('usage', 'Required answers are missing. Nothing was written.', {
-    hint: `Answer the prompts in a terminal, or add ${missing.map(({ name }) => `--${name} TEXT`).join(' ')}.`,
+    hint: `Answer the prompts in a terminal, or add ${missing.map(({ name }) => `${ANSWER_OPTIONS[name].flag} TEXT`).join(' ')}.`,
   });
   if (missing.length > 0 && !terminal.interactive) throw unanswered;
   const questions = new Questions(io);
@@ -37,7 +48,8 @@ async function askMissing({ terminal, io }: Session, given: NewOptions): Promise
 
 export function runbookNewCommand(): CliCommand {
   const command = new CliCommand('new').description('create a runbook from five questions or from a template');
-  for (const { name, question } of NEW_RUNBOOK_QUESTIONS) command.option(`--${name} <text>`, `answer to "${question}"`);
+  for (const { name, question } of NEW_RUNBOOK_QUESTIONS)
+    command.option(`${ANSWER_OPTIONS[name].flag} <text>`, `answer to "${question}"`);
   return command
     .option('--from [name]', 'copy a template, such as wordpress, or an example system; omit the name to list them')
     .option('--as <name>', 'name for the copy of an example system')
@@ -58,7 +70,14 @@ export function runbookNewCommand(): CliCommand {
             .map(({ name }) => name)
             .join(', ')}.`,
         });
-      if (options.from !== undefined) return copyStarter(session, options.from, options);
+      if (options.from !== undefined) {
+        const unused = Object.values(ANSWER_OPTIONS).find(({ key }) => key !== 'backup' && options[key] !== undefined);
+        if (unused !== undefined)
+          throw new EngineError('usage', `${unused.flag} cannot be used with --from.`, {
+            hint: 'Omit it, and edit the runbook afterwards.',
+          });
+        return copyStarter(session, options.from, options);
+      }
       const { terminal } = session;
       const answers = await askMissing(session, options);
       const place = session.path(parseTypedPath(answers.backup, homedir()));

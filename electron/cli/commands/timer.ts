@@ -23,7 +23,8 @@ import { composeTimer, resolveChannels, setNightlyTimer, type TimerRequest } fro
 interface SetOptions extends TimerRequest {
   print?: boolean;
   devicePassphraseEnv?: string;
-  vaultPassphraseEnv?: string;
+  credentialsPassphraseEnv?: string;
+  credentialsPassphraseFile?: string;
 }
 
 const NO_TIMER = 'No nightly run is scheduled for this data folder.';
@@ -62,7 +63,7 @@ export function timerCommand(): CliCommand {
 
 async function setUp(session: Session, options: SetOptions): Promise<void> {
   const { terminal, path, folderOptions: host } = session;
-  if (options.devicePassphraseEnv !== undefined || options.vaultPassphraseEnv !== undefined)
+  if (options.devicePassphraseEnv !== undefined || options.credentialsPassphraseEnv !== undefined)
     throw new EngineError('usage', 'A scheduled job does not inherit the environment variables of your shell.', {
       hint: 'Use --device-passphrase-file or --vault-passphrase-file.',
     });
@@ -71,11 +72,12 @@ async function setUp(session: Session, options: SetOptions): Promise<void> {
     ...resolveChannels(options, path),
     runbooks: (options.runbooks ?? []).map(path),
     devicePassphraseFile: options.devicePassphraseFile && path(options.devicePassphraseFile),
-    vaultPassphraseFile: options.vaultPassphraseFile && path(options.vaultPassphraseFile),
+    vaultPassphraseFile: options.credentialsPassphraseFile && path(options.credentialsPassphraseFile),
   };
   if (options.print === true) return printPlan(session, previewTimer(host, await composeTimer(host, request)));
-  terminal.progress('Checking the scheduled job…');
-  const { system, job, files, note, warnings } = await setNightlyTimer(host, request);
+  const { system, job, files, note, warnings } = await setNightlyTimer(host, request, () =>
+    terminal.progress('Checking the scheduled job…'),
+  );
   terminal.document({ timer: { system, job }, files: files.map((file) => file.path), warnings });
   terminal.line(`Scheduled this command to run daily at ${job.at} (${system}). Run it once now to test it:`);
   terminal.line(`  ${formatCommand(job.argv)}`);

@@ -24,7 +24,7 @@ import type { KeepRequest } from '../../engine/console/runbook-from-proof/keep-p
 import { offerParts, proposeSystemName } from '../../engine/console/runbook-from-proof/offer-parts.ts';
 import { listOwnSystems, placeSystem, systemIdOf } from '../../engine/console/runbook-from-proof/own-systems.ts';
 import { isRehearsalUnisolated } from '../../engine/console/runbook-from-proof/rehearse-saved.ts';
-import { QuestionCancelled } from '../run-in-terminal/questions.ts';
+import { QuestionCancelled } from '../question-cancelled.ts';
 import type { Session } from '../session.ts';
 import { askChecks } from './ask-checks.ts';
 import type { Dialog } from './dialog.ts';

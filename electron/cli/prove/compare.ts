@@ -11,7 +11,7 @@ import { printProof, withProgressLine } from './print-proof.ts';
 export interface CompareOptions extends SourceOptions {
   compare?: string | true;
   accept?: string;
-  copy?: string;
+  restorePoint?: string;
 }
 
 export function withCompareOptions(command: CliCommand): CliCommand {
@@ -48,14 +48,14 @@ export async function compareInTerminal(
   const later = await open(paths.at(-1) ?? '');
   let earlier = later;
   try {
-    let copy = paths.length === 2 ? paths[0] : nameOfCopyBefore(later.backup, options.copy);
+    let copy = paths.length === 2 ? paths[0] : nameOfCopyBefore(later.backup, options.restorePoint);
     if (copy !== undefined && !later.backup.copies.some(({ name }) => name === copy))
       [earlier, copy] = [await open(copy, later.passphrase), undefined];
     const proofs = await withProgressLine(session, (onProgress) => {
       const request = { by: options.by, signal, onProgress };
       const [first, second] = [
         { ...earlier, ...request, copy },
-        { ...later, ...request, copy: options.copy },
+        { ...later, ...request, copy: options.restorePoint },
       ];
       return compareTwoCopies(session.writer(), first, second);
     });

@@ -10,7 +10,7 @@ export interface KeepOptions {
   name?: string;
   into?: string;
   minRows?: Pair[];
-  planted?: Pair;
+  canary?: Pair;
   appKey?: Pair;
   rehearse?: boolean;
 }
@@ -41,7 +41,7 @@ export function withKeepOptions(command: CliCommand): CliCommand {
       appendMinimum,
     )
     .option(
-      '--planted <table.column=value>',
+      '--canary <table.column=value>',
       'with --save: fail if a restore point does not contain this known value',
       parsePair,
     )
@@ -54,12 +54,12 @@ export function withKeepOptions(command: CliCommand): CliCommand {
 }
 
 /** Validates the options up front, because the restore can take a long time. */
-export function checkKeepOptions({ save, name, into, minRows, planted, appKey, rehearse }: KeepOptions): void {
+export function checkKeepOptions({ save, name, into, minRows, canary, appKey, rehearse }: KeepOptions): void {
   const given = {
     name,
     into,
     'min-rows': minRows,
-    planted,
+    canary,
     'app-key': appKey,
     'no-rehearse': rehearse === false || undefined,
   };
@@ -68,8 +68,8 @@ export function checkKeepOptions({ save, name, into, minRows, planted, appKey, r
     throw new EngineError('usage', `--${option} requires --save.`, {
       hint: 'Add --save.',
     });
-  if (planted !== undefined && appKey !== undefined)
-    throw new EngineError('usage', '--planted and --app-key cannot be used together.', {
+  if (canary !== undefined && appKey !== undefined)
+    throw new EngineError('usage', '--canary and --app-key cannot be used together.', {
       hint: 'Specify only one of them.',
     });
 }

@@ -12,7 +12,7 @@ import { deliverResult } from '../../engine/console/nightly/deliver-result.ts';
 import { emptyNightlyResult, proveAll } from '../../engine/console/nightly/prove-all.ts';
 import { reachBackups } from '../../engine/console/nightly/reach-backups.ts';
 import { killedRunResult, withTimeLimit } from '../../engine/console/nightly/time-limit.ts';
-import type { CliCommand } from '../cli-command.ts';
+import { type CliCommand, givenFlags } from '../cli-command.ts';
 import { quoteArgument } from '../own-command.ts';
 import type { Session } from '../session.ts';
 import { withNightlyOptions } from './nightly-options.ts';
@@ -27,7 +27,7 @@ export interface KeepProvingOptions extends NightlyOptions, SourceOptions {
   all?: boolean;
   dryRun?: boolean;
   reportKilled?: boolean;
-  sinceWhen?: boolean;
+  bisect?: boolean;
   crossChecks?: number;
   runbook?: string;
   pick?: string;
@@ -62,17 +62,17 @@ const NIGHT_FLAGS = [
 const PICK_FLAGS = ['--pick', '--pick-qr'];
 const NEEDS = new Map<string, string[]>([
   ...NIGHT_FLAGS.map((flag): [string, string[]] => [flag, ['--all']]),
-  ['--cross-checks', ['--since-when']],
+  ['--cross-checks', ['--bisect']],
   ['--record-rows', PICK_FLAGS],
-  ['--runbook', ['--since-when', ...PICK_FLAGS]],
+  ['--runbook', ['--bisect', ...PICK_FLAGS]],
 ]);
 const COMPATIBLE_FLAGS = new Map<string, (other: string) => boolean>([
   ['--all', (other) => ['--by', ...NIGHT_FLAGS].includes(other)],
-  ['--since-when', (other) => ['--by', '--cross-checks', '--runbook', ...SOURCE_FLAGS].includes(other)],
-  ['--compare', (other) => ['--by', '--copy', '--page', ...SOURCE_FLAGS].includes(other)],
+  ['--bisect', (other) => ['--by', '--cross-checks', '--runbook', ...SOURCE_FLAGS].includes(other)],
+  ['--compare', (other) => ['--by', '--restore-point', '--report', ...SOURCE_FLAGS].includes(other)],
   ['--accept', (other) => other === '--by'],
-  ['--pick', (other) => !['--copy', '--save', '--pick-qr'].includes(other)],
-  ['--pick-qr', (other) => !['--copy', '--save'].includes(other)],
+  ['--pick', (other) => !['--restore-point', '--save', '--pick-qr'].includes(other)],
+  ['--pick-qr', (other) => !['--restore-point', '--save'].includes(other)],
 ]);
 
 export function withKeepProvingOptions(command: CliCommand): CliCommand {
@@ -85,7 +85,7 @@ export function withKeepProvingOptions(command: CliCommand): CliCommand {
     );
   return withNightlyOptions(command)
     .optionsGroup('Older restore points:')
-    .option('--since-when', 'search for the first restore point that fails')
+    .option('--bisect', 'search for the first restore point that fails')
     .option(
       '--cross-checks <count>',
       'extra restore points to test after the search, to confirm its result (default: 2)',
@@ -106,9 +106,7 @@ function refuseIgnoredOptions(command: CliCommand): void {
   const refuse = (message: string): never => {
     throw new EngineError('usage', message, { hint: 'For help, run: blackstart prove --help' });
   };
-  const given = command.options.flatMap((one) =>
-    command.getOptionValueSource(one.attributeName()) === 'cli' ? (one.long ?? []) : [],
-  );
+  const given = givenFlags(command);
   for (const flag of given) {
     const needed = NEEDS.get(flag) ?? [flag];
     if (!needed.some((one) => given.includes(one))) refuse(`${flag} requires ${needed.join(' or ')}.`);
@@ -119,7 +117,7 @@ function refuseIgnoredOptions(command: CliCommand): void {
     refuse('--all does not accept a path. It tests the backups of your runbooks.');
   if (given.includes('--accept') && command.args.length > 0)
     refuse('--accept takes only the ID from the warning, not a path.');
-  if (given.includes('--since-when') && command.args.length > 1)
+  if (given.includes('--bisect') && command.args.length > 1)
     refuse('--since-when accepts only one path. If you used a pattern, put it in quotes.');
 }
 

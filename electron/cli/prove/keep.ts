@@ -10,7 +10,7 @@ import { isRehearsalUnisolated } from '../../engine/console/runbook-from-proof/r
 import type { BackupToKeep } from '../../engine/console/runbook-from-proof/try-checks.ts';
 import { requireTable } from '../../engine/console/tasks/prove.ts';
 import { isInteractiveSession } from '../run-in-terminal.ts';
-import { QuestionCancelled } from '../run-in-terminal/questions.ts';
+import { QuestionCancelled } from '../question-cancelled.ts';
 import type { Session } from '../session.ts';
 import { findBackupContaining } from './ask-checks.ts';
 import {
@@ -92,10 +92,9 @@ function groupBySystem(proven: readonly ProvenBackup[], { name }: KeepOptions): 
 
 /** With several backups, each option applies to the backup that contains its table. */
 function withOptions({ path }: Session, group: readonly ProvenBackup[], options: KeepOptions): BackupToKeep[] {
-  const { minRows = [], planted, appKey } = options;
+  const { minRows = [], canary, appKey } = options;
   const secret: KnownSecret | undefined =
-    (planted && { place: planted[0], value: planted[1] }) ??
-    (appKey && { place: appKey[0], key_file: path(appKey[1]) });
+    (canary && { place: canary[0], value: canary[1] }) ?? (appKey && { place: appKey[0], key_file: path(appKey[1]) });
   return group.map((backup) => {
     const { proof } = backup;
     const own = minRows

@@ -5,7 +5,7 @@ import { describeError, EngineError } from '../../contract/errors.ts';
 import { describeTried, type KeptRunbook } from '../../contract/proposed-check.ts';
 import { isProven } from '../../contract/nightly.ts';
 import { formatElapsed, formatUtcDateTime } from '../../contract/wording.ts';
-import { QuestionCancelled } from '../run-in-terminal/questions.ts';
+import { QuestionCancelled } from '../question-cancelled.ts';
 import { printIsolation } from '../run-text.ts';
 import type { Session } from '../session.ts';
 import type { Dialog } from './dialog.ts';

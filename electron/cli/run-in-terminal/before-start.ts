@@ -11,7 +11,8 @@ import { WHY_NOT_READY } from '../../engine/recovery/run/manager/validate-start.
 import type { Session } from '../session.ts';
 import { chooseFrom } from './choose-from.ts';
 import { askPassphrase } from './terminal-prompt.ts';
-import { QuestionCancelled, Questions } from './questions.ts';
+import { QuestionCancelled } from '../question-cancelled.ts';
+import { Questions } from './questions.ts';
 import {
   isLateCopy,
   type OfferedCopy,

@@ -9,7 +9,8 @@ import { systemName } from '../../contract/wording.ts';
 import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
 import { closeOutage } from '../../engine/console/tasks/close-outage.ts';
 import type { Session } from '../session.ts';
-import { QuestionCancelled, Questions } from './questions.ts';
+import { QuestionCancelled } from '../question-cancelled.ts';
+import { Questions } from './questions.ts';
 import { askPassphrase, askYesOrNo } from './terminal-prompt.ts';
 
 const ANSWERS: Readonly<Record<string, WorksAnswer>> = {

@@ -6,7 +6,7 @@ import { askForm } from './forms.ts';
 import { showStagesBefore, stepHeading } from './start-stage.ts';
 import { indent, type TerminalPrompt, type PromptResult } from './terminal-prompt.ts';
 import { chooseStepAction, askAfterFailure } from './after-failure.ts';
-import { QuestionCancelled } from './questions.ts';
+import { QuestionCancelled } from '../question-cancelled.ts';
 import { needsInspection } from '../../engine/recovery/run/rules/next-actions.ts';
 
 /** Prompts for the most urgent waiting step. Returns false if the user quits the run. */

@@ -6,13 +6,8 @@ import { setImmediate, setTimeout } from 'node:timers/promises';
 import type { ProcessContext } from '../terminal.ts';
 import { rewriteCommandHints } from '../own-command.ts';
 import { wrapWords } from '../wrap-words.ts';
-import { EngineError } from '../../contract/errors.ts';
+import { asEngineError, QuestionCancelled } from '../question-cancelled.ts';
 import { toPrintable } from '../printable.ts';
-
-/** Thrown if the user cancels a prompt or the answer is no longer needed. */
-export class QuestionCancelled extends Error {
-  override readonly name = 'QuestionCancelled';
-}
 
 const DISCARD_MS = 50;
 
@@ -162,9 +157,6 @@ export async function requireAnswer<T>(asked: Promise<T>): Promise<T> {
   try {
     return await asked;
   } catch (thrown) {
-    if (!(thrown instanceof QuestionCancelled)) throw thrown;
-    throw new EngineError('waiting', 'The prompt was cancelled.', {
-      hint: 'Run the command again to continue.',
-    });
+    throw asEngineError(thrown);
   }
 }

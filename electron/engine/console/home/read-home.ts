@@ -8,9 +8,12 @@ import { listDueDrills } from '../drill/due-drills.ts';
 import { readTimer } from '../nightly/timer.ts';
 import { createHomeView } from './home-view.ts';
 
-/** Excludes the built-in examples. */
-export function readHome(folder: DataFolderReader, now: number): HomeView {
-  const runbooks = ownRunbooksIn(folder.library.list());
+/** @param runbooks Defaults to all runbooks except the built-in examples. */
+export function readHome(
+  folder: DataFolderReader,
+  now: number,
+  runbooks = ownRunbooksIn(folder.library.list()),
+): HomeView {
   const runs = folder.runs.summaries();
   return createHomeView({
     runbooks,

@@ -49,11 +49,7 @@ export function requireSplitPlan(
       `An escrow supports 1 to ${MOST_SHEETS} share sheets, but ${people.length} custodians were specified.`,
       'Specify one custodian per share sheet.',
     );
-  if (people.length === 1 ? threshold !== 1 : threshold < 2 || threshold > people.length)
-    refuse(
-      `Invalid threshold: ${threshold} of ${people.length} shares.`,
-      'Use a threshold between 2 and the number of custodians. For a single sealed copy, specify one custodian.',
-    );
+  requireThreshold(threshold, people.length);
   for (const [at, name] of people.entries()) {
     if (name.trim() === '' || name.length > NAME_LENGTH || escapeInvisible(joinLines(name)) !== name)
       refuse(
@@ -217,4 +213,12 @@ export function sampleSheetHtml(now: number): string {
     .digest('hex')
     .slice(0, 4 * SHARE_LINE_DIGITS);
   return sheetsAsHtml([sheetContent(facts, 1, { share, wrapped: null })]);
+}
+
+/** @throws EngineError `usage` if `threshold` of `total` shares is not a possible split */
+export function requireThreshold(threshold: number, total: number): void {
+  if (total === 1 ? threshold !== 1 : threshold < 2 || threshold > total)
+    throw new EngineError('usage', `Invalid threshold: ${threshold} of ${total} shares.`, {
+      hint: 'Use a threshold between 2 and the number of custodians. For a single sealed copy, specify one custodian.',
+    });
 }

@@ -68,6 +68,7 @@ export async function composeTimer(host: DataFolderOptions, request: TimerReques
     ...option('--data-dir', host.dataDir),
     ...option('--runbooks', request.runbooks),
     ...option('--device-passphrase-file', request.devicePassphraseFile),
+    // The former name also works after a rollback to an older version.
     ...option('--vault-passphrase-file', request.vaultPassphraseFile),
   ];
   const job = { at: request.at, argv, path: toolEnvironment(host.env, [])['PATH'] ?? '', limit_s };
@@ -81,6 +82,7 @@ export async function composeTimer(host: DataFolderOptions, request: TimerReques
 export async function setNightlyTimer(
   host: DataFolderOptions,
   request: TimerRequest,
+  onDryRun?: () => void,
 ): Promise<Timer & TimerPlan & { warnings: string[] }> {
   requireChannels(host, request);
   for (const file of [request.devicePassphraseFile, request.vaultPassphraseFile])
@@ -91,6 +93,7 @@ export async function setNightlyTimer(
       });
   const timer = await composeTimer(host, request);
   previewTimer(host, timer); // Rejects an invalid time before the slow dry run.
+  onDryRun?.();
   const warnings = await dryRunSchedule(host, timer, request);
   return { ...timer, ...(await setTimer(host, { ...timer, warnings })), warnings };
 }

@@ -11,6 +11,7 @@ import { isReadyToRun, type Mode, type ReadinessState } from '../../../../contra
 import { type People } from '../../../record/people/people.ts';
 import { listCopyUses, type RunToRestore } from '../../copies/copy-uses.ts';
 import { readTemplateFile } from '../steps/programs.ts';
+import { requireValidParams } from '../../../runbooks/format/invalid-params.ts';
 import { resolveParams } from '../../../runbooks/format/params.ts';
 import { valuesFilledInto, variablesIn } from '../../../runbooks/format/template.ts';
 import { pathInScope } from '../../../../contract/run/plan.ts';
@@ -276,15 +277,7 @@ export function freezeRunbook(sources: StartContext, written: Runbook, options: 
     ...(sources.base === undefined ? {} : { base: sources.base }),
     ...(sources.now === undefined ? {} : { now: sources.now() }),
   });
-  const bad = questions.filter(({ problem }) => problem !== null);
-  if (complete && (values === null || bad.length > 0)) {
-    const [first] = bad;
-    throw new EngineError(
-      'usage',
-      `Invalid value for parameter ${first?.name ?? '?'}: ${first?.problem ?? 'no reason given'}${bad.length > 1 ? ` (and ${bad.length - 1} more)` : ''}.`,
-      { hint: `Set it with --param ${first?.name ?? 'NAME'}=VALUE.` },
-    );
-  }
+  if (complete) requireValidParams(questions);
   const params =
     values ??
     Object.fromEntries(

@@ -15,8 +15,8 @@ import { CliCommand } from '../cli-command.ts';
 import { parseChoice } from '../option-values.ts';
 import { type NewPassphraseOptions, readNamedNewPassphrase, requireNewSecret } from '../passphrase.ts';
 
-export function vaultCommand(): CliCommand {
-  return new CliCommand('vault')
+export function credentialsCommand(): CliCommand {
+  return new CliCommand('credentials')
     .description('manage credentials in the system keyring or an encrypted file')
     .addCommand(setCommand())
     .addCommand(listCommand())

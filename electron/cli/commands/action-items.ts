@@ -11,8 +11,8 @@ import { parseDayOption } from '../option-values.ts';
 import { CliCommand } from '../cli-command.ts';
 import { findActionItem, readActionItems } from '../../engine/record/action-items/action-items.ts';
 
-export function findingCommand(): CliCommand {
-  return new CliCommand('finding')
+export function actionItemsCommand(): CliCommand {
+  return new CliCommand('action-items')
     .description('manage action items from runs and exercises')
     .addCommand(listCommand())
     .addCommand(showCommand())
@@ -87,7 +87,7 @@ type Given = Partial<
     | 'owner'
     | 'due'
     | 'status'
-    | 'drill'
+    | 'exercise'
     | 'retest'
     | 'runbook'
     | 'run'
@@ -106,12 +106,12 @@ function withFields(command: CliCommand): CliCommand {
     .option('--action <text>', 'corrective action')
     .option('--owner <name>', 'owner; "-" to unassign')
     .option('--due <date>', 'due date, such as 2026-12-01; "-" to clear')
-    .option('--drill <title>', 'runbook exercise that will retest the item');
+    .option('--exercise <title>', 'runbook exercise that will retest the item');
 }
 
 /** A value of `-` clears the field. */
 function patchOf(given: Given): ActionItemPatch {
-  const { title, description, severity, rootCause, action, owner, due: typed, status, drill, retest } = given;
+  const { title, description, severity, rootCause, action, owner, due: typed, status, exercise, retest } = given;
   const due = typed === undefined || typed === '-' ? typed : parseDayOption('--due', typed);
   const said = {
     title,
@@ -122,7 +122,7 @@ function patchOf(given: Given): ActionItemPatch {
     owner,
     due,
     status,
-    retest_drill: drill,
+    retest_drill: exercise,
     retest_run: retest,
   };
   const set = Object.fromEntries(

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { describeError, EngineError, fromEnvelope } from '../../contract/errors.ts';
-import { EXIT } from '../../contract/exit-codes.ts';
+import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
 import { AskedFact, GivenFacts } from '../../contract/scenario/facts.ts';
 import { listUsedFacts } from '../../contract/scenario/fill-scenario.ts';
 import { fillText } from '../../contract/scenario/fill-text.ts';
@@ -15,13 +15,16 @@ import {
   type ScenarioFile,
 } from '../../engine/recovery/tabletop/scenario/scenario-files.ts';
 import { writeReport } from '../../engine/reports/run-report/write-report.ts';
-import { CliCommand } from '../cli-command.ts';
+import { CliCommand, givenFlags } from '../cli-command.ts';
 import { appendParam, parseChoice, parseValue } from '../option-values.ts';
 import { printScenario } from '../print-scenario.ts';
 import { runInTerminal } from '../run-in-terminal.ts';
 import type { Session } from '../session.ts';
 import { HANDOUT_OPTION, type PaperFiles, SHEET_OPTION, writePapers } from '../write-papers.ts';
 import { requireTabletopAnswers } from '../../engine/recovery/run/manager/answers.ts';
+import { findSystem, listSystems } from '../../engine/console/tasks/find-system.ts';
+import { RUNBOOK_SUFFIX, runbooksIn } from '../../engine/runbooks/format/library.ts';
+import { type RunOptions, startRun, withRunOptions } from './run.ts';
 
 const SCENARIO_ARGUMENT = ['<scenario>', 'scenario ID or path'] as const;
 const FACT_OPTION = [
@@ -34,17 +37,19 @@ interface FactOptions {
   fact?: Record<string, string>;
 }
 
-export function scenarioCommand(): CliCommand {
-  return new CliCommand('scenario')
-    .description('manage tabletop scenarios, filled in with facts from this laptop; no runbook required')
+export function tabletopCommand(): CliCommand {
+  return new CliCommand('tabletop')
+    .description('run a tabletop exercise from a scenario or a runbook, and manage scenarios')
+    .addCommand(runCommand(), { isDefault: true })
     .addCommand(listCommand())
     .addCommand(showCommand())
-    .addCommand(copyCommand())
-    .addCommand(holdCommand());
+    .addCommand(copyCommand());
 }
 
+const isPath = (name: string): boolean => /[/\\.]/u.test(name);
+
 function openScenario({ dataDir, path }: Session, named: string): ScenarioFile {
-  return /[/\\.]/u.test(named) ? readScenarioFile(path(named)) : findScenario(dataDir, named);
+  return isPath(named) ? readScenarioFile(path(named)) : findScenario(dataDir, named);
 }
 
 function readGivenFacts({ fact = {} }: FactOptions): GivenFacts {
@@ -122,21 +127,57 @@ function copyCommand(): CliCommand {
     });
 }
 
-function holdCommand(): CliCommand {
-  return new CliCommand('hold')
-    .description('record a tabletop exercise from an answers file; for a timed exercise, use the window')
-    .argument(...SCENARIO_ARGUMENT)
-    .requiredOption('--answers <file>', 'YAML file with participants, scores, ratings and notes')
+type ExerciseOptions = FactOptions & RunOptions & { facilitator?: string };
+
+const SCENARIO_FLAGS = ['--fact', '--facilitator'];
+const SHARED_FLAGS = ['--answers', '--json-lines'];
+
+function runCommand(): CliCommand {
+  const command = new CliCommand('run')
+    .description(
+      'record a tabletop exercise from an answers file; for a timed exercise, use the window (default command)',
+    )
+    .argument('<name>', 'scenario, system or runbook')
     .option(...FACT_OPTION)
-    .option('--facilitator <name>', 'name of the facilitator')
-    .example('blackstart scenario hold ransomware --answers table.yaml --facilitator "Kim Lee"')
-    .handle(async (session, named: string, options: FactOptions & { answers: string; facilitator?: string }) => {
-      const file = openScenario(session, named);
-      const exercise = planTabletop(session.folderOptions, file, options, readGivenFacts(options));
-      const folder = await session.signing();
-      return runInTerminal(session, folder, options, (answers) => {
-        requireTabletopAnswers(answers, options.answers);
-        return createUnattendedTabletop(folder, exercise, answers);
-      });
+    .option('--facilitator <name>', 'name of the facilitator');
+  return withRunOptions(command, ['tabletop'])
+    .note('A scenario takes --answers, --fact and --facilitator. The other options are for a system or runbook.')
+    .example('blackstart tabletop ransomware --answers table.yaml --facilitator "Kim Lee"')
+    .handle((session, name: string, options: ExerciseOptions) => {
+      const isScenario = namesScenario(session, name);
+      const stray = givenFlags(command).find(
+        (flag) => !SHARED_FLAGS.includes(flag) && SCENARIO_FLAGS.includes(flag) !== isScenario,
+      );
+      if (stray !== undefined)
+        throw new EngineError('usage', `${stray} cannot be used with a ${isScenario ? 'scenario' : 'runbook'}.`, {
+          hint: `Omit ${stray}.`,
+        });
+      return isScenario ? runScenario(session, name, options) : startRun(session, name, 'tabletop', options);
     });
+}
+
+/** A name that matches nothing also counts as a scenario, so the error lists the available ones. */
+function namesScenario({ dataDir, reader }: Session, name: string): boolean {
+  if (isPath(name)) return !name.endsWith(RUNBOOK_SUFFIX);
+  if (listScenarios(dataDir).some(({ id }) => id === name)) return true;
+  const entries = reader().library.list();
+  const isRunbook = entries.some(
+    (entry) => entry.id === name || runbooksIn(entry).some(({ front }) => front.id === name),
+  );
+  return !isRunbook && findSystem(listSystems(entries), name) === undefined;
+}
+
+async function runScenario(session: Session, name: string, options: ExerciseOptions): Promise<ExitStatus> {
+  const file = openScenario(session, name);
+  const { answers: answersFile } = options;
+  if (answersFile === undefined)
+    throw new EngineError('usage', 'Option --answers is required for a scenario.', {
+      hint: 'Provide a YAML file with participants, scores, ratings and notes, or run the exercise in the window.',
+    });
+  const exercise = planTabletop(session.folderOptions, file, options, readGivenFacts(options));
+  const folder = await session.signing();
+  return runInTerminal(session, folder, options, (answers) => {
+    requireTabletopAnswers(answers, answersFile);
+    return createUnattendedTabletop(folder, exercise, answers);
+  });
 }

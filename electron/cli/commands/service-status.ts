@@ -3,16 +3,15 @@ import { pluralize } from '../../contract/wording.ts';
 import { printDependent } from '../print-dependency.ts';
 import type { Terminal } from '../terminal.ts';
 import { CliCommand } from '../cli-command.ts';
-import { toRunDocument } from '../../contract/run/run-document.ts';
-import { printResult } from '../run-text.ts';
+import { incidentCorrectCommand } from './incident-correct.ts';
 import { markOutage, viewOutage } from '../../engine/console/tasks/outage.ts';
 
-export function outageCommand(): CliCommand {
-  return new CliCommand('outage')
-    .description('show or set service status, and correct an incident start time')
+export function serviceStatusCommand(): CliCommand {
+  return new CliCommand('service-status')
+    .description('show or set which services are down')
     .addCommand(showCommand())
     .addCommand(markCommand())
-    .addCommand(correctCommand());
+    .addCommand(incidentCorrectCommand(), { hidden: true }); // Released here; it is listed under `incident`.
 }
 
 function showCommand(): CliCommand {
@@ -31,30 +30,6 @@ function markCommand(): CliCommand {
     .handle(({ terminal, writer }, down: string[], { by }: { by: string }) => {
       printOutage(terminal, markOutage(writer(), down, by));
     });
-}
-
-function correctCommand(): CliCommand {
-  return new CliCommand('correct')
-    .description('correct the incident start time of a run; the audit log keeps both times')
-    .runArgument()
-    .requiredOption('--outage-at <time>', 'actual incident start time')
-    .requiredOption('--reason <text>', 'source of the corrected time, recorded in the audit log')
-    .requiredOption('--by <name>', 'your name, recorded in the audit log')
-    .example('blackstart outage correct last --outage-at "2 h ago" --reason "First alert" --by "Priya Raman"')
-    .handle(
-      async (
-        { terminal, signing },
-        run: string,
-        { outageAt, reason, by }: { outageAt: string; reason: string; by: string },
-      ) => {
-        const { runs } = await signing();
-        const document = toRunDocument(runs.correctOutageTime({ run, outage_at: outageAt, reason, by }));
-        terminal.document({ run: document });
-        printResult(terminal, document);
-        if (document.incident !== undefined)
-          terminal.line('The new time also applies to the incident and its other runs.');
-      },
-    );
 }
 
 function printOutage(terminal: Terminal, view: OutageView): void {

@@ -24,8 +24,8 @@ import { openDeviceKey } from '../../engine/record/journal/inspect-device-key.ts
 import { createSystemKeychain } from '../../engine/base/secrets/keychain.ts';
 import { personId } from '../../engine/record/people/person-name.ts';
 
-export function recordCommand(): CliCommand {
-  return new CliCommand('record')
+export function auditLogCommand(): CliCommand {
+  return new CliCommand('audit-log')
     .description('verify, sign and export the audit log of all runs and checks')
     .addCommand(verifyCommand())
     .addCommand(checkpointCommand())

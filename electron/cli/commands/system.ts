@@ -1,0 +1,63 @@
+import { EngineError } from '../../contract/errors.ts';
+import { pluralize } from '../../contract/wording.ts';
+import { readHome } from '../../engine/console/home/read-home.ts';
+import { listSystems, validRunbooksOf } from '../../engine/console/tasks/find-system.ts';
+import { CliCommand } from '../cli-command.ts';
+import { paintAnswer, printSystem } from '../print-systems.ts';
+import { requireSystem } from '../system-argument.ts';
+
+export function systemCommand(): CliCommand {
+  return new CliCommand('system')
+    .description('list systems, or show one with its runbooks')
+    .addCommand(listCommand())
+    .addCommand(showCommand());
+}
+
+function listCommand(): CliCommand {
+  return new CliCommand('list')
+    .description('list your systems, then the built-in examples unless they are hidden')
+    .example('blackstart system list')
+    .handle(({ terminal, reader }) => {
+      const folder = reader();
+      const named = listSystems(folder.library.inUse.list());
+      const rowsOf = (areExamples: boolean) =>
+        readHome(
+          folder,
+          Date.now(),
+          named.filter(({ isExample }) => isExample === areExamples).flatMap(validRunbooksOf),
+        ).systems;
+      const [systems, examples] = [rowsOf(false), rowsOf(true)];
+      const invalid = named.flatMap(({ id, entries }) =>
+        entries.filter(({ runbook }) => runbook === null).map(({ path }) => ({ system: id, path })),
+      );
+      terminal.document({ systems, examples, invalid });
+      const width = Math.max(0, ...named.map(({ id }) => id.length));
+      const print = (rows: typeof systems): void => {
+        for (const row of rows)
+          terminal.line(
+            `${row.system.padEnd(width)}  ${pluralize(row.runbooks.length, 'runbook', 'runbooks').padEnd(11)}  ${paintAnswer(terminal, row)}`,
+          );
+      };
+      print(systems);
+      for (const { system, path } of invalid)
+        terminal.line(`${system.padEnd(width)}  ${terminal.paint('red', `${path} has errors`)}`);
+      if (systems.length + invalid.length === 0)
+        terminal.line('No systems yet. To add one from its backup, run: blackstart prove PATH --save');
+      if (examples.length > 0) terminal.line('', 'Built-in examples:');
+      print(examples);
+    });
+}
+
+function showCommand(): CliCommand {
+  return new CliCommand('show')
+    .description('show whether a system can be recovered now, and list its runbooks')
+    .argument('<system>', 'system name')
+    .example('blackstart system show kravn')
+    .handle((session, name: string) => {
+      const folder = session.reader();
+      const missing = new EngineError('not-found', `System ${name} was not found.`, {
+        hint: 'To list the systems, run: blackstart system list',
+      });
+      return printSystem(session, folder, requireSystem(folder.library, name, missing));
+    });
+}

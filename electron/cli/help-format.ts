@@ -1,0 +1,92 @@
+/** The layout of the help pages. Commands come before options, and former names are omitted. */
+import { type Command, Help, type Option } from 'commander';
+import { EXIT_HELP } from '../contract/exit-codes.ts';
+import { wordsOf } from './cli-command.ts';
+import { optionDescription, visibleSubcommands } from './command-tree.ts';
+
+type Row = readonly [term: string, text: string];
+
+/** The commands on the first page, which must fit a terminal of 80 by 24. */
+const FIRST_PAGE = [
+  'demo',
+  'prove PATH',
+  'status [SYSTEM]',
+  'system list',
+  'timer set',
+  'rehearse SYSTEM',
+  'tabletop NAME',
+  'recover SYSTEM',
+  'resume RUN',
+  'restore BACKUP',
+  'report RUN',
+  'keys',
+];
+const FIRST_PAGE_OPTIONS = ['--json', '--data-dir'];
+
+/** Each section has its own column width, so one long option does not squeeze the rest of the page. */
+function section(help: Help, heading: string, rows: readonly Row[], least = 0): string[] {
+  const width = Math.max(least, ...rows.map(([term]) => term.length));
+  return rows.length === 0
+    ? []
+    : [heading, ...rows.map(([term, text]) => help.formatItem(term, width, text, help)), ''];
+}
+
+const optionRow = (option: Option): Row => [option.flags, optionDescription(option)];
+const commandRow = (command: Command): Row => [command.name(), command.summary() || command.description()];
+
+function opening(help: Help, command: Command): string[] {
+  const usage = ['Usage: blackstart', ...wordsOf(command), command.usage()].join(' ');
+  return [usage, '', help.boxWrap(command.description(), help.helpWidth ?? 80), ''];
+}
+
+function formatFirstPage(program: Command, help: Help): string {
+  const commands = FIRST_PAGE.flatMap((usage) =>
+    program.commands.filter((one) => one.name() === usage.split(' ')[0]).map((one): Row => [usage, one.summary()]),
+  );
+  const options = program.options.filter(({ long = '' }) => FIRST_PAGE_OPTIONS.includes(long));
+  return [
+    ...opening(help, program),
+    ...section(help, 'Commands:', commands, 16),
+    ...section(help, 'Options:', options.map(optionRow)),
+    'All commands and options:  blackstart help --all',
+    'Help for one command:      blackstart help COMMAND',
+    '',
+  ].join('\n');
+}
+
+function formatFullPage(command: Command, help: Help): string {
+  const commands = visibleSubcommands(command);
+  const nameWidth = Math.max(0, ...commands.map((one) => one.name().length));
+  return [
+    ...opening(help, command),
+    ...[...Map.groupBy(commands, (one) => one.helpGroup() || 'Commands:')].flatMap(([heading, group]) =>
+      section(help, heading, group.map(commandRow), nameWidth),
+    ),
+    ...section(
+      help,
+      'Arguments:',
+      help.visibleArguments(command).map((one) => [one.name(), help.argumentDescription(one)]),
+    ),
+    ...[
+      ...help.groupItems(
+        [...command.options],
+        help.visibleOptions(command),
+        (one) => one.helpGroupHeading ?? 'Options:',
+      ),
+    ].flatMap(([heading, group]) => section(help, heading, group.map(optionRow))),
+    ...section(help, 'Global options:', help.visibleGlobalOptions(command).map(optionRow)),
+  ].join('\n');
+}
+
+export const HELP_FORMAT = {
+  showGlobalOptions: true,
+  minWidthToWrap: 30,
+  formatHelp: (command: Command, help: Help): string =>
+    command.parent === null ? formatFirstPage(command, help) : formatFullPage(command, help),
+};
+
+/** Returns the text of `help --all`. */
+export function formatAllCommands(program: Command, columns: number): string {
+  const help = Object.assign(new Help(), HELP_FORMAT, { helpWidth: columns });
+  return `${formatFullPage(program, help)}${EXIT_HELP}\n`;
+}

@@ -1,0 +1,67 @@
+/** Resolves an argument that may name a system. The argument's other meaning, such as a runbook ID, is tried first. */
+import { EngineError } from '../contract/errors.ts';
+import { systemName } from '../contract/wording.ts';
+import { closestWord } from '../engine/base/files/lint-finding.ts';
+import type { RunbookLibrary } from '../engine/console/data-folder/runbook-library.ts';
+import { findSystem, listSystems, type NamedSystem } from '../engine/console/tasks/find-system.ts';
+import type { LibraryEntry } from '../engine/runbooks/format/library.ts';
+import { chooseFrom } from './run-in-terminal/choose-from.ts';
+import { Questions } from './run-in-terminal/questions.ts';
+import type { Session } from './session.ts';
+
+export const SYSTEM_OR_RUNBOOK = ['<system>', 'system name, runbook ID or runbook path'] as const;
+
+/**
+ * @param otherMeaning the error from looking up the argument's other meaning. It is rethrown unless it is `not-found`
+ * and a system has this name or a similar one.
+ */
+export function requireSystem(library: RunbookLibrary, name: string, otherMeaning: unknown): NamedSystem {
+  if (!(otherMeaning instanceof EngineError) || otherMeaning.code !== 'not-found') throw otherMeaning;
+  const systems = listSystems(library.list());
+  const system = findSystem(systems, name);
+  if (system !== undefined) return system;
+  const meant = closestWord(
+    name.toLowerCase(),
+    systems.map(({ id }) => id),
+  );
+  throw meant === null
+    ? otherMeaning
+    : new EngineError('not-found', `System ${name} was not found.`, { hint: `Did you mean ${meant}?` });
+}
+
+export function describeEntry({ id, path, runbook }: LibraryEntry): string {
+  return `${id ?? path}: ${runbook?.front.title ?? 'this runbook has errors'}`;
+}
+
+/**
+ * Returns the ID or path of the runbook that `name` stands for. If a system has several, the user chooses one.
+ * @throws EngineError `usage` if a choice is needed without a terminal
+ */
+export async function chooseRunbook({ io, terminal }: Session, library: RunbookLibrary, name: string): Promise<string> {
+  let system: NamedSystem;
+  try {
+    library.find(name);
+    return name;
+  } catch (thrown) {
+    system = requireSystem(library, name, thrown);
+  }
+  const choices = system.entries.map((entry) => ({ id: entry.id ?? entry.path, name: describeEntry(entry) }));
+  const [only] = choices;
+  if (only !== undefined && choices.length === 1) {
+    terminal.progress(`Using runbook ${only.name}`);
+    return only.id;
+  }
+  const heading = `${systemName(system.id)} has ${choices.length} runbooks`;
+  if (!terminal.interactive || terminal.json) {
+    if (!terminal.json) terminal.progress(...choices.map((choice) => `  ${choice.name}`));
+    throw new EngineError('usage', `${heading}.`, {
+      hint: `Replace the system name with one of: ${choices.map(({ id }) => id).join(', ')}`,
+    });
+  }
+  const questions = new Questions(io);
+  questions.say(`${heading}:`);
+  for (;;) {
+    const chosen = await chooseFrom({ questions }, choices, 'Runbook (number or ID): ');
+    if (chosen !== null) return chosen.id;
+  }
+}
