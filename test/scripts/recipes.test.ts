@@ -1,12 +1,28 @@
 /**
- * Applies the developer recipes to a copy of the source, and checks that the compiler errors point to the files that
- * each recipe lists.
+ * Checks that each developer recipe's example is wired in at the files that it lists. The long run also applies the
+ * recipes to a copy of the source, and checks that the compiler errors point to those files.
  */
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { basename, join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { COMMANDS } from '../../electron/cli/command-table.ts';
+import { abortCommand } from '../../electron/cli/commands/abort.ts';
+import { checkGroupsOf } from '../../electron/contract/check-groups.ts';
+import { BackupEngine, CheckBlock } from '../../electron/contract/check.ts';
+import { StepBlock } from '../../electron/contract/step.ts';
+import { PLACE_KINDS } from '../../electron/contract/system.ts';
+import { WrittenStep } from '../../electron/contract/written-step.ts';
+import { detectEngine, FORMATS, KINDS_READ } from '../../electron/engine/backup/formats/formats.ts';
+import { zip } from '../../electron/engine/backup/formats/zip/zip.ts';
+import { directTarget } from '../../electron/engine/backup/stock/load-commands.ts';
+import { PROBES } from '../../electron/engine/proof/readiness/probe-table.ts';
+import { probePower } from '../../electron/engine/proof/readiness/probes/laptop.ts';
+import { awsRegion } from '../../electron/engine/runbooks/format/system/places/aws.ts';
+import { ALLOWED_PARENTS } from '../../electron/engine/runbooks/format/system/places/behaviour-of.ts';
+import { intoMongoDb } from '../../electron/engine/runbooks/format/system/restore/into-mongodb.ts';
+import { planLoad } from '../../electron/engine/runbooks/format/system/restore/plan-load.ts';
 import { MODULES, ROOT } from '../../scripts/places.mjs';
 import { isLongRun } from '../support/property-seed.ts';
 
@@ -30,12 +46,94 @@ const ENTRIES = [
   ],
   ['renderer/src/app/route.ts', 'services: object', 'weather: object;'],
 ] as const;
+/** The recipes that ENTRIES applies. */
+const ENTRY_EXAMPLES = new Set(['power', 'wait', 'services']);
 /** Files for the new code itself and for a screen's optional tab. The compiler cannot require these. */
 const OWN_CODE = /\/probes\/|Screen\.tsx$|\/entries\.ts$/u;
 
-it.each(recipes)('$title: the example is in every file that the recipe names', ({ example, files }) => {
-  expect(files.length).toBeGreaterThan(2);
-  expect(files.filter((file) => !new RegExp(`\\b${example}\\b`, 'u').test(read(file)))).toEqual([]);
+/** Source without comments, so a mention of the example does not count as wiring. */
+const codeOf = (file: string): string => read(file).replaceAll(/\/\*[^]*?\*\/|(?:^| )\/\/ .*$/gmu, '');
+const hasCode = (pattern: RegExp) => (file: string) => expect(codeOf(file)).toMatch(pattern);
+const hasRow = (name: string) => (file: string) =>
+  expect(read(file)).toMatch(new RegExp(`^\\|.*\`${name}\`.*\\|$`, 'mu'));
+const MONGODB = directTarget({ into: 'mongodb', mode: 'all-databases', name: 'shop' });
+
+/**
+ * For each example, an assertion per file in its recipe. Exported tables are tested directly. Private tables, `switch`
+ * cases and renderer files are matched in the source.
+ */
+const WIRING: Record<string, Record<string, (file: string) => unknown>> = {
+  power: {
+    'check.ts': () => expect(CheckBlock.options.map(({ shape }) => shape.kind.value)).toContain('power'),
+    'check-groups.ts': () => expect(checkGroupsOf('power')).not.toEqual(checkGroupsOf('no-such-kind')),
+    'laptop.ts': () => expect(probePower).toBeTypeOf('function'),
+    'probe-table.ts': () => expect(PROBES.power).toBe(probePower),
+    'missing-items.ts': hasCode(/case 'power':/u),
+  },
+  zip: {
+    'zip.ts': () => expect(detectEngine(Buffer.from('PK\x03\x04', 'latin1'))).toBe('zip'),
+    'check.ts': () => expect(BackupEngine.options).toContain('zip'),
+    'formats.ts': () => {
+      expect(FORMATS.zip).toBe(zip);
+      expect(KINDS_READ).toMatch(/\bzip\b/u);
+    },
+    'samples.ts': hasCode(/^ {2}zip: \{\s*make:/mu),
+    'backup-kinds.md': hasRow('zip'),
+    'verdicts.md': hasRow('zip'),
+  },
+  mongodb: {
+    'into-mongodb.ts': () => expect(JSON.stringify(intoMongoDb(MONGODB))).toContain('"mongorestore"'),
+    'plan-load.ts': () => expect(planLoad(MONGODB)).toEqual(intoMongoDb(MONGODB)),
+    'stage-copy.ts': hasCode(/const CONTENTS = \{[^}]*\bmongodb: MONGO_COLLECTIONS/u),
+    'plan.test.ts': hasCode(/\['mongodb', 'all-databases'\]/u),
+  },
+  abort: {
+    'abort.ts': () => expect(abortCommand().name()).toBe('abort'),
+    'command-table.ts': async () =>
+      expect((await COMMANDS.find(({ name }) => name === 'abort')?.load())?.name()).toBe('abort'),
+  },
+  services: {
+    'ServicesScreen.tsx': hasCode(/export function ServicesScreen\(/u),
+    'route.ts': hasCode(/^ {2}services: object;/mu),
+    'screens.tsx': hasCode(/^ {2}services: \{\s*component: [^}]*\)\.ServicesScreen\b[^}]*entry: '\w+'/mu),
+    'entries.ts': hasCode(/route: \{ screen: 'services' \}/u),
+  },
+  aws: {
+    'system.ts': () => expect(PLACE_KINDS.aws.parse({ aws: 'eu-west-1' })).toEqual({ aws: 'eu-west-1' }),
+    'aws.ts': () => expect(awsRegion({ aws: 'eu-west-1' }).title).toContain('eu-west-1'),
+    'behaviour-of.ts': (file) => {
+      expect(ALLOWED_PARENTS).toHaveProperty('aws');
+      hasCode(/\bawsRegion\(place\b/u)(file);
+    },
+  },
+  wait: {
+    'step.ts': () => {
+      for (const { options } of [StepBlock, WrittenStep])
+        expect(options.map(({ shape }) => shape.kind.value)).toContain('wait');
+    },
+    'execute-step.ts': hasCode(/case 'wait':/u),
+    'next-actions.ts': hasCode(/case 'wait':/u),
+    'view-step.ts': hasCode(/case 'wait':/u),
+    'StepArticle.tsx': hasCode(/case 'wait':/u),
+    'build-not-proven.ts': hasCode(/^ {2}wait: /mu),
+  },
+};
+
+it('has a recipe for every example', () => {
+  expect(recipes.map(({ example }) => example)).toEqual(Object.keys(WIRING));
+});
+
+describe.each(recipes)('$title', ({ example, files }) => {
+  const wiring = WIRING[example] ?? {};
+
+  it('lists exactly the files that wire in its example', () => {
+    expect(files.map((file) => basename(file))).toEqual(Object.keys(wiring));
+    expect(files.filter((file) => !existsSync(join(ROOT, file)))).toEqual([]);
+  });
+
+  it.each(files)(`${example} is wired in at %s`, async (file) => {
+    await (wiring[basename(file)] ?? expect.fail('No assertion covers this file.'))(file);
+  });
 });
 
 it.each(ENTRIES)('%s still has the place for the first entry', (file, before) => {
@@ -60,7 +158,7 @@ it.runIf(isLongRun)(
     });
 
     const isEntry = (file: string): boolean => ENTRIES.some(([entry]) => entry === file);
-    const named = recipes.flatMap(({ files }) => (files.some(isEntry) ? files : []));
+    const named = recipes.flatMap(({ example, files }) => (ENTRY_EXAMPLES.has(example) ? files : []));
     expect(new Set(stdout.match(/^[\w/.-]+(?=\(\d+,\d+\): error)/gmu)), stdout).toEqual(
       new Set(named.filter((file) => !isEntry(file) && !OWN_CODE.test(file))),
     );
