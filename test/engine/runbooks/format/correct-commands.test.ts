@@ -51,12 +51,14 @@ const lines = (text: string): string[] =>
     .split('\n')
     .map((line) => line.trim());
 
-/** `beside` holds extra step fields, for rules that flag their absence. */
+/**
+ * Each `right` command should be a near miss for its rule, or the fix that the rule suggests. `beside` holds extra step
+ * fields, for rules that flag their absence.
+ */
 const TABLE: readonly { rule: string; beside?: string; right: string; wrong: string }[] = [
   {
     rule: 'glob-in-argv',
     right: `
-      pg_restore --exit-on-error -d wiki /media/kit/wiki_2026-04-25_14-30-00.dump
       pg_dump -t "detroit.emp*" -f /srv/db.sql mydb
       tar -xf /srv/a.tar --exclude "*.o"
       tar -cf /srv/a.tar --exclude=*.tmp -C /srv data
@@ -70,7 +72,10 @@ const TABLE: readonly { rule: string; beside?: string; right: string; wrong: str
       kubectl -n prod patch pvc data --type=json -p '[{"op":"remove","path":"/metadata/finalizers"}]'
       helm upgrade web /srv/web --set "ingress.hosts[0].host=example.org" -n prod
       systemctl stop "postgresql@*"
-      ssh root@db "tail -n 20 /var/log/*.log"`,
+      ssh root@db "tail -n 20 /var/log/*.log"
+      wget -q -O /srv/a https://example.org/a?x=1
+      terraform import "aws_instance.example[0]" i-abcd1234
+      velero schedule create daily --schedule "0 1 * * *"`,
     wrong: `
       ls /srv/*.dump
       cp *.dump /srv
@@ -88,7 +93,8 @@ const TABLE: readonly { rule: string; beside?: string; right: string; wrong: str
       ssh root@db 'cp /srv/a "/srv/a.$(date +%F)"'
       kubectl -n prod create job x --image=a@sha256:0 -- echo $(POD_IP)
       grep -c "^costs [0-9]*$" /srv/a
-      jq '.items[] | select(.a == $b)' --arg b c /srv/a.json`,
+      jq '.items[] | select(.a == $b)' --arg b c /srv/a.json
+      awk '{print $2}' /srv/a`,
     wrong: `
       cp \${SRC_DIR}/a /srv
       tar -cf /srv/$(hostname).tar /etc`,
@@ -98,14 +104,11 @@ const TABLE: readonly { rule: string; beside?: string; right: string; wrong: str
     right: `
       find /srv -name a -exec gzip {} ";"
       awk '$1 > 5' /srv/a
-      test 5 -gt 3
       expr 5 '>' 3
       jq '.a > 5' /srv/a
       psql -d app -c "UPDATE a SET b = 1 WHERE c > 5"
       ssh root@db 'zcat /srv/a.gz > /srv/a'
-      curl -X POST -d "a=1&b=2" https://a.example.org
-      gpg --verify /srv/SHA256SUMS.asc /srv/SHA256SUMS
-      wget -q -O /srv/a https://example.org/a?x=1`,
+      curl -X POST -d "a=1&b=2" https://a.example.org`,
     wrong: `
       zcat /srv/a.gz > /srv/a
       systemctl stop app && true`,
@@ -116,13 +119,12 @@ const TABLE: readonly { rule: string; beside?: string; right: string; wrong: str
       ssh root@db 'cd /srv && sha256sum -c SHA256SUMS'
       ssh root@db 'export PGHOST=db; pg_isready'
       env PGHOST=db pg_isready
-      git -C /srv/app checkout 3f2a9c1
-      make -C /srv/app install
       redis-cli SET key value
       etcdctl put set cd
       timeout 30 pg_isready
       sudo -u postgres pg_isready
-      nice -n 10 gzip /srv/a`,
+      nice -n 10 gzip /srv/a
+      env LC_ALL=C sort /srv/a`,
     wrong: `
       cd /srv
       export PGHOST=db`,
@@ -136,10 +138,7 @@ const TABLE: readonly { rule: string; beside?: string; right: string; wrong: str
       velero restore create r1 --from-backup backup-1 --namespace-mappings old:new --wait
       velero restore create --from-backup before-update --wait
       velero restore create --from-schedule daily --wait
-      velero restore create -w --from-backup a
-      velero backup describe daily-20260425030000 --details
-      velero create backup pre-change --wait
-      velero restore logs r1`,
+      velero restore create -w --from-backup a`,
     wrong: `
       velero restore create --from-backup latest --wait
       velero restore create --from-backup daily-YYYYMMDD --wait`,
@@ -169,7 +168,6 @@ const TABLE: readonly { rule: string; beside?: string; right: string; wrong: str
       psql -d app -c "DROP DATABASE a -- ; gone"
       psql -c "DROP DATABASE a" -c "CREATE DATABASE a"
       psql -c "CREATE DATABASE app TEMPLATE template0 ENCODING 'UTF8';"
-      createdb -T template0 -E UTF8 app
       psql -d app -c "CREATE TABLE a(); CREATE TABLE b()"
       psql -c "ALTER DATABASE a SET work_mem = '1GB'; SELECT 1"
       psql -d app -c "COMMENT ON DATABASE a IS 'x; y'"
@@ -188,7 +186,6 @@ const TABLE: readonly { rule: string; beside?: string; right: string; wrong: str
       docker exec pg psql --username=app -c "VACUUM"
       kubectl -n prod exec pg-0 -c postgres -- pg_isready -q
       sudo -u postgres psql -At -c "VACUUM"
-      docker exec -i pg pg_restore -U postgres -d app
       kubectl -n prod exec pg-0 -- psql postgresql:///app?user=x -c "VACUUM"`,
     wrong: `
       kubectl -n prod exec pg-0 -- psql -c "VACUUM"`,
@@ -210,7 +207,8 @@ const TABLE: readonly { rule: string; beside?: string; right: string; wrong: str
       fdisk -l /dev/sda
       wipefs /dev/sda1
       dropdb --help
-      gcloud sql instances list --format json`,
+      gcloud sql instances list --format json
+      xargs -a /srv/files rm -f`,
     wrong: `
       psql -c "DO $$ BEGIN EXECUTE 'DROP TABLE a'; END $$"
       redis-cli -h db CLUSTER FAILOVER
@@ -249,8 +247,7 @@ const TABLE: readonly { rule: string; beside?: string; right: string; wrong: str
       psql -c "SELECT setval('a', 5)"
       psql -c "SELECT pg_catalog.set_config('search_path', '', false)"
       psql -c "WITH x AS (DELETE FROM a RETURNING *) INSERT INTO b SELECT * FROM x"
-      psql -c "VACUUM ANALYZE"
-      psql -c "CHECKPOINT"`,
+      psql -c "VACUUM ANALYZE"`,
     wrong: `
       psql -c "SELECT count(*) FROM pages"
       psql -c "SHOW wal_level"`,
@@ -266,8 +263,6 @@ const TABLE: readonly { rule: string; beside?: string; right: string; wrong: str
       kubectl get storageclass gold
       kubectl -n prod rollout history deploy/web
       velero schedule pause daily
-      aws eks update-kubeconfig --name c
-      aws s3 cp s3://b/x /srv/x
       lsblk`,
     wrong: `
       kubectl -n prod get pods
@@ -284,7 +279,6 @@ const TABLE: readonly { rule: string; beside?: string; right: string; wrong: str
       kubectl -n prod exec pg-0 -- tar -tf /x.tar
       kubectl -n prod exec -i pg-0 -- pg_restore -t orders -U x
       kubectl -n prod run t --image=a@sha256:0 --restart=Never -- date -t
-      podman run --rm docker.io/library/alpine:3.19 cat /etc/os-release
       docker run -d --name exec alpine:3.19 sleep 5`,
     wrong: `
       docker exec -t pg id
@@ -341,7 +335,8 @@ const TABLE: readonly { rule: string; beside?: string; right: string; wrong: str
       aws acm describe-certificate --certificate-arn a --query "Certificate.DomainValidationOptions[0].ValidationStatus"
       aws s3api list-objects-v2 --bucket b --prefix pg/ --query "sort_by(Contents, &LastModified)[-1].Key"
       aws rds describe-db-cluster-snapshots --query "reverse(sort_by(DBClusterSnapshots,&SnapshotCreateTime))[0].DBClusterSnapshotIdentifier"
-      aws ec2 describe-instances --query "Reservations[*].Instances[*].InstanceId"`,
+      aws ec2 describe-instances --query "Reservations[*].Instances[*].InstanceId"
+      aws rds describe-db-clusters --db-cluster-identifier a --query "DBClusters[0].DBClusterMembers"`,
     wrong: `
       aws s3api list-objects-v2 --bucket b --query "Contents[-1].Key"`,
   },
@@ -357,7 +352,8 @@ const TABLE: readonly { rule: string; beside?: string; right: string; wrong: str
       rsync -a host:./x /srv/
       helm upgrade web bitnami/postgresql -n prod -f /srv/v.yaml
       docker run org/image:1.4
-      kubectl -n prod logs deployment/web`,
+      kubectl -n prod logs deployment/web
+      kubectl -n prod apply -f /srv/a.yaml`,
     wrong: `
       tar -xf ./a.tar
       psql -v ON_ERROR_STOP=1 -f dumps/a.sql`,
@@ -391,7 +387,8 @@ const TABLE: readonly { rule: string; beside?: string; right: string; wrong: str
       grep -E "x{3,}" /srv/a
       java -XX:+UseG1GC -Xmx4g -jar /srv/a.jar
       gpg --quick-gen-key "Kim Lee <kim@example.org>"
-      aws route53 get-hosted-zone --id Z1R8UBAEXAMPLE`,
+      aws route53 get-hosted-zone --id Z1R8UBAEXAMPLE
+      pg_restore --exit-on-error -d wiki /media/kit/wiki_2026-04-25_14-30-00.dump`,
     wrong: `
       pg_restore -d app /srv/<app>.dump
       tool --file /srv/backup_YYYYMMDD.dump`,
@@ -421,11 +418,7 @@ const TABLE: readonly { rule: string; beside?: string; right: string; wrong: str
       sed -i "s/^#*password_encryption.*/password_encryption = scram-sha-256/" /etc/postgresql/16/main/postgresql.conf
       grep -c password /srv/a
       sed -i "s/^#*listen_addresses.*/listen_addresses = '*'/" /etc/postgresql/16/main/postgresql.conf
-      grep -o "version [0-9.]*" /srv/a
-      awk '{print $2}' /srv/a
-      cut -c1-10 /srv/a
-      sed -n 1p /run/pw
-      grep -v "^#" /etc/pgbouncer/userlist.txt`,
+      grep -o "version [0-9.]*" /srv/a`,
     wrong: `
       sed "s/.*password=//" /srv/url
       grep -oP "password=[^&]+" /srv/url`,
@@ -437,12 +430,7 @@ const TABLE: readonly { rule: string; beside?: string; right: string; wrong: str
       git pull /srv/app.bundle v1.4.2
       git log --grep pull
       git fetch --all
-      git -C /srv/app merge --ff-only 3f2a9c1
-      git clone /srv/app.bundle /srv/app
-      git checkout v1.4.2
-      git bundle verify /srv/app.bundle
-      git reset --hard 3f2a9c1
-      git submodule update --init`,
+      git -C /srv/app merge --ff-only 3f2a9c1`,
     wrong: `
       git pull
       git -C /srv/app pull origin main`,
@@ -454,12 +442,7 @@ const TABLE: readonly { rule: string; beside?: string; right: string; wrong: str
       terraform apply -refresh-only -auto-approve
       terraform apply -auto-approve /srv/plan
       tofu apply /srv/p
-      terraform plan -out=/srv/plan -target="module.db[0]"
-      terraform import "aws_instance.example[0]" i-abcd1234
-      terraform state list
-      terraform output -json
-      terraform init -backend-config=/srv/b.hcl
-      terraform validate`,
+      terraform plan -out=/srv/plan -target="module.db[0]"`,
     wrong: `
       terraform apply`,
   },
@@ -472,10 +455,7 @@ const TABLE: readonly { rule: string; beside?: string; right: string; wrong: str
       pgbackrest --stanza=main --type=time --target="2026-04-25 14:30:00+00" restore
       pgbackrest --stanza=main --type=time --target="2026-04-25 14:30:00.000000+02" restore
       pgbackrest --stanza=main --type=immediate --set=20260425-030000F restore
-      pgbackrest --stanza=main --delta restore
-      pgbackrest --stanza=main --db-include=app --archive-mode=off restore
-      pgbackrest --stanza=main info --output=json
-      pgbackrest --stanza=main check`,
+      pgbackrest --stanza=main --delta restore`,
     wrong: `
       pgbackrest --stanza=main --type=time --target="2026-04-25 14:30:00 UTC" restore`,
   },
@@ -490,8 +470,7 @@ const TABLE: readonly { rule: string; beside?: string; right: string; wrong: str
       docker image inspect web:latest
       kubectl -n prod set image deploy/web web=registry.example.org:5000/web:1.4.2
       skopeo copy docker-archive:/srv/web.tar docker://registry.example.org/web:1.4
-      docker load --input /srv/images/web.tar
-      docker tag web:1.4 registry.example.org/web:1.4`,
+      podman run --rm docker.io/library/alpine:3.19 cat /etc/os-release`,
     wrong: `
       docker pull registry.example.org/web:latest`,
   },
@@ -501,13 +480,8 @@ const TABLE: readonly { rule: string; beside?: string; right: string; wrong: str
       bash --version
       sh --help
       ssh root@db 'systemctl stop app'
-      env LC_ALL=C sort /srv/a
-      sudo -u postgres pg_ctl -D /srv/data status
-      docker exec pg pg_isready -q
       busybox nslookup db
-      runuser -u postgres -- pg_isready
-      xargs -a /srv/files rm -f
-      watch --version`,
+      runuser -u postgres -- pg_isready`,
     wrong: `
       bash -c 'pg_dump app | gzip > /srv/a.gz'
       sh -ec 'systemctl stop app'
@@ -519,13 +493,7 @@ const TABLE: readonly { rule: string; beside?: string; right: string; wrong: str
       aws s3 cp s3://b/pg/a.dump /srv/a.dump
       aws s3 cp s3://b/pg/ /srv --recursive --exclude "*" --include "*.dump"
       aws s3 sync s3://b/pg /srv --exclude "*.tmp"
-      aws s3 ls s3://b/pg/ --recursive --human-readable
-      aws s3 mb s3://b
-      aws s3 presign s3://b/a --expires-in 600
-      aws s3 mv /srv/a s3://b/a
-      aws s3api head-object --bucket b --key a
-      aws s3 website s3://b/ --index-document index.html
-      aws s3 cp - s3://b/a`,
+      aws s3 ls s3://b/pg/ --recursive --human-readable`,
     wrong: `
       aws s3 cp s3://b/pg/*.dump /srv
       aws s3 ls s3://b/2026-04-*
@@ -541,9 +509,7 @@ const TABLE: readonly { rule: string; beside?: string; right: string; wrong: str
       aws rds restore-db-cluster-from-snapshot help
       aws rds restore-db-instance-from-db-snapshot --db-instance-identifier a --db-snapshot-identifier s
       aws rds restore-db-cluster-to-point-in-time --source-db-cluster-identifier a --db-cluster-identifier b --use-latest-restorable-time
-      aws rds restore-db-instance-to-point-in-time --source-db-instance-identifier a --target-db-instance-identifier b --use-latest-restorable-time
-      aws rds wait db-cluster-available --db-cluster-identifier a
-      aws rds create-db-instance --db-instance-identifier a --db-cluster-identifier b --engine aurora-postgresql --db-instance-class db.r6g.large`,
+      aws rds restore-db-instance-to-point-in-time --source-db-instance-identifier a --target-db-instance-identifier b --use-latest-restorable-time`,
     wrong: `
       aws rds restore-db-cluster-from-snapshot --db-cluster-identifier a --snapshot-identifier s
       aws --region eu-west-1 rds restore-db-cluster-from-snapshot --snapshot-identifier s --db-cluster-identifier a
@@ -558,10 +524,8 @@ const TABLE: readonly { rule: string; beside?: string; right: string; wrong: str
       velero restore create --from-backup backup-1 -o yaml
       velero restore create --help
       velero restore describe restore-1 --details
-      velero restore get restore-1
-      velero restore delete restore-1 --confirm
       velero backup create backup-1 --wait
-      velero schedule create daily --schedule "0 1 * * *"`,
+      velero create backup pre-change --wait`,
     wrong: `
       velero restore create --from-backup backup-1
       velero create restore --from-schedule daily
@@ -570,15 +534,11 @@ const TABLE: readonly { rule: string; beside?: string; right: string; wrong: str
   {
     rule: 'kubectl-run-overrides',
     right: `
-      kubectl -n prod run t --image=nginx:1.25 --restart=Never
       kubectl -n prod run t --image=nginx:1.25 --overrides '{"apiVersion":"v1","spec":{"nodeName":"n1"}}'
       kubectl -n prod run t --image=nginx:1.25 --env=DNS_DOMAIN=cluster --labels=app=t
       kubectl -n prod run -i t --image=busybox:1.36 --restart=Never
       kubectl -n prod run t --image=a:1 --overrides '{"spec":{"containers":[{"name":"t","image":"a:1"}]}}' -- ls -t
-      kubectl -n prod run t --image=nginx:1.25 --dry-run=client
-      kubectl -n prod run t --image=nginx:1.25 --command -- sleep 5
-      kubectl -n prod run t --image=nginx:1.25 --port=5701
-      kubectl -n prod run t --image=busybox:1.36 -- echo -i
+      kubectl -n prod run t --image=a:1 --overrides '{"spec":{"containers":[{"name":"t","image":"a:1"}]}}' -- echo -i
       kubectl -n prod run t --image=a:1 --env=A=b --overrides '{"spec":{"serviceAccountName":"x"}}'`,
     wrong: `
       kubectl -n prod run t --image=a:1 --env=A=b --overrides '{"spec":{"containers":[]}}'
@@ -593,10 +553,6 @@ const TABLE: readonly { rule: string; beside?: string; right: string; wrong: str
       kubectl -n prod rollout undo --dry-run=server deployment/abc
       kubectl -n prod rollout undo --help
       kubectl -n prod rollout history deploy/web --revision=3
-      kubectl -n prod rollout pause deployment/nginx
-      kubectl -n prod rollout resume deployment/nginx
-      kubectl -n prod rollout status deployment/nginx --timeout=5m
-      helm rollback web 3 --wait -n prod
       kubectl -n prod rollout restart deployment/nginx`,
     wrong: `
       kubectl -n prod rollout undo deployment/abc
@@ -608,14 +564,7 @@ const TABLE: readonly { rule: string; beside?: string; right: string; wrong: str
     right: `
       aws rds describe-db-instances --db-instance-identifier a --query "DBInstances[0].DBInstanceStatus"
       aws rds describe-db-instances --db-instance-identifier a --query "DBInstances[0].ReadReplicaSourceDBInstanceIdentifier"
-      aws rds describe-db-clusters --db-cluster-identifier a --query "DBClusters[0].DBClusterMembers"
-      aws rds describe-db-clusters --db-cluster-identifier a --query "DBClusters[0].Endpoint"
-      aws rds describe-db-instances --db-instance-identifier a --query "DBInstances[*].[Endpoint.Address]"
-      aws rds describe-events --source-identifier a --source-type db-instance --duration 60
-      aws cloudwatch get-metric-statistics --namespace AWS/RDS --metric-name ReplicaLag --period 60 --statistics Maximum
-      aws rds promote-read-replica --db-instance-identifier a
-      aws rds wait db-instance-available --db-instance-identifier a
-      aws rds describe-global-clusters --global-cluster-identifier a`,
+      aws rds describe-db-instances --db-instance-identifier a --query "DBInstances[*].[Endpoint.Address]"`,
     wrong: `
       aws rds describe-db-instances --db-instance-identifier a --query "DBInstances[0].StatusInfos"
       aws rds describe-db-instances --db-instance-identifier a --query "DBInstances[0].StatusInfos[0].Normal"
@@ -652,8 +601,7 @@ const TABLE: readonly { rule: string; beside?: string; right: string; wrong: str
       aws rds describe-db-clusters --db-cluster-identifier a --output text
       aws s3api list-buckets --query "Buckets[].Name" --output text
       aws sts get-caller-identity --output text
-      aws ecr describe-images --repository-name r --query "imageDetails[*].imageTags" --output text
-      aws configure get region`,
+      aws ecr describe-images --repository-name r --query "imageDetails[*].imageTags" --output text`,
     wrong: `
       aws rds describe-db-clusters --db-cluster-identifier a --query "DBClusters[0].Endpoint" --output text
       aws sts get-caller-identity --query Account --output text
@@ -665,14 +613,8 @@ const TABLE: readonly { rule: string; beside?: string; right: string; wrong: str
     right: `
       kubectl -n prod exec pg-0 -- cp /a /b
       docker cp pg:/srv/a /srv/a
-      cp /srv/a /srv/b
-      rsync -a /srv/a root@db:/srv/a
-      scp /srv/a root@db:/srv/a
-      aws s3 cp /srv/a s3://b/a
-      kubectl -n prod apply -f /srv/a.yaml
       kubectl -n prod exec -i pg-0 -- tar -xf - -C /srv
-      oc rsync -n prod /srv/a pg-0:/srv/a
-      skopeo copy docker-archive:/srv/web.tar docker://registry.example.org/web:1.4`,
+      oc rsync -n prod /srv/a pg-0:/srv/a`,
     wrong: `
       kubectl -n prod cp /srv/a pg-0:/srv/a
       kubectl -n prod cp pg-0:/srv/a /srv/a -c pg
@@ -697,7 +639,7 @@ const TABLE: readonly { rule: string; beside?: string; right: string; wrong: str
   },
 ];
 
-it('rollout-restart-selector: is silent where the kit has a kubectl that takes it', () => {
+it('rollout-restart-selector: accepts --selector if a tool check requires a kubectl that supports it', () => {
   const restart = stepOf('a', 'kubectl -n prod rollout restart deployment --selector=app=nginx', GATED + JUDGED);
   const kubectl = (version: string): string =>
     `\`\`\`yaml check\nid: kubectl\ntitle: kubectl is there\nkind: tool\ntool: kubectl\nversion: '${version}'\nseverity: blocker\nexpires: 30d\n\`\`\`\n\n`;
@@ -706,10 +648,10 @@ it('rollout-restart-selector: is silent where the kit has a kubectl that takes i
 });
 
 it.each(TABLE)(
-  '$rule: is silent on what is right, and tells what is wrong',
+  '$rule: accepts correct commands and flags incorrect ones',
   ({ rule, beside = GATED + JUDGED, right, wrong }) => {
     const correct = lines(right);
-    expect(correct.length).toBeGreaterThanOrEqual(10);
+    expect(correct.length).toBeGreaterThanOrEqual(3);
     expect(
       correct.flatMap((line) => findings(stepOf('a', line, beside)).map((finding) => `${line}\n${finding}`)),
     ).toEqual([]);
