@@ -116,6 +116,12 @@ it('the example on the page about writing runbooks is the file that runs', () =>
   expect(page('writing-runbooks.md')).toContain(`\n${page('examples/wiki/wiki.runbook.md')}\`\`\`\`\n`);
 });
 
+it('the first example on the page about writing runbooks matches its files', () => {
+  const text = page('writing-runbooks.md');
+  expect(blocks(text, 'yaml')[0]).toBe(page('examples/photos/system.yaml'));
+  expect(text).toContain(`\n${page('examples/photos/photos.runbook.md')}\`\`\`\`\n`);
+});
+
 it('the page about writing runbooks names every kind of step and of check', () => {
   const text = page('writing-runbooks.md');
   const kinds = [...StepBlock.options, ...CheckBlock.options].map(({ shape }) => shape.kind.value);

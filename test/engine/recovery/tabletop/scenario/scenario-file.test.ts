@@ -29,15 +29,15 @@ it('reads the example of the manual', () => {
     /```markdown\n([\s\S]*?)```/u.exec(readFileSync(join(ROOT, 'docs', 'exercises.md'), 'utf8')) ?? [];
   expect(parseScenario(text)).toMatchObject({
     minutes: 45,
-    objectives: ['Get back to work from another place'],
+    objectives: ['Resume work at another site'],
     injects: [
       {
         id: 'the-power-is-cut',
         at: 'H+0:10',
         for: ['IT', 'management'],
-        text: 'The fire brigade switches off the whole building.',
+        text: 'The fire brigade cuts power to the building.',
         questions: ['Where do people work tomorrow?'],
-        expect: [{ action: 'Name a place, and tell the staff', within: '10m', score: 20 }],
+        expect: [{ action: 'Choose a site and notify staff', within: '10m', score: 20 }],
       },
     ],
   });
