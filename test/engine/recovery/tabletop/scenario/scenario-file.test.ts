@@ -69,7 +69,7 @@ it.each([
   [LEAST.replace('- Get', 'Get'), 9, /"- "/u],
   [LEAST.replace('\n\n', '\nLength: long\n'), 2, /60 min/u],
   [LEAST.replace('Water', 'Wa\u202eter'), 5, /Delete/u],
-  [`${LEAST}## Story\nAgain.`, 10, /twice/u],
+  [`${LEAST}## Story\nAgain.`, 10, /Duplicate heading "Story"/u],
   [`${LEAST}## A reporter calls`, 10, /10 min: /u],
   [`${LEAST}##5 min: Late`, 10, /space/u],
   [`${LEAST}## 5 min:`, 10, /no title/u],
