@@ -13,7 +13,7 @@ const LAYERS = {
   proof: 'readiness prove application',
   recovery: 'incident comms copies tabletop run/rules run/steps run/unplanned run/manager',
   reports: 'signed-pages run-report imported-runs replicate',
-  console: 'installation data-folder runbook-from-proof nightly drill home cover year tasks window',
+  console: 'installation data-folder runbook-from-proof nightly demo drill home cover year tasks window',
 };
 export const FLOORS = Object.entries(LAYERS).flatMap(([room, folders]) =>
   folders === '' ? room : folders.split(' ').map((folder) => `${room}/${folder}`),
@@ -37,7 +37,7 @@ const PARTS = {
 const PACKAGES = {
   electron: ['electron', [SHELL, 'scripts/']],
   processes: ['(execa|@lydell/node-pty)', [`${ENGINE}base/tool/`]],
-  sqlite: ['(@types/)?better-sqlite3', [`${ENGINE}(record/journal|record/verify|backup|console/drill)/`]],
+  sqlite: ['(@types/)?better-sqlite3', [`${ENGINE}(record/journal|record/verify|backup)/`]],
   s3: ['(@aws-sdk|@smithy)/[^/]+', [`${ENGINE}(backup|proof|reports/replicate)/`]],
 };
 

@@ -8,7 +8,7 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { systemClock } from '../electron/engine/base/platform/clock.ts';
 import { findDataDir } from '../electron/engine/base/platform/data-dir.ts';
-import { firstDrillDataDir } from '../electron/engine/console/drill/first-drill.ts';
+import { demoDataDir } from '../electron/engine/console/demo/sample-data.ts';
 import { openJournalReader } from '../electron/engine/record/journal/read-journal.ts';
 import { readRunSummaries } from '../electron/engine/recovery/run/manager/read-runs.ts';
 
@@ -36,5 +36,5 @@ const named = process.argv[2];
 const around = { platform: process.platform, env: process.env, home: homedir(), cwd: process.cwd() };
 const folder = findDataDir(named, around);
 const isDefault = folder === findDataDir(undefined, { ...around, env: { ...around.env, BLACKSTART_DATA: undefined } });
-const drill = firstDrillDataDir(folder);
-process.stdout.write(JSON.stringify([...newestOpen(folder, isDefault ? null : folder), ...newestOpen(drill, drill)]));
+const demo = demoDataDir(folder);
+process.stdout.write(JSON.stringify([...newestOpen(folder, isDefault ? null : folder), ...newestOpen(demo, demo)]));

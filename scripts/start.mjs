@@ -54,7 +54,7 @@ const namesOf = (displays) => displays.map(({ name }) => name).join(', ');
 
 async function openConsole(args) {
   const runtime = await ensureElectron().catch((error) => say(error.message));
-  if (runtime === undefined) return drillInTerminal(args, 'Electron');
+  if (runtime === undefined) return demoInTerminal(args, 'Electron');
   await ensureBuilt(ALL);
   const { NODE_OPTIONS: _options, ELECTRON_RUN_AS_NODE: _asNode, ...env } = process.env;
   env.BLACKSTART_CHILD_NODE = findNode();
@@ -75,12 +75,12 @@ async function openConsole(args) {
   return status;
 }
 
-async function drillInTerminal(args, missing) {
+async function demoInTerminal(args, missing) {
   await ensureBuilt(['engine']);
   say(`no ${missing} available, so the demo runs in this terminal (otherwise, npm start opens the window)`);
-  return runCommandLine(['drill', 'first', ...args], process.env.INIT_CWD);
+  return runCommandLine(['demo', ...args], process.env.INIT_CWD);
 }
 
 await ensureInstalled();
 const args = process.argv.slice(2);
-process.exitCode = hasDisplay() ? await openConsole(args) : await drillInTerminal(args, 'display');
+process.exitCode = hasDisplay() ? await openConsole(args) : await demoInTerminal(args, 'display');

@@ -22,7 +22,7 @@ export const SLOW = [
 export const PORTABLE = [
   ...['contract', 'renderer', 'systems'],
   ...inEngine(
-    'base/files base/platform base/signed-note record/witnesses recovery/comms console/drill console/nightly',
+    'base/files base/platform base/signed-note record/witnesses recovery/comms console/demo console/drill console/nightly',
   ),
 ];
 

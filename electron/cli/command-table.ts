@@ -19,6 +19,12 @@ export interface CommandRow {
 /** In the order shown in the help. */
 export const COMMANDS: readonly CommandRow[] = [
   {
+    name: 'demo',
+    group: 'Getting started:',
+    summary: 'recover a sample web shop in about 3 minutes',
+    load: async () => (await import('./commands/demo.ts')).demoCommand(),
+  },
+  {
     name: 'prove',
     group: 'Getting started:',
     summary: 'test a backup by restoring it on this laptop',

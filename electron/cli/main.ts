@@ -33,10 +33,10 @@ async function handOverToChosenVersion(argv: readonly string[]): Promise<void> {
  * Fast path for the demo's helper tools. The demo calls them a dozen times, and loading the engine would take longer
  * than the tools themselves.
  */
-async function runAsDrillTool(io: ProcessContext): Promise<ExitStatus> {
-  const { runDrillTool } = await import('../engine/console/drill/drill-tool.ts');
+async function runAsDemoTool(io: ProcessContext): Promise<ExitStatus> {
+  const { runDemoTool } = await import('../engine/console/demo/demo-tool.ts');
   try {
-    await runDrillTool(io.argv.slice(2), (text) => void io.stdout.write(text));
+    await runDemoTool(io.argv.slice(2), (text) => void io.stdout.write(text));
     return EXIT.good;
   } catch (thrown) {
     const [{ toEnvelope }, { createTerminal }] = await Promise.all([
@@ -68,7 +68,7 @@ async function run(io: ProcessContext): Promise<ExitStatus> {
   if (io.argv[0] === 'isolated') return runAsIsolatedTool(io);
   const hasCommonOption =
     / (?:-h|-V|--help|--version|--json|--data-dir|--runbooks|--(?:device|vault|credentials)-)/u.test(line);
-  if (line.startsWith('drill tool ') && !hasCommonOption) return runAsDrillTool(io);
+  if (line.startsWith('drill tool ') && !hasCommonOption) return runAsDemoTool(io);
   await import('../contract/no-eval.ts');
   return (await import('./command-line.ts')).runCommandLine(io);
 }

@@ -46,7 +46,7 @@ export function formatManualPage(program: Command): string {
     '\\fBblackstart\\fR [options] [command]',
     '.SH DESCRIPTION',
     escapeRoff(
-      `${program.description()} Without a command, it opens the application window. To try the demo, run: blackstart drill first`,
+      `${program.description()} Without a command, it opens the application window. To try the demo, run: blackstart demo`,
     ),
     '.SH OPTIONS',
     ...all.slice(0, 1).flatMap(describeOptions),

@@ -34,6 +34,10 @@ interface RunInTerminalOptions {
   retry?: string | undefined;
   /** Command that restarts the run. Set if the run has its own data folder, where `resume` would not find it. */
   startAgain?: readonly string[];
+  /** See `TerminalPrompt`. */
+  isBrief?: boolean;
+  /** Shows commands and their output even if the run is unattended. */
+  isVerbose?: boolean;
 }
 
 /** Returns whether the user can be prompted. Tabletop exercises are driven by the answers file regardless. */
@@ -78,7 +82,14 @@ export async function runInTerminal(
     const live = await begin(answers, text);
     terminal.progress(`Run ${live.id}`);
     const isAsked = isInteractiveSession(session) && live.runState.exercise === null;
-    const prompt = { folder, terminal, questions, path: session.typedPath, signal: stop.signal };
+    const prompt = {
+      folder,
+      terminal,
+      questions,
+      path: session.typedPath,
+      signal: stop.signal,
+      isBrief: options.isBrief === true,
+    };
     const outcome = await runWithAnswers(live, answers, {
       people: folder.people,
       env: io.env,
@@ -169,7 +180,7 @@ function printOutcome(
 function watch(
   session: Session,
   folder: DataFolder,
-  { jsonLines }: RunInTerminalOptions,
+  { jsonLines, isBrief = false, isVerbose = false }: RunInTerminalOptions,
   questions: Questions,
 ): () => void {
   const { io, terminal } = session;
@@ -179,7 +190,7 @@ function watch(
       for (const event of events) io.stdout.write(toJsonLine(eventLine(event)));
     });
   const isAsked = isInteractiveSession(session);
-  const progress = new StageProgress({ terminal, questions });
+  const progress = new StageProgress({ terminal, questions, isBrief });
   let rolesSaid = 0;
   let warned: readonly string[] = [];
   return folder.runs.subscribe((news) => {
@@ -198,7 +209,7 @@ function watch(
     for (const warning of warnings.filter((one) => !warned.includes(one)))
       questions.say(terminal.paint('amber', `Warning: ${warning}`));
     warned = warnings;
-    if (isAsked && hasLines(run)) progress.showChange(changed);
+    if (isBrief || isVerbose || (isAsked && hasLines(run))) progress.showChange(changed);
     else
       for (const line of changeLines(terminal, changed, { outageAt: run.created.outage_at, seen, isAsked }))
         questions.say(toOneLine(line));

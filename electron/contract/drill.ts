@@ -3,9 +3,6 @@ import { z } from 'zod';
 import { DrillKind, Mode } from './vocabulary.ts';
 import { TabletopSummary } from './tabletop/result.ts';
 
-/** The interactive demo starts with this wrong value to teach the user how to change a parameter. */
-export const FIRST_DRILL_MISTAKE = { backup_folder: 'old-disk' } as const;
-
 /** The id of the demo runbook, which is also the name of the demo's data folder. */
 export const FIRST_DRILL_ID = 'first-drill';
 

@@ -20,7 +20,7 @@ function timeOf(words: readonly string[]): number {
   return performance.now() - begun;
 }
 
-timeOf(ours('drill', 'first', '--data-dir', folder));
+timeOf(ours('demo', '--data-dir', folder));
 for (const words of [['--version'], ['status', 'last', '--data-dir', join(folder, 'first-drill')]]) {
   const rounds = Array.from({ length: ROUNDS }, () => ({ own: timeOf(ours(...words)), peer: timeOf(['-e', '0']) }));
   const [own, peer] = [median(rounds.map((one) => one.own)), median(rounds.map((one) => one.peer))];

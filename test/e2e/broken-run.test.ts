@@ -18,7 +18,7 @@ import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { enginePids } from '../support/engine-processes.ts';
 import { TEXTS } from '../support/texts.ts';
 import { CLOCKS } from '../../renderer/src/screens/run/texts.ts';
-import { startFirstDrill } from '../support/start-run.ts';
+import { startDemo } from '../support/start-run.ts';
 import { press } from '../support/fill-in.ts';
 import { TOOLS } from '../../renderer/src/screens/run/unplanned/texts.ts';
 
@@ -40,8 +40,8 @@ afterAll(async () => {
 
 describe('a backup that was damaged', () => {
   it('halts the run at the check that found it, with the suspect and its fix on the screen', async () => {
-    await startFirstDrill(page);
-    const backup = join(dataDir, 'first-drill', 'lanterns', 'backup', 'lanterns-evening.sqlite.age');
+    await startDemo(page);
+    const backup = join(dataDir, 'first-drill', 'shop', 'backup', 'shop-latest.sqlite.age');
     const bytes = readFileSync(backup);
     const at = bytes.length - 100;
     bytes.writeUInt8(bytes.readUInt8(at) ^ 1, at);
@@ -49,7 +49,7 @@ describe('a backup that was damaged', () => {
     await driveRun(page, { passphrase: '', stopAt: /^Retry/u }, 60_000);
     expect(await page.locator('.verdict').textContent()).not.toBe('');
     expect(await page.locator('.sus').first().textContent()).toContain(
-      'The backup file was damaged after it was written',
+      'The backup file was corrupted after it was written',
     );
     expect(await page.locator('.sus .fix').first().textContent()).toContain(
       'Restore yesterday’s backup'.replace('’', "'"),
@@ -75,7 +75,7 @@ describe('a backup that was damaged', () => {
       return !(await dialog.isVisible());
     });
     await press(page, page.getByRole('button', { name: TOOLS.runbook }));
-    await dialog.getByRole('listitem').filter({ hasText: 'Is the backup whole?' }).getByText('Skipped').waitFor();
+    await dialog.getByRole('listitem').filter({ hasText: 'Verify the backup checksum' }).getByText('Skipped').waitFor();
     await page.keyboard.press('Escape');
   });
 });
@@ -103,7 +103,7 @@ describe('an engine that is killed', () => {
   });
 
   it('ends well all the same', async () => {
-    await driveRun(page, { passphrase: 'light the north quay' }, 120_000);
+    await driveRun(page, { passphrase: DEMO_DRIVE_OPTIONS.passphrase }, 120_000);
     await page.screenshot({ path: join(pictures, 'end.png') });
     expect(await page.locator('.clock.big').textContent()).toContain(CLOCKS.recoveredIn(null));
   }, 150_000);

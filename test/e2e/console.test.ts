@@ -26,8 +26,8 @@ afterAll(async () => {
   rmSync(dataDir, { recursive: true, force: true });
 });
 
-it('opens on an empty data folder and offers the First drill', async () => {
-  await until(opened.page, 'document.body.innerText.includes("First drill")', 30_000);
+it('opens on an empty data folder and offers the demo', async () => {
+  await until(opened.page, 'document.body.innerText.includes("Run the demo")', 30_000);
   await takePictures(opened, join(ROOT, 'screenshots'), 'first-start');
   expect(opened.complaints).toEqual([]);
 });

@@ -13,16 +13,16 @@ import { driveRun, enterUntil, DEMO_DRIVE_OPTIONS, primaryLabel, stepHeading } f
 import { launchConsole } from '../support/electron.ts';
 import { startScreen } from '../support/screen.ts';
 import { TEXTS } from '../support/texts.ts';
-import { startFirstDrill } from '../support/start-run.ts';
+import { startDemo } from '../support/start-run.ts';
 
 const dataDir = mkdtempSync(join(tmpdir(), 'blackstart-display-'));
-const drill = join(dataDir, 'first-drill');
+const demoDir = join(dataDir, 'first-drill');
 afterAll(() => rmSync(dataDir, { recursive: true, force: true }));
 
 const run = (...argv: string[]): Promise<CommandResult> =>
-  blackstart([...argv, '--data-dir', drill], {
+  blackstart([...argv, '--data-dir', demoDir], {
     cwd: dataDir,
-    env: { PATH: process.env['PATH'] ?? '', BLACKSTART_DRILL_WITNESS: 'light the north quay' },
+    env: { PATH: process.env['PATH'] ?? '', BLACKSTART_DEMO_PASSPHRASE: DEMO_DRIVE_OPTIONS.passphrase },
   });
 const State = z.object({
   run: z.looseObject({ state: z.string(), steps: z.array(z.looseObject({ state: z.string() })) }),
@@ -35,7 +35,7 @@ it.runIf(process.platform === 'linux')(
     const opened = await launchConsole({ dataDir, env: { DISPLAY: screen.display } });
     const { page } = opened;
     await page.getByRole('heading', { name: TEXTS.nothingSetUp }).waitFor();
-    await startFirstDrill(page);
+    await startDemo(page);
     const heading = await stepHeading(page);
     const ended = once(opened.app.process(), 'exit');
     await screen.stop();
@@ -112,7 +112,7 @@ describe.runIf(process.platform === 'linux')('npm start, when its display goes a
       /the window closed because the display \(:\d+\) was disconnected\. The run in progress is saved in the audit log/u,
     );
     const [, run = '', named] =
-      /First drill.*: npm run -s blackstart -- resume (\S+) --data-dir (.+)/u.exec(said) ?? [];
+      /Demo: recover a web shop.*: npm run -s blackstart -- resume (\S+) --data-dir (.+)/u.exec(said) ?? [];
     expect(named).toBe(`'${data.replace("'", "'\\''")}'`);
     expect((await command(['resume', run, '--data-dir', data])).status).toBe(5);
   });

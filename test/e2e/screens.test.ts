@@ -29,7 +29,7 @@ import { PEOPLE, ENDORSE } from '../../renderer/src/screens/people/texts.ts';
 import { READINESS } from '../../renderer/src/screens/readiness/texts.ts';
 import { FORM } from '../../renderer/src/components/texts.ts';
 import { FAILED_SCREEN } from '../../renderer/src/app/texts.ts';
-import { showExamples } from '../support/start-run.ts';
+import { confirmDemoCard, showExamples } from '../support/start-run.ts';
 import { goTo, goToChecks } from '../support/go-to.ts';
 import { LINES } from '../../renderer/src/screens/run/lines/texts.ts';
 import { press } from '../support/fill-in.ts';
@@ -75,11 +75,11 @@ describe('the quiet screens', () => {
 
   it('shows the runbooks, and one to read', async () => {
     await goTo(page, 'Runbooks');
-    await page.getByRole('button', { name: 'First drill, light the harbour again', exact: true }).waitFor();
+    await page.getByRole('button', { name: 'Demo: recover a web shop', exact: true }).waitFor();
     await look('runbooks');
-    await tabTo(page, page.getByRole('button', { name: 'First drill, light the harbour again', exact: true }));
+    await tabTo(page, page.getByRole('button', { name: 'Demo: recover a web shop', exact: true }));
     await page.keyboard.press('Enter');
-    await page.getByRole('heading', { level: 1, name: 'First drill' }).waitFor();
+    await page.getByRole('heading', { level: 1, name: 'Demo: recover a web shop' }).waitFor();
     await look('runbook');
     await page.keyboard.press('l');
     await page.getByRole('dialog').waitFor();
@@ -89,7 +89,7 @@ describe('the quiet screens', () => {
 
   it('checks everything and shows what was found', async () => {
     await page.keyboard.press('r');
-    await page.getByRole('heading', { level: 1, name: 'Lanterns' }).waitFor();
+    await page.getByRole('heading', { level: 1, name: 'Demo Shop' }).waitFor();
     await page.getByRole('button', { name: /Run all checks/u }).click();
     // The demo has to create its sample service first.
     await page.getByRole('button', { name: /Stop checks/u }).waitFor({ timeout: 90_000 });
@@ -100,7 +100,7 @@ describe('the quiet screens', () => {
   }, 180_000);
 
   it('proves one backup at a press, and says what its full size would take', async () => {
-    await tabTo(page, page.getByRole('button', { name: 'The backup is undamaged' }));
+    await tabTo(page, page.getByRole('button', { name: 'The backup is intact' }));
     await page.keyboard.press('Enter');
     await page.getByRole('button', { name: /^Run restore test/u }).waitFor();
     await page.keyboard.press('p');
@@ -296,10 +296,12 @@ describe('the quiet screens', () => {
 });
 
 describe('a run', () => {
-  it('of the First drill is a rehearsal, also when it is chosen for a recovery', async () => {
+  it('of the demo is a rehearsal, also when it is chosen for a recovery', async () => {
     await goAnywhere(page, 'Start recovery');
     await typeHere(page, 'first-drill');
-    await enterUntil(page, async () => !(await page.locator('.startpage').isVisible()));
+    await enterUntil(page, () => page.locator('.demo-opening').isVisible());
+    await look('demo-opening');
+    await confirmDemoCard(page);
     await page.locator('body[data-mode=rehearsal] .clocks').waitFor();
     await look('run-manual');
   });
@@ -322,14 +324,14 @@ describe('a run', () => {
     await page.keyboard.press('s');
     expect(await page.getByRole('dialog').getByRole('textbox').inputValue()).toBe('Nobody to ask');
     await page.keyboard.press('Escape');
-    expect(await stepHeading(page)).toContain('Read what is lost');
+    expect(await stepHeading(page)).toContain('Assess the impact');
   });
 
   it('asks for an approval with everything that must be known', async () => {
     await driveRun(page, { ...DEMO_DRIVE_OPTIONS, stopAt: /^Approve/u }, 90_000);
     await page.locator('.now-step input[type=password]').waitFor();
     await look('approval');
-    expect(await stepHeading(page)).toContain('Let the harbour master agree');
+    expect(await stepHeading(page)).toContain('Get approval');
   });
 
   it('does not run two steps while Enter is held', async () => {

@@ -109,7 +109,7 @@ export function installWithApt(root: CleanRoot, packages: string): void {
 }
 
 /** @returns the text of the demo's report */
-export function runFirstDrill(root: CleanRoot): string {
-  const report = /\/home\/kim\/\S+\.html/u.exec(root.must('blackstart drill first'))?.[0];
+export function runDemo(root: CleanRoot): string {
+  const report = /\/home\/kim\/\S+\.html/u.exec(root.must('blackstart demo'))?.[0];
   return root.must(`cat ${report ?? 'no-report-was-named'}`);
 }

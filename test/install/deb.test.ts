@@ -15,7 +15,7 @@ import { VERSION } from '../../electron/engine/base/platform/version.ts';
 import { checkBundle } from '../../scripts/bundle-manifest.ts';
 import { makePackage } from '../../scripts/package.mjs';
 import { CACHE, ROOT } from '../../scripts/places.mjs';
-import { canMakeRoots, installWithApt, makeCleanRoot, runFirstDrill, type CleanRoot } from './clean-root.ts';
+import { canMakeRoots, installWithApt, makeCleanRoot, runDemo, type CleanRoot } from './clean-root.ts';
 
 const seed = generateSeed();
 const DATA = '/home/kim/.local/share/blackstart';
@@ -70,12 +70,12 @@ describe.runIf(canMakeRoots)('the packages for Linux', () => {
       expect(root.run('blackstart status nothing').said).toContain('run: blackstart ');
     });
 
-    it('takes the First drill to its report, with the network cut', () => {
-      expect(runFirstDrill(root)).toContain('First drill');
+    it('takes the demo to its report, with the network cut', () => {
+      expect(runDemo(root)).toContain('Demo: recover a web shop');
     });
 
     it('opens its window in the sandbox, with the network cut', () => {
-      expect(root.driveWindow()).toContain('First drill');
+      expect(root.driveWindow()).toContain('Demo: recover a web shop');
     });
 
     it('has a manual page, a menu entry, and completions for three shells', () => {
@@ -121,10 +121,10 @@ describe.runIf(canMakeRoots)('the packages for Linux', () => {
       expect(fresh.must('ls -A').split('\n')).toEqual(['.local', '']);
       expect(fresh.must('blackstart people list')).toContain('Ada Keeper');
       expect(fresh.must('blackstart ready wiki-restore')).toContain('Ready');
-      expect(runFirstDrill(fresh)).toContain('First drill');
+      expect(runDemo(fresh)).toContain('Demo: recover a web shop');
       expect(fresh.run('blackstart setup')).toMatchObject({ status: 3, said: expect.stringContaining('libgtk-3') });
       installWithApt(fresh, 'libgtk-3-0 libnss3 libasound2 libgbm1 libx11-xcb1');
-      expect(fresh.driveWindow()).toContain('First drill');
+      expect(fresh.driveWindow()).toContain('Demo: recover a web shop');
     });
 
     it('brings a newer version, which is tried and taken over; one command goes back', () => {
@@ -136,7 +136,7 @@ describe.runIf(canMakeRoots)('the packages for Linux', () => {
       expect(first.must('blackstart kit import /media/kit')).toContain('run: blackstart kit update');
       expect(first.must('blackstart kit update')).toContain(`Blackstart ${NEWER} ran the demo successfully`);
       expect(first.must('blackstart --version')).toBe(`${NEWER}\n`);
-      expect(first.driveWindow()).toContain('First drill');
+      expect(first.driveWindow()).toContain('Demo: recover a web shop');
       first.must('blackstart kit rollback "It was only a test"');
       expect(first.must('blackstart --version')).toBe(`${VERSION}\n`);
       first.must('blackstart record verify');

@@ -10,7 +10,7 @@ import { VERSION } from '../../electron/engine/base/platform/version.ts';
 import { ensureElectron } from '../../scripts/electron-runtime.mjs';
 import { ROOT } from '../../scripts/places.mjs';
 import { npm, packTarball } from '../support/tarball.ts';
-import { canMakeRoots, installWithApt, makeCleanRoot, runFirstDrill, type CleanRoot } from './clean-root.ts';
+import { canMakeRoots, installWithApt, makeCleanRoot, runDemo, type CleanRoot } from './clean-root.ts';
 
 const git = (...words: string[]): string => execFileSync('git', words, { cwd: ROOT, encoding: 'utf8' });
 const ELECTRON = { ELECTRON_OVERRIDE_DIST_PATH: '/opt/electron' };
@@ -68,8 +68,8 @@ describe.runIf(canMakeRoots)('installed with npm', () => {
       expect(root.run('blackstart status nothing').said).toContain('run: blackstart ');
     });
 
-    it('takes the First drill to its report without Electron, with the network cut', () => {
-      expect(runFirstDrill(root)).toContain('First drill');
+    it('takes the demo to its report without Electron, with the network cut', () => {
+      expect(runDemo(root)).toContain('Demo: recover a web shop');
     });
 
     it('says that it has no window yet, and how to get one', () => {
@@ -85,7 +85,7 @@ describe.runIf(canMakeRoots)('installed with npm', () => {
         { env },
       );
       expect(existsSync(root.path('/home/kim/by-window/journal.sqlite'))).toBe(true);
-      expect(root.driveWindow(ELECTRON)).toContain('First drill');
+      expect(root.driveWindow(ELECTRON)).toContain('Demo: recover a web shop');
       expect(root.run('blackstart kit status', { env }).stdout).not.toContain('window is not installed yet');
     });
   });
@@ -94,6 +94,6 @@ describe.runIf(canMakeRoots)('installed with npm', () => {
     root.must('blackstart kit pack kit && blackstart kit sign kit', { env: ELECTRON });
     root.must('rm -r /usr/local/bin/node /opt/electron /home/kim/.local', { asRoot: true });
     root.must('sh kit/install-linux.sh --trust kit/signer.vkey');
-    expect(root.driveWindow()).toContain('First drill');
+    expect(root.driveWindow()).toContain('Demo: recover a web shop');
   });
 });

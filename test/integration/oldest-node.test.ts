@@ -52,7 +52,7 @@ describe.runIf(hasPinnedNode)(`on Node ${OLDEST_NODE}`, () => {
     expect(readFileSync(join(ROOT, 'README.md'), 'utf8')).toContain(`elsewhere ${major}.${minor} `);
   });
 
-  it('the First drill passes, and every Node that it starts is that one', () => {
+  it('the demo passes, and every Node that it starts is that one', () => {
     const trace = join(home, 'trace');
     const traced = ['-f', '--successful-only', '--seccomp-bpf', '-e', 'trace=execve', '-o', trace];
     expect(run('strace', ...traced, launcher, 'drill', 'first')).toEqual({

@@ -45,10 +45,12 @@ describe.runIf(hasPinnedNode)('on Windows under Wine', () => {
     expect(ended.stderr).toContain('nonsense');
   });
 
-  it('takes the First drill to its report, and leaves no scratch folder', async () => {
+  it('takes the demo to its report, and leaves no scratch folder', async () => {
     const drill = await laptop.blackstart('drill', 'first');
     expectStatus(drill, 0);
-    expect(readFileSync(laptop.path(/C:\\.+\.html/u.exec(drill.stderr)?.[0] ?? ''), 'utf8')).toContain('First drill');
+    expect(readFileSync(laptop.path(/C:\\.+\.html/u.exec(drill.stderr)?.[0] ?? ''), 'utf8')).toContain(
+      'Demo: recover a web shop',
+    );
     expect(leftovers()).toEqual([]);
   });
 

@@ -30,7 +30,7 @@ function wholeText({ path }: Runbook): string {
 }
 
 describe('the runbooks that ship', () => {
-  it('are those of five systems, and the first drill', () => {
+  it('are those of five systems, and the demo', () => {
     expect(
       Object.fromEntries(
         [...SYSTEMS, 'first-drill'].map((system) => [system, inFolder(system).map(({ front }) => front.id)]),

@@ -14,7 +14,7 @@ beforeAll(() => ensureBuilt(['engine']));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 it.runIf(process.platform === 'linux')(
-  'runs the First drill in the terminal, shows its steps as they go, and leaves a report',
+  'runs the demo in the terminal, shows its steps as they go, and leaves a report',
   () => {
     const { status, stdout, stderr } = spawnSync(
       'npm',
@@ -26,11 +26,11 @@ it.runIf(process.platform === 'linux')(
       stderr: expect.stringContaining('no display available, so the demo runs in this terminal'),
     });
     expect(`${stderr}${stdout}`).toMatch(
-      /▶ restore-newest +running[^]+✓ restore-newest +succeeded[^]+Recovery time .+: met/u,
+      /answers are scripted[^]+✓ Restore the latest backup +succeeded[^]+Recovery time .+: met/u,
     );
     const [report] = globSync(join(folder, '**', '*.html'));
     expect(report !== undefined && existsSync(report)).toBe(true);
-    expect(readFileSync(report ?? '', 'utf8')).toContain('First drill');
+    expect(readFileSync(report ?? '', 'utf8')).toContain('Demo: recover a web shop');
   },
   180_000,
 );

@@ -32,7 +32,7 @@ import { makePackage } from '../../scripts/package.mjs';
 import { driveRun, DEMO_DRIVE_OPTIONS } from '../support/drive-console.ts';
 import { enginePids } from '../support/engine-processes.ts';
 import { openPackagedWindow } from '../support/packaged-window.ts';
-import { startFirstDrill } from '../support/start-run.ts';
+import { startDemo } from '../support/start-run.ts';
 import { TEXTS } from '../support/texts.ts';
 
 const isLinux = process.platform === 'linux';
@@ -166,7 +166,7 @@ describe('the packaged app', () => {
     expect(status).toBe(0);
   });
 
-  it('carries the First drill through on the command line, with the network cut', () => {
+  it('carries the demo through on the command line, with the network cut', () => {
     const { status, stdout, stderr } = runPackaged(['drill', 'first', '--data-dir', join(home, 'drill')]);
     expect({ status, said: `${stdout}\n${stderr}` }).toMatchObject({
       status: 0,
@@ -174,7 +174,7 @@ describe('the packaged app', () => {
     });
   });
 
-  it('carries the First drill through in its window, whatever Node the environment names', async () => {
+  it('carries the demo through in its window, whatever Node the environment names', async () => {
     const dataDir = join(home, 'window');
     const asRoot = isLinux && process.getuid?.() === 0 ? ['--no-sandbox'] : [];
     const env = { ...BARE, DISPLAY: process.env['DISPLAY'], BLACKSTART_CHILD_NODE: '/usr/bin/false' };
@@ -183,7 +183,7 @@ describe('the packaged app', () => {
     const [page] = (await chromium.connectOverCDP(window.address)).contexts().flatMap((context) => context.pages());
     if (page === undefined) throw new Error(`The app has no page. It said:\n${window.said()}`);
 
-    await startFirstDrill(page);
+    await startDemo(page);
     expect(await page.evaluate('[location.origin, typeof require, typeof process].join()')).toBe(
       'app://blackstart,undefined,undefined',
     );

@@ -1,6 +1,7 @@
 /** Drives the window using only the keyboard. */
 import type { Locator, Page } from 'playwright';
 import { vi } from 'vitest';
+import { DEMO_PASSPHRASE } from '../../electron/contract/demo.ts';
 import { CHANGE } from '../../renderer/src/screens/run/unplanned/texts.ts';
 
 const WAIT = { timeout: 30_000, interval: 100 };
@@ -171,7 +172,7 @@ async function changeValue(page: Page, value: string): Promise<void> {
 }
 
 /** Options that complete the demo the way a user would. */
-export const DEMO_DRIVE_OPTIONS = { passphrase: 'light the north quay', decide: /Tonight/u, mend: 'backup' };
+export const DEMO_DRIVE_OPTIONS = { passphrase: DEMO_PASSPHRASE, decide: /Latest backup/u, mend: 'backup' };
 
 async function tickAll(page: Page): Promise<void> {
   const boxes = page.locator('.ask input[type=checkbox]');

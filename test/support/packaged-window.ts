@@ -123,11 +123,11 @@ export async function openPackagedWindow(
 /**
  * Clicks until the demo is running. By then, the engine's child processes have generated and enrolled the key material.
  */
-export async function startFirstDrill(window: PackagedWindow): Promise<void> {
+export async function startDemo(window: PackagedWindow): Promise<void> {
   await waitUntil(
     async () => {
       const isRunning = await window.evaluate(`(() => {
-      [...document.querySelectorAll('button')].find((button) => button.textContent.includes('Run the demo'))?.click();
+      [...document.querySelectorAll('button')].find((button) => /^(?:Run|Start) the demo/.test(button.textContent.trim()))?.click();
       return document.querySelector('.clocks') !== null;
     })()`);
       return isRunning === true;

@@ -3,7 +3,7 @@ import type { Locator, Page } from 'playwright';
 import { expect } from 'vitest';
 import type { Mode } from '../../electron/contract/vocabulary.ts';
 import { PRACTISE } from '../../renderer/src/screens/drills/texts.ts';
-import { EXAMPLES, FIRST_STEPS } from '../../renderer/src/screens/home/texts.ts';
+import { EXAMPLES } from '../../renderer/src/screens/home/texts.ts';
 import { MODES, OUTAGE, PICKER, VALUES } from '../../renderer/src/screens/start/texts.ts';
 import { enterUntil, goAnywhere, tabTo } from './drive-console.ts';
 import { choose, press, write } from './fill-in.ts';
@@ -63,12 +63,25 @@ export async function startRun(page: Page, answers: StartAnswers): Promise<void>
   await submitStart(page);
 }
 
-/** Starts the demo from Home on a fresh installation. */
-export async function startFirstDrill(page: Page): Promise<void> {
-  const start = page.getByRole('button', { name: FIRST_STEPS.drill.action });
-  await start.waitFor();
-  await press(page, start);
+/** Opens the demo's card from Home on a fresh installation. */
+export async function openDemoCard(page: Page): Promise<void> {
+  const open = page.getByRole('button', { name: /^Run the demo/u });
+  await open.waitFor();
+  await press(page, open);
+  await page.locator('.demo-opening').waitFor();
+}
+
+/** Presses Enter on the demo's card and waits for the run screen. */
+export async function confirmDemoCard(page: Page): Promise<void> {
+  await page.locator('.demo-opening').waitFor();
+  const waiting = page.locator('.demo-opening [data-primary][aria-disabled=false]');
+  await enterUntil(page, async () => !(await waiting.isVisible()));
   await page.locator('.clocks').waitFor({ timeout: 60_000 });
+}
+
+export async function startDemo(page: Page): Promise<void> {
+  await openDemoCard(page);
+  await confirmDemoCard(page);
 }
 
 /** Turns on the examples from Home on a fresh installation, where they are hidden by default. */

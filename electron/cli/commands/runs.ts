@@ -38,6 +38,6 @@ export function runsCommand(): CliCommand {
         terminal.line(
           `${run}  from ${device}: ${terminal.paint('red', 'corrupt evidence bundle')}: ${problems[0] ?? ''}`,
         );
-      if (all.length === 0) terminal.line('No runs yet. To try the demo, run: blackstart drill first');
+      if (all.length === 0) terminal.line('No runs yet. To try the demo, run: blackstart demo');
     });
 }

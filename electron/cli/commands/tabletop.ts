@@ -93,7 +93,7 @@ function showCommand(): CliCommand {
     .option(...FACT_OPTION)
     .option(...SHEET_OPTION)
     .option(...HANDOUT_OPTION)
-    .example('blackstart scenario show ransomware --fact insurer="Harbour Mutual"')
+    .example('blackstart scenario show ransomware --fact insurer="Example Mutual"')
     .handle((session, named: string, options: FactOptions & PaperFiles) => {
       const { terminal, folderOptions } = session;
       const file = openScenario(session, named);

@@ -13,6 +13,8 @@ import { askCommands, askOtherCopy, askStatus, askTerminal, askToChange, printRu
 
 /** Maximum number of output bytes to show. */
 const SHOWN_BYTES = 8000;
+/** The actions that a brief menu lists at first. */
+const COMMON_ACTIONS: ReadonlySet<StepAction['way']> = new Set(['retry', 'change', 'leave']);
 
 export async function askAfterFailure(at: TerminalPrompt, view: RunView, step: StepView): Promise<PromptResult> {
   const { questions, terminal } = at;
@@ -47,14 +49,15 @@ export async function chooseStepAction(at: TerminalPrompt, view: RunView, step: 
   const { questions, terminal, signal } = at;
   const actions = availableStepActions(view, step);
   const hasQuestion = step.state === 'waiting' && step.waiting_for !== 'answer' && step.waiting_for !== 'third-party';
-  for (;;) {
-    for (const { key, words } of actions) questions.say(`    ${terminal.paint('bold', key)}  ${words}`);
-    const prompt = `Select an action${hasQuestion ? ' (Enter to go back)' : ''}: `;
+  for (let isShort = at.isBrief === true && step.state === 'failed'; ; isShort = false) {
+    for (const { key, words } of actions.filter(({ way }) => !isShort || COMMON_ACTIONS.has(way)))
+      questions.say(`    ${terminal.paint('bold', key)}  ${words}`);
+    const prompt = `Select an action${hasQuestion ? ' (Enter to go back)' : isShort ? ' (? for more options)' : ''}: `;
     const said = (await questions.line(prompt, signal)).trim().toLowerCase();
     if (said === '' && hasQuestion) return 'again';
     const chosen = actions.find(({ key }) => key === said);
     if (chosen !== undefined) return performAction(at, view, step, chosen);
-    if (said !== '') questions.say('  Type one of the letters listed.');
+    if (said !== '' && said !== '?') questions.say('  Type one of the letters listed.');
   }
 }
 

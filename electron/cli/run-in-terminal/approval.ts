@@ -16,7 +16,7 @@ export async function askApproval(at: TerminalPrompt, view: RunView, step: StepV
     `  This step requires ${missing === 1 ? 'one approval' : `${missing} approvals`} from people with the role ${by.join(' or ')}.`,
   );
   if (names.length > 0) at.questions.say(`  Already approved by ${[...new Set(names)].join(', ')}.`);
-  showWhatIsApproved(at, view, step);
+  if (at.isBrief !== true) showWhatIsApproved(at, view, step);
   return askApprover(at, view, step, 'approve');
 }
 

@@ -9,13 +9,13 @@ const LINE_FEED = 10;
 const HELD_BYTES = 4096;
 
 export class StageProgress {
-  readonly #at: Pick<TerminalPrompt, 'terminal' | 'questions'>;
+  readonly #at: Pick<TerminalPrompt, 'terminal' | 'questions' | 'isBrief'>;
   readonly #shownStates = new Map<string, string>();
   /** Buffered output after the last newline, keyed by running step. */
   readonly #held = new Map<string, Buffer>();
   #looked = '';
 
-  constructor(at: Pick<TerminalPrompt, 'terminal' | 'questions'>) {
+  constructor(at: Pick<TerminalPrompt, 'terminal' | 'questions' | 'isBrief'>) {
     this.#at = at;
   }
 
@@ -43,6 +43,7 @@ export class StageProgress {
   }
 
   #showStep(step: StepProgress): void {
+    if (step.state === 'running' && this.#at.isBrief === true) return;
     const rows = formatStepLines(this.#at.terminal, { ...step, id: step.title });
     // After a failure, the next prompt shows the reason.
     for (const row of step.waiting_for === null ? rows : rows.slice(0, 1)) this.#at.questions.say(`  ${row}`);

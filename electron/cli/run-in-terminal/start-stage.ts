@@ -11,7 +11,7 @@ export async function askToStart(at: TerminalPrompt, view: RunView, step: StepVi
   questions.say('');
   questions.say(terminal.paint('bold', isWhole ? `Stage ${line.number}: ${line.title}` : stepHeading(view, step)));
   if (isWhole)
-    for (const one of openSteps(line))
+    for (const one of at.isBrief === true ? [] : openSteps(line))
       questions.say(`    ${one.title}${needsPerson(one) ? terminal.paint('amber', ' (needs input)') : ''}`);
   else if (step.simulated) questions.say('  Simulated: no commands will run.');
   else showCommandPreview(at, step);
@@ -31,8 +31,12 @@ export function switchPace({ pace }: RunView): PromptResult {
 }
 
 /** Prints all stages before the first prompt of each stage. */
-export function showStagesBefore({ questions, terminal }: TerminalPrompt, view: RunView, step: StepView): void {
-  if (step.starts_line !== true) return;
+export function showStagesBefore(
+  { questions, terminal, isBrief }: TerminalPrompt,
+  view: RunView,
+  step: StepView,
+): void {
+  if (step.starts_line !== true || isBrief === true) return;
   const lines = linesOfRun(view, Date.now());
   questions.print(['', ...lines.map((line) => formatStage(terminal, line, lines))].join('\n'));
 }

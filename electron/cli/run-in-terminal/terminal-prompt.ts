@@ -16,6 +16,8 @@ export interface TerminalPrompt {
   path(typed: string): string;
   /** Cancels an open prompt when the run is interrupted. */
   signal: AbortSignal;
+  /** Prints one line for each finished step, and omits commands, their output, previews and rarely used actions. */
+  isBrief?: boolean;
 }
 
 /**
@@ -36,10 +38,11 @@ export function indent(text: string, by = '  '): string {
  * or actions, prints only the remaining ones.
  */
 export function showCommands(
-  { questions }: Pick<TerminalPrompt, 'questions'>,
+  { questions, isBrief }: Pick<TerminalPrompt, 'questions' | 'isBrief'>,
   step: Pick<StepView, 'rows' | 'commands' | 'place'>,
   by = '    ',
 ): void {
+  if (isBrief === true) return;
   const comment = (text: string): void => questions.print(indent(text, `${by}# `));
   if (step.place !== undefined) comment(`On ${step.place}`);
   const actions = actionsShown(step);

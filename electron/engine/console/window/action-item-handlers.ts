@@ -2,11 +2,11 @@
 import type { ImprovementPlan } from '../../../contract/after-action.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { Handlers } from './serve-page.ts';
-import type { RealAndDrillFolders } from './real-and-drill-folders.ts';
+import type { RealAndDemoFolders } from './real-and-demo-folders.ts';
 import { toImprovementPlan } from '../../record/action-items/action-items.ts';
 
 /** Each data folder provides the action items for its own runbooks. */
-export function createCombinedPlan(folders: RealAndDrillFolders, runbooks: readonly Runbook[]): ImprovementPlan {
+export function createCombinedPlan(folders: RealAndDemoFolders, runbooks: readonly Runbook[]): ImprovementPlan {
   const findings = folders
     .all()
     .flatMap((folder) =>
@@ -16,7 +16,7 @@ export function createCombinedPlan(folders: RealAndDrillFolders, runbooks: reado
 }
 
 /** @param changed Called with the id of the runbook whose action items changed. */
-export function actionItemHandlers(folders: RealAndDrillFolders, changed: (runbook: string) => void) {
+export function actionItemHandlers(folders: RealAndDemoFolders, changed: (runbook: string) => void) {
   return {
     'finding.plan': () => createCombinedPlan(folders, folders.real.library.inUse.runbooks()),
     'finding.raise': (finding) => {

@@ -5,7 +5,7 @@
 import { FIRST_DRILL_ID } from '../../../contract/drill.ts';
 import type { MethodName } from '../../../contract/methods.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
-import type { RealAndDrillFolders } from './real-and-drill-folders.ts';
+import type { RealAndDemoFolders } from './real-and-demo-folders.ts';
 
 /**
  * These methods are read-only, change only memory, write outside the data folder, or append entries that do not depend
@@ -42,7 +42,7 @@ const WITHOUT_LOCK: ReadonlySet<MethodName> = new Set<MethodName>([
  * the main data folder by default.
  */
 export async function findFolderToLock(
-  folders: RealAndDrillFolders,
+  folders: RealAndDemoFolders,
   method: MethodName,
   params: object,
 ): Promise<DataFolder | null> {

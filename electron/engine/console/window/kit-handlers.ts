@@ -4,17 +4,17 @@ import type { InstalledKit } from '../../../contract/kit.ts';
 import { viewKit } from '../data-folder/kit-facts.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import type { EventPublisher, Handlers } from './serve-page.ts';
-import type { RealAndDrillFolders } from './real-and-drill-folders.ts';
+import type { RealAndDemoFolders } from './real-and-demo-folders.ts';
 
 type Request = Pick<Parameters<DataFolder['kits']['import']>[0], 'folder' | 'by' | 'older' | 'trust'>;
 
 /** Allows only one import at a time. */
 class KitImport {
-  readonly #folders: RealAndDrillFolders;
+  readonly #folders: RealAndDemoFolders;
   readonly #say: EventPublisher;
   #now: { stop: AbortController; done: Promise<InstalledKit> } | null = null;
 
-  constructor(folders: RealAndDrillFolders, say: EventPublisher) {
+  constructor(folders: RealAndDemoFolders, say: EventPublisher) {
     this.#folders = folders;
     this.#say = say;
   }
@@ -60,7 +60,7 @@ class KitImport {
 }
 
 /** Returns the handlers and a function that cancels a running import. */
-export function kitHandlers(folders: RealAndDrillFolders, say: EventPublisher) {
+export function kitHandlers(folders: RealAndDemoFolders, say: EventPublisher) {
   const { real } = folders;
   const importing = new KitImport(folders, say);
   return {

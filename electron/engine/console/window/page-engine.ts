@@ -37,7 +37,7 @@ import { peopleHandlers, runHandlers } from './run-handlers.ts';
 import { createPageRunView } from './resume-run.ts';
 import { RunPublisher } from './run-publisher.ts';
 import type { Handlers, PageEngine, EventPublisher } from './serve-page.ts';
-import { RealAndDrillFolders } from './real-and-drill-folders.ts';
+import { RealAndDemoFolders } from './real-and-demo-folders.ts';
 import { findFolderToLock } from './folder-to-lock.ts';
 import { watchOthers } from './watch-others.ts';
 import { attempt } from '../../base/platform/attempt.ts';
@@ -66,7 +66,7 @@ export function openConsoleEngine(options: DataFolderOptions): ConsoleEngine {
 export class ConsoleEngine implements PageEngine {
   readonly handlers: Handlers;
   readonly #options: DataFolderOptions;
-  readonly #folders: RealAndDrillFolders;
+  readonly #folders: RealAndDemoFolders;
   readonly #listeners = new Set<(event: EngineEvent) => void>();
   readonly #publisher: EventPublisher = {
     emit: (event) => this.#listeners.forEach((listener) => listener(event)),
@@ -98,7 +98,7 @@ export class ConsoleEngine implements PageEngine {
       activeRunIds: () => (this.#listeners.size === 0 ? [] : this.#folders.liveRuns().map(({ id }) => id)),
       publisher: this.#publisher,
     });
-    this.#folders = new RealAndDrillFolders(this.#options, (folder) => this.#runPublisher.watch(folder));
+    this.#folders = new RealAndDemoFolders(this.#options, (folder) => this.#runPublisher.watch(folder));
     this.#escrow = new EscrowHandlers(
       this.#folders.real.escrow.host,
       {

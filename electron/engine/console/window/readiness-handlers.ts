@@ -5,11 +5,11 @@ import { runReadinessChecks, type CheckRequest } from '../data-folder/run-readin
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import type { SecretCache } from '../../proof/readiness/secret-cache.ts';
 import type { EventPublisher, Handlers } from './serve-page.ts';
-import type { RealAndDrillFolders } from './real-and-drill-folders.ts';
+import type { RealAndDemoFolders } from './real-and-demo-folders.ts';
 import { type CheckPlan, chooseChecks, withCalledSecrets } from '../../proof/readiness/plan-checks.ts';
 
 export interface ReadinessHandlerDeps {
-  folders: RealAndDrillFolders;
+  folders: RealAndDemoFolders;
   secrets: SecretCache;
   publisher: EventPublisher;
 }

@@ -3,13 +3,13 @@ import { readStockInjects } from '../../recovery/tabletop/stock-injects.ts';
 import { resumeBeforeCommand, createPageRunView } from './resume-run.ts';
 import type { Handlers } from './serve-page.ts';
 import { systemsByRole } from '../../record/people/known-roles.ts';
-import type { RealAndDrillFolders } from './real-and-drill-folders.ts';
+import type { RealAndDemoFolders } from './real-and-demo-folders.ts';
 import { toSlot } from '../../recovery/copies/chosen-copies.ts';
 import { proveOfferedCopy } from '../tasks/prove-offered-copy.ts';
 import { testPlaces } from '../tasks/test-places/test-places.ts';
 import { paperSourceOf, renderExercisePaper } from '../../recovery/tabletop/exercise-papers.ts';
 
-export function runHandlers(folders: RealAndDrillFolders, runbookDirs: readonly string[]) {
+export function runHandlers(folders: RealAndDemoFolders, runbookDirs: readonly string[]) {
   return {
     'run.prepare': async (request) => (await folders.openForWrite(request.id)).runs.prepare(request),
     'run.start': async (request) => ({
@@ -46,7 +46,7 @@ export function runHandlers(folders: RealAndDrillFolders, runbookDirs: readonly 
   } satisfies Partial<Handlers>;
 }
 
-export function peopleHandlers(folders: RealAndDrillFolders, changed: () => void) {
+export function peopleHandlers(folders: RealAndDemoFolders, changed: () => void) {
   const { people } = folders.real;
   return {
     'people.list': ({ run }) => ({ people: (run === undefined ? people : folders.ofRun(run).people).list() }),

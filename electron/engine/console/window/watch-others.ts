@@ -1,13 +1,13 @@
 /** Detects changes that commands and scheduled runs make to the data folders while the window is open. */
 import { statSync } from 'node:fs';
 import { describeError } from '../../../contract/errors.ts';
-import type { RealAndDrillFolders } from './real-and-drill-folders.ts';
+import type { RealAndDemoFolders } from './real-and-demo-folders.ts';
 import type { EventPublisher } from './serve-page.ts';
 
 const LOOK_MS = 1_000;
 
 /** Returns a function that stops watching. */
-export function watchOthers(folders: RealAndDrillFolders, publisher: EventPublisher): () => void {
+export function watchOthers(folders: RealAndDemoFolders, publisher: EventPublisher): () => void {
   // The journal does not reflect changes to the schedule files or the examples setting, or a run whose process was
   // killed.
   const readState = (): string =>

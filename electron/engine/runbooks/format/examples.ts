@@ -10,7 +10,7 @@ import { findInstallation } from '../../base/tool/installation.ts';
 import type { LibraryEntry } from './library.ts';
 
 /** Listed by name, so a user's system in the same folder is never hidden. */
-const EXAMPLE_SYSTEMS: ReadonlySet<string> = new Set(['akko', 'ampora', 'kravn', 'kredete', 'lanterns', 'veza']);
+const EXAMPLE_SYSTEMS: ReadonlySet<string> = new Set(['akko', 'ampora', 'demo-shop', 'kravn', 'kredete', 'veza']);
 /** Stored as a file rather than a journal entry, so the CLI can set it while the window has the data folder locked. */
 const SWITCH_FILE = 'hide-examples';
 

@@ -2,6 +2,7 @@
  * Shows a run report as it is printed, with scripts disabled. Saving a signed report writes the exact file that was
  * signed.
  */
+import { FIRST_DRILL_ID } from '../../../../electron/contract/drill.ts';
 import { ReportPage } from '../../app/ReportPage.tsx';
 import type { ScreenProps } from '../../app/route.ts';
 import { useRef, useState } from 'react';
@@ -21,6 +22,7 @@ import { useBundleExport } from './use-bundle-export.ts';
 import { OutageTimeButton } from '../start/OutageTimeDialog.tsx';
 import './record.css';
 import type { ReportStatus } from '../../../../electron/contract/report-signature.ts';
+import type { RunSummary } from '../../../../electron/contract/run/summary.ts';
 
 export function ReportScreen({ route: { run, ask } }: ScreenProps<'report'>) {
   const { client } = useEngine();
@@ -107,7 +109,13 @@ export function ReportScreen({ route: { run, ask } }: ScreenProps<'report'>) {
         </ReportParts>
       )}
       {status.result !== null && dialog !== null && (
-        <OpenDialog dialog={dialog} status={status.result} isTabletop={isTabletop} onClose={close} />
+        <OpenDialog
+          isDemo={isDemoRun(own)}
+          dialog={dialog}
+          status={status.result}
+          isTabletop={isTabletop}
+          onClose={close}
+        />
       )}
     </ReportPage>
   );
@@ -126,19 +134,24 @@ function SignButton({
   return <PrimaryButton id={`${dialog} ${run}`} label={label} onPress={() => onDialog(dialog)} />;
 }
 
+function isDemoRun(summary: RunSummary | null): boolean {
+  return summary?.runbook.id === FIRST_DRILL_ID;
+}
+
 interface OpenDialogProps {
   dialog: ReportDialog;
   status: ReportStatus;
   isTabletop: boolean;
+  isDemo: boolean;
   onClose(isChanged: boolean): void;
 }
 
-function OpenDialog({ dialog, status, isTabletop, onClose }: OpenDialogProps) {
+function OpenDialog({ dialog, status, isTabletop, isDemo, onClose }: OpenDialogProps) {
   switch (dialog) {
     case 'enrol':
       return <EnrolFacilitatorDialog run={status.run} onClose={onClose} />;
     case 'sign':
-      return <SignReportDialog status={status} onClose={onClose} />;
+      return <SignReportDialog status={status} isDemo={isDemo} onClose={onClose} />;
     case 'complete':
       return <CompleteReportDialog status={status} isTabletop={isTabletop} onClose={onClose} />;
   }

@@ -1,5 +1,6 @@
 /** Signs a report with a user's passphrase, which is verified locally. */
 import { useState } from 'react';
+import { DEMO_PASSPHRASE, isDemoUser } from '../../../../electron/contract/demo.ts';
 import type { ReportStatus } from '../../../../electron/contract/report-signature.ts';
 import { PassphraseField, SelectField, usePassphrase } from '../../components/Fields.tsx';
 import { FormDialog } from '../../components/FormDialog.tsx';
@@ -8,7 +9,13 @@ import { useAction, useEngine } from '../../engine-context.ts';
 import { unsignedRoles } from './signing.ts';
 import { SIGN_REPORT } from './texts.ts';
 
-export function SignReportDialog({ status, onClose }: { status: ReportStatus; onClose(signed: boolean): void }) {
+interface SignReportProps {
+  status: ReportStatus;
+  isDemo: boolean;
+  onClose(signed: boolean): void;
+}
+
+export function SignReportDialog({ status, isDemo, onClose }: SignReportProps) {
   const { client } = useEngine();
   const roles = unsignedRoles(status);
   const [role, setRole] = useState(roles[0]?.role ?? '');
@@ -46,6 +53,7 @@ export function SignReportDialog({ status, onClose }: { status: ReportStatus; on
       <PassphraseField
         key={`${role} ${person}`}
         label={FORM.passphrase}
+        hint={isDemo && isDemoUser(person) ? SIGN_REPORT.demoPassphrase(DEMO_PASSPHRASE) : undefined}
         autoFocus={chosen === '' && role === roles[0]?.role}
         {...passphrase.field}
       />

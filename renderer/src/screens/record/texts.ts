@@ -383,6 +383,7 @@ export const SIGN_REPORT = {
   role: 'Role',
   whoSigns: 'Signer',
   noSigner: 'No enrolled person can sign in this role.',
+  demoPassphrase: (passphrase: string) => `The demo passphrase is ${passphrase}.`,
 };
 
 export const DEBRIEF = {

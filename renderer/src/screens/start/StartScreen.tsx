@@ -1,29 +1,29 @@
 /** The start screen. The user selects a runbook and then fills in a single form. */
-import { useEffect, useEffectEvent, useRef, useState } from 'react';
-import { FIRST_DRILL_ID, FIRST_DRILL_MISTAKE } from '../../../../electron/contract/drill.ts';
+import { useState } from 'react';
+import { FIRST_DRILL_ID } from '../../../../electron/contract/drill.ts';
 import type { Mode } from '../../../../electron/contract/vocabulary.ts';
 import { useNavigation } from '../../app/navigation.ts';
 import { Page, PageHead } from '../../app/Page.tsx';
 import type { ScreenProps } from '../../app/route.ts';
-import { Button, PrimaryButton } from '../../components/Buttons.tsx';
+import { Button } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
-import { useQuery, useCall } from '../../engine-context.ts';
+import { useQuery } from '../../engine-context.ts';
 import { useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
+import { DemoStart } from './DemoStart.tsx';
 import { findIncidentMembership } from './IncidentFields.tsx';
 import { RunbookPicker } from './RunbookPicker.tsx';
 import { EMPTY_START_DRAFT, type StartDraft } from './start-draft.ts';
 import { StartForm } from './StartForm.tsx';
 import { StartQuestion, useAnswerFocus } from './StartQuestion.tsx';
-import { MODES, START, FIRST_DRILL } from './texts.ts';
+import { MODES, START } from './texts.ts';
 import './start.css';
-import { Notice } from '../../components/StatusLabels.tsx';
 
 /** Tabletop exercises are started from the Exercises screen, so they are not offered here. */
 const OTHER_MODE = { live: 'rehearsal', rehearsal: 'live' } as const;
 
 export function StartScreen({ route }: ScreenProps<'start'>) {
   return route.runbook === FIRST_DRILL_ID && route.mode === 'rehearsal' ? (
-    <FirstDrillStart />
+    <DemoStart from={route.from} />
   ) : (
     <Questions route={route} />
   );
@@ -98,38 +98,5 @@ function WhichRunbook({ mode, ...picker }: { mode: Mode } & Parameters<typeof Ru
         <RunbookPicker {...picker} />
       </StartQuestion>
     </div>
-  );
-}
-
-/**
- * Starts the demo without prompts. It shows a progress message, because creating the sample service takes a few
- * seconds.
- */
-function FirstDrillStart() {
-  const { go } = useNavigation();
-  const [run, setRun] = useState<string | null>(null);
-  const start = useCall(
-    'run.start',
-    { id: FIRST_DRILL_ID, mode: 'rehearsal', params: FIRST_DRILL_MISTAKE },
-    (started) => setRun(started.run),
-  );
-  const wasAsked = useRef(false);
-  const startOnce = useEffectEvent(() => {
-    if (!wasAsked.current) void start.run();
-    wasAsked.current = true;
-  });
-  useEffect(() => startOnce(), []);
-  // Navigate from an effect, so that a user who has already left this page is not redirected.
-  useEffect(() => {
-    if (run !== null) go({ screen: 'run', run });
-  }, [go, run]);
-  return (
-    <Page>
-      <PageHead title={start.error === null ? FIRST_DRILL.title : FIRST_DRILL.failed} detail={FIRST_DRILL.detail}>
-        {start.error !== null && <PrimaryButton id="first drill again" label={FIRST_DRILL.again} onPress={start.run} />}
-      </PageHead>
-      <ErrorMessage error={start.error} />
-      <div role="status">{start.error === null && <Notice tone="blue">{FIRST_DRILL.preparing}</Notice>}</div>
-    </Page>
   );
 }

@@ -200,12 +200,9 @@ export const VALUES = {
   confirm: 'I have reviewed these parameters.',
 };
 
-export const FIRST_DRILL = {
-  title: 'Starting the demo',
-  failed: 'The demo failed to start',
-  detail: 'Recover a sample service after the loss of its server. The demo does not touch your systems.',
-  preparing: 'Creating the sample service, its backup and its keys. This takes a few seconds.',
-  again: 'Retry',
+export const DEMO = {
+  start: 'Start the demo',
+  preparing: 'Preparing the sample data…',
 };
 
 /** Adding a run to an open incident. */

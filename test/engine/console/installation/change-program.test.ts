@@ -119,7 +119,7 @@ it('lets a newer version that is installed later run itself, and the installed o
 });
 
 it.each([
-  ['fails its First drill', { drillFails: true }, 'The restore failed.'],
+  ['fails its demo', { drillFails: true }, 'The restore failed.'],
   ['is another version than its file says', { says: '0.1.0' }, 'reports version "0.1.0"'],
 ])('keeps nothing of a version that %s', async (_what, behaviour, words) => {
   await importKitWith('2.0.0', behaviour);

@@ -125,7 +125,7 @@ it('watches a run of a terminal without touching it, and may take it up when tha
   await call('run.resume', { run });
 });
 
-it.runIf(isLongRun)('lets a terminal do the First drill that it has prepared', async () => {
+it.runIf(isLongRun)('lets a terminal do the demo that it has prepared', async () => {
   await call('run.prepare', { id: 'first-drill', mode: 'rehearsal', params: {} });
   await good('drill', 'first');
   expect((await call('run.list', {})).runs).toMatchObject([{ state: 'succeeded' }]);

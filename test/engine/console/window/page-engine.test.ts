@@ -1,5 +1,5 @@
 /** Tests the engine through the renderer's API, on real data folders and without a window. */
-import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -44,7 +44,7 @@ describe('a page that has just connected', () => {
   });
 });
 
-describe('the First drill', () => {
+describe('the demo', () => {
   it('is made once, however many ask for it at the same time, and read as nothing until it is there', async () => {
     const [first, second, readiness] = await Promise.all([
       call('run.prepare', { id: 'first-drill', mode: 'rehearsal', params: {} }),
@@ -56,8 +56,25 @@ describe('the First drill', () => {
     expect(readiness.state).toBe('NEEDS_VERIFICATION');
     const { run } = await call('run.start', { id: 'first-drill', mode: 'rehearsal', params: {} });
     const { people } = await call('people.list', { run });
-    expect(people.map(({ name }) => name)).toEqual(['Ada Keeper', 'Robin Vale']);
+    expect(people.map(({ name }) => name)).toEqual(['Demo Approver', 'Demo Operator']);
     expect((await call('people.list', {})).people).toEqual([]);
+  });
+
+  it('replaces sample data that would miss the RPO, unless a run is using it', async () => {
+    const request = { id: 'first-drill', mode: 'rehearsal', params: {} } as const;
+    const sums = join(dataDir, 'first-drill', 'shop', 'SHA256SUMS');
+    const age = (): string => {
+      const twoDaysAgo = new Date(Date.now() - 48 * 3_600_000);
+      utimesSync(sums, twoDaysAgo, twoDaysAgo);
+      return readFileSync(sums, 'utf8');
+    };
+    await call('run.prepare', request);
+    const stale = age();
+    await call('run.start', request);
+    const inUse = age();
+    expect(inUse).not.toBe(stale);
+    await call('run.prepare', request);
+    expect(readFileSync(sums, 'utf8')).toBe(inUse);
   });
 });
 

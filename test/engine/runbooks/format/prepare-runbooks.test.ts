@@ -44,7 +44,7 @@ describe('runbooks that were read when the program was built', () => {
 
   it('count for the very same bytes only', () => {
     const altered = join(folder, 'first-drill.runbook.md');
-    writeFileSync(altered, readFileSync(SHIPPED, 'utf8').replace('light the harbour again', 'light the harbour twice'));
+    writeFileSync(altered, readFileSync(SHIPPED, 'utf8').replace('recover a web shop', 'recover two web shops'));
     expect(shown(altered)).toEqual(loadRunbook(altered));
     expect(shown(altered).front.title).toContain('twice');
   });

@@ -13,7 +13,7 @@ import {
 import { join } from 'node:path';
 import { gunzipSync, zstdCompressSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { writeOciLayout } from '../../../../../electron/engine/console/drill/oci-layout.ts';
+import { writeOciLayout } from '../../../../../electron/engine/console/demo/oci-layout.ts';
 import { makeBench, type Bench } from '../../../../support/probe.ts';
 import { TEXTS } from '../../../../support/texts.ts';
 

@@ -10,20 +10,20 @@ import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import type { RunSummary } from '../../../contract/run/summary.ts';
 import type { DataFolderOptions } from '../data-folder/folder-options.ts';
 import { openDataFolder, type DataFolder } from '../data-folder/open-data-folder.ts';
-import { firstDrillDataDir } from '../drill/first-drill.ts';
+import { demoDataDir, needsSampleData, sampleDataDir } from '../demo/sample-data.ts';
 import { FIRST_DRILL_ID } from '../../../contract/drill.ts';
-import { prepareFirstDrill } from '../drill/open-first-drill.ts';
+import { prepareDemo } from '../demo/open-demo.ts';
 import type { LiveRun } from '../../recovery/run/manager/live-run.ts';
 import type { LibraryEntry } from '../../runbooks/format/library.ts';
 
-export class RealAndDrillFolders {
+export class RealAndDemoFolders {
   readonly real: DataFolder;
   readonly #options: DataFolderOptions;
   readonly #opened: (folder: DataFolder) => void;
   /** The number of entries that other processes have appended since the window opened. */
   entriesOfOthers = 0;
-  #drill: DataFolder | null = null;
-  #openingDrill: Promise<DataFolder> | null = null;
+  #demo: DataFolder | null = null;
+  #openingDemo: Promise<DataFolder> | null = null;
 
   /**
    * Throws the same errors as `openDataFolder`.
@@ -36,9 +36,9 @@ export class RealAndDrillFolders {
   }
 
   all(): DataFolder[] {
-    const dataDir = firstDrillDataDir(this.#options.dataDir);
-    if (existsSync(join(dataDir, 'journal.sqlite'))) this.#drill ??= this.#open(dataDir);
-    return this.#drill === null ? [this.real] : [this.real, this.#drill];
+    const dataDir = demoDataDir(this.#options.dataDir);
+    if (existsSync(join(dataDir, 'journal.sqlite'))) this.#demo ??= this.#open(dataDir);
+    return this.#demo === null ? [this.real] : [this.real, this.#demo];
   }
 
   /** Reads the entries that other processes have appended. */
@@ -51,13 +51,13 @@ export class RealAndDrillFolders {
     return id === FIRST_DRILL_ID ? (this.all()[1] ?? this.real) : this.real;
   }
 
-  /** Returns the folder to write to. Creates the demo folder if needed, exactly once even with concurrent calls. */
+  /** Returns the folder to write to. Prepares the demo if needed, exactly once even with concurrent calls. */
   async openForWrite(id: string): Promise<DataFolder> {
     if (id !== FIRST_DRILL_ID) return this.real;
     const opened = this.all()[1];
-    if (opened !== undefined && existsSync(join(opened.dataDir, 'lanterns'))) return opened;
-    this.#openingDrill ??= this.#makeDrill().finally(() => (this.#openingDrill = null));
-    return this.#openingDrill;
+    if (opened !== undefined && this.#openingDemo === null && !this.#needsPreparing(opened)) return opened;
+    this.#openingDemo ??= this.#prepareDemo().finally(() => (this.#openingDemo = null));
+    return this.#openingDemo;
   }
 
   findRun(run: string): DataFolder | null {
@@ -101,8 +101,8 @@ export class RealAndDrillFolders {
   }
 
   async close(): Promise<void> {
-    await this.#openingDrill?.catch(() => undefined);
-    await this.#drill?.close();
+    await this.#openingDemo?.catch(() => undefined);
+    await this.#demo?.close();
     await this.real.close();
   }
 
@@ -113,9 +113,15 @@ export class RealAndDrillFolders {
     return folder;
   }
 
-  async #makeDrill(): Promise<DataFolder> {
-    const folder = (this.#drill ??= this.#open(firstDrillDataDir(this.#options.dataDir)));
-    await folder.exclusively(() => prepareFirstDrill(folder, this.#options));
+  /** Stale sample data would miss the RPO, but it must not be replaced while a run is using it. */
+  #needsPreparing({ dataDir, runs }: DataFolder): boolean {
+    const isInUse = runs.liveRuns().length > 0 && existsSync(sampleDataDir(dataDir));
+    return !isInUse && needsSampleData(dataDir, this.#options.clock.now());
+  }
+
+  async #prepareDemo(): Promise<DataFolder> {
+    const folder = (this.#demo ??= this.#open(demoDataDir(this.#options.dataDir)));
+    await folder.exclusively(() => prepareDemo(folder, this.#options));
     return folder;
   }
 }

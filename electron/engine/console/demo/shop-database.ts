@@ -5,7 +5,7 @@
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import type * as sqliteModule from 'node:sqlite';
 import { EngineError, messageOf } from '../../../contract/errors.ts';
-import { createLanternsRows, LANTERNS_SCHEMA } from './lanterns-data.ts';
+import { createShopRows, SHOP_SCHEMA } from './shop-data.ts';
 import { renameWithRetry, syncFile } from '../../base/files/durable-file.ts';
 
 type Sqlite = typeof sqliteModule;
@@ -15,20 +15,22 @@ async function sqlite(): Promise<Sqlite> {
   return import('node:sqlite');
 }
 
-/** Writes the service's database as of `until` (Unix time in milliseconds). The file must not exist yet. */
+/** Writes the shop's database as of `until` (Unix time in milliseconds). The file must not exist yet. */
 export async function makeDatabase(request: { file: string; until: number; masterKey: Uint8Array }): Promise<void> {
   const { DatabaseSync } = await sqlite();
   const database = new DatabaseSync(request.file);
   try {
     database.exec('PRAGMA journal_mode=DELETE; PRAGMA synchronous=FULL; BEGIN');
-    database.exec(LANTERNS_SCHEMA);
-    const rows = createLanternsRows(request.until, request.masterKey);
-    const lantern = database.prepare('INSERT INTO lanterns(id, quay, name, watts) VALUES (?, ?, ?, ?)');
-    for (const { id, quay, name, watts } of rows.lanterns) lantern.run(id, quay, name, watts);
-    const credential = database.prepare('INSERT INTO credentials(id, warden, secret) VALUES (?, ?, ?)');
-    for (const { id, warden, secret } of rows.credentials) credential.run(id, warden, secret);
-    const reading = database.prepare('INSERT INTO readings(lantern, at, lumens) VALUES (?, ?, ?)');
-    for (const { lantern: post, at, lumens } of rows.readings) reading.run(post, at, lumens);
+    database.exec(SHOP_SCHEMA);
+    const rows = createShopRows(request.until, request.masterKey);
+    const insert = (sql: string, all: readonly Record<string, string | number>[]): void => {
+      const statement = database.prepare(sql);
+      for (const row of all) statement.run(row);
+    };
+    insert('INSERT INTO products VALUES (:id, :name, :price_cents)', rows.products);
+    insert('INSERT INTO customers VALUES (:id, :email)', rows.customers);
+    insert('INSERT INTO orders VALUES (:id, :customer, :product, :quantity, :placed_at)', rows.orders);
+    insert('INSERT INTO credentials VALUES (:id, :name, :secret)', rows.credentials);
     database.exec('COMMIT');
   } finally {
     database.close();

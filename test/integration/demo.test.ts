@@ -6,13 +6,14 @@ import { DatabaseSync } from 'node:sqlite';
 import { split } from 'shamir-secret-sharing';
 import { Decrypter, Encrypter, identityToRecipient } from 'age-encryption';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { DEMO_APPROVER, DEMO_OPERATOR, DEMO_PASSPHRASE } from '../../electron/contract/demo.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { openDataFolder } from '../../electron/engine/console/data-folder/open-data-folder.ts';
-import { enrollDrillKey } from '../../electron/engine/console/drill/enroll-drill-key.ts';
-import { FIRST_DRILL_PEOPLE, prepareDrillMaterial } from '../../electron/engine/console/drill/first-drill.ts';
-import { sealValue } from '../../electron/engine/console/drill/seal-value.ts';
+import { enrollDemoKey } from '../../electron/engine/console/demo/enroll-demo-key.ts';
+import { prepareSampleData } from '../../electron/engine/console/demo/sample-data.ts';
+import { sealValue } from '../../electron/engine/console/demo/seal-value.ts';
 import { findInstallation } from '../../electron/engine/base/tool/installation.ts';
-import { drillHost, makeMaterial, RUNBOOK_DIR, type Material } from '../engine/console/drill/drill-material.ts';
+import { sampleOptions, makeMaterial, RUNBOOK_DIR, type Material } from '../engine/console/demo/sample-data.ts';
 import { blackstart, ReadyAnswer, RunAnswer, stepOf } from './command-line.ts';
 import { isLongRun } from '../support/property-seed.ts';
 
@@ -20,7 +21,7 @@ const env = {
   PATH: process.env['PATH'] ?? '/usr/bin:/bin',
   HOME: process.env['HOME'] ?? '/',
   LANG: 'C.UTF-8',
-  ...Object.fromEntries(FIRST_DRILL_PEOPLE.map(({ env: name, passphrase }) => [name, passphrase])),
+  BLACKSTART_DEMO_PASSPHRASE: DEMO_PASSPHRASE,
 };
 
 let material: Material;
@@ -37,20 +38,20 @@ const failed = (answer: ReturnType<typeof ReadyAnswer.parse>) =>
 
 beforeAll(async () => {
   material = await makeMaterial();
-  for (const { name, roles, env: variable } of FIRST_DRILL_PEOPLE) {
+  for (const { name, roles } of [DEMO_OPERATOR, DEMO_APPROVER]) {
     const enrolled = await command(
       'people',
       'enroll',
       name,
       ...roles.flatMap((role) => ['--role', role]),
       '--passphrase-env',
-      variable,
+      'BLACKSTART_DEMO_PASSPHRASE',
     );
     expect(enrolled.status, enrolled.stderr).toBe(0);
   }
 });
 beforeEach(async () => {
-  await prepareDrillMaterial(drillHost(material.dataDir, { now: Date.now(), fresh: true }));
+  await prepareSampleData(sampleOptions(material.dataDir, { now: Date.now(), fresh: true }));
   await enroll();
 });
 afterAll(() => {
@@ -69,7 +70,7 @@ async function enroll(): Promise<void> {
     runbookDirs: [runbooks],
   });
   try {
-    await enrollDrillKey(folder.escrow.host, material.path('.'));
+    await enrollDemoKey(folder.escrow.host, material.path('.'));
   } finally {
     await folder.close();
   }
@@ -82,7 +83,7 @@ function flipBit(share: string): void {
   writeFileSync(share, bytes.toString('base64'));
 }
 
-describe('the First drill', () => {
+describe('the demo', () => {
   it('is ready, with the backup proven to its key', async () => {
     const answer = await ready();
     expect(failed(answer)).toEqual([]);
@@ -118,12 +119,12 @@ describe('the First drill', () => {
     const path = join(material.dataDir, 'report.html');
     const result = await command('report', 'last', '--format', 'html', '-o', path);
     expect(result.status, result.stderr).toBe(0);
-    expect(readFileSync(path, 'utf8')).toContain('light the harbour again');
+    expect(readFileSync(path, 'utf8')).toContain('Demo: recover a web shop');
   });
 });
 
-describe('the First drill turns red', () => {
-  const backup = () => material.path('backup/lanterns-evening.sqlite.age');
+describe('the demo turns red', () => {
+  const backup = () => material.path('backup/shop-latest.sqlite.age');
 
   it.runIf(isLongRun)('when a byte of the backup is flipped, and suspects the damaged backup', async () => {
     const bytes = readFileSync(backup());
@@ -144,8 +145,8 @@ describe('the First drill turns red', () => {
     (await split(new Uint8Array(Buffer.from(rotated)), 5, 3)).forEach((share, index) =>
       writeFileSync(material.path(`custodians/${names[index] ?? ''}`), Buffer.from(share).toString('base64')),
     );
-    writeFileSync(material.path('kit/canary.txt'), sealValue('The lamps are lit.', Buffer.from(rotated)));
-    writeFileSync(material.path('kit/making.txt'), 'rotated\n');
+    writeFileSync(material.path('kit/canary.txt'), sealValue('Demo shop canary', Buffer.from(rotated)));
+    writeFileSync(material.path('kit/data-set-id.txt'), 'rotated\n');
     await enroll();
     const answer = await ready();
     expect(answer.state).toBe('NOT_READY');
@@ -153,32 +154,32 @@ describe('the First drill turns red', () => {
     const { run } = RunAnswer.parse((await rehearse()).json());
     expect(run.state).toBe('failed');
     expect(stepOf({ run }, 'prove-key')).toMatchObject({ state: 'failed' });
-    expect(stepOf({ run }, 'start-lanterns').state).toBe('pending');
+    expect(stepOf({ run }, 'start-shop').state).toBe('pending');
   });
 
   it.runIf(isLongRun)('when a bit of a share is flipped, and names the share and who holds it', async () => {
-    flipBit(material.path('custodians/2-tomas-reed.share'));
+    flipBit(material.path('custodians/2-security-officer.share'));
     const answer = await ready();
     expect(answer.state).toBe('NOT_READY');
     const escrow = failed(answer).find(({ id }) => id === 'escrow');
     expect(escrow).toMatchObject({ suspects: ['damaged-share'] });
-    expect(escrow?.summary).toContain('Tomas Reed');
+    expect(escrow?.summary).toContain('Security officer');
     const { run } = RunAnswer.parse((await rehearse()).json());
     expect(run.state).toBe('failed');
     expect(stepOf({ run }, 'key-first')).toMatchObject({ state: 'failed' });
-    expect(stepOf({ run }, 'key-first').reason).toContain('2-tomas-reed.share');
+    expect(stepOf({ run }, 'key-first').reason).toContain('2-security-officer.share');
     expect(stepOf({ run }, 'take-key').state).toBe('pending');
   });
 
   it('when rows were dropped before the backup, and suspects the rows', async () => {
-    await rewriteBackup(backup(), 'DELETE FROM readings WHERE lantern > 40; DELETE FROM lanterns WHERE id > 40;');
+    await rewriteBackup(backup(), 'DELETE FROM orders WHERE id > 400;');
     const answer = await ready();
     expect(answer.state).toBe('NOT_READY');
     expect(failed(answer).map(({ id, suspects }) => [id, suspects[0]])).toEqual([['backup-restores', 'rows-missing']]);
     const { run } = RunAnswer.parse((await rehearse()).json());
     expect(run.state).toBe('failed');
-    expect(stepOf({ run }, 'count-lanterns')).toMatchObject({ state: 'failed' });
-    expect(stepOf({ run }, 'count-lanterns').assertions[0]).toMatchObject({ ok: false });
+    expect(stepOf({ run }, 'count-orders')).toMatchObject({ state: 'failed' });
+    expect(stepOf({ run }, 'count-orders').assertions[0]).toMatchObject({ ok: false });
   });
 });
 
@@ -204,7 +205,7 @@ async function rewriteBackup(path: string, sql: string): Promise<void> {
   rmSync(plain);
   writeFileSync(path, sealed);
   const sums = material.path('backup/SHA256SUMS');
-  const name = 'lanterns-evening.sqlite.age';
+  const name = 'shop-latest.sqlite.age';
   writeFileSync(
     sums,
     readFileSync(sums, 'utf8').replace(

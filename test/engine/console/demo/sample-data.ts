@@ -3,31 +3,28 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { combine } from 'shamir-secret-sharing';
-import { runDrillTool } from '../../../../electron/engine/console/drill/drill-tool.ts';
-import {
-  prepareDrillMaterial,
-  type DrillMaterialOptions,
-} from '../../../../electron/engine/console/drill/first-drill.ts';
+import { runDemoTool } from '../../../../electron/engine/console/demo/demo-tool.ts';
+import { prepareSampleData, type SampleDataOptions } from '../../../../electron/engine/console/demo/sample-data.ts';
 
 export const RUNBOOK_DIR = join(import.meta.dirname, '../../../../runbooks', 'first-drill');
 export const NOW = Date.parse('2026-11-20T18:00:00Z');
 
 /** Runs a demo tool and returns its output. */
-export async function drillTool(...argv: string[]): Promise<string> {
+export async function demoTool(...argv: string[]): Promise<string> {
   let printed = '';
-  await runDrillTool(argv, (text) => {
+  await runDemoTool(argv, (text) => {
     printed += text;
   });
   return printed;
 }
 
-export function drillHost(dataDir: string, change: Partial<DrillMaterialOptions> = {}): DrillMaterialOptions {
+export function sampleOptions(dataDir: string, change: Partial<SampleDataOptions> = {}): SampleDataOptions {
   return {
     dataDir,
     runbookDir: RUNBOOK_DIR,
     now: NOW,
     makeDatabase: async ({ file, until, masterKeyFile }) => {
-      await drillTool(
+      await demoTool(
         'make-database',
         '--file',
         file,
@@ -51,9 +48,9 @@ export interface Material {
 }
 
 export async function makeMaterial(): Promise<Material> {
-  const dataDir = mkdtempSync(join(tmpdir(), 'bs-first-drill-'));
-  await prepareDrillMaterial(drillHost(dataDir));
-  const path = (part: string) => join(dataDir, 'lanterns', part);
+  const dataDir = mkdtempSync(join(tmpdir(), 'bs-demo-'));
+  await prepareSampleData(sampleOptions(dataDir));
+  const path = (part: string) => join(dataDir, 'shop', part);
   const masterKey = `${dataDir}.key`; // Outside the demo folder, which must hold only the demo's own files.
   process.once('exit', () => rmSync(masterKey, { force: true }));
   writeFileSync(masterKey, `${await rebuiltKey(path('custodians'))}\n`);

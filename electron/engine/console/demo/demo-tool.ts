@@ -6,8 +6,9 @@ import { mkdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { parseArgs } from 'node:util';
 import { EngineError, messageOf } from '../../../contract/errors.ts';
-import { makeDatabase, installDatabase, queryDatabase } from './lanterns-database.ts';
+import { makeDatabase, installDatabase, queryDatabase } from './shop-database.ts';
 import { unpackImage } from './oci-layout.ts';
+import { RELEASED_NAME_OPTION } from './released.ts';
 import { openValue } from './seal-value.ts';
 import { removeFinalNewline } from '../../base/files/final-newline.ts';
 import { serveProgram, stopService, readServiceAddress, type ServiceFiles } from './serve-program.ts';
@@ -16,13 +17,15 @@ type Options = (name: string) => string;
 interface Tool {
   /** Names of the required options. */
   needs: readonly string[];
+  /** Maps an option to its former name, which is still accepted. */
+  formerNames?: Readonly<Record<string, string>>;
   does: string;
   run: (option: Options, print: (text: string) => void) => Promise<void>;
 }
 
 const SERVICE = ['program', 'database', 'certificate', 'key', 'master-key-file', 'state'] as const;
 
-export const DRILL_TOOLS: Readonly<Record<string, Tool>> = {
+export const DEMO_TOOLS: Readonly<Record<string, Tool>> = {
   'make-database': {
     needs: ['file', 'until', 'master-key-file'],
     does: 'write the sample database as of a given time',
@@ -41,8 +44,9 @@ export const DRILL_TOOLS: Readonly<Record<string, Tool>> = {
     },
   },
   'open-credential': {
-    needs: ['database', 'warden', 'master-key-file'],
-    does: 'verify that the master key decrypts a stored gate code, without printing it',
+    needs: ['database', 'name', 'master-key-file'],
+    formerNames: { name: RELEASED_NAME_OPTION },
+    does: 'verify that the master key decrypts a stored credential, without printing it',
     run: openCredential,
   },
   unpack: { needs: ['image', 'to'], does: 'verify and unpack an OCI image', run: unpack },
@@ -72,25 +76,28 @@ function json(value: unknown): string {
 }
 
 /** @param argv The arguments after `drill tool`: the tool name and its options. */
-export async function runDrillTool(argv: readonly string[], print: (text: string) => void): Promise<void> {
+export async function runDemoTool(argv: readonly string[], print: (text: string) => void): Promise<void> {
   const [name = '', ...rest] = argv;
-  const tool = DRILL_TOOLS[name];
+  const tool = DEMO_TOOLS[name];
   if (tool === undefined)
     throw new EngineError('usage', `Unknown demo tool "${name}".`, {
-      hint: `Use one of: ${Object.keys(DRILL_TOOLS).join(', ')}.`,
+      hint: `Use one of: ${Object.keys(DEMO_TOOLS).join(', ')}.`,
     });
   const values = readOptions(name, tool, rest);
   await tool.run((option) => values[option] ?? '', print);
 }
 
 function readOptions(name: string, tool: Tool, rest: readonly string[]): Partial<Record<string, string>> {
-  const options = Object.fromEntries(tool.needs.map((option) => [option, { type: 'string' as const }]));
+  const { needs, formerNames = {} } = tool;
+  const accepted = [...needs, ...Object.values(formerNames)];
+  const options = Object.fromEntries(accepted.map((option) => [option, { type: 'string' as const }]));
   const usage = {
-    hint: `Usage: blackstart drill tool ${name} ${tool.needs.map((option) => `--${option} …`).join(' ')}`,
+    hint: `Usage: blackstart drill tool ${name} ${needs.map((option) => `--${option} …`).join(' ')}`,
   };
   try {
     const { values } = parseArgs({ args: [...rest], options, strict: true, allowPositionals: false });
-    const missing = tool.needs.filter((option) => values[option] === undefined);
+    for (const [option, former] of Object.entries(formerNames)) values[option] ??= values[former];
+    const missing = needs.filter((option) => values[option] === undefined);
     if (missing.length > 0)
       throw new EngineError('usage', `Demo tool ${name} requires --${missing.join(', --')}.`, usage);
     return values;
@@ -103,7 +110,7 @@ function readOptions(name: string, tool: Tool, rest: readonly string[]): Partial
 function readInput(path: string, what: string): Buffer {
   if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true)
     throw new EngineError('not-found', `No ${what} was found at ${path}.`, {
-      hint: "To create the demo's sample service, run: blackstart drill prepare",
+      hint: 'To recreate the sample data, run: blackstart demo --fresh',
     });
   return readFileSync(path);
 }
@@ -147,20 +154,22 @@ async function restoreBackup(option: Options, print: (text: string) => void): Pr
 }
 
 async function openCredential(option: Options, print: (text: string) => void): Promise<void> {
-  const rows = await queryDatabase(option('database'), 'SELECT warden, secret FROM credentials');
+  // Columns are read by position, because the second one has a different name in databases from earlier releases.
+  const rows = await queryDatabase(option('database'), 'SELECT * FROM credentials');
   const found = rows
     .split('\n')
     .map((row) => row.split('\t'))
-    .find(([warden]) => warden === option('warden'));
-  const sealed = found?.[1];
+    .find(([, name]) => name === option('name'));
+  const sealed = found?.[2];
   if (sealed === undefined)
-    throw new EngineError('not-found', `${option('warden')} has no stored gate code in this database.`, {
-      hint: 'Specify a warden who exists in this database.',
+    throw new EngineError('not-found', `The credential "${option('name')}" was not found in this database.`, {
+      hint: 'Specify a name from the credentials table.',
     });
   const plain = openValue(sealed, readKey(option('master-key-file')));
   const length = plain.length;
   plain.fill(0);
-  print(json({ warden: option('warden'), opened: true, bytes: length }));
+  const nameField = option(RELEASED_NAME_OPTION) === '' ? 'name' : RELEASED_NAME_OPTION;
+  print(json({ [nameField]: option('name'), opened: true, bytes: length }));
 }
 
 async function unpack(option: Options, print: (text: string) => void): Promise<void> {

@@ -25,7 +25,7 @@ async function authority(notBefore: Date, notAfter: Date) {
   const keys = await newKeys();
   const certificate = await x509.X509CertificateGenerator.createSelfSigned({
     serialNumber: '01',
-    name: 'CN=Harbour office root, O=Lanterns',
+    name: 'CN=Demo root CA, O=Demo shop',
     notBefore,
     notAfter,
     keys,

@@ -2,7 +2,7 @@
  * Runs the demo in the window by keyboard, from Home to the report. Uses real tools and the real engine in a utility
  * process, as in production.
  */
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -11,12 +11,12 @@ import { launchConsole, until, type LaunchedConsole } from '../support/electron.
 import { ROOT } from '../../scripts/places.mjs';
 import { TEXTS } from '../support/texts.ts';
 import { CLOCKS } from '../../renderer/src/screens/run/texts.ts';
-import { startFirstDrill } from '../support/start-run.ts';
+import { confirmDemoCard, openDemoCard } from '../support/start-run.ts';
 import { FIRST_STEPS } from '../../renderer/src/screens/home/texts.ts';
 import { goTo } from '../support/go-to.ts';
 
-const dataDir = mkdtempSync(join(tmpdir(), 'blackstart-drill-'));
-const pictures = join(ROOT, 'screenshots', 'first-drill');
+const dataDir = mkdtempSync(join(tmpdir(), 'blackstart-demo-'));
+const pictures = join(ROOT, 'screenshots', 'demo');
 let opened: LaunchedConsole;
 
 async function picture(name: string): Promise<void> {
@@ -33,20 +33,30 @@ afterAll(async () => {
   rmSync(dataDir, { recursive: true, force: true });
 });
 
-describe('the First drill in the window', () => {
+describe('the demo in the window', () => {
   it('is offered on a fresh laptop', async () => {
     await opened.page.getByRole('heading', { name: TEXTS.nothingSetUp }).waitFor();
-    await opened.page.getByRole('button', { name: 'Run the demo (5 min)' }).waitFor();
+    await opened.page.getByRole('button', { name: /^Run the demo/u }).waitFor();
     await picture('home');
   });
 
-  it('starts as a rehearsal at once, without a question', async () => {
+  it('opens with a card, and creates nothing until Enter', async () => {
     const { page } = opened;
-    await startFirstDrill(page);
+    await openDemoCard(page);
+    expect(await page.locator('.demo-opening').innerText()).toContain('One step fails on purpose');
+    await page.keyboard.press('Escape');
+    await openDemoCard(page);
+    await picture('card');
+    expect(existsSync(join(dataDir, 'first-drill'))).toBe(false);
+  });
+
+  it('starts as a rehearsal on Enter', async () => {
+    const { page } = opened;
+    await confirmDemoCard(page);
     expect(await page.locator('body').getAttribute('data-mode')).toBe('rehearsal');
   });
 
-  it('goes to its end by keyboard, with one step that is mended by changing a value', async () => {
+  it('goes to its end by keyboard, with one step that is fixed by changing a parameter', async () => {
     const { page } = opened;
     const seen = await driveRun(
       page,
@@ -58,7 +68,7 @@ describe('the First drill in the window', () => {
     );
     await picture('end');
     expect(await page.locator('.tl .p-failed').count(), 'steps that failed on the way').toBe(1);
-    expect(seen.join('\n')).toContain('Let the harbour master agree');
+    expect(seen.join('\n')).toContain('Get approval');
     expect(await page.locator('.clock.big').textContent()).toContain(CLOCKS.recoveredIn(600));
     expect(await page.locator('.clock.big').textContent()).toContain(CLOCKS.verdict(true, ''));
   }, 180_000);
@@ -67,7 +77,8 @@ describe('the First drill in the window', () => {
     const { page } = opened;
     await enterUntil(page, () => page.locator('iframe.sheet').isVisible());
     const frame = page.frameLocator('iframe.sheet');
-    await frame.getByText('First drill, light the harbour again').first().waitFor();
+    await frame.getByText('Demo: recover a web shop').first().waitFor();
+    expect(await frame.locator('body').innerText()).toMatch(/Operator\s+Demo Operator/u);
     expect(await page.locator('iframe.sheet').getAttribute('sandbox')).toBe('');
     await picture('report');
   });
@@ -90,10 +101,11 @@ describe('the First drill in the window', () => {
     const dialog = page.getByRole('dialog');
     await dialog.getByText('You are signing the current version of the report.').waitFor();
     await tabTo(page, dialog.locator('input[type=password]'));
-    await page.keyboard.type('lanterns at dusk');
+    await dialog.getByText('The demo passphrase is demo1234.').waitFor();
+    await page.keyboard.type('demo1234');
     await picture('sign');
     await enterUntil(page, async () => !(await dialog.isVisible()));
-    await page.locator('.signed').getByText('Robin Vale').waitFor({ timeout: 60_000 });
+    await page.locator('.signed').getByText('Demo Operator').waitFor({ timeout: 60_000 });
     await page
       .frameLocator('iframe.sheet')
       .getByText(/^Operator, signed/u)

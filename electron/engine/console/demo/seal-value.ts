@@ -1,5 +1,5 @@
 /**
- * Lanterns encrypts stored values with AES-256-GCM, using the SHA-256 of the master key text as the key. The format is
+ * The shop encrypts stored values with AES-256-GCM, using the SHA-256 of the master key text as the key. The format is
  * `enc:v1:` followed by the base64url encoding of nonce (12 bytes), ciphertext and tag (16 bytes).
  */
 import { createCipheriv, createDecipheriv, createHash, randomBytes } from 'node:crypto';

@@ -3,22 +3,23 @@ import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } f
 import { spawn } from 'node:child_process';
 import { request } from 'node:https';
 import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { queryDatabase } from '../../../../electron/engine/console/drill/lanterns-database.ts';
-import { unpackImage, writeOciLayout } from '../../../../electron/engine/console/drill/oci-layout.ts';
-import { openValue, sealValue } from '../../../../electron/engine/console/drill/seal-value.ts';
-import { drillTool, makeMaterial, type Material } from './drill-material.ts';
+import { queryDatabase } from '../../../../electron/engine/console/demo/shop-database.ts';
+import { unpackImage, writeOciLayout } from '../../../../electron/engine/console/demo/oci-layout.ts';
+import { openValue, sealValue } from '../../../../electron/engine/console/demo/seal-value.ts';
+import { demoTool, makeMaterial, type Material } from './sample-data.ts';
 
 let material: Material;
 let database: string;
 beforeAll(async () => {
   material = await makeMaterial();
-  database = material.path('work/lanterns.sqlite');
-  await drillTool(
+  database = material.path('work/shop.sqlite');
+  await demoTool(
     'restore',
     '--backup',
-    material.path('backup/lanterns-evening.sqlite.age'),
+    material.path('backup/shop-latest.sqlite.age'),
     '--identity-file',
     material.path('kit/backup-identity.txt'),
     '--to',
@@ -29,30 +30,30 @@ afterAll(() => {
   rmSync(material.dataDir, { recursive: true, force: true });
 });
 
-describe('the command line of the drill tools', () => {
+describe('the command line of the demo tools', () => {
   it('names the tools that there are', async () => {
-    await expect(drillTool('repair')).rejects.toSatisfy(
+    await expect(demoTool('repair')).rejects.toSatisfy(
       (error) =>
         error instanceof EngineError && error.code === 'usage' && (error.hint ?? '').includes('restore, query'),
     );
   });
   it('says which option is missing', async () => {
-    await expect(drillTool('query', '--database', database)).rejects.toMatchObject({
+    await expect(demoTool('query', '--database', database)).rejects.toMatchObject({
       code: 'usage',
       message: 'Demo tool query requires --sql.',
     });
   });
   it('refuses options that it does not know', async () => {
-    await expect(drillTool('query', '--sqll', 'x')).rejects.toMatchObject({ code: 'usage' });
+    await expect(demoTool('query', '--sqll', 'x')).rejects.toMatchObject({ code: 'usage' });
   });
   it('refuses a moment that is none', async () => {
     await expect(
-      drillTool(
+      demoTool(
         'make-database',
         '--file',
         `${database}.new`,
         '--until',
-        'dusk',
+        'noon',
         '--master-key-file',
         material.masterKey,
       ),
@@ -62,11 +63,11 @@ describe('the command line of the drill tools', () => {
 
 describe('restoring', () => {
   const restore = (backup: string, identity: string) =>
-    drillTool('restore', '--backup', backup, '--identity-file', identity, '--to', material.path('work/other.sqlite'));
+    demoTool('restore', '--backup', backup, '--identity-file', identity, '--to', material.path('work/other.sqlite'));
 
   it.each([30, 300, 20_000])('refuses a backup with a changed byte at %i and leaves nothing in place', async (at) => {
     const damaged = material.path('work/damaged.age');
-    const bytes = readFileSync(material.path('backup/lanterns-evening.sqlite.age'));
+    const bytes = readFileSync(material.path('backup/shop-latest.sqlite.age'));
     bytes.writeUInt8(bytes.readUInt8(at) ^ 0x40, at);
     writeFileSync(damaged, bytes);
     await expect(restore(damaged, material.path('kit/backup-identity.txt'))).rejects.toSatisfy(
@@ -78,9 +79,9 @@ describe('restoring', () => {
     expect(readdirSync(material.path('work'))).not.toContain('other.sqlite');
   });
   it('refuses a file without an identity', async () => {
-    await expect(
-      restore(material.path('backup/lanterns-evening.sqlite.age'), material.masterKey),
-    ).rejects.toMatchObject({ code: 'refused' });
+    await expect(restore(material.path('backup/shop-latest.sqlite.age'), material.masterKey)).rejects.toMatchObject({
+      code: 'refused',
+    });
   });
   it('says when there is no backup', async () => {
     await expect(
@@ -90,11 +91,11 @@ describe('restoring', () => {
 });
 
 describe('the master key', () => {
-  it('opens the same codes when its file was saved on Windows', async () => {
+  it('opens the same credential when its file was saved on Windows', async () => {
     const saved = material.path('work/windows.key');
     writeFileSync(saved, `${readFileSync(material.masterKey, 'utf8').trimEnd()}\r\n`);
     const open = (file: string) =>
-      drillTool('open-credential', '--database', database, '--warden', 'Ines Marlowe', '--master-key-file', file);
+      demoTool('open-credential', '--database', database, '--name', 'payments', '--master-key-file', file);
     expect(await open(saved)).toContain('"opened":true');
     expect(await open(saved)).toBe(await open(material.masterKey));
   });
@@ -107,35 +108,41 @@ describe('reading the restored database', () => {
     );
   });
   it('cannot be made to change it', async () => {
-    await expect(queryDatabase(database, 'DELETE FROM lanterns')).rejects.toMatchObject({ code: 'bad' });
-    expect(await queryDatabase(database, 'SELECT count(*) FROM lanterns')).toBe('48\n');
+    await expect(queryDatabase(database, 'DELETE FROM orders')).rejects.toMatchObject({ code: 'bad' });
+    expect(await queryDatabase(database, 'SELECT count(*) FROM orders')).toBe('500\n');
   });
   it('says when there is none', async () => {
     await expect(queryDatabase(`${database}.none`, 'SELECT 1')).rejects.toMatchObject({ code: 'not-found' });
   });
-  it('refuses a gate code under another key', async () => {
+  it('refuses a credential under another key', async () => {
     const other = material.path('work/other.key');
     writeFileSync(other, 'not the key of that time\n');
     await expect(
-      drillTool('open-credential', '--database', database, '--warden', 'Ines Marlowe', '--master-key-file', other),
+      demoTool('open-credential', '--database', database, '--name', 'payments', '--master-key-file', other),
     ).rejects.toMatchObject({ code: 'bad', message: 'The master key does not decrypt the stored value.' });
   });
-  it('says when a warden has no gate code', async () => {
+  it('says when a credential does not exist', async () => {
     await expect(
-      drillTool(
-        'open-credential',
-        '--database',
-        database,
-        '--warden',
-        'Nobody',
-        '--master-key-file',
-        material.masterKey,
-      ),
+      demoTool('open-credential', '--database', database, '--name', 'Nobody', '--master-key-file', material.masterKey),
     ).rejects.toMatchObject({ code: 'not-found' });
+  });
+  it('decrypts a credential for a run that an earlier release started', async () => {
+    const old = material.path('work/released.sqlite');
+    const written = new DatabaseSync(old);
+    written.exec('CREATE TABLE credentials(id INTEGER PRIMARY KEY, warden TEXT, secret TEXT)');
+    const key = Buffer.from(readFileSync(material.masterKey, 'utf8').trim());
+    written.prepare('INSERT INTO credentials VALUES (1, ?, ?)').run('Ines Marlowe', sealValue('gate-1', key));
+    written.close();
+    const options = [`--database=${old}`, '--warden=Ines Marlowe', `--master-key-file=${material.masterKey}`];
+    expect(JSON.parse(await demoTool('open-credential', ...options))).toEqual({
+      warden: 'Ines Marlowe',
+      opened: true,
+      bytes: 6,
+    });
   });
   it('opens what was sealed, and refuses a text that is not sealed', () => {
     const key = Buffer.from('a key of some length');
-    expect(openValue(sealValue('gate-1', key), key).toString()).toBe('gate-1');
+    expect(openValue(sealValue('api-key-1', key), key).toString()).toBe('api-key-1');
     expect(() => openValue('plain text', key)).toThrow('not encrypted');
   });
 });
@@ -162,8 +169,8 @@ describe('unpacking an image', () => {
   });
 });
 
-const MAIN = `import { runDrillTool } from ${JSON.stringify(join(import.meta.dirname, '../../../../electron/engine/console/drill/drill-tool.ts'))};
-await runDrillTool(process.argv.slice(2), (text) => process.stdout.write(text));`;
+const MAIN = `import { runDemoTool } from ${JSON.stringify(join(import.meta.dirname, '../../../../electron/engine/console/demo/demo-tool.ts'))};
+await runDemoTool(process.argv.slice(2), (text) => process.stdout.write(text));`;
 
 describe('the service', () => {
   const Where = z.object({ port: z.int(), pid: z.int() });
@@ -178,7 +185,7 @@ describe('the service', () => {
     writeFileSync(main, MAIN);
     const options = [
       '--program',
-      change.program ?? material.path('work/image/app/lanterns.mjs'),
+      change.program ?? material.path('work/image/app/shop.mjs'),
       '--database',
       database,
       '--certificate',
@@ -199,7 +206,7 @@ describe('the service', () => {
     );
     return { first: await Promise.race([line, ended.then(() => '')]), ended };
   }
-  const stop = () => drillTool('stop', '--state', state, '--ca', material.path('tls/ca.crt'));
+  const stop = () => demoTool('stop', '--state', state, '--ca', material.path('tls/ca.crt'));
   let state: string;
 
   async function get(port: number, path: string): Promise<{ status: number | undefined; body: string }> {
@@ -223,28 +230,30 @@ describe('the service', () => {
 
   beforeAll(async () => {
     state = material.path('work/service.json');
-    await drillTool('unpack', '--image', material.path('image'), '--to', material.path('work/image'));
+    await demoTool('unpack', '--image', material.path('image'), '--to', material.path('work/image'));
   });
 
   it('answers over HTTPS from the restored database, and is gone after stop', async () => {
     const running = await serve();
     const { port } = Where.parse(JSON.parse(running.first));
-    expect(await drillTool('where', '--state', state)).toBe(running.first);
+    expect(await demoTool('where', '--state', state)).toBe(running.first);
     const ready = await get(port, '/health/ready');
     expect(ready.status).toBe(200);
     expect(JSON.parse(ready.body)).toEqual({
       ready: true,
-      lanterns: 48,
-      gate_codes: 6,
+      products: 8,
+      customers: 120,
+      orders: 500,
+      api_keys: 3,
       subsystems: { database: 'ok', key: 'ok' },
     });
-    expect((await get(port, '/')).body).toContain('The harbour is lit');
+    expect((await get(port, '/')).body).toContain('<td>T-shirt<td>€9.00<td>63');
     expect((await get(port, '/elsewhere')).status).toBe(404);
     expect(await stop()).toBe('{"service":"stopped"}\n');
     expect(await running.ended).toBe(0);
     await expect(get(port, '/health/live')).rejects.toMatchObject({ code: 'ECONNREFUSED' });
     expect(await stop()).toBe('{"service":"not running"}\n');
-    await expect(drillTool('where', '--state', state)).rejects.toMatchObject({ code: 'not-found' });
+    await expect(demoTool('where', '--state', state)).rejects.toMatchObject({ code: 'not-found' });
   });
 
   it('is not stopped by anybody who does not hold its token', async () => {
@@ -280,6 +289,15 @@ describe('the service', () => {
     const ready = await get(port, '/health/ready');
     expect(ready.status).toBe(503);
     expect(JSON.parse(ready.body)).toMatchObject({ ready: false, subsystems: { key: 'wrong key' } });
+    await stop();
+  });
+
+  it('starts the program from the image of an earlier release', async () => {
+    const program = material.path('work/released.mjs');
+    const current = readFileSync(material.path('work/image/app/shop.mjs'), 'utf8');
+    writeFileSync(program, current.replace('function startService', 'function startLanterns'));
+    const { port } = Where.parse(JSON.parse((await serve({ program })).first));
+    expect((await get(port, '/health/live')).status).toBe(200);
     await stop();
   });
 

@@ -1,12 +1,12 @@
 /**
- * Lanterns: the small fictional service that the First drill brings back. This file is the program inside its container
- * image. It reads one SQLite database, opens the wardens' stored gate codes with the master key, and answers over HTTPS.
+ * The demo's web shop. This is the program inside its container image. It reads a SQLite database, decrypts the stored
+ * API keys with the master key, and serves HTTPS.
  */
 import { createDecipheriv, createHash } from 'node:crypto';
 import { createServer } from 'node:https';
 import { DatabaseSync } from 'node:sqlite';
 
-function opens(sealed, masterKey) {
+function decrypts(sealed, masterKey) {
   const body = Buffer.from(sealed.slice('enc:v1:'.length), 'base64url');
   const decipher = createDecipheriv('aes-256-gcm', createHash('sha256').update(masterKey).digest(), body.subarray(0, 12));
   decipher.setAuthTag(body.subarray(-16));
@@ -20,17 +20,23 @@ function opens(sealed, masterKey) {
 }
 
 function readiness(database, masterKey) {
-  const { lanterns } = database.prepare('SELECT count(*) AS lanterns FROM lanterns').get();
+  const count = (table) => database.prepare(`SELECT count(*) AS n FROM ${table}`).get().n;
+  const rows = { products: count('products'), customers: count('customers'), orders: count('orders') };
   const secrets = database.prepare('SELECT secret FROM credentials').all();
-  const opened = secrets.filter(({ secret }) => opens(secret, masterKey)).length;
-  const key = secrets.length > 0 && opened === secrets.length ? 'ok' : 'wrong key';
-  return { ready: lanterns > 0 && key === 'ok', lanterns, gate_codes: opened, subsystems: { database: lanterns > 0 ? 'ok' : 'empty', key } };
+  const decrypted = secrets.filter(({ secret }) => decrypts(secret, masterKey)).length;
+  const subsystems = {
+    database: Object.values(rows).every((n) => n > 0) ? 'ok' : 'empty',
+    key: secrets.length > 0 && decrypted === secrets.length ? 'ok' : 'wrong key',
+  };
+  return { ready: subsystems.database === 'ok' && subsystems.key === 'ok', ...rows, api_keys: decrypted, subsystems };
 }
 
 function page(database) {
-  const quays = database.prepare('SELECT quay, count(*) AS lit FROM lanterns GROUP BY quay ORDER BY min(id)').all();
-  const rows = quays.map(({ quay, lit }) => `<tr><td>${quay}<td>${'● '.repeat(lit)}`).join('');
-  return `<!doctype html><meta charset="utf-8"><title>Lanterns</title><body style="background:#0b0d10;color:#f3b84d;font:18px sans-serif"><h1>The harbour is lit</h1><table>${rows}</table>`;
+  const products = database
+    .prepare('SELECT name, price_cents, (SELECT count(*) FROM orders WHERE product = products.id) AS orders FROM products')
+    .all();
+  const rows = products.map(({ name, price_cents, orders }) => `<tr><td>${name}<td>€${(price_cents / 100).toFixed(2)}<td>${orders}`);
+  return `<!doctype html><html lang="en"><meta charset="utf-8"><title>Demo shop</title><body style="font:18px sans-serif;margin:2em"><h1>Demo shop</h1><table cellpadding="6" style="text-align:left"><tr><th>Product<th>Price<th>Orders${rows.join('')}</table>`;
 }
 
 function answer(path, service) {
@@ -40,14 +46,14 @@ function answer(path, service) {
     return [state.ready ? 200 : 503, 'application/json', JSON.stringify(state)];
   }
   if (path === '/') return [200, 'text/html; charset=utf-8', page(service.database)];
-  return [404, 'text/plain', 'There is nothing here.\n'];
+  return [404, 'text/plain', 'Not found\n'];
 }
 
 /**
- * Starts the service on loopback. `stopToken` is what POST /stop must carry; `onStop` runs once the answer has gone out.
- * Resolves with the port, which the system chose.
+ * Starts the shop on loopback and resolves with its port. POST /stop requires `stopToken`, and calls `onStop` after the
+ * response has been sent.
  */
-export async function startLanterns({ database, certificate, key, masterKey, stopToken, onStop }) {
+export async function startService({ database, certificate, key, masterKey, stopToken, onStop }) {
   const service = { database: new DatabaseSync(database, { readOnly: true }), masterKey };
   const server = createServer({ cert: certificate, key }, (request, response) => {
     if (request.method === 'POST' && request.url === '/stop' && request.headers.authorization === `Bearer ${stopToken}`) {

@@ -7,6 +7,7 @@ import { z } from 'zod';
 import { EngineError } from '../../../contract/errors.ts';
 import { removeFinalNewline } from '../../base/files/final-newline.ts';
 import { renameWithRetry } from '../../base/files/durable-file.ts';
+import { RELEASED_START_FUNCTION } from './released.ts';
 
 export interface ServiceFiles {
   program: string;
@@ -19,23 +20,23 @@ export interface ServiceFiles {
 }
 
 const ServiceState = z.object({ port: z.int(), pid: z.int(), token: z.string() });
-const Program = z.object({
-  startLanterns: z.custom<(service: Record<string, unknown>) => Promise<unknown>>(
-    (value) => typeof value === 'function',
-  ),
-});
+const Program = z.record(z.string(), z.unknown());
+const StartFunction = z.custom<(service: Record<string, unknown>) => Promise<unknown>>(
+  (value) => typeof value === 'function',
+);
 
 const STOP_WITHIN_MS = 10_000;
 
 /** Runs the service until it is asked to stop. Prints one line of JSON once it is listening. */
 export async function serveProgram(files: ServiceFiles, print: (line: string) => void): Promise<void> {
   const token = randomBytes(24).toString('hex');
-  const loaded: unknown = await import(pathToFileURL(files.program).href);
+  const program = Program.parse({ ...(await import(pathToFileURL(files.program).href)) });
+  const start = StartFunction.parse(program['startService'] ?? program[RELEASED_START_FUNCTION]);
   let stop = (): void => undefined;
   const stopped = new Promise<void>((resolve) => {
     stop = resolve;
   });
-  const started = await Program.parse(loaded).startLanterns({
+  const started = await start({
     database: files.database,
     certificate: readFileSync(files.certificate),
     key: readFileSync(files.key),

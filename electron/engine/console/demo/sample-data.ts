@@ -1,5 +1,5 @@
 /**
- * The demo is a small fictional service with a real encrypted backup, key, certificates and container image. It has its
+ * The demo is a small web shop with a real encrypted backup, key, certificates and container image. It has its
  * own data folder, which keeps it separate from the real audit log, people and keys.
  */
 import { createHash, randomBytes } from 'node:crypto';
@@ -13,64 +13,65 @@ import { renameWithRetry, syncFile, syncFolder } from '../../base/files/durable-
 import { toSlashes } from '../../base/platform/paths.ts';
 import { DAY_MS } from '../../../contract/wording.ts';
 
-/** The demo users. Their passphrases are published in the runbook and protect nothing. */
-export const FIRST_DRILL_PEOPLE = [
-  { name: 'Robin Vale', roles: ['operator'], passphrase: 'lanterns at dusk', env: 'BLACKSTART_DRILL_OPERATOR' },
-  {
-    name: 'Ada Keeper',
-    roles: ['harbour-master'],
-    passphrase: 'light the north quay',
-    env: 'BLACKSTART_DRILL_WITNESS',
-  },
-] as const;
-
 /** Returns the demo's data folder, a subfolder of the real one with its own journal, device key and people. */
-export function firstDrillDataDir(dataDir: string): string {
+export function demoDataDir(dataDir: string): string {
   return join(dataDir, FIRST_DRILL_ID);
 }
 
-/** Intact sample data is regenerated after this age, because the fictional service would have newer data by then. */
+/** Intact sample data is regenerated after this age, because a real shop would have newer orders by then. */
 const KEEP_MS = 12 * 3_600_000;
 const CERTIFICATE_DAYS = 365;
-const FOLDER = 'lanterns';
+const FOLDER = 'shop';
 
-/** The fictional custodians of the master key. Any three shares reconstruct it. */
-export const FIRST_DRILL_CUSTODIANS = [
-  { name: 'Ines Marlowe', role: 'warden', place: 'North quay, safe' },
-  { name: 'Tomas Reed', role: 'warden', place: 'South quay, safe' },
-  { name: 'Ada Keeper', role: 'harbour master', place: 'Harbour office' },
-  { name: 'Jonah Pike', role: 'pilot', place: 'Pilot station' },
-  { name: 'Mara Lund', role: 'notary', place: 'Town hall, deposit' },
+/** The fictional custodians of the master key. */
+export const CUSTODIANS = [
+  { name: 'Operations lead', role: 'custodian', place: 'Office safe' },
+  { name: 'Security officer', role: 'custodian', place: 'Home safe' },
+  { name: 'Lead developer', role: 'custodian', place: 'Home safe' },
+  { name: 'Finance manager', role: 'custodian', place: 'Bank deposit box' },
+  { name: 'Shop owner', role: 'custodian', place: 'Lawyer’s office' },
 ] as const;
-export const FIRST_DRILL_THRESHOLD = 3;
+export const SHARE_THRESHOLD = 3;
 /** Contains one share file per custodian, numbered in custodian order. */
 export const SHARES_FOLDER = 'custodians';
 /** Identifies one generated data set. When the id changes, the shares are enrolled again. */
-export const MATERIAL_ID_FILE = 'making.txt';
+export const MATERIAL_ID_FILE = 'data-set-id.txt';
 
-export interface DrillMaterialOptions {
-  /** The demo's data folder. See `firstDrillDataDir`. */
+export interface SampleDataOptions {
+  /** The demo's data folder. See `demoDataDir`. */
   dataDir: string;
-  /** The demo runbook's folder, which contains the service's program. */
+  /** The demo runbook's folder, which contains the shop's program. */
   runbookDir: string;
   /** Unix time in milliseconds. */
   now: number;
-  /** Creates the SQLite database in a separate process. See `lanterns-database.ts`. */
+  /** Creates the SQLite database in a separate process. See `shop-database.ts`. */
   makeDatabase: (request: { file: string; until: number; masterKeyFile: string }) => Promise<void>;
   /** Regenerates everything, even if it already exists. */
   fresh?: boolean;
 }
 
+export function sampleDataDir(demoDir: string): string {
+  return join(demoDir, FOLDER);
+}
+
 /**
- * Generates the sample data in `DATA/lanterns` if it is missing, incomplete, or intact but stale. Corrupt data is left
- * alone, so readiness checks can report it.
+ * Returns true if the sample data is missing, or intact but stale. Corrupt data is left alone, so readiness checks can
+ * report it.
+ */
+export function needsSampleData(demoDir: string, now: number): boolean {
+  const folder = sampleDataDir(demoDir);
+  return !existsSync(join(folder, 'kit', MATERIAL_ID_FILE)) || isIntactButStale(folder, now);
+}
+
+/**
+ * Generates the sample data if it is needed.
  * @returns Whether anything was generated.
  */
-export async function prepareDrillMaterial(host: DrillMaterialOptions): Promise<boolean> {
+export async function prepareSampleData(host: SampleDataOptions): Promise<boolean> {
   mkdirSync(host.dataDir, { recursive: true, mode: 0o700 });
-  const folder = join(host.dataDir, FOLDER);
+  const folder = sampleDataDir(host.dataDir);
   removeLeftovers(host.dataDir);
-  if (host.fresh !== true && existsSync(folder) && hasShares(folder) && !isWholeButOld(folder, host.now)) return false;
+  if (host.fresh !== true && !needsSampleData(host.dataDir, host.now)) return false;
   const temporary = join(host.dataDir, `${FOLDER}.new-${randomBytes(6).toString('hex')}`);
   await makeMaterial(temporary, host);
   syncTree(temporary);
@@ -82,11 +83,6 @@ export async function prepareDrillMaterial(host: DrillMaterialOptions): Promise<
   return true;
 }
 
-/** Earlier versions did not split the master key. Their sample data has to be regenerated. */
-function hasShares(folder: string): boolean {
-  return existsSync(join(folder, 'kit', MATERIAL_ID_FILE));
-}
-
 function removeLeftovers(dataDir: string): void {
   for (const name of readdirSync(dataDir)) {
     if (name.startsWith(`${FOLDER}.new-`) || name.startsWith(`${FOLDER}.old-`))
@@ -94,7 +90,7 @@ function removeLeftovers(dataDir: string): void {
   }
 }
 
-function isWholeButOld(folder: string, now: number): boolean {
+function isIntactButStale(folder: string, now: number): boolean {
   const sums = join(folder, 'SHA256SUMS');
   const made = statSync(sums, { throwIfNoEntry: false })?.mtimeMs;
   return made !== undefined && now - made > KEEP_MS && readFileSync(sums, 'utf8') === sumsOf(folder, ['SHA256SUMS']);
@@ -105,22 +101,22 @@ async function cryptography() {
   return import('age-encryption');
 }
 
-async function makeMaterial(folder: string, host: DrillMaterialOptions): Promise<void> {
+async function makeMaterial(folder: string, host: SampleDataOptions): Promise<void> {
   for (const part of ['kit', 'backup', 'tls', 'manifests', SHARES_FOLDER])
     mkdirSync(join(folder, part), { recursive: true, mode: 0o700 });
   const masterKey = randomBytes(32).toString('base64url');
   const keyFile = join(folder, 'kit', 'master.key'); // Exists only while the database is being created.
   writeSecret(keyFile, masterKey);
-  writeFileSync(join(folder, 'kit', 'canary.txt'), sealValue('The lamps are lit.', Buffer.from(masterKey)));
+  writeFileSync(join(folder, 'kit', 'canary.txt'), sealValue('Demo shop canary', Buffer.from(masterKey)));
   const { generateX25519Identity, identityToRecipient } = await cryptography();
   const identity = await generateX25519Identity();
   const recipient = await identityToRecipient(identity);
   writeSecret(
     join(folder, 'kit', 'backup-identity.txt'),
-    `# opens the backups of Lanterns\n# public key: ${recipient}\n${identity}`,
+    `# decrypts the backups of the demo shop\n# public key: ${recipient}\n${identity}`,
   );
-  await makeBackup(folder, host, recipient, { name: 'lanterns-evening', until: host.now });
-  await makeBackup(folder, host, recipient, { name: 'lanterns-yesterday', until: host.now - DAY_MS });
+  await makeBackup(folder, host, recipient, { name: 'shop-latest', until: host.now });
+  await makeBackup(folder, host, recipient, { name: 'shop-yesterday', until: host.now - DAY_MS });
   writeFileSync(join(folder, 'backup', 'SHA256SUMS'), sumsOf(join(folder, 'backup'), []));
   rmSync(keyFile);
   await writeShares(join(folder, SHARES_FOLDER), masterKey);
@@ -134,17 +130,13 @@ async function makeMaterial(folder: string, host: DrillMaterialOptions): Promise
 /** After this, the master key is no longer stored anywhere. Three shares are required to reconstruct it. */
 async function writeShares(folder: string, masterKey: string): Promise<void> {
   const { split } = await import('shamir-secret-sharing');
-  const shares = await split(
-    new Uint8Array(Buffer.from(masterKey)),
-    FIRST_DRILL_CUSTODIANS.length,
-    FIRST_DRILL_THRESHOLD,
-  );
+  const shares = await split(new Uint8Array(Buffer.from(masterKey)), CUSTODIANS.length, SHARE_THRESHOLD);
   shares.forEach((share, index) => writeSecret(join(folder, shareFile(index)), Buffer.from(share).toString('base64')));
 }
 
-/** Returns a name such as `2-tomas-reed.share`. */
+/** Returns a name such as `2-security-officer.share`. */
 function shareFile(index: number): string {
-  return `${index + 1}-${(FIRST_DRILL_CUSTODIANS[index]?.name ?? '').toLowerCase().replaceAll(' ', '-')}.share`;
+  return `${index + 1}-${(CUSTODIANS[index]?.name ?? '').toLowerCase().replaceAll(' ', '-')}.share`;
 }
 
 function writeSecret(path: string, text: string): void {
@@ -153,7 +145,7 @@ function writeSecret(path: string, text: string): void {
 
 async function makeBackup(
   folder: string,
-  host: DrillMaterialOptions,
+  host: SampleDataOptions,
   recipient: string,
   backup: { name: string; until: number },
 ): Promise<void> {
@@ -172,7 +164,7 @@ async function makeBackup(
 async function makeCertificates(folder: string, now: number): Promise<void> {
   const { makeServerCertificate } = await import('./certificates.ts');
   const made = await makeServerCertificate({
-    names: ['lanterns.example', 'localhost'],
+    names: ['shop.example', 'localhost'],
     addresses: ['127.0.0.1'],
     days: CERTIFICATE_DAYS,
     now,
@@ -183,27 +175,24 @@ async function makeCertificates(folder: string, now: number): Promise<void> {
 }
 
 async function makeImage(folder: string, runbookDir: string): Promise<void> {
-  const program = join(runbookDir, 'lanterns.mjs');
+  const program = join(runbookDir, 'shop.mjs');
   if (!existsSync(program))
     throw new EngineError('not-found', `The demo program was not found: ${program}.`, {
       hint: 'Reinstall Blackstart.',
     });
   await writeOciLayout(folder, {
     tag: 'v1',
-    files: { 'app/lanterns.mjs': readFileSync(program, 'utf8'), 'app/VERSION': '1\n' },
-    entrypoint: ['node', '/app/lanterns.mjs'],
+    files: { 'app/shop.mjs': readFileSync(program, 'utf8'), 'app/VERSION': '1\n' },
+    entrypoint: ['node', '/app/shop.mjs'],
   });
 }
 
 function makeManifests(folder: string): void {
   writeFileSync(
     join(folder, 'service.yaml'),
-    'name: lanterns\nimage: lanterns:v1\nlisten: 127.0.0.1\nhost: lanterns.example\nhealth: /health/ready\n',
+    'name: shop\nimage: shop:v1\nlisten: 127.0.0.1\nhost: shop.example\nhealth: /health/ready\n',
   );
-  writeFileSync(
-    join(folder, 'database.yaml'),
-    'name: lanterns\nengine: sqlite\nfile: lanterns.sqlite\nopen: read-only\n',
-  );
+  writeFileSync(join(folder, 'database.yaml'), 'name: shop\nengine: sqlite\nfile: shop.sqlite\nopen: read-only\n');
   writeFileSync(join(folder, 'SHA256SUMS'), sumsOf(folder, []));
 }
 

@@ -1,0 +1,22 @@
+import type { Command } from 'commander';
+import { enrollReleasedApprover, openDemo } from '../../engine/console/demo/open-demo.ts';
+import { CliCommand } from '../cli-command.ts';
+
+/** @param isReleased Set for `drill prepare`, which scripts use together with answers files from earlier releases. */
+export function demoPrepareCommand({ isReleased }: { isReleased: boolean }): CliCommand {
+  return new CliCommand('prepare')
+    .description('create the sample data without running the demo')
+    .option('--fresh', 'recreate the sample data')
+    .example('blackstart demo prepare --fresh')
+    .handle(async ({ terminal, folderOptions }, _options: unknown, command: Command) => {
+      // `demo` also has --fresh, and commander assigns an option to the parent command first.
+      const { folder, made } = await openDemo(folderOptions, command.optsWithGlobals<{ fresh?: boolean }>().fresh);
+      try {
+        if (isReleased) await enrollReleasedApprover(folder);
+      } finally {
+        await folder.close();
+      }
+      terminal.document({ made, data_dir: folder.dataDir });
+      terminal.line(`${made ? 'Created' : 'Already exists'}: ${folder.dataDir}`);
+    });
+}

@@ -1,0 +1,126 @@
+import { join } from 'node:path';
+import { DEMO_CARD, DEMO_MISTAKE, DEMO_OPERATOR } from '../../contract/demo.ts';
+import { FIRST_DRILL_ID } from '../../contract/drill.ts';
+import { EngineError } from '../../contract/errors.ts';
+import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
+import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
+import { runReadinessChecks } from '../../engine/console/data-folder/run-readiness-checks.ts';
+import { DEMO_ENVIRONMENT, enrollReleasedApprover, openDemo } from '../../engine/console/demo/open-demo.ts';
+import { exportReport } from '../../engine/console/tasks/export-report.ts';
+import { CliCommand } from '../cli-command.ts';
+import { printCommand } from '../how-to-resume.ts';
+import { isInteractiveSession, runInTerminal } from '../run-in-terminal.ts';
+import { Questions, requireAnswer } from '../run-in-terminal/questions.ts';
+import type { Session } from '../session.ts';
+import { demoPrepareCommand } from './demo-prepare.ts';
+
+interface Options {
+  fresh?: boolean;
+  jsonLines?: boolean;
+  verbose?: boolean;
+}
+
+interface DemoRequest extends Options {
+  isInteractive: boolean;
+  /** Set for an unattended `drill first`, which existing scripts depend on. */
+  isReleased?: boolean;
+}
+
+export function demoCommand(): CliCommand {
+  return withDemoOptions(new CliCommand('demo'))
+    .description('recover a sample web shop in about 3 minutes')
+    .addCommand(demoPrepareCommand({ isReleased: false }))
+    .example('blackstart demo')
+    .handle(async (session, options: Options) =>
+      runDemo(session, { ...options, isInteractive: isInteractiveSession(session) && options.jsonLines !== true }),
+    );
+}
+
+/** `drill first`, the released name of `demo`. */
+export function drillFirstCommand(): CliCommand {
+  return withDemoOptions(new CliCommand('first'))
+    .description('run the demo; the same as blackstart demo')
+    .option('--by-hand', 'fail instead of running unattended if there is no terminal')
+    .example('blackstart drill first')
+    .handle(async (session, { byHand = false, ...options }: Options & { byHand?: boolean }) => {
+      if (byHand && !isInteractiveSession(session))
+        throw new EngineError('usage', '--by-hand requires an interactive terminal.', {
+          hint: 'Run the command in a terminal without --json, or omit --by-hand.',
+        });
+      const isInteractive = byHand || (isInteractiveSession(session) && options.jsonLines !== true);
+      return runDemo(session, { ...options, isInteractive, isReleased: !isInteractive });
+    });
+}
+
+function withDemoOptions(command: CliCommand): CliCommand {
+  return command
+    .option('--fresh', 'recreate the sample data')
+    .option('--verbose', 'show every check, command and command output')
+    .option('--json-lines', 'run unattended, and stream events as JSON lines followed by a run summary');
+}
+
+async function runDemo(session: Session, request: DemoRequest): Promise<ExitStatus> {
+  const { terminal } = session;
+  const { isInteractive, isReleased = false, jsonLines = false, verbose: isVerbose = false } = request;
+  const isBrief = !isVerbose && !isReleased;
+  if (isInteractive) await showOpeningCard(session);
+  else terminal.progress('Running the demo unattended. The answers are scripted, and no step fails on purpose.');
+  terminal.progress('Preparing the sample data…');
+  const { folder } = await openDemo(session.folderOptions, request.fresh);
+  try {
+    if (isReleased) await enrollReleasedApprover(folder);
+    await checkPrerequisites(session, folder, isBrief);
+    const status = await runInTerminal(
+      { ...session, io: { ...session.io, env: { ...session.io.env, ...DEMO_ENVIRONMENT } } },
+      folder,
+      {
+        startAgain: [...(isReleased ? ['drill', 'first'] : ['demo']), '--fresh'],
+        jsonLines,
+        isBrief,
+        isVerbose,
+        ...(isInteractive ? {} : { answers: join(session.installation.runbooks, FIRST_DRILL_ID, 'answers.yaml') }),
+      },
+      async () =>
+        folder.runs.start(
+          {
+            id: FIRST_DRILL_ID,
+            mode: 'rehearsal',
+            params: isInteractive ? DEMO_MISTAKE : {},
+            operator: DEMO_OPERATOR.id,
+          },
+          isInteractive ? 'step' : 'auto',
+        ),
+    );
+    const report = join(folder.dataDir, 'first-drill-report.html');
+    await exportReport(folder, { run: 'last', format: 'html', path: report });
+    terminal.progress(`Report: ${report}`);
+    if (status === EXIT.good && !terminal.json && !jsonLines) printNextSteps(session);
+    return status;
+  } finally {
+    await folder.close();
+  }
+}
+
+/** Nothing is created until the user presses Enter. */
+async function showOpeningCard({ io, terminal }: Session): Promise<void> {
+  const questions = new Questions(io);
+  questions.say(terminal.paint('bold', DEMO_CARD.title));
+  for (const { label, text } of DEMO_CARD.facts) questions.say(`  ${terminal.paint('bold', `${label}:`)} ${text}`);
+  questions.say('');
+  await requireAnswer(questions.line('Press Enter to start the demo (Ctrl-C to cancel): '));
+}
+
+async function checkPrerequisites({ terminal }: Session, folder: DataFolder, isBrief: boolean): Promise<void> {
+  const { checks, state } = await runReadinessChecks(folder, folder.library.find(FIRST_DRILL_ID).runbook);
+  for (const { outcome, title, summary } of checks)
+    if (!isBrief || outcome !== 'pass') terminal.progress(`  ${outcome === 'pass' ? '✓' : '✕'} ${title}: ${summary}`);
+  terminal.progress(`Readiness: ${state.toLowerCase().replaceAll('_', ' ')}`);
+}
+
+function printNextSteps(session: Session): void {
+  printCommand(session, '\nNext, test one of your own backups (replace PATH with its file or folder):', [
+    'prove',
+    'PATH',
+  ]);
+  printCommand(session, 'Or explore the examples in the window:', ['window']);
+}
