@@ -212,8 +212,8 @@ describe('prove --all', () => {
     );
     cli.write('own/shop.runbook.md', 'half a file');
     expect((await cli.run('prove', '--all', ...OWN, ...CHANNELS)).status).toBe(1);
-    expectAlarm('NOT proven (secret missing)');
-    expectAlarm('NOT proven (runbook invalid)');
+    expectAlarm('NOT verified (secret missing)');
+    expectAlarm('NOT verified (runbook invalid)');
   });
 
   it('sends nothing from inside a backup', async () => {

@@ -99,7 +99,7 @@ function restores({ folder, own, exampleIds }: Sources): RecordedTest[] {
       by,
       result: resultOf(proof?.outcome, proof?.level),
       detail: proof?.summary ?? 'The audit log has no result for this test.',
-      reference: `proof ${id}`,
+      reference: `restore test ${id}`,
       not_counted: isOfManual(at) || exampleIds.has(runbookOf.get(at) ?? '') ? 'example' : null,
     };
   });

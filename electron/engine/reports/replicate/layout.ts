@@ -56,17 +56,17 @@ export function partKey(sha256: string, number: number, parts: number): string {
   return `${blobKey(sha256)}.part-${String(number).padStart(4, '0')}-of-${String(parts).padStart(4, '0')}`;
 }
 
-const README = `This folder is the record of one Blackstart laptop. Nothing in it is ever changed; new objects are added.
+const README = `This folder is a replica of one Blackstart laptop's audit log. Objects are only added, never modified.
 
-device.vkey    the key that signs the checkpoints (C2SP signed note, verifier key)
-journal/       FROM-TO-SHA256.ndjson: entries FROM to TO, one a line, byte for byte as they were journaled. Each names the
-               leaf hash of the one before it as "prev": SHA-256 of a zero byte and the line without its newline (RFC 6962).
-blobs/         outputs and attachments that the entries name, each under its SHA-256. One above 1 GiB lies in parts: join
-               them in the order of their numbers.
+device.vkey    the key that verifies the checkpoints (C2SP signed note, verifier key)
+journal/       FROM-TO-SHA256.ndjson: the exact bytes of entries FROM to TO, one per line. In each entry, "prev" is the leaf
+               hash of the previous one: SHA-256 of a zero byte and the line without its newline (RFC 6962).
+blobs/         outputs and attachments that the entries reference, named by SHA-256. A blob above 1 GiB is split into parts:
+               concatenate them in numerical order.
 checkpoints/   SIZE.note: a signed note (C2SP tlog-checkpoint) with the number of entries and their Merkle root (RFC 6962).
 
-Put the lines of journal/ together in the order of their numbers, compute the Merkle root of the first SIZE of them, and
-compare it with the note: no Blackstart is needed for that.
+To verify the replica without Blackstart, concatenate the files in journal/ in numerical order, compute the Merkle root of
+the first SIZE lines, and compare it with the note.
 `;
 
 export function readmeObject(): { key: string; bytes: Buffer } {

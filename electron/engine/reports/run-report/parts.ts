@@ -31,6 +31,9 @@ export const REPORT_TYPE_TITLES: Readonly<Record<Report['identity']['type'], str
   'escrow verification': 'Escrow verification',
 };
 
+/** The JSON report keeps its released value for an untested backup. */
+const describeLevel = (level: string | null): string | null => (level === 'not proven' ? 'not verified' : level);
+
 export function reportParts(report: Report): ReportPart[] {
   return [
     ...summaryParts(report),
@@ -215,7 +218,7 @@ function data({ data: d, said, outage }: Report): ReportBlock[] {
         ['Location', b.location],
         ['Size', size(b.size)],
         ['Checksum', b.sha256 === null ? null : `SHA-256 ${b.sha256}`],
-        ['Verification level', b.level],
+        ['Verification level', describeLevel(b.level)],
         [
           'Checked',
           b.checked_at === null && b.restored_by !== undefined

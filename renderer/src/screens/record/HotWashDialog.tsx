@@ -1,4 +1,4 @@
-/** The five-question debrief at the end of a run. The audit log calls it a hot wash. */
+/** The five-question debrief at the end of a run. Its event type is `run.hot-wash`. */
 import { useState } from 'react';
 import {
   HOT_WASH_PARTS,

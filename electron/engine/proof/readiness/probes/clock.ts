@@ -38,11 +38,13 @@ export const probeClock: ProbeRunner<'clock'> = async (probe, context) => {
     witnesses: witnesses.map(({ name, skew_s }) => ({ name, skew_s: Math.round(skew_s) })),
   };
   const skewed = witnesses.find((witness) => Math.abs(witness.skew_s) > limit);
-  if (skewed !== undefined)
+  if (skewed !== undefined) {
+    const source = isRecordAsWitness(skewed.name) ? 'the last audit log entry' : skewed.name;
     return fail(
-      `The system clock is ${formatDuration(skewed.skew_s)} ${skewed.skew_s > 0 ? 'ahead of' : 'behind'} ${skewed.name}; the limit is ${formatDuration(limit)}.`,
+      `The system clock is ${formatDuration(skewed.skew_s)} ${skewed.skew_s > 0 ? 'ahead of' : 'behind'} ${source}; the limit is ${formatDuration(limit)}.`,
       evidence,
     );
+  }
   const independent = witnesses.filter((witness) => !isRecordAsWitness(witness.name));
   if (independent.length === 0)
     return unknown(

@@ -56,7 +56,7 @@ describe.runIf(process.platform === 'linux')('power', () => {
   it('says that a desktop or virtual machine has no battery', () => {
     expect(judgePower(join(bench.folder, 'nothing'))).toMatchObject({
       outcome: 'pass',
-      summary: expect.stringContaining('no battery'),
+      summary: expect.stringContaining('No battery'),
     });
   });
 });
@@ -78,7 +78,7 @@ describe('clock', () => {
     clock.reboot('boot-1', mark.up + 60_000);
     const moved = await bench.probe({ kind: 'clock', max_skew: '5s' }, { clock, lastClock: mark });
     expect(moved.outcome).toBe('fail');
-    expect(moved.summary).toContain('9 min ahead of the last entry of the record');
+    expect(moved.summary).toContain('9 min ahead of the last audit log entry');
   });
 
   it('believes a time daemon only while it has a source', async () => {
