@@ -25,7 +25,7 @@ export function liveAmpora(scope: Scope): Rehearsal {
   let lab: AmporaLab | undefined;
   return {
     runbook: 'ampora-total-loss',
-    variant: scope === 'total' ? 'live with ACME' : 'live drill in a sandbox',
+    variant: scope === 'total' ? 'live with ACME' : 'live in a sandbox',
     isLive: true,
     units: ['kubelet', 's3'],
     programs: Object.fromEntries(PROGRAMS.map((name) => [name, 'real'])),

@@ -44,7 +44,7 @@ export function regionFailover(way: Way): Rehearsal {
   let gateway: AwsGateway | undefined;
   return {
     runbook: 'kredete-region-failover',
-    ...(way === 'by-hand' ? { variant: 'by hand', people: [APPROVER] } : {}),
+    ...(way === 'by-hand' ? { variant: 'manual', people: [APPROVER] } : {}),
     units: ['standby-pair', 'moto', 'knot', 'redis', 'kubelet'],
     programs: { ...PROGRAMS, grep: 'real', kdig: 'real', 'redis-cli': 'real' },
     async prepare(place) {

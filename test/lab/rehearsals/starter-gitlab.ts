@@ -1,4 +1,4 @@
 import { gitlab } from '../starters/archives.ts';
 import { rehearseStarter } from '../starters/rehearse-starter.ts';
 
-export const rehearsal = { ...rehearseStarter(gitlab, 'rehearsal'), variant: 'made-up backup' };
+export const rehearsal = { ...rehearseStarter(gitlab, 'rehearsal'), variant: 'synthetic backup' };

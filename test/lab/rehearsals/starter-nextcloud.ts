@@ -1,4 +1,4 @@
 import { nextcloud } from '../starters/mariadb.ts';
 import { rehearseStarter } from '../starters/rehearse-starter.ts';
 
-export const rehearsal = { ...rehearseStarter(nextcloud, 'rehearsal'), variant: 'made-up backup' };
+export const rehearsal = { ...rehearseStarter(nextcloud, 'rehearsal'), variant: 'synthetic backup' };

@@ -1,4 +1,4 @@
 import { vaultwarden } from '../starters/archives.ts';
 import { rehearseStarter } from '../starters/rehearse-starter.ts';
 
-export const rehearsal = { ...rehearseStarter(vaultwarden, 'rehearsal'), variant: 'made-up backup' };
+export const rehearsal = { ...rehearseStarter(vaultwarden, 'rehearsal'), variant: 'synthetic backup' };
