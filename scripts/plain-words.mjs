@@ -1,49 +1,22 @@
-// Forbids retired terms (docs/dev/words.md) in declared identifiers and user-facing text.
-// Field names are exempt, because programs, files and stored data depend on them.
+// Reports retired terms (docs/dev/words.md) in user-facing strings and in comments. Identifiers are not checked,
+// because many mirror released field names.
+import { findRetiredTerms } from './retired-terms.mjs';
 
-/** Lower-case identifier segments, and their replacements. */
-const RETIRED_NAMES = {
-  alive: 'up',
-  aside: 'a helper, or what it is',
-  dead: 'down',
-  deed: 'an action',
-  effort: 'an execution',
-  grave: 'severe',
-  halted: 'failed',
-  lack: 'a missing item',
-  lacks: 'missing items',
-  leaning: 'dependents',
-  lifeline: 'a dependency',
-  reshare: 're-split',
-  rung: 'a proof level',
-  shelf: 'an index',
-  told: 'notified',
-};
-/**
- * Whole words or phrases in user-facing text, and their replacements.
- * @type {[RegExp, string][]}
- */
-export const RETIRED_TEXTS = [
-  [/\blifelines?\b/iu, 'dependency'],
-  [/\bleans? on\b/iu, 'depends on'],
-  [/\bat hand\b/iu, 'available'],
-  [/\b(?:is|are) (?:dead|alive)\b/iu, 'is down, is up'],
-  [/\bgrave\b/iu, 'severe'],
-  [/\bhalted\b/iu, 'failed'],
-  [/\bnot as written\b/iu, 'deviation'],
-  [/\brungs?\b/iu, 'proof level'],
-  [/\btake(?:n)? (?:in|along)\b/iu, 'import, export, take over'],
-  [/\bsplit anew\b/iu, 're-split'],
-  [/\bvouch(?:e[sd])? for\b/iu, 'confirm the identity of, sign, trust'],
-];
+/** These values read like text, but released files and stored data contain them. */
+const STORED_VALUES = new Set([
+  'not proven',
+  'By hand',
+  'the last entry of the record',
+  'the record since it was written',
+]);
+/** JSX attributes whose values are never displayed. */
+const HIDDEN = new Set(['id', 'key', 'className']);
+/** A single word is a key or an enum value, unless it is capitalised like a label. */
+const TEXT = /\S\s+\S|^\s*[A-Z][a-z]+\s*$/u;
 
-const partsOf = (name) => (name.match(/[A-Z]?[a-z]+|[A-Z]+(?![a-z])/gu) ?? []).map((part) => part.toLowerCase());
-
-/** A shorthand property such as `{ dead }` takes its name from a field. */
-function isFieldName(node) {
-  const { parent } = node;
-  const pattern = parent.type === 'AssignmentPattern' ? parent.parent : parent;
-  return pattern.type === 'Property' && pattern.shorthand;
+function isHidden({ parent }) {
+  const owner = parent.type === 'JSXExpressionContainer' ? parent.parent : parent;
+  return owner.type === 'JSXAttribute' && HIDDEN.has(owner.name.name);
 }
 
 /** @type {import('eslint').Rule.RuleModule} */
@@ -52,33 +25,24 @@ export const plainWords = {
     type: 'suggestion',
     schema: [],
     messages: {
-      name: '“{{word}}” is a retired term. Use a name based on {{use}}.',
-      text: '“{{word}}” is a retired term. Use: {{use}}.',
+      retired: '“{{word}}” is a retired term. Use: {{use}}. If it is a command or field name, put it in backticks.',
     },
   },
   create(context) {
-    const checkName = (node) => {
-      const word = partsOf(node.name).find((part) => Object.hasOwn(RETIRED_NAMES, part));
-      if (word !== undefined && !isFieldName(node))
-        context.report({ node, messageId: 'name', data: { word, use: RETIRED_NAMES[word] } });
+    const report = ({ loc }, text) => {
+      for (const data of findRetiredTerms(text)) context.report({ loc, messageId: 'retired', data });
     };
-    const checkText = (node, text) => {
-      // A single word is likely a key or an enum value, so only check strings that contain spaces.
-      if (!/\S\s+\S/u.test(text)) return;
-      for (const [pattern, use] of RETIRED_TEXTS) {
-        const word = pattern.exec(text)?.[0];
-        if (word !== undefined) context.report({ node, messageId: 'text', data: { word, use } });
-      }
+    const checkString = (node, text) => {
+      if (TEXT.test(text) && !STORED_VALUES.has(text) && !isHidden(node)) report(node, text);
     };
     return {
-      'Program:exit'() {
-        const declared = context.sourceCode.scopeManager.scopes.flatMap(({ variables }) => variables);
-        for (const { type, name } of declared.flatMap(({ defs }) => defs))
-          if (type !== 'ImportBinding' && name?.type === 'Identifier') checkName(name);
+      Program() {
+        for (const comment of context.sourceCode.getAllComments())
+          report(comment, comment.value.replaceAll(/^\s*\*/gmu, ''));
       },
-      Literal: (node) => typeof node.value === 'string' && checkText(node, node.value),
-      TemplateElement: (node) => checkText(node, node.value.cooked ?? ''),
-      JSXText: (node) => checkText(node, node.value),
+      Literal: (node) => typeof node.value === 'string' && checkString(node, node.value),
+      TemplateLiteral: (node) => checkString(node, node.quasis.map(({ value }) => value.cooked ?? '').join('…')),
+      JSXText: (node) => checkString(node, node.value),
     };
   },
 };

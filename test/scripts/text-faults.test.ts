@@ -8,6 +8,7 @@ describe('rules for texts', () => {
     'To see all runs, run: blackstart runs',
     'The environment variable GATE_CODE is not set.',
     'Nobody can tell which share is wrong, and Mei Tanaka cannot be reached.',
+    'The exercise Quarterly drill is overdue.',
     'Add --dead SERVICE, or name the store: "vault".',
   ])('good: %s', (text) => {
     expect(faultsOfText(text)).toEqual([]);
@@ -16,8 +17,8 @@ describe('rules for texts', () => {
   it.each([
     ['the dump is cut off.', 'middle of a sentence'],
     ['The file cannot be read', 'end as a sentence'],
-    ['The secret is not at hand.', '"at hand"'],
-    ['The step is halted.', '"halted"'],
+    ['The secret is not at hand.', '"not at hand" is a retired term (use: available)'],
+    ['The step is halted.', '"is halted"'],
     ['There is no run undefined.', '"undefined" is an inner name'],
     ['The run [object Object] has ended.', 'inner name'],
     ['The state is NOT_READY.', '"NOT_READY" is an inner name'],

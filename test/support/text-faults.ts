@@ -1,7 +1,7 @@
 /** Style rules for user-facing messages: complete sentences, glossary terms, no internal names, and a next step. */
 import { z } from 'zod';
 import { ErrorEnvelope } from '../../electron/contract/errors.ts';
-import { RETIRED_TEXTS } from '../../scripts/plain-words.mjs';
+import { findRetiredTerms, JARGON } from '../../scripts/retired-terms.mjs';
 
 /** A message that starts with one of these words is a sentence fragment. Any other lower-case word may be a name. */
 const MIDDLE =
@@ -29,7 +29,7 @@ const NAMES =
 function faultsOfWords(text: string): string[] {
   const plain = text.replace(NAMES, '…');
   return [
-    ...RETIRED_TEXTS.flatMap(([word]) => word.exec(plain)?.map((found) => `the glossary retired "${found}"`) ?? []),
+    ...findRetiredTerms(plain, JARGON).map(({ word, use }) => `"${word}" is a retired term (use: ${use})`),
     ...[INNER.exec(plain)?.[0], ...((NAMING.test(plain) ? null : plain.match(SNAKE)) ?? [])].flatMap((name) =>
       name === undefined ? [] : [`"${name}" is an inner name`],
     ),
