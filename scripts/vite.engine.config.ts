@@ -4,6 +4,7 @@ import { basename, dirname, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { defineConfig, type Plugin } from 'vite';
 import { prepareRunbooks } from '../electron/engine/runbooks/format/prepare-runbooks.ts';
+import { engineChunks } from './engine-chunks.ts';
 import { OUTSIDE_BUNDLES } from './outside-bundles.mjs';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
@@ -50,6 +51,13 @@ function placeKeeper(): Plugin {
   };
 }
 
+function toAsciiJson(value: unknown): string {
+  return JSON.stringify(value).replace(
+    /[\u0080-\uffff]/g,
+    (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  );
+}
+
 /**
  * Parses the built-in runbooks at build time, so startup only compares digests. The result is a separate JSON file,
  * which Node loads faster than inline data.
@@ -64,7 +72,7 @@ function runbookKeeper(): Plugin {
         ? `import { readFileSync } from 'node:fs'; import { join } from 'node:path'; export const preparedRunbooks = () => JSON.parse(readFileSync(join(import.meta.dirname, '${fileName}'), 'utf8'));`
         : null,
     generateBundle() {
-      this.emitFile({ type: 'asset', fileName, source: JSON.stringify(prepareRunbooks(resolve(ROOT, 'runbooks'))) });
+      this.emitFile({ type: 'asset', fileName, source: toAsciiJson(prepareRunbooks(resolve(ROOT, 'runbooks'))) });
     },
   };
 }
@@ -94,7 +102,19 @@ export default defineConfig({
         'engine-host': resolve(ROOT, 'electron/engine/console/window/engine-host.ts'),
         ...programs(),
       },
-      output: { format: 'es', entryFileNames: '[name].mjs', chunkFileNames: '[name]-[hash].mjs' },
+      preserveEntrySignatures: 'allow-extension',
+      output: {
+        format: 'es',
+        entryFileNames: '[name].mjs',
+        chunkFileNames: '[name]-[hash].mjs',
+        // One non-ASCII character makes V8 store the whole file with two bytes per character, which is slower to load.
+        charset: 'ascii',
+        comments: { legal: true, annotation: false, jsdoc: false },
+        codeSplitting: {
+          includeDependenciesRecursively: false,
+          groups: [{ name: engineChunks(Object.values(programs())), debugName: 'stages' }],
+        },
+      },
     },
   },
 });

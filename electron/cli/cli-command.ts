@@ -1,7 +1,7 @@
 /** Extends commander's Command with help examples and with actions that receive a session. */
 import { Command, Option } from 'commander';
 import type { ExitStatus } from '../contract/exit-codes.ts';
-import type { Session } from './session.ts';
+import type { BasicSession, Session } from './session.ts';
 
 /** An action that returns nothing exits with 0. */
 type Outcome = ExitStatus | void;
@@ -9,7 +9,7 @@ type Outcome = ExitStatus | void;
 /** Opens a session from the global and command options, and runs the action in it. */
 export type CommandRunner = (
   command: Command,
-  action: (session: Session) => Outcome | Promise<Outcome>,
+  action: (session: BasicSession) => Outcome | Promise<Outcome>,
 ) => Promise<void>;
 
 export class CliOption extends Option {
@@ -33,6 +33,15 @@ export class CliCommand extends Command {
 
   /** @param action called with the session, the positional arguments and the options, in that order */
   handle<Given extends unknown[]>(action: (session: Session, ...given: Given) => Outcome | Promise<Outcome>): this {
+    return this.handleBasic(async (session, ...given: Given) =>
+      action((await import('./session-folder.ts')).withDataFolder(session), ...given),
+    );
+  }
+
+  /** Like `handle`, for a command that must start quickly and imports only the parts of the engine that it needs. */
+  handleBasic<Given extends unknown[]>(
+    action: (session: BasicSession, ...given: Given) => Outcome | Promise<Outcome>,
+  ): this {
     return this.action((...given: Given) => this.runner(this, (session) => action(session, ...given)));
   }
 

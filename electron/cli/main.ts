@@ -4,6 +4,7 @@ import { homedir } from 'node:os';
 import { EXIT, exitStatusOf, type ExitStatus } from '../contract/exit-codes.ts';
 import { choiceFile, findProgramsDir } from '../engine/base/platform/data-dir.ts';
 import { VERSION } from '../engine/base/platform/version.ts';
+import { enableCodeCache } from '../engine/base/tool/code-cache.ts';
 import { findInstallation } from '../engine/base/tool/installation.ts';
 import type { ProcessContext } from './terminal.ts';
 import { restoreProcessName, stopWithLauncher } from './watch-launcher.ts';
@@ -69,6 +70,7 @@ async function run(io: ProcessContext): Promise<ExitStatus> {
   const hasCommonOption =
     / (?:-h|-V|--help|--version|--json|--data-dir|--runbooks|--(?:device|vault|credentials)-)/u.test(line);
   if (line.startsWith('drill tool ') && !hasCommonOption) return runAsDemoTool(io);
+  enableCodeCache();
   await import('../contract/no-eval.ts');
   return (await import('./command-line.ts')).runCommandLine(io);
 }

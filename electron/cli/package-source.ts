@@ -1,9 +1,9 @@
 import { EngineError } from '../contract/errors.ts';
 import { isFolder } from '../engine/base/files/file-access.ts';
-import type { Session } from './session.ts';
+import type { BasicSession } from './session.ts';
 
 /** Parses the value of `--from` or its environment variable as a URL or a folder. */
-export function parseSource(session: Session, from: string, variable: string): URL | string | undefined {
+export function parseSource(session: BasicSession, from: string, variable: string): URL | string | undefined {
   if (from === '') return undefined;
   const address = /^https?:\/\//iu.test(from) ? URL.parse(from) : null;
   if (address !== null) return address;

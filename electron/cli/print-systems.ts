@@ -5,7 +5,7 @@ import { roundedDuration } from '../contract/outage-words.ts';
 import { withParts } from '../contract/runbook-parts.ts';
 import { formatDuration, systemName } from '../contract/wording.ts';
 import { EXIT, type ExitStatus } from '../contract/exit-codes.ts';
-import type { DataFolderReader } from '../engine/console/data-folder/read-data-folder.ts';
+import type { SystemsReader } from '../engine/console/data-folder/systems-reader.ts';
 import { readHome } from '../engine/console/home/read-home.ts';
 import { type NamedSystem, validRunbooksOf } from '../engine/console/tasks/find-system.ts';
 import { describeEntry } from './system-argument.ts';
@@ -46,7 +46,7 @@ function printNextSteps({ terminal, command }: Output, systems: readonly SystemR
 }
 
 /** @throws EngineError `refused` if none of the system's runbooks is valid */
-export function printSystem(output: Output, folder: DataFolderReader, named: NamedSystem): ExitStatus {
+export function printSystem(output: Output, folder: SystemsReader, named: NamedSystem): ExitStatus {
   const { terminal, command } = output;
   const home = readHome(folder, Date.now(), validRunbooksOf(named));
   const [system] = home.systems;

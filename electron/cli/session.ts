@@ -3,13 +3,13 @@ import { existsSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, resolve } from 'node:path';
 import { z } from 'zod';
-import { EngineError, describeError } from '../contract/errors.ts';
+import { EngineError } from '../contract/errors.ts';
 import { SIZE_LIMITS } from '../contract/limits.ts';
 import { systemClock } from '../engine/base/platform/clock.ts';
 import { findDataDir } from '../engine/base/platform/data-dir.ts';
 import { defaultRunbookDirs, type DataFolderOptions } from '../engine/console/data-folder/folder-options.ts';
-import { openDataFolder, type DataFolder } from '../engine/console/data-folder/open-data-folder.ts';
-import { readDataFolder, type DataFolderReader } from '../engine/console/data-folder/read-data-folder.ts';
+import type { DataFolder } from '../engine/console/data-folder/open-data-folder.ts';
+import type { DataFolderReader } from '../engine/console/data-folder/read-data-folder.ts';
 import { readTextFile, readNamedFile } from '../engine/base/files/read-text-file.ts';
 import { findInstallation, type Installation } from '../engine/base/tool/installation.ts';
 import { credentialFilePath } from '../engine/record/credentials/credential-file-format.ts';
@@ -30,7 +30,8 @@ const Options = z.looseObject({
   credentialsPassphraseFile: z.string().optional(),
 });
 
-export interface Session {
+/** A session that cannot open the data folder by itself, and therefore does not load the engine. */
+export interface BasicSession {
   readonly io: ProcessContext;
   readonly terminal: Terminal;
   readonly installation: Installation;
@@ -52,6 +53,21 @@ export interface Session {
    */
   readText(named: string): string;
   /**
+   * Reads the device key passphrase from the options or a prompt. Returns null if there is no terminal to prompt in.
+   */
+  devicePassphrase(): Promise<Uint8Array | null>;
+  readonly folderOptions: DataFolderOptions;
+  /** Closes `opened` when the command ends. */
+  keep<T extends Closable>(opened: T): T;
+  close(): Promise<void>;
+}
+
+interface Closable {
+  close(): Promise<void> | void;
+}
+
+export interface Session extends BasicSession {
+  /**
    * Opens the data folder for reading, without the lock. It only writes to update the index and to remove restored data
    * left by a killed process.
    */
@@ -68,15 +84,9 @@ export interface Session {
    * goes to stderr and the command continues. Only operations that require a signature fail, with `waiting`.
    */
   signing(): Promise<DataFolder>;
-  /**
-   * Reads the device key passphrase from the options or a prompt. Returns null if there is no terminal to prompt in.
-   */
-  devicePassphrase(): Promise<Uint8Array | null>;
-  readonly folderOptions: DataFolderOptions;
-  close(): Promise<void>;
 }
 
-export function openSession(io: ProcessContext, given: unknown): Session {
+export function openSession(io: ProcessContext, given: unknown): BasicSession {
   const options = Options.parse(given);
   const terminal = createTerminal(io, options.json === true || options.jsonLines === true, options.dataDir);
   const installation = findInstallation();
@@ -105,8 +115,7 @@ export function openSession(io: ProcessContext, given: unknown): Session {
   const command = (args: readonly string[]): string =>
     formatOwnCommand(io, installation.launcher, [...args, ...folders]);
   const caller = { io, path };
-  const open: { close(): Promise<void> | void }[] = [];
-  let writing: DataFolder | undefined;
+  const open: Closable[] = [];
   const folderOptions: DataFolderOptions = {
     dataDir,
     runbookDirs:
@@ -123,17 +132,6 @@ export function openSession(io: ProcessContext, given: unknown): Session {
         ? askSecret(io, 'Credential file passphrase (Enter to skip): ')
         : askNewSecret(io, 'the new credential file')),
   };
-  const keep = <T extends { close(): Promise<void> | void }>(opened: T): T => {
-    open.push(opened);
-    return opened;
-  };
-  let isShared = false;
-  const openWriter = (): DataFolder => {
-    const folder = keep(openForWriting({ ...folderOptions, isShared }));
-    folder.journal.lock.tryHold('moment')?.();
-    return folder;
-  };
-  const writer = (): DataFolder => (writing ??= openWriter());
   const devicePassphrase = async (): Promise<Uint8Array | null> =>
     (await readNamedSecret(device, 'The device key passphrase', caller)) ??
     askSecret(io, 'Device key passphrase (Enter to skip): ');
@@ -147,53 +145,16 @@ export function openSession(io: ProcessContext, given: unknown): Session {
     dataDir,
     folderOptions,
     devicePassphrase,
-    signing: async () => unlocked(writer(), devicePassphrase, terminal),
     read: (named, largest) => readNamedFile(path(named), largest, named),
     readText: (named) => readTextFile(path(named), { largest: SIZE_LIMITS.text, name: named, pipes: true }).text,
-    reader: () => keep(readDataFolder(folderOptions)),
-    writer,
-    shareFolder: () => {
-      isShared = true;
+    keep: (opened) => {
+      open.push(opened);
+      return opened;
     },
     close: async () => {
       for (const opened of open.reverse()) await opened.close();
     },
   };
-}
-
-/** Suggests --data-dir on disk errors, because commands such as `restore` work with any data folder. */
-function openForWriting(options: Parameters<typeof openDataFolder>[0]): DataFolder {
-  try {
-    return openDataFolder(options);
-  } catch (cause) {
-    if (!(cause instanceof EngineError) || cause.code !== 'disk') throw cause;
-    const hint = [cause.hint ?? [], 'To use a different data folder, add --data-dir FOLDER.'].flat().join(' ');
-    throw new EngineError('disk', cause.message, { hint, cause });
-  }
-}
-
-/** Tries the keyring first, because it needs no terminal prompt, then falls back to the passphrase. */
-async function unlocked(
-  folder: DataFolder,
-  passphrase: () => Promise<Uint8Array | null>,
-  terminal: Terminal,
-): Promise<DataFolder> {
-  if (folder.deviceKey.view().locked === null) return folder;
-  let key = await folder.deviceKey.unlock();
-  if (key.locked !== null && key.guards.includes('passphrase')) {
-    const given = await passphrase().catch((thrown: unknown) => {
-      // If the passphrase is unavailable, the key stays locked. That must not block a recovery.
-      terminal.progress(describeError(thrown));
-      return null;
-    });
-    if (given !== null) key = await folder.deviceKey.unlock(given);
-    given?.fill(0);
-  }
-  if (key.locked !== null)
-    terminal.progress(
-      `The device key is locked: ${key.locked}. New entries are still recorded, and will be signed once the key is unlocked.`,
-    );
-  return folder;
 }
 
 /** Returns the file that occupies the path of this folder or one of its parents, or null if there is none. */

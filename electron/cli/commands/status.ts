@@ -3,10 +3,9 @@ import type { RunView } from '../../contract/run.ts';
 import { readOwnOrImported } from '../../engine/console/tasks/own-or-imported.ts';
 import { printStages, printRun } from '../run-text.ts';
 import { CliCommand } from '../cli-command.ts';
-import { readHome } from '../../engine/console/home/read-home.ts';
-import { printSystem, printSystems } from '../print-systems.ts';
+import { readRuns } from '../../engine/console/data-folder/runs-reader.ts';
+import type { BasicSession } from '../session.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
-import { requireSystem } from '../system-argument.ts';
 
 interface FoundRun {
   view: RunView;
@@ -19,18 +18,14 @@ export function statusCommand(): CliCommand {
     .argument('[name]', 'system name, run ID, ID prefix, or "last"')
     .option('--steps', 'list all steps of a run instead of only the stages')
     .example('blackstart status')
-    .handle(async (session, run: string | undefined, options: { steps?: boolean }) => {
-      const { terminal, reader, command: typed } = session;
-      const folder = reader();
-      if (run === undefined) return printSystems(session, readHome(folder, Date.now()));
+    .handleBasic(async (session, name: string | undefined, options: { steps?: boolean }) => {
+      const { terminal, command: typed } = session;
+      if (name === undefined) return (await import('../show-systems.ts')).showSystems(session);
       let found: FoundRun;
       try {
-        found = await readOwnOrImported<FoundRun>(
-          () => ({ view: folder.runs.view(run), isOwn: true }),
-          async () => ({ view: await folder.imported.view(run), isOwn: false }),
-        );
+        found = await findRun(session, name);
       } catch (thrown) {
-        return printSystem(session, folder, requireSystem(folder.library, run, thrown));
+        return (await import('../show-systems.ts')).showSystem(session, name, thrown);
       }
       const { view, isOwn } = found;
       const document = toRunDocument(view);
@@ -44,4 +39,14 @@ export function statusCommand(): CliCommand {
         );
       return EXIT.good;
     });
+}
+
+async function findRun({ folderOptions, keep }: BasicSession, name: string): Promise<FoundRun> {
+  const folder = keep(readRuns(folderOptions));
+  const own = (): FoundRun => ({ view: folder.runs.view(name), isOwn: true });
+  if (!folder.hasImportedRuns()) return own();
+  return readOwnOrImported(own, async () => {
+    const { readDataFolder } = await import('../../engine/console/data-folder/read-data-folder.ts');
+    return { view: await keep(readDataFolder(folderOptions)).imported.view(name), isOwn: false };
+  });
 }

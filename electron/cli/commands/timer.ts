@@ -5,13 +5,8 @@ import { formatUtcDateTime } from '../../contract/wording.ts';
 import { readLastResult } from '../../engine/console/nightly/deliver-result.ts';
 import { warnOfLingering } from '../../engine/console/nightly/lingering.ts';
 import type { TimerPlan } from '../../engine/console/nightly/timer-files.ts';
-import {
-  hasLauncher,
-  isTimerActive,
-  previewTimer,
-  readTimer,
-  removeTimer,
-} from '../../engine/console/nightly/timer.ts';
+import { hasLauncher, isTimerActive, previewTimer, removeTimer } from '../../engine/console/nightly/timer.ts';
+import { readTimer } from '../../engine/console/nightly/read-timer.ts';
 import { readWebhook } from '../../engine/console/nightly/webhook.ts';
 import { CliCommand } from '../cli-command.ts';
 import { quoteForShell } from '../own-command.ts';

@@ -14,7 +14,7 @@ import { runQuietly } from '../../engine/base/tool/run-quietly.ts';
 import { CliCommand } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';
 import { parseSource } from '../package-source.ts';
-import type { Session } from '../session.ts';
+import type { BasicSession } from '../session.ts';
 
 interface SetupOptions {
   from?: string;
@@ -33,7 +33,7 @@ export function windowCommand(): CliCommand {
     .description('open the application window (default command)')
     .argument('[switch...]', 'Chromium switches, after --')
     .example('blackstart window')
-    .handle(async (session, switches: string[]) => {
+    .handleBasic(async (session, switches: string[]) => {
       const place = requireInstalled(session);
       if (!hasDisplay(place.env))
         throw new EngineError('not-found', 'Cannot open the window because no display is available.', {
@@ -58,14 +58,14 @@ export function setupCommand(): CliCommand {
     )
     .option('--save <folder>', 'also save the download to this folder, for use with --from on an offline laptop')
     .example('blackstart setup')
-    .handle(async (session, options: SetupOptions) => {
+    .handleBasic(async (session, options: SetupOptions) => {
       const program = await requireWindow(session, requireInstalled(session), options);
       session.terminal.document({ window: program });
       session.terminal.line('Setup complete. The window now works offline. To open it, run: blackstart window');
     });
 }
 
-function requireInstalled({ io }: Session): WindowContext {
+function requireInstalled({ io }: BasicSession): WindowContext {
   const place = findWindowContext(io.env);
   if (place.installation.kind !== 'checkout') return place;
   throw new EngineError('usage', 'This command is not available in a source checkout.', {
@@ -74,7 +74,7 @@ function requireInstalled({ io }: Session): WindowContext {
 }
 
 /** Downloads Electron if necessary, and returns the path of the executable. */
-async function requireWindow(session: Session, place: WindowContext, options: SetupOptions): Promise<string> {
+async function requireWindow(session: BasicSession, place: WindowContext, options: SetupOptions): Promise<string> {
   const isFromNpm = place.installation.kind === 'npm';
   if (isFromNpm && (findWindowProgram(place) === null || options.save !== undefined))
     await download(session, place, options);
@@ -85,7 +85,11 @@ async function requireWindow(session: Session, place: WindowContext, options: Se
   return program;
 }
 
-async function download(session: Session, { programsDir, env }: WindowContext, options: SetupOptions): Promise<void> {
+async function download(
+  session: BasicSession,
+  { programsDir, env }: WindowContext,
+  options: SetupOptions,
+): Promise<void> {
   const { addElectron, ELECTRON_RELEASES, requirePinnedElectron } =
     await import('../../engine/console/installation/add-electron.ts');
   const pinned = requirePinnedElectron();
@@ -102,7 +106,7 @@ async function download(session: Session, { programsDir, env }: WindowContext, o
  * Reports all missing desktop libraries at once. Servers and containers often lack them, and the loader only names the
  * first.
  */
-async function requireLibraries(program: string, { io }: Session): Promise<void> {
+async function requireLibraries(program: string, { io }: BasicSession): Promise<void> {
   const request = { cwd: '/', env: toolEnvironment(io.env, []), marker: 'setup' };
   const [linked, known] = await Promise.all([
     runQuietly(['ldd', program], request),

@@ -3,14 +3,14 @@ import type { HomeView } from '../../../contract/home.ts';
 import { hasProvenBackup } from '../../proof/prove/read-proofs.ts';
 import { readProofMarks } from '../../recovery/copies/proof-marks.ts';
 import { ownRunbooksIn } from '../../runbooks/format/examples.ts';
-import type { DataFolderReader } from '../data-folder/read-data-folder.ts';
+import type { SystemsReader } from '../data-folder/systems-reader.ts';
 import { listDueDrills } from '../drill/due-drills.ts';
-import { readTimer } from '../nightly/timer.ts';
+import { readTimer } from '../nightly/read-timer.ts';
 import { createHomeView } from './home-view.ts';
 
 /** @param runbooks Defaults to all runbooks except the built-in examples. */
 export function readHome(
-  folder: DataFolderReader,
+  folder: SystemsReader,
   now: number,
   runbooks = ownRunbooksIn(folder.library.list()),
 ): HomeView {

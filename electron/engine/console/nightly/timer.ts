@@ -3,34 +3,18 @@
  * is open.
  */
 import { createHash } from 'node:crypto';
-import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { z } from 'zod';
 import { EngineError } from '../../../contract/errors.ts';
 import { TimerSystem } from '../../../contract/nightly.ts';
 import { createPrivateFolder, withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
-import { attempt } from '../../base/platform/attempt.ts';
 import { lastErrorLine } from '../../backup/core/run-program.ts';
+import { readTimer, type Timer, timerFile } from './read-timer.ts';
 import { runSystemProgram, type SystemHost } from './run-system-program.ts';
 import { planTimer, replaceCronLine, type TimerJob, type TimerContext, type TimerPlan } from './timer-files.ts';
 
 export type TimerHost = SystemHost & { dataDir: string };
-
-const Timer = z.object({
-  system: TimerSystem,
-  job: z.object({
-    at: z.string(),
-    argv: z.array(z.string()).readonly(),
-    path: z.string(),
-    limit_s: z.int().optional(),
-  }),
-  /** Warnings from the dry run at installation time. */
-  warnings: z.array(z.string()).optional(),
-});
-export type Timer = z.infer<typeof Timer>;
-
-const statePath = ({ dataDir }: Pick<TimerHost, 'dataDir'>): string => join(dataDir, 'timer.json');
 
 function placeOf({ env, dataDir }: TimerHost): TimerContext {
   const home = env['HOME'] || homedir();
@@ -51,10 +35,6 @@ export async function detectTimerSystem(host: SystemHost): Promise<TimerSystem> 
   if (process.platform === 'win32') return 'task-scheduler';
   if (process.platform === 'darwin') return 'launchd';
   return (await runSystemProgram(host, ['systemctl', '--user', 'list-timers'])).ok ? 'systemd' : 'cron';
-}
-
-export function readTimer(host: Pick<TimerHost, 'dataDir'>): Timer | null {
-  return attempt(() => Timer.parse(JSON.parse(readFileSync(statePath(host), 'utf8'))));
 }
 
 /** Queries the scheduler, because the job may have been removed outside Blackstart. */
@@ -105,7 +85,7 @@ async function install(host: TimerHost, timer: Timer): Promise<void> {
   const plan = previewTimer(host, timer);
   withDiskErrors('saving the schedule', () => {
     createPrivateFolder(host.dataDir);
-    writeFileDurably(statePath(host), JSON.stringify(timer));
+    writeFileDurably(timerFile(host), JSON.stringify(timer));
     for (const { path, text, encoding } of plan.files) {
       createPrivateFolder(dirname(path));
       writeFileDurably(path, Buffer.from(text, encoding), 0o644);
@@ -117,7 +97,7 @@ async function install(host: TimerHost, timer: Timer): Promise<void> {
 
 function removeFiles(host: TimerHost, { files }: TimerPlan): void {
   withDiskErrors('removing the schedule', () => {
-    for (const path of [...files.map((file) => file.path), statePath(host)]) rmSync(path, { force: true });
+    for (const path of [...files.map((file) => file.path), timerFile(host)]) rmSync(path, { force: true });
   });
 }
 

@@ -5,7 +5,8 @@ import { isFile } from '../../base/files/file-access.ts';
 import { toolEnvironment } from '../../base/tool/environment.ts';
 import type { DataFolderOptions } from '../data-folder/folder-options.ts';
 import { requireChannels, type ResultChannels } from '../nightly/deliver-result.ts';
-import { previewTimer, setTimer, detectTimerSystem, type Timer } from '../nightly/timer.ts';
+import { previewTimer, setTimer, detectTimerSystem } from '../nightly/timer.ts';
+import type { Timer } from '../nightly/read-timer.ts';
 import { NIGHT_LIMIT_S, type TimerPlan } from '../nightly/timer-files.ts';
 import { dryRunSchedule } from '../nightly/try-night.ts';
 

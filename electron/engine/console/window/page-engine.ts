@@ -16,7 +16,7 @@ import { createDrillCalendar } from '../drill/calendar.ts';
 import { listDueDrills } from '../drill/due-drills.ts';
 import { EscrowHandlers, type KeyTarget } from './escrow-handlers.ts';
 import { decodeTextOrThrow } from '../../base/files/read-text-file.ts';
-import { readTimer } from '../nightly/timer.ts';
+import { readTimer } from '../nightly/read-timer.ts';
 import { createHomeView } from '../home/home-view.ts';
 import { readOutageStatus } from '../../record/outage/outage.ts';
 import { hasProvenBackup } from '../../proof/prove/read-proofs.ts';

@@ -1,7 +1,8 @@
 /** IPC handlers for installing and removing the nightly schedule. */
 import { formatCommand } from '../../../contract/describe-assertion.ts';
 import type { DataFolderOptions } from '../data-folder/folder-options.ts';
-import { hasLauncher, isTimerActive, previewTimer, readTimer, removeTimer } from '../nightly/timer.ts';
+import { hasLauncher, isTimerActive, previewTimer, removeTimer } from '../nightly/timer.ts';
+import { readTimer } from '../nightly/read-timer.ts';
 import { resolveTypedPath } from './backup-opener.ts';
 import type { Handlers } from './serve-page.ts';
 import { resolveChannels, setNightlyTimer } from '../tasks/timer.ts';

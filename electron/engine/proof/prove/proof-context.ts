@@ -2,12 +2,10 @@
 import { join, resolve } from 'node:path';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
 import type { BackupSource } from '../../../contract/prove.ts';
-import { namesInFolder } from '../../base/files/file-access.ts';
 import { readNamedFile } from '../../base/files/read-text-file.ts';
 import { normalizeSecret } from '../../base/files/typed-secret.ts';
 import type { Journal } from '../../record/journal/journal.ts';
 import type { Clock } from '../../base/platform/clock.ts';
-import { removeLeftoverScratchFolders } from '../../backup/contents/postgres/scratch-folder.ts';
 import type { BackupContext } from '../../backup/core/context.ts';
 import { pickStoreVariables, withToolbox } from '../readiness/readiness.ts';
 import { createRedactor } from '../../base/secrets/create-redactor.ts';
@@ -17,11 +15,7 @@ import { createSecretStore } from '../../base/secrets/secret-store.ts';
 import type { SecretStore } from '../../base/secrets/secret.ts';
 import { toolEnvironment } from '../../base/tool/environment.ts';
 import { removeWhenKilled } from '../../base/tool/remove-when-killed.ts';
-import {
-  createTemporaryFolder,
-  removeAfter,
-  removeLeftoverTemporaryFolders,
-} from '../../base/tool/temporary-folder.ts';
+import { createTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
 import type { RunTool } from '../../base/tool/tool.ts';
 import { BACKUP_SECRET } from '../../backup/core/spec.ts';
 
@@ -80,14 +74,6 @@ export async function withProofContext<T>(
   } finally {
     secrets.forgetAll();
   }
-}
-
-/** Removes restored data left behind by a killed process or a power failure. */
-export function removeLeftoverData(dataDir: string): void {
-  const scratchDir = join(dataDir, 'scratch');
-  if (namesInFolder(scratchDir).length === 0) return;
-  removeLeftoverScratchFolders(scratchDir);
-  removeLeftoverTemporaryFolders(scratchDir);
 }
 
 function takeSecrets(secrets: SecretStore, source: BackupSource, access: BackupAccess, env: ProofDeps['env']): void {

@@ -5,7 +5,8 @@ import { BackupProof, type BackupSource, type DatedCopy, type RecognisedBackup }
 import { toSentence } from '../../../contract/wording.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import type { BackupContext } from '../../backup/core/context.ts';
-import { type BackupAccess, type ProofDeps, removeLeftoverData, withProofContext } from './proof-context.ts';
+import { type BackupAccess, type ProofDeps, withProofContext } from './proof-context.ts';
+import { removeLeftoverData } from './leftover-data.ts';
 import type { AmendedProof, ProvenSystem } from './proven-system.ts';
 import { findProof, PROOF_ENDED, PROOF_STARTED, readProofs } from './read-proofs.ts';
 import { recogniseBackup } from '../../backup/recognise/recognise.ts';

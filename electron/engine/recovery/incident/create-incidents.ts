@@ -7,7 +7,7 @@ import type { IncidentView } from '../../../contract/incident-view.ts';
 import type { Mode } from '../../../contract/vocabulary.ts';
 import type { Clock } from '../../base/platform/clock.ts';
 import type { Journal, JournalEvent, JournalReader } from '../../record/journal/journal.ts';
-import { createIncidentReport } from './incident-report.ts';
+import { createIncidentReport } from './create-incident-report.ts';
 import {
   addToIncident,
   closeIncident,

@@ -13,7 +13,8 @@ import { type VerifyRunbooksOptions, checkRunbookSignatures, NOT_SIGNED, type Ru
 import { digestOf, type ReadBeside, readBesideOnDisk } from './includes.ts';
 import { parseRunbook, type RunbookReadResult } from './parse.ts';
 import { toRunbookError, readRunbookBytes } from './read-runbook.ts';
-import { preparedRunbooks, type PreparedRunbooks } from './prepared.ts';
+import { preparedRunbooks } from './prepared.ts';
+import { fromPrepared, type PreparedRunbooks } from './prepared-form.ts';
 import { pathBelow } from '../../base/platform/paths.ts';
 
 export const RUNBOOK_SUFFIX = '.runbook.md';
@@ -169,9 +170,7 @@ let prepared: PreparedRunbooks | undefined;
 function readAhead(sha256: string, path: string): RunbookReadResult | undefined {
   prepared ??= preparedRunbooks();
   const read = prepared[sha256];
-  return read?.runbook == null
-    ? undefined
-    : { ...read, runbook: { ...read.runbook, path }, parts: read.parts.map((part) => ({ ...part, path })) };
+  return read === undefined ? undefined : fromPrepared(read, path);
 }
 
 /** Treats a folder that is unreadable, or was deleted during the scan, as empty. */

@@ -271,7 +271,14 @@ export class RunIndex {
  */
 export function readRunState(reader: Reader, name: string): RunState {
   const run = resolveId(findCandidateIds(reader, name), name);
-  return new RunIndex({ blobs: reader.blobs, events: (filter) => reader.events({ ...filter, run }) }).runState(run);
+  const events = [...reader.events({ run })];
+  try {
+    const runState = replayRun(run, events, reader);
+    if (runState === null) throw new Error(`the first event of run ${run} is unreadable`);
+    return runState;
+  } catch (cause) {
+    throw unreadable(run, cause);
+  }
 }
 
 /** All run IDs are only needed to resolve a prefix. */

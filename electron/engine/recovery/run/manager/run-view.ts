@@ -13,7 +13,7 @@ import type { SecretStore } from '../../../base/secrets/secret.ts';
 import { Assertion } from '../../../../contract/assertion.ts';
 import { evaluateExpression, valueTypes } from '../../../runbooks/format/expression.ts';
 import { rowsOf, tableOf } from '../../../runbooks/format/table-rows.ts';
-import { isLeftOut, rowStepsOf } from '../steps/table-step.ts';
+import { isLeftOut, rowStepsOf } from '../steps/row-steps.ts';
 import { fillNestedTemplates } from '../../../runbooks/format/nested-templates.ts';
 import { describeAssertion } from '../../../../contract/describe-assertion.ts';
 import { destructiveEffectOfStep } from '../rules/line-gate.ts';

@@ -15,7 +15,7 @@ import { fetchFromSources } from './obtain-secrets.ts';
 import { findAssertionSecrets } from './programs.ts';
 import type { RunContext, StepExecution } from './run-context.ts';
 import { describeFailures } from './step-result.ts';
-import { isLeftOut, rowStepsOf } from './table-step.ts';
+import { isLeftOut, rowStepsOf } from './row-steps.ts';
 import { verifyWithoutOutput } from './verify-without-output.ts';
 
 interface Inspection {

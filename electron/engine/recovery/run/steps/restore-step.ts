@@ -17,7 +17,7 @@ import { MARIADB_CLIENT } from '../../../backup/contents/mariadb/mariadb-client.
 import { POSTGRES_CLIENT } from '../../../backup/contents/postgres/postgres-client.ts';
 import { mongoErrorMessage } from '../../../backup/formats/mongodump/restore-mongodump.ts';
 import { stageForStep } from '../../../backup/restore/for-step/stage-for-step.ts';
-import { removeLeftoverData } from '../../../proof/prove/proof-context.ts';
+import { removeLeftoverData } from '../../../proof/prove/leftover-data.ts';
 import { fillNestedTemplates } from '../../../runbooks/format/nested-templates.ts';
 import { emptyResult, type ResultData } from '../rules/common-events.ts';
 import { fillWithVariables } from '../rules/template-variables.ts';

@@ -3,13 +3,12 @@
  * row.
  */
 import type { AssertionResult } from '../../../../contract/assertion.ts';
-import type { StepState } from '../../../../contract/run/state.ts';
 import { type StepAction, stageRequestOf } from '../../../../contract/step.ts';
 import { toSentence } from '../../../../contract/wording.ts';
-import { rowsOf, tableOf, withColumnNames } from '../../../runbooks/format/table-rows.ts';
+import { tableOf, withColumnNames } from '../../../runbooks/format/table-rows.ts';
 import type { OutputSink } from '../../../base/tool/tool.ts';
 import { emptyResult, type ResultData } from '../rules/common-events.ts';
-import { fillForDisplay, type TemplateVariables } from '../rules/template-variables.ts';
+import { fillForDisplay } from '../rules/template-variables.ts';
 import {
   type Attempt,
   findRunningAttempt,
@@ -20,6 +19,7 @@ import {
 } from './program-step.ts';
 import { selectPrograms, showStages } from './programs.ts';
 import { executeStageAction, restoreEvents, withoutRows, withStagingFolder } from './restore-step.ts';
+import { isLeftOut, type RowStep, rowStepsOf } from './row-steps.ts';
 import type { RunContext, StepExecution } from './run-context.ts';
 import { discardOutput, storeOutput } from './run-helper.ts';
 import { storeAssertions } from './step-result.ts';
@@ -27,31 +27,6 @@ import { ConnectionLost } from './ssh-problems.ts';
 
 const CLEAN_UP = 'Remove the incomplete data';
 const CLEAN_UP_MS = 60_000;
-
-export interface RowStep {
-  /** The row's identifier in the journal. `name` is the same text with values substituted. */
-  key: string;
-  name: string;
-  isDone: boolean;
-  step: StepState;
-  action: StepAction | undefined;
-}
-
-export function rowStepsOf(step: StepState, names: TemplateVariables): RowStep[] {
-  return rowsOf(step.plan.block).map(({ name, block, action }) => ({
-    action,
-    key: name,
-    name: fillForDisplay(name, names),
-    isDone: step.rowsDone.includes(name),
-    step: { ...step, plan: { ...step.plan, block } },
-  }));
-}
-
-/** A row is not skipped while its condition variable is unset. */
-export function isLeftOut({ action }: RowStep, { values }: TemplateVariables): boolean {
-  const condition = action?.only_if;
-  return condition !== undefined && (values[condition.name] ?? condition.is) !== condition.is;
-}
 
 export function underRowName(name: string, results: readonly AssertionResult[]): AssertionResult[] {
   return results.map((result) => ({

@@ -1,0 +1,71 @@
+/** A read-only view of a data folder with what the status of its systems depends on. It loads no backup formats. */
+import type { ImprovementPlan } from '../../../contract/after-action.ts';
+import type { ReadinessReport } from '../../../contract/readiness.ts';
+import type { Person } from '../../../contract/record.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import {
+  createImprovementPlan,
+  listRunbookActionItems,
+  readActionItems,
+} from '../../record/action-items/action-items.ts';
+import { actionItemWarnings } from '../../record/action-items/warnings.ts';
+import { createIncidentReader, type IncidentReader } from '../../recovery/incident/create-incidents.ts';
+import type { JournalReader } from '../../record/journal/journal.ts';
+import { type OutageStatus, readOutageStatus } from '../../record/outage/outage.ts';
+import { withoutKeys, readPeople } from '../../record/people/people.ts';
+import { buildReadinessReport } from '../../proof/readiness/build-readiness-report.ts';
+import { reduceReadinessEvents, READINESS_EVENTS } from '../../proof/readiness/recorded-checks.ts';
+import { readIncidentRunViews } from '../../recovery/run/manager/read-runs.ts';
+import type { DataFolderOptions } from './folder-options.ts';
+import { openLibrary, type RunbookLibrary } from './runbook-library.ts';
+import { readDeviceVkey } from './trusted-keys.ts';
+import { planChecks } from '../../proof/readiness/plan-checks.ts';
+import { readRuns, type RunsReader } from './runs-reader.ts';
+
+export interface SystemsReader extends RunsReader {
+  readonly library: RunbookLibrary;
+  readonly incidents: IncidentReader;
+  people(): Person[];
+  outage(): OutageStatus;
+  readiness(runbook: Runbook): ReadinessReport;
+  improvementPlan(): ImprovementPlan;
+}
+
+export function readSystems(options: DataFolderOptions): SystemsReader {
+  const { dataDir, clock } = options;
+  const folder = readRuns(options);
+  const reader = folder.journal;
+  const library = openLibrary(options, reader, readDeviceVkey(dataDir));
+  return {
+    ...folder,
+    library,
+    people: () => withoutKeys(readPeople(reader)),
+    outage: () => readOutageStatus(reader),
+    readiness: (runbook) => readinessJudge(reader, library, clock.now())(runbook),
+    improvementPlan: () => createImprovementPlan(readActionItems(reader), library.inUse.runbooks(), clock.now()),
+    incidents: createIncidentReader({
+      journal: reader,
+      clock,
+      runs: () => readIncidentRunViews(reader, clock, dataDir),
+    }),
+  };
+}
+
+/** Replays the journal once and reuses the result for all runbooks. */
+export function readinessJudge(
+  reader: JournalReader,
+  library: RunbookLibrary,
+  now: number,
+): (runbook: Runbook) => ReadinessReport {
+  const recorded = reduceReadinessEvents(reader.events({ types: READINESS_EVENTS }));
+  const { dead } = readOutageStatus(reader);
+  const findings = readActionItems(reader);
+  return (runbook) =>
+    buildReadinessReport(
+      planChecks(runbook, library.calledBy(runbook)),
+      recorded,
+      now,
+      dead,
+      actionItemWarnings(listRunbookActionItems(findings, runbook, now)),
+    );
+}
