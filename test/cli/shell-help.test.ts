@@ -3,9 +3,9 @@ import { expect, it } from 'vitest';
 import { listCommands } from '../../electron/cli/command-tree.ts';
 import { COMPLETIONS } from '../../electron/cli/completions.ts';
 import { formatManualPage } from '../../electron/cli/manual-page.ts';
-import { buildProgram } from '../../electron/cli/program.ts';
+import { loadProgram } from '../../electron/cli/command-line.ts';
 
-const program = buildProgram(() => Promise.resolve());
+const program = await loadProgram(() => Promise.resolve());
 
 it.each([
   ['ru', 'run runbook runs'],

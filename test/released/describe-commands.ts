@@ -1,7 +1,7 @@
 /** Lists every command with its arguments and options, taken from the CLI's own definitions. */
 import type { Command } from 'commander';
 import { z } from 'zod';
-import { buildProgram } from '../../electron/cli/program.ts';
+import { loadProgram } from '../../electron/cli/command-line.ts';
 
 const OptionShape = z.object({
   long: z.string(),
@@ -36,13 +36,12 @@ function shapeOf(command: Command, words: string): CommandShape {
   };
 }
 
+const program = await loadProgram(() => Promise.resolve());
+
 export function describeCommands(): CommandShape[] {
   const walk = (command: Command, words: string): CommandShape[] => [
     shapeOf(command, words),
     ...command.commands.flatMap((one) => walk(one, `${words} ${one.name()}`)),
   ];
-  return walk(
-    buildProgram(() => Promise.resolve()),
-    'blackstart',
-  );
+  return walk(program, 'blackstart');
 }

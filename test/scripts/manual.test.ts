@@ -4,7 +4,7 @@ import { dirname, join, relative, resolve } from 'node:path';
 import type { Command } from 'commander';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { buildProgram } from '../../electron/cli/program.ts';
+import { loadProgram } from '../../electron/cli/command-line.ts';
 import { BackupEngine, CheckBlock } from '../../electron/contract/check.ts';
 import { StepBlock } from '../../electron/contract/step.ts';
 import { ESCROW_EVENTS } from '../../electron/engine/escrow/register/events.ts';
@@ -37,7 +37,7 @@ function anchorsOf(text: string): Set<string> {
   return new Set([...headings, ...[...text.matchAll(/<a id="([^"]+)">/gu)].map(([, id = '']) => id)]);
 }
 
-const program = buildProgram(() => Promise.resolve());
+const program = await loadProgram(() => Promise.resolve());
 
 /** Returns the problem with a command line, or null if all of its subcommands and options exist. */
 function faultOf(line: string): string | null {

@@ -19,7 +19,7 @@ export function bundledPrograms(): Plugin[] {
       name: 'bundled-programs',
       enforce: 'pre',
       resolveId: (source, importer) =>
-        importer?.endsWith('/test/support/call-command.ts') && source.endsWith('/electron/cli/program.ts')
+        importer?.endsWith('/test/support/call-command.ts') && source.endsWith('/electron/cli/command-line.ts')
           ? join(BUILD, 'engine', 'command-line.mjs')
           : null,
       transform(code, id) {

@@ -1,5 +1,5 @@
 /** Runs CLI commands in-process. About 100 calls take as long as spawning three processes. */
-import { runCommandLine } from '../../electron/cli/program.ts';
+import { runCommandLine } from '../../electron/cli/command-line.ts';
 import { requireGoodTexts } from './text-faults.ts';
 
 export interface CommandOutput {
