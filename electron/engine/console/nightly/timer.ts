@@ -7,7 +7,7 @@ import { existsSync, rmSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
-import { TimerSystem } from '../../../contract/nightly.ts';
+import type { TimerSystem } from '../../../contract/nightly.ts';
 import { createPrivateFolder, withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
 import { lastErrorLine } from '../../backup/core/run-program.ts';
 import { readTimer, type Timer, timerFile } from './read-timer.ts';
