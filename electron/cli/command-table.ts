@@ -51,7 +51,7 @@ export const COMMANDS: readonly CommandRow[] = [
   {
     name: 'system',
     group: 'Systems:',
-    summary: 'list systems, or show one with its runbooks',
+    summary: 'list your systems and their runbooks',
     load: async () => (await import('./commands/system.ts')).systemCommand(),
   },
   {

@@ -11,7 +11,7 @@ const FIRST_PAGE = [
   'demo',
   'prove PATH',
   'status [SYSTEM]',
-  'system list',
+  'system',
   'timer set',
   'rehearse SYSTEM',
   'tabletop NAME',

@@ -53,9 +53,10 @@ export async function chooseRunbook({ io, terminal }: Session, library: RunbookL
   }
   const heading = `${systemName(system.id)} has ${choices.length} runbooks`;
   if (!terminal.interactive || terminal.json) {
-    if (!terminal.json) terminal.progress(...choices.map((choice) => `  ${choice.name}`));
+    if (!terminal.json) terminal.progress('Runbooks:', ...choices.map((choice) => `  ${choice.name}`));
+    const which = terminal.json ? `one of: ${choices.map(({ id }) => id).join(', ')}` : 'one of the IDs above.';
     throw new EngineError('usage', `${heading}.`, {
-      hint: `Replace the system name with one of: ${choices.map(({ id }) => id).join(', ')}`,
+      hint: `Replace the system name with ${which}`,
     });
   }
   const questions = new Questions(io);

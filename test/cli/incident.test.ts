@@ -143,7 +143,7 @@ describe('blackstart incident', () => {
     expect(
       (await run('incident', 'remove', 'last', 'lamps-relight', '--by', 'Kim Lee', '--reason', 'They burn')).stdout,
     ).not.toContain('lamps');
-    expect((await run('incident', 'report')).status).toBe(2); // Missing output path.
+    expect((await run('incident', 'report')).stdout).toMatch(/^Wrote .*incident-.*\.html$/mu);
     expect((await run('incident', 'close', '--by', 'Kim Lee', '--reason', 'A mistake')).status).toBe(0);
     expect((await run('incident', 'close', '--by', 'Kim Lee')).status).toBe(4);
   });

@@ -8,7 +8,7 @@ import { loadProgram } from '../../electron/cli/command-line.ts';
 const program = await loadProgram(() => Promise.resolve());
 
 it.each([
-  ['ru', 'run runbook runs'],
+  ['ru', 'runbook runs'],
   ['kit ro', 'rollback'],
   ['--data-dir here kit update --a', '--allow-older'],
   ['kit sign --j', '--json'],

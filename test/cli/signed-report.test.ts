@@ -73,8 +73,8 @@ describe('a report on the command line', { timeout: 180_000 }, () => {
     ).toBe(0);
   });
 
-  it('needs a place to go, and is no PDF without the window', async () => {
-    expect((await here.run('report', 'last')).status).toBe(2);
+  it('gets a file name if none is given, and is no PDF without the window', async () => {
+    expect((await here.run('report', 'last')).stdout).toMatch(/^Wrote .*report-.*\.html$/mu);
     expect((await here.run('report', 'last', '--format', 'pdf', '-o', 'r.pdf')).status).toBe(3);
     expect((await here.run('report', 'last', '--revision', '4', '-o', 'r.html')).status).toBe(3);
   });

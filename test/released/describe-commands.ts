@@ -1,6 +1,7 @@
 /** Lists every command with its arguments and options, taken from the CLI's own definitions. */
 import type { Command } from 'commander';
 import { z } from 'zod';
+import { CliOption, findSubcommand } from '../../electron/cli/cli-command.ts';
 import { loadProgram } from '../../electron/cli/command-line.ts';
 
 const OptionShape = z.object({
@@ -20,13 +21,16 @@ export const CommandShape = z.object({
 });
 export type CommandShape = z.infer<typeof CommandShape>;
 
-function shapeOf(command: Command, words: string): CommandShape {
+const program = await loadProgram(() => Promise.resolve());
+
+/** @param flags the flags of a release; an option that accepts one of them is described under that name */
+function shapeOf(command: Command, words: string, flags: readonly string[] = []): CommandShape {
   return {
     words,
     aliases: command.aliases(),
     arguments: command.registeredArguments.map(({ required, variadic }) => ({ required, many: variadic })),
     options: command.options.map((option) => ({
-      long: option.long ?? '',
+      long: flags.find((flag) => option instanceof CliOption && option.is(flag)) ?? option.long ?? '',
       short: option.short ?? null,
       value: option.required ? 'required' : option.optional ? 'optional' : 'none',
       many: option.variadic,
@@ -44,4 +48,12 @@ export function describeCommands(): CommandShape[] {
     ...command.commands.flatMap((one) => walk(one, `${words} ${one.name()}`)),
   ];
   return walk(program, 'blackstart');
+}
+
+/** Describes the command that a release's command line leads to today, under the names that it used. */
+export function describeReleased({ words, options }: CommandShape): CommandShape | undefined {
+  let command: Command | undefined = program;
+  for (const word of words.split(' ').slice(1)) command &&= findSubcommand(command, word);
+  const flags = options.map(({ long }) => long);
+  return command && shapeOf(command, words, flags);
 }

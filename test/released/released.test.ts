@@ -10,7 +10,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest
 import { z } from 'zod';
 import { ROOT } from '../../scripts/places.mjs';
 import { callCommand, type CommandOutput } from '../support/call-command.ts';
-import { CommandShape, describeCommands } from './describe-commands.ts';
+import { CommandShape, describeReleased } from './describe-commands.ts';
 import { missingIn, readFormerChecks, readGaps, readShown, Shipped } from './shipped.ts';
 import { HARBOUR, VIEWS } from './views.ts';
 import { whatIsGone } from './what-is-gone.ts';
@@ -58,18 +58,10 @@ describe.each(RELEASES)('release %s', (release) => {
   });
 
   it('every command is there, with its options and what they take', () => {
-    const now = new Map(
-      describeCommands().flatMap((command) =>
-        [command.words, ...command.aliases.map((alias) => command.words.replace(/[^ ]+$/u, alias))].map((words) => [
-          words,
-          command,
-        ]),
-      ),
-    );
     const gone = z
       .array(CommandShape)
       .parse(read('commands.json'))
-      .flatMap((then) => brokenBy(then, now.get(then.words)));
+      .flatMap((then) => brokenBy(then, describeReleased(then)));
     expect(gone).toEqual([]);
   });
 

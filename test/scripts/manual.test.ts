@@ -4,6 +4,7 @@ import { dirname, join, relative, resolve } from 'node:path';
 import type { Command } from 'commander';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
+import { findSubcommand } from '../../electron/cli/cli-command.ts';
 import { loadProgram } from '../../electron/cli/command-line.ts';
 import { BackupEngine, CheckBlock } from '../../electron/contract/check.ts';
 import { StepBlock } from '../../electron/contract/step.ts';
@@ -44,10 +45,11 @@ function faultOf(line: string): string | null {
   const words = [...line.matchAll(/"[^"]*"|\S+/gu)].map(([word]) => word);
   let command: Command = program;
   for (const word of words) {
-    const next = command.commands.find((one) => one.name() === word || one.aliases().includes(word));
+    const next = findSubcommand(command, word);
     if (next === undefined) break;
     command = next;
   }
+  if (command.name() === 'tabletop') command = findSubcommand(command, 'run') ?? command; // Its default subcommand.
   if (command === program && !words.includes('--help')) return `there is no command ${words[0] ?? ''}`;
   const known = [...command.options, ...program.options].flatMap(({ short, long }) => [short, long]);
   const unknown = words.find((word) => /^--?[a-z]/u.test(word) && word !== '--help' && !known.includes(word));
@@ -93,6 +95,7 @@ describe.each(PAGES.map((path) => [relative(ROOT, path), path]))('%s', (_name, p
 });
 
 const FOR_USERS = globSync(['README.md', 'CHANGELOG.md', 'SECURITY.md', 'docs/*.md'], { cwd: ROOT })
+  .filter((name) => name !== join('docs', 'reference.md')) // Generated, and used for look-up only.
   .map((name) => read(join(ROOT, name)))
   .join('\n');
 

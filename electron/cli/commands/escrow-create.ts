@@ -36,6 +36,17 @@ import { BY_OPTION, wholeNumber } from '../option-values.ts';
 import type { Session } from '../session.ts';
 import { printNextStep, readBackSheets } from './escrow-read-back.ts';
 
+interface CreatedEscrow {
+  key: string;
+  version: number;
+  generation: number;
+  threshold: number;
+  total: number;
+  wrapped: boolean;
+  files: string[];
+  warnings: readonly string[];
+}
+
 export function escrowCreateCommand(): CliCommand {
   return new CliCommand('create')
     .description('split a key among custodians and print share sheets that also work without Blackstart')
@@ -111,7 +122,7 @@ async function create(session: Session, options: CreateOptions): Promise<ExitSta
   }
 }
 
-async function finish(session: Session, readBack: SheetReadBack, made: object): Promise<ExitStatus> {
+async function finish(session: Session, readBack: SheetReadBack, made: CreatedEscrow): Promise<ExitStatus> {
   if (session.terminal.interactive) {
     const { status, document } = await readBackSheets(session, readBack);
     session.terminal.document({ ...made, ...document });

@@ -28,6 +28,15 @@ interface ReadBackOptions {
 
 type Reading = SheetReading & { file: string };
 
+interface ReadBackDocument {
+  key: string;
+  finished: boolean;
+  unread: ReturnType<SheetReadBack['progress']>['unread'];
+  proven: boolean;
+  sheets: Reading[];
+  verification: Awaited<ReturnType<typeof prove>> | null;
+}
+
 export function escrowReadBackCommand(): CliCommand {
   return new CliCommand('read-back')
     .description(
@@ -64,7 +73,7 @@ export async function readBackSheets(
   session: Session,
   readBack: SheetReadBack,
   files?: readonly string[],
-): Promise<{ status: ExitStatus; document: object }> {
+): Promise<{ status: ExitStatus; document: ReadBackDocument }> {
   try {
     const readings = await (files === undefined
       ? askForSheets(session, readBack)
