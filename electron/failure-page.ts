@@ -34,7 +34,7 @@ ${message}
 <p>No data was lost. Runs and the audit log in <code>${escapeHtml(dataDir)}</code> are unchanged.</p>
 <p>You can continue in a terminal:</p>
 <pre>${escapeHtml(command)} runbook list
-${escapeHtml(command)} run RUNBOOK --mode live
+${escapeHtml(command)} recover RUNBOOK
 ${escapeHtml(command)} resume last</pre>
 <a href="${RETRY_URL}" autofocus>Try again</a>`,
   );

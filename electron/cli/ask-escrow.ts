@@ -1,4 +1,4 @@
-/** Collects the inputs of `escrow create` from flags or interactive prompts. */
+/** Collects the inputs of `keys create` from flags or interactive prompts. */
 import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
 import { EngineError } from '../contract/errors.ts';

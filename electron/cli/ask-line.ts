@@ -14,7 +14,7 @@ export async function askLine({ io }: Pick<Session, 'io'>, question: string): Pr
   } catch (thrown) {
     if (!(thrown instanceof QuestionCancelled)) throw thrown;
     throw new EngineError('waiting', 'The prompt was cancelled.', {
-      hint: 'To see the current state, run: blackstart escrow status',
+      hint: 'To see the current state, run: blackstart keys status',
     });
   }
 }

@@ -22,7 +22,7 @@ export async function askMissingSecrets(
       source !== 'prompt' && 'keychain' in source ? source.keychain : [],
     );
     if (place !== undefined)
-      terminal.progress(`To store the secret ${name} on this laptop, run: ${command(['vault', 'set', place])}`);
+      terminal.progress(`To store the secret ${name} on this laptop, run: ${command(['credentials', 'set', place])}`);
     const typed = await askSecret(io, `Secret ${name} (used for this check only; Enter to skip): `);
     if (typed === null) continue;
     storeSecret(name, spec, typed, 'prompt', secrets);

@@ -128,12 +128,7 @@ async function offerToCloseIncident(
   const { total, closed } = folder.incidents.show(incident.id);
   if (closed !== null) return;
   if (state === 'aborted')
-    printCommand(session, 'The incident remains open. To start another attempt, run:', [
-      'run',
-      runbook.id,
-      '--mode',
-      'live',
-    ]);
+    printCommand(session, 'The incident remains open. To start another attempt, run:', ['recover', runbook.id]);
   if (state === 'succeeded' && total.recovered === total.of)
     await askToClose(session, folder, incident.id, operator.name);
 }

@@ -43,7 +43,7 @@ export function copyStarter(session: Session, from: string, options: { backup?: 
   terminal.line(`Tested: ${tried}`);
   terminal.line(`Not tested: ${untried}`);
   terminal.line(`Set your own paths and names under "values" in ${system}.`);
-  terminal.line(`To rehearse the runbook, run: ${session.command(['run', path, '--mode', 'rehearsal'])}`);
+  terminal.line(`To rehearse the runbook, run: ${session.command(['rehearse', path])}`);
   terminal.line(`To add it to this laptop, run: ${session.command(['runbook', 'add', path, '--link'])}`);
 }
 

@@ -289,8 +289,8 @@ describe('a file or a value of the wrong kind', () => {
     ['runbook sign a.txt', 'is a file, not a folder'],
     ['kit sign a.txt', 'is a file, not a folder'],
     ['runbook verify . --trust .', 'is a folder'],
-    ['escrow observe --key k --set Daily --fingerprint x', '--set: "Daily" is invalid'],
-    ['escrow enroll --key k --scheme raw --secret-file a.txt --every-share x', '--every-share: "x" is invalid'],
+    ['keys record-fingerprint --key k --set Daily --fingerprint x', '--set: "Daily" is invalid'],
+    ['keys enroll --key k --scheme raw --secret-file a.txt --every-share x', '--every-share: "x" is invalid'],
   ])('is named, and is no fault of Blackstart: %s', async (line, words) => {
     write('a.txt', 'the lamp oil is under the third stair');
     const { status, stdout, stderr } = await run(...line.split(' '));

@@ -4,7 +4,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { ROOT } from '../../scripts/places.mjs';
 import { commandFolder } from '../support/command-folder.ts';
 
-it('drill print writes the sheet and the handout of a tabletop, each to a file of its own', async () => {
+it('exercises print writes the sheet and the handout of a tabletop, each to a file of its own', async () => {
   const here = commandFolder({});
   onTestFinished(() => here.remove());
   const [sheet, handout] = [join(here.folder, 'sheet.html'), join(here.folder, 'handout.html')];

@@ -1,5 +1,5 @@
 /**
- * Tests tabletop scoring with `run --mode tabletop`, an answers file and `drill score`, including the documented exit
+ * Tests tabletop scoring with `run --mode tabletop`, an answers file and `exercises score`, including the documented exit
  * codes.
  */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';

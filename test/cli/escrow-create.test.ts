@@ -68,7 +68,7 @@ function standInForLp({ folder, write }: CommandFolder): void {
   );
 }
 
-describe('escrow create', () => {
+describe('keys create', () => {
   it('is finished only when every sheet was read back, and the sheets have opened a backup', LONG, async () => {
     const here = open({ KIM: 'kim signs the record', EMPTY: '' });
     const identity = await ageBackup(join(here.folder, 'backups'));

@@ -130,7 +130,7 @@ describe('a file that a key opens', { timeout: LONG }, () => {
     sh(`PATH=$PATH:/sbin; truncate -s 20M disk; printf x | cryptsetup luksFormat -q --pbkdf pbkdf2 --pbkdf-force-iterations 1000 disk -
       cryptsetup luksHeaderBackup disk --header-backup-file header`);
     const { stderr } = await escrow('enroll --key l --scheme raw --secret-file header');
-    expect(stderr.replace(/\s+/gu, ' ')).toMatch(/a LUKS header.*escrow set --key KEY --backups FILE/u);
+    expect(stderr.replace(/\s+/gu, ' ')).toMatch(/a LUKS header.*keys backup-set --key KEY --backups FILE/u);
   });
 });
 

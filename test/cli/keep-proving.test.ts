@@ -257,7 +257,7 @@ describe('prove --all', () => {
   );
 });
 
-describe('prove --since-when', () => {
+describe('prove --bisect', () => {
   it('finds the day on which rows were lost, with the checks of the runbook', async () => {
     const names = [12, 12, 12, 12, 3, 3, 3].map((rows, day) => makeCopy(20 - day, rows));
     const { status, stdout } = await cli.run('prove', 'nas', '--since-when', '--cross-checks', '0', ...OWN);

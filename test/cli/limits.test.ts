@@ -32,11 +32,11 @@ describe('a file of 3 GB that is named by mistake', () => {
   });
 
   it.each([
-    ['run w.runbook.md --mode rehearsal --answers huge', '4 MiB'],
+    ['rehearse w.runbook.md --answers huge', '4 MiB'],
     ['report verify huge', '128 MiB'],
-    ['record witnessed huge', '64 MiB'],
-    ['record match --file huge', '64 MiB'],
-    ['escrow verify-share --commitments huge --share huge', '4 MiB'],
+    ['audit-log witnessed huge', '64 MiB'],
+    ['audit-log match --file huge', '64 MiB'],
+    ['keys verify-share --public-hashes huge --share huge', '4 MiB'],
     ['runbook import huge', '16 MiB'],
   ])('is refused unread: %s', async (command, limit) => {
     expect(await say(...command.split(' '))).toMatch(

@@ -118,7 +118,7 @@ describe('a drill on the command line', () => {
     );
     expect([live.status, errorOf(live).message]).toEqual([
       2,
-      expect.stringContaining('--dead is only supported in an exercise'),
+      expect.stringContaining('--simulate-down is only supported in an exercise'),
     ]);
     expect((await here.run('runs', '--json')).json()).toEqual({ runs: [] });
   });

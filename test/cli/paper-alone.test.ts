@@ -47,12 +47,12 @@ async function status() {
 }
 
 const PASSPHRASE = 'seven lamps stand in the old harbour';
-const VERIFY = 'escrow verify --key k --shares shares --backups'.split(' ');
+const VERIFY = 'keys verify --key k --shares shares --backups'.split(' ');
 
 async function enrolShares() {
   const files = await vaultShares(join(here.folder, 'shares'), Buffer.from(PASSPHRASE), { threshold: 2, total: 3 });
   const enrolled = await good(
-    ...'escrow enroll --key k --scheme vault --threshold 2 --from-dir shares --generated --json'.split(' '),
+    ...'keys enroll --key k --scheme vault --threshold 2 --from-dir shares --generated --json'.split(' '),
   );
   return { files, enrolled };
 }
@@ -90,7 +90,9 @@ it('asks once where a secret is kept, names a circle and what waits for it, and 
   await addSystem('vault', '[prompt]');
   await addSystem('shop', '[{ env: SHOP_PASSPHRASE }, prompt]');
   expect(await status()).toMatchObject({ answers: { shop: 'unknown', vault: 'unknown' }, warnings: [] });
-  expect((await here.run('escrow', 'status')).stdout).toContain('escrow kept --system shop --secret passphrase');
+  expect((await here.run('escrow', 'status')).stdout).toContain(
+    'keys secret-location --system shop --secret passphrase',
+  );
 
   await kept('shop', '--in', 'The Vault');
   expect(await status()).toMatchObject({ answers: { shop: 'unknown' }, open: ['vault'] });

@@ -32,7 +32,7 @@ ${wikiStep('greet', 'kind: run\nrun: [echo, hello]\nverify: [{ stdout: { equals:
 
 it('says how to keep a missing passphrase, and does not send anybody to the backup job', async () => {
   const { status, stdout, stderr } = await here.run('ready', runbook);
-  expect({ status, stderr }).toEqual({ status: 1, stderr: expect.stringContaining('vault set backup/wiki') });
+  expect({ status, stderr }).toEqual({ status: 1, stderr: expect.stringContaining('credentials set backup/wiki') });
   expect(stdout).not.toContain('backup job');
 });
 

@@ -88,7 +88,7 @@ describe('a live recovery in a terminal', () => {
       },
     );
     await typist.at('Passphrase for Priya Raman:', ENV.PRIYA);
-    await typist.at('Without --outage-at');
+    await typist.at('Without --incident-start');
     expect((await typist.end()).status).toBe(0);
   });
 });

@@ -125,12 +125,12 @@ describe.runIf(canMakeRoots)('the timer', () => {
         openssl enc -aes-256-cbc -pbkdf2 -pass file:key -in wiki.db -out closed; mv closed wiki.db
         printf login | gnome-keyring-daemon --unlock --components=secrets >keyring.log 2>&1`);
       writeFileSync(root.path('/home/kim/keyring/own/wiki.runbook.md'), nightlyRunbook({ key: 'keychain: wiki/key' }));
-      night.run('vault set wiki/key --value-file key --in keyring');
+      night.run('credentials set wiki/key --value-file key --in keyring');
       expect(night.run('prove --all --dry-run')).toContain('all keys are available');
-      expect(night.setTimer(muchLater())).toContain('vault set wiki/key --in vault');
-      night.run('vault remove wiki/key');
-      night.run('vault set wiki/key --value-file key --in vault --vault-passphrase-file phrase');
-      const set = night.setTimer(muchLater(), '--vault-passphrase-file phrase --json');
+      expect(night.setTimer(muchLater())).toContain('credentials set wiki/key --in vault');
+      night.run('credentials remove wiki/key');
+      night.run('credentials set wiki/key --value-file key --in vault --credentials-passphrase-file phrase');
+      const set = night.setTimer(muchLater(), '--credentials-passphrase-file phrase --json');
       expect(JSON.parse(set)).toMatchObject({ warnings: [expect.stringContaining('enable-linger')] });
       systemctl(`start ${unitOf(set)}`);
       expect(await night.delivered()).toMatch(/^2 Backups verified/u);

@@ -40,8 +40,6 @@ function shapeOf(command: Command, words: string, flags: readonly string[] = [])
   };
 }
 
-const program = await loadProgram(() => Promise.resolve());
-
 export function describeCommands(): CommandShape[] {
   const walk = (command: Command, words: string): CommandShape[] => [
     shapeOf(command, words),

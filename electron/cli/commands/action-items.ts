@@ -25,7 +25,7 @@ function listCommand(): CliCommand {
     .description('list open action items by date; exits with 1 if any is overdue')
     .option('--runbook <id>', 'only list action items for this runbook')
     .option('--all', 'include closed action items')
-    .example('blackstart finding list --json')
+    .example('blackstart action-items list --json')
     .handle(({ terminal, reader }, { runbook, all = false }: { runbook?: string; all?: boolean }) => {
       const findings = reader()
         .improvementPlan()
@@ -51,8 +51,8 @@ function lineOf(terminal: Terminal, finding: ActionItem): string {
 function showCommand(): CliCommand {
   return new CliCommand('show')
     .description('show an action item and its history')
-    .argument('<id>', 'ID from "finding list", or RUNBOOK/ID if the ID is ambiguous')
-    .example('blackstart finding show slow-key-retrieval')
+    .argument('<id>', 'ID from "action-items list", or RUNBOOK/ID if the ID is ambiguous')
+    .example('blackstart action-items show slow-key-retrieval')
     .handle(({ terminal, reader }, id: string) => {
       const { journal, library } = reader();
       printActionItem(terminal, findActionItem(readActionItems(journal), library.runbooks(), id, Date.now()));
@@ -152,7 +152,7 @@ function addCommand(): CliCommand {
     .addOption(new Option('--severity <severity>', 'severity').choices(Severity.options).makeOptionMandatory())
     .requiredOption('--by <name>', 'your name, recorded in the audit log')
     .example(
-      'blackstart finding add --run last --title "Slow key retrieval" --severity high --owner "Priya Raman" --due 2026-12-01 --by "Ruth Adeyemi"',
+      'blackstart action-items add --run last --title "Slow key retrieval" --severity high --owner "Priya Raman" --due 2026-12-01 --by "Ruth Adeyemi"',
     )
     .handle(({ terminal, writer }, given: Given) => {
       const { run, runbook, id, by } = given;
@@ -164,7 +164,7 @@ function addCommand(): CliCommand {
 function changeCommand(): CliCommand {
   return withFields(new CliCommand('change'))
     .description('update an action item; previous values remain in the audit log')
-    .argument('<id>', 'ID from "finding list", or RUNBOOK/ID if the ID is ambiguous')
+    .argument('<id>', 'ID from "action-items list", or RUNBOOK/ID if the ID is ambiguous')
     .option('--title <text>', 'one-line title')
     .choiceOption('--severity <severity>', 'severity', Severity.options)
     .choiceOption(
@@ -177,7 +177,7 @@ function changeCommand(): CliCommand {
     .requiredOption('--by <name>', 'your name, recorded in the audit log')
     .requiredOption('--reason <text>', 'reason for the change')
     .example(
-      'blackstart finding change slow-key-retrieval --status done --retest last --by "Ruth Adeyemi" --reason "Used the key register in the rehearsal"',
+      'blackstart action-items change slow-key-retrieval --status done --retest last --by "Ruth Adeyemi" --reason "Used the key register in the rehearsal"',
     )
     .handle(({ terminal, writer }, id: string, given: Given) => {
       const { by = '', reason = '', withoutRetest } = given;

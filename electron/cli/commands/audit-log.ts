@@ -71,7 +71,7 @@ function verifyCommand(): CliCommand {
       'keep using a corrupt audit log; the reason is recorded, and every verification still reports the corruption',
     )
     .option('--by <name>', 'your name, recorded in the audit log')
-    .example('blackstart record verify --anchor /media/witness/checkpoint.note')
+    .example('blackstart audit-log verify --anchor /media/witness/checkpoint.note')
     .handle(
       async (
         session,
@@ -117,7 +117,7 @@ async function recordAcceptedDamage(session: Session, reason: string, by: string
 function checkpointCommand(): CliCommand {
   return new CliCommand('checkpoint')
     .description('sign the audit log and print a checkpoint to store outside this laptop')
-    .example('blackstart record checkpoint > /media/witness/checkpoint.note')
+    .example('blackstart audit-log checkpoint > /media/witness/checkpoint.note')
     .handle(async ({ terminal, signing, io }) => {
       const folder = await signing();
       const checkpoint = folder.journal.checkpoint('requested from the command line');
@@ -136,7 +136,7 @@ function matchCommand(): CliCommand {
     .argument('[words...]', 'entry count followed by the twelve checkpoint words')
     .option('--file <file>', 'checkpoint file, text file containing the words, or PNG of the QR code')
     .example(
-      'blackstart record match 83 wreck romance can forward dilemma economy discover normal notable frequent chase object',
+      'blackstart audit-log match 83 wreck romance can forward dilemma economy discover normal notable frequent chase object',
     )
     .handle(async ({ terminal, reader, read }, words: string[], { file }: { file?: string }) => {
       if ((file === undefined) === (words.length === 0))
@@ -174,7 +174,7 @@ function cosignCommand(): CliCommand {
       '--trust <vkey>',
       'public key or key file of the other laptop (keys/device.vkey in its data folder)',
     )
-    .example('blackstart record cosign checkpoint.note --trust device.vkey -o witnessed.note')
+    .example('blackstart audit-log cosign checkpoint.note --trust device.vkey -o witnessed.note')
     .handle(
       async (
         session,
@@ -203,7 +203,7 @@ function witnessedCommand(): CliCommand {
   return new CliCommand('witnessed')
     .description('store a checkpoint cosigned by a witness, so reports name the witness')
     .argument('<file>', 'cosigned checkpoint file')
-    .example('blackstart record witnessed witnessed.note')
+    .example('blackstart audit-log witnessed witnessed.note')
     .handle(async ({ terminal, writer, read }, file: string) =>
       printMatch(terminal, await writer().record.keepWitnessed(readPrintedCheckpoint(read(file, SIZE_LIMITS.picture)))),
     );
@@ -213,7 +213,7 @@ function importCommand(): CliCommand {
   return new CliCommand('import')
     .description('import an evidence bundle from another laptop (read-only)')
     .argument('<file>', 'evidence bundle')
-    .example('blackstart record import evidence.zip')
+    .example('blackstart audit-log import evidence.zip')
     .handle(async ({ terminal, writer, path }, file: string) => {
       const imported = await writer().imported.add(path(file));
       terminal.document({ imported });
@@ -228,7 +228,7 @@ function exportCommand(): CliCommand {
     .description('export a run as an evidence bundle')
     .runArgument()
     .requiredOption('-o, --output <file>', 'output file, such as evidence.zip')
-    .example('blackstart record export last -o evidence.zip')
+    .example('blackstart audit-log export last -o evidence.zip')
     .handle(async ({ terminal, signing, path }, run: string, { output }: { output: string }) => {
       const written = await (await signing()).record.exportRun(run, path(output));
       terminal.document(written);
@@ -241,7 +241,7 @@ function verifyBundleCommand(): CliCommand {
   return new CliCommand('verify-bundle')
     .description('verify that an evidence bundle has not been modified')
     .argument('<file>', 'evidence bundle')
-    .example('blackstart record verify-bundle evidence.zip')
+    .example('blackstart audit-log verify-bundle evidence.zip')
     .handle(async ({ terminal, path, dataDir }, file: string) => {
       const device = readDeviceVkey(dataDir);
       const verification = await verifyBundle(path(file), {

@@ -47,13 +47,13 @@ function setCommand(): CliCommand {
       .option('--value-env <variable>', 'read the value from an environment variable')
       .choiceOption(
         '--in <place>',
-        'credential store to use (default: the one shown by "vault status")',
+        'credential store to use (default: the one shown by "credentials status")',
         CredentialStore.options,
       )
       .option('--by <name>', 'your name, recorded in the audit log')
       .note(STORES_NOTE)
       .note('For an object store, the value is either KEY_ID:SECRET or an AWS credentials file.')
-      .example('blackstart vault set blackstart-s3/default --value-file keys.txt')
+      .example('blackstart credentials set blackstart-s3/default --value-file keys.txt')
       // Otherwise commander would echo the extra argument, which may be the secret, in its error message.
       .allowExcessArguments(true)
       .handle(async (session, name: string, options: SetOptions, command: CliCommand) => {
@@ -106,7 +106,7 @@ function listCommand(): CliCommand {
     .description('list stored credentials without their values')
     .option('--check', 'check that each credential is readable')
     .note('Credentials added to the keyring by other programs can be used, but are not listed.')
-    .example('blackstart vault list --check')
+    .example('blackstart credentials list --check')
     .handle(async ({ terminal, reader }, { check }: { check?: boolean }) => {
       const { credentials } = reader();
       const rows = await Promise.all(
@@ -137,7 +137,7 @@ function removeCommand(): CliCommand {
     .description('delete a credential from all stores')
     .argument('<name>', 'SERVICE/ACCOUNT')
     .option('--by <name>', 'your name, recorded in the audit log')
-    .example('blackstart vault remove blackstart-s3/default')
+    .example('blackstart credentials remove blackstart-s3/default')
     .handle(async ({ terminal, writer }, name: string, { by }: { by?: string }) => {
       await writer().credentials.remove(name, toActorId(by));
       terminal.document({ removed: name });
@@ -148,7 +148,7 @@ function removeCommand(): CliCommand {
 function statusCommand(): CliCommand {
   return new CliCommand('status')
     .description('show which credential store is in use and why')
-    .example('blackstart vault status --json')
+    .example('blackstart credentials status --json')
     .handle(async ({ terminal, reader }) => {
       const view = await reader().credentials.view();
       terminal.document({ vault: view });
@@ -157,7 +157,7 @@ function statusCommand(): CliCommand {
 }
 
 function statusLines({ setting, set_by, place, why, keyring, vault, credentials }: CredentialsView): string[] {
-  const by = { default: 'default', record: 'set with "vault use"', environment: 'set by BLACKSTART_CREDENTIALS' }[
+  const by = { default: 'default', record: 'set with "credentials use"', environment: 'set by BLACKSTART_CREDENTIALS' }[
     set_by
   ];
   return [
@@ -175,7 +175,7 @@ function useCommand(): CliCommand {
     .argument('<place>', CredentialStoreSetting.options.join(', '))
     .option('--by <name>', 'your name, recorded in the audit log')
     .note(STORES_NOTE)
-    .example('blackstart vault use vault')
+    .example('blackstart credentials use vault')
     .handle(async ({ terminal, writer }, place: string, { by }: { by?: string }) => {
       const setting = parseChoice(CredentialStoreSetting, place, `Unknown credential store "${place}".`);
       const { credentials } = writer();
@@ -191,7 +191,7 @@ function passphraseCommand(): CliCommand {
     .description('change the passphrase of the credential file')
     .option('--new-passphrase-env <variable>', 'read the new passphrase from an environment variable')
     .option('--new-passphrase-file <file>', 'read the new passphrase from a file')
-    .example('blackstart vault passphrase --vault-passphrase-file old --new-passphrase-file new')
+    .example('blackstart credentials passphrase --credentials-passphrase-file old --new-passphrase-file new')
     .handle(async (session, options: NewPassphraseOptions) => {
       const given =
         (await readNamedNewPassphrase(session, options)) ?? (await requireNewSecret(session.io, 'the credential file'));

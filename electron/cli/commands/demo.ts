@@ -41,7 +41,7 @@ export function drillFirstCommand(): CliCommand {
   return withDemoOptions(new CliCommand('first'))
     .description('run the demo; the same as blackstart demo')
     .option('--by-hand', 'fail instead of running unattended if there is no terminal')
-    .example('blackstart drill first')
+    .example('blackstart demo')
     .handle(async (session, { byHand = false, ...options }: Options & { byHand?: boolean }) => {
       if (byHand && !isInteractiveSession(session))
         throw new EngineError('usage', '--by-hand requires an interactive terminal.', {

@@ -8,7 +8,7 @@ export function drillPrintCommand(): CliCommand {
     .runArgument()
     .option(...SHEET_OPTION)
     .option(...HANDOUT_OPTION)
-    .example('blackstart drill print last --sheet sheet.html --handout handout.html')
+    .example('blackstart exercises print last --sheet sheet.html --handout handout.html')
     .handle((session, run: string, options: PaperFiles) => {
       session.terminal.document(writePapers(session, options, paperSourceOf(session.reader().runs.view(run))));
     });

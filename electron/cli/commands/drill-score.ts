@@ -13,7 +13,7 @@ export function drillScoreCommand(): CliCommand {
   return new CliCommand('score')
     .description('show the result, ratings and score of a tabletop exercise')
     .runArgument()
-    .example('blackstart drill score last --json')
+    .example('blackstart exercises score last --json')
     .note('Exits with 0 if the exercise passed, 1 if it failed or was not evaluated, and 5 if it has not ended.')
     .handle(({ terminal, reader }, run: string) => {
       const view = reader().runs.view(run);

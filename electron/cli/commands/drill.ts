@@ -28,7 +28,7 @@ export function drillCommand(): CliCommand {
 function dueCommand(): CliCommand {
   return new CliCommand('due')
     .description('list due exercises, most overdue first')
-    .example('blackstart drill due --json')
+    .example('blackstart exercises due --json')
     .handle(({ terminal, reader }) => {
       const { library, runs } = reader();
       const runbooks = library.inUse.runbooks();
@@ -67,7 +67,7 @@ function scheduleCommand(): CliCommand {
     .description('show the exercise schedule, overdue exercises first')
     .option('--days <n>', 'number of days to look ahead', wholeNumber(1, 3650), 365)
     .option('--ics <file>', 'also export the schedule as an iCalendar file')
-    .example('blackstart drill schedule --days 90 --ics exercises.ics')
+    .example('blackstart exercises schedule --days 90 --ics exercises.ics')
     .handle(({ terminal, reader, path }, { days, ics }: { days: number; ics?: string }) => {
       const { library, runs } = reader();
       const now = Date.now();

@@ -1,4 +1,4 @@
-/** `escrow create` splits a key and prints a share sheet for each custodian. */
+/** `keys create` splits a key and prints a share sheet for each custodian. */
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { EngineError } from '../../contract/errors.ts';
@@ -71,10 +71,10 @@ export function escrowCreateCommand(): CliCommand {
     .option('--credentials <source>', 'object store credentials, as for "prove"; not printed on the share sheets')
     .option(...BY_OPTION)
     .note(
-      'In a terminal, this command prompts for missing options and then reads the share sheets back. Otherwise, finish with "escrow read-back".',
+      'In a terminal, this command prompts for missing options and then reads the share sheets back. Otherwise, finish with "keys read-back".',
     )
     .example(
-      'blackstart escrow create --key workshop --backups /mnt/restic --secret-file password.txt --people Nina,Tomas,Aylin,Jonas,Mira --threshold 3 --folder /dev/shm/sheets',
+      'blackstart keys create --key workshop --backups /mnt/restic --secret-file password.txt --people Nina,Tomas,Aylin,Jonas,Mira --threshold 3 --folder /dev/shm/sheets',
     )
     .handle(create);
 }

@@ -50,7 +50,7 @@ function setCustodianCommand(): CliCommand {
     .option('--seal <number>', 'seal number')
     .option(...BY_OPTION)
     .example(
-      'blackstart escrow custodian set --key ampora-master --share 2 --name "Mei Tanaka" --place "Munich, bank deposit" --bag B-20418',
+      'blackstart keys custodian set --key ampora-master --share 2 --name "Mei Tanaka" --location "Munich, bank deposit" --bag B-20418',
     )
     .handle(
       (
@@ -93,14 +93,14 @@ function revokeCommand(): CliCommand {
     .argument('<name>', 'custodian name')
     .requiredOption('--reason <text>', 'reason, recorded in the audit log')
     .option(...BY_OPTION)
-    .example('blackstart escrow custodian revoke "David Moreau" --reason "left the company"')
+    .example('blackstart keys custodian revoke "David Moreau" --reason "left the company"')
     .handle(({ terminal, writer }, name: string, { reason, by }: { reason: string; by?: string }) => {
       const held = revokeCustodian(writer().escrow.host, name, reason, actorName(by));
       terminal.document({ revoked: name, held });
       terminal.line(`Revoked ${name}. Their shares no longer count towards the quorum.`);
       for (const { key, version, x } of held)
         terminal.line(
-          `  share ${x} of ${key} version ${version}: re-split the key (escrow enroll --reshare) and destroy the old shares`,
+          `  share ${x} of ${key} version ${version}: re-split the key (keys enroll --reshare) and destroy the old shares`,
         );
     });
 }
@@ -112,7 +112,7 @@ export function escrowAwayCommand(): CliCommand {
     .option('--until <day>', 'last day of absence')
     .option('--back', 'mark the custodian as back')
     .option(...BY_OPTION)
-    .example('blackstart escrow away "Mei Tanaka" --until 2026-12-31')
+    .example('blackstart keys mark-away "Mei Tanaka" --until 2026-12-31')
     .handle(
       (
         { terminal, writer },
@@ -155,7 +155,7 @@ export function escrowDestroyedCommand(): CliCommand {
     .option('--witness <name>', 'witness name')
     .option(...BY_OPTION)
     .example(
-      'blackstart escrow destroyed --key ampora-master --generation 1 --share 1 2 3 --how "shredded, DIN 66399 P-7" --witness "Ruth Adeyemi"',
+      'blackstart keys mark-destroyed --key ampora-master --generation 1 --share 1 2 3 --how "shredded, DIN 66399 P-7" --witness "Ruth Adeyemi"',
     )
     .handle(
       ({ terminal, writer }, { key, keyVersion, generation, share: shares, how, witness, by }: DestroyedOptions) => {
@@ -177,7 +177,7 @@ export function escrowRetireCommand(): CliCommand {
     .requiredOption('--key-version <n>', 'key version', wholeNumber())
     .requiredOption('--reason <text>', 'reason, recorded in the audit log')
     .option(...BY_OPTION)
-    .example('blackstart escrow retire --key ampora-master --key-version 2 --reason "its last backup was deleted"')
+    .example('blackstart keys retire --key ampora-master --key-version 2 --reason "its last backup was deleted"')
     .handle(
       (
         { terminal, writer },
@@ -197,7 +197,7 @@ export function escrowObserveCommand(): CliCommand {
     .requiredOption('--set <id>', 'backup set ID')
     .requiredOption('--fingerprint <text>', 'key ID, recipient or fingerprint found in the backup')
     .option(...BY_OPTION)
-    .example('blackstart escrow observe --key ampora-master --set daily --fingerprint sha256:9f86…')
+    .example('blackstart keys record-fingerprint --key ampora-master --set daily --fingerprint sha256:9f86…')
     .handle(
       (
         { terminal, writer },
@@ -216,7 +216,7 @@ export function escrowPlaceCommand(): CliCommand {
     .requiredOption('--key <id>', 'key ID')
     .option('--folder <dir>', 'folder to search; omit to clear the setting')
     .option(...BY_OPTION)
-    .example('blackstart escrow place --key ampora-master --folder /media/custodians')
+    .example('blackstart keys share-folder --key ampora-master --folder /media/custodians')
     .handle(({ terminal, writer, path }, { key, folder, by }: { key: string; folder?: string; by?: string }) => {
       const place = folder === undefined ? null : path(folder);
       setShareFolder(writer().escrow.host, key, place, actorName(by));

@@ -24,7 +24,7 @@ export function escrowStatusCommand(): CliCommand {
   return new CliCommand('status')
     .description('show keys, backup coverage, custodians and due verifications; exits with 1 if a key is not reliable')
     .option('--key <id>', 'show only this key')
-    .example('blackstart escrow status --json')
+    .example('blackstart keys status --json')
     .handle((session, { key }: { key?: string }) => {
       const { terminal, reader } = session;
       const { view } = reader().escrow();
@@ -50,7 +50,7 @@ function onlyKey(view: Shown, key: string): Shown {
     throw new EngineError('not-found', `Escrowed key "${key}" was not found on this laptop.`, {
       hint:
         view.keys.length === 0
-          ? 'To enroll a key, run: blackstart escrow enroll'
+          ? 'To enroll a key, run: blackstart keys enroll'
           : `Escrowed keys: ${view.keys.map((one) => one.key).join(', ')}.`,
     });
   return {
@@ -75,7 +75,7 @@ function printStatus(terminal: Terminal, shown: Shown): void {
   const { headline, detail, state, keys, due, away, combines } = formatRegisterForDisplay(shown);
   terminal.line(terminal.paint(COLOUR[state], headline));
   terminal.line(`  ${detail}`);
-  if (keys.length === 0) terminal.line('  To split a key and print share sheets, run: blackstart escrow create');
+  if (keys.length === 0) terminal.line('  To split a key and print share sheets, run: blackstart keys create');
   for (const key of keys) printKey(terminal, key);
   for (const { custodian, until } of away)
     terminal.line(`Away: ${custodian}${until === null ? '' : ` until ${until}`}`);
@@ -112,7 +112,7 @@ function printKey(terminal: Terminal, key: EscrowKeyView): void {
   for (const { severity, words } of key.alarms)
     terminal.line(`  ${terminal.paint(severity === 'bad' ? 'red' : 'amber', severity === 'bad' ? '✕' : '!')} ${words}`);
   if (key.alarms.some(({ kind }) => kind === 'unfinished'))
-    terminal.line(`  To resume, run: blackstart escrow read-back --key ${key.key}`);
+    terminal.line(`  To resume, run: blackstart keys read-back --key ${key.key}`);
 }
 
 type EscrowDocumentKind = Parameters<typeof renderEscrowDocument>[1];
@@ -155,7 +155,7 @@ export function escrowExportCommand(): CliCommand {
     .requiredOption('--key <id>', 'key ID')
     .option('--key-version <n>', 'key version; default: the current version', wholeNumber())
     .requiredOption('-o, --output <file>', 'output file; - writes to standard output')
-    .example('blackstart escrow export --key ampora-master -o ampora-master.commitments')
+    .example('blackstart keys export --key ampora-master -o ampora-master.commitments')
     .handle((session, options: ExportOptions) => writeDocument(session, 'commitments', options));
 }
 
@@ -168,7 +168,7 @@ export function escrowCardCommand(): CliCommand {
     .option('--key-version <n>', 'key version', wholeNumber())
     .option('--share <x>', 'export only this share; default: all shares', wholeNumber())
     .requiredOption('-o, --output <file>', 'HTML output file; - writes to standard output')
-    .example('blackstart escrow card --key ampora-master --share 2 -o card.html')
+    .example('blackstart keys card --key ampora-master --share 2 -o card.html')
     .handle((session, options: ExportOptions) => writeDocument(session, 'card', options));
 }
 
@@ -177,7 +177,7 @@ export function escrowCalendarCommand(): CliCommand {
     .description('export verification due dates as a calendar file')
     .option('--key <id>', 'export only this key')
     .requiredOption('-o, --output <file>', '.ics output file; - writes to standard output')
-    .example('blackstart escrow ics -o escrow.ics')
+    .example('blackstart keys ics -o escrow.ics')
     .handle((session, options: ExportOptions) => writeDocument(session, 'calendar', options));
 }
 
@@ -199,7 +199,7 @@ export function escrowRecordCommand(): CliCommand {
       RECORD_FORMATS,
     )
     .option('-o, --output <file>', 'output file; default: standard output')
-    .example('blackstart escrow record last -o verification.html')
+    .example('blackstart keys record last -o verification.html')
     .handle((session, id: string, { format: named, output }: { format?: RecordFormat; output?: string }) => {
       const format = named ?? formatByName(output ?? '');
       if (format === 'json' && output === undefined) {
@@ -223,7 +223,7 @@ export function escrowSignCommand(): CliCommand {
     .requiredOption('--as <person>', 'ID of the enrolled signer')
     .option('--passphrase-env <variable>', "environment variable with the signer's passphrase")
     .option('--role <role>', 'operator or witness', 'witness')
-    .example('blackstart escrow sign last --as ruth-adeyemi')
+    .example('blackstart keys sign last --as ruth-adeyemi')
     .handle(
       async (
         session,
@@ -253,7 +253,7 @@ export function escrowSignCommand(): CliCommand {
 export function escrowNetworkCommand(): CliCommand {
   return new CliCommand('network')
     .description('check that this laptop is offline, without sending traffic; exits with 1 if it is online')
-    .example('blackstart escrow network')
+    .example('blackstart keys network')
     .handle(({ terminal }) => {
       const look = inspectNetwork(Date.now());
       terminal.document(look);

@@ -37,7 +37,9 @@ export function escrowKeptCommand(): CliCommand {
     .repeatableOption('--with <person>', 'person who knows the secret or has a printed copy')
     .repeatableOption('--at <place>', 'location of a printed copy or USB drive')
     .option(...BY_OPTION)
-    .example('blackstart escrow kept --system shop --secret backup_passphrase --in Vaultwarden --at "Safe, room 12"')
+    .example(
+      'blackstart keys secret-location --system shop --secret backup_passphrase --in Vaultwarden --at "Safe, room 12"',
+    )
     .handle((session, options: KeptOptions) => {
       const { system, secret } = options;
       const kept = FLAGS.flatMap(([flag, kind]) =>
@@ -66,6 +68,6 @@ export function printPaperAlone(session: Session, { systems, warnings, secrets }
     terminal.line(
       `  ? Location of secret ${secret} of ${system} is unknown. To set it, add --in SYSTEM, --with PERSON or --at PLACE to:`,
     );
-    terminal.line(`      ${session.command(['escrow', 'kept', '--system', system, '--secret', secret])}`);
+    terminal.line(`      ${session.command(['keys', 'secret-location', '--system', system, '--secret', secret])}`);
   }
 }

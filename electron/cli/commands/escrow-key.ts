@@ -1,4 +1,4 @@
-/** `escrow enroll` registers a key, and `escrow combine` reconstructs it in an emergency. */
+/** `keys enroll` registers a key, and `keys combine` reconstructs it in an emergency. */
 import { EngineError } from '../../contract/errors.ts';
 import {
   cannotCheckEachOther,
@@ -88,7 +88,7 @@ export function escrowEnrollCommand(): CliCommand {
     .option('--last-unwrapped <time>', 'for kms-wrapped: when the key was last unwrapped online')
     .option(...BY_OPTION)
     .example(
-      'blackstart escrow enroll --key ampora-master --scheme vault --threshold 3 --shares 5 --from-dir /media/stick/shares --generated',
+      'blackstart keys enroll --key ampora-master --scheme vault --threshold 3 --shares 5 --from-dir /media/stick/shares --generated',
     )
     .handle(async (session, options: EnrollOptions) => {
       const summary = await enroll(session, options);
@@ -249,7 +249,7 @@ function printEnrolled({ terminal }: Session, summary: FinishedEnrolment, words:
     );
   if (superseded !== null)
     terminal.line(
-      `  The generation ${superseded.generation} shares are no longer valid. Destroy them, then record that with "blackstart escrow destroyed".`,
+      `  The generation ${superseded.generation} shares are no longer valid. Destroy them, then record that with "blackstart keys mark-destroyed".`,
     );
   if (scheme === 'kms-wrapped') terminal.line('  This key cannot be verified offline. This is noted in the audit log.');
   for (const note of summary.notes) terminal.line(note);
@@ -295,7 +295,7 @@ export function escrowCombineCommand(): CliCommand {
     .option('--passphrase-env <variable>', 'environment variable with the passphrase for the SLIP-39 shares')
     .option(...BY_OPTION)
     .example(
-      'blackstart escrow combine --scheme vault --shares 1.share 3.share 4.share --out /dev/shm/master.key --i-understand',
+      'blackstart keys combine --scheme vault --shares 1.share 3.share 4.share --out /dev/shm/master.key --i-understand',
     )
     .handle(combine);
 }

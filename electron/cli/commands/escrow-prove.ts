@@ -1,4 +1,4 @@
-/** `escrow prove` tests an unsplit key against encrypted samples without using the register. */
+/** `keys prove` tests an unsplit key against encrypted samples without using the register. */
 import { Option } from 'commander';
 import { EngineError } from '../../contract/errors.ts';
 import { KeyFormat } from '../../contract/escrow.ts';
@@ -36,7 +36,7 @@ export function escrowProveCommand(): CliCommand {
         KeyFormat.options.filter((one) => one !== 'kms-wrapped'),
       ),
     )
-    .example('blackstart escrow prove --secret-file master.key --known-answer answer.yaml')
+    .example('blackstart keys prove --secret-file master.key --canary answer.yaml')
     .handle(async (session, { secretFile, canary, passphraseEnv, format }: ProveOptions) => {
       const trials = readKnownAnswers(session, canary);
       const bytes = await readKeyInput(session, secretFile);

@@ -1,4 +1,4 @@
-/** `escrow read-back` completes the setup started by `escrow create`, either immediately or later. */
+/** `keys read-back` completes the setup started by `keys create`, either immediately or later. */
 import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
 import { EngineError } from '../../contract/errors.ts';
@@ -44,10 +44,10 @@ export function escrowReadBackCommand(): CliCommand {
     )
     .requiredOption('--key <id>', 'key ID')
     .option('--sheets <file...>', 'photos, scans or typed text files of the share sheets, or a folder of them')
-    .option('--backups <place>', 'backup location, if not passed to "escrow create"')
+    .option('--backups <place>', 'backup location, if not passed to "keys create"')
     .option(...BY_OPTION)
     .note('Without --sheets, this command prompts for each sheet. Exit code 5 means that escrow setup is incomplete.')
-    .example('blackstart escrow read-back --key workshop --sheets 1.jpg 2.jpg 3.jpg 4.jpg 5.jpg')
+    .example('blackstart keys read-back --key workshop --sheets 1.jpg 2.jpg 3.jpg 4.jpg 5.jpg')
     .handle(async (session, { key, sheets, backups, by }: ReadBackOptions) => {
       const { host } = (await session.signing()).escrow;
       const readBack = new SheetReadBack(host, key);
@@ -202,7 +202,7 @@ async function prove({ terminal, command }: Session, readBack: SheetReadBack): P
   for (const deviation of record.deviations)
     terminal.line(`  ${terminal.paint('amber', '!')} ${toSentence(deviation)}`);
   terminal.line(
-    `Recorded as ${record.id}. To export the report for an auditor, run: ${command(['escrow', 'record', record.id, '-o', 'record.html'])}`,
+    `Recorded as ${record.id}. To export the report for an auditor, run: ${command(['keys', 'record', record.id, '-o', 'record.html'])}`,
   );
   return record;
 }
@@ -222,6 +222,6 @@ export function printNextStep({ terminal, command }: Session, readBack: SheetRea
     terminal.line(
       `  The key is not verified until ${threshold === 1 ? 'the sheet has' : `${threshold} sheets, read in one session, have`} decrypted a backup.`,
     );
-  terminal.line(`To resume, run: ${command(['escrow', 'read-back', '--key', readBack.key])}`);
+  terminal.line(`To resume, run: ${command(['keys', 'read-back', '--key', readBack.key])}`);
   terminal.line('  The command prompts for each sheet. To pass photos or scans instead, add --sheets FILE…');
 }

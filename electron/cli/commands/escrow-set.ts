@@ -1,4 +1,4 @@
-/** `escrow set` defines which backups a key must be able to decrypt. */
+/** `keys backup-set` defines which backups a key must be able to decrypt. */
 import { EngineError } from '../../contract/errors.ts';
 import { isWholeKeyFormat } from '../../contract/escrow.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
@@ -43,7 +43,7 @@ export function escrowSetCommand(): CliCommand {
     .option('--remove', 'remove the backup set but keep its history')
     .option('--reason <text>', 'reason for removal')
     .option(...BY_OPTION)
-    .example('blackstart escrow set --key ampora-master --backups /mnt/nas/restic')
+    .example('blackstart keys backup-set --key ampora-master --backups /mnt/nas/restic')
     .handle((session, options: SetOptions) => (options.remove === true ? remove : define)(session, options));
 }
 
@@ -67,7 +67,7 @@ async function define(session: Session, options: SetOptions): Promise<ExitStatus
   const { scheme } = currentGeneration(currentVersion(requireKey(host.registerState(), key))).enrolled;
   const input = isWholeKeyFormat(scheme) ? '--secret-file FILE' : '--shares FOLDER';
   terminal.line(
-    `To test the key against the oldest and latest backups, run: blackstart escrow verify --key ${key} ${input} --backups`,
+    `To test the key against the oldest and latest backups, run: blackstart keys verify --key ${key} ${input} --backups`,
   );
   return EXIT.good;
 }
@@ -75,7 +75,7 @@ async function define(session: Session, options: SetOptions): Promise<ExitStatus
 function remove({ terminal, writer }: Session, { key, set, reason, by }: SetOptions): ExitStatus {
   if (set === undefined)
     throw new EngineError('usage', '--set is required with --remove.', {
-      hint: 'To list the backup sets, run: blackstart escrow status',
+      hint: 'To list the backup sets, run: blackstart keys status',
     });
   if (reason === undefined)
     throw new EngineError('usage', '--reason is required with --remove.', {

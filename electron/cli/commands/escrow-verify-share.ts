@@ -1,5 +1,5 @@
 /**
- * `escrow verify-share` checks a single share against its public hash. It also works on a machine without the register.
+ * `keys verify-share` checks a single share against its public hash. It also works on a machine without the register.
  */
 import { EngineError } from '../../contract/errors.ts';
 import type { VerifiedShare } from '../../contract/escrow-register.ts';
@@ -29,11 +29,11 @@ interface ShareOptions {
 export function escrowVerifyShareCommand(): CliCommand {
   return new CliCommand('verify-share')
     .description('verify that a single share is unchanged (level L1; does not reconstruct the key)')
-    .option('--key <id>', 'key ID; not required with --commitments')
+    .option('--key <id>', 'key ID; not required with --public-hashes')
     .requiredOption('--share <file...>', 'share file or share sheet photo; - reads standard input')
-    .option('--public-hashes <file>', 'file created by "escrow export"; no data folder is needed with this option')
-    .repeatableOption('--trust <vkey>', 'with --commitments: the public key that must have signed the file')
-    .example('blackstart escrow verify-share --key ampora-master --share - < my.share')
+    .option('--public-hashes <file>', 'file created by "keys export"; no data folder is needed with this option')
+    .repeatableOption('--trust <vkey>', 'with --public-hashes: the public key that must have signed the file')
+    .example('blackstart keys verify-share --key ampora-master --share - < my.share')
     .handle((session, options: ShareOptions) =>
       options.publicHashes === undefined
         ? verifyAgainstRegister(session, options)
@@ -50,7 +50,7 @@ async function inputsFor(session: Session, named: readonly string[], scheme: Sha
 async function verifyAgainstRegister(session: Session, { key, share }: ShareOptions): Promise<ExitStatus> {
   if (key === undefined)
     throw new EngineError('usage', '--key is required.', {
-      hint: 'Add --key ID, or provide the public hashes with --commitments FILE.',
+      hint: 'Add --key ID, or provide the public hashes with --public-hashes FILE.',
     });
   const { host } = session.writer().escrow;
   const { scheme } = toShareSet(currentVersion(requireKey(host.registerState(), key)), [], undefined);

@@ -1,4 +1,4 @@
-/** `escrow verify` checks shares, a quorum or an unsplit key against the register. */
+/** `keys verify` checks shares, a quorum or an unsplit key against the register. */
 import { EngineError } from '../../contract/errors.ts';
 import { VerificationPurpose } from '../../contract/escrow-register.ts';
 import { ShareScheme } from '../../contract/escrow.ts';
@@ -81,7 +81,7 @@ export function escrowVerifyCommand(): CliCommand {
       'enrolled witness; add =VARIABLE to sign the verification record with the passphrase in that environment variable',
     )
     .repeatableOption('--deviation <text>', 'deviation to include in the verification record')
-    .example('blackstart escrow verify --key ampora-master --shares /media/stick/shares --backups')
+    .example('blackstart keys verify --key ampora-master --shares /media/stick/shares --backups')
     .handle(async (session, options: VerifyOptions) => {
       const done = await verify(session, options);
       if (session.terminal.json) session.terminal.document(documentOf(done));

@@ -38,7 +38,7 @@ function openCommand(): CliCommand {
     .option('--runbook <id...>', 'runbooks of the affected systems, in recovery order')
     .requiredOption('--by <name>', 'your name, recorded in the audit log')
     .example(
-      'blackstart incident open "Data centre lost" --outage-at 2026-04-25T14:30:00Z --runbook ampora-total-loss akko-full-cluster --by "Priya Raman"',
+      'blackstart incident open "Data centre lost" --incident-start 2026-04-25T14:30:00Z --runbook ampora-total-loss akko-full-cluster --by "Priya Raman"',
     )
     .handle(
       (
@@ -129,7 +129,7 @@ function closeCommand(): CliCommand {
       WorksAnswer.options,
     )
     .repeatableOption('--open <text>', 'remaining work, saved as an action item')
-    .example('blackstart incident close last --by "Priya Raman" --works yes')
+    .example('blackstart incident close last --by "Priya Raman" --recovered yes')
     .handle(
       async (
         session,

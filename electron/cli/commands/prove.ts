@@ -75,8 +75,8 @@ export function proveCommand(): CliCommand {
           hint: 'Specify a file or folder, for example: blackstart prove /mnt/nas/backups',
         });
       if (options.report !== undefined && (options.all === true || options.bisect === true))
-        throw new EngineError('usage', '--page cannot be used with --all or --since-when.', {
-          hint: 'Omit --page. To export a test report afterwards, run: blackstart report proof ID -o FILE.html',
+        throw new EngineError('usage', '--report cannot be used with --all or --bisect.', {
+          hint: 'Omit --report. To export a test report afterwards, run: blackstart report restore-test ID -o FILE.html',
         });
       session.shareFolder();
       return interruptible(['SIGINT', 'SIGTERM', 'SIGHUP'], async (signal) => {
@@ -234,7 +234,7 @@ async function proveOne(
   if (passedOver !== null) terminal.line(`  ${passedOver}`);
   if (proof.runbook !== null) terminal.line(`  Checks taken from runbook ${proof.runbook}.`);
   if (proof.outcome === 'fail' && opened.backup.copies.length > 1 && findAlarm(proof.evidence)?.last_clean_at == null)
-    terminal.line('  To find the last good restore point, run this command again with --since-when.');
+    terminal.line('  To find the last good restore point, run this command again with --bisect.');
   return proof;
 }
 

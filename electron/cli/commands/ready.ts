@@ -190,7 +190,7 @@ async function loadSecretFromShares(
   });
   if (answer.kind === 'absent')
     throw new EngineError('refused', `Could not retrieve the key ${key} from escrow: ${answer.why}.`, {
-      hint: 'Provide more shares, or verify them with: blackstart escrow verify-share',
+      hint: 'Provide more shares, or verify them with: blackstart keys verify-share',
     });
   storeSecret(name, spec, answer.bytes, answer.source, secrets);
 }

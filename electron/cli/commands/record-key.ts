@@ -8,7 +8,7 @@ import { type NewPassphraseOptions, readNamedNewPassphrase, requireNewSecret } f
 export function recordKeyCommand(): CliCommand {
   return new CliCommand('key')
     .description('show how the device key is protected and whether it is unlocked')
-    .example('blackstart record key --json')
+    .example('blackstart audit-log key --json')
     .handle(async ({ terminal, reader, devicePassphrase }) => {
       const device_key = await reader().deviceKey(devicePassphrase);
       if (device_key === null)
@@ -41,7 +41,7 @@ export function recordProtectKeyCommand(): CliCommand {
     .note(
       'If the key already has a passphrase, enter it at the prompt, or use --device-passphrase-env or --device-passphrase-file.',
     )
-    .example('blackstart record protect-key --keyring --passphrase --by "Priya Raman"')
+    .example('blackstart audit-log protect-key --keyring --passphrase --by "Priya Raman"')
     .handle(async (session, options: ProtectOptions) => {
       const byPassphrase = await newPassphrase(session, options);
       try {

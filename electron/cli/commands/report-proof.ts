@@ -6,7 +6,7 @@ export function reportProofCommand(): CliCommand {
   return new CliCommand('restore-test')
     .description('export a restore test as a signed HTML test report')
     .argument('[test]', 'ID from "prove --list", or an ID prefix', 'last')
-    .example('blackstart report proof last -o test-report.html')
+    .example('blackstart report restore-test last -o test-report.html')
     .handle(async (session, id: string, _options: unknown, command: CliCommand) => {
       const { output, format } = command.optsWithGlobals<{ output?: string; format: string }>();
       if (format !== 'html' || (output !== undefined && !/\.html$/iu.test(output)))

@@ -28,7 +28,7 @@ interface Options {
 const UNSIGNED_NOTICES = {
   draft: 'This report is an unsigned draft. To sign it, run: blackstart report sign RUN --as PERSON',
   'file-missing':
-    'This file will fail verification because the signed original cannot be read from the audit log. For details, run: blackstart record verify',
+    'This file will fail verification because the signed original cannot be read from the audit log. For details, run: blackstart audit-log verify',
 };
 
 export function reportCommand(): CliCommand {
@@ -111,9 +111,9 @@ function debriefCommand(): CliCommand {
     .option('--answers <file>', 'YAML file with the fields planned, happened, went_well, went_badly and why')
     .option('--by <name>', 'your name, recorded in the audit log')
     .note(
-      'A new debrief supersedes the previous one; the audit log keeps both. To add action items, use "finding add --run".',
+      'A new debrief supersedes the previous one; the audit log keeps both. To add action items, use "action-items add --run".',
     )
-    .example('blackstart report hot-wash last --by "Ruth Adeyemi" --answers hot-wash.yaml')
+    .example('blackstart report debrief last --by "Ruth Adeyemi" --answers hot-wash.yaml')
     .handle(
       ({ terminal, reader, writer, readText }, run: string, { answers, by }: { answers?: string; by?: string }) => {
         if (answers === undefined) return printHotWash(terminal, reader().reports.ofRun(run).hot_wash ?? null);

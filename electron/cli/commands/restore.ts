@@ -102,8 +102,7 @@ function printRestore({ terminal }: Session, restore: BackupRestore): void {
   if (written !== 'nothing')
     terminal.line(`  Source: ${copy.name}${parts.length === 0 ? '' : ` (${parts.join(', ')})`}`);
   for (const note of notes) terminal.line(`  ${note}`);
-  if (outcome === 'fail')
-    terminal.line('  To find the last good restore point, run: blackstart prove BACKUP --since-when');
+  if (outcome === 'fail') terminal.line('  To find the last good restore point, run: blackstart prove BACKUP --bisect');
   if (commands.length === 0) return;
   terminal.line();
   terminal.line(written === 'nothing' ? 'To open the backup manually:' : 'Equivalent commands using standard tools:');

@@ -92,7 +92,7 @@ export function runbookReviewCommand(): CliCommand {
       terminal.document({ path: runbook.path, unreviewed: [...left] });
       terminal.line(
         left.size === 0
-          ? `All steps are reviewed. To rehearse the runbook, run: ${session.command(['run', runbook.path, '--mode', 'rehearsal'])}`
+          ? `All steps are reviewed. To rehearse the runbook, run: ${session.command(['rehearse', runbook.path])}`
           : `Not accepted: ${[...left].join(', ')}. Fix or delete these steps in ${runbook.path}, then review again.`,
       );
       return left.size === 0 ? EXIT.good : EXIT.waiting;

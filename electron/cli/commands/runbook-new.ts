@@ -90,7 +90,7 @@ export function runbookNewCommand(): CliCommand {
           ? 'The backup could not be read, so the runbook asks the operator to check it manually.'
           : `Its check restores the latest backup from ${known.at}.`,
       );
-      terminal.line(`To rehearse it, run: ${session.command(['run', path, '--mode', 'rehearsal'])}`);
+      terminal.line(`To rehearse it, run: ${session.command(['rehearse', path])}`);
       terminal.line(`To add it to this laptop, run: ${session.command(['runbook', 'add', path, '--link'])}`);
     });
 }

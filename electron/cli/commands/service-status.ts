@@ -17,7 +17,7 @@ export function serviceStatusCommand(): CliCommand {
 function showCommand(): CliCommand {
   return new CliCommand('show')
     .description('show the status of every service that runbooks depend on')
-    .example('blackstart outage show')
+    .example('blackstart service-status show')
     .handle(({ terminal, reader }) => printOutage(terminal, viewOutage(reader())));
 }
 
@@ -26,7 +26,7 @@ function markCommand(): CliCommand {
     .description('mark services as down, and all other services as up')
     .argument('[service...]', 'all services that are down; omit to mark every service as up')
     .requiredOption('--by <name>', 'your name, recorded in the audit log')
-    .example('blackstart outage mark dns identity-provider --by "Priya Raman"')
+    .example('blackstart service-status mark dns identity-provider --by "Priya Raman"')
     .handle(({ terminal, writer }, down: string[], { by }: { by: string }) => {
       printOutage(terminal, markOutage(writer(), down, by));
     });

@@ -66,7 +66,7 @@ function readGivenFacts({ fact = {} }: FactOptions): GivenFacts {
 function listCommand(): CliCommand {
   return new CliCommand('list')
     .description('list built-in and custom scenarios')
-    .example('blackstart scenario list')
+    .example('blackstart tabletop list')
     .handle(({ terminal, dataDir }) => {
       const scenarios = listScenarios(dataDir).map(({ scenario, ...entry }) => ({
         ...entry,
@@ -93,7 +93,7 @@ function showCommand(): CliCommand {
     .option(...FACT_OPTION)
     .option(...SHEET_OPTION)
     .option(...HANDOUT_OPTION)
-    .example('blackstart scenario show ransomware --fact insurer="Example Mutual"')
+    .example('blackstart tabletop show ransomware --fact insurer="Example Mutual"')
     .handle((session, named: string, options: FactOptions & PaperFiles) => {
       const { terminal, folderOptions } = session;
       const file = openScenario(session, named);
@@ -114,7 +114,7 @@ function copyCommand(): CliCommand {
     .description('export a scenario as Markdown for editing or sharing; your facts are not included')
     .argument(...SCENARIO_ARGUMENT)
     .argument('[file]', `output file (default: ID${SCENARIO_SUFFIX})`)
-    .example('blackstart scenario copy ransomware ours.scenario.md')
+    .example('blackstart tabletop copy ransomware ours.scenario.md')
     .handle((session, named: string, target: string | undefined) => {
       const { id, text } = openScenario(session, named);
       const path = session.path(target ?? `${id}${SCENARIO_SUFFIX}`);
@@ -123,7 +123,7 @@ function copyCommand(): CliCommand {
       writeReport(path, text);
       session.terminal.document({ id, path });
       session.terminal.line(`Wrote ${path}`);
-      session.terminal.line(`To validate it after editing, run: ${session.command(['scenario', 'show', path])}`);
+      session.terminal.line(`To validate it after editing, run: ${session.command(['tabletop', 'show', path])}`);
     });
 }
 

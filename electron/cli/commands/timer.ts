@@ -60,7 +60,7 @@ async function setUp(session: Session, options: SetOptions): Promise<void> {
   const { terminal, path, folderOptions: host } = session;
   if (options.devicePassphraseEnv !== undefined || options.credentialsPassphraseEnv !== undefined)
     throw new EngineError('usage', 'A scheduled job does not inherit the environment variables of your shell.', {
-      hint: 'Use --device-passphrase-file or --vault-passphrase-file.',
+      hint: 'Use --device-passphrase-file or --credentials-passphrase-file.',
     });
   const request = {
     ...options,

@@ -1,4 +1,4 @@
-/** Implements `prove --all`, `--since-when` and `--pick`. */
+/** Implements `prove --all`, `--bisect` and `--pick`. */
 import { Option } from 'commander';
 import { describeError, EngineError, toEnvelope } from '../../contract/errors.ts';
 import { EXIT, exitStatusOf, type ExitStatus } from '../../contract/exit-codes.ts';
@@ -118,7 +118,7 @@ function refuseIgnoredOptions(command: CliCommand): void {
   if (given.includes('--accept') && command.args.length > 0)
     refuse('--accept takes only the ID from the warning, not a path.');
   if (given.includes('--bisect') && command.args.length > 1)
-    refuse('--since-when accepts only one path. If you used a pattern, put it in quotes.');
+    refuse('--bisect accepts only one path. If you used a pattern, put it in quotes.');
 }
 
 export async function runNightlyTests(session: Session, options: Options, signal: AbortSignal): Promise<ExitStatus> {

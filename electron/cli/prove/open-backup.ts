@@ -121,7 +121,7 @@ const MISSING_SECRET_HINTS = {
   passphrase: 'Provide the passphrase with --passphrase-file FILE or --passphrase-env VARIABLE.',
   key: 'Provide the key with --key-file FILE.',
   'store-keys':
-    'Provide credentials with --credentials, or store them with: blackstart vault set blackstart-s3/default',
+    'Provide credentials with --credentials, or store them with: blackstart credentials set blackstart-s3/default',
 };
 
 /** If a key was provided but does not decrypt the file, the restore test goes ahead and is recorded as failed. */

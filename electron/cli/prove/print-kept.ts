@@ -77,5 +77,5 @@ export function printNextSteps({ terminal, command }: Session, kept: KeptRunbook
   terminal.line(`Review:   ${command(['runbook', 'show', id])}`);
   if (!isSigned) terminal.line(`Sign:     ${command(['runbook', 'add', sign_path, '--sign'])}`);
   terminal.line(`Check:    ${command(['ready', id])}`);
-  terminal.line(`Rehearse: ${command(['run', id, '--mode', 'rehearsal'])}`);
+  terminal.line(`Rehearse: ${command(['rehearse', id])}`);
 }

@@ -9,7 +9,7 @@ import { signProofPage } from '../../engine/reports/signed-pages/proof-page.ts';
 import { writeReport } from '../../engine/reports/run-report/write-report.ts';
 import type { Session } from '../session.ts';
 
-/** Requires an .html extension, so `--page backups/*` cannot overwrite a backup. */
+/** Requires an .html extension, so `--report backups/*` cannot overwrite a backup. */
 export function parsePageFile(text: string): string {
   if (!/\.html$/iu.test(text)) throw new InvalidArgumentError('The file name must end in .html.');
   return text;
@@ -49,7 +49,7 @@ export async function writePages(
       );
     } catch (thrown) {
       if (!(thrown instanceof EngineError)) throw thrown;
-      const hint = `The restore test was recorded. To export its report, run: ${session.command(['report', 'proof', proof.id])}`;
+      const hint = `The restore test was recorded. To export its report, run: ${session.command(['report', 'restore-test', proof.id])}`;
       if (file !== undefined) throw new EngineError(thrown.code, thrown.message, { hint, cause: thrown });
       session.terminal.progress(`${thrown.message} ${hint}`);
       return [];

@@ -80,7 +80,7 @@ async function resolveIncidentStart(
   if (request.outage_at !== undefined) return request.outage_at;
   if (!isScripted) return askOutageTime(questions);
   questions.say(
-    'Without --outage-at, the time before the disaster was declared is not counted. You can set the incident start later with "outage correct".',
+    'Without --incident-start, the time before the disaster was declared is not counted. You can set the incident start later with "incident correct".',
   );
   return undefined;
 }
@@ -92,7 +92,7 @@ async function askCopies(
 ): Promise<StartRequest['params']> {
   const params = { ...request.params };
   const outage = Date.parse(
-    parseIncidentTime('--outage-at', request.outage_at, Date.now()) ?? new Date().toISOString(),
+    parseIncidentTime('--incident-start', request.outage_at, Date.now()) ?? new Date().toISOString(),
   );
   for (;;) {
     const { copies } = await prepare({ ...request, params });
@@ -213,7 +213,7 @@ async function askOutageTime(questions: Questions): Promise<string> {
       if (at === null) continue;
       const ago = formatDuration(Math.max(0, Math.round((now - Date.parse(at)) / 1000)));
       questions.say(
-        `Incident started at ${formatUtcDateTime(at)}, ${ago} ago. You can change this later with "outage correct".`,
+        `Incident started at ${formatUtcDateTime(at)}, ${ago} ago. You can change this later with "incident correct".`,
       );
       return at;
     } catch (thrown) {

@@ -1,5 +1,5 @@
 /**
- * Determines whether a tabletop exercise passed. The report, `drill score`, all lists, the due dates and the annual
+ * Determines whether a tabletop exercise passed. The report, `exercises score`, all lists, the due dates and the annual
  * report use this result.
  */
 import { z } from 'zod';

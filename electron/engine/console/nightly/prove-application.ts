@@ -140,7 +140,7 @@ function judge({ order, aborted }: RunState, { front }: Runbook, signal: AbortSi
   const left = own.find(({ plan }) => plan.block.modes?.rehearsal === 'simulate');
   if (left !== undefined)
     return unknown('not-started', `The application was not started. Requires: ${left.plan.block.proven_by ?? ''}`);
-  const next = `For details, run: blackstart run ${front.id} --mode rehearsal`;
+  const next = `For details, run: blackstart rehearse ${front.id}`;
   const failed = own.find(({ state, attempts }) => state === 'failed' && attempts > 0);
   if (failed !== undefined)
     return fail(`The application does not work with the latest backups: step ${failed.plan.path} failed. ${next}`);

@@ -152,6 +152,6 @@ async function enrollByScheme(host: EscrowRegisterHost, request: EnrolmentReques
     });
   if (kms !== undefined) return enrollKmsKey(host, request, file.bytes, kms);
   throw new EngineError('refused', `A key of type ${scheme} can only be enrolled from the command line.`, {
-    hint: 'For help, run: blackstart escrow enroll --help',
+    hint: 'For help, run: blackstart keys enroll --help',
   });
 }

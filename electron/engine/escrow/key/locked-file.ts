@@ -6,7 +6,7 @@
 /** A SOPS file is only recognisable from its first encrypted value. */
 export const LOCKED_FILE_HEAD = 64 * 1024;
 
-const NAME_AS_BACKUP = 'then add this file with "blackstart escrow set --key KEY --backups FILE"';
+const NAME_AS_BACKUP = 'then add this file with "blackstart keys backup-set --key KEY --backups FILE"';
 
 const LOCKED_FILES: readonly (readonly [mark: RegExp, what: string, next: string])[] = [
   [/^LUKS\u00ba\u00be/u, 'a LUKS header', `enroll its passphrase or key file, ${NAME_AS_BACKUP}`],

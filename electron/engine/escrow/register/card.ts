@@ -99,7 +99,7 @@ function check(key: EscrowKeyView, version: KeyVersionView, share: ShareRow): El
       h('ol', [
         h('li', [
           'On the laptop where the key is enrolled, hold a key ceremony or run: ',
-          h('code', `blackstart escrow verify --key ${key.key} --secret-file FILE`),
+          h('code', `blackstart keys verify --key ${key.key} --secret-file FILE`),
         ]),
         h('li', [
           'Blackstart reports whether the key matches. Public hash of this key, as words: ',
@@ -113,7 +113,7 @@ function check(key: EscrowKeyView, version: KeyVersionView, share: ShareRow): El
     h('ol', [
       h('li', [
         'Ask the issuer of this card for the FILE with the public hashes of the shares. On any laptop with Blackstart, run this command and type the share: ',
-        h('code', 'blackstart escrow verify-share --commitments FILE --share -'),
+        h('code', 'blackstart keys verify-share --public-hashes FILE --share -'),
       ]),
       h('li', [
         'Blackstart reports whether the share matches. Public hash of this share, as words: ',

@@ -106,8 +106,8 @@ function notWritten(
   const faulty = verdict.shares.find(({ fault }) => fault !== null);
   const hint =
     key === null
-      ? 'Nothing was written. Verify each share with "blackstart escrow verify-share".'
-      : `Nothing was written. To find the bad share, run: blackstart escrow verify --key ${key.key}`;
+      ? 'Nothing was written. Verify each share with "blackstart keys verify-share".'
+      : `Nothing was written. To find the bad share, run: blackstart keys verify --key ${key.key}`;
   return new EngineError(faulty === undefined ? 'bad' : 'refused', `${capitalize(verdict.detail)}.`, { hint });
 }
 

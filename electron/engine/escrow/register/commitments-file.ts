@@ -41,7 +41,7 @@ export function formatCommitmentsFile(key: RegisteredKey, version: KeyVersion, n
     throw new EngineError(
       'refused',
       `Key ${key.key} was not split into shares (${enrolled.scheme}), so there are no public hashes to export for custodians.`,
-      { hint: 'To verify the key itself, run: blackstart escrow verify' },
+      { hint: 'To verify the key itself, run: blackstart keys verify' },
     );
   const shares = version.generations
     .toReversed()
@@ -101,6 +101,6 @@ function parseBody(json: string): CommitmentsFile {
 
 function refused(why: string): EngineError {
   return new EngineError('refused', `Invalid public hash file: ${why}.`, {
-    hint: 'To export a new file, run: blackstart escrow export --key ID -o FILE',
+    hint: 'To export a new file, run: blackstart keys export --key ID -o FILE',
   });
 }

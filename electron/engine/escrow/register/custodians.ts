@@ -137,7 +137,7 @@ function requireCustodian(register: EscrowRegisterState, custodian: string): voi
     throw new EngineError('not-found', `Custodian "${custodian}" not found.`, {
       hint:
         known.length === 0
-          ? 'To assign a custodian, run: blackstart escrow custodian set'
+          ? 'To assign a custodian, run: blackstart keys custodian set'
           : `Custodians: ${known.sort().join(', ')}.`,
     });
 }
@@ -166,7 +166,7 @@ export function recordSharesDestroyed(
     throw new EngineError(
       'refused',
       `Generation ${generation} of ${key} is still in use. Destroying its shares would make the key unrecoverable.`,
-      { hint: 'Re-split the key first (escrow enroll --reshare), or retire the version.' },
+      { hint: 'Re-split the key first (keys enroll --reshare), or retire the version.' },
     );
   for (const x of shares) shareOf(old, x);
   host.journal.append(

@@ -122,7 +122,7 @@ export function renderCustodianCards(
     throw new EngineError(
       'not-found',
       x === undefined ? `Key ${id} has no shares to create cards for.` : `Key ${id} has no share ${x}.`,
-      { hint: 'To list keys and their shares, run: blackstart escrow status' },
+      { hint: 'To list keys and their shares, run: blackstart keys status' },
     );
   const { enrolled } = currentGeneration(version);
   const characters = expectedShareLength(enrolled);

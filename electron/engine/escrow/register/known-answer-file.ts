@@ -1,5 +1,5 @@
 /**
- * Parses a canary definition from `--known-answer FILE` or a form. The input is the runbook `answer:` mapping, with or
+ * Parses a canary definition from `--canary FILE` or a form. The input is the runbook `answer:` mapping, with or
  * without the top-level key.
  */
 import { existsSync } from 'node:fs';

@@ -95,7 +95,7 @@ export function quorumView(version: KeyVersion, rows: readonly ShareRow[]): Quor
   };
 }
 
-/** Scripts read these strings from `escrow status --json`, so they must stay as released. */
+/** Scripts read these strings from `keys status --json`, so they must stay as released. */
 function wordsFor(threshold: number, total: number, verified: number, reachable: number): string {
   if (total === 1)
     return verified === 1

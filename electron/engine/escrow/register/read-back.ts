@@ -57,7 +57,7 @@ export class SheetReadBack {
       'refused',
       `Blackstart did not print the shares of ${this.key}, so there are no sheets to read back.`,
       {
-        hint: `To verify the shares, run: blackstart escrow verify --key ${this.key}`,
+        hint: `To verify the shares, run: blackstart keys verify --key ${this.key}`,
       },
     );
   }

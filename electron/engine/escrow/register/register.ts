@@ -108,7 +108,7 @@ export function requireVerification(
     throw new EngineError(
       'not-found',
       wanted === 'last' ? 'No verifications have been recorded yet.' : `Verification ${wanted} not found.`,
-      { hint: 'To list verifications, run: blackstart escrow status' },
+      { hint: 'To list verifications, run: blackstart keys status' },
     );
   return found;
 }
@@ -136,7 +136,7 @@ export function requireKey(register: EscrowRegisterState, key: string): Register
   if (found !== undefined) return found;
   const known = [...register.keys.keys()].sort().join(', ');
   throw new EngineError('not-found', `Escrowed key "${key}" was not found on this laptop.`, {
-    hint: known === '' ? 'To enroll a key, run: blackstart escrow enroll' : `Escrowed keys: ${known}.`,
+    hint: known === '' ? 'To enroll a key, run: blackstart keys enroll' : `Escrowed keys: ${known}.`,
   });
 }
 

@@ -215,7 +215,7 @@ export function toShareSet(
   const scheme = ShareSchemes.safeParse(enrolled.scheme);
   if (!scheme.success)
     throw new EngineError('refused', `This key was not split into shares (${enrolled.scheme}).`, {
-      hint: 'To verify the key itself, run: blackstart escrow verify --key KEY --secret-file FILE',
+      hint: 'To verify the key itself, run: blackstart keys verify --key KEY --secret-file FILE',
     });
   const { threshold, diffusion, sheets } = enrolled;
   const isWrapped = (sheets?.wrapped_sha256 ?? null) !== null;
@@ -331,7 +331,7 @@ function proofsOf(trials: readonly SampleTrial[], { proofs }: EscrowVerdict): Sa
 }
 
 const NO_SET =
-  'No backups were tested because this key has no backup set. To add one, run: blackstart escrow set --key KEY --backups PLACE';
+  'No backups were tested because this key has no backup set. To add one, run: blackstart keys backup-set --key KEY --backups PLACE';
 
 function findingsOf(
   host: EscrowRegisterHost,

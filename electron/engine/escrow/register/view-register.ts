@@ -94,7 +94,7 @@ function headline(keys: readonly EscrowKeyView[]): Pick<EscrowView, 'headline' |
   if (worst === undefined)
     return {
       headline: 'No escrowed keys yet',
-      detail: 'To enroll a key, see: blackstart escrow enroll --help',
+      detail: 'To enroll a key, see: blackstart keys enroll --help',
       state: 'none',
     };
   const others = keys.filter(({ state }) => state !== 'good').length;

@@ -21,7 +21,7 @@ export function readProofs(journal: Pick<JournalReader, 'events' | 'blobs'>): Ba
   const proofs = [...journal.events({ types: [PROOF_ENDED] })].flatMap(({ data }) => {
     const digest = Ended.safeParse(data).data?.proof.sha256 ?? '';
     const text = readBlobText(journal.blobs, digest) ?? '';
-    // Ignore a modified blob. `record verify` reports it.
+    // Ignore a modified blob. `audit-log verify` reports it.
     if (hash('sha256', text) !== digest) return [];
     return BackupProof.safeParse(parseJson(text)).data ?? [];
   });

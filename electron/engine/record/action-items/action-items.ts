@@ -348,7 +348,9 @@ export class ActionItems {
 
 function suggestion(typed: string, known: readonly string[]): string {
   const meant = closestWord(typed, known);
-  return meant === null ? 'To list all action items, run: blackstart finding list --all' : `Did you mean ${meant}?`;
+  return meant === null
+    ? 'To list all action items, run: blackstart action-items list --all'
+    : `Did you mean ${meant}?`;
 }
 
 /** Closing a severe item without a retest requires a separate reason. */

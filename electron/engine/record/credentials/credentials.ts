@@ -142,7 +142,7 @@ export class Credentials implements Keychain {
     }
     if (removed === 0)
       throw new EngineError('not-found', `Credential ${name} was not found in the keyring or the credential file.`, {
-        hint: 'To list the stored credentials, run: blackstart vault list',
+        hint: 'To list the stored credentials, run: blackstart credentials list',
       });
   }
 
@@ -281,13 +281,13 @@ function refusal(place: CredentialStore, kind: KeychainChangeResult['kind'], why
     return new EngineError('waiting', said, {
       hint:
         place === 'vault'
-          ? 'Provide its passphrase with --vault-passphrase-env or --vault-passphrase-file. For a new file, choose a passphrase. In the window, enter it under Settings.'
+          ? 'Provide its passphrase with --credentials-passphrase-env or --credentials-passphrase-file. For a new file, choose a passphrase. In the window, enter it under Settings.'
           : 'Unlock the keyring, or use --in vault to store the credential in the credential file.',
     });
   return new EngineError('not-found', said, {
     hint:
       place === 'vault'
-        ? 'To check the status of the file, run: blackstart vault status'
+        ? 'To check the status of the file, run: blackstart credentials status'
         : 'Use --in vault to store the credential in the credential file.',
   });
 }

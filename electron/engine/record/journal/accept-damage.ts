@@ -44,6 +44,6 @@ function requireDamage(dataDir: string, clock: Clock): void {
     throw thrown;
   }
   throw new EngineError('refused', 'There is nothing to accept: the end of the audit log matches what was signed.', {
-    hint: 'You can continue to use the audit log. To check for other problems, run: blackstart record verify',
+    hint: 'You can continue to use the audit log. To check for other problems, run: blackstart audit-log verify',
   });
 }

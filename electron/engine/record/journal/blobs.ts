@@ -76,7 +76,7 @@ function onBlob<T>(sha256: string, act: () => T): T {
   } catch (thrown) {
     if (errorCode(thrown) === 'ENOENT') {
       throw new EngineError('not-found', `The stored output ${sha256} was not found.`, {
-        hint: 'To check the audit log, run: blackstart record verify',
+        hint: 'To check the audit log, run: blackstart audit-log verify',
         cause: thrown,
       });
     }

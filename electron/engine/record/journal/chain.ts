@@ -18,7 +18,7 @@ export interface JournalChain {
 
 /**
  * Reads the journal's tail and checks it against the latest checkpoint and the head hint. If the frontier hint matches
- * the checkpoint's signed root, earlier entries are not read. Only `record verify` reads all entries.
+ * the checkpoint's signed root, earlier entries are not read. Only `audit-log verify` reads all entries.
  */
 export function readChain(table: EntryTable, folder: CheckpointFolder, device: Verifier): JournalChain {
   const { head: signed, damage } = folder.newest(device);

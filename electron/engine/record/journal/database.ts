@@ -133,7 +133,7 @@ function readSchema(db: Database.Database, path: string): z.infer<typeof SchemaR
   } catch (cause) {
     if (cause instanceof Database.SqliteError && /^SQLITE_(?:NOTADB|CORRUPT|ERROR)/u.test(cause.code)) {
       throw new EngineError('refused', `${path} is not a valid audit log: it cannot be read as a database.`, {
-        hint: 'Run "blackstart record verify". Do not modify the data folder, because it is evidence.',
+        hint: 'Run "blackstart audit-log verify". Do not modify the data folder, because it is evidence.',
         cause,
       });
     }
@@ -152,7 +152,7 @@ function requireOurTable(db: Database.Database, path: string): void {
     'refused',
     `${path} was modified by another program: ${names === '' ? 'the audit log table is missing' : `it contains ${names}`}. Blackstart will not use this file.`,
     {
-      hint: 'Run "blackstart record verify". Do not modify the data folder, because it is evidence.',
+      hint: 'Run "blackstart audit-log verify". Do not modify the data folder, because it is evidence.',
     },
   );
 }

@@ -104,7 +104,7 @@ export class EntryIndex implements JournalIndex {
     // The flag is never cleared, because this process may have cached data that it read through the forged index.
     if (this.#isForged)
       throw new EngineError('bad', 'The audit log index did not match the audit log and was removed.', {
-        hint: 'The data folder was modified. Run "blackstart record verify", then restart Blackstart.',
+        hint: 'The data folder was modified. Run "blackstart audit-log verify", then restart Blackstart.',
       });
   }
 

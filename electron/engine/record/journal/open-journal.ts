@@ -267,7 +267,7 @@ class RecordJournal implements Journal {
     this.#chain.unsigned = [];
     if (accepted === undefined) {
       throw new EngineError('bad', `The audit log failed its integrity check: ${damage}.`, {
-        hint: 'Run "blackstart record verify" and keep a copy of the data folder as evidence. To continue now, use a new data folder.',
+        hint: 'Run "blackstart audit-log verify" and keep a copy of the data folder as evidence. To continue now, use a new data folder.',
       });
     }
     this.#key.requireSigner(); // The accepted state must be signed immediately.
@@ -420,7 +420,7 @@ class RecordJournal implements Journal {
       const event = parseEntry(bytes);
       if (event?.seq !== seq || seq !== before.seq + 1 || event.prev !== before.leaf)
         throw new EngineError('bad', `The audit log hash chain is broken at entry ${seq}.`, {
-          hint: 'To check the audit log, run: blackstart record verify',
+          hint: 'To check the audit log, run: blackstart audit-log verify',
         });
       before = { seq, leaf: leafHash(bytes) };
       return { event, bytes, leaf: before.leaf };

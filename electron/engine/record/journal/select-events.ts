@@ -27,7 +27,7 @@ export function requireEvent({ seq, bytes }: EntryRow): JournalEvent {
   const event = parseEntry(bytes);
   if (event === null)
     throw new EngineError('bad', `Audit log entry ${seq} cannot be read.`, {
-      hint: 'To check the audit log, run: blackstart record verify',
+      hint: 'To check the audit log, run: blackstart audit-log verify',
     });
   return event;
 }

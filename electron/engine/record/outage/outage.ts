@@ -98,8 +98,8 @@ export function findDownAtStart(
     if (said.length > 0)
       throw new EngineError(
         'usage',
-        '--dead is only supported in an exercise. A live recovery uses the services that are marked as down on this laptop.',
-        { hint: 'To mark services as down, run: blackstart outage mark SERVICE… --by NAME' },
+        '--simulate-down is only supported in an exercise. A live recovery uses the services that are marked as down on this laptop.',
+        { hint: 'To mark services as down, run: blackstart service-status mark SERVICE… --by NAME' },
       );
     return [...marked()];
   }

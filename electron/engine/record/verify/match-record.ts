@@ -72,7 +72,7 @@ export function parsePrintedCheckpoint(text: string): PrintedCheckpoint {
     };
   if (signed !== null || text.includes('\u2014 '))
     throw new EngineError('refused', 'The file is signed, but it is not a checkpoint.', {
-      hint: 'Use the output of "blackstart record checkpoint".',
+      hint: 'Use the output of "blackstart audit-log checkpoint".',
     });
   return readWords(text);
 }
@@ -90,7 +90,7 @@ function readWords(text: string): PrintedCheckpoint {
       'refused',
       `Invalid checkpoint: expected ${WORDS} words after the entry count, but found ${given.length}.`,
       {
-        hint: 'Use the output of "blackstart record checkpoint", or the complete line from the printout, for example: 83 wreck romance can forward …',
+        hint: 'Use the output of "blackstart audit-log checkpoint", or the complete line from the printout, for example: 83 wreck romance can forward …',
       },
     );
   const words = given.map((word) => {
@@ -144,7 +144,7 @@ async function findRoot(path: string, { size, words }: PrintedCheckpoint): Promi
   const [unreadable] = problems.list;
   if (unreadable !== undefined)
     throw new EngineError('bad', unreadable.message, {
-      hint: 'For details, run: blackstart record verify',
+      hint: 'For details, run: blackstart audit-log verify',
     });
   return { ...found, entries: tree.size };
 }

@@ -47,7 +47,7 @@ export async function matchRecordInChild(
 ): Promise<RecordMatch> {
   if (Buffer.byteLength(text) > MAX_PAPER_BYTES || text.includes('\0'))
     throw new EngineError('refused', 'The input is not a checkpoint file or a list of checkpoint words.', {
-      hint: 'Use the output of "blackstart record checkpoint", or its twelve words.',
+      hint: 'Use the output of "blackstart audit-log checkpoint", or its twelve words.',
     });
   const answer = await ask(node, ['match', dataDir, text, ...witnesses]);
   if ('match' in answer) return answer.match;

@@ -3,7 +3,7 @@
  * they saw it, and the witnessed audit log stores the signature.
  *
  * A witness never signs two different histories of the same size, or an older state after a newer one. It does not see
- * the entries, so only `record match` can confirm that a longer history extends a shorter one.
+ * the entries, so only `audit-log match` can confirm that a longer history extends a shorter one.
  */
 import { z } from 'zod';
 import { EngineError } from '../../../contract/errors.ts';
@@ -56,7 +56,7 @@ export async function cosignCheckpoint(
   const { size, hash, origin } = paper;
   if (size === null || hash === null || origin === null)
     throw new EngineError('refused', 'The twelve words cannot be signed. A checkpoint file is required.', {
-      hint: 'On the other laptop, run: blackstart record checkpoint > checkpoint.note',
+      hint: 'On the other laptop, run: blackstart audit-log checkpoint > checkpoint.note',
     });
   if (person === undefined && origin === journal.device.name)
     throw new EngineError('refused', 'This checkpoint is from this laptop, which cannot be its own witness.', {
@@ -136,7 +136,7 @@ export function recordWitnessedCheckpoint(journal: Journal, note: string, match:
     });
   if (witnesses.length === 0)
     throw new EngineError('refused', 'No known witness has signed this checkpoint.', {
-      hint: 'Save the witness key as trust/NAME.vkey in the data folder. "record cosign" prints the key when the witness signs.',
+      hint: 'Save the witness key as trust/NAME.vkey in the data folder. "audit-log cosign" prints the key when the witness signs.',
     });
   const blob = journal.blobs.put(Buffer.from(note));
   journal.append({

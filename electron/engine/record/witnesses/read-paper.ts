@@ -13,13 +13,13 @@ export function readPrintedCheckpoint(bytes: Uint8Array): string {
     });
   if (bytes.length > SIZE_LIMITS.short)
     throw new EngineError('refused', 'The file is too large to be a checkpoint.', {
-      hint: 'Use the output of "blackstart record checkpoint", or an image of its QR code.',
+      hint: 'Use the output of "blackstart audit-log checkpoint", or an image of its QR code.',
     });
   try {
     return new TextDecoder('utf-8', { fatal: true }).decode(bytes);
   } catch (cause) {
     throw new EngineError('refused', 'The file is not a text file or a PNG image.', {
-      hint: 'Use the output of "blackstart record checkpoint", or a PNG image of its QR code.',
+      hint: 'Use the output of "blackstart audit-log checkpoint", or a PNG image of its QR code.',
       cause,
     });
   }

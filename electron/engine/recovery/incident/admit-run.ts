@@ -52,7 +52,7 @@ export function admitRun(
     });
   if (outage_at !== undefined && Date.parse(outage_at) !== Date.parse(incident.outage_at))
     throw new EngineError('usage', `All runs in this incident must use its start time, ${incident.outage_at}.`, {
-      hint: 'Remove --outage-at.',
+      hint: 'Remove --incident-start.',
     });
   const own = runs.filter(({ created }) => created.incident?.id === id);
   const open = own.find((run) => run.created.runbook.id === runbook && run.finished === null);

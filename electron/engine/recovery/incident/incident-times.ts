@@ -33,5 +33,5 @@ export function parseIncidentTimes(
   now: number,
 ): { declared_at: string; outage_at: string } {
   const declared = parseIncidentTime('--declared-at', declared_at, now) ?? new Date(now).toISOString();
-  return { declared_at: declared, outage_at: parseIncidentTime('--outage-at', outage_at, now) ?? declared };
+  return { declared_at: declared, outage_at: parseIncidentTime('--incident-start', outage_at, now) ?? declared };
 }

@@ -58,7 +58,7 @@ export function openIncident(
       'usage',
       'The incident start is required. The recovery time of every run is measured from it.',
       {
-        hint: 'Add --outage-at TIME.',
+        hint: 'Add --incident-start TIME.',
       },
     );
   const declared = parseIncidentTime('--declared-at', declared_at, now) ?? begun;
@@ -69,7 +69,7 @@ export function openIncident(
       incident: id,
       title: title.trim(),
       mode,
-      outage_at: parseIncidentTime('--outage-at', outage_at, now) ?? declared,
+      outage_at: parseIncidentTime('--incident-start', outage_at, now) ?? declared,
       declared_at: declared,
       by: named(by),
       ...(run === undefined ? {} : { run }),

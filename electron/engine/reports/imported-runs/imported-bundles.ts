@@ -81,7 +81,7 @@ function refusalOf({ verification }: Pick<OpenedBundle, 'verification'>, journal
   const [problem] = verification.problems;
   if (problem !== undefined)
     return new EngineError('refused', `The bundle was not imported. ${toSentence(problem.message)}`, {
-      hint: 'Obtain a new copy of the bundle. To list all problems, run: blackstart record verify-bundle FILE',
+      hint: 'Obtain a new copy of the bundle. To list all problems, run: blackstart audit-log verify-bundle FILE',
     });
   if (verification.signer?.vkey === journal.device.vkey)
     return new EngineError('refused', 'This bundle was exported from this laptop, so the run already exists here.', {
@@ -182,7 +182,7 @@ export async function openImportedRun(
   const one = matching.findLast(({ run }) => run === name) ?? matching.at(-1); // Prefer the latest import of a run.
   if (one === undefined)
     throw new EngineError('not-found', `Imported run "${name}" not found.`, {
-      hint: 'To import a run from another laptop, run: blackstart record import FILE',
+      hint: 'To import a run from another laptop, run: blackstart audit-log import FILE',
     });
   const opened = await openBundle(join(folderOf(place.dataDir), `${one.sha256}.zip`), place.trusted());
   if (opened.run === null || opened.verification.signer?.vkey !== one.vkey)

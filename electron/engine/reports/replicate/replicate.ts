@@ -212,7 +212,7 @@ async function copy({
   const plan = planCopy(host.journal, host.dataDir, entries, present);
   if (plan.conflicts.length > 0)
     throw new EngineError('bad', `${plan.conflicts.slice(0, 3).join(' ')} Nothing was written.`, {
-      hint: 'The copy in the bucket is immutable. Compare the local audit log with a saved checkpoint ("blackstart record match"). To keep both, copy to a different prefix.',
+      hint: 'The copy in the bucket is immutable. Compare the local audit log with a saved checkpoint ("blackstart audit-log match"). To keep both, copy to a different prefix.',
     });
   const all = plan.groups.flat();
   const locked = new Date(Math.max(until.getTime(), host.clock.now() + lock.days * 86_400_000));

@@ -93,7 +93,7 @@ export function readReport(record: ReportRecord, view: RunView, revision?: numbe
       'refused',
       `Revision ${revision} cannot be read: its stored data is missing or was written by a different version of Blackstart.`,
       {
-        hint: 'To see what is missing, run: blackstart record verify. The evidence bundle contains the data under outputs/.',
+        hint: 'To see what is missing, run: blackstart audit-log verify. The evidence bundle contains the data under outputs/.',
       },
     );
   return draftReport(record, run);

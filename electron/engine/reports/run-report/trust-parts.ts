@@ -113,7 +113,7 @@ export function integrityPart({ integrity: i }: Report): ReportBlock[] {
           ? 'not by this report; use the evidence bundle to verify'
           : i.verified
             ? statusMark('good', 'all entries')
-            : statusMark('bad', 'failed; for details, run: blackstart record verify'),
+            : statusMark('bad', 'failed; for details, run: blackstart audit-log verify'),
       ],
       ...(i.device_key === undefined ? [] : [['Device key protection', i.device_key] satisfies [string, string]]),
       ['Masked secrets', formatList(i.masked)],
@@ -182,7 +182,7 @@ function checkpointBlocks({ size, hash, words, note }: NonNullable<Report['integ
     {
       kind: 'text',
       quiet: true,
-      text: 'Store this page separately from this laptop. To verify later that the audit log has not been altered, enter the number and words, or provide an image of the QR code, under Settings or with "blackstart record match".',
+      text: 'Store this page separately from this laptop. To verify later that the audit log has not been altered, enter the number and words, or provide an image of the QR code, under Settings or with "blackstart audit-log match".',
     },
   ];
 }

@@ -173,7 +173,7 @@ function findFileProblems(report: Report, { format, text, value }: EmbeddedData,
 }
 
 /**
- * Reports from releases f91b718 and 85f2703 do not include the approval notes. `record verify` checks those instead.
+ * Reports from releases f91b718 and 85f2703 do not include the approval notes. `audit-log verify` checks those instead.
  */
 function findInvalidApprovals(
   { execution, identity, integrity, taken_over }: Report,

@@ -40,9 +40,9 @@ async function placesWithExamples(): Promise<string[]> {
     kit: await call('kit.view', {}),
     outage: await call('outage.view', {}),
     choosers: (await call('runbook.list', {})).runbooks.filter(({ hidden }) => hidden !== true),
-    'outage show': (await here.run('outage', 'show', '--json')).stdout,
-    'drill due': (await here.run('drill', 'due')).stdout,
-    'finding list': (await here.run('finding', 'list', '--json')).stdout,
+    'service-status show': (await here.run('outage', 'show', '--json')).stdout,
+    'exercises due': (await here.run('drill', 'due')).stdout,
+    'action-items list': (await here.run('finding', 'list', '--json')).stdout,
     'kit status': (await here.run('kit', 'status', '--json')).stdout,
     'runbook list': (await here.run('runbook', 'list')).stdout,
   };

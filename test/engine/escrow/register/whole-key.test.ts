@@ -120,7 +120,7 @@ describe('a key that is held whole', { timeout: LONG }, () => {
       { state: 'verified', last: { level: 'L3', ok: true }, seen: { bag: 'T-2' } },
     ]); // No custodian is assigned.
     const { html } = await call('escrow.card', { key: 'tide' });
-    expect(html).toContain('blackstart escrow verify --key tide --secret-file FILE');
+    expect(html).toContain('blackstart keys verify --key tide --secret-file FILE');
     expect(html).not.toContain('verify-share');
     const secret = /AGE-SECRET-KEY-1\w+/u.exec(readFileSync(join(folder, 'id.txt'), 'utf8'))?.[0] ?? '';
     expect(JSON.stringify(sent)).not.toContain(secret);

@@ -234,7 +234,7 @@ describe('an index that cannot be written', () => {
 });
 
 describe('a forged index', () => {
-  it('hides entries, but record verify names it, and it is found before evidence is signed', async () => {
+  it('hides entries, but audit-log verify names it, and it is found before evidence is signed', async () => {
     const verified = await verifyRecord(dir);
     const verify = () => callCommand({ env: {}, cwd: root }, 'record', 'verify', '--data-dir', dir);
     expect(await verify()).toMatchObject({ status: 0 });

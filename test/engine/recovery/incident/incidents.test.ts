@@ -243,7 +243,7 @@ describe('what an incident refuses', () => {
       expect.objectContaining({ code: 'usage' }),
     );
     expect(() => data.incidents.open({ title: 'Lost', mode: 'live', by: BY, runbooks: [] })).toThrow(
-      expect.objectContaining({ code: 'usage', hint: 'Add --outage-at TIME.' }),
+      expect.objectContaining({ code: 'usage', hint: 'Add --incident-start TIME.' }),
     );
     expect(() => open(['moon'])).toThrow(expect.objectContaining({ code: 'not-found' }));
     expect(data.incidents.list()).toEqual([]);

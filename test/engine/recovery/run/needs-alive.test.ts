@@ -182,7 +182,7 @@ describe('what a drill plays as dead', () => {
     await lab.people.enroll({ name: 'Kim', roles: ['operator'], passphrase: 'four words of a kind' });
     await expect(lab.drive(LOGIN, { mode: 'live', operator: 'Kim', dead: ['dns'] })).rejects.toMatchObject({
       code: 'usage',
-      hint: expect.stringContaining('outage mark'),
+      hint: expect.stringContaining('service-status mark'),
     });
     expect(lab.runs.list()).toEqual([]);
   });

@@ -95,7 +95,7 @@ function fromEnvironment(env: Env, context: AsksStore): S3Access {
   }
   const [closed] = stored.flatMap((answer) => ('why' in answer && !answer.absent ? answer.why : []));
   throw noCredentials(
-    `No credentials were found for the object store${closed === undefined ? '' : ` (${closed})`}. To store them on this laptop, run: blackstart vault set blackstart-s3/default. Alternatively, set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or set \`credentials\` in the check to a secret, file or profile.`,
+    `No credentials were found for the object store${closed === undefined ? '' : ` (${closed})`}. To store them on this laptop, run: blackstart credentials set blackstart-s3/default. Alternatively, set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or set \`credentials\` in the check to a secret, file or profile.`,
   );
 }
 

@@ -17,7 +17,7 @@ export const probeEscrow: ProbeRunner<'escrow'> = async (probe, context) => {
   if (view === null)
     return unknown(
       'not-enrolled',
-      `Key "${probe.key}" is not escrowed on this laptop. To enroll it, run: blackstart escrow enroll`,
+      `Key "${probe.key}" is not escrowed on this laptop. To enroll it, run: blackstart keys enroll`,
       { key: probe.key },
     );
   const current = view.versions.find(({ state }) => state === 'current');

@@ -30,7 +30,7 @@ export function judgeOutageCorrection(
   if (refusal !== null) throw refusal;
   const begun = new Date(createdAt.wall).toISOString();
   const was = created.outage_at ?? begun;
-  const time = parseIncidentTime('--outage-at', outage_at, now) ?? was;
+  const time = parseIncidentTime('--incident-start', outage_at, now) ?? was;
   if (Date.parse(time) === Date.parse(was))
     throw new EngineError('refused', `The incident start is already ${formatUtcDateTime(was)}.`, {
       hint: 'Enter a different time.',

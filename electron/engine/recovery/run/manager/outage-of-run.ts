@@ -32,7 +32,7 @@ export function enterOutage(deps: Deps, entering: Entering, runs: readonly RunSt
   if (incident !== undefined)
     return admitRun(deps.journal, { ...asked, incident, outage_at: entering.outage_at }, runs);
   if (mode !== 'live') return null;
-  const outage_at = parseIncidentTime('--outage-at', entering.outage_at, deps.clock.now()) ?? undefined;
+  const outage_at = parseIncidentTime('--incident-start', entering.outage_at, deps.clock.now()) ?? undefined;
   const joining = {
     runbook,
     run,

@@ -326,7 +326,7 @@ function readSnapshot(reader: Pick<JournalReader, 'blobs'>, { sha256 }: BlobRefe
 function unreadable(run: string, cause: unknown): EngineError {
   if (cause instanceof EngineError)
     return new EngineError('refused', `Run ${run} cannot be loaded: ${cause.message}`, {
-      hint: 'To see what is missing, run: blackstart record verify',
+      hint: 'To see what is missing, run: blackstart audit-log verify',
       cause,
     });
   return new EngineError(

@@ -43,7 +43,7 @@ export function validateStart(
   }: { readiness: ReadinessState; people: People; now: number; offers: readonly CopyOffer[] },
 ): UnderstaffedRole[] {
   refuseUnreviewed(runbook);
-  parseIncidentTime('--outage-at', request.outage_at, now);
+  parseIncidentTime('--incident-start', request.outage_at, now);
   parseIncidentTime('--declared-at', request.declared_at, now);
   if (request.mode !== 'live') return [];
   const { operator: named } = request;
