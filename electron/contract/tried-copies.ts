@@ -8,6 +8,13 @@ export const TRIAL_VERDICTS: Readonly<Record<SampleProof['verdict'], string>> = 
   'cannot-tell': 'could not be tested',
 };
 
+/** Display names. The audit log and JSON output keep the stored values. */
+export const POSITION_NAMES: Readonly<Record<SampleProof['which'], string>> = {
+  oldest: 'oldest',
+  newest: 'latest',
+  given: 'given',
+};
+
 /** Returns text such as "created 9 h ago, 1.2 GB", or an empty string if both values are unknown. */
 export function describeAgeAndSize({ made_at, size }: Pick<SampleProof, 'made_at' | 'size'>, now: number): string {
   return [

@@ -17,7 +17,7 @@ import {
   type SampleAttempt,
 } from './register-state.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
-import { describeCopy, warnOfOldCopies } from '../../../contract/tried-copies.ts';
+import { describeCopy, warnOfOldCopies, POSITION_NAMES } from '../../../contract/tried-copies.ts';
 import { isInSet } from './backup-places.ts';
 import type { RegisteredBackupSet } from './events.ts';
 
@@ -127,7 +127,7 @@ function judge(
   const names = (opens: boolean): string =>
     tried
       .filter((one) => one.opens === opens)
-      .map(({ which }) => (which === 'given' ? 'one sample' : which))
+      .map(({ which }) => (which === 'given' ? 'one sample' : POSITION_NAMES[which]))
       .join(' and ');
   const stale = tried.some(({ at }) => !isFresh(at, version, now));
   if (tried.every(({ opens }) => opens === null)) return { state: 'warning', words: 'could not be tested' };

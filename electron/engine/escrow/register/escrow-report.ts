@@ -8,7 +8,7 @@ import { formatUtcDateTime, pluralize } from '../../../contract/wording.ts';
 import { statusMark, type ReportCell, type ReportPart } from '../../base/document/block.ts';
 import { sheetMarkdown } from '../../base/document/markdown.ts';
 import { sheetHtml, type ReportSheet } from '../../base/document/sheet.ts';
-import { describeAgeAndSize, TRIAL_VERDICTS, warnOfOldCopies } from '../../../contract/tried-copies.ts';
+import { describeAgeAndSize, TRIAL_VERDICTS, warnOfOldCopies, POSITION_NAMES } from '../../../contract/tried-copies.ts';
 
 export type VerificationFormat = 'html' | 'md' | 'csv';
 type Signatures = VerificationRow['signatures'];
@@ -147,7 +147,7 @@ function proofsPart({ agreement, quorum, proofs, ended_at }: VerificationRecord)
         none: 'No backups were decrypted with the key.',
         rows: proofs.map((proof): ReportCell[] => [
           proof.set ?? '–',
-          `${proof.which}: ${proof.name}`,
+          `${POSITION_NAMES[proof.which]}: ${proof.name}`,
           proof.made_at === undefined
             ? '–'
             : `${formatUtcDateTime(proof.made_at)}: ${describeAgeAndSize(proof, Date.parse(ended_at))}`,
@@ -304,7 +304,7 @@ function csvRows(record: VerificationRecord): (string | number | null)[][] {
     ...record.proofs.map((proof) => [
       ...about,
       'backup',
-      `${proof.set ?? '–'} ${proof.which}: ${proof.name}`,
+      `${proof.set ?? '–'} ${POSITION_NAMES[proof.which]}: ${proof.name}`,
       proof.verdict,
       proof.detail,
       proof.strength,

@@ -6,7 +6,7 @@ import type { RunView } from '../../../contract/run.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { JournalEvent } from '../../record/journal/journal.ts';
 import type { RunFacts } from './run-facts.ts';
-import { isRecordAsWitness } from '../../proof/readiness/probes/clock.ts';
+import { isAuditLogSource } from '../../../contract/time-sources.ts';
 
 export interface RecordFacts {
   entries: number;
@@ -65,7 +65,7 @@ function clockSource(
   if (attested !== null) return { source: attested.source, offset_s: attested.offset_ms / 1000 };
   for (const { kind, evidence, checked_at } of checks) {
     const witnesses = kind === 'clock' && checked_at !== null ? Witnesses.safeParse(evidence['witnesses']) : null;
-    const outside = witnesses?.data?.find(({ name }) => !isRecordAsWitness(name));
+    const outside = witnesses?.data?.find(({ name }) => !isAuditLogSource(name));
     if (outside !== undefined) return { source: outside.name, offset_s: outside.skew_s };
   }
   return { source: null, offset_s: null };

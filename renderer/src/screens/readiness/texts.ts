@@ -15,6 +15,7 @@ import { rich } from '../../rich.ts';
 import { formatDayTime } from '../../wording.ts';
 import { FORM } from '../../components/texts.ts';
 import { isFailedBackup } from '../../../../electron/contract/failed-backup.ts';
+import { timeSourceName } from '../../../../electron/contract/time-sources.ts';
 
 export const READINESS = {
   title: 'Checks',
@@ -193,6 +194,7 @@ const EVIDENCE_LABELS: Readonly<Record<string, string>> = {
   samples: 'Samples tested',
   opened: 'Samples decrypted',
   strength: 'Verification method',
+  witnesses: 'Time sources',
 };
 const MOMENT = /^\d{4}-\d\d-\d\dT[\d:.]+Z$/u;
 
@@ -210,6 +212,7 @@ export function formatEvidence(key: string, value: EvidenceValue): string {
   }
   if (key === 'reason' && value === 'not-attested') return 'not signed off yet';
   if (key === 'strength' && value === 'authenticated') return 'authenticated (a wrong key always fails)';
+  if (key === 'name' && typeof value === 'string') return timeSourceName(value);
   if (typeof value === 'boolean') return value ? 'yes' : 'no';
   if (typeof value === 'string') return MOMENT.test(value) ? formatUtcDateTime(value) : value;
   if (value === null) return 'none';

@@ -11,6 +11,7 @@ import { findProgramPath } from '../../../base/tool/find-program.ts';
 import { runProgram } from '../../../backup/core/run-program.ts';
 import { fail, unknown, pass } from '../../../backup/core/outcome.ts';
 import type { ProbeContext, ProbeRunner } from '../probe.ts';
+import { AUDIT_LOG_SOURCE, isAuditLogSource, timeSourceName } from '../../../../contract/time-sources.ts';
 
 interface TimeSource {
   name: string;
@@ -38,14 +39,12 @@ export const probeClock: ProbeRunner<'clock'> = async (probe, context) => {
     witnesses: witnesses.map(({ name, skew_s }) => ({ name, skew_s: Math.round(skew_s) })),
   };
   const skewed = witnesses.find((witness) => Math.abs(witness.skew_s) > limit);
-  if (skewed !== undefined) {
-    const source = isRecordAsWitness(skewed.name) ? 'the last audit log entry' : skewed.name;
+  if (skewed !== undefined)
     return fail(
-      `The system clock is ${formatDuration(skewed.skew_s)} ${skewed.skew_s > 0 ? 'ahead of' : 'behind'} ${source}; the limit is ${formatDuration(limit)}.`,
+      `The system clock is ${formatDuration(skewed.skew_s)} ${skewed.skew_s > 0 ? 'ahead of' : 'behind'} ${timeSourceName(skewed.name)}; the limit is ${formatDuration(limit)}.`,
       evidence,
     );
-  }
-  const independent = witnesses.filter((witness) => !isRecordAsWitness(witness.name));
+  const independent = witnesses.filter((witness) => !isAuditLogSource(witness.name));
   if (independent.length === 0)
     return unknown(
       'no-source',
@@ -54,13 +53,6 @@ export const probeClock: ProbeRunner<'clock'> = async (probe, context) => {
     );
   return pass(`The system clock matches ${independent.map((witness) => witness.name).join(' and ')}.`, evidence);
 };
-
-const JOURNAL = 'the last entry of the record';
-
-/** The audit log uses the same clock, so it is not an independent source. Stored results may use either name. */
-export function isRecordAsWitness(name: string): boolean {
-  return name === JOURNAL || name === 'the record since it was written';
-}
 
 /**
  * Returns how many seconds the wall clock is behind the latest entry, or null if it is not. Small corrections are
@@ -75,7 +67,7 @@ function behindJournal({ lastClock, clock }: ProbeContext): number | null {
 /** Within one boot, the wall clock must advance by the same amount as the uptime. */
 function sinceJournal({ lastClock, clock }: ProbeContext): TimeSource[] {
   if (lastClock === undefined || lastClock === null || lastClock.boot !== clock.bootId()) return [];
-  return [{ name: JOURNAL, skew_s: (clock.now() - lastClock.wall - (clock.uptime() - lastClock.up)) / 1000 }];
+  return [{ name: AUDIT_LOG_SOURCE, skew_s: (clock.now() - lastClock.wall - (clock.uptime() - lastClock.up)) / 1000 }];
 }
 
 /** Reads the hardware clocks (RTC). They have a resolution of one second, so a skew of up to one second is ignored. */

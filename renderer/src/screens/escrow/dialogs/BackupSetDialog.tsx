@@ -1,7 +1,7 @@
 /** Edits a backup set, which is either a location or a system's backup. The engine does the final validation. */
 import { useState } from 'react';
 import type { BackupSetDefinition, BackupSetView } from '../../../../../electron/contract/escrow-register.ts';
-import { describeBackupInSet } from '../../../../../electron/contract/tried-copies.ts';
+import { describeBackupInSet, POSITION_NAMES } from '../../../../../electron/contract/tried-copies.ts';
 import { capitalize } from '../../../../../electron/contract/wording.ts';
 import { ErrorMessage } from '../../../components/ErrorMessage.tsx';
 import { SelectField, TextField } from '../../../components/Fields.tsx';
@@ -155,7 +155,7 @@ export function BackupSetDialog({ keyId, set, ...dialog }: SetDialogProps) {
         <KnownAnswerField value={answer} onChange={setAnswer} />
         <div className="two-fields">
           {(['oldest', 'newest'] as const).map((which) => (
-            <PathField key={which} label={BACKUP_SET.sample(capitalize(which))} {...place.path(which)} />
+            <PathField key={which} label={BACKUP_SET.sample(capitalize(POSITION_NAMES[which]))} {...place.path(which)} />
           ))}
         </div>
       </details>
