@@ -111,9 +111,18 @@ export function toSentence(text: string): string {
   return /[.!?:]$/u.test(trimmed) ? trimmed : `${trimmed}.`;
 }
 
-/** Converts a system id such as `ampora` to its display name, `Ampora`. */
+/** Spellings that capitalisation gets wrong, for the built-in examples and the products that have a template. */
+const SPELLINGS = ['AKKO', 'etcd', 'GitLab', 'MariaDB', 'MongoDB', 'MySQL', 'n8n', 'PostgreSQL', 'SQLite', 'WordPress'];
+
+/**
+ * Converts a system id such as `ampora` to its display name, `Ampora`. The name depends only on the id, because runs and
+ * incidents store nothing else.
+ */
 export function systemName(id: string): string {
-  return id.split('-').map(capitalize).join(' ');
+  return id
+    .split('-')
+    .map((word) => SPELLINGS.find((spelling) => spelling.toLowerCase() === word) ?? capitalize(word))
+    .join(' ');
 }
 
 /** Like `pluralize`, but with thousands separators, as in "1,204 rows". */

@@ -5,6 +5,7 @@ import type { RunIncident } from '../../../contract/run/summary.ts';
 import type { Mode } from '../../../contract/vocabulary.ts';
 import type { JournalReader } from '../../record/journal/journal.ts';
 import { requireOpenIncident } from './incidents.ts';
+import { systemName } from '../../../contract/wording.ts';
 
 export interface AdmissionRequest {
   incident: string;
@@ -66,11 +67,11 @@ export function admitRun(
   const reason = despite.trim();
   if (lacking.length > 0 && (reason === '' || by === null)) {
     const systems = lacking
-      .map((before) => incident.members.find((one) => one.runbook.id === before)?.system ?? before)
+      .map((before) => systemName(incident.members.find((one) => one.runbook.id === before)?.system ?? before))
       .join(' and ');
     throw new EngineError(
       'waiting',
-      `${member.system} depends on ${systems}, which ${lacking.length === 1 ? 'is' : 'are'} not recovered yet.`,
+      `${systemName(member.system)} depends on ${systems}, which ${lacking.length === 1 ? 'is' : 'are'} not recovered yet.`,
       {
         hint: 'Recover the dependencies first, or start anyway with --despite-dependencies REASON and your name. Both are recorded in the audit log.',
       },

@@ -2,7 +2,7 @@
  * Pure functions that compute each system's measured or forecast recovery time and the incident's critical path. Times
  * are wall-clock milliseconds.
  */
-import { formatDuration } from '../../../contract/wording.ts';
+import { formatDuration, systemName } from '../../../contract/wording.ts';
 import type { CriticalPathPart } from '../../../contract/incident-view.ts';
 
 export interface PathNode {
@@ -102,7 +102,7 @@ function partOf(
   const waited =
     before === null
       ? `it ${begun ? 'did' : 'does'} not wait for another system`
-      : `it ${begun ? 'waited' : 'cannot start'} ${begun ? 'for' : 'until'} ${before.system}${begun ? '' : ' is recovered'}`;
+      : `it ${begun ? 'waited' : 'cannot start'} ${begun ? 'for' : 'until'} ${systemName(before.system)}${begun ? '' : ' is recovered'}`;
   const idleWords =
     idle < IDLE_THRESHOLD_MS
       ? ''

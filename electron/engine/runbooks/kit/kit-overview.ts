@@ -4,7 +4,7 @@ import type { KitOverview, InstalledKit, PinnedTool, KitRow, KitRowState } from 
 import type { CheckResult, ReadinessReport } from '../../../contract/readiness.ts';
 import { addPeriod } from '../../../contract/scalars.ts';
 import type { Runbook, SignatureState } from '../../../contract/runbook.ts';
-import { pluralize } from '../../../contract/wording.ts';
+import { pluralize, systemName } from '../../../contract/wording.ts';
 
 export interface KitOverviewSources {
   laptop: string;
@@ -169,7 +169,7 @@ function whyNotPassed(check: CheckResult): string {
 function ownRow({ front }: Runbook, check: CheckResult): KitRow {
   const state = stateOf(check);
   return {
-    what: `${front.system}: ${check.title}`,
+    what: `${systemName(front.system)}: ${check.title}`,
     state,
     found: check.checked_at === null ? 'Not checked yet.' : check.summary,
     verified_at: check.checked_at,

@@ -19,6 +19,7 @@ import { AddRunbookDialog } from './AddRunbookDialog.tsx';
 import { ADDED, RUNBOOKS } from './texts.ts';
 import { useReloadOnReturn } from './use-reload-on-return.ts';
 import './runbooks.css';
+import { systemName } from '../../wording.ts';
 
 interface Signing {
   added: readonly AddedRunbooks[];
@@ -61,7 +62,7 @@ function Row({ row, added, onSign }: Signing & { row: RunbookRow }) {
           {row.path.split(/[/\\]/u).slice(-2).join('/')}
         </div>
       </td>
-      <td>{row.system}</td>
+      <td>{systemName(row.system)}</td>
       <td>{row.severity}</td>
       <td className="num">{row.steps}</td>
       <td>
