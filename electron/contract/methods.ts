@@ -243,6 +243,8 @@ export const EngineEvent = z.discriminatedUnion('event', [
   z.object({ event: z.literal('runbooks.changed') }),
   /** A command or the nightly run has modified the data folder. */
   z.object({ event: z.literal('folder.changed') }),
+  /** Time has passed, the laptop has resumed or its clock was set, so ages are out of date. */
+  z.object({ event: z.literal('clock.changed') }),
   /** The register or the ceremony changed. */
   z.object({ event: z.literal('escrow.changed'), view: EscrowView }),
   z.object({ event: z.literal('kit.progress'), progress: KitImportProgress }),

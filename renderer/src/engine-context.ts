@@ -14,6 +14,7 @@ import type { ConnectionState, ShellBridge } from '../../electron/contract/bridg
 import { EngineError, type ErrorEnvelope, toEnvelope } from '../../electron/contract/errors.ts';
 import type { EngineEvent, MethodName, MethodParams, MethodResult } from '../../electron/contract/methods.ts';
 import type { EngineClient } from './engine-client.ts';
+import { needsRefetch } from './refetch.ts';
 
 export type ShellDialogs = Pick<
   ShellBridge,
@@ -61,23 +62,12 @@ export interface Query<T> {
   reload(): void;
 }
 
-/**
- * Methods that are not refetched when the command line or a scheduled job changes data. They are slow, have side
- * effects, or populate a form that is being edited.
- */
-const NO_AUTO_REFETCH: ReadonlySet<MethodName> = new Set<MethodName>([
-  ...(['record.verify', 'record.imported', 'kit.look', 'prove.recognise', 'prove.dismiss', 'prove.page'] as const),
-  ...(['report.html', 'escrow.card', 'escrow.report', 'escrow.samples', 'escrow.network', 'incident.report'] as const),
-  ...(['runbook.open', 'runbook.look', 'runbook.identify', 'run.output', 'run.hot-wash'] as const),
-  ...(['run.test-places', 'sheets.programs', 'sheets.sample'] as const),
-]);
-
 type Answer<T> = { of: string; result: T | null; error: ErrorEnvelope | null };
 
 /**
- * Calls `method` on connect, on `reload`, and when the parameters or the data folder change. The previous result stays
- * visible during a refetch, but a result for different parameters is never returned. Pass null as `params` to skip the
- * query.
+ * Calls `method` on connect, on `reload`, and when the parameters change, and when `needsRefetch` says so. The previous
+ * result stays visible during a refetch, but a result for different parameters is never returned. Pass null as `params`
+ * to skip the query.
  * @param known Preloaded result of the first query. It is refetched once it is outdated.
  */
 export function useQuery<M extends MethodName>(
@@ -113,7 +103,7 @@ export function useQuery<M extends MethodName>(
       },
     );
   });
-  useEngineEvents(({ event }) => event === 'folder.changed' && !NO_AUTO_REFETCH.has(method) && reload());
+  useEngineEvents((event) => needsRefetch(method, event) && reload());
   useEffect(() => {
     if (of === null || state !== 'connected') return undefined;
     let stale = false;

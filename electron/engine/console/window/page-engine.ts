@@ -39,6 +39,7 @@ import { RunPublisher } from './run-publisher.ts';
 import type { Handlers, PageEngine, EventPublisher } from './serve-page.ts';
 import { RealAndDemoFolders } from './real-and-demo-folders.ts';
 import { findFolderToLock } from './folder-to-lock.ts';
+import { watchClock } from './watch-clock.ts';
 import { watchOthers } from './watch-others.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { watchSurvivors } from './watch-survivors.ts';
@@ -78,6 +79,7 @@ export class ConsoleEngine implements PageEngine {
   readonly #runPublisher: RunPublisher;
   readonly #stopSurvivorWatch: () => void;
   readonly #stopOthersWatch: () => void;
+  readonly #stopClockWatch: () => void;
   readonly #secrets = createSecretCache();
   readonly #escrow: EscrowHandlers;
   readonly #sheets: SheetHandlers;
@@ -113,6 +115,7 @@ export class ConsoleEngine implements PageEngine {
     );
     this.#stopSurvivorWatch = watchSurvivors(() => this.#folders.liveRuns());
     this.#stopOthersWatch = watchOthers(this.#folders, this.#publisher);
+    this.#stopClockWatch = watchClock(options.clock, this.#publisher);
     this.#kit = kitHandlers(this.#folders, this.#publisher);
     this.#prove = proveHandlers(this.#folders.real, this.#publisher);
     this.handlers = this.#createHandlers();
@@ -155,6 +158,7 @@ export class ConsoleEngine implements PageEngine {
     this.#runPublisher.close();
     this.#stopSurvivorWatch();
     this.#stopOthersWatch();
+    this.#stopClockWatch();
     this.#secrets.forgetAll();
     this.#escrow.close();
     this.#sheets.forget();

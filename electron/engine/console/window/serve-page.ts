@@ -143,6 +143,7 @@ function keyOf(event: EngineEvent, place: number): string {
     case 'home.changed':
     case 'runbooks.changed':
     case 'folder.changed':
+    case 'clock.changed':
     case 'greeting':
     case 'kit.progress':
     case 'replication.progress':

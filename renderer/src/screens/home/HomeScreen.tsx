@@ -91,7 +91,6 @@ export function HomeScreen({ home: view }: ScreenProps<'home'>) {
   );
 }
 
-/** Uses the page's clock, because the window may have stayed open while the laptop was asleep. */
 function LongPause({ view }: { view: HomeView }) {
   const pause = describeLongPause(view, useNow());
   return pause === null ? null : (
