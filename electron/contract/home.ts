@@ -67,13 +67,19 @@ export const HomeView = z.object({
   last_tested: z.object({ at: z.string(), has_timer: z.boolean() }).optional(),
   /** Progress of the initial setup tasks. The remaining ones are derived from `systems`. */
   setup: z.object({
-    first_drill_at: z.string().nullable(),
     people: z.array(z.string()),
     has_proven_backup: z.boolean().optional(),
   }),
   systems: z.array(SystemRow), // the user's own systems, without the examples
-  /** `systems` is empty while the examples are hidden. */
-  examples: z.object({ hidden: z.boolean(), names: z.array(z.string()), systems: z.array(SystemRow) }),
+  /** The number of runbooks that have errors and therefore belong to no system. */
+  invalid_runbooks: z.int().optional(),
+  /** The demo is not a system. `result` is that of its last completed run. */
+  demo: z.object({ stages: z.array(z.object({ title: z.string(), steps: z.int() })), result: DrillResult.nullable() }),
+  examples: z.object({
+    hidden: z.boolean(),
+    all: z.array(z.object({ system: z.string(), runbooks: z.array(z.string()) })),
+    systems: z.array(SystemRow), // empty while the examples are hidden
+  }),
   dead: z.array(z.string()), // services marked as down
   kit: z.array(z.object({ title: z.string(), value: z.string(), state: z.enum(['good', 'due', 'bad', 'unknown']) })),
   drills: z.array(

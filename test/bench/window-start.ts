@@ -31,7 +31,7 @@ function makeHello(folder: string): void {
 }
 
 /** What the user waits for. Until the engine responds, Home shows only a heading and no enabled button. */
-const USABLE = { selector: '[data-primary][aria-disabled="false"]', text: 'Test a backup' };
+const USABLE = { selector: '[data-primary][aria-disabled="false"]', text: 'Run the demo' };
 const GREETED = { selector: 'h1', text: 'Hello' };
 
 /**

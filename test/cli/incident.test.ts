@@ -76,7 +76,7 @@ describe('blackstart incident', () => {
     expect(blocked.status).toBe(5);
     expect(errorOf(blocked)).toMatchObject({
       code: 'waiting',
-      message: 'lamps depends on wiki, which is not recovered yet.',
+      message: 'Lamps depends on Wiki, which is not recovered yet.',
     });
     const early = await run(
       'run',

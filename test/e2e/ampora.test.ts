@@ -24,7 +24,7 @@ import { TEXTS } from '../support/texts.ts';
 import { press, write } from '../support/fill-in.ts';
 import { CLOCKS } from '../../renderer/src/screens/run/texts.ts';
 import { answerStart, showExamples, submitStart } from '../support/start-run.ts';
-import { goTo, goToChecks } from '../support/go-to.ts';
+import { goToChecks, goToRunbooks } from '../support/go-to.ts';
 
 const missing = missingForLab();
 if (missing.length > 0)
@@ -98,7 +98,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', { r
   }
 
   it('leads from a runbook to one of its parts, which has fewer steps', async () => {
-    await goTo(page, 'Runbooks');
+    await goToRunbooks(page);
     await press(page, page.getByRole('main').getByRole('button', { name: /Kravn/u }).first());
     const parts = page.getByRole('navigation', { name: RUNBOOK.parts });
     const steps = page.getByRole('navigation', { name: RUNBOOK.steps }).getByRole('button');
@@ -111,7 +111,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', { r
   });
 
   it('is read first, with everything that the kit must hold', async () => {
-    await goTo(page, 'Runbooks');
+    await goToRunbooks(page);
     await tabTo(page, page.getByRole('button', { name: 'Rebuild Ampora after total loss', exact: true }));
     await page.keyboard.press('Enter');
     await page.getByRole('heading', { level: 3, name: 'Tear down the sandbox' }).waitFor();

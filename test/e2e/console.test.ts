@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { launchConsole, until, type LaunchedConsole } from '../support/electron.ts';
+import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { PLANNER } from '../../renderer/src/screens/drills/plan/texts.ts';
@@ -13,7 +13,10 @@ import { PEOPLE } from '../../renderer/src/screens/people/texts.ts';
 import { ESCROW_HEAD } from '../../renderer/src/screens/escrow/texts.ts';
 import { KEYS } from '../../renderer/src/screens/record/texts.ts';
 import { REPORTS } from '../../renderer/src/screens/reports/texts.ts';
-import { goTo } from '../support/go-to.ts';
+import { goTo, goToRunbooks } from '../support/go-to.ts';
+import { primaryLabel } from '../support/drive-console.ts';
+import { showExamples } from '../support/start-run.ts';
+import { areExamplesHidden } from '../../electron/engine/runbooks/format/examples.ts';
 
 const dataDir = mkdtempSync(join(tmpdir(), 'blackstart-console-'));
 let opened: LaunchedConsole;
@@ -26,10 +29,28 @@ afterAll(async () => {
   rmSync(dataDir, { recursive: true, force: true });
 });
 
-it('opens on an empty data folder and offers the demo', async () => {
-  await until(opened.page, 'document.body.innerText.includes("Run the demo")', 30_000);
+it('opens on an empty data folder, and binds Enter to the demo', async () => {
+  await expect.poll(() => primaryLabel(opened.page)).toMatch(/^Run the demo/u);
   await takePictures(opened, join(ROOT, 'screenshots'), 'first-start');
+  await expectAccessible(opened.page, 'first launch');
   expect(opened.complaints).toEqual([]);
+});
+
+it('describes the five examples, and lists the runbooks of one on its page', async () => {
+  const { page } = opened;
+  const tiles = page.locator('.example-section .tile');
+  expect(await tiles.locator('h3').allTextContents()).toEqual(['Kravn', 'AKKO', 'Kredete', 'Ampora', 'Veza']);
+  for (const text of await tiles.locator('h3 + p').allTextContents()) expect(text).toMatch(/\w\.$/u);
+  await page.getByRole('button', { name: 'AKKO' }).press('Enter');
+  await page.getByRole('heading', { level: 1, name: 'AKKO', exact: true }).waitFor();
+  await page
+    .getByRole('region', { name: 'Runbooks' })
+    .getByRole('button', { name: /^Drill 1/u })
+    .press('Enter');
+  await page.getByRole('heading', { level: 1, name: /^Drill 1/u }).waitFor();
+  await goToRunbooks(page);
+  await page.getByRole('cell', { name: 'AKKO', exact: true }).first().waitFor();
+  expect(await page.locator('.rail [aria-current=page]').textContent()).toBe('Systems');
 });
 
 it.each([
@@ -47,4 +68,13 @@ it.each([
   await expectAccessible(page, name);
   await takePictures(opened, join(ROOT, 'screenshots'), `first-start-${name.toLowerCase().replace(' ', '-')}`);
   expect(await page.locator('main').textContent()).not.toMatch(/akko|ampora|kravn|kredete|veza/iu);
+});
+
+it('stores "Show examples" as the setting that the command line reads', async () => {
+  const { page } = opened;
+  await goTo(page, 'Systems');
+  expect(areExamplesHidden(dataDir)).toBe(true);
+  await showExamples(page);
+  expect(areExamplesHidden(dataDir)).toBe(false);
+  expect(await page.getByLabel('Show examples').isChecked()).toBe(true);
 });

@@ -12,7 +12,7 @@ import { ROOT } from '../../scripts/places.mjs';
 import { TEXTS } from '../support/texts.ts';
 import { CLOCKS } from '../../renderer/src/screens/run/texts.ts';
 import { confirmDemoCard, openDemoCard } from '../support/start-run.ts';
-import { FIRST_STEPS } from '../../renderer/src/screens/home/texts.ts';
+import { DEMO, GET_STARTED } from '../../renderer/src/screens/home/texts.ts';
 import { goTo } from '../support/go-to.ts';
 
 const dataDir = mkdtempSync(join(tmpdir(), 'blackstart-demo-'));
@@ -120,12 +120,18 @@ describe('the demo in the window', () => {
     await picture('record');
   });
 
-  it('is ticked off on Home, where the other first things to do stay', async () => {
+  it('leaves its result on the start page, which keeps its layout', async () => {
     const { page } = opened;
     await page.keyboard.press('Control+h');
-    await expect.poll(() => primaryLabel(page)).toContain(FIRST_STEPS.prove.action);
-    expect(await page.locator('.first-steps').getByText(FIRST_STEPS.done, { exact: true }).count()).toBe(1);
-    await page.getByRole('button', { name: FIRST_STEPS.people.action }).waitFor();
+    await page.getByRole('heading', { name: TEXTS.nothingSetUp }).waitFor();
+    expect(await page.getByRole('list', { name: DEMO.lastResult }).innerText()).toMatch(
+      /recovery time \d.*RTO \(recovery time objective\) \d.*\nData loss \d.*RPO \(recovery point objective\) \d/u,
+    );
+    expect(await primaryLabel(page)).toBe(DEMO.run);
+    await page.getByRole('button', { name: GET_STARTED.backup.title }).waitFor();
+    await picture('home-after');
+    await page.getByRole('button', { name: DEMO.report }).press('Enter');
+    await page.locator('iframe.sheet').waitFor();
   });
 
   it('never complained', async () => {

@@ -302,7 +302,7 @@ describe('escrow in the window, beyond the quorum of strangers', { retry: 0 }, (
     await fill(dialog().getByLabel(BACKUP_SET.knownAnswer.label), ANSWER.replace('aes-256-gcm', 'aes-255-gcm'));
     for (const which of ['old', 'new'] as const) {
       await systemChooses(at(`log-${which}.enc`));
-      await press(new RegExp(`^Choose… ${which === 'old' ? 'Oldest' : 'Newest'}`, 'u'), dialog());
+      await press(new RegExp(`^Choose… ${which === 'old' ? 'Oldest' : 'Latest'}`, 'u'), dialog());
       await dialog().getByText(`log-${which}.enc (made`, { exact: false }).waitFor();
     }
     await tabTo(page, dialog().locator('[data-primary]'));

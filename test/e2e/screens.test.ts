@@ -30,7 +30,7 @@ import { READINESS } from '../../renderer/src/screens/readiness/texts.ts';
 import { FORM } from '../../renderer/src/components/texts.ts';
 import { FAILED_SCREEN } from '../../renderer/src/app/texts.ts';
 import { confirmDemoCard, showExamples } from '../support/start-run.ts';
-import { goTo, goToChecks } from '../support/go-to.ts';
+import { goTo, goToChecks, goToRunbooks } from '../support/go-to.ts';
 import { LINES } from '../../renderer/src/screens/run/lines/texts.ts';
 import { press } from '../support/fill-in.ts';
 
@@ -74,7 +74,7 @@ describe('the quiet screens', () => {
   });
 
   it('shows the runbooks, and one to read', async () => {
-    await goTo(page, 'Runbooks');
+    await goToRunbooks(page);
     await page.getByRole('button', { name: 'Demo: recover a web shop', exact: true }).waitFor();
     await look('runbooks');
     await tabTo(page, page.getByRole('button', { name: 'Demo: recover a web shop', exact: true }));
@@ -209,7 +209,7 @@ describe('the quiet screens', () => {
     await enterUntil(page, async () => !(await dialog.isVisible()));
     await page.getByRole('cell', { name: /^kit 7, created .* signed by kit-maker, 5 files/u }).waitFor();
     await look('kit-refreshed');
-    await goTo(page, 'Runbooks');
+    await goToRunbooks(page);
     await page.getByRole('button', { name: 'Bring the wiki back', exact: true }).waitFor();
     await goTo(page, 'Recovery kit');
     stick.take('MANIFEST');

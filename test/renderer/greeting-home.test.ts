@@ -7,8 +7,9 @@ import type { HomeView } from '../../electron/contract/home.ts';
 const HOME: HomeView = {
   headline: 'No runbook is here yet',
   detail: '',
-  setup: { first_drill_at: null, people: [] },
-  examples: { hidden: true, names: [], systems: [] },
+  setup: { people: [] },
+  demo: { stages: [], result: null },
+  examples: { hidden: true, all: [], systems: [] },
   systems: [],
   dead: [],
   kit: [],

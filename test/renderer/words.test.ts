@@ -46,7 +46,7 @@ describe('times in words', () => {
     expect([42, 1_451, 5_047].map(formatStepClock)).toEqual(['0:42', '24:11', '1:24:07']);
     expect([formatUntilDue('2026-09-11T09:46:20Z', NOW), formatUntilDue('2026-09-11T09:39:00Z', NOW)]).toEqual([
       'in 4 min',
-      '3 min late',
+      '3 min overdue',
     ]);
     expect([3_600, 3_600.2, 3_612, 3_660].map((seconds) => formatAgainstTarget(seconds, 3_600))).toEqual([
       '1 h of 1 h',
@@ -80,7 +80,7 @@ describe('a command', () => {
 
   it('sets secrets and parameters apart', () => {
     expect(text(['tool', '--key=‹secret master_key, 44 bytes›', '{{restore_to}}', '{{secret_file:pg}}'])).toBe(
-      'tool --key=[secret secret, 44 bytes] [param restore_to] [secret file of pg]',
+      'tool --key=[secret secret, 44 bytes] [param restore_to] [secret file containing pg]',
     );
   });
 

@@ -3,13 +3,13 @@ import type { Page } from 'playwright';
 import { ENTRY_TITLES, NAVIGATION, PART_TITLES, SEARCH } from '../../renderer/src/app/texts.ts';
 import { READINESS } from '../../renderer/src/screens/readiness/texts.ts';
 import { goAnywhere, pressUntil } from './drive-console.ts';
+import { GET_STARTED, HOME } from '../../renderer/src/screens/home/texts.ts';
 
 const ENTRY_OF_PART: Readonly<Record<string, string>> = {
   [PART_TITLES.severalSystems]: ENTRY_TITLES.recover,
   [PART_TITLES.services]: ENTRY_TITLES.recover,
   [PART_TITLES.actionItems]: ENTRY_TITLES.reports,
   [PART_TITLES.people]: ENTRY_TITLES.laptop,
-  [PART_TITLES.runbooks]: ENTRY_TITLES.laptop,
   [PART_TITLES.kit]: ENTRY_TITLES.laptop,
 };
 
@@ -19,8 +19,7 @@ async function pressIn(page: Page, bar: string, name: string): Promise<void> {
 }
 
 /**
- * @param place a sidebar entry, such as "Systems" or "Settings", or one of its tabs, such as "People", "Runbooks" or
- * "Kit"
+ * @param place a sidebar entry, such as "Systems" or "Settings", or one of its tabs, such as "People"
  */
 export async function goTo(page: Page, place: string): Promise<void> {
   // The run screen fills the window and has no sidebar.
@@ -28,6 +27,13 @@ export async function goTo(page: Page, place: string): Promise<void> {
   const entry = ENTRY_OF_PART[place];
   await pressIn(page, NAVIGATION.label, entry ?? place);
   if (entry !== undefined) await pressIn(page, NAVIGATION.parts, place);
+}
+
+/** Opens the list of all runbooks from Systems. The first-launch page has a different button for it. */
+export async function goToRunbooks(page: Page): Promise<void> {
+  await goTo(page, ENTRY_TITLES.systems);
+  const button = (name: string) => page.locator('.homepage').getByRole('button', { name, exact: true });
+  await button(HOME.allRunbooks).or(button(GET_STARTED.add.title)).press('Enter');
 }
 
 /**

@@ -86,10 +86,9 @@ export async function startDemo(page: Page): Promise<void> {
 
 /** Turns on the examples from Home on a fresh installation, where they are hidden by default. */
 export async function showExamples(page: Page): Promise<void> {
-  await press(page, page.locator('.home-examples > summary'));
-  const hide = page.getByLabel(EXAMPLES.hide);
-  expect(await hide.isChecked()).toBe(true);
-  await tabTo(page, hide);
+  const show = page.getByLabel(EXAMPLES.show);
+  expect(await show.isChecked()).toBe(false);
+  await tabTo(page, show);
   await page.keyboard.press('Space');
   await page.getByRole('region', { name: EXAMPLES.systems }).waitFor();
 }

@@ -18,7 +18,7 @@ import { useNavigation } from './navigation.ts';
 import type { Route } from './route.ts';
 import { listEntries } from './entries.ts';
 import { systemName } from '../wording.ts';
-import { SEARCH } from './texts.ts';
+import { ENTRY_TITLES, SEARCH } from './texts.ts';
 
 interface PaletteItem {
   id: string;
@@ -46,6 +46,7 @@ function usePaletteItems(home: HomeView | null, runbooks: readonly RunbookRow[])
     ...entries.flatMap(({ title, parts }) =>
       parts.length < 2 ? [] : parts.map((part) => to(`part ${part.title}`, part.title, title, part.route)),
     ),
+    to('runbooks', SEARCH.runbooks, ENTRY_TITLES.systems, { screen: 'runbooks' }),
     to('prove', SEARCH.prove, SEARCH.action, { screen: 'prove' }),
     { id: 'theme', label: SEARCH.switchTheme, group: SEARCH.action, go: switchTheme },
     ...(home?.systems ?? []).map(({ system, runbooks: [runbook = ''] }) =>

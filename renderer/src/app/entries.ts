@@ -2,7 +2,7 @@
  * Defines the sidebar entries and their tabs. The sidebar, tab row, search and shortcuts are all derived from this
  * list.
  */
-import { KeyRound, Laptop, Presentation, RotateCcw, ScrollText, Server, type LucideIcon } from 'lucide-react';
+import { KeyRound, Presentation, RotateCcw, ScrollText, Server, Settings2, type LucideIcon } from 'lucide-react';
 import type { ComponentType } from 'react';
 import type { HomeView } from '../../../electron/contract/home.ts';
 import type { Route } from './route.ts';
@@ -65,10 +65,9 @@ export function listEntries(home: HomeView | null): Entry[] {
       { title: PART_TITLES.runs, route: { screen: 'reports' } },
       { title: PART_TITLES.actionItems, route: { screen: 'findings' } },
     ]),
-    entry('laptop', Laptop, LaptopBadge, [
+    entry('laptop', Settings2, LaptopBadge, [
       { title: PART_TITLES.record, route: { screen: 'laptop' } },
       { title: PART_TITLES.people, route: { screen: 'people' } },
-      { title: PART_TITLES.runbooks, route: { screen: 'runbooks' } },
       { title: PART_TITLES.kit, route: { screen: 'kit' } },
     ]),
   ];

@@ -40,6 +40,18 @@ export const SCREENS: { readonly [S in ScreenName]: Screen<S> } = {
     component: lazyScreen(async () => (await import('../screens/runbooks/RunbookScreen.tsx')).RunbookScreen),
     entry: 'systems',
   },
+  runbooks: {
+    component: lazyScreen(async () => (await import('../screens/runbooks/RunbooksScreen.tsx')).RunbooksScreen),
+    entry: 'systems',
+  },
+  'new-runbook': {
+    component: lazyScreen(async () => (await import('../screens/editor/NewRunbookScreen.tsx')).NewRunbookScreen),
+    entry: 'systems',
+  },
+  editor: {
+    component: lazyScreen(async () => (await import('../screens/editor/EditorScreen.tsx')).EditorScreen),
+    entry: 'systems',
+  },
   start: {
     component: lazyScreen(async () => (await import('../screens/start/StartScreen.tsx')).StartScreen),
     entry: 'recover',
@@ -96,18 +108,6 @@ export const SCREENS: { readonly [S in ScreenName]: Screen<S> } = {
   },
   people: {
     component: lazyScreen(async () => (await import('../screens/people/PeopleScreen.tsx')).PeopleScreen),
-    entry: 'laptop',
-  },
-  runbooks: {
-    component: lazyScreen(async () => (await import('../screens/runbooks/RunbooksScreen.tsx')).RunbooksScreen),
-    entry: 'laptop',
-  },
-  'new-runbook': {
-    component: lazyScreen(async () => (await import('../screens/editor/NewRunbookScreen.tsx')).NewRunbookScreen),
-    entry: 'laptop',
-  },
-  editor: {
-    component: lazyScreen(async () => (await import('../screens/editor/EditorScreen.tsx')).EditorScreen),
     entry: 'laptop',
   },
   kit: {

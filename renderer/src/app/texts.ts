@@ -28,7 +28,6 @@ export const PART_TITLES = {
   actionItems: 'Action items',
   record: 'Audit log and credentials',
   people: 'People',
-  runbooks: 'Runbooks',
   kit: 'Recovery kit',
 };
 
@@ -67,6 +66,7 @@ export const SEARCH = {
   screen: 'Screen',
   switchTheme: 'Toggle dark or light theme',
   runbook: 'Runbook',
+  runbooks: 'Runbooks',
   system: 'System',
   checks: 'Checks',
   prove: 'Test a backup…',

@@ -483,8 +483,9 @@ const HOME: HomeView = {
   headline: 'Three of five systems need you before they are ready',
   detail: 'AKKO first: its newest dump cannot be read to the end.',
   dead: [],
-  setup: { first_drill_at: null, people: [] },
-  examples: { hidden: true, names: [], systems: [] },
+  setup: { people: [] },
+  demo: { stages: [], result: null },
+  examples: { hidden: true, all: [], systems: [] },
   open_runs: [],
   systems: [
     {

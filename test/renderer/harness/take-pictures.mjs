@@ -35,7 +35,7 @@ const SCENES =
       ];
 const BY_KEYS = {
   system: async (page) => {
-    await page.getByRole('button', { name: 'Akko', exact: true }).click();
+    await page.getByRole('button', { name: 'AKKO', exact: true }).click();
   },
   people: async (page) => {
     await page.getByRole('button', { name: 'Settings' }).click();
@@ -67,8 +67,7 @@ const BY_KEYS = {
     await page.getByRole('button', { name: /^Compare(?! with)/ }).click();
   },
   runbooks: async (page) => {
-    await page.getByRole('button', { name: 'Settings' }).click();
-    await page.getByRole('button', { name: 'Runbooks' }).click();
+    await page.getByRole('button', { name: 'All runbooks' }).click();
   },
   start: async (page) => {
     await page.getByRole('button', { name: 'Start recovery' }).click();

@@ -23,11 +23,14 @@ import { answerForSystem } from './recoverable.ts';
 import { describeLastClean, RANSOMWARE } from '../../../contract/comparison.ts';
 import { isFailedBackup } from '../../../contract/failed-backup.ts';
 import { factsOf } from '../../../contract/backup-facts.ts';
+import { compareTitles } from '../../../contract/compare-titles.ts';
+import { linesOfRunbook } from '../../../contract/run/lines.ts';
 
 export interface HomeFacts {
   /** Excludes the examples if they are hidden. */
   runbooks: readonly Runbook[];
   examples: { hidden: boolean; runbooks: readonly Runbook[] };
+  invalidRunbooks?: number;
   /** Keyed by runbook id. */
   readiness: ReadonlyMap<string, ReadinessReport>;
   /** Latest first. For finished runs, only the last one per runbook, mode and result is required. */
@@ -56,8 +59,10 @@ export function createHomeView(facts: HomeFacts): HomeView {
   const own = facts.runbooks.filter(({ front }) => !exampleIds.has(front.id));
   const systems = systemRows({ ...facts, runbooks: own });
   const tested = facts.marks.findLast(({ runbook }) => own.some(({ front }) => front.id === runbook));
-  const exampleRows = examples.hidden ? [] : systemRows({ ...facts, runbooks: examples.runbooks });
-  const isFresh = facts.runs.length === 0 && facts.people.length === 0 && !facts.hasProvenBackup;
+  const samples = examples.runbooks.filter(({ front }) => front.id !== FIRST_DRILL_ID);
+  const exampleRows = examples.hidden ? [] : systemRows({ ...facts, runbooks: samples });
+  const hasOwnRun = facts.runs.some(({ runbook }) => runbook.id !== FIRST_DRILL_ID);
+  const isFresh = !hasOwnRun && facts.people.length === 0 && !facts.hasProvenBackup;
   const open = liveFirst(facts.runs.filter(({ state }) => state !== 'succeeded' && state !== 'aborted'));
   const incidents = liveFirst((facts.incidents ?? []).filter(({ state }) => state === 'open'));
   const urgent = mostUrgentWork(incidents[0], open[0]);
@@ -67,14 +72,15 @@ export function createHomeView(facts: HomeFacts): HomeView {
       : headline(systems, open, isFresh)),
     ...(tested === undefined ? {} : { last_tested: { at: tested.at, has_timer: facts.hasTimer === true } }),
     setup: {
-      first_drill_at: lastMeasured([FIRST_DRILL_ID], facts.runs)?.finished_at ?? null,
       people: [...facts.people],
       has_proven_backup: facts.hasProvenBackup,
     },
     systems,
+    invalid_runbooks: facts.invalidRunbooks ?? 0,
+    demo: viewDemo(facts),
     examples: {
       hidden: examples.hidden,
-      names: systemsOf(examples.runbooks),
+      all: systemsOf(samples).map((system) => ({ system, runbooks: idsByTitle(runbooksOf(system, samples)) })),
       systems: exampleRows,
     },
     dead: [...facts.dead],
@@ -104,6 +110,25 @@ export function createHomeView(facts: HomeFacts): HomeView {
 
 function systemsOf(runbooks: readonly Runbook[]): string[] {
   return [...new Set(runbooks.map(({ front }) => front.system))];
+}
+
+function runbooksOf(system: string, runbooks: readonly Runbook[]): Runbook[] {
+  return runbooks.filter(({ front }) => front.system === system);
+}
+
+function idsByTitle(runbooks: readonly Runbook[]): string[] {
+  return runbooks
+    .map(({ front }) => front)
+    .sort(compareTitles)
+    .map(({ id }) => id);
+}
+
+function viewDemo({ examples, runs }: HomeFacts): HomeView['demo'] {
+  const demo = examples.runbooks.filter(({ front }) => front.id === FIRST_DRILL_ID);
+  return {
+    stages: demo.flatMap(linesOfRunbook).map(({ title, steps }) => ({ title, steps: steps.length })),
+    result: lastDrill(demo, runs),
+  };
 }
 
 function systemRows(facts: HomeFacts): SystemRow[] {
@@ -199,16 +224,15 @@ function describeCleanBackups(systems: readonly SystemRow[]): string {
     .join(' ');
 }
 
-function systemRow(system: string, facts: HomeFacts): SystemRow {
-  const runbooks = facts.runbooks.filter(({ front }) => front.system === system);
+export function systemRow(system: string, facts: Omit<HomeFacts, 'examples'>): SystemRow {
+  const runbooks = runbooksOf(system, facts.runbooks);
   const reports = runbooks
     .flatMap(({ front }) => facts.readiness.get(front.id) ?? [])
     .sort((a, b) => rank(a.state) - rank(b.state));
-  const ids = runbooks.map(({ front }) => front.id);
   const row = {
     system,
     title: runbooks.find((one) => one.system !== undefined)?.system?.title ?? runbooks[0]?.front.title ?? system,
-    runbooks: ids,
+    runbooks: idsByTitle(runbooks),
     state: reports[0]?.state ?? 'NEEDS_VERIFICATION',
     why: why(reports),
     checked: reports.some(({ checks }) => checks.some(({ checked_at }) => checked_at !== null)),
@@ -298,13 +322,9 @@ function keyLevel(reports: readonly ReadinessReport[]): SystemRow['key'] {
   return proven === undefined ? null : { level: 'L4', at: proven.checked_at };
 }
 
-function lastMeasured(ids: readonly string[], runs: readonly RunSummary[]): RunSummary | undefined {
-  return runs.find((run) => ids.includes(run.runbook.id) && isMeasuredRecovery(run));
-}
-
 function lastDrill(runbooks: readonly Runbook[], runs: readonly RunSummary[]): SystemRow['last_drill'] {
   const ids = runbooks.map(({ front }) => front.id);
-  const run = lastMeasured(ids, runs);
+  const run = runs.find((one) => ids.includes(one.runbook.id) && isMeasuredRecovery(one));
   if (run !== undefined) {
     return {
       run: run.id,

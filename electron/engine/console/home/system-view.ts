@@ -20,11 +20,12 @@ import { findPlannedRehearsal } from '../drill/due-drills.ts';
 import { listSystemBackups, toHistory } from './backup-history.ts';
 import { PLACE_CHECK_PREFIX } from '../../runbooks/format/system/derived-checks.ts';
 import { WORKS_ADDRESS } from '../../runbooks/format/system/works-address.ts';
+import { compareTitles } from '../../../contract/compare-titles.ts';
 
-export function viewSystem(folder: DataFolder, row: SystemRow | undefined): SystemView {
-  const entries = entriesOfSystem(folder, row?.system ?? '');
+export function viewSystem(folder: DataFolder, row: SystemRow): SystemView {
+  const entries = entriesOfSystem(folder, row.system);
   const [first] = entries;
-  if (row === undefined || first === undefined)
+  if (first === undefined)
     throw new EngineError('not-found', 'The system was not found on this laptop.', {
       hint: 'Return to the list of systems.',
     });
@@ -52,13 +53,15 @@ export function viewSystem(folder: DataFolder, row: SystemRow | undefined): Syst
         sources.flatMap((source) => (typeof source === 'object' && 'escrow' in source ? [source.escrow] : []))[0] ??
         null,
     })),
-    runbooks: entries.map(({ runbook: { front, steps }, path, signature }) => ({
-      id: front.id,
-      title: front.title,
-      steps: steps.length,
-      path,
-      signature,
-    })),
+    runbooks: entries
+      .map(({ runbook: { front, steps }, path, signature }) => ({
+        id: front.id,
+        title: front.title,
+        steps: steps.length,
+        path,
+        signature,
+      }))
+      .sort(compareTitles),
     fixed: whyReadOnly(folder, first),
   };
 }

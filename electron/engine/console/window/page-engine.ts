@@ -17,7 +17,7 @@ import { listDueDrills } from '../drill/due-drills.ts';
 import { EscrowHandlers, type KeyTarget } from './escrow-handlers.ts';
 import { decodeTextOrThrow } from '../../base/files/read-text-file.ts';
 import { readTimer } from '../nightly/read-timer.ts';
-import { createHomeView } from '../home/home-view.ts';
+import { createHomeView, systemRow, type HomeFacts } from '../home/home-view.ts';
 import { readOutageStatus } from '../../record/outage/outage.ts';
 import { hasProvenBackup } from '../../proof/prove/read-proofs.ts';
 import { createSecretCache } from '../../proof/readiness/secret-cache.ts';
@@ -58,6 +58,8 @@ import { scenarioHandlers } from './scenario-handlers.ts';
 import { SheetHandlers } from './sheet-handlers.ts';
 import { onlyOfSystem } from '../../../contract/paper-alone.ts';
 import { setSecretLocation, viewPaperAlone } from '../tasks/paper-alone.ts';
+import { compareTitles } from '../../../contract/compare-titles.ts';
+import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 
 /** Throws the same errors as `openDataFolder`. */
 export function openConsoleEngine(options: DataFolderOptions): ConsoleEngine {
@@ -202,11 +204,11 @@ export class ConsoleEngine implements PageEngine {
       ...credentialHandlers(real, changedHome),
       ...incidentHandlers(real, () => this.#publisher.emitWithHomeChange({ event: 'runbooks.changed' })),
       'system.view': async ({ system }) => {
-        const { systems, examples } = await this.#home();
-        return viewSystem(
-          real,
-          [...systems, ...examples.systems].find((row) => row.system === system),
-        );
+        // A hidden example has a page too. The user's own system takes precedence over an example of the same name.
+        const all = real.library.list().filter(({ runbook }) => runbook?.front.system === system);
+        const own = all.filter((entry) => !isExample(entry));
+        const row = systemRow(system, await this.#homeFacts(own.length > 0 ? own : all));
+        return viewSystem(folders.ofRunbook(row.runbooks[0] ?? ''), row);
       },
       'system.paper-alone': ({ system }) => onlyOfSystem(viewPaperAlone(real, clock.now()), system),
       'system.secret-kept': (said) => {
@@ -250,7 +252,8 @@ export class ConsoleEngine implements PageEngine {
       'home.view': async () => this.#home(),
       'runbook.list': () => {
         const hidesExamples = areExamplesHidden(real.dataDir);
-        return { runbooks: real.library.list().map((entry) => runbookRow(entry, hidesExamples)) };
+        const rows = real.library.list().map((entry) => runbookRow(entry, hidesExamples));
+        return { runbooks: rows.sort((a, b) => compareCodeUnits(a.system, b.system) || compareTitles(a, b)) };
       },
       'runbook.get': ({ id }) => {
         const { runbook, signature, bytes } = this.#folders.findRunbook(id);
@@ -305,22 +308,27 @@ export class ConsoleEngine implements PageEngine {
   }
 
   async #home(): Promise<HomeView> {
-    const folders = this.#folders;
-    const { journal, people, incidents, library, dataDir } = folders.real;
+    const { library, dataDir } = this.#folders.real;
     const all = library.list();
-    const entries = withoutHiddenExamples(dataDir, all);
+    const examples = all.filter(isExample).flatMap(({ runbook }) => runbook ?? []);
+    return createHomeView({
+      ...(await this.#homeFacts(withoutHiddenExamples(dataDir, all))),
+      examples: { hidden: areExamplesHidden(dataDir), runbooks: examples },
+    });
+  }
+
+  async #homeFacts(entries: readonly LibraryEntry[]): Promise<Omit<HomeFacts, 'examples'>> {
+    const folders = this.#folders;
+    const { journal, people, incidents, dataDir } = folders.real;
     const runbooks = entries.flatMap(({ runbook }) => runbook ?? []);
     const runs = folders.listLatestRunSummaries();
-    return createHomeView({
+    return {
       runbooks,
+      invalidRunbooks: entries.length - runbooks.length,
       runs,
       drills: listDueDrills(runbooks, runs, this.#options.clock.now()),
       findings: createCombinedPlan(folders, runbooks).findings,
       kit: await this.#kitLines(entries),
-      examples: {
-        hidden: areExamplesHidden(dataDir),
-        runbooks: all.filter(isExample).flatMap(({ runbook }) => runbook ?? []),
-      },
       people: people.list().flatMap(({ name, revoked_at }) => (revoked_at === null ? [name] : [])),
       hasProvenBackup: hasProvenBackup(journal),
       hasTimer: readTimer({ dataDir }) !== null,
@@ -331,7 +339,7 @@ export class ConsoleEngine implements PageEngine {
       readiness: new Map(
         runbooks.map((runbook) => [runbook.front.id, folders.ofRunbook(runbook.front.id).readiness.view(runbook)]),
       ),
-    });
+    };
   }
 
   async #kitLines(entries: readonly LibraryEntry[]): Promise<HomeView['kit']> {

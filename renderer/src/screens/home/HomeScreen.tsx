@@ -3,7 +3,7 @@ import type { ScreenProps } from '../../app/route.ts';
 import { useDeferredValue } from 'react';
 import { useNavigation } from '../../app/navigation.ts';
 import { Page, PageHead } from '../../app/Page.tsx';
-import { Button, PrimaryButton } from '../../components/Buttons.tsx';
+import { Button, PrimaryButton, ScreenLink } from '../../components/Buttons.tsx';
 import { useAction, useEngine } from '../../engine-context.ts';
 import { ActivityLine } from '../prove/ActivityLine.tsx';
 import { useDroppedOrPastedBackup, DropZone } from '../prove/DropZone.tsx';
@@ -12,11 +12,13 @@ import { Systems } from './Systems.tsx';
 import './home.css';
 import { mostUrgentWork, type HomeView } from '../../../../electron/contract/home.ts';
 import { describeLongPause } from '../../../../electron/contract/long-pause.ts';
-import { listFirstSteps, nextFirstStep, type FirstStep, startFirstDrill } from './first-steps.ts';
-import { HOME, SYSTEMS, FIRST_STEPS, EXAMPLES, OPEN_WORK } from './texts.ts';
+import { DemoCard } from './DemoCard.tsx';
+import { ExampleSection, FoldedExamples } from './Examples.tsx';
+import { GetStarted } from './GetStarted.tsx';
+import { isFirstLaunch, listFirstSteps, nextFirstStep, type FirstStep } from './first-steps.ts';
+import { HOME, SYSTEMS, FIRST_STEPS, OPEN_WORK } from './texts.ts';
 import { Glyph } from '../../components/Glyph.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
-import { CheckField } from '../../components/Fields.tsx';
 import type { RunSummary } from '../../../../electron/contract/run/summary.ts';
 import { Card } from '../../components/Card.tsx';
 import { Notice, StatusWord } from '../../components/StatusLabels.tsx';
@@ -61,16 +63,27 @@ export function HomeScreen({ home: view }: ScreenProps<'home'>) {
         <PageHead {...HOME.loading} />
       </Page>
     );
-  const { systems, incidents = [], examples } = view;
+  const { systems, incidents = [], open_runs: runs } = view;
+  if (isFirstLaunch(view))
+    return (
+      <Page className="homepage welcome">
+        <DemoCard demo={view.demo} openRun={runs[0]} />
+        <ErrorMessage error={openDropped.error} />
+        <InvalidRunbooks count={view.invalid_runbooks} />
+        {runs.length > 0 && <OpenRuns runs={runs} />}
+        {below && <ActivityLine />}
+        <GetStarted />
+        <ExampleSection examples={view.examples} />
+        {runs.length + view.examples.systems.length > 0 && <p className="s12 t3">{SYSTEMS.objectives}</p>}
+      </Page>
+    );
   const steps = listFirstSteps(view);
   const hasAlarm = systems.some(({ ransomware, recoverable }) => ransomware !== undefined || recoverable === 'down');
-  const next =
-    hasAlarm || incidents.length + view.open_runs.length > 0 ? undefined : nextFirstStep(steps, systems.length > 0);
-  const isFirstStart = next !== undefined && view.setup.people.length === 0 && !steps.some(({ isDone }) => isDone);
-  const urgent = mostUrgentWork(incidents[0], view.open_runs[0]);
+  const next = hasAlarm || incidents.length + runs.length > 0 ? undefined : nextFirstStep(steps);
+  const urgent = mostUrgentWork(incidents[0], runs[0]);
   const outage = urgent !== null && 'incident' in urgent ? urgent.incident : null;
-  const otherRuns = view.open_runs.filter(({ incident }) => outage === null || incident?.id !== outage.id);
-  const hasStepsLeft = !isFirstStart && outage === null && steps.some(({ isDone }) => !isDone);
+  const otherRuns = runs.filter(({ incident }) => outage === null || incident?.id !== outage.id);
+  const hasStepsLeft = outage === null && steps.some(({ isDone }) => !isDone);
   return (
     <Page className="homepage" mode={outage?.mode ?? null}>
       <LongPause view={view} />
@@ -80,14 +93,30 @@ export function HomeScreen({ home: view }: ScreenProps<'home'>) {
         <OutageBanner view={view} outage={outage} />
       )}
       <ErrorMessage error={openDropped.error} />
+      <InvalidRunbooks count={view.invalid_runbooks} />
       {otherRuns.length > 0 && <OpenRuns runs={otherRuns} />}
       {below && <ActivityLine />}
-      {isFirstStart && <FirstStart steps={steps} />}
       {systems.length > 0 && <Systems label={SYSTEMS.label} systems={systems} />}
-      {!isFirstStart && <DropZone />}
+      <div className="row wrap systems-foot">
+        <p className="s12 t3 grow">{SYSTEMS.objectives}</p>
+        <Button to={{ screen: 'runbooks' }}>{HOME.allRunbooks}</Button>
+      </div>
+      <DropZone />
       {hasStepsLeft && <FirstSteps steps={steps} next={next} />}
-      {below && examples.names.length > 0 && <Examples examples={examples} />}
+      {below && <FoldedExamples examples={view.examples} />}
     </Page>
+  );
+}
+
+/** A runbook with errors belongs to no system, so it would otherwise disappear from this page without a trace. */
+function InvalidRunbooks({ count = 0 }: { count: number | undefined }) {
+  return count === 0 ? null : (
+    <Notice tone="amber">
+      {HOME.invalid(count)}{' '}
+      <ScreenLink className="link" to={{ screen: 'runbooks' }}>
+        {HOME.viewErrors}
+      </ScreenLink>
+    </Notice>
   );
 }
 
@@ -97,25 +126,6 @@ function LongPause({ view }: { view: HomeView }) {
     <Notice tone="amber">
       <b className="semi">{pause.headline}</b> {pause.detail} {HOME.afterPause}
     </Notice>
-  );
-}
-
-/** The home screen on first launch: a drop zone for a backup and two other ways to get started. */
-function FirstStart({ steps }: { steps: readonly FirstStep[] }) {
-  const navigation = useNavigation();
-  return (
-    <div className="first-start">
-      <DropZone />
-      {steps
-        .filter(({ id }) => id === 'drill' || id === 'runbook')
-        .map(({ id, detail, action }) => (
-          <section key={id} className="card">
-            <h2 className="s16">{FIRST_STEPS[id].title}</h2>
-            <p className="t2">{detail}</p>
-            {action !== null && <Button onPress={() => action.run(navigation)}>{action.label}</Button>}
-          </section>
-        ))}
-    </div>
   );
 }
 
@@ -139,30 +149,6 @@ function FirstSteps({ steps, next }: { steps: readonly FirstStep[]; next: FirstS
         </li>
       ))}
     </ol>
-  );
-}
-
-/** A collapsed list of the built-in examples, with a toggle that hides them from the rest of the app. */
-function Examples({ examples: { hidden, names, systems } }: Pick<HomeView, 'examples'>) {
-  const { client } = useEngine();
-  const navigation = useNavigation();
-  const set = useAction(async (to: boolean) => {
-    await client.call('examples.set', { hidden: to });
-  });
-  return (
-    <details className="folded home-examples">
-      <summary>{EXAMPLES.summary(names.length, hidden)}</summary>
-      <div className="stack">
-        <div className="row wrap">
-          <p className="t2 grow">{EXAMPLES.introduction(names)}</p>
-          <Button to={{ screen: 'runbooks' }}>{EXAMPLES.read}</Button>
-          <Button onPress={() => startFirstDrill(navigation)}>{EXAMPLES.drill}</Button>
-        </div>
-        <CheckField label={EXAMPLES.hide} value={hidden} onChange={(to) => void set.run(to)} />
-        <ErrorMessage error={set.error} />
-        {systems.length > 0 && <Systems label={EXAMPLES.systems} systems={systems} />}
-      </div>
-    </details>
   );
 }
 

@@ -3,7 +3,7 @@ import { FIRST_DRILL_ID } from '../../../../electron/contract/drill.ts';
 import { type HomeView, isRehearsed } from '../../../../electron/contract/home.ts';
 import type { Navigation } from '../../app/route.ts';
 import { countsAsBackup } from '../../components/Measures.tsx';
-import { FIRST_STEPS } from './texts.ts';
+import { DEMO, FIRST_STEPS } from './texts.ts';
 
 export interface FirstStep {
   id: 'prove' | 'drill' | 'runbook' | 'people' | 'check' | 'rehearse';
@@ -17,7 +17,12 @@ export function startFirstDrill({ start }: Navigation): void {
   start({ runbook: FIRST_DRILL_ID, mode: 'rehearsal' });
 }
 
-export function listFirstSteps({ setup, systems }: Pick<HomeView, 'setup' | 'systems'>): FirstStep[] {
+/** The first-launch page stays until the user has a system. It never hides an incident or a live recovery. */
+export function isFirstLaunch({ systems, incidents = [], open_runs: runs }: HomeView): boolean {
+  return systems.length === 0 && incidents.length === 0 && runs.every(({ mode }) => mode !== 'live');
+}
+
+export function listFirstSteps({ setup, systems, demo }: Pick<HomeView, 'setup' | 'systems' | 'demo'>): FirstStep[] {
   const { prove, drill, runbook, people, check, rehearse } = FIRST_STEPS;
   const hasSystems = systems.length > 0;
   const unchecked = systems.find(({ checked }) => !checked);
@@ -34,9 +39,9 @@ export function listFirstSteps({ setup, systems }: Pick<HomeView, 'setup' | 'sys
     },
     {
       id: 'drill',
-      isDone: setup.first_drill_at !== null,
+      isDone: demo.result !== null,
       detail: drill.detail,
-      action: { label: drill.action, run: startFirstDrill },
+      action: { label: DEMO.run, run: startFirstDrill },
     },
     {
       id: 'runbook',
@@ -77,10 +82,7 @@ export function listFirstSteps({ setup, systems }: Pick<HomeView, 'setup' | 'sys
   ];
 }
 
-/**
- * Returns the step bound to Enter. Once a system exists, only checking and rehearsing it take priority over "Start
- * recovery".
- */
-export function nextFirstStep(steps: readonly FirstStep[], hasSystems: boolean): FirstStep | undefined {
-  return steps.find(({ id, isDone }) => !isDone && (!hasSystems || id === 'check' || id === 'rehearse'));
+/** Returns the step bound to Enter. Only checking and rehearsing a system take priority over "Start recovery". */
+export function nextFirstStep(steps: readonly FirstStep[]): FirstStep | undefined {
+  return steps.find(({ id, isDone }) => !isDone && (id === 'check' || id === 'rehearse'));
 }

@@ -1,6 +1,6 @@
 /** UI strings for the home screen. The headline comes from the engine. */
 import type { Recoverable, SystemRow } from '../../../../electron/contract/home.ts';
-import { formatDuration, pluralize } from '../../../../electron/contract/wording.ts';
+import { formatDuration, formatMeasured, pluralize } from '../../../../electron/contract/wording.ts';
 import type { StatusLabel } from '../../components/texts.ts';
 import { formatMinutes, systemName } from '../../wording.ts';
 
@@ -9,6 +9,9 @@ export const HOME = {
   start: 'Start recovery…',
   afterPause: 'Open each system and test its backups again.',
   backToRun: 'Return to open run',
+  allRunbooks: 'All runbooks',
+  invalid: (count: number) => `${pluralize(count, 'runbook has', 'runbooks have')} errors and cannot be run.`,
+  viewErrors: 'View errors',
 };
 
 const named = (system: string): string => systemName(system);
@@ -27,7 +30,6 @@ export const FIRST_STEPS = {
   drill: {
     title: 'See a full recovery',
     detail: 'Restore a sample service from its backup. The demo does not touch your systems.',
-    action: 'Run the demo (5 min)',
   },
   runbook: {
     title: 'Add your runbook',
@@ -59,13 +61,51 @@ export const FIRST_STEPS = {
   },
 };
 
+const against = (measured: number | null, objective: string, target: number | null): string =>
+  `${measured === null ? 'not measured' : formatMeasured(measured, target)}${target === null ? '' : `, ${objective} ${formatDuration(target)}`}`;
+
+export const DEMO = {
+  title: 'See a full recovery, end to end',
+  detail:
+    'Restore a sample web shop from its backup and keys, as if the server were gone. The demo runs offline on this laptop and never touches your systems.',
+  run: 'Run the demo (3 min)',
+  stages: 'Stages of the demo',
+  report: 'View report',
+  lastResult: 'Result of the last demo',
+  recoveryTime: (measured: number | null, target: number | null) =>
+    `Last demo: recovery time ${against(measured, 'RTO (recovery time objective)', target)}`,
+  dataLoss: (measured: number | null, target: number | null) =>
+    `Data loss ${against(measured, 'RPO (recovery point objective)', target)}`,
+};
+
+export const GET_STARTED = {
+  title: 'Get started',
+  detail: 'Use your own backups and runbooks',
+  backup: { title: 'Test a backup', detail: 'Restore it on this laptop, then save it as a system.' },
+  add: { title: 'Add a runbook', detail: 'Add a file, or import a wiki page or script.' },
+  write: { title: 'Write a runbook', detail: 'Answer five questions to generate one.' },
+  drop: { title: 'Quick restore test', detail: 'The backup is not modified' },
+};
+
+/** In display order, starting with the simplest. */
+const ABOUT_EXAMPLES: ReadonlyMap<string, string> = new Map([
+  ['kravn', 'Restore a database and its encryption key.'],
+  ['akko', 'Restore a single database or an entire cluster.'],
+  ['kredete', 'Fail over a database, then move to the DR region.'],
+  ['ampora', 'Rebuild from backups after losing all infrastructure.'],
+  ['veza', 'Handle node failure, data corruption or a breach.'],
+]);
+
 export const EXAMPLES = {
+  title: 'Explore an example',
+  detail: 'Built-in runbooks to read and adapt',
   summary: (count: number, hidden: boolean) =>
     `Examples (${pluralize(count, 'system', 'systems')}${hidden ? '' : ', included in sidebar warnings'})`,
-  introduction: (systems: readonly string[]) => `Built-in examples: ${systems.map(named).join(', ')}.`,
-  read: 'View runbooks',
-  drill: 'Run the demo',
-  hide: 'Hide examples from systems, incidents, action items, exercises, the call tree and the kit',
+  order: [...ABOUT_EXAMPLES.keys()],
+  about: (system: string) => ABOUT_EXAMPLES.get(system) ?? '',
+  runbooks: (count: number) => pluralize(count, 'runbook', 'runbooks'),
+  show: 'Show examples',
+  where: 'on all screens',
   systems: 'Example systems',
 };
 
@@ -76,6 +116,7 @@ export const SYSTEMS = {
     if (runbooks.length > 1) return `${runbooks.length} runbooks`;
     return title.toLowerCase() === systemName(system).toLowerCase() ? '' : title;
   },
+  objectives: 'RTO: recovery time objective. RPO: recovery point objective.',
   notKnown: 'Unknown',
   noTarget: 'no objective set',
   target: (target: number, isOver: boolean) => `${isOver ? 'exceeds RTO of' : 'RTO'} ${formatDuration(target)}`,

@@ -181,7 +181,7 @@ export function describePathPart(
 export const OPEN_INCIDENT = {
   dialog: { title: 'Open a multi-system incident', label: 'Open incident' },
   none: 'None.',
-  noRunbook: 'No systems are available. Add a runbook under Settings > Runbooks.',
+  noRunbook: 'No systems are available. Add a runbook under Systems.',
   whatHappened: { label: 'Summary', placeholder: 'Data centre lost' },
   mode: 'Mode',
   systems: 'Affected systems (select in recovery order)',

@@ -19,6 +19,7 @@ import { StepArticle } from './StepArticle.tsx';
 import { RunbookSummary } from './RunbookSummary.tsx';
 import { RUNBOOK, RUNBOOKS } from './texts.ts';
 import './runbooks.css';
+import { Breadcrumbs } from '../../app/Breadcrumbs.tsx';
 
 function goTo(id: string): void {
   document.getElementById(`step-${id}`)?.scrollIntoView({ block: 'start' });
@@ -133,6 +134,7 @@ function Reading({
   ]);
   return (
     <Page>
+      <Breadcrumbs via={runbook.front} current={RUNBOOK.title} />
       <PageHead title={runbook.front.title}>
         <Button onPress={() => window.print()}>
           <Printer size={16} strokeWidth={1.75} aria-hidden="true" />

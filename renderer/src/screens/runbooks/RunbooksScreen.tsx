@@ -20,6 +20,7 @@ import { ADDED, RUNBOOKS } from './texts.ts';
 import { useReloadOnReturn } from './use-reload-on-return.ts';
 import './runbooks.css';
 import { systemName } from '../../wording.ts';
+import { Breadcrumbs } from '../../app/Breadcrumbs.tsx';
 
 interface Signing {
   added: readonly AddedRunbooks[];
@@ -133,6 +134,7 @@ export function RunbooksScreen({ route }: ScreenProps<'runbooks'>) {
   const signing = { added, onSign: (from: string) => setAdding([from]) };
   return (
     <Page>
+      <Breadcrumbs current={RUNBOOKS.title} />
       <PageHead
         title={list.result === null ? RUNBOOKS.title : RUNBOOKS.count(mine.length, examples.length)}
         detail={RUNBOOKS.detail(

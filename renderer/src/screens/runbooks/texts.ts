@@ -158,7 +158,7 @@ export const FACTS = {
   digest: (sha256: string) => `sha256:${sha256.replace(/^sha256:/u, '').slice(0, 12)}`,
   signature: 'Signature',
   aboutUnsigned:
-    'You can run it, but a live recovery requires a reason. Sign your own runbooks under Settings > Runbooks.',
+    'You can run it, but a live recovery requires a reason. Sign your own runbooks on their system’s page.',
   otherTargets: (name: string) => `Other objectives (${name})`,
   steps: 'Steps',
   stepCount: (count: number, seconds: number) => `${count}, planned time ${formatDuration(seconds)}`,

@@ -1,15 +1,14 @@
 /** Cards for a system's objectives, contacts, targets, keys and runbooks, with forms for common edits. */
 import { useState, type ReactNode } from 'react';
 import type { ContactCard } from '../../../../electron/contract/comms.ts';
+import type { RunbookRow } from '../../../../electron/contract/methods.ts';
 import type { SystemView } from '../../../../electron/contract/system-view.ts';
-import { useNavigation } from '../../app/navigation.ts';
-import { Button, ScreenLink } from '../../components/Buttons.tsx';
+import { Button } from '../../components/Buttons.tsx';
 import { Notice, StatusWord } from '../../components/StatusLabels.tsx';
-import { SIGNATURE_LABELS } from '../../components/texts.ts';
-import { useQuery } from '../../engine-context.ts';
 import { useNow } from '../../use-now.ts';
 import { AddRunbookDialog } from '../runbooks/AddRunbookDialog.tsx';
 import { EditDialog, type Editing } from './EditDialog.tsx';
+import { SystemRunbooks } from './SystemRunbooks.tsx';
 import { CARDS, EDIT, testedLabel } from './texts.ts';
 
 interface CardProps {
@@ -37,9 +36,9 @@ function Targets({ view, edit }: CardProps) {
   return (
     <SmallCard title={CARDS.targets}>
       <dl className="targets">
-        <dt>{EDIT.rto.label}</dt>
+        <dt>{CARDS.rto}</dt>
         <dd>{CARDS.target(view.row.rto_s)}</dd>
-        <dt>{EDIT.rpo.label}</dt>
+        <dt>{CARDS.rpo}</dt>
         <dd>{CARDS.target(view.row.rpo_s)}</dd>
       </dl>
       <h2 className="label">{CARDS.contacts}</h2>
@@ -78,15 +77,17 @@ function Places({ view: { places }, edit }: CardProps) {
   return (
     <SmallCard title={CARDS.places}>
       {places.length === 0 && <p>{CARDS.noPlace}</p>}
-      {places.map(({ name, title, tested }) => (
-        <div key={name}>
-          <h3>{name}</h3>
-          <p>{title}</p>
-          <span title={tested?.summary ?? ''}>
-            <StatusWord state={testedLabel(tested, now)} />
-          </span>
-        </div>
-      ))}
+      <ul className="short-list" tabIndex={places.length > 1 ? 0 : undefined}>
+        {places.map(({ name, title, tested }) => (
+          <li key={name}>
+            <h3>{name}</h3>
+            <p>{title}</p>
+            <span title={tested?.summary ?? ''}>
+              <StatusWord state={testedLabel(tested, now)} />
+            </span>
+          </li>
+        ))}
+      </ul>
       <div className="row wrap">
         {edit !== null &&
           places
@@ -125,47 +126,15 @@ function Keys({ view: { keys, row } }: Pick<CardProps, 'view'>) {
   );
 }
 
-function Runbooks({ view: { runbooks, row, drill_every }, edit, onSign }: CardProps & { onSign(from: string): void }) {
-  const { start } = useNavigation();
-  const now = useNow();
-  const added = useQuery('runbook.added', {}).result?.added ?? [];
-  const unsigned = runbooks.find(({ signature }) => signature.state !== 'signed');
-  const from = added.find((one) => one.runbooks.some(({ id }) => id === unsigned?.id))?.from;
-  const only = runbooks.length === 1 ? runbooks[0] : undefined;
-  return (
-    <SmallCard title={CARDS.runbooks(runbooks.length)}>
-      <ul className="short-list">
-        {runbooks.map(({ id, title, steps, signature }) => (
-          <li key={id}>
-            <ScreenLink className="med" to={{ screen: 'runbook', id }}>
-              {title}
-            </ScreenLink>
-            <p>{CARDS.runbook(steps, SIGNATURE_LABELS[signature.state].word)}</p>
-          </li>
-        ))}
-      </ul>
-      <p>{CARDS.lastTried(row, now)}</p>
-      {edit !== null && (
-        <p>
-          <button type="button" className="plain" onClick={() => edit({ kind: 'drill', every: drill_every })}>
-            {CARDS.planDrill(drill_every)}
-          </button>
-        </p>
-      )}
-      <div className="row wrap">
-        {only !== undefined && <Button to={{ screen: 'runbook', id: only.id }}>{CARDS.read}</Button>}
-        {only === undefined ? (
-          <Button to={{ screen: 'drills' }}>{CARDS.rehearse}</Button>
-        ) : (
-          <Button onPress={() => start({ runbook: only.id, mode: 'rehearsal' })}>{CARDS.rehearse}</Button>
-        )}
-        {from !== undefined && <Button onPress={() => onSign(from)}>{CARDS.sign}</Button>}
-      </div>
-    </SmallCard>
-  );
-}
-
-export function SystemCards({ view, onChanged }: { view: SystemView; onChanged(): void }) {
+export function SystemCards({
+  view,
+  runbooks,
+  onChanged,
+}: {
+  view: SystemView;
+  runbooks: readonly RunbookRow[];
+  onChanged(): void;
+}) {
   const [editing, setEditing] = useState<Editing | null>(null);
   const [signing, setSigning] = useState<string | null>(null);
   const [saved, setSaved] = useState<{ signed: boolean } | null>(null);
@@ -185,11 +154,11 @@ export function SystemCards({ view, onChanged }: { view: SystemView; onChanged()
           </Notice>
         </div>
       )}
+      <SystemRunbooks view={view} listed={runbooks} edit={edit} onSign={setSigning} />
       <div className="system-cards">
         <Targets view={view} edit={edit} />
         <Places view={view} edit={edit} />
         <Keys view={view} />
-        <Runbooks view={view} edit={edit} onSign={setSigning} />
       </div>
       {view.fixed !== null && <p className="s13 t2">{view.fixed}</p>}
       {editing !== null && (

@@ -4,7 +4,7 @@ import type { SystemRow } from '../../../../electron/contract/home.ts';
 import type { RunbookRow } from '../../../../electron/contract/methods.ts';
 import { LoadingPage, Page, PageHead } from '../../app/Page.tsx';
 import type { ScreenProps } from '../../app/route.ts';
-import { Button, ScreenLink } from '../../components/Buttons.tsx';
+import { Button } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { useQuery, useReloadOnHomeChange } from '../../engine-context.ts';
 import { systemName } from '../../wording.ts';
@@ -16,11 +16,13 @@ import { useParamValues } from '../start/param-values.ts';
 import { BackupNights, lastFailedProof } from './BackupNights.tsx';
 import { PaperAloneCard } from './PaperAloneCard.tsx';
 import { SystemCards } from './SystemCards.tsx';
-import { SYSTEM } from './texts.ts';
+import { CARDS, SYSTEM } from './texts.ts';
 import './system.css';
 import { ValuesDialog } from '../readiness/ReadinessDialogs.tsx';
 import { MarkUpButton } from '../home/MarkUpButton.tsx';
 import { AcceptChanges } from '../prove/AcceptChanges.tsx';
+import { Breadcrumbs } from '../../app/Breadcrumbs.tsx';
+import { EXAMPLES } from '../home/texts.ts';
 
 export function SystemScreen({ route: { runbook }, home }: ScreenProps<'system'>) {
   const books = useQuery('runbook.list', {});
@@ -38,7 +40,7 @@ export function SystemScreen({ route: { runbook }, home }: ScreenProps<'system'>
     return (
       <Page>
         <PageHead {...SYSTEM.notFound}>
-          <Button to={{ screen: 'runbooks' }}>{SYSTEM.allRunbooks}</Button>
+          <Button to={{ screen: 'runbooks' }}>{CARDS.allRunbooks}</Button>
         </PageHead>
       </Page>
     );
@@ -57,7 +59,7 @@ interface SystemProps {
   /** The runbook whose checks are shown initially. */
   first: string;
   runbooks: readonly RunbookRow[];
-  /** Undefined for a hidden example, whose page shows only the checks. */
+  /** Undefined for the demo and for a hidden example, whose recoverability is not assessed. */
   row: SystemRow | undefined;
 }
 
@@ -66,7 +68,7 @@ function System({ system, first, runbooks, row }: SystemProps) {
   const [params, setParams] = useParamValues(runbook, 'live');
   const [isChangingValues, setChangingValues] = useState(false);
   const readiness = useReadiness(runbook, params);
-  const query = useQuery('system.view', row === undefined ? null : { system });
+  const query = useQuery('system.view', { system });
   useReloadOnHomeChange(query);
   const [view, report] = [query.result, readiness.report];
   const failed = view === null ? null : lastFailedProof(view.backups);
@@ -78,10 +80,11 @@ function System({ system, first, runbooks, row }: SystemProps) {
   };
   return (
     <Page className="systempage">
-      <p className="crumbs s13 t3">
-        <ScreenLink to={{ screen: 'home' }}>{SYSTEM.systems}</ScreenLink> › {name}
-      </p>
-      <PageHead title={row === undefined ? name : SYSTEM.headline(name, row)} detail={SYSTEM.detail(row)}>
+      <Breadcrumbs current={name} />
+      <PageHead
+        title={row === undefined ? name : SYSTEM.headline(name, row)}
+        detail={row === undefined ? SYSTEM.example(EXAMPLES.about(system)) : SYSTEM.detail(row)}
+      >
         {failed !== null && <Button to={{ screen: 'proof', id: failed }}>{SYSTEM.seeFailure}</Button>}
         {acceptId != null && <AcceptChanges id={acceptId} name="" isRansomware onAccepted={reload} />}
         {row !== undefined && <MarkUpButton row={row} />}
@@ -92,9 +95,9 @@ function System({ system, first, runbooks, row }: SystemProps) {
       {readiness.running.size > 0 && report !== null && (
         <CheckProgressLine running={readiness.running} report={report} />
       )}
-      {view !== null && <BackupNights backups={view.backups} allowed_s={view.row.rpo_s} />}
-      {view !== null && <SystemCards view={view} onChanged={reload} />}
-      {view !== null && <PaperAloneCard system={system} />}
+      {view !== null && row !== undefined && <BackupNights backups={view.backups} allowed_s={view.row.rpo_s} />}
+      {view !== null && <SystemCards view={view} runbooks={runbooks} onChanged={reload} />}
+      {view !== null && row !== undefined && <PaperAloneCard system={system} />}
       {report !== null && (
         <Checks
           readiness={readiness}

@@ -27,9 +27,8 @@ export const PAPER = {
 export const SYSTEM = {
   title: 'System',
   loading: 'Loading system…',
-  systems: 'Systems',
   notFound: { title: 'System not available', detail: 'Its runbook was removed or is invalid.' },
-  allRunbooks: 'Show all runbooks',
+  example: (about: string) => `Built-in example. ${about}`,
   seeFailure: 'View failure',
   headline: (name: string, { recoverable, answer, lost_s, ransomware }: SystemRow): string => {
     if (ransomware !== undefined && recoverable !== 'down') return `${RANSOMWARE} in the backups of ${name}`;
@@ -40,8 +39,7 @@ export const SYSTEM = {
       ? `${name} is ${recoverable === 'yes' ? '' : 'probably '}recoverable`
       : `Recovering ${name} now would lose ${formatMinutes(lost_s)} of data`;
   },
-  detail: (row: SystemRow | undefined): string => {
-    if (row === undefined) return 'This is a built-in example. It is hidden from your systems.';
+  detail: (row: SystemRow): string => {
     const takes =
       row.takes_s === null || row.ransomware !== undefined
         ? ''
@@ -79,7 +77,7 @@ export const NIGHTS = {
   change: (before: number, last: number, day: string) => {
     const percent = before === 0 ? 100 : Math.round((Math.abs(last - before) / before) * 100);
     return percent === 0 || last === before
-      ? `No significant change on ${day}`
+      ? `Stable on ${day}`
       : `${last < before ? 'Down' : 'Up'} ${percent} % on ${day}`;
   },
   fromTo: (before: string, last: string) => `from ${before} to ${last}`,
@@ -106,6 +104,8 @@ export function testedLabel(tested: SystemPlace['tested'], now: number): StatusL
 
 export const CARDS = {
   targets: 'Objectives',
+  rto: 'RTO (recovery time objective)',
+  rpo: 'RPO (recovery point objective)',
   target: (seconds: number | null) => (seconds === null ? 'not set' : formatDuration(seconds)),
   changeTargets: 'Edit objectives…',
   contacts: 'Contacts',
@@ -121,7 +121,7 @@ export const CARDS = {
   keyProven: (at: string | null, now: number) =>
     `The key was verified${at === null ? '' : ` on ${formatShortDay(at, now)}`}.`,
   openKeys: 'Open in Keys',
-  runbooks: (count: number): string => (count === 1 ? 'Runbook' : 'Runbooks'),
+  allRunbooks: 'All runbooks',
   runbook: (steps: number, signature: string) => `${pluralize(steps, 'step', 'steps')}. ${signature}.`,
   lastTried: ({ last_drill: last, next_due: next }: SystemRow, now: number) => {
     const tried =
@@ -132,9 +132,10 @@ export const CARDS = {
     return `${tried} The next exercise ${next.overdue_days > 0 ? 'was' : 'is'} due on ${formatShortDay(next.at, now)}.`;
   },
   planDrill: (every: string | null) => (every === null ? 'Schedule exercise…' : `Exercise every ${every}. Edit…`),
-  read: 'Open',
   rehearse: 'Rehearse…',
+  rehearseNamed: (title: string) => `Rehearse ${title}`,
   sign: 'Sign…',
+  signNamed: (title: string) => `Sign ${title}`,
 };
 
 export const EDIT = {

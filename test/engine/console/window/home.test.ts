@@ -68,6 +68,29 @@ it('tells own systems from examples, and open action items from gaps that runboo
   expect(findings.filter(({ due }) => due === null).map(({ title }) => title)).toEqual(['The key came late']);
 });
 
+it('lists the runbooks of a hidden example in title order, and does not list the demo as a system', async () => {
+  const five = ['akko', 'ampora', 'kravn', 'kredete', 'veza'];
+  const shown = await call('home.view', {});
+  expect(shown.examples.systems.map(({ system }) => system).sort()).toEqual(five);
+  expect(shown.demo.stages.length).toBeGreaterThan(2);
+  await call('examples.set', { hidden: true });
+  const { all } = (await call('home.view', {})).examples;
+  expect(all.map(({ system }) => system)).toEqual(five);
+  const { runbooks } = await call('system.view', { system: 'akko' });
+  expect(runbooks.map(({ title }) => title.slice(0, 7))).toEqual(['Drill 1', 'Drill 2', 'Drill 3', 'Verific']);
+  const ids = runbooks.map(({ id }) => id);
+  expect(all[0]?.runbooks).toEqual(ids);
+  const listed = (await call('runbook.list', {})).runbooks.filter(({ system }) => system === 'akko');
+  expect(listed.map(({ id }) => id)).toEqual(ids);
+  await expect(call('system.view', { system: 'nowhere' })).rejects.toMatchObject({ code: 'not-found' });
+});
+
+it('counts a runbook that belongs to no system because it has errors', async () => {
+  expect((await call('home.view', {})).invalid_runbooks).toBe(0);
+  here.write('broken.runbook.md', 'No front matter.');
+  expect((await call('home.view', {})).invalid_runbooks).toBe(1);
+});
+
 it('hears of a person who is enrolled', async () => {
   const events: string[] = [];
   engine.subscribe(({ event }) => events.push(event));

@@ -90,7 +90,7 @@ describe('the report of a verification', () => {
   it('is a row a share and a row a sample in a spreadsheet, which computes none of them', () => {
     const rows = renderVerificationReport(record({}), [], 'csv').trim().split('\r\n');
     expect(rows).toHaveLength(4);
-    expect(rows[3]).toContain('daily newest: =cmd,opens');
+    expect(rows[3]).toContain('daily latest: =cmd,opens');
     expect(renderVerificationReport(record({ shares: [{ ...share(1, 'match'), slot: '=1+1' }] }), [], 'csv')).toContain(
       "'=1+1",
     );

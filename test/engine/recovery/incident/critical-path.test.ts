@@ -38,7 +38,7 @@ describe('what decides when the last system is back', () => {
     ]);
     expect(parts.map(({ why }) => why)).toEqual([
       'Blocks other systems: it did not wait for another system.',
-      `${TEXTS.lastSystemBack}: it waited for dns, and started 5 min after that.`,
+      `${TEXTS.lastSystemBack}: it waited for Dns, and started 5 min after that system was recovered.`,
     ]);
   });
 
@@ -51,7 +51,7 @@ describe('what decides when the last system is back', () => {
     expect(placed.get('shop')).toEqual({ from: at(40), to: at(70), measured: false });
     expect(findCriticalPath(stretches, placed, OUTAGE).map(({ why, measured }) => [measured, why])).toEqual([
       [false, 'Blocks other systems: it did not wait for another system.'],
-      [false, `${TEXTS.lastSystemBack} (forecast): it cannot start until dns is recovered.`],
+      [false, `${TEXTS.lastSystemBack} (forecast): it cannot start until Dns is recovered.`],
     ]);
   });
 

@@ -120,7 +120,7 @@ describe('an incident', () => {
     data.incidents.add(id, { runbooks: ['shop'], after: ['dns'], by: BY });
     await expect(start('shop', { incident: id })).rejects.toMatchObject({
       code: 'waiting',
-      message: 'sys-shop depends on sys-dns, which is not recovered yet.',
+      message: 'Sys Shop depends on Sys Dns, which is not recovered yet.',
       hint: expect.stringContaining('--despite-dependencies'),
     });
     await expect(start('shop', { incident: id, despite_dependencies: 'no name' })).rejects.toMatchObject({
@@ -156,7 +156,7 @@ describe('an incident', () => {
       ['sys-dns', true],
       ['sys-shop', true],
     ]);
-    expect(view.critical[1]?.why).toBe(`${TEXTS.lastSystemBack}: it waited for sys-dns.`);
+    expect(view.critical[1]?.why).toBe(`${TEXTS.lastSystemBack}: it waited for Sys Dns.`);
     expect((await data.record.verify([])).problems).toEqual([]);
   });
 

@@ -134,7 +134,7 @@ describe('the kit board', () => {
     });
     expect(board([], { state: 'altered', signers: [] }).itself[0]).toMatchObject({
       state: 'failed',
-      found: expect.stringContaining('1 altered'),
+      found: expect.stringContaining('1 modified'),
     });
   });
 });

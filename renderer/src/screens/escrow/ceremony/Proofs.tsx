@@ -4,7 +4,12 @@ import { Glyph } from '../../../components/Glyph.tsx';
 import { StatusWord } from '../../../components/StatusLabels.tsx';
 import { WEAKNESS } from '../texts.ts';
 import { FINDINGS, PROOF_LABELS } from './texts.ts';
-import { describeCopy, warnOfOldCopies, withoutRepeats, POSITION_NAMES } from '../../../../../electron/contract/tried-copies.ts';
+import {
+  describeCopy,
+  warnOfOldCopies,
+  withoutRepeats,
+  POSITION_NAMES,
+} from '../../../../../electron/contract/tried-copies.ts';
 import { useNow } from '../../../use-now.ts';
 
 export function Proofs({ ceremony: { proofs, goal, quorum } }: { ceremony: CeremonyView }) {
@@ -25,7 +30,12 @@ export function Proofs({ ceremony: { proofs, goal, quorum } }: { ceremony: Cerem
           <span className="grow">
             {describeCopy(proof, now)}{' '}
             <span className="t3">
-              {FINDINGS.sample(POSITION_NAMES[proof.which], proof.set, proof.verdict === 'opens', WEAKNESS[proof.strength])}
+              {FINDINGS.sample(
+                POSITION_NAMES[proof.which],
+                proof.set,
+                proof.verdict === 'opens',
+                WEAKNESS[proof.strength],
+              )}
             </span>
             {proof.verdict !== 'opens' && <span className="s12 t2 block">{proof.detail}</span>}
           </span>

@@ -155,7 +155,11 @@ export function BackupSetDialog({ keyId, set, ...dialog }: SetDialogProps) {
         <KnownAnswerField value={answer} onChange={setAnswer} />
         <div className="two-fields">
           {(['oldest', 'newest'] as const).map((which) => (
-            <PathField key={which} label={BACKUP_SET.sample(capitalize(POSITION_NAMES[which]))} {...place.path(which)} />
+            <PathField
+              key={which}
+              label={BACKUP_SET.sample(capitalize(POSITION_NAMES[which]))}
+              {...place.path(which)}
+            />
           ))}
         </div>
       </details>
