@@ -174,7 +174,7 @@ function valueOf(name: string, first: boolean, values: Readonly<Record<string, s
   }
   const value = Object.hasOwn(values, name) ? values[name] : undefined;
   if (value === undefined)
-    throw new EngineError('refused', `{{${name}}} is not set yet.`, {
+    throw new EngineError('refused', `The value of {{${name}}} is not set yet.`, {
       hint: 'Run the step that captures it, or set the parameter.',
     });
   if (
