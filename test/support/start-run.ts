@@ -66,9 +66,8 @@ export async function startRun(page: Page, answers: StartAnswers): Promise<void>
 /** Opens the demo's card from Home on a fresh installation. */
 export async function openDemoCard(page: Page): Promise<void> {
   const open = page.getByRole('button', { name: /^Run the demo/u });
-  await open.waitFor();
-  await press(page, open);
-  await page.locator('.demo-opening').waitFor();
+  await tabTo(page, open);
+  await enterUntil(page, () => page.locator('.demo-opening').isVisible());
 }
 
 /** Presses Enter on the demo's card and waits for the run screen. */
