@@ -1,4 +1,7 @@
-/** The demo's users, its planned failure and its opening card, shared by the window and the terminal. */
+/** The demo's id, its users, its planned failure and its opening card, shared by the window and the terminal. */
+
+/** The id of the demo runbook, which is also the name of the demo's data folder. */
+export const DEMO_ID = 'first-drill';
 
 /** The interactive demo starts with this wrong value to teach the user how to change a parameter. */
 export const DEMO_MISTAKE = { backup_folder: 'old-disk' } as const;

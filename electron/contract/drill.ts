@@ -3,9 +3,6 @@ import { z } from 'zod';
 import { DrillKind, Mode } from './vocabulary.ts';
 import { TabletopSummary } from './tabletop/result.ts';
 
-/** The id of the demo runbook, which is also the name of the demo's data folder. */
-export const FIRST_DRILL_ID = 'first-drill';
-
 /**
  * Explains why a rehearsal does not count as this exercise. Shown in the window, the terminal and the calendar file.
  */

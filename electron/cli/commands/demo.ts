@@ -1,6 +1,5 @@
 import { join } from 'node:path';
-import { DEMO_CARD, DEMO_MISTAKE, DEMO_OPERATOR } from '../../contract/demo.ts';
-import { FIRST_DRILL_ID } from '../../contract/drill.ts';
+import { DEMO_CARD, DEMO_MISTAKE, DEMO_OPERATOR, DEMO_ID } from '../../contract/demo.ts';
 import { EngineError } from '../../contract/errors.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
 import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
@@ -78,12 +77,12 @@ async function runDemo(session: Session, request: DemoRequest): Promise<ExitStat
         jsonLines,
         isBrief,
         isVerbose,
-        ...(isInteractive ? {} : { answers: join(session.installation.runbooks, FIRST_DRILL_ID, 'answers.yaml') }),
+        ...(isInteractive ? {} : { answers: join(session.installation.runbooks, DEMO_ID, 'answers.yaml') }),
       },
       async () =>
         folder.runs.start(
           {
-            id: FIRST_DRILL_ID,
+            id: DEMO_ID,
             mode: 'rehearsal',
             params: isInteractive ? DEMO_MISTAKE : {},
             operator: DEMO_OPERATOR.id,
@@ -111,7 +110,7 @@ async function showOpeningCard({ io, terminal }: Session): Promise<void> {
 }
 
 async function checkPrerequisites({ terminal }: Session, folder: DataFolder, isBrief: boolean): Promise<void> {
-  const { checks, state } = await runReadinessChecks(folder, folder.library.find(FIRST_DRILL_ID).runbook);
+  const { checks, state } = await runReadinessChecks(folder, folder.library.find(DEMO_ID).runbook);
   for (const { outcome, title, summary } of checks)
     if (!isBrief || outcome !== 'pass') terminal.progress(`  ${outcome === 'pass' ? '✓' : '✕'} ${title}: ${summary}`);
   terminal.progress(`Readiness: ${state.toLowerCase().replaceAll('_', ' ')}`);

@@ -7,8 +7,7 @@ import { openDataFolder, type DataFolder } from '../data-folder/open-data-folder
 import { enrollDemoKey } from './enroll-demo-key.ts';
 import { RELEASED_APPROVER } from './released.ts';
 import { demoDataDir, prepareSampleData, sampleDataDir } from './sample-data.ts';
-import { DEMO_APPROVER, DEMO_OPERATOR, DEMO_PASSPHRASE } from '../../../contract/demo.ts';
-import { FIRST_DRILL_ID } from '../../../contract/drill.ts';
+import { DEMO_APPROVER, DEMO_OPERATOR, DEMO_PASSPHRASE, DEMO_ID } from '../../../contract/demo.ts';
 import { toSentence } from '../../../contract/wording.ts';
 import { runQuietly } from '../../base/tool/run-quietly.ts';
 import { toolEnvironment } from '../../base/tool/environment.ts';
@@ -42,7 +41,7 @@ export async function prepareDemo(
   const { dataDir } = folder;
   const made = await prepareSampleData({
     dataDir,
-    runbookDir: dirname(folder.library.find(FIRST_DRILL_ID).path),
+    runbookDir: dirname(folder.library.find(DEMO_ID).path),
     now: clock.now(),
     makeDatabase: async (request) => makeDatabase(nodePath, request),
     fresh,

@@ -5,7 +5,7 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { FIRST_DRILL_ID } from '../../../contract/drill.ts';
+import { DEMO_ID } from '../../../contract/demo.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { writeOciLayout } from './oci-layout.ts';
 import { sealValue } from './seal-value.ts';
@@ -15,7 +15,7 @@ import { DAY_MS } from '../../../contract/wording.ts';
 
 /** Returns the demo's data folder, a subfolder of the real one with its own journal, device key and people. */
 export function demoDataDir(dataDir: string): string {
-  return join(dataDir, FIRST_DRILL_ID);
+  return join(dataDir, DEMO_ID);
 }
 
 /** Intact sample data is regenerated after this age, because a real shop would have newer orders by then. */

@@ -15,7 +15,8 @@ import { mostUrgentWork, Recoverable, type HomeView, type SystemRow } from '../.
 import { isMeasuredRecovery, type RunSummary } from '../../../contract/run/summary.ts';
 import { withParts } from '../../../contract/runbook-parts.ts';
 import { blocksRecovery } from '../../record/outage/dependencies.ts';
-import { type ScheduledDrill, FIRST_DRILL_ID } from '../../../contract/drill.ts';
+import { DEMO_ID } from '../../../contract/demo.ts';
+import type { ScheduledDrill } from '../../../contract/drill.ts';
 import { describeMissingRunbook } from '../../proof/readiness/build-readiness-report.ts';
 import type { ProofMark } from '../../recovery/copies/proof-marks.ts';
 import { listSystemBackups } from './backup-history.ts';
@@ -59,9 +60,9 @@ export function createHomeView(facts: HomeFacts): HomeView {
   const own = facts.runbooks.filter(({ front }) => !exampleIds.has(front.id));
   const systems = systemRows({ ...facts, runbooks: own });
   const tested = facts.marks.findLast(({ runbook }) => own.some(({ front }) => front.id === runbook));
-  const samples = examples.runbooks.filter(({ front }) => front.id !== FIRST_DRILL_ID);
+  const samples = examples.runbooks.filter(({ front }) => front.id !== DEMO_ID);
   const exampleRows = examples.hidden ? [] : systemRows({ ...facts, runbooks: samples });
-  const hasOwnRun = facts.runs.some(({ runbook }) => runbook.id !== FIRST_DRILL_ID);
+  const hasOwnRun = facts.runs.some(({ runbook }) => runbook.id !== DEMO_ID);
   const isFresh = !hasOwnRun && facts.people.length === 0 && !facts.hasProvenBackup;
   const open = liveFirst(facts.runs.filter(({ state }) => state !== 'succeeded' && state !== 'aborted'));
   const incidents = liveFirst((facts.incidents ?? []).filter(({ state }) => state === 'open'));
@@ -124,7 +125,7 @@ function idsByTitle(runbooks: readonly Runbook[]): string[] {
 }
 
 function viewDemo({ examples, runs }: HomeFacts): HomeView['demo'] {
-  const demo = examples.runbooks.filter(({ front }) => front.id === FIRST_DRILL_ID);
+  const demo = examples.runbooks.filter(({ front }) => front.id === DEMO_ID);
   return {
     stages: demo.flatMap(linesOfRunbook).map(({ title, steps }) => ({ title, steps: steps.length })),
     result: lastDrill(demo, runs),

@@ -2,7 +2,7 @@
  * Decides which IPC calls need the data folder lock. The window only holds the lock during these calls and while a run
  * is active.
  */
-import { FIRST_DRILL_ID } from '../../../contract/drill.ts';
+import { DEMO_ID } from '../../../contract/demo.ts';
 import type { MethodName } from '../../../contract/methods.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import type { RealAndDemoFolders } from './real-and-demo-folders.ts';
@@ -48,5 +48,5 @@ export async function findFolderToLock(
 ): Promise<DataFolder | null> {
   if (WITHOUT_LOCK.has(method)) return null;
   if ('run' in params && typeof params.run === 'string') return folders.findRun(params.run) ?? folders.real;
-  return 'id' in params && params.id === FIRST_DRILL_ID ? folders.openForWrite(FIRST_DRILL_ID) : folders.real;
+  return 'id' in params && params.id === DEMO_ID ? folders.openForWrite(DEMO_ID) : folders.real;
 }

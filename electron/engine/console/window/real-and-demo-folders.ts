@@ -11,7 +11,7 @@ import type { RunSummary } from '../../../contract/run/summary.ts';
 import type { DataFolderOptions } from '../data-folder/folder-options.ts';
 import { openDataFolder, type DataFolder } from '../data-folder/open-data-folder.ts';
 import { demoDataDir, needsSampleData, sampleDataDir } from '../demo/sample-data.ts';
-import { FIRST_DRILL_ID } from '../../../contract/drill.ts';
+import { DEMO_ID } from '../../../contract/demo.ts';
 import { prepareDemo } from '../demo/open-demo.ts';
 import type { LiveRun } from '../../recovery/run/manager/live-run.ts';
 import type { LibraryEntry } from '../../runbooks/format/library.ts';
@@ -48,12 +48,12 @@ export class RealAndDemoFolders {
 
   /** Returns the folder to read from. Falls back to the main folder if the demo has never been opened. */
   ofRunbook(id: string): DataFolder {
-    return id === FIRST_DRILL_ID ? (this.all()[1] ?? this.real) : this.real;
+    return id === DEMO_ID ? (this.all()[1] ?? this.real) : this.real;
   }
 
   /** Returns the folder to write to. Prepares the demo if needed, exactly once even with concurrent calls. */
   async openForWrite(id: string): Promise<DataFolder> {
-    if (id !== FIRST_DRILL_ID) return this.real;
+    if (id !== DEMO_ID) return this.real;
     const opened = this.all()[1];
     if (opened !== undefined && this.#openingDemo === null && !this.#needsPreparing(opened)) return opened;
     this.#openingDemo ??= this.#prepareDemo().finally(() => (this.#openingDemo = null));

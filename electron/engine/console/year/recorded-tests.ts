@@ -1,7 +1,7 @@
 /** Normalises all tests recorded on this laptop to one format. */
 import { join, sep } from 'node:path';
 import { z } from 'zod';
-import { FIRST_DRILL_ID } from '../../../contract/drill.ts';
+import { DEMO_ID } from '../../../contract/demo.ts';
 import type { RunView } from '../../../contract/run.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { RecordedTest, TestKind } from '../../../contract/year.ts';
@@ -49,7 +49,7 @@ export function readRecordedTests(folder: DataFolderReader, clock: Clock): { tes
   const entries = folder.library.list();
   const examples = entries.filter((entry) => isExample(entry) || isOfManual(entry.path));
   const own = entries.filter((entry) => !examples.includes(entry)).flatMap(runbooksIn);
-  const exampleIds = new Set([FIRST_DRILL_ID, ...examples.flatMap(runbooksIn).map(({ front }) => front.id)]);
+  const exampleIds = new Set([DEMO_ID, ...examples.flatMap(runbooksIn).map(({ front }) => front.id)]);
   const sources = { folder, clock, own, exampleIds };
   const runs = folder.runs.views().map((view) => ofRun(view, sources));
   const tests = [...restores(sources), ...runs, ...keyVerifications(folder), ...own.flatMap(ofHistory)];

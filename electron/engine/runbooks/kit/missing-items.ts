@@ -8,7 +8,7 @@ import { EngineError } from '../../../contract/errors.ts';
 import type { KitChanges, KitFile, MissingItem } from '../../../contract/kit.ts';
 import type { Check, Runbook } from '../../../contract/runbook.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
-import { FIRST_DRILL_ID } from '../../../contract/drill.ts';
+import { DEMO_ID } from '../../../contract/demo.ts';
 import { findProgramPath } from '../../base/tool/find-program.ts';
 import { resolveParams } from '../format/params.ts';
 import { fillTemplate } from '../format/template.ts';
@@ -34,7 +34,7 @@ type Thing = { program: string } | { path: string };
 export function findMissingItems(facts: MissingItemSources): MissingItem[] {
   const missing = new Map<string, MissingItem>();
   const systems = new Set<string>();
-  for (const runbook of facts.runbooks.filter(({ front }) => front.id !== FIRST_DRILL_ID)) {
+  for (const runbook of facts.runbooks.filter(({ front }) => front.id !== DEMO_ID)) {
     // The demo generates its own files.
     const values = valuesOf(runbook, facts);
     if (isKitFor(runbook, values, facts)) systems.add(runbook.front.system);

@@ -1,17 +1,17 @@
 /** Lists what can be practised outside the schedule: the user's runbooks and the demo. */
-import { FIRST_DRILL_ID } from '../../../../electron/contract/drill.ts';
+import { DEMO_ID } from '../../../../electron/contract/demo.ts';
 import { useNavigation } from '../../app/navigation.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { Card } from '../../components/Card.tsx';
 import { useQuery } from '../../engine-context.ts';
 import { systemName } from '../../wording.ts';
-import { startFirstDrill } from '../home/first-steps.ts';
+import { startDemo } from '../home/first-steps.ts';
 import { PRACTISE } from './texts.ts';
 
 export function Practise() {
   const navigation = useNavigation();
   const own = (useQuery('runbook.list', {}).result?.runbooks ?? []).filter(
-    ({ id, error, example }) => error === null && example !== true && id !== FIRST_DRILL_ID,
+    ({ id, error, example }) => error === null && example !== true && id !== DEMO_ID,
   );
   return (
     <Card title={PRACTISE.title}>
@@ -37,9 +37,9 @@ export function Practise() {
         ))}
         <li>
           <span className="grow">
-            <b className="med">{PRACTISE.firstDrill}</b> <span className="t2">{PRACTISE.aboutFirstDrill}</span>
+            <b className="med">{PRACTISE.demo}</b> <span className="t2">{PRACTISE.aboutDemo}</span>
           </span>
-          <Button onPress={() => startFirstDrill(navigation)}>{PRACTISE.startFirstDrill}</Button>
+          <Button onPress={() => startDemo(navigation)}>{PRACTISE.startDemo}</Button>
         </li>
         <li>
           <span className="grow">

@@ -3,7 +3,7 @@ import type { HomeView } from '../../../../electron/contract/home.ts';
 import type { RunSummary } from '../../../../electron/contract/run/summary.ts';
 import { useNavigation } from '../../app/navigation.ts';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
-import { startFirstDrill } from './first-steps.ts';
+import { startDemo } from './first-steps.ts';
 import { DEMO, HOME } from './texts.ts';
 
 type Demo = HomeView['demo'];
@@ -28,7 +28,7 @@ function Stages({ stages }: Pick<Demo, 'stages'>) {
 /** @param openRun An unfinished exercise. Enter returns to it instead of starting another run. */
 export function DemoCard({ demo: { stages, result }, openRun }: { demo: Demo; openRun: RunSummary | undefined }) {
   const navigation = useNavigation();
-  const run = (): void => startFirstDrill(navigation);
+  const run = (): void => startDemo(navigation);
   return (
     <section className="card demo-card">
       <div>

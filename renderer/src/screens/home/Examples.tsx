@@ -6,7 +6,7 @@ import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { CheckField } from '../../components/Fields.tsx';
 import { useAction, useEngine } from '../../engine-context.ts';
 import { systemName } from '../../wording.ts';
-import { startFirstDrill } from './first-steps.ts';
+import { startDemo } from './first-steps.ts';
 import { Systems } from './Systems.tsx';
 import { DEMO, EXAMPLES } from './texts.ts';
 import { Tile } from './Tile.tsx';
@@ -66,7 +66,7 @@ export function FoldedExamples({ examples }: Props) {
       <div className="stack">
         <ExampleSection examples={examples} />
         <div className="row">
-          <Button onPress={() => startFirstDrill(navigation)}>{DEMO.run}</Button>
+          <Button onPress={() => startDemo(navigation)}>{DEMO.run}</Button>
         </div>
       </div>
     </details>

@@ -1,5 +1,5 @@
 /** The onboarding checklist. The completion of each step is derived independently from the audit log. */
-import { FIRST_DRILL_ID } from '../../../../electron/contract/drill.ts';
+import { DEMO_ID } from '../../../../electron/contract/demo.ts';
 import { type HomeView, isRehearsed } from '../../../../electron/contract/home.ts';
 import type { Navigation } from '../../app/route.ts';
 import { countsAsBackup } from '../../components/Measures.tsx';
@@ -13,8 +13,8 @@ export interface FirstStep {
   action: { label: string; run(navigation: Navigation): void } | null;
 }
 
-export function startFirstDrill({ start }: Navigation): void {
-  start({ runbook: FIRST_DRILL_ID, mode: 'rehearsal' });
+export function startDemo({ start }: Navigation): void {
+  start({ runbook: DEMO_ID, mode: 'rehearsal' });
 }
 
 /** The first-launch page stays until the user has a system. It never hides an incident or a live recovery. */
@@ -41,7 +41,7 @@ export function listFirstSteps({ setup, systems, demo }: Pick<HomeView, 'setup' 
       id: 'drill',
       isDone: demo.result !== null,
       detail: drill.detail,
-      action: { label: DEMO.run, run: startFirstDrill },
+      action: { label: DEMO.run, run: startDemo },
     },
     {
       id: 'runbook',

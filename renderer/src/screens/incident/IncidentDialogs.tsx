@@ -1,6 +1,6 @@
 /** Dialogs for opening and editing an incident. Each change is recorded with its author. */
 import { useState } from 'react';
-import { FIRST_DRILL_ID } from '../../../../electron/contract/drill.ts';
+import { DEMO_ID } from '../../../../electron/contract/demo.ts';
 import type { IncidentMember, IncidentMode, IncidentView } from '../../../../electron/contract/incident-view.ts';
 import { CheckField, RadioField, TextArea, TextField, memberOf } from '../../components/Fields.tsx';
 import { FormDialog, firstMissing } from '../../components/FormDialog.tsx';
@@ -18,7 +18,7 @@ import { MEMBERS, MODES, OPEN_INCIDENT, REMOVE_MEMBER } from './texts.ts';
 function useRunbooks(without: readonly string[]): { id: string; title: string; system: string }[] {
   const books = useQuery('runbook.list', {});
   return (books.result?.runbooks ?? []).filter(
-    ({ error, hidden, id }) => error === null && hidden !== true && id !== FIRST_DRILL_ID && !without.includes(id),
+    ({ error, hidden, id }) => error === null && hidden !== true && id !== DEMO_ID && !without.includes(id),
   );
 }
 

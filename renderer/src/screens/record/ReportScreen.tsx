@@ -2,7 +2,7 @@
  * Shows a run report as it is printed, with scripts disabled. Saving a signed report writes the exact file that was
  * signed.
  */
-import { FIRST_DRILL_ID } from '../../../../electron/contract/drill.ts';
+import { DEMO_ID } from '../../../../electron/contract/demo.ts';
 import { ReportPage } from '../../app/ReportPage.tsx';
 import type { ScreenProps } from '../../app/route.ts';
 import { useRef, useState } from 'react';
@@ -135,7 +135,7 @@ function SignButton({
 }
 
 function isDemoRun(summary: RunSummary | null): boolean {
-  return summary?.runbook.id === FIRST_DRILL_ID;
+  return summary?.runbook.id === DEMO_ID;
 }
 
 interface OpenDialogProps {

@@ -24,7 +24,7 @@ export const VERIFICATION = {
   recordIsIntact: 'The audit log is intact.',
   verified: (entries: number, checkpoints: number) =>
     `${pluralize(entries, 'entry', 'entries')} verified${checkpoints === 0 ? '. To detect a rollback to an older copy of the log, create a checkpoint and store it off this laptop' : `; ${pluralize(checkpoints, 'checkpoint matches', 'checkpoints match')}. To detect a rollback to an older copy of the log, compare it with a checkpoint stored elsewhere`}.`,
-  withoutFirstDrill: 'The demo has a separate audit log, which was not verified. Open the demo report to verify it.',
+  withoutDemo: 'The demo has a separate audit log, which was not verified. Open the demo report to verify it.',
   rootHash: (count: number, hash: ReactNode) => rich`Entries: ${count}, root hash ${hash}`,
   damaged: (count: number, entries: number) =>
     `The audit log is corrupt or was modified: ${pluralize(count, 'problem', 'problems')} in ${pluralize(entries, 'entry', 'entries')}.`,

@@ -1,7 +1,6 @@
 /** The demo's opening card. The run is only created, and its clock only starts, when the user presses Enter. */
 import { Fragment, useEffect, useState } from 'react';
-import { DEMO_CARD, DEMO_MISTAKE, DEMO_OPERATOR } from '../../../../electron/contract/demo.ts';
-import { FIRST_DRILL_ID } from '../../../../electron/contract/drill.ts';
+import { DEMO_CARD, DEMO_MISTAKE, DEMO_OPERATOR, DEMO_ID } from '../../../../electron/contract/demo.ts';
 import { useNavigation } from '../../app/navigation.ts';
 import { Page } from '../../app/Page.tsx';
 import type { Route } from '../../app/route.ts';
@@ -16,7 +15,7 @@ export function DemoStart({ from }: { from: Route }) {
   const [run, setRun] = useState<string | null>(null);
   const start = useCall(
     'run.start',
-    { id: FIRST_DRILL_ID, mode: 'rehearsal', params: DEMO_MISTAKE, operator: DEMO_OPERATOR.id },
+    { id: DEMO_ID, mode: 'rehearsal', params: DEMO_MISTAKE, operator: DEMO_OPERATOR.id },
     (started) => setRun(started.run),
   );
   const isStarting = start.busy || run !== null;

@@ -1,6 +1,6 @@
 /** The start screen. The user selects a runbook and then fills in a single form. */
 import { useState } from 'react';
-import { FIRST_DRILL_ID } from '../../../../electron/contract/drill.ts';
+import { DEMO_ID } from '../../../../electron/contract/demo.ts';
 import type { Mode } from '../../../../electron/contract/vocabulary.ts';
 import { useNavigation } from '../../app/navigation.ts';
 import { Page, PageHead } from '../../app/Page.tsx';
@@ -22,7 +22,7 @@ import './start.css';
 const OTHER_MODE = { live: 'rehearsal', rehearsal: 'live' } as const;
 
 export function StartScreen({ route }: ScreenProps<'start'>) {
-  return route.runbook === FIRST_DRILL_ID && route.mode === 'rehearsal' ? (
+  return route.runbook === DEMO_ID && route.mode === 'rehearsal' ? (
     <DemoStart from={route.from} />
   ) : (
     <Questions route={route} />
@@ -49,7 +49,7 @@ function Questions({ route }: Pick<ScreenProps<'start'>, 'route'>) {
   const isLoaded = books.result !== null && (incidents.result ?? incidents.error) !== null;
 
   const choose = (id: string): void => {
-    if (id === FIRST_DRILL_ID && mode !== 'tabletop') return start({ runbook: id, mode: 'rehearsal' });
+    if (id === DEMO_ID && mode !== 'tabletop') return start({ runbook: id, mode: 'rehearsal' });
     setRunbook(id);
     setDraft({ ...EMPTY_START_DRAFT, outage: draft.outage, what: draft.what });
   };

@@ -1,7 +1,7 @@
 /** Collects facts about the organisation for use in scenario templates. Built-in examples are excluded. */
 import { z } from 'zod';
 import { isKnownGap } from '../../../../contract/after-action.ts';
-import { FIRST_DRILL_ID } from '../../../../contract/drill.ts';
+import { DEMO_ID } from '../../../../contract/demo.ts';
 import type { EscrowKeyView } from '../../../../contract/escrow-register.ts';
 import type { SystemRow } from '../../../../contract/home.ts';
 import { isMeasuredRecovery, type RunSummary } from '../../../../contract/run/summary.ts';
@@ -99,7 +99,7 @@ function joinFirst(names: readonly string[], most: number): string {
 
 function listExampleIds({ library }: DataFolderReader): Set<string> {
   const examples = library.list().flatMap((entry) => (isExample(entry) ? (entry.runbook ?? []) : []));
-  return new Set([FIRST_DRILL_ID, ...withParts(examples).map(({ front }) => front.id)]);
+  return new Set([DEMO_ID, ...withParts(examples).map(({ front }) => front.id)]);
 }
 
 /** Sorts by severity, highest first, then by shortest RTO. */

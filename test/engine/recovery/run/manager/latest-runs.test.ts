@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compareCodeUnits } from '../../../../../electron/contract/compare-code-units.ts';
-import { FIRST_DRILL_ID } from '../../../../../electron/contract/drill.ts';
+import { DEMO_ID } from '../../../../../electron/contract/demo.ts';
 import type { RunSummary } from '../../../../../electron/contract/run/summary.ts';
 import { listDueDrills } from '../../../../../electron/engine/console/drill/due-drills.ts';
 import { createHomeView } from '../../../../../electron/engine/console/home/home-view.ts';
@@ -16,7 +16,7 @@ const DRILLS = `drills:
 const NOW = Date.parse('2027-01-01T00:00:00Z');
 
 const finishedRun = fc.record({
-  runbook: fc.constantFrom('book', 'book', FIRST_DRILL_ID),
+  runbook: fc.constantFrom('book', 'book', DEMO_ID),
   mode: fc.constantFrom('live', 'rehearsal', 'tabletop'),
   state: fc.constantFrom('succeeded', 'aborted'),
   achieved_s: fc.option(fc.nat(100), { freq: 2 }),
