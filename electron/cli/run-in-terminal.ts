@@ -19,7 +19,7 @@ import { printCommand, printHowToResume } from './how-to-resume.ts';
 import { askOperator } from './run-in-terminal/operator.ts';
 import { Questions } from './run-in-terminal/questions.ts';
 import { StageProgress } from './run-in-terminal/stage-progress.ts';
-import { printStages, printResult, formatStepLines } from './run-text.ts';
+import { printStages, printResult, printVerdict, formatStepLines } from './run-text.ts';
 import type { Session } from './session.ts';
 import type { Terminal } from './terminal.ts';
 import { isFinalRunStatus } from '../contract/run/final-status.ts';
@@ -161,10 +161,13 @@ function printOutcome(
   const run: RunDocument = toRunDocument(view);
   if (jsonLines === true) io.stdout.write(toJsonLine({ type: 'run.summary', run }));
   else if (terminal.json) terminal.document({ run });
-  else if (run.finished_at !== null && view.pace !== undefined && terminal.interactive) printStages(terminal, view);
   else if (run.finished_at !== null) {
-    terminal.line(`Run ${run.id}, ${run.mode}, ${run.state}: ${run.runbook.id}`);
-    printResult(terminal, run);
+    if (view.pace !== undefined && terminal.interactive) printStages(terminal, view);
+    else {
+      terminal.line(`Run ${run.id}, ${run.mode}, ${run.state}: ${run.runbook.id}`);
+      printResult(terminal, run);
+    }
+    printVerdict(terminal, view);
   }
 }
 

@@ -3,7 +3,8 @@ import { LATE_COPY } from '../contract/copies.ts';
 import { NOT_ISOLATED } from '../contract/isolation.ts';
 import type { RunDocument, RunStepDocument, RunView, StepStatus } from '../contract/run.ts';
 import { isLineStep, LINE_STATUS_LABELS, linesOfRun, type LineStatus, type RunLine } from '../contract/run/lines.ts';
-import { formatClock, formatDuration, formatUtcDateTime, formatUtcTime } from '../contract/wording.ts';
+import { formatClock, formatDuration, formatUtcDateTime, formatUtcTime, SPELLED_OUT } from '../contract/wording.ts';
+import { judgeRun } from '../contract/run/outcome.ts';
 import { quoteForShell } from './own-command.ts';
 import type { Colour, Terminal } from './terminal.ts';
 import { describeOutageCorrection } from '../contract/outage-correction.ts';
@@ -121,17 +122,16 @@ export function printIsolation(terminal: Terminal, { server_isolated }: Pick<Run
 export function printResult(terminal: Terminal, run: RunDocument): void {
   if (run.tabletop !== undefined) return terminal.line(formatExerciseResult(terminal, run.tabletop));
   const { rto, rpo, clocks } = run;
-  const judged = (met: boolean | null): string =>
-    met === null ? 'not measured' : met ? terminal.paint('green', 'met') : terminal.paint('red', 'missed');
-  const span = (seconds: number | null): string => (seconds === null ? '–' : formatDuration(seconds));
-  const measured = ({ achieved_s, target_s, met }: typeof rto | typeof rpo): string =>
-    target_s === null
-      ? `${achieved_s === null ? 'not measured' : span(achieved_s)} (no objective set in the runbook)`
-      : `${span(achieved_s)}, objective ${span(target_s)}: ${judged(met)}`;
+  const span = (seconds: number | null): string => (seconds === null ? 'not measured' : formatDuration(seconds));
+  const measured = ({ achieved_s, target_s, met }: RunDocument['rto'], objective: string): string => {
+    if (target_s === null) return `${span(achieved_s)}; no ${objective} set`;
+    const verdict = met === null ? '' : `: ${terminal.paint(met ? 'green' : 'red', met ? 'met' : 'missed')}`;
+    return `${span(achieved_s)}; ${objective} ${span(target_s)}${verdict}`;
+  };
   for (const correction of run.outage_corrections ?? [])
     terminal.line(`Incident start corrected ${describeOutageCorrection(correction)}`);
-  terminal.line(`Recovery time (RTO): ${measured(rto)}`);
-  terminal.line(`Data loss (RPO):     ${measured(rpo)}`);
+  terminal.line(`Recovery time: ${measured(rto, SPELLED_OUT.RTO)}`);
+  terminal.line(`Data loss:     ${measured(rpo, SPELLED_OUT.RPO)}`);
   if (rpo.has_late_copy) terminal.line(terminal.paint('amber', LATE_COPY.warning));
   terminal.line(
     `Time spent: automated ${span(clocks.tool_s)}, manual ${span(clocks.human_s)}, waiting for third parties ${span(clocks.blocked_s)}`,
@@ -142,4 +142,15 @@ export function printResult(terminal: Terminal, run: RunDocument): void {
     terminal.line('  To stop it, run:', ...`  ${stop.map(quoteForShell).join(' ')}`.split('\n'));
   }
   if (run.forecast_finish !== null) terminal.line(`Estimated completion: ${formatUtcDateTime(run.forecast_finish)}`);
+}
+
+const OUTCOME_MARK = { success: MARK.succeeded, warning: MARK.overridden, failure: MARK.failed } as const;
+
+/** Prints the same verdict as the window. A tabletop exercise has its own result. */
+export function printVerdict(terminal: Terminal, view: RunView): void {
+  const outcome = view.mode === 'tabletop' ? null : judgeRun(view);
+  if (outcome === null) return;
+  const [mark, colour] = OUTCOME_MARK[outcome.result];
+  terminal.line(`${terminal.paint(colour, `${mark} ${outcome.title}.`)} ${outcome.summary}`);
+  for (const warning of outcome.warnings) terminal.line(`  ${warning}`);
 }

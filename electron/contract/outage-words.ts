@@ -2,7 +2,15 @@
 import { type ChosenCopy, LATE_COPY } from './copies.ts';
 import { type Attempt, metRpo, metRto, type OutageSummary, type OutageSystem } from './outage-summary.ts';
 import { describeCreatedRole } from './run/created-roles.ts';
-import { joinWithAnd, formatDuration, formatUtcDateTime, pluralize, systemName, toSentence } from './wording.ts';
+import {
+  joinWithAnd,
+  formatDuration,
+  formatUtcDateTime,
+  pluralize,
+  SPELLED_OUT,
+  systemName,
+  toSentence,
+} from './wording.ts';
 
 export interface OutageFigure {
   label: string;
@@ -39,7 +47,7 @@ export function describeOutage(outage: OutageSummary): OutagePage {
   const kept = closing?.kept ?? [];
   return {
     headline: systems.map(headlineOf).join(' '),
-    figures: systems.flatMap((system) => figuresOf(system, since, systems.length > 1)),
+    figures: systems.flatMap((system, index) => figuresOf(system, since, systems.length > 1, index === 0)),
     sections: [
       { title: 'What happened', paragraphs: whatHappened(outage) },
       {
@@ -74,13 +82,15 @@ function headlineOf({ system, state, down_s, said }: OutageSystem): string {
   }
 }
 
-function figuresOf(one: OutageSystem, since: string, isNamed: boolean): OutageFigure[] {
+function figuresOf(one: OutageSystem, since: string, isNamed: boolean, isFirst: boolean): OutageFigure[] {
   const label = (text: string): string =>
     isNamed ? `${systemName(one.system)}: ${text.charAt(0).toLowerCase()}${text.slice(1)}` : text;
-  const judge = (met: boolean | null, target: number | null, word: string): string =>
-    target === null
-      ? 'no objective set'
+  const judge = (met: boolean | null, target: number | null, objective: 'RTO' | 'RPO'): string => {
+    const word = isFirst ? SPELLED_OUT[objective] : objective;
+    return target === null
+      ? `no ${word} set`
       : `${met === null ? 'not evaluated against' : met ? 'within' : 'exceeds'} the ${formatDuration(target)} ${word}`;
+  };
   const from = timeInOutage(since, since);
   return [
     {

@@ -243,6 +243,7 @@ export const StepView = RunStepDocument.extend({
   restores_service: z.boolean().optional(), // stops the RTO clock
   by_person: z.boolean().optional(), // skipped by the operator
   by_hand: z.boolean().optional(), // marked as done manually; `assertions` shows what was verified
+  substituted: z.boolean().optional(), // this rehearsal runs a different command than a live recovery
   tty: z.boolean().optional(), // the program runs in its own terminal and accepts input
   /** The prompt for the operator, by step kind. */
   asks: z
@@ -323,6 +324,7 @@ export const RunView = RunDocument.extend({
   notes: z.array(NoteView),
   attachments: z.array(AttachmentView),
   dead: z.array(z.string()), // services that are down
+  lost: z.array(z.string()).optional(), // services that the runbook assumes to be lost
   injects: z.array(z.string()), // injects fired so far
   survivors: z.array(z.object({ step: StepPath, pid: z.int(), what: z.string() })),
   current: StepPath.nullable(), // the step that needs the operator's attention

@@ -15,6 +15,9 @@ export const PROOF_LEVEL_NAMES: Readonly<Record<ProofLevel, string>> = {
   'key-proven': 'App key checked',
 };
 
+/** Each screen and page spells out an objective once. */
+export const SPELLED_OUT = { RTO: 'RTO (recovery time objective)', RPO: 'RPO (recovery point objective)' } as const;
+
 /** Formats a duration with at most two units, such as `1 h 24 min`, `12 min 30 s`, `45 s` or `3 d 4 h`. */
 export function formatDuration(seconds: number): string {
   const total = Math.round(Math.abs(seconds));

@@ -9,9 +9,11 @@ import { commandFolder, wikiRunbook, wikiStep } from '../support/command-folder.
 const here = commandFolder();
 const echo = (id: string, more = ''): string => wikiStep(id, `kind: run\nrun: [echo, hello]\n${more}`);
 let report: Report;
+const printed = new Map<string, string>();
 
 async function rehearse(id: string): Promise<Report> {
-  const { stderr } = await here.run('run', id, '--mode', 'rehearsal', '--operator', 'Kim', '--runbooks', '.');
+  const { stdout, stderr } = await here.run('run', id, '--mode', 'rehearsal', '--operator', 'Kim', '--runbooks', '.');
+  printed.set(id, stdout);
   expect(stderr).not.toContain('blackstart: ');
   return Report.parse((await here.run('report', 'last', '--format', 'json')).json());
 }
@@ -36,6 +38,12 @@ beforeAll(async () => {
   report = await rehearse('wiki-restore');
 });
 afterAll(() => here.remove());
+
+it('does not end as a plain success in the terminal', () => {
+  expect(printed.get('wiki-restore')).toMatch(
+    /RTO \(recovery time objective\).*Rehearsal incomplete.*1 step was skipped.*2 steps were simulated.*1 step was run with a substitute.*2 steps were not run/su,
+  );
+});
 
 it('names each step that was left out, also in called runbooks, with what would prove it', () => {
   expect(report.not_proven?.map(({ id, why, proven_by }) => [id, why, proven_by])).toEqual([

@@ -57,6 +57,12 @@ describe('the first page of an outage', () => {
     expect(firstPage({})).toContain('25 h 20 min');
   });
 
+  it('spells out both objectives', () => {
+    expect(firstPage({}, [], { rto_s: 3600 })).toMatch(
+      /within the 1 h RTO \(recovery time objective\).*no RPO \(recovery point objective\) set/u,
+    );
+  });
+
   it('says that nothing is lost only where no copy is from after the outage began', () => {
     expect(firstPage({}, [], { lost_s: 0, is_by_copy: false })).toContain(
       'No data written before the incident was lost',

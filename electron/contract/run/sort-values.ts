@@ -1,16 +1,23 @@
 import type { RunView, StepView } from '../run.ts';
 import type { ValueView } from './unplanned.ts';
 
-/**
- * Sorts parameters by how likely they are to be wrong: used by the step, not used by a successful step, and mentioned
- * in the error.
- */
-export function sortValues({ values, steps }: Pick<RunView, 'values' | 'steps'>, step: StepView | null): ValueView[] {
+type Values = Pick<RunView, 'values' | 'steps'>;
+
+/** Returns 0 for the most suspect parameter: used by the step, not used by a successful step, and in the error. */
+function rank({ steps }: Values, step: StepView | null, { used_by, value }: ValueView): number {
+  if (!used_by.includes(step?.id ?? '')) return 4;
   const said = `${step?.said ?? ''} ${step?.reason ?? ''}`;
-  const rank = ({ used_by, value }: ValueView): number => {
-    if (!used_by.includes(step?.id ?? '')) return 4;
-    const hasWorked = steps.some(({ id, state }) => state === 'succeeded' && used_by.includes(id));
-    return (hasWorked ? 2 : 0) + (value !== '' && said.includes(value) ? 0 : 1);
-  };
-  return values.toSorted((a, b) => rank(a) - rank(b));
+  const hasWorked = steps.some(({ id, state }) => state === 'succeeded' && used_by.includes(id));
+  return (hasWorked ? 2 : 0) + (value !== '' && said.includes(value) ? 0 : 1);
+}
+
+/** Sorts parameters by how likely they are to be wrong. */
+export function sortValues(view: Values, step: StepView | null): ValueView[] {
+  return view.values.toSorted((a, b) => rank(view, step, a) - rank(view, step, b));
+}
+
+/** Returns the parameters that may have made a step fail and can be changed. */
+export function suspectValues(view: Values, step: StepView): ValueView[] {
+  if (step.missing.length > 0) return [];
+  return view.values.filter((value) => value.refusal === null && rank(view, step, value) === 0);
 }

@@ -177,6 +177,7 @@ export function viewStep(run: RunState, step: StepState, given: StepSources): St
     ...(restoresService(run.plan, plan) ? { restores_service: true } : {}),
     ...(step.isSkippedByPerson && step.state === 'skipped' ? { by_person: true } : {}),
     ...(step.byHand === null ? {} : { by_hand: true }),
+    ...substitution(run, step),
     undoable:
       plan.block.undo !== undefined &&
       (step.state === 'succeeded' || step.state === 'failed' || step.state === 'unknown'),
@@ -192,6 +193,10 @@ export function viewStep(run: RunState, step: StepState, given: StepSources): St
 function isAboutToBeSimulated(run: RunState, step: StepState, sources: RunViewSources): boolean {
   const isAhead = step.state === 'waiting' || (step.state === 'pending' && hasLines(run));
   return isAhead && sources.simulates?.(step) === true;
+}
+
+function substitution({ mode }: RunState, { plan }: StepState): Pick<StepView, 'substituted'> {
+  return mode === 'rehearsal' && typeof plan.block.modes?.rehearsal === 'object' ? { substituted: true } : {};
 }
 
 function isNotNeeded(step: StepState, sources: RunViewSources): boolean {

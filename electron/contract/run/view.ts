@@ -80,6 +80,7 @@ export function viewRun(run: RunState, sources: RunViewSources): RunView {
     notes: run.notes,
     attachments: run.attachments,
     dead: [...run.dead],
+    lost: [...(front.lost ?? [])],
     injects: run.injects,
     survivors: run.order.flatMap(({ plan, survivors }) =>
       survivors.map((survivor) => ({ step: plan.path, ...survivor })),

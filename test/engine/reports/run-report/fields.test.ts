@@ -254,6 +254,13 @@ describe('a run of which everything is known has each field', () => {
     expect(rows[1]?.[index]).toBe(value);
   });
 
+  it('shows the stored level `not proven` as "not verified"', () => {
+    const backups = full.data.backups.map((backup) => ({ ...backup, level: 'not proven' }));
+    expect(renderReport({ ...full, data: { ...full.data, backups } }, 'md')).toMatch(
+      /Verification level\W+not verified/u,
+    );
+  });
+
   it('says in the CSV why a step was not executed', () => {
     const rows = renderReport(full, 'csv').split('\r\n').map(cells);
     expect(rows[3]?.[rows[0]?.indexOf('deviation') ?? -1]).toBe('Skipped in rehearsals');
@@ -368,7 +375,7 @@ describe('each type of report says what it is', () => {
 
   it('a restore test, because somebody said so or because the runbook is held as nothing else', () => {
     const said = { ...fullReport(), identity: { ...fullReport().identity, type: 'restore test' as const } };
-    expect(opening(renderReport(said, 'html'))).toMatch(/RESTORE TEST[\s\S]*Restore test of 2026-09-15/u);
+    expect(opening(renderReport(said, 'html'))).toMatch(/RESTORE TEST[\s\S]*Restore test on 2026-09-15/u);
   });
 
   it('an escrow verification, with its annex and no timeline of a recovery', () => {

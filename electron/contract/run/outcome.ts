@@ -1,0 +1,118 @@
+/** Judges how a finished run went. A run is only a plain success if nothing deviated from the runbook. */
+import { LATE_COPY } from '../copies.ts';
+import type { RunView, StepView } from '../run.ts';
+import { formatDuration, pluralize, systemName, toSentence } from '../wording.ts';
+
+const DEVIATION_LABELS = {
+  failed: 'failed',
+  unknown: 'had an unknown outcome',
+  overridden: 'overridden',
+  manual: 'completed manually',
+  skipped: 'skipped',
+  simulated: 'simulated',
+  substituted: 'run with a substitute command',
+  'not-run': 'not run',
+} as const;
+type Deviation = keyof typeof DEVIATION_LABELS;
+
+export interface RunOutcome {
+  result: 'success' | 'warning' | 'failure';
+  title: string;
+  summary: string;
+  /** One sentence for each reason why the run is not a plain success. */
+  warnings: string[];
+}
+
+/** Returns null if a step ran as written or is on a branch that was not taken. Only meaningful once it has ended. */
+export function deviationOf({ state, simulated, by_hand, substituted, off_path }: StepView): Deviation | null {
+  if (off_path === true) return null;
+  switch (state) {
+    case 'succeeded':
+      if (simulated) return 'simulated';
+      return by_hand === true ? 'manual' : substituted === true ? 'substituted' : null;
+    case 'failed':
+    case 'unknown':
+    case 'overridden':
+    case 'skipped':
+      return state;
+    default:
+      return 'not-run';
+  }
+}
+
+/** Returns the steps on the branch that was taken. A call that went as written is represented by its child steps. */
+export function countedSteps({ steps }: Pick<RunView, 'steps'>): StepView[] {
+  const taken = steps.filter(({ off_path }) => off_path !== true);
+  return taken.filter((step) => {
+    const children = step.kind === 'call' ? taken.filter(({ id }) => id.startsWith(`${step.id}/`)) : [];
+    return children.length === 0 || (deviationOf(step) !== null && children.every((one) => deviationOf(one) === null));
+  });
+}
+
+/** The RTO clock also stops at a simulated step, and at the end of a run whose health check was skipped. */
+export function isServiceRecovered({ steps, state, rto }: Pick<RunView, 'steps' | 'state' | 'rto'>): boolean {
+  const restoring = steps.filter(({ restores_service, off_path }) => restores_service === true && off_path !== true);
+  if (restoring.length > 0) return restoring.some((step) => step.state === 'succeeded' && !step.simulated);
+  const hasGaps = steps.some(
+    (step) => step.kind !== 'notify' && ![null, 'manual', 'substituted'].includes(deviationOf(step)),
+  );
+  return state === 'succeeded' && rto.achieved_s !== null && !hasGaps;
+}
+
+/** Returns the services to show as down. A recovery replaces what its runbook lists as lost, and nothing else. */
+export function servicesStillDown(view: RunView): string[] {
+  if (view.mode !== 'live' && view.finished_at !== null) return [];
+  return isServiceRecovered(view) ? view.dead.filter((name) => view.lost?.includes(name) !== true) : view.dead;
+}
+
+function objectiveWarnings({ rto, rpo }: RunView): string[] {
+  const excess = ({ achieved_s, target_s }: RunView['rto']): string =>
+    formatDuration(Math.ceil((achieved_s ?? 0) - (target_s ?? 0)));
+  return [
+    rto.met === false && `The recovery time exceeded the RTO by ${excess(rto)}.`,
+    rpo.met === false && `The data loss exceeded the RPO by ${excess(rpo)}.`,
+    rpo.has_late_copy === true
+      ? LATE_COPY.warning
+      : rpo.target_s !== null && rpo.achieved_s === null && 'The data loss was not measured.',
+  ].filter((warning) => warning !== false);
+}
+
+function stepWarnings(view: RunView): string[] {
+  const deviations = countedSteps(view).map(deviationOf);
+  return Object.entries(DEVIATION_LABELS).flatMap(([deviation, label]) => {
+    const count = deviations.filter((one) => one === deviation).length;
+    const isActive = deviation === 'failed' || deviation === 'unknown';
+    const subject = isActive ? pluralize(count, 'step', 'steps') : pluralize(count, 'step was', 'steps were');
+    return count === 0 ? [] : [`${subject} ${label}.`];
+  });
+}
+
+/** Returns null while the run is unfinished. */
+export function judgeRun(view: RunView): RunOutcome | null {
+  if (view.finished_at === null) return null;
+  const isLive = view.mode === 'live';
+  const noun = isLive ? 'Recovery' : 'Rehearsal';
+  const name = systemName(view.system);
+  const isRecovered = isServiceRecovered(view);
+  const recovered = isLive ? `${name} is recovered.` : `${name} was recovered in this rehearsal.`;
+  const warnings = [
+    ...(view.left_behind ?? []).map((left) => toSentence(`Cleanup was incomplete for ${left}`)),
+    ...objectiveWarnings(view),
+    ...stepWarnings(view),
+    ...(view.open_warnings ?? []),
+  ];
+  if (view.state !== 'succeeded') {
+    const reason = view.aborted === undefined ? '' : ` Reason: ${toSentence(view.aborted)}`;
+    const summary = `The run was aborted ${isRecovered ? 'after' : 'before'} ${name} was recovered.${reason}`;
+    return { result: 'failure', title: `${noun} aborted`, summary, warnings };
+  }
+  if (view.left_behind !== undefined)
+    return { result: 'failure', title: `${noun} failed`, summary: 'The sandbox was not fully removed.', warnings };
+  if (!isRecovered) {
+    const summary = `The run finished without verifying that ${name} is recovered.`;
+    return { result: 'warning', title: isLive ? 'Recovery not verified' : 'Rehearsal incomplete', summary, warnings };
+  }
+  if (warnings.length > 0)
+    return { result: 'warning', title: `${noun} complete with warnings`, summary: recovered, warnings };
+  return { result: 'success', title: `${noun} complete`, summary: `${recovered} All steps succeeded.`, warnings };
+}

@@ -1,0 +1,73 @@
+import { describe, expect, it } from 'vitest';
+import type { RunView, StepView } from '../../../electron/contract/run.ts';
+import { judgeRun, servicesStillDown } from '../../../electron/contract/run/outcome.ts';
+import { runView, stepView } from '../../support/run-view.ts';
+
+const steps = (restore: Partial<StepView> = {}, health: Partial<StepView> = {}): StepView[] => [
+  stepView({ id: 'restore', number: 1, ...restore }),
+  stepView({ id: 'health', number: 2, restores_service: true, ...health }),
+];
+const live = (view: Partial<RunView> = {}): RunView => runView({ mode: 'live', steps: steps(), ...view });
+
+describe('the outcome of a run', () => {
+  it('is a success, named after the mode, if every step succeeded within the objectives', () => {
+    expect(judgeRun(live())).toMatchObject({ result: 'success', title: 'Recovery complete', warnings: [] });
+    expect(judgeRun(live({ mode: 'rehearsal' }))).toMatchObject({ result: 'success', title: 'Rehearsal complete' });
+    expect(judgeRun(live({ finished_at: null }))).toBeNull();
+  });
+
+  it.each<Partial<StepView>>([{ attempts: 2 }, { state: 'skipped', off_path: true }])(
+    'stays a success with a step that has %j',
+    (step) => expect(judgeRun(live({ steps: steps(step) }))?.result).toBe('success'),
+  );
+
+  it.each<[Partial<RunView>, string]>([
+    [{ steps: steps({ state: 'failed' }) }, '1 step failed.'],
+    [{ steps: steps({ state: 'unknown' }) }, '1 step had an unknown outcome.'],
+    [{ steps: steps({ state: 'skipped' }) }, '1 step was skipped.'],
+    [{ steps: steps({ state: 'overridden' }) }, '1 step was overridden.'],
+    [{ steps: steps({ state: 'not_executed' }) }, '1 step was not run.'],
+    [{ steps: steps({ simulated: true }) }, '1 step was simulated.'],
+    [{ steps: steps({ substituted: true }) }, '1 step was run with a substitute command.'],
+    [{ steps: steps({ by_hand: true }) }, '1 step was completed manually.'],
+    [{ rto: { target_s: 60, achieved_s: 60.2, met: false } }, 'The recovery time exceeded the RTO by 1 s.'],
+    [
+      { rpo: { target_s: 60, achieved_s: 180, met: false, newest_at: null } },
+      'The data loss exceeded the RPO by 2 min.',
+    ],
+    [{ rpo: { target_s: 60, achieved_s: null, met: null, newest_at: null } }, 'The data loss was not measured.'],
+    [{ open_warnings: ['The port does not match.'] }, 'The port does not match.'],
+  ])('has a warning: %#', (view, warning) => {
+    expect(judgeRun(live(view))).toMatchObject({
+      result: 'warning',
+      title: 'Recovery complete with warnings',
+      warnings: [warning],
+    });
+  });
+
+  it('counts a step of a called runbook once', () => {
+    const called = [
+      stepView({ id: 'db', number: 3, kind: 'call', state: 'skipped' }),
+      stepView({ id: 'db/load', number: 4, state: 'skipped' }),
+    ];
+    expect(judgeRun(live({ steps: [...steps(), ...called] }))?.warnings).toEqual(['1 step was skipped.']);
+  });
+
+  it('claims no recovery if the health check did not really pass', () => {
+    expect(judgeRun(live({ steps: steps({}, { state: 'overridden' }) }))?.title).toBe('Recovery not verified');
+    expect(judgeRun(runView({ steps: steps({}, { simulated: true }) }))?.title).toBe('Rehearsal incomplete');
+    const withoutCheck = steps({ state: 'skipped' }, { restores_service: false });
+    expect(judgeRun(live({ steps: withoutCheck }))?.title).toBe('Recovery not verified');
+  });
+
+  it('is a failure after an abort or an incomplete cleanup', () => {
+    expect(judgeRun(live({ state: 'aborted' }))).toMatchObject({ result: 'failure', title: 'Recovery aborted' });
+    expect(judgeRun(runView({ steps: steps(), left_behind: ['db: not removed'] }))?.result).toBe('failure');
+  });
+});
+
+it('a recovery clears only the services that its runbook replaces', () => {
+  const down = { dead: ['old-server', 'phone'], lost: ['old-server'] };
+  expect(servicesStillDown(live(down))).toEqual(['phone']);
+  expect(servicesStillDown(live({ ...down, steps: steps({}, { state: 'skipped' }) }))).toEqual(down.dead);
+});
