@@ -5,6 +5,7 @@
  * @type {Record<string, { isLong?: boolean, folder?: string, shots: Record<string, string> }>}
  */
 export const PICTURES = {
+  demo: { shots: { recovery: 'end-dark' } },
   prove: {
     shots: {
       proof: 'came-back-dark',

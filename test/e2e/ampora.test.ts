@@ -167,8 +167,10 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', { r
     expect(stops.filter(({ asked }) => asked === 'line').length).toBeLessThanOrEqual(6);
     expect(stops.filter(({ asked }) => asked === 'start')).toEqual([]);
     await look('end');
-    expect(await page.locator('.clocks').textContent()).toContain(CLOCKS.recoveredIn(4 * 3600));
-    expect(await page.locator('.clocks').textContent()).toMatch(/Measured data loss\d+ s/u);
+    expect(await page.locator('.clocks').textContent()).toContain(
+      CLOCKS.recoveryTime + CLOCKS.objective('RTO', 4 * 3600),
+    );
+    expect(await page.locator('.clock.rpo').textContent()).toMatch(/^Data loss.*15 min\d+ s *RPO met/u);
   }, 240_000);
 
   it('shows at each step what proves it', async () => {

@@ -19,7 +19,7 @@ import { enginePids } from '../support/engine-processes.ts';
 import { TEXTS } from '../support/texts.ts';
 import { CLOCKS } from '../../renderer/src/screens/run/texts.ts';
 import { startDemo } from '../support/start-run.ts';
-import { press } from '../support/fill-in.ts';
+import { more } from '../support/fill-in.ts';
 import { TOOLS } from '../../renderer/src/screens/run/unplanned/texts.ts';
 
 const dataDir = mkdtempSync(join(tmpdir(), 'blackstart-broken-'));
@@ -74,7 +74,7 @@ describe('a backup that was damaged', () => {
       await page.keyboard.press('Control+Enter');
       return !(await dialog.isVisible());
     });
-    await press(page, page.getByRole('button', { name: TOOLS.runbook }));
+    await more(page, TOOLS.runbook);
     await dialog.getByRole('listitem').filter({ hasText: 'Verify the backup checksum' }).getByText('Skipped').waitFor();
     await page.keyboard.press('Escape');
   });
@@ -105,6 +105,7 @@ describe('an engine that is killed', () => {
   it('ends well all the same', async () => {
     await driveRun(page, { passphrase: DEMO_DRIVE_OPTIONS.passphrase }, 120_000);
     await page.screenshot({ path: join(pictures, 'end.png') });
-    expect(await page.locator('.clock.big').textContent()).toContain(CLOCKS.recoveredIn(null));
+    expect(await page.locator('.clock.rto').textContent()).toContain(CLOCKS.recoveryTime);
+    expect(await page.locator('.outcome h1').textContent()).toBe('Rehearsal complete with warnings');
   }, 150_000);
 });

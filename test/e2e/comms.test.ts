@@ -92,9 +92,11 @@ describe('a run', () => {
     expect(await row('Regulators').innerText()).toMatch(
       /once, within 4 h[\s\S]*Only if regulator duty is yes \(decided in a later step\)/u,
     );
-    const clock = page.locator('.clock.told-next');
+    const clock = page.locator('.reminder');
     const place = await clock.boundingBox();
-    await expect.poll(() => clock.innerText(), { timeout: 60_000 }).toMatch(/Notify: Executive team.*was due/su);
+    await expect
+      .poll(() => clock.innerText(), { timeout: 60_000 })
+      .toMatch(/Notify Executive team.*(?:Due now|overdue)/su);
     expect((await clock.boundingBox())?.width).toBe(place?.width);
     await expect.poll(() => row('Executive team').innerText(), { timeout: 90_000 }).toMatch(/due now|overdue by/u);
     await look('overdue');

@@ -6,7 +6,14 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { driveRun, enterUntil, DEMO_DRIVE_OPTIONS, primaryLabel, tabTo } from '../support/drive-console.ts';
+import {
+  countFailuresOnTimeline,
+  driveRun,
+  enterUntil,
+  DEMO_DRIVE_OPTIONS,
+  primaryLabel,
+  tabTo,
+} from '../support/drive-console.ts';
 import { launchConsole, until, type LaunchedConsole } from '../support/electron.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { TEXTS } from '../support/texts.ts';
@@ -14,6 +21,7 @@ import { CLOCKS } from '../../renderer/src/screens/run/texts.ts';
 import { confirmDemoCard, openDemoCard } from '../support/start-run.ts';
 import { DEMO, GET_STARTED } from '../../renderer/src/screens/home/texts.ts';
 import { goTo } from '../support/go-to.ts';
+import { takePictures } from '../support/look.ts';
 
 const dataDir = mkdtempSync(join(tmpdir(), 'blackstart-demo-'));
 const pictures = join(ROOT, 'screenshots', 'demo');
@@ -66,11 +74,13 @@ describe('the demo in the window', () => {
       },
       150_000,
     );
-    await picture('end');
-    expect(await page.locator('.tl .p-failed').count(), 'steps that failed on the way').toBe(1);
+    await takePictures(opened, pictures, 'end');
+    expect(await countFailuresOnTimeline(page), 'steps that failed on the way').toBe(1);
     expect(seen.join('\n')).toContain('Get approval');
-    expect(await page.locator('.clock.big').textContent()).toContain(CLOCKS.recoveredIn(600));
-    expect(await page.locator('.clock.big').textContent()).toContain(CLOCKS.verdict(true, ''));
+    expect(await page.locator('.clock.rto').textContent()).toContain(CLOCKS.objective('RTO', 600));
+    expect(await page.locator('.bar').textContent()).not.toContain('Down:');
+    expect(await page.locator('.clock.rto').textContent()).toContain('RTO met');
+    expect(await page.locator('.outcome h1').textContent()).toBe('Rehearsal complete');
   }, 180_000);
 
   it('shows the report, in a frame in which nothing runs', async () => {

@@ -94,7 +94,7 @@ describe('an incident', () => {
     expect(await page.evaluate('document.body.dataset.mode')).toBe('rehearsal');
     expect(await text(card('Ledger'))).toMatch(/Ready to start.*RTO 2 h/u);
     expect(await text(page.getByRole('region', { name: CLOCKS.label }))).toMatch(
-      /Since incident start 0:2\d:\d\d.*0 of 3/u,
+      /Since incident start 2\d min.*0 of 3/u,
     );
   });
 
@@ -172,7 +172,7 @@ describe('an incident', () => {
     await backToIncident();
     await expect
       .poll(() => text(page.getByRole('region', { name: CLOCKS.label })))
-      .toMatch(/Total recovery time 0:2\d:\d\d.*3 of 3 all RTOs met.*Booking Portal/u);
+      .toMatch(/Total recovery time 2\d min.*3 of 3 every RTO \(recovery time objective\) met.*Booking Portal/u);
     await more('Report');
     const sheet = page.frameLocator('iframe.sheet');
     await sheet.getByText('Recovery time by system').waitFor();
@@ -259,7 +259,10 @@ describe('the run of a laptop that died', () => {
     await page.getByRole('button', { name: /^Take over run/u }).click();
     await expect.poll(() => stepHeading(page)).toContain('Print the share sheets');
     expect(await text(page.locator('.step-head').first())).toContain('Outcome unknown');
-    expect(await text(page.locator('.clocks'))).toMatch(/Elapsed since incident start.* 0:5\d:\d\d/u);
+    await page.keyboard.press('v');
+    expect(await text(dialog.locator('.other-clocks'))).toMatch(/^Elapsed 5\d min/u);
+    await page.keyboard.press('Escape');
+    await dialog.waitFor({ state: 'detached' });
     await page
       .getByText(/Taken over from device/u)
       .first()

@@ -108,6 +108,7 @@ it.runIf(isLongRun)(
         await page.keyboard.press('Escape');
       },
       tell: async () => {
+        expect(await page.locator('.line-step[aria-pressed=true]').innerText()).toContain('Step tell');
         await page.locator('.watched').getByText('restoring base/16386', { exact: true }).waitFor();
         await page.keyboard.press('Escape');
         await page.keyboard.press('ArrowUp');
@@ -226,7 +227,7 @@ it('leaves a failed step for its fallback with one key, and has room for a long 
   expect(new Set(edges).size).toBe(1);
 
   await page.keyboard.press('f');
-  await page.getByRole('button', { name: NEXT_ACTION.startLine(2, false) }).waitFor();
+  await page.getByRole('button', { name: NEXT_ACTION.startLine(false) }).waitFor();
   await enterUntil(page, () => page.locator('.step-progress').isVisible());
   await page.locator('.step-progress').getByText(PROGRESS.rows(1, 2)).waitFor();
   await takePictures(opened, PICTURES, 'rows');

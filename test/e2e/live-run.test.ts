@@ -388,7 +388,13 @@ describe('the run', () => {
   it('asks again at its end for what was deferred, and is over', async () => {
     await enterUntil(page, async () => (await primaryLabel(page)) === 'Confirm as done');
     await enterUntil(page, async () => /^Close incident/u.test((await primaryLabel(page)) ?? ''));
-    expect(await page.locator('.clock.big').textContent()).toContain(CLOCKS.recoveredIn(3600));
+    expect(await page.locator('.clock.rto').textContent()).toContain(
+      CLOCKS.recoveryTime + CLOCKS.objective('RTO', 3600),
+    );
+    expect(await page.getByRole('list', { name: 'Warnings' }).innerText()).toMatch(
+      /1 step failed[^]*1 step was overridden/u,
+    );
+    expect(await page.locator('.outcome.c-amber').count()).toBe(1);
     await look('end');
   });
 });

@@ -5,8 +5,15 @@ import { expect, it, onTestFinished } from 'vitest';
 import { CLOSING, OPEN_WORK } from '../../renderer/src/screens/closing/texts.ts';
 import { ENROL } from '../../renderer/src/screens/people/texts.ts';
 import { ABORT, HANDOVER, OUTCOME } from '../../renderer/src/screens/run/dialogs/texts.ts';
-import { CLOCKS, NEXT_ACTION } from '../../renderer/src/screens/run/texts.ts';
-import { CHANGE, COMMAND, READING, STATUS, STEP_PARAMS } from '../../renderer/src/screens/run/unplanned/texts.ts';
+import { NEXT_ACTION } from '../../renderer/src/screens/run/texts.ts';
+import {
+  CHANGE,
+  COMMAND,
+  READING,
+  STATUS,
+  STEP_PARAMS,
+  TOOLS,
+} from '../../renderer/src/screens/run/unplanned/texts.ts';
 import { COPIES, OUTAGE, PICKER, START, WARNINGS } from '../../renderer/src/screens/start/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { spawnInTerminal } from '../support/at-terminal.ts';
@@ -61,8 +68,8 @@ async function startFromProvenCopy(opened: LaunchedConsole): Promise<void> {
 async function changePort(opened: LaunchedConsole, night: Night): Promise<void> {
   const { page } = opened;
   const dialog = page.getByRole('dialog');
-  await enterUntilLabel(opened, NEXT_ACTION.tryAgain);
-  await page.locator('.clocks').getByText(CLOCKS.notKnown).waitFor();
+  await enterUntilLabel(opened, TOOLS.change);
+  await page.locator('.clocks').getByText('Blocked at step').waitFor();
   await look(opened, 'failed');
   await press(page, page.locator('.ways-on').getByRole('button', { name: /port/iu }));
   await write(page, dialog.getByLabel(CHANGE.now), night.port);
@@ -259,7 +266,7 @@ async function takeAnotherCopy(opened: LaunchedConsole): Promise<void> {
   const dialog = page.getByRole('dialog');
   await page.getByText('the dump is truncated').first().waitFor();
   await look(opened, 'failed-copy');
-  await press(page, page.getByRole('button', { name: STEP_PARAMS.otherCopy }));
+  await press(page, page.locator('.ways-on').getByRole('button', { name: STEP_PARAMS.otherCopy }));
   await choose(page, dialog.locator('.copies'), /min data loss\s*Verified/u);
   await write(page, dialog.getByLabel(CHANGE.reason.label), 'The newest copy is cut off');
   await look(opened, 'other-copy');

@@ -121,7 +121,7 @@ it('goes on with a recovery that a terminal left, with the text as it was correc
   await page.keyboard.press('Enter');
   await expect.poll(() => primaryLabel(page)).toMatch(/^Close incident/u);
   const left = page.getByText('A service started by this recovery is still running.').locator('..');
-  const [, pid = ''] = /process (\d+)/u.exec(await left.innerText()) ?? [];
+  const [, pid = ''] = /PID (\d+)/u.exec(await left.innerText()) ?? [];
   onTestFinished(() => {
     process.kill(Number(pid));
   });

@@ -405,7 +405,7 @@ describe('a run', () => {
     await expect.poll(() => page.evaluate('innerWidth')).toBe(640);
     await page.screenshot({ path: join(pictures, 'run-zoom-200.png') });
     expect(await page.evaluate('document.documentElement.scrollWidth <= innerWidth')).toBe(true);
-    for (const part of ['.clocks', '.line-list', '.now-step', '.actions', '.tl-panel'])
+    for (const part of ['.clocks', '.line-list', '.now-step', '.actions'])
       expect(await page.locator(part).isVisible()).toBe(true);
     await opened.app.evaluate(({ BrowserWindow }) => {
       BrowserWindow.getAllWindows()[0]?.webContents.setZoomFactor(1);

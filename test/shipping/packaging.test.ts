@@ -25,11 +25,10 @@ import {
   signerFromSeed,
 } from '../../electron/engine/base/signed-note/note.ts';
 import { appLayout } from '../../electron/engine/base/platform/app-layout.ts';
-import { CLOCKS } from '../../renderer/src/screens/run/texts.ts';
 import { ensureElectron } from '../../scripts/electron-runtime.mjs';
 import { checkBundle } from '../../scripts/bundle-manifest.ts';
 import { makePackage } from '../../scripts/package.mjs';
-import { driveRun, DEMO_DRIVE_OPTIONS } from '../support/drive-console.ts';
+import { countFailuresOnTimeline, driveRun, DEMO_DRIVE_OPTIONS } from '../support/drive-console.ts';
 import { enginePids } from '../support/engine-processes.ts';
 import { openPackagedWindow } from '../support/packaged-window.ts';
 import { startDemo } from '../support/start-run.ts';
@@ -189,7 +188,8 @@ describe('the packaged app', () => {
     );
     expect(isLinux ? enginePids(dataDir).length : 1, 'engines in a utility process').toBe(1);
     await driveRun(page, DEMO_DRIVE_OPTIONS, 240_000);
-    expect(await page.locator('.tl .p-failed').count(), 'steps that failed on the way').toBe(1);
-    expect(await page.locator('.clock.big').textContent()).toContain(CLOCKS.verdict(true, ''));
+    expect(await countFailuresOnTimeline(page), 'steps that failed on the way').toBe(1);
+    expect(await page.locator('.clock.rto').textContent()).toContain('RTO met');
+    expect(await page.locator('.outcome h1').textContent()).toBe('Rehearsal complete');
   }, 300_000);
 });

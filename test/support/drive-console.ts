@@ -2,7 +2,7 @@
 import type { Locator, Page } from 'playwright';
 import { vi } from 'vitest';
 import { DEMO_PASSPHRASE } from '../../electron/contract/demo.ts';
-import { CHANGE } from '../../renderer/src/screens/run/unplanned/texts.ts';
+import { CHANGE, TOOLS } from '../../renderer/src/screens/run/unplanned/texts.ts';
 
 const WAIT = { timeout: 30_000, interval: 100 };
 
@@ -105,7 +105,7 @@ export async function stepHeading(page: Page): Promise<string> {
 
 /** Returns a string that changes whenever the run advances, built from the step, its state and the current prompt. */
 async function moment(page: Page): Promise<string> {
-  const [line] = await page.locator('.step-head').allTextContents();
+  const [line] = await page.locator('.step-head > .grow').allTextContents();
   return `${(await primaryLabel(page)) ?? ''} ${(line ?? '').replace(/\d+:\d\d.*/u, '')}`;
 }
 
@@ -114,12 +114,22 @@ async function movedOn(page: Page): Promise<() => Promise<boolean>> {
   return async () => (await moment(page)) !== before;
 }
 
+/** Opens the details dialog, and returns the number of failures on its timeline. */
+export async function countFailuresOnTimeline(page: Page): Promise<number> {
+  const timeline = page.locator('.tl');
+  await pressUntil(page, 'v', timeline);
+  const count = await timeline.locator('.p-failed').count();
+  await page.keyboard.press('Escape');
+  await timeline.waitFor({ state: 'detached' });
+  return count;
+}
+
 export interface DriveRunOptions {
   /** Matches the label of the option to select in a decision. Defaults to the first option. */
   decide?: RegExp;
   /** Passphrase of the only person who can approve. */
   passphrase: string;
-  /** New value for the first parameter of a failed step. */
+  /** New value for the parameter that a failed step offers to change. */
   mend?: string;
   /** Stop before taking a primary action that matches this pattern. */
   stopAt?: RegExp;
@@ -153,7 +163,7 @@ async function act(page: Page, label: string | null, manners: DriveRunOptions): 
     return;
   }
   if (label.startsWith('Approve')) return approve(page, manners.passphrase);
-  if (label.startsWith('Retry') && manners.mend !== undefined) return changeValue(page, manners.mend);
+  if (label.startsWith(TOOLS.change) && manners.mend !== undefined) return changeValue(page, manners.mend);
   if (label.startsWith('Confirm')) await tickAll(page);
   if (label.startsWith('Decide')) await choose(page, manners.decide);
   if (label.startsWith('Mark as notified'))
@@ -163,7 +173,7 @@ async function act(page: Page, label: string | null, manners: DriveRunOptions): 
 
 async function changeValue(page: Page, value: string): Promise<void> {
   const dialog = page.getByRole('dialog');
-  await pressUntil(page, 'c', dialog);
+  await enterUntil(page, () => dialog.isVisible());
   await tabTo(page, dialog.getByLabel(CHANGE.now));
   await page.keyboard.press('Control+a');
   await page.keyboard.type(value);

@@ -12,18 +12,34 @@ interface ClockProps {
   met?: boolean | null;
   alert?: 'amber' | 'red' | false;
   className?: string;
+  /** Shown at the end of the label's line. */
+  objective?: string;
+  /** Shown next to the value. */
+  children?: ReactNode;
 }
 
-export function Clock({ label, value, unit = false, note, met = null, alert = false, className = '' }: ClockProps) {
+export function Clock({
+  label,
+  value,
+  unit = false,
+  note,
+  met = null,
+  alert = false,
+  className = '',
+  objective,
+  children,
+}: ClockProps) {
   const tone = met === true ? 'green' : 'red';
   return (
     <div className={`clock ${className}${alert === false ? '' : ` alert c-${alert}`}`}>
       <span className={alert === false ? 'label' : 'label tx'}>
         {alert !== false && <Glyph tone={alert} size={12} />}
         {label}
+        {objective !== undefined && <span className="aside">{objective}</span>}
       </span>
       <span className="v">
         {value} {unit !== false && <small className="s13 t3">{unit}</small>}
+        {children}
       </span>
       <span className={met === null ? 'sub' : `sub st c-${tone}`}>
         {met !== null && <Glyph tone={tone} size={12} />}

@@ -1,5 +1,5 @@
 /** Incident totals: elapsed time, the number of recovered systems, and when the last one recovers. */
-import { formatClock, formatDuration } from '../../../../electron/contract/wording.ts';
+import { formatDuration } from '../../../../electron/contract/wording.ts';
 import type { IncidentView } from '../../../../electron/contract/incident-view.ts';
 import { Clock } from '../../components/Clock.tsx';
 import { systemName, formatDayTime } from '../../wording.ts';
@@ -17,7 +17,7 @@ export function IncidentClocks({ view, now }: { view: IncidentView; now: number 
       <Clock
         className="big"
         label={done !== null ? CLOCKS.totalRecoveryTime : CLOCKS.elapsed(view.state === 'closed')}
-        value={formatClock(done ?? Math.max(0, (end - Date.parse(view.outage_at)) / 1000))}
+        value={formatDuration(done ?? Math.max(0, (end - Date.parse(view.outage_at)) / 1000))}
         note={CLOCKS.outage(formatDayTime(view.outage_at, now), total.target_s)}
       />
       <Clock

@@ -1,6 +1,6 @@
 /** UI strings for the incident screen. */
 import type { CriticalPathPart, IncidentMember, IncidentView } from '../../../../electron/contract/incident-view.ts';
-import { formatDuration, pluralize } from '../../../../electron/contract/wording.ts';
+import { formatDuration, pluralize, SPELLED_OUT } from '../../../../electron/contract/wording.ts';
 import { type StatusLabel, RUN_LABELS } from '../../components/texts.ts';
 import { formatDayTime, formatHourMinute, formatMinutes, systemName } from '../../wording.ts';
 
@@ -82,9 +82,11 @@ export const CLOCKS = {
   systemsBack: 'Systems recovered',
   ofTotal: (total: number) => `of ${total}`,
   outlook: (endangered: number) =>
-    endangered === 0 ? 'all RTOs can still be met' : `${endangered} expected to miss RTO`,
-  everyTargetMet: 'all RTOs met',
-  missed: (missed: number) => (missed > 0 ? `${missed} missed RTO` : 'RTO not met'),
+    endangered === 0
+      ? `every ${SPELLED_OUT.RTO} can still be met`
+      : `${endangered} expected to miss the ${SPELLED_OUT.RTO}`,
+  everyTargetMet: `every ${SPELLED_OUT.RTO} met`,
+  missed: (missed: number) => (missed > 0 ? `${missed} missed the ${SPELLED_OUT.RTO}` : `${SPELLED_OUT.RTO} not met`),
   lastSystem: (isBack: boolean) => (isBack ? 'Last system recovered' : 'Last system (estimated)'),
   time: (time: string) => `${time} UTC`,
   afterOutage: (duration: string) => `${duration} after incident start`,

@@ -1,9 +1,8 @@
 /** The action bar below the step, with the primary action followed by secondary actions. */
 import { StepActions } from './StepActions.tsx';
 import type { RunView, StepView } from '../../../../electron/contract/run.ts';
-import { useNavigation } from '../../app/navigation.ts';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
-import { MoreMenu } from '../../components/MoreMenu.tsx';
+import { type MoreItem, MoreMenu } from '../../components/MoreMenu.tsx';
 import { useEngine, useEngineState } from '../../engine-context.ts';
 import { useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
 import { type AllowedActions, allowedActions, NO_ACTIONS, takesNoCommands } from './allowed-actions.ts';
@@ -11,6 +10,8 @@ import type { RunDialog } from './dialogs/RunDialogs.tsx';
 import type { ReasonedCommand } from './dialogs/texts.ts';
 import { lineStartedBy, type NextAction } from './next-action.ts';
 import { ACTIONS, NEXT_ACTION, SHORTCUTS } from './texts.ts';
+import { TOOLS } from './unplanned/texts.ts';
+import { hasOpenTerminal } from './unplanned/use-run-tools.ts';
 import type { RunSession } from './use-run.ts';
 import { CORRECT_OUTAGE } from '../start/texts.ts';
 
@@ -20,6 +21,8 @@ interface ActionBarProps {
   step: StepView | null;
   action: NextAction;
   answer: { label: string | null; missing: string | null } | null;
+  /** Menu items that do not depend on the step. */
+  tools: readonly MoreItem[];
   onPress(): void;
   onDialog(dialog: RunDialog): void;
 }
@@ -38,11 +41,12 @@ export function PrimaryAction({ run, action, answer, onPress }: PrimaryActionPro
 }
 
 /** Returns the overflow menu items. While a command runs, Note and Attach move to the bar instead. */
-function moreItems({ view, step, onDialog }: ActionBarProps, can: AllowedActions, attach: () => unknown) {
+function moreItems({ view, step, tools, onDialog }: ActionBarProps, can: AllowedActions, attach: () => unknown) {
   const open = (dialog: RunDialog) => (): void => onDialog(dialog);
   const ask = (verb: ReasonedCommand) => open({ kind: 'reason', verb });
   const [running, audience] = [step?.state === 'running', firstDue(view)];
   return [
+    ...tools,
     !running && { id: 'note', label: ACTIONS.note, letter: 'N', run: open({ kind: 'note' }) },
     !running && { id: 'attach', label: ACTIONS.attach, letter: 'A', run: attach },
     can.override && { id: 'override', label: ACTIONS.override, run: ask('override') },
@@ -67,12 +71,10 @@ function moreItems({ view, step, onDialog }: ActionBarProps, can: AllowedActions
 }
 
 export function ActionBar(props: ActionBarProps) {
-  const { run, view, step, action, answer, onPress, onDialog } = props;
+  const { run, view, step, action, answer, tools, onPress, onDialog } = props;
   const over = takesNoCommands(view);
   // Hide step actions next to "Start stage", where "Skip" would appear to skip the whole stage.
   const can = step === null || over || lineStartedBy(view, step) !== undefined ? NO_ACTIONS : allowedActions(step);
-  const { go } = useNavigation();
-  const ended = view.finished_at !== null;
   const needsDecision = !over && (step?.state === 'failed' || step?.state === 'unknown');
   const running = !over && step?.state === 'running';
   const attach = useAttach(run, step);
@@ -83,12 +85,8 @@ export function ActionBar(props: ActionBarProps) {
     again === null || step?.typed_secrets === undefined
       ? null
       : () => run.send({ do: 'retry', step: again, ask_again: true });
+  const retry = again === null ? null : () => run.send({ do: 'retry', step: again });
   useShortcuts([
-    ended && {
-      key: 'w',
-      label: SHORTCUTS.recordDebrief,
-      run: () => go({ screen: 'report', run: view.id, ask: 'hot-wash' }),
-    },
     !over && { key: 'n', label: SHORTCUTS.writeNote, run: open({ kind: 'note' }) },
     !over && {
       key: 'a',
@@ -98,19 +96,12 @@ export function ActionBar(props: ActionBarProps) {
     !over &&
       audience !== null && { key: 'u', label: SHORTCUTS.sendNextNotification, run: open({ kind: 'tell', audience }) },
     retype !== null && { key: 'r', label: SHORTCUTS.retypeSecret, run: retype },
-    again !== null && { key: 't', label: SHORTCUTS.tryAgain, run: () => run.send({ do: 'retry', step: again }) },
+    retry !== null && { key: 't', label: SHORTCUTS.tryAgain, run: retry },
   ]);
   return (
     <div className="actions">
       <PrimaryAction action={action} answer={answer} run={run} onPress={onPress} />
-      {ended && action.kind !== 'report' && (
-        <Button to={{ screen: 'report', run: view.id }}>{NEXT_ACTION.openReport}</Button>
-      )}
-      {ended && (
-        <Button letter="W" to={{ screen: 'report', run: view.id, ask: 'hot-wash' }}>
-          {ACTIONS.recordDebrief}
-        </Button>
-      )}
+      {retry !== null && action.kind === 'change' && <Button onPress={retry}>{NEXT_ACTION.tryAgain}</Button>}
       {retype !== null && (
         <Button letter="R" onPress={retype}>
           {ACTIONS.typeSecretAgain}
@@ -118,13 +109,18 @@ export function ActionBar(props: ActionBarProps) {
       )}
       <StepActions can={can} step={step} onDialog={onDialog} />
       <span className="end">
+        {!over && hasOpenTerminal(view) && (
+          <Button look="quiet" onPress={open({ kind: 'command' })}>
+            {TOOLS.openTerminal}
+          </Button>
+        )}
         {running && (
-          <Button look="quiet" letter="N" onPress={open({ kind: 'note' })}>
+          <Button look="quiet" onPress={open({ kind: 'note' })}>
             {ACTIONS.noteButton}
           </Button>
         )}
         {running && (
-          <Button look="quiet" letter="A" onPress={attach}>
+          <Button look="quiet" onPress={attach}>
             {ACTIONS.attachButton}
           </Button>
         )}
@@ -133,7 +129,7 @@ export function ActionBar(props: ActionBarProps) {
             {ACTIONS.stopStep}
           </Button>
         )}
-        <MoreMenu items={over ? [] : moreItems(props, can, attach)} />
+        <MoreMenu items={over ? tools : moreItems(props, can, attach)} />
       </span>
     </div>
   );

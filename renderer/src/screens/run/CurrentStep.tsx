@@ -14,7 +14,7 @@ import { Prose } from '../../components/Prose.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { focusRequiredField, useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
 import { useNow } from '../../use-now.ts';
-import { formatStepClock, formatUntilDue } from '../../wording.ts';
+import { formatUntilDue } from '../../wording.ts';
 import { StepQuestion } from './questions/StepQuestion.tsx';
 import { Assertions } from './Assertions.tsx';
 import type { RunDialog } from './dialogs/RunDialogs.tsx';
@@ -31,7 +31,9 @@ import { ApprovalQuestion } from './questions/ApprovalQuestion.tsx';
 import { NoReturnQuestion } from './questions/NoReturnQuestion.tsx';
 import { stepSeconds } from './step-list.ts';
 import { STEP, describeStepResult, reasonLine, stateLine } from './texts.ts';
-import { RunTools } from './unplanned/RunTools.tsx';
+import { RunSummary } from './end/RunSummary.tsx';
+import { END } from './end/texts.ts';
+import type { RunOutcome } from '../../../../electron/contract/run/outcome.ts';
 import type { RunSession } from './use-run.ts';
 import { actionsShown } from '../../../../electron/contract/run/step-commands.ts';
 
@@ -49,7 +51,7 @@ function Time({ step }: { step: StepView }) {
   const isOnTime = step.forecast !== null && Date.parse(step.forecast.end) > now + CLOCK_LAG_MS;
   return (
     <div className="end">
-      <span className={`semi tn${over ? ' tx c-amber' : ''}`}>{formatStepClock(spent)}</span>
+      <span className={`semi tn${over ? ' tx c-amber' : ''}`}>{formatDuration(spent)}</span>
       {step.budget_s !== null && <span className="t3"> {STEP.ofBudget(formatDuration(step.budget_s))}</span>}
       {step.state === 'running' && step.forecast !== null && (isOnTime || over) && (
         <div className="s12 t2">{STEP.forecast(isOnTime, formatUntilDue(step.forecast.end, now))}</div>
@@ -69,7 +71,7 @@ function Body({
   view,
   step,
   onDialog,
-}: Omit<CurrentStepProps, 'covered' | 'children' | 'onSelect'> & { step: StepView }) {
+}: Omit<CurrentStepProps, 'covered' | 'outcome' | 'children' | 'onSelect'> & { step: StepView }) {
   const failed = step.state === 'failed';
   const says = hasOutput(step);
   const head = (
@@ -156,15 +158,17 @@ interface CurrentStepProps {
   run: RunSession;
   view: RunView;
   step: StepView | null;
+  /** Null while the run is unfinished. */
+  outcome: RunOutcome | null;
   /** True while a dialog is open. The dialog then displays any engine error itself. */
   covered: boolean;
   /** The action bar under the step. */
   children: ReactNode;
   onDialog(dialog: RunDialog): void;
-  onSelect(id: string): void;
+  onSelect(id: string | null): void;
 }
 
-export function CurrentStep({ run, view, step, covered, children, onDialog, onSelect }: CurrentStepProps) {
+export function CurrentStep({ run, view, step, outcome, covered, children, onDialog, onSelect }: CurrentStepProps) {
   const place = useRef<HTMLElement>(null);
   // When a dialog closes, focus the step rather than the button that opened it, so that Enter triggers the primary
   // action.
@@ -188,16 +192,13 @@ export function CurrentStep({ run, view, step, covered, children, onDialog, onSe
   const refusal = run.error !== null && !covered && <ErrorMessage error={run.error} />;
   const body = step !== null && <Body run={run} view={view} step={step} onDialog={onDialog} />;
   useShortcuts([
-    {
-      key: 'Escape',
-      label: STEP.leaveField,
-      run: () => place.current?.focus({ preventScroll: true }),
-    },
+    outcome === null
+      ? { key: 'Escape', label: STEP.leaveField, run: () => place.current?.focus({ preventScroll: true }) }
+      : { key: 'Escape', label: END.backToSummary, run: () => onSelect(null) },
     printing !== null && { key: 'o', label: STEP.fullOutput, run: () => onDialog({ kind: 'output', of: printing.id }) },
   ]);
   return (
     <main className="now-step" ref={place} tabIndex={-1} data-asked={asked}>
-      <RunTools view={view} onDialog={onDialog} />
       <div className="scroll" tabIndex={0} role="region" aria-label={STEP.currentStep}>
         {pace === undefined && refusal}
         {view.resumable === true && (
@@ -213,7 +214,8 @@ export function CurrentStep({ run, view, step, covered, children, onDialog, onSe
         {view.resumable !== true && view.edited !== undefined && (
           <Edited view={view} onChoose={() => run.chooseText()} />
         )}
-        {pace === undefined ? (
+        {outcome !== null && step === null && <RunSummary view={view} outcome={outcome} onSelect={onSelect} />}
+        {pace === undefined || step === null ? (
           body
         ) : (
           <LinePanel view={view} step={step} onSelect={onSelect}>

@@ -1,4 +1,4 @@
-/** The run screen: the current step, the clocks, the operator's next action and the timeline. */
+/** The run screen: the current step, the RTO and RPO clocks, and the operator's next action. */
 import { useState } from 'react';
 import { CircleDashed, House, Layers, Unplug, Users, Zap } from 'lucide-react';
 import type { ScreenProps } from '../../app/route.ts';
@@ -6,11 +6,15 @@ import { listShortcuts, neighbour, useShortcuts } from '../../shortcuts/use-shor
 import { useNavigation } from '../../app/navigation.ts';
 import { Page, PageHead } from '../../app/Page.tsx';
 import { useWindowLayout } from '../../app/use-window-layout.ts';
-import { PrimaryButton } from '../../components/Buttons.tsx';
+import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { lastingChanges } from '../../../../electron/contract/keep-offers.ts';
 import type { RunView, StepView } from '../../../../electron/contract/run.ts';
-import { ActionBar } from './ActionBar.tsx';
+import { judgeRun, servicesStillDown } from '../../../../electron/contract/run/outcome.ts';
+import { ActionBar, PrimaryAction } from './ActionBar.tsx';
+import { takesNoCommands } from './allowed-actions.ts';
+import { Reminder } from './comms/Reminder.tsx';
+import { RunResult } from './end/RunResult.tsx';
 import { RunClocksPanel } from './RunClocksPanel.tsx';
 import { CurrentStep } from './CurrentStep.tsx';
 import { ResumeDialog } from './dialogs/ResumeDialog.tsx';
@@ -19,9 +23,9 @@ import { nextAction } from './next-action.ts';
 import { SidePanel } from './SidePanel.tsx';
 import { StepList } from './StepList.tsx';
 import { TabletopScreen } from '../tabletop/TabletopScreen.tsx';
-import { Timeline } from './Timeline.tsx';
+import { useRunTools } from './unplanned/use-run-tools.ts';
 import { StepFormContext, useStepFormSlot } from './step-form.ts';
-import { RUN } from './texts.ts';
+import { DETAILS, RUN } from './texts.ts';
 import { type RunSession, useRun } from './use-run.ts';
 import { LineList } from './lines/LineList.tsx';
 import { recallValues } from '../start/param-values.ts';
@@ -33,6 +37,7 @@ const ICON = { size: 14, strokeWidth: 2, 'aria-hidden': true } as const;
 
 function RunBar({ view }: { view: RunView }) {
   const { incident } = view;
+  const down = servicesStillDown(view);
   const ModeIcon = { live: Zap, rehearsal: CircleDashed, tabletop: Users }[view.mode];
   return (
     <TopBar>
@@ -42,10 +47,10 @@ function RunBar({ view }: { view: RunView }) {
       </span>
       <b className="semi cut title">{view.title}</b>
       <span className="run-record cut s12 t3">{RUN.id(<span className="mono s12">{view.id}</span>)}</span>
-      {view.dead.length > 0 && (
+      {down.length > 0 && (
         <span className="offline">
           <Unplug {...ICON} />
-          {RUN.down(view.dead.join(', '))}
+          {RUN.down(down.join(', '))}
         </span>
       )}
       {incident !== undefined && (
@@ -91,7 +96,10 @@ function OpenRun({ run, view }: { run: RunSession; view: RunView }) {
   const [step, look] = useSelectedStep(view);
   const selected = step?.id ?? null;
   const hasLines = view.pace !== undefined;
-  const dialog = useRunDialog(run, view, selected);
+  const dialog = useRunDialog(run, view, selected, look);
+  const tools = useRunTools(view, dialog.show);
+  const outcome = judgeRun(view);
+  const showDetails = (): void => dialog.show({ kind: 'details' });
   const answers = useStepFormSlot();
   const action = nextAction(view, step);
   const { incident } = view;
@@ -99,6 +107,7 @@ function OpenRun({ run, view }: { run: RunSession; view: RunView }) {
     ...(hasLines
       ? []
       : listShortcuts('step', (by) => look(neighbour(view.steps, ({ id }) => id === selected, by)?.id ?? null))),
+    { key: 'v', label: DETAILS.shortcut, run: showDetails },
     incident !== undefined && {
       key: 'i',
       ctrl: true,
@@ -117,6 +126,8 @@ function OpenRun({ run, view }: { run: RunSession; view: RunView }) {
         return run.send(action.command);
       case 'dialog':
         return dialog.show({ kind: action.dialog });
+      case 'change':
+        return dialog.show({ kind: 'change', name: action.name });
       case 'resume':
         return run.resume();
       case 'answer':
@@ -137,14 +148,35 @@ function OpenRun({ run, view }: { run: RunSession; view: RunView }) {
   return (
     <StepFormContext value={answers}>
       <RunBar view={view} />
-      <RunClocksPanel view={view} received={run.received} />
+      {outcome === null ? (
+        <RunClocksPanel view={view} received={run.received}>
+          <div className="clocks-end">
+            <Reminder view={view} received={run.received} onDialog={takesNoCommands(view) ? null : dialog.show} />
+            <Button look="quiet" letter="V" onPress={showDetails}>
+              {DETAILS.open}
+            </Button>
+          </div>
+        </RunClocksPanel>
+      ) : (
+        <RunResult
+          view={view}
+          received={run.received}
+          outcome={outcome}
+          offersReport={action.kind !== 'report'}
+          onDetails={showDetails}
+        >
+          <PrimaryAction run={run} action={action} answer={null} onPress={press} />
+        </RunResult>
+      )}
       {hasLines ? (
         <LineList {...current} onSelect={look} />
       ) : (
         <StepList view={view} selected={selected} onSelect={look} />
       )}
-      <CurrentStep {...current} onSelect={look} covered={dialog.isOpen || run.onResumed !== null}>
-        <ActionBar {...current} action={action} answer={answers.current} onPress={press} />
+      <CurrentStep {...current} outcome={outcome} onSelect={look} covered={dialog.isOpen || run.onResumed !== null}>
+        {outcome === null && (
+          <ActionBar {...current} action={action} answer={answers.current} tools={tools} onPress={press} />
+        )}
       </CurrentStep>
       {!hasLines && (
         <SidePanel
@@ -155,7 +187,6 @@ function OpenRun({ run, view }: { run: RunSession; view: RunView }) {
           onTell={(audience) => dialog.show({ kind: 'tell', audience })}
         />
       )}
-      <Timeline view={view} />
       {dialog.drawn}
     </StepFormContext>
   );
@@ -175,13 +206,13 @@ function useSelectedStep(view: RunView): [StepView | null, (id: string | null) =
   const find = (id: string | null | undefined): StepView | undefined => view.steps.find((step) => step.id === id);
   const before = find(looked?.step);
   const stays = looked !== null && (looked.isHeld ? isQuestion(before) : looked.from === view.current);
-  const last = view.pace === undefined ? view.steps.at(-1) : undefined;
-  const step = (stays ? before : undefined) ?? find(view.current) ?? last;
+  const last = view.pace === undefined && view.finished_at === null ? view.steps.at(-1) : undefined;
+  const step = (stays ? before : undefined) ?? (view.finished_at === null ? find(view.current) : undefined) ?? last;
   if (step !== undefined && view.pace !== undefined && isQuestion(step)) {
     if (looked?.step !== step.id || !looked.isHeld) setLooked({ step: step.id, from: view.current, isHeld: true });
   } else if (looked !== null && !stays) setLooked(null);
   const select = (id: string | null): void => {
-    if (id !== null) setLooked({ step: id, from: view.current, isHeld: false });
+    setLooked(id === null ? null : { step: id, from: view.current, isHeld: false });
   };
   return [step ?? null, select];
 }

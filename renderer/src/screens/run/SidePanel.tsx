@@ -1,14 +1,11 @@
 /** The run's side panel, with warnings, people, notifications and notes. */
-import type { ReactNode } from 'react';
 import { SideSection, Pairs, SideList } from '../../components/SideSection.tsx';
 import type { RunView, StepView } from '../../../../electron/contract/run.ts';
 import { formatBytes } from '../../../../electron/contract/wording.ts';
 import { Audiences } from './comms/Audiences.tsx';
 import { Glyph } from '../../components/Glyph.tsx';
-import { useNow } from '../../use-now.ts';
-import { formatHourMinute, formatMinutes } from '../../wording.ts';
-import { runClocks } from './run-clocks.ts';
-import { SIDE_PANEL, TIME_SPENT } from './texts.ts';
+import { formatHourMinute } from '../../wording.ts';
+import { SIDE_PANEL } from './texts.ts';
 import { describeCommand } from '../../../../electron/contract/run/unplanned.ts';
 
 function Warnings({ view }: { view: RunView }) {
@@ -132,39 +129,16 @@ function Values({ view }: { view: RunView }) {
   );
 }
 
-function FoldedSection({ title, about, children }: { title: string; about: string; children: ReactNode }) {
-  return (
-    <section>
-      <details>
-        <summary className="s12 t3">{title}</summary>
-        {children}
-        <p className="s12 t3">{about}</p>
-      </details>
-    </section>
-  );
-}
-
-function TimeSpent({ view, received }: { view: RunView; received: number }) {
-  const { tool_s, human_s, blocked_s } = runClocks(view, received, useNow());
-  return (
-    <FoldedSection title={TIME_SPENT.title} about={TIME_SPENT.about}>
-      <Pairs
-        rows={[
-          [TIME_SPENT.programs, formatMinutes(tool_s)],
-          [TIME_SPENT.people, formatMinutes(human_s)],
-          [TIME_SPENT.thirdParties, formatMinutes(blocked_s)],
-        ]}
-      />
-    </FoldedSection>
-  );
-}
-
 function Checksum({ view: { checkpoint_words: words } }: { view: RunView }) {
   if (words == null) return null;
   return (
-    <FoldedSection title={SIDE_PANEL.checksum} about={SIDE_PANEL.aboutChecksum}>
-      <p className="mono">{words}</p>
-    </FoldedSection>
+    <section>
+      <details>
+        <summary className="s12 t3">{SIDE_PANEL.checksum}</summary>
+        <p className="mono">{words}</p>
+        <p className="s12 t3">{SIDE_PANEL.aboutChecksum}</p>
+      </details>
+    </section>
   );
 }
 
@@ -214,7 +188,6 @@ export function SidePanel({
         ))}
       </SideList>
       <Values view={view} />
-      <TimeSpent view={view} received={received} />
       <Checksum view={view} />
     </aside>
   );

@@ -38,7 +38,7 @@ export function useStepActions({ can, step, onDialog, deferLetter = 'D' }: StepA
 
 export function StepActions(props: StepActionsProps) {
   return useStepActions(props).map(({ letter, word, run }) => (
-    <Button key={letter} letter={letter} onPress={run}>
+    <Button key={letter} onPress={run}>
       {word}
     </Button>
   ));

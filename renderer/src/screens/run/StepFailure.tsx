@@ -1,5 +1,6 @@
-/** Shows a failed step: the error summary, the assertion results and the possible causes. */
+/** Shows a failed step: the error, stated once, followed by what to do about it. */
 import type { RunView, StepView } from '../../../../electron/contract/run.ts';
+import { suspectValues } from '../../../../electron/contract/run/sort-values.ts';
 import { Prose } from '../../components/Prose.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { Assertions } from './Assertions.tsx';
@@ -11,7 +12,8 @@ import type { RunDialog } from './dialogs/RunDialogs.tsx';
 import { JumpedSteps } from './JumpedSteps.tsx';
 import { FailedStepParams } from './unplanned/FailedStepParams.tsx';
 
-function SuspectRow({ suspect, rank }: { suspect: RankedSuspect; rank: number }) {
+function SuspectRow({ suspect, rank, error }: { suspect: RankedSuspect; rank: number; error: string }) {
+  const evidence = suspect.evidence.filter(({ text }) => !error.includes(text));
   return (
     <div className={`sus${rank === 1 ? ' first' : ''}${suspect.gone ? ' gone' : ''}`}>
       <span className="rank">{rank}</span>
@@ -21,7 +23,7 @@ function SuspectRow({ suspect, rank }: { suspect: RankedSuspect; rank: number })
           <i>{FAILURE.symptom}</i>
           {suspect.see}
         </span>
-        {suspect.evidence.map((item, index) => (
+        {evidence.map((item, index) => (
           <span key={index}>
             <i>{STANCE[item.stance]}</i>
             {item.text}
@@ -66,7 +68,9 @@ export function StepFailure({
   const words = programErrorText(step);
   const suspects = sortSuspects(step.suspects);
   const fallback = view.finished_at === null ? view.steps.find(({ id }) => id === step.fallback) : undefined;
-  const isMeasured = step.assertions.length > 0;
+  const labels = suspectValues(view, step).map(({ label }) => label);
+  // A check has a single result, which is the error itself.
+  const hasCriteria = step.kind !== 'check' && step.assertions.length + step.expected.length > 0;
   const surviving = view.survivors.filter((survivor) => survivor.step === step.id);
   return (
     <>
@@ -85,7 +89,6 @@ export function StepFailure({
             <p className="s13 t2 mono anywhere">{looked}</p>
           </details>
         )}
-        {isMeasured && <Assertions step={step} />}
       </div>
       {step.missing.length > 0 && <MissingPrograms step={step} />}
       {surviving.length > 0 && (
@@ -99,27 +102,33 @@ export function StepFailure({
           {FAILURE.typedSecrets(step.typed_secrets.join(', '), <kbd>R</kbd>)}
         </Notice>
       )}
-      {suspects.length === 0 && step.missing.length === 0 && step.waiting_for !== null && step.kind === 'run' && (
+      {suspects.length === 0 && step.missing.length === 0 && step.waiting_for !== null && (
         <p>
-          <b className="semi">{FAILURE.whatToDo}:</b> {FAILURE.usualWay(view.targets.length > 0)}
+          <b className="semi">{FAILURE.whatToDo}:</b>{' '}
+          {labels.length === 0 ? FAILURE.usualWay(view.targets.length > 0) : FAILURE.changeOrRetry(labels)}
         </p>
       )}
-      {step.missing.length === 0 && <FailedStepParams view={view} step={step} onDialog={onDialog} />}
       {fallback !== undefined && <StepFallback run={run} view={view} step={step} target={fallback} />}
       {suspects.length > 0 && (
         <section>
           <h2 className="suspects">{FAILURE.causes}</h2>
           {suspects.map((suspect, index) => (
-            <SuspectRow key={suspect.symptom} suspect={suspect} rank={index + 1} />
+            <SuspectRow key={suspect.symptom} suspect={suspect} rank={index + 1} error={`${words ?? ''} ${verdict}`} />
           ))}
         </section>
       )}
-      {!isMeasured && <Assertions step={step} />}
       {step.prose.trim() !== '' && (
         <section>
           <h2 className="suspects">{FAILURE.aboutStep}</h2>
           <Prose text={step.prose} />
         </section>
+      )}
+      {step.missing.length === 0 && <FailedStepParams view={view} step={step} onDialog={onDialog} />}
+      {hasCriteria && (
+        <details className="again">
+          <summary>{FAILURE.allResults}</summary>
+          <Assertions step={step} />
+        </details>
       )}
     </>
   );

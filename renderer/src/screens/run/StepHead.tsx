@@ -19,3 +19,15 @@ export function StepHead({ step, detail, children }: { step: StepView; detail: s
     </div>
   );
 }
+
+/** The header of the step panel while it shows something other than a step. */
+export function PanelHead({ title, detail }: { title: string; detail: string }) {
+  return (
+    <div className="step-head">
+      <div className="grow">
+        <h1>{title}</h1>
+        <span className="s13 t2">{detail}</span>
+      </div>
+    </div>
+  );
+}

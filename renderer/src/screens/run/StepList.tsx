@@ -6,7 +6,6 @@ import { Meter } from '../../components/Measures.tsx';
 import { StatusIcon } from '../../components/StatusLabels.tsx';
 import { stepStatusLabel } from '../../components/texts.ts';
 import { useNow } from '../../use-now.ts';
-import { formatStepClock } from '../../wording.ts';
 import { type PhaseRow, phaseRows, stepSeconds, formatStepTime } from './step-list.ts';
 import { STEP_LIST } from './texts.ts';
 import { waitingLabel } from './waiting-label.ts';
@@ -21,7 +20,7 @@ function StepSubtitle({ step }: { step: StepView }) {
       <span className="under">
         {step.budget_s !== null && <Meter value={spent} target={step.budget_s} tone="blue" />}
         <span className="tm">
-          <b>{formatStepClock(spent)}</b>
+          <b>{formatDuration(spent)}</b>
           {budget}
         </span>
       </span>
@@ -92,7 +91,7 @@ function Phase({ phase, view, selected, onSelect }: StepListProps & { phase: Pha
         <Glyph shape={phase.measured ? 'sensed' : 'confirmed'} tone="green" size={12} />
         <span className="sr">{STEP_LIST.done} </span>
         {phase.title}
-        <span className="end">{STEP_LIST.phase(phase.done, phase.steps.length, formatStepClock(phase.seconds))}</span>
+        <span className="end">{STEP_LIST.phase(phase.done, phase.steps.length, formatDuration(phase.seconds))}</span>
       </button>
     );
   }

@@ -15,6 +15,7 @@ const MARK_CLASS: Readonly<Record<TimelineMark['key'], string>> = {
   target: 'target c-red',
   restored: 'c-green',
 };
+const LEGEND = ['tool', 'people', 'blocked', 'failed', 'plan'] as const;
 const SIDE_CLASS = { middle: '', left: 'l', right: 'r', hidden: 'sr' } as const;
 
 function spot(at: number, width?: number): CSSProperties & Record<'--s' | '--d' | '--span', string> {
@@ -45,7 +46,9 @@ function useWidth(): [React.RefObject<HTMLDivElement | null>, number] {
 function Lane({ lane }: { lane: TimelineLayout['lanes'][number] }) {
   return (
     <>
-      <span className="name">{lane.name}</span>
+      <span className="name cut" title={lane.name}>
+        {lane.name}
+      </span>
       <div className="lane">
         {lane.bars.map((bar) => (
           <span
@@ -53,9 +56,7 @@ function Lane({ lane }: { lane: TimelineLayout['lanes'][number] }) {
             className={`bar-i p-${bar.kind}${bar.live ? ' live' : ''}`}
             style={spot(bar.at, bar.width)}
             title={bar.title}
-          >
-            {bar.label !== '' && <span>{bar.label}</span>}
-          </span>
+          />
         ))}
       </div>
     </>
@@ -69,17 +70,15 @@ export function Timeline({ view }: { view: RunView }) {
   const kinds = new Set(layout.lanes.flatMap((lane) => lane.bars.map((bar) => bar.kind)));
   return (
     <section className="tl-panel" aria-label={TIMELINE.timeline}>
-      {view.finished_at !== null && (
-        <div className="tl-head legend">
-          <b className="s12 semi t1">{TIMELINE.timelineUtc}</b>
-          <span className="grow" />
-          <LegendKey look="p-tool">{KIND_WORD.tool}</LegendKey>
-          <LegendKey look="p-people">{KIND_WORD.people}</LegendKey>
-          {kinds.has('blocked') && <LegendKey look="p-blocked">{KIND_WORD.blocked}</LegendKey>}
-          {kinds.has('waiting') && <LegendKey look="p-waiting">{KIND_WORD.waiting}</LegendKey>}
-          {kinds.has('failed') && <LegendKey look="p-failed">{KIND_WORD.failed}</LegendKey>}
-        </div>
-      )}
+      <div className="tl-head legend">
+        <b className="s12 semi t1">{TIMELINE.timelineUtc}</b>
+        <span className="grow" />
+        {LEGEND.filter((kind) => kinds.has(kind)).map((kind) => (
+          <LegendKey key={kind} look={`p-${kind}`}>
+            {KIND_WORD[kind]}
+          </LegendKey>
+        ))}
+      </div>
       <div className="tl" role="img" aria-label={describeTimeline(view, now)}>
         <span />
         <div className="axis" ref={place}>
@@ -90,9 +89,9 @@ export function Timeline({ view }: { view: RunView }) {
           ))}
         </div>
         {layout.lanes.map((lane) => (
-          <Lane key={lane.name} lane={lane} />
+          <Lane key={lane.id} lane={lane} />
         ))}
-        {view.pace === undefined && layout.notifications.length > 0 && (
+        {layout.notifications.length > 0 && (
           <>
             <span className="name">{TIMELINE.notified}</span>
             <div className="lane">

@@ -2,13 +2,16 @@
 import type { RunCommand, RunView, StepView } from '../../../../electron/contract/run.ts';
 import { isFinalRunStatus } from '../../../../electron/contract/run/final-status.ts';
 import { cannotBeUndone, linesOfRun, type RunLine } from '../../../../electron/contract/run/lines.ts';
+import { suspectValues } from '../../../../electron/contract/run/sort-values.ts';
 import { NEXT_ACTION } from './texts.ts';
+import { STEP_PARAMS, TOOLS } from './unplanned/texts.ts';
 import { isDeferredStepDue } from './waiting-label.ts';
 
 /** The effect of the primary button: it sends a command, opens a dialog or navigates. */
 export type NextAction =
   | { kind: 'command'; id: string; label: string; command: RunCommand }
   | { kind: 'dialog'; id: string; label: string; dialog: 'approve' | 'outcome' }
+  | { kind: 'change'; id: string; label: string; name: string } // Opens the dialog for this parameter.
   | { kind: 'resume'; id: string; label: string }
   | { kind: 'answer'; id: string; label: string } // Submits the step's form.
   | { kind: 'look'; id: string; label: string; step: string }
@@ -73,7 +76,7 @@ function stepAction(view: RunView, step: StepView): NextAction | null {
   const id = identity(step);
   const line = lineStartedBy(view, step);
   if (line !== undefined) {
-    const label = NEXT_ACTION.startLine(line.number, line.status !== 'ready');
+    const label = NEXT_ACTION.startLine(line.status !== 'ready');
     return { kind: 'command', id: `line ${id}`, label, command: { do: 'start', step: step.id } };
   }
   const gate = inlineConfirmation(view, step);
@@ -128,6 +131,9 @@ function failureAction(view: RunView, step: StepView, id: string): NextAction {
   if (isDeferredStepDue(step)) return laterAction(step, id);
   if (view.survivors.some((survivor) => survivor.step === step.id))
     return { kind: 'dialog', id, label: NEXT_ACTION.checkRunningProcesses, dialog: 'outcome' };
+  const [value] = suspectValues(view, step);
+  if (value !== undefined)
+    return { kind: 'change', id, label: value.is_copy ? STEP_PARAMS.otherCopy : TOOLS.change, name: value.name };
   return { kind: 'command', id, label: NEXT_ACTION.tryAgain, command: { do: 'retry', step: step.id } };
 }
 

@@ -1,7 +1,7 @@
 /** Groups steps by stage for the step list. Finished stages collapse to one row. */
 import { formatDuration } from '../../../../electron/contract/wording.ts';
 import type { RunView, StepView } from '../../../../electron/contract/run.ts';
-import { formatStepClock } from '../../wording.ts';
+import { deviationOf } from '../../../../electron/contract/run/outcome.ts';
 import { isFinalStepStatus } from '../../../../electron/contract/run/final-status.ts';
 import { STEP_LIST } from './texts.ts';
 
@@ -9,7 +9,7 @@ export interface PhaseRow {
   id: string;
   title: string;
   steps: StepView[];
-  /** True if all steps have finished, none is selected and none was overridden. */
+  /** True if all steps have finished, none is selected and none deviated from the runbook. */
   folded: boolean;
   done: number;
   seconds: number;
@@ -34,7 +34,7 @@ export function phaseRows(view: Pick<RunView, 'phases' | 'steps'>, selected: str
 
 function row(id: string, title: string, steps: StepView[], selected: string | null): PhaseRow {
   const done = steps.filter((step) => isFinalStepStatus(step.state)).length;
-  const remarkable = steps.some((step) => step.id === selected || step.state === 'overridden');
+  const remarkable = steps.some((step) => step.id === selected || deviationOf(step) !== null);
   return {
     id,
     title,
@@ -52,7 +52,7 @@ function row(id: string, title: string, steps: StepView[], selected: string | nu
 export function formatStepTime(step: StepView): string {
   if (step.finished_at === null || step.started_at === null)
     return step.budget_s === null ? '' : formatDuration(step.budget_s);
-  return formatStepClock((Date.parse(step.finished_at) - Date.parse(step.started_at)) / 1000);
+  return formatDuration((Date.parse(step.finished_at) - Date.parse(step.started_at)) / 1000);
 }
 
 /** Returns a step's elapsed seconds, or null if it has not started. */

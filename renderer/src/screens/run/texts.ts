@@ -1,10 +1,18 @@
 /** UI strings for the run screen. The labels of waiting steps are in `waiting-label.ts`. */
 import type { ReactNode } from 'react';
 import type { RunView, StepView } from '../../../../electron/contract/run.ts';
-import { capitalize, formatDuration, formatUtcTime, pluralize } from '../../../../electron/contract/wording.ts';
+import {
+  capitalize,
+  formatDuration,
+  formatRoughDuration,
+  formatUtcTime,
+  joinWithAnd,
+  pluralize,
+  SPELLED_OUT,
+} from '../../../../electron/contract/wording.ts';
 import { stepStatusLabel } from '../../components/texts.ts';
 import { rich } from '../../rich.ts';
-import { formatHourMinute, formatMinutes, formatStepClock } from '../../wording.ts';
+import { formatHourMinute, formatMinutes } from '../../wording.ts';
 import { isDeferredStepDue, waitingLabel } from './waiting-label.ts';
 
 export const RUN = {
@@ -18,51 +26,64 @@ export const RUN = {
 };
 
 export const CLOCKS = {
-  recoveredIn: (target: number | null) =>
-    target === null ? 'Recovery time' : `Recovery time (RTO ${formatDuration(target)})`,
-  nothingToCompare: 'no RTO set',
-  verdict: (isMet: boolean, by: string) => (isMet ? `RTO met with ${by} to spare` : `RTO exceeded by ${by}`),
-  elapsedWithoutTarget: 'Elapsed (no RTO set)',
-  since: (since: number | null) => (since === null ? 'not started' : `since ${formatHourMinute(since)} UTC`),
-  timeLeft: (late: boolean, target: string) =>
-    late ? `RTO exceeded (target ${target})` : `RTO remaining (target ${target})`,
-  until: (time: string) => `deadline ${time} UTC`,
-  ended: 'Ended',
-  utc: 'UTC',
-  howEnded: (isAborted: boolean) => (isAborted ? 'aborted' : 'complete'),
-  forecastFinish: 'Estimated finish',
-  forecast: (back: number | null, slack: number | null, isLate: boolean) =>
-    `${back === null ? '' : `service up at ${formatHourMinute(back)}, `}${slack === null ? 'based on planned times and past runs' : isLate ? `${formatMinutes(-slack)} over RTO` : `${formatMinutes(slack)} under RTO`}`,
-  notKnown: 'Unknown',
-  stuck: (step: number, left: number | null) =>
-    left === null ? `blocked at step ${step}` : `${formatMinutes(left)} left once step ${step} resumes`,
-  dataLostExpected: 'Estimated data loss',
-  nextStatus: 'Next status update',
-  promisedTo: (time: string, whom: string) => `${time}, to ${whom}`,
-  allowed: (target: string) => `RPO ${target}`,
-  dataLost: 'Data loss',
-  notMeasured: (isOver: boolean) => (isOver ? 'not measured' : 'not measured yet'),
-  dataLostMeasured: 'Measured data loss',
-  noTarget: 'no RPO set',
-  dataVerdict: (isMissed: boolean, over: string, target: string) =>
-    isMissed ? `exceeds the ${target} RPO by ${over}` : `within the ${target} RPO`,
-  barHint: 'Elapsed time; dashed: forecast; red: RTO (recovery time objective)',
-  notify: (audience: string) => `Notify: ${audience}`,
-  dueIn: (seconds: number, time: string) =>
-    seconds >= 0 ? `within ${time}` : seconds > -60 ? 'due now' : `${time} overdue`,
-  dueAt: (seconds: number, time: string, late: number) =>
-    `${seconds < 0 ? 'was due' : 'by'} ${time}${late > 1 ? `, ${late - 1} more overdue` : ''} · press U`,
   clocks: 'Clocks',
-  elapsed: (since: number | null, fromStart: boolean) =>
-    `Elapsed${since === null ? '' : fromStart ? ` since ${formatHourMinute(since)}` : ` since incident start, ${formatHourMinute(since)}`}`,
-  untilServiceBack: 'Time to service recovery',
-  thirdParty: 'third party',
+  objective: (name: 'RTO' | 'RPO', target: number | null) =>
+    target === null ? `No ${SPELLED_OUT[name]}` : `${SPELLED_OUT[name]}: ${formatDuration(target)}`,
+  timeLeft: (isLate: boolean) => (isLate ? 'RTO exceeded by' : 'RTO remaining'),
+  elapsed: 'Elapsed',
+  deadline: (time: string) => `Deadline ${time} UTC.`,
+  outlook: (time: string, slack: number | null) =>
+    slack === null
+      ? `Estimated recovery at ${time} UTC.`
+      : slack < 0
+        ? `Estimated recovery at ${time}, ${formatMinutes(-slack)} late.`
+        : `On track to recover by ${time}.`,
+  stuck: (step: number) => `Blocked at step ${step}.`,
+  recoveryTime: 'Recovery time',
+  verdict: (name: 'RTO' | 'RPO', isMet: boolean, by: number) =>
+    isMet
+      ? `${name} met with ${formatDuration(by)} to spare`
+      : `${name} exceeded by ${formatDuration(Math.ceil(Math.abs(by)))}`,
+  sinceIncident: 'Measured from the incident start',
+  untested: (steps: number) => `Partial rehearsal: ${pluralize(steps, 'step', 'steps')} not tested`,
+  notVerified: 'Service recovery was not verified',
+  notRecovered: 'The service was not recovered',
+  dataLoss: 'Data loss',
+  dataLossExpected: 'Estimated data loss',
+  byRestorePoint: 'Based on the selected restore point',
+  lateBackup: 'The backup was taken after the incident started',
+  notMeasured: (isOver: boolean) => (isOver ? 'Not measured' : 'Not measured yet'),
+  unknown: 'Unknown',
+};
+
+export const REMINDER = {
+  notify: (audience: string) => `Notify ${audience}`,
+  status: (whom: string) => `Status update to ${whom}`,
+  due: (seconds: number, othersLate: number) => {
+    const time = formatRoughDuration(Math.abs(seconds));
+    const due = seconds >= 0 ? `Due in ${time}` : seconds > -60 ? 'Due now' : `${time} overdue`;
+    return othersLate > 0 ? `${due}, +${othersLate} more` : due;
+  },
+};
+
+export const DETAILS = {
+  open: 'Details',
+  shortcut: 'Show timeline and details',
+  title: 'Run details',
+  times: 'Times',
+  since: (since: number | null) => (since === null ? 'not started' : `since ${formatHourMinute(since)} UTC`),
+  finish: (isOver: boolean) => (isOver ? 'Finished' : 'Estimated finish'),
+  utc: 'UTC',
+  workLeft: (seconds: number | null) => (seconds === null ? '' : `${formatMinutes(seconds)} of work until recovery`),
+  automated: 'Automated',
+  manual: 'Manual',
+  thirdParties: 'Third parties',
 };
 
 export const STEP_LIST = {
   ofBudget: (budget: string) => ` of ${budget}`,
   failed: (attempts: number, spent: number | null, budget: string) =>
-    `failed · attempt ${attempts}${spent === null ? '' : ` · ${formatStepClock(spent)}${budget}`}`,
+    `failed · attempt ${attempts}${spent === null ? '' : ` · ${formatDuration(spent)}${budget}`}`,
   noUndo: 'irreversible',
   done: 'Done:',
   phase: (done: number, total: number, time: string) => `${done} of ${total} · ${time}`,
@@ -82,6 +103,7 @@ export const STEP = {
   leaveField: 'Leave the field to re-enable shortcuts',
   fullOutput: 'Show full step output',
   currentStep: 'Current step',
+  passedChecks: 'Passed checks',
   unattended: 'This run is not active.',
   howToContinue: (isInterrupted: boolean) =>
     isInterrupted
@@ -150,6 +172,9 @@ export const FAILURE = {
   usualWay: (hasCommands: boolean) =>
     `Fix the cause${hasCommands ? ', using an ad-hoc command (X) if needed' : ''}, then retry. Or complete the step manually.`,
   install: (count: number) => `Install ${count === 1 ? 'it' : 'them'} on this laptop and retry.`,
+  changeOrRetry: (labels: readonly string[]) =>
+    `Check ${joinWithAnd(labels.map((label) => `“${label}”`))}, which the error mentions. Change what is wrong, or fix the cause and retry.`,
+  allResults: 'Success criteria',
   otherWays: 'Alternatives:',
   alternative: (words: string, services: string) =>
     `${words} This is the fallback if ${services} is down. To use it, mark the service as down (More > Service status), then retry.`,
@@ -209,7 +234,7 @@ export const NEXT_ACTION = {
   doNow: (step: number) => `Run step ${step} now`,
   simulate: (step: number) => `Simulate step ${step}`,
   run: (step: number) => `Run step ${step}`,
-  startLine: (line: number, hasBegun: boolean) => `${hasBegun ? 'Continue' : 'Start'} stage ${line}`,
+  startLine: (hasBegun: boolean) => `${hasBegun ? 'Continue' : 'Start'} stage`,
   checkRunningProcesses: 'Check running processes…',
   tryAgain: 'Retry',
   goTo: (step: number) => `Go to step ${step}`,
@@ -231,7 +256,6 @@ export const ACTIONS = {
   notifySomebody: 'Send notification…',
   servicesDown: 'Service status…',
   abortRun: 'Abort run…',
-  recordDebrief: 'Record debrief…',
   typeSecretAgain: 'Re-enter secret…',
   noteButton: 'Add note',
   attachButton: 'Attach',
@@ -279,21 +303,10 @@ export const SIDE_PANEL = {
   attachments: 'Attachments',
 };
 
-export const TIME_SPENT = {
-  title: 'Time breakdown',
-  programs: 'Automated',
-  people: 'Manual',
-  thirdParties: 'Third parties',
-  about: 'Measured from the start of the run. Parallel steps can overlap.',
-};
-
 export const TIMELINE = {
-  main: 'Main',
-  lines: 'Stages',
-  parallel: (count: number, lane: number) => (count === 2 ? 'Parallel' : `Parallel ${lane}`),
   bar: (step: number, title: string, kind: string, from: string, isOpen: boolean, to: string) =>
-    `${step} ${title}: ${kind}, ${from} to ${isOpen ? 'now' : to}`,
-  plannedBar: (step: number, title: string, from: string, to: string) => `${step} ${title}: estimated ${from} to ${to}`,
+    `Step ${step}, ${title} (${kind}, ${from} to ${isOpen ? 'now' : to})`,
+  plannedBar: (from: string, to: string) => `Estimated ${from} to ${to}`,
   notification: (audience: string, isDue: boolean, time: string) => `${audience} ${isDue ? 'due' : 'notified'} ${time}`,
   nowOrEnd: (isOpen: boolean) => (isOpen ? 'Now' : 'End'),
   target: 'RTO',
@@ -303,15 +316,14 @@ export const TIMELINE = {
   noUndo: (number: number) => `Step ${number}: irreversible`,
   timeline: 'Timeline',
   timelineUtc: 'Timeline, UTC',
-  notified: 'Messages',
+  notified: 'Notifications',
 };
 
-export type TimelineBarKind = 'tool' | 'people' | 'blocked' | 'waiting' | 'failed' | 'plan';
+export type TimelineBarKind = 'tool' | 'people' | 'blocked' | 'failed' | 'plan';
 export const KIND_WORD: Readonly<Record<TimelineBarKind, string>> = {
   tool: 'automated',
   people: 'manual',
   blocked: 'waiting for third party',
-  waiting: 'waiting for approval',
   failed: 'paused after failure',
   plan: 'forecast',
 };
@@ -350,14 +362,14 @@ export function describeStepResult(
   const failed = step.assertions.filter((assertion) => !assertion.ok);
   const exits =
     step.kind === 'check'
-      ? 'The check ran'
+      ? 'The check failed'
       : step.exit_codes.length === 0
         ? `The command did not ${step.missing.length > 0 ? 'start' : 'finish'}`
         : step.exit_codes.every((code) => code === 0)
           ? 'The command exited with code 0'
           : `The command exited with code ${step.exit_codes.join(', ')}`;
   const held =
-    step.assertions.length === 0
+    step.assertions.length === 0 || step.kind === 'check'
       ? ''
       : failed.length === 0
         ? `. ${capitalize(pluralize(step.assertions.length, 'assertion passed', 'assertions passed'))}`

@@ -1,9 +1,9 @@
 /** Computes the timeline layout. Positions are fractions of the width, from 0 to 1. */
 import { scaleUtc } from 'd3-scale';
 import type { RunView, TimelineSpan, StepView } from '../../../../electron/contract/run.ts';
-import { linesOfRun } from '../../../../electron/contract/run/lines.ts';
 import { formatUtcTime } from '../../../../electron/contract/wording.ts';
 import { formatHourMinute, parseMillis } from '../../wording.ts';
+import { phaseRows } from './step-list.ts';
 import { KIND_WORD, TIMELINE, type TimelineBarKind } from './texts.ts';
 
 export interface TimelineBar {
@@ -11,7 +11,6 @@ export interface TimelineBar {
   kind: TimelineBarKind;
   at: number;
   width: number;
-  label: string;
   title: string;
   live: boolean;
 }
@@ -29,7 +28,8 @@ export interface NotificationMark {
   late: boolean;
 }
 export interface TimelineLayout {
-  lanes: { name: string; bars: TimelineBar[] }[];
+  /** One lane per stage. */
+  lanes: { id: string; name: string; bars: TimelineBar[] }[];
   notifications: NotificationMark[];
   ticks: { at: number; label: string }[];
   marks: TimelineMark[];
@@ -39,7 +39,7 @@ const KIND: Readonly<Record<TimelineSpan['what'], TimelineBarKind>> = {
   tool: 'tool',
   human: 'people',
   blocked: 'blocked',
-  approval: 'waiting',
+  approval: 'people',
   halted: 'failed',
 };
 /** A notification is highlighted this long before it is due. */
@@ -54,7 +54,6 @@ const MINUTE_MS = 60_000;
 
 interface Frame {
   place(ms: number): number;
-  px: number;
 }
 
 export function layoutTimeline(view: RunView, now: number, widthPx: number): TimelineLayout {
@@ -80,10 +79,10 @@ export function layoutTimeline(view: RunView, now: number, widthPx: number): Tim
     .domain([from - pad, to + pad])
     .range([0, 1])
     .clamp(true);
-  const frame: Frame = { place: (ms) => scale(ms), px: widthPx };
+  const frame: Frame = { place: (ms) => scale(ms) };
   const marks = arrange(marksOf(view, now, target, frame), widthPx);
   return {
-    lanes: view.pace === undefined ? lanesOf(view, now, frame) : [laneOfLines(view, now, frame)],
+    lanes: lanesOf(view, now, frame),
     notifications: messageMarks(view, now, frame, from, to + pad),
     ticks: ticksOf(scale, marks, widthPx),
     marks,
@@ -105,49 +104,21 @@ function start(view: RunView, now: number): number {
   return Math.min(now, ...known); // The system clock may have been set back.
 }
 
-export function recoveryDeadline(view: Pick<RunView, 'outage_at' | 'rto'>): number | null {
+function recoveryDeadline(view: Pick<RunView, 'outage_at' | 'rto'>): number | null {
   const outage = parseMillis(view.outage_at);
   return outage === null || view.rto.target_s === null ? null : outage + view.rto.target_s * 1000;
 }
 
-/** Each lane gets one row. Additional parallel lanes share the last row. */
-const MAX_LANES = 4;
-
 function lanesOf(view: RunView, now: number, frame: Frame): TimelineLayout['lanes'] {
-  const steps = new Map(view.steps.map((step) => [step.id, step]));
-  const count = Math.min(MAX_LANES, Math.max(1, ...view.steps.map((step) => step.lane + 1)));
-  const lanes = Array.from({ length: count }, (_, lane): { name: string; bars: TimelineBar[] } => ({
-    name: lane === 0 ? TIMELINE.main : TIMELINE.parallel(count, lane),
-    bars: [],
-  }));
-  const put = (step: StepView, bar: TimelineBar | null): void => {
-    if (bar !== null) lanes[Math.min(step.lane, count - 1)]?.bars.push(bar);
-  };
-  for (const span of view.spans) {
-    const step = steps.get(span.step);
-    if (step !== undefined) put(step, spanBar(span, step, now, frame));
-  }
-  if (view.finished_at === null) for (const step of view.steps) put(step, planBar(step, now, frame));
-  return lanes;
-}
-
-/**
- * Builds the single lane for stage mode: elapsed time labelled by stage number, plus one bar for the rest of each
- * stage.
- */
-function laneOfLines(view: RunView, now: number, frame: Frame): TimelineLayout['lanes'][number] {
-  const bars = linesOfRun(view, now).flatMap((line) => {
-    const ids = new Set(line.steps.map(({ id }) => id));
-    const end = line.steps
-      .flatMap(({ forecast }) => forecast?.end ?? [])
-      .sort()
-      .at(-1);
-    const forecast = line.forecast_start === null || end === undefined ? null : { start: line.forecast_start, end };
-    const planned = planBar({ ...line, forecast, state: 'pending' }, now, frame);
-    const spent = view.spans.filter(({ step }) => ids.has(step)).map((span) => spanBar(span, line, now, frame));
-    return planned === null ? spent : [...spent, planned];
+  return phaseRows(view, null).flatMap(({ id, title, steps }) => {
+    const byId = new Map(steps.map((step) => [step.id, step]));
+    const spent = view.spans.flatMap((span) => {
+      const step = byId.get(span.step);
+      return step === undefined ? [] : [spanBar(span, step, now, frame)];
+    });
+    const bars = [...spent, ...(view.finished_at === null ? planBar(steps, now, frame) : [])];
+    return bars.length === 0 ? [] : [{ id, name: title, bars }];
   });
-  return { name: TIMELINE.lines, bars };
 }
 
 function spanBar(span: TimelineSpan, step: Pick<StepView, 'number' | 'title'>, now: number, frame: Frame): TimelineBar {
@@ -162,7 +133,6 @@ function spanBar(span: TimelineSpan, step: Pick<StepView, 'number' | 'title'>, n
     at,
     width,
     live: span.to === null && kind === 'tool',
-    label: fits(String(step.number), width, frame) ? String(step.number) : '',
     title: TIMELINE.bar(
       step.number,
       step.title,
@@ -174,31 +144,15 @@ function spanBar(span: TimelineSpan, step: Pick<StepView, 'number' | 'title'>, n
   };
 }
 
-function planBar(
-  step: Pick<StepView, 'id' | 'number' | 'title' | 'state' | 'forecast'>,
-  now: number,
-  frame: Frame,
-): TimelineBar | null {
-  if (step.forecast === null) return null;
-  const from = Math.max(now, Date.parse(step.forecast.start));
-  const to = Date.parse(step.forecast.end);
-  if (to <= from) return null;
+/** Returns one bar for the remaining work of a stage, or none. */
+function planBar(steps: readonly StepView[], now: number, frame: Frame): TimelineBar[] {
+  const windows = steps.flatMap(({ forecast }) => forecast ?? []);
+  const from = Math.max(now, Math.min(...windows.map((window) => Date.parse(window.start))));
+  const to = Math.max(...windows.map(({ end }) => Date.parse(end)));
+  if (to <= from) return [];
   const at = frame.place(from);
-  const width = frame.place(to) - at;
-  const label = step.state === 'running' ? '' : String(step.number);
-  return {
-    key: `${step.id} plan`,
-    kind: 'plan',
-    at,
-    width,
-    live: false,
-    label: fits(label, width, frame) ? label : '',
-    title: TIMELINE.plannedBar(step.number, step.title, formatHourMinute(from), formatHourMinute(to)),
-  };
-}
-
-function fits(label: string, width: number, frame: Frame): boolean {
-  return width * frame.px >= label.length * CHAR_PX + 6;
+  const title = TIMELINE.plannedBar(formatHourMinute(from), formatHourMinute(to));
+  return [{ key: 'plan', kind: 'plan', at, width: frame.place(to) - at, live: false, title }];
 }
 
 function messageMarks(view: RunView, now: number, frame: Frame, from: number, to: number): NotificationMark[] {

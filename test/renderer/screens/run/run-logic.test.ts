@@ -113,7 +113,7 @@ describe('a verdict', () => {
         missing: [],
       }),
     ).toEqual({
-      verdict: 'All tenants: expected 1250, measured 0',
+      verdict: 'All tenants: expected 1250, found 0',
       how: 'The command exited with code 1. The assertion failed. Attempt 2.',
     });
   });

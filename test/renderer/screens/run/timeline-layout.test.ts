@@ -15,9 +15,13 @@ const view = (part: Partial<RunView> = {}): RunView =>
     forecast_finish: iso(180),
     messages: [],
     rto: { target_s: 240 * 60, achieved_s: null, met: null },
+    phases: [
+      { id: 'data', title: 'Restore data', budget_s: null },
+      { id: 'tell', title: 'Notify customers', budget_s: null },
+    ],
     steps: [
       stepView({ id: 'a', number: 1, lane: 0 }),
-      stepView({ id: 'b', number: 2, lane: 1 }),
+      stepView({ id: 'b', number: 2, phase: 'tell', kind: 'notify' }),
       stepView({
         id: 'c',
         number: 3,
@@ -35,11 +39,11 @@ const view = (part: Partial<RunView> = {}): RunView =>
   });
 
 describe('the timeline', () => {
-  it('puts the lanes one under the other, with what was spent and what is expected', () => {
+  it('has a lane for each stage, including notifications, with the time spent and the forecast', () => {
     const { lanes } = layoutTimeline(view(), NOON + 60 * 60_000, 1_000);
     expect(lanes.map(({ name, bars }) => [name, bars.map(({ kind }) => kind)])).toEqual([
-      ['Main', ['tool', 'plan']],
-      ['Parallel', ['people']],
+      ['Restore data', ['tool', 'plan']],
+      ['Notify customers', ['people']],
     ]);
   });
 

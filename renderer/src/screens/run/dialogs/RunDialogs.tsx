@@ -5,6 +5,7 @@ import { type RunSession, submission, type StepDialogProps } from '../use-run.ts
 import { ApprovalDialog } from './ApprovalDialog.tsx';
 import { ServicesDownDialog } from './ServicesDownDialog.tsx';
 import { NotifyDialog } from '../comms/NotifyDialog.tsx';
+import { DetailsDialog } from './DetailsDialog.tsx';
 import { DoneByHandDialog } from './DoneByHandDialog.tsx';
 import { HandoverDialog } from './HandoverDialog.tsx';
 import { OutcomeDialog } from './OutcomeDialog.tsx';
@@ -24,7 +25,7 @@ import { StatusDialog } from '../unplanned/StatusDialog.tsx';
 export type RunDialog =
   | { kind: 'reason'; verb: ReasonedCommand }
   | { kind: 'output'; of?: string }
-  | { kind: 'outage-time' | 'command' | 'status' | 'runbook' }
+  | { kind: 'outage-time' | 'command' | 'status' | 'runbook' | 'details' }
   | { kind: 'change'; name?: string }
   | { kind: 'tell'; audience: string }
   | { kind: 'dead' | 'goto' | 'note' | 'abort' | 'approve' | 'outcome' | 'hand' | 'handover' };
@@ -57,10 +58,12 @@ interface RunDialogsProps {
   run: RunSession;
   view: RunView;
   dialog: OpenDialog;
+  onShow(dialog: RunDialog): void;
+  onSelect(id: string): void;
   onClose(): void;
 }
 
-function RunDialogs({ run, view, dialog, onClose }: RunDialogsProps) {
+function RunDialogs({ run, view, dialog, onShow, onSelect, onClose }: RunDialogsProps) {
   const step = stepOf(view, dialog);
   const given = { run, view, onClose };
   switch (dialog.kind) {
@@ -80,6 +83,20 @@ function RunDialogs({ run, view, dialog, onClose }: RunDialogsProps) {
       return <StatusDialog {...given} />;
     case 'runbook':
       return <RunbookDialog view={view} step={step} onClose={onClose} />;
+    case 'details':
+      return (
+        <DetailsDialog
+          view={view}
+          received={run.received}
+          step={step}
+          onSelect={(id) => {
+            onClose();
+            onSelect(id);
+          }}
+          onTell={(audience) => onShow({ kind: 'tell', audience })}
+          onClose={onClose}
+        />
+      );
     case 'abort':
       return <AbortDialog {...given} />;
     case 'dead':
@@ -105,7 +122,7 @@ function RunDialogs({ run, view, dialog, onClose }: RunDialogsProps) {
  * Manages the dialog that is open over a run.
  * @param step ID of the selected step.
  */
-export function useRunDialog(run: RunSession, view: RunView, step: string | null) {
+export function useRunDialog(run: RunSession, view: RunView, step: string | null, onSelect?: (id: string) => void) {
   const [open, setOpen] = useState<OpenDialog | null>(null);
   if (open !== null && isDialogObsolete(open, view)) setOpen(null);
   // An engine error belongs to the dialog that caused it, so clear it when the dialog changes.
@@ -113,7 +130,16 @@ export function useRunDialog(run: RunSession, view: RunView, step: string | null
     run.clear();
     setOpen(dialog === null ? null : { ...dialog, step: dialog.kind === 'output' ? (dialog.of ?? step) : step });
   };
-  const drawn = open !== null && <RunDialogs run={run} view={view} dialog={open} onClose={() => show(null)} />;
+  const drawn = open !== null && (
+    <RunDialogs
+      run={run}
+      view={view}
+      dialog={open}
+      onShow={show}
+      onSelect={(id) => onSelect?.(id)}
+      onClose={() => show(null)}
+    />
+  );
   return { isOpen: open !== null, show, drawn };
 }
 

@@ -1,17 +1,17 @@
 /** Lists all stages with their status and time, and the steps of the expanded stage. */
 import { useEffect, useState, useRef } from 'react';
 import type { StepView } from '../../../../../electron/contract/run.ts';
-import { linesOfRun, type RunLine } from '../../../../../electron/contract/run/lines.ts';
+import type { RunLine } from '../../../../../electron/contract/run/lines.ts';
 import { formatDuration } from '../../../../../electron/contract/wording.ts';
 import { Glyph } from '../../../components/Glyph.tsx';
 import { StatusIcon } from '../../../components/StatusLabels.tsx';
 import { stepStatusLabel } from '../../../components/texts.ts';
 import { neighbour, useShortcuts } from '../../../shortcuts/use-shortcuts.tsx';
 import { useNow } from '../../../use-now.ts';
-import { formatHourMinute, formatStepClock } from '../../../wording.ts';
+import { formatHourMinute } from '../../../wording.ts';
 import { formatStepTime, stepSeconds } from '../step-list.ts';
 import { STEP_LIST, STEP } from '../texts.ts';
-import { isWorking, leadingStep, lineOfStep, summariseStep, visibleRange } from './line-steps.ts';
+import { isWorking, leadingStep, lineOfStep, listedStages, summariseStep, visibleRange } from './line-steps.ts';
 import { type LineListProps, OutsideLines } from './OutsideLines.tsx';
 import { LINES, lineStatusLabel } from './texts.ts';
 import './lines.css';
@@ -63,14 +63,21 @@ function StepRow({ view, step, isShown, onSelect }: StepsProps & { step: StepVie
     if (isShown) row.current?.scrollIntoView({ block: 'nearest' });
   }, [isShown]);
   return (
-    <button ref={row} type="button" className="line-step" aria-pressed={isShown} onClick={() => onSelect(step.id)}>
+    <button
+      ref={row}
+      type="button"
+      className="line-step"
+      aria-pressed={isShown}
+      aria-current={step.id === view.current ? 'step' : undefined}
+      onClick={() => onSelect(step.id)}
+    >
       <StatusIcon state={stepStatusLabel(step)} />
       <span className="no">{step.number}</span>
       <span>{step.title}</span>
       <span className="result">
         {isWorking(step) ? <StepProgress key={step.attempts} run={view.id} step={step} /> : summariseStep(step)}
       </span>
-      <span className="tm">{spent === null ? formatStepTime(step) : formatStepClock(spent)}</span>
+      <span className="tm">{spent === null ? formatStepTime(step) : formatDuration(spent)}</span>
     </button>
   );
 }
@@ -110,7 +117,6 @@ function LineHead({ line, isOpen, onOpen }: { line: RunLine; isOpen: boolean; on
   return (
     <button type="button" className="line-head" aria-expanded={isOpen} onClick={onOpen}>
       <Glyph shape={shape} tone={tone} size={24} />
-      <span className="no">{line.number}</span>
       <span className="line-title">{line.title}</span>
       <span className={`line-status ${tone === 'grey' ? 't3' : 'tx'}`}>
         {status === 'pending' && forecast_start !== null ? LINES.from(formatHourMinute(forecast_start)) : word}
@@ -118,7 +124,7 @@ function LineHead({ line, isOpen, onOpen }: { line: RunLine; isOpen: boolean; on
       </span>
       <span className="tm">
         {elapsed_s !== null && (
-          <b className={elapsed_s > (target_s ?? Infinity) ? 'over' : undefined}>{LINES.elapsed(elapsed_s)}</b>
+          <b className={elapsed_s > (target_s ?? Infinity) ? 'over' : undefined}>{formatDuration(elapsed_s)}</b>
         )}
         <span>{target !== '' && (elapsed_s === null ? LINES.target(target) : STEP_LIST.ofBudget(target))}</span>
       </span>
@@ -128,7 +134,7 @@ function LineHead({ line, isOpen, onOpen }: { line: RunLine; isOpen: boolean; on
 
 export function LineList(props: LineListProps) {
   const { view, step, onSelect } = props;
-  const lines = linesOfRun(view, useNow());
+  const lines = listedStages(view, useNow());
   const open =
     lineOfStep(lines, step) ??
     lineOfStep(lines, view.steps.find(isWorking) ?? view.steps.find(({ id }) => id === view.current));
@@ -167,7 +173,9 @@ export function LineList(props: LineListProps) {
           {line === open && <LineSteps {...props} line={line} rows={rowsBeside(lines.length)} />}
         </div>
       ))}
-      <OutsideLines {...props} />
+      <OutsideLines {...props}>
+        {step !== null && lineOfStep(lines, step) === undefined && <StepRow {...props} step={step} isShown />}
+      </OutsideLines>
     </nav>
   );
 }

@@ -10,7 +10,6 @@ import {
 } from '../../../../../electron/contract/run/lines.ts';
 import { Button } from '../../../components/Buttons.tsx';
 import { StepCommands } from '../StepCommands.tsx';
-import { Glyph } from '../../../components/Glyph.tsx';
 import { Prose } from '../../../components/Prose.tsx';
 import { Notice } from '../../../components/StatusLabels.tsx';
 import { useShortcuts } from '../../../shortcuts/use-shortcuts.tsx';
@@ -18,7 +17,9 @@ import { useNow } from '../../../use-now.ts';
 import { formatHourMinute } from '../../../wording.ts';
 import { APPROVAL } from '../dialogs/texts.ts';
 import { lineStartedBy } from '../next-action.ts';
-import { comingStops, isWorking, lineOfStep, outlookOf, summariseStep } from './line-steps.ts';
+import { PassedChecks } from '../PassedChecks.tsx';
+import { PanelHead } from '../StepHead.tsx';
+import { comingStops, isWorking, lineOfStep, outlookOf } from './line-steps.ts';
 import { LINE_PANEL, LINES } from './texts.ts';
 
 const SHOWN_FACTS = 4;
@@ -41,41 +42,6 @@ function PlannedSteps({ steps }: { steps: readonly StepView[] }) {
         ))}
       </ol>
     </div>
-  );
-}
-
-function Head({ title, detail }: { title: string; detail: string }) {
-  return (
-    <div className="step-head">
-      <div>
-        <h1>{title}</h1>
-        <span className="s13 t2">{detail}</span>
-      </div>
-    </div>
-  );
-}
-
-/** Lists the most recent passed checks. */
-function PassedChecks({ lines }: { lines: readonly RunLine[] }) {
-  const facts = lines.flatMap(({ number, steps }) =>
-    steps
-      .filter(({ state, simulated, assertions }) => state === 'succeeded' && !simulated && assertions.length > 0)
-      .map((step) => ({ id: step.id, number, title: step.title, actual: summariseStep(step) })),
-  );
-  if (facts.length === 0) return null;
-  return (
-    <section className="line-facts">
-      <h2 className="label">{LINE_PANEL.found}</h2>
-      {facts.slice(-SHOWN_FACTS).map(({ id, number, title, actual }) => (
-        <p key={id} className="row">
-          <Glyph tone="green" />
-          <span className="cut grow" title={actual}>
-            <span className="t3">{title}:</span> {actual}
-          </span>
-          <span className="s13 t3 nw">{LINE_PANEL.inLine(number)}</span>
-        </p>
-      ))}
-    </section>
   );
 }
 
@@ -115,7 +81,7 @@ function UrgentStepNotice({ step, onSelect }: { step: StepView; onSelect(id: str
 
 interface LinePanelProps {
   view: RunView;
-  step: StepView | null;
+  step: StepView;
   /** The regular step view. */
   children: ReactNode;
   onSelect(id: string): void;
@@ -124,27 +90,13 @@ interface LinePanelProps {
 export function LinePanel({ view, step, children, onSelect }: LinePanelProps) {
   const now = useNow();
   const lines = linesOfRun(view, now);
-  if (step === null) {
-    if (view.finished_at === null) return null;
-    const needed = lines.filter(({ status }) => status !== 'not-needed');
-    const done = needed.filter(({ status }) => status === 'done');
-    return (
-      <>
-        <Head
-          title={LINE_PANEL.ended(view.state === 'aborted')}
-          detail={LINE_PANEL.linesDone(done.length, needed.length)}
-        />
-        <PassedChecks lines={lines} />
-      </>
-    );
-  }
   const line = lineOfStep(lines, step);
   const ahead = line === undefined ? [] : openSteps(line);
   if (line !== undefined && lineStartedBy(view, step) !== undefined)
     return (
       <>
-        <Head
-          title={LINE_PANEL.title(line.number, line.title)}
+        <PanelHead
+          title={LINE_PANEL.title(line.title)}
           detail={LINE_PANEL.introduction(ahead.filter(needsPerson).length)}
         />
         <PlannedSteps steps={ahead} />
@@ -161,10 +113,10 @@ export function LinePanel({ view, step, children, onSelect }: LinePanelProps) {
       {isAsked && urgent !== undefined && <UrgentStepNotice step={urgent} onSelect={onSelect} />}
       {isWorking(step) && view.pace === 'lines' && <ComingStops lines={lines} now={now} />}
       {children}
-      {isAsked && line !== undefined && <PassedChecks lines={lines} />}
+      {isAsked && line !== undefined && <PassedChecks view={view} limit={SHOWN_FACTS} />}
       {step.starts_line === true && line !== undefined && ahead.length > 1 && (
         <section>
-          <h2 className="label">{LINE_PANEL.thenRuns(line.number)}</h2>
+          <h2 className="label">{LINE_PANEL.thenRuns}</h2>
           {listsRest && <PlannedSteps steps={ahead.filter((one) => one !== step)} />}
         </section>
       )}

@@ -1,9 +1,32 @@
 /** Pure functions that select and summarise the steps shown in stage mode. */
 import type { RunView, StepView } from '../../../../../electron/contract/run.ts';
-import { cannotBeUndone, needsPerson, openSteps, type RunLine } from '../../../../../electron/contract/run/lines.ts';
+import {
+  cannotBeUndone,
+  isLineStep,
+  linesOfRun,
+  needsPerson,
+  openSteps,
+  type RunLine,
+} from '../../../../../electron/contract/run/lines.ts';
 import { stepStatusLabel } from '../../../components/texts.ts';
 import { waitingLabel } from '../waiting-label.ts';
 import { LINE_PANEL, LINES } from './texts.ts';
+
+/** These statuses take precedence over a stage's notifications and cleanup steps. */
+const ACTIVE: ReadonlySet<RunLine['status']> = new Set(['ready', 'running', 'waiting', 'failed', 'unknown']);
+
+/**
+ * Returns the stages for the list. They include their notifications and cleanup steps, so that the current step always
+ * has a row.
+ */
+export function listedStages(view: RunView, now: number): RunLine[] {
+  return linesOfRun(view, now).map((line) => {
+    const steps = view.steps.filter(({ phase, off_path }) => phase === line.id && off_path !== true);
+    const open = steps.find((step) => !isLineStep(step) && (step.waiting_for !== null || isWorking(step)));
+    if (open === undefined || ACTIVE.has(line.status)) return { ...line, steps };
+    return { ...line, steps, status: open.state === 'failed' || open.state === 'running' ? open.state : 'waiting' };
+  });
+}
 
 export function lineOfStep(lines: readonly RunLine[], step: StepView | null | undefined): RunLine | undefined {
   return lines.find(({ steps }) => steps.some(({ id }) => id === step?.id));
@@ -45,8 +68,8 @@ export function summariseStep(step: StepView): string {
   if (state === 'waiting') return waitingLabel(step) ?? '';
   if (state !== 'succeeded' || step.simulated || step.by_hand === true) return stepStatusLabel(step).word.toLowerCase();
   if (asks?.kind === 'decide') return asks.options.find(({ id }) => Object.values(captures).includes(id))?.label ?? '';
-  // A check's result is a readable sentence. For a command, use the assertion's title instead.
-  return (step.kind === 'check' ? undefined : assertions[0]?.title) ?? assertions[0]?.actual ?? '';
+  // A check's result is a readable sentence. For a command, it is raw output, so use the assertion's title instead.
+  return (step.kind === 'check' ? assertions[0]?.actual : assertions[0]?.title) ?? '';
 }
 
 /**
@@ -69,7 +92,7 @@ export function comingStops(lines: readonly RunLine[]): { step: StepView; title:
       openSteps(line).flatMap((step, index) => {
         const isStart = index === 0 && line.status === 'pending';
         if (step.forecast === null || !(isStart || needsPerson(step))) return [];
-        const title = needsPerson(step) ? step.title : LINE_PANEL.startLine(line.number);
+        const title = needsPerson(step) ? step.title : LINE_PANEL.startLine(line.title);
         return [{ step, title, at: Date.parse(step.forecast.start) }];
       }),
     )

@@ -4,7 +4,6 @@
 import { LINE_STATUS_LABELS, type LineStatus } from '../../../../../electron/contract/run/lines.ts';
 import { formatRoughDuration, pluralize } from '../../../../../electron/contract/wording.ts';
 import type { StatusLabel } from '../../../components/texts.ts';
-import { formatStepClock } from '../../../wording.ts';
 
 const LOOKS: Readonly<Record<LineStatus, Omit<StatusLabel, 'word'>>> = {
   pending: { shape: 'pending', tone: 'grey' },
@@ -29,8 +28,6 @@ export function lineStatusLabel(status: LineStatus): StatusLabel {
 export const LINES = {
   lines: 'Stages',
   from: (time: string) => `starts ~${time}`,
-  // Show short times in seconds, because `0:04` next to a target in hours looks like four minutes.
-  elapsed: (seconds: number) => (seconds < 60 ? formatRoughDuration(seconds) : formatStepClock(seconds)),
   earlier: (count: number) => pluralize(count, 'earlier step', 'earlier steps'),
   later: (count: number) => pluralize(count, 'more step', 'more steps'),
   stepsLeftOut: (count: number) => `${count} skipped`,
@@ -44,15 +41,12 @@ export const LINES = {
   openNotification: 'Open pending notification',
   cleanup: 'Cleanup:',
   warnings: (count: number) => `${pluralize(count, 'warning', 'warnings')}:`,
-  lineKeys: 'stage',
-  stepKeys: 'step',
   nextLine: 'Next stage',
   previousLine: 'Previous stage',
   nextStep: 'Next step',
   previousStep: 'Previous step',
   switchPace: (isByLines: boolean) => (isByLines ? 'Switch to step mode' : 'Switch to stage mode'),
-  details: 'Details',
-  detailsTitle: 'Warnings, people, notes and parameters',
+  shortcuts: 'Keyboard shortcuts',
 };
 
 export const PROGRESS = {
@@ -64,26 +58,19 @@ export const PROGRESS = {
 
 /** The panel next to the stage list. */
 export const LINE_PANEL = {
-  title: (number: number, title: string) => `Stage ${number}: ${title}`,
+  title: (title: string) => `Stage: ${title}`,
   introduction: (stops: number) =>
     `The steps in this stage run automatically once you start it. The run pauses ${stops === 0 ? '' : 'before manual or irreversible steps, and '}if a step fails.`,
   needsYou: (seconds: number, title: string) =>
     `Input needed ${seconds < 60 ? 'next' : `in about ${formatRoughDuration(seconds)}`}: ${title}`,
   onlyRead: 'simulated: do not perform',
-  startLine: (number: number) => `Start stage ${number}`,
+  startLine: (title: string) => `Start the stage “${title}”`,
   nothingAhead: 'No remaining steps need input. Keep monitoring for failures.',
   afterThat: 'Upcoming, UTC',
-  found: 'Passed checks',
-  inLine: (number: number) => `in stage ${number}`,
-  thenRuns: (number: number) => `Stage ${number} then continues automatically`,
+  thenRuns: 'The stage then continues automatically',
   watched: (isRunning: boolean, number: number, title: string) =>
     `${isRunning ? 'Running' : 'Last run'}: step ${number}, ${title}`,
   elsewhere: (hasFailed: boolean, number: number, title: string) =>
     `Step ${number} ${hasFailed ? 'failed' : 'also needs input'}: ${title}`,
   goThere: 'Go to step',
-  ended: (isAborted: boolean) => (isAborted ? 'Run aborted' : 'Run complete'),
-  linesDone: (done: number, total: number) =>
-    done === total
-      ? 'All required stages are complete.'
-      : `${done} of ${total} stages ${done === 1 ? 'is' : 'are'} fully complete. The report lists all skipped, simulated, overridden and unfinished steps.`,
 };

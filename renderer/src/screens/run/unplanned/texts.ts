@@ -10,7 +10,6 @@ import { toSentence } from '../../../../../electron/contract/wording.ts';
 import { formatHourMinute } from '../../../wording.ts';
 
 export const TOOLS = {
-  label: 'Tools',
   change: 'Change parameter…',
   command: 'Run command…',
   openTerminal: 'Return to terminal…',

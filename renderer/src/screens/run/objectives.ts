@@ -1,0 +1,87 @@
+/** Pure functions that compute what the RTO and RPO clocks show. */
+import type { RunView } from '../../../../electron/contract/run.ts';
+import { countedSteps, deviationOf, isServiceRecovered } from '../../../../electron/contract/run/outcome.ts';
+import { findDataLoss } from '../../../../electron/contract/run/status-text.ts';
+import { formatDuration, formatMeasured } from '../../../../electron/contract/wording.ts';
+import { formatDayTime, parseMillis } from '../../wording.ts';
+import type { RunClocks } from './run-clocks.ts';
+import { CLOCKS } from './texts.ts';
+
+export interface ObjectiveReading {
+  label: string;
+  value: string;
+  /** Seconds used of the objective, or null if there is no figure. */
+  used_s: number | null;
+  note: string;
+  /** Null unless the figure is final and can be compared with the objective. */
+  met: boolean | null;
+  /** Red once the objective is exceeded, and amber while it is expected to be. */
+  alert: 'amber' | 'red' | false;
+}
+
+const NO_FIGURE = { used_s: null, met: null, alert: false } as const;
+
+function recoveryTime(view: RunView, seconds: number): ObjectiveReading {
+  const { target_s: target, met } = view.rto;
+  const reading = { ...NO_FIGURE, label: CLOCKS.recoveryTime, value: formatMeasured(seconds, target), used_s: seconds };
+  if (met === false) return { ...reading, met, note: CLOCKS.verdict('RTO', met, seconds - (target ?? 0)) };
+  if (!isServiceRecovered(view)) return { ...reading, note: CLOCKS.notVerified };
+  if (target === null) return { ...reading, note: CLOCKS.sinceIncident };
+  // A rehearsal that leaves out work understates the recovery time.
+  const untested = countedSteps(view).filter(
+    (step) =>
+      ['simulated', 'skipped'].includes(deviationOf(step) ?? '') &&
+      !['approve', 'decide', 'notify'].includes(step.kind),
+  );
+  if (view.mode !== 'live' && untested.length > 0) return { ...reading, note: CLOCKS.untested(untested.length) };
+  return { ...reading, met, note: CLOCKS.verdict('RTO', true, target - seconds) };
+}
+
+export function readRto(view: RunView, { elapsed_s, left_s, until }: RunClocks, now: number): ObjectiveReading {
+  if (view.rto.achieved_s !== null) return recoveryTime(view, view.rto.achieved_s);
+  if (view.finished_at !== null)
+    return { ...NO_FIGURE, label: CLOCKS.recoveryTime, value: CLOCKS.notMeasured(true), note: CLOCKS.notRecovered };
+  const stuck = view.steps.find(({ waiting_for }) => waiting_for === 'answer' || waiting_for === 'outcome');
+  const expected = parseMillis(view.forecast_restored ?? null);
+  const isLate = view.slack_s !== null && view.slack_s < 0;
+  const outlook =
+    stuck !== undefined
+      ? CLOCKS.stuck(stuck.number)
+      : expected === null
+        ? ''
+        : CLOCKS.outlook(formatDayTime(expected, now), view.slack_s);
+  if (left_s === null || until === null) {
+    const value = formatDuration(Math.floor(elapsed_s ?? 0));
+    return { ...NO_FIGURE, label: CLOCKS.elapsed, value, used_s: elapsed_s, note: outlook };
+  }
+  return {
+    label: CLOCKS.timeLeft(left_s < 0),
+    value: formatDuration(Math.floor(left_s)),
+    used_s: elapsed_s,
+    note: `${outlook} ${CLOCKS.deadline(formatDayTime(until, now))}`.trim(),
+    met: null,
+    alert: left_s < 0 ? 'red' : isLate && 'amber',
+  };
+}
+
+export function readRpo(view: RunView): ObjectiveReading {
+  const { target_s: target, achieved_s: lost, met } = view.rpo;
+  const isOver = view.finished_at !== null;
+  const loss = findDataLoss(view);
+  if (loss?.isExpected === true && !isOver)
+    return {
+      label: CLOCKS.dataLossExpected,
+      value: formatMeasured(loss.seconds, target),
+      used_s: loss.seconds,
+      note: CLOCKS.byRestorePoint,
+      met: null,
+      alert: loss.seconds > (target ?? Infinity) && 'amber',
+    };
+  const label = CLOCKS.dataLoss;
+  if (lost === null)
+    return view.rpo.has_late_copy
+      ? { ...NO_FIGURE, label, value: CLOCKS.unknown, note: CLOCKS.lateBackup }
+      : { ...NO_FIGURE, label, value: CLOCKS.notMeasured(isOver), note: '' };
+  const note = target === null || met === null ? '' : CLOCKS.verdict('RPO', met, target - lost);
+  return { label, value: formatMeasured(lost, target), used_s: lost, note, met, alert: false };
+}
