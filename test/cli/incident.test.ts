@@ -106,7 +106,7 @@ describe('blackstart incident', () => {
     expect((await run('resume', runOf(early).id, '--answers', 'answers.yaml', '--json')).status).toBe(0);
 
     const shown = await run('incident', 'show');
-    expect(shown.stdout).toMatch(/● back wiki: wiki-restore after \d+ d.*, target 1 h, missed/u);
+    expect(shown.stdout).toMatch(/● recovered wiki: wiki-restore after \d+ d.*, RTO 1 h missed/u);
     expect(shown.stdout).toMatch(/● recovered lamps: lamps-relight.*, RTO [^,]+ met/u);
     expect(shown.stdout).toMatch(/2 systems recovered in \d+ d.*; not all RTOs were met\./u);
     expect(viewOf(await run('incident', 'show', '--json')).total).toMatchObject({ met: false, recovered: 2, of: 2 });
@@ -119,7 +119,7 @@ describe('blackstart incident', () => {
       ),
     ).toEqual([false, true]);
     expect((await run('incident', 'close', '--by', 'Kim Lee')).stdout).toMatch(/^The quay is under water \(closed\)/u);
-    expect((await run('incident', 'list')).stdout).toContain(`${id}  rehearsal  closed  2 of 2 back`);
+    expect((await run('incident', 'list')).stdout).toContain(`${id}  rehearsal  closed  2 of 2 recovered`);
     expect((await here.run('record', 'verify')).status).toBe(0);
   });
 

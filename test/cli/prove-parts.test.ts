@@ -230,7 +230,7 @@ describe('the copies in a place', () => {
     shell('ln -s site-2020-03-02.tgz linked/latest.tgz');
     const { status, proof } = await prove(folder);
     expect([status, proof.outcome]).toEqual([0, 'warn']);
-    expect(proof.summary).toContain('latest.tgz leads to site-2020-03-02.tgz');
+    expect(proof.summary).toContain('latest.tgz points to site-2020-03-02.tgz');
   });
 
   it('warn when a later night has no copy, unless that is still being written', async () => {

@@ -93,11 +93,11 @@ it('a link that was changed is signed again by signing its folder', async () => 
   expect((await signatureOf(id)).state).toBe('altered');
 });
 
-it('lists a link whose original is gone as broken', async () => {
+it('lists a link whose original is gone as invalid', async () => {
   await add('wiki', '--link');
   rmSync(at('wiki'), { recursive: true });
   expect((await here.run('runbook', 'list')).stdout).toContain(
-    `broken: The runbook at ${at('wiki')} no longer exists.`,
+    `invalid: The runbook at ${at('wiki')} no longer exists.`,
   );
 });
 

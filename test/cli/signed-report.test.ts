@@ -253,7 +253,7 @@ describe('the bundle of another laptop', { timeout: 180_000 }, () => {
     );
     expect(listed).toMatchObject({
       runs: [],
-      broken_imports: [{ problems: expect.arrayContaining([expect.stringContaining('modified after it was signed')]) }],
+      broken_imports: [{ problems: expect.arrayContaining(['The ZIP file was modified after export.']) }],
     });
     expect((await second.run('report', listed.broken_imports[0]?.run ?? '', '-o', 'x.html')).status).toBe(1);
   });

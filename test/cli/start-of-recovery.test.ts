@@ -96,7 +96,7 @@ it('says what a folder holds and how much room it has, and changes nothing', asy
 
   expect(await find()).toEqual([
     'pass: The target does not exist yet. Nothing will be overwritten.',
-    expect.stringMatching(/^pass: [\d.]+ \w+ free, about 4.* needed\.$/u),
+    expect.stringMatching(/^pass: [\d.]+ \w+ free, about 4.* required\.$/u),
   ]);
   expect(existsSync(live)).toBe(false);
   mkdirSync(live);

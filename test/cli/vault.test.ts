@@ -168,7 +168,7 @@ describe('what the vault keeps', () => {
     const report = await good('report', 'last', '--format', 'json', '-o', 'report.json');
     expect(report.status).toBe(0);
     expect(readFileSync(join(here.folder, 'report.json'), 'utf8')).toContain(
-      `keychain blackstart/word, from the vault ${join(here.data, 'vault.age')}`,
+      `keychain blackstart/word, from the credential file ${join(here.data, 'vault.age')}`,
     );
   });
 
@@ -194,7 +194,7 @@ describe('what the vault keeps', () => {
         { reason: evidence['reason'], from: evidence['credentials'], summary },
       ]),
     );
-    const from = `keychain blackstart-s3/default, from the vault ${join(here.data, 'vault.age')}`;
+    const from = `keychain blackstart-s3/default, from the credential file ${join(here.data, 'vault.age')}`;
     expect(facts['unnamed']).toMatchObject({ reason: 'unreachable', from });
     expect(facts['named']).toMatchObject({ reason: 'unreachable', from });
     expect(facts['gone']).toMatchObject({

@@ -99,11 +99,13 @@ describe.skipIf(!mayMount)('a day with three recoveries, floods, a sleep, a full
   });
 
   it('tells of the full disk: in the window at once, and in the report with the output that is missing', () => {
-    expect(new Set(day.alarms.map((text) => text.split('.')[0]))).toEqual(new Set(['The disk is full']));
+    expect(new Set(day.alarms.map((text) => text.split('.')[1]?.trim()))).toEqual(new Set(['The disk is full']));
     for (const { report } of day.runs) {
       const html = pageOf(report);
-      expect(html).toMatch(/Writes to the audit log failed for \d+ s: The disk is full/u);
-      expect(html).toContain(`The output of step flood-${FULL_ROUND} could not be stored: The disk is full`);
+      expect(html).toMatch(/Writes to the audit log failed for \d+ s: Error while [^.]+\. The disk is full/u);
+      expect(html).toContain(
+        `The output of step flood-${FULL_ROUND} could not be stored: Error while storing output. The disk is full`,
+      );
     }
   });
 

@@ -130,14 +130,14 @@ describe('an archive', () => {
       'with refused exports',
       `each 25 'echo "{\\"message\\":\\"Unauthorized\\"}" > $n.json'`,
       'fail',
-      '25 contain an error message',
+      '25 of the 25 JSON files checked contain an error message',
     ],
     ['with identical exports', `each 9 'echo "{\\"panels\\":[]}" > dash$n.json'`, 'warn', 'identical content'],
     [
       'with error pages for PDFs',
       `each 9 'echo "<!DOCTYPE html><title>$n</title>" > $n.pdf'`,
       'fail',
-      '9 contain an error message',
+      '9 of the 9 documents and images checked contain an error message',
     ],
     [
       'with a few odd files among many',

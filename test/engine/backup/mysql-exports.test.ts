@@ -103,7 +103,7 @@ describe('a folder of mydumper', () => {
   it('comes back with all databases, views and routines, and its triggers do not run', async () => {
     const assert = [{ query: "SELECT count(*) FROM first_lamps WHERE tidy(' a') = 'a'", number: { equals: 2 } }];
     const found = await proveCounting(bench, 'mydumper', 'packed', { assert });
-    expect(found.summary).toMatch(/as expected\. 3 tables with 303 rows/u);
+    expect(found.summary).toMatch(/as expected\. It contains 3 tables with 303 rows/u);
     expect(found).toMatchObject({ outcome: 'pass', rows: { lamps: 300, sums: 1, 'quay/ships': 2 } });
   });
 

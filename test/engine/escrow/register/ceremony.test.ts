@@ -172,7 +172,7 @@ describe('a ceremony', { timeout: LONG }, () => {
 
   it('is refused without the witnesses that the key’s rule wants, or with the operator as one', async () => {
     const asked = { key: 'vault-key', purpose: 'routine', goal: 'L1', operator: 'kim-lee' } as const;
-    await expect(call('escrow.ceremony.start', { ...asked, witnesses: [] })).rejects.toThrow('needs 1 witness');
+    await expect(call('escrow.ceremony.start', { ...asked, witnesses: [] })).rejects.toThrow('requires 1 witness');
     await expect(call('escrow.ceremony.start', { ...asked, witnesses: ['kim-lee'] })).rejects.toThrow('be a witness');
     await call('escrow.custody', {
       key: 'vault-key',

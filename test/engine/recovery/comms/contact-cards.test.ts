@@ -78,7 +78,7 @@ describe('contact cards', () => {
     expect(of(folder(null), 'contacts.yaml#executives')).toMatch(/File not found: contacts\.yaml/u);
     expect(of(folder('a: [oops'), 'contacts.yaml')).toMatch(/^contacts\.yaml:1: .* a \[ is never closed/u);
     expect(of(folder('a: [{ name: A, fone: 1 }]'), 'contacts.yaml')).toMatch(/^contacts\.yaml:1: Unknown field fone/u);
-    expect(of(folder(), 'contacts.yaml#crowd')).toMatch(/Group "crowd" was not found/u);
+    expect(of(folder(), 'contacts.yaml#crowd')).toMatch(/has no group "crowd"/u);
     expect(of(folder(), 'contacts.yaml#empty')).toMatch(/This group has no contacts/u);
   });
 

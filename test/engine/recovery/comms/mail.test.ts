@@ -137,7 +137,7 @@ describe('a mail', () => {
 describe('a message as text', () => {
   it('says to whom, by what, about what, then the words', () => {
     expect(composePlainText(MAIL, 'Executive team', ['Zoë +44 1632 960303'])).toBe(
-      'To: Executive team (Zoë Müller, Kim)\nBy: Zoë +44 1632 960303\nSubject: Ampora: 3 of 9 – nächster Stand\n\nGrüße aus der Halle.\n.\nFrom here on: 東京 ✓\n',
+      'To: Executive team (Zoë Müller, Kim)\nVia: Zoë +44 1632 960303\nSubject: Ampora: 3 of 9 – nächster Stand\n\nGrüße aus der Halle.\n.\nFrom here on: 東京 ✓\n',
     );
   });
 

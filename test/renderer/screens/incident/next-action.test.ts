@@ -97,7 +97,7 @@ describe('what an incident asks for next', () => {
       missing: 'Waiting for Dns.',
     });
     expect(nextIncidentAction(view, member('dns', 'ended', aRun('aborted')))).toMatchObject({
-      label: 'Start Dns again…',
+      label: 'Retry Dns…',
     });
     expect(nextIncidentAction(view, member('dns', 'open', aRun('running')))).toEqual({
       kind: 'run',

@@ -121,7 +121,7 @@ describe('the list of injects', () => {
       }),
       'makes “The key” and 1 more fail',
     ],
-    [inject('b', { dead: ['dns'], absent: ['vp'] }), 'dns down; vp not available'],
+    [inject('b', { dead: ['dns'], absent: ['vp'] }), 'dns down; vp unavailable'],
     [inject('c', { possible: 5 }), '5 points'],
     [inject('d', { for: ['IT', 'legal'] }), 'for IT, legal'],
     [hand, ''],

@@ -112,7 +112,7 @@ describe('tls', () => {
       { clock: clockAhead(21 * 86_400) },
     );
     expect(found.outcome).toBe('fail');
-    expect(found.summary).toContain('The issuer "CN=middle" expired');
+    expect(found.summary).toContain('Issuer "CN=middle" expired');
   });
 
   it('holds by one valid path, whatever else the bundle of authorities has', async () => {
@@ -126,7 +126,7 @@ describe('tls', () => {
     }
     const late = await bench.probe({ ...whole, ca: 'expired.crt' });
     expect(late.outcome).toBe('fail');
-    expect(late.summary).toContain('The issuer "CN=ca" expired');
+    expect(late.summary).toContain('Issuer "CN=ca" expired');
   });
 
   it('ends at an authority that may vouch for the name', async () => {
