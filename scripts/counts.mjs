@@ -1,6 +1,6 @@
 /**
  * @typedef {{passed: number, failed: number, skipped: number, flaky: string[], failures?: string[], leftOut?:
- * string[]}} Counts
+ * string[], durations?: [file: string, seconds: number][]}} Counts
  * @typedef {{numPassedTests: number, numFailedTests: number, numPendingTests: number}} Totals From Vitest's report.
  * @typedef {{testResults: {name: string, status: string, assertionResults: {status: string, fullName: string}[]}[]}}
  * Files
@@ -30,12 +30,23 @@ export function failedFiles(report) {
   return (report?.testResults ?? []).filter(({ status }) => status === 'failed').map(({ name }) => name);
 }
 
+const relativePath = (name) => name.replace(/^.*\/(?=test\/)/, '');
+
+/**
+ * Returns how long each file took.
+ * @param {{testResults: {name: string, startTime: number, endTime: number}[]} | null} report
+ * @returns {[file: string, seconds: number][]}
+ */
+export function durationsOf(report) {
+  return (report?.testResults ?? []).map(({ name, startTime, endTime }) => [relativePath(name), (endTime - startTime) / 1000]);
+}
+
 /**
  * Returns `FILE: TEST` for each test with the given outcome. A file that failed outside its tests counts as one test.
  */
 function namesOf(report, outcome) {
   return (report?.testResults ?? []).flatMap(({ name, status, assertionResults }) => {
-    const file = name.replace(/^.*\/(?=test\/)/, '');
+    const file = relativePath(name);
     const tests = assertionResults.filter((test) => test.status === outcome).map((test) => `${file}: ${test.fullName}`);
     return status === outcome && (outcome === 'passed' || tests.length === 0) ? [...tests, file] : tests;
   });
@@ -84,32 +95,34 @@ export function sum(all) {
     skipped: all.reduce((total, one) => total + one.skipped, 0),
     flaky: all.flatMap((one) => one.flaky),
     failures: all.flatMap((one) => one.failures ?? []),
-    leftOut: all.flatMap((one) => one.leftOut ?? []),
+    durations: all.flatMap((one) => one.durations ?? []),
   };
 }
 
 /**
- * Suites that could not run count as a failure in CI, or if no other tests ran.
+ * Adds what was not run. An unmet need is a failure if `mustRunAll` is set, or if nothing ran at all.
  * @param {Counts} counts
- * @param {string} why
- * @param {boolean} isCi
+ * @param {{unmet: string | null, others: string[], mustRunAll: boolean}} leftOut
  * @returns {Counts}
  */
-export function withLeftOut(counts, why, isCi) {
-  if (!counts.leftOut?.length) return counts;
-  const named = { ...counts, leftOut: [`window tests (${counts.leftOut.join(', ')}). ${why}`] };
-  if (!isCi && counts.passed + counts.failed > 0) return named;
-  const failure = isCi ? 'suites must not be skipped in CI' : 'no tests ran';
+export function withLeftOut(counts, { unmet, others, mustRunAll }) {
+  const named = { ...counts, leftOut: unmet === null ? others : [unmet, ...others] };
+  if (unmet === null || (!mustRunAll && counts.passed + counts.failed > 0)) return named;
+  const failure = mustRunAll ? 'a missing requirement is a failure in CI' : 'no tests ran';
   return { ...named, failed: counts.failed + 1, failures: [...(counts.failures ?? []), failure] };
 }
 
+const SLOWEST_SHOWN = 10;
+
 /**
- * Returns the summary line, preceded by any skipped suites, failures and flaky tests.
+ * Returns the summary line, preceded by the slowest files, what was not run, failures and flaky tests.
  * @param {Counts} counts
  */
-export function closingLines({ passed, failed, skipped, flaky, failures = [], leftOut = [] }) {
+export function closingLines({ passed, failed, skipped, flaky, failures = [], leftOut = [], durations = [] }) {
+  const slowest = durations.length > SLOWEST_SHOWN ? durations.toSorted((a, b) => b[1] - a[1]).slice(0, SLOWEST_SHOWN) : [];
   const more = [...(skipped > 0 ? [`${skipped} skipped`] : []), ...(flaky.length > 0 ? [`${flaky.length} flaky`] : [])];
   return [
+    ...slowest.map(([file, seconds]) => `slowest: ${seconds.toFixed(0).padStart(3)} s  ${file}`),
     ...leftOut.map((what) => `not run: ${what}`),
     ...failures.map((name) => `failed: ${name}`),
     ...flaky.map((name) => `flaky (passed on retry): ${name}`),

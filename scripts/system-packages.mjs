@@ -1,64 +1,9 @@
-// Debian packages required by the tests: a virtual display for Electron, and the real tools that runbooks call.
+// Installs the Debian packages that the tests need. `test-needs.mjs` lists them.
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { say, stop } from './places.mjs';
-
-export const FOR_WINDOWS = [
-  'xvfb',
-  'libgtk-3-0',
-  'libnss3',
-  'libasound2',
-  'libgbm1',
-  'libxss1',
-  'libatk-bridge2.0-0',
-  'libdrm2',
-  'libx11-xcb1',
-];
-const PACKAGES = [
-  ...FOR_WINDOWS,
-  ...[
-    'postgresql',
-    'pgbackrest',
-    'barman',
-    'mariadb-backup',
-    'age',
-    'openssl',
-    'sqlite3',
-    'strace',
-    'gnupg',
-    'zstd',
-    'python3',
-    'ssss',
-    'paperkey',
-    'libgfshare-bin',
-    'cryptsetup-bin',
-    'zbar-tools',
-    'poppler-utils',
-    'imagemagick',
-    'xxd',
-    'skopeo',
-    'git',
-    'jq',
-    'dbus',
-    'gnome-keyring',
-    'libsecret-tools',
-    'iproute2',
-  ],
-  ...['7zip', 'zip', 'borgbackup', 'duplicity'],
-  'mydumper',
-  ...['git-lfs', 'qemu-utils'],
-  ...['bubblewrap', 'curl'],
-  // keytar has no prebuilt binary, so its tests build it.
-  ...['libsecret-1-dev', 'pkg-config', 'make', 'g++'],
-  ...['mariadb-server-core', 'mariadb-client', 'restic', 'xz-utils', 'bzip2', 'lz4', 'radosgw', 'ceph-mon', 'ceph-osd'],
-  ...['redis-server', 'etcd-server', 'etcd-client', 'rclone', 'openssh-client', 'openssh-server', 'busybox'],
-];
-
-/** kubectl is often installed from another source, at the same path as the Debian package. */
-const KUBECTL = ['/usr/bin/kubectl', '/usr/local/bin/kubectl'].some((path) => existsSync(path))
-  ? []
-  : ['kubernetes-client'];
+import { packagesFor } from './test-needs.mjs';
 
 export function isDebian() {
   return process.platform === 'linux' && existsSync('/usr/bin/dpkg-query');
@@ -120,7 +65,7 @@ export function installPackages(names) {
  * Installs missing packages when running as root. Otherwise, prints the install command and exits with an error.
  * @param {readonly string[]} names
  */
-export function ensureSystemPackages(names = [...PACKAGES, ...KUBECTL]) {
+export function ensureSystemPackages(names) {
   if (!isDebian()) return;
   const missing = missingPackages(names);
   if (missing.length === 0) return;
@@ -131,9 +76,9 @@ export function ensureSystemPackages(names = [...PACKAGES, ...KUBECTL]) {
   if (!installPackages(missing)) stop(`failed to install the packages. Run this command manually:\n  ${line}`);
 }
 
-// When run directly, prints the package list for another installer. The `window` argument limits it to those that
-// Electron needs.
-if (process.argv[1] === fileURLToPath(import.meta.url))
-  process.stdout.write(
-    `${namesToInstall(process.argv[2] === 'window' ? FOR_WINDOWS : [...PACKAGES, ...KUBECTL]).join(' ')}\n`,
-  );
+// `install` installs all packages. Otherwise the list is printed for another installer: `all`, or only for a `window`.
+if (process.argv[1] === fileURLToPath(import.meta.url)) {
+  const names = process.argv[2] === 'window' ? packagesFor(['window']) : packagesFor();
+  if (process.argv[2] === 'install') ensureSystemPackages(names);
+  else process.stdout.write(`${namesToInstall(names).join(' ')}\n`);
+}

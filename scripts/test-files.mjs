@@ -1,69 +1,70 @@
-// Lists test files by suite, and by the areas that `npm test -- NAME` selects.
-import { readdirSync } from 'node:fs';
+// Lists the test files with their suite and with what their first lines declare.
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from './places.mjs';
+import { NEEDS } from './test-needs.mjs';
 
-/** Suites with their own folder under `test/`. All other folders contain unit tests. */
-const OWN_FOLDER = ['e2e', 'shipping', 'platforms'];
-/** Fixture programs, and tests that only run in their own stage. */
-const LEFT_OUT = ['fixtures', 'install'];
+/** @typedef {{path: string, suite: string, needs: string[], isLong: boolean, isPortable: boolean}} TestFile */
 
-const inEngine = (folders) => folders.split(' ').map((folder) => `engine/${folder}`);
-
-/** Folders whose tests start servers or processes, or check passphrases. They take 90% of the unit test time. */
-export const SLOW = [
-  ...['cli', 'integration', 'released', 'runbooks', 'scripts'],
-  ...inEngine('base/secrets base/tool runbooks/kit escrow backup proof/readiness recovery/run console/window'),
-  ...inEngine('record/action-items record/credentials record/journal record/people record/verify'),
-  ...inEngine('reports/replicate reports/run-report'),
-];
+/** Suites with their own folder under `test/`, and what all their files need. Other folders contain unit tests. */
+const SUITE_NEEDS = { e2e: ['window'], shipping: ['window'], install: ['window', 'root'], platforms: ['root'] };
 
 /** Folders whose tests also run on macOS and Windows. Linux-only tests in them are guarded with `it.runIf`. */
 export const PORTABLE = [
   ...['contract', 'renderer', 'systems'],
-  ...inEngine(
-    'base/files base/platform base/signed-note record/witnesses recovery/comms console/demo console/drill console/nightly',
-  ),
+  ...'base/files base/platform base/signed-note record/witnesses recovery/comms console/demo console/drill console/nightly'
+    .split(' ')
+    .map((folder) => `engine/${folder}`),
 ];
 
 /**
- * Returns all test files by suite, relative to the repository root.
- * @returns {Record<'unit' | 'e2e' | 'shipping' | 'platforms', string[]>}
+ * Reads the `// @needs NAME, …` and `// @long` lines of a test file. Throws if a need is unknown.
+ * @param {string} text
+ * @param {string} path
  */
-export function testFiles(root = ROOT) {
-  const suites = { unit: [], e2e: [], shipping: [], platforms: [] };
-  for (const entry of readdirSync(join(root, 'test'), { recursive: true })) {
-    const path = entry.replaceAll('\\', '/');
-    const [folder] = path.split('/');
-    if (/\.test\.tsx?$/.test(path) && !LEFT_OUT.includes(folder))
-      suites[OWN_FOLDER.includes(folder) ? folder : 'unit'].push(`test/${path}`);
-  }
-  return suites;
-}
-
-/** Returns the fast unit tests. */
-export function quickFiles({ unit } = testFiles()) {
-  return unit.filter((file) => !SLOW.some((folder) => file.startsWith(`test/${folder}/`)));
-}
-
-/** Returns the unit tests that do not need Linux tools, servers or /proc. */
-export function portableFiles({ unit } = testFiles()) {
-  return unit.filter((file) => PORTABLE.some((folder) => file.startsWith(`test/${folder}/`)));
+export function readDeclarations(text, path) {
+  const needs = [...text.matchAll(/^\/\/ @needs (.*)$/gm)].flatMap(([, names]) => names.trim().split(/[,\s]+/));
+  const unknown = needs.find((name) => !Object.hasOwn(NEEDS, name));
+  if (unknown !== undefined)
+    throw new Error(`${path} declares the unknown need "${unknown}". Add it to scripts/test-needs.mjs.`);
+  return { needs, isLong: /^\/\/ @long\b/m.test(text) };
 }
 
 /**
- * Returns the test files whose path contains `word`, grouped by suite.
- * @param {string} word
- * @returns {[suite: string, files: string[]][]}
+ * Returns all test files, with paths relative to the repository root.
+ * @returns {TestFile[]}
  */
-export function filesOfArea(word, suites = testFiles()) {
-  return Object.entries(suites)
-    .map(([suite, files]) => [suite, files.filter((file) => file.slice('test/'.length).includes(word.toLowerCase()))])
-    .filter(([, files]) => files.length > 0);
+export function testFiles(root = ROOT) {
+  return readdirSync(join(root, 'test'), { recursive: true })
+    .map((entry) => `test/${entry.replaceAll('\\', '/')}`)
+    .filter((path) => /\.test\.tsx?$/.test(path) && !path.startsWith('test/fixtures/'))
+    .sort()
+    .map((path) => {
+      const folder = path.split('/')[1];
+      const { needs, isLong } = readDeclarations(readFileSync(join(root, path), 'utf8'), path);
+      return {
+        path,
+        suite: Object.hasOwn(SUITE_NEEDS, folder) ? folder : 'unit',
+        needs: [...new Set([...(SUITE_NEEDS[folder] ?? []), ...needs])],
+        isLong,
+        isPortable: PORTABLE.some((portable) => path.startsWith(`test/${portable}/`)),
+      };
+    });
 }
 
-/** Returns the test folder names, which can be used to select an area. */
-export function areaNames(suites = testFiles()) {
-  const folders = Object.values(suites).flatMap((files) => files.flatMap((file) => file.split('/').slice(1, -1)));
-  return [...new Set(folders)].sort();
+/**
+ * Returns the files whose path contains `word`. The install tests only run as a stage.
+ * @param {string} word
+ * @param {TestFile[]} files
+ */
+export function filesOfArea(word, files) {
+  return files.filter(({ path, suite }) => suite !== 'install' && path.slice('test/'.length).includes(word.toLowerCase()));
+}
+
+/**
+ * Returns the test folder names, which can be used to select an area.
+ * @param {TestFile[]} files
+ */
+export function areaNames(files) {
+  return [...new Set(filesOfArea('', files).flatMap(({ path }) => path.split('/').slice(1, -1)))].sort();
 }

@@ -1,138 +1,86 @@
-// `npm test [STAGE or AREA…]` runs all checks and ends with `N passed, N failed`. A pass/fail stage counts as one test.
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
-import { constants, getPriority, setPriority } from 'node:os';
-import { delimiter, dirname, join } from 'node:path';
-import { ALL, ensureBuilt } from './build.mjs';
-import { closingLines, countsWithSecond, failedFiles, readCounts, sum, withFailures, withLeftOut } from './counts.mjs';
+// `npm test [STAGE or AREA…]` runs checks and tests, names what it left out, and ends with `N passed, N failed`.
+import { spawnSync } from 'node:child_process';
+import { ensureBuilt } from './build.mjs';
+import { closingLines, sum, withLeftOut } from './counts.mjs';
 import { ensureElectron } from './electron-runtime.mjs';
 import { ensureInstalled } from './install.mjs';
-import { findNode } from './node.mjs';
-import { CACHE, MODULES, ROOT, say, stop } from './places.mjs';
-import { watchForStalls } from './stalled.mjs';
-import { ensureSystemPackages, FOR_WINDOWS } from './system-packages.mjs';
-import { areaNames, filesOfArea, PORTABLE, portableFiles, quickFiles, SLOW } from './test-files.mjs';
+import { say, stop } from './places.mjs';
+import { ensureSystemPackages } from './system-packages.mjs';
+import { areaNames, filesOfArea, testFiles } from './test-files.mjs';
+import { COMMON_TOOLS, metNeeds, missingPrograms, packagesFor } from './test-needs.mjs';
+import { describeOthers, describeUnmet, isBasic, isInFullRun, unmetNeeds } from './test-plan.mjs';
+import { CHECKS, runSuite, SUITES } from './test-runners.mjs';
 
-/** In seconds. The slowest file takes three minutes on two busy cores. */
-const STALLED = 600;
-
-/** Runs a tool with the toolchain's Node, which is also put first on its PATH. */
-async function runTool(words, { isUrgent = false, meanwhile = () => undefined } = {}) {
-  const node = findNode();
-  const { NODE_OPTIONS: _, Path: _onWindows, ...env } = process.env;
-  const child = spawn(node, words, {
-    cwd: ROOT,
-    stdio: ['ignore', 'inherit', 'inherit'],
-    env: { ...env, PATH: `${dirname(node)}${delimiter}${process.env.PATH}` },
-  });
-  if (!isUrgent) setPriority(child.pid, Math.max(getPriority(), constants.priority.PRIORITY_BELOW_NORMAL));
-  const ended = new AbortController();
-  void meanwhile(child.pid, ended.signal);
-  const [status] = await once(child, 'exit');
-  ended.abort();
-  return status === 0;
-}
-
-/** Defines a stage that passes if all of its tools pass. Each command is `[file in node_modules, ...args]`. */
-const tools =
-  (name, ...commands) =>
-  async () => {
-    const ended = await Promise.all(commands.map(([file, ...words]) => runTool([join(MODULES, file), ...words])));
-    const good = ended.every(Boolean);
-    say(`${name}: ${good ? 'good' : 'FAILED'}`);
-    return { ...sum([]), ...(good ? { passed: 1 } : { failed: 1, failures: [name] }) };
-  };
-
-const endStalls = (pid, signal) =>
-  process.env.BLACKSTART_LONG_TESTS === undefined && watchForStalls(pid, { limit: STALLED, tell: say, signal });
-
-/** Runs a suite or some of its files. Returns Vitest's report (null if none was written) and whether the run passed. */
-async function runVitest(name, { config, hasWindows, takesLong = false }, files = []) {
-  const file = join(CACHE, 'results', `${name}.json`);
-  rmSync(file, { force: true });
-  mkdirSync(dirname(file), { recursive: true });
-  const good = await runTool(
-    [
-      join(MODULES, 'vitest', 'vitest.mjs'),
-      'run',
-      '--config',
-      config,
-      '--reporter=default',
-      '--reporter=json',
-      `--outputFile.json=${file}`,
-      ...files,
-    ],
-    { isUrgent: hasWindows, meanwhile: takesLong ? undefined : endStalls },
-  );
-  return { report: existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : null, good };
-}
+const ALL_CHECKS = Object.keys(CHECKS);
+const FILES = testFiles();
+const inSuite = (name) => (file) => file.suite === name && !file.isLong;
+const isBasicUnit = (file) => file.suite === 'unit' && isBasic(file);
+/** True if plain `npm test` runs the file on this machine. */
+const runsByDefault = (file, machine) => isBasic(file) && unmetNeeds(file, machine).length === 0;
 
 /**
- * These suites are retried once, because a window that shares two cores with a build can time out. A second failure is
- * real.
+ * @typedef {{checks?: string[], selects?: Function, packages?: string[], namesOthers?: boolean, mayLeaveOut?: boolean}} Stage
+ * Only a stage with `packages` installs anything outside the checkout. In CI an unmet need is a failure, unless the stage
+ * sets `mayLeaveOut`.
+ * @type {Record<string, Stage>}
  */
-const AGAIN = new Set(['e2e', 'shipping']);
-const SUITES = {
-  unit: { config: 'test/vitest.config.ts', built: ['engine', 'shell'] },
-  e2e: { config: 'test/e2e/vitest.config.ts', built: ALL, hasWindows: true },
-  shipping: { config: 'test/shipping/vitest.config.ts', built: ALL, hasWindows: true },
-  install: { config: 'test/install/vitest.config.ts', built: ALL, hasWindows: true, takesLong: true },
-  platforms: { config: 'test/platforms/vitest.config.ts', built: ALL, takesLong: true },
+const STAGES = {
+  basic: { checks: ALL_CHECKS, selects: isBasic, namesOthers: true, mayLeaveOut: true },
+  all: { checks: ALL_CHECKS, selects: isInFullRun, packages: packagesFor(), namesOthers: true },
+  /** What `all` adds to `basic`. */
+  rest: { selects: (file, machine) => isInFullRun(file) && !runsByDefault(file, machine), packages: packagesFor() },
+  quick: { checks: ['types'], selects: isBasicUnit, namesOthers: true, mayLeaveOut: true },
+  portable: { checks: ['types'], selects: (file) => isBasicUnit(file) && file.isPortable, mayLeaveOut: true },
+  /** The `@long` files, at the normal size. */
+  slow: { selects: (file) => file.isLong, packages: packagesFor() },
+  /** Every unit and window test, with thousands of kills and power failures instead of dozens. Takes hours. */
+  long: { selects: (file) => ['unit', 'e2e'].includes(file.suite), packages: packagesFor() },
+  ...Object.fromEntries(ALL_CHECKS.map((name) => [name, { checks: [name] }])),
+  unit: { selects: inSuite('unit') },
+  e2e: { selects: inSuite('e2e') },
+  shipping: { selects: inSuite('shipping'), packages: packagesFor(['window', 'iproute2']) },
+  install: { selects: inSuite('install'), packages: [...packagesFor(['window', 'iproute2']), 'debootstrap', 'rpm'] },
+  platforms: { selects: inSuite('platforms'), packages: packagesFor() },
 };
 
-/** Runs a whole suite, or only the given files. */
-async function runSuite(name, files = []) {
-  const suite = SUITES[name];
-  if (suite.hasWindows && whyNoElectron !== null) return { ...sum([]), leftOut: [name] };
-  await ensureBuilt(suite.built);
-  const { report, good } = await runVitest(name, suite, files);
-  const failed = AGAIN.has(name) ? failedFiles(report) : [];
-  if (failed.length === 0) return withFailures(readCounts(report, good), name, report);
-  say(`retrying the failed files (${failed.length}): ${failed.join(', ')}`);
-  const second = await runVitest(`${name}-again`, suite, failed);
-  return withFailures(countsWithSecond(report, second), name, second.report);
+/** @returns {Stage} */
+function stageOf(word) {
+  if (Object.hasOwn(STAGES, word)) return STAGES[word];
+  const area = filesOfArea(word, FILES);
+  if (area.length === 0)
+    stop(
+      `unknown stage or test: ${word}. Stages: ${Object.keys(STAGES).join(', ')}. ` +
+        `An area is any part of a test's path, such as ${areaNames(FILES).join(', ')}`,
+    );
+  return { selects: (file) => area.includes(file) };
 }
 
-/** Skips unchanged files. */
-const cached = (tool) => ['--cache', '--cache-strategy', 'content', '--cache-location', join(CACHE, tool)];
-const ESLINT = 'scripts/eslint.config.mjs';
+/** Returns why Electron cannot start on this machine, or null if it can. */
+async function findElectronProblem() {
+  try {
+    const { executable } = await ensureElectron();
+    const env = { ...process.env, ELECTRON_RUN_AS_NODE: '1' };
+    const { status, stderr } = spawnSync(executable, ['-e', '0'], { env, encoding: 'utf8' });
+    return status === 0 ? null : `Electron does not start: ${stderr}`;
+  } catch (error) {
+    return error.message;
+  }
+}
 
-const STAGES = {
-  types: tools('types', ['typescript-native/bin/tsc', '-b']),
-  lint: tools(
-    'lint',
-    ['prettier/bin/prettier.cjs', '--check', '--log-level', 'warn', ...cached('prettier'), '.'],
-    ['eslint/bin/eslint.js', '--config', ESLINT, '--max-warnings', '0', ...cached('eslint'), '.'],
-    ['oxlint/bin/oxlint', '--type-aware', '--deny-warnings', '.'],
-  ),
-  rule: tools('dependency rule', ['../scripts/dependency-rule.mjs']),
-  ...Object.fromEntries(Object.keys(SUITES).map((name) => [name, () => runSuite(name)])),
-  /** Fast checks for use during development. */
-  quick: async () => {
-    say(`not run: lint, dependency rule, window tests, packaged app tests and slow unit tests (${SLOW.join(', ')})`);
-    return sum([await STAGES.types(), await runSuite('unit', quickFiles())]);
-  },
-  /** The subset that runs on macOS and Windows. */
-  portable: async () => {
-    say(`running only the type check and the unit tests in ${PORTABLE.join(', ')}`);
-    return sum([await STAGES.types(), await runSuite('unit', portableFiles())]);
-  },
-  /** Runs the same tests with thousands of kills and power failures instead of dozens. Takes hours. */
-  long: async () => {
-    process.env.BLACKSTART_LONG_TESTS = '1';
-    return sum([await runSuite('unit'), await runSuite('e2e')]);
-  },
-};
-/** Stages that need a different set of Debian packages than the full test run. */
-const OWN_PACKAGES = {
-  shipping: [...FOR_WINDOWS, 'iproute2'],
-  install: [...FOR_WINDOWS, 'debootstrap', 'iproute2', 'rpm'],
-  portable: [],
-};
-const USUAL = ['types', 'lint', 'rule', 'unit', 'e2e', 'shipping'];
+async function inspectMachine(stages) {
+  const machine = { met: metNeeds(), isLinux: process.platform === 'linux' };
+  const missing = machine.isLinux ? missingPrograms(COMMON_TOOLS) : [];
+  if (missing.length > 0) stop(`the tests need these common tools, which were not found: ${missing.join(', ')}`);
+  const withoutWindow = { ...machine, met: new Set([...machine.met].filter((name) => name !== 'window')) };
+  const wantsWindow = FILES.some(
+    (file) => file.needs.includes('window') && stages.some(({ selects }) => selects?.(file, withoutWindow)),
+  );
+  const problem = wantsWindow && machine.met.has('window') ? await findElectronProblem() : null;
+  if (problem !== null) say(problem);
+  return problem === null ? machine : withoutWindow;
+}
 
-/** @param jobs `[name, work]` pairs. The name is a stage, or a suite that is limited to one area. */
+/** @param jobs `[name, work]` pairs */
 async function runInTurn(jobs) {
   const counts = [];
   for (const [name, work] of jobs) {
@@ -142,46 +90,38 @@ async function runInTurn(jobs) {
   return sum(counts);
 }
 
-/** Window tests are idle half the time, so the other stages run in parallel at a lower priority. */
-async function runJobs(jobs) {
-  const windows = jobs.filter(([name]) => SUITES[name]?.hasWindows);
-  if (windows.length > 0 && whyNoElectron === null) await ensureBuilt(ALL);
-  return sum(await Promise.all([runInTurn(windows), runInTurn(jobs.filter((job) => !windows.includes(job)))]));
+/** Window tests are idle half the time, so everything else runs beside them at a lower priority. */
+async function run(checks, files) {
+  const pathsOf = (suite) => files.filter((file) => file.suite === suite).map(({ path }) => path);
+  const suites = Object.keys(SUITES).filter((name) => pathsOf(name).length > 0);
+  await ensureBuilt([...new Set(suites.flatMap((name) => SUITES[name].built))]);
+  const jobs = (hasWindows) =>
+    suites
+      .filter((name) => Boolean(SUITES[name].hasWindows) === hasWindows)
+      .map((name) => [name, () => runSuite(name, pathsOf(name))]);
+  const lanes = [jobs(true), checks.map((name) => [name, CHECKS[name]]), jobs(false)];
+  return sum(await Promise.all(lanes.map(runInTurn)));
 }
 
-/** Returns jobs for the named stages, followed by one job per suite for the files in the named areas. */
-function jobsFor(words) {
-  const isStage = (word) => Object.hasOwn(STAGES, word);
-  const filesOfSuite = new Map();
-  for (const [suite, files] of words.filter((word) => !isStage(word)).flatMap(requireArea))
-    filesOfSuite.set(suite, [...new Set([...(filesOfSuite.get(suite) ?? []), ...files])]);
-  return [
-    ...words.filter(isStage).map((word) => [word, STAGES[word]]),
-    ...[...filesOfSuite].map(([suite, files]) => [suite, () => runSuite(suite, files)]),
-  ];
-}
-
-function requireArea(word) {
-  const area = filesOfArea(word);
-  if (area.length === 0)
-    stop(
-      `unknown stage or test: ${word}. Stages: ${Object.keys(STAGES).join(', ')}. ` +
-        `An area is any part of a test's path, such as ${areaNames().join(', ')}`,
-    );
-  return area;
-}
-
-const words = process.argv.slice(2);
-const jobs = jobsFor(words.length > 0 ? words : USUAL);
+const words = process.argv.length > 2 ? process.argv.slice(2) : ['basic'];
+const stages = words.map(stageOf);
+if (words.includes('long')) process.env.BLACKSTART_LONG_TESTS = '1';
 await ensureInstalled();
-for (const [name] of jobs) ensureSystemPackages(OWN_PACKAGES[name]);
-const needsElectron = jobs.some(([name]) => name === 'long' || SUITES[name]?.hasWindows);
-const whyNoElectron = needsElectron
-  ? await ensureElectron().then(
-      () => null,
-      (error) => error.message,
-    )
-  : null;
-const counts = withLeftOut(await runJobs(jobs), whyNoElectron ?? '', Boolean(process.env.CI));
-process.stdout.write(`${closingLines(counts).join('\n')}\n`);
-process.exitCode = counts.failed === 0 ? 0 : 1;
+const packages = stages.flatMap((stage) => stage.packages ?? []);
+if (packages.length > 0) ensureSystemPackages([...new Set(packages)]);
+
+const machine = await inspectMachine(stages);
+const selected = FILES.filter((file) => stages.some(({ selects }) => selects?.(file, machine)));
+const counts = await run(
+  ALL_CHECKS.filter((name) => stages.some(({ checks }) => checks?.includes(name))),
+  selected.filter((file) => unmetNeeds(file, machine).length === 0),
+);
+const closed = withLeftOut(counts, {
+  unmet: describeUnmet(selected, machine),
+  others: stages.some(({ namesOthers }) => namesOthers)
+    ? describeOthers(FILES.filter((file) => !selected.includes(file)))
+    : [],
+  mustRunAll: Boolean(process.env.CI) && !stages.every(({ mayLeaveOut }) => mayLeaveOut),
+});
+process.stdout.write(`${closingLines(closed).join('\n')}\n`);
+process.exitCode = closed.failed === 0 ? 0 : 1;

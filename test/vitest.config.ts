@@ -13,7 +13,8 @@ export default defineConfig({
   plugins: bundledPrograms(),
   test: {
     server: { deps: { external: [/\/build\/engine\//] } },
-    include: testFiles().unit,
+    include: testFiles().flatMap(({ suite, path }) => (suite === 'unit' ? [path] : [])),
+    globalSetup: ['test/support/shared-servers.ts'],
     isolate: false,
     setupFiles: ['test/support/each-file.ts'],
     // These timeouts only catch hangs. A healthy test can take ten times longer when it runs alongside the e2e tests.

@@ -23,6 +23,7 @@ jobs:
         with:
           packages: all
       - run: npm test
+      - run: sudo --preserve-env env "PATH=$PATH" npm test -- rest
         env:
           BLACKSTART_PICTURES: 1
       - uses: actions/upload-artifact@v4
@@ -50,7 +51,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        os: [macos-15, windows-2025] # on Linux it is part of npm test
+        os: [macos-15, windows-2025] # on Linux it is part of npm run test:all
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     steps:

@@ -8,7 +8,8 @@ import { cpSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { ensureSystemPackages, FOR_WINDOWS } from '../../scripts/system-packages.mjs';
+import { ensureSystemPackages } from '../../scripts/system-packages.mjs';
+import { packagesFor } from '../../scripts/test-needs.mjs';
 import { openConsole, openParticipantsWindow, waylandEnv } from './tabletop-windows.ts';
 
 const SOCKET = 'wayland-0';
@@ -40,7 +41,7 @@ it.runIf(process.platform === 'linux').each([
   ['mutter', 'mutter --wayland --headless --no-x11 --virtual-monitor 1440x900 --virtual-monitor 1280x800'],
   ['kwin-wayland', 'kwin_wayland --virtual --no-lockscreen --output-count 2 --width 1440 --height 900'],
 ])('under %s, both windows of a tabletop are shown, and none takes a whole screen', async (name, command) => {
-  ensureSystemPackages([...FOR_WINDOWS, 'dbus', name]);
+  ensureSystemPackages([...packagesFor(['window']), 'dbus', name]);
   const opened = await openConsole(waylandEnv(await startCompositor(command), SOCKET));
   onTestFinished(() => opened.close());
   await openParticipantsWindow(opened);

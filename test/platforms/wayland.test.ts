@@ -5,7 +5,8 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { ROOT } from '../../scripts/places.mjs';
-import { ensureSystemPackages, FOR_WINDOWS } from '../../scripts/system-packages.mjs';
+import { ensureSystemPackages } from '../../scripts/system-packages.mjs';
+import { packagesFor } from '../../scripts/test-needs.mjs';
 import type { LaunchedConsole } from '../support/electron.ts';
 import { SCREENS, startSway, type Sway } from './sway.ts';
 import { openConsole, openParticipantsWindow } from './tabletop-windows.ts';
@@ -24,7 +25,7 @@ describe.runIf(process.platform === 'linux')('under Wayland', () => {
   }
 
   beforeAll(async () => {
-    ensureSystemPackages([...FOR_WINDOWS, 'sway', 'grim', 'wtype']);
+    ensureSystemPackages([...packagesFor(['window']), 'sway', 'grim', 'wtype']);
     sway = await startSway();
     return () => sway.stop();
   });

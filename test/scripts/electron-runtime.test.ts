@@ -1,3 +1,4 @@
+// @needs window
 /**
  * Tests `npm test` when Electron is unavailable: GitHub is unreachable, and the fallback package does not match the
  * pinned file.
@@ -13,18 +14,20 @@ import { MODULES, ROOT } from '../../scripts/places.mjs';
 const project = mkdtempSync(join(tmpdir(), 'blackstart-no-electron-'));
 
 function runTests(words: string[], ci?: string): { status: number | null; lines: string[] } {
-  const { status, stdout } = spawnSync(process.execPath, [join(project, 'scripts', 'test.mjs'), ...words], {
+  const { status, stdout, stderr } = spawnSync(process.execPath, [join(project, 'scripts', 'test.mjs'), ...words], {
     encoding: 'utf8',
     env: { ...process.env, CI: ci, BLACKSTART_PACKAGES: join(project, 'packages') },
   });
+  expect(stderr).toContain('pinned SHA-256');
   return { status, lines: stdout.trim().split('\n') };
 }
 
-describe.runIf(hasPinnedNode)('where no Electron can be had', () => {
-  const leftOut = expect.stringMatching(/^not run: window tests \(e2e, shipping\)\. .+ pinned SHA-256/u);
+describe.runIf(hasPinnedNode)('without Electron', () => {
+  const leftOut = 'not run: 1 file, because this machine lacks window (1)';
 
   beforeAll(() => {
-    for (const folder of ['.cache', 'node_modules', 'packages']) mkdirSync(join(project, folder));
+    for (const folder of ['.cache', 'node_modules', 'packages', 'test', 'test/e2e']) mkdirSync(join(project, folder));
+    writeFileSync(join(project, 'test/e2e/any.test.ts'), '');
     for (const part of ['scripts', 'package.json', 'package-lock.json'])
       cpSync(join(ROOT, part), join(project, part), { recursive: true });
     symlinkSync(join(ROOT, 'electron'), join(project, 'electron'));
@@ -38,19 +41,19 @@ describe.runIf(hasPinnedNode)('where no Electron can be had', () => {
   afterAll(() => rmSync(project, { recursive: true, force: true }));
 
   it('the rest is tested, and the last lines say what was left out', () => {
-    expect(runTests(['types', 'e2e', 'shipping'])).toEqual({ status: 0, lines: [leftOut, '1 passed, 0 failed'] });
+    expect(runTests(['types', 'e2e'])).toEqual({ status: 0, lines: [leftOut, '1 passed, 0 failed'] });
     expect(existsSync(join(project, '.cache', 'electron-41'))).toBe(false);
   });
 
   it('that is a failure in CI', () => {
-    expect(runTests(['types', 'e2e', 'shipping'], 'true')).toEqual({
+    expect(runTests(['types', 'e2e'], 'true')).toEqual({
       status: 1,
       lines: [leftOut, expect.stringMatching(/^failed: /u), '1 passed, 1 failed'],
     });
   });
 
   it('and when nothing else was asked for', () => {
-    expect(runTests(['e2e', 'shipping'])).toEqual({
+    expect(runTests(['e2e'])).toEqual({
       status: 1,
       lines: [leftOut, expect.stringMatching(/^failed: /u), '0 passed, 1 failed'],
     });

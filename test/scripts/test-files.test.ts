@@ -1,48 +1,99 @@
 import { spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { ROOT } from '../../scripts/places.mjs';
-import {
-  areaNames,
-  filesOfArea,
-  PORTABLE,
-  portableFiles,
-  quickFiles,
-  SLOW,
-  testFiles,
-} from '../../scripts/test-files.mjs';
+import { areaNames, filesOfArea, PORTABLE, readDeclarations, testFiles } from '../../scripts/test-files.mjs';
+import { metNeeds, NEEDS } from '../../scripts/test-needs.mjs';
+import { DEMO, describeOthers, describeUnmet, isBasic, isInFullRun } from '../../scripts/test-plan.mjs';
 
-it('an area is every unit, command line and window test whose path has the word', () => {
-  const escrow = new Map(filesOfArea('escrow'));
-  expect(escrow.get('unit')).toEqual(expect.arrayContaining(['test/cli/escrow.test.ts']));
-  expect(escrow.get('unit')?.some((file) => file.startsWith('test/engine/escrow/'))).toBe(true);
-  expect(escrow.get('e2e')).toEqual(expect.arrayContaining(['test/e2e/escrow.test.ts']));
-  expect(escrow.has('shipping')).toBe(false);
-  expect(filesOfArea('no-such-thing')).toEqual([]);
-});
+const FILES = testFiles();
+const pathsOf = (files: readonly { path: string }[]): string[] => files.map(({ path }) => path);
 
-it('every area that is named has tests', () => {
-  expect(areaNames()).toEqual(expect.arrayContaining(['cli', 'escrow', 'e2e']));
-  expect(areaNames().filter((name) => filesOfArea(name, testFiles()).length === 0)).toEqual([]);
-});
-
-it('the quick tests are unit tests, without the folders that are said to be left out', () => {
-  expect(testFiles().unit).toEqual(expect.arrayContaining(quickFiles()));
-  expect(quickFiles().length).toBeGreaterThan(50);
-  const leftOut = testFiles().unit.filter((file) => !quickFiles().includes(file));
-  expect(SLOW.filter((folder) => !leftOut.some((file) => file.startsWith(`test/${folder}/`)))).toEqual([]);
-});
-
-it('every folder of the portable tests has tests', () => {
-  expect(PORTABLE.filter((folder) => !portableFiles().some((file) => file.startsWith(`test/${folder}/`)))).toEqual([]);
-});
-
-it('a name that is neither stage nor area is refused, with what there is', () => {
-  const { status, stderr } = spawnSync(process.execPath, [join(ROOT, 'scripts/test.mjs'), 'no-such-thing'], {
-    encoding: 'utf8',
+describe('areas', () => {
+  it('select every unit, command line and window test whose path contains the word', () => {
+    const escrow = pathsOf(filesOfArea('escrow', FILES));
+    expect(escrow).toEqual(expect.arrayContaining(['test/cli/escrow.test.ts', 'test/e2e/escrow.test.ts']));
+    expect(escrow.some((path) => path.startsWith('test/engine/escrow/'))).toBe(true);
+    expect(escrow.some((path) => path.startsWith('test/shipping/'))).toBe(false);
+    expect(filesOfArea('no-such-thing', FILES)).toEqual([]);
   });
-  expect(status).not.toBe(0);
-  expect(stderr).toMatch(
-    /no-such-thing\. Stages: types, lint, .*An area is any part of a test's path, such as .*escrow/u,
-  );
+
+  it('are only suggested if they have tests', () => {
+    expect(areaNames(FILES)).toEqual(expect.arrayContaining(['cli', 'escrow', 'e2e']));
+    expect(areaNames(FILES).filter((name) => filesOfArea(name, FILES).length === 0)).toEqual([]);
+  });
+
+  it('are listed with the stages when a name is unknown', () => {
+    const { status, stderr } = spawnSync(process.execPath, [join(ROOT, 'scripts/test.mjs'), 'no-such-thing'], {
+      encoding: 'utf8',
+    });
+    expect(status).not.toBe(0);
+    expect(stderr).toMatch(/no-such-thing\. Stages: .*types, lint, .*An area is any part of a test's path, .*escrow/u);
+  });
+});
+
+describe('declarations', () => {
+  it('are read from comment lines', () => {
+    expect(readDeclarations('// @needs postgres, root\r\n// @long\r\nimport x;', 'a.test.ts')).toEqual({
+      needs: ['postgres', 'root'],
+      isLong: true,
+    });
+    expect(readDeclarations("const text = '// @needs postgres';", 'a.test.ts')).toEqual({ needs: [], isLong: false });
+  });
+
+  it('reject an unknown need, and name the file', () => {
+    expect(() => readDeclarations('// @needs postgress', 'a.test.ts')).toThrow(/a\.test\.ts .*"postgress"/u);
+  });
+
+  it('use every need that is defined', () => {
+    expect(Object.keys(NEEDS).filter((name) => !FILES.some(({ needs }) => needs.includes(name)))).toEqual([]);
+  });
+
+  it('are met only if all programs of the need are installed', () => {
+    const folder = mkdtempSync(join(tmpdir(), 'needs-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    for (const name of ['jq', 'age']) writeFileSync(join(folder, name), '');
+    expect(['jq', 'age', 'restic'].filter((name) => metNeeds(folder).has(name))).toEqual(['jq']);
+  });
+});
+
+describe('npm test', () => {
+  const basic = FILES.filter(isBasic);
+
+  it('includes backups, runs, escrow and the journal, even with no optional program installed', () => {
+    const plain = pathsOf(basic.filter(({ needs }) => needs.length === 0));
+    for (const area of ['engine/backup', 'engine/recovery/run', 'engine/escrow', 'engine/record/journal', 'cli'])
+      expect(plain.filter((path) => path.startsWith(`test/${area}/`)).length, area).toBeGreaterThan(4);
+  });
+
+  it('includes the demo, and no other test that needs a window, a server or root', () => {
+    const heavy = basic.filter(({ needs }) => needs.some((name) => NEEDS[name]?.isBasic !== true));
+    expect(pathsOf(heavy)).toEqual([DEMO]);
+    expect(basic.filter((file) => !isInFullRun(file))).toEqual([]);
+  });
+
+  it('has tests in every portable folder', () => {
+    expect(PORTABLE.filter((folder) => !basic.some(({ path }) => path.startsWith(`test/${folder}/`)))).toEqual([]);
+  });
+
+  it('names what it leaves out', () => {
+    const file = { path: 'test/a.test.ts', suite: 'unit', needs: [], isLong: false, isPortable: true };
+    const machine = { met: new Set(['jq']), isLinux: true };
+    const selected = [
+      { ...file, needs: ['jq'] },
+      { ...file, needs: ['restic', 'age'] },
+      { ...file, needs: ['restic'], isPortable: false },
+    ];
+    expect(describeUnmet(selected.slice(0, 1), machine)).toBeNull();
+    expect(describeUnmet(selected, machine)).toBe('2 files, because this machine lacks restic (2), age (1)');
+    expect(describeUnmet(selected.slice(2), { ...machine, isLinux: false })).toContain('lacks Linux (1), restic (1)');
+    expect(
+      describeOthers([
+        { ...file, needs: ['postgres', 'jq'] },
+        { ...file, isLong: true },
+      ]),
+    ).toEqual(['1 file for npm run test:all: postgres (1)', '1 file for npm run test:long']);
+  });
 });

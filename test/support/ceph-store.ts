@@ -8,15 +8,6 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 export const CEPH_PACKAGES = ['ceph-mon', 'ceph-osd', 'ceph-common', 'radosgw'];
-export const CEPH_PROGRAMS = [
-  'ceph',
-  'ceph-authtool',
-  'monmaptool',
-  'ceph-mon',
-  'ceph-osd',
-  'radosgw',
-  'radosgw-admin',
-];
 /** Daemon names, in startup order. */
 export const CEPH_DAEMONS = ['mon.a', 'osd.0', 'client.rgw'] as const;
 export type CephDaemon = (typeof CEPH_DAEMONS)[number];
@@ -51,14 +42,7 @@ export async function startCeph(store: CephStore, users: readonly CephUser[]): P
   for (const name of ['mon', 'osd', 'rgw', 'run', 'log']) mkdirSync(join(folder, name), { recursive: true });
   const id = randomUUID();
   writeFileSync(join(folder, 'ceph.conf'), configuration(store, id));
-  const run = (program: string, ...args: string[]): void =>
-    void execFileSync(program, args, {
-      cwd: folder,
-      env: cephEnvironment(folder),
-      stdio: ['ignore', 'ignore', 'pipe'],
-      timeout: STALL_TIMEOUT_MS,
-      killSignal: 'SIGKILL',
-    });
+  const run = (program: string, ...args: string[]): void => runCeph(folder, program, args);
   run('ceph-authtool', '--create-keyring', 'keyring', '--gen-key', '-n', 'mon.', '--cap', 'mon', 'allow *');
   run('monmaptool', '--create', '--fsid', id, '--addv', 'a', monitorOf(store), 'monmap');
   run('ceph-mon', '--mkfs', '-i', 'a', '--monmap', 'monmap', '--keyring', 'keyring');
@@ -72,20 +56,22 @@ export async function startCeph(store: CephStore, users: readonly CephUser[]): P
   store.start('osd.0', ['ceph-osd', '-i', '0', '-f']);
   store.start('client.rgw', ['radosgw', '-n', 'client.rgw', '-f']);
   await store.answers(`http://127.0.0.1:${gateway}/`);
-  for (const { uid, key, secret } of users)
-    run(
-      'radosgw-admin',
-      'user',
-      'create',
-      '--uid',
-      uid,
-      '--display-name',
-      uid,
-      '--access-key',
-      key,
-      '--secret-key',
-      secret,
-    );
+  for (const user of users) addCephUser(folder, user);
+}
+
+export function addCephUser(folder: string, { uid, key, secret }: CephUser): void {
+  const account = ['--uid', uid, '--display-name', uid, '--access-key', key, '--secret-key', secret];
+  runCeph(folder, 'radosgw-admin', ['user', 'create', ...account]);
+}
+
+function runCeph(folder: string, program: string, args: readonly string[]): void {
+  execFileSync(program, args, {
+    cwd: folder,
+    env: cephEnvironment(folder),
+    stdio: ['ignore', 'ignore', 'pipe'],
+    timeout: STALL_TIMEOUT_MS,
+    killSignal: 'SIGKILL',
+  });
 }
 
 export function cephEnvironment(folder: string): Record<string, string> {

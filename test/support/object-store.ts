@@ -1,27 +1,15 @@
 /** A real object store with Object Lock on loopback: Ceph's gateway with one monitor and one in-memory OSD. */
-import { execFileSync, spawn, spawnSync, type ChildProcess } from 'node:child_process';
+import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { closeSync, mkdtempSync, openSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { closeSync, mkdirSync, mkdtempSync, openSync, readdirSync, readFileSync } from 'node:fs';
 import { connect, createServer, type Server, type Socket } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { S3Client } from '@aws-sdk/client-s3';
 import { z } from 'zod';
-import { CEPH_PROGRAMS, cephEnvironment, startCeph } from './ceph-store.ts';
-
-export const KEYS = { id: 'drillkey', secret: 'drillsecret1234' } as const;
-const PROGRAMS = [...CEPH_PROGRAMS, 'openssl'];
-
-/** Returns the required programs that are not installed, and prints a notice that their tests are skipped. */
-export function missingForObjectStore(): string[] {
-  const missing = PROGRAMS.filter((program) => spawnSync('sh', ['-c', 'command -v "$0"', program]).status !== 0);
-  if (missing.length > 0)
-    process.stderr.write(
-      `Tests against a real object store are left out, this machine lacks ${missing.join(', ')} (Debian: radosgw, ceph-mon, ceph-osd)\n`,
-    );
-  return missing;
-}
+import { addCephUser, cephEnvironment, startCeph } from './ceph-store.ts';
+import { sharedServer } from './shared-servers.ts';
 
 export interface ObjectStore {
   endpoint: string;
@@ -29,11 +17,17 @@ export interface ObjectStore {
   /** CA of the certificate at `tlsEndpoint`. */
   authority: string;
   port: number;
+  keys: { id: string; secret: string };
   /** Environment to pass to a probe. */
   env: Record<string, string>;
   /** Client for tests to upload objects with. The engine uses its own client. */
   client: S3Client;
-  stop(): Promise<void>;
+}
+
+const Gateway = z.object({ folder: z.string(), port: z.number(), tlsPort: z.number() });
+interface Started {
+  address: z.infer<typeof Gateway>;
+  pids: number[];
 }
 
 /**
@@ -43,20 +37,45 @@ export interface ObjectStore {
 const STALL_TIMEOUT_MS = 40_000;
 const STARTS = 3;
 
-/** Starts the store, and retries with different ports if startup stalls. */
-export async function startObjectStore(): Promise<ObjectStore> {
+/** Creates an account in the run's shared store. Each account is a tenant, so test files may use the same bucket names. */
+export async function openObjectStore(): Promise<ObjectStore> {
+  const { folder, port, tlsPort } = await sharedServer('ceph', Gateway, startWithRetries);
+  const tenant = `t${randomBytes(6).toString('hex')}`;
+  const keys = { id: `key${tenant}`, secret: `secret${randomBytes(6).toString('hex')}` };
+  addCephUser(folder, { uid: `${tenant}$tester`, key: keys.id, secret: keys.secret });
+  const home = join(folder, tenant);
+  mkdirSync(home);
+  const endpoint = `http://127.0.0.1:${port}`;
+  return {
+    endpoint,
+    tlsEndpoint: `https://127.0.0.1:${tlsPort}`,
+    authority: join(folder, 'ca.pem'),
+    port,
+    keys,
+    env: { PATH: process.env['PATH'] ?? '', HOME: home, AWS_ACCESS_KEY_ID: keys.id, AWS_SECRET_ACCESS_KEY: keys.secret },
+    client: new S3Client({
+      endpoint,
+      region: 'us-east-1',
+      forcePathStyle: true,
+      credentials: { accessKeyId: keys.id, secretAccessKey: keys.secret },
+      requestChecksumCalculation: 'WHEN_REQUIRED',
+      responseChecksumValidation: 'WHEN_REQUIRED',
+    }),
+  };
+}
+
+/** Retries with different ports if startup stalls. */
+async function startWithRetries(parent: string): Promise<Started> {
   for (let start = 1; ; start += 1) {
     try {
-      return await startOnce();
+      return await startOnce(mkdtempSync(join(parent, 'try-')));
     } catch (thrown) {
       if (start === STARTS) throw thrown;
     }
   }
 }
 
-/** Ceph creates files for thousands of parts, so all of them go in one folder that is removed with the store. */
-async function startOnce(): Promise<ObjectStore> {
-  const folder = mkdtempSync(join(tmpdir(), 'rgw-'));
+async function startOnce(folder: string): Promise<Started> {
   const [monitor, gateway, tls] = [await freePort(), await freePort(), await freePort()];
   execFileSync(
     'openssl',
@@ -85,51 +104,20 @@ async function startOnce(): Promise<ObjectStore> {
     children.push(spawn(program, args, { cwd: folder, env: cephEnvironment(folder), stdio: ['ignore', log, log] }));
     closeSync(log);
   };
-  const stop = async (): Promise<void> => {
-    for (const child of children.toReversed()) await ended(child);
-    rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
-  };
   try {
-    const doors = {
+    const ports = {
       monitor,
       gateway,
       binds: [27_500, 27_999] as const,
       tls: { port: tls, certificate: join(folder, 'ca.pem'), key: join(folder, 'key.pem') },
     };
-    await startCeph({ folder, ...doors, start, answers: (url) => answers(url, folder) }, [
-      { uid: 'drill', key: KEYS.id, secret: KEYS.secret },
-    ]);
+    await startCeph({ folder, ...ports, start, answers: (url) => answers(url, folder) }, []);
   } catch (thrown) {
-    await stop();
+    for (const child of children.toReversed()) await ended(child);
     throw thrown;
   }
-  const endpoint = `http://127.0.0.1:${gateway}`;
-  const client = new S3Client({
-    endpoint,
-    region: 'us-east-1',
-    forcePathStyle: true,
-    credentials: { accessKeyId: KEYS.id, secretAccessKey: KEYS.secret },
-    requestChecksumCalculation: 'WHEN_REQUIRED',
-    responseChecksumValidation: 'WHEN_REQUIRED',
-  });
-  const whole = async (): Promise<void> => {
-    client.destroy();
-    await stop();
-  };
-  return {
-    endpoint,
-    tlsEndpoint: `https://127.0.0.1:${tls}`,
-    authority: join(folder, 'ca.pem'),
-    port: gateway,
-    env: {
-      PATH: process.env['PATH'] ?? '',
-      HOME: folder,
-      AWS_ACCESS_KEY_ID: KEYS.id,
-      AWS_SECRET_ACCESS_KEY: KEYS.secret,
-    },
-    client,
-    stop: whole,
-  };
+  for (const child of children) child.unref();
+  return { address: { folder, port: gateway, tlsPort: tls }, pids: children.flatMap(({ pid }) => pid ?? []) };
 }
 
 /** Polls the gateway, because it does not signal when it is ready. */

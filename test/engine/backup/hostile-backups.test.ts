@@ -23,7 +23,7 @@ import { toolEnvironment } from '../../../electron/engine/base/tool/environment.
 import { runTool } from '../../../electron/engine/base/tool/run-tool.ts';
 import { flipped } from '../../support/damage.ts';
 import { lanterns } from '../../support/lanterns.ts';
-import { type ObjectStore, missingForObjectStore, startObjectStore } from '../../support/object-store.ts';
+import { type ObjectStore, openObjectStore } from '../../support/object-store.ts';
 import { KEY, SEALED } from '../../support/sealed-canary.ts';
 import { block } from '../runbooks/format/compose.ts';
 
@@ -183,10 +183,10 @@ describe('a hostile backup makes the runbook not ready, with its cause on top', 
   });
 });
 
-describe.skipIf(missingForObjectStore().length > 0)('a hostile object store', () => {
+describe('a hostile object store', () => {
   let store: ObjectStore;
   beforeAll(async () => {
-    store = await startObjectStore();
+    store = await openObjectStore();
     await store.client.send(new CreateBucketCommand({ Bucket: 'kit' }));
     await store.client.send(
       new PutBucketVersioningCommand({ Bucket: 'kit', VersioningConfiguration: { Status: 'Enabled' } }),
@@ -194,7 +194,7 @@ describe.skipIf(missingForObjectStore().length > 0)('a hostile object store', ()
     await store.client.send(new PutObjectCommand({ Bucket: 'kit', Key: 'tar/a.tar.gz', Body: read('a.tar.gz') }));
   });
   afterAll(async () => {
-    await store.stop();
+    store.client.destroy();
   });
   const inStore = (more: string, endpoint = store.endpoint): string =>
     `engine: tar, level: restored, endpoint: '${endpoint}', ${more}`;

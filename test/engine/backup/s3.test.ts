@@ -20,8 +20,7 @@ import {
   type FaultyProxy,
   type ObjectStore,
   startFaultyProxy,
-  missingForObjectStore,
-  startObjectStore,
+  openObjectStore,
 } from '../../support/object-store.ts';
 import { startSource } from '../../support/postgres.ts';
 import { clockAhead, makeBench, type Bench } from '../../support/probe.ts';
@@ -32,14 +31,13 @@ import { TEXTS } from '../../support/texts.ts';
 import { isLongRun } from '../../support/property-seed.ts';
 import { factsOf } from '../../../electron/contract/backup-facts.ts';
 
-const missing = missingForObjectStore();
 const PASSWORD = 'the lamp is lit at nine';
 const SQL = `CREATE TABLE tenants(id int PRIMARY KEY, secret text); INSERT INTO tenants VALUES (1, '${SEALED}'), (2, '${SEALED}');`;
 const TWO = [{ query: 'SELECT count(*) FROM tenants', number: { min: 2 } }];
 const SECRETS = { secret: 'master_key', query: 'SELECT secret FROM tenants', answer: ANSWER };
 const MONGO = { 'kredete.users': Array.from({ length: 9 }, (_, index) => ({ _id: index })) };
 
-describe.skipIf(missing.length > 0)('a backup in a real object store', () => {
+describe('a backup in a real object store', () => {
   let store: ObjectStore;
   let bench: Bench;
   const at = (...names: string[]): string => join(bench.folder, ...names);
@@ -73,7 +71,7 @@ describe.skipIf(missing.length > 0)('a backup in a real object store', () => {
 
   beforeAll(async () => {
     bench = makeBench({ master_key: KEY, restic_password: PASSWORD });
-    store = await startObjectStore();
+    store = await openObjectStore();
     for (const Bucket of ['kit', 'versioned']) await store.client.send(new CreateBucketCommand({ Bucket }));
     await store.client.send(
       new PutBucketVersioningCommand({ Bucket: 'versioned', VersioningConfiguration: { Status: 'Enabled' } }),
@@ -90,7 +88,7 @@ describe.skipIf(missing.length > 0)('a backup in a real object store', () => {
   });
   afterAll(async () => {
     bench.remove();
-    await store.stop();
+    store.client.destroy();
   });
 
   it('of a tar increment is fetched with its full archive, and fails without it', async () => {

@@ -25,15 +25,13 @@ import { parseSegmentKey } from '../../../../electron/engine/reports/replicate/l
 import { replicate } from '../../../../electron/engine/reports/replicate/replicate.ts';
 import {
   startFaultyProxy,
-  missingForObjectStore,
-  startObjectStore,
+  openObjectStore,
   type ObjectStore,
 } from '../../../support/object-store.ts';
 
-const missing = missingForObjectStore();
 const DAY = 86_400_000;
 
-describe.skipIf(missing.length > 0)('a record in a locked bucket of a real store', { timeout: 120_000 }, () => {
+describe('a record in a locked bucket of a real store', { timeout: 120_000 }, () => {
   let store: ObjectStore;
   let journal: Journal;
   let folder: string;
@@ -71,7 +69,7 @@ describe.skipIf(missing.length > 0)('a record in a locked bucket of a real store
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'bs-locked-'));
     journal = openJournal({ dataDir: folder, clock: systemClock() });
-    store = await startObjectStore();
+    store = await openObjectStore();
     for (const Bucket of ['records', 'cut', 'broken', 'years', 'spoilt'])
       await store.client.send(new CreateBucketCommand({ Bucket, ObjectLockEnabledForBucket: true }));
     await store.client.send(new CreateBucketCommand({ Bucket: 'open' }));
@@ -89,7 +87,7 @@ describe.skipIf(missing.length > 0)('a record in a locked bucket of a real store
   });
   afterAll(async () => {
     journal.close();
-    await store.stop();
+    store.client.destroy();
     rmSync(folder, { recursive: true, force: true });
   });
 
@@ -227,7 +225,7 @@ describe.skipIf(missing.length > 0)('a record in a locked bucket of a real store
     const wrong = join(folder, 'wrong.ini');
     execFileSync('sh', [
       '-c',
-      'printf "[default]\\naws_access_key_id = drillkey\\naws_secret_access_key = not-the-secret-key\\n" > "$0"',
+      `printf "[default]\\naws_access_key_id = ${store.keys.id}\\naws_secret_access_key = not-the-secret-key\\n" > "$0"`,
       wrong,
     ]);
     await expect(go('records', { credentials: wrong })).rejects.toThrow('rejected the credentials');

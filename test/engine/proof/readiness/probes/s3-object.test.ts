@@ -18,24 +18,21 @@ import {
   type FaultyProxy,
   type ObjectStore,
   startFaultyProxy,
-  KEYS,
-  missingForObjectStore,
-  startObjectStore,
+  openObjectStore,
 } from '../../../../support/object-store.ts';
 import { clockAhead, makeBench, type Bench } from '../../../../support/probe.ts';
 import { TEXTS } from '../../../../support/texts.ts';
 
-const missing = missingForObjectStore();
 const DAY = 86_400_000;
 const dump = Buffer.from('a dump of which nobody knows whether it restores\n'.repeat(100));
 const sha256 = createHash('sha256').update(dump).digest('hex');
 
-describe.skipIf(missing.length > 0)('an object in a real store', () => {
+describe('an object in a real store', () => {
   let store: ObjectStore;
   let bench: Bench;
   beforeAll(async () => {
     bench = makeBench();
-    store = await startObjectStore();
+    store = await openObjectStore();
     const send = store.client;
     await send.send(new CreateBucketCommand({ Bucket: 'plain' }));
     await send.send(new CreateBucketCommand({ Bucket: 'empty' }));
@@ -61,7 +58,7 @@ describe.skipIf(missing.length > 0)('an object in a real store', () => {
   });
   afterAll(async () => {
     bench.remove();
-    await store.stop();
+    store.client.destroy();
   });
 
   const put = async (Bucket: string, Key: string, Body: Buffer, more: object = {}): Promise<void> =>
@@ -218,19 +215,19 @@ describe.skipIf(missing.length > 0)('an object in a real store', () => {
       evidence: { reason: 'credentials', code: 'InvalidAccessKeyId' },
     });
     expect(await probe({ credentials: 'none' })).toMatchObject({ outcome: 'unknown', evidence: { reason: 'denied' } });
-    expect(JSON.stringify([wrong, await probe({})])).not.toMatch(new RegExp(`${KEYS.secret}|another-secret-4711`, 'u'));
+    expect(JSON.stringify([wrong, await probe({})])).not.toMatch(new RegExp(`${store.keys.secret}|another-secret-4711`, 'u'));
   });
 
   it('takes its keys from the vault of this laptop: of its bucket, else of any, and never from a locked one', async () => {
     const vault = openCredentialFile(bench.folder, undefined, 10);
     await vault.unlock(Buffer.from('under the harbour wall'));
     const kept = { keychain: vault, credentialsEnv: { HOME: bench.folder } };
-    await vault.write('blackstart-s3', 'default', Buffer.from(`${KEYS.id}:${KEYS.secret}`));
+    await vault.write('blackstart-s3', 'default', Buffer.from(`${store.keys.id}:${store.keys.secret}`));
     expect(await probe({}, kept)).toMatchObject({
       outcome: 'pass',
       evidence: { credentials: expect.stringMatching(/^keychain blackstart-s3\/default/u) },
     });
-    await vault.write('blackstart-s3', 'plain', Buffer.from(`${KEYS.id}:not-its-secret`));
+    await vault.write('blackstart-s3', 'plain', Buffer.from(`${store.keys.id}:not-its-secret`));
     const wrong = await probe({}, kept);
     expect(wrong).toMatchObject({
       outcome: 'unknown',
@@ -239,11 +236,11 @@ describe.skipIf(missing.length > 0)('an object in a real store', () => {
     await vault.write(
       'blackstart',
       'drill',
-      Buffer.from(JSON.stringify({ access_key_id: KEYS.id, secret_access_key: KEYS.secret })),
+      Buffer.from(JSON.stringify({ access_key_id: store.keys.id, secret_access_key: store.keys.secret })),
     );
     const named = await probe({ credentials: 'keychain:blackstart/drill' }, kept);
     expect(named).toMatchObject({ outcome: 'pass' });
-    expect(JSON.stringify([wrong, named])).not.toMatch(new RegExp(`${KEYS.secret}|not-its-secret`, 'u'));
+    expect(JSON.stringify([wrong, named])).not.toMatch(new RegExp(`${store.keys.secret}|not-its-secret`, 'u'));
     vault.lock();
     expect(await probe({}, kept)).toMatchObject({ outcome: 'unknown', evidence: { reason: 'credentials-missing' } });
   });
@@ -251,8 +248,8 @@ describe.skipIf(missing.length > 0)('an object in a real store', () => {
   it('takes its keys from a secret of the runbook, a file or a profile', async () => {
     const nothing = { credentialsEnv: { HOME: bench.folder } };
     const held = makeBench({
-      s3_keys: JSON.stringify({ access_key_id: KEYS.id, secret_access_key: KEYS.secret }),
-      s3_pair: `${KEYS.id}:${KEYS.secret}`,
+      s3_keys: JSON.stringify({ access_key_id: store.keys.id, secret_access_key: store.keys.secret }),
+      s3_pair: `${store.keys.id}:${store.keys.secret}`,
       s3_torn: 'only-one-word',
     });
     const check = { kind: 's3-object', url: 's3://plain/pg/', endpoint: store.endpoint } as const;
@@ -270,7 +267,7 @@ describe.skipIf(missing.length > 0)('an object in a real store', () => {
       evidence: { reason: 'credentials-missing' },
     });
     held.remove();
-    const pair = `aws_access_key_id = ${KEYS.id}\naws_secret_access_key = ${KEYS.secret}\n`;
+    const pair = `aws_access_key_id = ${store.keys.id}\naws_secret_access_key = ${store.keys.secret}\n`;
     writeFileSync(join(bench.folder, 's3-credentials'), `[default]\n${pair}`);
     expect(await probe({ credentials: './s3-credentials' }, nothing)).toMatchObject({
       outcome: 'pass',

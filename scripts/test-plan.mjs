@@ -1,0 +1,64 @@
+// Decides which test files a run includes, and describes the ones that it leaves out.
+import { NEEDS } from './test-needs.mjs';
+
+/**
+ * @typedef {import('./test-files.mjs').TestFile} TestFile
+ * @typedef {{met: ReadonlySet<string>, isLinux: boolean}} Machine
+ */
+
+/** The only window test that `npm test` runs. */
+export const DEMO = 'test/e2e/demo.test.ts';
+
+/** @param {TestFile} file */
+export const isInFullRun = ({ suite, isLong }) => !isLong && ['unit', 'e2e', 'shipping'].includes(suite);
+
+/** @param {TestFile} file */
+export const isBasic = (file) =>
+  file.path === DEMO || (isInFullRun(file) && file.needs.every((name) => NEEDS[name].isBasic));
+
+/**
+ * Returns the needs of a file that the machine does not meet.
+ * @param {TestFile} file
+ * @param {Machine} machine
+ */
+export function unmetNeeds({ suite, needs, isPortable }, { met, isLinux }) {
+  return [...(suite === 'unit' && !isPortable && !isLinux ? ['Linux'] : []), ...needs.filter((name) => !met.has(name))];
+}
+
+const countFiles = ({ length }) => `${length} ${length === 1 ? 'file' : 'files'}`;
+
+/** Lists names with their frequency, most frequent first. */
+function tally(names) {
+  const counts = new Map();
+  for (const name of names.toSorted()) counts.set(name, (counts.get(name) ?? 0) + 1);
+  return [...counts]
+    .sort((a, b) => b[1] - a[1])
+    .map(([name, count]) => `${name} (${count})`)
+    .join(', ');
+}
+
+/**
+ * Describes the selected files that cannot run on this machine. Returns null if all can.
+ * @param {TestFile[]} selected
+ * @param {Machine} machine
+ */
+export function describeUnmet(selected, machine) {
+  const unmet = selected.map((file) => unmetNeeds(file, machine)).filter((names) => names.length > 0);
+  return unmet.length === 0 ? null : `${countFiles(unmet)}, because this machine lacks ${tally(unmet.flat())}`;
+}
+
+/**
+ * Describes the files that were not selected, by the command that runs them.
+ * @param {TestFile[]} others
+ */
+export function describeOthers(others) {
+  const full = others.filter(isInFullRun);
+  const long = others.filter(({ isLong }) => isLong);
+  const needs = full.flatMap((file) =>
+    file.suite === 'shipping' ? ['the packaged app'] : file.needs.filter((name) => !NEEDS[name].isBasic),
+  );
+  return [
+    ...(full.length > 0 ? [`${countFiles(full)} for npm run test:all: ${tally(needs)}`] : []),
+    ...(long.length > 0 ? [`${countFiles(long)} for npm run test:long`] : []),
+  ];
+}
