@@ -11,7 +11,7 @@ import {
 } from '../../electron/engine/backup/contents/postgres/scratch-postgres.ts';
 import { baseBackupSample, pgBackRestSample } from '../engine/backup/conformance/server-samples.ts';
 import { commandFolder } from '../support/command-folder.ts';
-import { describeWithConda, DOWNLOAD_MS, installPrograms } from '../support/conda-programs.ts';
+import { DOWNLOAD_MS, installPrograms } from '../support/conda-programs.ts';
 import { startMariaDbSource } from '../support/mariadb.ts';
 import { startSource } from '../support/postgres.ts';
 import { makeBench } from '../support/probe.ts';
@@ -118,7 +118,7 @@ describe.runIf(isLongRun)('a saved runbook', { timeout: 240_000 }, () => {
   });
 });
 
-describeWithConda('MongoDB', () => {
+describe('MongoDB', () => {
   it.runIf(isLongRun)(
     'gets an archive or a folder, and keeps collections that have documents',
     async () => {

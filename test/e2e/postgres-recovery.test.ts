@@ -4,13 +4,13 @@
 import { execFileSync } from 'node:child_process';
 import { rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { withAddedServers } from '../../electron/engine/backup/contents/postgres/find-postgres.ts';
 import { startScratchPostgres } from '../../electron/engine/backup/contents/postgres/scratch-postgres.ts';
 import { CHOOSE, CHOSEN, KEEP, TABLES } from '../../renderer/src/screens/prove/texts.ts';
 import { NO_RETURN } from '../../renderer/src/screens/run/dialogs/texts.ts';
 import { WARNINGS } from '../../renderer/src/screens/start/texts.ts';
-import { describeWithConda, DOWNLOAD_MS, folderWithServer } from '../support/conda-programs.ts';
+import { DOWNLOAD_MS, folderWithServer } from '../support/conda-programs.ts';
 import { driveRun, enterUntil } from '../support/drive-console.ts';
 import { launchConsole } from '../support/electron.ts';
 import { enrol, write } from '../support/fill-in.ts';
@@ -22,7 +22,7 @@ import { TEXTS } from '../support/texts.ts';
 
 const OPERATOR = { name: 'Test Operator', roles: 'operator', passphrase: 'amber buoys drift slowly' };
 
-describeWithConda('a dump of PostgreSQL 18 in the window', () => {
+describe('a dump of PostgreSQL 18 in the window', () => {
   it.runIf(isLongRun)('is verified, and restored into a database', { retry: 0, timeout: DOWNLOAD_MS }, async () => {
     const place = await folderWithServer('postgres@18');
     onTestFinished(place.remove);

@@ -16,9 +16,9 @@ import {
   type Trouble,
 } from '../support/day/recovery-day.ts';
 import { mayMount } from '../support/small-disk.ts';
+import { isLongRun } from '../support/property-seed.ts';
 
-const IS_LONG = process.env['BLACKSTART_LONG_TESTS'] === '1';
-const TIMEOUT_MS = (IS_LONG ? 120 : 9) * MINUTE;
+const TIMEOUT_MS = (isLongRun ? 120 : 9) * MINUTE;
 const MIB = 2 ** 20;
 const DAY_MINUTES = 8 * 60;
 
@@ -34,12 +34,12 @@ const HOURS: readonly Trouble[] = [
 ];
 /** `test:long` runs six rounds per hour and closes the window in two of the extra rounds. */
 const troubles = HOURS.flatMap((trouble): Trouble[] =>
-  IS_LONG ? [trouble, 'none', 'window-closed', 'none', 'window-closed', 'none'] : [trouble],
+  isLongRun ? [trouble, 'none', 'window-closed', 'none', 'window-closed', 'none'] : [trouble],
 );
 const PLAN: DayPlan = {
   troubles,
   roundMinutes: DAY_MINUTES / troubles.length,
-  floodBytes: (IS_LONG ? 64 : 4) * MIB,
+  floodBytes: (isLongRun ? 64 : 4) * MIB,
   hasLeak: false,
   giveUpMs: TIMEOUT_MS - MINUTE,
 };

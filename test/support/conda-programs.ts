@@ -1,29 +1,20 @@
 /**
  * Provides real programs from conda-forge. Each is downloaded once, into a folder that the accounts of temporary
- * servers can read.
+ * servers can read. A test file that uses this declares `@needs conda`.
  */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describe } from 'vitest';
-import { findProgramPath } from '../../electron/engine/base/tool/find-program.ts';
 import { withLock } from '../../scripts/lock.mjs';
 import { commandFolder, type CommandFolder } from './command-folder.ts';
 
 export const DOWNLOAD_MS = 600_000;
 const CACHE = join(tmpdir(), 'bs-test-programs');
 const PATH = process.env['PATH'] ?? '';
-const isAvailable = process.platform === 'linux' && findProgramPath('micromamba', { PATH }) !== null;
 const NETWORK = Object.entries(process.env).flatMap(([name, value = '']) =>
   /^(?:CONDA|MAMBA|SSL_)|_proxy$|CA_BUNDLE$/iu.test(name) ? [[name, value] as const] : [],
 );
-
-/** Without micromamba the suite is skipped, with the reason in its name. If CI is set, it runs anyway and fails. */
-export function describeWithConda(name: string, suite: () => void): void {
-  const isSkipped = !isAvailable && process.env['CI'] === undefined;
-  describe.skipIf(isSkipped)(isSkipped ? `${name} (needs Linux and micromamba)` : name, suite);
-}
 
 /**
  * @param packages package names with versions, such as `restic=0.18`

@@ -14,8 +14,8 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { commandFolder, type CommandFolder, errorOf } from '../../support/command-folder.ts';
 import { proveIn, rowsOf } from '../../support/prove.ts';
 import { commitDocuments, ITEMS, LAMPS_SQL, PASSPHRASE, runIn, writeDocuments } from './conformance/sample.ts';
+import { isLongRun } from '../../support/property-seed.ts';
 
-const IS_LONG = process.env['BLACKSTART_LONG_TESTS'] !== undefined;
 const RIGHT = ['--passphrase-env', 'RIGHT'];
 let here: CommandFolder;
 const at = (name: string): string => join(here.folder, name);
@@ -49,7 +49,7 @@ describe('Borg', () => {
     expect(rowsOf(proof)).toMatchObject({ lamps: ITEMS, srv: ITEMS });
   });
 
-  it.runIf(IS_LONG)('inside an archive is opened with the key of the backup, and stays closed without', async () => {
+  it.runIf(isLongRun)('inside an archive is opened with the key of the backup, and stays closed without', async () => {
     runIn(here.folder, ['tar', '-cf', 'offsite.tar', 'borg', 'app/srv']);
     const closed = (await proveIn(here, 'offsite.tar')).proof;
     expect(closed.tree?.parts).toMatchObject([{ name: 'borg', outcome: 'unknown' }]);
@@ -58,12 +58,12 @@ describe('Borg', () => {
     expect([proof.outcome, rowsOf(proof)['lamps']], proof.summary).toEqual(['pass', ITEMS]);
   });
 
-  it.runIf(IS_LONG)('asks for its passphrase, and says when it is wrong', async () => {
+  it.runIf(isLongRun)('asks for its passphrase, and says when it is wrong', async () => {
     expect((await here.run('prove', 'borg')).status).toBe(5);
     expect((await here.run('prove', 'borg', '--passphrase-env', 'WRONG')).status).toBe(1);
   });
 
-  it.runIf(IS_LONG)('opens with a key that is kept outside', async () => {
+  it.runIf(isLongRun)('opens with a key that is kept outside', async () => {
     borg('init', '-e', 'keyfile', at('keyed'));
     borg('create', `${at('keyed')}::one`, 'srv');
     borg('key', 'export', at('keyed'), at('borg.key'));
@@ -71,7 +71,7 @@ describe('Borg', () => {
     expect((await proveIn(here, 'keyed', '--key-file', 'borg.key', ...RIGHT)).outcome).toBe('pass');
   });
 
-  it.runIf(IS_LONG)(
+  it.runIf(isLongRun)(
     'fails for an empty dump, and does not go back to an older archive when a segment is lost',
     async () => {
       writeFileSync(dump(), '');
@@ -143,7 +143,7 @@ describe('a backup that has lost its main files, among the sound files of an arc
   });
 });
 
-describe.runIf(IS_LONG)('an encrypted chain of Duplicity', () => {
+describe.runIf(isLongRun)('an encrypted chain of Duplicity', () => {
   beforeAll(() => {
     const options = ['--volsize=1', '--gpg-options=--no-autostart --s2k-count=65536', '.', `file://${at('chain')}`];
     runIn(writeDocuments(at('site')), ['sh', '-c', 'head -c 2500000 /dev/urandom > large']);

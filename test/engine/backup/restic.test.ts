@@ -8,6 +8,7 @@ import { flipped } from '../../support/damage.ts';
 import { clockAhead, makeBench, type Bench } from '../../support/probe.ts';
 import { ANSWER, KEY, SEALED } from '../../support/sealed-canary.ts';
 import { factsOf } from '../../../electron/contract/backup-facts.ts';
+import { isLongRun } from '../../support/property-seed.ts';
 
 const PASSWORD = 'the lamp is lit at nine';
 const PROOF = {
@@ -174,7 +175,7 @@ describe('a restic repository', () => {
   });
 
   // restic retries the missing bytes for almost a minute.
-  it.runIf(process.env['BLACKSTART_LONG_TESTS'] === '1')(
+  it.runIf(isLongRun)(
     'with all packs cut fails; no network is blamed',
     async () => {
       cpSync(at('repo'), at('all-cut'), { recursive: true });

@@ -7,6 +7,7 @@ import type { ProbeResult } from '../../../electron/contract/readiness.ts';
 import { systemClock } from '../../../electron/engine/base/platform/clock.ts';
 import { makeBench } from '../../support/probe.ts';
 import { proveOnce } from '../../support/prove.ts';
+import { isLongRun } from '../../support/property-seed.ts';
 
 const bench = makeBench({ password: 'the lamp is lit at nine' });
 const KEYS = { AWS_ACCESS_KEY_ID: 'lantern', AWS_SECRET_ACCESS_KEY: 'a wick and some oil' };
@@ -69,7 +70,7 @@ describe('an object store', () => {
     expect(found).toMatchObject({ outcome: 'unknown', evidence: { reason: 'server-error' } });
   });
 
-  it.runIf(process.env['BLACKSTART_LONG_TESTS'] === '1').each<[string, RequestListener]>([
+  it.runIf(isLongRun).each<[string, RequestListener]>([
     ['at once', () => {}],
     ['in its answer', (_request, response) => void response.write(LISTING.slice(0, 40))],
   ])('that falls silent %s is given up', { timeout: 150_000 }, async (_, listener) => {

@@ -27,8 +27,8 @@ import { commandFolder, type CommandFolder } from '../../../support/command-fold
 import { openFilesIn } from '../../../support/open-files.ts';
 import { backUpWithRestic, ITEMS, PASSPHRASE, runIn, type Sample } from './sample.ts';
 import { SAMPLES } from './samples.ts';
+import { isLongRun } from '../../../support/property-seed.ts';
 
-const IS_LONG = process.env['BLACKSTART_LONG_TESTS'] !== undefined;
 /** The only format that the default test run checks through the wrappers. */
 const WRAPPED = 'sqlite';
 
@@ -94,7 +94,7 @@ it('every format has a sample', () => {
 
 for (const engine of ENGINES) {
   const sample = SAMPLES[engine];
-  if (sample !== undefined && (IS_LONG || sample.isSlow !== true)) describe(engine, () => testSample(engine, sample));
+  if (sample !== undefined && (isLongRun || sample.isSlow !== true)) describe(engine, () => testSample(engine, sample));
 }
 
 function testSample(engine: string, sample: Sample): void {
@@ -127,7 +127,7 @@ function testSample(engine: string, sample: Sample): void {
     expect((await expectSound(made)).map(({ backup }) => backup.engine)).toEqual([engine]);
   });
 
-  it.runIf(IS_LONG)('is restored into a folder, and nothing of a damaged one is', async () => {
+  it.runIf(isLongRun)('is restored into a folder, and nothing of a damaged one is', async () => {
     const restore = (folder: string, to: string) =>
       here.run('restore', folder, '--to', to, '--json', '--passphrase-env', 'PASSPHRASE');
     const [before, to] = [fingerprint(made), newFolder()];
@@ -145,7 +145,7 @@ function testSample(engine: string, sample: Sample): void {
     expect(outcome, said).toBe('fail');
   });
 
-  const wrappings = Object.entries(WRAPPINGS).filter(([name]) => IS_LONG || (engine === WRAPPED && name !== 'restic'));
+  const wrappings = Object.entries(WRAPPINGS).filter(([name]) => isLongRun || (engine === WRAPPED && name !== 'restic'));
   for (const [name, wrap] of wrappings)
     it(`is judged inside ${name}`, async () => {
       const wrapped = (folder: string): string => {

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import {
   type ScratchMariaDb,
   startScratchMariaDb,
@@ -10,7 +10,7 @@ import {
 import { listAddedServers } from '../../../../electron/engine/backup/servers/added-servers.ts';
 import { pinnedBuilds, seriesOf } from '../../../../electron/engine/backup/servers/pinned-builds.ts';
 import { commandFolder, type CommandFolder } from '../../../support/command-folder.ts';
-import { describeWithConda, DOWNLOAD_MS, folderWithServer } from '../../../support/conda-programs.ts';
+import { DOWNLOAD_MS, folderWithServer } from '../../../support/conda-programs.ts';
 import { type Bench, makeBench } from '../../../support/probe.ts';
 import { isLongRun } from '../../../support/property-seed.ts';
 import { proveIn } from '../../../support/prove.ts';
@@ -23,7 +23,7 @@ const SHOP = `CREATE TABLE orders(id int PRIMARY KEY, data json, made_at datetim
 const ALL_SERIES = pinnedBuilds('mysql').map(({ version }) => seriesOf('mysql', version));
 
 for (const series of isLongRun ? ALL_SERIES : ALL_SERIES.slice(-1))
-  describeWithConda(`MySQL ${series}`, () => {
+  describe(`MySQL ${series}`, () => {
     let place: CommandFolder;
     let bench: Bench;
     let source: ScratchMariaDb;

@@ -2,9 +2,9 @@
 import { execFileSync } from 'node:child_process';
 import { chmodSync, statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { commandFolder, type CommandFolder } from '../../../support/command-folder.ts';
-import { describeWithConda, DOWNLOAD_MS, installPrograms } from '../../../support/conda-programs.ts';
+import { DOWNLOAD_MS, installPrograms } from '../../../support/conda-programs.ts';
 import { isLongRun } from '../../../support/property-seed.ts';
 import { proveIn, rowsOf } from '../../../support/prove.ts';
 
@@ -63,7 +63,7 @@ const PROGRAMS: Program[] = [
 ];
 
 for (const { packages, script, backups, count } of PROGRAMS)
-  describeWithConda(packages.join(', '), () => {
+  describe(packages.join(', '), () => {
     let place: CommandFolder;
     beforeAll(async () => {
       const env = { PATH: await installPrograms(...packages), RESTIC_PASSWORD: 'a password for the test' };

@@ -12,7 +12,7 @@ import type { DumpItems } from '../../../../electron/engine/backup/formats/postg
 import { openDump, openOrFail } from '../../../../electron/engine/backup/formats/postgres-dump/open-dump.ts';
 import { pinnedBuilds } from '../../../../electron/engine/backup/servers/pinned-builds.ts';
 import { commandFolder, type CommandFolder } from '../../../support/command-folder.ts';
-import { describeWithConda, DOWNLOAD_MS, folderWithServer } from '../../../support/conda-programs.ts';
+import { DOWNLOAD_MS, folderWithServer } from '../../../support/conda-programs.ts';
 import { type Bench, makeBench } from '../../../support/probe.ts';
 import { isLongRun } from '../../../support/property-seed.ts';
 import { proveIn, rowsOf } from '../../../support/prove.ts';
@@ -156,5 +156,5 @@ function testVersion(major: number | null): void {
 
 const majors = pinnedBuilds('postgres').map(({ major }) => major);
 for (const major of isLongRun ? majors : majors.slice(-1))
-  describeWithConda(`PostgreSQL ${major} of conda-forge`, () => testVersion(major));
+  describe(`PostgreSQL ${major} of conda-forge`, () => testVersion(major));
 if (isLongRun) describe('the installed PostgreSQL', () => testVersion(null));
