@@ -38,7 +38,10 @@ const relativePath = (name) => name.replace(/^.*\/(?=test\/)/, '');
  * @returns {[file: string, seconds: number][]}
  */
 export function durationsOf(report) {
-  return (report?.testResults ?? []).map(({ name, startTime, endTime }) => [relativePath(name), (endTime - startTime) / 1000]);
+  return (report?.testResults ?? []).map(({ name, startTime, endTime }) => [
+    relativePath(name),
+    (endTime - startTime) / 1000,
+  ]);
 }
 
 /**
@@ -119,7 +122,8 @@ const SLOWEST_SHOWN = 10;
  * @param {Counts} counts
  */
 export function closingLines({ passed, failed, skipped, flaky, failures = [], leftOut = [], durations = [] }) {
-  const slowest = durations.length > SLOWEST_SHOWN ? durations.toSorted((a, b) => b[1] - a[1]).slice(0, SLOWEST_SHOWN) : [];
+  const slowest =
+    durations.length > SLOWEST_SHOWN ? durations.toSorted((a, b) => b[1] - a[1]).slice(0, SLOWEST_SHOWN) : [];
   const more = [...(skipped > 0 ? [`${skipped} skipped`] : []), ...(flaky.length > 0 ? [`${flaky.length} flaky`] : [])];
   return [
     ...slowest.map(([file, seconds]) => `slowest: ${seconds.toFixed(0).padStart(3)} s  ${file}`),

@@ -58,7 +58,9 @@ export function testFiles(root = ROOT) {
  * @param {TestFile[]} files
  */
 export function filesOfArea(word, files) {
-  return files.filter(({ path, suite }) => suite !== 'install' && path.slice('test/'.length).includes(word.toLowerCase()));
+  return files.filter(
+    ({ path, suite }) => suite !== 'install' && path.slice('test/'.length).includes(word.toLowerCase()),
+  );
 }
 
 /**

@@ -3,79 +3,74 @@ import { existsSync, readdirSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 
 /**
- * @typedef {{programs: string[], packages: string[], isBasic: boolean, isMet?: () => boolean}} Need
- * `npm test` runs a file only if all its needs are basic and met. `packages` are Debian packages.
+ * @typedef {{programs: string[], packages: string[], isCommon: boolean, isMet?: () => boolean}} Need
+ * `npm test` runs a file only if all its needs are common and met. `packages` are Debian packages.
  */
 
-/** A small program. `npm test` uses it if it is installed. */
-const program = (programs, packages = programs) => ({
-  programs: programs.split(' '),
-  packages: packages.split(' '),
-  isBasic: true,
-});
-/** A server, a download or a privilege. These are left to `npm run test:all`. */
-const heavy = (programs, packages, isMet) => ({
+const need = (programs, packages = programs) => ({
   programs: programs.split(' ').filter(Boolean),
   packages: packages.split(' ').filter(Boolean),
-  isBasic: false,
-  isMet,
+  isCommon: false,
 });
+/** A tool that many machines have. `npm test` uses it if it is installed. */
+const common = (programs, packages) => ({ ...need(programs, packages), isCommon: true });
 
 const isLinux = process.platform === 'linux';
 
 /** @type {Record<string, Need>} */
 export const NEEDS = {
-  '7z': program('7zz', '7zip'),
-  age: program('age age-keygen', 'age'),
-  borg: program('borg', 'borgbackup'),
-  bubblewrap: program('bwrap', 'bubblewrap'),
-  cryptsetup: program('cryptsetup', 'cryptsetup-bin'),
-  duplicity: program('duplicity'),
-  gfshare: program('gfsplit', 'libgfshare-bin'),
-  'git-lfs': program('git-lfs'),
-  gpg: program('gpg', 'gnupg'),
-  imagemagick: program('convert', 'imagemagick'),
-  iproute2: program('ip', 'iproute2'),
-  jq: program('jq'),
-  kubectl: program('kubectl', 'kubernetes-client'),
-  lz4: program('lz4'),
-  paperkey: program('paperkey'),
-  poppler: program('pdftotext', 'poppler-utils'),
-  'qemu-img': program('qemu-img', 'qemu-utils'),
-  rclone: program('rclone'),
-  restic: program('restic'),
-  skopeo: program('skopeo'),
-  sqlite3: program('sqlite3'),
-  ssh: program('ssh', 'openssh-client'),
-  ssss: program('ssss-split', 'ssss'),
-  strace: program('strace'),
-  xxd: program('xxd'),
-  zbar: program('zbarimg', 'zbar-tools'),
-  zip: program('zip'),
-  zstd: program('zstd'),
+  gpg: common('gpg', 'gnupg'),
+  jq: common('jq'),
+  sqlite3: common('sqlite3'),
+  zip: common('zip'),
+  zstd: common('zstd'),
 
-  ceph: heavy('ceph-mon ceph-osd radosgw', 'ceph-mon ceph-osd radosgw'),
-  conda: heavy('micromamba', ''),
-  etcd: heavy('etcd etcdctl', 'etcd-server etcd-client'),
+  '7z': need('7zz', '7zip'),
+  age: need('age age-keygen', 'age'),
+  borg: need('borg', 'borgbackup'),
+  bubblewrap: need('bwrap', 'bubblewrap'),
+  cryptsetup: need('cryptsetup', 'cryptsetup-bin'),
+  duplicity: need('duplicity'),
+  gfshare: need('gfsplit', 'libgfshare-bin'),
+  'git-lfs': need('git-lfs'),
+  imagemagick: need('convert', 'imagemagick'),
+  iproute2: need('ip', 'iproute2'),
+  kubectl: need('kubectl', 'kubernetes-client'),
+  lz4: need('lz4'),
+  paperkey: need('paperkey'),
+  poppler: need('pdftotext', 'poppler-utils'),
+  'qemu-img': need('qemu-img', 'qemu-utils'),
+  rclone: need('rclone'),
+  restic: need('restic'),
+  skopeo: need('skopeo'),
+  ssh: need('ssh', 'openssh-client'),
+  ssss: need('ssss-split', 'ssss'),
+  strace: need('strace'),
+  xxd: need('xxd'),
+  zbar: need('zbarimg', 'zbar-tools'),
+
+  ceph: need('ceph-mon ceph-osd radosgw', 'ceph-mon ceph-osd radosgw'),
+  conda: need('micromamba', ''),
+  etcd: need('etcd etcdctl', 'etcd-server etcd-client'),
   // keytar has no prebuilt binary, so its tests compile it.
-  keyring: heavy(
+  keyring: need(
     'dbus-daemon gnome-keyring-daemon secret-tool pkg-config make g++',
     'dbus gnome-keyring libsecret-tools libsecret-1-dev pkg-config make g++',
   ),
-  mariadb: heavy('mariadbd mariadb mariabackup mydumper', 'mariadb-server-core mariadb-client mariadb-backup mydumper'),
-  'npm-registry': heavy('', ''),
-  postgres: heavy('initdb pgbackrest barman', 'postgresql pgbackrest barman'),
-  redis: heavy('redis-server', 'redis-server'),
-  root: heavy('', '', () => process.getuid?.() === 0),
-  sshd: heavy('sshd ssh busybox', 'openssh-server openssh-client busybox'),
-  window: heavy(
+  mariadb: need('mariadbd mariadb mariabackup mydumper', 'mariadb-server-core mariadb-client mariadb-backup mydumper'),
+  'npm-registry': need(''),
+  postgres: need('initdb pgbackrest barman', 'postgresql pgbackrest barman'),
+  redis: need('redis-server'),
+  root: { ...need(''), isMet: () => process.getuid?.() === 0 },
+  sshd: need('sshd ssh busybox', 'openssh-server openssh-client busybox'),
+  window: need(
     isLinux ? 'Xvfb' : '',
     'xvfb libgtk-3-0 libnss3 libasound2 libgbm1 libxss1 libatk-bridge2.0-0 libdrm2 libx11-xcb1',
   ),
 };
 
 /** Any test may use these without declaring them. */
-export const COMMON_TOOLS = program(
+export const BASE_TOOLS = common(
   'git openssl python3 perl curl tar gzip xz bzip2',
   'git openssl python3 curl xz-utils bzip2',
 );
@@ -91,8 +86,8 @@ function serverFolders() {
  * Returns the programs of a need that are not installed.
  * @param {Need} need
  */
-export function missingPrograms({ programs, isBasic }, path = process.env.PATH ?? '') {
-  const folders = [...path.split(delimiter), ...(isBasic ? [] : serverFolders())];
+export function missingPrograms({ programs, isCommon }, path = process.env.PATH ?? '') {
+  const folders = [...path.split(delimiter), ...(isCommon ? [] : serverFolders())];
   return programs.filter((name) => !folders.some((folder) => existsSync(join(folder, name))));
 }
 
@@ -106,5 +101,5 @@ export function metNeeds(path = process.env.PATH ?? '') {
 export function packagesFor(names = Object.keys(NEEDS)) {
   // kubectl is often installed from another source, at the same path as the Debian package.
   const wanted = names.filter((name) => name !== 'kubectl' || missingPrograms(NEEDS.kubectl).length > 0);
-  return [...new Set([COMMON_TOOLS, ...wanted.map((name) => NEEDS[name])].flatMap(({ packages }) => packages))];
+  return [...new Set([BASE_TOOLS, ...wanted.map((name) => NEEDS[name])].flatMap(({ packages }) => packages))];
 }

@@ -14,7 +14,7 @@ export const isInFullRun = ({ suite, isLong }) => !isLong && ['unit', 'e2e', 'sh
 
 /** @param {TestFile} file */
 export const isBasic = (file) =>
-  file.path === DEMO || (isInFullRun(file) && file.needs.every((name) => NEEDS[name].isBasic));
+  file.path === DEMO || (isInFullRun(file) && file.needs.every((name) => NEEDS[name].isCommon));
 
 /**
  * Returns the needs of a file that the machine does not meet.
@@ -55,7 +55,7 @@ export function describeOthers(others) {
   const full = others.filter(isInFullRun);
   const long = others.filter(({ isLong }) => isLong);
   const needs = full.flatMap((file) =>
-    file.suite === 'shipping' ? ['the packaged app'] : file.needs.filter((name) => !NEEDS[name].isBasic),
+    file.suite === 'shipping' ? ['the packaged app'] : file.needs.filter((name) => !NEEDS[name].isCommon),
   );
   return [
     ...(full.length > 0 ? [`${countFiles(full)} for npm run test:all: ${tally(needs)}`] : []),

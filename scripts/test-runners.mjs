@@ -72,10 +72,13 @@ async function runVitest(name, { config, hasWindows, takesLong = false }, paths)
   rmSync(file, { force: true });
   mkdirSync(dirname(file), { recursive: true });
   const reporters = ['--reporter=default', '--reporter=json', `--outputFile.json=${file}`];
-  const good = await runTool([join(MODULES, 'vitest', 'vitest.mjs'), 'run', '--config', config, ...reporters, ...paths], {
-    isUrgent: hasWindows,
-    meanwhile: takesLong ? undefined : endStalls,
-  });
+  const good = await runTool(
+    [join(MODULES, 'vitest', 'vitest.mjs'), 'run', '--config', config, ...reporters, ...paths],
+    {
+      isUrgent: hasWindows,
+      meanwhile: takesLong ? undefined : endStalls,
+    },
+  );
   return { report: existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : null, good };
 }
 

@@ -7,7 +7,7 @@ import { ensureInstalled } from './install.mjs';
 import { say, stop } from './places.mjs';
 import { ensureSystemPackages } from './system-packages.mjs';
 import { areaNames, filesOfArea, testFiles } from './test-files.mjs';
-import { COMMON_TOOLS, metNeeds, missingPrograms, packagesFor } from './test-needs.mjs';
+import { BASE_TOOLS, metNeeds, missingPrograms, packagesFor } from './test-needs.mjs';
 import { describeOthers, describeUnmet, isBasic, isInFullRun, unmetNeeds } from './test-plan.mjs';
 import { CHECKS, runSuite, SUITES } from './test-runners.mjs';
 
@@ -69,7 +69,7 @@ async function findElectronProblem() {
 
 async function inspectMachine(stages) {
   const machine = { met: metNeeds(), isLinux: process.platform === 'linux' };
-  const missing = machine.isLinux ? missingPrograms(COMMON_TOOLS) : [];
+  const missing = machine.isLinux ? missingPrograms(BASE_TOOLS) : [];
   if (missing.length > 0) stop(`the tests need these common tools, which were not found: ${missing.join(', ')}`);
   const withoutWindow = { ...machine, met: new Set([...machine.met].filter((name) => name !== 'window')) };
   const wantsWindow = FILES.some(

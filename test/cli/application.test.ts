@@ -1,3 +1,4 @@
+// @needs bubblewrap, iproute2, sqlite3
 /** Tests that a rehearsal starts the application in isolation. A small stub server acts as the application. */
 import { execFileSync, spawn } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';

@@ -1,3 +1,4 @@
+// @needs age, borg, cryptsetup, gfshare, gpg, ssss
 /** Tests enrolling existing paper keys, both as the real tools print them and as users type them. */
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';

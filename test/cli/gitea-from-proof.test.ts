@@ -1,3 +1,4 @@
+// @needs conda, root, sshd
 /** Goes from two backups to a live recovery on another host, using only the interactive prompts. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync } from 'node:fs';

@@ -1,3 +1,4 @@
+// @needs sqlite3
 /** Tests application keys that are stored among other variables in a `.env` file. */
 import { execFileSync } from 'node:child_process';
 import { createCipheriv } from 'node:crypto';

@@ -111,7 +111,10 @@ describe.runIf(process.platform === 'linux')('a data folder without permission',
     const locked = join(here.folder, 'locked');
     mkdirSync(locked);
     chmodSync(locked, mode);
-    onTestFinished(() => rmSync(locked, { recursive: true }));
+    onTestFinished(() => {
+      chmodSync(locked, 0o700);
+      rmSync(locked, { recursive: true });
+    });
     const drop = process.getuid?.() === 0 ? ['--inh-caps=-all', '--bounding-set=-all'] : [];
     const line = [...drop, process.execPath, CLI, ...argv, '--json', '--data-dir', join(dirname(locked), data)];
     return spawnSync('setpriv', line, { encoding: 'utf8', cwd: here.folder });

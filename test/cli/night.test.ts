@@ -1,3 +1,5 @@
+// @needs postgres
+// @long
 /** Tests a live recovery in the terminal that deviates from its runbook. */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';

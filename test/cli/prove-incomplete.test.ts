@@ -1,3 +1,4 @@
+// @needs sqlite3
 /** Tests backups that can be read to the end but still show signs of being incomplete. */
 import { execFileSync } from 'node:child_process';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';

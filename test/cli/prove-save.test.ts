@@ -1,3 +1,4 @@
+// @needs 7z, bubblewrap, postgres, sqlite3, zip
 import { execFileSync } from 'node:child_process';
 import { createCipheriv, randomBytes } from 'node:crypto';
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, utimesSync } from 'node:fs';

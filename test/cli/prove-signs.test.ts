@@ -1,3 +1,4 @@
+// @needs 7z, sqlite3, zip
 /** Tests backups that restore successfully but show indirect signs of a problem with the backup or its job. */
 import { execFileSync } from 'node:child_process';
 import { afterAll, describe, expect, it } from 'vitest';

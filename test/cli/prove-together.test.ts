@@ -1,3 +1,4 @@
+// @needs sqlite3
 /**
  * Tests that a system's rows, files and keys are checked against each other, within one backup and across the backups
  * in a folder.

@@ -1,3 +1,4 @@
+// @needs age, gpg, sqlite3, zip
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { appendFileSync, globSync, mkdirSync, readdirSync } from 'node:fs';

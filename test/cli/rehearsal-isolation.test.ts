@@ -1,3 +1,4 @@
+// @needs bubblewrap, postgres
 /** A dump is untrusted input, even when a rehearsal loads it with the standard clients. */
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,3 +1,4 @@
+// @needs mariadb, postgres
 /** Tests `restore` into real, persistent PostgreSQL and MariaDB servers. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

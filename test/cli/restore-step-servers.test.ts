@@ -1,3 +1,4 @@
+// @needs mariadb, postgres
 /** Tests the `restore` step against real PostgreSQL and MariaDB servers. */
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';

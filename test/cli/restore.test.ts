@@ -1,3 +1,4 @@
+// @needs sqlite3
 /** Tests `restore` for files and SQLite: the output, the error cases, and that the printed commands are equivalent. */
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';

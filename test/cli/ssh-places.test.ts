@@ -1,3 +1,4 @@
+// @needs mariadb, root, sshd
 /** Tests live runs and checks on SSH targets, against real OpenSSH servers. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

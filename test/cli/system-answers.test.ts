@@ -1,3 +1,4 @@
+// @needs sqlite3
 /** Tests a user-defined system: what `status` reports, and how the forms on its page edit its files. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

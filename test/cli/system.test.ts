@@ -1,3 +1,4 @@
+// @needs bubblewrap, postgres, sqlite3
 /** Runs a system's runbooks with the real clients. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';

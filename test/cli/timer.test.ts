@@ -1,3 +1,4 @@
+// @needs sqlite3
 /**
  * Uses a temporary home folder, a launchctl stub and a failing crontab stub, so no real schedule is installed.
  * `test/platforms/schedulers.test.ts` covers real cron and systemd.

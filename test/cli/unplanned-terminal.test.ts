@@ -1,3 +1,4 @@
+// @needs postgres, root, sqlite3, sshd
 /** Tests opening a terminal on a live run's target from the CLI, with a real shell, psql, sqlite3 and OpenSSH. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';

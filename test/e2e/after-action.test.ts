@@ -1,3 +1,4 @@
+// @needs poppler
 /**
  * Tests the tabletop report in the real window: it is listed, a new facilitator can sign it, and its first page fits on
  * one sheet.

@@ -1,3 +1,4 @@
+// @needs age, ssss
 /**
  * Tests enrollment by typing in the real window: shares with a token, one of which is corrected, and a paperkey
  * printout.

@@ -1,3 +1,4 @@
+// @needs poppler, restic, ssss
 /**
  * Tests creating a key escrow in the real window: printing, reading back by typing and from photos, finishing after a
  * restart, and splitting again.

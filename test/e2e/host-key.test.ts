@@ -1,3 +1,4 @@
+// @needs root, sshd
 /** Tests how the window handles a step on a host whose SSH key has changed. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,3 +1,4 @@
+// @needs conda, postgres
 /**
  * Takes a PostgreSQL 18 dump written with `>` from its restore test in the window to a live recovery into a database.
  */

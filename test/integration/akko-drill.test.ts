@@ -1,3 +1,4 @@
+// @needs bubblewrap, postgres
 /**
  * Runs AKKO's Drill 1 unmodified, with no sandbox and with object storage down. The dump is taken from the kit and
  * restored into a temporary PostgreSQL server. `npm run rehearse akko-single-database` runs it against a real cluster

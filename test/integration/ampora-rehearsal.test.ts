@@ -1,3 +1,5 @@
+// @needs postgres
+// @long
 /**
  * Runs Ampora's rehearsal end to end through the CLI, with the built-in runbook, a real PostgreSQL whose primary is
  * lost, and a real pgBackRest repository.

@@ -1,3 +1,4 @@
+// @needs conda, postgres
 /** Tests that a rehearsal starts a real Gitea from conda-forge on its restored PostgreSQL database and files. */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,3 +1,5 @@
+// @needs npm-registry, strace
+// @long
 /**
  * Tests an npm installation without a bundled Node, as on macOS, Windows and arm64, on the oldest supported Node
  * version.

@@ -1,3 +1,4 @@
+// @needs mariadb
 /**
  * Tests that a rehearsal starts a real WordPress from its Compose file under Podman, on its restored MariaDB database
  * and files.

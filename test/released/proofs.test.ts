@@ -1,3 +1,4 @@
+// @needs sqlite3
 /**
  * Tests that a release's restore test results, saved runbook, schedule, test reports and index still work. They were
  * recorded by `record-proofs.ts`.

@@ -1,3 +1,4 @@
+// @needs sqlite3
 /**
  * Tests what the inline scripts in Kravn's runbook must reject, using real sqlite3 and perl. The rehearsals cover what
  * they accept.

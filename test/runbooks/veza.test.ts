@@ -1,3 +1,4 @@
+// @needs jq
 /** Tests aspects of Veza's runbooks that the lab cannot cover with its single cluster and password. */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';

@@ -1,5 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { closingLines, countsWithSecond, durationsOf, failedFiles, readCounts, withFailures } from '../../scripts/counts.mjs';
+import {
+  closingLines,
+  countsWithSecond,
+  durationsOf,
+  failedFiles,
+  readCounts,
+  withFailures,
+} from '../../scripts/counts.mjs';
 
 const report = (
   passed: number,
@@ -84,7 +91,11 @@ describe('a run whose failed files are run once more', () => {
 });
 
 it('lists the ten slowest files before the summary', () => {
-  const testResults = Array.from({ length: 12 }, (_, n) => ({ name: `/x/test/${n}.test.ts`, startTime: 0, endTime: n * 1000 }));
+  const testResults = Array.from({ length: 12 }, (_, n) => ({
+    name: `/x/test/${n}.test.ts`,
+    startTime: 0,
+    endTime: n * 1000,
+  }));
   const lines = closingLines({ passed: 12, failed: 0, skipped: 0, flaky: [], durations: durationsOf({ testResults }) });
   expect(lines).toHaveLength(11);
   expect([lines[0], lines[9], lines[10]]).toEqual([

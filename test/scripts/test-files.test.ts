@@ -69,7 +69,7 @@ describe('npm test', () => {
   });
 
   it('includes the demo, and no other test that needs a window, a server or root', () => {
-    const heavy = basic.filter(({ needs }) => needs.some((name) => NEEDS[name]?.isBasic !== true));
+    const heavy = basic.filter(({ needs }) => needs.some((name) => NEEDS[name]?.isCommon !== true));
     expect(pathsOf(heavy)).toEqual([DEMO]);
     expect(basic.filter((file) => !isInFullRun(file))).toEqual([]);
   });

@@ -52,7 +52,12 @@ export async function openObjectStore(): Promise<ObjectStore> {
     authority: join(folder, 'ca.pem'),
     port,
     keys,
-    env: { PATH: process.env['PATH'] ?? '', HOME: home, AWS_ACCESS_KEY_ID: keys.id, AWS_SECRET_ACCESS_KEY: keys.secret },
+    env: {
+      PATH: process.env['PATH'] ?? '',
+      HOME: home,
+      AWS_ACCESS_KEY_ID: keys.id,
+      AWS_SECRET_ACCESS_KEY: keys.secret,
+    },
     client: new S3Client({
       endpoint,
       region: 'us-east-1',

@@ -1,3 +1,4 @@
+// @needs mariadb, postgres, sqlite3
 /** The layouts here are synthetic. Gitea's is modelled on a 1.25.5 dump, and the others on vendor documentation. */
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';

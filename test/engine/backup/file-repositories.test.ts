@@ -1,3 +1,4 @@
+// @needs borg, sqlite3
 /** Tests for Borg, Duplicity, git and plain folders that the conformance suite does not cover. */
 import {
   appendFileSync,

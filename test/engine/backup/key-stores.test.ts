@@ -1,3 +1,4 @@
+// @needs etcd, redis
 /** Tests Redis and etcd snapshots written by local servers, and a fixture written by Vault. */
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';

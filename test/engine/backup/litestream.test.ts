@@ -1,3 +1,4 @@
+// @needs lz4
 /**
  * The 0.5 replica was written by Litestream 0.5.10. The 0.3 replica is assembled by test code from files that SQLite
  * writes.

@@ -1,3 +1,4 @@
+// @needs imagemagick, jq, qemu-img, zip
 /** Tests that the content of a backup's main files matches their claimed type. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,3 +1,4 @@
+// @needs mariadb
 import { execFileSync } from 'node:child_process';
 import {
   appendFileSync,

@@ -1,3 +1,5 @@
+// @needs mariadb, zstd
+// @long
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';

@@ -1,3 +1,4 @@
+// @needs postgres
 import { execFileSync } from 'node:child_process';
 import {
   chmodSync,

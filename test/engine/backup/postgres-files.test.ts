@@ -1,3 +1,4 @@
+// @needs age, gpg, postgres
 import { execFileSync } from 'node:child_process';
 import {
   appendFileSync,

@@ -1,3 +1,4 @@
+// @needs rclone, sqlite3, ssh
 /** Tests remote backups against local rclone servers on ephemeral ports. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';

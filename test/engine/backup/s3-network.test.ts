@@ -1,3 +1,4 @@
+// @needs restic
 /** Tests connecting to an object store: region selection, proxies and an unresponsive store. */
 import { once } from 'node:events';
 import { createServer, type RequestListener } from 'node:http';

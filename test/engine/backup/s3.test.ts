@@ -1,3 +1,4 @@
+// @needs ceph, mariadb, postgres, restic, sqlite3, zstd
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { chmodSync, chownSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -16,12 +17,7 @@ import { serverAccount, runAsAccount } from '../../../electron/engine/backup/con
 import { flipped } from '../../support/damage.ts';
 import { startMariaDbSource } from '../../support/mariadb.ts';
 import { mongoArchive, writeMongoFolder } from '../../support/mongo-dump.ts';
-import {
-  type FaultyProxy,
-  type ObjectStore,
-  startFaultyProxy,
-  openObjectStore,
-} from '../../support/object-store.ts';
+import { type FaultyProxy, type ObjectStore, startFaultyProxy, openObjectStore } from '../../support/object-store.ts';
 import { startSource } from '../../support/postgres.ts';
 import { clockAhead, makeBench, type Bench } from '../../support/probe.ts';
 import { proveOnce } from '../../support/prove.ts';

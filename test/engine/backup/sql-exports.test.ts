@@ -1,3 +1,4 @@
+// @needs mariadb, postgres
 /**
  * The files in sql-exports/ were written by Adminer 4.8.1 and by `gitea dump` 1.25.5. Only two of Gitea's tables are
  * kept.

@@ -1,3 +1,4 @@
+// @needs sqlite3
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

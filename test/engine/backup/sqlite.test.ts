@@ -1,3 +1,4 @@
+// @needs age, sqlite3
 import { execFileSync } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';
 import {

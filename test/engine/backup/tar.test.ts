@@ -1,3 +1,4 @@
+// @needs 7z, age, gpg, lz4, zstd
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import {

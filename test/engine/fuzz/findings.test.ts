@@ -1,3 +1,4 @@
+// @needs 7z, zip
 /** Regression tests for bugs found by fuzzing, each with a minimal input. */
 import { execFileSync } from 'node:child_process';
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

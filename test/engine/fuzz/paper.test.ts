@@ -1,3 +1,4 @@
+// @needs paperkey
 import { hash } from 'node:crypto';
 import { afterAll, describe, expect, it } from 'vitest';
 import { EngineError } from '../../../electron/contract/errors.ts';

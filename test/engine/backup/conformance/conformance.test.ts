@@ -1,3 +1,4 @@
+// @needs 7z, sqlite3, zip
 /**
  * Conformance suite for every format: an intact backup yields its data, corruption is detected through every wrapper,
  * and a restore test leaves nothing behind.
@@ -112,6 +113,7 @@ function testSample(engine: string, sample: Sample): void {
     const files = listFiles(copy).toSorted((a, b) => b.size - a.size);
     const vital = files.find(({ path }) => sample.vital?.test(path.slice(copy.length)) !== false);
     if (vital === undefined) throw new Error('The sample lacks its vital file.');
+    chmodSync(vital.path, 0o644); // Git's pack files are read-only.
     DAMAGES[damage]?.(vital.path, vital.size);
     return existsSync(vital.path) || files.length > 1 ? copy : null;
   }
@@ -145,7 +147,9 @@ function testSample(engine: string, sample: Sample): void {
     expect(outcome, said).toBe('fail');
   });
 
-  const wrappings = Object.entries(WRAPPINGS).filter(([name]) => isLongRun || (engine === WRAPPED && name !== 'restic'));
+  const wrappings = Object.entries(WRAPPINGS).filter(
+    ([name]) => isLongRun || (engine === WRAPPED && name !== 'restic'),
+  );
   for (const [name, wrap] of wrappings)
     it(`is judged inside ${name}`, async () => {
       const wrapped = (folder: string): string => {

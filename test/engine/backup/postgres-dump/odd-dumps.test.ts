@@ -1,3 +1,4 @@
+// @needs postgres
 /** Tests real-world pg_dump output that is neither clearly intact nor clearly truncated. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, writeFileSync } from 'node:fs';

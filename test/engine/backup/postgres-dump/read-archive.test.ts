@@ -1,3 +1,4 @@
+// @needs lz4
 import { execFileSync } from 'node:child_process';
 import { deflateSync, zstdCompressSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';

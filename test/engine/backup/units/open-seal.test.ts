@@ -1,3 +1,4 @@
+// @needs gpg
 import { execSync } from 'node:child_process';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';

@@ -1,3 +1,4 @@
+// @needs postgres
 import { randomBytes } from 'node:crypto';
 import { globSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

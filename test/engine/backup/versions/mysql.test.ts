@@ -1,3 +1,4 @@
+// @needs conda
 /** Tests that each MySQL version offered by `kit add` can restore dumps from its own mysqldump. */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';

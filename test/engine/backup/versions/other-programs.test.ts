@@ -1,3 +1,4 @@
+// @needs conda
 /** Tests backups written by the current conda-forge versions of MongoDB, Valkey, SQLite and restic. */
 import { execFileSync } from 'node:child_process';
 import { chmodSync, statSync, truncateSync } from 'node:fs';

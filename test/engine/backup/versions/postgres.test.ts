@@ -1,3 +1,4 @@
+// @needs conda, lz4, postgres
 /** Tests real dumps from each supported pg_dump version, with every format, compression and output method. */
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, readdirSync, statSync, truncateSync } from 'node:fs';

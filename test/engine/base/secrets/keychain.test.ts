@@ -1,3 +1,5 @@
+// @needs keyring
+// @long
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import {
   hasKeyring,

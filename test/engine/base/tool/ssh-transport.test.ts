@@ -1,3 +1,4 @@
+// @needs root, sshd
 /** Tests running commands on a target through a real OpenSSH server on loopback. */
 import { execFileSync } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';

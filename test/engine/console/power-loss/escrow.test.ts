@@ -1,3 +1,4 @@
+// @needs ssss, strace
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { generateIdentity } from 'age-encryption';

@@ -1,3 +1,4 @@
+// @needs ssss
 import { randomBytes } from 'node:crypto';
 import {
   existsSync,

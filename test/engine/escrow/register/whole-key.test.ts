@@ -1,3 +1,4 @@
+// @needs age
 /**
  * Tests the key ceremony for an unsplit key, with a real register, key files from real tools and real child processes.
  */

@@ -1,3 +1,4 @@
+// @needs ssss
 /**
  * A flipped bit in a share must never silently produce a different key. The test flips every bit of one share file in a
  * 3-of-5 set. The share must then be rejected, be identified as bad, or still decode to the same share.

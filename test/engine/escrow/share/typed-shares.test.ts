@@ -1,3 +1,4 @@
+// @needs ssss
 /**
  * Tests shares as users type, copy and scan them. An unchanged share must match its public hash, and a changed one must
  * not.

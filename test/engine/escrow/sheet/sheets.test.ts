@@ -1,3 +1,4 @@
+// @needs age, imagemagick, poppler, ssss, xxd, zbar
 /** Tests share sheets against the tools that they refer to: ssss-combine, xxd, age, sha256sum and zbarimg. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';

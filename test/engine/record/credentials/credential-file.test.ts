@@ -1,3 +1,4 @@
+// @needs age, strace
 import { Encrypter } from 'age-encryption';
 import { spawnSync } from 'node:child_process';
 import {

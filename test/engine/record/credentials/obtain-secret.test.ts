@@ -181,8 +181,8 @@ describe('a source', () => {
   });
 
   it('in a file may lie in the home folder', async () => {
-    writeFileSync(join(context.folder, '.token'), 'hvs.token');
-    const elsewhere = { ...context, folder: '/nowhere', processEnv: { HOME: context.folder } };
+    writeFileSync(join(folder, '.token'), 'hvs.token');
+    const elsewhere = { ...context, folder: '/nowhere', processEnv: { HOME: folder } };
     expect(await readSecretSource({ file: '~/.token' }, elsewhere)).toMatchObject({ kind: 'found' });
   });
 

@@ -1,3 +1,4 @@
+// @long
 import { execFileSync, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import {

@@ -1,3 +1,4 @@
+// @needs root
 /** Tests a run on a real disk that fills up or becomes read-only partway through. */
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,3 +1,4 @@
+// @needs bubblewrap, postgres
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,3 +1,4 @@
+// @needs ceph
 /** Tests replication to a real object store with Object Lock (Ceph RGW), where retained objects cannot be deleted. */
 import { execFileSync } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';
@@ -23,11 +24,7 @@ import { openJournal } from '../../../../electron/engine/record/journal/open-jou
 import { leafHash, MerkleFrontier } from '../../../../electron/engine/record/journal/merkle.ts';
 import { parseSegmentKey } from '../../../../electron/engine/reports/replicate/layout.ts';
 import { replicate } from '../../../../electron/engine/reports/replicate/replicate.ts';
-import {
-  startFaultyProxy,
-  openObjectStore,
-  type ObjectStore,
-} from '../../../support/object-store.ts';
+import { startFaultyProxy, openObjectStore, type ObjectStore } from '../../../support/object-store.ts';
 
 const DAY = 86_400_000;
 

@@ -1,3 +1,4 @@
+// @needs strace
 /** Simulates a power loss during audit log replication. The bucket keeps whatever it has already received. */
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,3 +1,4 @@
+// @needs ssss
 import { readFileSync } from 'node:fs';
 import { randomBytes } from 'node:crypto';
 import { describe, expect, it } from 'vitest';

@@ -1,3 +1,5 @@
+// @needs lz4, zstd
+// @long
 import { execFileSync } from 'node:child_process';
 import { createWriteStream, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,3 +1,4 @@
+// @needs ceph
 import { createHash } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -215,7 +216,9 @@ describe('an object in a real store', () => {
       evidence: { reason: 'credentials', code: 'InvalidAccessKeyId' },
     });
     expect(await probe({ credentials: 'none' })).toMatchObject({ outcome: 'unknown', evidence: { reason: 'denied' } });
-    expect(JSON.stringify([wrong, await probe({})])).not.toMatch(new RegExp(`${store.keys.secret}|another-secret-4711`, 'u'));
+    expect(JSON.stringify([wrong, await probe({})])).not.toMatch(
+      new RegExp(`${store.keys.secret}|another-secret-4711`, 'u'),
+    );
   });
 
   it('takes its keys from the vault of this laptop: of its bucket, else of any, and never from a locked one', async () => {
