@@ -190,7 +190,7 @@ describe('an SQLite backup', () => {
     database.close();
     const found = await bench.probe({ ...probe, at: 'orphans.db', level: 'restored' });
     expect(found).toMatchObject({ outcome: 'warn', evidence: { level: 'restored' } });
-    expect(found.summary).toContain('b has 2 orphaned rows');
+    expect(found.summary).toContain('Table b has 2 orphaned rows');
   });
 
   it('that is encrypted is said to be, and never called damaged', async () => {

@@ -211,7 +211,7 @@ function orphans(database: Database.Database): string[] {
       const count = countOf(database, 'pragma_foreign_key_check(?)', table);
       if (count === 0) return [];
       return [
-        `${table} has ${count} orphaned ${count === 1 ? 'row' : 'rows'} (the referenced rows do not exist). This is normal if the application does not enforce foreign keys`,
+        `table ${table} has ${count} orphaned ${count === 1 ? 'row' : 'rows'} (the referenced rows do not exist). This is normal if the application does not enforce foreign keys`,
       ];
     } catch (thrown) {
       if (thrown instanceof Database.SqliteError && /^SQLITE_(?:CORRUPT|NOTADB|IOERR)/u.test(thrown.code)) throw thrown;
