@@ -89,7 +89,7 @@ describe.runIf(isRoot)('a disk', () => {
     expect(full.stdout).toBe('');
     expect(errorOf(full)).toMatchObject({
       code: 'disk',
-      message: expect.stringMatching(/^The disk is full\./u),
+      message: expect.stringMatching(/^Error while [^.]+\. The disk is full\./u),
       hint: expect.stringContaining('Free up disk space'),
     });
     rmSync(join(data, 'ballast'));
@@ -112,7 +112,7 @@ describe.runIf(isRoot)('a disk', () => {
       expect(refused.status, argv.join(' ')).toBe(7);
       expect(errorOf(refused), argv.join(' ')).toMatchObject({
         code: 'disk',
-        message: expect.stringMatching(/^The disk is read-only\./u),
+        message: expect.stringMatching(/^Error while [^.]+\. The disk is read-only\./u),
       });
     }
     for (const argv of [
@@ -192,7 +192,7 @@ describe('a file that is something else', () => {
     expect(result.status).toBe(4);
     expect(result.json()).toMatchObject({
       ok: false,
-      problems: [{ kind: 'bundle.other', message: expect.stringContaining('not a zip') }],
+      problems: [{ kind: 'bundle.other', message: expect.stringContaining('not a ZIP file') }],
     });
   });
 
@@ -289,8 +289,8 @@ describe('a file or a value of the wrong kind', () => {
     ['runbook sign a.txt', 'is a file, not a folder'],
     ['kit sign a.txt', 'is a file, not a folder'],
     ['runbook verify . --trust .', 'is a folder'],
-    ['keys record-fingerprint --key k --set Daily --fingerprint x', '--set: "Daily" is invalid'],
-    ['keys enroll --key k --scheme raw --secret-file a.txt --every-share x', '--every-share: "x" is invalid'],
+    ['keys record-fingerprint --key k --set Daily --fingerprint x', 'Invalid value "Daily" for --set'],
+    ['keys enroll --key k --scheme raw --secret-file a.txt --every-share x', 'Invalid value "x" for --every-share'],
   ])('is named, and is no fault of Blackstart: %s', async (line, words) => {
     write('a.txt', 'the lamp oil is under the third stair');
     const { status, stdout, stderr } = await run(...line.split(' '));

@@ -29,5 +29,5 @@ it('takes Ctrl-C at a passphrase for leaving, not for a fault', async () => {
     cwd: here.folder,
   });
   await person.at('New passphrase: ', '\u0003');
-  expect(await person.end()).toEqual({ status: 5, shown: expect.stringContaining('run the command again') });
+  expect(await person.end()).toEqual({ status: 5, shown: expect.stringContaining('Run the command again') });
 });

@@ -155,7 +155,7 @@ describe('a kit', () => {
         /^kit 2, created \d{4}-\d\d-\d\d, signed by kit-maker, 2 files; \d+ items are missing, of which \d+ block a recovery\. Run the readiness checks for details$/u,
       ),
     });
-    expect((await kit('status')).stdout).toContain('tool gong-of-nobody, for wiki-restore');
+    expect((await kit('status')).stdout).toContain('tool gong-of-nobody, required by wiki-restore');
     rmSync(join(here.data, 'kit/current/contacts/wiki/contacts.yaml'));
     expect(z.object({ kit: KitOverview }).parse((await kit('status', '--json')).json()).kit.itself[0]).toMatchObject({
       state: 'failed',

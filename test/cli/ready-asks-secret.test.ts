@@ -41,7 +41,7 @@ it('asks a person at the terminal for it, and runs the check again', async () =>
     env: { PATH: process.env['PATH'] ?? '' },
     cwd: here.folder,
   });
-  await person.at('(Enter to skip): ', PASSPHRASE);
+  await person.at('Enter to skip): ', PASSPHRASE);
   const { status, shown } = await person.end();
   expect(shown).not.toContain(PASSPHRASE);
   expect({ status, shown }).toMatchObject({ status: 0 });

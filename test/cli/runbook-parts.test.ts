@@ -59,7 +59,7 @@ describe('an included file', () => {
   });
 
   it.each([
-    ['missing.md', 'unreadable'],
+    ['missing.md', 'Cannot read missing.md'],
     ['../shared.md', 'without a path'],
     ['shared.md', 'includes another file'],
     ['wiki.runbook.md', 'has front matter'],

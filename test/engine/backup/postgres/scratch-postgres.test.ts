@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, readFileSync, readdirSync, statSync, writeFileSy
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
 import { startScratchPostgres } from '../../../../electron/engine/backup/contents/postgres/scratch-postgres.ts';
 import { removeLeftoverScratchFolders } from '../../../../electron/engine/backup/contents/postgres/scratch-folder.ts';
@@ -87,6 +87,7 @@ describe('a scratch server', () => {
       ],
       { stdio: ['ignore', 'pipe', 'inherit'] },
     );
+    onTestFinished(() => void child.kill('SIGKILL'));
     const [line] = await once(child.stdout, 'data');
     const folder = dirname(String(line).trim());
     expect(serversIn(folder).length).toBeGreaterThan(0);
@@ -179,7 +180,7 @@ describe.skipIf(process.getuid?.() !== 0 || process.platform !== 'linux')('a ful
         { scratchDir },
       );
       expect(found).toMatchObject({ outcome: 'unknown', evidence: { reason: 'no-space' } });
-      expect(found.summary).toMatch(/disk .* is (?:too )?full/u);
+      expect(found.summary).toMatch(/(?:laptop's disk|disk .*) is full/u);
       expect(readdirSync(scratchDir)).toEqual([]);
     });
   });

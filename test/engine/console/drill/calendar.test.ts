@@ -154,7 +154,7 @@ describe('the calendar file', () => {
     expect(ics).toMatch(/^BEGIN:VCALENDAR\r\n[^]*\r\nEND:VCALENDAR\r\n$/u);
     expect(ics).toContain('SUMMARY:Quarterly drill (Rebuild Harbour)');
     expect(ics.replace(/\r?\n /gu, '')).toContain(
-      'The latest backup can be restored\\nSuccess: Users are counted\\nRunbook: harbour-loss',
+      'The latest backup can be restored\\nSuccess criterion: Users are counted\\nRunbook: harbour-loss',
     );
   });
 

@@ -99,7 +99,7 @@ it('takes a newer version over, records that, and goes back to each earlier one'
   await rollBackProgram({ ...change, running: third }, 'Slow');
   await rollBackProgram({ ...change, running: second }, 'Still slow');
   expect([installed, second, third].map(startedBy)).toEqual(['1.0.0', '1.0.0', '1.0.0']);
-  await expect(rollBackProgram(change, 'More')).rejects.toThrow('no earlier version');
+  await expect(rollBackProgram(change, 'More')).rejects.toThrow('No earlier version');
   expect(
     [...change.journal.events({ types: ['program.changing'] })].map(({ data }) => [data['to'], data['reason']]),
   ).toEqual([

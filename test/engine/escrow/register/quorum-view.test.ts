@@ -8,7 +8,7 @@ it.each([
   [5, 5, 'Recovery is still possible if 2 shares are lost'],
   [4, 3, 'Only 3 are currently available because a custodian is away. There are no spare shares until they return'],
   [3, 3, 'If one is lost, recovery is impossible'],
-  [4, 1, 'Too many custodians are away: 1 share is available now'],
+  [4, 1, 'Too many custodians are away: 1 share is currently available'],
   [2, 2, 'Verify 1 more'],
 ])('says what %i verified and %i reachable shares of a 3 of 5 split mean', (verified, reachable, meaning) => {
   const quorum = { threshold: 3, total: 5, verified: some(verified), reachable: some(reachable) };

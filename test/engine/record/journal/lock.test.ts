@@ -33,7 +33,7 @@ function refusal(): EngineError {
 describe('the lock on a data folder', () => {
   it('is held once, and names who holds it', () => {
     const lock = lockDataFolder(dir);
-    expect(refusal()).toMatchObject({ code: 'locked', message: expect.stringContaining(`process ${process.pid}`) });
+    expect(refusal()).toMatchObject({ code: 'locked', message: expect.stringContaining(`PID ${process.pid}`) });
     lock.release();
     lockDataFolder(dir).release();
   });
@@ -52,12 +52,14 @@ describe('the lock on a data folder', () => {
       [
         '--input-type=module',
         '-e',
-        `import { FolderLock } from ${JSON.stringify(module)}; (globalThis.lock = new FolderLock(${JSON.stringify(dir)})).hold('run'); console.log('held'); setInterval(() => 0, 1e6);`,
+        `import { FolderLock } from ${JSON.stringify(module)}; (globalThis.lock = new FolderLock(${JSON.stringify(dir)})).hold('run'); console.log('held'); process.stdin.resume();`,
       ],
-      { stdio: ['ignore', 'pipe', 'inherit'] },
+      // The holder waits on its stdin, so it also exits if the test worker dies.
+      { stdio: ['pipe', 'pipe', 'inherit'] },
     );
+    onTestFinished(() => void holder.kill('SIGKILL'));
     await once(holder.stdout, 'data');
-    expect(refusal()).toMatchObject({ code: 'locked', message: expect.stringContaining(`process ${holder.pid}`) });
+    expect(refusal()).toMatchObject({ code: 'locked', message: expect.stringContaining(`PID ${holder.pid}`) });
     holder.kill('SIGKILL');
     await once(holder, 'exit');
     lockDataFolder(dir).release();

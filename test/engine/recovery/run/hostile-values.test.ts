@@ -111,7 +111,7 @@ describe('a value that holds a command of a database client', () => {
       step('query', 'kind: run\nrun: [sudo, -u, postgres, psql]\nstdin: { text: "SELECT \'{{x}}\';" }'),
       { front, params: { x: "a'; \\! touch pwned" } },
     );
-    expect(done.step('query').reason).toContain('contains a psql command');
+    expect(done.step('query').reason).toContain('contains a psql meta-command');
     expect(existsSync(mark)).toBe(false);
   });
 
@@ -156,7 +156,7 @@ describe('hostile surroundings of a run', () => {
       openLab().drive(SHOW, { front: `${front}\nenv_pass: [LD_PRELOAD]`, params: { x: 'a' } }),
     ).rejects.toMatchObject({
       code: 'refused',
-      message: expect.stringContaining('LD_PRELOAD cannot be passed to tools'),
+      message: expect.stringContaining('LD_PRELOAD must not be passed to tools'),
     });
   });
 });

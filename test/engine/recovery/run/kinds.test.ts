@@ -593,7 +593,7 @@ describe('the other kinds', () => {
   it('call: refuses runbooks that call each other in a circle', async () => {
     const lab = openLab();
     lab.write(step('back', 'kind: call\nrunbook: book'), '', 'child');
-    await expect(lab.drive(step('sub', 'kind: call\nrunbook: child'))).rejects.toThrow('circle');
+    await expect(lab.drive(step('sub', 'kind: call\nrunbook: child'))).rejects.toThrow('circular call');
     expect(lab.runs.list()).toEqual([]);
   });
 

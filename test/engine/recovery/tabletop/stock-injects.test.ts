@@ -82,7 +82,7 @@ describe('the stock library', () => {
       affects: [{ id: 'dump' }],
     });
     await expect(act({ do: 'exercise', act: { act: 'stock', stock: 'stock-nothing' } })).rejects.toThrow(
-      'no inject "stock-nothing"',
+      'Inject "stock-nothing" not found',
     );
   });
 

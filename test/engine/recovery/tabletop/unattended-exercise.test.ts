@@ -161,8 +161,8 @@ describe('an unattended tabletop', () => {
     [{ injects: { nothing: { at: 'H+0:10' } } }, 'no inject "nothing"'],
     [{ injects: { a: { after: 'nowhere' } } }, 'no step "nowhere"'],
     [{ scores: { nothing: [] } }, 'no inject "nothing"'],
-    [{ stock: [{ id: 'stock-nothing' }] }, 'no inject "stock-nothing"'],
-    [{ reuse: 'nobody' }, 'no run "nobody"'],
+    [{ stock: [{ id: 'stock-nothing' }] }, 'Inject "stock-nothing" not found'],
+    [{ reuse: 'nobody' }, 'Run "nobody" not found'],
   ])('refuses answers that do not fit: %j', async (exercise, words) => {
     await expect(
       openLab({ clock: setClock() }).drive(THREE + inject('a', 'H+0:10'), { mode: 'tabletop', answers: { exercise } }),

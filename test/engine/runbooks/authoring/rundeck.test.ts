@@ -16,7 +16,7 @@ it('keeps the description of a secure option', () => {
 });
 
 it('says that comments of the file are left out, but not of those that stay in a script', () => {
-  expect(notesOf(job('exec: date', '  # Stop the app first\n'))).toContain('comments');
+  expect(notesOf(job('exec: date', '  # Stop the app first\n'))).toContain('Comments in the file were not imported');
   expect(notesOf(job('script: |\n        # Stop the app first\n        date'))).toBe('');
 });
 

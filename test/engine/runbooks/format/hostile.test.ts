@@ -308,7 +308,7 @@ describe('a value of the wrong make is told in words that lead on', () => {
       'owner: operations',
       'owner: operations\nenv_pass: [NODE_OPTIONS]',
       'The variable NODE_OPTIONS must not be passed to tools, because it allows code injection.',
-      'Remove it from env_pass.',
+      'Remove it from the env_pass field.',
     ],
     [
       'owner: operations',

@@ -224,10 +224,10 @@ describe('the place of an error', () => {
 
   it('is the block itself for what is missing', () => {
     expect(parse({ body: '### A\n\n```yaml step\nkind: run\nrun: [x]\n```\n' }).findings).toMatchObject([
-      { rule: 'missing-field', line: 17, column: 1, message: 'id is missing.' },
+      { rule: 'missing-field', line: 17, column: 1, message: 'id is required.' },
     ]);
     expect(parse({ body: '### A\n\n```yaml step\nid: a\n```\n' }).findings).toMatchObject([
-      { rule: 'missing-field', message: 'kind is missing.' },
+      { rule: 'missing-field', message: 'kind is required.' },
     ]);
     expect(parse({ body: '### A\n\n```yaml step\n```\n' }).findings).toMatchObject([
       { rule: 'missing-field', message: 'The block is empty.' },

@@ -98,6 +98,6 @@ export function* checkEnvironment(draft: RunbookDraft): Iterable<LintFinding> {
         draft.front(['env_pass', index]),
         'dangerous-env',
         `The variable ${name} must not be passed to tools, because it allows code injection.`,
-        'Remove it from env_pass.',
+        'Remove it from the env_pass field.',
       );
 }

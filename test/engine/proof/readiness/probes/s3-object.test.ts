@@ -170,7 +170,7 @@ describe('an object in a real store', () => {
     });
     expect(
       (await probe({ ...governed, lock: { mode: 'GOVERNANCE' } }, { clock: clockAhead(31 * 86_400) })).summary,
-    ).toMatch(/lock of governed ended .* ago/u);
+    ).toMatch(/lock on governed expired .* ago/u);
   });
 
   it('that was deleted is gone, and its versions are said to be there', async () => {
