@@ -30,7 +30,7 @@ export async function resumeBeforeCommand(runs: ResumableRuns, run: string): Pro
   if (!isResumable(runs, view)) return;
   if (view.mode === 'live')
     throw new EngineError('waiting', 'This live recovery is paused.', {
-      hint: 'Open the run, resume it and specify the operator.',
+      hint: 'Open the run, select "Resume run" and specify the operator.',
     });
   await runs.resume(view.id, { pace: 'step' });
 }
