@@ -92,7 +92,7 @@ describe('a key is tried on a place', { timeout: 600_000 }, () => {
     here.write('nas/backup.sh', 'echo\n');
     await enrol();
     expect(await escrow('set', 'right', '--backups', 'nas')).toMatch(
-      /3 copies, newest shop-.*: age\.\n.*--secret-file/u,
+      /3 backups, latest shop-.*: age\.\n.*--secret-file/u,
     );
     expect(await verify()).toMatchObject({
       status: 1,

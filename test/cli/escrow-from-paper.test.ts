@@ -73,7 +73,7 @@ describe('a whole key on paper', { timeout: LONG }, () => {
     expect(await open('openpgp', printed.replace(/^ {2}4:.*\n/mu, ''), publicKey)).toMatch(/line 4 .* is missing/u);
     expect(await open('openpgp', printed)).toContain('--public-key');
     expect(await open('openpgp', printed, read('secret.gpg'))).toContain('is not an OpenPGP public key');
-    expect(await open('passphrase', printed)).toContain('this paperkey printout can only be restored');
+    expect(await open('passphrase', printed)).toContain('this is a paperkey printout');
   });
 
   it('is the first line of a passphrase file, or 48 digits however they are divided', async () => {

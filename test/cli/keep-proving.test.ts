@@ -115,7 +115,7 @@ describe('prove --all', () => {
     );
     expect(isStored('token-123')).toBe(false);
     expect((await cli.run('prove', '--all', ...OWN, ...CHANNELS, '--only-problems')).stdout).toContain(
-      '1 of 1 backup proven.',
+      '1 of 1 backup verified.',
     );
     expect(posts).toHaveLength(1);
   });
@@ -132,7 +132,7 @@ describe('prove --all', () => {
     makeCopy(30, 12);
     makeCopy(1, 12);
     writeRunbook("  - { title: Salary, query: 'SELECT max(id) * 7654321.01 FROM pages', number: { min: 1 } }");
-    expect((await cli.run('prove', '--all', ...OWN)).stdout).toContain('1 of 1 older copy proven');
+    expect((await cli.run('prove', '--all', ...OWN)).stdout).toContain('1 of 1 older backup verified');
     expect(isStored('91851852.1')).toBe(false);
   });
 
@@ -241,7 +241,7 @@ describe('prove --all', () => {
   });
 
   it.each([
-    ['/moved', 'json', 'status 307'],
+    ['/moved', 'json', 'HTTP 307'],
     ['/deleted', 'healthchecks', 'the check was not found'],
   ] as const)('takes the answer of a webhook that is %s for a failure', async (path, service, words) => {
     const request = composeRequest({ address: new URL(path, read('hook')), service }, killedRunResult(systemClock()));
@@ -290,7 +290,7 @@ describe('prove --pick', () => {
     rmSync(join(cli.folder, 'own', 'wiki.runbook.md'));
     const names = [6, 5, 4, 3, 2, 1].map((daysAgo) => makeCopy(daysAgo, 12));
     const first = await cli.run('prove', 'nas', '--pick', ' blue  héron ', ...OWN);
-    expect(first.stdout).toContain(`oldest: ${names[draw('blue héron', 6) - 1] ?? '?'}`);
+    expect(first.stdout).toContain(`(oldest first): ${names[draw('blue héron', 6) - 1] ?? '?'}`);
     expect(first.stdout).toContain(`${ROW}-${draw('blue héron/row/1', 12)} |`);
     const second = await cli.run('prove', 'nas', '--pick', 'other', '--json', ...OWN);
     expect(JSON.parse(second.stdout)).toMatchObject({

@@ -28,7 +28,7 @@ it('an edit changes only what was asked for and signs again, and a bad one chang
   const folder = openFolder(cli);
   const targets = { rto: '4 hours' };
   await expect(editSystem(folder, 'till', { targets, values: { db_path: 'here' } }, 'Kim Lee')).rejects.toThrow(
-    'db_path is invalid',
+    'Invalid value for parameter db_path',
   );
   expect(read('system.yaml')).toBe(before);
 

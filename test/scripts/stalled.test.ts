@@ -38,7 +38,7 @@ it.runIf(process.platform === 'linux')(
     expect(lines).toEqual(
       expect.arrayContaining([
         expect.stringMatching(/^a test file has been running for more than 3 s \(worker \d+, S\)/u),
-        expect.stringMatching(/^ {2}ended \d+ \(S\) sleep 3600$/u),
+        expect.stringMatching(/^ {2}killed \d+ \(S\) sleep 3600$/u),
         '  killed the worker',
       ]),
     );

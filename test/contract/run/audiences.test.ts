@@ -222,7 +222,7 @@ describe('what people do about messages', () => {
     expect(run.does({ do: 'not-reached', audience: 'crowd', channel: 'email', whom: '' })).toMatchObject({ ok: false });
     expect(run.does({ do: 'not-reached', audience: 'executives', channel: 'sms', whom: '' })).toMatchObject({
       ok: false,
-      reason: 'The audience "executives" has no channel sms.',
+      reason: 'Audience "executives" has no channel sms.',
     });
   });
 });

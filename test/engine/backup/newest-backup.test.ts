@@ -113,7 +113,9 @@ describe('of several copies', () => {
     put('wiki-2026-04-21.sql.part', dump(26, { end: false }), 26);
     const { outcome, summary } = await bench.probe(probe);
     expect(outcome).toBe('warn');
-    expect(summary).toMatch(/latest\.sql leads to wiki-2026-04-21\.sql.*unfinished wiki-2026-04-21\.sql\.part/u);
+    expect(summary).toMatch(
+      /latest\.sql points to wiki-2026-04-21\.sql.*incomplete backup wiki-2026-04-21\.sql\.part/u,
+    );
   });
 
   it('warns of a later night without the dump, unless that night is still being written', async () => {

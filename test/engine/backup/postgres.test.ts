@@ -254,7 +254,7 @@ describe('a plain dump', () => {
         { query: 'SELECT secret FROM credentials ORDER BY id LIMIT 2', stdout: { equals: `${SEALED}\n\\N` } },
       ],
     });
-    expect(found.summary).toContain('restored');
+    expect(found.summary).toContain('is restorable');
     expect(found).toMatchObject({ outcome: 'pass', evidence: { level: 'asserted' } });
   });
 
@@ -484,7 +484,7 @@ describe('age and place', () => {
       evidence: { path: join(other.folder, 'wed.dump'), schedule_s: 14_400, copies: 3 },
     });
     expect(found.summary).toContain('behind schedule');
-    expect(found.summary).toContain('3 of 7 daily copies');
+    expect(found.summary).toContain('3 of 7 daily backups');
     other.remove();
   });
 

@@ -262,7 +262,7 @@ describe('a backup of Velero', () => {
           NOW,
         )
       ).summary,
-    ).toContain('gone.gz is missing');
+    ).toContain('gone.gz is listed in SHA256SUMS but is missing');
     expect(await bench.probe({ ...probe, at: folder, level: 'intact', sha256: '0'.repeat(64) }, NOW)).toMatchObject({
       outcome: 'unknown',
       evidence: { reason: 'refused' },

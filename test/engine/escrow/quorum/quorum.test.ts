@@ -529,7 +529,7 @@ describe('L4, the rebuilt key on samples', () => {
     expect(() => loadTrial('canary', answer, (name) => name)).toThrow('has no sample');
     expect(() =>
       loadTrial('canary', KnownAnswer.parse({ ...answer, file: 'none' }), (name) => join(folder, name)),
-    ).toThrow('unreadable');
+    ).toThrow('Cannot read sample');
     expect(
       loadTrial(
         'cert',
@@ -556,7 +556,7 @@ describe('a share file', () => {
       `${path} is too large for a share: 10485760 bytes, but the ssss limit is 65536.`,
     );
     expect(() => readShareFile(folder, 'vault')).toThrow('is not a file');
-    expect(() => readShareFile(join(folder, 'none'), 'vault')).toThrow('unreadable');
+    expect(() => readShareFile(join(folder, 'none'), 'vault')).toThrow('Cannot read share');
     writeFileSync(path, vaults[0] ?? '');
     expect(Buffer.from(readShareFile(path, 'vault')).equals(vaults[0] ?? Buffer.alloc(0))).toBe(true);
   });

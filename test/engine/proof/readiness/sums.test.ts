@@ -112,7 +112,7 @@ describe('a file of checksums', () => {
   it('is not satisfied by the content of another file that it lists', async () => {
     mkdirSync(join(bench.folder, 'lists'));
     const sums = `${digest('sha256', 'today')}  /srv/oil.img\n${sha256}  /srv/oil-of-yesterday.img\n`;
-    expect(await judge(sums, 'lists/sums')).toMatch(/^fail: oil\.img was changed/u);
+    expect(await judge(sums, 'lists/sums')).toMatch(/^fail: oil\.img is corrupt or was modified/u);
   });
 
   it('of a whole folder holds where the folder was moved from Windows', async () => {

@@ -211,9 +211,9 @@ describe('a point of no return', () => {
       step('drop', 'kind: run\nrun: ["true"]\npoint_of_no_return: true\nmodes: { rehearsal: skip }'),
     );
     expect(live.view().steps[0]).toMatchObject({ waiting_for: 'point-of-no-return', commands: [['true']] });
-    await expect(lab.runs.executeCommand(live.id, { do: 'start', step: 'drop' })).rejects.toThrow('type its id');
+    await expect(lab.runs.executeCommand(live.id, { do: 'start', step: 'drop' })).rejects.toThrow('type its ID');
     await expect(lab.runs.executeCommand(live.id, { do: 'start', step: 'drop', typed_id: 'drp' })).rejects.toThrow(
-      'type its id',
+      'type its ID',
     );
     await lab.runs.executeCommand(live.id, { do: 'start', step: 'drop', typed_id: 'drop' });
     await live.whenIdle();

@@ -86,7 +86,9 @@ describe.skipIf(!mayMount)('a disk that gets full in the middle of a run', () =>
     disk.fill();
     letEnd('long');
     await until(() => live.diskProblem !== null);
-    expect(live.view().lookout[0]).toMatch(/^The disk is full\..*No acknowledged data was lost\. The run is paused/u);
+    expect(live.view().lookout[0]).toMatch(
+      /^Error while .+\. The disk is full\..*No acknowledged data was lost\. The run is paused/u,
+    );
     expect(live.view()).toMatchObject({ state: 'running', steps: [{ state: 'running' }, { state: 'pending' }] });
     // Accepted notes must be persisted, and a rejected note must give the reason.
     const refused = await note(live.id, 400);
@@ -98,9 +100,11 @@ describe.skipIf(!mayMount)('a disk that gets full in the middle of a run', () =>
       steps: [{ state: 'succeeded', attempts: 1, exit_codes: [0] }, { state: 'succeeded' }],
     });
     expect(live.view().lookout).toEqual(
-      expect.arrayContaining([expect.stringMatching(/^Writes to the audit log failed for \d+ s: The disk is full/u)]),
+      expect.arrayContaining([
+        expect.stringMatching(/^Writes to the audit log failed for \d+ s: Error while .+\. The disk is full/u),
+      ]),
     );
-    expect(told).toEqual(expect.arrayContaining([expect.stringMatching(/^The disk is full\./u)]));
+    expect(told).toEqual(expect.arrayContaining([expect.stringMatching(/^Error while .+\. The disk is full\./u)]));
     await holds(live.id);
   });
 
@@ -123,7 +127,9 @@ describe.skipIf(!mayMount)('a disk that gets full in the middle of a run', () =>
     });
     expect(live.view().lookout).toEqual(
       expect.arrayContaining([
-        expect.stringMatching(/^The output of step flood could not be stored: The disk is full/u),
+        expect.stringMatching(
+          /^The output of step flood could not be stored: Error while storing output\. The disk is full/u,
+        ),
       ]),
     );
     await holds(live.id);
@@ -189,7 +195,7 @@ describe.skipIf(!mayMountImage)('a disk that fails under a run and turns read-on
       letEnd('long');
       await until(() => live.diskProblem !== null);
       expect(live.view().lookout[0]).toMatch(
-        /^(?:The disk (?:is read-only|reported an I\/O error)|A disk operation failed).*No acknowledged data was lost/u,
+        /^Error while .+\. (?:The disk (?:is read-only|reported an I\/O error)|A disk operation failed).*No acknowledged data was lost/u,
       );
       await before.close().catch(() => undefined);
       failing.repair();

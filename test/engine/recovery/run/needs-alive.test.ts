@@ -31,7 +31,7 @@ describe('a step that needs something alive', () => {
           state: 'waiting',
           waiting_for: 'third-party',
           attempts: 0,
-          reason: 'It needs identity-provider, which is down',
+          reason: 'Requires identity-provider, which is down',
         },
         { state: 'succeeded' },
       ],
@@ -146,7 +146,7 @@ describe('what a drill plays as dead', () => {
       { name: 'word', source: expect.stringContaining('env') },
     ]);
     const done = await lab.drive(BODY, { front: front(file), dead: ['idp', 'dns', 'grid', 'dns'] });
-    expect(done).toMatchObject({ exit: 5, why: 'Step look is blocked: It needs grid, which is down' });
+    expect(done).toMatchObject({ exit: 5, why: 'Step look is blocked: Requires grid, which is down' });
     expect(done.step('login')).toMatchObject({ state: 'succeeded', exit_codes: [0] });
     expect(lab.events(done.run.id, 'step.secret').map(({ data }) => data)).toMatchObject([
       { name: 'word', source: expect.stringContaining('file') },

@@ -258,7 +258,7 @@ describe('an inject', () => {
 
   it.each([
     ['hold', 'has not started'],
-    ['fire', 'no inject "nothing"'],
+    ['fire', 'Inject "nothing" not found'],
   ] as const)('that cannot be is refused in plain words (%s)', async (act, words) => {
     const table = await open();
     await expect(table.do(act === 'hold' ? { act } : { act, inject: 'nothing' })).rejects.toThrow(words);

@@ -101,7 +101,7 @@ describe('the report says first whether the target was met', () => {
 
   it('says by how much a target was missed', () => {
     expect(report({ rto: { target_s: 600, achieved_s: 660, met: false } }).results.verdict).toMatch(
-      /^Recovered, but 1 min later/u,
+      /^Recovered, but the recovery time exceeded the RTO by 1 min\./u,
     );
   });
 

@@ -353,7 +353,7 @@ describe('who may sign', () => {
     ['the operator as compliance officer', 'jonas-weidmann', 'compliance-officer', 'cannot also sign as'],
     ['a witness as operator', 'ruth-adeyemi', 'operator', 'was not the operator'],
     ['a witness as compliance officer', 'ruth-adeyemi', 'compliance-officer', 'not as compliance-officer'],
-    ['in a role that the report does not ask for', 'ruth-adeyemi', 'dba', 'The role dba cannot sign this report'],
+    ['in a role that the report does not ask for', 'ruth-adeyemi', 'dba', 'Role dba cannot sign this report'],
   ] as const;
 
   it.each(cases)('not %s', async (_what, person, role, words) => {

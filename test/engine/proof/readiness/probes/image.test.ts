@@ -279,7 +279,7 @@ describe('a docker archive', () => {
       'a changed config',
       (folder: string) =>
         appendFileSync(join(folder, readdirSync(folder).find((name) => /^[0-9a-f]{64}\.json$/u.test(name)) ?? ''), ' '),
-      'config was modified',
+      'config is corrupt or was modified',
     ],
     ['no manifest', (folder: string) => rmSync(join(folder, 'manifest.json')), 'not a docker archive'],
     [
