@@ -1,6 +1,6 @@
 /**
  * Assigns the engine's modules to chunks. By default the bundler makes a chunk for every combination of commands that
- * share a module. That gives hundreds of files, and Node needs about 0.7 ms to find and link each one.
+ * share a module. The result is hundreds of files, and Node needs about 0.7 ms to find and link each one.
  */
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';

@@ -10,9 +10,9 @@ const isGlobal = env.npm_config_global === 'true' || env.npm_config_location ===
 const isRoot = (path) => path !== undefined && realpathSync(path) === realpathSync(ROOT);
 
 /**
- * For a git URL, npm first runs `npm install` in a temporary clone. That inherits `-g` and symlinks the clone into the
- * install location, leaving a dangling link once the clone is deleted. It also removes anything already unpacked there.
- * package.json has a bundled dependency for this reason: npm unpacks such a package before its other dependencies.
+ * For a git URL, npm first runs `npm install` in a temporary clone. The inner install inherits `-g` and replaces
+ * the install location with a symlink to the clone, which dangles once the clone is deleted. Dependencies already
+ * unpacked there would be lost, so package.json lists a bundled dependency, which makes npm unpack Blackstart first.
  */
 function removeLinkToClone() {
   const place = join(

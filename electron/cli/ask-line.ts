@@ -1,4 +1,4 @@
-/** Prompts for commands that do not execute a run. */
+/** Terminal input helpers for commands that ask questions outside a run. */
 import { EngineError } from '../contract/errors.ts';
 import { QuestionCancelled } from './question-cancelled.ts';
 import { Questions } from './run-in-terminal/questions.ts';

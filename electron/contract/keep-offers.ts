@@ -18,7 +18,7 @@ export function lastingChanges({ changed_values, copies }: RunView): ChangedValu
   return changed_values.filter(({ name }) => !/^copy_of_|\//u.test(name) && !copies.some(({ slot }) => slot === name));
 }
 
-/** Such a command cannot be replayed, because passwords are not recorded and secrets are masked. */
+/** A command that used a secret cannot be replayed, because passwords are not recorded and secrets are masked. */
 const hadSecret = ({ with_password, text }: UnplannedCommand): boolean => with_password || text.includes('‹');
 
 const oneLine = (text: string): string => text.replace(/\s+/gu, ' ');

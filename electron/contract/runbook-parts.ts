@@ -1,8 +1,8 @@
 import type { Runbook } from './runbook.ts';
 
 /**
- * Returns each runbook followed by its parts, for use in lists. A part has its own id, title, objectives, exercises and
- * known gaps.
+ * Returns each runbook followed by its parts, for use in lists. A part is a partial runbook (`yaml part` block) with
+ * its own id, title, objectives, exercises and known gaps.
  */
 export function withParts(runbooks: readonly Runbook[]): Runbook[] {
   return runbooks.flatMap(({ parts = [], ...whole }) => [

@@ -123,11 +123,12 @@ export const FormerFile = z.strictObject({
   unused_services: z.array(Id).optional(),
   /** Renamed checks. A mapping applies to every runbook that has the new check. */
   checks: FormerIds.shape.checks,
-  /** Keyed by runbook id or part id. */
+  /** Keyed by the id of a full or partial runbook. */
   runbooks: z.record(Id, FormerIds.extend({ renamed_values: RenamedValues })).optional(),
 });
 export type FormerFile = z.infer<typeof FormerFile>;
 
+/** A part is a partial runbook: a subset of the steps with its own id. */
 const PartBlock = FormerIdsBlock.extend({
   id: Id,
   title: z.string().min(1).max(200),
@@ -308,7 +309,7 @@ const RunbookFields = z.object({
   system: InheritedSystem.optional(),
   former: FormerIds.optional(),
   parts: z.array(PartSummary).optional(),
-  part_of: Id.optional(), // for a part, the id of the full runbook
+  part_of: Id.optional(), // for a partial runbook, the id of the full runbook
 });
 /** Declared as a named interface because the inferred type is too long for the compiler. */
 export interface Runbook extends z.infer<typeof RunbookFields> {

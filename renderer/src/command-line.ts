@@ -20,7 +20,7 @@ function pieceOf(part: string): CommandPiece {
   return { kind: 'param', text: escapeInvisible(template.replace(/\|.*/u, '')) };
 }
 
-/** Splits an argument into text and placeholder pieces, and adds quotes if a shell would need them. */
+/** Splits an argument into text and placeholder segments, and adds quotes if a shell would need them. */
 export function argumentPieces(argument: string): CommandPiece[] {
   const parts = argument.split(PLACEHOLDER_PATTERN).filter((part) => part !== '');
   const literal = parts.filter((part) => !PLACEHOLDER_PATTERN.test(part)).join('');

@@ -149,7 +149,7 @@ async function askForSheets(session: Session, readBack: SheetReadBack): Promise<
     if (others.includes(x)) {
       if (isProven || readBack.needed === 0) break;
       session.terminal.progress(
-        `Decrypting a backup requires ${pluralize(readBack.needed, 'more sheet', 'more sheets')}.`,
+        `Decrypting a backup requires ${pluralize(readBack.needed, 'more share sheet', 'more share sheets')}.`,
       );
     }
     while (!readBack.held.includes(x)) {

@@ -190,7 +190,7 @@ async function evaluateAndSave(
     const [again] = runbooks.flatMap(
       ({ runbook, from }) => [runbook.proof, ...runbook.other_proofs][from.indexOf(first)] ?? [],
     );
-    // Saving tested the latest restore point again. That result does not replace the test of an explicitly selected
+    // Saving tested the latest restore point again. The new result does not replace the test of an explicitly selected
     // restore point, or one that found a problem across backups.
     const hasFault = together?.nodes.some(({ outcome }) => outcome === 'warn' || outcome === 'fail') === true;
     const keepsFirstResult = first.choice.by !== 'newest' || hasFault;

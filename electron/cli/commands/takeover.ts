@@ -31,7 +31,7 @@ export function takeoverCommand(): CliCommand {
       '--accept-unknown-laptop <reason>',
       'accept a bundle signed with an unknown device key; the reason is recorded',
     )
-    .option('--incident <id>', 'attach the run to this local incident; the incident start must match')
+    .option('--incident <id>', 'attach the run to this local incident; both must have the same incident start time')
     .option(
       '--despite-dependencies <reason>',
       'continue even if systems this one depends on are not recovered yet; the reason is recorded',

@@ -1,4 +1,4 @@
-/** Prompts for saving tested backups as a system. Enter accepts the default. */
+/** Asks whether to save tested backups as a system. Enter accepts the default. */
 import { dirname } from 'node:path';
 import { describeError, EngineError } from '../../contract/errors.ts';
 import { NOT_ISOLATED } from '../../contract/isolation.ts';

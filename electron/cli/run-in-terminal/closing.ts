@@ -1,4 +1,4 @@
-/** Prompts for closing an incident: system health, remaining work, changes to save to the runbook, and a signature. */
+/** Questions asked when an incident is closed: system health, remaining work, runbook changes, and a signature. */
 import { type ClosingAnswers, NOTHING_SAID, type WorksAnswer } from '../../contract/closing.ts';
 import { describeError, EngineError } from '../../contract/errors.ts';
 import { listKeepOffers } from '../../contract/keep-offers.ts';

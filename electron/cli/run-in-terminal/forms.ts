@@ -1,4 +1,4 @@
-/** Prompts for each kind of waiting step. Typing `?` shows the other actions. */
+/** Defines the terminal prompt for each kind of waiting step. Typing `?` shows the other actions. */
 import type { RunView, StepView } from '../../contract/run.ts';
 import { requireStep } from '../../contract/run/state.ts';
 import { destructiveEffectOfStep } from '../../engine/recovery/run/rules/line-gate.ts';

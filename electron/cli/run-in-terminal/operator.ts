@@ -9,7 +9,7 @@ import { chooseStepAction, askAfterFailure } from './after-failure.ts';
 import { QuestionCancelled } from '../question-cancelled.ts';
 import { needsInspection } from '../../engine/recovery/run/rules/next-actions.ts';
 
-/** Prompts for the most urgent waiting step. Returns false if the user quits the run. */
+/** Asks the user to answer the most urgent waiting step. Returns false if the user quits the run. */
 export async function askOperator(at: TerminalPrompt, live: LiveRun): Promise<boolean> {
   // Wait for the engine to check an interrupted step before prompting about it.
   if (live.runState.order.some((one) => needsInspection(live.runState, one))) {

@@ -1,5 +1,5 @@
 /**
- * Prompts for ad-hoc actions: changing a parameter or restore point, running a command, opening a terminal and writing
+ * Dialogs for ad-hoc actions: changing a parameter or restore point, running a command, opening a terminal and writing
  * a status update.
  */
 import type { RunCommand, RunView, StepView } from '../../contract/run.ts';

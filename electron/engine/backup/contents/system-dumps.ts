@@ -22,7 +22,7 @@ export const hasSystemDumpName = (name: string): boolean =>
 /** A dump of an empty table is smaller than this. */
 const MOST_EMPTY_BYTES = 8192;
 
-/** Such a dump may be empty if another dump next to it has data, so it is tested last. */
+/** A system dump or tiny SQL file may be empty if another dump next to it has data, so it is tested last. */
 export const mayBeEmpty = ({ name, copies }: Pick<RecognisedBackup, 'name' | 'copies'>): boolean =>
   hasSystemDumpName(name) || (/\.sql\b/iu.test(copies[0]?.name ?? '') && (copies[0]?.size ?? 0) < MOST_EMPTY_BYTES);
 

@@ -72,7 +72,7 @@ function createRole([role, options]: readonly [string, string]): string {
 }
 
 /**
- * Returns the format members for dumps that are loaded by a database client. The commands load into the client's
+ * Returns the restore command builders for dumps that a database client loads. The commands load into the client's
  * default server.
  */
 export function loadedByClient(stockDump: (places: StockCommandInputs) => StockDump) {

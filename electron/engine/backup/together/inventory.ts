@@ -25,7 +25,7 @@ export interface NamedFiles {
 const MOST_FILES = 1_000_000;
 const MOST_PATHS = 400_000;
 
-/** In all members, `at` and `root` are relative to the top of the backup. */
+/** Every `at` and `root` path in this class is relative to the backup's root directory. */
 export class Inventory {
   readonly fileLists: (readonly RestoredFile[])[] = [];
   /** True if the file lists are incomplete, so a file that is not found may still exist. */

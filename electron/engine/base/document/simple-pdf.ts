@@ -32,7 +32,7 @@ export class SimplePdf {
     this.#pages.push([]);
   }
 
-  /** Draws the pieces one after another on baseline `y`. */
+  /** Draws the text spans one after another on baseline `y`. */
   text(x: number, y: number, pieces: readonly PdfText[]): void {
     const shown = pieces.map(({ font, size, text }) => `/${font} ${size} Tf <${this.#encode(text)}> Tj`);
     this.#draw(`BT ${x.toFixed(2)} ${(PDF_PAGE.height - y).toFixed(2)} Td ${shown.join(' ')} ET`);

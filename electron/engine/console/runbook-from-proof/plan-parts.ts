@@ -86,7 +86,7 @@ function addFollowUp({ plan }: PlanContext, { proof }: PlannedBackup, { kind }: 
   const { engine } = proof.backup;
   if (kind === 'mongodb')
     plan.cannotRehearse ??=
-      'Rehearsals do not provide a temporary MongoDB server. Specify a test server under rehearsal.places.';
+      'Rehearsals do not provide a temporary MongoDB server. Specify a test server under "rehearsal.places".';
   if (kind !== 'folder' || engine === null || FORMATS[engine].content === FILES) return;
   const step = isDataFolder(engine)
     ? { ...START_SERVER, confirm: `I started PostgreSQL on target ${place}, and it accepts connections.` }

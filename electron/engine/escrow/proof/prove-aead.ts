@@ -12,7 +12,7 @@ const KEY_BYTES = { 'aes-128-gcm': 16, 'aes-192-gcm': 24, 'aes-256-gcm': 32, 'ch
 /** NIST SP 800-38D requires at least 96 bits for general use. */
 const STRONG_TAG_BYTES = 12;
 
-/** Succeeds only if the tag matches. If a plaintext digest is recorded, it must match too. */
+/** Succeeds only if the authentication tag is valid and the plaintext matches its recorded digest, if any. */
 export function proveAead(answer: Aead, secret: Buffer, sample: EncryptedSample): SampleVerdict {
   const problem = layoutProblem(answer.layout, ['nonce', 'ct', 'tag']) ?? weakTag(answer.layout);
   if (problem !== null) return sampleUndecided(problem);

@@ -55,7 +55,7 @@ export class SheetReadBack {
     if (progress !== undefined) return progress;
     throw new EngineError(
       'refused',
-      `Blackstart did not print the shares of ${this.key}, so there are no sheets to read back.`,
+      `Blackstart did not print share sheets for ${this.key}, so there is nothing to read back.`,
       {
         hint: `To verify the shares, run: blackstart keys verify --key ${this.key}`,
       },

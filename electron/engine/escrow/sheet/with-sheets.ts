@@ -23,7 +23,7 @@ export function withSheets(plain: ShareSchemeReader<SsssShare>, given: GivenShee
       return shareFault(
         'structure',
         sheet.key === null
-          ? "the input contains a sheet's wrapped key but not its share"
+          ? "the input contains a share sheet's wrapped key but not its key share"
           : 'the input is a sealed copy of the full key, not a share',
       );
     },

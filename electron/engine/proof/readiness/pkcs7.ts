@@ -3,7 +3,7 @@ import { Certificate, ContentInfo, SignedData } from 'pkijs';
 
 const SIGNED_DATA = '1.2.840.113549.1.7.2';
 
-/** Returns the DER certificates in file order, or an empty list if the input is not such a message. */
+/** Returns the DER certificates in file order, or an empty list if the input is not a PKCS#7 message. */
 export function certificatesOfPkcs7(bytes: Buffer): Buffer[] {
   try {
     const message = ContentInfo.fromBER(new Uint8Array(bytes).buffer);

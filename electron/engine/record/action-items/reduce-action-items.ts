@@ -214,7 +214,7 @@ export function listActionItems(recorded: ActionItemHistory, runbooks: readonly 
       findings.map((gap) => [actionItemKey(front.id, gap.id), { runbook: front.id, gap }] as const),
     ),
   );
-  // A known issue that a part shares with its file is listed once, unless it was updated under the part's ID.
+  // A known issue inherited by a partial runbook is listed once, unless it was updated under that runbook's ID.
   const ofFiles = runbooks
     .flatMap(({ front, findings, parts = [] }) => [{ id: front.id, findings }, ...parts])
     .flatMap((owner) => (owner.findings ?? []).map(({ id }) => actionItemKey(owner.id, id)));

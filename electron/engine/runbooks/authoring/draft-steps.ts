@@ -1,4 +1,4 @@
-/** Groups the pieces of an imported document into stages and steps, keeping the surrounding text with each step. */
+/** Groups the blocks of an imported document into stages and steps, keeping the surrounding text with each step. */
 import { fromMarkdown } from 'mdast-util-from-markdown';
 import { toString } from 'mdast-util-to-string';
 import type { ImportNote } from '../../../contract/authoring.ts';

@@ -28,7 +28,7 @@ export interface LibraryEntry {
   sha256: string;
   /** Null if the file is invalid, in which case `error` has the reason. */
   runbook: Runbook | null;
-  /** Parts can be looked up by id but are not listed. */
+  /** Partial runbooks (`yaml part` blocks) can be looked up by id but are not listed. */
   parts?: Runbook[];
   /** Names of the included files. */
   included?: string[];
@@ -49,7 +49,7 @@ export interface LibraryOptions {
   added?: readonly LibraryEntry[];
 }
 
-/** Returns the file's runbook followed by its parts, or an empty array if the file is invalid. */
+/** Returns the file's runbook followed by its partial runbooks, or an empty array if the file is invalid. */
 export function runbooksIn({ runbook, parts = [] }: Pick<LibraryEntry, 'runbook' | 'parts'>): Runbook[] {
   return runbook === null ? [] : [runbook, ...parts];
 }

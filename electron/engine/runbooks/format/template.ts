@@ -53,7 +53,7 @@ export function secretFilesIn(text: string): string[] {
 
 /**
  * Expands everything except `{{secret_file:NAME}}`, which is expanded when the program starts.
- * @throws EngineError `refused` if a value would introduce such a template.
+ * @throws EngineError `refused` if a value would introduce a `secret_file` template.
  */
 export function fillAroundSecretFiles(written: string, fill: (text: string) => string): string {
   const parts = written.split(SECRET_FILE_TEMPLATE).map((part, index) => (index % 2 === 1 ? part : fill(part)));

@@ -1,4 +1,4 @@
-/** Pins tools by digest. A pinned tool must match exactly, even if a runbook would accept other versions. */
+/** Pins tools by digest. A pinned tool must have that digest, even if a runbook would accept other versions. */
 import { z } from 'zod';
 import { EngineError } from '../../../contract/errors.ts';
 import { PinnedTool } from '../../../contract/kit.ts';

@@ -1,4 +1,4 @@
-/** Resolves an import that was interrupted by a crash, and removes its leftover files. */
+/** After a crash, records whether the interrupted kit import succeeded or failed, and removes its leftover files. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { withDiskErrors } from '../../base/files/durable-file.ts';

@@ -40,7 +40,7 @@ function Questions({ route }: Pick<ScreenProps<'start'>, 'route'>) {
   useShortcuts([{ key: 'Escape', label: START.cancel, run: () => go(route.from) }]);
 
   const listed = books.result?.runbooks.find(({ id, error }) => id === runbook && error === null);
-  // An incident can reference a runbook part, which `runbook.list` omits.
+  // An incident can reference a partial runbook, which `runbook.list` omits.
   const unlisted = useQuery(
     'runbook.get',
     runbook !== null && books.result !== null && listed === undefined ? { id: runbook } : null,

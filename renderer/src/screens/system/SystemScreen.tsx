@@ -27,7 +27,7 @@ import { EXAMPLES } from '../home/texts.ts';
 export function SystemScreen({ route: { runbook }, home }: ScreenProps<'system'>) {
   const books = useQuery('runbook.list', {});
   useReloadOnHomeChange(books);
-  // The route can reference a runbook part, which `runbook.list` does not return as a row.
+  // The route can reference a partial runbook, which `runbook.list` does not return as a row.
   const all = (books.result?.runbooks ?? [])
     .flatMap((row) => [
       row,

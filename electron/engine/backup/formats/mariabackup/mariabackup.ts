@@ -123,7 +123,7 @@ export const mariabackup: FileFormat = {
   },
 };
 
-/** The versions must match, because the redo log format differs between release series. */
+/** mariabackup must be from the backup's release series, because the redo log format differs between series. */
 async function requireMariabackup(series: string, context: BackupContext): Promise<string> {
   const program = findProgramPath('mariadb-backup', context.env) ?? findProgramPath('mariabackup', context.env);
   const advice = `Install the server and mariabackup for ${series} (packages mariadb-server and mariadb-backup).`;

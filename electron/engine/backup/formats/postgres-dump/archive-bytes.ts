@@ -67,7 +67,7 @@ export class ArchiveBytes {
   }
 
   /**
-   * Pieces are length-prefixed, and a length of 0 ends the block. A gigabyte has 250,000 pieces, so this only awaits
+   * Chunks are length-prefixed, and a length of 0 ends the block. A gigabyte has 250,000 chunks, so this only awaits
    * when the buffer runs out.
    */
   async *#takePieces(): AsyncGenerator<Buffer[]> {

@@ -12,7 +12,7 @@ export const secondDump = (): DataLost =>
  * When it finishes, pg_dump seeks back and rewrites the table of contents with the data offsets. If the file is in
  * append mode, that copy is appended instead. This happens with `>>` in every version, and with `>` since version 16.
  * @param contentsBytes Length of the first table of contents.
- * @returns The number of trailing bytes that are not such a copy.
+ * @returns The number of trailing bytes that are not an appended table of contents.
  */
 export async function readArchiveTail(
   bytes: ArchiveBytes,

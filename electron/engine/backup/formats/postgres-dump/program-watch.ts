@@ -22,7 +22,7 @@ export class ProgramWatch {
   readonly #cluster: ScratchCluster;
   /** The log includes the name of a running SQL function, but not its statements. */
   readonly #functionsWithProgram = new Set<string>();
-  /** A constraint, index or trigger can call such a routine at any time. */
+  /** A constraint, index or trigger can call a routine that might run `COPY … PROGRAM` at any time. */
   #hasSuspectRoutine = false;
   #isTracing = false;
   #traced = 0;

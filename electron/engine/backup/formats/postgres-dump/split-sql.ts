@@ -64,7 +64,7 @@ export class SqlSplitter {
     this.#escapes = escapes;
   }
 
-  /** Returns the pieces completed so far. Throws DumpDamaged as soon as a statement exceeds PostgreSQL's size limit. */
+  /** Returns the items completed so far. Throws DumpDamaged as soon as a statement exceeds PostgreSQL's size limit. */
   push(chunk: Buffer): SqlPiece[] {
     return this.#read(chunk, false);
   }

@@ -45,7 +45,7 @@ const [NEW_LINE, SEMICOLON, DASH, SLASH, STAR] = [codeOf('\n'), codeOf(';'), cod
 const CLOSERS = new Uint8Array(256);
 for (const [opens = '', closes = ''] of ["''", '""', '``', '[]']) CLOSERS[codeOf(opens)] = codeOf(closes);
 
-/** The last piece is the text after the final semicolon. */
+/** The last item is the text after the final semicolon. */
 function* splitAtSemicolons(path: string): Generator<TextStatement> {
   let held: Buffer[] = [];
   /** The byte that closes the current literal or comment, or 0 if none is open. */

@@ -94,7 +94,7 @@ export class ShellTranslator {
     this.#withPlaces = withPlaces;
   }
 
-  /** @param later The commands in all subsequent pieces. */
+  /** @param later The commands in all subsequent code blocks. */
   translate(piece: CommandPiece, later: string): Translated[] {
     this.#enter(piece);
     const isScript = piece.runsIn === 'script';

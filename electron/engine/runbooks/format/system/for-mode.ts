@@ -37,7 +37,7 @@ export function runbookForMode(read: Runbook, mode: Mode, given: readonly string
   };
 }
 
-/** A part's changes to the live block also apply in a rehearsal. */
+/** A partial runbook's changes to the live block also apply in a rehearsal. */
 function ofPart({ block: { needs, when, restores_service } }: Runbook['steps'][number]) {
   return { needs, when, restores_service };
 }

@@ -145,7 +145,7 @@ export function withExposedParams(runbook: Runbook, only?: readonly string[]): R
   };
 }
 
-/** Preserves a part's changes to the step, and the name used to find the database or folder in a backup. */
+/** Preserves a partial runbook's changes to the step, and the name that finds the database or folder in a backup. */
 function asBefore(compiled: StepBlock, before: StepBlock): StepBlock {
   const { needs, when, restores_service } = before;
   const order = stageRequestOf(compiled);

@@ -57,7 +57,7 @@ function inSandbox(
     if (['decide', 'approve', 'notify'].includes(live.kind) && live.verify === undefined) return live;
     return notProven(
       live,
-      `A sandbox for target ${thrown.message}, defined under rehearsal.places in the system file.`,
+      `A sandbox for target ${thrown.message}, defined under "rehearsal.places" in the system file.`,
     );
   }
 }

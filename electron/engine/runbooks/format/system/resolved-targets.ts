@@ -82,7 +82,7 @@ export class ResolvedTargets {
     const meant = closestWord(name, Object.keys(this.system.places ?? {}));
     return new TargetError(
       message,
-      meant === null ? 'Add it to the places field in the system file.' : `Did you mean ${meant}?`,
+      meant === null ? 'Add the target to the "places" field in the system file.' : `Did you mean ${meant}?`,
     );
   }
 

@@ -59,7 +59,7 @@ export function asOptionalParam(param: Param): Param {
   return relaxed;
 }
 
-/** Limits a runbook or part to the system parameters that it uses, and attaches its former names. */
+/** Limits a full or partial runbook to the system parameters that it uses, and attaches its former IDs. */
 export function withSystemNames(runbook: Runbook, { values, former }: System, own: readonly string[]): Runbook {
   if (runbook.system === undefined) return runbook;
   const used = namesUsedIn(runbook);
@@ -113,7 +113,7 @@ function typeOnly(param: Param = { type: 'string' }): Param {
   return param.type === 'enum' ? { type: 'enum', values: param.values } : paramOfType(param.type);
 }
 
-/** A part inherits the former names of its parent runbook. */
+/** A partial runbook (`yaml part` block) inherits the former step and check IDs of the full runbook. */
 function formerIdsOf({ front, former = {}, checks, part_of }: Runbook, file: System['former']): FormerIds {
   const { renamed = {}, removed = [], checks: own } = file.runbooks?.[front.id] ?? {};
   const whole = file.runbooks?.[part_of ?? ''] ?? {};

@@ -16,7 +16,11 @@ export function* checkWorks(system: SystemFile, values: Values): Iterable<System
     [['rehearsal', 'works', 'on'], rehearsal?.works?.on],
   ] as const)
     if (on !== undefined && on !== THIS_LAPTOP && !(on in places))
-      yield { path, message: `Unknown target: ${on}.`, fix: 'Add it to the places field, or correct the name.' };
+      yield {
+        path,
+        message: `Unknown target: ${on}.`,
+        fix: 'Add the target to the "places" field, or correct the name.',
+      };
   yield* checkApplication(system, values);
   if (works === undefined && (application ?? rehearsal?.works) !== undefined)
     yield {

@@ -164,10 +164,10 @@ export const READ = {
   title: (name: string, isScan: boolean, typo: string | null) =>
     typo === null
       ? `${name}: ${isScan ? 'scan' : 'type'} your share sheet`
-      : `${name}: retype line ${typo} of your sheet`,
+      : `${name}: retype line ${typo} of your share sheet`,
   lead: 'Each printed sheet is read back once to catch misprints now rather than during an incident.',
   leadAgain: (needed: number) =>
-    `Decrypting a backup requires ${pluralize(needed, 'more sheet', 'more sheets')}. Blackstart does not keep shares between sessions.`,
+    `Decrypting a backup requires ${pluralize(needed, 'more share sheet', 'more share sheets')}. Blackstart does not store their contents between sessions.`,
   nobodyTitle: 'Read back the remaining sheets later',
   nobodyLead: 'Until then, they are not verified and Keys shows the escrow setup as incomplete.',
   nobody: 'No custodian',
@@ -175,7 +175,7 @@ export const READ = {
   typeIt: 'Type',
   scanIt: 'Scan QR code',
   scanHint:
-    'Photograph the sheet from directly above, or scan it. If it has several pages, select all the images. They contain the share, so delete them afterwards.',
+    'Photograph the share sheet from directly above, or scan it. If it has several pages, select all the images. The images contain the key share, so delete them afterwards.',
   matches: 'Matches',
   failed: 'Does not match',
   now: (isScan: boolean) => (isScan ? 'Scanning' : 'Typing'),
@@ -187,7 +187,7 @@ export const READ = {
   hardToRead: 'Reprint illegible sheet…',
   notHere: (name: string) => `Mark ${name} as absent`,
   againTitle: (number: number) => `Reprint sheet ${number}`,
-  destroyBad: 'Destroy the misprinted sheet. It contains the same share.',
+  destroyBad: 'Destroy the misprinted share sheet. It contains the same key share as the reprint.',
   gone: 'Blackstart does not keep a copy of the sheets and cannot reprint this one. Re-split the key to give every custodian a new sheet.',
   splitAgain: 'Re-split the key',
   wrongHint: 'Check that the sheet belongs to this custodian and this key, then try again.',
