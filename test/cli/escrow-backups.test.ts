@@ -149,7 +149,7 @@ describe.runIf(isLongRun)('a key is tried', { timeout: 600_000 }, () => {
       { BORG_PASSPHRASE: RIGHT, PASSPHRASE: RIGHT },
     );
     await tryBothKeys(['restic', 'borg', 'duplicity']);
-    expect((await verify()).result).toMatch(/[\da-f]{8} in restic \(made .* ago, .*shop-1 in borg/u);
+    expect((await verify()).result).toMatch(/[\da-f]{8} in restic \(created .* ago, .*shop-1 in borg/u);
   });
 
   it.runIf(has('cryptsetup') && has('ansible-vault'))('on a LUKS header and on Ansible Vault', async () => {

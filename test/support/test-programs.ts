@@ -38,11 +38,13 @@ async function bundle(): Promise<void> {
   const { build } = await import('vite');
   const { default: engine } = await import('../../scripts/vite.engine.config.ts');
   rmSync(OUT, { recursive: true, force: true });
+  // The engine's chunk groups start from its own entry points, which this bundle does not have.
+  const output = { ...engine.build?.rollupOptions?.output, codeSplitting: true };
   await build({
     ...engine,
     configFile: false,
     logLevel: 'warn',
-    build: { ...engine.build, outDir: OUT, rollupOptions: { ...engine.build?.rollupOptions, input: SOURCES } },
+    build: { ...engine.build, outDir: OUT, rollupOptions: { ...engine.build?.rollupOptions, input: SOURCES, output } },
   });
   for (const name of readdirSync(ENGINE))
     if (/-(?:child|worker)\.mjs$/u.test(name)) symlinkSync(join(ENGINE, name), join(OUT, name));
