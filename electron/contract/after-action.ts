@@ -6,7 +6,7 @@ import { z } from 'zod';
 import { compareCodeUnits } from './compare-code-units.ts';
 import { Severity, type ReportActionItem, ReportLine } from './report-facts.ts';
 import { Day, Id } from './scalars.ts';
-import { ActionItemStatus, ACTION_ITEM_STATUS_LABELS } from './vocabulary.ts';
+import { ActionItemStatus } from './vocabulary.ts';
 
 const Words = z
   .string()
@@ -144,7 +144,8 @@ export function toReportActionItem(item: ActionItem): ReportActionItem {
     action,
     owner,
     due,
-    status: ACTION_ITEM_STATUS_LABELS[status],
+    // Scripts match this value, so it does not follow the label.
+    status: status === 'in-work' ? 'in work' : status,
     retest,
   };
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { type NewActionItem, HotWash } from '../../../../electron/contract/after-action.ts';
+import { type NewActionItem, HotWash, toReportActionItem } from '../../../../electron/contract/after-action.ts';
 import { EngineError } from '../../../../electron/contract/errors.ts';
 import { type Clock, systemClock } from '../../../../electron/engine/base/platform/clock.ts';
 import {
@@ -104,6 +104,7 @@ describe('a finding', () => {
       set: { due: '2026-11-01', owner: null },
     });
     expect(changed).toMatchObject({ status: 'in-work', due: '2026-11-01', owner: null });
+    expect(toReportActionItem(changed).status, 'the released value in reports').toBe('in work');
     expect(changed.history.map(({ by, reason, fields }) => [by, reason, fields.length])).toEqual([
       ['Ruth Adeyemi', null, 8],
       ['Priya Raman', 'begun', 1],
