@@ -108,9 +108,10 @@ async function keepInRunbook(
     }
     // Insert the command before the step that was active when it ran.
     const [before = runbook.steps.at(-1)?.id ?? ''] = offer.command.step?.split('/') ?? [];
-    const sectionOf = (step: string): string => formatKeptStep(step, offer, runbook, before);
+    const blockOf = (step: string): string => formatKeptBlock(step, offer.command, runbook, before);
     files.edit(files.runbookFile, (text) => {
-      const kept = [...newer].find((step) => text.includes(sectionOf(step).trimEnd()));
+      // Only the step block is compared, because the text above it differs between releases.
+      const kept = [...newer].find((step) => text.includes(blockOf(step).trimEnd()));
       if (kept !== undefined) {
         newer.delete(kept);
         return text;
@@ -118,7 +119,8 @@ async function keepInRunbook(
       let number = 1;
       while (taken.has(`added-${number}`)) number += 1;
       taken.add(`added-${number}`);
-      return withStepsAt(text, 'before', before, sectionOf(`added-${number}`)) ?? refuseIncluded(before);
+      const section = `${formatKeptIntroduction(offer)}\n\n${blockOf(`added-${number}`)}`;
+      return withStepsAt(text, 'before', before, section) ?? refuseIncluded(before);
     });
   }
   return files.save(by);
@@ -130,9 +132,18 @@ function refuseIncluded(step: string): never {
   });
 }
 
-function formatKeptStep(
+function formatKeptIntroduction({
+  command: { text, by, at },
+  cautions,
+}: KeepOffer & { command: UnplannedCommand }): string {
+  const title = escapeTemplate(escapeMarkdown(shorten(text.split('\n')[0] ?? '', 60)));
+  const why = [`${by} ran this command during the incident on ${at.slice(0, 10)}.`, ...cautions].join(' ');
+  return `### Run: ${title}\n\n${escapeTemplate(escapeMarkdown(why))}`;
+}
+
+function formatKeptBlock(
   id: string,
-  { command: { text: typed, target, by, at }, cautions }: KeepOffer & { command: UnplannedCommand },
+  { text: typed, target }: UnplannedCommand,
   { system, steps }: Runbook,
   before: string,
 ): string {
@@ -158,7 +169,5 @@ function formatKeptStep(
       : target.id === on
         ? { kind: 'sql', on, query: text }
         : { kind: 'run', on, run: onServer };
-  const title = escapeTemplate(escapeMarkdown(shorten(typed.split('\n')[0] ?? '', 60)));
-  const why = [`${by} ran this command during the incident on ${at.slice(0, 10)}.`, ...cautions].join(' ');
-  return `### Run: ${title}\n\n${escapeTemplate(escapeMarkdown(why))}\n\n${formatBlock('step', { id, ...work, budget: '1m' })}`;
+  return formatBlock('step', { id, ...work, budget: '1m' });
 }

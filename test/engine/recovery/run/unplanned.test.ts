@@ -1,6 +1,6 @@
 /** Tests a live run that deviates from its runbook: changed parameters, ad-hoc commands and a second attempt. */
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
@@ -395,4 +395,35 @@ it('a second attempt joins the outage, keeps its time, and stands in its one rep
     /This attempt was aborted at [\d :-]+: The wrong colour\.[^]*Olga Operator started another attempt/u,
   );
   expect(data.incidents.list()).toMatchObject([{ id, state: 'closed' }]);
+});
+
+it('does not add a step again that an interrupted closing in an earlier release added', async () => {
+  const data = await laptop(ASK);
+  const reasons = { acknowledge_unsigned: 'A test', proceed_not_ready: 'A test' };
+  const live = await data.runs.start(
+    { id: 'book', mode: 'live', params: {}, operator: OLGA.person, ...reasons },
+    'step',
+  );
+  const run = await follow(data, live.id);
+  await run.send(TOUCH);
+  const view = await run.send({ do: 'abort', reason: 'Fixed by the command' });
+  const { id } = view.incident ?? expect.fail('no incident');
+  const added = `### Run: touch made; echo done
+
+Olga Operator needed this in the outage of 2026-12-01.
+
+\`\`\`yaml step
+id: added-1
+kind: run
+run: [sh, -ec, touch made; echo done]
+modes: {rehearsal: simulate}
+budget: 1m
+\`\`\`
+
+`;
+  const file = writeBook(join(folder, 'first'), 'book', added + ASK, FRONT);
+  const keep = listKeepOffers([view]).map((offer) => offer.id);
+  expect(keep).toHaveLength(1);
+  await closeOutage(data, { id, by: OLGA.person, answers: { ...NOTHING_SAID, works: { test: 'yes' } }, keep });
+  expect(readFileSync(file, 'utf8').match(/id: added-\d+/gu)).toEqual(['id: added-1']);
 });
