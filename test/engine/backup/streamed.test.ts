@@ -194,8 +194,12 @@ describe('a streamed proof', () => {
   it('is what `prove` does, and says so; `--full-size` restores', async () => {
     const here = commandFolder();
     try {
-      expect((await here.run('prove', at('site.tar.gz'))).stdout).toContain('read, not extracted');
-      const { evidence } = (await proveIn(here, at('site.tar.gz'), '--full-size', '1GB')).proof;
+      const { stdout } = await here.run('prove', at('site.tar.gz'));
+      expect(stdout).toContain('read, not extracted');
+      expect(stdout).toMatch(/\(tar archive\)\. Read \d+ files/u);
+      expect(stdout).not.toContain('Restored');
+      const { evidence, tree } = (await proveIn(here, at('site.tar.gz'), '--full-size', '1GB')).proof;
+      expect(tree?.summary).toMatch(/^Restored \d+ files/u);
       expect(evidence).toMatchObject({ restore_ms: expect.any(Number) });
       expect(evidence).not.toHaveProperty('streamed');
     } finally {

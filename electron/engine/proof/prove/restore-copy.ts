@@ -1,4 +1,5 @@
 /** Runs a restore test on one restore point of a recognised backup. */
+import { factsOf } from '../../../contract/backup-facts.ts';
 import type { BackupProof, CopyChoice, DatedCopy, ProofProgress } from '../../../contract/prove.ts';
 import type { BackupContext } from '../../backup/core/context.ts';
 import { verdictFromError } from '../../backup/core/finding-of.ts';
@@ -60,7 +61,8 @@ export async function restoreCopy(
   const result = mayBeExcused ? { ...found, ...excuseEmptyDump(found, copy.name, found.tables) } : found;
   const { outcome } = result;
   const title = 'outcome' in spec ? '' : backupTitle(spec.engine, request.backup.version ?? '');
-  const summary = amount === '' || (parts.length === 0 && outcome !== 'pass') ? result.summary : `Restored ${amount}.`;
+  const verb = factsOf(result.evidence).streamed === true ? 'Read' : 'Restored';
+  const summary = amount === '' || (parts.length === 0 && outcome !== 'pass') ? result.summary : `${verb} ${amount}.`;
   const tree = { name: copy.name, title, outcome, summary, parts };
   const warnings =
     request.copy === undefined || copy === request.backup.copies[0] ? (request.backup.warnings ?? []) : [];
