@@ -23,6 +23,24 @@ const PROSE = new Set([
   'what',
 ]);
 
+/**
+ * Paths of other sentences that Blackstart generates. They may be reworded, but must name the same files and
+ * placeholders. These field names also occur with text that users wrote, so they are not in `PROSE`.
+ */
+const GENERATED = [
+  /^\.device_key\.locked$/u,
+  /^\.plan\.rules\[\d+\]$/u,
+  /^\.runbook\.steps\[\d+\]\.(?:block|rehearsed)\.actions\[\d+\]\.by_hand$/u,
+  /^\.runbook\.checks\[\d+\]\.block\.remedy$/u,
+];
+const namesIn = (sentence: string): string[] => sentence.match(/\{\{\w+\}\}|\/[\w*./-]*\w/gu) ?? [];
+const isReworded = (at: string, then: unknown, now: unknown): boolean =>
+  typeof then === 'string' &&
+  typeof now === 'string' &&
+  now !== '' &&
+  GENERATED.some((path) => path.test(at)) &&
+  namesIn(then).every((name) => now.includes(name));
+
 /** A forecast is relative to the time of the query, which is only known to within this tolerance. */
 const NEAR_MS = 10_000;
 const areNear = (then: unknown, now: unknown): boolean =>
@@ -58,7 +76,7 @@ export function whatIsGone(then: unknown, now: unknown, at = ''): string[] {
         : whatIsGone(value, now[key], place);
     });
   }
-  return Object.is(then, now) || areNear(then, now)
+  return Object.is(then, now) || areNear(then, now) || isReworded(at, then, now)
     ? []
     : [`${at}: was ${JSON.stringify(then)}, is ${JSON.stringify(now)}`];
 }
