@@ -80,7 +80,7 @@ describe.runIf(isLongRun)('a key that lies in a safe', { timeout: 600_000 }, () 
     await dialog()
       .getByText(/Cannot enroll share entry 3/u)
       .waitFor();
-    await typeHidden(/^Correct 157 characters/u, '');
+    await typeHidden(/^Edit 157 characters/u, '');
     await page.keyboard.press('ArrowUp');
     await page.keyboard.press('Control+g');
     await dialog().getByText('zzzz').waitFor();
@@ -130,7 +130,7 @@ describe.runIf(isLongRun)('a key that lies in a safe', { timeout: 600_000 }, () 
       .getByText(/line 6 of the paperkey printout/u)
       .waitFor();
     await look('line-named');
-    await typeHidden(/^Correct \d+ characters/u, '');
+    await typeHidden(/^Edit \d+ characters/u, '');
     await page.keyboard.press('ArrowUp');
     await page.keyboard.press('Control+g');
     await look('one-line');

@@ -241,7 +241,7 @@ async function begin(goal: string, { signed = false } = {}): Promise<void> {
   await tabTo(page, dialog().getByRole('radio', { checked: true }).first());
   while (!(await dialog().getByRole('radio', { name: goal }).isChecked())) await page.keyboard.press('ArrowDown');
   if (signed) {
-    await dialog().getByLabel(TEXTS.whoRuns).selectOption('jonas-weidmann');
+    await dialog().getByRole('combobox', { name: TEXTS.whoRuns }).selectOption('jonas-weidmann');
     await tabTo(page, dialog().getByRole('checkbox', { name: /Ruth Adeyemi/u }));
     await page.keyboard.press('Space');
   }
@@ -287,7 +287,7 @@ async function recordIt(reason: RegExp | null, done: RegExp): Promise<void> {
 }
 
 async function toRegister(): Promise<void> {
-  await enterUntil(page, () => page.getByRole('region', { name: 'Verifications' }).isVisible());
+  await enterUntil(page, () => page.getByRole('region', { name: 'Verifications', exact: true }).isVisible());
 }
 
 describe('escrow in the window, beyond the quorum of strangers', { retry: 0 }, () => {
@@ -304,13 +304,13 @@ describe('escrow in the window, beyond the quorum of strangers', { retry: 0 }, (
     for (const which of ['old', 'new'] as const) {
       await systemChooses(at(`log-${which}.enc`));
       await press(new RegExp(`^Choose… ${which === 'old' ? 'Oldest' : 'Latest'}`, 'u'), dialog());
-      await dialog().getByText(`log-${which}.enc (made`, { exact: false }).waitFor();
+      await dialog().getByText(`log-${which}.enc (created`, { exact: false }).waitFor();
     }
     await tabTo(page, dialog().locator('[data-primary]'));
     await enterUntil(page, () => dialog().getByText('Line 2: alg', { exact: false }).isVisible());
     await look('set-refused');
     await fill(dialog().getByLabel(BACKUP_SET.knownAnswer.label), ANSWER);
-    await dialog().getByText(BACKUP_SET.found(2)).waitFor();
+    await dialog().getByText(BACKUP_SET.found(2), { exact: true }).waitFor();
     expect(await dialog().getByText('Line 2: alg', { exact: false }).count()).toBe(0);
     await look('set-defined', false);
     await tabTo(page, dialog().locator('[data-primary]'));
@@ -361,7 +361,7 @@ describe('escrow in the window, beyond the quorum of strangers', { retry: 0 }, (
   });
 
   it('changes the set, and removes it with a reason', async () => {
-    await menu('Backup sets', /^Change Daily dumps/u);
+    await menu('Backup sets', /^Edit Daily dumps/u);
     await fill(dialog().getByLabel('Display name'), 'Nightly dumps');
     expect(await dialog().getByLabel(BACKUP_SET.knownAnswer.label).inputValue()).toContain('alg: aes-256-gcm');
     await fill(dialog().getByLabel('Your name'), BY);

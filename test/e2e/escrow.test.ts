@@ -23,6 +23,7 @@ import { COVERAGE, REFUSED_SHARE } from '../../renderer/src/screens/escrow/texts
 import { goalLabel, KEY_OPENS } from '../support/escrow-texts.ts';
 import { CUSTODY, ENROL_KEY, GOALS, START_CEREMONY } from '../../renderer/src/screens/escrow/dialogs/texts.ts';
 import { CEREMONY, IN_RUN, VERDICT } from '../../renderer/src/screens/escrow/ceremony/texts.ts';
+import { SECRET } from '../../renderer/src/screens/run/questions/texts.ts';
 import { NEXT_ACTION } from '../../renderer/src/screens/run/texts.ts';
 import { startRun } from '../support/start-run.ts';
 
@@ -278,7 +279,7 @@ describe('escrow in the window', () => {
         .isChecked())
     )
       await page.keyboard.press('ArrowDown');
-    await dialog().getByLabel(TEXTS.whoRuns).selectOption('jonas-weidmann');
+    await dialog().getByRole('combobox', { name: TEXTS.whoRuns }).selectOption('jonas-weidmann');
     await dialog().getByText(START_CEREMONY.needWitnesses(1)).waitFor();
     expect(
       await dialog()
@@ -314,10 +315,10 @@ describe('escrow in the window', () => {
     await openBag(1);
     await typeShare(share.slice(0, 26));
     expect(await primaryLabel(page)).toContain('Verify share');
-    await page.getByText('40 characters to go').waitFor();
+    await page.getByText('40 characters remaining').waitFor();
     await page.keyboard.press('Enter'); // Must not skip the custodian.
     await page.keyboard.press('Control+Backspace');
-    await page.getByText('42 characters to go').waitFor();
+    await page.getByText('42 characters remaining').waitFor();
     await look('ceremony-entry');
     await page.keyboard.press('Escape');
     await enterTo(/^Type the share/u); // Pausing and resuming clears the input.
@@ -403,8 +404,8 @@ describe('escrow in the window', () => {
       expect(text).toContain(said);
     await look('record');
     await page.keyboard.press('Escape');
-    await enterUntil(page, () => page.getByRole('region', { name: 'Verifications' }).isVisible());
-    await page.getByRole('region', { name: 'Verifications' }).getByText('Ruth Adeyemi').waitFor();
+    await enterUntil(page, () => page.getByRole('region', { name: 'Verifications', exact: true }).isVisible());
+    await page.getByRole('region', { name: 'Verifications', exact: true }).getByText('Ruth Adeyemi').waitFor();
     await page
       .getByRole('row', { name: /Mei Tanaka/u })
       .getByText(/^Did not match/u)
@@ -414,10 +415,10 @@ describe('escrow in the window', () => {
 
   it('gives the key to a run’s step by the same ceremony, and never to the page', async () => {
     await startRun(page, { runbook: 'wiki-restore', mode: 'rehearsal' });
-    await expect.poll(() => primaryLabel(page)).toContain(START_CEREMONY.submit);
+    await expect.poll(() => primaryLabel(page)).toContain(SECRET.startCeremony);
     await look('run-secret');
-    await enterUntil(page, () => dialog().getByText('Verify Ampora master key, v1').isVisible());
-    await dialog().getByLabel(TEXTS.whoRuns).selectOption('jonas-weidmann');
+    await enterUntil(page, () => dialog().getByText('Verify Ampora master key v1').isVisible());
+    await dialog().getByRole('combobox', { name: TEXTS.whoRuns }).selectOption('jonas-weidmann');
     await dialog()
       .getByRole('checkbox', { name: /Ruth Adeyemi/u })
       .press('Space');
