@@ -1,6 +1,6 @@
 /**
  * Released names of commands and options that have since been renamed. They keep working, because scripts, runbooks,
- * installed schedules and printed share sheets use them, but they are never shown.
+ * installed schedules and printed share sheets use them. The help only shows the former names of options.
  */
 
 /** Maps the current path of a command or option to the former name of its last word. */

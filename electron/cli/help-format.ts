@@ -1,7 +1,7 @@
-/** The layout of the help pages. Commands come before options, and former names are omitted. */
+/** The layout of the help pages. Commands come before options. */
 import { type Command, Help, type Option } from 'commander';
 import { EXIT_HELP } from '../contract/exit-codes.ts';
-import { wordsOf } from './cli-command.ts';
+import { CliOption, wordsOf } from './cli-command.ts';
 import { optionDescription, visibleSubcommands } from './command-tree.ts';
 
 type Row = readonly [term: string, text: string];
@@ -31,7 +31,12 @@ function section(help: Help, heading: string, rows: readonly Row[], least = 0): 
     : [heading, ...rows.map(([term, text]) => help.formatItem(term, width, text, help)), ''];
 }
 
-const optionRow = (option: Option): Row => [option.flags, optionDescription(option)];
+/** Includes the former name, so that an option in an existing script can be looked up. */
+function optionRow(option: Option): Row {
+  const former = option instanceof CliOption ? option.formerName : undefined;
+  return [option.flags, `${optionDescription(option)}${former === undefined ? '' : ` (formerly ${former})`}`];
+}
+
 const commandRow = (command: Command): Row => [command.name(), command.summary() || command.description()];
 
 function opening(help: Help, command: Command): string[] {
