@@ -233,7 +233,7 @@ function* versionAlarms(key: RegisteredKey, view: KeyVersionView): Iterable<Escr
     yield alarm(
       'never-proven',
       'warning',
-      `Version ${view.version} has not decrypted a backup yet, so it may not be the correct key`,
+      `No backup was opened with version ${view.version} yet, so nothing says that it is the right key`,
     );
 }
 
