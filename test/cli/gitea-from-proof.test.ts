@@ -1,4 +1,5 @@
 // @needs conda, root, sshd
+// @long
 /** Goes from two backups to a live recovery on another host, using only the interactive prompts. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync } from 'node:fs';

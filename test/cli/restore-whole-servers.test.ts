@@ -1,4 +1,5 @@
 // @needs conda, mariadb, postgres, root, sshd
+// @long
 /** Tests `prove --save` and a live run with server-wide backups: all-database dumps, physical backups and MongoDB. */
 import { execFileSync, spawn } from 'node:child_process';
 import { chmodSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';

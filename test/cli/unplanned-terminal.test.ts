@@ -1,4 +1,5 @@
 // @needs postgres, root, sqlite3, sshd
+// @long
 /** Tests opening a terminal on a live run's target from the CLI, with a real shell, psql, sqlite3 and OpenSSH. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';

@@ -1,3 +1,4 @@
+// @long
 /** Adds, corrects, signs, prints and removes a user's runbook in a single window session. */
 import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,5 @@
 // @needs poppler
+// @long
 /**
  * Tests the tabletop report in the real window: it is listed, a new facilitator can sign it, and its first page fits on
  * one sheet.

@@ -1,3 +1,4 @@
+// @long
 /**
  * Tests that ransomware alerts and systems that are still down stay at the top of the start page until the user clears
  * them.

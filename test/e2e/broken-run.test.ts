@@ -1,3 +1,4 @@
+// @long
 /** Tests failure handling in the window: a corrupt backup, and an engine that is killed mid-run. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,5 @@
 // @needs age, ssss
+// @long
 /**
  * Tests enrollment by typing in the real window: shares with a token, one of which is corrected, and a paperkey
  * printout.

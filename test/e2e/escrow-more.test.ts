@@ -1,4 +1,5 @@
 // @needs ssss
+// @long
 /**
  * Tests key escrow in the real window by keyboard: a backup set, a single custodian with a photo, mnemonic shares, an
  * unsplit key, statements for the audit log, and the printed documents. `escrow.test.ts` covers the other ceremonies.

@@ -1,3 +1,4 @@
+// @long
 /** Rehearses the simultaneous loss of three systems in the real window, then takes over a run from a failed laptop. */
 import { cpSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,5 @@
 // @needs conda, postgres
+// @long
 /**
  * Takes a PostgreSQL 18 dump written with `>` from its restore test in the window to a live recovery into a database.
  */

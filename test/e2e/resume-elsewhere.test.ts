@@ -1,3 +1,4 @@
+// @long
 /** Finishes a live recovery in the window, by keyboard, after it failed in a terminal. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

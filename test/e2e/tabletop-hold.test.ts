@@ -1,3 +1,4 @@
+// @long
 /** Plays the built-in scenarios on the facilitator's screen and the projector, from the briefing to the debrief. */
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

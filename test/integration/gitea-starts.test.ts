@@ -1,4 +1,5 @@
 // @needs conda, postgres
+// @long
 /** Tests that a rehearsal starts a real Gitea from conda-forge on its restored PostgreSQL database and files. */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';

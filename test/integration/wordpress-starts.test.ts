@@ -1,4 +1,5 @@
 // @needs mariadb
+// @long
 /**
  * Tests that a rehearsal starts a real WordPress from its Compose file under Podman, on its restored MariaDB database
  * and files.

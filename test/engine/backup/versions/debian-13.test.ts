@@ -1,4 +1,5 @@
 // @needs root
+// @long
 /**
  * conda-forge has no MariaDB server, Borg or pgBackRest, so the Debian 13 versions create the backups in a clean root,
  * and Blackstart tests them there.
