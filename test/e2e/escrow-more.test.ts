@@ -357,7 +357,7 @@ describe('escrow in the window, beyond the quorum of strangers', { retry: 0 }, (
     await toRegister();
     await page
       .getByRole('cell', { name: KEY_OPENS })
-      .getByText('decrypts oldest and latest', { exact: false })
+      .getByText('opens oldest and newest', { exact: false })
       .waitFor();
   });
 
