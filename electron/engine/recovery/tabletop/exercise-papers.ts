@@ -1,5 +1,5 @@
 /**
- * Renders the printouts for a tabletop exercise: the facilitator's sheet and the handout. The handout contains only
+ * Renders the printouts for a tabletop exercise: the facilitator guide and the handout. The handout contains only
  * what the projector view shows.
  */
 import type { Element } from 'hast';
@@ -46,7 +46,7 @@ export function paperSourceOf({ id, exercise, phases, steps }: RunView): PaperSo
   if (exercise === undefined)
     throw new EngineError(
       'refused',
-      `Run ${id} is not a tabletop exercise, so it has no facilitator’s sheet or handout.`,
+      `Run ${id} is not a tabletop exercise, so it has no facilitator guide or handout.`,
       {
         hint: 'To see the mode of each run, run: blackstart runs',
       },
@@ -69,7 +69,7 @@ export function renderExercisePaper(paper: ExercisePaper, given: PaperSource): s
   const source = { ...given, injects: given.injects.toSorted((a, b) => dueAt(a) - dueAt(b)) };
   const main = h('main', { class: `as-${paper}` }, paper === 'sheet' ? sheet(source) : handout(source));
   hideContacts(main);
-  const title = `${paper === 'sheet' ? 'Facilitator’s sheet' : 'Handout'}: ${maskContacts(source.plan.title)}`;
+  const title = `${paper === 'sheet' ? 'Facilitator guide' : 'Handout'}: ${maskContacts(source.plan.title)}`;
   return htmlPage({ title, css: REPORT_CSS + CSS, meta: [VIEWPORT] }, [main]);
 }
 
@@ -149,7 +149,7 @@ function sheet(source: PaperSource): Element[] {
   const invited = people.map(({ name, role }) => [name, role, BOX]);
   const blank = Array.from({ length: people.length === 0 ? 6 : 2 }, () => ['', '', BOX]);
   return [
-    ...opening(source, 'EXERCISE. Facilitator’s sheet: do not share with participants.', 'Scenario (read aloud)'),
+    ...opening(source, 'EXERCISE. Facilitator guide: do not share with participants.', 'Scenario (read aloud)'),
     ...(plan.note === undefined ? [] : [h('h2', 'Facilitator notes'), ...paragraph('private', plan.note)]),
     ...stagesOf(source),
     h('section.inject', [
