@@ -87,8 +87,8 @@ describe.runIf(isLongRun)('the report of a tabletop', { timeout: 600_000 }, () =
     for (const [name, exercise] of Object.entries({ longest: LONGEST, crowded: CROWDED, usual: USUAL })) {
       const answers = here.write('table.yaml', JSON.stringify({ exercise }));
       const held = await here.run(
-        'scenario',
-        'hold',
+        'tabletop',
+        'run',
         'ransomware',
         '--answers',
         answers,
@@ -132,7 +132,7 @@ describe.runIf(isLongRun)('the report of a tabletop', { timeout: 600_000 }, () =
     await page.getByRole('row', { name: /^Usual .*Failed .*2 of 4 objectives met/u }).waitFor();
     await look('reports');
     await goTo(page, 'Exercises');
-    const row = page.getByRole('row', { name: /Usual Not passed/u });
+    const row = page.getByRole('row', { name: /Usual Failed/u });
     await row.getByText(TABLETOPS.toDo(2, 2)).scrollIntoViewIfNeeded();
     await look('exercises');
     await row.getByRole('button').click();

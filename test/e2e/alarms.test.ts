@@ -55,8 +55,18 @@ it.runIf(isLongRun)('shows both alarms, and clears them', { timeout: 240_000 }, 
   await confirm(COMPARED.accept);
   await see(/^Recovering Shop now would lose/u);
 
-  await cli.run('incident', 'open', 'Lost', '--outage-at', '1 h ago', '--runbook', 'shop-restore', '--by', 'Kim Lee');
-  await cli.run('incident', 'close', '--works', 'no', '--by', 'Kim Lee');
+  await cli.run(
+    'incident',
+    'open',
+    'Lost',
+    '--incident-start',
+    '1 h ago',
+    '--runbook',
+    'shop-restore',
+    '--by',
+    'Kim Lee',
+  );
+  await cli.run('incident', 'close', '--recovered', 'no', '--by', 'Kim Lee');
   await goTo(page, 'Systems');
   await page.getByRole('button', { name: MARK_UP.open }).waitFor();
   await see(/^Shop is down/u, 'down');

@@ -151,7 +151,7 @@ describe('a run', () => {
     await dialog.getByText('phone skipped: marked as down').waitFor();
     await tabTo(page, dialog.locator('.radio input:checked'));
     await page.keyboard.press('ArrowDown');
-    await dialog.getByRole('img', { name: 'Message to Nkechi Adeyemi' }).waitFor();
+    await dialog.getByRole('img', { name: 'Message Nkechi Adeyemi' }).waitFor();
     await look('tell-sms');
     await tabTo(page, dialog.getByRole('checkbox', { name: 'Nkechi Adeyemi' }));
     await page.keyboard.press('Space');

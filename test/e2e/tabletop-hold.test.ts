@@ -109,7 +109,7 @@ describe.runIf(isLongRun)('a ready scenario', { timeout: 400_000 }, () => {
     await expect.poll(() => page.locator('.objective input').count()).toBe(2);
     await note('s', 'The offline disk was found');
     await note('l', 'Print the phone list', 'Kim Lee');
-    await projector.getByText('Kim Lee, by 2027-02-01').waitFor();
+    await projector.getByText('Kim Lee, due 2027-02-01').waitFor();
     expect(await projector.locator('body').innerText()).not.toMatch(/Kim leads|in the safe|Nobody took charge/u);
     await expectNothingCut(opened.app, projector);
     await look(page, 'debrief');

@@ -196,7 +196,7 @@ describe('a tabletop', () => {
   it('lets nobody approve who is not to be reached, and goes on when they are', async () => {
     await page.keyboard.press('r');
     await dialog.waitFor();
-    await tabTo(page, dialog.getByRole('button', { name: 'Change Helena Brandt' }));
+    await tabTo(page, dialog.getByRole('button', { name: 'Edit Helena Brandt' }));
     await page.keyboard.press('Enter');
     await pick(page, dialog.getByLabel('Status'), 'unavailable');
     await write(page, dialog.getByLabel('Reason (optional)'), 'on a plane');
@@ -213,7 +213,7 @@ describe('a tabletop', () => {
     await closes();
     await page.keyboard.press('r');
     await dialog.waitFor();
-    await tabTo(page, dialog.getByRole('button', { name: 'Change Helena Brandt' }));
+    await tabTo(page, dialog.getByRole('button', { name: 'Edit Helena Brandt' }));
     await page.keyboard.press('Enter');
     await pick(page, dialog.getByLabel('Status'), 'present');
     await write(page, dialog.getByLabel('Reason (optional)'), 'landed early');
@@ -249,7 +249,7 @@ describe('a tabletop', () => {
     await wall.getByRole('heading', { name: ENDED.exerciseIsOver }).waitFor();
     await page.getByText('They asked late').waitFor();
     expect(await page.locator('.clocks').innerText()).not.toContain(CLOCKS.nextInject);
-    await page.getByText(CLOCKS.over.value, { exact: true }).waitFor();
+    await page.locator('.clocks').getByText(CLOCKS.over.value, { exact: true }).waitFor();
     expect(await wall.locator('.floor').count()).toBe(0);
     await look(page, 'over');
     await look(wall, 'participants-over');
