@@ -33,11 +33,8 @@ export async function loadProgram(runAction: CommandRunner, args?: readonly stri
     .option('--data-dir <dir>', 'data folder (or set BLACKSTART_DATA)')
     .option('--device-passphrase-env <variable>', 'read the device key passphrase from an environment variable')
     .option('--device-passphrase-file <file>', 'read the device key passphrase from a file')
-    .option(
-      '--credentials-passphrase-env <variable>',
-      'read the credential file passphrase from an environment variable',
-    )
-    .option('--credentials-passphrase-file <file>', 'read the credential file passphrase from a file')
+    .option('--vault-passphrase-env <variable>', 'read the credential file passphrase from an environment variable')
+    .option('--vault-passphrase-file <file>', 'read the credential file passphrase from a file')
     .option(
       '--runbooks <dir>',
       'load runbooks only from this folder (repeatable)',

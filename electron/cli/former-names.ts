@@ -5,8 +5,6 @@
 
 /** Maps the current path of a command or option to the former name of its last word. */
 export const FORMER_NAMES: ReadonlyMap<string, string> = new Map([
-  ['--credentials-passphrase-env', '--vault-passphrase-env'],
-  ['--credentials-passphrase-file', '--vault-passphrase-file'],
   ['action-items', 'finding'],
   ['action-items add --exercise', '--drill'],
   ['action-items change --exercise', '--drill'],

@@ -49,12 +49,14 @@ function formatFirstPage(program: Command, help: Help): string {
     program.commands.filter((one) => one.name() === usage.split(' ')[0]).map((one): Row => [usage, one.summary()]),
   );
   const options = program.options.filter(({ long = '' }) => FIRST_PAGE_OPTIONS.includes(long));
+  const others = program.options.filter((option) => !options.includes(option)).map(({ long }) => long);
   return [
-    ...opening(help, program),
+    ...opening(help, program).toSpliced(1, 1),
     ...section(help, 'Commands:', commands, 16),
-    ...section(help, 'Options:', options.map(optionRow)),
-    'All commands and options:  blackstart help --all',
-    'Help for one command:      blackstart help COMMAND',
+    ...section(help, 'Options:', options.map(optionRow)).slice(0, -1),
+    help.boxWrap(['--help', ...others].join(', '), 78).replace(/^/gmu, '  '),
+    '',
+    'Details: help COMMAND. All commands: blackstart help --all',
     '',
   ].join('\n');
 }

@@ -67,8 +67,7 @@ async function run(io: ProcessContext): Promise<ExitStatus> {
     return EXIT.good;
   }
   if (io.argv[0] === 'isolated') return runAsIsolatedTool(io);
-  const hasCommonOption =
-    / (?:-h|-V|--help|--version|--json|--data-dir|--runbooks|--(?:device|vault|credentials)-)/u.test(line);
+  const hasCommonOption = / (?:-h|-V|--help|--version|--json|--data-dir|--runbooks|--(?:device|vault)-)/u.test(line);
   if (line.startsWith('drill tool ') && !hasCommonOption) return runAsDemoTool(io);
   enableCodeCache();
   await import('../contract/no-eval.ts');

@@ -26,8 +26,8 @@ const Options = z.looseObject({
   runbooks: z.array(z.string()).default([]),
   devicePassphraseEnv: z.string().optional(),
   devicePassphraseFile: z.string().optional(),
-  credentialsPassphraseEnv: z.string().optional(),
-  credentialsPassphraseFile: z.string().optional(),
+  vaultPassphraseEnv: z.string().optional(),
+  vaultPassphraseFile: z.string().optional(),
 });
 
 /** A session that cannot open the data folder by itself, and therefore does not load the engine. */
@@ -103,9 +103,9 @@ export function openSession(io: ProcessContext, given: unknown): BasicSession {
     throw new EngineError('usage', `Cannot use ${dataDir} as the data folder because ${file} is a file.`, {
       hint: 'Specify a folder with --data-dir or BLACKSTART_DATA.',
     });
-  const { devicePassphraseEnv, devicePassphraseFile, credentialsPassphraseEnv, credentialsPassphraseFile } = options;
+  const { devicePassphraseEnv, devicePassphraseFile, vaultPassphraseEnv, vaultPassphraseFile } = options;
   const device: SecretInputOptions = { env: devicePassphraseEnv, file: devicePassphraseFile };
-  const vault: SecretInputOptions = { env: credentialsPassphraseEnv, file: credentialsPassphraseFile };
+  const vault: SecretInputOptions = { env: vaultPassphraseEnv, file: vaultPassphraseFile };
   const folders = [
     // Include a folder set by BLACKSTART_DATA too, because the command may be pasted into a shell with a different
     // environment.

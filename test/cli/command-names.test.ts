@@ -17,10 +17,11 @@ it('the first help page fits 80 by 24, and "help --all" has every other command'
   const lines = stdout.trimEnd().split('\n');
   expect(status).toBe(0);
   expect(lines.length).toBeLessThanOrEqual(24);
-  // In a checkout, the last lines contain the path of the checkout.
-  expect(lines.slice(0, -2).filter((line) => line.length > 80)).toEqual([]);
+  // In a checkout, the last line contains the path of the checkout.
+  expect(lines.slice(0, -1).filter((line) => line.length > 80)).toEqual([]);
   expect(stdout).toMatch(/^ {2}recover SYSTEM /mu);
-  expect(stdout).not.toContain('passphrase');
+  expect(stdout).toMatch(/ {2}keys .*Options:.*--runbooks/su);
+  expect(stdout.split('Options:')[0]).not.toContain('passphrase');
   const all = (await run('help --all')).stdout;
   const listed = listCommands(program)[0]?.commands.map((one) => one.name()) ?? [];
   expect(listed.filter((name) => !all.includes(`\n  ${name} `))).toEqual([]);

@@ -129,8 +129,8 @@ describe.runIf(canMakeRoots)('the timer', () => {
       expect(night.run('prove --all --dry-run')).toContain('all keys are available');
       expect(night.setTimer(muchLater())).toContain('credentials set wiki/key --in vault');
       night.run('credentials remove wiki/key');
-      night.run('credentials set wiki/key --value-file key --in vault --credentials-passphrase-file phrase');
-      const set = night.setTimer(muchLater(), '--credentials-passphrase-file phrase --json');
+      night.run('credentials set wiki/key --value-file key --in vault --vault-passphrase-file phrase');
+      const set = night.setTimer(muchLater(), '--vault-passphrase-file phrase --json');
       expect(JSON.parse(set)).toMatchObject({ warnings: [expect.stringContaining('enable-linger')] });
       systemctl(`start ${unitOf(set)}`);
       expect(await night.delivered()).toMatch(/^2 Backups verified/u);

@@ -191,7 +191,7 @@ function passphraseCommand(): CliCommand {
     .description('change the passphrase of the credential file')
     .option('--new-passphrase-env <variable>', 'read the new passphrase from an environment variable')
     .option('--new-passphrase-file <file>', 'read the new passphrase from a file')
-    .example('blackstart credentials passphrase --credentials-passphrase-file old --new-passphrase-file new')
+    .example('blackstart credentials passphrase --vault-passphrase-file old --new-passphrase-file new')
     .handle(async (session, options: NewPassphraseOptions) => {
       const given =
         (await readNamedNewPassphrase(session, options)) ?? (await requireNewSecret(session.io, 'the credential file'));

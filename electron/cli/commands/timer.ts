@@ -18,8 +18,8 @@ import { composeTimer, resolveChannels, setNightlyTimer, type TimerRequest } fro
 interface SetOptions extends TimerRequest {
   print?: boolean;
   devicePassphraseEnv?: string;
-  credentialsPassphraseEnv?: string;
-  credentialsPassphraseFile?: string;
+  vaultPassphraseEnv?: string;
+  vaultPassphraseFile?: string;
 }
 
 const NO_TIMER = 'No nightly run is scheduled for this data folder.';
@@ -58,16 +58,16 @@ export function timerCommand(): CliCommand {
 
 async function setUp(session: Session, options: SetOptions): Promise<void> {
   const { terminal, path, folderOptions: host } = session;
-  if (options.devicePassphraseEnv !== undefined || options.credentialsPassphraseEnv !== undefined)
+  if (options.devicePassphraseEnv !== undefined || options.vaultPassphraseEnv !== undefined)
     throw new EngineError('usage', 'A scheduled job does not inherit the environment variables of your shell.', {
-      hint: 'Use --device-passphrase-file or --credentials-passphrase-file.',
+      hint: 'Use --device-passphrase-file or --vault-passphrase-file.',
     });
   const request = {
     ...options,
     ...resolveChannels(options, path),
     runbooks: (options.runbooks ?? []).map(path),
     devicePassphraseFile: options.devicePassphraseFile && path(options.devicePassphraseFile),
-    vaultPassphraseFile: options.credentialsPassphraseFile && path(options.credentialsPassphraseFile),
+    vaultPassphraseFile: options.vaultPassphraseFile && path(options.vaultPassphraseFile),
   };
   if (options.print === true) return printPlan(session, previewTimer(host, await composeTimer(host, request)));
   const { system, job, files, note, warnings } = await setNightlyTimer(host, request, () =>

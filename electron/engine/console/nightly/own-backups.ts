@@ -52,7 +52,7 @@ export function howToProvideSecret({ front }: Runbook, secret: string): string {
   const entry = sources.find((source) => typeof source === 'object' && 'keychain' in source)?.keychain;
   return entry === undefined
     ? 'Save the secret in a file, and add that file to its sources in the system file or runbook.'
-    : `Pass the credential store passphrase to the schedule (--credentials-passphrase-file). Then, to store the secret, run: blackstart credentials set ${entry} --in vault`;
+    : `Pass the credential store passphrase to the schedule (--vault-passphrase-file). Then, to store the secret, run: blackstart credentials set ${entry} --in vault`;
 }
 
 export function coversBackup(

@@ -281,7 +281,7 @@ function refusal(place: CredentialStore, kind: KeychainChangeResult['kind'], why
     return new EngineError('waiting', said, {
       hint:
         place === 'vault'
-          ? 'Provide its passphrase with --credentials-passphrase-env or --credentials-passphrase-file. For a new file, choose a passphrase. In the window, enter it under Settings.'
+          ? 'Provide its passphrase with --vault-passphrase-env or --vault-passphrase-file. For a new file, choose a passphrase. In the window, enter it under Settings.'
           : 'Unlock the keyring, or use --in vault to store the credential in the credential file.',
     });
   return new EngineError('not-found', said, {
