@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { getCallSites } from 'node:util';
-import type { Command, type Option } from 'commander';
+import type { Command, Option } from 'commander';
 import { CliCommand, wordsOf } from '../../electron/cli/cli-command.ts';
 import { loadProgram } from '../../electron/cli/command-line.ts';
 import { listCommands, type ListedCommand } from '../../electron/cli/command-tree.ts';
