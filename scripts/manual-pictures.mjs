@@ -17,7 +17,7 @@ export const PICTURES = {
   'long-pause': { folder: 'home', shots: { 'every-night-pause': 'long-pause-dark' } },
   system: { isLong: true, shots: { home: 'systems-dark' } },
   night: {
-    shots: { 'start-recovery': 'start-dark', 'failed-step': 'failed-dark', 'outage-report': 'report-dark' },
+    shots: { 'start-recovery': 'start-dark', 'failed-step': 'failed-dark', 'incident-report': 'report-dark' },
   },
   'escrow-make': { isLong: true, shots: { 'read-back': '5-typo-dark', ceremony: '12-ceremony-dark' } },
   'plan-tabletop': { isLong: true, shots: { scenarios: 'exercises-dark' } },
