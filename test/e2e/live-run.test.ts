@@ -289,7 +289,7 @@ describe('the run', () => {
     await isAt('Move the second gate', /^Run step 9/u);
     expect(await page.getByRole('main').evaluate((main) => main === document.activeElement)).toBe(true);
     expect(await stateOf('Grease the first gate')).toContain('Not run');
-    await page.getByText(/Move the first gate: did not succeed; continued at step 9/u).waitFor();
+    await page.getByText('Step 7 (Move the first gate): did not succeed; continued at step 9').waitFor();
     const checksum = page.locator('details', { hasText: SIDE_PANEL.checksum }).locator('.mono');
     expect(await checksum.textContent()).toMatch(/(?:[a-z]+\s+){11}[a-z]+/u);
   });

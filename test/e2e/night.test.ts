@@ -33,6 +33,7 @@ import { answerStart, submitStart } from '../support/start-run.ts';
 import { TEXTS } from '../support/texts.ts';
 
 const pictures = join(ROOT, 'screenshots', 'night');
+const PORT_LABEL = 'Target db (port)';
 
 async function look(opened: LaunchedConsole, name: string): Promise<void> {
   await takePictures(opened, pictures, name);
@@ -73,7 +74,9 @@ async function changePort(opened: LaunchedConsole, night: Night): Promise<void> 
   await enterUntilLabel(opened, TOOLS.change);
   await page.locator('.clocks').getByText('Blocked at step').waitFor();
   await look(opened, 'failed');
-  await press(page, page.locator('.ways-on').getByRole('button', { name: /port/iu }));
+  await press(page, page.locator('.ways-on').getByRole('button', { name: PORT_LABEL }));
+  // Typed into the host field, the number would be tested as a network address.
+  expect(await dialog.locator('option:checked').innerText()).toBe(`${PORT_LABEL}: ${Number(night.port) + 1}`);
   await write(page, dialog.getByLabel(CHANGE.now), night.port);
   await write(page, dialog.getByLabel(CHANGE.reason.label), 'The spare server has another port');
   await dialog.getByText('Connected and authenticated').waitFor();
@@ -141,9 +144,10 @@ async function closeOutage(opened: LaunchedConsole): Promise<void> {
     await page.keyboard.press('Space');
   }
   await write(page, page.getByLabel(CLOSING.passphrase), NINA.passphrase);
-  await page.getByText('The restore created the role reporting without login').waitFor();
+  await page.getByText('The restore created the role reporting with NOLOGIN').waitFor();
   await page.locator('.check', { hasText: /GRANT SELECT.*CREATE ROLE shop_web.*cannot be saved/u }).waitFor();
   await look(opened, 'closing');
+  expect(await page.getByLabel(CLOSING.page).evaluate((card) => card.scrollWidth - card.clientWidth)).toBe(0);
   await enterUntil(page, () => page.getByRole('heading', { name: CLOSING.closed }).isVisible());
   await enterUntil(page, () => page.locator('iframe.sheet').isVisible());
   const report = page.frameLocator('iframe.sheet');
@@ -215,10 +219,10 @@ it.runIf(isLongRun)(
     await expect.poll(() => primaryLabel(page), { timeout: 30_000 }).toBe(NEXT_ACTION.startAgain);
     await enterUntil(page, () => page.locator('.startpage').isVisible());
 
-    expect(await page.locator('.startpage').getByLabel(/port/iu).inputValue()).toBe(night.port);
+    expect(await page.locator('.startpage').getByLabel(PORT_LABEL).inputValue()).toBe(night.port);
     await page.getByText('Connected and authenticated').waitFor();
     await page.getByText(START.knownCause('The disk died')).waitFor();
-    await page.getByText(/free, about [\d.]+ \w+ needed/u).waitFor();
+    await page.getByText(/free, about [\d.]+ \w+ required/u).waitFor();
     await look(opened, 'start-again');
     await look(opened, 'again');
   },
@@ -257,9 +261,9 @@ it.runIf(isLongRun)('warns of a copy from after the outage began, until an older
   await page.getByRole('navigation', { name: 'Main' }).waitFor();
   const screen = await answerStart(page, { runbook: 'restore-files', mode: 'live', outage: '2026-03-02 12:00' });
   await screen.getByText(COPIES.late).waitFor();
-  expect(await page.getByRole('heading', { level: 1 }).textContent()).not.toContain('lost');
+  expect(await page.getByRole('heading', { level: 1 }).textContent()).not.toContain('data loss');
   await look(opened, 'start-late');
-  await choose(page, screen.locator('.copies'), /loses at least 10 h/u);
+  await choose(page, screen.locator('.copies'), /at least 10 h data loss/u);
   await screen.getByText(COPIES.late).waitFor({ state: 'detached' });
 });
 

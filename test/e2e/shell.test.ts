@@ -372,7 +372,7 @@ describe('the console of one data folder', () => {
   it('gives up on an engine that keeps dying before it is ready, and says so', async () => {
     const opened = await open(newDataDir(), { BLACKSTART_TEST_HOST: 'dies' });
     await opened.page.waitForURL('app://blackstart/engine-failed');
-    expect(await opened.page.innerText('main')).toContain('exited 3 times during startup (exit status 9)');
+    expect(await opened.page.innerText('main')).toContain('exited 3 times during startup (exit code 9)');
     await opened.close();
   });
 });

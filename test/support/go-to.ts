@@ -15,6 +15,9 @@ const ENTRY_OF_PART: Readonly<Record<string, string>> = {
 
 async function pressIn(page: Page, bar: string, name: string): Promise<void> {
   const button = page.getByRole('navigation', { name: bar }).getByRole('button', { name: new RegExp(`^${name}`, 'u') });
+  await button.first().waitFor();
+  // The start form takes the focus once it has loaded, and would receive an Enter that is meant for a tab.
+  await page.locator('.startpage:not(:has(.start-questions))').waitFor({ state: 'detached' });
   await button.first().press('Enter');
 }
 
