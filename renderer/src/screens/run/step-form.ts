@@ -1,7 +1,7 @@
 /**
  * Connects the current step's form to the primary button. The form reports missing input, and the button submits it.
  */
-import { createContext, useContext, useEffect, useEffectEvent, useMemo, useRef, useState } from 'react';
+import { createContext, useContext, useEffectEvent, useLayoutEffect, useMemo, useRef, useState } from 'react';
 
 export interface StepForm {
   /** Overrides the button label once an option is selected, for example "Decide: restore to the VM". */
@@ -43,7 +43,8 @@ export function useStepForm(label: string | null, missing: string | null, submit
     offer?.(answer, send),
   );
   const send = useEffectEvent(submit);
-  useEffect(() => {
+  // A layout effect enables the button before the next key event, so an Enter right after the last letter is not lost.
+  useLayoutEffect(() => {
     place({ label, missing }, () => send());
     return () => place(null, () => undefined);
   }, [label, missing]);
