@@ -62,7 +62,7 @@ it('writes a runbook from five answers, and edits its original with the errors i
   await button('Restore the wiki').click();
   await pressUntil(page, 'e', source());
   await source().fill(readFileSync(file, 'utf8').replace('kind: notify', 'kind: otify'));
-  await button('Error in line').click();
+  await button('Error on line').click();
   expect(await page.locator('[data-severity=error] span').textContent()).toBe('kind: otify');
   await look('error');
   await page.keyboard.type('n');

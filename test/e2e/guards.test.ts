@@ -83,7 +83,7 @@ describe('what is guarded on this laptop', { timeout: 240_000 }, () => {
     await enterUntil(page, () => dialog.getByLabel('Name', { exact: true }).isVisible());
     await write(page, dialog.getByLabel('Name', { exact: true }), 'blackstart-s3/default');
     await write(page, dialog.getByLabel(/^Value/u), VALUE);
-    await pick(page, dialog.getByLabel(ADD_CREDENTIAL.saveItIn), 'Encrypted file');
+    await pick(page, dialog.getByLabel(ADD_CREDENTIAL.saveItIn, { exact: true }), 'Encrypted file');
     await write(page, dialog.getByLabel(ADD_CREDENTIAL.newPassphrase.label), VAULT);
     await write(page, dialog.getByLabel(TEXTS.repeatPassphrase), VAULT);
     await look('credential-set');

@@ -258,7 +258,7 @@ describe('the run of a laptop that died', () => {
     await write(page, dialog.getByLabel(/Reason for trusting the other laptop/u), 'Mira handed me the stick');
     await look('takeover-dialog');
     await page.getByRole('button', { name: /^Take over run/u }).click();
-    await expect.poll(() => stepHeading(page)).toContain('Print the share sheets');
+    await expect.poll(() => stepHeading(page)).toContain('Print the sheets');
     expect(await text(page.locator('.step-head').first())).toContain('Outcome unknown');
     await page.keyboard.press('v');
     expect(await text(dialog.locator('.other-clocks'))).toMatch(/^Elapsed 5\d min/u);

@@ -119,9 +119,9 @@ it('changes a target and signs again; the start page has it, and leads to the re
 it.runIf(isLongRun)('proves the backup, refuses a wrong target, and changes a place and a contact', async () => {
   await openWiki();
   const nights = page.getByRole('region', { name: NIGHTS.label }).getByRole('img');
-  await expect.poll(() => nights.getAttribute('aria-label')).toMatch(/^0 proven/u);
+  await expect.poll(() => nights.getAttribute('aria-label')).toMatch(/^0 verified/u);
   await page.locator('[data-primary]').click();
-  await expect.poll(() => nights.getAttribute('aria-label')).toMatch(/^1 proven/u);
+  await expect.poll(() => nights.getAttribute('aria-label')).toMatch(/^1 verified/u);
   await fillIn(CARDS.changeTargets, { [EDIT.rto.label]: 'soon' });
   await enterUntil(page, () => page.getByText('"soon" is not a valid duration').isVisible());
   await look('edit');
