@@ -125,9 +125,12 @@ describe('proving a backup in the window', { retry: 0, timeout: 180_000 }, () =>
     await page.getByText(KEEP.needLimits).waitFor();
     await limit.fill('1,111');
     await enterUntil(page, () => heading(KEEP.title).isVisible());
-    await page.getByLabel(KEEP.folder, { exact: true }).fill(at('own'));
+    const output = page.getByLabel(KEEP.folder, { exact: true });
+    // The manual shows this screenshot, so the temporary folder is entered after it.
+    await output.fill('~/practice');
     await page.getByLabel(/^Target host/u).fill('root@shop.example.com');
     await look('keep');
+    await output.fill(at('own'));
     await button(KEEP.submit).click();
     await button(STOP.open).waitFor();
     await page.keyboard.press('Control+h');
