@@ -15,7 +15,8 @@ import { FORMATS } from '../../backup/formats/formats.ts';
 import { isProven } from '../../../contract/nightly.ts';
 import { isFailedBackup } from '../../../contract/failed-backup.ts';
 
-const LOWERED = ' (for the latest backup; this older one needs only 1)';
+/** Kept short, because the test report truncates long check titles. */
+const LOWERED = ' (only 1 for older backups)';
 
 /**
  * Input for bisecting and for the auditor's selection. `runbook` is an id or path, and defaults to the runbook that
