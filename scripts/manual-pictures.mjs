@@ -8,13 +8,13 @@ export const PICTURES = {
   demo: { shots: { recovery: 'end-dark' } },
   prove: {
     shots: {
-      proof: 'came-back-dark',
-      'make-system': 'keep-dark',
-      'signed-page': 'page-dark',
-      'every-night-timer': 'nightly-dark',
+      'restore-test': 'came-back-dark',
+      'save-system': 'keep-dark',
+      'test-report': 'page-dark',
+      'nightly-schedule': 'nightly-dark',
     },
   },
-  'long-pause': { folder: 'home', shots: { 'every-night-pause': 'long-pause-dark' } },
+  'long-pause': { folder: 'home', shots: { 'overdue-tests': 'long-pause-dark' } },
   system: { isLong: true, shots: { home: 'systems-dark' } },
   night: {
     shots: { 'start-recovery': 'start-dark', 'failed-step': 'failed-dark', 'incident-report': 'report-dark' },

@@ -70,10 +70,7 @@ describe('the demo in the window', () => {
       page,
       {
         ...DEMO_DRIVE_OPTIONS,
-        onStep: async (heading) => {
-          await picture(`step-${heading.trim().replace(/\W+/gu, '-').slice(0, 24)}`);
-          if (heading.includes('Send the all-clear')) await takePictures(opened, pictures, 'all-clear');
-        },
+        onStep: (heading) => picture(`step-${heading.trim().replace(/\W+/gu, '-').slice(0, 24)}`),
       },
       150_000,
     );

@@ -79,6 +79,16 @@ async function look(name: string): Promise<void> {
   await expectAccessible(page, name, { iframes: false });
 }
 
+/** Replaces the temporary folder's path in the displayed text, for screenshots that the manual shows. */
+async function hideTemporaryFolder(): Promise<void> {
+  for (const frame of page.frames())
+    await frame.evaluate((path) => {
+      const texts = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
+      for (let text = texts.nextNode(); text !== null; text = texts.nextNode())
+        if (text.nodeValue?.includes(path) === true) text.nodeValue = text.nodeValue.replaceAll(path, '/mnt');
+    }, folder);
+}
+
 async function open(path: string): Promise<void> {
   await goToProve(page);
   await page.getByPlaceholder(CHOOSE.example).fill(path);
@@ -165,6 +175,7 @@ describe('proving a backup in the window', { retry: 0, timeout: 180_000 }, () =>
     async () => {
       await button(KEPT.nightly).click();
       await page.getByLabel(NIGHTLY.at).fill('04:10');
+      await hideTemporaryFolder();
       await look('nightly');
       await button(NIGHTLY.submit(false)).click();
       await page.getByText(NIGHTLY.mayFail).waitFor();
@@ -188,6 +199,7 @@ describe('proving a backup in the window', { retry: 0, timeout: 180_000 }, () =>
     await button(CHOSEN.start).click();
     await button(RESULT.page).click();
     await page.frameLocator('iframe.sheet').getByText('blue heron 42').first().waitFor();
+    await hideTemporaryFolder();
     await look('page');
   });
 
