@@ -151,7 +151,7 @@ describe('a time on the command line', () => {
     ['in words', 'yesterday', 'is not a valid time'],
   ])('%s is refused, and no run is created', async (_, time, words) => {
     const file = write('a.runbook.md', GOOD);
-    for (const option of ['--outage-at', '--declared-at']) {
+    for (const option of ['--incident-start', '--declared-at']) {
       const result = await run('run', file, '--mode', 'rehearsal', option, time, '--json');
       expect(result.status).toBe(2);
       expect(errorOf(result).message).toContain(words);

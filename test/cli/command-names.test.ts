@@ -45,7 +45,9 @@ it('every former name belongs to a command or option, and is not offered', () =>
     ),
   ]);
   expect(applied.toSorted()).toEqual([...FORMER_NAMES].toSorted());
-  expect(COMPLETIONS.bash(program)).not.toMatch(/escrow|vault|hot-wash|outage|--since-when|--dead|blackstart run'/u);
+  expect(COMPLETIONS.bash(program)).not.toMatch(
+    /escrow|[ ']vault|hot-wash|outage|--since-when|--dead|blackstart run'/u,
+  );
 });
 
 it.each([

@@ -355,10 +355,7 @@ describe('escrow in the window, beyond the quorum of strangers', { retry: 0 }, (
     await page.getByText('log-old.enc').waitFor();
     await recordIt(/^Reason why share/u, /Recorded/u);
     await toRegister();
-    await page
-      .getByRole('cell', { name: KEY_OPENS })
-      .getByText('opens oldest and newest', { exact: false })
-      .waitFor();
+    await page.getByRole('cell', { name: KEY_OPENS }).getByText('opens oldest and newest', { exact: false }).waitFor();
   });
 
   it('changes the set, and removes it with a reason', async () => {

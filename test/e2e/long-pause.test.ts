@@ -1,3 +1,4 @@
+// @needs sqlite3
 /** Simulates a laptop that was closed for a month. */
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';

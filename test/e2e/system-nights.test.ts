@@ -1,3 +1,4 @@
+// @needs sqlite3
 // @long
 /** Tests a system's page after several nightly runs, where the latest backup has lost most of its rows. */
 import { join } from 'node:path';

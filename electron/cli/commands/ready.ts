@@ -223,7 +223,7 @@ function describeFullRestoreTime({ evidence }: CheckResult): string | null {
   const { projected_ms: time, full_size: size } = factsOf(evidence);
   return time === undefined
     ? null
-    : `Estimated time for a full restore${size === undefined ? '' : ` (${formatBytes(size)})`} on this laptop: ${formatEstimate(time)}.`;
+    : `A full restore${size === undefined ? '' : ` (${formatBytes(size)})`} would take ${formatEstimate(time)} on this laptop.`;
 }
 
 function printCheck(terminal: Terminal, check: CheckResult): void {

@@ -1,3 +1,4 @@
+// @needs sqlite3
 /** Tests that the window's views follow the wall clock, which jumps when the laptop resumes from sleep. */
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { EngineEvent } from '../../../../electron/contract/methods.ts';

@@ -333,7 +333,7 @@ describe('a record that was changed while nobody looked', () => {
     expect(failure(open)).toMatchObject({
       code: 'bad',
       message: expect.stringMatching(message),
-      hint: expect.stringMatching(/record verify/u),
+      hint: expect.stringMatching(/audit-log verify/u),
     });
   });
 

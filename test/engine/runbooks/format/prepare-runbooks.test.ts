@@ -46,7 +46,7 @@ describe('runbooks that were read when the program was built', () => {
     const altered = join(folder, 'first-drill.runbook.md');
     writeFileSync(altered, readFileSync(SHIPPED, 'utf8').replace('recover a web shop', 'recover two web shops'));
     expect(shown(altered)).toEqual(loadRunbook(altered));
-    expect(shown(altered).front.title).toContain('twice');
+    expect(shown(altered).front.title).toContain('two web shops');
   });
 
   it('do not hold a broken one', () => {

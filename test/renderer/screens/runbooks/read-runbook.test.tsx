@@ -50,7 +50,7 @@ const SHOWN: readonly (readonly [string, RegExp])[] = [
   ['what a person confirms', /An agent has reconnected/su],
   ['a symptom', /reads as gibberish.*Wrong master key.*KeyProtection.MasterKey rotation/su],
   ['an inject', /valid but corrupt at the application layer.*disk filled up during archiving/su],
-  ['a known gap', /fix that first after a drill/su],
+  ['a known gap', /this is the first thing to repair after a drill/su],
   ['the source', /Sources.*Certificate rotation.*ADR-051/su],
 ];
 

@@ -108,7 +108,7 @@ function faultOf({ parts, tables, inserts, message, endsInside, adminer }: Mysql
   const which = parts.length === 1 ? 'the dump' : `dump ${cut + 1} of ${parts.length} in this file`;
   if (cut >= 0)
     return faultTruncated(
-      `${which} is truncated: the mysqldump ${parts[cut]?.hasComments === true ? 'completion marker is' : 'closing statements are'} missing`,
+      `${which} is truncated: it is cut off before the mysqldump ${parts[cut]?.hasComments === true ? 'completion marker' : 'closing statements'}`,
     );
   if (endsInside) return faultTruncated('the dump is truncated: it ends in the middle of a statement');
   if (message !== null)
