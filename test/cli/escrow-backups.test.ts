@@ -1,4 +1,5 @@
 // @needs 7z, age, borg, cryptsetup, duplicity, gpg, postgres, restic, sqlite3, ssss, zip
+// @long
 /** Tests whether an escrowed key decrypts the latest backup, using backups created by the real tools. */
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';

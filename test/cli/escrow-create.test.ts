@@ -1,4 +1,5 @@
 // @needs ssss
+// @long
 /** Tests creating a key escrow from the CLI, with flags and interactively, and then using its share sheets. */
 import { execFileSync } from 'node:child_process';
 import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';

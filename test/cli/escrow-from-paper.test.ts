@@ -1,4 +1,5 @@
 // @needs age, borg, cryptsetup, gfshare, gpg, ssss
+// @long
 /** Tests enrolling existing paper keys, both as the real tools print them and as users type them. */
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';

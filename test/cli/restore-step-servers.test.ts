@@ -1,4 +1,5 @@
 // @needs mariadb, postgres
+// @long
 /** Tests the `restore` step against real PostgreSQL and MariaDB servers. */
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';

@@ -37,13 +37,13 @@ interface Started {
 const STALL_TIMEOUT_MS = 40_000;
 const STARTS = 3;
 
-/** Creates an account in the run's shared store. Each account is a tenant, so test files may use the same bucket names. */
+/** Creates an account in the run's shared store. Bucket names are global, so each test file needs its own. */
 export async function openObjectStore(): Promise<ObjectStore> {
   const { folder, port, tlsPort } = await sharedServer('ceph', Gateway, startWithRetries);
-  const tenant = `t${randomBytes(6).toString('hex')}`;
-  const keys = { id: `key${tenant}`, secret: `secret${randomBytes(6).toString('hex')}` };
-  addCephUser(folder, { uid: `${tenant}$tester`, key: keys.id, secret: keys.secret });
-  const home = join(folder, tenant);
+  const account = `t${randomBytes(6).toString('hex')}`;
+  const keys = { id: `key${account}`, secret: `secret${randomBytes(6).toString('hex')}` };
+  addCephUser(folder, { uid: account, key: keys.id, secret: keys.secret });
+  const home = join(folder, account);
   mkdirSync(home);
   const endpoint = `http://127.0.0.1:${port}`;
   return {

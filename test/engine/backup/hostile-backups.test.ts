@@ -188,11 +188,11 @@ describe('a hostile object store', () => {
   let store: ObjectStore;
   beforeAll(async () => {
     store = await openObjectStore();
-    await store.client.send(new CreateBucketCommand({ Bucket: 'kit' }));
+    await store.client.send(new CreateBucketCommand({ Bucket: 'hostile' }));
     await store.client.send(
-      new PutBucketVersioningCommand({ Bucket: 'kit', VersioningConfiguration: { Status: 'Enabled' } }),
+      new PutBucketVersioningCommand({ Bucket: 'hostile', VersioningConfiguration: { Status: 'Enabled' } }),
     );
-    await store.client.send(new PutObjectCommand({ Bucket: 'kit', Key: 'tar/a.tar.gz', Body: read('a.tar.gz') }));
+    await store.client.send(new PutObjectCommand({ Bucket: 'hostile', Key: 'tar/a.tar.gz', Body: read('a.tar.gz') }));
   });
   afterAll(async () => {
     store.client.destroy();
@@ -201,18 +201,18 @@ describe('a hostile object store', () => {
     `engine: tar, level: restored, endpoint: '${endpoint}', ${more}`;
 
   it('makes it not ready where the backup is to blame', async () => {
-    expect(await judge(inStore("at: 's3://kit/tar/'"), { env: store.env })).toMatchObject({ state: 'READY' });
+    expect(await judge(inStore("at: 's3://hostile/tar/'"), { env: store.env })).toMatchObject({ state: 'READY' });
     const bucket = await judge(inStore("at: 's3://nowhere/tar/'"), { env: store.env });
     expect([bucket.state, top(bucket)]).toEqual(['NOT_READY', 'job-never-ran']);
-    await store.client.send(new DeleteObjectCommand({ Bucket: 'kit', Key: 'tar/a.tar.gz' }));
-    const deleted = await judge(inStore("at: 's3://kit/tar/'"), { env: store.env });
+    await store.client.send(new DeleteObjectCommand({ Bucket: 'hostile', Key: 'tar/a.tar.gz' }));
+    const deleted = await judge(inStore("at: 's3://hostile/tar/'"), { env: store.env });
     expect([deleted.state, top(deleted)]).toEqual(['NOT_READY', 'purged-bucket']);
   });
 
   it('makes it need verification where nothing was seen of the backup', async () => {
     for (const [check, reason] of [
-      [inStore("at: 's3://kit/tar/'", 'http://127.0.0.1:1'), 'unreachable'],
-      [inStore("at: 's3://kit/tar/', credentials: none"), 'denied'],
+      [inStore("at: 's3://hostile/tar/'", 'http://127.0.0.1:1'), 'unreachable'],
+      [inStore("at: 's3://hostile/tar/', credentials: none"), 'denied'],
     ] as const) {
       const report = await judge(check, { env: store.env });
       expect(report).toMatchObject({

@@ -1,4 +1,5 @@
 // @needs age, gpg, postgres
+// @long
 import { execFileSync } from 'node:child_process';
 import {
   appendFileSync,

@@ -1,4 +1,5 @@
 // @needs ceph, mariadb, postgres, restic, sqlite3, zstd
+// @long
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { chmodSync, chownSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -68,9 +69,9 @@ describe('a backup in a real object store', () => {
   beforeAll(async () => {
     bench = makeBench({ master_key: KEY, restic_password: PASSWORD });
     store = await openObjectStore();
-    for (const Bucket of ['kit', 'versioned']) await store.client.send(new CreateBucketCommand({ Bucket }));
+    for (const Bucket of ['kit', 'history']) await store.client.send(new CreateBucketCommand({ Bucket }));
     await store.client.send(
-      new PutBucketVersioningCommand({ Bucket: 'versioned', VersioningConfiguration: { Status: 'Enabled' } }),
+      new PutBucketVersioningCommand({ Bucket: 'history', VersioningConfiguration: { Status: 'Enabled' } }),
     );
     mkdirSync(at('source'));
     writeFileSync(at('source', 'canary'), SEALED);
@@ -429,27 +430,27 @@ describe('a backup in a real object store', () => {
   });
 
   it('that somebody deleted fails, though an older one restores', async () => {
-    await put('tar/1.tar.gz', archive, 'versioned');
+    await put('tar/1.tar.gz', archive, 'history');
     await nextSecond();
-    await put('tar/2.tar.gz', archive, 'versioned');
+    await put('tar/2.tar.gz', archive, 'history');
     await nextSecond();
-    const whole = await probe({ at: 's3://versioned/tar/' });
-    expect(whole).toMatchObject({ outcome: 'pass', evidence: { path: 's3://versioned/tar/2.tar.gz' } });
+    const whole = await probe({ at: 's3://history/tar/' });
+    expect(whole).toMatchObject({ outcome: 'pass', evidence: { path: 's3://history/tar/2.tar.gz' } });
     expect(whole.evidence['version_id']).toMatch(/^\S{8,}$/u);
-    await store.client.send(new DeleteObjectCommand({ Bucket: 'versioned', Key: 'tar/2.tar.gz' }));
-    const found = await probe({ at: 's3://versioned/tar/' });
+    await store.client.send(new DeleteObjectCommand({ Bucket: 'history', Key: 'tar/2.tar.gz' }));
+    const found = await probe({ at: 's3://history/tar/' });
     expect(found.summary).toMatch(
       /^1\.tar\.gz is not the latest backup: 2\.tar\.gz was deleted on \d{4}-\d\d-\d\d, but is still stored behind a delete marker\.$/u,
     );
     expect(found).toMatchObject({ outcome: 'fail', evidence: { fault: 'deleted' } });
-    expect(await probe({ at: 's3://versioned/tar/2.tar.gz' })).toMatchObject({
+    expect(await probe({ at: 's3://history/tar/2.tar.gz' })).toMatchObject({
       outcome: 'fail',
       evidence: { fault: 'deleted' },
     });
     // Simulate retention deleting the oldest backup.
-    await put('tar/3.tar.gz', archive, 'versioned');
-    await store.client.send(new DeleteObjectCommand({ Bucket: 'versioned', Key: 'tar/1.tar.gz' }));
-    expect(await probe({ at: 's3://versioned/tar/' })).toMatchObject({ outcome: 'pass' });
+    await put('tar/3.tar.gz', archive, 'history');
+    await store.client.send(new DeleteObjectCommand({ Bucket: 'history', Key: 'tar/1.tar.gz' }));
+    expect(await probe({ at: 's3://history/tar/' })).toMatchObject({ outcome: 'pass' });
   });
 
   it('that is too old says so, and is not fetched to be only seen', async () => {
