@@ -118,7 +118,7 @@ describe.runIf(isLinux)('the package', () => {
     writeFileSync(added, '');
     expect(await checkBundle(folder, trusted)).toEqual([
       expect.stringMatching(/added\.mjs was added/),
-      expect.stringMatching(/blackstart\.mjs was changed/),
+      expect.stringMatching(/blackstart\.mjs was modified/),
     ]);
     truncateSync(changed, size);
     rmSync(added);
