@@ -1,4 +1,5 @@
 // @needs borg, sqlite3
+// @long
 /** Tests for Borg, Duplicity, git and plain folders that the conformance suite does not cover. */
 import {
   appendFileSync,
