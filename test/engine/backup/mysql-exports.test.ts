@@ -35,13 +35,24 @@ let bench: Bench;
 let source: MariaDbSource;
 const at = (name: string): string => join(bench.folder, name);
 
+/** mydumper 0.10 occasionally hangs on a busy machine, so a run that times out is repeated. */
+function runMydumper(folder: string, options: readonly string[], attempts = 3): void {
+  try {
+    execFileSync('mydumper', [...options, '-o', folder], { timeout: 20_000, killSignal: 'SIGKILL' });
+  } catch (thrown) {
+    if (attempts === 1) throw thrown;
+    rmSync(folder, { recursive: true, force: true });
+    runMydumper(folder, options, attempts - 1);
+  }
+}
+
 beforeAll(async () => {
   bench = makeBench();
   source = await startMariaDbSource();
   source.sql(HARBOUR);
   const options = ['-S', source.socket, '-u', 'root', '--triggers', '--routines', '--regex', '^(harbour|quay)'];
-  execFileSync('mydumper', [...options, '-o', at('plain')]);
-  execFileSync('mydumper', [...options, '-o', at('packed'), '--compress', '--rows', '100']);
+  runMydumper(at('plain'), options);
+  runMydumper(at('packed'), [...options, '--compress', '--rows', '100']);
 });
 afterAll(async () => {
   await source.stop();
