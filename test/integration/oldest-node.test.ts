@@ -59,7 +59,7 @@ describe.runIf(hasPinnedNode)(`on Node ${OLDEST_NODE}`, () => {
     const traced = ['-f', '--successful-only', '--seccomp-bpf', '-e', 'trace=execve', '-o', trace];
     expect(run('strace', ...traced, launcher, 'drill', 'first')).toEqual({
       status: 0,
-      said: expect.stringMatching(/Recovery time .+: met/u),
+      said: expect.stringMatching(/Recovery time:.+: met/u),
     });
     const programs = [...readFileSync(trace, 'utf8').matchAll(/execve\("([^"]+)"/gu)].map(([, path = '']) => path);
     const nodes = programs.filter((path) => basename(path) === 'node');

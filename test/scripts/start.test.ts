@@ -27,7 +27,7 @@ it.runIf(process.platform === 'linux')(
       stderr: expect.stringContaining('no display available, so the demo runs in this terminal'),
     });
     expect(`${stderr}${stdout}`).toMatch(
-      /answers are scripted[^]+✓ Restore the latest backup +succeeded[^]+Recovery time .+: met/u,
+      /answers are scripted[^]+✓ Restore the latest backup +succeeded[^]+Recovery time:.+: met/u,
     );
     const [report] = globSync(join(folder, '**', '*.html'));
     expect(report !== undefined && existsSync(report)).toBe(true);
