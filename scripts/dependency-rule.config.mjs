@@ -1,21 +1,27 @@
 // Import rules for dependency-cruiser. Paths are relative to the repository root.
 
-/** The engine's layers and their folders, lowest first. A folder may only import folders listed before it. */
-const LAYERS = {
-  base: 'platform signed-note files secrets document shell tool assertion',
-  record: 'verify journal people credentials outage witnesses action-items',
-  runbooks: 'format kit own-runbooks authoring starters',
-  escrow: '',
-  backup: [
-    'servers names core stock layers file-types contents sources streamed formats copies recognise applications parts',
-    'together comparison tree read judge open verify plan restore key-trial',
-  ].join(' '),
-  proof: 'readiness prove application',
-  recovery: 'incident comms copies tabletop run/rules run/steps run/unplanned run/manager',
-  reports: 'signed-pages run-report imported-runs replicate',
-  console: 'installation data-folder runbook-from-proof nightly demo drill home cover year tasks window',
-};
-export const FLOORS = Object.entries(LAYERS).flatMap(([room, folders]) =>
+/**
+ * The engine's folders, lowest first. A folder may only import folders listed before it. `system/` spans several
+ * layers: the runbook parser needs its definition, runs need its snapshots, and its tasks need the data folder.
+ */
+const LAYERS = [
+  ['base', 'platform signed-note files secrets document shell tool assertion'],
+  ['record', 'verify journal people credentials outage witnesses action-items'],
+  // A runbook and its system file are parsed together.
+  ['(runbooks/format|system/definition)', ''],
+  ['runbooks', 'kit own-runbooks authoring'],
+  ['escrow', ''],
+  ['backup', 'servers names core stock layers file-types contents sources streamed formats copies recognise'],
+  ['backup', 'applications parts together comparison tree read judge open verify plan restore key-trial'],
+  ['proof', 'readiness prove'],
+  ['system', 'snapshot checks sandbox rebuild'],
+  ['recovery', 'incident comms copies tabletop run/rules run/steps run/unplanned run/manager'],
+  ['reports', 'signed-pages run-report imported-runs replicate'],
+  ['console', 'installation data-folder drill'],
+  ['system', 'cover sources refresh plan status'],
+  ['console', 'nightly demo year tasks window'],
+];
+export const FLOORS = LAYERS.flatMap(([room, folders]) =>
   folders === '' ? room : folders.split(' ').map((folder) => `${room}/${folder}`),
 );
 

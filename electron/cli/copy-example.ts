@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { EngineError } from '../contract/errors.ts';
 import { currentAuthor } from '../engine/console/tasks/runbooks.ts';
-import { SYSTEM_FILE } from '../engine/runbooks/format/system/read-system.ts';
+import { SYSTEM_FILE } from '../engine/system/definition/read-system.ts';
 import {
   copyExample,
   type ExampleCopy,
@@ -12,7 +12,7 @@ import {
   requireFreeFolder,
   saveCopy,
   setValue,
-} from '../engine/runbooks/starters/copy-example.ts';
+} from '../engine/system/plan/templates/copy-example.ts';
 import { QuestionCancelled } from './question-cancelled.ts';
 import { Questions } from './run-in-terminal/questions.ts';
 import type { Session } from './session.ts';

@@ -4,7 +4,7 @@ import { builtInsOf } from '../engine/console/data-folder/run-readiness-checks.t
 import { resolveParams } from '../engine/runbooks/format/params.ts';
 import type { Session } from './session.ts';
 import { requireValidParams } from '../engine/runbooks/format/invalid-params.ts';
-import { withExposedParams } from '../engine/runbooks/format/system/open-values.ts';
+import { withExposedParams } from '../engine/system/definition/open-values.ts';
 
 /**
  * Returns the `--param` values with paths made absolute. Only these are resolved against the working directory.

@@ -6,7 +6,7 @@ import { withParts } from '../contract/runbook-parts.ts';
 import { formatDuration, systemName } from '../contract/wording.ts';
 import { EXIT, type ExitStatus } from '../contract/exit-codes.ts';
 import type { SystemsReader } from '../engine/console/data-folder/systems-reader.ts';
-import { readHome } from '../engine/console/home/read-home.ts';
+import { readHome } from '../engine/system/status/read-home.ts';
 import { type NamedSystem, validRunbooksOf } from '../engine/console/tasks/find-system.ts';
 import { describeEntry } from './system-argument.ts';
 import type { Session } from './session.ts';

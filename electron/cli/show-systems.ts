@@ -1,7 +1,7 @@
 /** `status` for systems. It is imported on demand, because the status of a run does not need the runbook parser. */
 import type { ExitStatus } from '../contract/exit-codes.ts';
 import { readSystems } from '../engine/console/data-folder/systems-reader.ts';
-import { readHome } from '../engine/console/home/read-home.ts';
+import { readHome } from '../engine/system/status/read-home.ts';
 import { printSystem, printSystems } from './print-systems.ts';
 import type { BasicSession } from './session.ts';
 import { requireSystem } from './system-argument.ts';

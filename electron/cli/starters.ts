@@ -2,13 +2,13 @@
 import { existsSync, statSync } from 'node:fs';
 import { EngineError } from '../contract/errors.ts';
 import type { BackupProof } from '../contract/prove.ts';
-import { listStarters, readStarter, starterFor, takesBackup } from '../engine/runbooks/starters/starters.ts';
-import { saveStarter } from '../engine/runbooks/starters/save-starter.ts';
+import { listStarters, readStarter, starterFor, takesBackup } from '../engine/system/plan/templates/starters.ts';
+import { saveStarter } from '../engine/system/plan/templates/save-starter.ts';
 import { newRunbookPath } from './runbook-file.ts';
 import type { Session } from './session.ts';
 import { isProven } from '../contract/nightly.ts';
 import { currentAuthor } from '../engine/console/tasks/runbooks.ts';
-import { listExamples } from '../engine/runbooks/starters/copy-example.ts';
+import { listExamples } from '../engine/system/plan/templates/copy-example.ts';
 
 export function printStarters(session: Session): void {
   const starters = listStarters();

@@ -3,6 +3,8 @@ import { z } from 'zod';
 import { Application, Works } from './application.ts';
 import { BackupAge, BackupEngine, BackupToProve, keeping, OtherSource, RowCount } from './check.ts';
 import { FrontMatter, Param } from './front-matter.ts';
+import { KnownAnswer } from './known-answer.ts';
+import { Prerequisite } from './prerequisites.ts';
 import { Id, Name } from './scalars.ts';
 
 const Text = z.string().max(1024);
@@ -116,6 +118,48 @@ export const Backup = z.strictObject({
 });
 export type Backup = z.infer<typeof Backup>;
 
+const Reason = z.string().trim().min(1).max(500);
+
+const snapshotOptions = {
+  /** The production host. It is also the default target of a rebuild. */
+  on: Id,
+  /** An SSH key that is only used to read production. */
+  identity: Text.optional(),
+  /** Additional files and folders to store, such as the configuration of a proxy on the host. */
+  include: z.array(Text).max(100).optional(),
+  /** Services that do not belong to the system, and data that needs no backup, each with the reason. */
+  exclude: z.record(Text, Reason).optional(),
+  /** Services and timers that stay stopped after a rebuild until the operator releases them. */
+  paused: z.array(Text).max(100).optional(),
+};
+
+/** Where the snapshots of a system come from. */
+export const SnapshotSettings = z.union([
+  z.strictObject({
+    /** The project name. */
+    compose: Text,
+    /** A local Compose file to read instead of production. */
+    file: Text.optional(),
+    engine: Engine.optional(),
+    ...snapshotOptions,
+  }),
+  z.strictObject({ systemd: z.array(Text).min(1).max(30), ...snapshotOptions }),
+]);
+export type SnapshotSettings = z.infer<typeof SnapshotSettings>;
+
+/** The secret that the application encrypts its data with. */
+export const MasterKey = z.union([
+  z.strictObject({
+    /** The name of a secret in the snapshot. */
+    secret: Text,
+    /** Selects encrypted values from the restored data, and `answer` says how to decrypt them. */
+    query: z.string().optional(),
+    answer: KnownAnswer.optional(),
+  }),
+  z.strictObject({ none: Reason }),
+]);
+export type MasterKey = z.infer<typeof MasterKey>;
+
 const Scalar = z.union([z.string(), z.int(), z.boolean()]);
 
 /** Front matter that a runbook inherits from the system file unless it overrides it. */
@@ -141,6 +185,9 @@ export const SystemFile = z.strictObject({
   values: z.record(Name, z.union([Scalar, Param])).optional(),
   backups: z.record(Id, Backup).optional(),
   places: z.record(Id, Place).optional(),
+  snapshot: SnapshotSettings.optional(),
+  master_key: MasterKey.optional(),
+  not_needed: z.partialRecord(Prerequisite, Reason).optional(),
   works: Works.optional(),
   application: Application.optional(),
   rehearsal: z

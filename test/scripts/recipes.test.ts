@@ -19,10 +19,10 @@ import { zip } from '../../electron/engine/backup/formats/zip/zip.ts';
 import { directTarget } from '../../electron/engine/backup/stock/load-commands.ts';
 import { PROBES } from '../../electron/engine/proof/readiness/probe-table.ts';
 import { probePower } from '../../electron/engine/proof/readiness/probes/laptop.ts';
-import { awsRegion } from '../../electron/engine/runbooks/format/system/places/aws.ts';
-import { ALLOWED_PARENTS } from '../../electron/engine/runbooks/format/system/places/behaviour-of.ts';
-import { intoMongoDb } from '../../electron/engine/runbooks/format/system/restore/into-mongodb.ts';
-import { planLoad } from '../../electron/engine/runbooks/format/system/restore/plan-load.ts';
+import { awsRegion } from '../../electron/engine/system/definition/places/aws.ts';
+import { ALLOWED_PARENTS } from '../../electron/engine/system/definition/places/behaviour-of.ts';
+import { intoMongoDb } from '../../electron/engine/system/definition/restore/into-mongodb.ts';
+import { planLoad } from '../../electron/engine/system/definition/restore/plan-load.ts';
 import { MODULES, ROOT } from '../../scripts/places.mjs';
 import { isLongRun } from '../support/property-seed.ts';
 

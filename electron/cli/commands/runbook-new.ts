@@ -10,7 +10,7 @@ import type { Session } from '../session.ts';
 import { copyStarter, printStarters } from '../starters.ts';
 import { parseTypedPath } from '../../engine/base/files/typed-path.ts';
 import { composeRunbook } from '../../engine/console/tasks/runbooks.ts';
-import { listExamples } from '../../engine/runbooks/starters/copy-example.ts';
+import { listExamples } from '../../engine/system/plan/templates/copy-example.ts';
 import { copyExampleSystem, type CopyOptions } from '../copy-example.ts';
 import { appendParam } from '../option-values.ts';
 

@@ -1,6 +1,6 @@
 import { EngineError } from '../../contract/errors.ts';
 import { pluralize } from '../../contract/wording.ts';
-import { readHome } from '../../engine/console/home/read-home.ts';
+import { readHome } from '../../engine/system/status/read-home.ts';
 import { listSystems, validRunbooksOf } from '../../engine/console/tasks/find-system.ts';
 import { CliCommand } from '../cli-command.ts';
 import { paintAnswer, printSystem } from '../print-systems.ts';

@@ -6,7 +6,7 @@ import { readLastResult } from '../../engine/console/nightly/deliver-result.ts';
 import { warnOfLingering } from '../../engine/console/nightly/lingering.ts';
 import type { TimerPlan } from '../../engine/console/nightly/timer-files.ts';
 import { hasLauncher, isTimerActive, previewTimer, removeTimer } from '../../engine/console/nightly/timer.ts';
-import { readTimer } from '../../engine/console/nightly/read-timer.ts';
+import { readTimer } from '../../engine/console/data-folder/read-timer.ts';
 import { readWebhook } from '../../engine/console/nightly/webhook.ts';
 import { CliCommand } from '../cli-command.ts';
 import { quoteForShell } from '../own-command.ts';

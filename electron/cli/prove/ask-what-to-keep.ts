@@ -19,11 +19,11 @@ import {
   type TextAnswer,
   usualDatabaseLogin,
 } from '../../contract/system-answers.ts';
-import { isPartOf } from '../../engine/console/runbook-from-proof/choose-parts.ts';
-import type { KeepRequest } from '../../engine/console/runbook-from-proof/keep-proof.ts';
-import { offerParts, proposeSystemName } from '../../engine/console/runbook-from-proof/offer-parts.ts';
-import { listOwnSystems, placeSystem, systemIdOf } from '../../engine/console/runbook-from-proof/own-systems.ts';
-import { isRehearsalUnisolated } from '../../engine/console/runbook-from-proof/rehearse-saved.ts';
+import { isPartOf } from '../../engine/system/plan/choose-parts.ts';
+import type { KeepRequest } from '../../engine/system/plan/keep-proof.ts';
+import { offerParts, proposeSystemName } from '../../engine/system/plan/offer-parts.ts';
+import { listOwnSystems, placeSystem, systemIdOf } from '../../engine/system/plan/own-systems.ts';
+import { isRehearsalUnisolated } from '../../engine/system/plan/rehearse-saved.ts';
 import { QuestionCancelled } from '../question-cancelled.ts';
 import type { Session } from '../session.ts';
 import { askChecks } from './ask-checks.ts';

@@ -3,11 +3,11 @@ import { describeError, EngineError, type ErrorEnvelope, toEnvelope } from '../.
 import { isProven } from '../../contract/nightly.ts';
 import type { KeptRunbook, KnownSecret, ProposedCheck } from '../../contract/proposed-check.ts';
 import type { BackupProof } from '../../contract/prove.ts';
-import { saveProofsAsSystem, type KeepRequest } from '../../engine/console/runbook-from-proof/keep-proof.ts';
-import { isServersOwn, offerParts } from '../../engine/console/runbook-from-proof/offer-parts.ts';
-import { proposeChecks, proposeRowCount } from '../../engine/console/runbook-from-proof/propose-checks.ts';
-import { isRehearsalUnisolated } from '../../engine/console/runbook-from-proof/rehearse-saved.ts';
-import type { BackupToKeep } from '../../engine/console/runbook-from-proof/try-checks.ts';
+import { saveProofsAsSystem, type KeepRequest } from '../../engine/system/plan/keep-proof.ts';
+import { isServersOwn, offerParts } from '../../engine/system/plan/offer-parts.ts';
+import { proposeChecks, proposeRowCount } from '../../engine/system/plan/propose-checks.ts';
+import { isRehearsalUnisolated } from '../../engine/system/plan/rehearse-saved.ts';
+import type { BackupToKeep } from '../../engine/system/plan/try-checks.ts';
 import { requireTable } from '../../engine/console/tasks/prove.ts';
 import { isInteractiveSession } from '../run-in-terminal.ts';
 import { QuestionCancelled } from '../question-cancelled.ts';

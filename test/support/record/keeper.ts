@@ -15,8 +15,8 @@ import { chooseEscrowKey } from '../../../electron/engine/console/tasks/choose-e
 import { editSystem } from '../../../electron/engine/console/tasks/edit-system.ts';
 import { draftEscrow } from '../../../electron/engine/console/tasks/escrow-draft.ts';
 import { SheetReadBack } from '../../../electron/engine/escrow/register/read-back.ts';
-import { saveStarter } from '../../../electron/engine/runbooks/starters/save-starter.ts';
-import { readStarter } from '../../../electron/engine/runbooks/starters/starters.ts';
+import { saveStarter } from '../../../electron/engine/system/plan/templates/save-starter.ts';
+import { readStarter } from '../../../electron/engine/system/plan/templates/starters.ts';
 import type { RunCommand } from '../../../electron/contract/run.ts';
 import { typedPage } from '../paper-sheets.ts';
 import { startS3StandIn } from '../s3-stand-in.ts';

@@ -1,7 +1,7 @@
 /** Builds a restore plan as a pure function of the opened backup and the target. */
 import { posix } from 'node:path';
 import type { StepAction } from '../../../contract/step.ts';
-import { planLoad } from '../../runbooks/format/system/restore/plan-load.ts';
+import { planLoad } from '../../system/definition/restore/plan-load.ts';
 import { FILES } from '../contents/content.ts';
 import type { ServerClient } from '../contents/server-client.ts';
 import { FORMATS } from '../formats/formats.ts';

@@ -3,7 +3,7 @@
  * followed by an end marker.
  */
 import type { CountedTable } from '../../../contract/prove.ts';
-import { ALL_COUNTED } from '../../runbooks/format/system/restore/load-target.ts';
+import { ALL_COUNTED } from '../../system/definition/restore/load-target.ts';
 import type { ServerClient } from '../contents/server-client.ts';
 
 /** @param tables a table with a `part` is counted in the database of that name */

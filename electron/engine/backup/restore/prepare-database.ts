@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { mysqlName, sqlName, sqlText } from '../../../contract/quoting.ts';
 import { type CreatedRole, AS_BEFORE } from '../../../contract/run/created-roles.ts';
 import type { StageRequest } from '../../../contract/stage-request.ts';
-import { STAGED } from '../../runbooks/format/system/restore/load-target.ts';
+import { STAGED } from '../../system/definition/restore/load-target.ts';
 import { type Content, summarizeTables } from '../contents/content.ts';
 import { toDisplayName } from '../contents/count-tables.ts';
 import { listSome } from '../contents/list-some.ts';

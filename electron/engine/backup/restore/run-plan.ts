@@ -3,7 +3,7 @@ import { CREATED, describeAllCreated } from '../../../contract/run/created-roles
 import type { StepAction } from '../../../contract/step.ts';
 import { captureValue } from '../../base/assertion/capture.ts';
 import { errorMessage } from '../../base/platform/attempt.ts';
-import { ALL_COUNTED, HAS_ALL_ROWS } from '../../runbooks/format/system/restore/load-target.ts';
+import { ALL_COUNTED, HAS_ALL_ROWS } from '../../system/definition/restore/load-target.ts';
 import { fillTemplate } from '../../runbooks/format/template.ts';
 import { listSome } from '../contents/list-some.ts';
 import { applies, fillArgs, type Values } from '../stock/load-commands.ts';

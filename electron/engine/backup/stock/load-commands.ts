@@ -3,8 +3,8 @@ import { posix } from 'node:path';
 import { sqlName, sqlText } from '../../../contract/quoting.ts';
 import type { StepAction } from '../../../contract/step.ts';
 import { escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
-import { type LoadTarget, STAGED } from '../../runbooks/format/system/restore/load-target.ts';
-import { planLoad } from '../../runbooks/format/system/restore/plan-load.ts';
+import { type LoadTarget, STAGED } from '../../system/definition/restore/load-target.ts';
+import { planLoad } from '../../system/definition/restore/plan-load.ts';
 import { fillTemplate } from '../../runbooks/format/template.ts';
 import { feed, type StockCommand, type StockInput, type StockCommandInputs } from './stock-command.ts';
 

@@ -43,7 +43,7 @@ import { createEscrowAccess } from '../../escrow/register/escrow-access.ts';
 import { SshTransport } from '../../base/tool/ssh/ssh-transport.ts';
 import { createHostKeyReader } from '../../record/journal/host-keys.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
-import { forReadiness } from '../../runbooks/format/system/open-values.ts';
+import { forReadiness } from '../../system/definition/open-values.ts';
 import { listCopies } from './list-copies.ts';
 import { createBackupAccess } from './backup-access.ts';
 

@@ -10,7 +10,7 @@ import { EngineError } from '../../../contract/errors.ts';
 import type { TimerSystem } from '../../../contract/nightly.ts';
 import { createPrivateFolder, withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
 import { lastErrorLine } from '../../backup/core/run-program.ts';
-import { readTimer, type Timer, timerFile } from './read-timer.ts';
+import { readTimer, type Timer, timerFile } from '../data-folder/read-timer.ts';
 import { runSystemProgram, type SystemHost } from './run-system-program.ts';
 import { planTimer, replaceCronLine, type TimerJob, type TimerContext, type TimerPlan } from './timer-files.ts';
 

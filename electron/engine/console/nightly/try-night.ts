@@ -12,7 +12,7 @@ import { lastErrorLine } from '../../backup/core/run-program.ts';
 import type { ResultChannels } from './deliver-result.ts';
 import { warnOfLingering } from './lingering.ts';
 import { runLauncher } from './run-system-program.ts';
-import type { Timer } from './read-timer.ts';
+import type { Timer } from '../data-folder/read-timer.ts';
 import type { TimerHost } from './timer.ts';
 import { guessSelfHostedService } from './webhook-services.ts';
 import { readWebhook } from './webhook.ts';

@@ -12,7 +12,7 @@ import { requireOpenIncident } from '../../recovery/incident/incidents.ts';
 import { ON_SERVER } from '../../recovery/run/unplanned/command-targets.ts';
 import { withStepsAt } from '../../runbooks/authoring/extend-text.ts';
 import { escapeMarkdown, escapeTemplate, formatBlock, shorten } from '../../runbooks/authoring/runbook-text.ts';
-import { THIS_LAPTOP } from '../../runbooks/format/system/resolved-targets.ts';
+import { THIS_LAPTOP } from '../../system/definition/resolved-targets.ts';
 import { RunbookFileEditor } from '../data-folder/edit-own-files.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { setParameterDefault } from './edit-system.ts';

@@ -9,11 +9,11 @@ import { findContactProblem } from '../../record/people/read-contacts.ts';
 import { withEntries, withField, withFrontMatter } from '../../runbooks/authoring/extend-text.ts';
 import { escapeTemplate, formatBlock } from '../../runbooks/authoring/runbook-text.ts';
 import { paramValueProblem } from '../../runbooks/format/params.ts';
-import { withExposedParams } from '../../runbooks/format/system/open-values.ts';
+import { withExposedParams } from '../../system/definition/open-values.ts';
 import { entriesOfSystem, RunbookFileEditor } from '../data-folder/edit-own-files.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { findPlannedRehearsal } from '../drill/due-drills.ts';
-import { defaultsOf, followHost, withAddress, WORKS_ADDRESS } from '../../runbooks/format/system/works-address.ts';
+import { defaultsOf, followHost, withAddress, WORKS_ADDRESS } from '../../system/definition/works-address.ts';
 
 const invalid = (message: string, hint = 'Correct the value and try again.'): EngineError =>
   new EngineError('usage', message, { hint });

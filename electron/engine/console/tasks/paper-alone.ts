@@ -11,8 +11,8 @@ import { readWhereabouts, saveWhereabouts, type Whereabouts } from '../../record
 import { ownRunbooksIn } from '../../runbooks/format/examples.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import type { DataFolderReader } from '../data-folder/read-data-folder.ts';
-import { judgePaperAlone, type PaperKey } from '../home/judge-paper-alone.ts';
-import { listRecoveryNeeds } from '../home/recovery-needs.ts';
+import { judgePaperAlone, type PaperKey } from '../../system/status/judge-paper-alone.ts';
+import { listRecoveryNeeds } from '../../system/status/recovery-needs.ts';
 
 type Folder = Pick<DataFolderReader, 'dataDir' | 'journal' | 'library' | 'credentials'>;
 

@@ -6,7 +6,7 @@ import { toolEnvironment } from '../../base/tool/environment.ts';
 import type { DataFolderOptions } from '../data-folder/folder-options.ts';
 import { requireChannels, type ResultChannels } from '../nightly/deliver-result.ts';
 import { previewTimer, setTimer, detectTimerSystem } from '../nightly/timer.ts';
-import type { Timer } from '../nightly/read-timer.ts';
+import type { Timer } from '../data-folder/read-timer.ts';
 import { NIGHT_LIMIT_S, type TimerPlan } from '../nightly/timer-files.ts';
 import { dryRunSchedule } from '../nightly/try-night.ts';
 

@@ -2,7 +2,7 @@
 import { formatCommand } from '../../../contract/describe-assertion.ts';
 import type { DataFolderOptions } from '../data-folder/folder-options.ts';
 import { hasLauncher, isTimerActive, previewTimer, removeTimer } from '../nightly/timer.ts';
-import { readTimer } from '../nightly/read-timer.ts';
+import { readTimer } from '../data-folder/read-timer.ts';
 import { resolveTypedPath } from './backup-opener.ts';
 import type { Handlers } from './serve-page.ts';
 import { resolveChannels, setNightlyTimer } from '../tasks/timer.ts';

@@ -2,7 +2,7 @@
 import { dirname, resolve } from 'node:path';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { resolveParams } from '../../runbooks/format/params.ts';
-import { withRenamedValues, withValuesOfCalled } from '../../runbooks/format/system/shared-values.ts';
+import { withRenamedValues, withValuesOfCalled } from '../../system/definition/shared-values.ts';
 import type { ValuesByName } from './check-scopes.ts';
 
 /**

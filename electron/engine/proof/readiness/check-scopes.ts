@@ -6,7 +6,7 @@ import { nullIfRefused } from '../../../contract/errors.ts';
 import type { Runbook, Step } from '../../../contract/runbook.ts';
 import { takesValue } from '../../../contract/shown-params.ts';
 import { evaluateExpression, valueTypes } from '../../runbooks/format/expression.ts';
-import { withRenamedValues, withValuesOfCalled } from '../../runbooks/format/system/shared-values.ts';
+import { withRenamedValues, withValuesOfCalled } from '../../system/definition/shared-values.ts';
 import { fillTemplate, variablesIn } from '../../runbooks/format/template.ts';
 
 export type ValuesByName = Readonly<Record<string, string>>;

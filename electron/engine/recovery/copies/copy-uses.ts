@@ -4,7 +4,7 @@ import { pathInScope } from '../../../contract/run/plan.ts';
 import type { RunbookSnapshot, RunSnapshot } from '../../../contract/run/snapshot.ts';
 import type { Runbook, Step } from '../../../contract/runbook.ts';
 import { evaluateExpression, valueTypes } from '../../runbooks/format/expression.ts';
-import { passedTemplates } from '../../runbooks/format/system/passed-templates.ts';
+import { passedTemplates } from '../../system/definition/passed-templates.ts';
 import { fillTemplate } from '../../runbooks/format/template.ts';
 import { type CopyValue, findCopyValues, soleValueIn } from './copy-values.ts';
 

@@ -3,7 +3,7 @@ import type { CheckBlock } from '../../../contract/check.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { stageRequestOf } from '../../../contract/step.ts';
 import type { NamedBackup } from '../../backup/recognise/recognise-named.ts';
-import { checkIdOfBackup } from '../../runbooks/format/system/backups.ts';
+import { checkIdOfBackup } from '../../system/definition/backups.ts';
 
 type BackupCheck = Extract<CheckBlock, { kind: 'backup' }>;
 

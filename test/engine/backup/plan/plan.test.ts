@@ -8,13 +8,13 @@ import { parseTarget } from '../../../../electron/engine/backup/restore/restore-
 import { canKeepOwners } from '../../../../electron/engine/backup/restore/target-server.ts';
 import { directTarget } from '../../../../electron/engine/backup/stock/load-commands.ts';
 import { fillForDisplay } from '../../../../electron/engine/recovery/run/rules/template-variables.ts';
-import type { LoadTarget } from '../../../../electron/engine/runbooks/format/system/restore/load-target.ts';
-import { planLoad } from '../../../../electron/engine/runbooks/format/system/restore/plan-load.ts';
+import type { LoadTarget } from '../../../../electron/engine/system/definition/restore/load-target.ts';
+import { planLoad } from '../../../../electron/engine/system/definition/restore/plan-load.ts';
 import {
   describePlace,
   wrapForTarget,
   ResolvedTargets,
-} from '../../../../electron/engine/runbooks/format/system/resolved-targets.ts';
+} from '../../../../electron/engine/system/definition/resolved-targets.ts';
 import { withoutEmptyOptions } from '../../../../electron/engine/runbooks/format/template.ts';
 
 const OWNED: OwnedDump = {

@@ -9,7 +9,7 @@ import type { BackupContext } from '../../core/context.ts';
 import { mongoCommands } from '../../contents/mongodb/mongo-command.ts';
 import { queryMongo } from '../../contents/mongodb/mongo-query.ts';
 import { startScratchMongoDb } from '../../contents/mongodb/scratch-mongodb.ts';
-import { MONGORESTORE_OPTIONS as OPTIONS } from '../../../runbooks/format/system/restore/clients.ts';
+import { MONGORESTORE_OPTIONS as OPTIONS } from '../../../system/definition/restore/clients.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import { RestoreFailed, type RestoredBackup } from '../../core/restored.ts';
 

@@ -1,5 +1,5 @@
 /** Builds the standard commands that prepare a PostgreSQL dump for psql or pg_restore. */
-import { PG_RESTORE } from '../../../runbooks/format/system/restore/clients.ts';
+import { PG_RESTORE } from '../../../system/definition/restore/clients.ts';
 import { through } from '../../stock/layer-commands.ts';
 import { loadedByClient } from '../../stock/load-commands.ts';
 

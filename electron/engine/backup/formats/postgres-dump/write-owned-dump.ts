@@ -5,7 +5,7 @@
 import { createWriteStream } from 'node:fs';
 import { dirname } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { PG_RESTORE } from '../../../runbooks/format/system/restore/clients.ts';
+import { PG_RESTORE } from '../../../system/definition/restore/clients.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { lastErrorLine, requireProgram, runProgram } from '../../core/run-program.ts';
 import { POSTGRES_CLIENT } from '../../contents/postgres/postgres-client.ts';

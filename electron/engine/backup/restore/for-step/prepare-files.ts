@@ -10,7 +10,7 @@ import { listSome } from '../../contents/list-some.ts';
 import { parentOf, plainPath } from '../../streamed/entry-tree.ts';
 import type { Staged } from '../staged.ts';
 import type { PreparedInput } from '../prepared-input.ts';
-import { STAGED } from '../../../runbooks/format/system/restore/load-target.ts';
+import { STAGED } from '../../../system/definition/restore/load-target.ts';
 import { writeTar } from '../write-tar.ts';
 
 interface Content {

@@ -21,7 +21,7 @@ import { type DataFolderReader, readDataFolder } from '../../data-folder/read-da
 import { valuesFor } from '../../data-folder/run-readiness-checks.ts';
 import { listSystemBackups, type PlacedSystemBackup } from '../../data-folder/system-backups.ts';
 import { isEmulatedRun } from '../../drill/due-drills.ts';
-import { readHome } from '../../home/read-home.ts';
+import { readHome } from '../../../system/status/read-home.ts';
 import { findOnlyPerson, type RecordedTask } from './only-person.ts';
 import { readPreparation } from './preparation.ts';
 import { movesDueDate } from '../../../../contract/tabletop/result.ts';

@@ -5,9 +5,9 @@ import type { PlaceFinding, TargetDiskSpace } from '../../../../contract/place-t
 import { quoteTemplate } from '../../../../contract/quoting.ts';
 import type { StageRequest } from '../../../../contract/stage-request.ts';
 import { pluralize } from '../../../../contract/wording.ts';
-import type { ResolvedPlace } from '../../../runbooks/format/system/places/place-kind.ts';
-import { COUNT_ON_SERVER } from '../../../runbooks/format/system/restore/require-empty.ts';
-import { machineOf } from '../../../runbooks/format/system/resolved-targets.ts';
+import type { ResolvedPlace } from '../../../system/definition/places/place-kind.ts';
+import { COUNT_ON_SERVER } from '../../../system/definition/restore/require-empty.ts';
+import { machineOf } from '../../../system/definition/resolved-targets.ts';
 import type { RunOnTarget } from './place-access.ts';
 
 type Disk = Omit<TargetDiskSpace, 'needs'>;

@@ -6,16 +6,16 @@ import { stageRequestOf } from '../../../../contract/step.ts';
 import { soleValueIn } from '../../../recovery/copies/copy-values.ts';
 import { paramsOfScope, valuesOfPlaceTests } from '../../../recovery/run/manager/start.ts';
 import { fillForDisplay } from '../../../recovery/run/rules/template-variables.ts';
-import { PLACE_CHECK_PREFIX, testedPlace } from '../../../runbooks/format/system/derived-checks.ts';
-import { forReadiness, withExposedParams } from '../../../runbooks/format/system/open-values.ts';
-import type { ResolvedPlace } from '../../../runbooks/format/system/places/place-kind.ts';
-import { describePlace, ResolvedTargets } from '../../../runbooks/format/system/resolved-targets.ts';
+import { PLACE_CHECK_PREFIX, testedPlace } from '../../../system/definition/derived-checks.ts';
+import { forReadiness, withExposedParams } from '../../../system/definition/open-values.ts';
+import type { ResolvedPlace } from '../../../system/definition/places/place-kind.ts';
+import { describePlace, ResolvedTargets } from '../../../system/definition/resolved-targets.ts';
 import type { DataFolder } from '../../data-folder/open-data-folder.ts';
 import { runReadinessChecks, valuesFor } from '../../data-folder/run-readiness-checks.ts';
 import { testTcpPort, listServers } from './test-tcp-port.ts';
 import { inspectTarget } from './look-at-target.ts';
 import { withPlaceAccess } from './place-access.ts';
-import { defaultsOf, describeHostMismatch, followHost } from '../../../runbooks/format/system/works-address.ts';
+import { defaultsOf, describeHostMismatch, followHost } from '../../../system/definition/works-address.ts';
 
 type Values = Readonly<Record<string, string>>;
 

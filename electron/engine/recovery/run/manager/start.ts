@@ -17,10 +17,10 @@ import { valuesFilledInto, variablesIn } from '../../../runbooks/format/template
 import { pathInScope } from '../../../../contract/run/plan.ts';
 import { refuseUnreviewed } from '../../../runbooks/format/unreviewed.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
-import { runbookForMode } from '../../../runbooks/format/system/for-mode.ts';
-import { withRenamedValues, withValuesOfCalled } from '../../../runbooks/format/system/shared-values.ts';
-import { withExposedParams } from '../../../runbooks/format/system/open-values.ts';
-import { WORKS_ADDRESS } from '../../../runbooks/format/system/works-address.ts';
+import { runbookForMode } from '../../../system/definition/for-mode.ts';
+import { withRenamedValues, withValuesOfCalled } from '../../../system/definition/shared-values.ts';
+import { withExposedParams } from '../../../system/definition/open-values.ts';
+import { WORKS_ADDRESS } from '../../../system/definition/works-address.ts';
 import { parsePersonName } from '../../../record/people/person-name.ts';
 
 export interface FoundRunbook {

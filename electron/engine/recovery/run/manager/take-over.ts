@@ -26,7 +26,7 @@ import { type StartContext, freezeRunbook } from './start.ts';
 import { readTakenOverEvents, serializeEvents } from './taken-over-events.ts';
 import { asEventData } from './live-run.ts';
 import { replayRun } from './run-index.ts';
-import { withExposedParams } from '../../../runbooks/format/system/open-values.ts';
+import { withExposedParams } from '../../../system/definition/open-values.ts';
 
 /** A run from another laptop whose bundle has just been verified. */
 export interface TakeOverSource {

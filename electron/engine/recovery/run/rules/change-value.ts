@@ -9,7 +9,7 @@ import { valuesForCall } from './passed-values.ts';
 import { labelOf, listRunValues, presentValue, type RunValue, whyUnchangeable } from './run-values.ts';
 import { evaluateCondition, type TemplateVariables } from './template-variables.ts';
 import { runbookOf } from '../../../../contract/run/plan.ts';
-import { followHost, WORKS_ADDRESS } from '../../../runbooks/format/system/works-address.ts';
+import { followHost, WORKS_ADDRESS } from '../../../system/definition/works-address.ts';
 
 export interface ValueChangeRequest {
   value: RunValue;

@@ -4,7 +4,7 @@
  */
 import { runbookOf } from '../../../../contract/run/plan.ts';
 import { type RunState, valuesInScope } from '../../../../contract/run/state.ts';
-import { describeHostMismatch } from '../../../runbooks/format/system/works-address.ts';
+import { describeHostMismatch } from '../../../system/definition/works-address.ts';
 import { describeStaleCopy, listStaleCopies } from './stale-copies.ts';
 
 export function listOpenWarnings(runState: RunState): string[] {

@@ -13,7 +13,7 @@ import { findCopyValues } from '../../copies/copy-values.ts';
 import { valuesFilledInto } from '../../../runbooks/format/template.ts';
 import { templatesForCall } from './passed-values.ts';
 import { findFrozenRunbook } from './template-variables.ts';
-import { hostsFollowed, WORKS_ADDRESS } from '../../../runbooks/format/system/works-address.ts';
+import { hostsFollowed, WORKS_ADDRESS } from '../../../system/definition/works-address.ts';
 
 export interface RunValue {
   scope: string;

@@ -5,15 +5,15 @@
 import { quoteValue } from '../../../../contract/quoting.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
 import type { CommandTarget } from '../../../../contract/run/unplanned.ts';
-import { kindOf } from '../../../runbooks/format/system/places/behaviour-of.ts';
-import { toArgv } from '../../../runbooks/format/system/places/command-words.ts';
-import { TargetError, type ResolvedPlace } from '../../../runbooks/format/system/places/place-kind.ts';
+import { kindOf } from '../../../system/definition/places/behaviour-of.ts';
+import { toArgv } from '../../../system/definition/places/command-words.ts';
+import { TargetError, type ResolvedPlace } from '../../../system/definition/places/place-kind.ts';
 import {
   describePlace,
   wrapForTarget,
   ResolvedTargets,
   THIS_LAPTOP,
-} from '../../../runbooks/format/system/resolved-targets.ts';
+} from '../../../system/definition/resolved-targets.ts';
 
 export interface ReachableTarget extends CommandTarget {
   /** May contain templates, as may the title. */

@@ -12,7 +12,7 @@ import { plainText } from '../../../base/tool/terminal-text.ts';
 import type { ToolOutcome, ToolRequest } from '../../../base/tool/tool.ts';
 import { storeSecret } from '../../../record/credentials/obtain-secret.ts';
 import { secretFilesIn } from '../../../runbooks/format/template.ts';
-import { THIS_LAPTOP } from '../../../runbooks/format/system/resolved-targets.ts';
+import { THIS_LAPTOP } from '../../../system/definition/resolved-targets.ts';
 import type { Actor } from '../rules/decide-command.ts';
 import { fillForDisplay } from '../rules/template-variables.ts';
 import { fetchFromSources } from '../steps/obtain-secrets.ts';

@@ -4,7 +4,7 @@ import { compareCodeUnits } from '../../../../../electron/contract/compare-code-
 import { DEMO_ID } from '../../../../../electron/contract/demo.ts';
 import type { RunSummary } from '../../../../../electron/contract/run/summary.ts';
 import { listDueDrills } from '../../../../../electron/engine/console/drill/due-drills.ts';
-import { createHomeView } from '../../../../../electron/engine/console/home/home-view.ts';
+import { createHomeView } from '../../../../../electron/engine/system/status/home-view.ts';
 import { selectLatestRuns } from '../../../../../electron/engine/recovery/run/manager/latest-runs.ts';
 import { loadRunbook } from '../../../../support/load-runbook.ts';
 import { openLab, step } from '../../../../support/run-lab.ts';

@@ -1,0 +1,252 @@
+/**
+ * A snapshot is everything except the data that is needed to run a system again. This file defines the part that is
+ * stored in clear, so no field may contain a secret, a command line or the content of a configuration file.
+ */
+import { z } from 'zod';
+import { Prerequisite } from './prerequisites.ts';
+import { Id } from './scalars.ts';
+
+/** The secret that decrypts snapshots. Every system with snapshots has it without declaring it. */
+export const SNAPSHOT_KEY = 'snapshot_key';
+/** The name of that key in the credential store. */
+export const SNAPSHOT_CREDENTIAL = 'blackstart/snapshot-key';
+
+export const SNAPSHOT_LIMITS = {
+  workloads: 200,
+  images: 200,
+  layers: 256,
+  files: 10_000,
+  /** Configuration files are held in memory. Anything larger is data, and needs a backup. */
+  fileBytes: 64 * 1024 ** 2,
+  imageBytes: 200 * 1024 ** 3,
+  secrets: 2_000,
+  items: 500,
+} as const;
+
+const Text = z.string().max(4096);
+const many = <T extends z.ZodType>(item: T, max: number = SNAPSHOT_LIMITS.items) => z.array(item).max(max);
+const Time = z.iso.datetime();
+const Count = z.int().min(0);
+
+export const Digest = z.string().regex(/^sha256:[0-9a-f]{64}$/u);
+/** The UTC time at which it was taken, then the start of its digest. */
+export const SnapshotId = z.string().regex(/^\d{8}T\d{6}Z-[0-9a-f]{8}$/u);
+export const AbsolutePath = Text.refine(
+  (path) => /^(?:\/[^/\0]+)+$/u.test(path) && !/\/\.\.?(?:\/|$)/u.test(path),
+  'expected a normalised absolute path',
+);
+
+const owned = { uid: Count, gid: Count, mode: z.int().min(0).max(0o7777) };
+
+export const SnapshotHost = z.object({
+  /** The SSH destination that was read. */
+  address: Text,
+  name: Text,
+  /** For example linux/amd64. */
+  platform: Text,
+  os: Text,
+  /** SHA256 fingerprints. They identify production, so that it is never used as a sandbox. */
+  host_keys: many(Text),
+  ip_addresses: many(Text),
+});
+export type SnapshotHost = z.infer<typeof SnapshotHost>;
+
+export const Workload = z.object({
+  /** A Compose service or a systemd unit. */
+  name: Text,
+  /** A job has side effects outside the system, such as a backup, a queue worker, a timer or an ACME client. */
+  role: z.enum(['application', 'database', 'proxy', 'job']),
+  is_running: z.boolean(),
+  /** The id of an entry in `images`, and the name under which the configuration refers to it. */
+  image: z.object({ id: Digest, name: Text }).nullable(),
+  user: Text,
+  ports: many(z.object({ address: Text, port: Count, protocol: z.enum(['tcp', 'udp']), inner_port: Count })),
+  mounts: many(
+    z.object({ kind: z.enum(['volume', 'bind', 'tmpfs']), source: Text, target: Text, is_read_only: z.boolean() }),
+  ),
+  /** For example "privileged", "cap_add: NET_ADMIN" or "network_mode: host". */
+  privileges: many(Text),
+});
+export type Workload = z.infer<typeof Workload>;
+
+export const SnapshotImage = z.object({
+  /** The id that production reports. For a program, a digest of its files. */
+  id: Digest,
+  /** A program that no package owns is stored as an image with one layer. */
+  kind: z.enum(['image', 'program']),
+  names: many(Text),
+  /** Empty if the image was built on the host. */
+  repo_digests: many(Text),
+  platform: Text,
+  size: Count,
+});
+export type SnapshotImage = z.infer<typeof SnapshotImage>;
+
+export const SnapshotFile = z.object({
+  path: AbsolutePath,
+  kind: z.enum(['file', 'folder', 'link']),
+  ...owned,
+  size: Count,
+});
+export type SnapshotFile = z.infer<typeof SnapshotFile>;
+
+export const SnapshotCertificate = z.object({
+  /** The path on the host. */
+  path: Text,
+  /** The certificate and its intermediates as PEM. */
+  chain: z.string().max(65_536),
+  /** Null if no private key was found for it. */
+  key_path: Text.nullable(),
+  /** Determined when production was read, because the private key is encrypted afterwards. */
+  key_matches: z.boolean(),
+  /** The id of the data item that contains it, if it is restored from a backup instead of the snapshot. */
+  in_data: Text.nullable(),
+});
+export type SnapshotCertificate = z.infer<typeof SnapshotCertificate>;
+
+/** Data that production writes, and that only a backup can bring back. */
+export const DataItem = z.object({
+  /** Stable between snapshots, such as volume:uploads, folder:/srv/shop/media or database:db/shop. */
+  id: Text,
+  kind: z.enum(['volume', 'folder', 'database']),
+  /** The volume's name in the Compose file, the folder's path or the database's name. */
+  name: Text,
+  /** For a volume or folder, its path on the host. */
+  path: Text.nullable(),
+  workloads: many(Text),
+  owner: z.object(owned).nullable(),
+  size: Count.nullable(),
+  /** The id of the database server whose files these are. Dumps of its databases then cover them. */
+  files_of: Text.nullable(),
+});
+export type DataItem = z.infer<typeof DataItem>;
+
+export const DatabaseServer = z.object({
+  /** The workload that runs it. */
+  id: Text,
+  engine: z.enum(['postgres', 'mariadb', 'mysql']),
+  /** Null if the server could not be asked. */
+  version: Text.nullable(),
+  /** The superuser that the server's own client logs in as. */
+  administrator: Text,
+  port: Count,
+  /** Null if the server could not be asked. */
+  available_extensions: many(Text, 2_000).nullable(),
+  databases: many(
+    z.object({
+      name: Text,
+      owner: Text,
+      encoding: Text,
+      collation: Text,
+      extensions: many(z.object({ name: Text, version: Text })),
+    }),
+  ),
+  accounts: many(Text),
+});
+export type DatabaseServer = z.infer<typeof DatabaseServer>;
+
+export const ComposeProject = z.object({
+  kind: z.literal('compose'),
+  project: Text,
+  engine: z.enum(['docker', 'podman']),
+  engine_version: Text,
+  folder: AbsolutePath,
+  /** In the order in which they are merged. */
+  files: many(AbsolutePath),
+  env_files: many(AbsolutePath),
+  profiles: many(Text),
+  /** `key` is the name in the Compose file, and `name` the engine's. */
+  networks: many(z.object({ key: Text, name: Text, is_external: z.boolean(), subnets: many(Text) })),
+  volumes: many(z.object({ key: Text, name: Text, is_external: z.boolean() })),
+});
+export type ComposeProject = z.infer<typeof ComposeProject>;
+
+export const SystemdServices = z.object({
+  kind: z.literal('systemd'),
+  version: Text,
+  accounts: many(z.object({ name: Text, uid: Count, group: Text, gid: Count, home: Text, shell: Text })),
+  packages: many(z.object({ name: Text, version: Text })),
+});
+export type SystemdServices = z.infer<typeof SystemdServices>;
+
+/** Something that the source could not read, or that would not come back in a rebuild. */
+export const SnapshotGap = z.object({
+  prerequisite: Prerequisite,
+  severity: z.enum(['fail', 'warn', 'unknown']),
+  /** What is wrong, then the fix. */
+  text: Text,
+});
+export type SnapshotGap = z.infer<typeof SnapshotGap>;
+
+/** What a source reports about production. */
+export const Deployment = z.object({
+  runtime: z.discriminatedUnion('kind', [ComposeProject, SystemdServices]),
+  /** Null if a local file was read instead of production. */
+  host: SnapshotHost.nullable(),
+  workloads: many(Workload, SNAPSHOT_LIMITS.workloads),
+  images: many(SnapshotImage, SNAPSHOT_LIMITS.images),
+  certificates: many(SnapshotCertificate),
+  data: many(DataItem),
+  database_servers: many(DatabaseServer),
+  gaps: many(SnapshotGap),
+});
+export type Deployment = z.infer<typeof Deployment>;
+
+/** Sixteen bits of a keyed digest: enough to name what changed, and too few to confirm a guessed password. */
+const Hint = z.string().regex(/^[0-9a-f]{4}$/u);
+
+/** The content of `snapshot.json`. */
+export const SnapshotManifest = Deployment.extend({
+  format: z.literal(1),
+  system: Id,
+  taken_at: Time,
+  files: many(SnapshotFile.extend({ hint: Hint }), SNAPSHOT_LIMITS.files),
+  secrets: many(z.object({ name: Text, found_in: Text, hint: Hint }), SNAPSHOT_LIMITS.secrets),
+  commands: many(z.object({ workload: Text, hint: Hint })),
+  /** A slow digest of everything that is encrypted. */
+  private_digest: Digest,
+  /** The public key that the encrypted files are for, and the digests of their ciphertext. */
+  sealed: z.object({ recipient: Text, files: Digest, values: Digest }),
+  /** The OCI manifest and the image config of each entry in `images`. */
+  stored_images: many(z.object({ id: Digest, manifest: Digest, config: Digest }), SNAPSHOT_LIMITS.images),
+});
+export type SnapshotManifest = z.infer<typeof SnapshotManifest>;
+export type Snapshot = SnapshotManifest & { id: string };
+
+/** One difference between two states of production. It never contains a secret value. */
+export const SnapshotChange = z.object({
+  prerequisite: Prerequisite,
+  what: z.enum([
+    'workload',
+    'image',
+    'command',
+    'mounts',
+    'privileges',
+    'ports',
+    'file',
+    'secret',
+    'certificate',
+    'data',
+    'database',
+    'settings',
+  ]),
+  name: Text,
+  /** Null if it was added or removed. */
+  before: Text.nullable(),
+  after: Text.nullable(),
+});
+export type SnapshotChange = z.infer<typeof SnapshotChange>;
+
+export const RefreshResult = z.object({
+  system: Id,
+  at: Time,
+  /** `drifted` means that production has changed and the change was not stored. */
+  outcome: z.enum(['unchanged', 'stored', 'drifted', 'failed']),
+  /** The latest snapshot after the refresh, and when it last matched production. */
+  snapshot: z.object({ id: SnapshotId, taken_at: Time, confirmed_at: Time }).nullable(),
+  changes: many(SnapshotChange),
+  stored_bytes: Count,
+  /** Why production could not be read or copied. */
+  error: Text.nullable(),
+});
+export type RefreshResult = z.infer<typeof RefreshResult>;

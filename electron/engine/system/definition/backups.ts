@@ -1,0 +1,40 @@
+/** Converts the backups in a system file to the form used by checks and `restore` steps. */
+import { CheckBlock, type ProbeOf } from '../../../contract/check.ts';
+import type { FrontMatter } from '../../../contract/front-matter.ts';
+import type { Backup, SystemFile } from '../../../contract/system.ts';
+
+export const checkIdOfBackup = (name: string, { check }: Backup): string => check ?? `backup-${name}`;
+
+/** Returns the backup's location, credentials, key and expected contents. */
+export function probeOfBackup(backup: Backup): ProbeOf<'backup'> {
+  const { at, or_at: other, endpoint, region, credentials, key, engine, only, database, stanza, holds } = backup;
+  return {
+    kind: 'backup',
+    level: 'restored',
+    ...{ at, endpoint, region, credentials, engine, only, database, stanza, holds },
+    or_at: typeof other === 'string' ? { at: other } : other,
+    cipher: key === undefined ? undefined : { secret: key },
+    rows: Object.entries(backup.rows ?? {}).map(([table, min]) => ({ table, min })),
+  };
+}
+
+/** A backup older than the RPO fails the check, because restoring it would lose too much data. */
+export function checkOfBackup(name: string, backup: Backup, system: SystemFile, front: FrontMatter): CheckBlock {
+  const { max_age, schedule, keeps, covers = [], needs_alive, or_at, assert, app_key: key } = backup;
+  const covered = covers.filter((id) => front.components?.some((component) => component.id === id));
+  const block: CheckBlock = {
+    ...probeOfBackup(backup),
+    id: checkIdOfBackup(name, backup),
+    level: key === undefined ? (assert === undefined ? 'restored' : 'asserted') : 'key-proven',
+    title: `Backup ${name} can be restored`,
+    ...{ assert, key, max_age, schedule, keeps },
+    rpo: max_age === undefined ? (system.targets?.rpo ?? front.targets?.rpo) : undefined,
+    covers: covered.length === 0 ? undefined : covered,
+    needs_alive: or_at === undefined ? needs_alive : undefined,
+    severity: 'blocker',
+    expires: '7d',
+    remedy:
+      'Check the backup job, and test an older backup. If the change in the data is intended, update the system file.',
+  };
+  return CheckBlock.parse(JSON.parse(JSON.stringify(block)));
+}

@@ -1,0 +1,43 @@
+/** Specialises a runbook for the mode of a run. */
+import type { Runbook } from '../../../contract/runbook.ts';
+import type { Mode } from '../../../contract/vocabulary.ts';
+import { withoutOpenCondition } from './rehearsed-steps.ts';
+import { namesUsedIn } from './shared-values.ts';
+import { withExposedParams } from './open-values.ts';
+
+/**
+ * For a rehearsal, removes all commands for live targets. Unused parameters are dropped, so they do not appear in the
+ * audit log.
+ * @param given Names of the parameters that the user provided.
+ */
+export function runbookForMode(read: Runbook, mode: Mode, given: readonly string[]): Runbook {
+  const runbook = mode === 'live' ? withExposedParams(read) : read;
+  const isRehearsal = mode === 'rehearsal';
+  const chosen = runbook.steps.map(({ rehearsed, written: _, ...step }) =>
+    isRehearsal && rehearsed !== undefined ? { ...step, block: { ...rehearsed, ...ofPart(step) } } : step,
+  );
+  const { system, front } = runbook;
+  if (system === undefined) return { ...runbook, steps: chosen };
+  const steps = isRehearsal ? chosen.map((step) => withoutOpenCondition(step, chosen)) : chosen;
+  const used = namesUsedIn({ ...runbook, steps });
+  const params = Object.entries(front.params ?? {}).flatMap(([name, param]) => {
+    const declared = system.unasked[name];
+    if (declared === undefined || given.includes(name)) return [[name, param] as const];
+    return used.has(name) ? [[name, declared] as const] : [];
+  });
+  const text = JSON.stringify(steps);
+  const scratch = Object.entries({ ...front.scratch, ...(isRehearsal ? system.rehearsal.scratch : {}) }).filter(
+    ([name]) => `${text}${JSON.stringify(params)}`.includes(`scratch.${name}.`),
+  );
+  return {
+    ...runbook,
+    steps,
+    front: { ...front, params: Object.fromEntries(params), scratch: Object.fromEntries(scratch) },
+    system: { ...system, pins: isRehearsal ? system.rehearsal.pins : system.pins },
+  };
+}
+
+/** A partial runbook's changes to the live block also apply in a rehearsal. */
+function ofPart({ block: { needs, when, restores_service } }: Runbook['steps'][number]) {
+  return { needs, when, restores_service };
+}

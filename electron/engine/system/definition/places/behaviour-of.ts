@@ -1,0 +1,55 @@
+/** Registry of target types. */
+import { type Place, PLACE_KINDS, type PlaceKindName } from '../../../../contract/system.ts';
+import { awsRegion } from './aws.ts';
+import { composeProject } from './compose.ts';
+import { mongodb, mysql, postgres } from './databases.ts';
+import { folder, sqlite } from './files.ts';
+import { cluster } from './kubernetes.ts';
+import { container, LAPTOP, pod, sshHost } from './machines.ts';
+import type { PlaceBehaviour, PlaceSetting } from './place-kind.ts';
+
+export type PlaceWord = PlaceKindName | 'laptop';
+
+const MACHINES = ['laptop', 'ssh', 'pod', 'container'] as const;
+
+/** The parent types allowed for each target type. */
+export const ALLOWED_PARENTS: Readonly<Record<PlaceWord, readonly PlaceWord[]>> = {
+  laptop: [],
+  ssh: [],
+  kubernetes: ['laptop', 'ssh'],
+  pod: ['kubernetes'],
+  compose: ['laptop', 'ssh'],
+  container: ['laptop', 'ssh', 'compose'],
+  postgres: MACHINES,
+  mysql: MACHINES,
+  mongodb: MACHINES,
+  sqlite: [...MACHINES, 'folder', 'compose'],
+  folder: [...MACHINES, 'folder', 'compose'],
+  aws: [],
+};
+
+const isKindName = (word: string): word is PlaceKindName => Object.hasOwn(PLACE_KINDS, word);
+
+export function kindOf(place: Place): PlaceWord {
+  if (place === 'laptop') return place;
+  // A pod also has a `container` field, so it must come before `container` in the table.
+  return (
+    Object.keys(PLACE_KINDS)
+      .filter(isKindName)
+      .find((kind) => kind in place) ?? 'laptop'
+  );
+}
+
+export function behaviourOf(place: Place, setting: PlaceSetting): PlaceBehaviour {
+  if (place === 'laptop') return LAPTOP;
+  if ('ssh' in place) return sshHost(place, setting);
+  if ('kubernetes' in place) return cluster(place, setting);
+  if ('pod' in place) return pod(place);
+  if ('compose' in place) return composeProject(place);
+  if ('container' in place) return container(place, setting);
+  if ('postgres' in place) return postgres(place, setting);
+  if ('mysql' in place) return mysql(place);
+  if ('mongodb' in place) return mongodb(place);
+  if ('sqlite' in place) return sqlite(place, setting);
+  return 'folder' in place ? folder(place, setting) : awsRegion(place);
+}

@@ -1,0 +1,85 @@
+/** Target types that can run any program: this laptop, an SSH host, a pod and a container. */
+import type { PlaceOf } from '../../../../contract/system.ts';
+import { PLACE_OPTION } from '../../../base/tool/ssh-place.ts';
+import {
+  asAccount,
+  asShellLine,
+  toArgv,
+  refuseSecretFiles,
+  secretCannotEnter,
+  withPlainSettings,
+} from './command-words.ts';
+import { composeProgram } from './compose.ts';
+import type { PlaceBehaviour, PlaceSetting } from './place-kind.ts';
+
+export const MACHINE_ANSWERS = { run: ['echo', 'reached'], verify: [{ stdout: { contains: 'reached' } }] };
+const machine = { takes: () => true, test: MACHINE_ANSWERS } satisfies Partial<PlaceBehaviour>;
+
+export const LAPTOP: PlaceBehaviour = { ...machine, title: 'this laptop', fields: {}, enter: (command) => command };
+
+export function sshHost({ ssh, via, port, identity, sudo }: PlaceOf<'ssh'>, { name }: PlaceSetting): PlaceBehaviour {
+  const options = Object.entries({ '-J': via, '-p': port, '-i': identity }).flatMap(([option, value]) =>
+    value === undefined ? [] : [option, String(value)],
+  );
+  return {
+    ...machine,
+    title: via === undefined ? ssh : `${ssh} via ${via}`,
+    fields: { host: ssh },
+    enter(command) {
+      const words = toArgv(sudo === true ? asAccount(command, 'root', false) : command);
+      const argv = ['ssh', `${PLACE_OPTION}${name}`, ...options, '--', ssh, asShellLine(words)];
+      return { argv, env: {}, readsInput: command.readsInput };
+    },
+  };
+}
+
+export function pod({ pod: target, container }: PlaceOf<'pod'>): PlaceBehaviour {
+  return {
+    ...machine,
+    title: `the pod ${target}`,
+    fields: { pod: target },
+    enter(command) {
+      const inner = withPlainSettings(command);
+      const [secret] = Object.values(inner.env);
+      if (typeof secret === 'object') throw secretCannotEnter(secret.secret, 'a pod');
+      refuseSecretFiles(inner, 'a pod');
+      const options = [
+        ...(command.readsInput === true ? ['--stdin'] : []),
+        ...(command.hasTerminal === true ? ['--tty'] : []),
+        ...(container === undefined ? [] : [`--container=${container}`]),
+      ];
+      return { ...inner, argv: ['kubectl', 'exec', ...options, target, '--', ...inner.argv] };
+    },
+  };
+}
+
+/** In a Compose project, `container` is a service name. */
+export function container(place: PlaceOf<'container'>, { parent }: PlaceSetting): PlaceBehaviour {
+  const { container: target, user, engine = 'docker' } = place;
+  const project = typeof parent?.definition === 'object' && 'compose' in parent.definition ? parent.definition : null;
+  return {
+    ...machine,
+    title: `the container ${target}`,
+    fields: { container: target },
+    enter(command) {
+      const inner = withPlainSettings(command);
+      refuseSecretFiles(inner, 'a container');
+      const hasTerminal = command.hasTerminal === true;
+      const exec =
+        project === null
+          ? [
+              engine,
+              'exec',
+              ...(command.readsInput === true ? ['--interactive'] : []),
+              ...(hasTerminal ? ['--tty'] : []),
+            ]
+          : [...composeProgram(project), 'exec', ...(hasTerminal ? [] : ['-T'])];
+      // `--env=NAME` without a value inherits the value from the environment.
+      const options = [
+        ...(user === undefined ? [] : [`--user=${user}`]),
+        ...Object.keys(inner.env).map((name) => `--env=${name}`),
+      ];
+      return { ...inner, argv: [...exec, ...options, target, ...inner.argv] };
+    },
+  };
+}

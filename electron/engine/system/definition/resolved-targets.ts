@@ -1,0 +1,158 @@
+/** Resolves a system's targets for one mode, to either the live targets or their rehearsal replacements. */
+import type { ScratchSpec } from '../../../contract/front-matter.ts';
+import { quoteTemplate } from '../../../contract/quoting.ts';
+import type { PinnedPlace } from '../../../contract/runbook.ts';
+import type { Place, SystemFile } from '../../../contract/system.ts';
+import { closestWord } from '../../base/files/lint-finding.ts';
+import { behaviourOf, kindOf } from './places/behaviour-of.ts';
+import { toArgv } from './places/command-words.ts';
+import { ASK_CLUSTER, PINNED_FIELDS } from './places/kubernetes.ts';
+import { type PlacedCommand, TargetError, type ResolvedPlace } from './places/place-kind.ts';
+
+/** This target always exists. Its steps run locally in every mode. */
+export const THIS_LAPTOP = 'laptop';
+
+/** Thrown when a target has no replacement in a rehearsal. */
+export class NoSandbox extends Error {
+  override readonly name = 'NoSandbox';
+}
+
+export const parentNameOf = (place: Place): string | undefined =>
+  typeof place === 'object' && 'on' in place ? place.on : undefined;
+
+const scratchName = (place: string): string => `place_${place.replaceAll('-', '_')}`;
+
+export class ResolvedTargets {
+  readonly system: SystemFile | null;
+  readonly isRehearsal: boolean;
+  /** Sandbox resources required by the temporary targets resolved so far. */
+  readonly scratch: Record<string, ScratchSpec> = {};
+  readonly #isPinned: boolean;
+
+  /** @param system Null for a runbook without a system file. */
+  constructor(system: SystemFile | null, use: 'live' | 'rehearsal' | 'check', isPinned = use !== 'check') {
+    this.system = system;
+    this.isRehearsal = use === 'rehearsal';
+    this.#isPinned = isPinned;
+  }
+
+  /**
+   * @throws TargetError if the name is unknown.
+   * @throws NoSandbox if the target has no replacement in a rehearsal.
+   */
+  place(name: string): ResolvedPlace {
+    if (name === THIS_LAPTOP) return this.#resolved(name, 'laptop', null);
+    const live = this.system?.places?.[name];
+    const sandbox = this.isRehearsal ? this.system?.rehearsal?.places?.[name] : undefined;
+    if (typeof sandbox === 'object') return this.#onItsParent(name, sandbox);
+    if (live === undefined) throw this.#unknown(name);
+    if (!this.isRehearsal) return this.#onItsParent(name, live);
+    if (sandbox === 'none') throw new NoSandbox(name);
+    return (sandbox === undefined ? this.#insideSandbox(name, live) : null) ?? this.#temporary(name, live);
+  }
+
+  #resolved(name: string, definition: Place, parent: ResolvedPlace | null, isTemporary = false): ResolvedPlace {
+    const behaviour = behaviourOf(definition, { name, parent, isPinned: this.#isPinned });
+    return { name, definition, behaviour, parent, isTemporary: isTemporary || parent?.isTemporary === true };
+  }
+
+  #onItsParent(name: string, definition: Place): ResolvedPlace {
+    const parent = parentNameOf(definition);
+    return this.#resolved(name, definition, parent === undefined ? null : this.place(parent));
+  }
+
+  /** A target follows its parent into the sandbox, unless it has its own address, which would point to production. */
+  #insideSandbox(name: string, live: Place): ResolvedPlace | null {
+    const parent = parentNameOf(live);
+    if (parent === undefined || parent === THIS_LAPTOP || hasOwnAddress(live)) return null;
+    return this.#has(parent) ? this.#onItsParent(name, live) : null;
+  }
+
+  #temporary(name: string, live: Place): ResolvedPlace {
+    const made = this.#resolved(name, live, null).behaviour.temporary?.(`scratch.${scratchName(name)}`);
+    if (made === undefined) throw new NoSandbox(name);
+    this.scratch[scratchName(name)] = made.spec;
+    return this.#resolved(name, made.place, null, true);
+  }
+
+  #unknown(name: string): TargetError {
+    const message = `Unknown target: ${name}.`;
+    if (this.system === null)
+      return new TargetError(message, "Define targets in system.yaml, in the runbook's folder.");
+    const meant = closestWord(name, Object.keys(this.system.places ?? {}));
+    return new TargetError(
+      message,
+      meant === null ? 'Add the target to the "places" field in the system file.' : `Did you mean ${meant}?`,
+    );
+  }
+
+  /** Expands `{{place.NAME.FIELD}}`. Values that are only known at run time remain templates. */
+  fill(text: string): string {
+    return text.replace(
+      /\{\{\{\{|\{\{place\.([\w-]+)\.([a-z]+)([|a-z]*)\}\}/gu,
+      (whole, name: string | undefined, field: string, marks: string) => {
+        if (name === undefined) return whole;
+        const { behaviour, definition } = this.place(name);
+        const value = behaviour.fields[field];
+        if (value !== undefined) return quoteTemplate(value, marks);
+        if (kindOf(definition) === 'kubernetes' && PINNED_FIELDS.some((one) => one === field)) return whole;
+        const known = Object.keys(behaviour.fields).filter((one) => behaviour.fields[one] !== undefined);
+        throw new TargetError(
+          `Target ${name} has no field ${field}.`,
+          `Available fields: ${known.join(', ') || 'none'}.`,
+          ['id'],
+        );
+      },
+    );
+  }
+
+  /** Returns the clusters to pin in this mode. */
+  pins(): PinnedPlace[] {
+    const unpinned = new ResolvedTargets(this.system, this.isRehearsal ? 'rehearsal' : 'live', false);
+    const names = Object.keys({ ...this.system?.places, ...(this.isRehearsal ? this.system?.rehearsal?.places : {}) });
+    return names.flatMap((name) => {
+      const definition =
+        (this.isRehearsal ? this.system?.rehearsal?.places : this.system?.places)?.[name] ??
+        this.system?.places?.[name];
+      if (typeof definition !== 'object' || !('kubernetes' in definition) || !this.#has(name)) return [];
+      const ask = (scene: ResolvedTargets): string[] =>
+        toArgv(wrapForTarget(scene.place(name), { argv: ASK_CLUSTER, env: {} }));
+      const { kubeconfig = '', new: isNew = false } = definition;
+      return [{ name, ask: ask(unpinned), ask_again: ask(this), kubeconfig, is_new: isNew }];
+    });
+  }
+
+  #has(name: string): boolean {
+    try {
+      return this.place(name).name === name;
+    } catch (thrown) {
+      if (thrown instanceof NoSandbox) return false;
+      throw thrown;
+    }
+  }
+}
+
+function hasOwnAddress(place: Place): boolean {
+  if (place === 'laptop' || 'kubernetes' in place) return true;
+  return 'host' in place && place.host !== undefined && !/^(?:localhost$|127\.0\.0\.1$|\/)/u.test(place.host);
+}
+
+/** Wraps the command so that it runs on the target when started from this laptop. */
+export function wrapForTarget(place: ResolvedPlace | null, command: PlacedCommand): PlacedCommand {
+  return place === null ? command : wrapForTarget(place.parent, place.behaviour.enter(command));
+}
+
+/**
+ * Returns the nearest host, or null for this laptop. A command there does not require the folder or database to exist.
+ */
+export function machineOf(place: ResolvedPlace | null): ResolvedPlace | null {
+  if (place === null) return null;
+  return ['laptop', 'ssh', 'pod', 'container'].includes(kindOf(place.definition)) ? place : machineOf(place.parent);
+}
+
+/** Returns a description such as "the database shop, on root@shop.example.com". */
+export function describePlace(place: ResolvedPlace): string {
+  if (place.isTemporary) return `a temporary sandbox for ${place.name} on this laptop`;
+  const below = place.parent?.behaviour.fields['path'] === undefined ? place.parent : machineOf(place.parent);
+  return below === null ? place.behaviour.title : `${place.behaviour.title}, on ${describePlace(below)}`;
+}

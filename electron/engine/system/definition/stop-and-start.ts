@@ -1,0 +1,151 @@
+/** Compiles `stop` and `start` steps for Kubernetes workloads, Compose services and systemd units. */
+import type { StepAction, StepOf } from '../../../contract/step.ts';
+import type { WrittenStepOf } from '../../../contract/written-step.ts';
+import { kindOf } from './places/behaviour-of.ts';
+import { composeProgram } from './places/compose.ts';
+import { TargetError } from './places/place-kind.ts';
+import { NoSandbox, THIS_LAPTOP } from './resolved-targets.ts';
+import type { StepPlacer } from './step-placer.ts';
+
+type StopOrStartStep = WrittenStepOf<'stop' | 'start'>;
+type CompiledActions = { actions: StepAction[] } & Pick<StepOf<'run'>, 'undo'>;
+
+interface ServiceRequest {
+  step: StopOrStartStep;
+  names: string[];
+  /** Wraps a command for the step's target. */
+  there(...argv: string[]): string[];
+  patience: { every: string; within: string };
+}
+
+/** The replica count is stored in the cluster, so it survives an aborted run or a laptop failure. */
+const REPLICAS_ANNOTATION = 'blackstart-size';
+
+export function compileStopOrStart(step: StopOrStartStep, placer: StepPlacer): CompiledActions {
+  const place = placer.place();
+  // Services on this laptop are live services.
+  if (place.name === THIS_LAPTOP && placer.scene.isRehearsal) throw new NoSandbox(place.name);
+  const request: ServiceRequest = {
+    step,
+    names: [step.what].flat(),
+    there: (...argv) => placer.at(place, argv),
+    patience: { every: '2s', within: step.timeout ?? '10m' },
+  };
+  const { definition } = place;
+  const kind = kindOf(definition);
+  if (kind !== 'kubernetes' && step.kind === 'start' && step.size !== undefined)
+    throw new TargetError('The size field only applies to Kubernetes workloads.', 'Remove size.', ['size']);
+  if (kind === 'kubernetes') return step.kind === 'stop' ? stopWorkloads(request) : startWorkloads(request, step.size);
+  if (typeof definition === 'object' && 'compose' in definition)
+    return switchServices(request, composeProgram(definition));
+  if (kind === 'ssh' || kind === 'laptop') return switchUnits(request);
+  throw new TargetError(
+    `Target ${place.name} does not support stop or start steps.`,
+    'Specify a cluster, a Compose project or a host with systemd.',
+  );
+}
+
+/** Reads the current replica count, falling back to the saved count for a stopped workload, and then to 1. */
+function readSize({ step, there }: ServiceRequest, name: string, index: number): { action: StepAction; size: string } {
+  const size = `${step.id.replaceAll('-', '_').slice(0, 50)}_size${index === 0 ? '' : `_${index + 1}`}`;
+  const run = there(
+    'kubectl',
+    'get',
+    name,
+    `--output=jsonpath={.spec.replicas} {.metadata.annotations.${REPLICAS_ANNOTATION}} 1`,
+  );
+  const capture = { [size]: { regex: String.raw`\b([1-9]\d*)`, type: 'int' } } as const;
+  return { action: { title: `Read the replica count of ${name}`, run, capture }, size: `{{${size}}}` };
+}
+
+function stopWorkloads(request: ServiceRequest): CompiledActions {
+  const { names, there, patience } = request;
+  const read = names.map((name, index) => ({ name, ...readSize(request, name, index) }));
+  const noted = read.flatMap(({ name, action, size }) => [
+    action,
+    {
+      title: `Save the replica count of ${name}`,
+      run: there('kubectl', 'annotate', '--overwrite', name, `${REPLICAS_ANNOTATION}=${size}`),
+    },
+  ]);
+  const stopped = names.map((name) => ({
+    title: `Stop ${name}`,
+    run: there('kubectl', 'scale', name, '--replicas=0'),
+    wait_until: {
+      run: there('kubectl', 'get', name, '--output=jsonpath={.spec.replicas}:{.status.replicas}'),
+      expect: { title: 'No pods remain', stdout: { matches: '^0:0?$' } },
+      ...patience,
+    },
+  }));
+  const [only, ...others] = read;
+  const isOne = only !== undefined && others.length === 0;
+  return {
+    actions: [...noted, ...stopped],
+    ...(isOne ? { undo: { run: there('kubectl', 'scale', only.name, `--replicas=${only.size}`) } } : {}),
+  };
+}
+
+function startWorkloads(request: ServiceRequest, wanted: string | number | undefined): CompiledActions {
+  const { names, there, patience } = request;
+  const actions = names.flatMap((name, index) => {
+    const read = wanted === undefined ? readSize(request, name, index) : null;
+    const start: StepAction = {
+      title: `Start ${name}`,
+      run: there('kubectl', 'scale', name, `--replicas=${read?.size ?? String(wanted)}`),
+      wait_until: {
+        run: there('kubectl', 'rollout', 'status', name, '--watch=false'),
+        expect: {
+          title: 'All pods are ready',
+          stdout: { matches: 'successfully rolled out|update complete|roll out complete' },
+        },
+        ...patience,
+      },
+    };
+    return read === null ? [start] : [read.action, start];
+  });
+  return { actions };
+}
+
+function switchServices({ step, names, there, patience }: ServiceRequest, compose: string[]): CompiledActions {
+  const up = [...compose, 'up', '--detach', '--no-deps'];
+  const actions = names.map((name) => {
+    const running = there(...compose, 'ps', '--quiet', '--status=running', name);
+    return step.kind === 'stop'
+      ? {
+          title: `Stop ${name}`,
+          run: there(...compose, 'stop', name),
+          wait_until: {
+            run: running,
+            expect: { title: 'The service is stopped', stdout: { not_matches: '\\S' } },
+            ...patience,
+          },
+        }
+      : {
+          title: `Start ${name}`,
+          run: there(...up, name),
+          wait_until: {
+            run: running,
+            expect: { title: 'The service is running', stdout: { matches: '\\S' } },
+            ...patience,
+          },
+        };
+  });
+  return { actions, ...(step.kind === 'stop' ? { undo: { run: there(...up, ...names) } } : {}) };
+}
+
+/** Does not block on systemd, because a unit can wait for other units, as an etcd member does. */
+function switchUnits({ step, names, there, patience }: ServiceRequest): CompiledActions {
+  const isStop = step.kind === 'stop';
+  const actions = names.map((name) => ({
+    title: `${isStop ? 'Stop' : 'Start'} ${name}`,
+    run: there('systemctl', step.kind, '--no-block', name),
+    wait_until: {
+      run: there('systemctl', 'show', '--property=ActiveState', '--value', name),
+      expect: isStop
+        ? { title: 'The unit is stopped', stdout: { matches: '^(?:inactive|failed)$' } }
+        : { title: 'The unit is active', stdout: { equals: 'active' } },
+      ...patience,
+    },
+  }));
+  return { actions, ...(isStop ? { undo: { run: there('systemctl', 'start', ...names) } } : {}) };
+}

@@ -1,0 +1,241 @@
+/**
+ * Saves tested backups as a new system or adds them to an existing one. Runs their checks, writes the files, then links
+ * and rehearses the runbook.
+ */
+import { hash } from 'node:crypto';
+import { accessSync, constants, existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { formatCommand } from '../../../contract/describe-assertion.ts';
+import { EngineError } from '../../../contract/errors.ts';
+import { isProven } from '../../../contract/nightly.ts';
+import type { KeptRunbook } from '../../../contract/proposed-check.ts';
+import type { BackupProof } from '../../../contract/prove.ts';
+import { actionsOf, type StepBlock } from '../../../contract/step.ts';
+import type { SystemAnswers } from '../../../contract/system-answers.ts';
+import { parseTypedDuration } from '../../../contract/typed-duration.ts';
+import { createFolderDurably, withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
+import { shorten } from '../../runbooks/authoring/runbook-text.ts';
+import { saveRunbook } from '../../runbooks/authoring/save-runbook.ts';
+import { checkIdOfBackup } from '../definition/backups.ts';
+import type { DataFolder } from '../../console/data-folder/open-data-folder.ts';
+import { chooseParts, isPartOf } from './choose-parts.ts';
+import { placeSystem, requireOwnSystem, type SystemFiles } from './own-systems.ts';
+import { addBackup, type PlannedBackup } from './plan-backup.ts';
+import { addChosenPart, addWholeBackup, type ChosenPart } from './plan-parts.ts';
+import { addHost, planService } from './plan-service.ts';
+import { refusePinnedSnapshot } from './refuse-pinned.ts';
+import { notRehearsed, type Rehearsed, rehearseSaved } from './rehearse-saved.ts';
+import { SystemPlan } from './system-plan.ts';
+import { type BackupToKeep, type Progress, type TriedBackup, tryChecks } from './try-checks.ts';
+import { type SystemContent, type SystemTexts, type Untried, writeSystem } from './write-system.ts';
+import { runReadinessChecks } from '../../console/data-folder/run-readiness-checks.ts';
+
+/** Check id for the first backup when saving without answers. */
+const CHECK_ID = 'backup-restores';
+
+export interface KeepRequest extends Progress {
+  backups: readonly BackupToKeep[];
+  name: string;
+  /** The user's folder for the generated files. */
+  into: string;
+  /** If omitted, each backup is restored in full to a new target and the runbook is a draft. */
+  answers?: SystemAnswers | undefined;
+  /** If false, skips the rehearsal and leaves all commands untested. */
+  rehearse?: boolean | undefined;
+  onStage?: ((stage: string) => void) | undefined;
+}
+
+/**
+ * Runs all validation that is possible up front.
+ * @throws EngineError
+ */
+export function checkKeepRequest(
+  folder: DataFolder,
+  request: KeepRequest,
+): { files: SystemFiles; parts: ChosenPart[] } {
+  const { name, into, answers } = request;
+  const proofs = request.backups.map(({ proof }) => proof);
+  proofs.forEach(requireKeepable);
+  const files = answers?.extends === true ? requireOwnSystem(folder, name) : placeSystem(folder, name, into);
+  return { files, parts: answers === undefined ? [] : chooseParts(proofs, answers) };
+}
+
+function requireKeepable({ backup: { engine }, outcome }: BackupProof): void {
+  if (engine === null || !isProven(outcome))
+    throw new EngineError('refused', 'The runbook was not saved because the backup is not verified.', {
+      hint: 'Test a backup that restores successfully, then save.',
+    });
+  if (engine === 'velero')
+    throw new EngineError('refused', 'A Velero backup can only be restored to a cluster.', {
+      hint: 'To write a runbook for it, run: blackstart runbook new',
+    });
+}
+
+/** Links the runbook but does not sign it, because a signature means that someone has reviewed it. */
+export async function saveProofsAsSystem(folder: DataFolder, request: KeepRequest): Promise<KeptRunbook> {
+  const { files, parts } = checkKeepRequest(folder, request);
+  withDiskErrors('saving the runbook', () => {
+    createFolderDurably(dirname(files.path));
+    accessSync(dirname(files.path), constants.W_OK);
+  });
+  const tried = await tryAll(folder, request, files, parts);
+  return folder.exclusively(async () => {
+    // Validate again, because the files may have been created or edited while the checks were running.
+    const { content, backups } = planSystem(request, checkKeepRequest(folder, request).files, tried, parts);
+    const texts = writeSystem(content);
+    const rehearsed = await saveAndRehearse(folder, request, { content, texts, backups });
+    await checkPrograms(folder, content.path);
+    return describeKept(folder, content, backups, rehearsed);
+  });
+}
+
+async function tryAll(folder: DataFolder, request: KeepRequest, files: SystemFiles, parts: readonly ChosenPart[]) {
+  const { answers } = request;
+  const rpo =
+    files.existing?.definition.targets?.rpo ?? (answers?.extends === false ? parseTypedDuration(answers.rpo) : null);
+  const tried: TriedBackup[] = [];
+  for (const backup of request.backups) {
+    const own = parts.filter((part) => isPartOf(part, backup.proof));
+    if (answers !== undefined && own.length === 0) continue;
+    request.onStage?.(`Running checks on the latest backup of ${backup.proof.backup.name}`);
+    const holds = own.flatMap(({ only = '.' }) => (only === '.' ? [] : [only]));
+    const one = await tryChecks(folder, { ...request, ...backup }, { runbook: files.id, rpo, holds });
+    refusePinnedSnapshot(one.proof, one.questions);
+    tried.push(one);
+  }
+  if (request.signal?.aborted !== true) return tried;
+  throw new EngineError('refused', 'Saving was cancelled, and nothing was saved.', {
+    hint: 'Save again to retry.',
+  });
+}
+
+function planSystem(
+  request: KeepRequest,
+  files: SystemFiles,
+  tried: readonly TriedBackup[],
+  parts: readonly ChosenPart[],
+) {
+  const { answers } = request;
+  const { system, existing } = files;
+  const { steps = [], front, former } = existing?.runbook ?? {};
+  const taken = [...steps.map(({ id }) => id), ...(former?.removed ?? []), ...Object.keys(front?.params ?? {})];
+  const plan = new SystemPlan(existing?.definition, answers?.extends === false ? ['stop', 'start'] : taken);
+  const setting = { plan, system, into: dirname(files.path) };
+  const host = answers && addHost(plan, answers);
+  const backups = tried.map((one, index) => {
+    const check = answers === undefined && index === 0 ? CHECK_ID : undefined;
+    const stored = existing === null && hasSamePassphrase(one, tried) ? system : null;
+    return addBackup(plan, one, { system, stored, check });
+  });
+  if (answers === undefined) for (const backup of backups) addWholeBackup(setting, backup);
+  for (const part of parts)
+    for (const backup of backups.filter(({ asked }) => isPartOf(part, asked)))
+      addChosenPart(setting, backup, part, host);
+  const name = shorten(request.name.replace(/[\p{C}\p{Default_Ignorable_Code_Point}{}]/gu, ' '), 100) || system;
+  const asked = answers?.extends === false ? { answers, service: planService(plan, answers, name, host) } : null;
+  const { by: owner = '', ended_at: now = '' } = tried[0]?.proof ?? {};
+  return { backups, content: { ...files, name, plan, asked, owner, now: new Date(now) } };
+}
+
+/** Compares with the first passphrase that was entered. */
+function hasSamePassphrase({ passphrase }: TriedBackup, all: readonly TriedBackup[]): boolean {
+  const first = all.find((one) => one.passphrase !== undefined)?.passphrase;
+  return passphrase === undefined || Buffer.from(passphrase).equals(Buffer.from(first ?? ''));
+}
+
+interface Saving {
+  content: SystemContent;
+  texts: SystemTexts;
+  backups: readonly PlannedBackup[];
+}
+
+/**
+ * Saves the success version of the runbook first, so a successful rehearsal runs on exactly the bytes that are kept.
+ */
+async function saveAndRehearse(folder: DataFolder, request: KeepRequest, saving: Saving): Promise<Rehearsed> {
+  const { content, texts, backups } = saving;
+  const { path, plan, existing, owner: by } = content;
+  const untriedOf = ({ worked, untried }: Rehearsed): Untried => ({
+    steps: plan.steps.map(({ id }) => id).filter((id) => !worked.has(id)),
+    why: untried ?? 'Rehearsals skip manual steps on the production server.',
+  });
+  let digest = existing === null ? null : hash('sha256', readFileSync(path));
+  const save = async (rehearsed: Rehearsed): Promise<void> => {
+    const text = texts.runbook(untriedOf(rehearsed));
+    if (hash('sha256', text) === digest) return;
+    digest = saveRunbook(path, text, digest);
+    if (existing === null)
+      await folder.added.add({ path, digest: folder.added.plan(path).digest, link: true, sign: false, by });
+  };
+  for (const [file, text] of texts.beside) saveBeside(file, text);
+  const reason = plan.cannotRehearse ?? (request.rehearse === false ? 'The rehearsal was skipped on request.' : null);
+  const programs = plan.steps.filter(({ modes }) => modes === undefined).map(({ id }) => [id, 0] as const);
+  await save(reason === null ? { rehearsal: null, untried: null, worked: new Map(programs) } : notRehearsed(reason));
+  if (reason !== null) return notRehearsed(reason);
+  request.onStage?.('Rehearsing the runbook');
+  const typed = backups.flatMap(({ passphraseFor: name, passphrase }) =>
+    name === null || passphrase === undefined ? [] : [[name, Buffer.from(passphrase).toString('utf8')] as const],
+  );
+  const { signal = new AbortController().signal } = request;
+  const rehearsed = await rehearseSaved(folder, { path, by, typed: Object.fromEntries(typed), signal });
+  await save(rehearsed);
+  const left = untriedOf(rehearsed);
+  return { ...rehearsed, untried: left.steps.length === 0 ? rehearsed.untried : left.why };
+}
+
+/** A live run needs these check results. No target is contacted, because the user has not reviewed the files yet. */
+async function checkPrograms(folder: DataFolder, path: string): Promise<void> {
+  const { runbook } = folder.library.find(path);
+  const only = runbook.checks
+    .filter(({ follows, block }) => follows !== undefined && block.kind === 'tool')
+    .map(({ id }) => id);
+  if (only.length > 0) await runReadinessChecks(folder, runbook, { only });
+}
+
+function saveBeside(path: string, text: string): void {
+  withDiskErrors('saving the system file', () => {
+    if (existsSync(path)) writeFileDurably(realpathSync(path), text, statSync(path).mode & 0o777);
+    else writeFileDurably(path, text, 0o644);
+  });
+}
+
+function describeKept(
+  { library, readiness, added }: DataFolder,
+  { id, path, systemPath }: SystemContent,
+  backups: readonly PlannedBackup[],
+  { worked, untried, rehearsal }: Rehearsed,
+): KeptRunbook {
+  const { runbook } = library.find(path);
+  const ends = backups.map(({ name, entry, proof }) => {
+    const check = checkIdOfBackup(name, entry);
+    // In a dump with several databases, the user may have deselected the one that has the checks.
+    if (!runbook.checks.some((one) => one.id === check)) return null;
+    const result = readiness.recordProof(runbook, check, proof).checks.find((one) => one.id === check);
+    return isProven(proof.outcome) ? (result?.expires_at ?? null) : null;
+  });
+  const [proof, ...others] = backups.map((one) => one.proof);
+  if (proof === undefined) throw new Error('A system was saved without a backup.');
+  return {
+    ...{ id, path, untried, rehearsal, proof, other_proofs: others, title: runbook.front.title },
+    files: [systemPath, path].map((file) => ({ path: file, text: readFileSync(file, 'utf8') })),
+    sign_path: added.list().find(({ runbooks }) => runbooks.some((one) => one.path === path))?.from ?? path,
+    steps: runbook.steps.map(({ id: step, title, block }) => ({
+      ...{ id: step, title, command: commandsOf(block) },
+      tried: worked.has(step),
+      took_ms: worked.get(step) ?? null,
+    })),
+    good_until: ends.includes(null) ? null : (ends[0] ?? null),
+  };
+}
+
+/** Returns one command per line. */
+function commandsOf(block: StepBlock): string {
+  const show = (word: string): string => (/[\s"']/u.test(word) ? formatCommand([word]) : word);
+  const lines = [...(block.kind === 'run' ? [block] : []), ...actionsOf(block)].map(
+    ({ run = [], pipe = [run], stdin }) => {
+      const input = stdin !== undefined && 'file' in stdin ? ` < ${stdin.file}` : '';
+      return pipe.map((argv, index) => `${argv.map(show).join(' ')}${index === 0 ? input : ''}`).join(' | ');
+    },
+  );
+  return lines.filter((line) => line !== '').join('\n');
+}

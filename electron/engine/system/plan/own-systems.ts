@@ -1,0 +1,90 @@
+/** Finds the systems that backups can be added to, and chooses the file paths for a new system. */
+import { lstatSync } from 'node:fs';
+import { basename, dirname, join, resolve, sep } from 'node:path';
+import { EngineError } from '../../../contract/errors.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import { stageRequestOf } from '../../../contract/step.ts';
+import type { OwnSystem } from '../../../contract/system-answers.ts';
+import type { SystemFile } from '../../../contract/system.ts';
+import { withDiskErrors } from '../../base/files/durable-file.ts';
+import { toId } from '../../runbooks/authoring/runbook-text.ts';
+import { isExample } from '../../runbooks/format/examples.ts';
+import { readBesideOnDisk } from '../../runbooks/format/includes.ts';
+import { RUNBOOK_SUFFIX } from '../../runbooks/format/library.ts';
+import { findSystem, FORMER_FILE, SYSTEM_FILE } from '../definition/read-system.ts';
+import type { DataFolder } from '../../console/data-folder/open-data-folder.ts';
+
+export interface SystemFiles {
+  system: string;
+  /** The runbook id. */
+  id: string;
+  path: string;
+  systemPath: string;
+  formerPath: string;
+  /** Null for a new system. */
+  existing: { runbook: Runbook; definition: SystemFile } | null;
+}
+
+export const systemIdOf = (name: string): string => toId(name, 'backup');
+
+/** Skips copies in the data folder, because the next update would overwrite the change. */
+function findExtendable({ library, dataDir }: DataFolder): SystemFiles[] {
+  const all = library.list().flatMap((entry): SystemFiles[] => {
+    const { runbook, path } = entry;
+    if (runbook?.system === undefined || isExample(entry) || path.startsWith(`${dataDir}${sep}`)) return [];
+    const { id, system } = runbook.front;
+    if (id !== `${system}-restore` && !runbook.steps.some(({ block }) => stageRequestOf(block) !== undefined))
+      return [];
+    const found = findSystem(system, readBesideOnDisk(path)).system;
+    if (found === null) return [];
+    const [systemPath, formerPath] = [join(dirname(path), found.file), join(dirname(path), found.formerFile)];
+    return [{ system, id, path, systemPath, formerPath, existing: { runbook, definition: found.definition } }];
+  });
+  return [...Map.groupBy(all, ({ system }) => system)].flatMap(([system, runbooks]) =>
+    runbooks.length === 1 ? runbooks : runbooks.filter(({ id }) => id === `${system}-restore`),
+  );
+}
+
+export function listOwnSystems(folder: DataFolder): OwnSystem[] {
+  return findExtendable(folder).map(({ system: name, path, existing }) => {
+    const places = Object.values(existing?.definition.places ?? {});
+    const [host] = places.flatMap((place) => (typeof place === 'object' && 'ssh' in place ? [place] : []));
+    const { ssh = '', port, via = '', sudo = false } = host ?? {};
+    return { name, path, host: port === undefined ? ssh : `${ssh}:${port}`, via, sudo };
+  });
+}
+
+/** @throws EngineError `not-found` */
+export function requireOwnSystem(folder: DataFolder, name: string): SystemFiles {
+  const found = findExtendable(folder).find(({ system }) => system === name);
+  if (found !== undefined) return found;
+  throw new EngineError('not-found', `Cannot add a backup to system ${name} on this laptop.`, {
+    hint: 'Its runbook must be linked and have no errors. Fix the runbook, or create a new system.',
+  });
+}
+
+/** @throws EngineError `refused` if a file or the runbook id already exists. */
+export function placeSystem({ library }: DataFolder, name: string, into: string): SystemFiles {
+  const system = systemIdOf(name);
+  const id = `${system}-restore`;
+  const named = (end: string): string => resolve(into, `${system}${end}`);
+  const files = {
+    path: named(RUNBOOK_SUFFIX),
+    systemPath: named(`.${SYSTEM_FILE}`),
+    formerPath: named(`.${FORMER_FILE}`),
+  };
+  const hint = 'Choose another name. Nothing was overwritten.';
+  const isThere = (path: string): boolean =>
+    withDiskErrors('saving the runbook', () => lstatSync(path, { throwIfNoEntry: false })) !== undefined;
+  const taken = Object.values(files).find(isThere);
+  if (taken !== undefined) throw new EngineError('refused', `File ${taken} already exists.`, { hint });
+  const owner = library.list().find((entry) => entry.id === id && entry.path !== files.path);
+  if (owner !== undefined) throw new EngineError('refused', `Runbook ${id} already exists: ${owner.path}.`, { hint });
+  // The new system file would shadow the existing one for its runbooks.
+  const other = findSystem(system, readBesideOnDisk(files.path)).system;
+  if (other !== null)
+    throw new EngineError('refused', `System ${system} is already defined by ${basename(other.file)} in ${into}.`, {
+      hint,
+    });
+  return { system, id, ...files, existing: null };
+}

@@ -1,0 +1,125 @@
+/**
+ * Plans everything around the restore steps: the host, stopping and starting the service, the health check and
+ * notifications.
+ */
+import { WORKS, type Works } from '../../../contract/application.ts';
+import type { Audience } from '../../../contract/runbook.ts';
+import {
+  isAddress,
+  parseLogin,
+  splitCommand,
+  splitList,
+  type SystemAnswers,
+} from '../../../contract/system-answers.ts';
+import { escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
+import { THIS_LAPTOP } from '../definition/resolved-targets.ts';
+import type { PlannedStep, SystemPlan } from './system-plan.ts';
+
+export interface ServicePlan {
+  before: PlannedStep[];
+  after: PlannedStep[];
+  works: Works | undefined;
+  audience: Audience;
+}
+
+const LIVE_ONLY = { rehearsal: 'simulate' } as const;
+
+/** Returns the name of the host target, or undefined for this laptop. */
+export function addHost(plan: SystemPlan, { host: typed, via, sudo }: SystemAnswers): string | undefined {
+  const login = parseLogin(typed);
+  if (login === null) return undefined;
+  const { user, host, port } = login;
+  const ssh = user === undefined ? host : `${user}@${host}`;
+  // Reuse an existing target for this host, because it may also specify a key file.
+  const [same] =
+    Object.entries(plan.existing?.places ?? {}).find(
+      ([, one]) =>
+        typeof one === 'object' && 'ssh' in one && one.ssh === ssh && one.port === port && (one.via ?? '') === via,
+    ) ?? [];
+  return same ?? plan.add('places', 'server', { ssh, port, via: via || undefined, sudo: sudo || undefined });
+}
+
+function switchService(plan: SystemPlan, service: string, host: string | undefined): [PlannedStep, PlannedStep] {
+  const [stop, start] = [
+    { title: 'Stop the application', prose: 'Prevent writes while the data is being replaced.', id: 'stop' },
+    { title: 'Start the application', id: 'start' },
+  ];
+  const [first, ...rest] = splitList(service).map(escapeTemplate);
+  if (first === undefined)
+    return [
+      { ...stop, kind: 'manual', confirm: 'The application is stopped.', budget: '5m', modes: LIVE_ONLY },
+      { ...start, kind: 'manual', confirm: 'I started the application.', budget: '5m', modes: LIVE_ONLY },
+    ];
+  const isCompose = first.startsWith('/');
+  const on = isCompose ? plan.add('places', 'app', { compose: first, on: host }) : (host ?? THIS_LAPTOP);
+  const what = isCompose ? rest : [first, ...rest];
+  return [
+    { ...stop, kind: 'stop', what, on },
+    { ...start, kind: 'start', what, on },
+  ];
+}
+
+function worksOf({ works, works_text: text }: SystemAnswers, on: string | undefined): Works | undefined {
+  if (works === '') return undefined;
+  const contains = text === '' ? undefined : escapeTemplate(text);
+  if (!isAddress(works)) {
+    const run = (splitCommand(works) ?? []).map(escapeTemplate);
+    return { run, on, expect: contains === undefined ? undefined : { contains } };
+  }
+  // "localhost" refers to the host that the system runs on.
+  const isOwnMachine = /^(?:localhost|127\.0\.0\.1|\[::1\])$/u.test(URL.parse(works)?.hostname ?? '');
+  return { http: escapeTemplate(works), contains, on: isOwnMachine ? on : undefined };
+}
+
+function channelOf(word: string): 'chat' | 'email' | 'phone' | null {
+  if (isAddress(word) || word.startsWith('#')) return 'chat';
+  if (/^\S+@\S+$/u.test(word)) return 'email';
+  return /^\+?[\d ()./-]{5,}$/u.test(word) ? 'phone' : null;
+}
+
+function audienceOf(notify: string): Audience {
+  const words = notify
+    .split(/[,;<>]/u)
+    .map((word) => escapeTemplate(word.trim()))
+    .filter((word) => word !== '');
+  const channels = words.flatMap((address) => {
+    const kind = channelOf(address);
+    return kind === null ? [] : [{ kind, address }];
+  });
+  const title = words.filter((word) => channelOf(word) === null).join(', ') || 'Team';
+  return { id: 'team', title, channels: channels.length === 0 ? ['phone'] : channels };
+}
+
+/** @param name The system's display name. */
+export function planService(
+  plan: SystemPlan,
+  answers: SystemAnswers,
+  name: string,
+  host: string | undefined,
+): ServicePlan {
+  const [stop, start] = switchService(plan, answers.service, host);
+  const works = worksOf(answers, host);
+  const look = { title: 'Run the health check', id: WORKS };
+  const confirm = 'I logged in and opened data that existed before the incident.';
+  const notify: PlannedStep = {
+    title: 'Announce the recovery',
+    id: 'notify',
+    kind: 'notify',
+    audience: 'team',
+    template: `${name} has been restored. Changes made after the restored backup was created are lost.`,
+    budget: '5m',
+    modes: LIVE_ONLY,
+  };
+  return {
+    before: [stop],
+    after: [
+      start,
+      works === undefined
+        ? { ...look, kind: 'manual', confirm, budget: '5m', modes: LIVE_ONLY, restores_service: true }
+        : { ...look, kind: 'check', check: WORKS, restores_service: true },
+      notify,
+    ],
+    works,
+    audience: audienceOf(answers.notify),
+  };
+}

@@ -1,0 +1,44 @@
+/** The interface that every source of snapshots implements. A source only reads. */
+import { z } from 'zod';
+import type { Deployment, SnapshotFile, SnapshotImage } from '../../../contract/snapshot.ts';
+
+/** Everything apart from files that may contain a secret. It is stored encrypted. */
+export const PrivateValues = z.object({
+  /** Keyed by a name that is unique in the snapshot, such as APP_KEY, or web/PASSWORD if services differ. */
+  secrets: z.record(z.string(), z.object({ value: z.string(), found_in: z.string() })),
+  /** What each workload is started with. */
+  workloads: z.record(
+    z.string(),
+    z.object({ command: z.array(z.string()), environment: z.record(z.string(), z.string()) }),
+  ),
+  /** Keyed by the id of the database server. */
+  database_accounts: z.record(
+    z.string(),
+    z.object({
+      /** Repeatable statements that create the accounts with their password hashes and grants. */
+      sql: z.string(),
+      hashes: z.record(z.string(), z.string()),
+    }),
+  ),
+});
+export type PrivateValues = z.infer<typeof PrivateValues>;
+
+/** The content of a link is its target. A folder has none. */
+export type ConfigFile = Omit<SnapshotFile, 'size'> & { content: Uint8Array };
+
+/** The state of production at one time. Two readings of an unchanged system differ only in the sizes of its data. */
+export interface Reading {
+  deployment: Deployment;
+  files: readonly ConfigFile[];
+  values: PrivateValues;
+}
+
+export interface SnapshotSource {
+  /** @throws EngineError if production cannot be read. A part that cannot be read is a gap instead. */
+  read(signal: AbortSignal): Promise<Reading>;
+  /**
+   * Streams a tar archive: the output of `docker save` for images, or the files of one program at their absolute
+   * paths. Images and programs are never requested together.
+   */
+  fetchImages(images: readonly SnapshotImage[], signal: AbortSignal): AsyncIterable<Uint8Array>;
+}

@@ -1,0 +1,149 @@
+/** Lists a system's backups with their recent daily test results. No side effects. */
+import { posix } from 'node:path';
+import type { Runbook } from '../../../contract/runbook.ts';
+import type { BackupHistory, NightState } from '../../../contract/system-view.ts';
+import { DAY_MS, iso } from '../../../contract/wording.ts';
+import type { CountedCopy } from '../../backup/comparison/counts.ts';
+import { findRowsOfCopy } from '../../backup/comparison/rows-of-copy.ts';
+import { isFaulty, isProof, type ProofMark } from '../../recovery/copies/proof-marks.ts';
+import { checkIdOfBackup } from '../definition/backups.ts';
+import { hasWalArchive } from '../../recovery/copies/recoverable-at.ts';
+import { isRestoredLevel } from '../../backup/core/ladder.ts';
+import { factsOf } from '../../../contract/backup-facts.ts';
+
+const NIGHTS = 30;
+/** Checks record the backup time with a precision of only one second. */
+const SAME_TIME_MS = 2000;
+
+export interface SystemBackup extends Omit<BackupHistory, 'nights' | 'proven_copy_at' | 'has_wal_archive'> {
+  isNeeded: boolean;
+  hasWalArchive: boolean;
+  /** Oldest first. */
+  marks: ProofMark[];
+}
+
+/** A backup that is checked by several runbooks is listed once. */
+export function listSystemBackups(runbooks: readonly Runbook[], marks: readonly ProofMark[]): SystemBackup[] {
+  const ids = new Set(runbooks.map(({ front }) => front.id));
+  const own = marks.filter(({ runbook }) => runbook !== null && ids.has(runbook));
+  const all = runbooks.flatMap(({ front, checks, system }) =>
+    checks.flatMap(({ id, block }) => {
+      if (block.kind !== 'backup') return [];
+      const [name] =
+        Object.entries(system?.definition.backups ?? {}).find(([one, backup]) => checkIdOfBackup(one, backup) === id) ??
+        [];
+      return [
+        {
+          runbook: front.id,
+          check: id,
+          title: name ?? block.title,
+          at: block.at,
+          isNeeded: block.severity === 'blocker',
+          hasWalArchive: hasWalArchive(block.engine),
+        },
+      ];
+    }),
+  );
+  const distinct = [...Map.groupBy(all, ({ check, at }) => `${check} ${at}`).values()];
+  return distinct.flatMap((same) => {
+    const [first] = same;
+    if (first === undefined) return [];
+    const isOwn = ({ check, runbook, path }: ProofMark): boolean =>
+      check === null
+        ? distinct.length === 1 || matchesLocation(path ?? '', first.at)
+        : check === first.check && same.some((one) => one.runbook === runbook);
+    const tests = own.filter(isOwn);
+    const isArchived = first.hasWalArchive || tests.some(({ evidence }) => factsOf(evidence).newest_s !== undefined);
+    return [{ ...first, isNeeded: same.some(({ isNeeded }) => isNeeded), hasWalArchive: isArchived, marks: tests }];
+  });
+}
+
+const matchesLocation = (path: string, at: string): boolean =>
+  [path, posix.dirname(path)].includes(at.replace(/\/$/u, '')) || posix.matchesGlob(path, at);
+
+const madeAt = ({ made_at, age_s, at }: ProofMark): number =>
+  made_at == null ? Date.parse(at) - (age_s ?? Number.NaN) * 1000 : Date.parse(made_at);
+
+/** Excludes backups that passed once but failed a later test. */
+function listProofs({ marks }: SystemBackup): ProofMark[] {
+  const last = new Map(
+    marks.map((mark) => [
+      `${mark.path ?? ''} ${mark.label ?? ''} ${(mark.path ?? '').endsWith(mark.snapshot ?? '') ? '' : (mark.snapshot?.slice(0, 8) ?? '')}`,
+      mark,
+    ]),
+  );
+  return [...last.values()].filter((mark) => isProof(mark) && Number.isFinite(madeAt(mark)));
+}
+
+/** Returns the creation time of the latest verified backup (Unix time in milliseconds), or null. */
+export function newestProvenCopy(backup: SystemBackup): number | null {
+  const times = listProofs(backup).map(madeAt);
+  return times.length === 0 ? null : Math.max(...times);
+}
+
+export interface RecoverablePoint {
+  /** Unix time in milliseconds. */
+  at: number;
+  /** Time of the test, set only for a WAL archive. The archive may have grown since then. */
+  testedAt: number | null;
+}
+
+/** Returns the point in time from which data loss is measured, or null if unknown. */
+export function findRecoverablePoint(backup: SystemBackup): RecoverablePoint | null {
+  const points = listProofs(backup).flatMap((mark): RecoverablePoint[] => {
+    if (factsOf(mark.evidence).newest_s !== undefined)
+      return [{ at: Date.parse(mark.newest_at ?? ''), testedAt: Date.parse(mark.at) }];
+    return backup.hasWalArchive ? [] : [{ at: madeAt(mark), testedAt: null }];
+  });
+  return points.toSorted((a, b) => a.at - b.at).at(-1) ?? null;
+}
+
+/** Returns the current result for the latest backup if it is a failure, otherwise null. */
+export function findFailure({ marks }: SystemBackup): ProofMark | null {
+  let latest: ProofMark | null = null;
+  for (const mark of marks) if (latest === null || supersedes(mark, latest)) latest = mark;
+  return latest?.outcome === 'fail' ? latest : null;
+}
+
+function supersedes(mark: ProofMark, earlier: ProofMark): boolean {
+  // A check always tests the latest backup, but a manual test may use an older one.
+  if (mark.check === null && madeAt(mark) < madeAt(earlier) - SAME_TIME_MS) return false;
+  // Only a test that read the files can clear a ransomware alert.
+  return earlier.fault !== 'ransomware' || mark.fault === 'ransomware' || isRestoredLevel(mark.level);
+}
+
+function stateOf(mark: ProofMark | undefined): NightState {
+  if (mark === undefined) return 'untried';
+  if (mark.fault === 'missing' || mark.fault === 'too-old') return 'no-copy';
+  if (isFaulty(mark) || mark.isDoubted) return 'failed';
+  return isProof(mark) ? 'proven' : 'untried';
+}
+
+export function toHistory(backup: SystemBackup, counted: readonly CountedCopy[], now: number): BackupHistory {
+  const { runbook, check, title, at, marks } = backup;
+  const byDay = Map.groupBy(marks, (mark) => mark.at.slice(0, 10));
+  const nights = Array.from({ length: NIGHTS }, (_, index) => {
+    const day = iso(now - (NIGHTS - 1 - index) * DAY_MS).slice(0, 10);
+    // A nightly run may also test an older backup. Use the day's last result for the latest backup.
+    const mark = (byDay.get(day) ?? [])
+      .toSorted((a, b) => (madeAt(a) || Infinity) - (madeAt(b) || Infinity) || 0)
+      .at(-1);
+    return {
+      day,
+      state: stateOf(mark),
+      size: mark?.size ?? null,
+      rows: mark === undefined ? null : findRowsOfCopy(counted, mark.evidence),
+      summary: mark?.summary ?? '',
+      proof: mark?.proof ?? null,
+    };
+  });
+  return {
+    runbook,
+    check,
+    title,
+    at,
+    proven_copy_at: iso(newestProvenCopy(backup)),
+    has_wal_archive: backup.hasWalArchive,
+    nights,
+  };
+}
