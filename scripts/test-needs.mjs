@@ -52,6 +52,11 @@ export const NEEDS = {
   ceph: need('ceph-mon ceph-osd radosgw', 'ceph-mon ceph-osd radosgw'),
   conda: need('micromamba', ''),
   etcd: need('etcd etcdctl', 'etcd-server etcd-client'),
+  // The programs that run on the hosts are installed in their own roots.
+  hosts: {
+    ...need('debootstrap ip ssh flock nsenter micromamba', 'debootstrap iproute2 openssh-client'),
+    isMet: () => process.getuid?.() === 0,
+  },
   // keytar has no prebuilt binary, so its tests compile it.
   keyring: need(
     'dbus-daemon gnome-keyring-daemon secret-tool pkg-config make g++',

@@ -1,0 +1,36 @@
+/** Roots, programs and images are built once. All checkouts and test files on a machine share them. */
+import { createHash } from 'node:crypto';
+import { mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { runProgram } from './shell.ts';
+
+/** The temporary folder will not do, because it may be a tmpfs or specific to one test run. */
+export const HOSTS_FOLDER = process.env['BLACKSTART_TEST_HOSTS'] ?? '/var/tmp/blackstart-hosts';
+
+const BUILD_ONCE = `[ ! -e "$0.done" ] || exit 0
+rm -rf --one-file-system "$0"; mkdir "$0"; cd "$0"
+unshare --mount "$@"; touch "$0.done"`;
+
+export const supportFile = (...names: string[]): string => join(import.meta.dirname, ...names);
+
+/** Returns the contents of a file, or of all files in a folder. */
+export function contentsOf(path: string): string {
+  if (!statSync(path).isDirectory()) return readFileSync(path, 'utf8');
+  const names = readdirSync(path).sort();
+  return names.map((name) => `${name}\n${contentsOf(join(path, name))}`).join('\n');
+}
+
+export function cacheFolder(name: string, inputs: readonly string[]): string {
+  return join(HOSTS_FOLDER, `${name}-${createHash('sha256').update(inputs.join('\0')).digest('hex').slice(0, 10)}`);
+}
+
+/**
+ * Runs `argv` in an empty folder and its own mount namespace, unless that was done before with the same inputs.
+ * @returns the folder
+ */
+export async function buildOnce(name: string, inputs: readonly string[], argv: readonly string[]): Promise<string> {
+  const folder = cacheFolder(name, inputs);
+  mkdirSync(HOSTS_FOLDER, { recursive: true, mode: 0o700 });
+  await runProgram(['flock', `${folder}.lock`, 'sh', '-ec', BUILD_ONCE, folder, ...argv]);
+  return folder;
+}

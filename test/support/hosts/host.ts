@@ -1,0 +1,116 @@
+/** A Debian host with its own root, processes, cgroups, network, sshd and host key. Requires root. */
+import { mkdtempSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { HOSTS_FOLDER, supportFile } from './cache.ts';
+import { startHolder } from './holder.ts';
+import type { Network } from './network.ts';
+import { condaProgram, type DebianVersion, debianRoot } from './roots.ts';
+import { quote, retried, runProgram, type Streams, SYSTEM_PATH } from './shell.ts';
+
+export interface HostOptions {
+  name?: string;
+  engine?: 'docker' | 'podman';
+  /** Boots systemd as PID 1, with Debian's PostgreSQL running, and nginx and git installed. Debian 12 only. */
+  systemd?: boolean;
+  /** Debian 12, the default, has Docker 20.10 and Podman 4.3. Debian 13 has Docker 26 and Podman 5.4. */
+  debian?: DebianVersion;
+  /** Extra settings for Docker's `daemon.json`. */
+  daemon?: Readonly<Record<string, unknown>>;
+  /** Extra Debian packages. Each new combination is installed once, which takes a while. */
+  packages?: readonly string[];
+  /** Limits the free disk space. */
+  diskMb?: number;
+}
+
+export interface Host {
+  address: string;
+  /** `ssh://root@ADDRESS` */
+  url: string;
+  engine: HostOptions['engine'];
+  /** The host key as `TYPE KEY`. */
+  publicKey: string;
+  fingerprint: string;
+  /** Argv prefix that runs a program as root at the host's console, which needs neither sshd nor the network. */
+  console: readonly string[];
+  /** Runs a bash script at the console and returns its stdout. Throws if any command in it fails. */
+  run(script: string, streams?: Streams): Promise<string>;
+  write(path: string, contents: string | Buffer, mode?: string): Promise<void>;
+  /** Starts a process that runs until the host is destroyed. Its output goes to `/var/log/NAME.log`. */
+  startDaemon(name: string, line: string): Promise<void>;
+  /** Disconnects or reconnects the cable, without notifying either side. */
+  setLink(state: 'up' | 'down'): Promise<void>;
+  /** Kills every process and deletes the disk. */
+  destroy(): Promise<void>;
+}
+
+const SYSTEMD_PACKAGES = ['systemd', 'systemd-sysv', 'dbus', 'postgresql', 'nginx-light', 'git'];
+const ENGINE_PACKAGES = {
+  docker: { 12: ['docker.io', 'iptables'], 13: ['docker.io', 'docker-cli', 'iptables'] },
+  podman: {
+    12: ['podman', 'runc', 'netavark', 'aardvark-dns', 'iptables', 'podman-compose'],
+    13: ['podman', 'runc', 'netavark', 'aardvark-dns', 'iptables', 'podman-compose'],
+  },
+};
+const PODMAN_SETTINGS = `[containers]
+default_ulimits = []
+[engine]
+runtime = "runc"
+cgroup_manager = "cgroupfs"
+events_logger = "file"
+[network]
+network_backend = "netavark"
+firewall_driver = "iptables"
+`;
+const ENTER = `for group in $(cat "$0/cgroups"); do echo $$ >"$group/console/cgroup.procs"; done; exec "$@"`;
+
+export async function bootHost(network: Network, authorizedKey: string, options: HostOptions): Promise<Host> {
+  const { name = 'host', engine, systemd = false, debian = 12, packages = [], diskMb } = options;
+  const engines = engine === undefined ? [] : ENGINE_PACKAGES[engine][debian];
+  const lower = await debianRoot(debian, [...engines, ...(systemd ? SYSTEMD_PACKAGES : []), ...packages]);
+  const folder = mkdtempSync(join(HOSTS_FOLDER, 'running-'));
+  const settings = [folder, name, lower, systemd ? 'systemd' : 'tini', String(diskMb ?? '')];
+  const holder = await startHolder(['bash', supportFile('host.sh'), ...settings]);
+  const console = [
+    ...['sh', '-ec', ENTER, folder, 'nsenter', `--target=${holder.line}`, '--all', '--root', '--wd'],
+    ...['env', '-i', 'HOME=/root', `PATH=${SYSTEM_PATH}`],
+  ];
+  const run: Host['run'] = (script, streams) =>
+    runProgram([...console, 'bash', '-eo', 'pipefail', '-c', script], streams);
+  const address = await network.connect(holder.line);
+  const key = await run('cd /etc/ssh; cat ssh_host_ed25519_key.pub; ssh-keygen -lf ssh_host_ed25519_key.pub');
+  const host: Host = {
+    ...{ address, url: `ssh://root@${address}`, engine, console, run },
+    publicKey: key.split('\n')[0]?.trim() ?? '',
+    fingerprint: /SHA256:\S+/u.exec(key)?.[0] ?? '',
+    async write(path, input, mode = '644') {
+      await run(`mkdir -p ${quote(dirname(path))}; cat >${quote(path)}; chmod ${mode} ${quote(path)}`, { input });
+    },
+    async startDaemon(log, line) {
+      await run(`setsid -f ${line} </dev/null >/var/log/${log}.log 2>&1`);
+    },
+    setLink: (state) => network.setLink(holder.line, state),
+    destroy: () => holder.release(),
+  };
+  try {
+    await host.write('/root/.ssh/authorized_keys', authorizedKey, '600');
+    await startServices(host, options);
+    return host;
+  } catch (error) {
+    await host.destroy();
+    throw error;
+  }
+}
+
+async function startServices(host: Host, { engine, systemd = false, daemon = {} }: HostOptions): Promise<void> {
+  if (systemd) await host.run(retried('systemctl is-active multi-user.target && pg_isready'));
+  else await host.run('/usr/sbin/sshd -E /var/log/sshd.log </dev/null >/dev/null 2>&1');
+  if (engine === 'podman') await host.write('/etc/containers/containers.conf', PODMAN_SETTINGS);
+  if (engine !== 'docker') return;
+  const compose = await readFile(await condaProgram('docker-compose'));
+  await host.write('/usr/local/lib/docker/cli-plugins/docker-compose', compose, '755');
+  await host.write('/etc/docker/daemon.json', JSON.stringify(daemon));
+  if (systemd) await host.run('systemctl restart docker');
+  else await host.startDaemon('dockerd', 'dockerd');
+  await host.run(retried('docker version || { tail /var/log/dockerd.log; false; }'));
+}

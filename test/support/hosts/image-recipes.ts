@@ -1,0 +1,55 @@
+export interface ImageRecipe {
+  tag: string;
+  /** Each layer is built in a Debian root that has these packages. */
+  layers: readonly { name: string; packages: readonly string[] }[];
+  /** The image configuration. `Path` is appended to the default PATH. */
+  config: { Env?: readonly string[]; Path?: string } & Record<string, unknown>;
+}
+
+const from =
+  (...packages: string[]) =>
+  (...names: string[]): ImageRecipe['layers'] =>
+    names.map((name) => ({ name, packages }));
+const small = from('busybox-static', 'postgresql', 'nginx-light');
+
+const POSTGRES = {
+  Path: ':/usr/lib/postgresql/15/bin',
+  Env: ['LANG=en_US.utf8', 'PG_MAJOR=15', 'PGDATA=/var/lib/postgresql/data'],
+  Entrypoint: ['docker-entrypoint.sh'],
+  Cmd: ['postgres'],
+  Volumes: { '/var/lib/postgresql/data': {} },
+  ExposedPorts: { '5432/tcp': {} },
+  StopSignal: 'SIGINT',
+};
+
+export const IMAGES = {
+  busybox: { tag: 'docker.io/library/busybox:1', layers: small('base'), config: { Cmd: ['sh'] } },
+  postgres: {
+    tag: 'docker.io/library/postgres:15',
+    layers: small('base', 'postgres-client', 'postgres', 'postgres-contrib'),
+    config: POSTGRES,
+  },
+  /** Has no extension other than plpgsql. */
+  'postgres-without-contrib': {
+    tag: 'docker.io/library/postgres:15-slim',
+    layers: small('base', 'postgres-client', 'postgres'),
+    config: POSTGRES,
+  },
+  nginx: {
+    tag: 'docker.io/library/nginx:1.22',
+    layers: small('base', 'postgres-client', 'nginx'),
+    config: { Cmd: ['nginx', '-g', 'daemon off;'], ExposedPorts: { '80/tcp': {} }, StopSignal: 'SIGQUIT' },
+  },
+  shop: {
+    tag: 'registry.example.com/shop/web:latest',
+    layers: small('base', 'postgres-client', 'shop'),
+    config: { User: 'shop', Env: ['SHOP_VERSION=1.4.1'], Cmd: ['shop', 'serve'], ExposedPorts: { '8080/tcp': {} } },
+  },
+  /** A later release, for moving the `latest` tag. */
+  'shop-next': {
+    tag: 'registry.example.com/shop/web:latest',
+    layers: small('base', 'postgres-client', 'shop'),
+    config: { User: 'shop', Env: ['SHOP_VERSION=1.5.0'], Cmd: ['shop', 'serve'], ExposedPorts: { '8080/tcp': {} } },
+  },
+} satisfies Record<string, ImageRecipe>;
+export type ImageName = keyof typeof IMAGES;

@@ -1,0 +1,44 @@
+/**
+ * A private /24 with no gateway. Its switch is in a separate network namespace. This machine only gets one end of a
+ * veth pair, which disappears with that namespace.
+ */
+import { randomInt } from 'node:crypto';
+import { startHolder } from './holder.ts';
+import { runProgram } from './shell.ts';
+
+const SWITCH = 'ip link add lan type bridge; ip link set lan up; echo $$; exec cat';
+/** Interface names are unique, so creating the interface also reserves the subnet. */
+const CONNECT_LAPTOP = `for number in $(seq "$1" 254) $(seq 1 "$1"); do
+  ip link add "bs-hosts$number" type veth peer name laptop netns "$0" || continue
+  ip address add "10.213.$number.1/24" dev "bs-hosts$number"; ip link set "bs-hosts$number" up
+  nsenter --target "$0" --net ip link set laptop master lan up; echo "$number"; exit
+done; exit 1`;
+const CONNECT_HOST = `ip link add "host$0" type veth peer name eth0 netns "$0"; ip link set "host$0" master lan up
+nsenter --target "$0" --net sh -ec 'ip address add "$0/24" dev eth0; ip link set eth0 up' "$1"`;
+
+export interface Network {
+  /** This machine's address on the network. */
+  laptop: string;
+  /** Connects the network namespace of a process, and returns its address. Addresses are never reused. */
+  connect(pid: string): Promise<string>;
+  setLink(pid: string, state: 'up' | 'down'): Promise<void>;
+  close(): Promise<void>;
+}
+
+export async function startNetwork(): Promise<Network> {
+  const holder = await startHolder(['unshare', '--net', 'sh', '-ec', SWITCH]);
+  const onSwitch = (...argv: string[]) => runProgram(['nsenter', '--target', holder.line, '--net', ...argv]);
+  const number = await runProgram(['sh', '-ec', CONNECT_LAPTOP, holder.line, String(randomInt(1, 255))]);
+  const subnet = `10.213.${number.trim()}`;
+  let last = 10;
+  return {
+    laptop: `${subnet}.1`,
+    async connect(pid) {
+      const address = `${subnet}.${(last += 1)}`;
+      await onSwitch('sh', '-ec', CONNECT_HOST, pid, address);
+      return address;
+    },
+    setLink: async (pid, state) => void (await onSwitch('ip', 'link', 'set', `host${pid}`, state)),
+    close: () => holder.release(),
+  };
+}

@@ -1,0 +1,79 @@
+/** What the test projects have in common. */
+import { mkdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { makeLeaf } from '../../certificates.ts';
+import { supportFile } from '../cache.ts';
+import { AUTHORITY, type HostLab } from '../host-lab.ts';
+import type { Host } from '../host.ts';
+import { runProgram } from '../shell.ts';
+
+/** The text of the file that a user has uploaded to each project. */
+export const ATTACHMENT = 'Invoice 1001: one storm lantern.\n';
+
+export interface Project {
+  name: string;
+  hostName: string;
+  /**
+   * Writes `NAME-db-DAY.*` and `NAME-files-DAY.tar.gz` to a folder on the laptop.
+   * @param day defaults to today
+   */
+  backUp(folder: string, day?: string): Promise<{ database: string; files: string }>;
+  /** Acts as a user of the site at this address, over TLS with the real host name. Returns the attachment's text. */
+  logInAndOpenAttachment(address: string): Promise<string>;
+}
+
+/** Copies `projects/NAME/` to a folder on the host. */
+export async function copyProject(host: Host, name: string, folder: string): Promise<void> {
+  const pack = 'tar -C "$0" --owner=0 --group=0 --mode=a+rX,go-w -c . | base64';
+  const input = await runProgram(['sh', '-c', pack, supportFile('projects', name)]);
+  await host.run(`mkdir -p ${folder}; base64 -d | tar -C ${folder} --no-overwrite-dir -x`, { input });
+}
+
+/** Issues a certificate from the lab's CA, and writes `fullchain.pem` and `privkey.pem` to a folder on the host. */
+export async function installCertificate(
+  lab: HostLab,
+  host: Host,
+  { hostName, folder, days = 90 }: { hostName: string; folder: string; days?: number },
+): Promise<void> {
+  makeLeaf(lab.folder, hostName, { by: AUTHORITY, names: `DNS:${hostName}`, days });
+  const read = (name: string): string => readFileSync(join(lab.folder, name), 'utf8');
+  await host.write(`${folder}/fullchain.pem`, read(`${hostName}.crt`) + read(`${AUTHORITY}.crt`));
+  await host.write(`${folder}/privkey.pem`, read(`${hostName}.key`), '600');
+}
+
+export type Browser = (path: string, ...curlOptions: string[]) => Promise<string>;
+
+/** Returns a client with its own cookies that trusts only the lab's CA. It throws on an HTTP error. */
+export function openBrowser(lab: HostLab, hostName: string, address: string): Browser {
+  const cookies = join(lab.folder, `cookies-${crypto.randomUUID()}`);
+  return (path, ...options) =>
+    runProgram([
+      ...['curl', '--silent', '--show-error', '--fail-with-body', '--noproxy', '*', '--max-time', '120'],
+      ...['--cacert', lab.authority, '--resolve', `${hostName}:443:${address}`, '-b', cookies, '-c', cookies],
+      ...[...options, `https://${hostName}${path}`],
+    ]);
+}
+
+/** curl options that wait for a site that is starting. */
+export const UNTIL_UP = ['--retry', '120', '--retry-delay', '1', '--retry-all-errors'];
+
+/** @param scripts commands on the host that write each backup to stdout */
+export function backUpWith(
+  host: Host,
+  name: string,
+  scripts: { database: string; extension: string; files: string },
+): Project['backUp'] {
+  return async (folder, day = new Date().toISOString().slice(0, 10)) => {
+    mkdirSync(folder, { recursive: true });
+    const database = join(folder, `${name}-db-${day}.${scripts.extension}`);
+    const files = join(folder, `${name}-files-${day}.tar.gz`);
+    await host.run(scripts.database, { outputFile: database });
+    await host.run(scripts.files, { outputFile: files });
+    return { database, files };
+  };
+}
+
+export const composeCommand = (host: Host): string => (host.engine === 'podman' ? 'podman-compose' : 'docker compose');
+
+export const tarOfVolume = (host: Host, volume: string): string =>
+  `tar -C "$(${host.engine ?? 'docker'} volume inspect --format '{{.Mountpoint}}' ${volume})" --numeric-owner -cz .`;

@@ -1,0 +1,21 @@
+import { join } from 'node:path';
+import { buildOnce, contentsOf, supportFile } from './cache.ts';
+
+const SUITES = { 12: 'bookworm', 13: 'trixie' };
+export type DebianVersion = keyof typeof SUITES;
+
+/** Builds a Debian root with these packages, and returns it as the `lowerdir` option of an overlay mount. */
+export async function debianRoot(version: DebianVersion, packages: readonly string[]): Promise<string> {
+  const [suite, script] = [SUITES[version], supportFile('build-root.sh')];
+  const build = (name: string, args: readonly string[]): Promise<string> =>
+    buildOnce(name, [contentsOf(script), ...args], ['sh', '-c', 'exec bash "$0" "$PWD" "$@"', script, ...args]);
+  const base = await build(suite, [suite]);
+  const layers = packages.length === 0 ? [base] : [await build(`${suite}-${packages[0]}`, [base, ...packages]), base];
+  return layers.map((layer) => join(layer, 'files')).join(':');
+}
+
+/** Returns the path of a Go program from conda-forge. These need no library other than libc. */
+export async function condaProgram(name: 'docker-compose' | 'gitea'): Promise<string> {
+  const script = 'micromamba create -qy -p "$PWD/env" -c conda-forge "$0"; cp -L "env/bin/$0" .; rm -rf env';
+  return join(await buildOnce(name, [script], ['sh', '-ec', script, name]), name);
+}
