@@ -3,6 +3,7 @@
 /**
  * The engine's folders, lowest first. A folder may only import folders listed before it. `system/` spans several
  * layers: the runbook parser needs its definition, runs need its snapshots, and its tasks need the data folder.
+ * @type {[room: string, folders: string][]}
  */
 const LAYERS = [
   ['base', 'platform signed-note files secrets document shell tool assertion'],

@@ -192,7 +192,7 @@ export const Deployment = z.object({
 });
 export type Deployment = z.infer<typeof Deployment>;
 
-/** Sixteen bits of a keyed digest: enough to name what changed, and too few to confirm a guessed password. */
+/** Sixteen bits of a keyed digest, to name what has changed without the key. Short values have none. */
 const Hint = z.string().regex(/^[0-9a-f]{4}$/u);
 
 /** The content of `snapshot.json`. */

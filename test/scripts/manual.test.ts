@@ -154,5 +154,7 @@ it('the page about the architecture lists the folders of the engine in their ord
     );
     return folders.length === 0 ? room : folders;
   });
-  expect(named).toEqual([...FLOORS]);
+  const floors = FLOORS.flatMap((floor) => floor.replace(/[()]/gu, '').split('|'));
+  const byRoom = (folders: readonly string[]) => Object.groupBy(folders, (folder) => folder.split('/')[0] ?? '');
+  expect(byRoom(named)).toEqual(byRoom(floors));
 });

@@ -1,0 +1,38 @@
+/** Describes the changes between two snapshots, for the window and the terminal. */
+import type { SnapshotChange } from './snapshot.ts';
+import { pluralize } from './wording.ts';
+
+const SUBJECTS: Readonly<Record<SnapshotChange['what'], (name: string) => string>> = {
+  workload: (name) => `Service ${name}`,
+  image: (name) => `The image of ${name}`,
+  command: (name) => `The command of ${name}`,
+  mounts: (name) => `The mounts of ${name}`,
+  privileges: (name) => `The privileges of ${name}`,
+  ports: (name) => `The ports of ${name}`,
+  file: (name) => `File ${name}`,
+  secret: (name) => `Secret ${name}`,
+  certificate: (name) => `Certificate ${name}`,
+  data: (name) => `Data item ${name}`,
+  database: (name) => `Database server ${name}`,
+  settings: (name) => name,
+};
+
+export function describeChange({ what, name, before, after }: SnapshotChange): string {
+  const subject = SUBJECTS[what](name);
+  if (before === null) return `${subject} was added${after === null || after === '' ? '' : ` (${after})`}.`;
+  if (after === null) return `${subject} was removed.`;
+  return before === after ? `${subject} changed.` : `${subject} changed from ${before} to ${after}.`;
+}
+
+/** Says in one line how production differs from the snapshot on this laptop. Returns '' if it does not. */
+export function describeDrift(changes: readonly SnapshotChange[]): string {
+  const first = changes.find(({ what }) => what === 'image') ?? changes[0];
+  if (first === undefined) return '';
+  const line =
+    first.what === 'image' && first.before !== null && first.after !== null
+      ? `Production runs ${first.after}; this laptop has ${first.before}.`
+      : `${describeChange(first).slice(0, -1)} in production.`;
+  return changes.length === 1
+    ? line
+    : `${line.slice(0, -1)} (and ${pluralize(changes.length - 1, 'other change', 'other changes')}).`;
+}

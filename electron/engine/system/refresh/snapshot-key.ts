@@ -1,0 +1,35 @@
+/** Creates the key that encrypts snapshots, and keeps its private half in the credential store. */
+import { EngineError } from '../../../contract/errors.ts';
+import { SNAPSHOT_CREDENTIAL } from '../../../contract/snapshot.ts';
+import type { DataFolder } from '../../console/data-folder/open-data-folder.ts';
+import { generateSnapshotKey, recipientOfKey, saveSnapshotRecipient, snapshotRecipient } from '../snapshot/key.ts';
+
+type Folder = Pick<DataFolder, 'dataDir' | 'credentials'>;
+
+/** Returns null if the credential store does not have the key, or is locked. */
+export async function readSnapshotKey({ credentials }: Folder): Promise<Uint8Array | null> {
+  const [service = '', account = ''] = SNAPSHOT_CREDENTIAL.split('/');
+  const answer = await credentials.read(service, account);
+  return answer.kind === 'found' ? answer.bytes : null;
+}
+
+/**
+ * Returns the public key. The keyring is shared by all data folders of a user, so a key that it already has is reused
+ * and never replaced.
+ * @throws EngineError `waiting` if the credential store is locked
+ */
+export async function ensureSnapshotKey(folder: Folder, by: string): Promise<string> {
+  const known = snapshotRecipient(folder.dataDir);
+  if (known !== null) return known;
+  const stored = await readSnapshotKey(folder);
+  const key = stored ?? Buffer.from(await generateSnapshotKey());
+  const recipient = await recipientOfKey(key);
+  if (recipient === null)
+    throw new EngineError('refused', `Credential ${SNAPSHOT_CREDENTIAL} is not an age key.`, {
+      hint: `Remove it with: blackstart credentials remove ${SNAPSHOT_CREDENTIAL}`,
+    });
+  if (stored === null) await folder.credentials.set(SNAPSHOT_CREDENTIAL, key, `person/${by}`);
+  key.fill(0);
+  saveSnapshotRecipient(folder.dataDir, recipient);
+  return recipient;
+}

@@ -1,0 +1,125 @@
+/** Reads production, compares it with the latest snapshot, and stores a new one if anything has changed. */
+import { describeError, EngineError } from '../../../contract/errors.ts';
+import { type RefreshResult, type Snapshot, SNAPSHOT_LIMITS } from '../../../contract/snapshot.ts';
+import { iso } from '../../../contract/wording.ts';
+import { toDiskError } from '../../base/files/durable-file.ts';
+import { createTemporaryFolder, removeAfter, removeLeftoverFolders } from '../../base/tool/temporary-folder.ts';
+import type { DataFolder } from '../../console/data-folder/open-data-folder.ts';
+import { compareSnapshots } from '../snapshot/changes.ts';
+import { describeReading, type ProductionState } from '../snapshot/describe-reading.ts';
+import { snapshotRecipient } from '../snapshot/key.ts';
+import { incomingFolder } from '../snapshot/paths.ts';
+import type { Reading, SnapshotSource } from '../snapshot/source.ts';
+import { SnapshotStore } from '../snapshot/store.ts';
+import { type CopyProgress, stageSnapshot } from '../snapshot/write-snapshot.ts';
+
+export type SnapshotFolder = Pick<DataFolder, 'dataDir' | 'journal' | 'exclusively'> & {
+  options: Pick<DataFolder['options'], 'clock'>;
+};
+
+export interface RefreshOptions {
+  /** A person's name, or null for a scheduled run. */
+  by: string | null;
+  /** Only reports drift. */
+  checkOnly?: boolean | undefined;
+  signal: AbortSignal;
+  onProgress?: ((progress: CopyProgress) => void) | undefined;
+}
+
+interface TakeOptions extends RefreshOptions {
+  system: string;
+  source: SnapshotSource;
+  /** Used instead of reading production again. */
+  reading?: Reading | undefined;
+}
+
+export const actorOf = (by: string | null): string => (by === null ? 'unattended' : `person/${by}`);
+
+/**
+ * The outcome is recorded, also if this throws. Earlier snapshots are never changed.
+ * @throws EngineError if production cannot be read, or the snapshot cannot be stored
+ */
+export async function takeSnapshot(folder: SnapshotFolder, options: TakeOptions): Promise<RefreshResult> {
+  const { system, source, signal } = options;
+  const store = new SnapshotStore(folder.dataDir);
+  const now = folder.options.clock.now();
+  const latest = store.latest(system);
+  let changes: RefreshResult['changes'] = [];
+  const record = (outcome: RefreshResult['outcome'], snapshot: Snapshot | null, more: Partial<RefreshResult> = {}) => {
+    const isCurrent = outcome === 'unchanged' || outcome === 'stored';
+    const confirmed = isCurrent ? iso(now) : store.history(system).confirmed[snapshot?.id ?? ''];
+    return recordResult(folder, store, options.by, {
+      ...{ system, at: iso(now), outcome, changes, stored_bytes: 0, error: null, ...more },
+      snapshot: snapshot && {
+        id: snapshot.id,
+        taken_at: snapshot.taken_at,
+        confirmed_at: confirmed ?? snapshot.taken_at,
+      },
+    });
+  };
+  try {
+    const reading = options.reading ?? (await source.read(signal));
+    const state = await describeReading(folder.dataDir, reading);
+    changes = latest === null ? [] : compareSnapshots(latest, state).slice(0, SNAPSHOT_LIMITS.items);
+    const isSame = latest !== null && changes.length === 0;
+    if (isSame && (options.checkOnly === true || isIntact(store, latest))) return record('unchanged', latest);
+    if (options.checkOnly === true) return record('drifted', latest);
+    const { snapshot, newBytes } = await storeReading(folder, store, { ...options, reading, state, now });
+    return record('stored', snapshot, { stored_bytes: newBytes });
+  } catch (thrown) {
+    signal.throwIfAborted();
+    const error = toDiskError(thrown, 'saving the snapshot');
+    if (error instanceof EngineError && latest !== null) {
+      // Drift that an earlier refresh found is still there, as far as anyone knows.
+      const { last } = store.history(system);
+      if (changes.length === 0 && last !== null && last.outcome !== 'stored') changes = last.changes;
+      record(changes.length > 0 ? 'drifted' : 'failed', latest, { error: describeError(error).slice(0, 4_000) });
+    }
+    throw error;
+  }
+}
+
+function isIntact(store: SnapshotStore, snapshot: Snapshot): boolean {
+  return (
+    snapshot.sealed.recipient === snapshotRecipient(store.dataDir) &&
+    store.verifySealed(snapshot).length === 0 &&
+    snapshot.stored_images.every((image) => store.images.isComplete(image))
+  );
+}
+
+async function storeReading(
+  folder: SnapshotFolder,
+  store: SnapshotStore,
+  request: TakeOptions & { reading: Reading; state: ProductionState; now: number },
+) {
+  const recipient = snapshotRecipient(folder.dataDir);
+  if (recipient === null)
+    throw new EngineError('waiting', 'This laptop has no snapshot key yet.', {
+      hint: `To create it, run: blackstart system refresh ${request.system}`,
+    });
+  const incoming = incomingFolder(folder.dataDir);
+  removeLeftoverFolders(incoming);
+  return removeAfter(createTemporaryFolder(incoming), async (staging) => {
+    const staged = await stageSnapshot(store, { ...request, recipient, staging });
+    request.signal.throwIfAborted();
+    await folder.exclusively(() => {
+      const data = { system: request.system, id: staged.snapshot.id, sha256: staged.manifestSha256 };
+      folder.journal.append({ type: 'snapshot.storing', run: null, actor: actorOf(request.by), data });
+      staged.commit();
+    });
+    return staged;
+  });
+}
+
+function recordResult(
+  { journal }: SnapshotFolder,
+  store: SnapshotStore,
+  by: string | null,
+  result: RefreshResult,
+): RefreshResult {
+  const { system, outcome, snapshot, changes, stored_bytes, error } = result;
+  const data = { system, outcome, id: snapshot?.id ?? null, changes: changes.length, stored_bytes, error };
+  journal.append({ type: 'snapshot.refreshed', run: null, actor: actorOf(by), data });
+  store.recordRefresh(result);
+  return result;
+}

@@ -1,0 +1,152 @@
+/** Lists the snapshots of a data folder and what is known about them. It needs no key, lock or journal. */
+import { hash } from 'node:crypto';
+import { join } from 'node:path';
+import { z } from 'zod';
+import { EngineError } from '../../../contract/errors.ts';
+import { RefreshResult, type Snapshot, SnapshotId, SnapshotManifest } from '../../../contract/snapshot.ts';
+import { createPrivateFolder, withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
+import { namesInFolder, tryReadText } from '../../base/files/file-access.ts';
+import { parseJson } from '../../base/platform/attempt.ts';
+import { MANIFEST_FILE, systemFolder, systemsFolder } from './paths.ts';
+
+/** Each note has its own file, because different processes write them without a lock. */
+const NOTES = {
+  refresh: z.object({ last: RefreshResult, confirmed: z.record(SnapshotId, z.iso.datetime()) }),
+  accepted: z.object({ id: SnapshotId }),
+  fits: z.array(z.object({ made_at: z.number(), id: SnapshotId })),
+};
+const MOST_FITS = 1_000;
+
+export interface SnapshotHistory {
+  last: RefreshResult | null;
+  /** The snapshot that a person last reviewed. */
+  accepted: string | null;
+  /** When production was last seen to match each snapshot. */
+  confirmed: Record<string, string>;
+}
+
+export function snapshotIdOf(takenAt: string, manifestText: string): string {
+  return `${takenAt.slice(0, 19).replace(/[-:]/gu, '')}Z-${hash('sha256', manifestText).slice(0, 8)}`;
+}
+
+export const timeOfSnapshotId = (id: string): number =>
+  Date.parse(id.replace(/^(\d{4})(\d\d)(\d\dT\d\d)(\d\d)(\d\dZ).*/u, '$1-$2-$3:$4:$5'));
+
+export class SnapshotCatalog {
+  readonly dataDir: string;
+
+  constructor(dataDir: string) {
+    this.dataDir = dataDir;
+  }
+
+  systems(): string[] {
+    return namesInFolder(systemsFolder(this.dataDir)).filter((name) => !name.startsWith('.'));
+  }
+
+  /** Oldest first, including corrupt snapshots. */
+  ids(system: string): string[] {
+    return namesInFolder(systemFolder(this.dataDir, system))
+      .filter((name) => SnapshotId.safeParse(name).success)
+      .toSorted();
+  }
+
+  folderOf({ system, id }: Pick<Snapshot, 'system' | 'id'>): string {
+    return join(systemFolder(this.dataDir, system), id);
+  }
+
+  /** Returns null if the snapshot is missing, or its manifest does not match the digest in its id. */
+  find(system: string, id: string): Snapshot | null {
+    if (!SnapshotId.safeParse(id).success) return null;
+    const text = tryReadText(join(this.folderOf({ system, id }), MANIFEST_FILE)) ?? '';
+    const manifest = SnapshotManifest.safeParse(parseJson(text)).data;
+    return manifest?.system === system && snapshotIdOf(manifest.taken_at, text) === id ? { ...manifest, id } : null;
+  }
+
+  /** @throws EngineError `not-found`, or `refused` if it is corrupt */
+  get(system: string, id: string): Snapshot {
+    const snapshot = this.find(system, id);
+    if (snapshot !== null) return snapshot;
+    const hint = `To list the snapshots, run: blackstart system snapshots ${system}`;
+    throw this.ids(system).includes(id)
+      ? new EngineError('refused', `Snapshot ${id} of ${system} is corrupt.`, { hint })
+      : new EngineError('not-found', `System ${system} has no snapshot ${id}.`, { hint });
+  }
+
+  /** Oldest first. */
+  list(system: string): Snapshot[] {
+    return this.ids(system).flatMap((id) => this.find(system, id) ?? []);
+  }
+
+  latest(system: string): Snapshot | null {
+    for (const id of this.ids(system).toReversed()) {
+      const snapshot = this.find(system, id);
+      if (snapshot !== null) return snapshot;
+    }
+    return null;
+  }
+
+  /**
+   * Returns the snapshots that may describe production when a backup was made, most likely first. There are two if
+   * production changed at an unknown time between two refreshes, and the backup is from that period.
+   */
+  forBackup(system: string, madeAt: number): Snapshot[] {
+    const ids = this.ids(system);
+    const before = ids.findLast((id) => timeOfSnapshotId(id) <= madeAt);
+    const after = ids.find((id) => timeOfSnapshotId(id) > madeAt);
+    const fit = this.#fits(system).findLast((one) => one.made_at === madeAt)?.id;
+    const candidates = [fit, ...this.#byLikelihood(system, madeAt, before, after)];
+    return [...new Set(candidates)].flatMap((id) => (id === undefined ? [] : (this.find(system, id) ?? [])));
+  }
+
+  #byLikelihood(system: string, madeAt: number, before?: string, after?: string): (string | undefined)[] {
+    if (before === undefined || after === undefined) return [before ?? after];
+    const confirmed = this.history(system).confirmed[before];
+    const lastSeen = confirmed === undefined ? timeOfSnapshotId(before) : Date.parse(confirmed);
+    if (madeAt <= lastSeen) return [before];
+    return madeAt - lastSeen < timeOfSnapshotId(after) - madeAt ? [before, after] : [after, before];
+  }
+
+  /** Records that a check has verified this snapshot against the backup's data. */
+  recordFit(system: string, madeAt: number, id: string): void {
+    const fits = this.#fits(system);
+    if (fits.some((one) => one.made_at === madeAt && one.id === id)) return;
+    const others = fits.filter((one) => one.made_at !== madeAt);
+    this.#write(system, 'fits', [...others, { made_at: madeAt, id }].slice(-MOST_FITS));
+  }
+
+  history(system: string): SnapshotHistory {
+    const refresh = NOTES.refresh.safeParse(this.#read(system, 'refresh')).data;
+    const accepted = NOTES.accepted.safeParse(this.#read(system, 'accepted')).data;
+    return { last: refresh?.last ?? null, confirmed: refresh?.confirmed ?? {}, accepted: accepted?.id ?? null };
+  }
+
+  recordRefresh(last: RefreshResult): void {
+    const { system, snapshot } = last;
+    const ids = this.ids(system);
+    const confirmed = Object.fromEntries(
+      Object.entries(this.history(system).confirmed).filter(([id]) => ids.includes(id)),
+    );
+    if (snapshot !== null) confirmed[snapshot.id] = snapshot.confirmed_at;
+    this.#write(system, 'refresh', { last, confirmed });
+  }
+
+  recordAccepted(system: string, id: string): void {
+    this.#write(system, 'accepted', { id });
+  }
+
+  #fits(system: string): z.infer<typeof NOTES.fits> {
+    return NOTES.fits.safeParse(this.#read(system, 'fits')).data ?? [];
+  }
+
+  #read(system: string, note: keyof typeof NOTES): unknown {
+    return parseJson(tryReadText(join(systemFolder(this.dataDir, system), `${note}.json`)) ?? '');
+  }
+
+  #write<Note extends keyof typeof NOTES>(system: string, note: Note, value: z.infer<(typeof NOTES)[Note]>): void {
+    const folder = systemFolder(this.dataDir, system);
+    withDiskErrors('saving the snapshot history', () => {
+      createPrivateFolder(folder);
+      writeFileDurably(join(folder, `${note}.json`), `${JSON.stringify(value)}\n`);
+    });
+  }
+}

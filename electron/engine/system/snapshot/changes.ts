@@ -1,0 +1,139 @@
+/** Compares two states of production. No side effects. */
+import type { Prerequisite } from '../../../contract/prerequisites.ts';
+import type { SnapshotChange } from '../../../contract/snapshot.ts';
+import type { ProductionState } from './describe-reading.ts';
+
+/** `shown` is what people see of it. A difference in `hidden` alone is reported as "changed". */
+type Fact = { name: string; shown: string; hidden?: unknown };
+interface Aspect {
+  what: SnapshotChange['what'];
+  prerequisite: Prerequisite;
+  factsOf: (state: ProductionState) => Fact[];
+}
+
+const listed = (texts: readonly string[]): string => texts.toSorted().join(', ') || 'none';
+const ofWorkloads =
+  (show: (workload: ProductionState['workloads'][number]) => Omit<Fact, 'name'>): Aspect['factsOf'] =>
+  ({ workloads }) =>
+    workloads.map((workload) => ({ name: workload.name, ...show(workload) }));
+
+/** Most important first. */
+const ASPECTS: readonly Aspect[] = [
+  {
+    what: 'workload',
+    prerequisite: 'config',
+    factsOf: ofWorkloads(({ role, image, privileges }) => ({
+      shown: [image?.name ?? role, ...privileges].join(', '),
+    })),
+  },
+  {
+    what: 'image',
+    prerequisite: 'images',
+    factsOf: ({ workloads, images }) => [
+      ...workloads.map(({ name, image }) => ({ name, shown: image?.name ?? 'no image', hidden: image?.id })),
+      ...images
+        .filter(({ id }) => !workloads.some(({ image }) => image?.id === id))
+        .map(({ id, names }) => ({ name: names[0] ?? id, shown: names[0] ?? id, hidden: id })),
+    ],
+  },
+  {
+    what: 'privileges',
+    prerequisite: 'config',
+    factsOf: ofWorkloads(({ privileges, user }) => ({
+      shown: listed([...privileges, ...(user === '' ? [] : [`user ${user}`])]),
+    })),
+  },
+  {
+    what: 'command',
+    prerequisite: 'config',
+    factsOf: ({ commands }) => commands.map(({ workload, hint }) => ({ name: workload, shown: '', hidden: hint })),
+  },
+  {
+    what: 'mounts',
+    prerequisite: 'config',
+    factsOf: ofWorkloads(({ mounts }) => ({
+      shown: listed(
+        mounts.map(({ source, target, is_read_only }) => `${source}:${target}${is_read_only ? ':ro' : ''}`),
+      ),
+    })),
+  },
+  {
+    what: 'ports',
+    prerequisite: 'config',
+    factsOf: ofWorkloads(({ ports }) => ({
+      shown: listed(
+        ports.map(({ address, port, protocol }) => `${address === '' ? '' : `${address}:`}${port}/${protocol}`),
+      ),
+    })),
+  },
+  {
+    what: 'secret',
+    prerequisite: 'keys',
+    factsOf: ({ secrets }) => secrets.map(({ name, hint }) => ({ name, shown: '', hidden: hint })),
+  },
+  {
+    what: 'certificate',
+    prerequisite: 'tls',
+    factsOf: ({ certificates }) => certificates.map(({ path, ...hidden }) => ({ name: path, shown: '', hidden })),
+  },
+  {
+    what: 'data',
+    prerequisite: 'backups',
+    factsOf: ({ data }) => data.map(({ id, size: _, ...hidden }) => ({ name: id, shown: '', hidden })),
+  },
+  {
+    what: 'database',
+    prerequisite: 'images',
+    factsOf: ({ database_servers: servers }) =>
+      servers.map(({ id, ...hidden }) => ({
+        name: id,
+        shown: `${hidden.engine} ${hidden.version ?? ''}`.trim(),
+        hidden,
+      })),
+  },
+  {
+    what: 'file',
+    prerequisite: 'config',
+    factsOf: ({ files }) => files.map(({ path, ...hidden }) => ({ name: path, shown: '', hidden })),
+  },
+];
+
+/** These facts belong to a workload. If it was added or removed, that one change covers them. */
+const OF_WORKLOAD = new Set<SnapshotChange['what']>(['image', 'privileges', 'command', 'mounts', 'ports']);
+const LONGEST_TEXT = 4_000;
+
+function compareAspect(
+  { what, prerequisite, factsOf }: Aspect,
+  a: ProductionState,
+  b: ProductionState,
+): SnapshotChange[] {
+  const [before, after] = [a, b].map((state) => new Map(factsOf(state).map((fact) => [fact.name, fact])));
+  const names = new Set([...(before?.keys() ?? []), ...(after?.keys() ?? [])]);
+  return [...names].flatMap((name) => {
+    const [old, now] = [before?.get(name), after?.get(name)];
+    const isInBoth = old !== undefined && now !== undefined;
+    if (JSON.stringify(old) === JSON.stringify(now) || (what === 'workload' && isInBoth)) return [];
+    // A moved tag keeps its name, so only the id tells the two images apart.
+    const withId = what === 'image' && old?.shown === now?.shown;
+    const show = (fact?: Fact): string | null =>
+      fact === undefined
+        ? null
+        : `${fact.shown}${withId ? ` (${String(fact.hidden).slice(7, 19)})` : ''}`.slice(0, LONGEST_TEXT);
+    return [{ prerequisite, what, name, before: show(old), after: show(now) }];
+  });
+}
+
+/** Returns an empty list only if a rebuild from either state would give the same result. */
+export function compareSnapshots(before: ProductionState, after: ProductionState): SnapshotChange[] {
+  const all = ASPECTS.flatMap((aspect) => compareAspect(aspect, before, after));
+  const whole = new Set(all.filter(({ what }) => what === 'workload').map(({ name }) => name));
+  const changes = all.filter(({ what, name }) => !(OF_WORKLOAD.has(what) && whole.has(name)));
+  if (changes.length > 0) return changes;
+  const unnamed = { before: '', after: '', what: 'settings' } as const;
+  if (before.private_digest !== after.private_digest)
+    return [{ ...unnamed, prerequisite: 'keys', name: 'A secret or an environment variable' }];
+  const [old, now] = [before, after].map(({ runtime, host, gaps, images, workloads }) =>
+    JSON.stringify([runtime, host, gaps, images, workloads]),
+  );
+  return old === now ? [] : [{ ...unnamed, prerequisite: 'config', name: 'The host or the state of a service' }];
+}

@@ -1,0 +1,160 @@
+/** Reads and verifies the images of snapshots. They share one OCI layout, in which each layer is stored once. */
+import { hash } from 'node:crypto';
+import { createReadStream, existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import { pack } from 'tar-stream';
+import { z } from 'zod';
+import { EngineError } from '../../../contract/errors.ts';
+import type { Snapshot, SnapshotImage } from '../../../contract/snapshot.ts';
+import { hashFile } from '../../base/files/hash-file.ts';
+import { attempt, parseJson } from '../../base/platform/attempt.ts';
+import { type BlobRef, blobName, indexFiles, MEDIA_TYPES, type NamedImage, OciManifest } from './oci.ts';
+import { hexOf, imagesFolder, snapshotsFolder, storedImageName } from './paths.ts';
+
+type HasImages = Pick<Snapshot, 'system' | 'images' | 'stored_images'>;
+export type StoredImage = Snapshot['stored_images'][number];
+
+export interface ImageProblem {
+  image: SnapshotImage;
+  /** A full sentence. */
+  text: string;
+}
+
+const CHUNK_BYTES = 1024 * 1024;
+
+export const imageLabel = ({ names, id }: Pick<SnapshotImage, 'names' | 'id'>): string =>
+  names[0] ?? hexOf(id).slice(0, 12);
+
+export class ImageStore {
+  readonly folder: string;
+  readonly #dataDir: string;
+
+  constructor(dataDir: string) {
+    this.#dataDir = dataDir;
+    this.folder = imagesFolder(dataDir);
+  }
+
+  blobPath(digest: string): string {
+    return join(this.folder, blobName(digest));
+  }
+
+  /** This file exists while a blob is known to be corrupt, so that the next refresh copies it again. */
+  corruptionMarker(digest: string): string {
+    return join(snapshotsFolder(this.#dataDir), 'corrupt', hexOf(digest));
+  }
+
+  /** Returns null if the manifest is missing or corrupt. */
+  read({ manifest: digest }: StoredImage): Omit<NamedImage, 'names'> | null {
+    const bytes = attempt(() => readFileSync(this.blobPath(digest)));
+    if (bytes === null || hash('sha256', bytes) !== hexOf(digest)) return null;
+    const content = OciManifest.safeParse(parseJson(bytes.toString('utf8'))).data;
+    return content === undefined
+      ? null
+      : { manifest: { mediaType: MEDIA_TYPES.manifest, digest, size: bytes.length }, content };
+  }
+
+  /** Compares sizes only, so it is fast. */
+  isComplete(stored: StoredImage): boolean {
+    const image = this.read(stored);
+    return image !== null && blobsOf(image.content).every((blob) => this.#isPresent(blob));
+  }
+
+  #isPresent({ digest, size }: BlobRef): boolean {
+    return (
+      statSync(this.blobPath(digest), { throwIfNoEntry: false })?.size === size &&
+      !existsSync(this.corruptionMarker(digest))
+    );
+  }
+
+  /** @param options.isQuick If true, sizes are compared instead of digests. */
+  async verify(
+    snapshot: HasImages,
+    options: { isQuick?: boolean; signal?: AbortSignal; onProgress?: (image: SnapshotImage) => void } = {},
+  ): Promise<ImageProblem[]> {
+    const intact = new Set<string>();
+    const problems: ImageProblem[] = [];
+    for (const image of snapshot.images) {
+      options.onProgress?.(image);
+      const content = this.#find(snapshot, image.id)?.content;
+      const report = (what: string): number => problems.push({ image, text: `Image ${imageLabel(image)} ${what}.` });
+      if (content === undefined) report('is not on this laptop');
+      for (const blob of content === undefined ? [] : blobsOf(content)) {
+        if (intact.has(blob.digest) || (await this.#isIntact(blob, options))) intact.add(blob.digest);
+        else {
+          const state = existsSync(this.blobPath(blob.digest)) ? 'corrupt' : 'missing';
+          report(
+            `has a ${state} ${blob === content?.config ? 'config' : 'layer'} (${hexOf(blob.digest).slice(0, 12)})`,
+          );
+          break;
+        }
+      }
+    }
+    return problems;
+  }
+
+  async #isIntact(blob: BlobRef, { isQuick, signal }: { isQuick?: boolean; signal?: AbortSignal }): Promise<boolean> {
+    if (!this.#isPresent(blob)) return false;
+    if (isQuick === true) return true;
+    const { sha256 } = await hashFile(this.blobPath(blob.digest), signal === undefined ? {} : { signal });
+    if (sha256 === hexOf(blob.digest)) return true;
+    const marker = this.corruptionMarker(blob.digest);
+    attempt(() => {
+      mkdirSync(dirname(marker), { recursive: true });
+      writeFileSync(marker, '');
+    });
+    return false;
+  }
+
+  /** Returns the parsed image config, which is untrusted. */
+  config(snapshot: HasImages, id: string): unknown {
+    return parseJson(readFileSync(this.blobPath(this.#require(snapshot, id).content.config.digest), 'utf8'));
+  }
+
+  /** Lowest layer first. A layer is a tar archive, and may be compressed. */
+  layerPaths(snapshot: HasImages, id: string): string[] {
+    return this.#require(snapshot, id).content.layers.map(({ digest }) => this.blobPath(digest));
+  }
+
+  /** Streams an archive for `docker load` or `podman load`. Each image also gets the name from `storedImageName`. */
+  async *archive(
+    snapshot: HasImages,
+    wanted: readonly { id: string; tags: readonly string[] }[],
+  ): AsyncGenerator<Buffer> {
+    const images = wanted.map(({ id, tags }) => ({
+      ...this.#require(snapshot, id),
+      names: [...new Set([...tags, storedImageName(snapshot.system, id)])],
+    }));
+    const blobs = new Map(
+      images.flatMap(({ manifest, content }) => [manifest, ...blobsOf(content)]).map((blob) => [blob.digest, blob]),
+    );
+    const tar = pack();
+    const fill = async (): Promise<void> => {
+      for (const [name, text] of Object.entries(indexFiles(images))) tar.entry({ name }, text);
+      for (const { digest, size } of blobs.values())
+        await pipeline(
+          createReadStream(this.blobPath(digest), { highWaterMark: CHUNK_BYTES }),
+          tar.entry({ name: blobName(digest), size }),
+        );
+      tar.finalize();
+    };
+    fill().catch((thrown: unknown) => tar.destroy(z.instanceof(Error).parse(thrown)));
+    for await (const chunk of tar) yield z.instanceof(Buffer).parse(chunk);
+  }
+
+  #find({ stored_images: all }: HasImages, id: string): Omit<NamedImage, 'names'> | null {
+    const stored = all.find((one) => one.id === id);
+    return stored === undefined ? null : this.read(stored);
+  }
+
+  #require(snapshot: HasImages, id: string): Omit<NamedImage, 'names'> {
+    const found = this.#find(snapshot, id);
+    if (found !== null && blobsOf(found.content).every((blob) => this.#isPresent(blob))) return found;
+    const label = imageLabel(snapshot.images.find((image) => image.id === id) ?? { id, names: [] });
+    throw new EngineError('bad', `Image ${label} is missing or incomplete on this laptop.`, {
+      hint: `Use another snapshot, or run: blackstart system refresh ${snapshot.system}`,
+    });
+  }
+}
+
+export const blobsOf = ({ config, layers }: OciManifest): BlobRef[] => [config, ...layers];

@@ -1,0 +1,61 @@
+/**
+ * One age key encrypts all snapshots of a data folder. Only its public half is stored here, so a refresh needs no
+ * passphrase.
+ */
+import { join } from 'node:path';
+import { EngineError } from '../../../contract/errors.ts';
+import { createPrivateFolder, withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
+import { tryReadText } from '../../base/files/file-access.ts';
+import { snapshotsFolder } from './paths.ts';
+
+const recipientPath = (dataDir: string): string => join(snapshotsFolder(dataDir), 'recipient.txt');
+/** The library is large, and a refresh that finds no change does not need it. */
+const loadAge = () => import('age-encryption');
+
+/** Returns null until the first system with snapshots is added. */
+export function snapshotRecipient(dataDir: string): string | null {
+  return /^age1[a-z0-9]+$/mu.exec(tryReadText(recipientPath(dataDir)) ?? '')?.[0] ?? null;
+}
+
+export function saveSnapshotRecipient(dataDir: string, recipient: string): void {
+  withDiskErrors('saving the snapshot key', () => {
+    createPrivateFolder(snapshotsFolder(dataDir));
+    writeFileDurably(recipientPath(dataDir), `${recipient}\n`);
+  });
+}
+
+export async function generateSnapshotKey(): Promise<string> {
+  return (await loadAge()).generateX25519Identity();
+}
+
+/** Accepts the key alone, in any letter case, or an identity file. */
+function identityIn(key: Uint8Array | string): string {
+  return /AGE-SECRET-KEY-1\w+/iu.exec(Buffer.from(key).toString('utf8'))?.[0].toUpperCase() ?? '';
+}
+
+/** Returns null if this is not an age key. */
+export async function recipientOfKey(key: Uint8Array | string): Promise<string | null> {
+  const { identityToRecipient } = await loadAge();
+  return identityToRecipient(identityIn(key)).catch(() => null);
+}
+
+export async function encryptTo(recipient: string, plaintext: Uint8Array): Promise<Uint8Array> {
+  const encrypter = new (await loadAge()).Encrypter();
+  encrypter.addRecipient(recipient);
+  return encrypter.encrypt(plaintext);
+}
+
+/** @throws EngineError `bad` if the key does not belong to `recipient` */
+export async function decryptWithKey(
+  ciphertext: Uint8Array,
+  key: Uint8Array | string,
+  recipient: string,
+): Promise<Buffer> {
+  if ((await recipientOfKey(key)) !== recipient)
+    throw new EngineError('bad', 'The snapshot key does not decrypt this snapshot.', {
+      hint: `Provide the age key whose public key is ${recipient}.`,
+    });
+  const decrypter = new (await loadAge()).Decrypter();
+  decrypter.addIdentity(identityIn(key));
+  return Buffer.from(await decrypter.decrypt(ciphertext));
+}

@@ -1,0 +1,67 @@
+/** Removes the snapshots that no backup needs, and keeps the image layout in step. Callers hold the folder lock. */
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Snapshot } from '../../../contract/snapshot.ts';
+import { createPrivateFolder, renameWithRetry, syncFolder, writeFileDurably } from '../../base/files/durable-file.ts';
+import { namesInFolder } from '../../base/files/file-access.ts';
+import { createTemporaryFolder } from '../../base/tool/temporary-folder.ts';
+import { timeOfSnapshotId } from './catalog.ts';
+import { blobsOf } from './images.ts';
+import { indexFiles } from './oci.ts';
+import { hexOf, incomingFolder, storedImageName, systemFolder } from './paths.ts';
+import type { SnapshotStore } from './store.ts';
+
+/**
+ * A snapshot is needed until the next one is older than the oldest backup. The accepted snapshot is kept too, because
+ * later ones are compared with it.
+ */
+export function findUnneededSnapshots(store: SnapshotStore, system: string, oldestBackup: number): string[] {
+  const ids = store.ids(system);
+  const kept = [store.history(system).accepted, store.latest(system)?.id];
+  return ids.filter((id, index) => {
+    const next = ids[index + 1];
+    return next !== undefined && timeOfSnapshotId(next) <= oldestBackup && !kept.includes(id);
+  });
+}
+
+export function removeSnapshots(store: SnapshotStore, system: string, ids: readonly string[]): void {
+  // Moving a snapshot away is atomic. Deleting it in place could leave half of it after a crash.
+  const trash = createTemporaryFolder(incomingFolder(store.dataDir));
+  for (const id of ids) renameWithRetry(store.folderOf({ system, id }), join(trash, id));
+  syncFolder(systemFolder(store.dataDir, system));
+  rmSync(trash, { recursive: true });
+  writeImageIndex(store);
+  removeUnusedBlobs(store);
+}
+
+const allSnapshots = (store: SnapshotStore): Snapshot[] => store.systems().flatMap((system) => store.list(system));
+
+function removeUnusedBlobs(store: SnapshotStore): void {
+  const snapshots = allSnapshots(store);
+  const images = snapshots.flatMap(({ stored_images }) => stored_images).map((image) => store.images.read(image));
+  // What a corrupt manifest refers to is unknown, and may still be salvaged manually.
+  if (images.includes(null) || snapshots.length < store.systems().flatMap((system) => store.ids(system)).length) return;
+  const used = new Set(
+    images
+      .flatMap((image) => (image === null ? [] : [image.manifest, ...blobsOf(image.content)]))
+      .map(({ digest }) => hexOf(digest)),
+  );
+  const folder = join(store.images.folder, 'blobs', 'sha256');
+  for (const name of namesInFolder(folder)) if (!used.has(name)) rmSync(join(folder, name), { force: true });
+}
+
+/** Only other tools read the index. Blackstart finds images through the snapshots. */
+export function writeImageIndex(store: SnapshotStore): void {
+  const named = new Map(
+    allSnapshots(store).flatMap(({ system, stored_images: images }) =>
+      images.map((image) => [storedImageName(system, image.id), image] as const),
+    ),
+  );
+  const images = [...named].flatMap(([name, stored]) => {
+    const image = store.images.read(stored);
+    return image === null ? [] : [{ ...image, names: [name] }];
+  });
+  createPrivateFolder(store.images.folder);
+  for (const [name, text] of Object.entries(indexFiles(images)))
+    writeFileDurably(join(store.images.folder, name), text);
+}

@@ -1,0 +1,51 @@
+/** Gives access to the content of stored snapshots. */
+import { hash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { EngineError } from '../../../contract/errors.ts';
+import type { Snapshot } from '../../../contract/snapshot.ts';
+import { attempt, parseJson } from '../../base/platform/attempt.ts';
+import { SnapshotCatalog } from './catalog.ts';
+import { filesOfArchive } from './files-archive.ts';
+import { ImageStore } from './images.ts';
+import { decryptWithKey } from './key.ts';
+import { SEALED_FILES } from './paths.ts';
+import { PrivateValues, type Reading } from './source.ts';
+
+type SealedPart = keyof typeof SEALED_FILES;
+
+export class SnapshotStore extends SnapshotCatalog {
+  readonly images = new ImageStore(this.dataDir);
+
+  /** Returns what is wrong with the encrypted files, as sentences. It needs no key. */
+  verifySealed(snapshot: Snapshot): string[] {
+    const { system, id } = snapshot;
+    const corrupt = this.ids(system).filter((other) => other > id && this.find(system, other) === null);
+    return [
+      ...(['files', 'values'] as const)
+        .filter((part) => this.#ciphertext(snapshot, part) === null)
+        .map((part) => `${SEALED_FILES[part]} in snapshot ${id} is missing or corrupt.`),
+      ...(this.latest(system)?.id === id ? corrupt.map((other) => `The later snapshot ${other} is corrupt.`) : []),
+    ];
+  }
+
+  /** @throws EngineError `bad` if the key is wrong or the snapshot is corrupt */
+  async open(snapshot: Snapshot, key: Uint8Array | string): Promise<Pick<Reading, 'files' | 'values'>> {
+    const decrypt = async (part: SealedPart): Promise<Buffer> => {
+      const ciphertext = this.#ciphertext(snapshot, part);
+      if (ciphertext !== null) return decryptWithKey(ciphertext, key, snapshot.sealed.recipient);
+      throw new EngineError('bad', `${SEALED_FILES[part]} in snapshot ${snapshot.id} is missing or corrupt.`, {
+        hint: `Use another snapshot, or run: blackstart system refresh ${snapshot.system}`,
+      });
+    };
+    return {
+      files: await filesOfArchive(await decrypt('files')),
+      values: PrivateValues.parse(parseJson((await decrypt('values')).toString('utf8'))),
+    };
+  }
+
+  #ciphertext(snapshot: Snapshot, part: SealedPart): Buffer | null {
+    const bytes = attempt(() => readFileSync(join(this.folderOf(snapshot), SEALED_FILES[part])));
+    return bytes !== null && `sha256:${hash('sha256', bytes)}` === snapshot.sealed[part] ? bytes : null;
+  }
+}

@@ -1,0 +1,170 @@
+/**
+ * Writes a snapshot in two phases. Staging is slow and changes nothing that readers see. The commit moves the blobs into
+ * place and then the snapshot's folder, so a crash leaves either a complete snapshot or none.
+ */
+import { hash } from 'node:crypto';
+import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { open } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { EngineError } from '../../../contract/errors.ts';
+import { SNAPSHOT_LIMITS, type Snapshot, type SnapshotImage, SnapshotManifest } from '../../../contract/snapshot.ts';
+import { formatBytes, iso } from '../../../contract/wording.ts';
+import { createPrivateFolder, renameWithRetry, syncFolder } from '../../base/files/durable-file.ts';
+import { snapshotIdOf, timeOfSnapshotId } from './catalog.ts';
+import { type ProductionState, sortedByPath } from './describe-reading.ts';
+import { archiveOf } from './files-archive.ts';
+import { blobsOf, type StoredImage } from './images.ts';
+import { importImages, importProgram } from './import-images.ts';
+import { IncomingBlobs, requireFreeSpace } from './incoming-blobs.ts';
+import { encryptTo } from './key.ts';
+import { OciManifest } from './oci.ts';
+import { MANIFEST_FILE, SEALED_FILES } from './paths.ts';
+import { writeImageIndex } from './retention.ts';
+import type { Reading, SnapshotSource } from './source.ts';
+import type { SnapshotStore } from './store.ts';
+
+export interface CopyProgress {
+  done: number;
+  /** As production reports it. Shared layers count once for each image. */
+  total: number;
+}
+
+export interface SnapshotRequest {
+  system: string;
+  source: Pick<SnapshotSource, 'fetchImages'>;
+  reading: Reading;
+  state: ProductionState;
+  recipient: string;
+  /** When production was read. */
+  now: number;
+  /** An empty folder in `incomingFolder`, which the caller removes. */
+  staging: string;
+  signal: AbortSignal;
+  onProgress?: ((progress: CopyProgress) => void) | undefined;
+}
+
+export interface StagedSnapshot {
+  snapshot: Snapshot;
+  manifestSha256: string;
+  /** The size of the blobs that the store does not have yet. */
+  newBytes: number;
+  /** The caller must hold the folder lock, so that no blob is pruned meanwhile. */
+  commit(): void;
+}
+
+export async function stageSnapshot(store: SnapshotStore, request: SnapshotRequest): Promise<StagedSnapshot> {
+  const { system, state, staging } = request;
+  const folder = join(staging, 'snapshot');
+  mkdirSync(folder, { mode: 0o700 });
+  const { stored, fetched } = await fetchMissingImages(store, request);
+  const latest = store.ids(system).at(-1);
+  // Ids must sort in the order of the snapshots, also within one second or after the clock was set back.
+  const takenAt = iso(Math.max(request.now, latest === undefined ? 0 : timeOfSnapshotId(latest) + 1000));
+  const sealed = await writeSealedFiles(folder, request);
+  const manifest = SnapshotManifest.parse({
+    format: 1,
+    system,
+    taken_at: takenAt,
+    ...state,
+    sealed,
+    stored_images: stored,
+  });
+  const text = `${JSON.stringify(manifest, null, 2)}\n`;
+  writeFileSync(join(folder, MANIFEST_FILE), text, { mode: 0o600, flush: true });
+  syncFolder(folder);
+  const snapshot = { ...manifest, id: snapshotIdOf(takenAt, text) };
+  const { images } = store;
+  const isNew = ({ digest }: FetchedBlob): boolean => !existsSync(images.blobPath(digest));
+  return {
+    snapshot,
+    manifestSha256: hash('sha256', text),
+    newBytes: fetched.filter(isNew).reduce((sum, { size }) => sum + size, 0),
+    commit() {
+      moveBlobs(store, fetched);
+      if (!stored.every((image) => images.isComplete(image)))
+        throw new EngineError('refused', 'An image was removed from this laptop while the snapshot was being taken.', {
+          hint: 'Try again.',
+        });
+      const target = store.folderOf(snapshot);
+      createPrivateFolder(dirname(target));
+      renameWithRetry(folder, target);
+      syncFolder(dirname(target));
+      writeImageIndex(store);
+    },
+  };
+}
+
+interface FetchedBlob {
+  digest: string;
+  size: number;
+  path: string;
+}
+
+async function fetchMissingImages(
+  store: SnapshotStore,
+  { state, source, staging, signal, onProgress }: SnapshotRequest,
+): Promise<{ stored: StoredImage[]; fetched: FetchedBlob[] }> {
+  const present = findStoredImages(store, state.images);
+  const missing = state.images.filter(({ id }) => !present.some((one) => one.id === id));
+  const total = missing.reduce((sum, { size }) => sum + size, 0);
+  if (total > SNAPSHOT_LIMITS.imageBytes)
+    throw new EngineError('refused', `The images exceed the limit of ${formatBytes(SNAPSHOT_LIMITS.imageBytes)}.`, {
+      hint: 'Exclude the services that do not belong to this system.',
+    });
+  requireFreeSpace(staging, total);
+  const blobs = new IncomingBlobs(staging, (done) => onProgress?.({ done, total: Math.max(done, total) }));
+  const imported: StoredImage[] = [];
+  try {
+    const { image: images = [], program: programs = [] } = Object.groupBy(missing, ({ kind }) => kind);
+    if (images.length > 0)
+      imported.push(...(await importImages(source.fetchImages(images, signal), images, blobs, signal)));
+    for (const program of programs)
+      imported.push(await importProgram(source.fetchImages([program], signal), program, blobs));
+  } finally {
+    blobs.close();
+  }
+  const digests = imported.flatMap(({ manifest }) => [
+    manifest,
+    ...blobsOf(OciManifest.parse(blobs.readJson(manifest))).map(({ digest }) => digest),
+  ]);
+  const fetched = [...new Set(digests)].map((digest) => ({
+    digest,
+    size: blobs.sizeOf(digest),
+    path: blobs.pathOf(digest),
+  }));
+  for (const { path } of fetched) {
+    const file = await open(path, 'r+');
+    await file.sync().finally(() => file.close());
+  }
+  return { stored: [...present, ...imported], fetched };
+}
+
+/** Also finds the images of other systems and of earlier snapshots. */
+function findStoredImages(store: SnapshotStore, wanted: readonly SnapshotImage[]): StoredImage[] {
+  const known = store.systems().flatMap((system) => store.list(system).flatMap(({ stored_images }) => stored_images));
+  return wanted.flatMap(({ id }) => known.findLast((one) => one.id === id && store.images.isComplete(one)) ?? []);
+}
+
+async function writeSealedFiles(folder: string, { reading, recipient }: SnapshotRequest): Promise<Snapshot['sealed']> {
+  const seal = async (name: string, plaintext: Uint8Array): Promise<string> => {
+    const ciphertext = await encryptTo(recipient, plaintext);
+    writeFileSync(join(folder, name), ciphertext, { mode: 0o600, flush: true });
+    return `sha256:${hash('sha256', ciphertext)}`;
+  };
+  return {
+    recipient,
+    files: await seal(SEALED_FILES.files, await archiveOf(sortedByPath(reading.files))),
+    values: await seal(SEALED_FILES.values, Buffer.from(JSON.stringify(reading.values))),
+  };
+}
+
+/** A blob that already exists is replaced, which repairs it if it is corrupt. */
+function moveBlobs({ images }: SnapshotStore, fetched: readonly FetchedBlob[]): void {
+  const [first] = fetched;
+  if (first === undefined) return;
+  const folder = dirname(images.blobPath(first.digest));
+  createPrivateFolder(folder);
+  for (const { digest, path } of fetched) renameWithRetry(path, images.blobPath(digest));
+  syncFolder(folder);
+  for (const { digest } of fetched) rmSync(images.corruptionMarker(digest), { force: true });
+}
