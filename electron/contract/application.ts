@@ -18,6 +18,9 @@ export const ISOLATED = 'isolated';
  */
 export const VARIABLE_PREFIX = 'APPLICATION_';
 
+/** The address of a throwaway host, as seen from inside it. The range is reserved for documentation, and never routed. */
+export const SANDBOX_ADDRESS = '192.0.2.10';
+
 const asked = { on: Id.optional(), within: Duration.optional() };
 
 export const Works = z.union([

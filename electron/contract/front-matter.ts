@@ -100,6 +100,14 @@ export const ScratchSpec = z.discriminatedUnion('kind', [
     /** It contains real data, so it is deleted even if the rehearsal is left unfinished or interrupted. */
     temporary: z.boolean().optional(),
   }),
+  /** An empty host without network access. Blackstart derives it from the system's `snapshot`. */
+  z.strictObject({
+    kind: z.literal('host'),
+    system: Id,
+    runs: z.enum(['containers', 'systemd']),
+    /** The SSH command that starts a shell on the sandbox server. By default, the host is created on this laptop. */
+    on: z.array(z.string()).optional(),
+  }),
 ]);
 export type ScratchSpec = z.infer<typeof ScratchSpec>;
 

@@ -206,6 +206,8 @@ const StepFields = z.object({
   block: StepBlock,
   /** The block that a rehearsal runs, if the step has a target. */
   rehearsed: StepBlock.optional(),
+  /** The block that a rehearsal runs instead if it rebuilds the system on a throwaway host. */
+  hosted: StepBlock.optional(),
   /**
    * The source form of a step that names a target. A live run recompiles it with the target addresses as parameters.
    */

@@ -74,6 +74,22 @@ export function runAtEnd(script: string, args: readonly string[], env: Environme
   };
 }
 
+/**
+ * Starts a program that exits by itself when its stdin ends, which also happens if this process is killed.
+ * @param onOutput Receives stdout and stderr.
+ */
+export function startHeld(
+  [program = '', ...args]: readonly string[],
+  env: Environment,
+  onOutput: (text: string) => void,
+): { ended: Promise<void>; release(): void } {
+  const child = spawn(program, args, { env, cwd: '/', detached: true });
+  for (const stream of [child.stdout, child.stderr]) stream.setEncoding('utf8').on('data', onOutput);
+  child.stdin.on('error', () => {});
+  const ended = new Promise<void>((resolve) => child.once('error', () => resolve()).once('close', () => resolve()));
+  return { ended, release: () => void child.stdin.end() };
+}
+
 function endOf(child: ChildProcess): Promise<number> {
   return new Promise((resolve) => {
     child.once('error', () => resolve(127));

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { namesInFolder } from '../../base/files/file-access.ts';
 import { removeLeftoverScratchFolders } from '../../backup/contents/postgres/scratch-folder.ts';
+import { removeLeftoverHosts } from '../../base/tool/subordinate-ids.ts';
 import { removeLeftoverTemporaryFolders } from '../../base/tool/temporary-folder.ts';
 
 /** Removes restored data left behind by a killed process or a power failure. */
@@ -9,4 +10,5 @@ export function removeLeftoverData(dataDir: string): void {
   if (namesInFolder(scratchDir).length === 0) return;
   removeLeftoverScratchFolders(scratchDir);
   removeLeftoverTemporaryFolders(scratchDir);
+  removeLeftoverHosts(scratchDir);
 }

@@ -65,7 +65,7 @@ function cutOut(whole: Runbook, part: Part): Runbook {
   const { parts: _, ...shared } = whole;
   const blocks = [
     ...[...steps, ...checks].map(({ block }) => block),
-    ...steps.flatMap(({ rehearsed }) => rehearsed ?? []),
+    ...steps.flatMap(({ rehearsed, hosted }) => [rehearsed, hosted]),
   ];
   return {
     ...shared,

@@ -18,6 +18,7 @@ export const SCRATCH_FIELDS = {
   postgres: ['host', 'port', 'user', 'database'],
   mariadb: ['options'],
   directory: ['path'],
+  host: ['path'],
 } as const;
 
 /** The context in which a template is used, which determines the allowed content. */

@@ -1,7 +1,7 @@
 /** Specialises a runbook for the mode of a run. */
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { Mode } from '../../../contract/vocabulary.ts';
-import { withoutOpenCondition } from './rehearsed-steps.ts';
+import { isLeftOut, rebuilds, withoutOpenCondition } from './rehearsed-steps.ts';
 import { namesUsedIn } from './shared-values.ts';
 import { withExposedParams } from './open-values.ts';
 
@@ -13,9 +13,11 @@ import { withExposedParams } from './open-values.ts';
 export function runbookForMode(read: Runbook, mode: Mode, given: readonly string[]): Runbook {
   const runbook = mode === 'live' ? withExposedParams(read) : read;
   const isRehearsal = mode === 'rehearsal';
-  const chosen = runbook.steps.map(({ rehearsed, written: _, ...step }) =>
-    isRehearsal && rehearsed !== undefined ? { ...step, block: { ...rehearsed, ...ofPart(step) } } : step,
-  );
+  const isHosted = rebuilds(runbook.steps);
+  const chosen = runbook.steps.map(({ rehearsed, hosted, written: _, ...step }) => {
+    const instead = (isHosted ? hosted : undefined) ?? rehearsed;
+    return isRehearsal && instead !== undefined ? { ...step, block: { ...instead, ...ofPart(step) } } : step;
+  });
   const { system, front } = runbook;
   if (system === undefined) return { ...runbook, steps: chosen };
   const steps = isRehearsal ? chosen.map((step) => withoutOpenCondition(step, chosen)) : chosen;
@@ -35,6 +37,19 @@ export function runbookForMode(read: Runbook, mode: Mode, given: readonly string
     front: { ...front, params: Object.fromEntries(params), scratch: Object.fromEntries(scratch) },
     system: { ...system, pins: isRehearsal ? system.rehearsal.pins : system.pins },
   };
+}
+
+/**
+ * For a laptop that cannot create the throwaway host. The data is still restored to temporary targets.
+ * @param lacking What the steps that need the host require.
+ */
+export function withoutThrowawayHost(runbook: Runbook, lacking: string): Runbook {
+  const steps = runbook.steps.map(({ hosted, ...step }) =>
+    hosted !== undefined && !isLeftOut(hosted) && step.rehearsed !== undefined && isLeftOut(step.rehearsed)
+      ? { ...step, rehearsed: { ...step.rehearsed, proven_by: lacking } }
+      : step,
+  );
+  return { ...runbook, steps };
 }
 
 /** A partial runbook's changes to the live block also apply in a rehearsal. */

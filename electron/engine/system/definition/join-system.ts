@@ -12,7 +12,7 @@ import type { FieldLocator } from '../../runbooks/format/draft.ts';
 import { deriveChecks } from './derived-checks.ts';
 import { TargetError } from './places/place-kind.ts';
 import type { System } from './system.ts';
-import { namesPlace, rehearseStep } from './rehearsed-steps.ts';
+import { namesPlace, rebuilds, rehearseStep } from './rehearsed-steps.ts';
 import { ResolvedTargets } from './resolved-targets.ts';
 import { compileCheck, compileStep } from './compile.ts';
 import { listPlaceFiles } from './place-files.ts';
@@ -74,7 +74,7 @@ export class SystemJoiner {
     if (this.#system === null) return { checks: runbook.checks };
     const { file, definition, values } = this.#system;
     const formerly = Object.values(this.#system.former.runbooks?.[runbook.front.id]?.checks ?? {});
-    const scratch = { ...scene.scratch };
+    const scratch = { ...scene.scratch, ...this.#rehearseOnHost(runbook.steps) };
     // Mutate the check, because the linter looks up its line by object identity.
     for (const check of runbook.checks) {
       const written = this.#checks.find((one) => one.id === check.id && namesPlace(one));
@@ -97,6 +97,24 @@ export class SystemJoiner {
         rehearsal: { pins: scene.pins(), scratch },
       },
     };
+  }
+
+  /** Adds the `hosted` variant of each step, and returns the sandbox resources that these use. */
+  #rehearseOnHost(steps: readonly Step[]): ResolvedTargets['scratch'] {
+    if (!rebuilds(steps)) return {};
+    const scene = new ResolvedTargets(this.#live.system, 'hosted');
+    const before: Step[] = [];
+    for (const step of steps) {
+      const read = this.#steps.get(step.block);
+      const copy: Step = { ...step, rehearsed: undefined };
+      if (read !== undefined)
+        this.#trying(read.locate, () =>
+          rehearseStep(copy, read.written, { scene, checks: this.#checks, before, system: this.#system }),
+        );
+      if (JSON.stringify(copy.rehearsed) !== JSON.stringify(step.rehearsed)) step.hosted = copy.rehearsed ?? step.block;
+      before.push(copy);
+    }
+    return scene.scratch;
   }
 
   #trying<T>(locate: FieldLocator, spell: () => T): T | null {

@@ -35,7 +35,11 @@ export function rehearseStep(
   if (JSON.stringify(rehearsed) !== JSON.stringify(step.block)) step.rehearsed = rehearsed;
 }
 
-const isLeftOut = ({ modes }: StepBlock): boolean => modes?.rehearsal === 'simulate' || modes?.rehearsal === 'skip';
+/** Only a runbook that rebuilds the system can be rehearsed on an empty host. */
+export const rebuilds = (steps: readonly Step[]): boolean => steps.some(({ block }) => block.at?.does === 'rebuild');
+
+export const isLeftOut = ({ modes }: StepBlock): boolean =>
+  modes?.rehearsal === 'simulate' || modes?.rehearsal === 'skip';
 
 function inSandbox(
   live: StepBlock,
@@ -43,7 +47,8 @@ function inSandbox(
   { scene, checks, before, system }: RehearsalContext,
 ): StepBlock {
   try {
-    if (system !== null && isHealthCheckStep(written, scene.system) && system.definition.rehearsal?.works === undefined)
+    const hasNothingToAsk = scene.hosted === undefined && scene.system?.rehearsal?.works === undefined;
+    if (system !== null && isHealthCheckStep(written, scene.system) && hasNothingToAsk)
       return compileApplicationCheck(written, { scene, system, before });
     const block = compileStep(written, scene);
     const check = block.kind === 'check' ? checks.find(({ id }) => id === block.check) : undefined;

@@ -7,6 +7,7 @@ import { closestWord } from '../../base/files/lint-finding.ts';
 import { behaviourOf, kindOf } from './places/behaviour-of.ts';
 import { toArgv } from './places/command-words.ts';
 import { ASK_CLUSTER, PINNED_FIELDS } from './places/kubernetes.ts';
+import { THROWAWAY_LOGIN, throwawayHost } from './places/throwaway-host.ts';
 import { type PlacedCommand, TargetError, type ResolvedPlace } from './places/place-kind.ts';
 
 /** This target always exists. Its steps run locally in every mode. */
@@ -25,14 +26,17 @@ const scratchName = (place: string): string => `place_${place.replaceAll('-', '_
 export class ResolvedTargets {
   readonly system: SystemFile | null;
   readonly isRehearsal: boolean;
+  /** The target that a throwaway host replaces in this rehearsal, if any. */
+  readonly hosted: string | undefined;
   /** Sandbox resources required by the temporary targets resolved so far. */
   readonly scratch: Record<string, ScratchSpec> = {};
   readonly #isPinned: boolean;
 
   /** @param system Null for a runbook without a system file. */
-  constructor(system: SystemFile | null, use: 'live' | 'rehearsal' | 'check', isPinned = use !== 'check') {
+  constructor(system: SystemFile | null, use: 'live' | 'rehearsal' | 'hosted' | 'check', isPinned = use !== 'check') {
     this.system = system;
-    this.isRehearsal = use === 'rehearsal';
+    this.isRehearsal = use === 'rehearsal' || use === 'hosted';
+    this.hosted = use === 'hosted' ? system?.snapshot?.on : undefined;
     this.#isPinned = isPinned;
   }
 
@@ -44,11 +48,35 @@ export class ResolvedTargets {
     if (name === THIS_LAPTOP) return this.#resolved(name, 'laptop', null);
     const live = this.system?.places?.[name];
     const sandbox = this.isRehearsal ? this.system?.rehearsal?.places?.[name] : undefined;
+    if (name === this.hosted && sandbox !== 'none') return this.#throwaway(name, sandbox);
+    if (live !== undefined && sandbox !== 'none' && this.isOnThrowawayHost(name)) return this.#onItsParent(name, live);
     if (typeof sandbox === 'object') return this.#onItsParent(name, sandbox);
     if (live === undefined) throw this.#unknown(name);
     if (!this.isRehearsal) return this.#onItsParent(name, live);
     if (sandbox === 'none') throw new NoSandbox(name);
     return (sandbox === undefined ? this.#insideSandbox(name, live) : null) ?? this.#temporary(name, live);
+  }
+
+  /** Such a target always follows the host: the application needs it there, and its own address leads nowhere. */
+  isOnThrowawayHost(name: string): boolean {
+    const place = this.system?.places?.[name];
+    const parent = place === undefined ? undefined : parentNameOf(place);
+    return name === this.hosted || (parent !== undefined && this.isOnThrowawayHost(parent));
+  }
+
+  /** To its children it is an SSH host with a root login, so they compile as they do for a live rebuild. */
+  #throwaway(name: string, sandbox: Place | 'temporary' | undefined): ResolvedPlace {
+    const server = typeof sandbox === 'object' ? this.#onItsParent(name, sandbox) : null;
+    if (this.system?.snapshot === undefined || (server !== null && kindOf(server.definition) !== 'ssh'))
+      throw new NoSandbox(name);
+    this.scratch[scratchName(name)] = {
+      kind: 'host',
+      system: this.system.system,
+      runs: 'systemd' in this.system.snapshot ? 'systemd' : 'containers',
+      ...(server === null ? {} : { on: toArgv(wrapForTarget(server, { argv: ['sh'], env: {} })) }),
+    };
+    const behaviour = throwawayHost(`{{scratch.${scratchName(name)}.path}}`, server);
+    return { name, definition: { ssh: THROWAWAY_LOGIN }, behaviour, parent: null, isTemporary: false };
   }
 
   #resolved(name: string, definition: Place, parent: ResolvedPlace | null, isTemporary = false): ResolvedPlace {

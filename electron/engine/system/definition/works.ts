@@ -1,12 +1,14 @@
 /** Compiles the health check step. */
-import { WORKS, type Works } from '../../../contract/application.ts';
+import { SANDBOX_ADDRESS, WORKS, type Works } from '../../../contract/application.ts';
 import type { OutputAssertion } from '../../../contract/assertion.ts';
-import type { SystemFile } from '../../../contract/system.ts';
+import type { Place, SystemFile } from '../../../contract/system.ts';
 import type { WrittenStep, WrittenStepOf } from '../../../contract/written-step.ts';
+import { kindOf } from './places/behaviour-of.ts';
 import { NoSandbox, type ResolvedTargets, THIS_LAPTOP } from './resolved-targets.ts';
 import { expectations } from './step-placer.ts';
 
 export const DEFAULT_HEALTH_CHECK_TIMEOUT = '5m';
+const TO_SANDBOX = ['--connect-to', `::${SANDBOX_ADDRESS}:`];
 export const WHAT_TO_ADD = 'The application or rehearsal.works field in the system file.';
 
 /**
@@ -28,10 +30,11 @@ type IsWorks = { check: typeof WORKS };
  * @throws NoHealthCheckTarget
  */
 export function asWaitStep(step: WrittenStepOf<'check'>, scene: ResolvedTargets): WrittenStepOf<'wait'> {
-  const works = scene.isRehearsal ? scene.system?.rehearsal?.works : scene.system?.works;
+  const works = scene.isRehearsal ? rehearsedWorks(scene) : scene.system?.works;
   if (works === undefined) throw new NoHealthCheckTarget(WHAT_TO_ADD);
   const { check: _, ...own } = step;
   const question = healthCheckPoll(works);
+  if (scene.hosted !== undefined && 'http' in works) question.run = [...question.run, ...TO_SANDBOX];
   return {
     budget: question.within,
     ...own,
@@ -40,6 +43,24 @@ export function asWaitStep(step: WrittenStepOf<'check'>, scene: ResolvedTargets)
     wait_until: { ...question, on: works.on ?? THIS_LAPTOP },
   };
 }
+
+/**
+ * On a throwaway host, production's own health check runs inside the host.
+ * @throws NoHealthCheckTarget
+ */
+function rehearsedWorks(scene: ResolvedTargets): Works | undefined {
+  const { works, places = {}, rehearsal } = scene.system ?? {};
+  if (scene.hosted === undefined || works === undefined) return rehearsal?.works;
+  const [outside] =
+    Object.entries(places).find(([name, place]) => isDatabase(place) && !scene.isOnThrowawayHost(name)) ?? [];
+  if (outside !== undefined)
+    throw new NoHealthCheckTarget(
+      `A live rebuild. The database ${outside} is on another host, which the sandbox cannot reach.`,
+    );
+  return { ...works, on: works.on !== undefined && scene.isOnThrowawayHost(works.on) ? works.on : scene.hosted };
+}
+
+const isDatabase = (place: Place): boolean => ['postgres', 'mysql', 'mongodb'].includes(kindOf(place));
 
 /** Returns the health check's command, expected output and polling settings. */
 export function healthCheckPoll(works: Works) {

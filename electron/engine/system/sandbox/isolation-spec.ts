@@ -2,6 +2,9 @@
 import { VARIABLE_PREFIX } from '../../../contract/application.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { findProgramPath } from '../../base/tool/find-program.ts';
+import { MissingPrerequisiteError } from './throwaway-host.ts';
+
+export { MissingPrerequisiteError };
 
 /** Maps each option to the number of arguments that it takes. */
 const OPTIONS: Readonly<Record<string, number>> = {
@@ -81,11 +84,6 @@ function splitOptions(args: readonly string[]): { given: string[][]; argv: strin
     at += count + 1;
   }
   return { given, argv: args.slice(at + 1) };
-}
-
-/** Thrown if this laptop cannot start the application in isolation. The message names the missing prerequisite. */
-export class MissingPrerequisiteError extends Error {
-  override readonly name = 'MissingPrerequisiteError';
 }
 
 /** @throws MissingPrerequisiteError */

@@ -25,7 +25,7 @@ import { parseIncidentTimes } from '../../incident/incident-times.ts';
 import { runbooksIn } from '../../../../contract/run/snapshot.ts';
 import type { RunManagerDeps } from './run-manager-deps.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
-import { simulateUnstartableApplications } from './leave-out-application.ts';
+import { freezeRehearsal } from './throwaway-hosts.ts';
 import type { ReadinessReport } from '../../../../contract/readiness.ts';
 import { asChosen } from '../../copies/chosen-copies.ts';
 import { judgeStart } from './judge-start.ts';
@@ -67,8 +67,11 @@ export async function createRun(
   const operator = await authenticateOperator(people, request.mode, request.operator, request.passphrase);
   const run = createRunId(clock.now());
   const options = { given: params, mode: request.mode, runDir: runDirPath(dataDir, run), complete: true };
-  const frozen = createRunSnapshot(sources, found.runbook, options, measured);
-  const snapshot = request.mode === 'rehearsal' ? await simulateUnstartableApplications(frozen, deps) : frozen;
+  const freeze = (context: StartContext, root: Runbook) => createRunSnapshot(context, root, options, measured);
+  const snapshot =
+    request.mode === 'rehearsal'
+      ? await freezeRehearsal(freeze, sources, found.runbook, deps)
+      : freeze(sources, found.runbook);
   if (answers !== undefined) checkAnswers(answers, planRun(snapshot));
   const down = findDownAtStart(
     request.mode,

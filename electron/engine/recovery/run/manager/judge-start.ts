@@ -72,5 +72,7 @@ export function startsUnisolatedServer(
 ): boolean {
   if (mode !== 'rehearsal' || canIsolateRehearsal(processEnv, dataDir)) return false;
   const snapshot = attempt(() => createRunSnapshot(sources, runbook, { mode, runDir: '', given: params }, {}));
-  return snapshot !== null && Object.values(allSpecs(snapshot)).some(({ kind }) => kind !== 'directory');
+  return (
+    snapshot !== null && Object.values(allSpecs(snapshot)).some(({ kind }) => kind === 'postgres' || kind === 'mariadb')
+  );
 }

@@ -21,6 +21,7 @@ import {
 import { withToolbox } from '../../../proof/readiness/readiness.ts';
 import type { RunContext } from '../steps/run-context.ts';
 import { discardOutput } from '../steps/run-helper.ts';
+import { startSystemHost } from './throwaway-hosts.ts';
 import type { TemporaryServer } from './guard-clients.ts';
 import { messageOf } from '../../../../contract/errors.ts';
 
@@ -132,6 +133,10 @@ function persistsOnDisk(spec: ScratchSpec): boolean {
 async function startOne(context: RunContext, name: string, spec: ScratchSpec): Promise<Resource> {
   const parent = join(context.dataDir, 'scratch');
   if (spec.kind === 'directory') return persistsOnDisk(spec) ? scratchFolder(context, name) : temporaryFolder(parent);
+  if (spec.kind === 'host') {
+    const host = await startSystemHost(spec, context, context.templateVariables(''));
+    return { values: { path: host.path }, stop: host.stop, left: () => null };
+  }
   const host: ScratchHost = {
     clock: context.clock,
     runTool: (request) => context.runTool({ ...request, output: discardOutput() }),

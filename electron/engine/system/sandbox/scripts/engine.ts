@@ -1,0 +1,76 @@
+/** The scripts that give a throwaway host its own, empty container engine. */
+import { ID_FUNCTIONS } from '../../../base/tool/subordinate-ids.ts';
+
+const PLUGIN_FOLDERS = `"$HOME/.docker/cli-plugins" /usr/local/lib/docker/cli-plugins /usr/local/libexec/docker/cli-plugins \
+/usr/lib/docker/cli-plugins /usr/libexec/docker/cli-plugins`;
+
+/**
+ * `engine find` lists the programs to share, which may be installed outside /usr. `engine install` offers the engine under
+ * the commands of both Docker and Podman, because the steps use those of production.
+ */
+export const ENGINE = String.raw`${ID_FUNCTIONS}
+if [ "$1" = find ]; then
+  if has dockerd && has docker; then names='docker dockerd docker-proxy docker-init containerd containerd-shim-runc-v2 runc'
+  elif has podman; then names='podman podman-compose conmon crun runc'
+  else fail 'A container engine on HERE. Install Docker Engine or Podman.'; fi
+  for name in $names; do
+    has $name && case $(realpath "$(command -v $name)") in /usr/local/*|/[!u]*) echo "$(realpath "$(command -v $name)") /usr/local/bin/$name" ;; esac
+  done >programs
+  for path in $(for one in ${PLUGIN_FOLDERS}; do echo "$one/docker-compose"; done; command -v docker-compose); do
+    [ ! -x "$path" ] || { echo "$(realpath "$path") /usr/local/lib/docker/cli-plugins/docker-compose" >>programs; break; }
+  done
+  echo "$names" >engine-programs
+  exit 0
+fi
+set -e
+offer() { printf '#!/bin/sh\n%s\n' "$2" >"root/usr/local/sbin/$1"; chmod 755 "root/usr/local/sbin/$1"; }
+compose=/usr/local/lib/docker/cli-plugins/docker-compose
+mkdir -p root/etc/docker root/etc/containers
+if grep -q dockerd engine-programs; then
+  offer podman 'exec docker "$@"'; offer podman-compose 'exec docker compose "$@"'
+  echo '{ "rootless": true, "log-opts": { "max-size": "10m" } }' >root/etc/docker/daemon.json
+  exit
+fi
+! grep -q $compose programs || offer podman-compose "DOCKER_HOST=unix:///run/docker.sock exec $compose \"\$@\""
+offer docker '[ "$1" != compose ] || { shift; exec podman-compose "$@"; }; exec podman "$@"'
+printf '%s\n' '[containers]' 'cgroups = "disabled"' 'log_driver = "k8s-file"' 'log_size_max = 10000000' 'keyring = false' 'default_ulimits = []' \
+  '[engine]' 'cgroup_manager = "cgroupfs"' 'events_logger = "file"' >root/etc/containers/containers.conf
+echo '{ "default": [{ "type": "insecureAcceptAnything" }] }' >root/etc/containers/policy.json
+echo 'unqualified-search-registries = ["docker.io"]' >root/etc/containers/registries.conf
+`;
+
+/** Runs inside the host with the arguments of `keep`, and returns when its services answer. `disk - PATH` puts a folder on disk. */
+export const SERVICES = String.raw`
+kind=$1; shift
+fail() { printf 'needs %s\n' "$*"; exit 1; }
+await() { tries=0; until "$@" >/dev/null 2>&1; do [ $((tries += 1)) -lt 600 ] && { [ -z "$daemon" ] || kill -s 0 "$daemon"; } || return; sleep 0.1; done; }
+while [ $# -gt 0 ]; do
+  if [ "$1" = disk ] && [ "$(stat -f -c %T "$(mkdir -p "$3" && echo "$3")")" = tmpfs ]; then
+    data=$(mktemp -d /var/lib/data.XXXXXX); chmod 755 "$data"; mount --bind "$data" "$3"
+  fi
+  shift 3
+done
+in_memory() { mkdir -p "$1"; mount -t tmpfs -o mode=700 secrets "$1"; }
+case $kind in
+  systemd)
+    is_up() { systemctl is-active multi-user.target; }
+    await is_up || fail "A systemd that starts in a user namespace. Error: $(systemctl is-system-running 2>&1)" ;;
+  containers)
+    # The engines store each container's environment in clear.
+    if [ -e /etc/docker/daemon.json ]; then
+      in_memory /var/lib/docker/containers
+      XDG_RUNTIME_DIR=/run setsid dockerd --config-file /etc/docker/daemon.json --host unix:///run/docker.sock --data-root /var/lib/docker \
+        --exec-root /run/docker --pidfile /run/docker.pid </dev/null >/var/log/engine.log 2>&1 &
+    else
+      in_memory /var/lib/containers/storage/libpod; in_memory /var/lib/containers/storage/overlay-containers
+      setsid podman system service --time=0 unix:///run/docker.sock </dev/null >/var/log/engine.log 2>&1 &
+    fi
+    daemon=$!
+    await test -S /run/docker.sock && await docker info ||
+      fail "A container engine that starts in a user namespace. Error: $(tail -n 1 /var/log/engine.log)"
+    # Podman relies on systemd timers for health checks.
+    [ -e /etc/docker/daemon.json ] ||
+      setsid sh -c 'while sleep 2; do podman ps -q --filter health=starting --filter health=unhealthy | xargs -rn1 podman healthcheck run; done' </dev/null >/dev/null 2>&1 &
+    ;;
+esac
+`;

@@ -1,0 +1,70 @@
+/** Starts the throwaway host for a rebuild, and makes sure that a failure on it is not due to the machine. */
+import { join } from 'node:path';
+import { describeError, EngineError } from '../../../contract/errors.ts';
+import type { ScratchSpec } from '../../../contract/front-matter.ts';
+import type { Snapshot } from '../../../contract/snapshot.ts';
+import { askProgram } from '../../base/tool/start-attached.ts';
+import { SnapshotCatalog } from '../snapshot/catalog.ts';
+import { type Laptop, SandboxServer } from './sandbox-server.ts';
+import {
+  enterHost,
+  type HostPlan,
+  MissingPrerequisiteError,
+  startLocalHost,
+  type ThrowawayHost,
+} from './throwaway-host.ts';
+
+export type HostSpec = Extract<ScratchSpec, { kind: 'host' }>;
+
+const PROCESSORS: Readonly<Record<string, string>> = { x86_64: 'amd64', aarch64: 'arm64', armv7l: 'arm' };
+/** Prints each package that is not installed. */
+const MISSING_PACKAGES = `for name; do
+  dpkg-query -W -f '\${db:Status-Status}' -- "$name" 2>/dev/null | grep -q '^installed' || rpm -q -- "$name" >/dev/null 2>&1 || echo "$name"
+done`;
+const MISSING_PROGRAMS = `command -v curl >/dev/null || echo curl
+[ "$0" != containers ] || docker compose version >/dev/null 2>&1 || echo 'Docker Compose or podman-compose'`;
+
+/** @throws MissingPrerequisiteError for this laptop, or EngineError `refused` for a sandbox server. */
+export async function startHostFor({ system, runs, on }: HostSpec, laptop: Laptop): Promise<ThrowawayHost> {
+  const snapshots = new SnapshotCatalog(laptop.dataDir).list(system).toSorted((a, b) => a.id.localeCompare(b.id));
+  const folders = snapshots.flatMap(({ data }) => data.flatMap(({ kind, path }) => (kind === 'folder' && path) || []));
+  const plan: HostPlan = { kind: runs, mounts: [...new Set(folders)].toSorted().map((path) => ['disk', '-', path]) };
+  const server = on === undefined ? null : new SandboxServer(on, laptop);
+  await server?.refuseProduction(snapshots);
+  let host: ThrowawayHost | undefined;
+  try {
+    host = await (server?.start(plan) ?? startLocalHost(plan, join(laptop.dataDir, 'scratch'), laptop.env));
+    const enter = enterHost(host);
+    const inside = async (...args: string[]): Promise<string> =>
+      server === null
+        ? (await askProgram([...enter, 'sh', '-c', ...args], laptop.env)).stdout
+        : (await server.ask(...enter.slice(1), 'sh', '-c', ...args)).stdout.text;
+    const latest = snapshots.at(-1);
+    const packages = latest?.runtime.kind === 'systemd' ? latest.runtime.packages.map(({ name }) => name) : [];
+    const missing = (await inside(`${MISSING_PROGRAMS}\n${MISSING_PACKAGES}`, runs, ...packages)).trim();
+    const where = server?.name ?? 'this laptop';
+    const lacking =
+      (latest && findMismatch(latest, host, where)) ??
+      (missing === '' ? null : `Packages on ${where}. Install: ${missing.split('\n').join(', ').slice(0, 400)}.`);
+    if (lacking !== null) throw new MissingPrerequisiteError(lacking);
+    return host;
+  } catch (thrown) {
+    await host?.stop();
+    if (server === null || !(thrown instanceof MissingPrerequisiteError)) throw thrown;
+    throw new EngineError('refused', `${server.name} cannot be used as a sandbox. Requires: ${describeError(thrown)}`, {
+      hint: 'Fix this, or remove the server from "rehearsal.places" to rehearse on this laptop.',
+    });
+  }
+}
+
+function findMismatch({ host, images, data }: Snapshot, sandbox: ThrowawayHost, where: string): string | null {
+  const processor = PROCESSORS[sandbox.processor] ?? sandbox.processor;
+  const other = [host, ...images]
+    .map((one) => one?.platform.split('/')[1] ?? processor)
+    .find((one) => one !== processor);
+  if (other !== undefined)
+    return `A sandbox server with an ${other} processor under "rehearsal.places". The processor of ${where} is ${processor}.`;
+  // Loading an image needs room for its archive as well.
+  const needed = [...images, ...images, ...data].reduce((sum, { size }) => sum + (size ?? 0), 0);
+  return needed <= sandbox.freeBytes ? null : `${Math.ceil(needed / 1e9)} GB of free disk space on ${where}.`;
+}
