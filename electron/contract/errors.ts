@@ -24,6 +24,12 @@ export const ErrorReason = z.enum([
   'not-a-kit', // the manifest only covers runbooks
   'unknown-signer', // signed by a key that this laptop does not know
   'password-needed', // the target server requires a password or rejected the one given
+  'host-key', // the host's SSH key is new or has changed
+  'login-refused', // the host rejected the SSH login, or sudo asks for a password
+  'unreachable', // the host did not answer, or the connection was lost
+  'outdated-script', // the forced command on the host is from another version or for another system
+  'no-engine', // the host has no container engine that this account may use
+  'nothing-deployed', // the host does not run the project or service
 ]);
 export type ErrorReason = z.infer<typeof ErrorReason>;
 

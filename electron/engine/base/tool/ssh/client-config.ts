@@ -47,3 +47,13 @@ export function writeClientConfig(home: string, accepted: readonly HostKey[]): s
   writeFileSync(join(folder, 'config'), `${lines.join('\n')}\n`, { mode: 0o600 });
   return folder;
 }
+
+/** Returns the variables for passwordless login. Only `ssh` receives them unless they are listed in `env_pass`. */
+export function loginVariables(processEnv: Readonly<Record<string, string | undefined>>): Record<string, string> {
+  return Object.fromEntries(
+    ['SSH_AUTH_SOCK', 'KRB5CCNAME'].flatMap((name) => {
+      const value = processEnv[name];
+      return value === undefined ? [] : [[name, value]];
+    }),
+  );
+}

@@ -4,6 +4,7 @@ import { basename } from 'node:path';
 import type { HostKey } from '../../../../contract/host-key.ts';
 import { findProgram } from '../find-program.ts';
 import type { RunTool, ToolOutcome, ToolRequest } from '../tool.ts';
+import { loginVariables } from './client-config.ts';
 import { Connection } from './connection.ts';
 import { Connections } from './connections.ts';
 import { RemoteStage, type StageProblem } from './remote-stage.ts';
@@ -16,8 +17,6 @@ export interface SshDeps {
   acceptedKeys: () => readonly HostKey[];
 }
 
-/** Variables for passwordless login. Only `ssh` receives them unless they are listed in `env_pass`. */
-const LOGIN_VARIABLES = ['SSH_AUTH_SOCK', 'KRB5CCNAME'];
 const SSH_FAILED = 255;
 
 /** Remote resources that a tool holds while it runs. */
@@ -34,11 +33,7 @@ export class SshTransport {
 
   constructor(deps: SshDeps) {
     this.#deps = deps;
-    this.#login = Object.fromEntries(
-      Object.entries(deps.processEnv).flatMap(([name, value]) =>
-        value !== undefined && LOGIN_VARIABLES.includes(name) ? [[name, value]] : [],
-      ),
-    );
+    this.#login = loginVariables(deps.processEnv);
   }
 
   readonly runTool: RunTool = (request) =>

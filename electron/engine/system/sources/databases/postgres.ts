@@ -1,0 +1,149 @@
+/** Parses the output of `$read_postgres`. */
+import { z } from 'zod';
+import { sqlName } from '../../../../contract/quoting.ts';
+import { nonEmptyLines } from '../../../base/files/characters.ts';
+import { attempt } from '../../../base/platform/attempt.ts';
+import { compareText } from '../host-files.ts';
+import { databaseItem, type DatabaseReading } from './database-reading.ts';
+
+/** An aggregate over no rows is null, and its order is not defined. */
+const rows = <T extends z.ZodType>(item: T) =>
+  z
+    .array(item)
+    .nullable()
+    .transform((all) => (all ?? []).sort((a, b) => compareText(JSON.stringify(a), JSON.stringify(b))));
+
+const Role = z.object({
+  rolname: z.string(),
+  rolsuper: z.boolean(),
+  rolinherit: z.boolean(),
+  rolcreaterole: z.boolean(),
+  rolcreatedb: z.boolean(),
+  rolcanlogin: z.boolean(),
+  rolreplication: z.boolean(),
+  rolbypassrls: z.boolean(),
+  rolconnlimit: z.int(),
+  rolpassword: z.string().nullable(),
+  rolvaliduntil: z.string().nullable(),
+});
+const Server = z.object({
+  version: z.string(),
+  user: z.string(),
+  port: z.int().min(0),
+  available: rows(z.string()),
+  roles: rows(Role),
+  members: rows(z.object({ role: z.string(), member: z.string(), admin: z.boolean() })),
+  settings: rows(z.object({ role: z.string().nullable(), database: z.string().nullable(), values: rows(z.string()) })),
+  databases: rows(
+    z.object({
+      name: z.string(),
+      owner: z.string(),
+      encoding: z.string(),
+      collation: z.string(),
+      size: z.int().min(0),
+      grants: rows(z.object({ to: z.string().nullable(), privilege: z.enum(['CREATE', 'CONNECT', 'TEMPORARY']) })),
+    }),
+  ),
+});
+type Server = z.infer<typeof Server>;
+const Database = z.object({
+  database: z.string(),
+  tables: z.int(),
+  extensions: rows(z.object({ name: z.string(), version: z.string() })),
+});
+
+/** Returns null if the output is not valid. */
+export function parsePostgres(id: string, output: string): DatabaseReading | null {
+  const lines = attempt(() => nonEmptyLines(output).map((line): unknown => JSON.parse(line)));
+  const parsed = z.tuple([Server], Database).safeParse(lines).data;
+  if (parsed === undefined) return null;
+  const [server, ...contents] = parsed;
+  const contentOf = (name: string) => contents.find(({ database }) => database === name);
+  // Every server has a database named postgres. It holds data only if the application uses it.
+  const used = server.databases.filter(({ name }) => name !== 'postgres' || contentOf(name)?.tables !== 0);
+  return {
+    server: {
+      id,
+      engine: 'postgres',
+      version: server.version.split(' ')[0] ?? '',
+      administrator: server.user,
+      port: server.port,
+      available_extensions: server.available,
+      databases: used.map(({ name, owner, encoding, collation }) => {
+        return { name, owner, encoding, collation, extensions: contentOf(name)?.extensions ?? [] };
+      }),
+      accounts: server.roles.map(({ rolname }) => rolname),
+    },
+    accounts: {
+      sql: `${[...server.roles.flatMap(createRole), ...grants(server), ...settings(server)].join(';\n')};\n`,
+      hashes: Object.fromEntries(server.roles.flatMap(({ rolname, rolpassword }) => (rolpassword === null ? [] : [[rolname, rolpassword]]))),
+    },
+    data: used.map(({ name, size }) => databaseItem(id, name, size)),
+  };
+}
+
+/** The result means the same whatever `standard_conforming_strings` is. */
+const literal = (text: string): string => `${text.includes('\\') ? 'E' : ''}'${text.replace(/['\\]/gu, '$&$&')}'`;
+
+function onlyIf(condition: string, statements: readonly string[]): string {
+  const body = `BEGIN IF ${condition} THEN ${statements.join('; ')}; END IF; END`;
+  let tag = '$do$';
+  while (body.includes(tag)) tag = `${tag.slice(0, -1)}_$`;
+  return `DO ${tag} ${body} ${tag}`;
+}
+
+/** The statements run before the restore creates the database, and can run again afterwards. */
+const exists = (database: string | null): string =>
+  database === null ? 'true' : `EXISTS (SELECT FROM pg_database WHERE datname = ${literal(database)})`;
+
+function createRole(role: z.infer<typeof Role>): string[] {
+  const name = sqlName(role.rolname);
+  const flags = Object.entries({
+    SUPERUSER: role.rolsuper,
+    INHERIT: role.rolinherit,
+    CREATEROLE: role.rolcreaterole,
+    CREATEDB: role.rolcreatedb,
+    LOGIN: role.rolcanlogin,
+    REPLICATION: role.rolreplication,
+    BYPASSRLS: role.rolbypassrls,
+  }).map(([flag, isSet]) => (isSet ? flag : `NO${flag}`));
+  const password = role.rolpassword === null ? '' : ` PASSWORD ${literal(role.rolpassword)}`;
+  const until = role.rolvaliduntil === null ? '' : ` VALID UNTIL ${literal(role.rolvaliduntil)}`;
+  return [
+    onlyIf(`NOT EXISTS (SELECT FROM pg_roles WHERE rolname = ${literal(role.rolname)})`, [`CREATE ROLE ${name}`]),
+    `ALTER ROLE ${name} WITH ${flags.join(' ')} CONNECTION LIMIT ${role.rolconnlimit}${password}${until}`,
+  ];
+}
+
+function grants({ members, databases }: Server): string[] {
+  return [
+    ...members
+      .filter(({ member }) => !member.startsWith('pg_'))
+      .map(({ role, member, admin }) => `GRANT ${sqlName(role)} TO ${sqlName(member)}${admin ? ' WITH ADMIN OPTION' : ''}`),
+    ...databases
+      .filter((database) => database.grants.length > 0)
+      .map(({ name, grants: own }) =>
+        onlyIf(exists(name), [
+          `REVOKE ALL ON DATABASE ${sqlName(name)} FROM PUBLIC`,
+          ...own.map(({ to, privilege }) => `GRANT ${privilege} ON DATABASE ${sqlName(name)} TO ${to === null ? 'PUBLIC' : sqlName(to)}`),
+        ]),
+      ),
+  ];
+}
+
+/** `FROM CURRENT` keeps a list such as `search_path` as it is, where a quoted value would become one element. */
+function settings(server: Server): string[] {
+  return server.settings.flatMap(({ role, database, values }) =>
+    values.map((setting) => {
+      const [name = '', ...rest] = setting.split('=');
+      const value = literal(rest.join('='));
+      const subject = `ROLE ${role === null ? 'ALL' : sqlName(role)}${database === null ? '' : ` IN DATABASE ${sqlName(database)}`}`;
+      return onlyIf(
+        exists(database),
+        /^(?:search_path|temp_tablespaces|\w+_preload_libraries)$/u.test(name)
+          ? [`PERFORM set_config(${literal(name)}, ${value}, true)`, `ALTER ${subject} SET ${name} FROM CURRENT`]
+          : [`ALTER ${subject} SET ${sqlName(name)} TO ${value}`],
+      );
+    }),
+  );
+}

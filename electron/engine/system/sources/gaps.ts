@@ -1,0 +1,35 @@
+/** Builds the gaps of a reading. Their texts are stored in clear, so they never contain a value from production. */
+import type { SnapshotGap } from '../../../contract/snapshot.ts';
+import { compareText, type Unreadable } from './host-files.ts';
+
+const MOST_GAPS = 100;
+const ORDER = ['fail', 'unknown', 'warn'];
+
+export const gap = (
+  prerequisite: SnapshotGap['prerequisite'],
+  severity: SnapshotGap['severity'],
+  text: string,
+): SnapshotGap => ({ prerequisite, severity, text: text.slice(0, 2000) });
+
+export function unreadableGap(
+  path: string,
+  { fault, detail }: Unreadable,
+  prerequisite: SnapshotGap['prerequisite'] = 'config',
+  severity: SnapshotGap['severity'] = 'fail',
+): SnapshotGap {
+  const texts = {
+    missing: `${path} does not exist, so a rebuild would lack it. Restore it, or remove the reference to it.`,
+    denied: `${path} cannot be read (permission denied). Log in as root, or set "sudo: true" for the host.`,
+    refused: `${path} is outside the scope of the read-only key. To update the scope, run: blackstart system access NAME`,
+    failed: `${path} cannot be read (${detail}). Fix this on the host, then refresh the snapshot.`,
+  };
+  return gap(prerequisite, severity, texts[fault]);
+}
+
+/** Removes duplicates and puts the worst first. Each prerequisite keeps its worst gaps if there are too many. */
+export function sortGaps(gaps: readonly SnapshotGap[]): SnapshotGap[] {
+  const sorted = [...new Map(gaps.map((one) => [`${one.prerequisite} ${one.text}`, one])).values()].sort(
+    (a, b) => ORDER.indexOf(a.severity) - ORDER.indexOf(b.severity) || compareText(a.text, b.text),
+  );
+  return [...Map.groupBy(sorted, (one) => one.prerequisite).values()].flatMap((own) => own.slice(0, MOST_GAPS));
+}

@@ -1,0 +1,191 @@
+/** Sends read-only requests to a production host. One login serves any number of them. */
+import { randomBytes } from 'node:crypto';
+import { EngineError } from '../../../contract/errors.ts';
+import { SNAPSHOT_LIMITS } from '../../../contract/snapshot.ts';
+import { formatBytes, formatDuration } from '../../../contract/wording.ts';
+import { addressOf, type HostAccess, lastWords, logIn, type Login, SHELL_READY } from './host-access.ts';
+import { encodeRequest, GREETING, readScript, REFUSED, scriptVersion, type Subject } from './script/read-script.ts';
+
+export interface HostAnswer {
+  status: number;
+  stdout: Buffer;
+  stderr: string;
+  /** True if the request is outside the scope of the forced command. */
+  isRefused: boolean;
+}
+
+export interface RequestLimits {
+  maxBytes?: number;
+  /** The longest time that the host may stay silent. */
+  timeoutMs?: number;
+}
+
+const ANSWER = { maxBytes: 16 * 1024 ** 2, timeoutMs: 120_000 };
+/** Docker unpacks all images before it sends the first byte. */
+const STREAM = { maxBytes: SNAPSHOT_LIMITS.imageBytes, timeoutMs: 1_800_000 };
+/** Limits the sum of all answers, because they are held in memory. */
+const SESSION_BYTES = 512 * 1024 ** 2;
+const LOGIN_LINES = 1_000;
+
+export class ProductionHost {
+  readonly address: string;
+  /** True if a forced command answers. */
+  isRestricted = false;
+  readonly #login: Login;
+  readonly #signal: AbortSignal;
+  readonly #mark = randomBytes(16).toString('hex');
+  #unread: Buffer = Buffer.alloc(0);
+  #received = 0;
+  #queue: Promise<unknown> = Promise.resolve();
+  #isStarted = false;
+
+  private constructor(access: HostAccess, signal: AbortSignal) {
+    signal.throwIfAborted();
+    this.address = addressOf(access);
+    this.#signal = signal;
+    this.#login = logIn(access);
+    signal.addEventListener('abort', this.#stop);
+  }
+
+  /**
+   * @throws EngineError with the reason `host-key` (a `HostKeyError`), `login-refused`, `unreachable` or
+   * `outdated-script`
+   */
+  static async use<T>(
+    access: HostAccess,
+    subject: Subject,
+    signal: AbortSignal,
+    work: (host: ProductionHost) => Promise<T>,
+  ): Promise<T> {
+    const host = new ProductionHost(access, signal);
+    try {
+      await host.#start(subject);
+      return await work(host);
+    } finally {
+      await host.#close();
+    }
+  }
+
+  /** Streams the output of one request with backpressure. It throws after the last chunk if the request failed. */
+  static async *stream(
+    access: HostAccess,
+    subject: Subject,
+    signal: AbortSignal,
+    { verb, args, ...limits }: { verb: string; args: readonly string[] } & RequestLimits,
+  ): AsyncGenerator<Uint8Array> {
+    const { maxBytes, timeoutMs } = { ...STREAM, ...limits };
+    const host = new ProductionHost(access, signal);
+    try {
+      await host.#start(subject);
+      host.#login.write(encodeRequest('-', verb, args));
+      let size = 0;
+      for (let chunk = await host.#next(timeoutMs); chunk !== null; chunk = await host.#next(timeoutMs)) {
+        size += chunk.length;
+        if (size > maxBytes) throw host.#tooLarge(maxBytes);
+        yield chunk;
+      }
+      const { exitCode, stderr } = await host.#login.ended;
+      if (exitCode !== 0)
+        throw new EngineError('bad', `Copying from ${host.address} failed (${lastWords(stderr)}).`, {
+          hint: exitCode === REFUSED ? UPDATE_SCRIPT : 'Check the connection and the free space there, then try again.',
+        });
+    } finally {
+      await host.#close();
+    }
+  }
+
+  /** Requests are sent at once and answered in order, so all that are awaited together cost one round trip. */
+  ask(verb: string, args: readonly string[] = [], limits: RequestLimits = {}): Promise<HostAnswer> {
+    this.#login.write(encodeRequest(this.#mark, verb, args));
+    const answer = this.#queue.then(async () => {
+      const stdout = await this.#readUntil(`\n${this.#mark} `, { ...ANSWER, ...limits });
+      const [status = '', ...words] = (await this.#readUntil(`\n${this.#mark} `, ANSWER)).toString().split(' ');
+      const code = /^\d+$/u.test(status) ? Number(status) : 1;
+      return { status: code, stdout, stderr: words.join(' '), isRefused: code === REFUSED };
+    });
+    this.#queue = answer;
+    answer.catch(() => {}); // After a failure, the caller may never await the later requests.
+    return answer;
+  }
+
+  /** Skips whatever the login shell prints first. */
+  async #start(subject: Subject): Promise<void> {
+    for (let count = 0; count < LOGIN_LINES; count += 1) {
+      const [first, version, restricted] = (await this.#readUntil('\n', ANSWER)).toString().split(' ');
+      // The braces make the shell parse the entire script before it reads a request.
+      if (first === SHELL_READY) this.#login.write(`{\n${readScript(subject, null)}\nexit\n}\n`);
+      if (first !== GREETING) continue;
+      if (version !== scriptVersion(subject))
+        throw new EngineError(
+          'refused',
+          `The forced command on ${this.address} is for another version of Blackstart or another system.`,
+          { reason: 'outdated-script', hint: UPDATE_SCRIPT },
+        );
+      this.isRestricted = restricted === 'yes';
+      this.#isStarted = true;
+      return;
+    }
+    this.#stop();
+    throw await this.#login.failure();
+  }
+
+  async #readUntil(end: string, { maxBytes, timeoutMs }: Required<RequestLimits>): Promise<Buffer> {
+    const parts: Buffer[] = [];
+    let size = 0;
+    for (;;) {
+      const at = this.#unread.indexOf(end);
+      const taken = at === -1 ? Math.max(0, this.#unread.length - end.length) : at;
+      parts.push(this.#unread.subarray(0, taken));
+      size += taken;
+      if (size > maxBytes) throw this.#tooLarge(maxBytes);
+      this.#unread = this.#unread.subarray(at === -1 ? taken : at + end.length);
+      if (at !== -1) return Buffer.concat(parts);
+      const chunk = await this.#next(timeoutMs);
+      if (chunk === null) throw await (this.#isStarted ? this.#lost() : this.#login.failure());
+      this.#received += chunk.length;
+      if (this.#received > SESSION_BYTES) throw this.#tooLarge(SESSION_BYTES);
+      this.#unread = Buffer.concat([this.#unread, chunk]);
+    }
+  }
+
+  async #next(timeoutMs: number): Promise<Uint8Array | null> {
+    const waited = new AbortController();
+    const timer = setTimeout(() => {
+      waited.abort();
+      this.#stop();
+    }, timeoutMs);
+    const read = await this.#login.output.next().catch(() => null);
+    clearTimeout(timer);
+    this.#signal.throwIfAborted();
+    if (waited.signal.aborted)
+      throw new EngineError('bad', `Reading ${this.address} timed out after ${formatDuration(timeoutMs / 1000)}.`, {
+        reason: 'unreachable',
+        hint: 'Check whether the host or one of its disks is stuck, then try again.',
+      });
+    return read === null || read.done === true ? null : read.value;
+  }
+
+  async #lost(): Promise<EngineError> {
+    const { stderr } = await this.#login.ended;
+    return new EngineError('bad', `The connection to ${this.address} was lost (${lastWords(stderr)}).`, {
+      reason: 'unreachable',
+      hint: 'Check the network, then try again.',
+    });
+  }
+
+  #tooLarge(limit: number): EngineError {
+    return new EngineError('refused', `The answer from ${this.address} is larger than ${formatBytes(limit)}.`, {
+      hint: 'Leave large services or folders out of the snapshot.',
+    });
+  }
+
+  readonly #stop = (): void => this.#login.stop();
+
+  async #close(): Promise<void> {
+    this.#signal.removeEventListener('abort', this.#stop);
+    this.#stop();
+    await this.#login.ended;
+  }
+}
+
+export const UPDATE_SCRIPT = 'Install the current script on the host. To print it, run: blackstart system access NAME';
