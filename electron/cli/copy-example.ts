@@ -9,10 +9,11 @@ import {
   listKeptNames,
   listOpenValues,
   type OpenValue,
+  planCopy,
   requireFreeFolder,
-  saveCopy,
   setValue,
 } from '../engine/system/plan/templates/copy-example.ts';
+import { savePlan } from '../engine/system/plan/save-plan.ts';
 import { QuestionCancelled } from './question-cancelled.ts';
 import { Questions } from './run-in-terminal/questions.ts';
 import type { Session } from './session.ts';
@@ -38,7 +39,8 @@ export async function copyExampleSystem(session: Session, example: string, optio
   requireFreeFolder(folder);
   for (const [name, value] of Object.entries(given)) setValue(copy, name, value);
   if (terminal.interactive) await askValues(session, copy);
-  const runbooks = saveCopy(copy, folder);
+  const { plan, ids: runbooks } = planCopy(copy, folder);
+  savePlan(plan);
   terminal.document({ system, path: folder, runbooks });
   terminal.line(`Created system ${system} in ${folder} with these draft runbooks: ${runbooks.join(', ')}.`);
   terminal.line(

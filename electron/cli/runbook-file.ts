@@ -1,6 +1,5 @@
 /** Helpers shared by the commands that create runbooks. */
 import { join } from 'node:path';
-import { saveRunbook } from '../engine/runbooks/authoring/save-runbook.ts';
 import { RUNBOOK_SUFFIX } from '../engine/runbooks/format/library.ts';
 import type { Session } from './session.ts';
 import type { Terminal } from './terminal.ts';
@@ -10,18 +9,6 @@ export const OUT_OPTION = ['--out <path>', 'output file or folder (default: the 
 
 export function newRunbookPath(session: Session, id: string, out = '.'): string {
   return session.path(out.endsWith('.md') ? out : join(out, `${id}${RUNBOOK_SUFFIX}`));
-}
-
-/** @returns the path of the new file */
-export function saveNewRunbook(
-  session: Session,
-  { id, text }: { id: string; text: string },
-  out = '.',
-  beside: Readonly<Record<string, string>> = {},
-): string {
-  const path = newRunbookPath(session, id, out);
-  saveRunbook(path, text, null, beside);
-  return path;
 }
 
 export function printFindings(

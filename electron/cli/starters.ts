@@ -1,9 +1,11 @@
 /** Lists, copies and suggests runbook templates. */
 import { existsSync, statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { EngineError } from '../contract/errors.ts';
 import type { BackupProof } from '../contract/prove.ts';
 import { listStarters, readStarter, starterFor, takesBackup } from '../engine/system/plan/templates/starters.ts';
-import { saveStarter } from '../engine/system/plan/templates/save-starter.ts';
+import { savePlan } from '../engine/system/plan/save-plan.ts';
+import { planStarter } from '../engine/system/plan/templates/plan-starter.ts';
 import { newRunbookPath } from './runbook-file.ts';
 import type { Session } from './session.ts';
 import { isProven } from '../contract/nightly.ts';
@@ -36,7 +38,9 @@ export function copyStarter(session: Session, from: string, options: { backup?: 
   const { id, tried, untried } = starter;
   const backups = options.backup === undefined ? null : backupPattern(session, options.backup);
   const path = newRunbookPath(session, id, options.out);
-  const system = saveStarter(starter, { path, id, author: currentAuthor(), backups });
+  const plan = planStarter(starter, { path, id, author: currentAuthor(), backups });
+  savePlan(plan);
+  const system = join(dirname(path), plan.systemFile);
   const { terminal } = session;
   terminal.document({ id, path, system_file: system, tried, untried });
   terminal.line(`Created draft runbook ${path}.`);

@@ -53,6 +53,7 @@ it.each(Object.entries(RELEASED))('%s knows its released names, and asks nothing
   const known = [...[...steps, ...checks].map(({ id }) => id), ...(former?.removed ?? [])];
   const asking = steps.filter(({ block }) => block.kind === 'manual' || block.point_of_no_return === true);
   expect(front.id).toBe(released.id);
+  expect(globSync(join(here.folder, '*former.yaml'))).toEqual([]);
   expect(released.params.filter((one) => front.params?.[one] === undefined || system?.unasked[one])).toEqual([]);
   expect([...released.steps, ...released.checks].map(today).filter((id) => !known.includes(id))).toEqual([]);
   expect(asking.map(({ id }) => id)).toEqual(released.asked.map(today));

@@ -14,8 +14,10 @@ import { unreviewedSteps } from '../../engine/runbooks/format/unreviewed.ts';
 import { CliCommand } from '../cli-command.ts';
 import { QuestionCancelled } from '../question-cancelled.ts';
 import { Questions } from '../run-in-terminal/questions.ts';
-import { newRunbookPath, OUT_OPTION, saveNewRunbook } from '../runbook-file.ts';
-import { importDraft } from '../../engine/console/tasks/runbooks.ts';
+import { newRunbookPath, OUT_OPTION } from '../runbook-file.ts';
+import { currentAuthor, importDraft } from '../../engine/console/tasks/runbooks.ts';
+import { planImport } from '../../engine/system/plan/plan-import.ts';
+import { savePlan } from '../../engine/system/plan/save-plan.ts';
 
 export function runbookImportCommand(): CliCommand {
   return new CliCommand('import')
@@ -26,18 +28,13 @@ export function runbookImportCommand(): CliCommand {
     .handle(async (session, file: string, { out }: { out?: string }) => {
       const { terminal } = session;
       const placed = await importDraft(session.path(file), true);
-      const free = findFreeSystemFile(newRunbookPath(session, placed.id, out), placed.id);
-      const isTaken = placed.system !== null && free === null;
-      const { id, text, system, format, steps, notes, summary } = isTaken
-        ? await importDraft(session.path(file))
-        : placed;
-      const path = saveNewRunbook(
-        session,
-        { id, text },
-        out,
-        system === null || free === null ? {} : { [free]: system },
-      );
-      const system_file = system === null ? null : free;
+      const path = newRunbookPath(session, placed.id, out);
+      const hasHosts = Object.keys(placed.places).length > 0;
+      const system_file = hasHosts ? findFreeSystemFile(path, placed.id) : null;
+      const isTaken = hasHosts && system_file === null;
+      const draft = isTaken ? await importDraft(session.path(file)) : placed;
+      const { id, text, format, steps, notes, summary } = draft;
+      savePlan(planImport(draft, currentAuthor(), path, system_file));
       const { findings } = checkRunbookText(text, path, new Date());
       terminal.document({ id, path, system_file, format, steps, notes, findings });
       terminal.line(

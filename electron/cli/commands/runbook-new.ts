@@ -5,11 +5,12 @@ import { NEW_RUNBOOK_QUESTIONS, NO_ANSWERS, type NewRunbookAnswers } from '../..
 import { CliCommand } from '../cli-command.ts';
 import { QuestionCancelled } from '../question-cancelled.ts';
 import { Questions } from '../run-in-terminal/questions.ts';
-import { OUT_OPTION, saveNewRunbook } from '../runbook-file.ts';
+import { newRunbookPath, OUT_OPTION } from '../runbook-file.ts';
 import type { Session } from '../session.ts';
 import { copyStarter, printStarters } from '../starters.ts';
 import { parseTypedPath } from '../../engine/base/files/typed-path.ts';
 import { composeRunbook } from '../../engine/console/tasks/runbooks.ts';
+import { savePlan } from '../../engine/system/plan/save-plan.ts';
 import { listExamples } from '../../engine/system/plan/templates/copy-example.ts';
 import { copyExampleSystem, type CopyOptions } from '../copy-example.ts';
 import { appendParam } from '../option-values.ts';
@@ -81,9 +82,10 @@ export function runbookNewCommand(): CliCommand {
       const { terminal } = session;
       const answers = await askMissing(session, options);
       const place = session.path(parseTypedPath(answers.backup, homedir()));
-      const { known, ...written } = await composeRunbook(session.writer, answers, place);
-      const path = saveNewRunbook(session, written, options.out);
-      terminal.document({ id: written.id, path });
+      const { known, plan } = await composeRunbook(session.writer, answers, place);
+      const path = (plan.path = newRunbookPath(session, plan.id, options.out));
+      savePlan(plan);
+      terminal.document({ id: plan.id, path });
       terminal.line(`Created draft runbook ${path}.`);
       terminal.line(
         known === null

@@ -11,6 +11,8 @@ import { interpolate, readComposeFile } from '../../../electron/engine/system/sa
 import { MissingPrerequisiteError } from '../../../electron/engine/system/sandbox/isolation-spec.ts';
 import { parseScenario } from '../../../electron/engine/recovery/tabletop/scenario/parse-scenario.ts';
 import { writeScenario } from '../../../electron/engine/recovery/tabletop/scenario/write-scenario.ts';
+import { planImport } from '../../../electron/engine/system/plan/plan-import.ts';
+import { writePlan } from '../../../electron/engine/system/plan/write-plan.ts';
 import { importRunbook } from '../../../electron/engine/runbooks/authoring/import-runbook.ts';
 import { lintDraft } from '../../../electron/engine/runbooks/format/lint.ts';
 import { parseRunbook } from '../../../electron/engine/runbooks/format/parse.ts';
@@ -129,8 +131,10 @@ it('a damaged page with logins is imported as a valid runbook with its system fi
     { rounds: 20, refusals: [EngineError] },
     (bytes) => {
       writeFileSync(file, bytes);
-      const { text, system } = importRunbook(file, { owner: 'platform', now: NOW }, true);
-      const { findings } = withSystem(text, system === null ? null : Buffer.from(system));
+      const author = { owner: 'platform', now: NOW };
+      const plan = planImport(importRunbook(file, author, true), author, join(bench.folder, 'w.runbook.md'), 'system.yaml');
+      const { runbook, beside } = writePlan(plan);
+      const { findings } = withSystem(runbook, Buffer.from(beside.get('system.yaml') ?? ''));
       expect(findings.filter(({ severity }) => severity === 'error')).toEqual([]);
     },
   );

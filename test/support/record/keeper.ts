@@ -15,7 +15,8 @@ import { chooseEscrowKey } from '../../../electron/engine/console/tasks/choose-e
 import { editSystem } from '../../../electron/engine/console/tasks/edit-system.ts';
 import { draftEscrow } from '../../../electron/engine/console/tasks/escrow-draft.ts';
 import { SheetReadBack } from '../../../electron/engine/escrow/register/read-back.ts';
-import { saveStarter } from '../../../electron/engine/system/plan/templates/save-starter.ts';
+import { savePlan } from '../../../electron/engine/system/plan/save-plan.ts';
+import { planStarter } from '../../../electron/engine/system/plan/templates/plan-starter.ts';
 import { readStarter } from '../../../electron/engine/system/plan/templates/starters.ts';
 import type { RunCommand } from '../../../electron/contract/run.ts';
 import { typedPage } from '../paper-sheets.ts';
@@ -132,7 +133,7 @@ async function keepSystem(): Promise<void> {
   const own = join(disk, 'own', 'redis');
   const author = { owner: by, now: new Date() };
   say('begin');
-  saveStarter(readStarter('redis'), { path: join(own, 'cache.runbook.md'), id: 'cache', author, backups: null });
+  savePlan(planStarter(readStarter('redis'), { path: join(own, 'cache.runbook.md'), id: 'cache', author, backups: null }));
   say('ack');
   await addSigned(own);
   say('ack');

@@ -2,9 +2,9 @@
 import type { NewRunbookAnswers } from '../../../contract/new-runbook.ts';
 import { accountName } from '../../base/platform/account-name.ts';
 import { findKnownBackup } from '../../runbooks/authoring/known-backup.ts';
-import { writeNewRunbook } from '../../runbooks/authoring/new-runbook.ts';
 import type { Author } from '../../runbooks/authoring/runbook-text.ts';
 import { entryError, type LibraryEntry } from '../../runbooks/format/library.ts';
+import { planBlank } from '../../system/plan/plan-blank.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 
 export const currentAuthor = (): Author => ({ owner: accountName(), now: new Date() });
@@ -12,7 +12,7 @@ export const currentAuthor = (): Author => ({ owner: accountName(), now: new Dat
 /** @param open Only called if `backupPath` exists. */
 export async function composeRunbook(open: () => DataFolder, answers: NewRunbookAnswers, backupPath: string) {
   const known = await findKnownBackup(backupPath, (at) => open().proofs.recognise({ at }));
-  return { ...writeNewRunbook(answers, currentAuthor(), known), known };
+  return { plan: planBlank(answers, currentAuthor(), known), known };
 }
 
 export async function importDraft(path: string, withPlaces = false) {

@@ -5,6 +5,7 @@ import { checkRunbookText, markReviewed, saveRunbook } from '../../runbooks/auth
 import { needsImport } from '../../runbooks/own-runbooks/needs-import.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { readTextFile } from '../../base/files/read-text-file.ts';
+import { writePlan } from '../../system/plan/write-plan.ts';
 import type { Handlers } from './serve-page.ts';
 import { composeRunbook, importDraft } from '../tasks/runbooks.ts';
 
@@ -14,7 +15,7 @@ export function authoringHandlers(folder: DataFolder, changed: () => void) {
       // Wait for the next answer before using the path, because a partially typed path may point to an unintended
       // folder.
       const place = answers.onto === '' ? '' : answers.backup.trim();
-      const { text } = await composeRunbook(() => folder, answers, place);
+      const text = writePlan((await composeRunbook(() => folder, answers, place)).plan).runbook;
       return { text, ...checkRunbookText(text, null, new Date()) };
     },
     'runbook.identify': ({ path }) => ({ needs_import: needsImport(path) }),

@@ -15,7 +15,8 @@ import { normalizeWords } from '../nightly/auditor-pick.ts';
 import { signProofPage } from '../../reports/signed-pages/proof-page.ts';
 import { writeReport } from '../../reports/run-report/write-report.ts';
 import { RUNBOOK_SUFFIX } from '../../runbooks/format/library.ts';
-import { saveStarter } from '../../system/plan/templates/save-starter.ts';
+import { savePlan } from '../../system/plan/save-plan.ts';
+import { planStarter } from '../../system/plan/templates/plan-starter.ts';
 import { readStarter, starterFor, takesBackup } from '../../system/plan/templates/starters.ts';
 import { BackupOpener, resolveTypedPath } from './backup-opener.ts';
 import { ProveWorker } from './prove-worker.ts';
@@ -136,7 +137,7 @@ export function proveHandlers(folder: DataFolder, publisher: EventPublisher) {
       // A runbook saved from the same restore test may already use the template's default id and file name.
       const ownId = `${starter.name}-recovery`;
       const path = join(into, `${ownId}${RUNBOOK_SUFFIX}`);
-      saveStarter(starter, { path, id: ownId, author: { owner: by, now: new Date(clock.now()) }, backups });
+      savePlan(planStarter(starter, { path, id: ownId, author: { owner: by, now: new Date(clock.now()) }, backups }));
       return { path };
     },
   } satisfies Partial<Handlers>;

@@ -26,6 +26,17 @@ export function withEntries(given: string, field: string, entries: object): stri
   return `${text.slice(0, pair.key.range[0])}${formatYaml({ [field]: all })}\n${after}`;
 }
 
+/** Appends a top-level field, or replaces its value. An undefined value changes nothing. */
+export function withTopField(given: string, field: string, value: unknown): string {
+  if (value === undefined) return given;
+  const text = given.endsWith('\n') ? given : `${given}\n`;
+  const { contents } = parseDocument(text);
+  const pair = isMap(contents) ? contents.items.find(({ key }) => isScalar(key) && key.value === field) : undefined;
+  const written = `${formatYaml({ [field]: value })}\n`;
+  if (pair === undefined || !isNode(pair.value)) return `${text}${written}`;
+  return `${text.slice(0, pair.key.range[0])}${written}${text.slice(endOfLine(text, pair.value.range[1]))}`;
+}
+
 /** Sets one field at any depth. Surrounding lines are preserved unless a parent map has to be created. */
 export function withField(text: string, path: readonly string[], value: string | number): string {
   const document = parseDocument(text);

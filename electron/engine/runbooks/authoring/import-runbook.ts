@@ -1,6 +1,7 @@
 /** Creates a draft runbook from a page, script or job. Nothing in the original is executed. */
 import { basename } from 'node:path';
 import type { ImportNote } from '../../../contract/authoring.ts';
+import type { Place } from '../../../contract/system.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
 import { nullIfTooDeep } from '../../../contract/nesting.ts';
@@ -18,7 +19,6 @@ import {
   formatBlock,
   formatFence,
   formatFrontMatter,
-  formatYaml,
   shorten,
   toId,
   type Author,
@@ -28,8 +28,9 @@ import { wordSet, tooDeepToImport } from './source.ts';
 export interface ImportedRunbook {
   id: string;
   text: string;
-  /** A system file that defines the hosts the steps run on, or null if all steps run locally. */
-  system: string | null;
+  title: string;
+  /** The hosts that the steps run on, for a system file. */
+  places: Record<string, Place>;
   format: string;
   steps: { commands: number; by_hand: number };
   notes: ImportNote[];
@@ -211,7 +212,8 @@ function importFile(path: string, author: Author, withPlaces: boolean): Imported
   return {
     id,
     text: formatDraft(front, drafter).text,
-    system: used.length === 0 ? null : `${formatYaml({ blackstart: 1, system: id, title, places })}\n`,
+    title,
+    places,
     format: source.format,
     steps: { commands, by_hand: steps.length - commands },
     notes,

@@ -41,6 +41,13 @@ export function formatFrontMatter(
   return `---\n${formatYaml({ blackstart: 1, id, title, system, owner, reviewed, severity: 'high', draft: true, ...rest })}\n---`;
 }
 
+/** Sets the owner and the review date in a runbook or system file that has them. */
+export function withAuthor(text: string, { owner, now }: Author): string {
+  return text
+    .replace(/^owner: .*/mu, () => `owner: ${JSON.stringify(owner)}`)
+    .replace(/^reviewed: .*/mu, `reviewed: ${now.toISOString().slice(0, 10)}`);
+}
+
 export function escapeTemplate(text: string): string {
   return text.replaceAll('{{', '{{{{');
 }
@@ -54,6 +61,9 @@ export function shorten(text: string, most: number): string {
   const line = text.replace(/\s+/gu, ' ').trim();
   return line.length <= most ? line : `${line.slice(0, most).replace(/ \S*$/u, '')}…`;
 }
+
+export const asProse = (text: string): string =>
+  escapeTemplate(escapeMarkdown(shorten(text.replace(/\p{C}/gu, ' '), 400)));
 
 export function toId(words: string, fallback: string): string {
   const plain = words.normalize('NFKD').replace(/\p{M}/gu, '').toLowerCase();

@@ -1,9 +1,10 @@
 /** Saves a runbook to the user's folder without overwriting changes that they have not seen. */
 import { hash } from 'node:crypto';
-import { existsSync, realpathSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, realpathSync, rmSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { createFolderDurably, withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
+import { attempt } from '../../base/platform/attempt.ts';
 import { RUNBOOK_SUFFIX } from '../format/library.ts';
 import { readRunbookBytes } from '../format/read-runbook.ts';
 import type { CheckedText } from '../../../contract/authoring.ts';
@@ -15,7 +16,7 @@ import { findSystem, SYSTEM_FILE } from '../../system/definition/read-system.ts'
 
 /**
  * @param replaces Digest of the file when it was opened, or null for a new file.
- * @param beside New files that the runbook depends on, keyed by path. They are written first, so a power failure cannot
+ * @param beside Files that the runbook depends on, keyed by path. They are written first, so a power failure cannot
  * leave the runbook without them.
  * @returns The digest of the saved file.
  */
@@ -38,13 +39,24 @@ export function saveRunbook(
     throw new EngineError('refused', `The file ${path} has changed since you opened it.`, {
       hint: 'Reopen the file, or save under a different name.',
     });
-  withDiskErrors('saving the runbook', () => {
-    createFolderDurably(dirname(path));
-    for (const [file, content] of Object.entries(beside)) writeFileDurably(file, content, 0o644);
-    if (exists) writeFileDurably(realpathSync(path), text, statSync(path).mode & 0o777);
-    else writeFileDurably(path, text, 0o644);
-  });
+  withDiskErrors('saving the runbook', () => writeAllOrNone([...Object.entries(beside), [path, text]]));
   return hash('sha256', text);
+}
+
+function writeAllOrNone(files: readonly (readonly [path: string, text: string])[]): void {
+  const undo: (() => void)[] = [];
+  try {
+    for (const [path, text] of files) {
+      createFolderDurably(dirname(path));
+      const before = existsSync(path) ? readFileSync(path) : null;
+      const [real, mode] = before === null ? [path, 0o644] : [realpathSync(path), statSync(path).mode & 0o777];
+      writeFileDurably(real, text, mode);
+      undo.unshift(() => (before === null ? rmSync(path) : writeFileDurably(real, before, mode)));
+    }
+  } catch (thrown) {
+    for (const one of undo) attempt(one);
+    throw thrown;
+  }
 }
 
 /** Lints and parses a runbook that is being edited. */

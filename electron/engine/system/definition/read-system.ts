@@ -11,6 +11,7 @@ import { validateBlock } from '../../base/files/validate.ts';
 import { parseBlock } from '../../base/files/yaml-block.ts';
 import type { FieldLocator } from '../../runbooks/format/draft.ts';
 import { digestOf, type ReadBeside } from '../../runbooks/format/includes.ts';
+import { releasedNamesOf } from './released-names.ts';
 import { checkSystem } from './system-rules.ts';
 import type { System } from './system.ts';
 import { isBlankYaml } from '../../base/files/read-yaml.ts';
@@ -57,7 +58,7 @@ export function findSystem(name: unknown, readBeside: ReadBeside): SystemLookup 
     if (file !== SYSTEM_FILE) lookup.digests[`${id}.${FORMER_FILE}`] = '';
     lookup.digests[formerFile] = digestOf(former);
     const names = former === null ? null : readYaml(FormerFile, textOf(former), formerFile, lookup);
-    const system: System = { file, definition: read.value, values, former: names?.value ?? {}, formerFile };
+    const system: System = { file, definition: read.value, values, former: names?.value ?? releasedNamesOf(read.value), formerFile };
     const { application } = read.value;
     if (application !== undefined && 'compose' in application) {
       system.compose = { file: application.compose, sha256: digestOf(readBeside(application.compose)) };

@@ -2,9 +2,8 @@
  * Saves tested backups as a new system or adds them to an existing one. Runs their checks, writes the files, then links
  * and rehearses the runbook.
  */
-import { hash } from 'node:crypto';
-import { accessSync, constants, existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { accessSync, constants, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { formatCommand } from '../../../contract/describe-assertion.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { isProven } from '../../../contract/nightly.ts';
@@ -13,25 +12,22 @@ import type { BackupProof } from '../../../contract/prove.ts';
 import { actionsOf, type StepBlock } from '../../../contract/step.ts';
 import type { SystemAnswers } from '../../../contract/system-answers.ts';
 import { parseTypedDuration } from '../../../contract/typed-duration.ts';
-import { createFolderDurably, withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
+import { createFolderDurably, withDiskErrors } from '../../base/files/durable-file.ts';
 import { shorten } from '../../runbooks/authoring/runbook-text.ts';
-import { saveRunbook } from '../../runbooks/authoring/save-runbook.ts';
-import { checkIdOfBackup } from '../definition/backups.ts';
+import { SAVED_CHECK } from '../definition/released-names.ts';
 import type { DataFolder } from '../../console/data-folder/open-data-folder.ts';
 import { chooseParts, isPartOf } from './choose-parts.ts';
-import { placeSystem, requireOwnSystem, type SystemFiles } from './own-systems.ts';
-import { addBackup, type PlannedBackup } from './plan-backup.ts';
+import { openPlan, placeSystem, requireOwnSystem, type SystemFiles } from './own-systems.ts';
+import { addBackup, type PlannedBackup, recordTests, typedPassphrases } from './plan-backup.ts';
 import { addChosenPart, addWholeBackup, type ChosenPart } from './plan-parts.ts';
-import { addHost, planService } from './plan-service.ts';
+import { addHost, planRestoreInPlace } from './plan-service.ts';
 import { refusePinnedSnapshot } from './refuse-pinned.ts';
 import { notRehearsed, type Rehearsed, rehearseSaved } from './rehearse-saved.ts';
-import { SystemPlan } from './system-plan.ts';
+import { linkPlan, requireValidPlan, savePlan, signPathOf } from './save-plan.ts';
+import type { SystemPlan } from './system-plan.ts';
 import { type BackupToKeep, type Progress, type TriedBackup, tryChecks } from './try-checks.ts';
-import { type SystemContent, type SystemTexts, type Untried, writeSystem } from './write-system.ts';
+import type { Untried } from './write-plan.ts';
 import { runReadinessChecks } from '../../console/data-folder/run-readiness-checks.ts';
-
-/** Check id for the first backup when saving without answers. */
-const CHECK_ID = 'backup-restores';
 
 export interface KeepRequest extends Progress {
   backups: readonly BackupToKeep[];
@@ -71,7 +67,6 @@ function requireKeepable({ backup: { engine }, outcome }: BackupProof): void {
     });
 }
 
-/** Links the runbook but does not sign it, because a signature means that someone has reviewed it. */
 export async function saveProofsAsSystem(folder: DataFolder, request: KeepRequest): Promise<KeptRunbook> {
   const { files, parts } = checkKeepRequest(folder, request);
   withDiskErrors('saving the runbook', () => {
@@ -81,11 +76,11 @@ export async function saveProofsAsSystem(folder: DataFolder, request: KeepReques
   const tried = await tryAll(folder, request, files, parts);
   return folder.exclusively(async () => {
     // Validate again, because the files may have been created or edited while the checks were running.
-    const { content, backups } = planSystem(request, checkKeepRequest(folder, request).files, tried, parts);
-    const texts = writeSystem(content);
-    const rehearsed = await saveAndRehearse(folder, request, { content, texts, backups });
-    await checkPrograms(folder, content.path);
-    return describeKept(folder, content, backups, rehearsed);
+    const { plan, backups } = planSystem(request, checkKeepRequest(folder, request).files, tried, parts);
+    requireValidPlan(plan);
+    const rehearsed = await saveAndRehearse(folder, request, plan, backups);
+    await checkPrograms(folder, plan.path);
+    return describeKept(folder, plan, backups, rehearsed);
   });
 }
 
@@ -117,67 +112,49 @@ function planSystem(
 ) {
   const { answers } = request;
   const { system, existing } = files;
-  const { steps = [], front, former } = existing?.runbook ?? {};
-  const taken = [...steps.map(({ id }) => id), ...(former?.removed ?? []), ...Object.keys(front?.params ?? {})];
-  const plan = new SystemPlan(existing?.definition, answers?.extends === false ? ['stop', 'start'] : taken);
+  const { by: owner = '', ended_at: now = '' } = tried[0]?.proof ?? {};
+  const plan = openPlan(files, { owner, now: new Date(now) });
+  if (answers?.extends === false) plan.taken.add('stop').add('start');
   const setting = { plan, system, into: dirname(files.path) };
   const host = answers && addHost(plan, answers);
   const backups = tried.map((one, index) => {
-    const check = answers === undefined && index === 0 ? CHECK_ID : undefined;
-    const stored = existing === null && hasSamePassphrase(one, tried) ? system : null;
-    return addBackup(plan, one, { system, stored, check });
+    const check = answers === undefined && index === 0 ? SAVED_CHECK : undefined;
+    return addBackup(plan, one, tried, check);
   });
   if (answers === undefined) for (const backup of backups) addWholeBackup(setting, backup);
   for (const part of parts)
     for (const backup of backups.filter(({ asked }) => isPartOf(part, asked)))
       addChosenPart(setting, backup, part, host);
   const name = shorten(request.name.replace(/[\p{C}\p{Default_Ignorable_Code_Point}{}]/gu, ' '), 100) || system;
-  const asked = answers?.extends === false ? { answers, service: planService(plan, answers, name, host) } : null;
-  const { by: owner = '', ended_at: now = '' } = tried[0]?.proof ?? {};
-  return { backups, content: { ...files, name, plan, asked, owner, now: new Date(now) } };
-}
-
-/** Compares with the first passphrase that was entered. */
-function hasSamePassphrase({ passphrase }: TriedBackup, all: readonly TriedBackup[]): boolean {
-  const first = all.find((one) => one.passphrase !== undefined)?.passphrase;
-  return passphrase === undefined || Buffer.from(passphrase).equals(Buffer.from(first ?? ''));
-}
-
-interface Saving {
-  content: SystemContent;
-  texts: SystemTexts;
-  backups: readonly PlannedBackup[];
+  if (existing === null) planRestoreInPlace(plan, name, answers, host);
+  return { plan, backups };
 }
 
 /**
  * Saves the success version of the runbook first, so a successful rehearsal runs on exactly the bytes that are kept.
  */
-async function saveAndRehearse(folder: DataFolder, request: KeepRequest, saving: Saving): Promise<Rehearsed> {
-  const { content, texts, backups } = saving;
-  const { path, plan, existing, owner: by } = content;
+async function saveAndRehearse(
+  folder: DataFolder,
+  request: KeepRequest,
+  plan: SystemPlan,
+  backups: readonly PlannedBackup[],
+): Promise<Rehearsed> {
   const untriedOf = ({ worked, untried }: Rehearsed): Untried => ({
     steps: plan.steps.map(({ id }) => id).filter((id) => !worked.has(id)),
     why: untried ?? 'Rehearsals skip manual steps on the production server.',
   });
-  let digest = existing === null ? null : hash('sha256', readFileSync(path));
   const save = async (rehearsed: Rehearsed): Promise<void> => {
-    const text = texts.runbook(untriedOf(rehearsed));
-    if (hash('sha256', text) === digest) return;
-    digest = saveRunbook(path, text, digest);
-    if (existing === null)
-      await folder.added.add({ path, digest: folder.added.plan(path).digest, link: true, sign: false, by });
+    const before = plan.replaces;
+    savePlan(plan, untriedOf(rehearsed));
+    if (plan.existing === null && plan.replaces !== before) await linkPlan(folder, plan);
   };
-  for (const [file, text] of texts.beside) saveBeside(file, text);
   const reason = plan.cannotRehearse ?? (request.rehearse === false ? 'The rehearsal was skipped on request.' : null);
   const programs = plan.steps.filter(({ modes }) => modes === undefined).map(({ id }) => [id, 0] as const);
   await save(reason === null ? { rehearsal: null, untried: null, worked: new Map(programs) } : notRehearsed(reason));
   if (reason !== null) return notRehearsed(reason);
   request.onStage?.('Rehearsing the runbook');
-  const typed = backups.flatMap(({ passphraseFor: name, passphrase }) =>
-    name === null || passphrase === undefined ? [] : [[name, Buffer.from(passphrase).toString('utf8')] as const],
-  );
   const { signal = new AbortController().signal } = request;
-  const rehearsed = await rehearseSaved(folder, { path, by, typed: Object.fromEntries(typed), signal });
+  const rehearsed = await rehearseSaved(folder, { path: plan.path, by: plan.author.owner, typed: typedPassphrases(backups), signal });
   await save(rehearsed);
   const left = untriedOf(rehearsed);
   return { ...rehearsed, untried: left.steps.length === 0 ? rehearsed.untried : left.why };
@@ -192,33 +169,20 @@ async function checkPrograms(folder: DataFolder, path: string): Promise<void> {
   if (only.length > 0) await runReadinessChecks(folder, runbook, { only });
 }
 
-function saveBeside(path: string, text: string): void {
-  withDiskErrors('saving the system file', () => {
-    if (existsSync(path)) writeFileDurably(realpathSync(path), text, statSync(path).mode & 0o777);
-    else writeFileDurably(path, text, 0o644);
-  });
-}
-
 function describeKept(
-  { library, readiness, added }: DataFolder,
-  { id, path, systemPath }: SystemContent,
+  folder: DataFolder,
+  { id, path, systemFile }: SystemPlan,
   backups: readonly PlannedBackup[],
   { worked, untried, rehearsal }: Rehearsed,
 ): KeptRunbook {
-  const { runbook } = library.find(path);
-  const ends = backups.map(({ name, entry, proof }) => {
-    const check = checkIdOfBackup(name, entry);
-    // In a dump with several databases, the user may have deselected the one that has the checks.
-    if (!runbook.checks.some((one) => one.id === check)) return null;
-    const result = readiness.recordProof(runbook, check, proof).checks.find((one) => one.id === check);
-    return isProven(proof.outcome) ? (result?.expires_at ?? null) : null;
-  });
+  const { runbook } = folder.library.find(path);
+  const ends = recordTests(folder, runbook, backups);
   const [proof, ...others] = backups.map((one) => one.proof);
   if (proof === undefined) throw new Error('A system was saved without a backup.');
   return {
     ...{ id, path, untried, rehearsal, proof, other_proofs: others, title: runbook.front.title },
-    files: [systemPath, path].map((file) => ({ path: file, text: readFileSync(file, 'utf8') })),
-    sign_path: added.list().find(({ runbooks }) => runbooks.some((one) => one.path === path))?.from ?? path,
+    files: [join(dirname(path), systemFile), path].map((file) => ({ path: file, text: readFileSync(file, 'utf8') })),
+    sign_path: signPathOf(folder, path),
     steps: runbook.steps.map(({ id: step, title, block }) => ({
       ...{ id: step, title, command: commandsOf(block) },
       tried: worked.has(step),

@@ -1,5 +1,6 @@
 /** Finds the systems that backups can be added to, and chooses the file paths for a new system. */
-import { lstatSync } from 'node:fs';
+import { hash } from 'node:crypto';
+import { lstatSync, readFileSync } from 'node:fs';
 import { basename, dirname, join, resolve, sep } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
@@ -7,12 +8,13 @@ import { stageRequestOf } from '../../../contract/step.ts';
 import type { OwnSystem } from '../../../contract/system-answers.ts';
 import type { SystemFile } from '../../../contract/system.ts';
 import { withDiskErrors } from '../../base/files/durable-file.ts';
-import { toId } from '../../runbooks/authoring/runbook-text.ts';
+import { type Author, toId } from '../../runbooks/authoring/runbook-text.ts';
 import { isExample } from '../../runbooks/format/examples.ts';
 import { readBesideOnDisk } from '../../runbooks/format/includes.ts';
 import { RUNBOOK_SUFFIX } from '../../runbooks/format/library.ts';
 import { findSystem, FORMER_FILE, SYSTEM_FILE } from '../definition/read-system.ts';
 import type { DataFolder } from '../../console/data-folder/open-data-folder.ts';
+import { SystemPlan } from './system-plan.ts';
 
 export interface SystemFiles {
   system: string;
@@ -20,7 +22,6 @@ export interface SystemFiles {
   id: string;
   path: string;
   systemPath: string;
-  formerPath: string;
   /** Null for a new system. */
   existing: { runbook: Runbook; definition: SystemFile } | null;
 }
@@ -37,8 +38,8 @@ function findExtendable({ library, dataDir }: DataFolder): SystemFiles[] {
       return [];
     const found = findSystem(system, readBesideOnDisk(path)).system;
     if (found === null) return [];
-    const [systemPath, formerPath] = [join(dirname(path), found.file), join(dirname(path), found.formerFile)];
-    return [{ system, id, path, systemPath, formerPath, existing: { runbook, definition: found.definition } }];
+    const systemPath = join(dirname(path), found.file);
+    return [{ system, id, path, systemPath, existing: { runbook, definition: found.definition } }];
   });
   return [...Map.groupBy(all, ({ system }) => system)].flatMap(([system, runbooks]) =>
     runbooks.length === 1 ? runbooks : runbooks.filter(({ id }) => id === `${system}-restore`),
@@ -68,15 +69,11 @@ export function placeSystem({ library }: DataFolder, name: string, into: string)
   const system = systemIdOf(name);
   const id = `${system}-restore`;
   const named = (end: string): string => resolve(into, `${system}${end}`);
-  const files = {
-    path: named(RUNBOOK_SUFFIX),
-    systemPath: named(`.${SYSTEM_FILE}`),
-    formerPath: named(`.${FORMER_FILE}`),
-  };
+  const files = { path: named(RUNBOOK_SUFFIX), systemPath: named(`.${SYSTEM_FILE}`) };
   const hint = 'Choose another name. Nothing was overwritten.';
   const isThere = (path: string): boolean =>
     withDiskErrors('saving the runbook', () => lstatSync(path, { throwIfNoEntry: false })) !== undefined;
-  const taken = Object.values(files).find(isThere);
+  const taken = [...Object.values(files), named(`.${FORMER_FILE}`)].find(isThere);
   if (taken !== undefined) throw new EngineError('refused', `File ${taken} already exists.`, { hint });
   const owner = library.list().find((entry) => entry.id === id && entry.path !== files.path);
   if (owner !== undefined) throw new EngineError('refused', `Runbook ${id} already exists: ${owner.path}.`, { hint });
@@ -87,4 +84,21 @@ export function placeSystem({ library }: DataFolder, name: string, into: string)
       hint,
     });
   return { system, id, ...files, existing: null };
+}
+
+/** The plan of an existing system starts from its files. */
+export function openPlan({ system, id, path, systemPath, existing }: SystemFiles, author: Author): SystemPlan {
+  const plan = new SystemPlan(system, id, author, path);
+  plan.systemFile = basename(systemPath);
+  if (existing === null) return plan;
+  plan.existing = existing.definition;
+  const text = readFileSync(systemPath, 'utf8');
+  for (const files of [plan.beside, plan.saved]) files.set(plan.systemFile, text);
+  const { steps, front, former } = existing.runbook;
+  for (const name of [...steps.map((step) => step.id), ...(former?.removed ?? []), ...Object.keys(front.params ?? {})])
+    plan.taken.add(name);
+  const bytes = readFileSync(path);
+  plan.runbook = bytes.toString('utf8');
+  plan.replaces = hash('sha256', bytes);
+  return plan;
 }

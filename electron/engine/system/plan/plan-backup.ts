@@ -1,11 +1,15 @@
 /** Builds the system file entry for a verified backup: its location, key and required contents. */
 import type { SecretSpec } from '../../../contract/front-matter.ts';
+import { isProven } from '../../../contract/nightly.ts';
 import { unitsOf } from '../../../contract/prove.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
 import { Backup } from '../../../contract/system.ts';
 import { FORMATS, repositoryOf } from '../../backup/formats/formats.ts';
 import { BACKUP_SECRET } from '../../backup/core/spec.ts';
 import { escapeTemplate, toId } from '../../runbooks/authoring/runbook-text.ts';
 import { fillNestedTemplates } from '../../runbooks/format/nested-templates.ts';
+import type { DataFolder } from '../../console/data-folder/open-data-folder.ts';
+import { checkIdOfBackup } from '../definition/backups.ts';
 import { APP_SECRET } from './known-secret.ts';
 import { listIn } from './offer-parts.ts';
 import { toAssertions } from './propose-checks.ts';
@@ -73,15 +77,19 @@ function demandsOf({ asked: proof, checks, questions }: TriedBackup): Pick<Backu
   };
 }
 
-/** @param stored Name of the passphrase in the credential store. If null, the backup gets its own entry. */
-export function addBackup(
-  plan: SystemPlan,
-  tried: TriedBackup,
-  { system, stored, check }: { system: string; stored: string | null; check: string | undefined },
-): PlannedBackup {
+/** Compares with the first passphrase that was entered. */
+function hasSamePassphrase({ passphrase }: TriedBackup, all: readonly TriedBackup[]): boolean {
+  const first = all.find((one) => one.passphrase !== undefined)?.passphrase;
+  return passphrase === undefined || Buffer.from(passphrase).equals(Buffer.from(first ?? ''));
+}
+
+/** @param all The backups that are added together. Those with the same passphrase share one stored credential. */
+export function addBackup(plan: SystemPlan, tried: TriedBackup, all: readonly TriedBackup[], check?: string): PlannedBackup {
+  const { system } = plan;
   const { proof, questions, appKey } = tried;
   const wanted = nameInSystem(tried, system);
-  const { key, passphraseFor } = addKey(plan, tried, wanted, stored ?? `${system}-${wanted}`);
+  const stored = plan.existing === null && hasSamePassphrase(tried, all) ? system : `${system}-${wanted}`;
+  const { key, passphraseFor } = addKey(plan, tried, wanted, stored);
   const { endpoint, region, credentials, stanza } = proof.backup.source;
   const secret =
     appKey && plan.share('secrets', APP_SECRET, inFile(appKey.file, 'Application key', appKey.variable), wanted);
@@ -95,4 +103,27 @@ export function addBackup(
   };
   const entry = Backup.parse(fillNestedTemplates(texts, escapeTemplate));
   return { ...tried, entry, passphraseFor, name: plan.add('backups', wanted, entry) };
+}
+
+/** Returns the passphrases that the user entered, keyed by their names in the system file. */
+export function typedPassphrases(backups: readonly PlannedBackup[]): Record<string, string> {
+  return Object.fromEntries(
+    backups.flatMap(({ passphraseFor: name, passphrase }) =>
+      name === null || passphrase === undefined ? [] : [[name, Buffer.from(passphrase).toString('utf8')]],
+    ),
+  );
+}
+
+/**
+ * Records each restore test as the result of its backup's check.
+ * @returns When each result expires, or null if it did not pass.
+ */
+export function recordTests({ readiness }: DataFolder, runbook: Runbook, backups: readonly PlannedBackup[]) {
+  return backups.map(({ name, entry, proof }) => {
+    const check = checkIdOfBackup(name, entry);
+    // In a dump with several databases, the user may have deselected the one that has the checks.
+    if (!runbook.checks.some((one) => one.id === check)) return null;
+    const result = readiness.recordProof(runbook, check, proof).checks.find((one) => one.id === check);
+    return isProven(proof.outcome) ? (result?.expires_at ?? null) : null;
+  });
 }

@@ -9,16 +9,13 @@ import { isFolder } from '../../base/files/file-access.ts';
 import { FILES } from '../../backup/contents/content.ts';
 import { backupName } from '../../backup/names/series.ts';
 import { FORMATS, repositoryOf } from '../../backup/formats/formats.ts';
-import { escapeMarkdown, escapeTemplate, shorten, toId } from '../../runbooks/authoring/runbook-text.ts';
+import { asProse, escapeTemplate, toId } from '../../runbooks/authoring/runbook-text.ts';
 import { fillNestedTemplates } from '../../runbooks/format/nested-templates.ts';
 import { isDataFolder, listIn, offerParts } from './offer-parts.ts';
 import type { PlannedBackup } from './plan-backup.ts';
 import type { PlanContext } from './system-plan.ts';
 
 export type ChosenPart = SystemPart & PartAnswer;
-
-export const asProse = (text: string): string =>
-  escapeTemplate(escapeMarkdown(shorten(text.replace(/\p{C}/gu, ' '), 400)));
 
 /** Parameters of a generated runbook. Do not rename them, because users' scripts depend on the names. */
 const POSTGRES_SERVER = {

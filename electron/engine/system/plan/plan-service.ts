@@ -11,21 +11,17 @@ import {
   splitList,
   type SystemAnswers,
 } from '../../../contract/system-answers.ts';
-import { escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
+import { parseTypedDuration } from '../../../contract/typed-duration.ts';
+import { escapeTemplate, formatBlock } from '../../runbooks/authoring/runbook-text.ts';
 import { THIS_LAPTOP } from '../definition/resolved-targets.ts';
-import type { PlannedStep, SystemPlan } from './system-plan.ts';
+import type { PlannedRunbook, PlannedStep, SystemPlan } from './system-plan.ts';
 
-export interface ServicePlan {
-  before: PlannedStep[];
-  after: PlannedStep[];
-  works: Works | undefined;
-  audience: Audience;
-}
-
+const TO_FINISH =
+  'Add `targets: { rto: 1h, rpo: 24h }`, the steps that start your application, and who to notify. Then delete this line.';
 const LIVE_ONLY = { rehearsal: 'simulate' } as const;
 
 /** Returns the name of the host target, or undefined for this laptop. */
-export function addHost(plan: SystemPlan, { host: typed, via, sudo }: SystemAnswers): string | undefined {
+export function addHost(plan: SystemPlan, { host: typed, via, sudo }: Pick<SystemAnswers, 'host' | 'via' | 'sudo'>): string | undefined {
   const login = parseLogin(typed);
   if (login === null) return undefined;
   const { user, host, port } = login;
@@ -90,13 +86,30 @@ function audienceOf(notify: string): Audience {
   return { id: 'team', title, channels: channels.length === 0 ? ['phone'] : channels };
 }
 
-/** @param name The system's display name. */
-export function planService(
-  plan: SystemPlan,
-  answers: SystemAnswers,
-  name: string,
-  host: string | undefined,
-): ServicePlan {
+/**
+ * @param name The system's display name.
+ * @param answers If omitted, the runbook is a draft that only has the restore steps.
+ */
+export function planRestoreInPlace(plan: SystemPlan, name: string, answers?: SystemAnswers, host?: string): void {
+  const scenario = `${name} has lost its data. The backups are still available.`;
+  const front = { title: `Restore ${name}`, scenario, draft: answers === undefined || undefined };
+  const body = [
+    `Backups, checks and targets are defined in \`${plan.systemFile}\`.`,
+    'This runbook only restores data. If the server was lost, install its software and create its user accounts first.',
+    '## Restore',
+    ...(answers === undefined
+      ? plan.steps.map((step) => (step === plan.steps.at(-1) ? { ...step, restores_service: true } : step))
+      : planService(plan, answers, name, host)),
+  ];
+  plan.settings.title = name;
+  plan.runbook = { front, body, toFinish: TO_FINISH };
+}
+
+export function targetsOf({ rto, rpo }: Pick<SystemAnswers, 'rto' | 'rpo'>): { rto: string; rpo: string } {
+  return { rto: parseTypedDuration(rto) ?? rto, rpo: parseTypedDuration(rpo) ?? rpo };
+}
+
+function planService(plan: SystemPlan, answers: SystemAnswers, name: string, host?: string): PlannedRunbook['body'] {
   const [stop, start] = switchService(plan, answers.service, host);
   const works = worksOf(answers, host);
   const look = { title: 'Run the health check', id: WORKS };
@@ -110,16 +123,16 @@ export function planService(
     budget: '5m',
     modes: LIVE_ONLY,
   };
-  return {
-    before: [stop],
-    after: [
-      start,
-      works === undefined
-        ? { ...look, kind: 'manual', confirm, budget: '5m', modes: LIVE_ONLY, restores_service: true }
-        : { ...look, kind: 'check', check: WORKS, restores_service: true },
-      notify,
-    ],
-    works,
-    audience: audienceOf(answers.notify),
-  };
+  Object.assign(plan.settings, { targets: targetsOf(answers), works });
+  return [
+    stop,
+    ...plan.steps,
+    start,
+    works === undefined
+      ? { ...look, kind: 'manual', confirm, budget: '5m', modes: LIVE_ONLY, restores_service: true }
+      : { ...look, kind: 'check', check: WORKS, restores_service: true },
+    notify,
+    '## Notifications',
+    formatBlock('audience', audienceOf(answers.notify)),
+  ];
 }

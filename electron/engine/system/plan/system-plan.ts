@@ -1,11 +1,24 @@
 /**
- * Collects the entries to add to a system file and its runbook, and gives them unique names. All strings are templates.
+ * What a system file and its runbook will contain. Every way to create a runbook fills one of these, `write-plan.ts`
+ * turns it into text, and `save-plan.ts` saves it. All strings in entries and steps are templates.
  */
 import { isDeepStrictEqual } from 'node:util';
+import type { FrontMatter } from '../../../contract/front-matter.ts';
 import type { SystemFile } from '../../../contract/system.ts';
 import type { WrittenStep } from '../../../contract/written-step.ts';
+import type { Author } from '../../runbooks/authoring/runbook-text.ts';
+import { RUNBOOK_SUFFIX } from '../../runbooks/format/library.ts';
+import { SYSTEM_FILE } from '../definition/read-system.ts';
 
 export type PlannedStep = { title: string; prose?: string | undefined } & WrittenStep;
+
+export interface PlannedRunbook {
+  front: Pick<FrontMatter, 'title' | 'scenario'> & Partial<FrontMatter>;
+  /** What remains to be done in a draft. It is a comment on the `draft` line, so deleting that line removes it too. */
+  toFinish?: string | undefined;
+  /** Markdown paragraphs and steps. */
+  body: (string | PlannedStep)[];
+}
 
 export interface PlanContext {
   plan: SystemPlan;
@@ -31,25 +44,46 @@ function freeName(wanted: string, more: string, joint: string, isFree: (name: st
 const asWritten = (value: unknown): unknown => JSON.parse(JSON.stringify(value));
 
 export class SystemPlan {
+  readonly system: string;
+  /** The runbook id. */
+  readonly id: string;
+  readonly author: Author;
+  path: string;
+  /** Relative to the runbook's folder. No system file is written if the plan has no content for it. */
+  systemFile: string;
+  /** A text, such as a template or the user's own runbook, gains `steps` next to its last restore step. */
+  runbook: PlannedRunbook | string = '';
+  /** The digest of the runbook on disk, or null if it must not exist. */
+  replaces: string | null = null;
+  /** Texts to start from, keyed by their path in the runbook's folder. */
+  readonly beside = new Map<string, string>();
+  /** Those of them that are already on disk. */
+  readonly saved = new Map<string, string>();
+  /** The parsed system file in `beside`, whose names are taken. */
+  existing: SystemFile | null = null;
+  /** Step ids and parameter names that the runbook already uses. */
+  readonly taken = new Set<string>();
+  /** Fields of the system file to set or replace. */
+  readonly settings: Partial<SystemFile> = {};
   readonly entries: Entries = { values: {}, secrets: {}, backups: {}, places: {} };
   /** The steps that restore data. */
   readonly steps: PlannedStep[] = [];
   /** The reason why an automatic rehearsal is not possible. */
   cannotRehearse: string | undefined;
-  readonly existing: SystemFile | null;
-  readonly #taken: ReadonlySet<string>;
 
-  /** @param taken Step ids and parameter names that the runbook already uses. */
-  constructor(existing: SystemFile | null = null, taken: readonly string[] = []) {
-    this.existing = existing;
-    this.#taken = new Set(taken);
+  constructor(system: string, id: string, author: Author, path = `${id}${RUNBOOK_SUFFIX}`) {
+    this.system = system;
+    this.id = id;
+    this.author = author;
+    this.path = path;
+    this.systemFile = `${system}.${SYSTEM_FILE}`;
   }
 
   /** Returns the name that was assigned to the entry. */
   add<S extends Section>(section: S, wanted: string, entry: Entries[S][string], more = ''): string {
     const present = { ...this.existing?.[section], ...this.entries[section] };
     const isFree = (name: string): boolean =>
-      !Object.hasOwn(present, name) && !(section === 'values' && this.#taken.has(name));
+      !Object.hasOwn(present, name) && !(section === 'values' && this.taken.has(name));
     const name = freeName(wanted, more, section === 'backups' || section === 'places' ? '-' : '_', isFree);
     Object.assign(this.entries[section], { [name]: entry });
     return name;
@@ -66,7 +100,7 @@ export class SystemPlan {
   }
 
   addStep(step: PlannedStep, more = ''): void {
-    const isFree = (id: string): boolean => !this.#taken.has(id) && !this.steps.some((one) => one.id === id);
+    const isFree = (id: string): boolean => !this.taken.has(id) && !this.steps.some((one) => one.id === id);
     this.steps.push({ ...step, id: freeName(step.id, more, '-', isFree) });
   }
 }

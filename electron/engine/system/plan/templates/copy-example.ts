@@ -1,24 +1,24 @@
 /** Copies an example system under a new name, with the user's parameter values. */
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { isMap, isNode, isScalar, parseDocument } from 'yaml';
 import { EngineError } from '../../../../contract/errors.ts';
 import type { Param } from '../../../../contract/front-matter.ts';
 import { Id } from '../../../../contract/scalars.ts';
-import { createFolderDurably, withDiskErrors, writeFileDurably } from '../../../base/files/durable-file.ts';
 import { closestWord } from '../../../base/files/lint-finding.ts';
 import { findInstallation } from '../../../base/tool/installation.ts';
-import { withRunbooksLast } from '../../../runbooks/authoring/save-runbook.ts';
-import type { Author } from '../../../runbooks/authoring/runbook-text.ts';
+import { type Author, withAuthor } from '../../../runbooks/authoring/runbook-text.ts';
 import { RUNBOOK_SUFFIX } from '../../../runbooks/format/library.ts';
 import { paramValueProblem } from '../../../runbooks/format/params.ts';
-import { parseRunbook } from '../../../runbooks/format/parse.ts';
 import { toRunbookError } from '../../../runbooks/format/read-runbook.ts';
 import { findSystem, FORMER_FILE, SYSTEM_FILE } from '../../definition/read-system.ts';
 import { capitalize } from '../../../../contract/wording.ts';
+import { SystemPlan } from '../system-plan.ts';
+import { parsePlanned } from '../write-plan.ts';
 
 export interface ExampleCopy {
   system: string;
+  author: Author;
   /** File contents, keyed by path in the new folder. */
   files: Map<string, string>;
   /** Parameters that the user has set. */
@@ -61,7 +61,7 @@ export function copyExample(example: string, system: string, author: Author): Ex
       return [renamed(path, example, system), renamed(text, example, system)];
     }),
   );
-  return { system, files, given: new Set() };
+  return { system, author, files, given: new Set() };
 }
 
 /** Returns the parameters to review, which have a default from the example and have not been set by the user. */
@@ -107,12 +107,10 @@ export function listKeptNames({ files }: ExampleCopy, example: string): string[]
 /**
  * Removes the example's test history, source document and contact verification dates, which do not apply to the copy.
  */
-function asOwn(text: string, { owner, now }: Author): string {
-  return text
+function asOwn(text: string, author: Author): string {
+  return withAuthor(text, author)
     .replace(/^(?:history|source):.*\n(?:[ -] .*\n)*/gmu, '')
     .replace(/,\s*verified: [\d-]+/gu, '')
-    .replace(/^owner: .*/mu, () => `owner: ${JSON.stringify(owner)}`)
-    .replace(/^reviewed: .*/mu, `reviewed: ${now.toISOString().slice(0, 10)}`)
     .replace(/^---\nblackstart: 1\n/u, '$&draft: true\n');
 }
 
@@ -164,25 +162,19 @@ function writeValue({ files, system }: ExampleCopy, name: string, value: string)
   );
 }
 
-/**
- * @returns The runbook ids.
- * @throws EngineError `refused` if the values make a runbook invalid.
- */
-export function saveCopy({ files }: ExampleCopy, folder: string): string[] {
-  const ids = [...files]
-    .filter(([path]) => path.endsWith(RUNBOOK_SUFFIX))
-    .map(([path, text]) => {
-      const { runbook, findings } = parseRunbook(Buffer.from(text), join(folder, path), (file) => bytesOf(files, file));
-      if (runbook === null) throw toRunbookError(findings, join(folder, path));
-      return runbook.front.id;
-    });
-  withDiskErrors('saving the copy', () => {
-    for (const [path, text] of withRunbooksLast(files)) {
-      createFolderDurably(dirname(join(folder, path)));
-      writeFileDurably(join(folder, path), text, 0o644);
-    }
+/** @throws EngineError `refused` if the values make a runbook invalid. */
+export function planCopy({ system, files, author }: ExampleCopy, folder: string): { plan: SystemPlan; ids: string[] } {
+  const runbooks = [...files].filter(([path]) => path.endsWith(RUNBOOK_SUFFIX));
+  const ids = runbooks.map(([path, text]) => {
+    const { runbook, findings } = parsePlanned(join(folder, path), { runbook: text, beside: files });
+    if (runbook === null) throw toRunbookError(findings, join(folder, path));
+    return runbook.front.id;
   });
-  return ids.toSorted();
+  const [first = '', text = ''] = runbooks[0] ?? [];
+  const plan = new SystemPlan(system, ids[0] ?? system, author, join(folder, first));
+  plan.runbook = text;
+  for (const [path, other] of files) if (path !== first) plan.beside.set(path, other);
+  return { plan, ids: ids.toSorted() };
 }
 
 /** @throws EngineError `refused` */

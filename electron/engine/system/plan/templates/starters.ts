@@ -1,10 +1,10 @@
 /** Runbook templates. Their files end in `.starter`, so the library does not list them. */
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { basename, isAbsolute, join } from 'node:path';
 import type { BackupEngine } from '../../../../contract/check.ts';
 import { EngineError } from '../../../../contract/errors.ts';
 import type { BackupProof } from '../../../../contract/prove.ts';
-import { FORMER_FILE, SYSTEM_FILE } from '../../definition/read-system.ts';
+import { SYSTEM_FILE } from '../../definition/read-system.ts';
 import { findInstallation } from '../../../base/tool/installation.ts';
 
 const SUFFIX = '.starter';
@@ -25,9 +25,8 @@ export interface StarterText extends Starter {
   id: string;
   /** The runbook, with its includes expanded. */
   text: string;
-  /** Contents of the accompanying files. */
+  /** The system file. */
   system: string;
-  former: string | null;
 }
 
 const startersFolder = (): string => join(findInstallation().runbooks, 'starters');
@@ -56,7 +55,6 @@ export function readStarter(typed: string): StarterText {
   const text = readText(`${name}${SUFFIX}`).replace(/^```yaml include\nfile: (.+)\n```\n/gmu, (_block, file: string) =>
     readText(file),
   );
-  const former = `${name}.${FORMER_FILE}`;
   const find = (pattern: RegExp): string => pattern.exec(text)?.[1]?.replaceAll('\n', ' ') ?? '';
   return {
     name,
@@ -66,7 +64,6 @@ export function readStarter(typed: string): StarterText {
     untried: find(/\*\*Untested:\*\* (.+?)\n\n/su),
     text,
     system: readText(`${name}.${SYSTEM_FILE}`),
-    former: existsSync(join(startersFolder(), former)) ? readText(former) : null,
   };
 }
 

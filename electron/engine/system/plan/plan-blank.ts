@@ -1,21 +1,13 @@
-/** Generates a minimal runbook from five answers. */
+/** Plans a minimal runbook from five answers. */
 import { EngineError } from '../../../contract/errors.ts';
 import type { NewRunbookAnswers } from '../../../contract/new-runbook.ts';
-import { findSecrets } from './find-secrets.ts';
-import {
-  escapeMarkdown,
-  escapeTemplate,
-  formatBlock,
-  formatFrontMatter,
-  shorten,
-  toId,
-  type Author,
-} from './runbook-text.ts';
-import type { KnownBackup } from './known-backup.ts';
+import { findSecrets } from '../../runbooks/authoring/find-secrets.ts';
+import type { KnownBackup } from '../../runbooks/authoring/known-backup.ts';
+import { type Author, escapeMarkdown, escapeTemplate, formatBlock, shorten, toId } from '../../runbooks/authoring/runbook-text.ts';
+import { type PlannedStep, SystemPlan } from './system-plan.ts';
 
 const tidy = (answer: string): string => shorten(answer.replace(/[\p{Cc}\p{Cf}]/gu, ' '), 1000) || '…';
-const step = (title: string, block: object): string => `### ${escapeMarkdown(title)}\n\n${formatBlock('step', block)}`;
-const byHand = (sentence: string) => ({ kind: 'manual', confirm: escapeTemplate(sentence) });
+const byHand = (sentence: string) => ({ kind: 'manual', confirm: escapeTemplate(sentence) }) as const;
 
 function backupCheck(place: string, known: KnownBackup | null): object {
   const probe =
@@ -42,11 +34,7 @@ function backupCheck(place: string, known: KnownBackup | null): object {
 }
 
 /** @throws EngineError `refused` if an answer contains a password. */
-export function writeNewRunbook(
-  answers: NewRunbookAnswers,
-  author: Author,
-  known: KnownBackup | null,
-): { id: string; text: string } {
+export function planBlank(answers: NewRunbookAnswers, author: Author, known: KnownBackup | null): SystemPlan {
   if (Object.values(answers).some((answer) => findSecrets(answer).length > 0))
     throw new EngineError(
       'refused',
@@ -58,40 +46,41 @@ export function writeNewRunbook(
   const [what, tell] = [shorten(tidy(answers.what), 150), tidy(answers.tell)];
   const [backup, onto, works] = [tidy(answers.backup), tidy(answers.onto), tidy(answers.works)];
   const system = toId(what.replace(/^(?:the|our|my) /iu, ''), 'service');
-  const id = `${system}-restore`;
+  const plan = new SystemPlan(system, `${system}-restore`, author);
   // Simulate this in a rehearsal, where the production service would respond regardless of the restore.
   const proof = /^https?:\/\/\S+$/u.test(works)
-    ? { kind: 'check', check: { kind: 'http', url: escapeTemplate(works) }, modes: { rehearsal: 'simulate' } }
+    ? ({ kind: 'check', check: { kind: 'http', url: escapeTemplate(works) }, modes: { rehearsal: 'simulate' } } as const)
     : byHand(works);
-  const parts = [
-    formatFrontMatter(
-      { id, title: `Restore ${what}`, system, scenario: `We have lost ${what}. The backup is still available.` },
-      author,
-    ),
+  const body: (string | PlannedStep)[] = [
     '## Readiness',
     formatBlock('check', backupCheck(backup, known)),
     '## Restore',
-    step('Check the backup', {
+    {
+      title: 'Check the backup',
       id: 'check-backup',
       ...(known === null ? byHand(`I have the latest backup: ${backup}`) : { kind: 'check', check: 'backup' }),
       budget: '15m',
-    }),
-    step(`Restore to ${onto}`, {
+    },
+    {
+      title: escapeMarkdown(`Restore to ${onto}`),
       id: 'restore',
       ...byHand(`I restored the latest backup from ${backup} to ${onto}.`),
       budget: '30m',
-    }),
+    },
     'Keep a copy of any data that you overwrite. In a rehearsal, restore to a test system.',
-    step('Run the health check', { id: 'see-it-work', ...proof, budget: '5m', restores_service: true }),
-    step(`Notify ${tell}`, {
+    { title: 'Run the health check', id: 'see-it-work', ...proof, budget: '5m', restores_service: true },
+    {
+      title: escapeMarkdown(`Notify ${tell}`),
       id: 'notify',
       kind: 'notify',
       audience: 'people',
       budget: '5m',
       template: escapeTemplate(`We have restored ${what}. Changes made since the last backup are lost.`),
-    }),
+    },
     '## Notifications',
     formatBlock('audience', { id: 'people', title: escapeTemplate(tell), channels: ['phone', 'email'] }),
   ];
-  return { id, text: `${parts.join('\n\n')}\n` };
+  const scenario = `We have lost ${what}. The backup is still available.`;
+  plan.runbook = { front: { title: `Restore ${what}`, scenario }, body };
+  return plan;
 }

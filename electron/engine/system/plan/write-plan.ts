@@ -1,0 +1,90 @@
+/** Turns a plan into the text of its files. */
+import { EngineError } from '../../../contract/errors.ts';
+import { stageRequestOf } from '../../../contract/step.ts';
+import { withEntries, withStepsAt, withTopField } from '../../runbooks/authoring/extend-text.ts';
+import {
+  asProse,
+  formatBlock,
+  formatFrontMatter,
+  formatYaml,
+} from '../../runbooks/authoring/runbook-text.ts';
+import { readBesideOnDisk } from '../../runbooks/format/includes.ts';
+import { type ParsedRunbook, parseRunbook } from '../../runbooks/format/parse.ts';
+import { type PlannedRunbook, SECTIONS, type SystemPlan } from './system-plan.ts';
+
+/** The planned steps that have not succeeded in a rehearsal, and the reason. */
+export interface Untried {
+  steps: readonly string[];
+  why: string;
+}
+
+export interface PlanTexts {
+  runbook: string;
+  /** Keyed by their path in the runbook's folder. */
+  beside: Map<string, string>;
+}
+
+export function writePlan(plan: SystemPlan, untried: Untried | null = null): PlanTexts {
+  const { runbook: planned, id, system, author } = plan;
+  const beside = new Map(plan.beside);
+  const systemText = writeSystemFile(plan);
+  if (systemText !== null) beside.set(plan.systemFile, systemText);
+  if (typeof planned === 'string')
+    return { beside, runbook: plan.steps.length === 0 ? planned : withSteps(plan, { beside, runbook: planned }, untried) };
+  const front = formatFrontMatter({ id, system, ...planned.front }, author).replace(/^draft: true$/mu, (line) =>
+    planned.toFinish === undefined ? line : `${line} # ${planned.toFinish}`,
+  );
+  return { beside, runbook: `${front}\n\n${formatBody(planned.body, untried)}\n` };
+}
+
+export function parsePlanned(path: string, { runbook, beside }: PlanTexts): ParsedRunbook {
+  return parseRunbook(Buffer.from(runbook), path, (file) => {
+    const text = beside.get(file);
+    return text === undefined ? readBesideOnDisk(path)(file) : Buffer.from(text);
+  });
+}
+
+function writeSystemFile({ system, systemFile, beside, settings, entries }: SystemPlan): string | null {
+  const { title, targets, ...rest } = settings;
+  const given = beside.get(systemFile);
+  if (given === undefined && title === undefined) return null;
+  const withFields = (text: string, fields: object): string =>
+    Object.entries(fields).reduce((all, [field, value]) => withTopField(all, field, value), text);
+  const head = withFields(given ?? `${formatYaml({ blackstart: 1, system })}\n`, { title, targets });
+  return withFields(
+    SECTIONS.reduce((all, field) => withEntries(all, field, entries[field]), head),
+    rest,
+  );
+}
+
+function formatBody(body: PlannedRunbook['body'], untried: Untried | null): string {
+  const isUntried = (step: PlannedRunbook['body'][number]): boolean =>
+    typeof step !== 'string' && untried?.steps.includes(step.id) === true;
+  const first = body.find(isUntried);
+  const paragraphs = body.flatMap((step) => {
+    if (typeof step === 'string') return step;
+    const { title, prose = '', id, kind, ...fields } = step;
+    const mark = isUntried(step) ? `**Untested.** ${step === first ? asProse(untried?.why ?? '') : ''}` : '';
+    return [`### ${title}`, prose, mark.trim(), formatBlock('step', { id, kind, ...fields })];
+  });
+  return paragraphs.filter((text) => text !== '').join('\n\n');
+}
+
+/**
+ * Inserts the new steps next to the last restore step, so a later step depends on them and they count towards the
+ * recovery time.
+ */
+function withSteps(plan: SystemPlan, texts: PlanTexts, untried: Untried | null): string {
+  const steps = parsePlanned(plan.path, { ...texts, beside: plan.beside }).runbook?.steps ?? [];
+  const last = steps.findLast(({ id, block }) => stageRequestOf(block) !== undefined || id.startsWith('restore'));
+  const ways = last?.block.restores_service === true ? (['before'] as const) : (['after', 'before'] as const);
+  for (const where of last?.block.when === undefined ? ways : []) {
+    const text = withStepsAt(texts.runbook, where, last?.id ?? '', formatBody(plan.steps, untried));
+    if (text === null) continue;
+    const { runbook } = parsePlanned(plan.path, { ...texts, runbook: text });
+    if (runbook?.steps.some(({ needs }) => needs.includes(plan.steps.at(-1)?.id ?? '')) !== false) return text;
+  }
+  throw new EngineError('refused', `Nothing was saved: cannot determine where to add the restore step in ${plan.path}.`, {
+    hint: 'Save the backup as a new system, and call its runbook from the existing one.',
+  });
+}

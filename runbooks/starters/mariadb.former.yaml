@@ -1,6 +1,0 @@
-# Ids that earlier versions of this runbook had. Delete this file if no answers file or command line of yours names them.
-runbooks:
-  mariadb-restore:
-    checks: { dump-restores: backup-database }
-    renamed: { empty-database: restore }
-    removed: [stamp, dump-fits, scratch-create, scratch-login, scratch-start, load]

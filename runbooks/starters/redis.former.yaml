@@ -1,5 +1,0 @@
-# Ids that earlier versions of this runbook had. Delete this file if no answers file or command line of yours names them.
-runbooks:
-  redis-restore:
-    checks: { snapshot-fresh: backup-snapshot, snapshot-intact: backup-snapshot }
-    removed: [stamp]
