@@ -132,7 +132,12 @@ it('a damaged page with logins is imported as a valid runbook with its system fi
     (bytes) => {
       writeFileSync(file, bytes);
       const author = { owner: 'platform', now: NOW };
-      const plan = planImport(importRunbook(file, author, true), author, join(bench.folder, 'w.runbook.md'), 'system.yaml');
+      const plan = planImport(
+        importRunbook(file, author, true),
+        author,
+        join(bench.folder, 'w.runbook.md'),
+        'system.yaml',
+      );
       const { runbook, beside } = writePlan(plan);
       const { findings } = withSystem(runbook, Buffer.from(beside.get('system.yaml') ?? ''));
       expect(findings.filter(({ severity }) => severity === 'error')).toEqual([]);

@@ -133,7 +133,9 @@ async function keepSystem(): Promise<void> {
   const own = join(disk, 'own', 'redis');
   const author = { owner: by, now: new Date() };
   say('begin');
-  savePlan(planStarter(readStarter('redis'), { path: join(own, 'cache.runbook.md'), id: 'cache', author, backups: null }));
+  savePlan(
+    planStarter(readStarter('redis'), { path: join(own, 'cache.runbook.md'), id: 'cache', author, backups: null }),
+  );
   say('ack');
   await addSigned(own);
   say('ack');

@@ -58,7 +58,13 @@ export function findSystem(name: unknown, readBeside: ReadBeside): SystemLookup 
     if (file !== SYSTEM_FILE) lookup.digests[`${id}.${FORMER_FILE}`] = '';
     lookup.digests[formerFile] = digestOf(former);
     const names = former === null ? null : readYaml(FormerFile, textOf(former), formerFile, lookup);
-    const system: System = { file, definition: read.value, values, former: names?.value ?? releasedNamesOf(read.value), formerFile };
+    const system: System = {
+      file,
+      definition: read.value,
+      values,
+      former: names?.value ?? releasedNamesOf(read.value),
+      formerFile,
+    };
     const { application } = read.value;
     if (application !== undefined && 'compose' in application) {
       system.compose = { file: application.compose, sha256: digestOf(readBeside(application.compose)) };

@@ -31,7 +31,10 @@ const TEMPLATES = new Map<string, FormerIds>(
       removed: 'stamp find-format text-fits scratch-roles scratch-text-roles create load load-text'.split(' '),
     },
     'postgres-pitr': { removed: ['stamp'] },
-    redis: { checks: { 'snapshot-fresh': 'backup-snapshot', 'snapshot-intact': 'backup-snapshot' }, removed: ['stamp'] },
+    redis: {
+      checks: { 'snapshot-fresh': 'backup-snapshot', 'snapshot-intact': 'backup-snapshot' },
+      removed: ['stamp'],
+    },
     vaultwarden: FILES,
     wordpress: MARIADB_AND_FILES,
   }),

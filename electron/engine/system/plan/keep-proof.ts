@@ -154,7 +154,12 @@ async function saveAndRehearse(
   if (reason !== null) return notRehearsed(reason);
   request.onStage?.('Rehearsing the runbook');
   const { signal = new AbortController().signal } = request;
-  const rehearsed = await rehearseSaved(folder, { path: plan.path, by: plan.author.owner, typed: typedPassphrases(backups), signal });
+  const rehearsed = await rehearseSaved(folder, {
+    path: plan.path,
+    by: plan.author.owner,
+    typed: typedPassphrases(backups),
+    signal,
+  });
   await save(rehearsed);
   const left = untriedOf(rehearsed);
   return { ...rehearsed, untried: left.steps.length === 0 ? rehearsed.untried : left.why };

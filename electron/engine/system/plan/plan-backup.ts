@@ -84,7 +84,12 @@ function hasSamePassphrase({ passphrase }: TriedBackup, all: readonly TriedBacku
 }
 
 /** @param all The backups that are added together. Those with the same passphrase share one stored credential. */
-export function addBackup(plan: SystemPlan, tried: TriedBackup, all: readonly TriedBackup[], check?: string): PlannedBackup {
+export function addBackup(
+  plan: SystemPlan,
+  tried: TriedBackup,
+  all: readonly TriedBackup[],
+  check?: string,
+): PlannedBackup {
   const { system } = plan;
   const { proof, questions, appKey } = tried;
   const wanted = nameInSystem(tried, system);

@@ -3,7 +3,14 @@ import { EngineError } from '../../../contract/errors.ts';
 import type { NewRunbookAnswers } from '../../../contract/new-runbook.ts';
 import { findSecrets } from '../../runbooks/authoring/find-secrets.ts';
 import type { KnownBackup } from '../../runbooks/authoring/known-backup.ts';
-import { type Author, escapeMarkdown, escapeTemplate, formatBlock, shorten, toId } from '../../runbooks/authoring/runbook-text.ts';
+import {
+  type Author,
+  escapeMarkdown,
+  escapeTemplate,
+  formatBlock,
+  shorten,
+  toId,
+} from '../../runbooks/authoring/runbook-text.ts';
 import { type PlannedStep, SystemPlan } from './system-plan.ts';
 
 const tidy = (answer: string): string => shorten(answer.replace(/[\p{Cc}\p{Cf}]/gu, ' '), 1000) || '…';
@@ -49,7 +56,7 @@ export function planBlank(answers: NewRunbookAnswers, author: Author, known: Kno
   const plan = new SystemPlan(system, `${system}-restore`, author);
   // Simulate this in a rehearsal, where the production service would respond regardless of the restore.
   const proof = /^https?:\/\/\S+$/u.test(works)
-    ? ({ kind: 'check', check: { kind: 'http', url: escapeTemplate(works) }, modes: { rehearsal: 'simulate' } } as const)
+    ? { kind: 'check', check: { kind: 'http', url: escapeTemplate(works) }, modes: { rehearsal: 'simulate' } }
     : byHand(works);
   const body: (string | PlannedStep)[] = [
     '## Readiness',
@@ -68,7 +75,8 @@ export function planBlank(answers: NewRunbookAnswers, author: Author, known: Kno
       budget: '30m',
     },
     'Keep a copy of any data that you overwrite. In a rehearsal, restore to a test system.',
-    { title: 'Run the health check', id: 'see-it-work', ...proof, budget: '5m', restores_service: true },
+    '### Run the health check',
+    formatBlock('step', { id: 'see-it-work', ...proof, budget: '5m', restores_service: true }),
     {
       title: escapeMarkdown(`Notify ${tell}`),
       id: 'notify',

@@ -5,7 +5,12 @@ import type { Author } from '../../runbooks/authoring/runbook-text.ts';
 import { SystemPlan } from './system-plan.ts';
 
 /** @param systemPath Where to define the hosts that the steps run on, or null if they all run locally. */
-export function planImport(draft: ImportedRunbook, author: Author, path: string, systemPath: string | null): SystemPlan {
+export function planImport(
+  draft: ImportedRunbook,
+  author: Author,
+  path: string,
+  systemPath: string | null,
+): SystemPlan {
   const plan = new SystemPlan(draft.id, draft.id, author, path);
   plan.runbook = draft.text;
   if (systemPath === null) return plan;

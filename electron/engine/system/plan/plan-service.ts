@@ -21,7 +21,10 @@ const TO_FINISH =
 const LIVE_ONLY = { rehearsal: 'simulate' } as const;
 
 /** Returns the name of the host target, or undefined for this laptop. */
-export function addHost(plan: SystemPlan, { host: typed, via, sudo }: Pick<SystemAnswers, 'host' | 'via' | 'sudo'>): string | undefined {
+export function addHost(
+  plan: SystemPlan,
+  { host: typed, via, sudo }: Pick<SystemAnswers, 'host' | 'via' | 'sudo'>,
+): string | undefined {
   const login = parseLogin(typed);
   if (login === null) return undefined;
   const { user, host, port } = login;

@@ -2,12 +2,7 @@
 import { EngineError } from '../../../contract/errors.ts';
 import { stageRequestOf } from '../../../contract/step.ts';
 import { withEntries, withStepsAt, withTopField } from '../../runbooks/authoring/extend-text.ts';
-import {
-  asProse,
-  formatBlock,
-  formatFrontMatter,
-  formatYaml,
-} from '../../runbooks/authoring/runbook-text.ts';
+import { asProse, formatBlock, formatFrontMatter, formatYaml } from '../../runbooks/authoring/runbook-text.ts';
 import { readBesideOnDisk } from '../../runbooks/format/includes.ts';
 import { type ParsedRunbook, parseRunbook } from '../../runbooks/format/parse.ts';
 import { type PlannedRunbook, SECTIONS, type SystemPlan } from './system-plan.ts';
@@ -30,7 +25,10 @@ export function writePlan(plan: SystemPlan, untried: Untried | null = null): Pla
   const systemText = writeSystemFile(plan);
   if (systemText !== null) beside.set(plan.systemFile, systemText);
   if (typeof planned === 'string')
-    return { beside, runbook: plan.steps.length === 0 ? planned : withSteps(plan, { beside, runbook: planned }, untried) };
+    return {
+      beside,
+      runbook: plan.steps.length === 0 ? planned : withSteps(plan, { beside, runbook: planned }, untried),
+    };
   const front = formatFrontMatter({ id, system, ...planned.front }, author).replace(/^draft: true$/mu, (line) =>
     planned.toFinish === undefined ? line : `${line} # ${planned.toFinish}`,
   );
@@ -84,7 +82,11 @@ function withSteps(plan: SystemPlan, texts: PlanTexts, untried: Untried | null):
     const { runbook } = parsePlanned(plan.path, { ...texts, runbook: text });
     if (runbook?.steps.some(({ needs }) => needs.includes(plan.steps.at(-1)?.id ?? '')) !== false) return text;
   }
-  throw new EngineError('refused', `Nothing was saved: cannot determine where to add the restore step in ${plan.path}.`, {
-    hint: 'Save the backup as a new system, and call its runbook from the existing one.',
-  });
+  throw new EngineError(
+    'refused',
+    `Nothing was saved: cannot determine where to add the restore step in ${plan.path}.`,
+    {
+      hint: 'Save the backup as a new system, and call its runbook from the existing one.',
+    },
+  );
 }
