@@ -38,6 +38,7 @@ const GROUPS: Readonly<Record<CheckKind, Groups>> = {
   tls: { readiness: 'Files and tools on this laptop', kit: 'TLS certificates' },
   image: { readiness: 'Files and tools on this laptop', kit: 'Container images' },
   manifests: { readiness: 'Files and tools on this laptop', kit: 'Manifests' },
+  snapshot: { readiness: 'Files and tools on this laptop', kit: null },
   file: { readiness: 'Files and tools on this laptop', kit: 'Files and folders' },
   dir: { readiness: 'Files and tools on this laptop', kit: 'Files and folders' },
   tool: { readiness: 'Files and tools on this laptop', kit: 'Tools' },

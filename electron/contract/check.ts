@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { Argv, Assertion, QueryAssertion } from './assertion.ts';
 import { KnownAnswer } from './known-answer.ts';
+import { Prerequisite } from './prerequisites.ts';
 import { Duration, Id, Name, Period, Sha256, Size } from './scalars.ts';
 import { ProofLevel } from './vocabulary.ts';
 
@@ -141,6 +142,36 @@ const backupKind = defineKind('backup', {
 });
 export const BackupToProve = backupKind.probe;
 
+/** What a `restore` step writes to, in the terms of a snapshot. */
+export const RestoredTarget = z.strictObject({
+  kind: z.enum(['volume', 'folder', 'sqlite', 'postgres', 'mysql']),
+  /** The name of the volume or database, or the path. */
+  name: z.string(),
+  /** The container that runs the database server. */
+  server: z.string().optional(),
+  all_databases: z.literal(true).optional(),
+});
+export type RestoredTarget = z.infer<typeof RestoredTarget>;
+
+const snapshotKind = defineKind('snapshot', {
+  system: Id,
+  prerequisite: Prerequisite,
+  /** The `restore` steps, each with the id and the fields of its backup's check. */
+  restores: z.array(z.strictObject({ into: RestoredTarget, check: Id, backup: BackupToProve })).optional(),
+  /** The ids of data that needs no backup. */
+  excluded: z.array(z.string()).optional(),
+  /** The host names that a certificate must be valid for. */
+  names: z.array(z.string()).optional(),
+  /** In a rebuild, the restored databases are examined instead of the latest backups. `run` reads SQL from stdin. */
+  restored: z
+    .strictObject({
+      snapshot: z.string(),
+      secret: Name,
+      databases: z.array(z.strictObject({ into: RestoredTarget, run: Argv })),
+    })
+    .optional(),
+});
+
 /** All check kinds with their fields. The first is split off because zod requires a non-empty tuple. */
 const [firstKind, ...otherKinds] = [
   defineKind('tool', {
@@ -194,6 +225,7 @@ const [firstKind, ...otherKinds] = [
     sums: z.string().optional(),
     contains: z.array(z.string()).optional(),
   }),
+  snapshotKind,
   defineKind('credential', {
     what: z.enum(['kubeconfig', 'aws', 'certificate']),
     path: z.string(),

@@ -4,6 +4,9 @@ import { z } from 'zod';
 export const Prerequisite = z.enum(['backups', 'keys', 'tls', 'images', 'config']);
 export type Prerequisite = z.infer<typeof Prerequisite>;
 
+/** The id of a snapshot's check is this prefix followed by the prerequisite. */
+export const SNAPSHOT_CHECK_PREFIX = 'snapshot-';
+
 export const PREREQUISITE_LABELS: Readonly<Record<Prerequisite, string>> = {
   backups: 'Backups',
   keys: 'Keys',

@@ -7,7 +7,24 @@ import type { RunTool } from '../../base/tool/tool.ts';
 import type { StoredCredentials } from './credential-lookup.ts';
 import { InconclusiveError } from './outcome.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
+import type { BackupEngine } from '../../../contract/check.ts';
+import type { RestoredContent } from './restored.ts';
 import type { ProgressTracker } from './track-progress.ts';
+
+/** A backup, or one nested in it. It is only valid until the callback that receives it returns. */
+export interface OpenedContent {
+  /** File name. In a restore test, a nested backup has its full path within the outermost one. */
+  name: string;
+  isPart: boolean;
+  engine: BackupEngine;
+  /** Path of the decrypted backup, or null for a repository. */
+  path: string | null;
+  restored: RestoredContent | null;
+  /** Creation time of the outermost backup. */
+  madeMs: number;
+  /** Server name and version, such as "PostgreSQL 16". */
+  dumpedFrom: string | undefined;
+}
 
 export interface BackupContext {
   clock: Clock;
@@ -36,6 +53,8 @@ export interface BackupContext {
   lfsStore?: { isPart: boolean; list(): Promise<readonly { name: string; size: number }[]> } | undefined;
   /** A recovered PostgreSQL data folder is copied to this path before the temporary server changes it. */
   dataFolderTo?: string | undefined;
+  /** Called for the backup and for each nested backup that is opened. */
+  onOpened?: ((content: OpenedContent) => Promise<void>) | undefined;
   /** Complete environment for external tools. PATH already starts with the kit's toolbox. */
   env: Readonly<Record<string, string>>;
   /** The engine's own environment, used to look up object store credentials (AWS_…, HOME). Defaults to `env`. */

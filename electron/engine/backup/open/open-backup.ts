@@ -100,11 +100,21 @@ export async function openBackup(
     context,
     isPart: nesting.depth > 1,
     wantedFiles: new Set([...assertions, spec.key ?? []].flat().map(({ query }) => fileReadBy(query))),
-    async use({ restored }, reading) {
+    async use({ path, restored }, reading) {
       if (restored === null) return;
       const madeMs = nesting.madeMs ?? reading.timing?.at ?? context.clock.now();
       if (restored.files !== undefined) reading.note({ files_bytes: diskSpaceOf(restored.files) });
       content = await examine({ ...nesting, spec, context, request, assertions, taker, madeMs }, restored);
+      const name = nesting.above === '' ? (request.name ?? spec.at) : nesting.above.slice(0, -1);
+      await context.onOpened?.({
+        name,
+        isPart: nesting.depth > 1,
+        engine: spec.engine,
+        path,
+        restored,
+        madeMs,
+        dumpedFrom: reading.facts.dumped_from,
+      });
     },
   });
   const isComplete = node.state === 'opened' && node.levels.restored !== undefined;

@@ -32,6 +32,16 @@ export async function openForRestore(
         files === undefined ? {} : await examineFiles(files, replacesData, request.context);
       if (fault !== undefined) return reading.fail('restored', 'main files', fault);
       found.gaps = warnings;
+      const { spec, context, isPart } = request;
+      const madeMs = reading.timing?.at ?? context.clock.now();
+      await context.onOpened?.({
+        ...copy,
+        name: spec.at,
+        isPart,
+        engine: spec.engine,
+        madeMs,
+        dumpedFrom: reading.facts.dumped_from,
+      });
       await extract(copy).catch((thrown: unknown) => {
         if (!(thrown instanceof RestoreFailed)) throw thrown;
         reading.fail('restored', 'restore', prefixFault('the restore failed', thrown));

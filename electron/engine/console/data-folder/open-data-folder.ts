@@ -43,6 +43,7 @@ import { createEscrowAccess } from '../../escrow/register/escrow-access.ts';
 import { SshTransport } from '../../base/tool/ssh/ssh-transport.ts';
 import { createHostKeyReader } from '../../record/journal/host-keys.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
+import { currentResultsIn } from '../../system/checks/current-results.ts';
 import { forReadiness } from '../../system/definition/open-values.ts';
 import { listCopies } from './list-copies.ts';
 import { createBackupAccess } from './backup-access.ts';
@@ -125,6 +126,7 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
     calledBy: (runbook) => library.calledBy(runbook),
     warnings: (runbook) => actionItemWarnings(findings.forRunbook(runbook)),
     escrow: (key) => viewEscrowKey(journal, key, clock.now()),
+    isCurrent: currentResultsIn(dataDir),
     ...(options.onProgress === undefined ? {} : { onProgress: options.onProgress }),
     ...(options.onReadiness === undefined ? {} : { onChanged: options.onReadiness }),
   });

@@ -26,6 +26,7 @@ import { copySecrets, createSecretStore } from '../../base/secrets/secret-store.
 import type { CheckOptions, ReadinessChecks } from '../../proof/readiness/readiness.ts';
 import { type CheckScope, type ValuesByName, valuesInScope } from '../../proof/readiness/check-scopes.ts';
 import { chooseChecks } from '../../proof/readiness/plan-checks.ts';
+import { SnapshotChecks } from '../../system/checks/snapshot-checks.ts';
 
 /** The parts of a data folder that checks depend on. */
 export interface CheckSources {
@@ -36,7 +37,7 @@ export interface CheckSources {
   readonly readiness: ReadinessChecks;
 }
 
-export interface CheckRequest extends Pick<CheckOptions, 'only' | 'prove' | 'hidesData' | 'signal'> {
+export interface CheckRequest extends Pick<CheckOptions, 'only' | 'prove' | 'hidesData' | 'signal' | 'snapshots'> {
   /** Relative paths are resolved against the runbook's folder. */
   params?: Readonly<Record<string, string>> | undefined;
   /** Secrets provided by the user. The rest come from the runbook's sources. The caller must wipe this store. */
@@ -71,6 +72,7 @@ export async function runReadinessChecks(
     const secrets = [...rounds.values()].flatMap(({ store }) => store.all());
     return await folder.readiness.check(runbook, {
       ...request,
+      snapshots: request.snapshots ?? new SnapshotChecks(folder.dataDir),
       fill: (block, scope) => fillCheck(block, roundOf(scope).values),
       secrets: (scope) => roundOf(scope).store,
       redactor: createRedactor([...secrets, ...proxyPasswordSecrets(folder.options.env)]),

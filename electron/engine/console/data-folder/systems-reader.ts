@@ -20,6 +20,7 @@ import type { DataFolderOptions } from './folder-options.ts';
 import { openLibrary, type RunbookLibrary } from './runbook-library.ts';
 import { readDeviceVkey } from './trusted-keys.ts';
 import { planChecks } from '../../proof/readiness/plan-checks.ts';
+import { currentResultsIn } from '../../system/checks/current-results.ts';
 import { readRuns, type RunsReader } from './runs-reader.ts';
 
 export interface SystemsReader extends RunsReader {
@@ -41,7 +42,7 @@ export function readSystems(options: DataFolderOptions): SystemsReader {
     library,
     people: () => withoutKeys(readPeople(reader)),
     outage: () => readOutageStatus(reader),
-    readiness: (runbook) => readinessJudge(reader, library, clock.now())(runbook),
+    readiness: (runbook) => readinessJudge(reader, library, clock.now(), dataDir)(runbook),
     improvementPlan: () => createImprovementPlan(readActionItems(reader), library.inUse.runbooks(), clock.now()),
     incidents: createIncidentReader({
       journal: reader,
@@ -56,6 +57,7 @@ export function readinessJudge(
   reader: JournalReader,
   library: RunbookLibrary,
   now: number,
+  dataDir: string,
 ): (runbook: Runbook) => ReadinessReport {
   const recorded = reduceReadinessEvents(reader.events({ types: READINESS_EVENTS }));
   const { dead } = readOutageStatus(reader);
@@ -67,5 +69,6 @@ export function readinessJudge(
       now,
       dead,
       actionItemWarnings(listRunbookActionItems(findings, runbook, now)),
+      currentResultsIn(dataDir),
     );
 }

@@ -1,6 +1,6 @@
 /** Derives a runbook's readiness state from its check results and their age. No side effects. */
-import type { CheckBlock } from '../../../contract/check.ts';
-import type { CheckResult, ReadinessReport } from '../../../contract/readiness.ts';
+import type { CheckBlock, ProbeOf } from '../../../contract/check.ts';
+import type { CheckResult, Evidence, ReadinessReport } from '../../../contract/readiness.ts';
 import type { UnavailableDependency } from '../../../contract/outage.ts';
 import { addPeriod } from '../../../contract/scalars.ts';
 import type { ReadinessState } from '../../../contract/vocabulary.ts';
@@ -16,6 +16,9 @@ import { isFailedBackup } from '../../../contract/failed-backup.ts';
 /** A result this far in the future was recorded with a different clock setting, so its age is unknown. */
 const AHEAD_MS = 120_000;
 
+/** Returns false if a `snapshot` check's result no longer describes the system. */
+export type IsCurrent = (probe: ProbeOf<'snapshot'>, evidence: Evidence, now: number) => boolean;
+
 /**
  * @param now Unix time in milliseconds.
  * @param down The services that are marked as down on this laptop.
@@ -27,11 +30,12 @@ export function buildReadinessReport(
   now: number,
   down: readonly string[],
   more: readonly string[] = [],
+  isCurrent: IsCurrent = () => true,
 ): ReadinessReport {
   const { runbook, missing } = plan;
   const results = plan.checks.map((check) => ({
     scope: check.scope,
-    result: failIfServiceDown(resultOf(check, recorded, now), check.block, down),
+    result: failIfServiceDown(resultOf(check, recorded, now, isCurrent), check.block, down),
   }));
   const checks = results.map(({ scope, result }) => {
     const beside = results.filter((one) => one.scope === scope).map((one) => one.result);
@@ -107,14 +111,16 @@ export function readinessStateOf(
   return checks.some((check) => check.outcome === 'overridden') ? 'READY_WITH_OVERRIDES' : 'READY';
 }
 
-function resultOf(check: PlannedCheck, recorded: RecordedChecks, now: number): CheckResult {
+function resultOf(check: PlannedCheck, recorded: RecordedChecks, now: number, isCurrent: IsCurrent): CheckResult {
   const { block } = check;
-  const { result, override } = findRecorded(recorded, check);
+  const { result: last, override } = findRecorded(recorded, check);
+  const isOutdated = block.kind === 'snapshot' && last !== null && !isCurrent(block, last.evidence, now);
+  const result = isOutdated ? null : last;
   return {
     id: block.id,
     title: block.title,
     kind: block.kind,
-    severity: block.severity,
+    severity: severityOf(block, result?.outcome),
     // The remedy assumes a bad backup. For a problem on this laptop, the summary already has the fix.
     remedy:
       result?.outcome === 'unknown' && isNotTheBackupsFault(block.kind, result.evidence)
@@ -124,10 +130,19 @@ function resultOf(check: PlannedCheck, recorded: RecordedChecks, now: number): C
     ...ageOf(override?.at ?? result?.at ?? null, block.expires, now),
     override,
     outcome: override === null ? (result?.outcome ?? 'unknown') : 'overridden',
-    summary: result?.summary ?? 'Not checked yet for this version of the runbook.',
+    summary:
+      result?.summary ??
+      (isOutdated
+        ? 'The last result is out of date. Run the checks again.'
+        : 'Not checked yet for this version of the runbook.'),
     evidence: result?.evidence ?? {},
     duration_ms: result?.duration_ms ?? null,
   };
+}
+
+/** A system without a certificate or a known cipher can still be rebuilt. */
+function severityOf({ kind, severity }: CheckBlock, outcome?: CheckResult['outcome']): CheckResult['severity'] {
+  return kind === 'snapshot' && outcome === 'unknown' ? 'warning' : severity;
 }
 
 function ageOf(

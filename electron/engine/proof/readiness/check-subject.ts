@@ -67,7 +67,9 @@ export function subjectOf(block: CheckBlock, runbook: Runbook, values: ValuesByN
     return hash('sha256', JSON.stringify({ system, passed: passed.toSorted(), looked, folder, text }));
   };
   const ageless = block.kind === 'backup' ? digest({ ...probe, rpo: 'any', max_age: 'any' }) : null;
-  return { exact: digest(probe), ageless };
+  const masterKey =
+    block.kind === 'snapshot' && block.prerequisite === 'keys' ? runbook.system?.definition.master_key : undefined;
+  return { exact: digest({ ...probe, masterKey }), ageless };
 }
 
 /** Also fills in parameter values and sorts the fields. */

@@ -15,6 +15,7 @@ import { probeKnownAnswer } from './probes/known-answer.ts';
 import { probeDisk, probeEncryption, probeMemory, probePower } from './probes/laptop.ts';
 import { probeManifests } from './probes/manifests.ts';
 import { probeS3Object } from './probes/s3-object.ts';
+import { probeSnapshot } from './probes/snapshot.ts';
 import { probeTls } from './probes/tls.ts';
 import { probeTool } from './probes/tool.ts';
 import type { ProbeRunner } from './probe.ts';
@@ -30,6 +31,7 @@ export const PROBES: { [K in CheckKind]: ProbeRunner<K> } = {
   tls: probeTls,
   image: probeImage,
   manifests: probeManifests,
+  snapshot: probeSnapshot,
   credential: probeCredential,
   contacts: probeContacts,
   command: probeCommand,

@@ -21,19 +21,31 @@ import { type ProgramHost, runProgram } from '../../backup/core/run-program.ts';
 import { createPrivateTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
 import type { ToolOutcome } from '../../base/tool/tool.ts';
 
-export async function proveByCommand(answer: CommandAnswer, secret: Uint8Array, host: ProgramHost): Promise<KeyProof> {
+/** @param samples Encrypted values, one per line. The command finds them in the file `samples` in its working folder. */
+export async function proveByCommand(
+  answer: CommandAnswer,
+  secret: Uint8Array,
+  host: ProgramHost,
+  samples?: string,
+): Promise<KeyProof> {
   const verdict = await judgeCommand(answer, secret, async (tried) => {
-    const outcome = await tryCommand(answer, tried, host);
+    const outcome = await tryCommand(answer, tried, host, samples);
     if (outcome.how === 'not-started') return sampleUndecided(outcome.reason ?? 'the command failed to start');
     return outcome.ok ? null : judgeFailedCommand(outcome.stages[0]?.exitCode ?? null, outcome.stderr.text);
   });
   return { ...toKeyProof([verdict]), sample_sha256: null };
 }
 
-async function tryCommand(answer: CommandAnswer, secret: Uint8Array, host: ProgramHost): Promise<ToolOutcome> {
+async function tryCommand(
+  answer: CommandAnswer,
+  secret: Uint8Array,
+  host: ProgramHost,
+  samples?: string,
+): Promise<ToolOutcome> {
   return removeAfter(createPrivateTemporaryFolder(tmpdir(), secret.length), async (folder) => {
     const file = join(folder, 'secret');
     if (answer.run.some((argument) => argument.search(SECRET_FILE) >= 0)) writeFileSync(file, secret, { mode: 0o600 });
+    if (samples !== undefined) writeFileSync(join(folder, 'samples'), samples, { mode: 0o600 });
     return await runProgram(host, {
       argv: answer.run.map((argument) => argument.replace(SECRET_FILE, () => file)),
       cwd: folder,

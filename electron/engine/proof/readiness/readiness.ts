@@ -1,6 +1,5 @@
 /** Runs a runbook's checks concurrently, records the results in the journal and computes the readiness state. */
 import { mkdirSync } from 'node:fs';
-import { removeWhenKilled } from '../../base/tool/remove-when-killed.ts';
 import { isRemoteVariable } from '../../backup/sources/remote/remote-address.ts';
 import { availableParallelism } from 'node:os';
 import { delimiter, dirname, isAbsolute, join, resolve } from 'node:path';
@@ -21,19 +20,19 @@ import type { Keychain } from '../../base/secrets/keychain.ts';
 import type { SecretStore } from '../../base/secrets/secret.ts';
 import { toolEnvironment } from '../../base/tool/environment.ts';
 import type { Redactor } from '../../base/secrets/redactor.ts';
-import { buildReadinessReport } from './build-readiness-report.ts';
+import { buildReadinessReport, type IsCurrent } from './build-readiness-report.ts';
 import { findChangedValues } from './changed-values.ts';
 import type { CheckScope, ValuesByName } from './check-scopes.ts';
 import { type CheckPlan, chooseChecks, planChecks, type PlannedCheck } from './plan-checks.ts';
 import { nameInRecord, NOTHING_RECORDED, reduceReadinessEvents, READINESS_EVENTS } from './recorded-checks.ts';
 import { removeLeftoverTemporaryFolders } from '../../base/tool/temporary-folder.ts';
 import { removeLeftoverScratchFolders } from '../../backup/contents/postgres/scratch-folder.ts';
-import { probeOf, runProbe } from './run-probe.ts';
+import { probeOf, runBackupProbe, runProbe } from './run-probe.ts';
 import type { Clock } from '../../base/platform/clock.ts';
 import type { RunTool } from '../../base/tool/tool.ts';
 import { recordKeyUseOfCheck } from '../../backup/key-trial/record-key-use.ts';
 import { unknown } from '../../backup/core/outcome.ts';
-import type { LastClockReading, ProbeContext } from './probe.ts';
+import type { LastClockReading, ProbeContext, SnapshotProber } from './probe.ts';
 
 /** Events are limited to 16 KiB, so larger evidence is stored as a blob. */
 const EVIDENCE_BYTES = 8 * 1024;
@@ -56,6 +55,7 @@ export interface ReadinessDeps {
   keychain?: Keychain;
   /** Looks up an escrowed key in the register. */
   escrow?: (key: string) => EscrowKeyView | null;
+  isCurrent?: IsCurrent;
   /** The Node binary for the key and database child processes. Defaults to the current executable. */
   nodePath?: string;
   /** The value of `{{blackstart}}`. */
@@ -76,6 +76,7 @@ export interface CheckOptions {
   prove?: boolean | undefined;
   /** See `ProbeContext`. */
   hidesData?: boolean | undefined;
+  snapshots?: SnapshotProber | undefined;
   /** User-supplied parameter values. A result only applies while the values that its check uses are the same. */
   params?: ValuesByName | undefined;
   /** Substitutes parameter values into a check's templates. If it throws an EngineError, the check is `unknown`. */
@@ -126,8 +127,8 @@ export class ReadinessChecks {
 
   #report(plan: GivenPlan, down: readonly string[] = this.#servicesDown()): ReadinessReport {
     this.#readNewEvents();
-    const { clock, warnings } = this.#deps;
-    const report = buildReadinessReport(plan, this.#recorded, clock.now(), down, warnings?.(plan.runbook));
+    const { clock, warnings, isCurrent } = this.#deps;
+    const report = buildReadinessReport(plan, this.#recorded, clock.now(), down, warnings?.(plan.runbook), isCurrent);
     return Object.keys(plan.params).length === 0 ? report : { ...report, params: plan.params };
   }
 
@@ -160,7 +161,10 @@ export class ReadinessChecks {
         hint: 'Wait for them to finish, or cancel them.',
       });
     const plan = this.plan(runbook, run.params);
-    const chosen = chooseChecks(plan, run.only).filter((check) => !this.#isStillAttested(plan, check));
+    // Snapshot checks start last, because they use the restores of the backup checks.
+    const chosen = chooseChecks(plan, run.only)
+      .filter((check) => !this.#isStillAttested(plan, check))
+      .toSorted((a, b) => Number(a.block.kind === 'snapshot') - Number(b.block.kind === 'snapshot'));
     const stop = new AbortController();
     this.#running.set(id, stop);
     removeLeftoverTemporaryFolders(join(this.#deps.dataDir, 'scratch'));
@@ -286,15 +290,16 @@ export class ReadinessChecks {
       return unknown('not-filled', thrown instanceof EngineError ? describeError(thrown) : otherwise);
     }
     const context = { ...this.#context(check, run), hidesData: run.hidesData };
-    const examine = (): Promise<ProbeResult> => runProbe(probe, context);
-    const result = await (probe.kind === 'backup' ? removeWhenKilled(context, examine) : examine());
-    if (probe.kind === 'backup' && result.outcome !== 'unknown')
-      await recordKeyUseOfCheck(this.#deps.journal, probe, context);
+    if (probe.kind !== 'backup') return runProbe(probe, context);
+    const result = await (run.snapshots?.probeBackup(block.id, probe, context, scope.runbook) ??
+      runBackupProbe(probe, context));
+    if (result.outcome !== 'unknown') await recordKeyUseOfCheck(this.#deps.journal, probe, context);
     return result;
   }
 
   #context({ id, block, scope }: PlannedCheck, run: CheckRun): ProbeContext {
     const { runbook } = scope;
+    const { snapshots } = run;
     const asked = run.plan.runbook.front.id;
     const { dataDir, clock, runTool, nodePath, processEnv, keychain, escrow } = this.#deps;
     const env = processEnv === undefined ? this.#deps.env : toolEnvironment(processEnv, runbook.front.env_pass ?? []);
@@ -308,6 +313,7 @@ export class ReadinessChecks {
       lastClock: run.lastClock,
       pinned: this.#pins,
       ...(escrow === undefined ? {} : { escrow }),
+      ...(snapshots === undefined ? {} : { snapshot: (probe, context) => snapshots.probe(probe, context, runbook) }),
       secrets: run.secrets(scope),
       redactor: run.redactor,
       signal: run.signal,

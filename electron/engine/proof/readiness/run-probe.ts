@@ -1,6 +1,7 @@
 /** Runs a probe and always returns a result. An inconclusive probe returns `unknown` with a reason, never a pass. */
 import { type CheckBlock, type CheckKind, Probe, type ProbeOf } from '../../../contract/check.ts';
 import type { ProbeResult } from '../../../contract/readiness.ts';
+import { removeWhenKilled } from '../../base/tool/remove-when-killed.ts';
 import { PROBES } from './probe-table.ts';
 import { withStoredCredentials } from '../../backup/sources/s3/stored-credentials.ts';
 import { verdictFromError } from '../../backup/core/finding-of.ts';
@@ -31,6 +32,11 @@ export async function runProbe(probe: Probe, given: ProbeContext): Promise<Probe
     const finding = await examine(probe, context);
     return mapTexts(finding, (text) => context.redactor.text(text));
   });
+}
+
+/** The restored data is removed even if this process is killed. */
+export async function runBackupProbe(probe: ProbeOf<'backup'>, context: ProbeContext): Promise<ProbeResult> {
+  return removeWhenKilled(context, () => runProbe(probe, context));
 }
 
 async function examine(probe: Probe, context: ProbeContext): Promise<ProbeResult> {

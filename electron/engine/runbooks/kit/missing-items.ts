@@ -128,6 +128,7 @@ function thingsOf(block: CheckBlock): Thing[] {
     case 's3-object':
     case 'known-answer':
     case 'escrow':
+    case 'snapshot':
     case 'disk':
     case 'memory':
     case 'clock':

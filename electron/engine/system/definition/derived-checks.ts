@@ -10,6 +10,7 @@ import { checkIdOfBackup, checkOfBackup } from './backups.ts';
 import { toArgv } from './places/command-words.ts';
 import type { ResolvedPlace } from './places/place-kind.ts';
 import { describePlace, machineOf, wrapForTarget, ResolvedTargets } from './resolved-targets.ts';
+import { deriveSnapshotChecks } from './snapshot-checks.ts';
 
 /** A target's check id is this prefix followed by the target name. */
 export const PLACE_CHECK_PREFIX = 'place-';
@@ -31,7 +32,14 @@ export function deriveChecks(runbook: Unfinished, system: SystemFile, named: rea
   const steps = runbook.steps.filter(({ block }) => (block.modes?.live ?? 'run') === 'run' && block.teardown !== true);
   const isNeeded = neededByDefault(runbook);
   const backups = backupChecks(runbook, system, named);
-  return [...backups, ...keyChecks(steps, system), ...placeChecks(steps, system), ...toolChecks(steps, runbook)]
+  const snapshots = deriveSnapshotChecks(steps, system, runbook.front);
+  return [
+    ...backups,
+    ...snapshots,
+    ...keyChecks(steps, system),
+    ...placeChecks(steps, system),
+    ...toolChecks(steps, runbook),
+  ]
     .filter(
       ({ block, steps: from, isNamed = false }) =>
         (from.length > 0 || isNamed) && !runbook.checks.some(({ id }) => id === block.id),

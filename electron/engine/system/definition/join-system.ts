@@ -80,13 +80,13 @@ export class SystemJoiner {
       const written = this.#checks.find((one) => one.id === check.id && namesPlace(one));
       if (written !== undefined) check.written = written;
     }
-    const { blackstart, system, title, targets, secrets, backups, places, works } = definition;
+    const { blackstart, system, title, targets, secrets, backups, places, works, snapshot, master_key } = definition;
     return {
       checks: [...runbook.checks, ...deriveChecks(runbook, definition, [...named, ...formerly])],
       system: {
         file,
         title,
-        definition: { blackstart, system, title, targets, secrets, backups, places, works },
+        definition: { blackstart, system, title, targets, secrets, backups, places, works, snapshot, master_key },
         values: Object.keys(values),
         own: [],
         unasked: {},

@@ -1,12 +1,12 @@
 /** Canary checks: a known row, or a stored secret and the cipher with which the application key decrypts it. */
 import { hash } from 'node:crypto';
-import type { z } from 'zod';
 import type { QueryAssertion } from '../../../contract/assertion.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { KnownAnswer } from '../../../contract/known-answer.ts';
 import { type BackupProof, unitsOf } from '../../../contract/prove.ts';
 import type { KeyChildOptions } from '../../escrow/child/call-key-child.ts';
 import { proveKnownAnswer, toSample } from '../../escrow/proof/known-answer.ts';
+import { likelyCiphers } from '../checks/master-key/likely-ciphers.ts';
 import type { AppKey } from './app-key.ts';
 
 export const APP_SECRET = 'app_key';
@@ -39,30 +39,6 @@ export function storedSecretQuery(proof: BackupProof, place: string): string {
   if (isFiles(proof)) return `read ${place}`;
   const { from, column } = findColumn(proof, place);
   return `SELECT t.${column} FROM ${from} t WHERE length(t.${column}) > 0 LIMIT ${MOST_VALUES}`;
-}
-
-function likelyCiphers(stored: string, key: Uint8Array): z.input<typeof KnownAnswer>[] {
-  if (stored.startsWith('gAAAA')) return [{ kind: 'fernet' }];
-  if (stored.startsWith('U2FsdGVkX1')) {
-    const openssl = { kind: 'openssl-enc', encoding: 'base64' } as const;
-    return [{ ...openssl, kdf: 'bytes-to-key', digest: 'md5' }, openssl, { ...openssl, kdf: 'bytes-to-key' }];
-  }
-  const prefix = /^(?:0x(?=[\dA-F]+$)|(?:[a-z]{1,8}\d?:){1,2})/u.exec(stored)?.[0];
-  const body = stored.slice(prefix?.length);
-  const encoding = /^(?:\\x)?[\da-f]+$/iu.test(body) ? 'hex' : /[-_]/u.test(body) ? 'base64url' : 'base64';
-  const written = key.length === 64 ? 'hex' : key.length === 44 ? 'base64' : 'raw';
-  return (['aes-256-gcm', 'chacha20-poly1305'] as const).flatMap((alg) =>
-    ['nonce:12,ct,tag:16', 'nonce:12,tag:16,ct'].flatMap((layout) =>
-      ([{ encoding: written }, { kdf: 'sha256' }] as const).map((derived) => ({
-        kind: 'aead' as const,
-        alg,
-        encoding,
-        prefix,
-        layout,
-        key: derived,
-      })),
-    ),
-  );
 }
 
 /**

@@ -15,6 +15,7 @@ import { readPinnedTools } from '../../../runbooks/kit/pins.ts';
 import { pickStoreVariables } from '../../../proof/readiness/readiness.ts';
 import { probeOf, runProbe } from '../../../proof/readiness/run-probe.ts';
 import { fillAroundSecretFiles, secretFilesIn } from '../../../runbooks/format/template.ts';
+import { SnapshotChecks } from '../../../system/checks/snapshot-checks.ts';
 import { type StepExecution, type RunContext, processMarker } from './run-context.ts';
 import { fillWithVariables, findFrozenRunbook } from '../rules/template-variables.ts';
 import { fillNestedTemplates } from '../../../runbooks/format/nested-templates.ts';
@@ -161,6 +162,8 @@ export function probeContextOf(
     signal,
     pinned: readPinnedTools(context.journal),
     escrow: (key) => viewEscrowKey(context.journal, key, context.clock.now()),
+    snapshot: (probe, probing) =>
+      new SnapshotChecks(context.dataDir).probe(probe, probing, runbookOf(context.runState.plan, step.plan.scope)),
     credentialsEnv: { ...pickStoreVariables(context.processEnv), ...env },
     keychain: context.keychain,
   };

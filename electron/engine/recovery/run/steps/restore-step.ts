@@ -4,8 +4,9 @@
  */
 import { createHash, randomBytes } from 'node:crypto';
 import { join } from 'node:path';
-import { EngineError } from '../../../../contract/errors.ts';
+import { EngineError, nullIfRefused } from '../../../../contract/errors.ts';
 import type { RunEventBody } from '../../../../contract/run/events.ts';
+import { runbookOf } from '../../../../contract/run/plan.ts';
 import { requireStep, type StepState } from '../../../../contract/run/state.ts';
 import { PREVIOUS, STAGE_FACTS, type StageFact, StageRequest } from '../../../../contract/stage-request.ts';
 import { type StepAction, stageRequestOf } from '../../../../contract/step.ts';
@@ -15,10 +16,15 @@ import { createTemporaryFolder, removeRestoredFolder } from '../../../base/tool/
 import type { ToolOutcome } from '../../../base/tool/tool.ts';
 import { MARIADB_CLIENT } from '../../../backup/contents/mariadb/mariadb-client.ts';
 import { POSTGRES_CLIENT } from '../../../backup/contents/postgres/postgres-client.ts';
+import type { OpenedContent } from '../../../backup/core/context.ts';
+import { fail } from '../../../backup/core/outcome.ts';
 import { mongoErrorMessage } from '../../../backup/formats/mongodump/restore-mongodump.ts';
 import { stageForStep } from '../../../backup/restore/for-step/stage-for-step.ts';
 import { removeLeftoverData } from '../../../proof/prove/leftover-data.ts';
 import { fillNestedTemplates } from '../../../runbooks/format/nested-templates.ts';
+import type { ProbeContext } from '../../../proof/readiness/probe.ts';
+import { judgeBeforeLoading } from '../../../system/checks/data/verify-restored.ts';
+import { restoredTargetOf } from '../../../system/definition/snapshot-checks.ts';
 import { emptyResult, type ResultData } from '../rules/common-events.ts';
 import { fillWithVariables } from '../rules/template-variables.ts';
 import { faultOf, probeContextOf } from './check-step.ts';
@@ -67,7 +73,11 @@ export async function executeStageAction(
   };
   const isFirstDown = order.needs_alive.some((name) => context.runState.dead.includes(name));
   const probing = { ...probeContextOf(context, step, attempt, signal), scratchDir: folder, progress };
-  const input = await stageForStep(order, isFirstDown, probing);
+  const mismatches: string[] = [];
+  const onOpened = async (content: OpenedContent): Promise<void> =>
+    void mismatches.push(...(await findMismatches(context, step, content, probing)));
+  const staged = await stageForStep(order, isFirstDown, { ...probing, onOpened });
+  const input = 'outcome' in staged || mismatches.length === 0 ? staged : fail(mismatches.join(' '));
   const result = emptyResult(step, attempt, 'work');
   if ('outcome' in input) {
     const found = { ...input, summary: context.redactor().text(input.summary).slice(0, 1800) };
@@ -86,6 +96,23 @@ export async function executeStageAction(
     (fact) => [`${order.prefix}_${fact}`, context.redactor().text(facts[fact] ?? '')] as const,
   );
   return { ...result, ok: true, how: 'judged', reason: null, captures: Object.fromEntries(captures) };
+}
+
+/** In a rebuild, returns why the database server of its snapshot could not load this dump. */
+async function findMismatches(
+  context: RunContext,
+  { plan }: StepState,
+  content: OpenedContent,
+  probing: ProbeContext,
+): Promise<string[]> {
+  const { system, steps } = runbookOf(context.runState.plan, plan.scope);
+  if (system?.definition.snapshot === undefined || !steps.some(({ block }) => block.at?.does === 'rebuild')) return [];
+  const into = restoredTargetOf(system.definition, plan.block.at?.name ?? '');
+  const id = nullIfRefused(() => fillWithVariables('{{snapshot_id}}', context.templateVariables(plan.scope), 'text'));
+  if (id === null || (into?.kind !== 'postgres' && into?.kind !== 'mysql')) return [];
+  return (await judgeBeforeLoading({ system: system.definition.system, id }, into, content, probing)).map(
+    ({ text }) => text,
+  );
 }
 
 function fillOrder(context: RunContext, { plan }: StepState, written: StageRequest): StageRequest {

@@ -1,0 +1,94 @@
+/** Samples the databases in the latest backups, while their own checks have them restored. */
+import type { ProbeOf } from '../../../../contract/check.ts';
+import { describeError } from '../../../../contract/errors.ts';
+import type { ProbeResult } from '../../../../contract/readiness.ts';
+import type { MasterKey } from '../../../../contract/system.ts';
+import type { OpenedContent } from '../../../backup/core/context.ts';
+import { matchesPath } from '../../../backup/names/selection.ts';
+import type { ProbeContext } from '../../../proof/readiness/probe.ts';
+import { runBackupProbe } from '../../../proof/readiness/run-probe.ts';
+import { type Finding, notChecked } from '../finding.ts';
+import { type DatabaseSample, type RestoredSample, sampleBackup, samplesFor } from './sample-database.ts';
+
+interface Sampled {
+  result: ProbeResult;
+  samples: DatabaseSample[];
+  madeMs: number | null;
+  error: string | null;
+}
+
+export interface SampledData {
+  databases: RestoredSample[];
+  /** When each of their backups was made. */
+  times: number[];
+  /** One for each database backup that could not be examined. */
+  problems: Finding[];
+}
+
+interface NamedBackup {
+  system: string;
+  check: string;
+  backup: ProbeOf<'backup'>;
+}
+
+export class BackupSamples {
+  readonly #taken = new Map<string, Promise<Sampled>>();
+
+  /** Runs the check of a backup, and keeps its samples. */
+  take(
+    { system, check, backup }: NamedBackup,
+    masterKey: MasterKey | undefined,
+    context: ProbeContext,
+  ): Promise<Sampled> {
+    const taking = restoreAndSample(backup, masterKey, context);
+    this.#taken.set(`${system}/${check}`, taking);
+    return taking;
+  }
+
+  /** Only restores a backup whose check has not run. */
+  async collect(
+    { system, restores = [] }: ProbeOf<'snapshot'>,
+    masterKey: MasterKey | undefined,
+    context: ProbeContext,
+  ): Promise<SampledData> {
+    const ofDatabases = restores.filter(({ into }) => into.kind !== 'volume' && into.kind !== 'folder');
+    // An application without a database server may keep an SQLite file among its files.
+    const isSearching = ofDatabases.length === 0 && masterKey !== undefined && 'secret' in masterKey;
+    const data: SampledData = { databases: [], times: [], problems: [] };
+    for (const { into, check, backup } of isSearching ? restores : ofDatabases) {
+      const { result, samples, madeMs, error } = await (this.#taken.get(`${system}/${check}`) ??
+        this.take({ system, check, backup }, masterKey, { ...context, hidesData: true }));
+      const selected = samples.filter(({ part }) => backup.only !== undefined && matchesPath(backup.only, part));
+      const found = samplesFor(into, selected.length > 0 ? selected : samples);
+      data.databases.push(...found);
+      if (madeMs !== null && found.length > 0) data.times.push(madeMs);
+      const isRestored = result.outcome === 'pass' || result.outcome === 'warn';
+      if (error !== null || (found.length === 0 && !(isSearching && isRestored))) {
+        const why = error ?? (isRestored ? 'It contains no such database.' : result.summary);
+        data.problems.push(
+          notChecked('not-restored', `The backup of ${into.name} was not compared with the snapshot. ${why}`),
+        );
+      }
+    }
+    return data;
+  }
+}
+
+async function restoreAndSample(
+  backup: ProbeOf<'backup'>,
+  masterKey: MasterKey | undefined,
+  context: ProbeContext,
+): Promise<Sampled> {
+  const sampled: Omit<Sampled, 'result'> = { samples: [], madeMs: null, error: null };
+  const onOpened = async (content: OpenedContent): Promise<void> => {
+    sampled.madeMs = Math.trunc(content.madeMs);
+    try {
+      sampled.samples.push(...(await sampleBackup(content, masterKey, context)));
+    } catch (thrown) {
+      // The backup has been restored, so this must not change the result of its check.
+      sampled.error = describeError(thrown);
+    }
+  };
+  const result = await runBackupProbe(backup, { ...context, onOpened });
+  return { ...sampled, result };
+}

@@ -1,0 +1,86 @@
+/** Checks the data against the software, and finds the snapshot that belongs to a backup. */
+import { describeError, EngineError } from '../../../../contract/errors.ts';
+import { SNAPSHOT_KEY, type Snapshot } from '../../../../contract/snapshot.ts';
+import type { MasterKey } from '../../../../contract/system.ts';
+import { requireSecret } from '../../../backup/core/context.ts';
+import type { ProbeContext } from '../../../proof/readiness/probe.ts';
+import type { Reading } from '../../snapshot/source.ts';
+import type { SnapshotStore } from '../../snapshot/store.ts';
+import type { CheckNotes } from '../check-notes.ts';
+import { failed, type Finding, rankOf } from '../finding.ts';
+import { judgeMasterKey } from '../master-key/judge-master-key.ts';
+import type { SampledData } from './backup-samples.ts';
+import { judgePasswords } from './judge-passwords.ts';
+import { judgeServers } from './judge-servers.ts';
+import type { RestoredSample } from './sample-database.ts';
+
+export interface DataHost {
+  store: SnapshotStore;
+  notes: CheckNotes;
+  masterKey: MasterKey | undefined;
+  context: ProbeContext;
+}
+
+export type OpenedSnapshot = Pick<Reading, 'files' | 'values'>;
+
+export async function openSnapshot(
+  snapshot: Snapshot,
+  { store, context }: DataHost,
+): Promise<OpenedSnapshot | Finding> {
+  try {
+    return await store.open(snapshot, requireSecret(context, SNAPSHOT_KEY, 'the snapshot was not opened').bytes());
+  } catch (thrown) {
+    if (thrown instanceof EngineError && thrown.code === 'bad') return failed(describeError(thrown));
+    throw thrown;
+  }
+}
+
+/** @param subject What the data is called in messages, such as "the latest backup". */
+export async function judgeSecrets(
+  snapshot: Snapshot,
+  databases: readonly RestoredSample[],
+  subject: string,
+  host: DataHost,
+): Promise<Finding[]> {
+  const opened = await openSnapshot(snapshot, host);
+  if ('outcome' in opened) return [opened];
+  const secrets = Object.fromEntries(Object.entries(opened.values.secrets).map(([name, { value }]) => [name, value]));
+  const encrypted = databases.map((database) => database.encrypted);
+  return [
+    await judgeMasterKey({ system: snapshot.system, secrets, encrypted, subject }, host),
+    ...(await judgePasswords(snapshot, opened, databases)),
+  ];
+}
+
+export interface Fit {
+  snapshot: Snapshot;
+  /** Empty while the snapshot key is locked. */
+  keys: Finding[];
+  servers: Finding[];
+}
+
+/** If production changed between two refreshes, only the data can say on which side of the change a backup is. */
+export async function findFittingSnapshot(
+  latest: Snapshot,
+  { databases, times }: SampledData,
+  host: DataHost,
+): Promise<Fit> {
+  const { store, context } = host;
+  const hasKey = context.secrets.get(SNAPSHOT_KEY) !== null;
+  const judge = async (snapshot: Snapshot): Promise<Fit> => ({
+    snapshot,
+    keys: hasKey ? await judgeSecrets(snapshot, databases, 'the latest backup', host) : [],
+    servers: await judgeServers(snapshot, databases, host),
+  });
+  const [likeliest = latest, ...others] = times.length === 0 ? [] : store.forBackup(latest.system, Math.max(...times));
+  const score = ({ keys, servers }: Fit): number => rankOf(keys) + rankOf(servers);
+  let best = await judge(likeliest);
+  for (const other of others) {
+    const fit = await judge(other);
+    if (score(fit) > score(best)) best = fit;
+  }
+  const fits = [...best.keys, ...best.servers].every(({ outcome }) => outcome !== 'fail');
+  if (fits && others.length > 0 && (hasKey || best.snapshot !== likeliest))
+    for (const time of times) store.recordFit(latest.system, time, best.snapshot.id);
+  return best;
+}

@@ -1,0 +1,62 @@
+/** Checks that the application can log in to the restored database with the password in its configuration. */
+import type { DatabaseServer, Snapshot } from '../../../../contract/snapshot.ts';
+import type { Reading } from '../../snapshot/source.ts';
+import { failed, type Finding, passed } from '../finding.ts';
+import { serversOf } from '../judge-coverage.ts';
+import { findLogins, type Login } from './find-logins.ts';
+import { passwordFits } from './password-hashes.ts';
+import type { RestoredSample } from './sample-database.ts';
+
+type Hashes = RestoredSample['hashes'];
+const MOST_LOGINS = 50;
+const LOCAL = /^(?:localhost|127\.[\d.]+|\[?::1\]?|\/.*)$/u;
+
+/** MySQL has one account for each user and host. */
+function hashesByUser(accounts: Readonly<Record<string, string>>, { engine }: DatabaseServer): Hashes {
+  const userOf = (account: string): string =>
+    engine === 'postgres' ? account : account.replace(/@[^@]*$/u, '').replace(/^(['`])(.*)\1$/u, '$2');
+  const grouped = Map.groupBy(Object.entries(accounts), ([account]) => userOf(account));
+  return new Map([...grouped].map(([user, all]) => [user, all.map(([, hash]) => hash)]));
+}
+
+export async function judgePasswords(
+  snapshot: Snapshot,
+  opened: Pick<Reading, 'files' | 'values'>,
+  databases: readonly Pick<RestoredSample, 'into' | 'hashes'>[],
+): Promise<Finding[]> {
+  const servers = new Map(
+    databases.flatMap(({ into, hashes }) => serversOf(snapshot, into).map((server) => [server, hashes] as const)),
+  );
+  if (servers.size === 0) return [];
+  const findings: Finding[] = [];
+  for (const login of findLogins(snapshot.workloads, opened).slice(0, MOST_LOGINS)) {
+    const { user, password, foundIn } = login;
+    const results: { fits: boolean | null; isMeant: boolean }[] = [];
+    for (const [server, ofData] of servers) {
+      const ofSnapshot = hashesByUser(opened.values.database_accounts[server.id]?.hashes ?? {}, server);
+      for (const hash of ofData.get(user) ?? ofSnapshot.get(user) ?? [])
+        results.push({ fits: await passwordFits(hash, user, password), isMeant: connectsTo(login, server, snapshot) });
+    }
+    if (results.some(({ fits }) => fits === true)) findings.push(passed(`The database password of ${user} fits.`));
+    else if (results.some(({ isMeant }) => isMeant) && results.every(({ fits }) => fits === false))
+      findings.push(
+        failed(
+          `The database password in ${foundIn} does not fit the restored account ${user}. Make them match in production, then run: blackstart system refresh ${snapshot.system}`,
+          { account: user },
+        ),
+      );
+  }
+  // A login through a socket needs no password, so this is not a reason for "Not checked".
+  return findings.length > 0 ? findings : [passed('No database password was found to compare.')];
+}
+
+/** An account of the same name on another server is no evidence. */
+function connectsTo({ host }: Login, { id }: DatabaseServer, { host: machine }: Snapshot): boolean {
+  return (
+    host === null ||
+    host === id ||
+    LOCAL.test(host) ||
+    host === machine?.name ||
+    machine?.ip_addresses.includes(host) === true
+  );
+}

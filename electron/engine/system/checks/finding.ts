@@ -1,0 +1,41 @@
+/** A check consists of several findings, and the worst one decides its outcome. */
+import { WORST_FIRST } from '../../../contract/proof-tree.ts';
+import type { Evidence, ProbeResult } from '../../../contract/readiness.ts';
+
+export interface Finding {
+  outcome: ProbeResult['outcome'];
+  /** One or more full sentences. */
+  text: string;
+  evidence?: Evidence;
+}
+
+const findingOf =
+  (outcome: Finding['outcome']) =>
+  (text: string, evidence?: Evidence): Finding => ({ outcome, text, ...(evidence === undefined ? {} : { evidence }) });
+
+export const passed = findingOf('pass');
+export const warned = findingOf('warn');
+export const failed = findingOf('fail');
+export const notChecked = (reason: string, text: string, evidence?: Evidence): Finding =>
+  findingOf('unknown')(text, { ...evidence, reason });
+
+/** Lower is worse. */
+export const rankOf = (findings: readonly Finding[]): number =>
+  Math.min(WORST_FIRST.length - 1, ...findings.map(({ outcome }) => WORST_FIRST.indexOf(outcome)));
+
+const MOST_SHOWN = 3;
+const MOST_RECORDED = 20;
+
+/** The summary names only the problems, if there are any. */
+export function summarize(findings: readonly Finding[]): ProbeResult {
+  const sorted = findings.toSorted((a, b) => rankOf([a]) - rankOf([b]));
+  const outcome = sorted[0]?.outcome ?? 'unknown';
+  const texts = [
+    ...new Set(sorted.filter((one) => outcome === 'pass' || one.outcome !== 'pass').map(({ text }) => text)),
+  ];
+  const shown = outcome === 'pass' ? texts : texts.slice(0, MOST_SHOWN);
+  const more = texts.length > shown.length ? [`(${texts.length - shown.length} more)`] : [];
+  const evidence = Object.fromEntries(sorted.toReversed().flatMap((one) => Object.entries(one.evidence ?? {})));
+  const all = sorted.slice(0, MOST_RECORDED).map((one) => `${one.outcome}: ${one.text}`);
+  return { outcome, summary: [...shown, ...more].join(' '), evidence: { ...evidence, findings: all } };
+}

@@ -1,0 +1,76 @@
+/** Checks that a backup brings back everything that production writes. No side effects. */
+import { posix } from 'node:path';
+import type { RestoredTarget } from '../../../contract/check.ts';
+import type { DatabaseServer, DataItem, Deployment } from '../../../contract/snapshot.ts';
+import { joinWithAnd, pluralize } from '../../../contract/wording.ts';
+import { listSome } from '../../backup/contents/list-some.ts';
+import { failed, type Finding, notChecked, passed } from './finding.ts';
+
+type Data = Pick<Deployment, 'data' | 'database_servers'>;
+
+export const serversOf = ({ database_servers: all }: Data, { kind, server }: RestoredTarget): DatabaseServer[] =>
+  all.filter(({ id, engine }) => (engine === 'postgres' ? 'postgres' : 'mysql') === kind && (server ?? id) === id);
+
+const isInside = (path: string, folder: string): boolean => !/^\.\.(?:\/|$)/u.test(posix.relative(folder, path));
+
+function restores(deployment: Data, target: RestoredTarget, item: DataItem): boolean {
+  if (target.kind === 'volume') return item.kind === 'volume' && item.name === target.name;
+  if (target.kind === 'folder')
+    return item.path !== null && target.name.startsWith('/') && isInside(item.path, target.name);
+  // A mounted file is listed as a folder.
+  if (target.kind === 'sqlite') return item.path === target.name;
+  const servers = serversOf(deployment, target).filter(({ id }) => isOn(item, id));
+  return servers.length > 0 && (target.all_databases === true || target.name === item.name);
+}
+
+const isOn = ({ id, name }: DataItem, server: string): boolean => id === `database:${server}/${name}`;
+
+export const isRestored = (deployment: Data, targets: readonly RestoredTarget[], item: DataItem): boolean =>
+  targets.some((target) => restores(deployment, target, item));
+
+/** The files of a server are not listed if its databases are, because their dumps replace the files. */
+export function findUncovered(
+  deployment: Data,
+  targets: readonly RestoredTarget[],
+  excluded: readonly string[],
+): DataItem[] {
+  const { data } = deployment;
+  const isKept = (item: DataItem): boolean => excluded.includes(item.id) || isRestored(deployment, targets, item);
+  const hasKeptFiles = (item: DataItem): boolean =>
+    data.some(
+      (files) => files.files_of !== null && isOn(item, files.files_of) && isRestored(deployment, targets, files),
+    );
+  const hasDumps = ({ files_of: server }: DataItem): boolean =>
+    server !== null &&
+    (data.some((one) => isOn(one, server)) ||
+      targets.some((target) => serversOf(deployment, target).some(({ id }) => id === server)));
+  return data.filter((item) => !isKept(item) && !hasKeptFiles(item) && !hasDumps(item));
+}
+
+export function judgeCoverage(
+  snapshot: Data & { system: string },
+  targets: readonly RestoredTarget[],
+  excluded: readonly string[],
+): Finding {
+  const { data, system } = snapshot;
+  const uncovered = findUncovered(snapshot, targets, excluded);
+  const [first] = uncovered;
+  if (first !== undefined)
+    return failed(
+      `No backup covers ${listSome(uncovered.map(({ kind, name }) => `the ${kind} ${name}`))}. Add a backup with "blackstart system add ${system} --backups PATH", or list ${first.id} with a reason under snapshot.exclude in the system file.`,
+      { uncovered: uncovered.map(({ id }) => id) },
+    );
+  if (data.length === 0 && targets.length > 0)
+    return notChecked(
+      'no-proof',
+      'The snapshot lists no volumes, folders or databases, so the backups were not compared with production.',
+    );
+  const left = data.filter(({ id }) => excluded.includes(id));
+  const counts = (['database', 'volume', 'folder'] as const).flatMap((kind) => {
+    const count = data.filter((item) => item.kind === kind && item.files_of === null && !left.includes(item)).length;
+    return count === 0 ? [] : [pluralize(count, kind, `${kind}s`)];
+  });
+  const covered =
+    counts.length === 0 ? 'Production has no data that needs a backup.' : `Backups cover ${joinWithAnd(counts)}.`;
+  return passed(left.length === 0 ? covered : `${covered} Excluded: ${listSome(left.map(({ name }) => name))}.`);
+}

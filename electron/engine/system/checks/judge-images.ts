@@ -1,0 +1,60 @@
+/** Checks that every image and program of a snapshot is on this laptop, and can run where production does. */
+import type { Snapshot, SnapshotImage } from '../../../contract/snapshot.ts';
+import { formatBytes, pluralize } from '../../../contract/wording.ts';
+import { formatPlatform, ImageConfig } from '../../proof/readiness/image/image.ts';
+import type { ProbeContext } from '../../proof/readiness/probe.ts';
+import { imageLabel, type ImageStore } from '../snapshot/images.ts';
+import { failed, type Finding, passed } from './finding.ts';
+
+/** A 64-bit processor also runs the 32-bit programs of its family. */
+const ALSO_RUNS: Readonly<Record<string, string>> = { amd64: '386', arm64: 'arm' };
+
+function runsOn(platform: string, host: string): boolean {
+  const [[os, processor], [hostOs, hostProcessor = '']] = [platform.split('/'), host.split('/')];
+  return os === hostOs && (processor === hostProcessor || processor === ALSO_RUNS[hostProcessor]);
+}
+
+export async function judgeImages(
+  store: ImageStore,
+  snapshot: Snapshot,
+  { signal, progress }: Pick<ProbeContext, 'signal' | 'progress'>,
+): Promise<Finding[]> {
+  const { images, host, runtime } = snapshot;
+  const refresh = `Run: blackstart system refresh ${snapshot.system}`;
+  const problems = await store.verify(snapshot, {
+    signal,
+    onProgress: (image) => progress(`verifying ${imageLabel(image)}`),
+  });
+  const absent = snapshot.workloads.filter(({ image, is_running: isRunning }) =>
+    image === null ? isRunning && runtime.kind === 'compose' : !images.some(({ id }) => id === image.id),
+  );
+  const platformOf = (image: SnapshotImage): string => {
+    const config = image.kind === 'image' ? ImageConfig.safeParse(store.config(snapshot, image.id)).data : undefined;
+    return config === undefined ? image.platform : formatPlatform(config);
+  };
+  const intact = images.filter((image) => !problems.some((problem) => problem.image.id === image.id));
+  const findings = [
+    ...problems.map(({ text }) => failed(`${text} ${refresh}`)),
+    ...absent.map(({ name }) => failed(`The snapshot has no image for ${name}. ${refresh}`)),
+    ...intact.flatMap((image) => {
+      const platform = platformOf(image);
+      if (host === null || runsOn(platform, host.platform)) return [];
+      return failed(
+        `Image ${imageLabel(image)} is for ${platform}, but production is ${host.platform}. Deploy an image for that processor, and refresh the snapshot.`,
+      );
+    }),
+  ];
+  return findings.length > 0 ? findings : [passed(describeImages(snapshot), { images: images.length })];
+}
+
+function describeImages({ images, runtime }: Snapshot): string {
+  const noun = runtime.kind === 'compose' ? 'image' : 'program';
+  const size = formatBytes(images.reduce((sum, image) => sum + image.size, 0));
+  const platforms = [...new Set(images.map(({ platform }) => platform))].join(', ');
+  const stored =
+    images.length === 0
+      ? `No ${noun}s to store.`
+      : `${pluralize(images.length, noun, `${noun}s`)} verified (${size}, ${platforms}).`;
+  if (runtime.kind === 'compose' || runtime.packages.length === 0) return stored;
+  return `${stored} A new host needs ${pluralize(runtime.packages.length, 'package that is', 'packages that are')} not stored.`;
+}

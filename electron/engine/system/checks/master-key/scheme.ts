@@ -1,0 +1,26 @@
+/** How one application or library encrypts values with its master key. To add one, list it in `schemes.ts`. */
+
+export interface Scheme {
+  name: string;
+  /**
+   * Set if the values can only be recognised by where they are. `tables` identify the application, and each column is
+   * written as TABLE.COLUMN.
+   */
+  stored?: { tables: readonly string[]; columns: readonly string[] };
+  /** The names under which the application reads its master key, most likely first. */
+  secretNames: readonly RegExp[];
+  shape: RegExp;
+  /**
+   * Returns true if the key is used as this scheme describes, so that a value that it does not decrypt proves it wrong.
+   */
+  isCertain(key: MasterKeyValue): boolean;
+  /** Returns a function that tries the key on a value. It returns null if the value cannot tell. */
+  prepare(key: MasterKeyValue): (value: string) => boolean | null;
+}
+
+export interface MasterKeyValue {
+  name: string;
+  value: string;
+  /** All secrets of the snapshot, for schemes that also need a salt. */
+  secrets: Readonly<Record<string, string>>;
+}
