@@ -54,7 +54,7 @@ export const NEEDS = {
   etcd: need('etcd etcdctl', 'etcd-server etcd-client'),
   // The programs that run on the hosts are installed in their own roots.
   hosts: {
-    ...need('debootstrap ip ssh flock nsenter micromamba', 'debootstrap iproute2 openssh-client'),
+    ...need('debootstrap ip ssh flock nsenter skopeo micromamba', 'debootstrap iproute2 openssh-client skopeo'),
     isMet: () => process.getuid?.() === 0,
   },
   // keytar has no prebuilt binary, so its tests compile it.

@@ -34,7 +34,7 @@ boot() {
   cp -a /dev/{null,zero,full,random,urandom,tty} dev; mkdir dev/{pts,shm} run/sshd
   mount -t devpts -o newinstance,ptmxmode=666 devpts dev/pts; mount -t tmpfs shm dev/shm
   ln -s pts/ptmx dev/ptmx; ln -s /proc/self/fd dev/fd; ln -s fd/0 dev/stdin; ln -s fd/1 dev/stdout; ln -s fd/2 dev/stderr
-  echo "127.0.0.1 localhost $name" >etc/hosts; echo "$name" >etc/hostname; echo 'nameserver 127.0.0.1' >etc/resolv.conf
+  echo "127.0.0.1 localhost $name" >etc/hosts; echo "$name" >etc/hostname
   tr -d - </proc/sys/kernel/random/uuid >etc/machine-id
   ssh-keygen -q -t ed25519 -N '' -C '' -f etc/ssh/ssh_host_ed25519_key
   # After a chroot, `docker exec` would enter the outer root.

@@ -45,12 +45,10 @@ export interface Host {
 }
 
 const SYSTEMD_PACKAGES = ['systemd', 'systemd-sysv', 'dbus', 'postgresql', 'nginx-light', 'git'];
+const PODMAN_PACKAGES = ['podman', 'runc', 'netavark', 'aardvark-dns', 'iptables', 'podman-compose'];
 const ENGINE_PACKAGES = {
   docker: { 12: ['docker.io', 'iptables'], 13: ['docker.io', 'docker-cli', 'iptables'] },
-  podman: {
-    12: ['podman', 'runc', 'netavark', 'aardvark-dns', 'iptables', 'podman-compose'],
-    13: ['podman', 'runc', 'netavark', 'aardvark-dns', 'iptables', 'podman-compose'],
-  },
+  podman: { 12: PODMAN_PACKAGES, 13: PODMAN_PACKAGES },
 };
 const PODMAN_SETTINGS = `[containers]
 default_ulimits = []
@@ -62,6 +60,9 @@ events_logger = "file"
 network_backend = "netavark"
 firewall_driver = "iptables"
 `;
+/** Podman leaves health checks to systemd's timers. Without these, a container never becomes healthy. */
+const HEALTH_TIMER_STAND_IN = `while sleep 2; do
+  podman ps --quiet --filter health=starting --filter health=unhealthy | xargs -rn1 podman healthcheck run; done`;
 const ENTER = `for group in $(cat "$0/cgroups"); do echo $$ >"$group/console/cgroup.procs"; done; exec "$@"`;
 
 export async function bootHost(network: Network, authorizedKey: string, options: HostOptions): Promise<Host> {
@@ -94,6 +95,8 @@ export async function bootHost(network: Network, authorizedKey: string, options:
   };
   try {
     await host.write('/root/.ssh/authorized_keys', authorizedKey, '600');
+    // Nothing answers there, so lookups fail at once. Docker would replace a loopback address with a public resolver.
+    await host.write('/etc/resolv.conf', `nameserver ${address}\n`);
     await startServices(host, options);
     return host;
   } catch (error) {
@@ -106,6 +109,7 @@ async function startServices(host: Host, { engine, systemd = false, daemon = {} 
   if (systemd) await host.run(retried('systemctl is-active multi-user.target && pg_isready'));
   else await host.run('/usr/sbin/sshd -E /var/log/sshd.log </dev/null >/dev/null 2>&1');
   if (engine === 'podman') await host.write('/etc/containers/containers.conf', PODMAN_SETTINGS);
+  if (engine === 'podman' && !systemd) await host.startDaemon('health', `sh -c ${quote(HEALTH_TIMER_STAND_IN)}`);
   if (engine !== 'docker') return;
   const compose = await readFile(await condaProgram('docker-compose'));
   await host.write('/usr/local/lib/docker/cli-plugins/docker-compose', compose, '755');

@@ -1,7 +1,9 @@
+import type { CondaProgram } from './roots.ts';
+
 export interface ImageRecipe {
   tag: string;
-  /** Each layer is built in a Debian root that has these packages. */
-  layers: readonly { name: string; packages: readonly string[] }[];
+  /** Each layer is built in a Debian root that has these packages, and the program in /. */
+  layers: readonly { name: string; packages: readonly string[]; program?: CondaProgram }[];
   /** The image configuration. `Path` is appended to the default PATH. */
   config: { Env?: readonly string[]; Path?: string } & Record<string, unknown>;
 }
@@ -11,6 +13,10 @@ const from =
   (...names: string[]): ImageRecipe['layers'] =>
     names.map((name) => ({ name, packages }));
 const small = from('busybox-static', 'postgresql', 'nginx-light');
+const large = from(
+  ...['wordpress', 'wordpress-theme-twentytwentythree', 'apache2', 'libapache2-mod-php', 'php-mysql'],
+  ...['mariadb-server', 'git'],
+);
 
 const POSTGRES = {
   Path: ':/usr/lib/postgresql/15/bin',
@@ -50,6 +56,41 @@ export const IMAGES = {
     tag: 'registry.example.com/shop/web:latest',
     layers: small('base', 'postgres-client', 'shop'),
     config: { User: 'shop', Env: ['SHOP_VERSION=1.5.0'], Cmd: ['shop', 'serve'], ExposedPorts: { '8080/tcp': {} } },
+  },
+  mariadb: {
+    tag: 'docker.io/library/mariadb:10.11',
+    layers: [...small('base'), ...large('mariadb')],
+    config: {
+      Env: ['LANG=C.UTF-8'],
+      Entrypoint: ['docker-entrypoint.sh'],
+      Cmd: ['mariadbd'],
+      Volumes: { '/var/lib/mysql': {} },
+      ExposedPorts: { '3306/tcp': {} },
+    },
+  },
+  wordpress: {
+    tag: 'docker.io/library/wordpress:6',
+    layers: [...small('base'), ...large('wordpress')],
+    config: {
+      Env: ['PHP_INI_SCAN_DIR=/usr/local/etc/php/conf.d'],
+      Entrypoint: ['docker-entrypoint.sh'],
+      Cmd: ['apache2-foreground'],
+      WorkingDir: '/var/www/html',
+      Volumes: { '/var/www/html': {} },
+      ExposedPorts: { '80/tcp': {} },
+      StopSignal: 'SIGWINCH',
+    },
+  },
+  gitea: {
+    tag: 'docker.io/gitea/gitea:1',
+    layers: [...small('base'), ...large('gitea').map((layer) => ({ ...layer, program: 'gitea' as const }))],
+    config: {
+      Env: ['USER=git', 'GITEA_CUSTOM=/data/gitea'],
+      Entrypoint: ['/usr/bin/entrypoint'],
+      Cmd: ['gitea', 'web'],
+      Volumes: { '/data': {} },
+      ExposedPorts: { '22/tcp': {}, '3000/tcp': {} },
+    },
   },
 } satisfies Record<string, ImageRecipe>;
 export type ImageName = keyof typeof IMAGES;

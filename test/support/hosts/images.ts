@@ -4,21 +4,22 @@
  */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { buildOnce, contentsOf, supportFile } from './cache.ts';
 import type { Host } from './host.ts';
 import { IMAGES, type ImageName, type ImageRecipe } from './image-recipes.ts';
-import { debianRoot } from './roots.ts';
+import { condaProgram, debianRoot } from './roots.ts';
 import { SYSTEM_PATH } from './shell.ts';
 
 const ARCHITECTURE = process.arch === 'x64' ? 'amd64' : process.arch;
 const PACK = `printf %s "$0" >manifest.json; printf %s "$1" >"$2"; shift 2
 for layer; do ln -s "$layer/layer.tar" "$(cat "$layer/digest").tar"; done; tar -chf image *.json *.tar`;
 
-async function buildLayers({ layers }: ImageRecipe): Promise<string[]> {
+export async function buildLayers({ layers }: ImageRecipe): Promise<string[]> {
   const [script, built] = [supportFile('build-layer.sh'), new Array<string>()];
-  for (const { name, packages } of layers) {
-    const [lower, source] = [await debianRoot(12, packages), supportFile('layers', name)];
+  for (const { name, packages, program } of layers) {
+    const [root, source] = [await debianRoot(12, packages), supportFile('layers', name)];
+    const lower = program === undefined ? root : `${dirname(await condaProgram(program))}:${root}`;
     const inputs = [contentsOf(script), contentsOf(source), lower, ...built];
     built.push(await buildOnce(`layer-${name}`, inputs, ['bash', script, lower, source, ...built]));
   }

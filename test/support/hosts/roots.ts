@@ -14,8 +14,10 @@ export async function debianRoot(version: DebianVersion, packages: readonly stri
   return layers.map((layer) => join(layer, 'files')).join(':');
 }
 
+export type CondaProgram = 'docker-compose' | 'gitea';
+
 /** Returns the path of a Go program from conda-forge. These need no library other than libc. */
-export async function condaProgram(name: 'docker-compose' | 'gitea'): Promise<string> {
+export async function condaProgram(name: CondaProgram): Promise<string> {
   const script = 'micromamba create -qy -p "$PWD/env" -c conda-forge "$0"; cp -L "env/bin/$0" .; rm -rf env';
   return join(await buildOnce(name, [script], ['sh', '-ec', script, name]), name);
 }

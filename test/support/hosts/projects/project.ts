@@ -10,6 +10,8 @@ import { runProgram } from '../shell.ts';
 /** The text of the file that a user has uploaded to each project. */
 export const ATTACHMENT = 'Invoice 1001: one storm lantern.\n';
 
+export const USER = { name: 'editor', password: 'made-up-password-of-a-user-1' };
+
 export interface Project {
   name: string;
   hostName: string;
@@ -39,6 +41,13 @@ export async function installCertificate(
   const read = (name: string): string => readFileSync(join(lab.folder, name), 'utf8');
   await host.write(`${folder}/fullchain.pem`, read(`${hostName}.crt`) + read(`${AUTHORITY}.crt`));
   await host.write(`${folder}/privkey.pem`, read(`${hostName}.key`), '600');
+}
+
+export function writeEnvFile(host: Host, path: string, variables: Record<string, string | number>): Promise<void> {
+  const lines = Object.entries(variables).map(([name, value]) => {
+    return String(value).includes('$') ? `${name}='${value}'\n` : `${name}=${value}\n`;
+  });
+  return host.write(path, lines.join(''), '600');
 }
 
 export type Browser = (path: string, ...curlOptions: string[]) => Promise<string>;
@@ -75,5 +84,8 @@ export function backUpWith(
 
 export const composeCommand = (host: Host): string => (host.engine === 'podman' ? 'podman-compose' : 'docker compose');
 
+/** A running application may change a file while tar reads it, which gives status 1. */
+export const tarOf = (folder: string): string => `tar -C "${folder}" -cz . || [ $? = 1 ]`;
+
 export const tarOfVolume = (host: Host, volume: string): string =>
-  `tar -C "$(${host.engine ?? 'docker'} volume inspect --format '{{.Mountpoint}}' ${volume})" --numeric-owner -cz .`;
+  tarOf(`$(${host.engine ?? 'docker'} volume inspect --format '{{.Mountpoint}}' ${volume})`);

@@ -14,6 +14,7 @@ import {
   type Project,
   tarOfVolume,
   UNTIL_UP,
+  writeEnvFile,
 } from './project.ts';
 
 export const SHOP = {
@@ -35,12 +36,8 @@ export async function installShop(lab: HostLab, host: Host): Promise<Project> {
   for (const image of ['postgres', 'nginx', 'shop'] as const) await loadImage(host, image);
   await copyProject(host, 'shop', folder);
   await installCertificate(lab, host, { hostName, folder: `${folder}/certs` });
-  const settings = [`DB_PASSWORD='${SHOP.databasePassword}'`, `APP_KEY=${SHOP.appKey}`];
-  await host.write(
-    `${folder}/.env`,
-    [...settings, `MAIL_HOST=${lab.address}`, `MAIL_PORT=${MAIL_PORT}\n`].join('\n'),
-    '600',
-  );
+  const secrets = { DB_PASSWORD: SHOP.databasePassword, APP_KEY: SHOP.appKey };
+  await writeEnvFile(host, `${folder}/.env`, { ...secrets, MAIL_HOST: lab.address, MAIL_PORT });
   await host.run(`install -d -o 1000 -g 1000 /var/backups/shop; ${compose} up --detach`);
   await host.run(retried(`${compose} exec -T web shop order 'Storm lantern' '${SHOP.card}'`));
   await host.run(`${compose} exec -T web sh -c 'umask 077; cat >/app/uploads/invoice.txt'`, { input: ATTACHMENT });
