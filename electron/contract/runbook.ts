@@ -275,6 +275,8 @@ const InheritedSystem = z.object({
     secrets: true,
     backups: true,
     places: true,
+    snapshot: true,
+    master_key: true,
     works: true,
     snapshot: true,
     master_key: true,

@@ -30,6 +30,8 @@ export const StageRequest = z.strictObject({
   owner: z.string(),
   /** The target is a working folder that the run creates. */
   is_new: z.literal(true).optional(),
+  /** In a rebuild, `true` if the host already held the system. */
+  was_occupied: z.string().optional(),
   /** Each fact is captured as PREFIX_FACT. */
   prefix: Name,
 });

@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { Argv, Assertion, WaitUntil } from './assertion.ts';
 import { Probe } from './check.ts';
+import { RebuildVerb, SnapshotTask } from './rebuild.ts';
 import { Duration, Id, Name } from './scalars.ts';
 import { StageRequest } from './stage-request.ts';
 
@@ -35,6 +36,8 @@ const StepPlace = z.strictObject({
   title: z.string(),
   /** The step kind in the source, if it is not `run`. */
   does: z.string().optional(),
+  /** What a `rebuild` step does. */
+  verb: RebuildVerb.optional(),
   /** In a rehearsal, the step only changes a sandbox or temporary resources. */
   confined: z.literal(true).optional(),
 });
@@ -121,6 +124,8 @@ export const StepAction = z.strictObject({
   capture: common.capture,
   /** Used instead of a command. A step with this action restarts from its first action on every attempt. */
   stage: StageRequest.optional(),
+  /** A step with such an action also restarts from its first action. */
+  task: SnapshotTask.optional(),
   /** Instructions for performing the action manually. */
   by_hand: z.string().optional(),
   /** The action is skipped unless a capture from an earlier action has this value. */
@@ -221,6 +226,21 @@ export function actionsOf(block: StepBlock): readonly StepAction[] {
 /** Returns the staging request of a `restore` step, or undefined for any other step. */
 export function stageRequestOf(block: StepBlock): StageRequest | undefined {
   return actionsOf(block)[0]?.stage;
+}
+
+/** Returns true for a `rebuild` step and for a restore that belongs to one. These are always safe to repeat. */
+export function isPartOfRebuild(block: StepBlock): boolean {
+  return block.at?.verb !== undefined || stageRequestOf(block)?.was_occupied !== undefined;
+}
+
+/** Returns true if every attempt of the step begins with its first action. */
+export function startsOver(block: StepBlock): boolean {
+  return block.at?.verb !== undefined || stageRequestOf(block) !== undefined;
+}
+
+/** Returns true if the runbook rebuilds its system on an empty host. */
+export function isRebuild({ steps }: { steps: readonly { block: StepBlock }[] }): boolean {
+  return steps.some(({ block }) => block.at?.verb !== undefined);
 }
 
 /** Returns the captures of a step and its actions, keyed by name. */

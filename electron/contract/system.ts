@@ -18,6 +18,8 @@ const login = {
   user: Text.optional(),
   /** The name of a secret. */
   password: Name.optional(),
+  /** In a container, takes the password from the variables of the official images, such as POSTGRES_PASSWORD. */
+  password_from_env: z.boolean().optional(),
   /** Owner of the restored data. */
   owner: Text.optional(),
 };
@@ -41,7 +43,25 @@ export const PLACE_KINDS = {
     ...on,
   }),
   pod: z.strictObject({ pod: Text, container: Text.optional(), on: Id }),
-  compose: z.strictObject({ compose: Text, engine: Engine.optional(), ...on }),
+  compose: z.strictObject({
+    compose: Text,
+    project: Text.optional(),
+    /** These paths are relative to the folder. */
+    files: z.array(Text).max(30).optional(),
+    env_files: z.array(Text).max(30).optional(),
+    profiles: z.array(Text).max(30).optional(),
+    engine: Engine.optional(),
+    ...on,
+  }),
+  volume: z.strictObject({
+    /** On a Compose project, the volume's key in the Compose file. */
+    volume: Text,
+    /** The engine's name for it, if that is not PROJECT_KEY. */
+    name: Text.optional(),
+    owner: Text.optional(),
+    engine: Engine.optional(),
+    ...on,
+  }),
   container: z.strictObject({ container: Text, user: Text.optional(), engine: Engine.optional(), ...on }),
   postgres: z.strictObject({
     postgres: Text,

@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { Argv, Assertion, NumberAssertion, RunAssertion, TextTest, WaitUntil } from './assertion.ts';
 import { CheckBlock, CommandCheck } from './check.ts';
+import { RebuildVerb } from './rebuild.ts';
 import { Id } from './scalars.ts';
 import { COMMON_STEP_FIELDS, ModeWord, OTHER_STEPS, RunStep, WaitStep } from './step.ts';
 
@@ -92,7 +93,10 @@ export const WrittenStep = z.discriminatedUnion('kind', [
     replace: z.boolean().optional(),
     /** Loads a full server dump, including roles or accounts, into an empty server. */
     all_databases: z.boolean().optional(),
+    /** Part of a rebuild, which confirms any overwrite. If the target was empty, its initial database is not kept. */
+    new_host: z.boolean().optional(),
   }),
+  CommonStep.omit({ on: true }).extend({ kind: z.literal('rebuild'), do: RebuildVerb }),
   CommonStep.extend({ kind: z.literal('stop'), ...workloads }),
   CommonStep.extend({
     kind: z.literal('start'),

@@ -1,6 +1,6 @@
 /** The reducer for step events. */
 import type { StepStatus } from '../run.ts';
-import { stageRequestOf } from '../step.ts';
+import { startsOver } from '../step.ts';
 import { recordSentMessage } from './cadence.ts';
 import type { BlobReference, RunEventOf, RunEvent } from './events.ts';
 import { goesByLines, hasAttendedLines, lineIdOf, startLine } from './line-pace.ts';
@@ -280,7 +280,7 @@ function applyIntent(run: RunState, step: StepState, data: RunEventOf<'step.inte
   if (data.purpose === 'work') {
     step.looked = null;
     step.attempts = Math.max(step.attempts, data.attempt);
-    if (stageRequestOf(step.plan.block) !== undefined) step.rowsDone = [];
+    if (startsOver(step.plan.block)) step.rowsDone = [];
     Object.assign(step, {
       exitCodes: [],
       said: null,

@@ -3,7 +3,7 @@ import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import type { LintFinding, LintReport } from '../../../contract/runbook.ts';
-import { stageRequestOf } from '../../../contract/step.ts';
+import { startsOver } from '../../../contract/step.ts';
 import type { RunbookDraft } from './draft.ts';
 import { errorAt, sortAndDeduplicate, warningAt } from '../../base/files/lint-finding.ts';
 import { mapFindingToSource } from './includes.ts';
@@ -107,8 +107,8 @@ export function lintDraft(draft: RunbookDraft, at: Date): LintFinding[] {
 
 /** Reports at most one finding per rule and command line, at its first argument. */
 function* judgeCommands(subject: LintSubject): Iterable<LintFinding> {
-  // Skip generated restore commands, which the runbook author cannot change.
-  const isRestore = subject.step !== null && stageRequestOf(subject.step.block) !== undefined;
+  // Skip generated restore and rebuild commands, which the runbook author cannot change.
+  const isRestore = subject.step !== null && startsOver(subject.step.block);
   for (const used of subject.argvs.filter((one) => !isRestore || !isMain(one)))
     for (const [rule, judge] of Object.entries(COMMAND_RULES)) {
       const advice = used.commands.map((command) => judge({ subject, used, command })).find((one) => one !== null);

@@ -5,6 +5,7 @@ import type { WrittenCheck, WrittenStep, WrittenStepOf } from '../../../contract
 import { isRecord } from '../../base/files/plain-data.ts';
 import { kindOf } from './places/behaviour-of.ts';
 import { TargetError } from './places/place-kind.ts';
+import { compileRebuild, REBUILD_BUDGETS, requireSnapshots } from './rebuild/compile-rebuild.ts';
 import { compileRestore } from './restore/compile-restore.ts';
 import { describePlace, machineOf, type ResolvedTargets } from './resolved-targets.ts';
 import { expectations, StepPlacer } from './step-placer.ts';
@@ -19,8 +20,10 @@ const BUDGETS: Partial<Record<WrittenStep['kind'], string>> = { sql: '1m', stop:
 export function compileStep(written: WrittenStep, scene: ResolvedTargets): StepBlock {
   if (isHealthCheckStep(written, scene.system)) return compileStep(asWaitStep(written, scene), scene);
   const step = scene.isRehearsal ? withRehearsalCommand(written) : written;
-  const { on, ...own } = step;
-  const budget = BUDGETS[step.kind];
+  const verb = step.kind === 'rebuild' ? step.do : undefined;
+  const on = step.kind === 'rebuild' ? requireSnapshots(scene.system).settings.on : step.on;
+  const own = { ...step, on: undefined };
+  const budget = verb === undefined ? BUDGETS[step.kind] : REBUILD_BUDGETS[verb];
   const placer = new StepPlacer(scene, on, step.kind === 'run' || step.kind === 'secret' || budget !== undefined);
   const fields: Fields = { ...(budget === undefined ? {} : { budget }), ...own, ...compileWork(step, placer) };
   if (Object.keys(placer.env).length > 0) fields['env'] = placer.env;
@@ -33,6 +36,7 @@ export function compileStep(written: WrittenStep, scene: ResolvedTargets): StepB
       name: on,
       title: describePlace(placer.place()),
       does: budget === undefined ? undefined : step.kind,
+      verb,
       confined: scene.isRehearsal && placer.isConfined ? true : undefined,
     };
   return StepBlock.parse(finish(fields, scene));
@@ -82,8 +86,11 @@ function compileWork(step: WrittenStep, placer: StepPlacer): Fields {
     case 'restore': {
       const { actions, needs_alive } = compileRestore(step, placer);
       const written = { backup: undefined, before: undefined, copy: undefined, only: undefined, replace: undefined };
-      return { kind: 'run', ...written, all_databases: undefined, needs_alive, ...withActions(step, actions, placer) };
+      const options = { all_databases: undefined, new_host: undefined };
+      return { kind: 'run', ...written, ...options, needs_alive, ...withActions(step, actions, placer) };
     }
+    case 'rebuild':
+      return { kind: 'run', do: undefined, ...withActions(step, compileRebuild(step.do, placer), placer) };
     case 'stop':
     case 'start': {
       const { actions, undo } = compileStopOrStart(step, placer);

@@ -1,7 +1,7 @@
 /** Derives implicit checks from the system file and the runbook's steps. */
 import type { CheckBlock } from '../../../contract/check.ts';
 import type { Check, Runbook, Step } from '../../../contract/runbook.ts';
-import { stageRequestOf } from '../../../contract/step.ts';
+import { isRebuild, stageRequestOf } from '../../../contract/step.ts';
 import type { SystemFile } from '../../../contract/system.ts';
 import { commandLinesOf } from '../../runbooks/format/commands.ts';
 import { evaluateExpression, valueTypes } from '../../runbooks/format/expression.ts';
@@ -33,11 +33,13 @@ export function deriveChecks(runbook: Unfinished, system: SystemFile, named: rea
   const isNeeded = neededByDefault(runbook);
   const backups = backupChecks(runbook, system, named);
   const snapshots = deriveSnapshotChecks(steps, system, runbook.front);
+  // A rebuild creates every target except the host.
+  const placed = isRebuild(runbook) ? steps.filter(({ block }) => block.at?.verb !== undefined) : steps;
   return [
     ...backups,
     ...snapshots,
     ...keyChecks(steps, system),
-    ...placeChecks(steps, system),
+    ...placeChecks(placed, system),
     ...toolChecks(steps, runbook),
   ]
     .filter(

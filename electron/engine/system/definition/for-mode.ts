@@ -53,6 +53,7 @@ export function withoutThrowawayHost(runbook: Runbook, lacking: string): Runbook
 }
 
 /** A partial runbook's changes to the live block also apply in a rehearsal. */
-function ofPart({ block: { needs, when, restores_service } }: Runbook['steps'][number]) {
-  return { needs, when, restores_service };
+function ofPart({ block: { needs, when, restores_service, at } }: Runbook['steps'][number]) {
+  // A rehearsal has no cutover, so its recovery time ends with the health check.
+  return { needs, when, restores_service: at?.verb === 'health-check' ? true : restores_service };
 }

@@ -1,6 +1,7 @@
 /** Finds and reads a runbook's system file and the accompanying file of former names. */
 import type { z } from 'zod';
 import type { Param } from '../../../contract/front-matter.ts';
+import { REBUILD_PARAMS } from '../../../contract/rebuild.ts';
 import { FormerFile, type LintFinding } from '../../../contract/runbook.ts';
 import { Id } from '../../../contract/scalars.ts';
 import { SystemFile } from '../../../contract/system.ts';
@@ -104,7 +105,11 @@ function readYaml<S extends z.ZodType>(
   return null;
 }
 
-function paramsOf({ values = {}, rehearsal }: SystemFile): Record<string, Param> {
+function paramsOf({ values: own, rehearsal, snapshot }: SystemFile): Record<string, Param> {
+  const implicit = Object.entries(snapshot === undefined ? {} : REBUILD_PARAMS).map(
+    ([name, prompt]): [string, Param] => [name, { type: 'string', default: '', prompt }],
+  );
+  const values: NonNullable<SystemFile['values']> = { ...Object.fromEntries(implicit), ...own };
   return Object.fromEntries(
     Object.entries(values).map(([name, value]) => {
       const sandbox = rehearsal?.values?.[name];

@@ -171,11 +171,11 @@ export function wrapForTarget(place: ResolvedPlace | null, command: PlacedComman
 }
 
 /**
- * Returns the nearest host, or null for this laptop. A command there does not require the folder or database to exist.
+ * Returns the nearest host or volume, or null for this laptop. A command there does not require the folder or database to exist.
  */
 export function machineOf(place: ResolvedPlace | null): ResolvedPlace | null {
   if (place === null) return null;
-  return ['laptop', 'ssh', 'pod', 'container'].includes(kindOf(place.definition)) ? place : machineOf(place.parent);
+  return ['laptop', 'ssh', 'pod', 'container', 'volume'].includes(kindOf(place.definition)) ? place : machineOf(place.parent);
 }
 
 /** Returns a description such as "the database shop, on root@shop.example.com". */

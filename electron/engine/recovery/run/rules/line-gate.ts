@@ -6,7 +6,7 @@ import { commandLinesOf, destructiveEffectOfKind, destructiveEffectOfLine } from
 import { rowsOf } from '../../../runbooks/format/table-rows.ts';
 import { downWithAlternate, modeRule } from './mode-rules.ts';
 import { fillForDisplay } from './template-variables.ts';
-import { stageRequestOf } from '../../../../contract/step.ts';
+import { isPartOfRebuild, stageRequestOf } from '../../../../contract/step.ts';
 
 /** Returns true if a ready step must wait for the operator to start it. */
 export function waitsForStageStart(runState: RunState, step: StepState): boolean {
@@ -44,7 +44,7 @@ function wasJustApproved(runState: RunState, { plan }: StepState): boolean {
  * as written and with their values substituted.
  */
 export function destructiveEffectOfStep(runState: RunState, step: StepState): string | null {
-  if (stageRequestOf(step.plan.block)?.replace === false) return null;
+  if (stageRequestOf(step.plan.block)?.replace === false || isPartOfRebuild(step.plan.block)) return null;
   const ofKind = modeRule(runState, step).do === 'run' ? destructiveEffectOfKind(step.plan.block) : null;
   if (ofKind !== null) return ofKind;
   const names = { values: valuesInScope(runState, step.plan.scope), captures: new Set<string>() };

@@ -25,7 +25,7 @@ import {
 } from './subject.ts';
 import { rolloutCheck } from './rollout-rules.ts';
 import { vacuous } from './vacuous-rules.ts';
-import { stageRequestOf } from '../../../../contract/step.ts';
+import { isPartOfRebuild, stageRequestOf } from '../../../../contract/step.ts';
 
 function* unreviewed({ step }: LintSubject): SubjectAdvice {
   if (step?.block.unreviewed !== true) return;
@@ -89,7 +89,7 @@ function restoresBySubcommand({ program, args }: ParsedCommandLine['commands'][n
 }
 
 function* restoreWithoutVerify(subject: LintSubject): SubjectAdvice {
-  if (subject.step === null || assertionsOf(subject).length > 0) return;
+  if (subject.step === null || assertionsOf(subject).length > 0 || isPartOfRebuild(subject.step.block)) return;
   if (subject.step.block.kind === 'run' && subject.step.block.wait_until?.expect !== undefined) return;
   const what = subject.argvs
     .filter(isMain)
@@ -121,6 +121,7 @@ function* ungated({ step, argvs, draft }: LintSubject): SubjectAdvice {
     block.approve !== undefined ||
     block.teardown === true ||
     stageRequestOf(block)?.replace === false ||
+    isPartOfRebuild(block) ||
     isApprovedBefore(step, draft.runbook.steps) ||
     stageRequestOf(block)?.is_new === true ||
     block.modes?.live === 'skip' ||

@@ -1,7 +1,7 @@
 /** Registry of target types. */
 import { type Place, PLACE_KINDS, type PlaceKindName } from '../../../../contract/system.ts';
 import { awsRegion } from './aws.ts';
-import { composeProject } from './compose.ts';
+import { composeProject, volume } from './compose.ts';
 import { mongodb, mysql, postgres } from './databases.ts';
 import { folder, sqlite } from './files.ts';
 import { cluster } from './kubernetes.ts';
@@ -19,12 +19,13 @@ export const ALLOWED_PARENTS: Readonly<Record<PlaceWord, readonly PlaceWord[]>> 
   kubernetes: ['laptop', 'ssh'],
   pod: ['kubernetes'],
   compose: ['laptop', 'ssh'],
+  volume: ['laptop', 'ssh', 'compose'],
   container: ['laptop', 'ssh', 'compose'],
   postgres: MACHINES,
   mysql: MACHINES,
   mongodb: MACHINES,
-  sqlite: [...MACHINES, 'folder', 'compose'],
-  folder: [...MACHINES, 'folder', 'compose'],
+  sqlite: [...MACHINES, 'folder', 'compose', 'volume'],
+  folder: [...MACHINES, 'folder', 'compose', 'volume'],
   aws: [],
 };
 
@@ -46,6 +47,7 @@ export function behaviourOf(place: Place, setting: PlaceSetting): PlaceBehaviour
   if ('kubernetes' in place) return cluster(place, setting);
   if ('pod' in place) return pod(place);
   if ('compose' in place) return composeProject(place);
+  if ('volume' in place) return volume(place, setting);
   if ('container' in place) return container(place, setting);
   if ('postgres' in place) return postgres(place, setting);
   if ('mysql' in place) return mysql(place);

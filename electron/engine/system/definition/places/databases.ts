@@ -1,12 +1,22 @@
 /** Target types for database servers, accessed with their standard clients. */
 import type { PlaceOf } from '../../../../contract/system.ts';
 import { asAccount, programOf, withOptions, withQuotedValues } from './command-words.ts';
-import type { PlaceBehaviour, PlaceSetting } from './place-kind.ts';
+import type { PlaceBehaviour, PlacedCommand, PlaceSetting } from './place-kind.ts';
 
 const ANSWERS = [{ number: { equals: 1 } }];
 
 function titleOf(database: string, { host = '', port = '' }: Pick<PlaceOf<'mysql'>, 'host' | 'port'>): string {
   return `the database ${database}${host === '' ? '' : ` at ${host}`}${port === '' ? '' : `, port ${port}`}`;
+}
+
+/**
+ * Loads the client's password from the first of the container's own variables that is set, or from the file that its
+ * `_FILE` variant names. The password never leaves the container.
+ */
+function withPasswordFromEnv(command: PlacedCommand, variable: string, sources: readonly string[]): PlacedCommand {
+  const either = (suffix: string): string => sources.reduceRight((rest, name) => `\${${name}${suffix}:-${rest}}`, '');
+  const line = `p=${either('')}; f=${either('_FILE')}; [ -n "$p" ] || [ -z "$f" ] || p=$(cat "$f"); export ${variable}="$p"; exec "$@"`;
+  return { ...command, argv: ['sh', '-c', line, 'sh', ...command.argv] };
 }
 
 /** `pg_restore` is not given a database, because that would turn a command that only lists into a restore. */
@@ -51,6 +61,8 @@ export function postgres(place: PlaceOf<'postgres'>, { parent }: PlaceSetting): 
         ['--dbname -d', isNamed ? database : undefined],
       ]);
       const inner = { ...command, argv, env: { ...secret, ...command.env } };
+      if (place.password_from_env === true)
+        return withPasswordFromEnv(inner, 'PGPASSWORD', ['POSTGRES_PASSWORD', 'POSTGRESQL_PASSWORD']);
       if (account === undefined) return inner;
       return asAccount(inner, account, machine?.sudo === true || machine?.ssh.startsWith('root@') === true);
     },
@@ -98,7 +110,9 @@ export function mysql(place: PlaceOf<'mysql'>): PlaceBehaviour {
         ['--user -u', user],
         ['--database -D', /^(?:mariadb|mysql)$/u.test(programOf(command.argv)) ? database : undefined],
       ]);
-      return { ...command, argv, env };
+      if (place.password_from_env !== true) return { ...command, argv, env };
+      const name = (user ?? 'root') === 'root' ? 'ROOT_PASSWORD' : 'PASSWORD';
+      return withPasswordFromEnv({ ...command, argv, env }, 'MYSQL_PWD', [`MARIADB_${name}`, `MYSQL_${name}`]);
     },
     test: { run: [...run(['SELECT 1']), '--database=information_schema'], verify: ANSWERS },
     ask: run,

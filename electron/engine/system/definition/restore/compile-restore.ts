@@ -32,11 +32,11 @@ export function compileRestore(
 ): Pick<Restore, 'needs_alive'> & { actions: StepAction[] } {
   const backup = findBackup(step, placer.scene);
   const place = placer.place();
-  const into = kindOf(place.definition);
+  const into = kindOf(place.definition).replace('volume', 'folder');
   if (!isTarget(into))
     throw new TargetError(
       `Target ${place.name} does not support restores.`,
-      'Specify a postgres, mysql, mongodb, sqlite or folder target.',
+      'Specify a postgres, mysql, mongodb, sqlite, folder or volume target.',
     );
   const mode = modeOf(step, into);
   const prefix = step.id.replaceAll('-', '_').slice(0, 48);
@@ -45,7 +45,7 @@ export function compileRestore(
   const target = targetOf(place);
   const { definition } = place;
   const loadTarget: LoadTarget = {
-    ...{ into, mode, owner, named, name: target, isTemporary: place.isTemporary },
+    ...{ into, mode, owner, named, name: target, isTemporary: place.isTemporary, isNewHost: step.new_host === true },
     mysqlClient: typeof definition === 'object' && 'mysql' in definition ? definition.client : undefined,
     client: (argv, readsInput) => placer.at(place, argv, { readsInput }),
     withLogin: (argv) => [...place.behaviour.enter({ argv, env: {} }).argv],
@@ -64,12 +64,13 @@ export function compileRestore(
     all_databases: mode === 'all-databases' ? true : undefined,
     newest: withQuotedValues(backup.newest ?? '', KINDS[into].quotes),
     into,
-    known_as: targetOf(
+    known_as: nameInBackup(
       new ResolvedTargets(system, 'check').place(system?.places?.[step.on] === undefined ? 'laptop' : step.on),
     ),
     target,
     owner: owner ?? '',
     is_new: isNewFolder(system?.places?.[step.on]) ? true : undefined,
+    was_occupied: step.new_host === true ? '{{target_occupied}}' : undefined,
     prefix,
   };
   const needed = [...(step.needs_alive ?? []), ...(backup.or_at === undefined ? stage.needs_alive : [])];
@@ -98,6 +99,12 @@ function modeOf({ all_databases: isAll, replace }: Restore, into: StageRequest['
 const isNewFolder = (place?: Place): boolean => typeof place === 'object' && 'folder' in place && place.new === true;
 
 const targetOf = ({ behaviour: { fields } }: ResolvedPlace): string => fields['database'] ?? fields['path'] ?? '';
+
+/** A backup of a volume may contain its path on a Docker host. */
+function nameInBackup(place: ResolvedPlace): string {
+  const { volume } = place.behaviour.fields;
+  return volume === undefined ? targetOf(place) : `/var/lib/docker/volumes/${volume}/_data`;
+}
 
 function findBackup({ backup: name }: Restore, { system }: ResolvedTargets): Backup {
   const backup = system?.backups?.[name];

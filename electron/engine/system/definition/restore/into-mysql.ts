@@ -7,6 +7,7 @@ import type { StepAction } from '../../../../contract/step.ts';
 import {
   createdRoles,
   HAS_ALL_ROWS,
+  ifOccupied,
   incompleteDatabase,
   incompleteServer,
   keptName,
@@ -115,19 +116,22 @@ function loadAndReplace(target: LoadTarget): StepAction[] {
   const halfReplaced = {
     left: `The database ${live} may be incomplete. The restored data is in ${fresh}, and any previous data is in ${kept}.`,
   };
+  // On a host that was empty there is nothing to protect, so the dump is only loaded once.
+  const ifProtected = target.isNewHost === true ? { only_if: ifOccupied(true) } : {};
+  const present = target.isNewHost === true ? 'count(*) AND {{target_occupied}}' : 'count(*)';
   return [
     {
       title: 'Check whether the database exists, and read its character set',
-      run: ask(`SELECT count(*), concat('CHARACTER SET ', coalesce(${options}, 'utf8mb4')) ${ofDatabase(live)}`),
+      run: ask(`SELECT ${present}, concat('CHARACTER SET ', coalesce(${options}, 'utf8mb4')) ${ofDatabase(live)}`),
       capture: {
         [named('present')]: { regex: String.raw`^\d+`, type: 'int' },
         [named('options')]: { regex: String.raw`CHARACTER SET [\w ]+$`, type: 'string' },
       },
     },
     ...onFailure(incompleteDatabase(fresh, ask(drop(fresh))), [
-      { title: 'Create an empty staging database, replacing any earlier attempt', run: renew(fresh) },
-      load(fresh, 'the staging database'),
-      count(fresh, 'the staging database'),
+      { title: 'Create an empty staging database, replacing any earlier attempt', run: renew(fresh), ...ifProtected },
+      { ...load(fresh, 'the staging database'), ...ifProtected },
+      { ...count(fresh, 'the staging database'), ...ifProtected },
       ...grantToOwner(target, ask),
     ]),
     ...onFailure(incompleteDatabase(`${kept} or ${fresh}`, ask(drop(kept), drop(fresh))), [
@@ -141,6 +145,7 @@ function loadAndReplace(target: LoadTarget): StepAction[] {
     ]),
     {
       title: 'Drop the staging database',
+      ...ifProtected,
       run: ask(
         `DROP DATABASE ${name(fresh)}`,
         `SELECT concat('Kept: ', coalesce(max(schema_name), 'nothing')) ${ofDatabase(kept)}`,

@@ -8,6 +8,7 @@ import { PG_RESTORE, PSQL } from './clients.ts';
 import {
   createdRoles,
   HAS_ALL_ROWS,
+  ifOccupied,
   incompleteDatabase,
   incompleteServer,
   keptName,
@@ -179,6 +180,9 @@ function loadAndSwap(target: LoadTarget): StepAction[] {
       count(fresh),
       { title: 'Copy the database privileges and settings', run: psql(server, names, COPY_SETTINGS) },
     ]),
+    ...(target.isNewHost === true
+      ? [{ title: 'Drop the initial database (if the host was empty)', only_if: ifOccupied(false), run: psql(server, ...drop(name)) }]
+      : []),
     {
       title: 'Terminate all sessions, rename the existing database and swap in the restored one',
       run: psql(

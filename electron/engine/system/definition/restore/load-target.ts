@@ -21,6 +21,8 @@ export interface LoadTarget {
   mysqlClient?: 'mariadb' | 'mysql' | undefined;
   /** Whether this is a temporary server for a rehearsal. */
   isTemporary?: boolean;
+  /** In a rebuild, existing data is only kept if the capture `target_occupied` is true. */
+  isNewHost?: boolean;
   /** Wraps a database client command so that it connects to the target from this laptop. */
   client(argv: string[], readsInput?: boolean): string[];
   /** Adds only the login options, for a client started by a script on the target's host. */
@@ -56,6 +58,9 @@ export const keptName = ({ named }: LoadTarget): StepAction['capture'] => ({
 export const createdRoles = ({ named }: LoadTarget): StepAction['capture'] => ({
   [named(CREATED)]: { regex: '^Created:.*$', type: 'string' },
 });
+
+/** The staging request refers to the same capture, so a step fails before these actions if it is not set. */
+export const ifOccupied = (is: boolean): StepAction['only_if'] => ({ name: 'target_occupied', is: String(is) });
 
 export const onFailure = (failure: StepAction['on_failure'], actions: StepAction[]): StepAction[] =>
   actions.map((action) => ({ ...action, on_failure: failure }));

@@ -1,0 +1,84 @@
+/** A rebuild brings a system back on an empty host, from a snapshot and the backups. */
+import { z } from 'zod';
+import { SnapshotChange, SnapshotId } from './snapshot.ts';
+
+/** The values of `do` in a `rebuild` step, in the order of a rebuild. */
+export const RebuildVerb = z.enum([
+  'check-target',
+  'check-old-site',
+  'load-database-images',
+  'load-images',
+  'install',
+  'start-database',
+  'create',
+  'verify-data',
+  'start',
+  'health-check',
+  'hand-over',
+]);
+export type RebuildVerb = z.infer<typeof RebuildVerb>;
+
+/** Parameters that every system with snapshots has without declaring them. */
+export const REBUILD_PARAMS = {
+  snapshot: 'Snapshot (empty: the one that belongs to the restore point)',
+  addresses: 'Replacements for IP addresses of the old host (OLD=NEW, separated by commas)',
+} as const;
+
+/** What `check-target` captures for later steps and their conditions. */
+export const REBUILD_CAPTURES = {
+  snapshot_id: 'string',
+  is_live: 'bool',
+  /** In a live run, no person has accepted this snapshot's images, commands, mounts and privileges. */
+  snapshot_changed: 'bool',
+  snapshot_changes: 'string',
+  target_occupied: 'bool',
+  /** The IP address that DNS records should point to. */
+  target_address: 'string',
+  /** Resolved OLD=NEW pairs, separated by commas. */
+  address_map: 'string',
+} as const;
+
+/** Captured by `health-check`: `content` if the check required specific content, otherwise `status`. */
+export const HEALTH_CHECKED = 'health_checked';
+/** Captured by `hand-over`: a `SiteHandover` as JSON. */
+export const SITE_HANDOVER = 'site_handover';
+
+/**
+ * The part of an action that depends on the snapshot. It runs inside the engine, supplies the input of the action's
+ * command and evaluates its output. The arguments are templates.
+ */
+export const SnapshotTask = z.strictObject({ name: z.string(), args: z.record(z.string(), z.string()) });
+export type SnapshotTask = z.infer<typeof SnapshotTask>;
+
+export const RebuildFinding = z.object({
+  about: z.enum(['snapshot', 'key', 'images', 'login', 'processor', 'software', 'disk', 'ports', 'address', 'content']),
+  outcome: z.enum(['pass', 'warn', 'fail', 'unknown']),
+  text: z.string(),
+  fix: z.string().nullable(),
+});
+export type RebuildFinding = z.infer<typeof RebuildFinding>;
+
+/** The result of checking the laptop and the target before a rebuild. Nothing is changed to obtain it. */
+export const RebuildCheck = z.object({
+  /** Null if no snapshot could be selected. */
+  snapshot: z.object({ id: SnapshotId, taken_at: z.string() }).nullable(),
+  /** Differences from the snapshot that a person last accepted. Null if none was ever accepted. */
+  changes: z.array(SnapshotChange).nullable(),
+  findings: z.array(RebuildFinding),
+  /** The target already holds the system, so overwriting it needs a confirmation. */
+  is_occupied: z.boolean(),
+  target_address: z.string().nullable(),
+  /** IP addresses of the old host that the configuration contains, and their replacements. */
+  addresses: z.record(z.string(), z.string()),
+});
+export type RebuildCheck = z.infer<typeof RebuildCheck>;
+
+/** What remains to be done when the new site has passed its health check. */
+export const SiteHandover = z.object({
+  /** `old` is empty if the old address is not known. */
+  dns: z.array(z.object({ name: z.string(), type: z.enum(['A', 'AAAA']), old: z.string(), new: z.string() })),
+  /** `release` is a shell command for the new host. */
+  paused: z.array(z.object({ name: z.string(), release: z.string() })),
+  action_items: z.array(z.string()),
+});
+export type SiteHandover = z.infer<typeof SiteHandover>;

@@ -1,0 +1,109 @@
+/** Compiles a `rebuild` step to actions on the system's host. */
+import { REBUILD_CAPTURES, type RebuildVerb, SITE_HANDOVER } from '../../../../contract/rebuild.ts';
+import type { StepAction } from '../../../../contract/step.ts';
+import type { SnapshotSettings, SystemFile } from '../../../../contract/system.ts';
+import { TargetError } from '../places/place-kind.ts';
+import type { StepPlacer } from '../step-placer.ts';
+import { composeTarget } from './compose-target.ts';
+import { listDatabaseServers, prepareDatabase } from './database-actions.ts';
+import { healthActions } from './health-actions.ts';
+import { type RebuildSite, type RebuildTarget, task, taskCaptures } from './rebuild-target.ts';
+
+export const REBUILD_BUDGETS: Readonly<Record<RebuildVerb, string>> = {
+  'check-target': '1m',
+  'check-old-site': '30s',
+  'load-database-images': '3m',
+  'load-images': '5m',
+  install: '1m',
+  'start-database': '2m',
+  create: '1m',
+  'verify-data': '2m',
+  start: '2m',
+  'health-check': '5m',
+  'hand-over': '30s',
+};
+
+/** @throws TargetError if the system has no snapshots. */
+export function requireSnapshots(system: SystemFile | null): { system: SystemFile; settings: SnapshotSettings } {
+  if (system?.snapshot !== undefined) return { system, settings: system.snapshot };
+  throw new TargetError(
+    'A rebuild step requires a system with snapshots.',
+    'Run: blackstart system add NAME --from ssh://USER@HOST',
+    ['kind'],
+  );
+}
+
+function targetOf(site: RebuildSite, settings: SnapshotSettings): RebuildTarget {
+  if ('compose' in settings) return composeTarget(site, settings.engine ?? engineOfPlaces(site.system));
+  throw new TargetError('systemd services cannot be rebuilt.', 'Remove the step.', ['kind']);
+}
+
+const engineOfPlaces = ({ places = {} }: SystemFile): 'docker' | 'podman' =>
+  Object.values(places).flatMap((place) =>
+    typeof place === 'object' && 'compose' in place ? (place.engine ?? []) : [],
+  )[0] ?? 'docker';
+
+export function compileRebuild(verb: RebuildVerb, placer: StepPlacer): StepAction[] {
+  const { system, settings } = requireSnapshots(placer.scene.system);
+  const host = placer.place();
+  const site: RebuildSite = {
+    ...{ system, placer, host },
+    databases: listDatabaseServers(placer.scene, host.name),
+    there: (argv, readsInput) => placer.at(host, argv, { readsInput }),
+  };
+  const actions = actionsOfVerb(verb, site, targetOf(site, settings));
+  if (actions.length > 0) return actions;
+  throw new TargetError(`This system has nothing to do for ${verb}.`, 'Remove the step.', ['do']);
+}
+
+function actionsOfVerb(verb: RebuildVerb, site: RebuildSite, target: RebuildTarget): StepAction[] {
+  switch (verb) {
+    case 'check-target':
+      return [...checkTarget(site), ...target.describe()];
+    case 'check-old-site':
+      return [
+        {
+          title: "Connect to the old site's ports",
+          by_hand: 'For each published port of the old host, run: nc -z HOST PORT. None may accept a connection.',
+          ...task('old-site'),
+        },
+      ];
+    case 'load-database-images':
+      return target.loadImages('database');
+    case 'load-images':
+      return target.loadImages('others');
+    case 'install':
+      return target.install();
+    case 'start-database':
+      return [...target.startDatabase(), ...site.databases.flatMap((place) => prepareDatabase(site, place))];
+    case 'create':
+      return target.create();
+    case 'verify-data':
+      return [{ title: 'Verify the restored data against the snapshot', ...task('verify-data') }];
+    case 'start':
+      return target.start();
+    case 'health-check':
+      return healthActions(site);
+    case 'hand-over':
+      return [
+        {
+          title: 'List the DNS records, the paused services and the remaining work',
+          ...task('hand-over'),
+          ...taskCaptures({ [SITE_HANDOVER]: 'string' }),
+        },
+      ];
+  }
+}
+
+function checkTarget({ there }: RebuildSite): StepAction[] {
+  return [
+    {
+      title: 'Select the snapshot, verify it and inspect the target',
+      run: there(['sh', '-s'], true),
+      by_hand:
+        'The input is a read-only script. It runs uname, id, df and hostname, reads the listening ports from /proc/net, and asks the container engine or systemd what is installed. Compare the answers with snapshot.json.',
+      ...task('check-target', { snapshot: '{{snapshot}}', addresses: '{{addresses}}' }),
+      ...taskCaptures(REBUILD_CAPTURES),
+    },
+  ];
+}

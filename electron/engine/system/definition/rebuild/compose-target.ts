@@ -1,0 +1,103 @@
+/** Rebuilds a Compose project on Docker or Podman. Nothing is pulled or built. */
+import type { StepAction } from '../../../../contract/step.ts';
+import { asShellLine } from '../places/command-words.ts';
+import { composeProgram } from '../places/compose.ts';
+import { script } from '../restore/load-target.ts';
+import { installFiles } from './install-files.ts';
+import { forEachInput, type RebuildSite, type RebuildTarget, task, taskCaptures } from './rebuild-target.ts';
+
+type Engine = 'docker' | 'podman';
+
+/** The options and the lists of services are captured as quoted shell words. */
+export const COMPOSE_CAPTURES = {
+  compose_folder: 'string',
+  compose_project: 'string',
+  compose_options: 'string',
+  compose_services: 'string',
+  compose_started: 'string',
+} as const;
+
+/** In podman-compose, `--pull` takes no value. The override file sets the pull policy for both engines. */
+export const upOptions = (engine: Engine): string =>
+  `--no-deps --no-build${engine === 'docker' ? ' --pull=never' : ''}`;
+
+const OF_PROJECT = '--filter "label=com.docker.compose.project=$1"';
+
+export function composeTarget(site: RebuildSite, engine: Engine): RebuildTarget {
+  const { there } = site;
+  const databases = site.databases.flatMap(({ parent }) => parent?.behaviour.fields['container'] ?? []);
+  const up = (title: string, how: string, services: string): StepAction => {
+    const line = `${composeProgram({ engine }).join(' ')} {{compose_options}} up ${how} ${upOptions(engine)} ${services}`;
+    return {
+      title,
+      run: there(script([`cd -- "$1" && ${line}`], '{{compose_folder}}')),
+      ...task('compose-up', { services }),
+    };
+  };
+  return {
+    describe: () => [
+      {
+        title: 'Read the Compose project from the snapshot',
+        by_hand: 'The folder, files and services are listed under runtime and workloads in snapshot.json.',
+        ...task('compose-project'),
+        ...taskCaptures(COMPOSE_CAPTURES),
+      },
+    ],
+    loadImages(which) {
+      const args = { which, databases: databases.join(' ') };
+      return [
+        {
+          title: 'Load the images',
+          run: there([engine, 'load', '--quiet'], true),
+          by_hand:
+            'For each image, the input is: skopeo copy oci:{{data_dir}}/snapshots/images:REFERENCE docker-archive:/dev/stdout:NAME',
+          ...task('compose-load', args),
+        },
+        {
+          title: 'Verify the image ids',
+          run: there(['xargs', '-0', engine, 'image', 'inspect', '--format={{{{.Id}}', '--'], true),
+          by_hand: 'The input is the image names. Compare the ids with snapshot.json.',
+          ...task('compose-loaded', args),
+        },
+      ];
+    },
+    install: () => [
+      {
+        title: "Stop the project's containers, if there are any",
+        run: there(
+          script(['set -e', `ids=$(${engine} ps --quiet ${OF_PROJECT})`, `[ -z "$ids" ] || ${engine} stop $ids`], '{{compose_project}}'),
+        ),
+      },
+      ...installFiles(site),
+      {
+        title: 'Create missing external networks and volumes',
+        run: there(
+          forEachInput(3, [`${engine} "$1" inspect -- "$2" >/dev/null 2>&1 || ${engine} "$1" create $3 -- "$2"`]),
+          true,
+        ),
+        by_hand: 'The input is the kind, name and subnet options of each one in snapshot.json.',
+        ...task('compose-external'),
+      },
+    ],
+    startDatabase: () => (databases.length === 0 ? [] : [up('Start the database', '--detach', asShellLine(databases))]),
+    create: () => [up('Create the containers and volumes', '--no-start --no-recreate', '{{compose_services}}')],
+    start: () => [
+      up('Start the services that are not paused', '--detach', '{{compose_started}}'),
+      {
+        title: 'Verify the running containers',
+        run: there(
+          script(
+            [
+              'set -e',
+              `ids=$(${engine} ps --quiet ${OF_PROJECT})`,
+              `[ -z "$ids" ] || ${engine} inspect --format '{{{{.Image}} {{{{index .Config.Labels "com.docker.compose.service"}}' $ids`,
+            ],
+            '{{compose_project}}',
+          ),
+        ),
+        by_hand: 'Each service must run the image id in snapshot.json, and no paused service may run.',
+        ...task('compose-running'),
+      },
+    ],
+  };
+}

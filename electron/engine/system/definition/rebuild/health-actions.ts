@@ -1,0 +1,74 @@
+/** The health check of a rebuild. It runs on the new host, so the old server can never answer it. */
+import { WORKS, type Works } from '../../../../contract/application.ts';
+import { HEALTH_CHECKED } from '../../../../contract/rebuild.ts';
+import type { StepAction } from '../../../../contract/step.ts';
+import { TargetError, type ResolvedPlace } from '../places/place-kind.ts';
+import { script } from '../restore/load-target.ts';
+import { DEFAULT_HEALTH_CHECK_TIMEOUT, healthCheckPoll } from '../works.ts';
+import { type RebuildSite, task, taskCaptures } from './rebuild-target.ts';
+
+/** curl may read its CA file twice, so the certificates cannot stay in a pipe. */
+const WITH_CA_FILE = ['f=$(mktemp)', `trap 'rm -f "$f"' EXIT`, 'cat > "$f"', '"$@" --cacert "$f"'];
+
+export function healthActions(site: RebuildSite): StepAction[] {
+  const { works } = site.system;
+  if (works === undefined)
+    throw new TargetError('The system file does not define a health check.', `Add ${WORKS}: { http: URL }.`, ['do']);
+  const hasContent =
+    'http' in works
+      ? works.contains !== undefined
+      : (['contains', 'matches', 'equals', 'min'] as const).some((test) => works.expect?.[test] !== undefined);
+  return [
+    ...('http' in works ? requestUrl(site, works) : [runCommand(site, works)]),
+    {
+      title: 'Record what the health check verified',
+      ...task('health-passed', { checked: hasContent ? 'content' : 'status' }),
+      ...taskCaptures({ [HEALTH_CHECKED]: 'string' }),
+    },
+  ];
+}
+
+function requestUrl({ there }: RebuildSite, works: Extract<Works, { http: string }>): StepAction[] {
+  const { http: url, status = 200, contains = '', within = DEFAULT_HEALTH_CHECK_TIMEOUT } = works;
+  const curl = [
+    ...['curl', '--disable', '--silent', '--show-error', '--globoff', '--noproxy', '*', '--max-time', '20'],
+    ...['--connect-to', '::{{health_endpoint}}', '--header', 'X-Forwarded-Proto: {{health_scheme}}'],
+    ...['--write-out', '%{stderr}HTTP %{http_code}', '--url', '{{health_url}}'],
+  ];
+  return [
+    {
+      title: 'Find the port on the new host',
+      by_hand: `Look up the published port that serves ${url} in snapshot.json.`,
+      ...task('health-endpoint', { url }),
+      ...taskCaptures({ health_endpoint: 'string', health_scheme: 'string', health_url: 'string' }),
+    },
+    {
+      title: 'Request the page from the new host',
+      run: there(script(WITH_CA_FILE, ...curl), true),
+      by_hand: `The input is the public root certificates and the chains in snapshot.json. Repeat until the status is ${status}${contains === '' ? '' : ` and the page contains ${contains}`}.`,
+      ...task('health-request', { status: String(status), contains, within }),
+    },
+  ];
+}
+
+const isOn = (place: ResolvedPlace | null, host: ResolvedPlace): boolean =>
+  place !== null && (place.name === host.name || isOn(place.parent, host));
+
+/** A name without a dot is a service on the host's own network. */
+const leavesHost = (word: string): boolean =>
+  [...word.matchAll(/\w+:\/\/(?:[^\s/@]*@)?([^\s/:'"]+)/gu)].some(([, name = '']) => /^(?!127\.).*[.{]/u.test(name));
+
+function runCommand({ placer, host }: RebuildSite, works: Extract<Works, { run: string[] }>): StepAction {
+  const place = works.on === undefined ? null : placer.place(works.on);
+  if (!isOn(place, host) || works.run.some(leavesHost))
+    throw new TargetError(
+      'This health check could be answered by the old server.',
+      `In the system file, use ${WORKS}: { http: URL }, or a command that runs on ${host.name} and only connects to localhost.`,
+      ['do'],
+    );
+  return {
+    title: 'Run the health check on the new host',
+    wait_until: { ...healthCheckPoll(works), run: placer.at(place, works.run) },
+    run: placer.at(host, ['true']),
+  };
+}

@@ -1,0 +1,30 @@
+/** Installs a snapshot's folders and files on the host, with their numeric owners and modes. */
+import type { StepAction } from '../../../../contract/step.ts';
+import { script } from '../restore/load-target.ts';
+import { forEachInput, type RebuildSite, snapshotFolder, task } from './rebuild-target.ts';
+
+/** An existing folder is left alone, because other software may own it. */
+const CREATE_FOLDER = [
+  '[ ! -d "$3" ] || exit 0',
+  'umask 022',
+  'mkdir -p -- "$3"',
+  '[ "$(id -u)" != 0 ] || chown -- "$1" "$3"',
+  'chmod -- "$2" "$3"',
+];
+
+export function installFiles(site: RebuildSite): StepAction[] {
+  return [
+    {
+      title: 'Create missing folders',
+      run: site.there(forEachInput(3, CREATE_FOLDER), true),
+      by_hand: 'The input is UID:GID, mode and path of each folder in snapshot.json.',
+      ...task('folders'),
+    },
+    {
+      title: 'Extract the configuration, secrets and certificates',
+      run: site.there(script(['umask 022', 'tar -x -p --numeric-owner -f - -C /']), true),
+      by_hand: `The input is: age --decrypt --identity KEY ${snapshotFolder(site)}/files.tar.age. Then replace IP addresses of the old host in the extracted files.`,
+      ...task('files'),
+    },
+  ];
+}

@@ -1,0 +1,54 @@
+/**
+ * The interface that every platform implements to be rebuilt. It only places commands on the system's host, so the same
+ * steps run over SSH and in a sandbox. The snapshot is selected at run time, so whatever depends on it is a task; see
+ * `system/rebuild/`.
+ */
+import type { StepAction } from '../../../../contract/step.ts';
+import type { SystemFile } from '../../../../contract/system.ts';
+import type { ResolvedPlace } from '../places/place-kind.ts';
+import type { StepPlacer } from '../step-placer.ts';
+
+/** Every action must be repeatable, because each attempt of a step starts at its first action. */
+export interface RebuildTarget {
+  /** Runs after the snapshot is selected, and captures what the later commands need from it. */
+  describe(): StepAction[];
+  loadImages(which: 'database' | 'others'): StepAction[];
+  /** Stops whatever runs of the system, then installs accounts, folders, configuration and secrets. */
+  install(): StepAction[];
+  /** Only starts the servers. Waiting for them and creating their accounts is the same for all platforms. */
+  startDatabase(): StepAction[];
+  /** Creates whatever else data is restored into, without starting anything. */
+  create(): StepAction[];
+  /** Starts everything that is not paused. */
+  start(): StepAction[];
+}
+
+export interface RebuildSite {
+  system: SystemFile;
+  placer: StepPlacer;
+  host: ResolvedPlace;
+  /** One target for each database server on the host. */
+  databases: readonly ResolvedPlace[];
+  /** Wraps a command for the host. */
+  there: (argv: readonly string[], readsInput?: boolean) => string[];
+}
+
+export const task = (name: string, args: Record<string, string> = {}): Pick<StepAction, 'task'> => ({
+  task: { name, args },
+});
+
+/** Declares the values that a task returns. */
+export function taskCaptures(types: Readonly<Record<string, 'string' | 'bool'>>): Pick<StepAction, 'capture'> {
+  return {
+    capture: Object.fromEntries(Object.entries(types).map(([name, type]) => [name, { json: `/${name}`, type }])),
+  };
+}
+
+/** Runs the lines once for every `count` NUL-terminated values on stdin, so no name is ever parsed by a shell. */
+export function forEachInput(count: number, lines: readonly string[]): string[] {
+  return ['xargs', '-0', '-r', '-n', String(count), 'sh', '-ec', lines.join('; '), 'sh'];
+}
+
+/** Where an operator without Blackstart finds the files of the selected snapshot. */
+export const snapshotFolder = ({ system }: RebuildSite): string =>
+  `{{data_dir}}/snapshots/${system.system}/{{snapshot_id}}`;

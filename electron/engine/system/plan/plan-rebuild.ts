@@ -1,0 +1,173 @@
+/** Plans the targets and the two runbooks of a system with snapshots: the rebuild, and the restore in place. */
+import { WORKS } from '../../../contract/application.ts';
+import type { RebuildVerb } from '../../../contract/rebuild.ts';
+import type { DataItem, Deployment } from '../../../contract/snapshot.ts';
+import type { Place } from '../../../contract/system.ts';
+import { escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
+import { RebuildPlaces } from './rebuild-places.ts';
+import type { PlannedStep } from './system-plan.ts';
+
+export interface RebuildRequest {
+  deployment: Deployment;
+  /** The name of the host target, as in `snapshot.on`. */
+  host: string;
+  /** Which backup covers which data item. `only` selects a path inside the backup. */
+  restores: readonly { backup: string; item: string; only?: string | undefined }[];
+  hasHealthCheck: boolean;
+  /** The targets that the system file already has. Identical ones are reused. */
+  existing?: Readonly<Record<string, Place>> | undefined;
+}
+
+export interface PlannedStage {
+  title: string;
+  steps: PlannedStep[];
+}
+
+export interface RebuildPlan {
+  /** The targets to add to the system file. */
+  places: Record<string, Place>;
+  /** The target of each restored data item, keyed by the item's id. */
+  placeOfItem: Record<string, string>;
+  /** The runbook SYSTEM-rebuild. */
+  stages: PlannedStage[];
+  /** The runbook SYSTEM-restore. */
+  inPlace: PlannedStep[];
+}
+
+type Restore = Extract<PlannedStep, { kind: 'restore' }>;
+
+const LIVE = 'is_live';
+const CONFIRM_DATA = 'I logged in and opened data that existed before the incident.';
+
+const rebuild = (title: string, verb: RebuildVerb, more: { needs?: string[]; when?: string } = {}): PlannedStep => ({
+  ...{ title, id: verb, kind: 'rebuild', do: verb },
+  ...more,
+});
+
+const manual = (title: string, id: string, confirm: string, when: string) =>
+  ({ title, id, kind: 'manual', confirm, when, budget: '5m' }) as const;
+
+export function planRebuild(request: RebuildRequest): RebuildPlan {
+  const { deployment, host, existing } = request;
+  const places = new RebuildPlaces(deployment, host, existing);
+  const restores = request.restores.flatMap(({ backup, item: id, only }) => {
+    const item = deployment.data.find((one) => one.id === id);
+    if (item === undefined) return [];
+    const on = places.ofItem(item);
+    const step: Restore = { title: titleOf(item), id: `restore-${on}`, kind: 'restore', backup, on, only };
+    return [{ item, step }];
+  });
+  const stepsOf = (isDatabase: boolean): Restore[] =>
+    restores.filter(({ item }) => (item.kind === 'database') === isDatabase).map(({ step }) => step);
+  const [databases, files] = [stepsOf(true), stepsOf(false)];
+  const inPlace = planInPlace(request, places.application, restores);
+  return {
+    places: places.added,
+    placeOfItem: Object.fromEntries(restores.map(({ item, step }) => [item.id, step.on])),
+    stages: [checkStage(), ...buildStages(deployment, databases, files), startStage(request), handOverStage()],
+    inPlace,
+  };
+}
+
+function titleOf({ kind, name }: DataItem): string {
+  return `Restore the ${kind} ${name.replace(/[^\w ./@-]/gu, '_').slice(0, 100)}`;
+}
+
+function checkStage(): PlannedStage {
+  const overwrite = 'The target already holds this system. Stop it, and replace its configuration and data.';
+  return {
+    title: 'Check target',
+    steps: [
+      rebuild('Check the snapshot and the target', 'check-target'),
+      manual('Review changes', 'review', 'I expect these changes: {{snapshot_changes}}', 'snapshot_changed'),
+      manual('Stop or fence the old site', 'fence', 'The old site is stopped or fenced.', LIVE),
+      rebuild('Verify that the old site is down', 'check-old-site', { when: LIVE }),
+      { ...manual('Confirm the overwrite', 'overwrite', overwrite, 'target_occupied'), point_of_no_return: true },
+    ],
+  };
+}
+
+/** A step without `needs` follows the step before it. */
+function buildStages({ runtime, images }: Deployment, databases: Restore[], files: Restore[]): PlannedStage[] {
+  const isCompose = runtime.kind === 'compose';
+  const hasDatabase = databases.length > 0;
+  const first = isCompose && hasDatabase ? [rebuild('Load the database image', 'load-database-images')] : [];
+  const rest = images.length > 0 ? [rebuild(`Load the ${isCompose ? 'images' : 'programs'}`, 'load-images')] : [];
+  const ids = (steps: readonly PlannedStep[]): string[] => steps.map(({ id }) => id);
+  const ready = hasDatabase ? 'start-database' : 'install';
+  const start = hasDatabase
+    ? [rebuild('Start only the database', 'start-database', { needs: ['install', ...ids(first)] })]
+    : [];
+  const create = isCompose
+    ? [rebuild('Create the containers and volumes', 'create', { needs: [ready, ...ids(rest)] })]
+    : [];
+  const onNewHost = (steps: Restore[], needs: string[] | undefined): PlannedStep[] =>
+    steps.map((step, index) => ({ ...step, new_host: true, needs: index === 0 ? needs : undefined }));
+  const ends = [databases.at(-1), files.at(-1) ?? create[0], isCompose ? undefined : rest[0]].flatMap(
+    (step) => step?.id ?? [],
+  );
+  const restore = [
+    ...start,
+    ...onNewHost(databases, undefined),
+    ...create,
+    ...onNewHost(files, isCompose ? undefined : ['install', ...ids(rest)]),
+    rebuild('Verify the data against the software', 'verify-data', {
+      needs: databases.length + files.length === 0 ? ['install', ...ends] : ends,
+    }),
+  ];
+  return [
+    { title: 'Load images', steps: [...first, ...rest] },
+    {
+      title: 'Install config and secrets',
+      steps: [rebuild('Install the config, secrets and certificates', 'install', { needs: ['overwrite'] })],
+    },
+    { title: 'Restore data', steps: restore },
+  ].filter(({ steps }) => steps.length > 0);
+}
+
+function startStage({ hasHealthCheck }: RebuildRequest): PlannedStage {
+  const title = 'Run the health check on the new host';
+  return {
+    title: 'Start and health check',
+    steps: [
+      rebuild('Start the application', 'start'),
+      hasHealthCheck ? rebuild(title, 'health-check') : manual(title, 'health-check', CONFIRM_DATA, LIVE),
+    ],
+  };
+}
+
+function handOverStage(): PlannedStage {
+  const cutover = manual('Switch users to the new site', 'cutover', 'Users reach the new site.', LIVE);
+  return {
+    title: 'Hand over',
+    steps: [
+      rebuild('List DNS changes and paused services', 'hand-over', { when: LIVE }),
+      { ...cutover, budget: '15m', restores_service: true },
+    ],
+  };
+}
+
+/** A database server keeps running if a dump is loaded into it. */
+function planInPlace(
+  { deployment, hasHealthCheck }: RebuildRequest,
+  on: string,
+  restores: readonly { item: DataItem; step: Restore }[],
+): PlannedStep[] {
+  const needed = deployment.database_servers.filter(({ id }) =>
+    restores.some(({ item }) => item.id === `database:${id}/${item.name}`),
+  );
+  const what = deployment.workloads
+    .filter(({ name, is_running }) => is_running && !needed.some(({ id }) => id === name))
+    .map(({ name }) => escapeTemplate(name));
+  const around = (kind: 'stop' | 'start', title: string): PlannedStep[] =>
+    what.length === 0 ? [] : [{ title, id: kind, kind, what, on }];
+  const check = { title: 'Run the health check', id: WORKS, restores_service: true };
+  return [
+    ...around('stop', 'Stop the application'),
+    ...restores.map(({ step }) => ({ ...step, point_of_no_return: true })),
+    ...around('start', 'Start the application'),
+    hasHealthCheck
+      ? { ...check, kind: 'check', check: WORKS }
+      : { ...check, kind: 'manual', confirm: CONFIRM_DATA, budget: '5m', modes: { rehearsal: 'simulate' } },
+  ];
+}

@@ -1,0 +1,95 @@
+/** Derives the targets of a system file from what a snapshot found. */
+import { posix } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import type { ComposeProject, DataItem, Deployment } from '../../../contract/snapshot.ts';
+import type { Place } from '../../../contract/system.ts';
+import { escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
+import { THIS_LAPTOP } from '../definition/resolved-targets.ts';
+
+/** Compose finds these files without being told. */
+const DEFAULT_FILES = /^(?:docker-)?compose\.ya?ml(?: (?:docker-)?compose\.override\.ya?ml)?$/u;
+
+export class RebuildPlaces {
+  readonly added: Record<string, Place> = {};
+  /** The target on which the application is stopped and started. */
+  readonly application: string;
+  readonly #deployment: Deployment;
+  readonly #host: string;
+  readonly #existing: Readonly<Record<string, Place>>;
+
+  constructor(deployment: Deployment, host: string, existing: Readonly<Record<string, Place>> = {}) {
+    this.#deployment = deployment;
+    this.#host = host;
+    this.#existing = existing;
+    const { runtime } = deployment;
+    this.application = runtime.kind === 'compose' ? this.#add('app', projectPlace(runtime, host)) : host;
+  }
+
+  /** Returns the name of the item's target, and adds the target if it is new. */
+  ofItem(item: DataItem): string {
+    const { runtime } = this.#deployment;
+    const name = escapeTemplate(item.name);
+    if (item.kind === 'database') return this.#database(item);
+    if (item.kind === 'folder' || runtime.kind !== 'compose')
+      return this.#add(posix.basename(item.name), { folder: name, on: this.#host });
+    const own = runtime.volumes.find(({ key }) => key === item.name)?.name;
+    const other = own === undefined || own === `${runtime.project}_${item.name}` ? undefined : escapeTemplate(own);
+    return this.#add(item.name, { volume: name, name: other, on: this.application });
+  }
+
+  #database(item: DataItem): string {
+    const { runtime, database_servers: servers } = this.#deployment;
+    const server = servers.find(({ id }) => item.id === `database:${id}/${item.name}`);
+    if (server === undefined) throw new Error(`the snapshot has no server for ${item.id}`);
+    const isCompose = runtime.kind === 'compose';
+    const on = isCompose
+      ? this.#add(`${server.id}-container`, { container: escapeTemplate(server.id), on: this.application })
+      : this.#host;
+    const login = isCompose ? { user: escapeTemplate(server.administrator), password_from_env: true } : {};
+    const name = escapeTemplate(item.name);
+    if (server.engine !== 'postgres') {
+      // The program named mariadb first appeared in 10.4.
+      const isMysql = server.engine === 'mysql' || /^(?:5|10\.[0-3])\./u.test(server.version ?? '');
+      return this.#add('db', { mysql: name, ...login, client: isMysql ? 'mysql' : undefined, on });
+    }
+    const owner = server.databases.find((one) => one.name === item.name)?.owner;
+    const port = [0, 5432].includes(server.port) ? undefined : server.port;
+    return this.#add('db', { postgres: name, ...login, owner: owner && escapeTemplate(owner), port, on });
+  }
+
+  #add(wanted: string, given: Exclude<Place, 'laptop'>): string {
+    const place = { ...given };
+    for (const [field, value] of Object.entries(place)) if (value === undefined) Reflect.deleteProperty(place, field);
+    const all = { ...this.#existing, ...this.added };
+    const [same] = Object.entries(all).find(([, other]) => isDeepStrictEqual(other, place)) ?? [];
+    if (same !== undefined) return same;
+    const stem =
+      wanted
+        .toLowerCase()
+        .replace(/[^a-z0-9]+/gu, '-')
+        .slice(0, 36)
+        .replace(/^[^a-z]+|-$/gu, '') || 'data';
+    for (let count = 1; ; count += 1) {
+      const name = count === 1 ? stem : `${stem}-${count}`;
+      if (Object.hasOwn(all, name) || name === this.#host || name === THIS_LAPTOP) continue;
+      this.added[name] = place;
+      return name;
+    }
+  }
+}
+
+function projectPlace(runtime: ComposeProject, on: string): Exclude<Place, 'laptop'> {
+  const { folder, project, engine } = runtime;
+  const relative = (path: string): string => (path.startsWith(`${folder}/`) ? path.slice(folder.length + 1) : path);
+  const unlessDefault = (words: string[], pattern: RegExp): string[] | undefined =>
+    words.length === 0 || pattern.test(words.join(' ')) ? undefined : words.map(escapeTemplate);
+  return {
+    compose: escapeTemplate(folder),
+    project: escapeTemplate(project),
+    files: unlessDefault(runtime.files.map(relative), DEFAULT_FILES),
+    env_files: unlessDefault(runtime.env_files.map(relative), /^\.env$/u),
+    profiles: unlessDefault(runtime.profiles, /^$/u),
+    engine: engine === 'docker' ? undefined : engine,
+    on,
+  };
+}
