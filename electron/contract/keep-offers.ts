@@ -2,6 +2,7 @@
  * Finds the changes from an incident that can be saved to the runbook: changed parameters and successful ad-hoc
  * commands.
  */
+import { REBUILD_PARAMS } from './rebuild.ts';
 import type { RunView } from './run.ts';
 import type { ChangedValue, UnplannedCommand } from './run/unplanned.ts';
 
@@ -14,8 +15,9 @@ export type KeepOffer = { id: string; runbook: string; words: string; cautions: 
  * Returns the parameter changes that also apply to future runs. Restore point selections and parameters of called
  * runbooks are excluded.
  */
-export function lastingChanges({ changed_values, copies }: RunView): ChangedValue[] {
-  return changed_values.filter(({ name }) => !/^copy_of_|\//u.test(name) && !copies.some(({ slot }) => slot === name));
+export function lastingChanges({ changed_values, copies, rebuild }: RunView): ChangedValue[] {
+  const isOfRebuild = (name: string): boolean => rebuild !== undefined && name in REBUILD_PARAMS;
+  return changed_values.filter(({ name }) => !/^copy_of_|\//u.test(name) && !isOfRebuild(name) && !copies.some(({ slot }) => slot === name));
 }
 
 /** A command that used a secret cannot be replayed, because passwords are not recorded and secrets are masked. */

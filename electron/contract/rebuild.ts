@@ -15,6 +15,7 @@ export const RebuildVerb = z.enum([
   'start',
   'health-check',
   'hand-over',
+  'update-system-file',
 ]);
 export type RebuildVerb = z.infer<typeof RebuildVerb>;
 
@@ -24,13 +25,15 @@ export const REBUILD_PARAMS = {
   addresses: 'Replacements for IP addresses of the old host (OLD=NEW, separated by commas)',
 } as const;
 
-/** What `check-target` captures for later steps and their conditions. */
-export const REBUILD_CAPTURES = {
+/** What `check-target` captures about the snapshot and the target, for later steps and their conditions. */
+export const SNAPSHOT_CAPTURES = {
   snapshot_id: 'string',
   is_live: 'bool',
   /** In a live run, no person has accepted this snapshot's images, commands, mounts and privileges. */
   snapshot_changed: 'bool',
   snapshot_changes: 'string',
+} as const;
+export const TARGET_CAPTURES = {
   target_occupied: 'bool',
   /** The IP address that DNS records should point to. */
   target_address: 'string',
@@ -38,8 +41,6 @@ export const REBUILD_CAPTURES = {
   address_map: 'string',
 } as const;
 
-/** Captured by `health-check`: `content` if the check required specific content, otherwise `status`. */
-export const HEALTH_CHECKED = 'health_checked';
 /** Captured by `hand-over`: a `SiteHandover` as JSON. */
 export const SITE_HANDOVER = 'site_handover';
 
@@ -58,6 +59,8 @@ export const RebuildFinding = z.object({
 });
 export type RebuildFinding = z.infer<typeof RebuildFinding>;
 
+export const describeFinding = ({ text, fix }: RebuildFinding): string => (fix === null ? text : `${text} ${fix}`);
+
 /** The result of checking the laptop and the target before a rebuild. Nothing is changed to obtain it. */
 export const RebuildCheck = z.object({
   /** Null if no snapshot could be selected. */
@@ -75,10 +78,26 @@ export type RebuildCheck = z.infer<typeof RebuildCheck>;
 
 /** What remains to be done when the new site has passed its health check. */
 export const SiteHandover = z.object({
-  /** `old` is empty if the old address is not known. */
+  /** `old` is empty if the old address is not known, and `new` if the record must be removed. */
   dns: z.array(z.object({ name: z.string(), type: z.enum(['A', 'AAAA']), old: z.string(), new: z.string() })),
   /** `release` is a shell command for the new host. */
   paused: z.array(z.object({ name: z.string(), release: z.string() })),
   action_items: z.array(z.string()),
 });
 export type SiteHandover = z.infer<typeof SiteHandover>;
+
+export function describeHandover({ dns, paused, action_items }: SiteHandover): string[] {
+  const section = (title: string, lines: readonly string[]): string[] =>
+    lines.length === 0 ? [] : [title, ...lines.map((line) => `  ${line}`)];
+  const records = dns.map(
+    ({ name, type, old, new: now }) => `${name}  ${type}  ${old || '(unknown)'} → ${now || '(remove or replace)'}`,
+  );
+  return [
+    ...section('DNS records to change:', records),
+    ...section(
+      'Paused until you release them. On the new host, run:',
+      paused.map(({ name, release }) => `${name}: ${release}`),
+    ),
+    ...section('Action items:', action_items),
+  ];
+}

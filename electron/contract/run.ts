@@ -3,6 +3,7 @@
  * renderer.
  */
 import { z } from 'zod';
+import { SiteHandover } from './rebuild.ts';
 import { AssertionResult } from './assertion.ts';
 import { ChannelName } from './notification-channel.ts';
 import { RunHead } from './run/summary.ts';
@@ -312,6 +313,8 @@ export const RunView = RunDocument.extend({
   changed_values: z.array(ChangedValue).default([]),
   copies: z.array(ChosenCopy).default([]),
   restored: z.array(RestoredCopy).default([]),
+  /** Only for a rebuild. Each field is null until the step that determines it has run. */
+  rebuild: z.object({ snapshot: z.string().nullable(), handover: SiteHandover.nullable() }).optional(),
   created_roles: z.array(CreatedRole).optional(),
   what: z.string().optional(),
   aborted: z.string().optional(), // the abort reason

@@ -278,8 +278,6 @@ const InheritedSystem = z.object({
     snapshot: true,
     master_key: true,
     works: true,
-    snapshot: true,
-    master_key: true,
   }),
   /** In a live run, the target fields and restore points that are exposed as parameters in its commands. */
   opened: z.record(Name, ExposedParam).optional(),

@@ -3,6 +3,8 @@
  * renderer.
  */
 import type { RunDocument, RunView } from '../run.ts';
+import { SITE_HANDOVER, SiteHandover } from '../rebuild.ts';
+import { isRebuild } from '../step.ts';
 import { durationSeconds } from '../scalars.ts';
 import { iso, formatUtcTime } from '../wording.ts';
 import { stepTimeWindow } from './step-time-window.ts';
@@ -66,6 +68,7 @@ export function viewRun(run: RunState, sources: RunViewSources): RunView {
     copies: [...run.chosenCopies.values()],
     restored: [...run.restoredCopies.values()],
     ...(run.createdRoles.length === 0 ? {} : { created_roles: [...run.createdRoles] }),
+    ...viewRebuild(run),
     ...(run.created.what === undefined ? {} : { what: run.created.what }),
     ...(run.aborted === null ? {} : { aborted: run.aborted }),
     interruptions: run.interruptions,
@@ -111,6 +114,13 @@ export function viewRun(run: RunState, sources: RunViewSources): RunView {
     checkpoint_words: sources.checkpointWords ?? null,
     ...(run.exercise === null ? {} : { exercise: viewExercise(run, run.exercise, now, forecast.restored) }),
   };
+}
+
+function viewRebuild(run: RunState): Pick<RunView, 'rebuild'> {
+  if (!isRebuild(run.plan)) return {};
+  const captured = (name: string): string | null => run.order.find(({ captures }) => name in captures)?.captures[name] ?? null;
+  const handover = SiteHandover.safeParse(JSON.parse(captured(SITE_HANDOVER) ?? 'null')).data ?? null;
+  return { rebuild: { snapshot: captured('snapshot_id'), handover } };
 }
 
 function lineStart({ lineStarts }: RunState, phase: string): { started_at?: string } {

@@ -63,12 +63,15 @@ interface End {
   path: string | null;
 }
 
+type Fed = Uint8Array | AsyncIterable<Uint8Array>;
+
 const WAKE_MS = 50;
 
 /** @throws StartFailure */
 export async function startStages(stages: readonly PipelineStage[], options: StartOptions): Promise<StartedTool> {
   const input = options.stdin !== undefined && 'file' in options.stdin ? openInput(options.stdin.file) : null;
-  const bytes = options.stdin !== undefined && 'bytes' in options.stdin ? options.stdin.bytes : null;
+  const { stdin } = options;
+  const bytes = stdin === undefined || 'file' in stdin ? null : 'bytes' in stdin ? stdin.bytes : stdin.stream;
   const spawner = options.spawner?.() ?? null;
   const pipes = await openPipes(stages.length + 1 + (bytes === null ? 0 : 1), spawner).catch((error: unknown) => {
     throw new StartFailure(`Blackstart could not create a local pipe: ${errorMessage(error)}`, []);
@@ -82,7 +85,7 @@ async function startOverPipes(
   options: StartOptions,
   spawner: Spawner | null,
   input: End | null,
-  bytes: Uint8Array | null,
+  bytes: Fed | null,
   { pipes, remove }: PipeSet,
 ): Promise<StartedTool> {
   const [stdout, stderr, ...others] = pipes;
@@ -196,7 +199,7 @@ export async function startOverSockets(
   stages: readonly PipelineStage[],
   options: StartOptions,
   input: number | null,
-  bytes: Uint8Array | null,
+  bytes: Fed | null,
 ): Promise<StartedTool> {
   const started: StartedStage[] = [];
   const errors: Readable[] = [];
@@ -207,7 +210,8 @@ export async function startOverSockets(
       const one = await startOne(stage, index, options, [from, 'pipe', 'pipe'], started);
       started.push(one.stage);
       if (before !== null && one.stdin !== null) connect(before, one.stdin);
-      if (index === 0 && bytes !== null) one.stdin?.end(bytes);
+      if (index === 0 && bytes instanceof Uint8Array) one.stdin?.end(bytes);
+      else if (index === 0 && bytes !== null && one.stdin !== null) feedBytes(one.stdin, bytes);
       one.stdin?.on('error', () => {}); // The stage may exit before it has read all its input.
       before = one.stdout;
       if (one.stderr !== null) errors.push(one.stderr);
@@ -344,9 +348,14 @@ function nameOf(file: string, descriptor: number): string | null {
   }
 }
 
-function feedBytes(stream: Writable, bytes: Uint8Array): void {
+function feedBytes(stream: Writable, bytes: Fed): void {
   stream.on('error', () => {}); // Ignore EPIPE: a tool does not have to read all its input.
-  stream.write(bytes, () => stream.destroy()); // `end` would wait for the read side, which a one-way pipe does not have.
+  const write = async (): Promise<void> => {
+    for await (const chunk of bytes instanceof Uint8Array ? [bytes] : bytes)
+      if (await new Promise((resolve) => stream.write(chunk, resolve))) return;
+  };
+  const close = (): void => void stream.destroy(); // `end` would wait for the read side, which a one-way pipe does not have.
+  write().then(close, close);
 }
 
 function merged(streams: readonly Readable[]): Readable {

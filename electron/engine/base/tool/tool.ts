@@ -20,7 +20,8 @@ export interface OutputSink {
   finish(): Promise<StoredOutput>;
 }
 
-export type ToolInput = { file: string } | { bytes: Uint8Array };
+/** If a stream throws, the tool's input ends early, so only use one for a format in which a truncation is an error. */
+export type ToolInput = { file: string } | { bytes: Uint8Array } | { stream: AsyncIterable<Uint8Array> };
 
 export interface ToolRequest {
   /** One argv per pipeline stage, in order. */

@@ -45,6 +45,7 @@ import { createHostKeyReader } from '../../record/journal/host-keys.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { currentResultsIn } from '../../system/checks/current-results.ts';
 import { forReadiness } from '../../system/definition/open-values.ts';
+import { createRebuildRecords } from './conclude-rebuild.ts';
 import { listCopies } from './list-copies.ts';
 import { createBackupAccess } from './backup-access.ts';
 
@@ -153,6 +154,7 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
       return readiness.plan(runbook, params);
     },
     offerCopies: (run, access) => listCopies(folder, run, access),
+    rebuildRecords: (of) => createRebuildRecords(folder, of),
     stock: () => readStockInjects(options.runbookDirs),
     faults: (runbook, params) => backupFaultsOf(judge(runbook, params)),
     ...(options.inhibitSleep === undefined ? {} : { inhibitSleep: options.inhibitSleep }),

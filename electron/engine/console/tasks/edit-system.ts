@@ -92,7 +92,7 @@ export function setParameterDefault(files: RunbookFileEditor, name: string, valu
     (param.type === 'int' || (opened !== undefined && 'field' in opened && opened.field === 'port'));
   const written = isNumber ? Number(value) : escapeTemplate(value);
   if (system !== undefined && opened !== undefined && 'place' in opened) {
-    const login = opened.field === 'ssh' ? loginOf(files, opened.place) : '';
+    const login = opened.field === 'ssh' && name.endsWith('_host') ? loginOf(files, opened.place) : '';
     files.edit(system.file, (text) =>
       withField(text, ['places', opened.place, opened.field], login === '' ? written : `${login}${written}`),
     );

@@ -5,7 +5,7 @@
  */
 import type { Param } from '../../../contract/front-matter.ts';
 import type { Check, ExposedParam, Runbook, Step } from '../../../contract/runbook.ts';
-import { stageRequestOf, type StepBlock } from '../../../contract/step.ts';
+import { actionsOf, isRebuild, stageRequestOf, type StepBlock } from '../../../contract/step.ts';
 import type { Place, SystemFile } from '../../../contract/system.ts';
 import type { WrittenStep } from '../../../contract/written-step.ts';
 import { valuesFilledInto } from '../../runbooks/format/template.ts';
@@ -32,6 +32,7 @@ interface OpenField {
 
 const PATTERNS: Readonly<Record<string, string>> = {
   host: String.raw`^[\w.:/\[\]-]+$`,
+  login: String.raw`^(?:\w[\w.+-]*@)*[\w:[][\w.:\[\]-]*$`,
   port: String.raw`^\d{0,5}$`,
   path: '^/',
   /** Credentials in the address would end up in process arguments and in the journal. */
@@ -71,6 +72,15 @@ function openFieldsOf(place: Place): OpenField[] {
   });
 }
 
+/** A rebuild takes everything else from the snapshot. The new host may have another login and port. */
+function openFieldsOfNewHost(place: Place): OpenField[] {
+  if (place === 'laptop' || !('ssh' in place)) return [];
+  return [
+    { field: 'ssh', word: 'login', value: place.ssh },
+    { field: 'port', word: 'port', value: String(place.port ?? '') },
+  ];
+}
+
 const asName = (...words: string[]): string => words.join('_').replaceAll('-', '_');
 
 const copyValueOf = (backup: string): string => asName('copy_of', backup);
@@ -84,9 +94,9 @@ class ParamExposer {
     this.#isWanted = isWanted;
   }
 
-  place(name: string, place: Place): Place {
+  place(name: string, place: Place, open: readonly OpenField[]): Place {
     if (place === 'laptop') return place;
-    const fields = openFieldsOf(place).flatMap(({ field, word, value, around = (text: string) => text }) => {
+    const fields = open.flatMap(({ field, word, value, around = (text: string) => text }) => {
       const own = asName(name, word);
       if (value.includes('{{') || !this.#isWanted(own)) return [];
       const pattern = PATTERNS[word] ?? '.';
@@ -128,14 +138,19 @@ export function withExposedParams(runbook: Runbook, only?: readonly string[]): R
   if (system === undefined || system.opened !== undefined) return runbook;
   const taken = new Set([...Object.keys(front.params ?? {}), ...valuesFilledInto([runbook.steps, runbook.checks])]);
   const opener = new ParamExposer((name) => !taken.has(name) && name.length <= 64 && (only?.includes(name) ?? true));
-  const places = Object.entries(system.definition.places ?? {}).map(
-    ([name, place]) => [name, opener.place(name, place)] as const,
-  );
-  const definition = opener.works({ ...system.definition, places: Object.fromEntries(places) }, front);
+  const newHost = isRebuild(runbook) ? system.definition.snapshot?.on : undefined;
+  const places = Object.entries(system.definition.places ?? {}).map(([name, place]) => {
+    const open = newHost === undefined ? openFieldsOf(place) : name === newHost ? openFieldsOfNewHost(place) : [];
+    return [name, opener.place(name, place, open)] as const;
+  });
+  const placed = { ...system.definition, places: Object.fromEntries(places) };
+  // The health check of a rebuild keeps its real host name, and connects to the new host.
+  const definition = newHost === undefined ? opener.works(placed, front) : placed;
   const scene = new ResolvedTargets(definition, 'live');
   const steps = runbook.steps.map(({ written, ...step }): Step =>
     written === undefined ? step : { ...step, block: asBefore(compileStep(opener.step(written), scene), step.block) },
   );
+  if (newHost !== undefined) dependOnRestorePoints(steps);
   return {
     ...runbook,
     steps,
@@ -143,6 +158,13 @@ export function withExposedParams(runbook: Runbook, only?: readonly string[]): R
     front: { ...front, params: { ...front.params, ...opener.params } },
     system: { ...system, definition, opened: opener.opened, pins: scene.pins() },
   };
+}
+
+/** The restore point selects the snapshot, so changing it must affect that step too. */
+function dependOnRestorePoints(steps: readonly Step[]): void {
+  const copies = steps.flatMap(({ block }) => stageRequestOf(block)?.copy ?? []).join(' ');
+  for (const { task } of steps.flatMap(({ block }) => actionsOf(block)))
+    if (task?.name === 'select-snapshot') task.args['restore_points'] = copies;
 }
 
 /** Preserves a partial runbook's changes to the step, and the name that finds the database or folder in a backup. */

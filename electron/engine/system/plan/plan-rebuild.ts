@@ -143,6 +143,7 @@ function handOverStage(): PlannedStage {
     steps: [
       rebuild('List DNS changes and paused services', 'hand-over', { when: LIVE }),
       { ...cutover, budget: '15m', restores_service: true },
+      rebuild('Point the system file at the new site', 'update-system-file', { when: LIVE }),
     ],
   };
 }

@@ -49,6 +49,29 @@ export async function stageForStep(
   return { ...second, notes: [`${first.summary} Using the backup at ${other.at} instead.`, ...second.notes] };
 }
 
+/** Returns when the backup that `stageForStep` would select was made, without reading it. */
+export async function findRestorePointTime(
+  asked: StageRequest,
+  isFirstDown: boolean,
+  given: BackupContext,
+): Promise<number | Verdict> {
+  const context = { ...given, hidesData: true, passwordSecret: asked.backup.cipher?.secret };
+  const before = asked.before === '' ? { text: null } : parseCapturedValue(asked.before, 'datetime');
+  if ('problem' in before) return unknown('refused', `The field before is invalid: ${before.problem}`);
+  const sources = sourcesOf(isPath(asked.copy) ? { ...asked.backup, at: asked.copy ?? '', or_at: undefined } : asked.backup);
+  let verdict = NO_SOURCE;
+  for (const source of sources.slice(isFirstDown && sources.length > 1 ? 1 : 0)) {
+    const backup = await recogniseNamed(source, context).catch((thrown: unknown) => explain(thrown, context));
+    const time = ('outcome' in backup ? [] : backup.copies)
+      .filter((copy) => isMeant(copy, asked))
+      .map(({ made_at }) => Date.parse(made_at))
+      .find((madeAt) => before.text === null || madeAt < Date.parse(before.text));
+    if (time !== undefined) return time;
+    verdict = 'outcome' in backup ? backup : unknown('refused', `There is no restore point ${asked.copy || `before ${asked.before}`}.`);
+  }
+  return verdict;
+}
+
 /** A slash alone does not indicate a path, because the name of a backup in a dated folder also contains one. */
 const isPath = (copy = ''): boolean => isAbsolute(copy) || /^\.\.?[/\\]|:\/\//u.test(copy);
 

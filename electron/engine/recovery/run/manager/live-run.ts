@@ -45,7 +45,7 @@ import { createRunView } from './run-view.ts';
 import { UnplannedCommands } from '../unplanned/unplanned-commands.ts';
 import { recordCopiesUsed } from '../steps/record-copies-used.ts';
 import type { CopyOffer } from '../../copies/offer-copies.ts';
-import type { OfferCopies } from './run-manager-deps.ts';
+import type { OfferCopies, RunManagerDeps } from './run-manager-deps.ts';
 import { paramsOfScope } from './start.ts';
 
 export interface LiveRunDeps {
@@ -64,6 +64,7 @@ export interface LiveRunDeps {
   exerciseSources: ExerciseSources;
   watch: RunWatcher;
   offerCopies: OfferCopies;
+  rebuildRecords?: RunManagerDeps['rebuildRecords'];
   /** Called after the end of the run is journaled. */
   ended(): void;
 }
@@ -137,6 +138,10 @@ export class LiveRun implements StepExecutorContext {
     this.escrow = deps.escrow;
     this.exerciseSources = deps.exerciseSources;
     this.scratchResources = deps.scratch;
+  }
+
+  rebuildRecords(runbook: string): ReturnType<StepExecutorContext['rebuildRecords']> {
+    return this.#deps.rebuildRecords?.({ run: this.id, runbook, by: this.runState.operator?.name ?? '' }) ?? null;
   }
 
   get runDir(): string {

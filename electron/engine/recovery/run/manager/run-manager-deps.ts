@@ -11,6 +11,7 @@ import type { RunTool } from '../../../base/tool/tool.ts';
 import type { ReadinessReport } from '../../../../contract/readiness.ts';
 import type { SecretStore } from '../../../base/secrets/secret.ts';
 import type { CheckPlan } from '../../../proof/readiness/plan-checks.ts';
+import type { RebuildRecords } from '../../../system/rebuild/task.ts';
 import type { RunToRestore } from '../../copies/copy-uses.ts';
 import type { CopyListings, CopyOffer } from '../../copies/offer-copies.ts';
 
@@ -55,6 +56,8 @@ export interface RunManagerDeps {
   escrow?: EscrowAccess;
   /** Returns generic injects that work with any runbook. Defaults to none. */
   stock?: () => readonly Inject[];
+  /** If omitted, a rebuild raises no action items and leaves the system file unchanged. */
+  rebuildRecords?: (of: { run: string; runbook: string; by: string }) => RebuildRecords;
   /** Prevents the laptop from sleeping during a run. Takes the run ID and returns a release function. */
   inhibitSleep?: (run: string) => () => void;
 }

@@ -50,7 +50,14 @@ export function changeValue(
       'Abort this run and start a new one with that value. The new run joins the same incident.',
     );
   const again = `Repeated because ${value.path} was changed`;
-  const redone = value.isCopy ? withRestart(runState, repeated) : repeated;
+  // The target check decides what may be overwritten and which snapshot is used, so everything after it is stale.
+  const isRebuilt = users.some((one) => one.plan.block.at?.verb === 'check-target' && isSettled(one));
+  const ofScope = runState.order.filter(({ plan }) => plan.scope === value.scope);
+  if (isRebuilt && ofScope.some(({ state }) => state === 'running'))
+    return reject(`Changing ${value.path} restarts the rebuild, but a step is running.`, 'Stop it, or wait for it.');
+  const restarted = isRebuilt ? ofScope.filter((one) => isSettled(one) || one.state === 'waiting') : [];
+  const redone = isRebuilt ? restarted : value.isCopy ? withRestart(runState, repeated) : repeated;
+  const affected = users.filter((one) => repeated.includes(one) || (!isSettled(one) && one.state !== 'running'));
   return accept(
     ...changes.map(({ value: one, ...change }): RunEventBody => ({
       type: 'value.changed',
@@ -58,8 +65,7 @@ export function changeValue(
     })),
     ...passed.map((data): RunEventBody => ({ type: 'value.passed', data })),
     ...redone.map(({ plan }): RunEventBody => ({ type: 'step.repeated', data: { step: plan.path, reason: again } })),
-    ...users
-      .filter((one) => repeated.includes(one) || (!isSettled(one) && one.state !== 'running'))
+    ...[...new Set([...affected, ...restarted])]
       .map((one): RunEventBody => ({
         type: 'step.reconsidered',
         data: { step: one.plan.path, approval_of: findCoveringApproval(runState, one)?.plan.path ?? null },

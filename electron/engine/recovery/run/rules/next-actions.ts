@@ -13,6 +13,7 @@ import {
 } from '../../../../contract/run/state.ts';
 import { attestationOf } from '../../../../contract/run/plan.ts';
 import { durationSeconds } from '../../../../contract/scalars.ts';
+import { isPartOfRebuild } from '../../../../contract/step.ts';
 import { isExerciseRunning } from '../../../../contract/tabletop/state.ts';
 import {
   downWithAlternate,
@@ -112,12 +113,23 @@ function nextActionsOfStep(runState: RunState, step: StepState, rules: StepEvalu
   if (step.undoing !== null) return launch(step, 'undo');
   if (step.retrying !== null) return launch(step, 'work', step.retrying.delayMs);
   if (step.state === 'failed') return retry(step);
+  if (repeatsByItself(runState, step))
+    return emit({ type: 'step.retrying', data: { step: step.plan.path, attempt: step.attempts + 1, delay_ms: 1000 } });
   if (needsInspection(runState, step)) return launch(step, 'look');
   if (step.state === 'running' && step.plan.block.kind === 'call') return closeCall(runState, step);
   if (step.state !== 'pending') return NOTHING;
   const unmade = unmadeCall(runState, step);
   if (unmade !== null) return emit({ type: 'step.unreached', data: { step: step.plan.path, reason: unmade } });
   return isReady(runState, step) ? startOrSkip(runState, step, rules) : NOTHING;
+}
+
+const MOST_REPEATS = 3;
+
+/** The steps of a rebuild are safe to repeat, so nobody has to find out how far an interrupted one got. */
+function repeatsByItself({ mode, aborted }: RunState, step: StepState): boolean {
+  const isOpen = step.state === 'unknown' && !step.abandonedByGoto && step.survivors.length === 0;
+  const isOwn = step.there === null && mode !== 'tabletop' && aborted === null;
+  return isOpen && isOwn && !step.stopped && step.automatic < MOST_REPEATS && isPartOfRebuild(step.plan.block);
 }
 
 /**

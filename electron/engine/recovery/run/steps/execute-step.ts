@@ -14,6 +14,7 @@ import { isSecretMissing } from './obtain-secrets.ts';
 import { storeOutput } from './run-helper.ts';
 import { executeCheckStep } from './check-step.ts';
 import { executeSecretStep } from './secret-step.ts';
+import { leadingRestore } from './restore-step.ts';
 import { rowStepsOf } from './row-steps.ts';
 import { executeTableStep, underRowName } from './table-step.ts';
 import { executeServiceStep } from './service-step.ts';
@@ -51,6 +52,9 @@ async function executeByKind(context: RunContext, execution: StepExecution): Pro
   switch (block.kind) {
     case 'run': {
       if (await isSecretMissing(context, execution.step)) return;
+      // The snapshot is selected for a restore point, which can only be listed with the backup's key.
+      const leading = block.at?.verb === 'check-target' ? leadingRestore(context, execution.step) : undefined;
+      if (leading !== undefined && (await isSecretMissing(context, execution.step, leading.secrets))) return;
       if (rowsOf(block).length > 0) return executeTableStep(context, execution);
       return block.background === undefined
         ? executeProgramStep(context, execution)

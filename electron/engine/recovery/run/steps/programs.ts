@@ -4,6 +4,7 @@ import { isAbsolute, join, resolve } from 'node:path';
 import { EngineError } from '../../../../contract/errors.ts';
 import { SIZE_LIMITS } from '../../../../contract/limits.ts';
 import type { RunState, StepState } from '../../../../contract/run/state.ts';
+import { SNAPSHOT_KEY } from '../../../../contract/snapshot.ts';
 import { actionsOf, ownPrograms, stageRequestOf, type StepBlock, type StepOf } from '../../../../contract/step.ts';
 import { secretNameIn, variablesIn, withoutEmptyOptions } from '../../../runbooks/format/template.ts';
 import { secretForEnvironment } from '../../../record/credentials/secret-file.ts';
@@ -53,6 +54,7 @@ export function findStepSecrets(block: StepBlock, stages: readonly (readonly str
       ...stdin,
       ...ofActions,
       ...(stageRequestOf(block)?.secrets ?? []),
+      ...(block.at?.verb === undefined ? [] : [SNAPSHOT_KEY]),
     ]),
   ];
 }

@@ -19,7 +19,7 @@ import { POSTGRES_CLIENT } from '../../../backup/contents/postgres/postgres-clie
 import type { OpenedContent } from '../../../backup/core/context.ts';
 import { fail } from '../../../backup/core/outcome.ts';
 import { mongoErrorMessage } from '../../../backup/formats/mongodump/restore-mongodump.ts';
-import { stageForStep } from '../../../backup/restore/for-step/stage-for-step.ts';
+import { findRestorePointTime, stageForStep } from '../../../backup/restore/for-step/stage-for-step.ts';
 import { removeLeftoverData } from '../../../proof/prove/leftover-data.ts';
 import { fillNestedTemplates } from '../../../runbooks/format/nested-templates.ts';
 import type { ProbeContext } from '../../../proof/readiness/probe.ts';
@@ -113,6 +113,32 @@ async function findMismatches(
   return (await judgeBeforeLoading({ system: system.definition.system, id }, into, content, probing)).map(
     ({ text }) => text,
   );
+}
+
+/** A database is the part of a system that depends most on the software, so its backup selects the snapshot. */
+export function leadingRestore({ runState }: RunContext, { plan }: StepState): StageRequest | undefined {
+  const orders = runState.order.flatMap((step) =>
+    step.plan.scope === plan.scope ? (stageRequestOf(step.plan.block) ?? []) : [],
+  );
+  return orders.find(({ into }) => into !== 'folder') ?? orders[0];
+}
+
+/**
+ * Returns when the backup that a later step will restore was made, or null if there is no such step.
+ * @throws EngineError `bad` if there is no restore point
+ */
+export async function findRestorePointOfRun(
+  context: RunContext,
+  { step, signal }: StepExecution,
+  attempt: number,
+): Promise<number | null> {
+  const written = leadingRestore(context, step);
+  if (written === undefined) return null;
+  const order = fillOrder(context, step, { ...written, was_occupied: undefined });
+  const isFirstDown = order.needs_alive.some((name) => context.runState.dead.includes(name));
+  const found = await findRestorePointTime(order, isFirstDown, probeContextOf(context, step, attempt, signal));
+  if (typeof found === 'number') return found;
+  throw new EngineError('bad', `Backup ${order.name}: ${found.summary} No changes were made.`);
 }
 
 function fillOrder(context: RunContext, { plan }: StepState, written: StageRequest): StageRequest {

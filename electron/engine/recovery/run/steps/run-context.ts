@@ -9,6 +9,7 @@ import type { Keychain } from '../../../base/secrets/keychain.ts';
 import type { SecretStore } from '../../../base/secrets/secret.ts';
 import type { Redactor } from '../../../base/secrets/redactor.ts';
 import type { RunTool } from '../../../base/tool/tool.ts';
+import type { RebuildRecords } from '../../../system/rebuild/task.ts';
 import type { TemplateVariables } from '../rules/template-variables.ts';
 
 export interface RunContext {
@@ -25,6 +26,8 @@ export interface RunContext {
   readonly keychain: Keychain;
   /** Access to escrowed keys, or null if there is no escrow register. */
   readonly escrow: EscrowAccess | null;
+  /** Returns null if there is no data folder to record a rebuild in. */
+  rebuildRecords(runbook: string): RebuildRecords | null;
   /** Invalidates the redactor after the secrets have changed. */
   secretsChanged(): void;
   /** When this returns, the events are durable and applied to the state. */

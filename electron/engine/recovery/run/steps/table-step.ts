@@ -3,7 +3,7 @@
  * row.
  */
 import type { AssertionResult } from '../../../../contract/assertion.ts';
-import { type StepAction, stageRequestOf } from '../../../../contract/step.ts';
+import { startsOver, type StepAction } from '../../../../contract/step.ts';
 import { toSentence } from '../../../../contract/wording.ts';
 import { tableOf, withColumnNames } from '../../../runbooks/format/table-rows.ts';
 import type { OutputSink } from '../../../base/tool/tool.ts';
@@ -18,6 +18,7 @@ import {
   runPreparedProgram,
 } from './program-step.ts';
 import { selectPrograms, showStages } from './programs.ts';
+import { executeTaskAction } from './rebuild-task.ts';
 import { executeStageAction, restoreEvents, withoutRows, withStagingFolder } from './restore-step.ts';
 import { isLeftOut, type RowStep, rowStepsOf } from './row-steps.ts';
 import type { RunContext, StepExecution } from './run-context.ts';
@@ -49,8 +50,8 @@ export async function executeTableStep(context: RunContext, execution: StepExecu
 
 async function executeRows(context: RunContext, execution: StepExecution, folder: string): Promise<void> {
   const { step, signal } = execution;
-  // A restore always starts over, because its staged data is gone and the target may have changed.
-  const rowsDone = stageRequestOf(step.plan.block) === undefined ? step.rowsDone : [];
+  // A restore or rebuild step starts over, because its staged data is gone and the target may have changed.
+  const rowsDone = startsOver(step.plan.block) ? [] : step.rowsDone;
   const rows = rowStepsOf({ ...step, rowsDone }, context.templateVariables(step.plan.scope));
   const open = rows.filter(({ isDone }) => !isDone);
   // Prepare all table rows up front, so that an error in the last row surfaces before anything changes. Actions are
@@ -146,11 +147,12 @@ async function executeRow(
     );
     const print = (text: string): void => printInto(output, context, about.step, text);
     print(`${output.size === 0 ? '' : '\n'}── ${row.name}\n`);
-    const stage = row.action?.stage;
+    const { stage, task, hides_rows: hides } = row.action ?? {};
+    const tried = { number: attempt, prepared };
+    const own = stage && (await executeStageAction(context, execution, stage, { attempt, folder, print }));
+    const data = own ?? (task && (await executeTaskAction(context, execution, task, { attempt: tried, print })));
     const judged =
-      stage === undefined
-        ? await runRow(context, execution, { number: attempt, prepared }, { output, hides: row.action?.hides_rows })
-        : { data: await executeStageAction(context, execution, stage, { attempt, folder, print }), results: [] };
+      data === undefined ? await runRow(context, execution, tried, { output, hides }) : { data, results: [] };
     results.push(...underRowName(row.name, judged.results));
     if (!judged.data.ok)
       return { ...judged.data, reason: `${row.name}: ${judged.data.reason ?? 'The command failed.'}` };

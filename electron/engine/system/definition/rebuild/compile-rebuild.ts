@@ -1,5 +1,5 @@
 /** Compiles a `rebuild` step to actions on the system's host. */
-import { REBUILD_CAPTURES, type RebuildVerb, SITE_HANDOVER } from '../../../../contract/rebuild.ts';
+import { type RebuildVerb, SITE_HANDOVER, SNAPSHOT_CAPTURES, TARGET_CAPTURES } from '../../../../contract/rebuild.ts';
 import type { StepAction } from '../../../../contract/step.ts';
 import type { SnapshotSettings, SystemFile } from '../../../../contract/system.ts';
 import { TargetError } from '../places/place-kind.ts';
@@ -21,6 +21,7 @@ export const REBUILD_BUDGETS: Readonly<Record<RebuildVerb, string>> = {
   start: '2m',
   'health-check': '5m',
   'hand-over': '30s',
+  'update-system-file': '30s',
 };
 
 /** @throws TargetError if the system has no snapshots. */
@@ -59,7 +60,7 @@ export function compileRebuild(verb: RebuildVerb, placer: StepPlacer): StepActio
 function actionsOfVerb(verb: RebuildVerb, site: RebuildSite, target: RebuildTarget): StepAction[] {
   switch (verb) {
     case 'check-target':
-      return [...checkTarget(site), ...target.describe()];
+      return [SELECT_SNAPSHOT, ...target.describe(), inspectTarget(site)];
     case 'check-old-site':
       return [
         {
@@ -92,18 +93,25 @@ function actionsOfVerb(verb: RebuildVerb, site: RebuildSite, target: RebuildTarg
           ...taskCaptures({ [SITE_HANDOVER]: 'string' }),
         },
       ];
+    case 'update-system-file':
+      return [{ title: `Save the new address of target ${site.host.name}`, ...task('move-host') }];
   }
 }
 
-function checkTarget({ there }: RebuildSite): StepAction[] {
-  return [
-    {
-      title: 'Select the snapshot, verify it and inspect the target',
-      run: there(['sh', '-s'], true),
-      by_hand:
-        'The input is a read-only script. It runs uname, id, df and hostname, reads the listening ports from /proc/net, and asks the container engine or systemd what is installed. Compare the answers with snapshot.json.',
-      ...task('check-target', { snapshot: '{{snapshot}}', addresses: '{{addresses}}' }),
-      ...taskCaptures(REBUILD_CAPTURES),
-    },
-  ];
+const SELECT_SNAPSHOT: StepAction = {
+  title: 'Select the snapshot',
+  by_hand: 'Use the last snapshot that was taken before the restore point.',
+  ...task('select-snapshot', { snapshot: '{{snapshot}}' }),
+  ...taskCaptures(SNAPSHOT_CAPTURES),
+};
+
+function inspectTarget({ there }: RebuildSite): StepAction {
+  return {
+    title: 'Verify the snapshot and inspect the target',
+    run: there(['sh', '-s'], true),
+    by_hand:
+      'The input is a read-only script. It runs uname, id, df and ip, reads the listening ports from /proc/net, and asks the container engine or systemd what is installed. Compare the answers with snapshot.json.',
+    ...task('check-target', { addresses: '{{addresses}}' }),
+    ...taskCaptures(TARGET_CAPTURES),
+  };
 }

@@ -9,12 +9,11 @@ import { forEachInput, type RebuildSite, type RebuildTarget, task, taskCaptures 
 type Engine = 'docker' | 'podman';
 
 /** The options and the lists of services are captured as quoted shell words. */
-export const COMPOSE_CAPTURES = {
+const COMPOSE_CAPTURES = {
   compose_folder: 'string',
   compose_project: 'string',
   compose_options: 'string',
   compose_services: 'string',
-  compose_started: 'string',
 } as const;
 
 /** In podman-compose, `--pull` takes no value. The override file sets the pull policy for both engines. */
@@ -50,7 +49,7 @@ export function composeTarget(site: RebuildSite, engine: Engine): RebuildTarget 
           title: 'Load the images',
           run: there([engine, 'load', '--quiet'], true),
           by_hand:
-            'For each image, the input is: skopeo copy oci:{{data_dir}}/snapshots/images:REFERENCE docker-archive:/dev/stdout:NAME',
+            'For each image, the input is: skopeo copy oci:{{data_dir}}/snapshots/images:localhost/blackstart:SYSTEM-ID docker-archive:/dev/stdout:NAME. ID is the first 12 digits of the image id.',
           ...task('compose-load', args),
         },
         {
@@ -82,6 +81,12 @@ export function composeTarget(site: RebuildSite, engine: Engine): RebuildTarget 
     startDatabase: () => (databases.length === 0 ? [] : [up('Start the database', '--detach', asShellLine(databases))]),
     create: () => [up('Create the containers and volumes', '--no-start --no-recreate', '{{compose_services}}')],
     start: () => [
+      {
+        title: 'Select the services to start',
+        by_hand: 'Start the services that ran in production, except those under paused in the system file.',
+        ...task('compose-services'),
+        ...taskCaptures({ compose_started: 'string' }),
+      },
       up('Start the services that are not paused', '--detach', '{{compose_started}}'),
       {
         title: 'Verify the running containers',

@@ -1,6 +1,5 @@
 /** The health check of a rebuild. It runs on the new host, so the old server can never answer it. */
 import { WORKS, type Works } from '../../../../contract/application.ts';
-import { HEALTH_CHECKED } from '../../../../contract/rebuild.ts';
 import type { StepAction } from '../../../../contract/step.ts';
 import { TargetError, type ResolvedPlace } from '../places/place-kind.ts';
 import { script } from '../restore/load-target.ts';
@@ -14,18 +13,7 @@ export function healthActions(site: RebuildSite): StepAction[] {
   const { works } = site.system;
   if (works === undefined)
     throw new TargetError('The system file does not define a health check.', `Add ${WORKS}: { http: URL }.`, ['do']);
-  const hasContent =
-    'http' in works
-      ? works.contains !== undefined
-      : (['contains', 'matches', 'equals', 'min'] as const).some((test) => works.expect?.[test] !== undefined);
-  return [
-    ...('http' in works ? requestUrl(site, works) : [runCommand(site, works)]),
-    {
-      title: 'Record what the health check verified',
-      ...task('health-passed', { checked: hasContent ? 'content' : 'status' }),
-      ...taskCaptures({ [HEALTH_CHECKED]: 'string' }),
-    },
-  ];
+  return 'http' in works ? requestUrl(site, works) : [runCommand(site, works)];
 }
 
 function requestUrl({ there }: RebuildSite, works: Extract<Works, { http: string }>): StepAction[] {

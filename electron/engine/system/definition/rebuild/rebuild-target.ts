@@ -51,4 +51,4 @@ export function forEachInput(count: number, lines: readonly string[]): string[] 
 
 /** Where an operator without Blackstart finds the files of the selected snapshot. */
 export const snapshotFolder = ({ system }: RebuildSite): string =>
-  `{{data_dir}}/snapshots/${system.system}/{{snapshot_id}}`;
+  `{{data_dir}}/snapshots/systems/${system.system}/{{snapshot_id}}`;

@@ -1,0 +1,92 @@
+/** Executes the task of a rebuild action, with access to the run's snapshot, secrets and host. */
+import { describeError, EngineError } from '../../../../contract/errors.ts';
+import type { SnapshotTask } from '../../../../contract/rebuild.ts';
+import { runbookOf } from '../../../../contract/run/plan.ts';
+import { SNAPSHOT_KEY } from '../../../../contract/snapshot.ts';
+import { requireSnapshots } from '../../../system/definition/rebuild/compile-rebuild.ts';
+import { defaultsOf } from '../../../system/definition/works-address.ts';
+import { hostAddressOf } from '../../../system/definition/rebuild/host-params.ts';
+import { toCommandResult } from '../../../system/rebuild/command-result.ts';
+import type { TaskContext, TaskResult } from '../../../system/rebuild/task.ts';
+import { emptyResult, type ResultData } from '../rules/common-events.ts';
+import { fillWithVariables } from '../rules/template-variables.ts';
+import { type Attempt, runPreparedProgram } from './program-step.ts';
+import { findRestorePointOfRun } from './restore-step.ts';
+import type { RunContext, StepExecution } from './run-context.ts';
+import { discardOutput } from './run-helper.ts';
+import { ConnectionLost, HostKeyNeeded, throwSshProblem } from './ssh-problems.ts';
+
+/** Captures and reasons are stored in events, whose size is limited. */
+const CAPTURE_BYTES = 8_000;
+const REASON_CHARACTERS = 1_800;
+/** Masking a shorter secret would garble ordinary words. */
+const SHORTEST_SECRET = 6;
+
+export async function executeTaskAction(
+  context: RunContext,
+  execution: StepExecution,
+  { name, args }: SnapshotTask,
+  { attempt, print }: { attempt: Attempt; print: (text: string) => void },
+): Promise<ResultData> {
+  // Only a rebuild needs the libraries for images and encryption.
+  const [{ runTask }, { SnapshotStore }] = await Promise.all([
+    import('../../../system/rebuild/tasks.ts'),
+    import('../../../system/snapshot/store.ts'),
+  ]);
+  const { step, signal } = execution;
+  const runbook = runbookOf(context.runState.plan, step.plan.scope);
+  const { system, settings } = requireSnapshots(runbook.system?.definition ?? null);
+  const names = context.templateVariables(step.plan.scope);
+  const store = new SnapshotStore(context.dataDir);
+  const isLive = context.runState.mode === 'live';
+  const [old, now] = [defaultsOf(runbook.front), names.values].map((values) => hostAddressOf(system, values));
+  let secrets: string[] = [];
+  const mask = (text: string): string =>
+    context.redactor().text(secrets.reduce((masked, secret) => masked.replaceAll(secret, '‹secret›'), text));
+  let selected: ReturnType<TaskContext['snapshot']> | undefined;
+  const snapshot: TaskContext['snapshot'] = () =>
+    (selected ??= store.get(system.system, fillWithVariables('{{snapshot_id}}', names, 'text')));
+  const task: TaskContext = {
+    ...{ system, settings, store, snapshot, isLive, signal },
+    ...{ values: names.values, clock: context.clock, runDir: context.runDir },
+    args: Object.fromEntries(Object.entries(args).map(([key, text]) => [key, fillWithVariables(text, names, 'text')])),
+    hosts: isLive && old != null && now != null ? { old, now } : null,
+    async open() {
+      const opened = await store.open(snapshot(), context.secrets.get(SNAPSHOT_KEY)?.bytes() ?? '');
+      const { secrets: named, database_accounts: accounts } = opened.values;
+      secrets = [
+        ...Object.values(named).map(({ value }) => value),
+        ...Object.values(accounts).flatMap(({ hashes }) => Object.values(hashes)),
+      ]
+        .filter(({ length }) => length >= SHORTEST_SECRET)
+        .toSorted((a, b) => b.length - a.length);
+      return opened;
+    },
+    async run(stdin) {
+      const withInput = { ...attempt, prepared: { ...attempt.prepared, stdin } };
+      const hidden = { sink: discardOutput(), isUnpublished: true };
+      const outcome = await runPreparedProgram(context, execution, withInput, hidden);
+      throwSshProblem(outcome);
+      return toCommandResult(outcome, mask);
+    },
+    findRestorePoint: () => findRestorePointOfRun(context, execution, attempt.number),
+    records: isLive ? context.rebuildRecords(runbook.front.id) : null,
+    print: (line) => print(`${mask(line)}\n`),
+  };
+  const { captures = {}, problem } = withinLimit(await runTask(name, task).catch(asProblem));
+  const reason = signal.aborted ? 'The step was stopped.' : problem && mask(problem).slice(0, REASON_CHARACTERS);
+  const result = { ...emptyResult(step, attempt.number, 'work'), captures };
+  return reason === undefined ? result : { ...result, ok: false, how: signal.aborted ? 'killed' : 'judged', reason };
+}
+
+function asProblem(thrown: unknown): TaskResult {
+  if (thrown instanceof HostKeyNeeded || thrown instanceof ConnectionLost || !(thrown instanceof EngineError))
+    throw thrown;
+  return { problem: describeError(thrown) };
+}
+
+function withinLimit(result: TaskResult): TaskResult {
+  return Buffer.byteLength(JSON.stringify(result.captures ?? {})) <= CAPTURE_BYTES
+    ? result
+    : { problem: 'The names in the snapshot are too long for the audit log. Do this step manually.' };
+}

@@ -1,0 +1,69 @@
+/** The tasks of `check-target`. */
+import { hash } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { describeFinding } from '../../../contract/rebuild.ts';
+import { describeChange } from '../../../contract/snapshot-changes.ts';
+import { formatUtcDateTime, pluralize } from '../../../contract/wording.ts';
+import { writeFileDurably } from '../../base/files/durable-file.ts';
+import { formatAddressMap } from './addresses.ts';
+import { checkRebuild } from './check-rebuild.ts';
+import { changesSinceAccepted, selectSnapshot } from './select-snapshot.ts';
+import type { RebuildTask } from './task.ts';
+
+const SUMMARY_CHARACTERS = 1_200;
+const LABELS = { pass: 'OK', warn: 'Warning', fail: 'Failed', unknown: 'Not checked' } as const;
+
+export const chooseSnapshot: RebuildTask = async ({ args, store, system, isLive, findRestorePoint, print }) => {
+  const chosen = args['snapshot'] ?? '';
+  const madeAt = await findRestorePoint();
+  const snapshot = selectSnapshot(store, system.system, chosen, madeAt);
+  const why =
+    chosen === '' && madeAt !== null
+      ? `It belongs to the restore point from ${formatUtcDateTime(new Date(madeAt).toISOString())}.`
+      : '';
+  print(`Snapshot ${snapshot.id}, taken ${formatUtcDateTime(snapshot.taken_at)}. ${why}`.trim());
+  const changes = changesSinceAccepted(store, snapshot)?.map(describeChange) ?? [
+    'No person has accepted a snapshot of this system.',
+    ...snapshot.workloads.map(
+      ({ name, image, privileges }) => `${name} runs ${[image?.name ?? 'on the host', ...privileges].join(', ')}.`,
+    ),
+  ];
+  if (isLive && changes.length > 0) for (const line of ['Changes to review:', ...changes]) print(line);
+  const all = changes.join(' ');
+  const summary =
+    all.length <= SUMMARY_CHARACTERS
+      ? all
+      : `${all.slice(0, SUMMARY_CHARACTERS)}… (see the full list in the output of the check)`;
+  return {
+    captures: {
+      snapshot_id: snapshot.id,
+      is_live: String(isLive),
+      snapshot_changed: String(isLive && changes.length > 0),
+      snapshot_changes: summary,
+    },
+  };
+};
+
+export const checkTarget: RebuildTask = async (context) => {
+  const { store, settings, system, hosts, open, run, signal, args, print } = context;
+  // The note stays on this laptop, so after a takeover the operator is asked before anything is overwritten.
+  const note = join(context.runDir, `was-empty-${hash('sha256', JSON.stringify(hosts?.now ?? '')).slice(0, 16)}`);
+  const check = await checkRebuild({
+    ...{ store, settings, open, run, signal, works: system.works, snapshot: context.snapshot() },
+    ...{ host: hosts?.now.host ?? null, addresses: args['addresses'] ?? '' },
+    ...{ wasEmpty: existsSync(note), isQuick: false },
+  });
+  for (const finding of check.findings) print(`${LABELS[finding.outcome]}: ${describeFinding(finding)}`);
+  const problems = check.findings.filter(({ outcome }) => outcome === 'fail').map(describeFinding);
+  if (!check.is_occupied && problems.length === 0) writeFileDurably(note, '');
+  // The captures let an operator override a failed check.
+  const captures = {
+    target_occupied: String(check.is_occupied),
+    target_address: check.target_address ?? '',
+    address_map: formatAddressMap(check.addresses),
+  };
+  if (problems.length === 0) return { captures };
+  const count = pluralize(problems.length, 'problem', 'problems');
+  return { captures, problem: `${count} found. No changes were made. ${problems.join(' ')}` };
+};

@@ -1,0 +1,66 @@
+/** Generates the Compose files that a rebuild merges after the project's own. Those stay as they were written. */
+import { posix } from 'node:path';
+import { parse, stringify } from 'yaml';
+import { z } from 'zod';
+import type { Snapshot } from '../../../../contract/snapshot.ts';
+import { attempt } from '../../../base/platform/attempt.ts';
+import type { ConfigFile } from '../../snapshot/source.ts';
+import type { OpenedSnapshot, TaskContext } from '../task.ts';
+import { serviceImages } from './images.ts';
+import { hasPostgres, IMAGES_FILE, isGenerated, NO_ARCHIVING_FILE, projectOf } from './project.ts';
+
+const ComposeFile = z.object({
+  version: z.unknown().optional(),
+  services: z.record(
+    z.string(),
+    z.object({ depends_on: z.record(z.string(), z.object({ condition: z.string() })).catch({}) }).catch({ depends_on: {} }),
+  ),
+});
+
+/** Returns the services that others wait for to exit, such as one that fills a volume. */
+export function oneShotServices(snapshot: Snapshot, { files }: OpenedSnapshot, started: readonly string[]): string[] {
+  return projectOf(snapshot).files.flatMap((path) => {
+    const text = Buffer.from(files.find((file) => file.path === path)?.content ?? []).toString('utf8');
+    const { services = {} } = ComposeFile.safeParse(attempt((): unknown => parse(text, { merge: true, logLevel: 'error' }))).data ?? {};
+    return started
+      .flatMap((name) => Object.entries(services[name]?.depends_on ?? {}))
+      .filter(([, { condition }]) => condition === 'service_completed_successfully')
+      .map(([name]) => name);
+  });
+}
+
+const ARCHIVING_OFF = ['-c', 'archive_mode=off'];
+
+/** Returns the server's command with archiving off, or null if it is not started directly. The last setting wins. */
+function withoutArchiving(command: readonly string[]): string[] | null {
+  const start = command.findIndex((word) => posix.basename(word) === 'postgres');
+  // The official entrypoint starts postgres if the command only has options.
+  const own = start >= 0 ? command.slice(start) : command.slice(command[0]?.endsWith('entrypoint.sh') === true ? 1 : 0);
+  if (start < 0 && own[0]?.startsWith('-') !== true) return null;
+  const earlier = own.slice(-2).join(' ') === ARCHIVING_OFF.join(' ') ? own.slice(0, -2) : own;
+  return [...earlier, ...ARCHIVING_OFF].map((word) => word.replaceAll('$', '$$$$'));
+}
+
+export function withOverrideFiles({ snapshot: get }: TaskContext, { files, values }: OpenedSnapshot): ConfigFile[] {
+  const snapshot = get();
+  const { folder, files: paths } = projectOf(snapshot);
+  const { uid = 0, gid = 0 } = files.find(({ path }) => path === paths[0]) ?? {};
+  const generate = (name: string, purpose: string, services: (readonly [string, object])[]): ConfigFile => {
+    const text = `# Written by Blackstart during a rebuild. ${purpose}\n${stringify({ services: Object.fromEntries(services) }, { defaultStringType: 'QUOTE_DOUBLE' })}`;
+    return { path: `${folder}/${name}`, kind: 'file', uid, gid, mode: 0o600, content: Buffer.from(text) };
+  };
+  const images = serviceImages(snapshot).map(
+    ({ service, name }) => [service, { image: name, pull_policy: 'never' }] as const,
+  );
+  const commands = snapshot.database_servers
+    .filter(({ engine }) => engine === 'postgres')
+    .map(({ id }) => {
+      const command = withoutArchiving(values.workloads[id]?.command ?? []);
+      return [id, command === null ? { pull_policy: 'never' } : { command }] as const;
+    });
+  return [
+    ...files.filter(({ path }) => !isGenerated(path)),
+    generate(IMAGES_FILE, 'It pins the images that were loaded from the snapshot.', images),
+    ...(hasPostgres(snapshot) ? [generate(NO_ARCHIVING_FILE, 'It keeps WAL archiving off.', commands)] : []),
+  ];
+}

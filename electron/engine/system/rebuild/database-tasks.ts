@@ -1,0 +1,54 @@
+/** The tasks of `start-database` that all platforms share. */
+import { sqlText } from '../../../contract/quoting.ts';
+import type { DatabaseServer } from '../../../contract/snapshot.ts';
+import { type RebuildTask, type TaskContext, waitUntil } from './task.ts';
+
+const START_SECONDS = 300;
+
+function serverOf({ args, snapshot }: TaskContext): DatabaseServer | undefined {
+  return snapshot().database_servers.find(
+    ({ id, engine }) => (engine === 'postgres') === (args['engine'] === 'postgres') && ['', id].includes(args['server'] ?? ''),
+  );
+}
+
+export const waitForDatabase: RebuildTask = async (context) => {
+  let state: string[] = [];
+  const reason = await waitUntil(context, START_SECONDS, async () => {
+    const { ok, stdout, error } = await context.run();
+    state = stdout.trim().split('|');
+    return ok ? (state[0] === 't' ? null : 'The server is still initialising.') : error;
+  });
+  if (reason !== null) return { problem: `The server did not start within ${START_SECONDS / 60} minutes. ${reason}` };
+  const [, archiveMode = 'off', hasArchiveCommand] = state;
+  if (archiveMode !== 'off')
+    return {
+      problem:
+        'WAL archiving is on, so this server can write into the old backups. Set archive_mode=off on the target, restart the server and retry.',
+    };
+  return { captures: { [context.args['capture'] ?? '']: String(hasArchiveCommand === 't') } };
+};
+
+/** A restore keeps the encoding and collation of a database that exists, and a dump does not contain the collation. */
+function createDatabases({ engine, databases }: DatabaseServer): string[] {
+  return (engine === 'postgres' ? databases : []).map(({ name, owner, encoding, collation }) => {
+    const values = [name, owner, encoding, collation, collation].map(sqlText).join(', ');
+    return `SELECT format('CREATE DATABASE %I TEMPLATE template0 OWNER %I ENCODING %L LC_COLLATE %L LC_CTYPE %L', ${values})
+      WHERE NOT EXISTS (SELECT FROM pg_database WHERE datname = ${sqlText(name)}) AND ${sqlText(collation)} <> '' \\gexec`;
+  });
+}
+
+export const createAccounts: RebuildTask = async (context) => {
+  const server = serverOf(context);
+  if (server === undefined)
+    return { problem: 'The snapshot does not contain this database server. Choose another snapshot.' };
+  const accounts = (await context.open()).values.database_accounts[server.id];
+  // A missing locale must not stop the rebuild, because the restore can still create the database.
+  const databases = createDatabases(server);
+  const sql = [accounts?.sql ?? '', ...(databases.length === 0 ? [] : [String.raw`\set ON_ERROR_STOP 0`, ...databases])];
+  const { ok, stderr, error } = await context.run({ bytes: Buffer.from(`${sql.join('\n')}\n`) });
+  // MySQL quotes the statement that failed, which contains a password hash.
+  if (!ok) return { problem: error.replace(/IDENTIFIED.*/gsu, '…') };
+  for (const line of stderr.split('\n').filter((one) => one.includes('ERROR'))) context.print(`Warning: ${line}`);
+  context.print(accounts === undefined ? 'The snapshot has no accounts.' : `Accounts: ${server.accounts.join(', ')}.`);
+  return {};
+};

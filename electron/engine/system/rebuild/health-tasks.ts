@@ -1,0 +1,67 @@
+/** The tasks of `health-check` for a URL. */
+import { rootCertificates } from 'node:tls';
+import { durationSeconds } from '../../../contract/scalars.ts';
+import type { Workload } from '../../../contract/snapshot.ts';
+import { parseAddressMap } from './addresses.ts';
+import { isInstallerPage } from './installer-pages.ts';
+import { isWildcard } from './judge-host.ts';
+import { type CommandResult, type RebuildTask, waitUntil } from './task.ts';
+
+const TLS_PORTS = [443, 8443];
+const SERVES_PAGES: readonly Workload['role'][] = ['proxy', 'application'];
+/** Ports that an application publishes for something other than HTTP. */
+const OTHER_PORTS = [22, 25, 465, 587, 2222];
+
+export const findEndpoint: RebuildTask = async ({ args, values, snapshot, print }) => {
+  const url = URL.parse(args['url'] ?? '');
+  if (url === null) return { problem: 'The address of the health check is not a URL. Correct it in the system file.' };
+  const { workloads } = snapshot();
+  const wanted = Number(url.port || (url.protocol === 'https:' ? 443 : 80));
+  const ports = SERVES_PAGES.flatMap((role) => workloads.filter((one) => one.role === role && one.is_running))
+    .flatMap((one) => one.ports)
+    .filter(({ protocol, inner_port }) => protocol === 'tcp' && !OTHER_PORTS.includes(inner_port))
+    .toSorted((a, b) => Number(a.address.includes(':')) - Number(b.address.includes(':')));
+  const isOnHostNetwork = workloads.some(({ privileges }) => privileges.includes('network_mode: host'));
+  const same = ports.find(({ port }) => port === wanted);
+  // Otherwise the URL belongs to a load balancer or proxy that is not part of the system.
+  const other =
+    same !== undefined || isOnHostNetwork
+      ? undefined
+      : (ports.find(({ inner_port }) => inner_port === wanted) ?? ports[0]);
+  const { address = '', port = wanted } = same ?? other ?? {};
+  const bound = isWildcard(address) ? '127.0.0.1' : (parseAddressMap(values['address_map'] ?? '')?.[address] ?? address);
+  const scheme = url.protocol.slice(0, -1);
+  if (other !== undefined) {
+    url.protocol = TLS_PORTS.includes(other.inner_port) ? 'https:' : 'http:';
+    print(`The system does not publish port ${wanted}, so the check uses ${url.protocol.slice(0, -1)} on port ${port}.`);
+  }
+  const endpoint = `${bound.includes(':') ? `[${bound}]` : bound}:${port}`;
+  return { captures: { health_endpoint: endpoint, health_scheme: scheme, health_url: url.href } };
+};
+
+function findFault({ ok, stdout, stderr, error }: CommandResult, status: string, contains: string): string | null {
+  if (!ok) return error;
+  const [, found = ''] = /HTTP (\d+)$/u.exec(stderr.trim()) ?? [];
+  if (found !== status) return `The HTTP status is ${found}, not ${status}.`;
+  if (isInstallerPage(stdout)) return 'The page is an installer, so the application does not see its data.';
+  return stdout.includes(contains) ? null : `The page does not contain “${contains}”.`;
+}
+
+export const requestPage: RebuildTask = async (context) => {
+  const { status = '', contains = '', within = '' } = context.args;
+  // The snapshot's chains are trust anchors for a private CA. The name and the dates are verified all the same.
+  const anchors = [...context.snapshot().certificates.map(({ chain }) => chain), ...rootCertificates];
+  const bytes = Buffer.from(anchors.join('\n'));
+  const fault = await waitUntil(context, durationSeconds(within), async () =>
+    findFault(await context.run({ bytes }), status, contains),
+  );
+  if (fault !== null) return { problem: `The health check did not pass within ${within}. ${fault}` };
+  const { health_url: url = '', health_endpoint: endpoint = '' } = context.values;
+  const facts = [
+    `status ${status}`,
+    ...(url.startsWith('https:') ? ['a verified certificate'] : []),
+    ...(contains === '' ? [] : ['the expected text']),
+  ];
+  context.print(`${url} answered at ${endpoint} on the new host, with ${facts.join(', ')}.`);
+  return {};
+};

@@ -1,0 +1,86 @@
+/** Compares a target with what a snapshot needs on every platform: processor, programs, disk space and ports. */
+import type { RebuildFinding } from '../../../contract/rebuild.ts';
+import { formatBytes } from '../../../contract/wording.ts';
+import { imageLabel } from '../snapshot/images.ts';
+import { failed, orPassed, passed, warning } from './findings.ts';
+import { dataFolders } from './host-facts.ts';
+import type { Inspected, PlatformReport } from './platform.ts';
+
+const ARCHITECTURES: Readonly<Record<string, string>> = {
+  x86_64: 'amd64',
+  aarch64: 'arm64',
+  armv6l: 'arm',
+  armv7l: 'arm',
+  i686: '386',
+};
+const architectureOf = (platform: string): string => platform.split('/')[1] ?? '';
+
+export function judgeProcessor({ snapshot, facts }: Inspected): RebuildFinding[] {
+  const machine = facts.text('machine');
+  const own = ARCHITECTURES[machine] ?? machine;
+  const foreign = snapshot.images.filter(({ platform }) => ![own, ''].includes(architectureOf(platform)));
+  const [first] = foreign;
+  if (first === undefined) return [passed('processor', `The processor is ${own}.`)];
+  const needed = architectureOf(first.platform);
+  const text = `The processor is ${own}, but ${foreign.map(imageLabel).slice(0, 5).join(', ')} ${foreign.length === 1 ? 'is' : 'are'} built for ${needed}.`;
+  return architectureOf(snapshot.host?.platform ?? '') === own
+    ? [warning('processor', `${text} The old host ran this under emulation.`, `Install emulation for ${needed}.`)]
+    : [failed('processor', text, `Use a host with an ${needed} processor.`)];
+}
+
+export function judgePrograms({ facts }: Inspected, needsCurl: boolean): RebuildFinding[] {
+  return facts
+    .all('missing')
+    .filter(([program]) => program !== 'curl' || needsCurl)
+    .map(([program = '']) => failed('software', `${program} is not installed.`, `Install ${program} on the target.`));
+}
+
+/** @param isResumed Part of the data is already on the disk, so the estimate is too high. */
+export function judgeDisks(inspected: Inspected, { diskNeeds }: PlatformReport, isResumed: boolean): RebuildFinding[] {
+  const { snapshot, settings, facts } = inspected;
+  const ofFolders = dataFolders(snapshot).map(
+    ({ id, size }, index) => [`folder-${index}`, settings.exclude?.[id] === undefined ? (size ?? 0) : 0] as const,
+  );
+  const needs = new Map([...ofFolders, ...Object.entries(diskNeeds)]);
+  const disks = Map.groupBy(facts.all('disk'), ([, device]) => device);
+  return [...disks.values()].flatMap((lines): RebuildFinding[] => {
+    const [, , kilobytes, mount = ''] = lines[0] ?? [];
+    const free = Number(kilobytes) * 1024;
+    const needed = lines.reduce((sum, [label = '']) => sum + (needs.get(label) ?? 0), 0);
+    if (Number.isNaN(free))
+      return [{ about: 'disk', outcome: 'unknown', text: 'The free disk space could not be read.', fix: null }];
+    const text = `${mount} has ${formatBytes(free)} free, and the rebuild needs about ${formatBytes(needed)}.`;
+    const fix = 'Free up space, or use a larger disk.';
+    if (free < needed && !isResumed) return [failed('disk', text, fix)];
+    return [free < 1.5 * needed ? warning('disk', text, fix) : passed('disk', text)];
+  });
+}
+
+export const isWildcard = (address: string): boolean => ['', '0.0.0.0', '::', '[::]', '*'].includes(address);
+
+/** @param addresses Replacements for the old host's IP addresses. */
+export function judgePorts(
+  { snapshot, facts }: Inspected,
+  { ownPorts }: PlatformReport,
+  addresses: Readonly<Record<string, string>>,
+): RebuildFinding[] {
+  const { listeners } = facts;
+  const taken = snapshot.workloads.flatMap(({ name, ports, is_running }) =>
+    (is_running ? ports : [])
+      .filter(({ port }) => !ownPorts.includes(port))
+      .filter(({ address, port, protocol }) =>
+        listeners.some(
+          (other) =>
+            other.port === port &&
+            other.protocol === protocol &&
+            (isWildcard(address) || ['', addresses[address] ?? address].includes(other.address)),
+        ),
+      )
+      .map(({ port, protocol }) => {
+        const find = `ss --listening --processes --${protocol} 'sport = :${port}'`;
+        const text = `Port ${port}/${protocol} is in use, and ${name} needs it.`;
+        return [text, failed('ports', text, `Stop the program that uses it. To find it, run: ${find}`)] as const;
+      }),
+  );
+  return orPassed([...new Map(taken).values()], 'ports', 'All required ports are free.');
+}

@@ -1,0 +1,38 @@
+/** Selects the snapshot of a rebuild, and finds what no person has reviewed in it. */
+import { EngineError } from '../../../contract/errors.ts';
+import type { Snapshot, SnapshotChange } from '../../../contract/snapshot.ts';
+import type { SnapshotCatalog } from '../snapshot/catalog.ts';
+import { compareSnapshots } from '../snapshot/changes.ts';
+
+/**
+ * @param chosen `latest`, an id, or a part of one that is unique. Empty for the snapshot that belongs to the backup.
+ * @param madeAt When the backup was made. Null if there is none.
+ * @throws EngineError `not-found`, or `refused` if the snapshot is corrupt
+ */
+export function selectSnapshot(store: SnapshotCatalog, system: string, chosen: string, madeAt: number | null): Snapshot {
+  if (chosen !== '' && chosen !== 'latest') {
+    const [only = chosen, ...others] = store.ids(system).filter((id) => id.includes(chosen));
+    if (others.length === 0) return store.get(system, only);
+    throw new EngineError('not-found', `Several snapshots of ${system} match ${chosen}.`, {
+      hint: `Use the full id. To list the snapshots, run: blackstart system snapshots ${system}`,
+    });
+  }
+  const snapshot = chosen === '' && madeAt !== null ? store.forBackup(system, madeAt)[0] : store.latest(system);
+  if (snapshot !== undefined && snapshot !== null) return snapshot;
+  throw new EngineError('not-found', `This laptop has no intact snapshot of ${system} for this restore point.`, {
+    hint: `To list the snapshots, run: blackstart system snapshots ${system}`,
+  });
+}
+
+/** Renewed certificates and new data items do not change what runs on the host. */
+const HARMLESS: ReadonlySet<SnapshotChange['what']> = new Set(['certificate', 'data', 'database']);
+
+/** Returns null if no person has accepted a snapshot that is still here. */
+export function changesSinceAccepted(store: SnapshotCatalog, snapshot: Snapshot): SnapshotChange[] | null {
+  const accepted = store.find(snapshot.system, store.history(snapshot.system).accepted ?? '');
+  if (accepted === null) return null;
+  const ofTls = new Set(accepted.certificates.flatMap(({ path, key_path }) => [path, key_path]));
+  return compareSnapshots(accepted, snapshot).filter(
+    ({ what, name }) => !HARMLESS.has(what) && !(what === 'file' && ofTls.has(name)),
+  );
+}
