@@ -17,7 +17,9 @@ export type KeepOffer = { id: string; runbook: string; words: string; cautions: 
  */
 export function lastingChanges({ changed_values, copies, rebuild }: RunView): ChangedValue[] {
   const isOfRebuild = (name: string): boolean => rebuild !== undefined && name in REBUILD_PARAMS;
-  return changed_values.filter(({ name }) => !/^copy_of_|\//u.test(name) && !isOfRebuild(name) && !copies.some(({ slot }) => slot === name));
+  return changed_values.filter(
+    ({ name }) => !/^copy_of_|\//u.test(name) && !isOfRebuild(name) && !copies.some(({ slot }) => slot === name),
+  );
 }
 
 /** A command that used a secret cannot be replayed, because passwords are not recorded and secrets are masked. */

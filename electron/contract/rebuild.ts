@@ -78,7 +78,7 @@ export type RebuildCheck = z.infer<typeof RebuildCheck>;
 
 /** What remains to be done when the new site has passed its health check. */
 export const SiteHandover = z.object({
-  /** `old` is empty if the old address is not known, and `new` if the record must be removed. */
+  /** `old` is empty if the old address is not known, and `new` if it must be removed. */
   dns: z.array(z.object({ name: z.string(), type: z.enum(['A', 'AAAA']), old: z.string(), new: z.string() })),
   /** `release` is a shell command for the new host. */
   paused: z.array(z.object({ name: z.string(), release: z.string() })),

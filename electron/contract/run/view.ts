@@ -118,7 +118,8 @@ export function viewRun(run: RunState, sources: RunViewSources): RunView {
 
 function viewRebuild(run: RunState): Pick<RunView, 'rebuild'> {
   if (!isRebuild(run.plan)) return {};
-  const captured = (name: string): string | null => run.order.find(({ captures }) => name in captures)?.captures[name] ?? null;
+  const captured = (name: string): string | null =>
+    run.order.find(({ captures }) => name in captures)?.captures[name] ?? null;
   const handover = SiteHandover.safeParse(JSON.parse(captured(SITE_HANDOVER) ?? 'null')).data ?? null;
   return { rebuild: { snapshot: captured('snapshot_id'), handover } };
 }

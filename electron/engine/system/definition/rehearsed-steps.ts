@@ -1,7 +1,7 @@
 /** Compiles the rehearsal variant of each step, which runs in a sandbox, runs on a temporary target, or is omitted. */
 import { Probe } from '../../../contract/check.ts';
 import type { Step } from '../../../contract/runbook.ts';
-import { capturesOf, type StepBlock } from '../../../contract/step.ts';
+import { capturesOf, isRebuild, type StepBlock } from '../../../contract/step.ts';
 import type { WrittenCheck, WrittenStep } from '../../../contract/written-step.ts';
 import { NoSandbox, type ResolvedTargets } from './resolved-targets.ts';
 import { compileCheck, compileStep } from './compile.ts';
@@ -36,7 +36,7 @@ export function rehearseStep(
 }
 
 /** Only a runbook that rebuilds the system can be rehearsed on an empty host. */
-export const rebuilds = (steps: readonly Step[]): boolean => steps.some(({ block }) => block.at?.does === 'rebuild');
+export const rebuilds = (steps: readonly Step[]): boolean => isRebuild({ steps });
 
 export const isLeftOut = ({ modes }: StepBlock): boolean =>
   modes?.rehearsal === 'simulate' || modes?.rehearsal === 'skip';
@@ -90,8 +90,11 @@ function findOmittedDependency(block: StepBlock, before: readonly Step[]): strin
  * does not wait for it.
  */
 export function withoutOpenCondition(step: Step, steps: readonly Step[]): Step {
-  const isOpen =
-    isLeftOut(step.block) && findOmittedProducer(step.block.when?.match(/\w+/gu) ?? [], steps) !== undefined;
+  const producer = findOmittedProducer(step.block.when?.match(/\w+/gu) ?? [], steps);
+  // The conditions that a rebuild's check captures select the steps of a live run.
+  if (steps.some(({ id, block }) => id === producer && block.at?.verb === 'check-target'))
+    return { ...step, block: { ...step.block, when: 'false', modes: undefined } };
+  const isOpen = isLeftOut(step.block) && producer !== undefined;
   return isOpen ? { ...step, block: { ...step.block, when: undefined } } : step;
 }
 

@@ -175,7 +175,9 @@ export function wrapForTarget(place: ResolvedPlace | null, command: PlacedComman
  */
 export function machineOf(place: ResolvedPlace | null): ResolvedPlace | null {
   if (place === null) return null;
-  return ['laptop', 'ssh', 'pod', 'container', 'volume'].includes(kindOf(place.definition)) ? place : machineOf(place.parent);
+  return ['laptop', 'ssh', 'pod', 'container', 'volume'].includes(kindOf(place.definition))
+    ? place
+    : machineOf(place.parent);
 }
 
 /** Returns a description such as "the database shop, on root@shop.example.com". */

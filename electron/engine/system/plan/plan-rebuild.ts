@@ -82,7 +82,7 @@ function checkStage(): PlannedStage {
       manual('Review changes', 'review', 'I expect these changes: {{snapshot_changes}}', 'snapshot_changed'),
       manual('Stop or fence the old site', 'fence', 'The old site is stopped or fenced.', LIVE),
       rebuild('Verify that the old site is down', 'check-old-site', { when: LIVE }),
-      { ...manual('Confirm the overwrite', 'overwrite', overwrite, 'target_occupied'), point_of_no_return: true },
+      manual('Confirm the overwrite', 'overwrite', overwrite, 'target_occupied'),
     ],
   };
 }

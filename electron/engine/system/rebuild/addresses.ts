@@ -69,7 +69,8 @@ function follow(old: string, all: readonly string[], { addresses }: HostFacts): 
   // A sandbox has no network.
   if (addresses.length === 0) return isIP(old) === 4 ? '127.0.0.1' : '::1';
   const ofFamily = (list: readonly string[]): string[] => list.filter((one) => isIP(one) === isIP(old));
-  const alike = (list: readonly string[]): string[] => ofFamily(list).filter((one) => isPrivate(one) === isPrivate(old));
+  const alike = (list: readonly string[]): string[] =>
+    ofFamily(list).filter((one) => isPrivate(one) === isPrivate(old));
   const [candidates] = [ofFamily, alike].flatMap((narrow) =>
     narrow(all).length === 1 && narrow(addresses).length === 1 ? [narrow(addresses)] : [],
   );

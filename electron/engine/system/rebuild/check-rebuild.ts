@@ -76,7 +76,10 @@ export async function checkRebuild(request: CheckRequest): Promise<RebuildCheck>
     ...judgePorts(inspected, report, map),
     ...ofAddresses,
     present.length === 0
-      ? passed('content', `The target does not hold ${snapshot.system}${wasEmpty ? ", apart from this run's work" : ''}.`)
+      ? passed(
+          'content',
+          `The target does not hold ${snapshot.system}${wasEmpty ? ", apart from this run's work" : ''}.`,
+        )
       : warning(
           'content',
           `The target already holds ${snapshot.system}: ${present.slice(0, 8).join(', ')}.`,
@@ -94,7 +97,9 @@ async function checkImages({ store, snapshot, isQuick, signal }: CheckRequest): 
   return orPassed(found, 'images', `All images are ${isQuick ? 'on this laptop' : 'intact'}.`);
 }
 
-async function checkKey({ open }: CheckRequest): Promise<{ files: OpenedSnapshot['files']; findings: RebuildFinding[] }> {
+async function checkKey({
+  open,
+}: CheckRequest): Promise<{ files: OpenedSnapshot['files']; findings: RebuildFinding[] }> {
   if (open === null) {
     const fix = `Unlock the credential ${SNAPSHOT_CREDENTIAL}, or enter the key when the run asks for it.`;
     return { files: [], findings: [warning('key', 'The snapshot key is locked or not on this laptop.', fix)] };

@@ -7,7 +7,8 @@ const START_SECONDS = 300;
 
 function serverOf({ args, snapshot }: TaskContext): DatabaseServer | undefined {
   return snapshot().database_servers.find(
-    ({ id, engine }) => (engine === 'postgres') === (args['engine'] === 'postgres') && ['', id].includes(args['server'] ?? ''),
+    ({ id, engine }) =>
+      (engine === 'postgres') === (args['engine'] === 'postgres') && ['', id].includes(args['server'] ?? ''),
   );
 }
 
@@ -44,7 +45,10 @@ export const createAccounts: RebuildTask = async (context) => {
   const accounts = (await context.open()).values.database_accounts[server.id];
   // A missing locale must not stop the rebuild, because the restore can still create the database.
   const databases = createDatabases(server);
-  const sql = [accounts?.sql ?? '', ...(databases.length === 0 ? [] : [String.raw`\set ON_ERROR_STOP 0`, ...databases])];
+  const sql = [
+    accounts?.sql ?? '',
+    ...(databases.length === 0 ? [] : [String.raw`\set ON_ERROR_STOP 0`, ...databases]),
+  ];
   const { ok, stderr, error } = await context.run({ bytes: Buffer.from(`${sql.join('\n')}\n`) });
   // MySQL quotes the statement that failed, which contains a password hash.
   if (!ok) return { problem: error.replace(/IDENTIFIED.*/gsu, '…') };

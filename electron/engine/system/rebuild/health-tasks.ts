@@ -29,11 +29,15 @@ export const findEndpoint: RebuildTask = async ({ args, values, snapshot, print 
       ? undefined
       : (ports.find(({ inner_port }) => inner_port === wanted) ?? ports[0]);
   const { address = '', port = wanted } = same ?? other ?? {};
-  const bound = isWildcard(address) ? '127.0.0.1' : (parseAddressMap(values['address_map'] ?? '')?.[address] ?? address);
+  const bound = isWildcard(address)
+    ? '127.0.0.1'
+    : (parseAddressMap(values['address_map'] ?? '')?.[address] ?? address);
   const scheme = url.protocol.slice(0, -1);
   if (other !== undefined) {
     url.protocol = TLS_PORTS.includes(other.inner_port) ? 'https:' : 'http:';
-    print(`The system does not publish port ${wanted}, so the check uses ${url.protocol.slice(0, -1)} on port ${port}.`);
+    print(
+      `The system does not publish port ${wanted}, so the check uses ${url.protocol.slice(0, -1)} on port ${port}.`,
+    );
   }
   const endpoint = `${bound.includes(':') ? `[${bound}]` : bound}:${port}`;
   return { captures: { health_endpoint: endpoint, health_scheme: scheme, health_url: url.href } };

@@ -29,7 +29,8 @@ export const extractFiles: RebuildTask = async (context) => {
     .map((file) => withNewAddresses(file, addresses));
   const result = await context.run({ bytes: await archiveOf(files) });
   if (result.ok) {
-    for (const { path, uid, gid, mode } of files.slice(0, 50)) context.print(`${mode.toString(8)} ${uid}:${gid} ${path}`);
+    for (const { path, uid, gid, mode } of files.slice(0, 50))
+      context.print(`${mode.toString(8)} ${uid}:${gid} ${path}`);
     context.print(`Installed ${pluralize(files.length, 'file', 'files')}.`);
   }
   return resultOf(result);

@@ -12,9 +12,10 @@ const SIGNS: readonly RegExp[] = [
 ];
 
 /** A title such as "Installation - Gitea" or "WordPress › Installation", but not "Installation guide". */
-const TITLE = /(?:^|[›»|:–—-] |&rsaquo; )(?:install(?:ation|er)?|setup|setup wizard|initial (?:setup|configuration))(?: [›»|:–—-]|$)/iu;
+const TITLE =
+  /(?:^|[›»|:–—-] |&rsaquo; )(?:install(?:ation|er)?|setup|setup wizard|initial (?:setup|configuration))(?: [›»|:–—-]|$)/iu;
 
 export function isInstallerPage(html: string): boolean {
-  const title = /<title[^>]*>([^<]{1,300})</iu.exec(html)?.[1]?.trim() ?? '';
-  return TITLE.test(title) || SIGNS.some((sign) => sign.test(html));
+  const heading = /<title[^>]*>([^<]{1,300})</iu.exec(html)?.[1]?.trim() ?? '';
+  return TITLE.test(heading) || SIGNS.some((sign) => sign.test(html));
 }

@@ -9,7 +9,12 @@ import { compareSnapshots } from '../snapshot/changes.ts';
  * @param madeAt When the backup was made. Null if there is none.
  * @throws EngineError `not-found`, or `refused` if the snapshot is corrupt
  */
-export function selectSnapshot(store: SnapshotCatalog, system: string, chosen: string, madeAt: number | null): Snapshot {
+export function selectSnapshot(
+  store: SnapshotCatalog,
+  system: string,
+  chosen: string,
+  madeAt: number | null,
+): Snapshot {
   if (chosen !== '' && chosen !== 'latest') {
     const [only = chosen, ...others] = store.ids(system).filter((id) => id.includes(chosen));
     if (others.length === 0) return store.get(system, only);

@@ -58,7 +58,9 @@ export async function findRestorePointTime(
   const context = { ...given, hidesData: true, passwordSecret: asked.backup.cipher?.secret };
   const before = asked.before === '' ? { text: null } : parseCapturedValue(asked.before, 'datetime');
   if ('problem' in before) return unknown('refused', `The field before is invalid: ${before.problem}`);
-  const sources = sourcesOf(isPath(asked.copy) ? { ...asked.backup, at: asked.copy ?? '', or_at: undefined } : asked.backup);
+  const sources = sourcesOf(
+    isPath(asked.copy) ? { ...asked.backup, at: asked.copy ?? '', or_at: undefined } : asked.backup,
+  );
   let verdict = NO_SOURCE;
   for (const source of sources.slice(isFirstDown && sources.length > 1 ? 1 : 0)) {
     const backup = await recogniseNamed(source, context).catch((thrown: unknown) => explain(thrown, context));
@@ -67,7 +69,10 @@ export async function findRestorePointTime(
       .map(({ made_at }) => Date.parse(made_at))
       .find((madeAt) => before.text === null || madeAt < Date.parse(before.text));
     if (time !== undefined) return time;
-    verdict = 'outcome' in backup ? backup : unknown('refused', `There is no restore point ${asked.copy || `before ${asked.before}`}.`);
+    verdict =
+      'outcome' in backup
+        ? backup
+        : unknown('refused', `There is no restore point ${asked.copy || `before ${asked.before}`}.`);
   }
   return verdict;
 }

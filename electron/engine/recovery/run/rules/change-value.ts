@@ -65,11 +65,10 @@ export function changeValue(
     })),
     ...passed.map((data): RunEventBody => ({ type: 'value.passed', data })),
     ...redone.map(({ plan }): RunEventBody => ({ type: 'step.repeated', data: { step: plan.path, reason: again } })),
-    ...[...new Set([...affected, ...restarted])]
-      .map((one): RunEventBody => ({
-        type: 'step.reconsidered',
-        data: { step: one.plan.path, approval_of: findCoveringApproval(runState, one)?.plan.path ?? null },
-      })),
+    ...[...new Set([...affected, ...restarted])].map((one): RunEventBody => ({
+      type: 'step.reconsidered',
+      data: { step: one.plan.path, approval_of: findCoveringApproval(runState, one)?.plan.path ?? null },
+    })),
   );
 }
 

@@ -64,7 +64,10 @@ export function composeTarget(site: RebuildSite, engine: Engine): RebuildTarget 
       {
         title: "Stop the project's containers, if there are any",
         run: there(
-          script(['set -e', `ids=$(${engine} ps --quiet ${OF_PROJECT})`, `[ -z "$ids" ] || ${engine} stop $ids`], '{{compose_project}}'),
+          script(
+            ['set -e', `ids=$(${engine} ps --quiet ${OF_PROJECT})`, `[ -z "$ids" ] || ${engine} stop $ids`],
+            '{{compose_project}}',
+          ),
         ),
       },
       ...installFiles(site),

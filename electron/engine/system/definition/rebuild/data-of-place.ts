@@ -20,10 +20,15 @@ export function dataItemOfPlace(system: Places, name: string, { data }: Pick<Dep
   if ('postgres' in place || 'mysql' in place) {
     const database = literal('postgres' in place ? place.postgres : place.mysql);
     const server = typeof parent === 'object' && 'container' in parent ? literal(parent.container ?? '') : null;
-    return find('database', (item) => item.name === database && (server === null || item.id === `database:${server}/${database}`));
+    return find(
+      'database',
+      (item) => item.name === database && (server === null || item.id === `database:${server}/${database}`),
+    );
   }
   const path = pathOnHost(system, name);
-  return path === null ? null : (find('folder', (item) => item.name === path) ?? find('volume', (item) => item.path === path));
+  return path === null
+    ? null
+    : (find('folder', (item) => item.name === path) ?? find('volume', (item) => item.path === path));
 }
 
 const literal = (template: string): string => template.replaceAll('{{{{', '{{');
@@ -31,7 +36,8 @@ const literal = (template: string): string => template.replaceAll('{{{{', '{{');
 function pathOnHost(system: Places, name: string, depth = 0): string | null {
   const place = system.places?.[name];
   if (typeof place !== 'object' || depth > 8) return null;
-  const own = 'folder' in place ? place.folder : 'sqlite' in place ? place.sqlite : 'compose' in place ? place.compose : null;
+  const own =
+    'folder' in place ? place.folder : 'sqlite' in place ? place.sqlite : 'compose' in place ? place.compose : null;
   if (own === null) return null;
   const parentName = parentNameOf(place) ?? '';
   const parent = system.places?.[parentName];

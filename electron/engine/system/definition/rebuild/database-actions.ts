@@ -31,7 +31,8 @@ export const archivingCapture = (place: string): string => `${place.replaceAll('
 export function prepareDatabase(site: RebuildSite, place: ResolvedPlace): StepAction[] {
   const { definition, name, parent } = place;
   const isPostgres = kindOf(definition) === 'postgres';
-  const program = (typeof definition === 'object' && 'mysql' in definition ? definition.client : undefined) ?? 'mariadb';
+  const program =
+    (typeof definition === 'object' && 'mysql' in definition ? definition.client : undefined) ?? 'mariadb';
   const client = isPostgres
     ? [...PSQL, '-At', '--dbname=postgres']
     : [program, '--batch', '--skip-column-names', '--database=information_schema'];

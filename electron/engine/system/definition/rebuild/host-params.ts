@@ -20,7 +20,8 @@ export function hostAddressOf(
 ): HostAddress | null {
   const place = places?.[snapshot?.on ?? ''];
   if (typeof place !== 'object' || !('ssh' in place)) return null;
-  const fill = (text: string): string => text.replace(/\{\{(\w+)\}\}/gu, (whole, name: string) => values[name] ?? whole);
+  const fill = (text: string): string =>
+    text.replace(/\{\{(\w+)\}\}/gu, (whole, name: string) => values[name] ?? whole);
   const destination = fill(place.ssh);
   return { destination, host: destination.replace(/^.*@|[[\]]/gu, ''), port: fill(String(place.port ?? '')) };
 }

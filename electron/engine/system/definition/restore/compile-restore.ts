@@ -44,8 +44,9 @@ export function compileRestore(
   const { owner } = place.behaviour.fields;
   const target = targetOf(place);
   const { definition } = place;
+  const isNewHost = step.new_host === true && !place.isTemporary;
   const loadTarget: LoadTarget = {
-    ...{ into, mode, owner, named, name: target, isTemporary: place.isTemporary, isNewHost: step.new_host === true },
+    ...{ into, mode, owner, named, name: target, isTemporary: place.isTemporary, isNewHost },
     mysqlClient: typeof definition === 'object' && 'mysql' in definition ? definition.client : undefined,
     client: (argv, readsInput) => placer.at(place, argv, { readsInput }),
     withLogin: (argv) => [...place.behaviour.enter({ argv, env: {} }).argv],
@@ -70,7 +71,7 @@ export function compileRestore(
     target,
     owner: owner ?? '',
     is_new: isNewFolder(system?.places?.[step.on]) ? true : undefined,
-    was_occupied: step.new_host === true ? '{{target_occupied}}' : undefined,
+    was_occupied: isNewHost ? '{{target_occupied}}' : undefined,
     prefix,
   };
   const needed = [...(step.needs_alive ?? []), ...(backup.or_at === undefined ? stage.needs_alive : [])];

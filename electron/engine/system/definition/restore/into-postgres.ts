@@ -181,7 +181,13 @@ function loadAndSwap(target: LoadTarget): StepAction[] {
       { title: 'Copy the database privileges and settings', run: psql(server, names, COPY_SETTINGS) },
     ]),
     ...(target.isNewHost === true
-      ? [{ title: 'Drop the initial database (if the host was empty)', only_if: ifOccupied(false), run: psql(server, ...drop(name)) }]
+      ? [
+          {
+            title: 'Drop the initial database (if the host was empty)',
+            only_if: ifOccupied(false),
+            run: psql(server, ...drop(name)),
+          },
+        ]
       : []),
     {
       title: 'Terminate all sessions, rename the existing database and swap in the restored one',

@@ -13,7 +13,9 @@ const ComposeFile = z.object({
   version: z.unknown().optional(),
   services: z.record(
     z.string(),
-    z.object({ depends_on: z.record(z.string(), z.object({ condition: z.string() })).catch({}) }).catch({ depends_on: {} }),
+    z
+      .object({ depends_on: z.record(z.string(), z.object({ condition: z.string() })).catch({}) })
+      .catch({ depends_on: {} }),
   ),
 });
 
@@ -21,7 +23,8 @@ const ComposeFile = z.object({
 export function oneShotServices(snapshot: Snapshot, { files }: OpenedSnapshot, started: readonly string[]): string[] {
   return projectOf(snapshot).files.flatMap((path) => {
     const text = Buffer.from(files.find((file) => file.path === path)?.content ?? []).toString('utf8');
-    const { services = {} } = ComposeFile.safeParse(attempt((): unknown => parse(text, { merge: true, logLevel: 'error' }))).data ?? {};
+    const { services = {} } =
+      ComposeFile.safeParse(attempt((): unknown => parse(text, { merge: true, logLevel: 'error' }))).data ?? {};
     return started
       .flatMap((name) => Object.entries(services[name]?.depends_on ?? {}))
       .filter(([, { condition }]) => condition === 'service_completed_successfully')

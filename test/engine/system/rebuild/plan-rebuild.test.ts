@@ -1,0 +1,92 @@
+import { writeFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import type { Runbook } from '../../../../electron/contract/runbook.ts';
+import { actionsOf } from '../../../../electron/contract/step.ts';
+import { lintDraft } from '../../../../electron/engine/runbooks/format/lint.ts';
+import { type ParsedRunbook, parseRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
+import { ancestorsOf } from '../../../../electron/engine/runbooks/format/rules/order-rules.ts';
+import { runbookForMode } from '../../../../electron/engine/system/definition/for-mode.ts';
+import { dataItemOfPlace } from '../../../../electron/engine/system/definition/rebuild/data-of-place.ts';
+import { paramsOfAddress } from '../../../../electron/engine/system/definition/rebuild/host-params.ts';
+import { planRebuild } from '../../../../electron/engine/system/plan/plan-rebuild.ts';
+import { sampleShop, sampleShopFiles } from './sample-shop.ts';
+
+const { deployment } = await sampleShop();
+
+function parse(files: Record<string, string>, verb = 'rebuild'): ParsedRunbook {
+  const name = `shop-${verb}.runbook.md`;
+  const read = (file: string): Buffer | null => (files[file] === undefined ? null : Buffer.from(files[file]));
+  return parseRunbook(read(name) ?? Buffer.alloc(0), `/shop/${name}`, read);
+}
+
+function sound(files = sampleShopFiles(deployment), verb = 'rebuild'): Runbook {
+  const { runbook, findings } = parse(files, verb);
+  return runbook ?? expect.fail(JSON.stringify(findings));
+}
+
+const stepOf = ({ steps }: Runbook, id: string) => steps.find((step) => step.id === id) ?? expect.fail(`no ${id}`);
+
+describe('the planned runbooks', () => {
+  it.each(['postgres', 'mariadb'] as const)('have no lint findings with %s', async (engine) => {
+    const files = sampleShopFiles((await sampleShop({ engine })).deployment);
+    writeFileSync(`/tmp/rebuild-sample-${engine}.md`, Object.values(files).join('\n=========\n'));
+    for (const verb of ['rebuild', 'restore']) {
+      const { draft, findings } = parse(files, verb);
+      const advice = draft === null ? [] : lintDraft(draft, new Date());
+      expect([...findings, ...advice].map(({ rule, message }) => `${verb} ${rule}: ${message}`)).toEqual([]);
+    }
+  });
+
+  it('change nothing before the overwrite is confirmed, and start nothing before all data is verified', () => {
+    const runbook = sound();
+    const before = (id: string): string[] => [...ancestorsOf(runbook.steps, stepOf(runbook, id))];
+    for (const id of ['load-database-images', 'install']) expect(before(id)).toContain('overwrite');
+    expect(before('start')).toEqual(
+      expect.arrayContaining(['restore-db', 'restore-uploads', 'restore-media', 'verify-data', 'load-images']),
+    );
+    expect(before('restore-db')).not.toContain('load-images');
+  });
+
+  it('have one target for each data item, which leads back to it', () => {
+    const restores = deployment.data.map(({ id }) => ({ backup: 'all', item: id }));
+    const existing = { server: { ssh: 'root@shop.example.com' } };
+    const { places, placeOfItem } = planRebuild({ deployment, host: 'server', restores, hasHealthCheck: true });
+    const system = { places: { ...existing, ...places, inner: { folder: 'avatars', on: 'uploads' } } };
+    for (const { id } of deployment.data)
+      expect(dataItemOfPlace(system, placeOfItem[id] ?? '', deployment)?.id).toBe(id);
+    expect(dataItemOfPlace(system, 'inner', deployment)).toBeNull();
+  });
+});
+
+describe('a live rebuild', () => {
+  const live = (files?: Record<string, string>): Runbook => runbookForMode(sound(files), 'live', []);
+
+  it('takes the new address once, with its login and port', () => {
+    expect(paramsOfAddress(live(), 'ssh://admin@new.example.com:2222')).toEqual({
+      server_login: 'admin@new.example.com',
+      server_port: '2222',
+    });
+    expect(paramsOfAddress(live(), 'ssh://[2001:db8::1]')).toEqual({ server_login: 'root@2001:db8::1', server_port: '' });
+    for (const bad of ['new.example.com', 'ssh://-oProxyCommand=x', 'ssh://a@b:70000', 'kubernetes://dr/shop'])
+      expect(() => paramsOfAddress(live(), bad)).toThrow('is not a valid target address');
+  });
+
+  it('sends every command, also the health check, to that address', () => {
+    const commands = live().steps.flatMap(({ block }) => actionsOf(block).flatMap(({ run }) => (run ? [run] : [])));
+    expect(new Set(commands.map((argv) => `${argv[0]} ${argv.at(-2)}`))).toEqual(new Set(['ssh {{server_login}}']));
+  });
+
+  it.each([
+    { run: ['shopctl', 'selftest'] },
+    { run: ['curl', '-f', 'https://shop.example.com/'], on: 'server' },
+  ])('refuses a health check that the old server could answer: %j', (works) => {
+    const { findings } = parse(sampleShopFiles(deployment, { works }));
+    expect(findings.map(({ message }) => message)).toContain('This health check could be answered by the old server.');
+  });
+
+  it('needs a system with snapshots', () => {
+    const files = sampleShopFiles(deployment);
+    const { findings } = parse({ ...files, 'system.yaml': files['system.yaml']?.replace(/^snapshot:.*(?:\n .*)*/mu, '') ?? '' });
+    expect(findings[0]?.message).toBe('A rebuild step requires a system with snapshots.');
+  });
+});
