@@ -45,6 +45,7 @@ import { createHostKeyReader } from '../../record/journal/host-keys.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { currentResultsIn } from '../../system/checks/current-results.ts';
 import { forReadiness } from '../../system/definition/open-values.ts';
+import type { CheckPlan } from '../../proof/readiness/plan-checks.ts';
 import { createRebuildRecords } from './conclude-rebuild.ts';
 import { listCopies } from './list-copies.ts';
 import { createBackupAccess } from './backup-access.ts';
@@ -149,10 +150,7 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
     findRunbook: (wanted) => library.find(wanted),
     readiness: (runbook, params) => judge(runbook, params).state,
     checked: judge,
-    planChecks: (read, given) => {
-      const { runbook, params } = forReadiness(read, given);
-      return readiness.plan(runbook, params);
-    },
+    planChecks: (read, given) => planChecks(readiness, read, given),
     offerCopies: (run, access) => listCopies(folder, run, access),
     rebuildRecords: (of) => createRebuildRecords(folder, of),
     stock: () => readStockInjects(options.runbookDirs),
@@ -258,4 +256,9 @@ export interface EscrowRegister {
 function openEscrowRegister(deps: Omit<EscrowRegisterHost, 'registerState'>): EscrowRegister {
   const host = { ...deps, registerState: createRegisterReader(deps.journal) };
   return { host, access: createEscrowAccess(host) };
+}
+
+function planChecks(readiness: DataFolder['readiness'], ...[read, given]: Parameters<typeof forReadiness>): CheckPlan {
+  const { runbook, params } = forReadiness(read, given);
+  return readiness.plan(runbook, params);
 }

@@ -6,8 +6,10 @@ import { isRecord } from '../../base/files/plain-data.ts';
 import { kindOf } from './places/behaviour-of.ts';
 import { TargetError } from './places/place-kind.ts';
 import { compileRebuild, REBUILD_BUDGETS, requireSnapshots } from './rebuild/compile-rebuild.ts';
+import { listDatabases } from './rebuild/database-actions.ts';
 import { compileRestore } from './restore/compile-restore.ts';
 import { describePlace, machineOf, type ResolvedTargets } from './resolved-targets.ts';
+import { probeOfRestoredData } from './snapshot-checks.ts';
 import { expectations, StepPlacer } from './step-placer.ts';
 import { compileStopOrStart } from './stop-and-start.ts';
 import { isHealthCheckStep, asWaitStep } from './works.ts';
@@ -90,6 +92,10 @@ function compileWork(step: WrittenStep, placer: StepPlacer): Fields {
       return { kind: 'run', ...written, ...options, needs_alive, ...withActions(step, actions, placer) };
     }
     case 'rebuild':
+      if (step.do === 'verify-data') {
+        const check = probeOfRestoredData(placer.scene, listDatabases(placer.scene, placer.place().name));
+        return { kind: 'check', do: undefined, check, ...compileResults(step, placer) };
+      }
       return { kind: 'run', do: undefined, ...withActions(step, compileRebuild(step.do, placer), placer) };
     case 'stop':
     case 'start': {

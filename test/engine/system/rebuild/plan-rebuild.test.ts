@@ -1,4 +1,3 @@
-import { writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import type { Runbook } from '../../../../electron/contract/runbook.ts';
 import { actionsOf } from '../../../../electron/contract/step.ts';
@@ -29,7 +28,6 @@ const stepOf = ({ steps }: Runbook, id: string) => steps.find((step) => step.id 
 describe('the planned runbooks', () => {
   it.each(['postgres', 'mariadb'] as const)('have no lint findings with %s', async (engine) => {
     const files = sampleShopFiles((await sampleShop({ engine })).deployment);
-    writeFileSync(`/tmp/rebuild-sample-${engine}.md`, Object.values(files).join('\n=========\n'));
     for (const verb of ['rebuild', 'restore']) {
       const { draft, findings } = parse(files, verb);
       const advice = draft === null ? [] : lintDraft(draft, new Date());
@@ -66,7 +64,10 @@ describe('a live rebuild', () => {
       server_login: 'admin@new.example.com',
       server_port: '2222',
     });
-    expect(paramsOfAddress(live(), 'ssh://[2001:db8::1]')).toEqual({ server_login: 'root@2001:db8::1', server_port: '' });
+    expect(paramsOfAddress(live(), 'ssh://[2001:db8::1]')).toEqual({
+      server_login: 'root@2001:db8::1',
+      server_port: '',
+    });
     for (const bad of ['new.example.com', 'ssh://-oProxyCommand=x', 'ssh://a@b:70000', 'kubernetes://dr/shop'])
       expect(() => paramsOfAddress(live(), bad)).toThrow('is not a valid target address');
   });
@@ -76,17 +77,22 @@ describe('a live rebuild', () => {
     expect(new Set(commands.map((argv) => `${argv[0]} ${argv.at(-2)}`))).toEqual(new Set(['ssh {{server_login}}']));
   });
 
-  it.each([
-    { run: ['shopctl', 'selftest'] },
-    { run: ['curl', '-f', 'https://shop.example.com/'], on: 'server' },
-  ])('refuses a health check that the old server could answer: %j', (works) => {
-    const { findings } = parse(sampleShopFiles(deployment, { works }));
-    expect(findings.map(({ message }) => message)).toContain('This health check could be answered by the old server.');
-  });
+  it.each([{ run: ['shopctl', 'selftest'] }, { run: ['curl', '-f', 'https://shop.example.com/'], on: 'server' }])(
+    'refuses a health check that the old server could answer: %j',
+    (works) => {
+      const { findings } = parse(sampleShopFiles(deployment, { works }));
+      expect(findings.map(({ message }) => message)).toContain(
+        'This health check could be answered by the old server.',
+      );
+    },
+  );
 
   it('needs a system with snapshots', () => {
     const files = sampleShopFiles(deployment);
-    const { findings } = parse({ ...files, 'system.yaml': files['system.yaml']?.replace(/^snapshot:.*(?:\n .*)*/mu, '') ?? '' });
+    const { findings } = parse({
+      ...files,
+      'system.yaml': files['system.yaml']?.replace(/^snapshot:.*(?:\n .*)*/mu, '') ?? '',
+    });
     expect(findings[0]?.message).toBe('A rebuild step requires a system with snapshots.');
   });
 });

@@ -8,6 +8,7 @@ import { defaultsOf } from '../../../system/definition/works-address.ts';
 import { hostAddressOf } from '../../../system/definition/rebuild/host-params.ts';
 import { toCommandResult } from '../../../system/rebuild/command-result.ts';
 import type { TaskContext, TaskResult } from '../../../system/rebuild/task.ts';
+import { SnapshotStore } from '../../../system/snapshot/store.ts';
 import { emptyResult, type ResultData } from '../rules/common-events.ts';
 import { fillWithVariables } from '../rules/template-variables.ts';
 import { type Attempt, runPreparedProgram } from './program-step.ts';
@@ -28,11 +29,7 @@ export async function executeTaskAction(
   { name, args }: SnapshotTask,
   { attempt, print }: { attempt: Attempt; print: (text: string) => void },
 ): Promise<ResultData> {
-  // Only a rebuild needs the libraries for images and encryption.
-  const [{ runTask }, { SnapshotStore }] = await Promise.all([
-    import('../../../system/rebuild/tasks.ts'),
-    import('../../../system/snapshot/store.ts'),
-  ]);
+  const { runTask } = await import('../../../system/rebuild/tasks.ts');
   const { step, signal } = execution;
   const runbook = runbookOf(context.runState.plan, step.plan.scope);
   const { system, settings } = requireSnapshots(runbook.system?.definition ?? null);

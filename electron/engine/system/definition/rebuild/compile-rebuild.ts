@@ -44,7 +44,10 @@ const engineOfPlaces = ({ places = {} }: SystemFile): 'docker' | 'podman' =>
     typeof place === 'object' && 'compose' in place ? (place.engine ?? []) : [],
   )[0] ?? 'docker';
 
-export function compileRebuild(verb: RebuildVerb, placer: StepPlacer): StepAction[] {
+/** `verify-data` is compiled to a check instead. */
+type CommandVerb = Exclude<RebuildVerb, 'verify-data'>;
+
+export function compileRebuild(verb: CommandVerb, placer: StepPlacer): StepAction[] {
   const { system, settings } = requireSnapshots(placer.scene.system);
   const host = placer.place();
   const site: RebuildSite = {
@@ -57,7 +60,7 @@ export function compileRebuild(verb: RebuildVerb, placer: StepPlacer): StepActio
   throw new TargetError(`This system has nothing to do for ${verb}.`, 'Remove the step.', ['do']);
 }
 
-function actionsOfVerb(verb: RebuildVerb, site: RebuildSite, target: RebuildTarget): StepAction[] {
+function actionsOfVerb(verb: CommandVerb, site: RebuildSite, target: RebuildTarget): StepAction[] {
   switch (verb) {
     case 'check-target':
       return [SELECT_SNAPSHOT, ...target.describe(), inspectTarget(site)];
@@ -79,8 +82,6 @@ function actionsOfVerb(verb: RebuildVerb, site: RebuildSite, target: RebuildTarg
       return [...target.startDatabase(), ...site.databases.flatMap((place) => prepareDatabase(site, place))];
     case 'create':
       return target.create();
-    case 'verify-data':
-      return [{ title: 'Verify the restored data against the snapshot', ...task('verify-data') }];
     case 'start':
       return target.start();
     case 'health-check':

@@ -6,16 +6,21 @@ import { parentNameOf, type ResolvedTargets } from '../resolved-targets.ts';
 import { PSQL } from '../restore/clients.ts';
 import { type RebuildSite, snapshotFolder, task } from './rebuild-target.ts';
 
-/** Returns one target for each PostgreSQL, MariaDB or MySQL server on the host. */
-export function listDatabaseServers(scene: ResolvedTargets, host: string): ResolvedPlace[] {
+/** Returns the names of the PostgreSQL, MariaDB and MySQL targets on the host. */
+export function listDatabases(scene: ResolvedTargets, host: string): string[] {
   const places = scene.system?.places ?? {};
   const isOnHost = (name: string | undefined, depth = 0): boolean => {
     const place = places[name ?? ''];
     return name === host || (place !== undefined && depth < 8 && isOnHost(parentNameOf(place), depth + 1));
   };
-  const found = Object.entries(places)
+  return Object.entries(places)
     .filter(([name, place]) => ['postgres', 'mysql'].includes(kindOf(place)) && isOnHost(name))
-    .map(([name]) => scene.place(name));
+    .map(([name]) => name);
+}
+
+/** Returns one target for each server. */
+export function listDatabaseServers(scene: ResolvedTargets, host: string): ResolvedPlace[] {
+  const found = listDatabases(scene, host).map((name) => scene.place(name));
   return [...new Map(found.map((place) => [`${kindOf(place.definition)} ${place.parent?.name}`, place])).values()];
 }
 
