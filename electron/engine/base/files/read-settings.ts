@@ -28,16 +28,22 @@ const VARIABLE = /^[ \t]*(?:export[ \t]+)?([A-Za-z_]\w*)[ \t]*=[ \t]*(?:'([^']*)
 
 /**
  * Parses a `.env` file as Compose does and keeps the exact values. A secret may end in any character, and a quoted one
- * may span several lines. Variables are not expanded.
+ * may span several lines.
+ * @param expand Expands variables in the values that are not single-quoted. It gets the earlier variables, and an
+ * escaped dollar sign as `$$`.
  */
-export function parseEnvFile(bytes: Uint8Array): Map<string, string> {
+export function parseEnvFile(
+  bytes: Uint8Array,
+  expand?: (value: string, earlier: ReadonlyMap<string, string>) => string,
+): Map<string, string> {
   const text = toPlainUtf8(bytes).toString('utf8').replaceAll('\r\n', '\n');
-  const unescape = (quoted: string): string =>
-    quoted.replace(/\\([n"\\$])/gu, (_, sign: string) => (sign === 'n' ? '\n' : sign));
-  return new Map(
-    [...text.matchAll(VARIABLE)].map(([, name = '', single, double, bare = '']) => [
-      name,
-      single ?? (double === undefined ? bare.replace(/[ \t]+#.*$/u, '').trim() : unescape(double)),
-    ]),
-  );
+  const escapes: Record<string, string> = { n: '\n', $: expand === undefined ? '$' : '$$' };
+  const variables = new Map<string, string>();
+  for (const [, name = '', single, double, bare = ''] of text.matchAll(VARIABLE)) {
+    const value =
+      double?.replace(/\\([n"\\$])/gu, (_, sign: string) => escapes[sign] ?? sign) ??
+      bare.replace(/[ \t]+#.*$/u, '').trim();
+    variables.set(name, single ?? expand?.(value, variables) ?? value);
+  }
+  return variables;
 }

@@ -80,7 +80,7 @@ export function isWithin(path: string, folder: string): boolean {
 }
 
 /** These paths exist on any new server, so they need no backup. */
-const SYSTEM_PATH =
+export const SYSTEM_PATH =
   /^\/(?:dev|proc|sys|(?:usr\/)?lib\/modules|(?:var\/)?run\/(?:dbus|udev)|etc\/(?:localtime|timezone))(?:\/|$)|\.sock$/u;
 
 function kindOfPath(path: string): CoverKind {

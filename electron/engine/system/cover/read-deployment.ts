@@ -6,7 +6,8 @@ import { isFile, isFolder } from '../../base/files/file-access.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { entriesAt, listAt, parseDocuments, readDeploymentFile, textAt, valueAt } from './foreign-yaml.ts';
 import { Inventory } from './inventory.ts';
-import { readCompose, type ComposePart } from './read-compose.ts';
+import type { ComposePart } from './compose-model.ts';
+import { readCompose } from './read-compose.ts';
 import { isCrontab, readCrontab } from './read-crontab.ts';
 import { readKubernetes, type KubernetesObject } from './read-kubernetes.ts';
 import {
@@ -113,7 +114,7 @@ function composeFilesOf(
   });
 }
 
-function withOverride(file: string): string[] {
+export function withOverride(file: string): string[] {
   return [
     file,
     ...['yml', 'yaml'].map((end) => file.replace(/(?<=compose)\.ya?ml$/u, `.override.${end}`)).filter(isFile),

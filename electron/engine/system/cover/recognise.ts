@@ -49,6 +49,65 @@ export function isDatabaseHelper(family: string, command: readonly string[], has
   return !hasData || CLIENT_PROGRAM.test(command.join(' '));
 }
 
+/**
+ * Returns the family of the database that a container serves, or null. A helper that only dumps another database or
+ * reads its files serves none.
+ * @param written The mounts that it can write to. `isShared` means that a database server also mounts the source.
+ */
+export function servedDatabase(
+  image: string,
+  command: readonly string[],
+  written: readonly { target: string; isShared: boolean }[],
+): string | null {
+  const own = written.filter(({ isShared }) => !isShared).map(({ target }) => target);
+  const family = databaseFamily(image, own);
+  const hasData = written.some(({ target }) => isDataFolder(family, target));
+  return family === null || isDatabaseHelper(family, command, hasData) ? null : family;
+}
+
+/** Returns the database that an official image creates on its first start. */
+export function databaseNameIn(family: string | null, environment: ReadonlyMap<string, string>): string | undefined {
+  const keys = ['POSTGRES_DB', 'POSTGRES_USER', 'MARIADB_DATABASE', 'MYSQL_DATABASE', 'MONGO_INITDB_DATABASE'];
+  return keys.flatMap((key) => environment.get(key) ?? [])[0] ?? (family === 'PostgreSQL' ? 'postgres' : undefined);
+}
+
+const ACME_CLIENT = /(?:^|[\s/_.-])(?:certbot|acme|lego|dehydrated|letsencrypt)(?:$|[\s_.-])/u;
+const JOB_NAME =
+  /(?:^|[_.-])(?:(?:db|pg)?backups?|restic|borg(?:matic)?|kopia|duplicati|duplicity|pgbackrest|barman|wal-?g|litestream|rclone|prune|(?:super)?cron(?:ic|d|jobs?)?|ofelia|scheduler?|(?:celery)?beat|workers?|queues?|jobs?|consumers?|mailer|sidekiq|celery|horizon|runner|watchtower|ddclient|ddns)\d*(?:$|[_.-])/u;
+const JOB_COMMAND =
+  /(?:^|[\s/])(?:crond?|cron\.sh|supercronic|sidekiq|(?:rq|celery)?worker|beat|horizon|(?:queue|schedule|jobs):(?:work|listen|run)|messenger:consume|restic|borg|wal-g)(?:\s|$)/u;
+const PROXY_IMAGE =
+  /^(?:nginx(?:-unprivileged|-proxy(?:-manager)?)?|openresty|caddy(?:-docker-proxy)?|traefik|haproxy|envoy|swag|https-portal)$/u;
+
+const imageName = (image: string): string =>
+  image
+    .replace(/@.*/u, '')
+    .replace(/:[^/]*$/u, '')
+    .split('/')
+    .at(-1) ?? '';
+
+/** Returns true for a service that acts on the outside world by itself: a backup, cron, queue worker or ACME client. */
+export function isJob(service: {
+  name: string;
+  image: string;
+  command: readonly string[];
+  hasPorts: boolean;
+}): boolean {
+  const { name, image, command, hasPorts } = service;
+  const line = command.join(' ');
+  if (isProxy(image)) return false;
+  if (
+    ACME_CLIENT.test(name) ||
+    /certbot|acme-companion|acme\.sh|go-acme|letsencrypt/u.test(`${image} ${line.split(' ')[0] ?? ''}`)
+  )
+    return true;
+  if (hasPorts || /^(?:app|web|server|api|frontend|backend)$/u.test(name)) return false;
+  const usesClient = CLIENT_PROGRAM.test(line) && databaseFamily(image, []) !== null;
+  return JOB_NAME.test(name) || JOB_NAME.test(imageName(image)) || JOB_COMMAND.test(line) || usesClient;
+}
+
+export const isProxy = (image: string): boolean => PROXY_IMAGE.test(imageName(image));
+
 export function isDataFolder(family: string | null, mount: string): boolean {
   return DATABASES.some((one) => one.family === family && one.data.test(mount));
 }
@@ -73,7 +132,7 @@ export function databaseNamedBy(name: string, value: string): { family: string; 
     /^(?:jdbc:)?(postgres|mysql|mariadb|mongodb)[\w+]*:\/\/(?:.*@)?([^:/?]*)/u.exec(value) ?? [];
   if (scheme !== undefined) return { family: familyOf(scheme) ?? '', host };
   const [, word] =
-    /(?:^|_)(DB|DATABASE|PG|POSTGRES(?:QL|DB)?|MYSQL|MARIADB|MONGO(?:DB)?)_?HOST(?:NAME)?$/u.exec(name) ?? [];
+    /(?:^|_)(DB|DATABASE|PG|POSTGRES(?:QL|DB)?|MYSQL|MARIADB|MONGO(?:DB)?)_{0,2}HOST(?:NAME)?$/iu.exec(name) ?? [];
   return word === undefined || value === ''
     ? null
     : { family: familyOf(word.toLowerCase()) ?? '', host: value.replace(/:\d+$/u, '') };
@@ -96,6 +155,19 @@ export function expandVariables(text: string, values: ReadonlyMap<string, string
   });
 }
 
+/** Expands variables as Compose does. Unlike with `expandVariables`, the result may contain secrets. */
+export function interpolate(text: string, values: ReadonlyMap<string, string>): string {
+  return text.replace(VARIABLE, (_whole, bare?: string, braced?: string, rest: string = '') => {
+    const name = bare ?? braced;
+    if (name === undefined) return '$';
+    const [, colon, sign, other = ''] = /^(:?)([-+])(.*)$/su.exec(rest) ?? [];
+    const value = values.get(name);
+    const isSet = value !== undefined && (value !== '' || colon !== ':');
+    if (sign === '+') return isSet ? interpolate(other, values) : '';
+    return sign === '-' && !isSet ? interpolate(other, values) : (value ?? '');
+  });
+}
+
 export function variablesIn(text: string): { name: string; hasDefault: boolean }[] {
   return [...text.matchAll(VARIABLE)].flatMap(([, bare, braced, rest = '']) => {
     const name = bare ?? braced;
@@ -104,4 +176,4 @@ export function variablesIn(text: string): { name: string; hasDefault: boolean }
 }
 
 const LONGEST_VALUE = 4096;
-const VARIABLE = /\$(?:\$|([A-Za-z_]\w*)|\{([A-Za-z_]\w*)((?:[^{}]|\{[^{}]*\})*)\})/gu;
+export const VARIABLE = /\$(?:\$|([A-Za-z_]\w*)|\{([A-Za-z_]\w*)((?:[^{}]|\{[^{}]*\})*)\})/gu;

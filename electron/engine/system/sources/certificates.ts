@@ -39,7 +39,9 @@ export function findCertificates(
   const keys = files
     .filter(({ text }) => PRIVATE_KEY.test(text))
     .map(({ path, text }) => ({ path, key: attempt(() => createPrivateKey({ key: text, passphrase: '' })) }));
-  const found = files.filter(({ path }) => !SHORT_LIVED.test(path) && !isArchived(path, files)).flatMap(serverCertificateIn);
+  const found = files
+    .filter(({ path }) => !SHORT_LIVED.test(path) && !isArchived(path, files))
+    .flatMap(serverCertificateIn);
   const isNamed = ({ path }: Found): boolean => settings.includes(`/${posix.basename(path)}`);
   const distinct = [...Map.groupBy(found, ({ leaf }) => leaf.fingerprint256).values()].flatMap((same) =>
     same.sort((a, b) => Number(isNamed(b)) - Number(isNamed(a)) || b.chain.length - a.chain.length).slice(0, 1),
@@ -78,7 +80,8 @@ function serverCertificateIn(file: TextFile): Found[] {
   const [first] = chain;
   const leaf = first === undefined || chain.length > LONGEST_CHAIN ? null : attempt(() => new X509Certificate(first));
   if (leaf === null) return [];
-  const hasHost = /DNS:|IP Address:/u.test(leaf.subjectAltName ?? '') || /^CN=[\w*-]+(?:\.[\w-]+)+$/mu.test(leaf.subject);
+  const hasHost =
+    /DNS:|IP Address:/u.test(leaf.subjectAltName ?? '') || /^CN=[\w*-]+(?:\.[\w-]+)+$/mu.test(leaf.subject);
   const usages: readonly string[] | undefined = leaf.keyUsage;
   const isForServers = usages === undefined || usages.includes('1.3.6.1.5.5.7.3.1');
   return isForServers && (hasHost || !leaf.ca) ? [{ ...file, leaf, chain: [...chain] }] : [];
@@ -90,7 +93,9 @@ function keyOf(found: Found, keys: readonly Key[], settings: string): Key | unde
   const siblings = keys.filter(({ path }) => posix.dirname(path) === dir);
   const called = (names: readonly string[]): Key | undefined =>
     names.flatMap((one) => siblings.filter(({ path }) => posix.basename(path) === one))[0];
-  const configured = [...settings.matchAll(/ssl_certificate\s+"?([^\s;"]+)"?;[^{}]{0,500}?ssl_certificate_key\s+"?([^\s;"]+)/gu)]
+  const configured = [
+    ...settings.matchAll(/ssl_certificate\s+"?([^\s;"]+)"?;[^{}]{0,500}?ssl_certificate_key\s+"?([^\s;"]+)/gu),
+  ]
     .filter(([, certificate = '']) => posix.basename(certificate) === base)
     .map(([, , key = '']) => posix.basename(key));
   return (
@@ -104,7 +109,8 @@ function keyOf(found: Found, keys: readonly Key[], settings: string): Key | unde
 
 function fromAcmeJson(file: TextFile): TextFile[] {
   const stored = attempt((): unknown => JSON.parse(file.text));
-  const decode = (entry: unknown, field: string): string => Buffer.from(textAt(entry, field) ?? '', 'base64').toString();
+  const decode = (entry: unknown, field: string): string =>
+    Buffer.from(textAt(entry, field) ?? '', 'base64').toString();
   return [stored, ...entriesAt(stored).map(([, resolver]) => resolver)]
     .flatMap((resolver) => listAt(resolver, 'Certificates'))
     .map((entry) => ({

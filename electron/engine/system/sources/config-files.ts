@@ -43,6 +43,11 @@ export class ConfigFiles {
     await this.addListing(real, listing, options);
   }
 
+  /** Like `add`, but does not ask the host again for a file that has been collected. */
+  async ensure(path: string, options: AddOptions): Promise<void> {
+    if (this.get(path) === null) await this.add(path, options);
+  }
+
   /** Lists what `path` finally points to, and collects the links on the way. */
   async follow(path: string, depth: number): Promise<{ real: string; listing: Listing }> {
     for (let real = path, count = 0; ; count += 1) {
@@ -61,17 +66,28 @@ export class ConfigFiles {
     if (listing.problem !== null) this.gaps.push(unreadableGap(path, listing.problem));
     if (listing.isTruncated) return void this.gaps.push(tooMuch(path));
     const entries = listing.entries.filter((entry) => !without.some((one) => isInside(entry.path, one)));
-    const size = entries.reduce((sum, one) => sum + (one.kind === 'file' && !this.#entries.has(one.path) ? one.size : 0), 0);
-    if (this.#bytes + size > SNAPSHOT_LIMITS.fileBytes || this.#entries.size + entries.length > SNAPSHOT_LIMITS.files * 0.9)
+    const size = entries.reduce(
+      (sum, one) => sum + (one.kind === 'file' && !this.#entries.has(one.path) ? one.size : 0),
+      0,
+    );
+    if (
+      this.#bytes + size > SNAPSHOT_LIMITS.fileBytes ||
+      this.#entries.size + entries.length > SNAPSHOT_LIMITS.files * 0.9
+    )
       return void this.gaps.push(tooMuch(path));
     this.#bytes += size;
     await Promise.all(entries.map((entry) => this.#addEntry(entry)));
     if (followsLinks !== true) return;
-    const outside = entries.flatMap((entry) => this.#linked.get(entry.path) ?? []).filter((one) => !isInside(one, path));
+    const outside = entries
+      .flatMap((entry) => this.#linked.get(entry.path) ?? [])
+      .filter((one) => !isInside(one, path));
     await Promise.all(
       outside.map(async (target) => {
         const found = await this.follow(target, 0);
-        const { entries: [top], problem } = found.listing;
+        const {
+          entries: [top],
+          problem,
+        } = found.listing;
         if (top?.kind === 'file' || (problem !== null && problem.fault !== 'missing'))
           await this.addListing(found.real, found.listing);
       }),

@@ -21,6 +21,7 @@ export function unreadableGap(
     missing: `${path} does not exist, so a rebuild would lack it. Restore it, or remove the reference to it.`,
     denied: `${path} cannot be read (permission denied). Log in as root, or set "sudo: true" for the host.`,
     refused: `${path} is outside the scope of the read-only key. To update the scope, run: blackstart system access NAME`,
+    outside: `${path} is outside the folder of the Compose file. Move it into that folder, or read the project from its host.`,
     failed: `${path} cannot be read (${detail}). Fix this on the host, then refresh the snapshot.`,
   };
   return gap(prerequisite, severity, texts[fault]);

@@ -15,9 +15,9 @@ export interface HostEntry {
   modifiedMs: number;
 }
 
-/** `refused` means that the path is outside the scope of the forced command. */
+/** `refused` is a path outside the scope of the forced command, and `outside` one that a local copy cannot have. */
 export interface Unreadable {
-  fault: 'missing' | 'denied' | 'refused' | 'failed';
+  fault: 'missing' | 'denied' | 'refused' | 'outside' | 'failed';
   detail: string;
 }
 
@@ -59,7 +59,9 @@ export function parseEntries(stdout: Buffer): HostEntry[] {
       const bits = Number.parseInt(hex, 16);
       if (path === undefined || /\/\.{0,2}(?:\/|$)/u.test(path)) return [];
       const owner = { uid: Number(uid), gid: Number(gid), mode: bits & 0o7777 };
-      return [{ path, kind: KINDS[bits >> 12] ?? 'other', ...owner, size: Number(size), modifiedMs: Number(time) * 1000 }];
+      return [
+        { path, kind: KINDS[bits >> 12] ?? 'other', ...owner, size: Number(size), modifiedMs: Number(time) * 1000 },
+      ];
     })
     .sort((a, b) => compareText(a.path, b.path));
 }

@@ -21,7 +21,8 @@ export interface SecretSources {
 
 const SETTINGS_FILE = /\.(?:ini|toml|properties|env)$|^(?:homeserver|config|secrets|settings)\.ya?ml$|^\.env\./u;
 const PHP_FILE = /^(?:wp-config|config|LocalSettings|settings)\.php$/u;
-const PHP_SETTING = /(?:define\(\s*['"](\w+)['"]\s*,|['"](\w+)['"]\s*=>|\$(\w+)\s*=)\s*(?:'((?:[^'\\]|\\.)*)'|"([^"$\\]*)")\s*[),;]/gu;
+const PHP_SETTING =
+  /(?:define\(\s*['"](\w+)['"]\s*,|['"](\w+)['"]\s*=>|\$(\w+)\s*=)\s*(?:'((?:[^'\\]|\\.)*)'|"([^"$\\]*)")\s*[),;]/gu;
 const LONGEST_FILE = 1024 ** 2;
 const LONGEST_LINE = 1000;
 
@@ -62,7 +63,9 @@ function secretsAmong(variables: Iterable<readonly [string, string]>): { name: s
     if (/^(?:|true|false|yes|no|on|off|null)$/iu.test(value) || name.length > 200) return [];
     if (!isSecretVariable(name, value.slice(0, LONGEST_LINE))) return [];
     const password = /^[\w+:-]{1,40}:\/\/[^\s/:]*:(\S+)@/u.exec(value)?.[1];
-    return [{ name, value: password === undefined ? value : (attempt(() => decodeURIComponent(password)) ?? password) }];
+    return [
+      { name, value: password === undefined ? value : (attempt(() => decodeURIComponent(password)) ?? password) },
+    ];
   });
 }
 

@@ -44,7 +44,10 @@ export async function searchData(
 ): Promise<{ texts: TextFile[]; gaps: SnapshotGap[] }> {
   const found = await host.search(path);
   if ('fault' in found)
-    return { texts: [], gaps: hasCertificates && found.fault !== 'missing' ? [unreadableGap(path, found, 'tls', 'unknown')] : [] };
+    return {
+      texts: [],
+      gaps: hasCertificates && found.fault !== 'missing' ? [unreadableGap(path, found, 'tls', 'unknown')] : [],
+    };
   const wanted = found.filter((file) => hasCertificates || !CERTIFICATE_FILE.test(file));
   const contents = await Promise.all(wanted.map((file) => host.read(file)));
   const texts: TextFile[] = [];

@@ -65,7 +65,8 @@ function accountsIn(rows: readonly string[][]): Account[] {
       account?.create.push(`CREATE USER IF NOT EXISTS ${definition}`, `ALTER USER ${definition}`);
       const who = definition.split(' IDENTIFIED ')[0] ?? '';
       if (names !== undefined) account?.grants.push(`ALTER USER ${who} DEFAULT ROLE ${names}`);
-    } else if (/^(?:GRANT (?!PROXY )|REVOKE |SET DEFAULT ROLE )/u.test(first)) account?.grants.push(ifObjectExists(first));
+    } else if (/^(?:GRANT (?!PROXY )|REVOKE |SET DEFAULT ROLE )/u.test(first))
+      account?.grants.push(ifObjectExists(first));
   }
   return accounts.sort((a, b) => compareText(a.name, b.name));
 }

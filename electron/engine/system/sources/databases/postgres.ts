@@ -76,7 +76,9 @@ export function parsePostgres(id: string, output: string): DatabaseReading | nul
     },
     accounts: {
       sql: `${[...server.roles.flatMap(createRole), ...grants(server), ...settings(server)].join(';\n')};\n`,
-      hashes: Object.fromEntries(server.roles.flatMap(({ rolname, rolpassword }) => (rolpassword === null ? [] : [[rolname, rolpassword]]))),
+      hashes: Object.fromEntries(
+        server.roles.flatMap(({ rolname, rolpassword }) => (rolpassword === null ? [] : [[rolname, rolpassword]])),
+      ),
     },
     data: used.map(({ name, size }) => databaseItem(id, name, size)),
   };
@@ -119,13 +121,18 @@ function grants({ members, databases }: Server): string[] {
   return [
     ...members
       .filter(({ member }) => !member.startsWith('pg_'))
-      .map(({ role, member, admin }) => `GRANT ${sqlName(role)} TO ${sqlName(member)}${admin ? ' WITH ADMIN OPTION' : ''}`),
+      .map(
+        ({ role, member, admin }) => `GRANT ${sqlName(role)} TO ${sqlName(member)}${admin ? ' WITH ADMIN OPTION' : ''}`,
+      ),
     ...databases
       .filter((database) => database.grants.length > 0)
       .map(({ name, grants: own }) =>
         onlyIf(exists(name), [
           `REVOKE ALL ON DATABASE ${sqlName(name)} FROM PUBLIC`,
-          ...own.map(({ to, privilege }) => `GRANT ${privilege} ON DATABASE ${sqlName(name)} TO ${to === null ? 'PUBLIC' : sqlName(to)}`),
+          ...own.map(
+            ({ to, privilege }) =>
+              `GRANT ${privilege} ON DATABASE ${sqlName(name)} TO ${to === null ? 'PUBLIC' : sqlName(to)}`,
+          ),
         ]),
       ),
   ];

@@ -16,7 +16,10 @@ export interface ExpectedServer {
 }
 
 /** @param answer Null if the server is not running. */
-export function readDatabase(expected: ExpectedServer, answer: HostAnswer | null): DatabaseReading & { gaps: SnapshotGap[] } {
+export function readDatabase(
+  expected: ExpectedServer,
+  answer: HostAnswer | null,
+): DatabaseReading & { gaps: SnapshotGap[] } {
   const parse = expected.engine === 'postgres' ? parsePostgres : parseMysql;
   const read = answer?.status === 0 ? parse(expected.id, answer.stdout.toString()) : null;
   if (read !== null) return { ...read, gaps: [] };
@@ -38,7 +41,13 @@ export function assumedDatabase({ id, engine, administrator, databases }: Expect
       administrator: user,
       port: isPostgres ? 5432 : 3306,
       available_extensions: null,
-      databases: databases.map((name) => ({ name, owner: isPostgres ? user : '', encoding: '', collation: '', extensions: [] })),
+      databases: databases.map((name) => ({
+        name,
+        owner: isPostgres ? user : '',
+        encoding: '',
+        collation: '',
+        extensions: [],
+      })),
       accounts: [],
     },
     accounts: { sql: '', hashes: {} },

@@ -21,7 +21,7 @@ do_facts() {
   uname -n; uname -s; uname -m
   (. /etc/os-release && echo "$PRETTY_NAME") 2>/dev/null || echo
   hostname -I 2>/dev/null || echo
-  cat /etc/ssh/ssh_host_*_key.pub 2>/dev/null || :
+  set +f; cat /etc/ssh/ssh_host_*_key.pub 2>/dev/null || :
 }
 do_stat() { for path; do allow "$path"; done; stat -c "$entry" "$@"; }
 do_folders() {

@@ -1,0 +1,201 @@
+/** Parses a Compose project: its overrides, includes and extended services. The caller decides where files come from. */
+import type { PlatformPath } from 'node:path';
+import { entriesAt, listAt, parseDocuments, textAt, valueAt } from './foreign-yaml.ts';
+
+/** A YAML fragment and the file it came from. */
+export interface ComposePart {
+  file: string;
+  value: unknown;
+  /** Where its relative paths start. Defaults to the file's folder. */
+  folder?: string | undefined;
+}
+
+export interface ComposeMount {
+  /** A volume name, a resolved path, or empty for an anonymous volume. */
+  source: string;
+  isNamed: boolean;
+  isReadOnly: boolean;
+  /** The source before variables were expanded, and the folder that it is relative to. */
+  written: { text: string; folder: string };
+}
+
+export interface ComposeReader {
+  paths: Pick<PlatformPath, 'dirname' | 'resolve'>;
+  expand(text: string): string;
+  /** Returns the text of an included or extended file, or null. */
+  read(file: string): string | null;
+  /** Called for each file of the project, possibly more than once. */
+  onFile(file: string): void;
+  /** @param file Null for a remote file. */
+  onUnread(from: string, file: string | null): void;
+}
+
+const MOST_EXTENDS = 8;
+
+export class ComposeModel {
+  /** Included files come before the file that includes them. */
+  readonly files: ComposePart[] = [];
+  /** The parts of each service. A later part overrides an earlier one. */
+  readonly services = new Map<string, ComposePart[]>();
+  /** The variable files of included projects. Those that are not written out are optional. */
+  readonly includedEnvFiles = new Map<string, { isOptional: boolean }>();
+  readonly #reader: ComposeReader;
+
+  constructor(files: readonly ComposePart[], reader: ComposeReader) {
+    this.#reader = reader;
+    for (const file of files) this.#collect(file, new Set());
+  }
+
+  #collect(part: ComposePart, seen: Set<string>): void {
+    const { file, value } = part;
+    if (seen.has(file)) return;
+    seen.add(file);
+    for (const include of listAt(value, 'include')) {
+      const written = textAt(include, 'project_directory');
+      let folder = written === undefined ? undefined : this.path(part, written);
+      for (const path of listAt(valueAt(include, 'path') ?? include)) {
+        const included = this.#open(part, textAt(path) ?? '');
+        folder ??= this.#folderOf(included);
+        this.#collect({ ...included, folder }, seen);
+      }
+      const envFiles = listAt(include, 'env_file').map((one) => this.path(part, textAt(one) ?? ''));
+      for (const path of envFiles) this.includedEnvFiles.set(path, { isOptional: false });
+      if (envFiles.length === 0 && folder !== undefined)
+        this.includedEnvFiles.set(this.#reader.paths.resolve(folder, '.env'), { isOptional: true });
+    }
+    this.files.push(part);
+    this.#reader.onFile(file);
+    for (const [name] of entriesAt(value, 'services'))
+      this.services.set(name, [...(this.services.get(name) ?? []), ...this.#extended(part, name, 0)]);
+  }
+
+  #extended(document: ComposePart, name: string, depth: number): ComposePart[] {
+    const own = { ...document, value: valueAt(document.value, 'services', name) };
+    const parent = textAt(own.value, 'extends', 'service') ?? textAt(own.value, 'extends');
+    if (parent === undefined || depth === MOST_EXTENDS) return [own];
+    const other = textAt(own.value, 'extends', 'file');
+    return [...this.#extended(other === undefined ? document : this.#open(own, other), parent, depth + 1), own];
+  }
+
+  #open(from: ComposePart, written: string): ComposePart {
+    const isRemote = /:\/\/|@/u.test(written);
+    const file = isRemote ? from.file : this.path(from, written);
+    const [value = null] = isRemote ? [] : parseDocuments(this.#reader.read(file) ?? '').documents;
+    if (value === null) this.#reader.onUnread(from.file, isRemote ? null : file);
+    this.#reader.onFile(file);
+    return { file, value };
+  }
+
+  #folderOf({ file, folder }: Omit<ComposePart, 'value'>): string {
+    return folder ?? this.#reader.paths.dirname(file);
+  }
+
+  expand(text: string): string {
+    return this.#reader.expand(text);
+  }
+
+  /** Returns the expanded text of a field in the last part that has it. */
+  last(parts: readonly ComposePart[], ...path: string[]): string | undefined {
+    const text = lastText(parts, ...path);
+    return text === undefined ? undefined : this.expand(text);
+  }
+
+  /** `~` and unknown variables refer to the server's environment, so they are not resolved. */
+  path(from: Omit<ComposePart, 'value'>, written: string): string {
+    const path = this.expand(written);
+    return /^(?:[~$]|[A-Z]:)/u.test(path) ? path : this.#reader.paths.resolve(this.#folderOf(from), path);
+  }
+
+  envFilesOf(parts: readonly ComposePart[]): { path: string; isOptional: boolean }[] {
+    return parts.flatMap((part) =>
+      listAt(part.value, 'env_file').map((one) => ({
+        path: this.path(part, textAt(one, 'path') ?? textAt(one) ?? ''),
+        isOptional: textAt(one, 'required') === 'false',
+      })),
+    );
+  }
+
+  /** Mounts are keyed by target, because an override replaces the mount with the same target. */
+  mountsOf(parts: readonly ComposePart[]): Map<string, ComposeMount> {
+    return new Map(parts.flatMap((part) => listAt(part.value, 'volumes').flatMap((one) => this.#mount(part, one))));
+  }
+
+  #mount(part: ComposePart, mount: unknown): [string, ComposeMount][] {
+    const describe = (source: string, text: string, isReadOnly: boolean, isBind = false): ComposeMount => {
+      const isNamed = !isBind && /^\w[\w.-]*$/u.test(source);
+      const folder = this.#folderOf(part);
+      const isResolved = isNamed || source === '' || /^(?:[~$]|[A-Z]:)/u.test(source);
+      const path = isResolved ? source : this.#reader.paths.resolve(folder, source);
+      return { source: path, isNamed, isReadOnly, written: { text, folder } };
+    };
+    if (typeof mount !== 'string') {
+      const [type, text = ''] = [textAt(mount, 'type'), textAt(mount, 'source')];
+      const described = describe(this.expand(text), text, textAt(mount, 'read_only') === 'true', type === 'bind');
+      return type === 'tmpfs' ? [] : [[this.expand(textAt(mount, 'target') ?? ''), described]];
+    }
+    const [first = '', second, mode = ''] = this.expand(mount).split(/(?<!^[A-Z]):/u);
+    const source = second === undefined ? '' : first;
+    return [[second ?? first, describe(source, splitAtColons(mount)[0] ?? '', /\bro\b/u.test(mode))]];
+  }
+
+  /** Returns the name that the engine uses for an entry under `volumes` or `networks`. */
+  resourceOf(section: 'volumes' | 'networks', key: string, project: string): { name: string; isExternal: boolean } {
+    const field = (...path: string[]): string | undefined => this.last(this.files, section, key, ...path);
+    const isExternal = field('external') === 'true' || field('external', 'name') !== undefined;
+    return { name: field('name') ?? field('external', 'name') ?? (isExternal ? key : `${project}_${key}`), isExternal };
+  }
+
+  /** Returns the folder that a volume is bound to, if it is. */
+  deviceOf(volume: string): string | undefined {
+    const option = (name: string): string | undefined => lastText(this.files, 'volumes', volume, 'driver_opts', name);
+    const [main] = this.files.slice(-1);
+    const device = option('o')?.includes('bind') === true ? option('device') : undefined;
+    return device === undefined || main === undefined ? undefined : this.path(main, device);
+  }
+}
+
+export function lastText(parts: readonly ComposePart[], ...path: string[]): string | undefined {
+  return parts.flatMap(({ value }) => textAt(value, ...path) ?? []).at(-1);
+}
+
+/** Returns a field that an override replaces entirely, such as `command`. */
+export function lastList(parts: readonly ComposePart[], field: string): string[] {
+  const part = parts.findLast(({ value }) => valueAt(value, field) !== undefined);
+  return listAt(part?.value, field).flatMap((word) => textAt(word) ?? []);
+}
+
+/** Reads `environment` or `labels`, as a list or a mapping. A name without a value stands for that variable. */
+export function settingsOf(parts: readonly ComposePart[], field: string): Map<string, { file: string; text: string }> {
+  return new Map(
+    parts.flatMap(({ file, value }) =>
+      listAt(value, field)
+        .flatMap((line): [string, unknown][] => {
+          const [, key, text] = /^([\w.-]+)(?:\s*[=:](.*))?$/su.exec(textAt(line) ?? '') ?? [];
+          return key === undefined ? entriesAt(line) : [[key, text]];
+        })
+        .map(([written, text]) => {
+          const key = written.replace(/[^\w.-].*/su, '');
+          return [key, { file, text: textAt(text) ?? `\${${key}}` }] as const;
+        }),
+    ),
+  );
+}
+
+/** Returns each port with its variables unexpanded. `published` is empty if the engine chooses it. */
+export function portsOf(
+  parts: readonly ComposePart[],
+): { address: string; published: string; target: string; protocol: string }[] {
+  return parts
+    .flatMap(({ value }) => listAt(value, 'ports'))
+    .map((port) => {
+      const [short, protocol = textAt(port, 'protocol') ?? 'tcp'] = textAt(port)?.split(/\/(?=\w+$)/u) ?? [];
+      const long = ['target', 'published', 'host_ip'].map((field) => textAt(port, field) ?? '');
+      const [target = '', published = '', ...address] = short === undefined ? long : splitAtColons(short).toReversed();
+      return { address: address.toReversed().join(':').replace(/[[\]]/gu, ''), published, target, protocol };
+    });
+}
+
+/** A colon in `${NAME:-default}` does not separate fields. */
+function splitAtColons(text: string): string[] {
+  return text.split(/:(?![^{}]*\})/u);
+}

@@ -1,0 +1,23 @@
+/** What discovery finds. */
+import type { EngineError } from '../../../contract/errors.ts';
+import type { SnapshotSettings } from '../../../contract/system.ts';
+
+/** The name of the host target in every candidate's settings. */
+export const HOST_TARGET = 'server';
+
+export interface Candidate {
+  kind: 'compose' | 'systemd';
+  /** The project or unit. */
+  name: string;
+  /** The project's folder, or the service's description. */
+  detail: string;
+  workloads: string[];
+  isRunning: boolean;
+  settings: SnapshotSettings;
+}
+
+export interface Discovery {
+  candidates: Candidate[];
+  /** What could not be searched, such as a container engine that this account may not use. */
+  problems: EngineError[];
+}

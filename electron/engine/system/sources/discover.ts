@@ -1,0 +1,42 @@
+/** Finds what could be added as a system. */
+import { resolve } from 'node:path';
+import { EngineError } from '../../../contract/errors.ts';
+import type { PlaceOf } from '../../../contract/system.ts';
+import type { Discovery } from './candidate.ts';
+import { discoverLocalProject, discoverProjects } from './compose/discover-projects.ts';
+import type { SourceFolder } from './host-access.ts';
+import { ProductionHost } from './production-host.ts';
+
+export type DiscoverFrom = { host: PlaceOf<'ssh'> | 'laptop' } | { file: string };
+
+/** Parses `ssh://[USER@]HOST[:PORT]` or the path of a Compose file. */
+export function parseFrom(text: string, cwd: string): DiscoverFrom {
+  if (!/^[a-z]+:\/\//u.test(text)) return { file: resolve(cwd, text) };
+  const [, user = '', plain, bracketed, port] =
+    /^ssh:\/\/(\w[\w.+@-]*@)?(?:(\w[\w.-]*)|\[([\da-f:.]+)\])(?::(\d{1,5}))?\/?$/iu.exec(text) ?? [];
+  const host = plain ?? bracketed;
+  if (host === undefined || Number(port ?? 1) > 65_535 || Number(port ?? 1) < 1)
+    throw new EngineError('usage', 'The source is not a valid SSH address.', {
+      hint: 'Use ssh://USER@HOST, with an optional port and no password, or the path of a Compose file.',
+    });
+  return { host: { ssh: user + host, ...(port === undefined ? {} : { port: Number(port) }) } };
+}
+
+/**
+ * Returns at least one candidate.
+ * @throws EngineError with the reason `no-engine` or `nothing-deployed`, or an error of `ProductionHost.use`
+ */
+export async function discover(folder: SourceFolder, from: DiscoverFrom, signal: AbortSignal): Promise<Discovery> {
+  if ('file' in from) return { candidates: [await discoverLocalProject(from.file)], problems: [] };
+  return ProductionHost.use({ folder, place: from.host }, null, signal, async (host) => {
+    const { candidates, problems } = await discoverProjects(host);
+    if (candidates.length > 0) return { candidates, problems };
+    throw (
+      problems[0] ??
+      new EngineError('not-found', `No Compose project or systemd service was found on ${host.address}.`, {
+        reason: 'nothing-deployed',
+        hint: 'Check the address. For rootless containers, log in as the account that runs them.',
+      })
+    );
+  });
+}

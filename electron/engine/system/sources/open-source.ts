@@ -1,0 +1,52 @@
+/** Selects the source that a system's snapshots come from. */
+import { resolve } from 'node:path';
+import { EngineError } from '../../../contract/errors.ts';
+import { AbsolutePath } from '../../../contract/snapshot.ts';
+import type { SnapshotSettings, SystemFile } from '../../../contract/system.ts';
+import type { SnapshotSource } from '../snapshot/source.ts';
+import { composeSource, localComposeSource } from './compose/compose-source.ts';
+import { defaultFolder } from './compose/read-local-project.ts';
+import type { HostAccess, SourceFolder } from './host-access.ts';
+
+export interface SourceRequest {
+  settings: SnapshotSettings;
+  /** A system that is being added only needs the target that `settings.on` names. */
+  definition: Pick<SystemFile, 'places' | 'values'>;
+  /** The folder of the system file. Relative paths start from it. */
+  baseDir: string;
+  /** Measures the size of volumes and folders, which can take minutes. Otherwise their size is null. */
+  measures?: boolean;
+}
+
+/** @throws EngineError `refused` if `settings.on` is not a host. */
+export function openSource(folder: SourceFolder, request: SourceRequest): SnapshotSource {
+  const { settings, measures = false } = request;
+  if ('systemd' in settings) throw new EngineError('refused', 'Services of systemd cannot be read yet. Use Compose.');
+  if (settings.file === undefined) return composeSource(accessTo(folder, request), settings, measures);
+  const [deployedAt = defaultFolder(settings.compose)] = Object.values(request.definition.places ?? {}).flatMap(
+    (place) =>
+      place !== 'laptop' && 'compose' in place && AbsolutePath.safeParse(place.compose).success ? [place.compose] : [],
+  );
+  return localComposeSource(folder, { file: resolve(request.baseDir, settings.file), folder: deployedAt }, settings);
+}
+
+export function accessTo(folder: SourceFolder, { settings, definition, baseDir }: SourceRequest): HostAccess {
+  const place = definition.places?.[settings.on];
+  if (place === 'laptop') return { folder, place };
+  if (place === undefined || !('ssh' in place))
+    throw new EngineError('refused', `The snapshot is taken on "${settings.on}", which is not a host.`, {
+      hint: 'In the system file, set the field "snapshot.on" to an SSH target.',
+    });
+  const fill = (text: string | number | undefined): string | undefined =>
+    text?.toString().replace(/\{\{\s*(\w+)\s*\}\}/gu, (whole, name: string) => {
+      const value = name === 'runbook_dir' ? baseDir : definition.values?.[name];
+      return String((typeof value === 'object' ? value.default : value) ?? whole);
+    });
+  const login = {
+    ssh: fill(place.ssh) ?? '',
+    via: fill(place.via),
+    port: fill(place.port),
+    identity: fill(place.identity),
+  };
+  return { folder, place: { ...place, ...login }, identity: fill(settings.identity), baseDir };
+}
