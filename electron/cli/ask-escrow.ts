@@ -23,6 +23,7 @@ export interface CreateOptions {
   title?: string;
   backups?: string;
   secretFile?: string;
+  snapshotKey?: boolean;
   generate?: NewKeyKind;
   newKeyFile?: string;
   unusedKey?: boolean;

@@ -28,7 +28,7 @@ function section(help: Help, heading: string, rows: readonly Row[], least = 0): 
   const width = Math.max(least, ...rows.map(([term]) => term.length));
   return rows.length === 0
     ? []
-    : [heading, ...rows.map(([term, text]) => help.formatItem(term, width, text, help)), ''];
+    : [heading, ...rows.map(([term, text]) => help.formatItem(term, width, text, help))];
 }
 
 /** Includes the former name, so that an option in an existing script can be looked up. */
@@ -39,10 +39,10 @@ function optionRow(option: Option): Row {
 
 const commandRow = (command: Command): Row => [command.name(), command.summary() || command.description()];
 
-function opening(help: Help, command: Command): string[] {
-  const usage = ['Usage: blackstart', ...wordsOf(command), command.usage()].join(' ');
-  return [usage, '', help.boxWrap(command.description(), help.helpWidth ?? 80), ''];
-}
+const usageOf = (command: Command): string => ['Usage: blackstart', ...wordsOf(command), command.usage()].join(' ');
+const descriptionOf = (help: Help, command: Command): string => help.boxWrap(command.description(), help.helpWidth ?? 80);
+const joinParagraphs = (paragraphs: readonly string[][]): string =>
+  paragraphs.flatMap((lines) => (lines.length === 0 ? [] : [...lines, ''])).join('\n');
 
 function formatFirstPage(program: Command, help: Help): string {
   const commands = FIRST_PAGE.flatMap((usage) =>
@@ -50,26 +50,24 @@ function formatFirstPage(program: Command, help: Help): string {
   );
   const options = program.options.filter(({ long = '' }) => FIRST_PAGE_OPTIONS.includes(long));
   const others = program.options.filter((option) => !options.includes(option)).map(({ long }) => long);
-  return [
-    ...opening(help, program).toSpliced(1, 1),
-    ...section(help, 'Commands:', commands, 16),
-    ...section(help, 'Options:', options.map(optionRow)).slice(0, -1),
-    help.boxWrap(['--help', ...others].join(', '), 78).replace(/^/gmu, '  '),
-    '',
-    'Details: help COMMAND. All commands: blackstart help --all',
-    '',
-  ].join('\n');
+  return joinParagraphs([
+    [usageOf(program), descriptionOf(help, program)],
+    section(help, 'Commands:', commands, 16),
+    [...section(help, 'Options:', options.map(optionRow)), help.boxWrap(['--help', ...others].join(', '), 78).replace(/^/gmu, '  ')],
+    ['Details: help COMMAND. All commands: blackstart help --all'],
+  ]);
 }
 
 function formatFullPage(command: Command, help: Help): string {
   const commands = visibleSubcommands(command);
   const nameWidth = Math.max(0, ...commands.map((one) => one.name().length));
-  return [
-    ...opening(help, command),
-    ...[...Map.groupBy(commands, (one) => one.helpGroup() || 'Commands:')].flatMap(([heading, group]) =>
+  return joinParagraphs([
+    [usageOf(command)],
+    [descriptionOf(help, command)],
+    ...[...Map.groupBy(commands, (one) => one.helpGroup() || 'Commands:')].map(([heading, group]) =>
       section(help, heading, group.map(commandRow), nameWidth),
     ),
-    ...section(
+    section(
       help,
       'Arguments:',
       help.visibleArguments(command).map((one) => [one.name(), help.argumentDescription(one)]),
@@ -80,9 +78,9 @@ function formatFullPage(command: Command, help: Help): string {
         help.visibleOptions(command),
         (one) => one.helpGroupHeading ?? 'Options:',
       ),
-    ].flatMap(([heading, group]) => section(help, heading, group.map(optionRow))),
-    ...section(help, 'Global options:', help.visibleGlobalOptions(command).map(optionRow)),
-  ].join('\n');
+    ].map(([heading, group]) => section(help, heading, group.map(optionRow))),
+    section(help, 'Global options:', help.visibleGlobalOptions(command).map(optionRow)),
+  ]);
 }
 
 export const HELP_FORMAT = {

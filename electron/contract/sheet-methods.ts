@@ -45,7 +45,7 @@ export const SHEET_METHODS = {
   /** `split_problem` tells the user what to install. */
   'sheets.programs': {
     params: none,
-    result: z.object({ printers: z.array(z.string()), split_problem: z.string().nullable() }),
+    result: z.object({ printers: z.array(z.string()), split_problem: z.string().nullable(), has_snapshot_key: z.boolean() }),
   },
   'sheets.sample': { params: none, result: z.object({ html: z.string() }) },
   /** The key bytes are overwritten after use. */
@@ -57,6 +57,7 @@ export const SHEET_METHODS = {
       from: z.union([
         z.strictObject({ given: Bytes }),
         z.strictObject({ generate: NewKeyKind }),
+        z.strictObject({ snapshots: z.literal(true) }),
         z.strictObject({ shares: z.array(Share).max(255) }),
       ]),
       backups: Place.nullable(),

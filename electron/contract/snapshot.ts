@@ -10,6 +10,8 @@ import { Id } from './scalars.ts';
 export const SNAPSHOT_KEY = 'snapshot_key';
 /** The name of that key in the credential store. */
 export const SNAPSHOT_CREDENTIAL = 'blackstart/snapshot-key';
+/** The id of that key when it is split into key shares. */
+export const SNAPSHOT_ESCROW = 'snapshots';
 
 export const SNAPSHOT_LIMITS = {
   workloads: 200,

@@ -12,6 +12,7 @@ import { commandFolder, errorOf, type CommandFolder } from '../support/command-f
 import { isLongRun } from '../support/property-seed.ts';
 import { ageBackup, linesOfPage, photograph, resticRepository, typedPage, withTypo } from '../support/paper-sheets.ts';
 import { filesWith } from '../support/secret-traces.ts';
+import { SAMPLE_APP_KEY, SAMPLE_KEY, sampleReading, storeSnapshot } from '../support/snapshots.ts';
 
 const PATH = process.env['PATH'] ?? '';
 const LONG = { timeout: 300_000 };
@@ -46,16 +47,20 @@ async function keyOf(here: CommandFolder) {
 }
 
 /** Writes the key to its file and runs the last command block on the share sheet. */
-function restoreAsPrinted({ folder }: CommandFolder, page: string, key: string, newest = ''): string {
+function runAsPrinted(cwd: string, page: string, key: string, newest = ''): void {
   const commands = [...page.matchAll(/<pre>([^]*?)<\/pre>/gu)].at(-1)?.[1] ?? '';
-  const cwd = join(folder, 'clean');
-  mkdirSync(cwd);
   writeFileSync(join(cwd, 'key.txt'), `${key}\n`);
   execFileSync(
     'sh',
     ['-ec', commands.replaceAll('&#x26;', '&').replaceAll('&#x3C;', '<').replaceAll('NEWEST', newest)],
     { cwd, stdio: 'ignore' },
   );
+}
+
+function restoreAsPrinted({ folder }: CommandFolder, page: string, key: string, newest = ''): string {
+  const cwd = join(folder, 'clean');
+  mkdirSync(cwd);
+  runAsPrinted(cwd, page, key, newest);
   return readFileSync(join(cwd, 'restored', 'orders.txt'), 'utf8');
 }
 
@@ -300,4 +305,20 @@ describe('keys create', () => {
     expect((await tomas.end()).status).toBe(0);
     expect((await keyOf(here)).state).toBe('good');
   });
+});
+
+it('splits the snapshot key, and the sheet’s command opens a snapshot', LONG, async () => {
+  const here = open({ BLACKSTART_CREDENTIALS: 'vault', VAULT: 'a long passphrase' });
+  const vault = ['--vault-passphrase-env', 'VAULT'];
+  const split = () => here.run('keys', 'create', '--snapshot-key', ...TWO_OF_THREE, '--folder', 'sheets', '--json', ...vault);
+  expect(errorOf(await split()).code).toBe('not-found');
+  const { id } = await storeSnapshot(here.data, await sampleReading());
+  expect(errorOf(await split()).code).toBe('waiting');
+  const stored = await here.run('credentials', 'set', 'blackstart/snapshot-key', '--value-file', here.write('key', SAMPLE_KEY), ...vault);
+  expect(stored.status, stored.stderr).toBe(0);
+  const made = await split();
+  expect(existsSync(join(here.folder, 'sheets')), made.stderr).toBe(true);
+  const folder = join(here.data, 'snapshots/systems/shop', id);
+  runAsPrinted(folder, pageOf(here, 1), SAMPLE_KEY);
+  expect(readFileSync(join(folder, 'config/srv/shop/.env'), 'utf8')).toContain(SAMPLE_APP_KEY);
 });

@@ -32,6 +32,7 @@ import {
 import { untilAccepted } from '../ask-line.ts';
 import { CliCommand } from '../cli-command.ts';
 import { actorName } from '../escrow-input.ts';
+import { SNAPSHOT_ESCROW } from '../../contract/snapshot.ts';
 import { BY_OPTION, wholeNumber } from '../option-values.ts';
 import type { Session } from '../session.ts';
 import { printNextStep, readBackSheets } from './escrow-read-back.ts';
@@ -55,6 +56,7 @@ export function escrowCreateCommand(): CliCommand {
     .option('--people <name...>', 'custodians; a single custodian gets a sealed copy of the full key')
     .option('--threshold <k>', 'number of shares required to reconstruct the key', wholeNumber(1, MOST_SHEETS))
     .option('--secret-file <file>', 'passphrase or key file; - reads standard input')
+    .option('--snapshot-key', 'split the key that decrypts the snapshots on this laptop')
     .choiceOption('--generate <kind>', 'generate a new key and show it once', NewKeyKind.options)
     .option('--new-key-file <file>', 'with --generate: write the key to this new file instead of showing it')
     .option('--unused-key', 'skip the decryption test because no backup uses the key yet')
@@ -149,7 +151,7 @@ function validateShareNumbers({ path }: Session, { people, threshold, shares = [
 function validateOptions({ terminal, path }: Session, options: CreateOptions): void {
   const { secretFile, generate, shares, printer, folder, reshare: again, rotate, newKeyFile } = options;
   const groups = [
-    { '--secret-file': secretFile, '--generate': generate, '--shares': shares },
+    { '--secret-file': secretFile, '--generate': generate, '--shares': shares, '--snapshot-key': options.snapshotKey },
     { '--printer': printer, '--folder': folder },
     { '--reshare': again, '--rotate': rotate },
   ];
@@ -188,6 +190,8 @@ function validateOptions({ terminal, path }: Session, options: CreateOptions): v
 
 async function chooseKey(session: Session, folder: DataFolder, options: CreateOptions): Promise<ChosenKey> {
   const as = options.reshare === true ? 'reshare' : options.rotate === true ? 'rotate' : 'new';
+  if (options.snapshotKey === true)
+    return chooseEscrowKey(folder, { key: options.key ?? SNAPSHOT_ESCROW, title: options.title, as, from: { snapshots: true }, backups: null });
   let { key } = options;
   if (key !== undefined) requireKeyForAction(folder.escrow.host, { key, as });
   const once = async (): Promise<ChosenKey> => {

@@ -16,9 +16,11 @@ import { currentGeneration, currentVersion, type RegisteredKey } from '../../esc
 import { type EscrowRegisterHost, requireKey } from '../../escrow/register/register.ts';
 import { obtainVerifiedKey, wholeFormat } from '../../escrow/register/verify.ts';
 import { trySheet } from '../../escrow/sheet/read-sheet.ts';
-import type { RestoreInstructions } from '../../escrow/sheet/sheet-content.ts';
+import { KEY_FILE, type RestoreInstructions } from '../../escrow/sheet/sheet-content.ts';
 import { generateKey, keyOfFile, requirePrintableSize } from '../../escrow/sheet/split-key.ts';
 import { describeStockRestore, type KeyKind } from '../../backup/restore/stock-restore.ts';
+import { requireSnapshotKey } from '../../system/refresh/snapshot-key.ts';
+import { SEALED_FILES } from '../../system/snapshot/paths.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { joinPages } from '../../escrow/sheet/join-pages.ts';
 
@@ -30,7 +32,7 @@ export interface KeyChoice {
   title?: string | undefined;
   as: 'new' | 'rotate' | 'reshare';
   /** The key bytes are wiped after use. */
-  from: { given: Uint8Array } | { generate: NewKeyKind } | { shares: readonly ShareInput[] };
+  from: { given: Uint8Array } | { generate: NewKeyKind } | { shares: readonly ShareInput[] } | { snapshots: true };
   /** If null, uses the enrolled key's backups, if any. */
   backups: BackupsPlace | null;
   /** Skips the decryption test, because no backup uses this key yet. */
@@ -53,13 +55,14 @@ export interface ChosenKey extends Pick<KeyChoice, 'key' | 'as' | 'backups'> {
  */
 export async function chooseEscrowKey(folder: DataFolder, choice: KeyChoice): Promise<ChosenKey> {
   const { host } = folder.escrow;
+  if ('snapshots' in choice.from) return chooseSnapshotKey(folder, choice);
   try {
     const before = requireKeyForAction(host, choice);
     if (choice.backups !== null && !isAbsolute(choice.backups.at) && !choice.backups.at.includes('://'))
       throw new EngineError('usage', `"${choice.backups.at}" is not an absolute path.`, {
         hint: 'Specify an absolute path.',
       });
-    const { secret, made } = await obtainSecret(host, choice, before);
+    const { secret, made } = await obtainSecret(host, { ...choice, from: choice.from }, before);
     requirePrintableSize(secret);
     const place = choice.backups ?? placeOfKey(before);
     const isInUse = choice.as === 'new' && made === null && choice.isUnused !== true;
@@ -83,6 +86,19 @@ export async function chooseEscrowKey(folder: DataFolder, choice: KeyChoice): Pr
   }
 }
 
+async function chooseSnapshotKey(folder: DataFolder, choice: KeyChoice): Promise<ChosenKey> {
+  const given = await requireSnapshotKey(folder);
+  const title = choice.title ?? 'System snapshots';
+  const chosen = await chooseEscrowKey(folder, { ...choice, title, backups: null, from: { given } });
+  const restore = {
+    place: null,
+    packages: ['age'],
+    advice: "Each snapshot is a folder under snapshots/systems in Blackstart's data folder. In it, extract the configuration:",
+    commands: [`mkdir config && age --decrypt -i ${KEY_FILE} ${SEALED_FILES.files} | tar -x -C config`],
+  };
+  return { ...chosen, restore, warnings: [] };
+}
+
 /** Returns the enrolled key that is being reshared or rotated, or null for a new key. */
 export function requireKeyForAction(
   host: EscrowRegisterHost,
@@ -101,7 +117,7 @@ export function requireKeyForAction(
 
 async function obtainSecret(
   host: EscrowRegisterHost,
-  { key, as, from }: KeyChoice,
+  { key, as, from }: KeyChoice & { from: Exclude<KeyChoice['from'], { snapshots: true }> },
   before: RegisteredKey | null,
 ): Promise<Pick<ChosenKey, 'secret' | 'made'>> {
   if ('generate' in from) {

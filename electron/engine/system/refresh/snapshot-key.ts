@@ -13,6 +13,20 @@ export async function readSnapshotKey({ credentials }: Folder): Promise<Uint8Arr
   return answer.kind === 'found' ? answer.bytes : null;
 }
 
+/** @throws EngineError unless the credential store has the key that this folder's snapshots are encrypted to */
+export async function requireSnapshotKey(folder: Folder): Promise<Uint8Array> {
+  const recipient = snapshotRecipient(folder.dataDir);
+  if (recipient === null)
+    throw new EngineError('not-found', 'This laptop has no snapshots yet.', {
+      hint: 'To add a system, run: blackstart system add NAME --from ssh://USER@HOST',
+    });
+  const key = await readSnapshotKey(folder);
+  if (key !== null && (await recipientOfKey(key)) === recipient) return key;
+  throw new EngineError('waiting', `Credential ${SNAPSHOT_CREDENTIAL} is locked, missing or not the snapshot key.`, {
+    hint: 'Unlock the keyring or the credential file, then try again.',
+  });
+}
+
 /**
  * Returns the public key. The keyring is shared by all data folders of a user, so a key that it already has is reused
  * and never replaced.

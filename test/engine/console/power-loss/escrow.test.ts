@@ -16,7 +16,6 @@ import {
 } from '../../../support/record/power-cuts.ts';
 import { isLongRun } from '../../../support/property-seed.ts';
 import { diskFolder } from '../../../support/record/disk-folder.ts';
-import { hasStrace } from '../../../support/record/syscall-trace.ts';
 
 const KEY = await generateIdentity();
 
@@ -58,7 +57,7 @@ const holdsRegister = (image: Image): Promise<void> =>
     expect(await readBack.read({ label: 'typed', bytes })).toMatchObject({ x, result: 'match' });
   });
 
-describe.skipIf(!hasStrace)('an escrow that is half made when the power is cut', { timeout: 1_200_000 }, () => {
+describe('an escrow that is half made when the power is cut', { timeout: 1_200_000 }, () => {
   let root: string;
   let cuts: PowerCuts;
   beforeAll(() => {

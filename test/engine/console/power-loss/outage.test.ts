@@ -7,7 +7,6 @@ import { closeLastOutage, OPEN_WORK, OPERATOR } from '../../../support/record/ke
 import { afterRestart, traceKeeper, type Image, type PowerCuts } from '../../../support/record/power-cuts.ts';
 import { isLongRun } from '../../../support/property-seed.ts';
 import { diskFolder } from '../../../support/record/disk-folder.ts';
-import { hasStrace } from '../../../support/record/syscall-trace.ts';
 import { runbookText, systemText } from '../../../support/system-folder.ts';
 
 const SYSTEM = systemText({ targets: { rto: '1h' }, values: { colour: 'red' } });
@@ -55,7 +54,7 @@ const holdsOutage = (image: Image): Promise<void> =>
     expect(front.params?.['colour']?.default, 'the value is not kept').toBe('green');
   });
 
-describe.skipIf(!hasStrace)('an outage after a power cut at any instant', { timeout: 1_200_000 }, () => {
+describe('an outage after a power cut at any instant', { timeout: 1_200_000 }, () => {
   let root: string;
   let cuts: PowerCuts;
   beforeAll(() => {

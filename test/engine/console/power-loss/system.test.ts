@@ -13,7 +13,6 @@ import {
   type PowerCuts,
 } from '../../../support/record/power-cuts.ts';
 import { diskFolder } from '../../../support/record/disk-folder.ts';
-import { hasStrace } from '../../../support/record/syscall-trace.ts';
 
 /** Number of acknowledgements after which each stage is complete. */
 const [SAVED, ADDED, EDITED] = [1, 2, 3];
@@ -53,7 +52,7 @@ async function holdsAddedSystem(image: Image): Promise<void> {
   });
 }
 
-describe.skipIf(!hasStrace)('a system after a power cut at any instant', { timeout: 1_200_000 }, () => {
+describe('a system after a power cut at any instant', { timeout: 1_200_000 }, () => {
   let root: string;
   let cuts: PowerCuts;
   beforeAll(() => {

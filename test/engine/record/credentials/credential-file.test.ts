@@ -24,7 +24,6 @@ import { readCredentialFile } from '../../../../electron/engine/record/credentia
 import { openedByAge, runOnTerminal } from '../../../support/open-by-age.ts';
 import { filesWith } from '../../../support/secret-traces.ts';
 import { diskFolder } from '../../../support/record/disk-folder.ts';
-import { hasStrace } from '../../../support/record/syscall-trace.ts';
 import { testProgram } from '../../../support/test-programs.ts';
 
 const PASSPHRASE = 'under the harbour wall';
@@ -292,7 +291,7 @@ describe('a vault that is not as it was', () => {
   });
 });
 
-describe.skipIf(!hasStrace)('a vault whose writer dies', () => {
+describe('a vault whose writer dies', () => {
   it('is the old one or the new one, wherever it was cut off, and leaves nothing readable behind', async () => {
     const folder = diskFolder('vault-kill-');
     try {

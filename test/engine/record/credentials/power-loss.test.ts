@@ -10,7 +10,6 @@ import { openCredentialFile } from '../../../../electron/engine/record/credentia
 import { isFile } from '../../../../electron/engine/base/files/file-access.ts';
 import { diskFolder } from '../../../support/record/disk-folder.ts';
 import { traceKeeper, type Image, type PowerCuts } from '../../../support/record/power-cuts.ts';
-import { hasStrace } from '../../../support/record/syscall-trace.ts';
 
 const [OLD, NEW] = ['four-words-at-first', 'four-others-later'];
 /** Spans several sectors so that a write can be torn. */
@@ -42,7 +41,7 @@ async function holdsCredentials({ disk, acknowledged }: Image): Promise<void> {
   expect(STATES.slice(acknowledged, acknowledged + 2), 'an acknowledged change is lost').toContainEqual(state);
 }
 
-describe.skipIf(!hasStrace)('the credential file after a power cut at any instant', { timeout: 1_200_000 }, () => {
+describe('the credential file after a power cut at any instant', { timeout: 1_200_000 }, () => {
   let root: string;
   let cuts: PowerCuts;
   beforeAll(() => {

@@ -8,7 +8,6 @@ import { systemClock } from '../../../../electron/engine/base/platform/clock.ts'
 import { openJournal } from '../../../../electron/engine/record/journal/open-journal.ts';
 import { verifyRecord } from '../../../../electron/engine/record/verify/verify-record.ts';
 import { diskFolder } from '../../../support/record/disk-folder.ts';
-import { hasStrace } from '../../../support/record/syscall-trace.ts';
 import { testProgram } from '../../../support/test-programs.ts';
 
 const WRITER = testProgram('writer');
@@ -79,7 +78,7 @@ async function readBack(dir: string): Promise<string[]> {
   return present;
 }
 
-describe.skipIf(!hasStrace)('when the disk fails at one call after the other', () => {
+describe('when the disk fails at one call after the other', () => {
   it.each([
     [
       'ENOSPC at writes',

@@ -9,7 +9,7 @@ import { verifyRecord } from '../../../../electron/engine/record/verify/verify-r
 import { diskFolder } from '../../../support/record/disk-folder.ts';
 import { linesPrintedBefore, writeImage } from '../../../support/record/power-loss.ts';
 import { seededRandom } from '../../../support/record/random.ts';
-import { hasStrace, traceNode, type Operation } from '../../../support/record/syscall-trace.ts';
+import { traceNode, type Operation } from '../../../support/record/syscall-trace.ts';
 import { testProgram, type TestProgram } from '../../../support/test-programs.ts';
 
 const IMAGES = process.env['BLACKSTART_LONG_TESTS'] === '1' ? 5000 : 200;
@@ -73,7 +73,7 @@ function readRows(path: string): number {
   }
 }
 
-describe.skipIf(!hasStrace)('after a power cut at any instant', () => {
+describe('after a power cut at any instant', () => {
   it('every acknowledged event is there, the chain holds, and nothing is called tampered with', async () => {
     const operations = trace('journal', 'writer', '14', '0');
     expect(operations.filter(({ kind }) => kind === 'said').length).toBeGreaterThan(35);

@@ -8,7 +8,6 @@ import { parseEntry } from '../../../../electron/engine/record/journal/event.ts'
 import { blobKey } from '../../../../electron/engine/reports/replicate/layout.ts';
 import { diskFolder } from '../../../support/record/disk-folder.ts';
 import { afterRestart, traceKeeper, type Image, type PowerCuts } from '../../../support/record/power-cuts.ts';
-import { hasStrace } from '../../../support/record/syscall-trace.ts';
 import { startS3StandIn, type S3StandIn } from '../../../support/s3-stand-in.ts';
 
 const TO = 's3://records/laptops';
@@ -46,7 +45,7 @@ function findMissing(objects: readonly StoredObject[]): string[] {
   ];
 }
 
-describe.skipIf(!hasStrace)('a copy in a bucket after a power cut', { timeout: 1_200_000 }, () => {
+describe('a copy in a bucket after a power cut', { timeout: 1_200_000 }, () => {
   let root: string;
   let cuts: PowerCuts;
   let store: S3StandIn;

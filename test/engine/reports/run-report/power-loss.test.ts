@@ -9,7 +9,6 @@ import { verifyRecord } from '../../../../electron/engine/record/verify/verify-r
 import { wikiRunbook, wikiStep } from '../../../support/command-folder.ts';
 import { diskFolder } from '../../../support/record/disk-folder.ts';
 import { afterRestart, traceKeeper, type Image, type PowerCuts } from '../../../support/record/power-cuts.ts';
-import { hasStrace } from '../../../support/record/syscall-trace.ts';
 
 const PASSPHRASE = 'four quiet words here';
 const ROLES = ['operator', 'witness'];
@@ -41,7 +40,7 @@ const holdsFile = (image: Image): Promise<void> =>
     expect([written, written + 1], 'the written report is lost').toContain(signed);
   });
 
-describe.skipIf(!hasStrace)('a signed report after a power cut at any instant', { timeout: 1_200_000 }, () => {
+describe('a signed report after a power cut at any instant', { timeout: 1_200_000 }, () => {
   let root: string;
   let cuts: PowerCuts;
   beforeAll(() => {

@@ -16,7 +16,6 @@ import { recoverImport } from '../../../../electron/engine/runbooks/kit/recover-
 import { parseVerifier } from '../../../../electron/engine/base/signed-note/note.ts';
 import { verifyRecord } from '../../../../electron/engine/record/verify/verify-record.ts';
 import { countStrayKitEntries, diskFolder, kitFiles, makeStick, type KitStick } from '../../../support/kit-stick.ts';
-import { hasStrace } from '../../../support/record/syscall-trace.ts';
 import { testProgram } from '../../../support/test-programs.ts';
 
 const CHILD = testProgram('import-child');
@@ -56,7 +55,7 @@ const filesOf = (stick: KitStick): [string, string][] =>
     'contacts/wiki/contacts.yaml',
   ].map((path) => [path, readFileSync(join(stick.folder, path), 'utf8')]);
 
-describe.skipIf(!hasStrace)('an import that is cut off', () => {
+describe('an import that is cut off', () => {
   it('leaves the old kit or the new one, whole, before and after the next start', async () => {
     const ends: string[] = [];
     const points = [

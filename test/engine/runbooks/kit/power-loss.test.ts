@@ -15,10 +15,9 @@ import {
   type Image,
   type PowerCuts,
 } from '../../../support/record/power-cuts.ts';
-import { hasStrace } from '../../../support/record/syscall-trace.ts';
 import { viewKit } from '../../../../electron/engine/console/data-folder/kit-facts.ts';
 
-describe.skipIf(!hasStrace)('a kit import after a power cut at any instant', { timeout: 1_200_000 }, () => {
+describe('a kit import after a power cut at any instant', { timeout: 1_200_000 }, () => {
   const signer = generateSigner('kit-maker');
   let root: string;
   let cuts: PowerCuts;

@@ -13,7 +13,6 @@ import {
   type Image,
   type PowerCuts,
 } from '../../../support/record/power-cuts.ts';
-import { hasStrace } from '../../../support/record/syscall-trace.ts';
 
 /** This check marks the backup as data, which is copied by the OS and not covered by the signature. */
 const CHECK = `\`\`\`yaml check
@@ -52,7 +51,7 @@ const holdsRunbooks = (image: Image): Promise<void> =>
     expect(namesInFolder(join(dataDir, 'added')).filter((name) => name.startsWith('staging'))).toEqual([]);
   });
 
-describe.skipIf(!hasStrace)('added runbooks after a power cut at any instant', { timeout: 1_200_000 }, () => {
+describe('added runbooks after a power cut at any instant', { timeout: 1_200_000 }, () => {
   let root: string;
   let cuts: PowerCuts;
   beforeAll(() => {

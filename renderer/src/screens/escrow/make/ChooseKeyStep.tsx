@@ -5,13 +5,14 @@ import type { EscrowKeyView } from '../../../../../electron/contract/escrow-regi
 import { OLD_SHEETS_STILL_WORK } from '../../../../../electron/contract/escrow-sheets.ts';
 import type { MethodParams } from '../../../../../electron/contract/methods.ts';
 import type { ChosenKeyView, EscrowSetupView } from '../../../../../electron/contract/sheet-methods.ts';
+import { SNAPSHOT_ESCROW } from '../../../../../electron/contract/snapshot.ts';
 import { PrimaryButton } from '../../../components/Buttons.tsx';
 import { CheckField, PassphraseField, RadioField, TextField, usePassphrase } from '../../../components/Fields.tsx';
 import { FileButton } from '../../../components/FileButton.tsx';
 import { emptyToNull, firstMissing, useForm } from '../../../components/FormDialog.tsx';
 import { PathField } from '../../../components/PathField.tsx';
 import { Notice } from '../../../components/StatusLabels.tsx';
-import { useAction, useEngine } from '../../../engine-context.ts';
+import { useAction, useEngine, useQuery } from '../../../engine-context.ts';
 import { readChosenShareFile } from '../ceremony/read-file.ts';
 import { MakeFrame, type WizardState } from './MakeFrame.tsx';
 import { OldSheets, useOldSheets } from './OldSheets.tsx';
@@ -29,10 +30,11 @@ interface Props {
 
 export function ChooseKeyStep({ way, as, before, onDone }: Props) {
   const { client } = useEngine();
+  const hasSnapshotKey = useQuery('sheets.programs', {}).result?.has_snapshot_key === true;
   const version = before?.versions.find(({ state }) => state === 'current');
   const sources: Source[] =
     as !== 'reshare'
-      ? ['typed', 'file', 'passphrase', 'age']
+      ? ['typed', 'file', 'passphrase', 'age', ...(hasSnapshotKey && as === 'new' ? (['snapshots'] as const) : [])]
       : (version?.total ?? 1) > 1
         ? ['shares', 'typed', 'file']
         : ['typed', 'file'];
@@ -48,8 +50,11 @@ export function ChooseKeyStep({ way, as, before, onDone }: Props) {
   const old = useOldSheets();
   const { source } = form;
   const isMade = source === 'passphrase' || source === 'age';
+  const isForSnapshots = source === 'snapshots';
+  const id = isForSnapshots ? SNAPSHOT_ESCROW : form.id.trim();
   const take = async (): Promise<From> => {
     if (isMade) return { generate: source };
+    if (source === 'snapshots') return { snapshots: true };
     if (source === 'shares') return { shares: old.take() };
     if (source === 'file' && file !== null)
       return {
@@ -64,7 +69,7 @@ export function ChooseKeyStep({ way, as, before, onDone }: Props) {
   };
   const choose = useAction(async () => {
     const [from, at, title] = [await take(), emptyToNull(form.backups), emptyToNull(form.title)];
-    const about = { key: form.id.trim(), as, backups: at === null ? null : { at }, is_unused: form.isUnused };
+    const about = { key: id, as, backups: at === null ? null : { at }, is_unused: form.isUnused };
     try {
       onDone(await client.call('sheets.choose-key', { ...about, ...(title === null ? {} : { title }), from }));
     } finally {
@@ -74,7 +79,7 @@ export function ChooseKeyStep({ way, as, before, onDone }: Props) {
   });
   const needed = (version?.threshold ?? 0) - old.labels.length;
   const missing = firstMissing(
-    [form.id, CHOOSE_KEY.needId],
+    [id, CHOOSE_KEY.needId],
     [source !== 'shares' || needed <= 0, CHOOSE_KEY.needShares(needed)],
     [source === 'typed' ? typed.isTyped && repeated.isTyped : source !== 'file' || file !== null, CHOOSE_KEY.needKey],
   );
@@ -97,14 +102,14 @@ export function ChooseKeyStep({ way, as, before, onDone }: Props) {
     >
       <div className="make-form">
         {as === 'reshare' && <Notice tone="amber">{OLD_SHEETS_STILL_WORK}</Notice>}
-        <div className="stack">
+        {!isForSnapshots && <div className="stack">
           <PathField folder label={CHOOSE_KEY.backups.label} {...field('backups')} />
           <span className="s12 t3">
             {(before?.sets.length ?? 0) > 0 ? CHOOSE_KEY.knownBackups : CHOOSE_KEY.backups.hint}
           </span>
-        </div>
+        </div>}
         <div className="two-fields">
-          {before === null && <TextField mono {...CHOOSE_KEY.id} {...field('id')} />}
+          {before === null && !isForSnapshots && <TextField mono {...CHOOSE_KEY.id} {...field('id')} />}
           <TextField {...CHOOSE_KEY.name} {...field('title')} />
         </div>
         <RadioField
@@ -128,7 +133,7 @@ export function ChooseKeyStep({ way, as, before, onDone }: Props) {
         )}
         {source === 'shares' && version !== undefined && <OldSheets version={version} old={old} />}
         {isMade && <p className="t2">{CHOOSE_KEY.shownOnce}</p>}
-        {!isMade && as === 'new' && <CheckField label={CHOOSE_KEY.isUnused} {...field('isUnused')} />}
+        {!isMade && !isForSnapshots && as === 'new' && <CheckField label={CHOOSE_KEY.isUnused} {...field('isUnused')} />}
       </div>
     </MakeFrame>
   );
