@@ -1,0 +1,143 @@
+import { EngineError } from '../../contract/errors.ts';
+import { EXIT } from '../../contract/exit-codes.ts';
+import { describeChange, describeDrift } from '../../contract/snapshot-changes.ts';
+import type { RefreshResult, Snapshot, SnapshotChange } from '../../contract/snapshot.ts';
+import { formatAgo, formatBytes, formatUtcDateTime, pluralize } from '../../contract/wording.ts';
+import { listOwnSystemFiles, type OwnSystemFile } from '../../engine/console/data-folder/own-system-files.ts';
+import type { RunbookLibrary } from '../../engine/console/data-folder/runbook-library.ts';
+import { acceptSnapshot } from '../../engine/system/refresh/keep-snapshots.ts';
+import { refreshSystem } from '../../engine/system/refresh/refresh-system.ts';
+import { SnapshotCatalog } from '../../engine/system/snapshot/catalog.ts';
+import { compareSnapshots } from '../../engine/system/snapshot/changes.ts';
+import { CliCommand } from '../cli-command.ts';
+import { actorName } from '../escrow-input.ts';
+import { interruptible } from '../interruptible.ts';
+import { BY_OPTION } from '../option-values.ts';
+import type { Session } from '../session.ts';
+import { requireSystem } from '../system-argument.ts';
+import type { Terminal } from '../terminal.ts';
+
+const MOST_CHANGES_SHOWN = 20;
+const PROGRESS_MS = 5_000;
+
+export function refreshCommand(): CliCommand {
+  return new CliCommand('refresh')
+    .description('read production, and store a new snapshot if it has changed')
+    .argument('[system]', 'system name (default: every system that has snapshots)')
+    .option('--check', 'only report drift; the exit status is 1 if there is any')
+    .option(...BY_OPTION)
+    .example('blackstart system refresh shop')
+    .handle(async (session, name: string | undefined, options: { check?: boolean; by?: string }) => {
+      const { terminal } = session;
+      session.shareFolder();
+      const folder = session.writer();
+      const systems =
+        name === undefined
+          ? listOwnSystemFiles(folder.library).filter(({ definition }) => definition.snapshot !== undefined)
+          : [requireOwnSystem(folder.library, name)];
+      if (systems.length === 0)
+        throw new EngineError('not-found', 'No system has snapshots.', {
+          hint: 'To add one, run: blackstart system add NAME --from ssh://USER@HOST',
+        });
+      const results: RefreshResult[] = [];
+      await interruptible(['SIGINT', 'SIGTERM', 'SIGHUP'], async (signal) => {
+        for (const system of systems) {
+          const request = { by: actorName(options.by), checkOnly: options.check, signal };
+          const result = await refreshSystem(folder, system, { ...request, onProgress: copyProgress(terminal) });
+          printResult(session, result);
+          results.push(result);
+        }
+      });
+      terminal.document({ systems: results });
+      return results.every(({ outcome }) => outcome === 'unchanged' || outcome === 'stored') ? EXIT.good : EXIT.bad;
+    });
+}
+
+export function snapshotsCommand(): CliCommand {
+  return new CliCommand('snapshots')
+    .description('list the snapshots of a system, and what changed in each')
+    .argument('<system>', 'system name')
+    .option('--accept', 'record that you have reviewed the changes up to the latest snapshot')
+    .option(...BY_OPTION)
+    .example('blackstart system snapshots shop')
+    .handle((session, name: string, options: { accept?: boolean; by?: string }) => {
+      const { terminal } = session;
+      const { system } = requireOwnSystem(session.reader().library, name).definition;
+      const catalog = new SnapshotCatalog(session.dataDir);
+      const all = catalog.list(system);
+      const latest = all.at(-1);
+      if (latest === undefined)
+        throw new EngineError('not-found', `System ${system} has no snapshots.`, {
+          hint: `To take one, run: blackstart system add ${system} --from ssh://USER@HOST`,
+        });
+      if (options.accept === true) acceptSnapshot(session.writer(), system, latest.id, actorName(options.by));
+      const { accepted, confirmed } = catalog.history(system);
+      const snapshots = all.map((snapshot, index) => ({
+        ...{ id: snapshot.id, taken_at: snapshot.taken_at, confirmed_at: confirmed[snapshot.id] ?? snapshot.taken_at },
+        ...{ is_accepted: snapshot.id === accepted, folder: catalog.folderOf(snapshot), contents: contentsOf(snapshot) },
+        changes: compareSnapshots(all[index - 1] ?? snapshot, snapshot),
+      }));
+      const corrupt = catalog.ids(system).filter((id) => !all.some((one) => one.id === id));
+      terminal.document({ system, snapshots, corrupt });
+      for (const { id, confirmed_at, is_accepted, contents, changes } of snapshots) {
+        const seen = `last matched production ${formatUtcDateTime(confirmed_at)}`;
+        terminal.line(`${terminal.paint('bold', id)}  ${contents}; ${seen}${is_accepted ? '; accepted' : ''}`);
+        printChanges(terminal, changes);
+      }
+      for (const id of corrupt) terminal.line(terminal.paint('red', `${id}  corrupt`));
+      if (accepted !== latest.id)
+        terminal.line(`To accept these changes, run: ${session.command(['system', 'snapshots', system, '--accept'])}`);
+    });
+}
+
+function requireOwnSystem(library: RunbookLibrary, name: string): OwnSystemFile {
+  const missing = new EngineError('not-found', `System ${name} was not found.`, {
+    hint: 'To list the systems, run: blackstart system list',
+  });
+  const { id } = requireSystem(library, name, missing);
+  const found = listOwnSystemFiles(library).find(({ definition }) => definition.system === id);
+  if (found !== undefined) return found;
+  throw new EngineError('refused', `System ${id} is a built-in example, or has no valid system file.`, {
+    hint: 'To check your files, run: blackstart runbook lint',
+  });
+}
+
+function contentsOf({ images, files, secrets }: Snapshot): string {
+  return [
+    pluralize(images.length, 'image', 'images'),
+    pluralize(files.filter(({ kind }) => kind === 'file').length, 'file', 'files'),
+    pluralize(secrets.length, 'secret', 'secrets'),
+  ].join(', ');
+}
+
+function copyProgress(terminal: Terminal): (progress: { done: number; total: number }) => void {
+  let printedAt = Date.now();
+  return ({ done, total }) => {
+    if (Date.now() - printedAt < PROGRESS_MS) return;
+    printedAt = Date.now();
+    terminal.progress(`Copying images: ${formatBytes(done)} of at most ${formatBytes(total)}`);
+  };
+}
+
+function printChanges(terminal: Terminal, changes: readonly SnapshotChange[]): void {
+  for (const change of changes.slice(0, MOST_CHANGES_SHOWN)) terminal.line(`  ${describeChange(change)}`);
+  const more = changes.length - MOST_CHANGES_SHOWN;
+  if (more > 0) terminal.line(`  ${pluralize(more, 'more change', 'more changes')}; use --json to list all.`);
+}
+
+function printResult(session: Session, result: RefreshResult): void {
+  const { terminal } = session;
+  const { system, outcome, snapshot, changes, stored_bytes, error } = result;
+  const headlines = {
+    unchanged: terminal.paint('green', `✓ ${system}: production has not changed.`),
+    stored: terminal.paint('green', `✓ ${system}: stored a new snapshot, with ${formatBytes(stored_bytes)} of new layers.`),
+    drifted: terminal.paint('amber', `! ${system}: drift. ${describeDrift(changes) || 'This laptop has no snapshot.'}`),
+    failed: terminal.paint('red', `× ${system}: the refresh failed.`),
+  };
+  terminal.line(headlines[outcome]);
+  if (outcome === 'stored' || changes.length > 1) printChanges(terminal, changes);
+  if (error !== null) terminal.line(`  ${error}`);
+  if (error !== null && snapshot !== null)
+    terminal.line(`  Snapshot ${snapshot.id} is intact. It last matched production ${formatAgo(snapshot.confirmed_at, Date.now())}.`);
+  if (outcome === 'stored') terminal.line(`  To check it now, run: ${session.command(['ready', system])}`);
+}
