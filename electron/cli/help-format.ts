@@ -26,9 +26,7 @@ const FIRST_PAGE_OPTIONS = ['--json', '--data-dir'];
 /** Each section has its own column width, so one long option does not squeeze the rest of the page. */
 function section(help: Help, heading: string, rows: readonly Row[], least = 0): string[] {
   const width = Math.max(least, ...rows.map(([term]) => term.length));
-  return rows.length === 0
-    ? []
-    : [heading, ...rows.map(([term, text]) => help.formatItem(term, width, text, help))];
+  return rows.length === 0 ? [] : [heading, ...rows.map(([term, text]) => help.formatItem(term, width, text, help))];
 }
 
 /** Includes the former name, so that an option in an existing script can be looked up. */
@@ -40,7 +38,8 @@ function optionRow(option: Option): Row {
 const commandRow = (command: Command): Row => [command.name(), command.summary() || command.description()];
 
 const usageOf = (command: Command): string => ['Usage: blackstart', ...wordsOf(command), command.usage()].join(' ');
-const descriptionOf = (help: Help, command: Command): string => help.boxWrap(command.description(), help.helpWidth ?? 80);
+const descriptionOf = (help: Help, command: Command): string =>
+  help.boxWrap(command.description(), help.helpWidth ?? 80);
 const joinParagraphs = (paragraphs: readonly string[][]): string =>
   paragraphs.flatMap((lines) => (lines.length === 0 ? [] : [...lines, ''])).join('\n');
 
@@ -53,7 +52,10 @@ function formatFirstPage(program: Command, help: Help): string {
   return joinParagraphs([
     [usageOf(program), descriptionOf(help, program)],
     section(help, 'Commands:', commands, 16),
-    [...section(help, 'Options:', options.map(optionRow)), help.boxWrap(['--help', ...others].join(', '), 78).replace(/^/gmu, '  ')],
+    [
+      ...section(help, 'Options:', options.map(optionRow)),
+      help.boxWrap(['--help', ...others].join(', '), 78).replace(/^/gmu, '  '),
+    ],
     ['Details: help COMMAND. All commands: blackstart help --all'],
   ]);
 }

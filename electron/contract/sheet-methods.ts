@@ -45,7 +45,11 @@ export const SHEET_METHODS = {
   /** `split_problem` tells the user what to install. */
   'sheets.programs': {
     params: none,
-    result: z.object({ printers: z.array(z.string()), split_problem: z.string().nullable(), has_snapshot_key: z.boolean() }),
+    result: z.object({
+      printers: z.array(z.string()),
+      split_problem: z.string().nullable(),
+      has_snapshot_key: z.boolean(),
+    }),
   },
   'sheets.sample': { params: none, result: z.object({ html: z.string() }) },
   /** The key bytes are overwritten after use. */

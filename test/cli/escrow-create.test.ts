@@ -310,11 +310,19 @@ describe('keys create', () => {
 it('splits the snapshot key, and the sheet’s command opens a snapshot', LONG, async () => {
   const here = open({ BLACKSTART_CREDENTIALS: 'vault', VAULT: 'a long passphrase' });
   const vault = ['--vault-passphrase-env', 'VAULT'];
-  const split = () => here.run('keys', 'create', '--snapshot-key', ...TWO_OF_THREE, '--folder', 'sheets', '--json', ...vault);
+  const split = () =>
+    here.run('keys', 'create', '--snapshot-key', ...TWO_OF_THREE, '--folder', 'sheets', '--json', ...vault);
   expect(errorOf(await split()).code).toBe('not-found');
   const { id } = await storeSnapshot(here.data, await sampleReading());
   expect(errorOf(await split()).code).toBe('waiting');
-  const stored = await here.run('credentials', 'set', 'blackstart/snapshot-key', '--value-file', here.write('key', SAMPLE_KEY), ...vault);
+  const stored = await here.run(
+    'credentials',
+    'set',
+    'blackstart/snapshot-key',
+    '--value-file',
+    here.write('key', SAMPLE_KEY),
+    ...vault,
+  );
   expect(stored.status, stored.stderr).toBe(0);
   const made = await split();
   expect(existsSync(join(here.folder, 'sheets')), made.stderr).toBe(true);

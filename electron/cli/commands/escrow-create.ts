@@ -191,7 +191,13 @@ function validateOptions({ terminal, path }: Session, options: CreateOptions): v
 async function chooseKey(session: Session, folder: DataFolder, options: CreateOptions): Promise<ChosenKey> {
   const as = options.reshare === true ? 'reshare' : options.rotate === true ? 'rotate' : 'new';
   if (options.snapshotKey === true)
-    return chooseEscrowKey(folder, { key: options.key ?? SNAPSHOT_ESCROW, title: options.title, as, from: { snapshots: true }, backups: null });
+    return chooseEscrowKey(folder, {
+      key: options.key ?? SNAPSHOT_ESCROW,
+      title: options.title,
+      as,
+      from: { snapshots: true },
+      backups: null,
+    });
   let { key } = options;
   if (key !== undefined) requireKeyForAction(folder.escrow.host, { key, as });
   const once = async (): Promise<ChosenKey> => {

@@ -74,7 +74,11 @@ export function snapshotsCommand(): CliCommand {
       const { accepted, confirmed } = catalog.history(system);
       const snapshots = all.map((snapshot, index) => ({
         ...{ id: snapshot.id, taken_at: snapshot.taken_at, confirmed_at: confirmed[snapshot.id] ?? snapshot.taken_at },
-        ...{ is_accepted: snapshot.id === accepted, folder: catalog.folderOf(snapshot), contents: contentsOf(snapshot) },
+        ...{
+          is_accepted: snapshot.id === accepted,
+          folder: catalog.folderOf(snapshot),
+          contents: contentsOf(snapshot),
+        },
         changes: compareSnapshots(all[index - 1] ?? snapshot, snapshot),
       }));
       const corrupt = catalog.ids(system).filter((id) => !all.some((one) => one.id === id));
@@ -130,7 +134,10 @@ function printResult(session: Session, result: RefreshResult): void {
   const { system, outcome, snapshot, changes, stored_bytes, error } = result;
   const headlines = {
     unchanged: terminal.paint('green', `✓ ${system}: production has not changed.`),
-    stored: terminal.paint('green', `✓ ${system}: stored a new snapshot, with ${formatBytes(stored_bytes)} of new layers.`),
+    stored: terminal.paint(
+      'green',
+      `✓ ${system}: stored a new snapshot, with ${formatBytes(stored_bytes)} of new layers.`,
+    ),
     drifted: terminal.paint('amber', `! ${system}: drift. ${describeDrift(changes) || 'This laptop has no snapshot.'}`),
     failed: terminal.paint('red', `× ${system}: the refresh failed.`),
   };
@@ -138,6 +145,8 @@ function printResult(session: Session, result: RefreshResult): void {
   if (outcome === 'stored' || changes.length > 1) printChanges(terminal, changes);
   if (error !== null) terminal.line(`  ${error}`);
   if (error !== null && snapshot !== null)
-    terminal.line(`  Snapshot ${snapshot.id} is intact. It last matched production ${formatAgo(snapshot.confirmed_at, Date.now())}.`);
+    terminal.line(
+      `  Snapshot ${snapshot.id} was kept. It last matched production ${formatAgo(snapshot.confirmed_at, Date.now())}.`,
+    );
   if (outcome === 'stored') terminal.line(`  To check it now, run: ${session.command(['ready', system])}`);
 }

@@ -5,12 +5,15 @@ import { listSystems, validRunbooksOf } from '../../engine/console/tasks/find-sy
 import { CliCommand } from '../cli-command.ts';
 import { paintAnswer, printSystem } from '../print-systems.ts';
 import { requireSystem } from '../system-argument.ts';
+import { refreshCommand, snapshotsCommand } from './system-refresh.ts';
 
 export function systemCommand(): CliCommand {
   return new CliCommand('system')
     .description('list systems, or show one with its runbooks')
     .addCommand(listCommand())
-    .addCommand(showCommand());
+    .addCommand(showCommand())
+    .addCommand(refreshCommand())
+    .addCommand(snapshotsCommand());
 }
 
 function listCommand(): CliCommand {

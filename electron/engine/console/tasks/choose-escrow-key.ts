@@ -93,7 +93,8 @@ async function chooseSnapshotKey(folder: DataFolder, choice: KeyChoice): Promise
   const restore = {
     place: null,
     packages: ['age'],
-    advice: "Each snapshot is a folder under snapshots/systems in Blackstart's data folder. In it, extract the configuration:",
+    advice:
+      "Each snapshot is a folder under snapshots/systems in Blackstart's data folder. In it, extract the configuration:",
     commands: [`mkdir config && age --decrypt -i ${KEY_FILE} ${SEALED_FILES.files} | tar -x -C config`],
   };
   return { ...chosen, restore, warnings: [] };

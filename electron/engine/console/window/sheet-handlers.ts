@@ -31,7 +31,11 @@ export class SheetHandlers {
     const { host } = folder.escrow;
     this.handlers = {
       'sheets.view': () => this.#view(),
-      'sheets.programs': () => ({ printers: listPrinters(host.env), split_problem: splitProblem(host.env), has_snapshot_key: snapshotRecipient(folder.dataDir) !== null }),
+      'sheets.programs': () => ({
+        printers: listPrinters(host.env),
+        split_problem: splitProblem(host.env),
+        has_snapshot_key: snapshotRecipient(folder.dataDir) !== null,
+      }),
       'sheets.sample': () => ({ html: sampleSheetHtml(host.clock.now()) }),
       'sheets.choose-key': async ({ is_unused: isUnused, ...choice }) => {
         this.forget();

@@ -28,21 +28,25 @@ interface Props {
   onDone(making: EscrowSetupView): void;
 }
 
+const backupsHint = (before: Props['before']): string =>
+  (before?.sets.length ?? 0) > 0 ? CHOOSE_KEY.knownBackups : CHOOSE_KEY.backups.hint;
+
+function sourcesFor(as: Props['as'], shares: number, hasSnapshotKey: boolean): [Source, ...Source[]] {
+  if (as === 'reshare') return shares > 1 ? ['shares', 'typed', 'file'] : ['typed', 'file'];
+  const sources: [Source, ...Source[]] = ['typed', 'file', 'passphrase', 'age'];
+  return as === 'new' && hasSnapshotKey ? [...sources, 'snapshots'] : sources;
+}
+
 export function ChooseKeyStep({ way, as, before, onDone }: Props) {
   const { client } = useEngine();
   const hasSnapshotKey = useQuery('sheets.programs', {}).result?.has_snapshot_key === true;
   const version = before?.versions.find(({ state }) => state === 'current');
-  const sources: Source[] =
-    as !== 'reshare'
-      ? ['typed', 'file', 'passphrase', 'age', ...(hasSnapshotKey && as === 'new' ? (['snapshots'] as const) : [])]
-      : (version?.total ?? 1) > 1
-        ? ['shares', 'typed', 'file']
-        : ['typed', 'file'];
+  const sources = sourcesFor(as, version?.total ?? 1, hasSnapshotKey);
   const { form, field } = useForm({
     backups: '',
     id: before?.key ?? '',
     title: before?.title ?? '',
-    source: sources[0] ?? 'typed',
+    source: sources[0],
     isUnused: false,
   });
   const [typed, repeated] = [usePassphrase(), usePassphrase()];
@@ -51,6 +55,7 @@ export function ChooseKeyStep({ way, as, before, onDone }: Props) {
   const { source } = form;
   const isMade = source === 'passphrase' || source === 'age';
   const isForSnapshots = source === 'snapshots';
+  const isOwnKey = !isMade && !isForSnapshots;
   const id = isForSnapshots ? SNAPSHOT_ESCROW : form.id.trim();
   const take = async (): Promise<From> => {
     if (isMade) return { generate: source };
@@ -102,12 +107,12 @@ export function ChooseKeyStep({ way, as, before, onDone }: Props) {
     >
       <div className="make-form">
         {as === 'reshare' && <Notice tone="amber">{OLD_SHEETS_STILL_WORK}</Notice>}
-        {!isForSnapshots && <div className="stack">
-          <PathField folder label={CHOOSE_KEY.backups.label} {...field('backups')} />
-          <span className="s12 t3">
-            {(before?.sets.length ?? 0) > 0 ? CHOOSE_KEY.knownBackups : CHOOSE_KEY.backups.hint}
-          </span>
-        </div>}
+        {!isForSnapshots && (
+          <div className="stack">
+            <PathField folder label={CHOOSE_KEY.backups.label} {...field('backups')} />
+            <span className="s12 t3">{backupsHint(before)}</span>
+          </div>
+        )}
         <div className="two-fields">
           {before === null && !isForSnapshots && <TextField mono {...CHOOSE_KEY.id} {...field('id')} />}
           <TextField {...CHOOSE_KEY.name} {...field('title')} />
@@ -133,7 +138,7 @@ export function ChooseKeyStep({ way, as, before, onDone }: Props) {
         )}
         {source === 'shares' && version !== undefined && <OldSheets version={version} old={old} />}
         {isMade && <p className="t2">{CHOOSE_KEY.shownOnce}</p>}
-        {!isMade && !isForSnapshots && as === 'new' && <CheckField label={CHOOSE_KEY.isUnused} {...field('isUnused')} />}
+        {isOwnKey && as === 'new' && <CheckField label={CHOOSE_KEY.isUnused} {...field('isUnused')} />}
       </div>
     </MakeFrame>
   );
