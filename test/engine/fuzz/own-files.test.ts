@@ -8,7 +8,7 @@ import { EngineError } from '../../../electron/contract/errors.ts';
 import { fillScenario } from '../../../electron/contract/scenario/fill-scenario.ts';
 import { parseEnvFile } from '../../../electron/engine/base/files/read-settings.ts';
 import { interpolate, readComposeFile } from '../../../electron/engine/system/sandbox/compose-file.ts';
-import { MissingPrerequisiteError } from '../../../electron/engine/system/sandbox/isolation-spec.ts';
+import { MissingPrerequisiteError } from '../../../electron/engine/system/sandbox/throwaway-host.ts';
 import { parseScenario } from '../../../electron/engine/recovery/tabletop/scenario/parse-scenario.ts';
 import { writeScenario } from '../../../electron/engine/recovery/tabletop/scenario/write-scenario.ts';
 import { planImport } from '../../../electron/engine/system/plan/plan-import.ts';

@@ -58,22 +58,6 @@ export function askProgram([program = '', ...args]: readonly string[], env: Envi
   });
 }
 
-/** Runs `script` in a shell when the returned function is called, or when this process exits for any reason. */
-export function runAtEnd(script: string, args: readonly string[], env: Environment): () => Promise<number> {
-  const shell = spawn('/bin/sh', ['-c', `trap '' HUP INT TERM; read -r _; ${script}`, 'sh', ...args], {
-    env,
-    cwd: '/',
-    detached: true,
-    stdio: ['pipe', 'ignore', 'ignore'],
-  });
-  const ended = endOf(shell);
-  shell.stdin.on('error', () => {});
-  return () => {
-    shell.stdin.end();
-    return ended;
-  };
-}
-
 /**
  * Starts a program that exits by itself when its stdin ends, which also happens if this process is killed.
  * @param onOutput Receives stdout and stderr.

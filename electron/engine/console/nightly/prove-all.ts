@@ -21,7 +21,7 @@ import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { WORST_FIRST } from '../../../contract/proof-tree.ts';
 import { WORKS } from '../../../contract/application.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
-import { listNightlyApplications, type NightlyApplication, proveApplication } from './prove-application.ts';
+import { listNightlyApplications, type NightlyApplication, rehearseUnattended } from './rehearse-unattended.ts';
 import { sourcesOf } from '../../backup/recognise/recognise-named.ts';
 import { warn, unknown } from '../../backup/core/outcome.ts';
 import { describeAlarm, describeLastClean, findAlarm, RANSOMWARE } from '../../../contract/comparison.ts';
@@ -115,7 +115,7 @@ async function startApplication(
   const { runbook } = application;
   request.onApplication?.(runbook);
   const start = folder.options.clock.uptime();
-  const result = await proveApplication(folder, application, request.signal).catch((thrown: unknown) =>
+  const result = await rehearseUnattended(folder, runbook, request.signal).then(({ result }) => result).catch((thrown: unknown) =>
     unknown('not-started', describeError(thrown)),
   );
   const item = toItem(runbook.front.id, WORKS, result);

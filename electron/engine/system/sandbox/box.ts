@@ -1,24 +1,42 @@
-/** The isolated environment that runs the application: a restricted file system view for a command, or containers. */
+/** What an application that is defined by a command has in common with one that is defined by a Compose file. */
 import { lstatSync, realpathSync } from 'node:fs';
 import { join, posix } from 'node:path';
+import { Readable } from 'node:stream';
 import { EngineError } from '../../../contract/errors.ts';
+import { quoteValue } from '../../../contract/quoting.ts';
 import { attempt } from '../../base/platform/attempt.ts';
-import type { ProgramAnswer } from '../../base/tool/start-attached.ts';
+import { feedAttached, type ProgramAnswer } from '../../base/tool/start-attached.ts';
 import type { IsolationSpec } from './isolation-spec.ts';
+import { enterHost, type HostPlan, type ThrowawayHost } from './throwaway-host.ts';
 
 export interface AppRuntime {
   /** The port that the application listens on, or null if `works` has no URL. */
   port: number | null;
+  /** Additional host names that lead to the application. */
+  names: readonly string[];
+  /** @throws MissingPrerequisiteError */
+  plan(): HostPlan;
   /**
-   * Verifies that isolation works, without starting the application.
+   * Verifies that the application can run on this host, without starting it.
    * @throws MissingPrerequisiteError
    */
-  check(): Promise<void>;
-  /** @returns `ended`, which resolves to a message when the application exits on its own. */
-  start(): Promise<{ ended: Promise<string> }>;
-  /** Runs a command in the application's environment. */
-  run(argv: readonly string[], service: string | undefined): Promise<ProgramAnswer>;
-  stop(): Promise<void>;
+  check(host: ThrowawayHost): Promise<void>;
+  /**
+   * Also writes `LAUNCHER`.
+   * @returns `ended`, which resolves to a message when the application exits on its own.
+   */
+  start(host: ThrowawayHost): Promise<{ ended: Promise<string> }>;
+}
+
+/** A script in the host that takes a service name, then runs a command in the application's environment. */
+export const LAUNCHER = '/run/application';
+
+export const quote = (text: string): string => `'${quoteValue(text, '|sh')}'`;
+
+/** The text is passed on stdin, because it may contain secrets. */
+export async function writeInHost(host: ThrowawayHost, path: string, text: string): Promise<void> {
+  const status = await feedAttached([...enterHost(host), 'sh', '-c', 'cat >"$0"', path], process.env, Readable.from([Buffer.from(text)]));
+  if (status !== 0) throw new EngineError('bad', `Could not write ${path} in the sandbox.`, { hint: 'Check the output above.' });
 }
 
 export function livePortOf({ address }: IsolationSpec): number | null {

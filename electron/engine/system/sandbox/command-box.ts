@@ -2,67 +2,67 @@
  * Runs an application defined by a command. It can see the installed programs, and its restored files at their
  * production paths. It cannot write anywhere else.
  */
-import { existsSync, lstatSync, readFileSync, readlinkSync, realpathSync, statSync, writeFileSync } from 'node:fs';
-import { homedir, hostname } from 'node:os';
+import { existsSync, lstatSync, readlinkSync, realpathSync } from 'node:fs';
+import { homedir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { namesInFolder } from '../../base/files/file-access.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { findProgramPath } from '../../base/tool/find-program.ts';
-import { askProgram, type AttachedProgram, startAttached } from '../../base/tool/start-attached.ts';
-import { type AppRuntime, hostsFile, lastLineOf, livePortOf, pathInCopy, relativePathWithin } from './box.ts';
-import { SOCKET_FOLDERS } from './database-bridge.ts';
-import { MissingPrerequisiteError, type IsolationSpec, requireProgram } from './isolation-spec.ts';
+import { askProgram, startAttached } from '../../base/tool/start-attached.ts';
+import { type AppRuntime, LAUNCHER, lastLineOf, livePortOf, pathInCopy, quote, relativePathWithin, writeInHost } from './box.ts';
+import type { IsolationSpec } from './isolation-spec.ts';
+import { enterHost, type HostMount, MissingPrerequisiteError } from './throwaway-host.ts';
 
-const SYSTEM = ['/usr', '/bin', '/sbin', '/lib', '/lib32', '/lib64', '/etc', '/opt', '/nix/store'];
+const SYSTEM = ['/usr', '/opt', '/nix/store'];
 const SYSTEM_PATH = '/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin';
 /** Many servers refuse to run as root. */
 const ACCOUNT = '1000';
+const AS_ACCOUNT = ['unshare', `--map-user=${ACCOUNT}`, `--map-group=${ACCOUNT}`, '--'];
 
 interface Mount {
   from: string;
   to: string;
 }
 
-export function createCommandRuntime(spec: IsolationSpec): AppRuntime {
+/** @param hasData False before the rehearsal has restored anything. */
+export function createCommandRuntime(spec: IsolationSpec, hasData: boolean): AppRuntime {
   const user = spec.user ?? 'application';
   const home = `/home/${user}`;
   const files = spec.files
     .map(({ live, copy }) => ({ from: copy, to: resolve(home, live) }))
     .toSorted((a, b) => a.to.length - b.to.length);
   const programs = [spec.argv[0] ?? '', ...spec.programs].flatMap((name) => findOnLaptop(name, spec, files));
-  const bwrap = [
-    requireProgram(spec, 'bwrap', 'bubblewrap'),
-    ...['--unshare-user', '--unshare-pid', '--unshare-ipc', '--unshare-uts', '--die-with-parent', '--new-session'],
-    ...['--uid', ACCOUNT, '--gid', ACCOUNT, '--cap-drop', 'ALL'],
-    ...['--proc', '/proc', '--dev', '/dev', '--dir', '/tmp', '--dir', '/var/tmp', '--dir', home],
-  ];
-  const shown = [...SYSTEM, ...programs.flatMap((path) => installationOf(path, spec)), ...spec.reads];
   const PATH = [...programs.map((path) => dirname(path)), SYSTEM_PATH].join(':');
-  const env = { PATH, HOME: home, USER: user, LOGNAME: user, LANG: 'C.UTF-8', ...spec.variables };
-  let inside: string[] = [];
-  let running: AttachedProgram | null = null;
+  const env = { PATH, HOME: home, USER: user, LOGNAME: user, ...spec.variables };
   return {
     port: spec.address === null ? null : (spec.port ?? livePortOf(spec)),
-    async check() {
+    names: [],
+    plan() {
       const missing = spec.reads.find((path) => !existsSync(path));
       if (missing !== undefined)
         throw new MissingPrerequisiteError(`Path ${missing} on this laptop, which the application reads.`);
-      const tried = await askProgram([...bwrap, ...readOnly(shown, []), '--', 'true'], { PATH: SYSTEM_PATH });
+      const shown = [...SYSTEM, ...programs.flatMap((path) => installationOf(path, spec)), ...spec.reads];
+      const restored = hasData ? outermost(files) : [];
+      const writable = restored.map(({ from, to }): HostMount => ['rw', from, to]);
+      return { kind: 'command', mounts: [...readOnly(shown, restored), ...writable] };
+    },
+    async check(host) {
+      const tried = await askProgram([...enterHost(host), ...AS_ACCOUNT, 'true'], spec.tools);
       if (tried.status !== 0)
-        throw new MissingPrerequisiteError(`A working bubblewrap installation. Error: ${lastLineOf(tried)}`);
+        throw new MissingPrerequisiteError(`Nested user namespaces, with util-linux 2.36 or later. Error: ${lastLineOf(tried)}`);
     },
-    async start() {
-      const mounts = [...writeOwnFiles(spec, user, home), ...(await takeOver(files, spec))];
-      const bound = mounts.flatMap(({ from, to }) => ['--bind', from, to]);
-      inside = [...bwrap, ...readOnly(shown, mounts), ...bound, '--chdir', resolve(home, spec.cwd ?? ''), '--'];
-      running = startAttached([...inside, ...spec.argv], env);
-      return { ended: running.ended.then((status) => `${spec.argv[0] ?? ''} exited with status ${status}.`) };
-    },
-    run: (argv) => askProgram([...inside, ...argv], env),
-    async stop() {
-      running?.kill();
-      await running?.ended;
+    async start(host) {
+      const launcher = [
+        `set -e; shift; as=$(command -v unshare); mkdir -p ${quote(home)}; cd ${quote(resolve(home, spec.cwd ?? ''))}`,
+        ...Object.entries(env).map(([name, value]) => `export ${quote(`${name}=${value}`)}`),
+        `exec "$as" ${AS_ACCOUNT.slice(1).join(' ')} "$@"`,
+      ];
+      await writeInHost(host, LAUNCHER, launcher.join('\n'));
+      await writeInHost(host, '/etc/passwd', `root:x:0:0::/root:/bin/sh\n${user}:x:${ACCOUNT}:${ACCOUNT}::${home}:/bin/sh\n`);
+      await writeInHost(host, '/etc/group', `root:x:0:\n${user}:x:${ACCOUNT}:\n`);
+      const { ended } = startAttached([...enterHost(host), 'sh', LAUNCHER, '', ...spec.argv], spec.tools);
+      return { ended: ended.then((status) => `${spec.argv[0] ?? ''} exited with status ${status}.`) };
     },
   };
 }
@@ -91,58 +91,28 @@ function installationOf(program: string, { folder }: IsolationSpec): string[] {
 }
 
 /** Mount points cannot be created in a read-only bind mount, so a folder that needs one is bound entry by entry. */
-function readOnly(paths: readonly string[], mounts: readonly Mount[]): string[] {
-  const isCovered = (path: string): boolean => mounts.some(({ to }) => relativePathWithin(to, path) !== null);
-  const bind = (path: string, isEntry: boolean): string[] => {
+function readOnly(paths: readonly string[], mounts: readonly Mount[]): HostMount[] {
+  const bind = (path: string, isEntry: boolean): HostMount[] => {
     const state = attempt(() => lstatSync(path));
-    if (state === null || isCovered(path) || (isEntry && (state.mode & 0o004) === 0)) return [];
+    const isCovered = mounts.some(({ to }) => relativePathWithin(to, path) !== null);
+    if (state === null || isCovered || (isEntry && (state.mode & 0o004) === 0)) return [];
     if (mounts.some(({ to }) => relativePathWithin(path, to) !== null))
       return namesInFolder(path).flatMap((name) => bind(join(path, name), true));
-    if (state.isSymbolicLink() && (isEntry || SYSTEM.includes(path))) return ['--symlink', readlinkSync(path), path];
-    return ['--ro-bind', path, path];
+    return [state.isSymbolicLink() && isEntry ? ['link', readlinkSync(path), path] : ['ro', path, path]];
   };
-  const all = [...new Set(paths.map((path) => resolve(path)))];
+  // The host has its own /bin, /lib and the like.
+  const all = [...new Set(paths.map((path) => resolve(path)))].filter((path) => !/^\/(?:s?bin|lib(?:32|64)?)(?:\/|$)/u.test(path));
   const tops = all.filter((path) => !all.some((other) => other !== path && relativePathWithin(other, path) !== null));
-  const sockets = socketsOfLaptop().filter(
-    (path) => !isCovered(path) && tops.some((top) => relativePathWithin(top, path) !== null),
-  );
-  return [...tops.flatMap((path) => bind(path, false)), ...sockets.flatMap((path) => ['--ro-bind', '/dev/null', path])];
+  return tops.flatMap((path) => bind(path, false));
 }
 
-/**
- * Unix sockets accept connections even on a read-only mount. They are listed through the parent process, which is in
- * the host's network namespace.
- */
-function socketsOfLaptop(): string[] {
-  const listed = readFileSync(`/proc/${process.ppid}/net/unix`, 'utf8').match(/(?<= )\/.*$/gmu) ?? [];
-  return [...new Set(listed)].flatMap(
-    (path) => attempt(() => (statSync(path).isSocket() ? realpathSync(path) : null)) ?? [],
-  );
-}
-
-function writeOwnFiles({ folder, hosts }: IsolationSpec, user: string, home: string): Mount[] {
-  const texts = {
-    hosts: hostsFile([hostname(), ...hosts]),
-    passwd: `root:x:0:0::/root:/bin/sh\n${user}:x:${ACCOUNT}:${ACCOUNT}::${home}:/bin/sh\n`,
-    group: `root:x:0:\n${user}:x:${ACCOUNT}:\n`,
-  };
-  for (const [name, text] of Object.entries(texts)) writeFileSync(join(folder, name), text);
-  return [
-    ...Object.keys(texts).map((name) => ({ from: join(folder, name), to: `/etc/${name}` })),
-    ...SOCKET_FOLDERS.flatMap((name) =>
-      ['/run', '/var/run'].map((run) => ({ from: join(folder, name), to: join(run, name) })),
-    ),
-  ];
-}
-
-/** Restoring as root preserves the original owners, but the application runs as a single user. */
-async function takeOver(files: readonly Mount[], { tools }: IsolationSpec): Promise<Mount[]> {
+/** @throws EngineError `bad` if a target is empty, or a symlink would lead a mount out of the restored files. */
+function outermost(files: readonly Mount[]): Mount[] {
   const tops = files.filter(({ from }) => !files.some((other) => (relativePathWithin(other.from, from) ?? '') !== ''));
   for (const { from, to } of tops) {
     if (!existsSync(pathInCopy(from, '')))
       throw new EngineError('bad', `Nothing was restored to ${to}.`, { hint: 'Add an earlier step that restores it.' });
     for (const outer of tops) pathInCopy(outer.from, relativePathWithin(outer.to, to) ?? '');
-    await askProgram(['chown', '-hR', '0:0', from], tools);
   }
   return tops;
 }

@@ -1,27 +1,20 @@
-/** Runs an application defined by a Compose file. All services run under Podman in this process's network namespace. */
-import { writeFileSync } from 'node:fs';
-import { hostname } from 'node:os';
-import { join } from 'node:path';
+/** Runs an application defined by a Compose file. All services share the network of the throwaway host. */
+import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { EngineError } from '../../../contract/errors.ts';
-import { ownedFolderMark } from '../../base/tool/owned-folder.ts';
-import { isLiving, MARKER_NAME } from '../../base/tool/process-table.ts';
-import { askProgram, type ProgramAnswer, runAtEnd, startAttached } from '../../base/tool/start-attached.ts';
-import { type AppRuntime, hostsFile, lastLineOf, livePortOf, pathInCopy } from './box.ts';
+import { askProgram, type ProgramAnswer, startAttached } from '../../base/tool/start-attached.ts';
+import { type AppRuntime, LAUNCHER, lastLineOf, livePortOf, pathInCopy, quote, writeInHost } from './box.ts';
 import { environmentOf, volumesOf } from './compose-data.ts';
 import { type ComposeService, interpolate, readComposeFile } from './compose-file.ts';
 import { SOCKET_FOLDERS } from './database-bridge.ts';
-import { MissingPrerequisiteError, type IsolationSpec, requireProgram } from './isolation-spec.ts';
+import { type IsolationSpec, requireProgram } from './isolation-spec.ts';
+import { TRY_ENGINE } from './scripts/engine.ts';
+import { enterHost, type HostPlan, MissingPrerequisiteError, type ThrowawayHost } from './throwaway-host.ts';
 
-const PREFIX = 'bs-app';
-/**
- * `$1` is the Podman binary and `$2` is the name prefix. The remaining arguments are folders whose ownership is
- * reclaimed from container users.
- */
-const REMOVE = `podman="$1"; name="$2"; shift 2
-"$podman" ps --all --quiet --filter "name=^$name" | xargs -r "$podman" rm --force --time 0 --volumes
-"$podman" volume ls --quiet | grep "^$name" | xargs -r "$podman" volume rm --force
-for folder; do chown -hR 0:0 "$folder"; done`;
+const PREFIX = 'app';
+/** The containers' ids are unknown, so everyone in the host gets access. */
+const COPY_FILES = `tar -c -C / -- ".$0" | "$@" sh -c 'tar -x --no-same-owner -C / && chmod -R a+rwX,ug-s "$0"' "$0"`;
+const COPY_IMAGE = 'image=$1; shift; "$0" save --quiet -- "$image" | "$@" docker load --quiet';
 const SERVER_IMAGES = {
   postgres: /(?:^|\/)(?:postgres(?:ql)?|postgis|pgvector|pgvecto-rs|timescaledb)(?::|@|$)/u,
   mysql: /(?:^|\/)(?:mysql|mariadb|percona(?:-server)?)(?::|@|$)/u,
@@ -29,22 +22,21 @@ const SERVER_IMAGES = {
 
 export class ComposeRuntime implements AppRuntime {
   readonly port: number | null;
+  readonly names: string[];
   readonly #order: IsolationSpec;
-  readonly #podman: string[];
-  readonly #name = `${PREFIX}-${ownedFolderMark()}`;
-  readonly #names: string[];
+  readonly #podman: string;
   readonly #services: ComposeService[];
   /** The service that listens on the port. */
   readonly #front: ComposeService | undefined;
   readonly #ends = new Map<string, Promise<number>>();
-  #remove: (() => Promise<number>) | null = null;
+  #enter: string[] = [];
 
   /** @throws MissingPrerequisiteError */
   constructor(spec: IsolationSpec, compose: NonNullable<IsolationSpec['compose']>) {
     this.#order = spec;
-    this.#podman = [requireProgram(spec, 'podman', 'podman')];
+    this.#podman = requireProgram(spec, 'podman', 'podman');
     const all = readComposeFile(compose);
-    this.#names = [hostname(), ...spec.hosts, ...all.flatMap(namesOf)];
+    this.names = all.flatMap(namesOf);
     this.#services = all.filter((service) => !this.#isReplaced(service));
     const door = spec.address === null ? undefined : this.#findDoor();
     this.#front = door?.service;
@@ -80,103 +72,84 @@ export class ComposeRuntime implements AppRuntime {
     return publishedAs(livePortOf(this.#order)) ?? publishedAs(80) ?? doors.find(({ port }) => port > 0);
   }
 
-  #ask(...words: string[]): Promise<ProgramAnswer> {
-    return askProgram([...this.#podman, ...words], this.#order.tools);
+  #ask(...argv: string[]): Promise<ProgramAnswer> {
+    return askProgram(argv, this.#order.tools);
   }
 
-  /** Publishes no ports and never pulls images. */
-  #isolation(name: string): string[] {
-    const network = [`--network=ns:/proc/${process.pid}/ns/net`, '--no-hosts', '--http-proxy=false'];
-    return [`--name=${this.#name}-${name}`, ...network, '--pull=never', '--security-opt=no-new-privileges'];
+  plan(): HostPlan {
+    return { kind: 'containers', mounts: this.#copies().map((copy) => ['disk', '-', dirname(copy)]) };
   }
 
-  #program({ image = '', entrypoint, command, user, working_dir }: ComposeService): string[] {
-    const fill = (word: string): string => this.#fill(word);
-    return [
-      ...(entrypoint ? [`--entrypoint=${JSON.stringify(entrypoint.map(fill))}`] : []),
-      ...(user === undefined ? [] : [`--user=${fill(user)}`]),
-      ...(working_dir === undefined ? [] : [`--workdir=${fill(working_dir)}`]),
-      ...['--', fill(image), ...(command ?? []).map(fill)],
-    ];
+  #copies(): string[] {
+    const all = this.#order.files.map(({ copy }) => copy);
+    return all.filter((copy) => !all.some((other) => copy.startsWith(`${other}/`)));
   }
 
-  #removeAtEnd(name: string, folders: readonly string[]): () => Promise<number> {
-    // Remove the step's marker, so the cleanup shell is not killed together with the step.
-    const env = { ...this.#order.tools, [MARKER_NAME]: undefined };
-    return runAtEnd(REMOVE, [...this.#podman, `${name}-`, ...folders], env);
-  }
-
-  async check(): Promise<void> {
-    const [first] = this.#services;
-    if (first === undefined)
+  async check(host: ThrowawayHost): Promise<void> {
+    if (this.#services.length === 0)
       throw new MissingPrerequisiteError('At least one service other than the database in the Compose file.');
-    await this.#removeLeftovers();
     for (const { name, image } of this.#services) {
       if (image === undefined)
         throw new MissingPrerequisiteError(
           `An image for service ${name} in the Compose file. Building images is not supported.`,
         );
-      if ((await this.#ask('image', 'exists', '--', this.#fill(image))).status !== 0)
+      if ((await this.#ask(this.#podman, 'image', 'exists', '--', this.#fill(image))).status !== 0)
         throw new MissingPrerequisiteError(
           `Image ${this.#fill(image)} on this laptop. Add it with podman pull or podman load.`,
         );
     }
-    this.#remove = this.#removeAtEnd(this.#name, []);
-    const made = await this.#ask('create', ...this.#isolation('trial'), ...this.#program(first));
-    const tried = made.status === 0 ? await this.#ask('init', `${this.#name}-trial`) : made;
-    await this.stop();
+    const tried = await this.#ask(...enterHost(host), 'sh', '-c', TRY_ENGINE, 'host');
     if (tried.status !== 0)
-      throw new MissingPrerequisiteError(
-        `A Podman installation that can start service ${first.name}. Error: ${lastLineOf(tried)}`,
-      );
+      throw new MissingPrerequisiteError(`A container engine that works in a user namespace. Error: ${lastLineOf(tried)}`);
   }
 
-  /** Removes containers and volumes left behind by a power failure. */
-  async #removeLeftovers(): Promise<void> {
-    const containers = await this.#ask('ps', '--all', '--format={{.Names}}');
-    if (containers.status !== 0)
-      throw new MissingPrerequisiteError(`A working Podman installation. Error: ${lastLineOf(containers)}`);
-    const names = `${containers.stdout}\n${(await this.#ask('volume', 'ls', '--quiet')).stdout}`;
-    for (const [name, pid, startTime = ''] of names.matchAll(
-      new RegExp(String.raw`^${PREFIX}-(\d+)-(\d+)(?=-)`, 'gmu'),
-    ))
-      if (!isLiving({ pid: Number(pid), startTime })) await this.#removeAtEnd(name, [])();
-  }
-
-  async start(): Promise<{ ended: Promise<string> }> {
-    const { files, folder, tools } = this.#order;
-    const copies = files
-      .map(({ copy }) => copy)
-      .filter((copy) => !files.some((other) => copy.startsWith(`${other.copy}/`)));
-    this.#remove = this.#removeAtEnd(this.#name, copies);
-    writeFileSync(join(folder, 'hosts'), hostsFile(this.#names), { mode: 0o644 });
-    const commands = new Map(this.#services.map((service) => [service, this.#commandOf(service)]));
-    // The containers' UIDs are unknown, so grant access to all. The parent folder remains inaccessible to other local
-    // users.
-    for (const copy of copies) await askProgram(['chmod', '-R', 'a+rwX,ug-s', pathInCopy(copy, '')], tools);
+  async start(host: ThrowawayHost): Promise<{ ended: Promise<string> }> {
+    this.#enter = enterHost(host);
+    const choices = this.#services.map((one) => `${namesOf(one).map(quote).join('|')}) name=${one.name} ;;`);
+    await writeInHost(host, LAUNCHER, `name=$1; shift; case $name in ${choices.join(' ')} esac; exec docker exec "${PREFIX}-$name" "$@"`);
+    const loaded = new Map<string, string>();
+    const commands = new Map<ComposeService, string[]>();
+    for (const service of this.#services) {
+      const image = this.#fill(service.image ?? '');
+      if (!loaded.has(image)) loaded.set(image, /Loaded image[^:]*: (\S+)/u.exec(await this.#copy(COPY_IMAGE, this.#podman, image))?.[1] ?? image);
+      commands.set(service, await this.#commandOf(service, loaded.get(image) ?? image, host));
+    }
+    for (const copy of this.#copies()) await this.#copy(COPY_FILES, pathInCopy(copy, ''));
     for (const service of this.#services) await this.#startService(service, commands, []);
     const front = this.#ends.get(this.#front?.name ?? '');
     const ended = front?.then((status) => `Service ${this.#front?.name ?? ''} exited with status ${status}.`);
     return { ended: ended ?? Promise.all(this.#ends.values()).then(() => 'All services have exited.') };
   }
 
-  #commandOf(service: ComposeService): string[] {
-    const { folder } = this.#order;
-    const leaveOut = (what: string): void =>
-      void process.stdout.write(`Skipped for service ${service.name}: ${what}.\n`);
+  async #copy(script: string, ...args: string[]): Promise<string> {
+    const done = await this.#ask('/bin/sh', '-c', script, ...args, ...this.#enter);
+    if (done.status === 0) return done.stdout;
+    throw new EngineError('bad', `Could not copy ${args.at(-1) ?? ''} into the sandbox: ${lastLineOf(done)}`, {
+      hint: 'Check the free disk space.',
+    });
+  }
+
+  async #commandOf(service: ComposeService, image: string, host: ThrowawayHost): Promise<string[]> {
+    const { name, entrypoint, command, user, working_dir } = service;
+    const leaveOut = (what: string): void => void process.stdout.write(`Skipped for service ${name}: ${what}.\n`);
     for (const field of service.leftOut) leaveOut(field);
-    const envFile = join(folder, `${service.name}.env`);
-    writeFileSync(envFile, environmentOf(service, this.#order, leaveOut), { mode: 0o600 });
+    await writeInHost(host, `/run/${name}.env`, environmentOf(service, this.#order, leaveOut));
     const volumes = [
-      `${join(folder, 'hosts')}:/etc/hosts:ro,z`,
-      ...SOCKET_FOLDERS.map((name) => `${join(folder, name)}:/run/${name}:z`),
-      ...volumesOf(service, this.#order, this.#name, leaveOut),
+      ...SOCKET_FOLDERS.map((folder) => `/run/${folder}:/run/${folder}`),
+      ...volumesOf(service, this.#order, PREFIX, leaveOut),
     ];
+    const [program = '', ...args] = entrypoint ?? [];
     return [
-      ...[...this.#podman, 'run', ...this.#isolation(service.name), '--log-driver=none', `--env-file=${envFile}`],
+      ...[...this.#enter, 'docker', 'run', `--name=${PREFIX}-${name}`, '--network=host', '--pull=never'],
+      ...['--security-opt=no-new-privileges', '--log-driver=none', `--env-file=/run/${name}.env`],
       ...volumes.map((volume) => `--volume=${volume}`),
       ...service.tmpfs.map((path) => `--tmpfs=${path}`),
-      ...this.#program(service),
+      ...[
+        ...(entrypoint ? [`--entrypoint=${program}`] : []),
+        ...(user === undefined ? [] : [`--user=${user}`]),
+        ...(working_dir === undefined ? [] : [`--workdir=${working_dir}`]),
+        ...['--', image, ...args, ...(command ?? [])],
+      ].map((word) => this.#fill(word)),
     ];
   }
 
@@ -192,7 +165,6 @@ export class ComposeRuntime implements AppRuntime {
       await this.#startService(needed, commands, [...waiting, service.name]);
       await this.#waitFor(needed, condition);
     }
-    if (this.#remove === null) return;
     this.#ends.set(service.name, startAttached(commands.get(service) ?? [], this.#order.tools).ended);
   }
 
@@ -209,23 +181,12 @@ export class ComposeRuntime implements AppRuntime {
       this.#fill(word),
     );
     const isHealthy = async (): Promise<boolean> =>
-      kind === 'NONE' || (await this.run(kind === 'CMD' ? words : ['sh', '-c', ...words], name)).status === 0;
+      kind === 'NONE' || (await this.#ask(...this.#enter, 'sh', LAUNCHER, name, ...(kind === 'CMD' ? words : ['sh', '-c', ...words]))).status === 0;
     while (!(await isHealthy()))
       if ((await Promise.race([ended, sleep(1000, null)])) !== null)
         throw new EngineError('bad', `Service ${name} exited, and other services depend on it.`, {
           hint: 'Check its output above.',
         });
-  }
-
-  run(argv: readonly string[], service = ''): Promise<ProgramAnswer> {
-    const name = this.#services.find((one) => namesOf(one).includes(service))?.name ?? service;
-    return this.#ask('exec', `${this.#name}-${name}`, ...argv);
-  }
-
-  async stop(): Promise<void> {
-    const remove = this.#remove;
-    this.#remove = null;
-    await remove?.();
   }
 }
 

@@ -35,7 +35,7 @@ export function volumesOf(service: ComposeService, spec: IsolationSpec, prefix: 
 
 function bind(from: string, to: string, isReadOnly: boolean): string {
   if (!existsSync(from)) mkdirSync(from, { recursive: true });
-  return `${from}:${to}:${isReadOnly ? 'ro' : 'rw'},nosuid,nodev,z`;
+  return `${from}:${to}:${isReadOnly ? 'ro' : 'rw'}`;
 }
 
 const onMachines = ({ files }: IsolationSpec): RestoredFiles[] => files.filter(({ service }) => service === '');

@@ -6,7 +6,7 @@ import { z } from 'zod';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
 import { readNamedFile } from '../../base/files/read-text-file.ts';
 import { attempt, errorMessage } from '../../base/platform/attempt.ts';
-import { MissingPrerequisiteError } from './isolation-spec.ts';
+import { MissingPrerequisiteError } from './throwaway-host.ts';
 
 const Text = z.union([z.string(), z.number(), z.boolean()]).transform(String);
 const Words = z.union([z.string().transform(splitWords), z.array(Text)]);

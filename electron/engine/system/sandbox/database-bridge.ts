@@ -2,7 +2,7 @@
  * Exposes the temporary databases at their production addresses inside the application's network namespace. Any
  * password is accepted.
  */
-import { chmodSync, mkdirSync, readFileSync } from 'node:fs';
+import { chmodSync, readFileSync } from 'node:fs';
 import { connect, createServer, type Socket } from 'node:net';
 import { dirname, join } from 'node:path';
 import { SOCKET_PORT } from '../../backup/contents/postgres/server.ts';
@@ -24,7 +24,6 @@ const LET_ROLES_IN = `DO $$ DECLARE name text; BEGIN
 
 /** The working directory must be the spec's `folder`, because an absolute socket path may be too long. */
 export async function bridgeDatabases({ postgres, mysql }: IsolationSpec): Promise<void> {
-  for (const name of SOCKET_FOLDERS) mkdirSync(name, { recursive: true });
   for (const { server } of postgres) {
     const session = await SqlSession.open({ host: server, port: SOCKET_PORT, user: 'postgres', database: 'postgres' });
     await session.run(LET_ROLES_IN).finally(() => session.close());

@@ -1,14 +1,14 @@
-/** Implements `blackstart isolated`, which rehearsal steps use to start and query an application. */
+/** Implements `blackstart isolated`, which runs the `application` of a system file on a throwaway host. */
+import { text } from 'node:stream/consumers';
 import { describeError } from '../../../contract/errors.ts';
 import type { ProgramAnswer } from '../../base/tool/start-attached.ts';
-import { sendRequest } from './control.ts';
-import { MissingPrerequisiteError, type IsolationSpec, parseIsolationArgs, requireProgram } from './isolation-spec.ts';
-
-const DONE: ProgramAnswer = { status: 0, stdout: '', stderr: '' };
+import { type IsolationSpec, parseIsolationArgs } from './isolation-spec.ts';
+import { askApplication, stopApplication } from './running-application.ts';
+import { MissingPrerequisiteError } from './throwaway-host.ts';
 
 /**
  * `check` takes the same arguments as `start`. If isolation is not possible, it fails with one line that names the
- * missing prerequisite.
+ * missing prerequisite. `start` runs `bridge` inside the host's network.
  */
 export async function runIsolatedTool(
   [verb, ...args]: readonly string[],
@@ -16,34 +16,24 @@ export async function runIsolatedTool(
 ): Promise<ProgramAnswer> {
   try {
     const spec = parseIsolationArgs(args, env);
-    const { folder, argv, isHttp, service } = spec;
-    if (verb === 'stop') return (await sendRequest(folder, { do: 'stop' })) ?? DONE;
-    if (verb === 'ask')
-      return (
-        (await sendRequest(folder, { do: 'ask', argv, isHttp, service })) ?? failure('The application is not running.')
-      );
-    if (folder === '' || (verb !== 'start' && verb !== 'check'))
-      return failure('This command is only for use by rehearsal steps.');
-    await isolate(spec, verb);
-    return DONE;
+    if (spec.folder === '') return failure(ONLY_FOR_STEPS);
+    if (verb === 'ask') return (await askApplication(spec)) ?? failure('The application is not running.');
+    if (verb === 'stop') await stopApplication(spec.folder);
+    else if (verb === 'bridge') await bridge(spec);
+    else if (verb === 'start' || verb === 'check') await (await import('./supervise.ts')).supervise(spec, verb, args);
+    else return failure(ONLY_FOR_STEPS);
+    return { status: 0, stdout: '', stderr: '' };
   } catch (thrown) {
     return failure(thrown instanceof MissingPrerequisiteError ? thrown.message : describeError(thrown));
   }
 }
 
+const ONLY_FOR_STEPS = 'This command is only for use by rehearsal steps.';
 const failure = (why: string): ProgramAnswer => ({ status: 1, stdout: '', stderr: `${why}\n` });
 
-/** Imports the startup modules lazily, because `ask` runs frequently and does not need them. */
-async function isolate(spec: IsolationSpec, verb: 'start' | 'check'): Promise<void> {
-  await (await import('./own-network.ts')).enterNetworkNamespace(spec);
-  if (spec.mysql.length > 1)
-    throw new MissingPrerequisiteError(
-      'An application with at most one MySQL database. Specify it in application.data.',
-    );
-  if (spec.address !== null) requireProgram(spec, 'curl', 'curl');
-  const box =
-    spec.compose === undefined
-      ? (await import('./command-box.ts')).createCommandRuntime(spec)
-      : new (await import('./compose-box.ts')).ComposeRuntime(spec, spec.compose);
-  await (verb === 'check' ? box.check() : (await import('./supervise.ts')).supervise(spec, box));
+async function bridge(spec: IsolationSpec): Promise<void> {
+  process.chdir(spec.folder);
+  await (await import('./database-bridge.ts')).bridgeDatabases(spec);
+  process.stdout.write('ready\n');
+  await text(process.stdin);
 }

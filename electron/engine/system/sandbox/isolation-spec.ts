@@ -4,8 +4,6 @@ import { EngineError } from '../../../contract/errors.ts';
 import { findProgramPath } from '../../base/tool/find-program.ts';
 import { MissingPrerequisiteError } from './throwaway-host.ts';
 
-export { MissingPrerequisiteError };
-
 /** Maps each option to the number of arguments that it takes. */
 const OPTIONS: Readonly<Record<string, number>> = {
   ...{ '--in': 1, '--address': 1, '--port': 1, '--host': 1, '--instead-of': 1, '--http': 0, '--service': 1 },

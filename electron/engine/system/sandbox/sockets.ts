@@ -22,20 +22,3 @@ export function readBytes(socket: Socket, count: number): Promise<Buffer> {
     look();
   });
 }
-
-/** Leaves the socket open for a reply. */
-export function readToEnd(socket: Socket): Promise<string> {
-  let text = '';
-  socket.setEncoding('utf8').on('data', (piece: string) => (text += piece));
-  return new Promise((resolve, reject) => socket.on('error', reject).once('end', () => resolve(text)));
-}
-
-/** Returns whether the socket emits `event` within a few seconds, then closes it. */
-export async function reaches(socket: Socket, event: 'connect' | 'secureConnect'): Promise<boolean> {
-  const isReached = await new Promise<boolean>((resolve) => {
-    socket.setTimeout(5_000, () => resolve(false));
-    socket.on('error', () => resolve(false)).once(event, () => resolve(true));
-  });
-  socket.destroy();
-  return isReached;
-}

@@ -3,9 +3,11 @@ import { join } from 'node:path';
 import { describeError, EngineError } from '../../../contract/errors.ts';
 import type { ScratchSpec } from '../../../contract/front-matter.ts';
 import type { Snapshot } from '../../../contract/snapshot.ts';
-import { askProgram } from '../../base/tool/start-attached.ts';
+import { askProgram, type ProgramAnswer } from '../../base/tool/start-attached.ts';
 import { SnapshotCatalog } from '../snapshot/catalog.ts';
+import { lastLineOf } from './box.ts';
 import { type Laptop, SandboxServer } from './sandbox-server.ts';
+import { TRY_ENGINE } from './scripts/engine.ts';
 import {
   enterHost,
   type HostPlan,
@@ -24,8 +26,11 @@ done`;
 const MISSING_PROGRAMS = `command -v curl >/dev/null || echo curl
 [ "$0" != containers ] || docker compose version >/dev/null 2>&1 || echo 'Docker Compose or podman-compose'`;
 
-/** @throws MissingPrerequisiteError for this laptop, or EngineError `refused` for a sandbox server. */
-export async function startHostFor({ system, runs, on }: HostSpec, laptop: Laptop): Promise<ThrowawayHost> {
+/**
+ * @param isTrial Whether to test that the latest snapshot can run there.
+ * @throws MissingPrerequisiteError for this laptop, or EngineError `refused` for a sandbox server.
+ */
+export async function startHostFor({ system, runs, on }: HostSpec, laptop: Laptop, isTrial: boolean): Promise<ThrowawayHost> {
   const snapshots = new SnapshotCatalog(laptop.dataDir).list(system).toSorted((a, b) => a.id.localeCompare(b.id));
   const folders = snapshots.flatMap(({ data }) => data.flatMap(({ kind, path }) => (kind === 'folder' && path) || []));
   const plan: HostPlan = { kind: runs, mounts: [...new Set(folders)].toSorted().map((path) => ['disk', '-', path]) };
@@ -34,19 +39,7 @@ export async function startHostFor({ system, runs, on }: HostSpec, laptop: Lapto
   let host: ThrowawayHost | undefined;
   try {
     host = await (server?.start(plan) ?? startLocalHost(plan, join(laptop.dataDir, 'scratch'), laptop.env));
-    const enter = enterHost(host);
-    const inside = async (...args: string[]): Promise<string> =>
-      server === null
-        ? (await askProgram([...enter, 'sh', '-c', ...args], laptop.env)).stdout
-        : (await server.ask(...enter.slice(1), 'sh', '-c', ...args)).stdout.text;
-    const latest = snapshots.at(-1);
-    const packages = latest?.runtime.kind === 'systemd' ? latest.runtime.packages.map(({ name }) => name) : [];
-    const missing = (await inside(`${MISSING_PROGRAMS}\n${MISSING_PACKAGES}`, runs, ...packages)).trim();
-    const where = server?.name ?? 'this laptop';
-    const lacking =
-      (latest && findMismatch(latest, host, where)) ??
-      (missing === '' ? null : `Packages on ${where}. Install: ${missing.split('\n').join(', ').slice(0, 400)}.`);
-    if (lacking !== null) throw new MissingPrerequisiteError(lacking);
+    if (isTrial) await requireFit(host, runs, snapshots.at(-1), server ?? laptop);
     return host;
   } catch (thrown) {
     await host?.stop();
@@ -55,6 +48,25 @@ export async function startHostFor({ system, runs, on }: HostSpec, laptop: Lapto
       hint: 'Fix this, or remove the server from "rehearsal.places" to rehearse on this laptop.',
     });
   }
+}
+
+async function requireFit(host: ThrowawayHost, runs: HostSpec['runs'], latest: Snapshot | undefined, on: SandboxServer | Laptop): Promise<void> {
+  const where = on instanceof SandboxServer ? on.name : 'this laptop';
+  const inside = async (...args: string[]): Promise<ProgramAnswer> => {
+    const argv = [...enterHost(host), 'sh', '-c', ...args];
+    if (!(on instanceof SandboxServer)) return askProgram(argv, on.env);
+    const { ok, stdout, stderr } = await on.ask(...argv.slice(1));
+    return { status: ok ? 0 : 1, stdout: stdout.text, stderr: stderr.text };
+  };
+  const mismatch = latest === undefined ? null : findMismatch(latest, host, where);
+  if (mismatch !== null) throw new MissingPrerequisiteError(mismatch);
+  const packages = latest?.runtime.kind === 'systemd' ? latest.runtime.packages.map(({ name }) => name) : [];
+  const missing = (await inside(`${MISSING_PROGRAMS}\n${MISSING_PACKAGES}`, runs, ...packages)).stdout.trim();
+  if (missing !== '')
+    throw new MissingPrerequisiteError(`Packages on ${where}. Install: ${missing.split('\n').join(', ').slice(0, 400)}.`);
+  const tried = runs === 'containers' ? await inside(TRY_ENGINE, 'bridge') : null;
+  if (tried !== null && tried.status !== 0)
+    throw new MissingPrerequisiteError(`A container engine on ${where} that works in a user namespace. Error: ${lastLineOf(tried)}`);
 }
 
 function findMismatch({ host, images, data }: Snapshot, sandbox: ThrowawayHost, where: string): string | null {

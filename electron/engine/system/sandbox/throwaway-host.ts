@@ -35,6 +35,7 @@ export type Keeper = (onOutput: (text: string) => void) => { ended: Promise<unkn
 
 export const hostArgs = ({ kind, mounts }: HostPlan): string[] => [kind, ...mounts.flat()];
 export const enterHost = ({ path }: Pick<ThrowawayHost, 'path'>): string[] => ['/bin/sh', `${path}/enter`, '--'];
+export const enterNetwork = (host: Pick<ThrowawayHost, 'path'>): string[] => enterHost(host).with(-1, '--network');
 
 /** @throws MissingPrerequisiteError */
 export async function startLocalHost(

@@ -19,7 +19,7 @@ function project(service: string) {
   const order = parseIsolationArgs(['--project', '/srv/shop', '--files', 'data', '', '/srv/shop', copy], {});
   const left = [...web.leftOut];
   const leaveOut = (what: string): void => void left.push(what);
-  const volumes = () => volumesOf(web, order, 'scratch', leaveOut).map((one) => one.replace(/:r[wo],.*/u, ''));
+  const volumes = () => volumesOf(web, order, 'scratch', leaveOut).map((one) => one.replace(/:r[wo]$/u, ''));
   return { folder, file, copy, left, volumes, environment: () => environmentOf(web, order, leaveOut) };
 }
 

@@ -95,7 +95,8 @@ async function findMissingPrerequisite(
     typeof text === 'string' ? [[name, fillForDisplay(text, names)] as const] : [],
   );
   const tools = withToolbox(toolEnvironment(processEnv, frozen.runbook.front.env_pass ?? []), dataDir);
-  const { problem } = await runQuietly(showArgv(run.with(2, 'check'), names), {
+  // The working folder does not exist yet, but its location determines that of the host.
+  const { problem } = await runQuietly(showArgv(run.with(2, 'check').with(4, '{{data_dir}}/scratch/-/-'), names), {
     cwd: '/',
     env: { ...tools, ...Object.fromEntries(own) },
     marker: `application/${process.pid}/${performance.now()}`,

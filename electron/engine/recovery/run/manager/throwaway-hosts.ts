@@ -18,11 +18,12 @@ export async function startSystemHost(
   spec: HostSpec,
   laptop: Laptop,
   names: TemplateVariables,
+  isTrial = false,
 ): Promise<ThrowawayHost> {
   const { dataDir, processEnv, runTool } = laptop;
   const { startHostFor } = await import('../../../system/sandbox/system-host.ts');
   const env = withToolbox(toolEnvironment(processEnv, []), dataDir);
-  return startHostFor({ ...spec, on: spec.on && showArgv(spec.on, names) }, { dataDir, runTool, env });
+  return startHostFor({ ...spec, on: spec.on && showArgv(spec.on, names) }, { dataDir, runTool, env }, isTrial);
 }
 
 /** Leaves out the steps that this laptop cannot rehearse, so that they count as not verified instead of failed. */
@@ -51,7 +52,7 @@ async function findWhatHostsLack({ root, calls }: RunSnapshot, laptop: Laptop): 
   for (const { runbook, params } of [root, ...Object.values(calls)])
     for (const spec of Object.values(runbook.front.scratch ?? {}).filter((one) => one.kind === 'host'))
       try {
-        await (await startSystemHost(spec, laptop, { values: params, captures: new Set() })).stop();
+        await (await startSystemHost(spec, laptop, { values: params, captures: new Set() }, true)).stop();
       } catch (thrown) {
         if (thrown instanceof MissingPrerequisiteError) return thrown.message;
         throw thrown;

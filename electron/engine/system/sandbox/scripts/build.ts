@@ -18,7 +18,9 @@ docker|containerd|containers|cni|NetworkManager|network|letsencrypt|postgresql|e
 export const BUILD = String.raw`${ID_FUNCTIONS}
 stage=$1 kind=$2; shift
 if [ "$stage" = start ]; then
-  [ "$kind" != command ] || exec unshare --map-root-user --mount sh "$0" 0 "$@"
+  # One id is enough for a command, but it must not be that of the machine's root.
+  [ "$kind" != command ] || { [ "$(id -u)" = 0 ] && grep -q ' 4294967295$' /proc/self/uid_map; } ||
+    exec unshare --map-root-user --mount sh "$0" 0 "$@"
   : >subordinate
   # The range for root is one that neither useradd nor systemd assigns.
   [ "$(id -u)" = 0 ] && first=$(first_id /etc/subuid) || first=1
@@ -55,6 +57,8 @@ cp boot root/run/boot
 [ "$first" = 0 ] || chown -hR "$first:$first" root disk
 
 share() {
+  [ ! -h "root$3" ] || rm "root$3"
+  case $(realpath -m "root$3") in "$(pwd -P)"/root/*) ;; *) fail "A path without symlinks instead of $3." ;; esac
   if [ -d "$2" ]; then mkdir -p "root$3"; else mkdir -p "$(dirname "root$3")"; [ -e "root$3" ] || : >"root$3"; fi
   mount --rbind "$2" "root$3"
   [ "$1" = rw ] || findmnt -Rlno TARGET "$PWD/root$3" | while read -r point; do mount -o remount,bind,ro "$point"; done
@@ -74,7 +78,8 @@ fi
 [ "$kind" != systemd ] || for path in /var/lib/dpkg /var/lib/rpm; do [ ! -d $path ] || share ro $path $path; done
 while [ $# -gt 0 ]; do
   case $1 in
-    ro|rw) share "$@" ;;
+    ro) share "$@" ;;
+    rw) chown -hR "$first:$first" "$2"; share "$@" ;;
     link) mkdir -p "$(dirname "root$3")"; ln -sfn "$2" "root$3" ;;
   esac
   shift 3
@@ -111,10 +116,7 @@ echo 0 >/proc/sys/net/ipv4/ip_unprivileged_port_start || true
 mount --rbind /tmp /tmp; cd /tmp
 mount -t proc proc proc; mount --rbind dev dev
 mount -t devpts -o newinstance,ptmxmode=666 devpts dev/pts; mount -t tmpfs shm dev/shm
-if [ "$kind" = command ]; then
-  # With a single id, the host's root may be the laptop's root, who owns these files.
-  for path in sys sysrq-trigger irq bus; do [ ! -e proc/$path ] || mount --bind -o ro proc/$path proc/$path; done
-else
+if [ "$kind" != command ]; then
   mount -t sysfs sysfs sys; mount -t cgroup2 cgroup2 sys/fs/cgroup
   mount --rbind run run
 fi

@@ -74,3 +74,9 @@ case $kind in
     ;;
 esac
 `;
+
+/** Runs a container on the network `$0`, and leaves the engine empty. */
+export const TRY_ENGINE = String.raw`set -e
+tar -c -C / $(for name in bin lib lib64; do [ ! -h /$name ] || echo $name; done) etc/hostname | docker import - localhost/trial >/dev/null
+docker run --rm --network="$0" $(for path in /usr /bin /lib /lib64; do [ -h $path ] || [ ! -d $path ] || echo "--volume=$path:$path:ro"; done) localhost/trial /bin/true
+docker rmi localhost/trial >/dev/null`;

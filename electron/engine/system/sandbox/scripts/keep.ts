@@ -64,7 +64,7 @@ read -r pid started <"${'$'}{0%/*}/pid" 2>/dev/null && read -r row 2>/dev/null <
 is_host() { set -f; set -- ${'$'}{row##*) }; set +f; [ $# -gt 20 ] && [ "${'$'}{20}" = "$started" ]; }
 is_host || { echo 'The sandbox host is not running.' >&2; exit 255; }
 [ -e "${'$'}{0%/*}/subordinate" ] && as= || as=--preserve-credentials
-[ "$1" != --network ] || { shift; [ "$(id -u)" = 0 ] && exec nsenter -t "$pid" -n "$@"; exec nsenter -t "$pid" -U -n --preserve-credentials --keep-caps "$@"; }
+[ "$1" != --network ] || { shift; [ "$(id -u)" = 0 ] && exec nsenter -t "$pid" -n "$@"; exec nsenter -t "$pid" -U -n --preserve-credentials "$@"; }
 enter="nsenter -t $pid -U -m -p -n -u -i -C $as env -i HOME=/root USER=root LOGNAME=root LANG=C.UTF-8 PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 while [ "$1" = --file ]; do
   $enter sh -c 'umask 066; mkdir -p "${'$'}{0%/*}" && cat >"$0.$$" && chmod 644 "$0.$$" && mv "$0.$$" "$0"' "$2" <"$2" || exit

@@ -1,13 +1,17 @@
-/** Tests nightly that the application starts with the latest backups, by running the automated part of a rehearsal. */
+/** Runs the automated part of a rehearsal without a person, to test that the application starts with the latest backups. */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ProbeResult } from '../../../contract/readiness.ts';
 import type { RunState } from '../../../contract/run/state.ts';
 import type { Runbook, SignatureState, Step } from '../../../contract/runbook.ts';
+import { endingWhenKilled } from '../../base/tool/end-when-killed.ts';
+import { SshTransport } from '../../base/tool/ssh/ssh-transport.ts';
+import { rebuilds } from '../../system/definition/rehearsed-steps.ts';
 import { withNodeLauncher } from '../../base/tool/installation.ts';
 import { createRunTool } from '../../base/tool/run-tool.ts';
 import { createTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
 import { openJournal } from '../../record/journal/open-journal.ts';
+import { createHostKeyReader } from '../../record/journal/host-keys.ts';
 import { createPeople } from '../../record/people/people.ts';
 import { isOfApplication, placesIn } from '../../recovery/run/manager/leave-out-application.ts';
 import { RunManager } from '../../recovery/run/manager/run-manager.ts';
@@ -21,6 +25,8 @@ export interface NightlyApplication {
   runbook: Runbook;
   signature: SignatureState;
 }
+
+const UNASKED = { approve: undefined, point_of_no_return: undefined, on_fail: undefined, alternate: undefined };
 
 const asRehearsed = (step: Step): Pick<Step, 'block'> => ({ block: step.rehearsed ?? step.block });
 const startsApplication = ({ steps }: Runbook): boolean => steps.map(asRehearsed).some(isOfApplication);
@@ -41,28 +47,30 @@ export function listNightlyApplications(folder: DataFolder): NightlyApplication[
   return [...systems.values()].flatMap((all) => all.toSorted((a, b) => rank(b) - rank(a)).slice(0, 1));
 }
 
-/** The result never includes application output or responses, because they may contain restored data. */
-export async function proveApplication(
-  folder: DataFolder,
-  { runbook, signature }: NightlyApplication,
-  signal: AbortSignal,
-): Promise<ProbeResult> {
-  if (signature.state !== 'signed')
-    return unknown(
+export interface UnattendedRehearsal {
+  /** `fail` is the fault of the snapshot or the data. It never quotes the application, which may print restored data. */
+  result: ProbeResult;
+  /** Null if nothing was started. */
+  run: RunState | null;
+}
+
+/** For a runbook that rebuilds its system, or that starts its `application`. */
+export async function rehearseUnattended(folder: DataFolder, runbook: Runbook, signal: AbortSignal): Promise<UnattendedRehearsal> {
+  const notStarted = (result: ProbeResult): UnattendedRehearsal => ({ result, run: null });
+  if (folder.library.find(runbook.path).signature.state !== 'signed')
+    return notStarted(unknown(
       'runbook-changed',
       'The nightly run only starts an application from a signed runbook. To sign it, run: blackstart runbook add PATH --sign',
-    );
-  if (!startsApplication(runbook))
-    return unknown(
+    ));
+  if (!rebuilds(runbook.steps) && !startsApplication(runbook))
+    return notStarted(unknown(
       'not-started',
       'No rehearsal of this system starts the application. The runbook needs a "works" step and must not use a sandbox for the application data.',
-    );
+    ));
   const scratch = createTemporaryFolder(join(folder.dataDir, 'scratch'));
-  return judge(
-    await removeAfter(scratch, () => rehearseInOwnFolder(folder, runbook, scratch, signal)),
-    runbook,
-    signal,
-  );
+  const run = await removeAfter(scratch, () => rehearseInOwnFolder(folder, runbook, scratch, signal));
+  if (signal.aborted) return { result: unknown('cancelled', 'The restore test was cancelled.'), run };
+  return { result: (rebuilds(runbook.steps) ? judgeRebuild : judgeApplication)(run, runbook), run };
 }
 
 /** Uses a separate journal, so the run does not count as an exercise and its lock cannot block a recovery. */
@@ -75,6 +83,8 @@ async function rehearseInOwnFolder(
   const { dataDir, clock, nodePath, launcher, env } = folder.options;
   const journal = openJournal({ dataDir: scratch, clock });
   const people = createPeople(journal);
+  const onLaptop = withNodeLauncher(createRunTool({ node: nodePath }), { launcher, node: nodePath });
+  const ssh = new SshTransport({ runTool: onLaptop, processEnv: env, acceptedKeys: createHostKeyReader(folder.journal) });
   const runs = new RunManager({
     ...{
       clock,
@@ -86,10 +96,10 @@ async function rehearseInOwnFolder(
       processEnv: env,
       keychain: folder.credentials,
     },
-    runTool: withNodeLauncher(createRunTool({ node: nodePath }), { launcher, node: nodePath }),
+    runTool: endingWhenKilled(ssh.runTool),
     findRunbook(wanted) {
       const found = folder.library.find(wanted);
-      return { ...found, runbook: withAutomatedStepsOnly(found.runbook) };
+      return { ...found, runbook: (rebuilds(found.runbook.steps) ? withoutPeople : withAutomatedStepsOnly)(found.runbook) };
     },
     readiness: () => 'READY',
   });
@@ -99,7 +109,10 @@ async function rehearseInOwnFolder(
     rmSync(live.runDir, { recursive: true, force: true });
     return live.runState;
   } finally {
-    await runs.close().finally(() => journal.close());
+    await runs.close().finally(() => {
+      ssh.close();
+      journal.close();
+    });
   }
 }
 
@@ -110,17 +123,48 @@ function withAutomatedStepsOnly(runbook: Runbook): Runbook {
     .slice(0, all.findLastIndex(isOfApplication) + 1 || undefined)
     .filter(isAutomated)
     .map((step, index, kept) => {
-      const unasked = { approve: undefined, point_of_no_return: undefined, on_fail: undefined, alternate: undefined };
       return {
         ...step,
         needs: kept
           .slice(0, index)
           .slice(-1)
           .map(({ id }) => id),
-        block: { ...step.block, ...unasked },
+        block: { ...step.block, ...UNASKED },
       };
     });
   return { ...runbook, steps, phases: [], audiences: [], front: { ...runbook.front, pace: undefined } };
+}
+
+/**
+ * Leaves out every step that needs a person or is not confined to a sandbox. Without a throwaway host nothing runs,
+ * because the nightly run has already restored the backups.
+ */
+function withoutPeople(runbook: Runbook): Runbook {
+  const steps = runbook.steps.map((step) => {
+    const block = { ...(step.hosted ?? step.rehearsed ?? step.block), ...UNASKED };
+    const rehearsal = block.kind === 'decide' ? 'skip' : 'simulate';
+    const leftOut = { ...step.block, ...UNASKED, modes: { rehearsal }, proven_by: block.proven_by } as const;
+    const isSafe = block.at?.verb !== undefined || block.at?.does === 'restore' || block.at?.confined === true;
+    return { ...step, rehearsed: leftOut, hosted: isSafe && ['run', 'wait', 'check'].includes(block.kind) ? block : leftOut };
+  });
+  return { ...runbook, steps, audiences: [], front: { ...runbook.front, pace: undefined } };
+}
+
+function judgeRebuild({ order, aborted }: RunState, { front }: Runbook): ProbeResult {
+  const next = `For details, run: blackstart rehearse ${front.id}`;
+  const failed = order.find(({ state, attempts }) => state === 'failed' && attempts > 0);
+  const at = failed?.plan.block.at;
+  // The backups have their own checks, and the first step also fails for reasons such as a locked key.
+  if (failed !== undefined && failed.missing.length === 0 && at?.does !== 'restore' && at?.verb !== 'check-target')
+    return fail(`The rebuild does not work with the latest snapshot and backups: step ${failed.plan.path} failed. ${next}`);
+  const check = order.findLast(({ plan: { block } }) => block.at?.verb === 'health-check');
+  if (check?.state === 'succeeded' && !check.simulated)
+    return pass('The system was rebuilt from the latest snapshot and backups, and passed its health check.');
+  if (check?.plan.block.modes?.rehearsal === 'simulate')
+    return unknown('not-started', `The rebuild was not rehearsed. Requires: ${check.plan.block.proven_by ?? ''}`);
+  const open = failed ?? order.find(({ state }) => state !== 'succeeded' && state !== 'skipped');
+  const why = open === undefined ? 'the runbook has no automated health check' : `step ${open.plan.path} did not complete`;
+  return unknown('not-started', aborted ?? `The rebuild was not verified: ${why}. ${next}`);
 }
 
 function isAutomated(step: Step): boolean {
@@ -134,8 +178,7 @@ function isAutomated(step: Step): boolean {
   );
 }
 
-function judge({ order, aborted }: RunState, { front }: Runbook, signal: AbortSignal): ProbeResult {
-  if (signal.aborted) return unknown('cancelled', 'The restore test was cancelled.');
+function judgeApplication({ order, aborted }: RunState, { front }: Runbook): ProbeResult {
   const own = order.filter(({ plan }) => isOfApplication(plan));
   const left = own.find(({ plan }) => plan.block.modes?.rehearsal === 'simulate');
   if (left !== undefined)
