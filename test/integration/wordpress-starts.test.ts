@@ -1,16 +1,17 @@
 // @needs mariadb
 // @long
 /**
- * Tests that a rehearsal starts a real WordPress from its Compose file under Podman, on its restored MariaDB database
+ * Tests that a rehearsal starts a real WordPress from its Compose file and Podman's image, on its restored MariaDB database
  * and files.
  */
 import { execFileSync, spawn } from 'node:child_process';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import {
   folderOfTest,
   listenOnHost,
+  processesNaming,
   REHEARSE,
   rehearse,
   WORKS_STEP,
@@ -136,6 +137,7 @@ it.runIf(isLongRun)(
     for (const what of ['privileged', 'network_mode', `mount ${site.folder}`])
       expect(good.printed).toContain(`Skipped for service wordpress: ${what}.`);
     expect(leftInPodman()).toBe('');
+    expect(readdirSync(join(cli.data, 'scratch'))).toEqual([]);
 
     const empty = { id: 'empty', kind: 'sql', on: 'db', query: 'TRUNCATE wp_options' };
     const emptied = await rehearse(cli, system, STEPS.toSpliced(3, 0, empty));
@@ -147,9 +149,10 @@ it.runIf(isLongRun)(
       stdio: 'ignore',
     });
     onTestFinished(() => void child.kill('SIGKILL'));
-    await expect.poll(leftInPodman, { timeout: 240_000, interval: 3000 }).toContain('-cache');
+    const servers = (): string[] => processesNaming('extension=mysqli');
+    await expect.poll(servers, { timeout: 240_000, interval: 1000 }).not.toEqual([]);
     child.kill('SIGKILL');
-    await expect.poll(leftInPodman, { interval: 2000 }).toBe('');
+    await expect.poll(() => [...servers(), ...readdirSync(join(cli.data, 'scratch'))], { interval: 1000 }).toEqual([]);
 
     writeFileSync(compose, readFileSync(compose, 'utf8').replace(IMAGE, 'localhost/absent'));
     const lacking = await rehearse(cli, system, STEPS);

@@ -115,9 +115,9 @@ async function startApplication(
   const { runbook } = application;
   request.onApplication?.(runbook);
   const start = folder.options.clock.uptime();
-  const result = await rehearseUnattended(folder, runbook, request.signal).then(({ result }) => result).catch((thrown: unknown) =>
-    unknown('not-started', describeError(thrown)),
-  );
+  const result = await rehearseUnattended(folder, runbook, request.signal)
+    .then(({ result }) => result)
+    .catch((thrown: unknown) => unknown('not-started', describeError(thrown)));
   const item = toItem(runbook.front.id, WORKS, result);
   const brief =
     result.outcome === 'fail' ? 'FAILED (the application does not work with the restored data)' : item.brief;

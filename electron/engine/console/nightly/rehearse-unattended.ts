@@ -55,18 +55,26 @@ export interface UnattendedRehearsal {
 }
 
 /** For a runbook that rebuilds its system, or that starts its `application`. */
-export async function rehearseUnattended(folder: DataFolder, runbook: Runbook, signal: AbortSignal): Promise<UnattendedRehearsal> {
+export async function rehearseUnattended(
+  folder: DataFolder,
+  runbook: Runbook,
+  signal: AbortSignal,
+): Promise<UnattendedRehearsal> {
   const notStarted = (result: ProbeResult): UnattendedRehearsal => ({ result, run: null });
   if (folder.library.find(runbook.path).signature.state !== 'signed')
-    return notStarted(unknown(
-      'runbook-changed',
-      'The nightly run only starts an application from a signed runbook. To sign it, run: blackstart runbook add PATH --sign',
-    ));
+    return notStarted(
+      unknown(
+        'runbook-changed',
+        'The nightly run only starts an application from a signed runbook. To sign it, run: blackstart runbook add PATH --sign',
+      ),
+    );
   if (!rebuilds(runbook.steps) && !startsApplication(runbook))
-    return notStarted(unknown(
-      'not-started',
-      'No rehearsal of this system starts the application. The runbook needs a "works" step and must not use a sandbox for the application data.',
-    ));
+    return notStarted(
+      unknown(
+        'not-started',
+        'No rehearsal of this system starts the application. The runbook needs a "works" step and must not use a sandbox for the application data.',
+      ),
+    );
   const scratch = createTemporaryFolder(join(folder.dataDir, 'scratch'));
   const run = await removeAfter(scratch, () => rehearseInOwnFolder(folder, runbook, scratch, signal));
   if (signal.aborted) return { result: unknown('cancelled', 'The restore test was cancelled.'), run };
@@ -84,7 +92,11 @@ async function rehearseInOwnFolder(
   const journal = openJournal({ dataDir: scratch, clock });
   const people = createPeople(journal);
   const onLaptop = withNodeLauncher(createRunTool({ node: nodePath }), { launcher, node: nodePath });
-  const ssh = new SshTransport({ runTool: onLaptop, processEnv: env, acceptedKeys: createHostKeyReader(folder.journal) });
+  const ssh = new SshTransport({
+    runTool: onLaptop,
+    processEnv: env,
+    acceptedKeys: createHostKeyReader(folder.journal),
+  });
   const runs = new RunManager({
     ...{
       clock,
@@ -99,7 +111,10 @@ async function rehearseInOwnFolder(
     runTool: endingWhenKilled(ssh.runTool),
     findRunbook(wanted) {
       const found = folder.library.find(wanted);
-      return { ...found, runbook: (rebuilds(found.runbook.steps) ? withoutPeople : withAutomatedStepsOnly)(found.runbook) };
+      return {
+        ...found,
+        runbook: (rebuilds(found.runbook.steps) ? withoutPeople : withAutomatedStepsOnly)(found.runbook),
+      };
     },
     readiness: () => 'READY',
   });
@@ -145,7 +160,11 @@ function withoutPeople(runbook: Runbook): Runbook {
     const rehearsal = block.kind === 'decide' ? 'skip' : 'simulate';
     const leftOut = { ...step.block, ...UNASKED, modes: { rehearsal }, proven_by: block.proven_by } as const;
     const isSafe = block.at?.verb !== undefined || block.at?.does === 'restore' || block.at?.confined === true;
-    return { ...step, rehearsed: leftOut, hosted: isSafe && ['run', 'wait', 'check'].includes(block.kind) ? block : leftOut };
+    return {
+      ...step,
+      rehearsed: leftOut,
+      hosted: isSafe && ['run', 'wait', 'check'].includes(block.kind) ? block : leftOut,
+    };
   });
   return { ...runbook, steps, audiences: [], front: { ...runbook.front, pace: undefined } };
 }
@@ -156,14 +175,17 @@ function judgeRebuild({ order, aborted }: RunState, { front }: Runbook): ProbeRe
   const at = failed?.plan.block.at;
   // The backups have their own checks, and the first step also fails for reasons such as a locked key.
   if (failed !== undefined && failed.missing.length === 0 && at?.does !== 'restore' && at?.verb !== 'check-target')
-    return fail(`The rebuild does not work with the latest snapshot and backups: step ${failed.plan.path} failed. ${next}`);
+    return fail(
+      `The rebuild does not work with the latest snapshot and backups: step ${failed.plan.path} failed. ${next}`,
+    );
   const check = order.findLast(({ plan: { block } }) => block.at?.verb === 'health-check');
   if (check?.state === 'succeeded' && !check.simulated)
     return pass('The system was rebuilt from the latest snapshot and backups, and passed its health check.');
   if (check?.plan.block.modes?.rehearsal === 'simulate')
     return unknown('not-started', `The rebuild was not rehearsed. Requires: ${check.plan.block.proven_by ?? ''}`);
   const open = failed ?? order.find(({ state }) => state !== 'succeeded' && state !== 'skipped');
-  const why = open === undefined ? 'the runbook has no automated health check' : `step ${open.plan.path} did not complete`;
+  const why =
+    open === undefined ? 'the runbook has no automated health check' : `step ${open.plan.path} did not complete`;
   return unknown('not-started', aborted ?? `The rebuild was not verified: ${why}. ${next}`);
 }
 

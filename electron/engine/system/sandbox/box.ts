@@ -35,8 +35,13 @@ export const quote = (text: string): string => `'${quoteValue(text, '|sh')}'`;
 
 /** The text is passed on stdin, because it may contain secrets. */
 export async function writeInHost(host: ThrowawayHost, path: string, text: string): Promise<void> {
-  const status = await feedAttached([...enterHost(host), 'sh', '-c', 'cat >"$0"', path], process.env, Readable.from([Buffer.from(text)]));
-  if (status !== 0) throw new EngineError('bad', `Could not write ${path} in the sandbox.`, { hint: 'Check the output above.' });
+  const status = await feedAttached(
+    [...enterHost(host), 'sh', '-c', 'cat >"$0"', path],
+    process.env,
+    Readable.from([Buffer.from(text)]),
+  );
+  if (status !== 0)
+    throw new EngineError('bad', `Could not write ${path} in the sandbox.`, { hint: 'Check the output above.' });
 }
 
 export function livePortOf({ address }: IsolationSpec): number | null {

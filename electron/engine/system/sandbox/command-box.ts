@@ -10,7 +10,16 @@ import { namesInFolder } from '../../base/files/file-access.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { findProgramPath } from '../../base/tool/find-program.ts';
 import { askProgram, startAttached } from '../../base/tool/start-attached.ts';
-import { type AppRuntime, LAUNCHER, lastLineOf, livePortOf, pathInCopy, quote, relativePathWithin, writeInHost } from './box.ts';
+import {
+  type AppRuntime,
+  LAUNCHER,
+  lastLineOf,
+  livePortOf,
+  pathInCopy,
+  quote,
+  relativePathWithin,
+  writeInHost,
+} from './box.ts';
 import type { IsolationSpec } from './isolation-spec.ts';
 import { enterHost, type HostMount, MissingPrerequisiteError } from './throwaway-host.ts';
 
@@ -50,7 +59,9 @@ export function createCommandRuntime(spec: IsolationSpec, hasData: boolean): App
     async check(host) {
       const tried = await askProgram([...enterHost(host), ...AS_ACCOUNT, 'true'], spec.tools);
       if (tried.status !== 0)
-        throw new MissingPrerequisiteError(`Nested user namespaces, with util-linux 2.36 or later. Error: ${lastLineOf(tried)}`);
+        throw new MissingPrerequisiteError(
+          `Nested user namespaces, with util-linux 2.36 or later. Error: ${lastLineOf(tried)}`,
+        );
     },
     async start(host) {
       const launcher = [
@@ -59,7 +70,11 @@ export function createCommandRuntime(spec: IsolationSpec, hasData: boolean): App
         `exec "$as" ${AS_ACCOUNT.slice(1).join(' ')} "$@"`,
       ];
       await writeInHost(host, LAUNCHER, launcher.join('\n'));
-      await writeInHost(host, '/etc/passwd', `root:x:0:0::/root:/bin/sh\n${user}:x:${ACCOUNT}:${ACCOUNT}::${home}:/bin/sh\n`);
+      await writeInHost(
+        host,
+        '/etc/passwd',
+        `root:x:0:0::/root:/bin/sh\n${user}:x:${ACCOUNT}:${ACCOUNT}::${home}:/bin/sh\n`,
+      );
       await writeInHost(host, '/etc/group', `root:x:0:\n${user}:x:${ACCOUNT}:\n`);
       const { ended } = startAttached([...enterHost(host), 'sh', LAUNCHER, '', ...spec.argv], spec.tools);
       return { ended: ended.then((status) => `${spec.argv[0] ?? ''} exited with status ${status}.`) };
@@ -101,7 +116,9 @@ function readOnly(paths: readonly string[], mounts: readonly Mount[]): HostMount
     return [state.isSymbolicLink() && isEntry ? ['link', readlinkSync(path), path] : ['ro', path, path]];
   };
   // The host has its own /bin, /lib and the like.
-  const all = [...new Set(paths.map((path) => resolve(path)))].filter((path) => !/^\/(?:s?bin|lib(?:32|64)?)(?:\/|$)/u.test(path));
+  const all = [...new Set(paths.map((path) => resolve(path)))].filter(
+    (path) => !/^\/(?:s?bin|lib(?:32|64)?)(?:\/|$)/u.test(path),
+  );
   const tops = all.filter((path) => !all.some((other) => other !== path && relativePathWithin(other, path) !== null));
   return tops.flatMap((path) => bind(path, false));
 }

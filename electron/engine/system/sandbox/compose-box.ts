@@ -100,18 +100,28 @@ export class ComposeRuntime implements AppRuntime {
     }
     const tried = await this.#ask(...enterHost(host), 'sh', '-c', TRY_ENGINE, 'host');
     if (tried.status !== 0)
-      throw new MissingPrerequisiteError(`A container engine that works in a user namespace. Error: ${lastLineOf(tried)}`);
+      throw new MissingPrerequisiteError(
+        `A container engine that works in a user namespace. Error: ${lastLineOf(tried)}`,
+      );
   }
 
   async start(host: ThrowawayHost): Promise<{ ended: Promise<string> }> {
     this.#enter = enterHost(host);
     const choices = this.#services.map((one) => `${namesOf(one).map(quote).join('|')}) name=${one.name} ;;`);
-    await writeInHost(host, LAUNCHER, `name=$1; shift; case $name in ${choices.join(' ')} esac; exec docker exec "${PREFIX}-$name" "$@"`);
+    await writeInHost(
+      host,
+      LAUNCHER,
+      `name=$1; shift; case $name in ${choices.join(' ')} esac; exec docker exec "${PREFIX}-$name" "$@"`,
+    );
     const loaded = new Map<string, string>();
     const commands = new Map<ComposeService, string[]>();
     for (const service of this.#services) {
       const image = this.#fill(service.image ?? '');
-      if (!loaded.has(image)) loaded.set(image, /Loaded image[^:]*: (\S+)/u.exec(await this.#copy(COPY_IMAGE, this.#podman, image))?.[1] ?? image);
+      if (!loaded.has(image))
+        loaded.set(
+          image,
+          /Loaded image[^:]*: (\S+)/u.exec(await this.#copy(COPY_IMAGE, this.#podman, image))?.[1] ?? image,
+        );
       commands.set(service, await this.#commandOf(service, loaded.get(image) ?? image, host));
     }
     for (const copy of this.#copies()) await this.#copy(COPY_FILES, pathInCopy(copy, ''));
@@ -181,7 +191,9 @@ export class ComposeRuntime implements AppRuntime {
       this.#fill(word),
     );
     const isHealthy = async (): Promise<boolean> =>
-      kind === 'NONE' || (await this.#ask(...this.#enter, 'sh', LAUNCHER, name, ...(kind === 'CMD' ? words : ['sh', '-c', ...words]))).status === 0;
+      kind === 'NONE' ||
+      (await this.#ask(...this.#enter, 'sh', LAUNCHER, name, ...(kind === 'CMD' ? words : ['sh', '-c', ...words])))
+        .status === 0;
     while (!(await isHealthy()))
       if ((await Promise.race([ended, sleep(1000, null)])) !== null)
         throw new EngineError('bad', `Service ${name} exited, and other services depend on it.`, {

@@ -23,15 +23,37 @@ export async function stopApplication(folder: string): Promise<void> {
  * terminates TLS at one.
  * @returns Null if the application is not running.
  */
-export async function askApplication({ folder, argv, isHttp, service = '', tools }: IsolationSpec): Promise<ProgramAnswer | null> {
+export async function askApplication({
+  folder,
+  argv,
+  isHttp,
+  service = '',
+  tools,
+}: IsolationSpec): Promise<ProgramAnswer | null> {
   const [, port, path] = /^(\d+) (.+)$/su.exec(tryReadText(join(folder, UP_FILE)) ?? '') ?? [];
   if (port === undefined || path === undefined) return null;
   if (!isHttp) return askProgram([...enterHost({ path }), 'sh', LAUNCHER, service, ...argv], tools);
   const curl = (words: readonly string[]): Promise<ProgramAnswer> =>
-    askProgram([...enterNetwork({ path }), ...words, '--connect-to', `::localhost:${port}`, '--insecure'], { PATH: tools['PATH'] });
+    askProgram([...enterNetwork({ path }), ...words, '--connect-to', `::localhost:${port}`, '--insecure'], {
+      PATH: tools['PATH'],
+    });
   const address = argv.at(-1) ?? '';
   if (!address.startsWith('https:')) return curl(argv);
-  const probe = ['curl', '--disable', '--head', '--max-time', '5', '--output', '/dev/null', '--write-out', '%{time_appconnect}'];
+  const probe = [
+    'curl',
+    '--disable',
+    '--head',
+    '--max-time',
+    '5',
+    '--output',
+    '/dev/null',
+    '--write-out',
+    '%{time_appconnect}',
+  ];
   const speaksTls = /[1-9]/u.test((await curl([...probe, '--globoff', '--url', address])).stdout);
-  return curl([...argv.with(-1, speaksTls ? address : address.replace(/^https:/u, 'http:')), '--header', 'X-Forwarded-Proto: https']);
+  return curl([
+    ...argv.with(-1, speaksTls ? address : address.replace(/^https:/u, 'http:')),
+    '--header',
+    'X-Forwarded-Proto: https',
+  ]);
 }

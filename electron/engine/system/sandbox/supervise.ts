@@ -15,7 +15,14 @@ import { ComposeRuntime } from './compose-box.ts';
 import { SOCKET_FOLDERS } from './database-bridge.ts';
 import { type IsolationSpec, requireProgram } from './isolation-spec.ts';
 import { STOP_FILE, stopApplication, UP_FILE } from './running-application.ts';
-import { enterHost, enterNetwork, type HostMount, MissingPrerequisiteError, startLocalHost, type ThrowawayHost } from './throwaway-host.ts';
+import {
+  enterHost,
+  enterNetwork,
+  type HostMount,
+  MissingPrerequisiteError,
+  startLocalHost,
+  type ThrowawayHost,
+} from './throwaway-host.ts';
 
 /**
  * @param args The arguments that `spec` was parsed from.
@@ -23,7 +30,9 @@ import { enterHost, enterNetwork, type HostMount, MissingPrerequisiteError, star
  */
 export async function supervise(spec: IsolationSpec, verb: 'start' | 'check', args: readonly string[]): Promise<void> {
   if (spec.mysql.length > 1)
-    throw new MissingPrerequisiteError('An application with at most one MySQL database. Specify it in application.data.');
+    throw new MissingPrerequisiteError(
+      'An application with at most one MySQL database. Specify it in application.data.',
+    );
   if (spec.address !== null) requireProgram(spec, 'curl', 'curl');
   const { folder, compose } = spec;
   const box = compose === undefined ? createCommandRuntime(spec, verb === 'start') : new ComposeRuntime(spec, compose);
@@ -37,14 +46,18 @@ export async function supervise(spec: IsolationSpec, verb: 'start' | 'check', ar
     return box.check(host).finally(host.stop);
   }
   // An instance from an earlier step uses the same data.
-  for (const name of namesInFolder(scratch)) if (existsSync(join(scratch, name, UP_FILE))) await stopApplication(join(scratch, name));
+  for (const name of namesInFolder(scratch))
+    if (existsSync(join(scratch, name, UP_FILE))) await stopApplication(join(scratch, name));
   rmSync(folder, { recursive: true, force: true });
   for (const name of SOCKET_FOLDERS) mkdirSync(join(folder, name), { recursive: true });
   const asked = new AbortController();
   for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP']) process.on(signal, () => asked.abort());
   let host: ThrowawayHost | undefined;
   try {
-    host = await startHost([...mounts, ...SOCKET_FOLDERS.map((name): HostMount => ['rw', join(folder, name), `/run/${name}`])]);
+    host = await startHost([
+      ...mounts,
+      ...SOCKET_FOLDERS.map((name): HostMount => ['rw', join(folder, name), `/run/${name}`]),
+    ]);
     const fault = await Promise.race([runApplication(spec, box, host, args), untilStopped(folder, asked.signal)]);
     if (fault !== null && !asked.signal.aborted)
       throw new EngineError('bad', `The application is not running. ${fault}`, { hint: 'Check its output above.' });
@@ -55,10 +68,16 @@ export async function supervise(spec: IsolationSpec, verb: 'start' | 'check', ar
 }
 
 /** Returns a message that describes how the application exited. */
-async function runApplication(spec: IsolationSpec, box: AppRuntime, host: ThrowawayHost, args: readonly string[]): Promise<string> {
+async function runApplication(
+  spec: IsolationSpec,
+  box: AppRuntime,
+  host: ThrowawayHost,
+  args: readonly string[],
+): Promise<string> {
   const inside = (...argv: string[]) => askProgram([...enterHost(host), ...argv], spec.tools);
   await writeInHost(host, '/etc/hosts', hostsFile(['sandbox', ...spec.hosts, ...box.names]));
-  for (const address of spec.hosts.filter((one) => isIPv4(one))) await inside('ip', 'address', 'add', address, 'dev', 'lo');
+  for (const address of spec.hosts.filter((one) => isIPv4(one)))
+    await inside('ip', 'address', 'add', address, 'dev', 'lo');
   const fault = spec.postgres.length + spec.mysql.length === 0 ? null : await startBridge(host, args);
   if (fault !== null) return fault;
   const { ended } = await box.start(host);
@@ -76,10 +95,14 @@ function startBridge(host: ThrowawayHost, args: readonly string[]): Promise<stri
   const blackstart = [process.execPath, ...process.execArgv, ...process.argv.slice(1, 2)];
   return new Promise((resolve) => {
     let output = '';
-    const { ended } = startHeld([...enterNetwork(host), ...blackstart, ISOLATED, 'bridge', ...args], process.env, (text) => {
-      output += text;
-      if (/^ready$/mu.test(output)) resolve(null);
-    });
+    const { ended } = startHeld(
+      [...enterNetwork(host), ...blackstart, ISOLATED, 'bridge', ...args],
+      process.env,
+      (text) => {
+        output += text;
+        if (/^ready$/mu.test(output)) resolve(null);
+      },
+    );
     void ended.then(() => resolve(output.trim()));
   });
 }

@@ -24,13 +24,20 @@ const MISSING_PACKAGES = `for name; do
   dpkg-query -W -f '\${db:Status-Status}' -- "$name" 2>/dev/null | grep -q '^installed' || rpm -q -- "$name" >/dev/null 2>&1 || echo "$name"
 done`;
 const MISSING_PROGRAMS = `command -v curl >/dev/null || echo curl
-[ "$0" != containers ] || docker compose version >/dev/null 2>&1 || echo 'Docker Compose or podman-compose'`;
+[ "$0" != containers ] || docker compose version >/dev/null 2>&1 || echo 'Docker Compose or podman-compose'
+if [ "$0" = containers ] && [ ! -e /etc/docker/daemon.json ]; then
+  podman network create trial >/dev/null && podman network inspect trial | grep -q '"dns_enabled": true' || echo aardvark-dns
+fi`;
 
 /**
  * @param isTrial Whether to test that the latest snapshot can run there.
  * @throws MissingPrerequisiteError for this laptop, or EngineError `refused` for a sandbox server.
  */
-export async function startHostFor({ system, runs, on }: HostSpec, laptop: Laptop, isTrial: boolean): Promise<ThrowawayHost> {
+export async function startHostFor(
+  { system, runs, on }: HostSpec,
+  laptop: Laptop,
+  isTrial: boolean,
+): Promise<ThrowawayHost> {
   const snapshots = new SnapshotCatalog(laptop.dataDir).list(system).toSorted((a, b) => a.id.localeCompare(b.id));
   const folders = snapshots.flatMap(({ data }) => data.flatMap(({ kind, path }) => (kind === 'folder' && path) || []));
   const plan: HostPlan = { kind: runs, mounts: [...new Set(folders)].toSorted().map((path) => ['disk', '-', path]) };
@@ -50,7 +57,12 @@ export async function startHostFor({ system, runs, on }: HostSpec, laptop: Lapto
   }
 }
 
-async function requireFit(host: ThrowawayHost, runs: HostSpec['runs'], latest: Snapshot | undefined, on: SandboxServer | Laptop): Promise<void> {
+async function requireFit(
+  host: ThrowawayHost,
+  runs: HostSpec['runs'],
+  latest: Snapshot | undefined,
+  on: SandboxServer | Laptop,
+): Promise<void> {
   const where = on instanceof SandboxServer ? on.name : 'this laptop';
   const inside = async (...args: string[]): Promise<ProgramAnswer> => {
     const argv = [...enterHost(host), 'sh', '-c', ...args];
@@ -63,10 +75,14 @@ async function requireFit(host: ThrowawayHost, runs: HostSpec['runs'], latest: S
   const packages = latest?.runtime.kind === 'systemd' ? latest.runtime.packages.map(({ name }) => name) : [];
   const missing = (await inside(`${MISSING_PROGRAMS}\n${MISSING_PACKAGES}`, runs, ...packages)).stdout.trim();
   if (missing !== '')
-    throw new MissingPrerequisiteError(`Packages on ${where}. Install: ${missing.split('\n').join(', ').slice(0, 400)}.`);
+    throw new MissingPrerequisiteError(
+      `Packages on ${where}. Install: ${missing.split('\n').join(', ').slice(0, 400)}.`,
+    );
   const tried = runs === 'containers' ? await inside(TRY_ENGINE, 'bridge') : null;
   if (tried !== null && tried.status !== 0)
-    throw new MissingPrerequisiteError(`A container engine on ${where} that works in a user namespace. Error: ${lastLineOf(tried)}`);
+    throw new MissingPrerequisiteError(
+      `A container engine on ${where} that works in a user namespace. Error: ${lastLineOf(tried)}`,
+    );
 }
 
 function findMismatch({ host, images, data }: Snapshot, sandbox: ThrowawayHost, where: string): string | null {

@@ -42,13 +42,13 @@ $scope sh ./build start "$@" </dev/null >log 2>&1 &
 host=$!
 until [ -s pid ]; do
   if ! read -r row 2>/dev/null </proc/$host/stat || case $row in *") Z "*) true ;; *) false ;; esac; then
-    grep '^needs ' log >&2 || fail "Permission to create user, mount and network namespaces on HERE. Error: $(tail -n 1 log)"
+    grep '^needs ' log >&2 || fail "Permission to create user, mount and network namespaces on HERE. Error: $(grep -v dmesg log | tail -n 1)"
     exit 1
   fi
   sleep 0.02
 done
 [ "$(readlink /proc/"$(cut -d ' ' -f 1 pid)"/ns/net)" != "$(readlink /proc/$$/ns/net)" ] || fail 'An isolated network namespace.'
-sh ./enter -- sh -s "$@" <services >log 2>&1 || { grep '^needs ' log >&2 || fail "A working sandbox on HERE. Error: $(tail -n 1 log)"; exit 1; }
+sh ./enter -- sh -s "$@" <services >log 2>&1 || { grep '^needs ' log >&2 || fail "A working sandbox on HERE. Error: $(grep -v dmesg log | tail -n 1)"; exit 1; }
 echo "ready $(uname -m) $(df -Pk . | awk 'NR == 2 { print $4 }') $folder"
 while read -r _; do :; done
 `;
