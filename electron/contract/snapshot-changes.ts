@@ -5,6 +5,7 @@ import { pluralize } from './wording.ts';
 const SUBJECTS: Readonly<Record<SnapshotChange['what'], (name: string) => string>> = {
   workload: (name) => `Service ${name}`,
   image: (name) => `The image of ${name}`,
+  package: (name) => `Package ${name}`,
   command: (name) => `The command of ${name}`,
   mounts: (name) => `The mounts of ${name}`,
   privileges: (name) => `The privileges of ${name}`,

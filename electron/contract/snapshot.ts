@@ -38,6 +38,8 @@ export const AbsolutePath = Text.refine(
   'expected a normalised absolute path',
 );
 
+export const isUnitName = (name: string): boolean => /^\w[\w:.@\\-]{0,250}$/u.test(name);
+
 const owned = { uid: Count, gid: Count, mode: z.int().min(0).max(0o7777) };
 
 export const SnapshotHost = z.object({
@@ -166,8 +168,18 @@ export type ComposeProject = z.infer<typeof ComposeProject>;
 export const SystemdServices = z.object({
   kind: z.literal('systemd'),
   version: Text,
-  accounts: many(z.object({ name: Text, uid: Count, group: Text, gid: Count, home: Text, shell: Text })),
+  /** One for each workload. `triggers` are the services that a timer, socket or path unit starts. */
+  units: many(
+    z.object({ name: Text, is_enabled: z.boolean(), is_packaged: z.boolean(), triggers: many(Text) }),
+    SNAPSHOT_LIMITS.workloads,
+  ),
+  /** The accounts and groups that run the services or own their files, apart from root. */
+  accounts: many(z.object({ name: Text, uid: Count, group: Text, groups: many(Text), home: Text, shell: Text })),
+  groups: many(z.object({ name: Text, gid: Count })),
+  package_manager: z.enum(['dpkg', 'rpm']).nullable(),
   packages: many(z.object({ name: Text, version: Text })),
+  /** Packages that the services may run as subprocesses, or that only their timers need. */
+  other_packages: many(Text),
 });
 export type SystemdServices = z.infer<typeof SystemdServices>;
 
@@ -221,6 +233,7 @@ export const SnapshotChange = z.object({
   what: z.enum([
     'workload',
     'image',
+    'package',
     'command',
     'mounts',
     'privileges',

@@ -32,6 +32,8 @@ export const StageRequest = z.strictObject({
   is_new: z.literal(true).optional(),
   /** In a rebuild, `true` if the host already held the system. */
   was_occupied: z.string().optional(),
+  /** In a rebuild, the ids that the accounts and groups of the old host have on the new one. */
+  new_ids: z.strictObject({ users: z.string(), groups: z.string() }).optional(),
   /** Each fact is captured as PREFIX_FACT. */
   prefix: Name,
 });

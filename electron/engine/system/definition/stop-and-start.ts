@@ -133,12 +133,16 @@ function switchServices({ step, names, there, patience }: ServiceRequest, compos
   return { actions, ...(step.kind === 'stop' ? { undo: { run: there(...up, ...names) } } : {}) };
 }
 
+/** The exit status of systemctl for a unit that does not exist, which counts as stopped. */
+const UNIT_NOT_LOADED = 5;
+
 /** Does not block on systemd, because a unit can wait for other units, as an etcd member does. */
 function switchUnits({ step, names, there, patience }: ServiceRequest): CompiledActions {
   const isStop = step.kind === 'stop';
   const actions = names.map((name) => ({
     title: `${isStop ? 'Stop' : 'Start'} ${name}`,
     run: there('systemctl', step.kind, '--no-block', name),
+    ...(isStop ? { ok_exit_codes: [0, UNIT_NOT_LOADED] } : {}),
     wait_until: {
       run: there('systemctl', 'show', '--property=ActiveState', '--value', name),
       expect: isStop

@@ -92,7 +92,8 @@ function buildStages({ runtime, images }: Deployment, databases: Restore[], file
   const isCompose = runtime.kind === 'compose';
   const hasDatabase = databases.length > 0;
   const first = isCompose && hasDatabase ? [rebuild('Load the database image', 'load-database-images')] : [];
-  const rest = images.length > 0 ? [rebuild(`Load the ${isCompose ? 'images' : 'programs'}`, 'load-images')] : [];
+  const ofCompose = images.length > 0 ? [rebuild('Load the images', 'load-images')] : [];
+  const rest = isCompose ? ofCompose : [rebuild('Create the accounts and install the programs', 'load-images')];
   const ids = (steps: readonly PlannedStep[]): string[] => steps.map(({ id }) => id);
   const ready = hasDatabase ? 'start-database' : 'install';
   const start = hasDatabase
@@ -103,14 +104,12 @@ function buildStages({ runtime, images }: Deployment, databases: Restore[], file
     : [];
   const onNewHost = (steps: Restore[], needs: string[] | undefined): PlannedStep[] =>
     steps.map((step, index) => ({ ...step, new_host: true, needs: index === 0 ? needs : undefined }));
-  const ends = [databases.at(-1), files.at(-1) ?? create[0], isCompose ? undefined : rest[0]].flatMap(
-    (step) => step?.id ?? [],
-  );
+  const ends = [databases.at(-1), files.at(-1) ?? create[0]].flatMap((step) => step?.id ?? []);
   const restore = [
     ...start,
     ...onNewHost(databases, undefined),
     ...create,
-    ...onNewHost(files, isCompose ? undefined : ['install', ...ids(rest)]),
+    ...onNewHost(files, isCompose ? undefined : ['install']),
     rebuild('Verify the data against the software', 'verify-data', {
       needs: databases.length + files.length === 0 ? ['install', ...ends] : ends,
     }),
@@ -119,7 +118,10 @@ function buildStages({ runtime, images }: Deployment, databases: Restore[], file
     { title: 'Load images', steps: [...first, ...rest] },
     {
       title: 'Install config and secrets',
-      steps: [rebuild('Install the config, secrets and certificates', 'install', { needs: ['overwrite'] })],
+      // The files of a systemd service belong to its accounts, so they cannot be installed before those exist.
+      steps: [
+        rebuild('Install the config, secrets and certificates', 'install', isCompose ? { needs: ['overwrite'] } : {}),
+      ],
     },
     { title: 'Restore data', steps: restore },
   ].filter(({ steps }) => steps.length > 0);

@@ -31,7 +31,7 @@ export class RebuildPlaces {
     const name = escapeTemplate(item.name);
     if (item.kind === 'database') return this.#database(item);
     if (item.kind === 'folder' || runtime.kind !== 'compose')
-      return this.#add(posix.basename(item.name), { folder: name, on: this.#host });
+      return this.#add(posix.basename(item.name), { folder: name, owner: ownerOf(item, runtime), on: this.#host });
     const own = runtime.volumes.find(({ key }) => key === item.name)?.name;
     const other = own === undefined || own === `${runtime.project}_${item.name}` ? undefined : escapeTemplate(own);
     return this.#add(item.name, { volume: name, name: other, on: this.application });
@@ -76,6 +76,14 @@ export class RebuildPlaces {
       return name;
     }
   }
+}
+
+/** A name stays right when the account has another id on a rebuilt host. */
+function ownerOf({ owner }: DataItem, runtime: Deployment['runtime']): string | undefined {
+  if (runtime.kind !== 'systemd') return undefined;
+  const account = runtime.accounts.find(({ uid }) => uid === owner?.uid);
+  const group = runtime.groups.find(({ gid }) => gid === owner?.gid);
+  return account && escapeTemplate(group === undefined ? account.name : `${account.name}:${group.name}`);
 }
 
 function projectPlace(runtime: ComposeProject, on: string): Exclude<Place, 'laptop'> {

@@ -8,8 +8,10 @@ import { SnapshotCatalog } from '../snapshot/catalog.ts';
 import { lastLineOf } from './box.ts';
 import { type Laptop, SandboxServer } from './sandbox-server.ts';
 import { TRY_ENGINE } from './scripts/engine.ts';
+import { installStandIns, standInMounts } from './stand-ins.ts';
 import {
   enterHost,
+  type HostMount,
   type HostPlan,
   MissingPrerequisiteError,
   startLocalHost,
@@ -19,10 +21,6 @@ import {
 export type HostSpec = Extract<ScratchSpec, { kind: 'host' }>;
 
 const PROCESSORS: Readonly<Record<string, string>> = { x86_64: 'amd64', aarch64: 'arm64', armv7l: 'arm' };
-/** Prints each package that is not installed. */
-const MISSING_PACKAGES = `for name; do
-  dpkg-query -W -f '\${db:Status-Status}' -- "$name" 2>/dev/null | grep -q '^installed' || rpm -q -- "$name" >/dev/null 2>&1 || echo "$name"
-done`;
 const MISSING_PROGRAMS = `command -v curl >/dev/null || echo curl
 [ "$0" != containers ] || docker compose version >/dev/null 2>&1 || echo 'Docker Compose or podman-compose'
 if [ "$0" = containers ] && [ ! -e /etc/docker/daemon.json ]; then
@@ -40,13 +38,19 @@ export async function startHostFor(
 ): Promise<ThrowawayHost> {
   const snapshots = new SnapshotCatalog(laptop.dataDir).list(system).toSorted((a, b) => a.id.localeCompare(b.id));
   const folders = snapshots.flatMap(({ data }) => data.flatMap(({ kind, path }) => (kind === 'folder' && path) || []));
-  const plan: HostPlan = { kind: runs, mounts: [...new Set(folders)].toSorted().map((path) => ['disk', '-', path]) };
+  const latest = snapshots.at(-1);
+  const onDisk = [...new Set(folders)].toSorted().map((path): HostMount => ['disk', '-', path]);
+  const shared = on === undefined ? standInMounts(latest, laptop.env) : [];
+  const plan: HostPlan = { kind: runs, mounts: [...onDisk, ...shared] };
   const server = on === undefined ? null : new SandboxServer(on, laptop);
   await server?.refuseProduction(snapshots);
   let host: ThrowawayHost | undefined;
   try {
     host = await (server?.start(plan) ?? startLocalHost(plan, join(laptop.dataDir, 'scratch'), laptop.env));
-    if (isTrial) await requireFit(host, runs, snapshots.at(-1), server ?? laptop);
+    if (isTrial) await requireFit(host, runs, latest, server ?? laptop);
+    const machine = { where: server?.name ?? 'this laptop', env: laptop.env };
+    const lacking = latest && (await installStandIns(latest, shellIn(host, server ?? laptop), machine));
+    if (typeof lacking === 'string') throw new MissingPrerequisiteError(lacking);
     return host;
   } catch (thrown) {
     await host?.stop();
@@ -57,6 +61,15 @@ export async function startHostFor(
   }
 }
 
+function shellIn(host: ThrowawayHost, on: SandboxServer | Laptop): (...args: string[]) => Promise<ProgramAnswer> {
+  return async (...args) => {
+    const argv = [...enterHost(host), 'sh', '-c', ...args];
+    if (!(on instanceof SandboxServer)) return askProgram(argv, on.env);
+    const { ok, stdout, stderr } = await on.ask(...argv.slice(1));
+    return { status: ok ? 0 : 1, stdout: stdout.text, stderr: stderr.text };
+  };
+}
+
 async function requireFit(
   host: ThrowawayHost,
   runs: HostSpec['runs'],
@@ -64,16 +77,10 @@ async function requireFit(
   on: SandboxServer | Laptop,
 ): Promise<void> {
   const where = on instanceof SandboxServer ? on.name : 'this laptop';
-  const inside = async (...args: string[]): Promise<ProgramAnswer> => {
-    const argv = [...enterHost(host), 'sh', '-c', ...args];
-    if (!(on instanceof SandboxServer)) return askProgram(argv, on.env);
-    const { ok, stdout, stderr } = await on.ask(...argv.slice(1));
-    return { status: ok ? 0 : 1, stdout: stdout.text, stderr: stderr.text };
-  };
+  const inside = shellIn(host, on);
   const mismatch = latest === undefined ? null : findMismatch(latest, host, where);
   if (mismatch !== null) throw new MissingPrerequisiteError(mismatch);
-  const packages = latest?.runtime.kind === 'systemd' ? latest.runtime.packages.map(({ name }) => name) : [];
-  const missing = (await inside(`${MISSING_PROGRAMS}\n${MISSING_PACKAGES}`, runs, ...packages)).stdout.trim();
+  const missing = (await inside(MISSING_PROGRAMS, runs)).stdout.trim();
   if (missing !== '')
     throw new MissingPrerequisiteError(
       `Packages on ${where}. Install: ${missing.split('\n').join(', ').slice(0, 400)}.`,

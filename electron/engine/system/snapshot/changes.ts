@@ -37,6 +37,12 @@ const ASPECTS: readonly Aspect[] = [
     ],
   },
   {
+    what: 'package',
+    prerequisite: 'images',
+    factsOf: ({ runtime }) =>
+      (runtime.kind === 'systemd' ? runtime.packages : []).map(({ name, version }) => ({ name, shown: version })),
+  },
+  {
     what: 'privileges',
     prerequisite: 'config',
     factsOf: ofWorkloads(({ privileges, user }) => ({

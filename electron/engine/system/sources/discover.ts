@@ -6,6 +6,7 @@ import type { Discovery } from './candidate.ts';
 import { discoverLocalProject, discoverProjects } from './compose/discover-projects.ts';
 import type { SourceFolder } from './host-access.ts';
 import { ProductionHost } from './production-host.ts';
+import { discoverServices } from './systemd/discover-services.ts';
 
 export type DiscoverFrom = { host: PlaceOf<'ssh'> | 'laptop' } | { file: string };
 
@@ -29,7 +30,8 @@ export function parseFrom(text: string, cwd: string): DiscoverFrom {
 export async function discover(folder: SourceFolder, from: DiscoverFrom, signal: AbortSignal): Promise<Discovery> {
   if ('file' in from) return { candidates: [await discoverLocalProject(from.file)], problems: [] };
   return ProductionHost.use({ folder, place: from.host }, null, signal, async (host) => {
-    const { candidates, problems } = await discoverProjects(host);
+    const found = await Promise.all([discoverProjects(host), discoverServices(host)]);
+    const [candidates, problems] = [found.flatMap((one) => one.candidates), found.flatMap((one) => one.problems)];
     if (candidates.length > 0) return { candidates, problems };
     throw (
       problems[0] ??

@@ -7,6 +7,7 @@ import type { SnapshotSource } from '../snapshot/source.ts';
 import { composeSource, localComposeSource } from './compose/compose-source.ts';
 import { defaultFolder } from './compose/read-local-project.ts';
 import type { HostAccess, SourceFolder } from './host-access.ts';
+import { systemdSource } from './systemd/systemd-source.ts';
 
 export interface SourceRequest {
   settings: SnapshotSettings;
@@ -21,7 +22,7 @@ export interface SourceRequest {
 /** @throws EngineError `refused` if `settings.on` is not a host. */
 export function openSource(folder: SourceFolder, request: SourceRequest): SnapshotSource {
   const { settings, measures = false } = request;
-  if ('systemd' in settings) throw new EngineError('refused', 'Services of systemd cannot be read yet. Use Compose.');
+  if ('systemd' in settings) return systemdSource(accessTo(folder, request), settings, measures);
   if (settings.file === undefined) return composeSource(accessTo(folder, request), settings, measures);
   const [deployedAt = defaultFolder(settings.compose)] = Object.values(request.definition.places ?? {}).flatMap(
     (place) =>

@@ -2,6 +2,7 @@
 import { lstatSync, readdirSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { EngineError } from '../../../../contract/errors.ts';
+import { parseIdMap } from '../../../../contract/id-map.ts';
 import type { StageRequest } from '../../../../contract/stage-request.ts';
 import { countOf, formatBytes } from '../../../../contract/wording.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
@@ -29,8 +30,12 @@ export async function prepareFiles(
   const { top, names } = chooseContent(staged, request);
   const owners: FileOwners = (staged.kind === 'files' ? staged.owners : undefined) ?? new Map();
   const main = mainOwnerOf(owners, top);
+  const [users, groups] = [parseIdMap(request.new_ids?.users ?? ''), parseIdMap(request.new_ids?.groups ?? '')];
+  // A backup that only root owns has usually lost its owners.
+  const isTranslated = main !== undefined && main.uid !== 0 && users.has(main.uid);
   const ownerOf = (name: string, mode: number): FileOwner => {
-    const own = owners.get(name === '' ? top : posix.join(top, name)) ?? { uid: 0, gid: 0, ...main, mode };
+    const old = owners.get(name === '' ? top : posix.join(top, name)) ?? { uid: 0, gid: 0, ...main, mode };
+    const own = { ...old, uid: users.get(old.uid) ?? old.uid, gid: groups.get(old.gid) ?? old.gid };
     // The top-level folder must be writable, so that the new files can be moved out of it.
     return name === '' ? { ...own, mode: own.mode | 0o700 } : own;
   };
@@ -51,7 +56,7 @@ export async function prepareFiles(
       // PostgreSQL rejects a world-readable data folder.
       mode: staged.kind === 'plain' && staged.file === null ? '700' : (owners.get(top)?.mode.toString(8) ?? ''),
       main_owner: String(main?.uid ?? 0),
-      owners: request.owner === '' ? (main === undefined ? 'present' : 'backup') : 'place',
+      owners: request.owner === '' || isTranslated ? (main === undefined ? 'present' : 'backup') : 'place',
     },
     notes: [`${what} in the backup.`, ...(main === undefined ? ['The backup does not record file ownership.'] : [])],
   };

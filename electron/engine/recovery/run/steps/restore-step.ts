@@ -134,7 +134,7 @@ export async function findRestorePointOfRun(
 ): Promise<number | null> {
   const written = leadingRestore(context, step);
   if (written === undefined) return null;
-  const order = fillOrder(context, step, { ...written, was_occupied: undefined });
+  const order = fillOrder(context, step, { ...written, was_occupied: undefined, new_ids: undefined });
   const isFirstDown = order.needs_alive.some((name) => context.runState.dead.includes(name));
   const found = await findRestorePointTime(order, isFirstDown, probeContextOf(context, step, attempt, signal));
   if (typeof found === 'number') return found;

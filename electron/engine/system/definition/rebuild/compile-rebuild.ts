@@ -8,6 +8,7 @@ import { composeTarget } from './compose-target.ts';
 import { listDatabaseServers, prepareDatabase } from './database-actions.ts';
 import { healthActions } from './health-actions.ts';
 import { type RebuildSite, type RebuildTarget, task, taskCaptures } from './rebuild-target.ts';
+import { systemdTarget } from './systemd-target.ts';
 
 export const REBUILD_BUDGETS: Readonly<Record<RebuildVerb, string>> = {
   'check-target': '1m',
@@ -36,7 +37,7 @@ export function requireSnapshots(system: SystemFile | null): { system: SystemFil
 
 function targetOf(site: RebuildSite, settings: SnapshotSettings): RebuildTarget {
   if ('compose' in settings) return composeTarget(site, settings.engine ?? engineOfPlaces(site.system));
-  throw new TargetError('systemd services cannot be rebuilt.', 'Remove the step.', ['kind']);
+  return systemdTarget(site);
 }
 
 const engineOfPlaces = ({ places = {} }: SystemFile): 'docker' | 'podman' =>

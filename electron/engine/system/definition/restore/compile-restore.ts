@@ -10,6 +10,7 @@ import { probeOfBackup } from '../backups.ts';
 import { kindOf } from '../places/behaviour-of.ts';
 import { withQuotedValues } from '../places/command-words.ts';
 import { TargetError, type ResolvedPlace } from '../places/place-kind.ts';
+import { GROUP_MAP, USER_MAP } from '../rebuild/systemd-target.ts';
 import { ResolvedTargets } from '../resolved-targets.ts';
 import type { StepPlacer } from '../step-placer.ts';
 import type { LoadTarget } from './load-target.ts';
@@ -72,6 +73,7 @@ export function compileRestore(
     owner: owner ?? '',
     is_new: isNewFolder(system?.places?.[step.on]) ? true : undefined,
     was_occupied: isNewHost ? '{{target_occupied}}' : undefined,
+    new_ids: newIdsOf(loadTarget, placer.scene),
     prefix,
   };
   const needed = [...(step.needs_alive ?? []), ...(backup.or_at === undefined ? stage.needs_alive : [])];
@@ -95,6 +97,12 @@ function modeOf({ all_databases: isAll, replace }: Restore, into: StageRequest['
       'replace',
     ]);
   return 'all-databases';
+}
+
+/** Only a rebuild of systemd services creates accounts. A container brings its own ids. */
+function newIdsOf({ into, isNewHost }: LoadTarget, { system }: ResolvedTargets): StageRequest['new_ids'] {
+  const hasAccounts = isNewHost === true && system?.snapshot !== undefined && 'systemd' in system.snapshot;
+  return hasAccounts && into === 'folder' ? { users: `{{${USER_MAP}}}`, groups: `{{${GROUP_MAP}}}` } : undefined;
 }
 
 const isNewFolder = (place?: Place): boolean => typeof place === 'object' && 'folder' in place && place.new === true;
@@ -131,6 +139,7 @@ function stageAction(stage: StageRequest, { named, fact }: LoadTarget): StepActi
     `Fetch it${cipher === undefined ? '' : `, decrypt it with ${cipher.secret}`} and unpack it.`,
     ...(only === undefined ? [] : [`Extract ${only} from it.`]),
     `Save ${isAll && into !== 'mongodb' ? 'the whole dump' : KINDS[into].input} as ${fact('staged')}/data.`,
+    ...(stage.new_ids === undefined ? [] : ['Give its files the ids that their owners have on the new host.']),
     ...(isAll ? [] : [`Choose two unused names for ${fact('new')} and ${fact('kept')}.`]),
     ...(into === 'mongodb' ? ['In the file "collections", write one DATABASE COLLECTION line per collection.'] : []),
     ...(into === 'postgres' || (into === 'mysql' && isAll)

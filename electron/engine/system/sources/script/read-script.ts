@@ -20,6 +20,8 @@ export type Subject = { project: string; engine: 'docker' | 'podman' } | { units
 export interface ReadScope {
   paths: readonly string[];
   images: readonly string[];
+  /** The units that belong to the system without being its subject, such as its database server. */
+  units?: readonly string[];
 }
 
 export const GREETING = 'blackstart-read';
@@ -99,6 +101,7 @@ export function readScript(subject: Subject, scope: ReadScope | null): string {
     `version=${scriptVersion(subject)} restricted=${scope === null ? '' : 'yes'}`,
     `paths=${lines(scope?.paths)}`,
     `images=${lines(scope?.images)}`,
+    `related=${lines(scope?.units)}`,
     bodyFor(subject),
   ].join('\n');
 }

@@ -1,0 +1,56 @@
+/** Compares the packages of a snapshot with those of the machine that will run it. */
+import { quoteValue } from '../../../contract/quoting.ts';
+import type { SystemdServices } from '../../../contract/snapshot.ts';
+
+type Package = SystemdServices['packages'][number];
+
+/** Prints `manager NAME`, and `package NAME VERSION` for each installed one. A renamed package provides its old name. */
+const QUERY = String.raw`if [ -s /var/lib/dpkg/status ]; then
+  echo manager dpkg
+  dpkg-query -W -f '${'$'}{db:Status-Status} ${'$'}{Version} ${'$'}{Package}, ${'$'}{Provides}\n' | awk -v wanted=" $wanted " '$1 == "installed" {
+    for (i = 3; i <= NF; i++) { name = $i; sub(/,$/, "", name); if (name != "" && index(wanted, " " name " ")) print "package", name, $2 } }'
+elif command -v rpm >/dev/null; then
+  echo manager rpm
+  for name in $wanted; do version=$(rpm -q --whatprovides --queryformat '%{VERSION} ' -- "$name") && echo "package $name $version"; done
+fi`;
+
+/** Any other name could not be installed, and must not reach a command that an operator copies. */
+export const isPackageName = (name: string): boolean => /^\w[\w.+-]*$/u.test(name);
+
+export function packageQuery(names: readonly string[]): string {
+  return `wanted='${quoteValue(names.filter(isPackageName).join(' '), '|sh')}'\n${QUERY}`;
+}
+
+/** Returns an empty string for a version that is a date or a serial number. */
+export function majorVersion({ name, version }: Package): string {
+  const [, first = '', second = ''] = /^(?:\d+:)?(\d{1,2})(?!\d)(\.\d+)?/u.exec(version) ?? [];
+  return /^(?:mariadb|mysql)-(?:community-)?server/u.test(name) ? first + second : first;
+}
+
+/** @param installed The words after `package` in the output of `packageQuery`. */
+export function comparePackages(
+  wanted: readonly Package[],
+  installed: readonly (readonly string[])[],
+): { missing: Package[]; different: (Package & { found: string })[] } {
+  const versionOf = ({ name }: Package): string | undefined => installed.find(([one]) => one === name)?.[1];
+  return {
+    missing: wanted.filter((one) => versionOf(one) === undefined),
+    different: wanted.flatMap((one) => {
+      const found = versionOf(one) ?? '';
+      const majors = [majorVersion(one), majorVersion({ ...one, version: found })];
+      return majors.includes('') || majors[0] === majors[1] ? [] : [{ ...one, found }];
+    }),
+  };
+}
+
+export function installCommand(manager: string, packages: readonly Pick<Package, 'name'>[]): string {
+  const names = packages.map(({ name }) => name).filter(isPackageName);
+  return `${manager === 'rpm' ? 'dnf' : 'apt-get'} install ${names.join(' ')}`;
+}
+
+/** Returns the path of a PostgreSQL server's main configuration file, which is the same on a new host. */
+export function postgresConfigOf(files: readonly { path: string }[], unit: string): string | null {
+  const [, version, cluster] = /^postgresql@(\d+)-([\w.-]+)\.service$/u.exec(unit) ?? [];
+  if (version !== undefined) return `/etc/postgresql/${version}/${cluster ?? ''}/postgresql.conf`;
+  return files.find(({ path }) => path.endsWith('/postgresql.conf'))?.path ?? null;
+}
