@@ -9,6 +9,7 @@ import { quoteForShell } from './own-command.ts';
 import type { Colour, Terminal } from './terminal.ts';
 import { describeOutageCorrection } from '../contract/outage-correction.ts';
 import { describeResult, type ExerciseResult } from '../contract/tabletop/result.ts';
+import { formatRecoveryTime, isWithinRto, recoveryTimeOf } from '../contract/recovery-time.ts';
 
 const MARK: Readonly<Record<StepStatus, readonly [string, Colour]>> = {
   pending: ['○', 'dim'],
@@ -123,15 +124,17 @@ export function printResult(terminal: Terminal, run: RunDocument): void {
   if (run.tabletop !== undefined) return terminal.line(formatExerciseResult(terminal, run.tabletop));
   const { rto, rpo, clocks } = run;
   const span = (seconds: number | null): string => (seconds === null ? 'not measured' : formatDuration(seconds));
-  const measured = ({ achieved_s, target_s, met }: RunDocument['rto'], objective: string): string => {
-    if (target_s === null) return `${span(achieved_s)}; no ${objective} set`;
+  const compared = ({ target_s, met }: RunDocument['rto'], objective: string): string => {
+    if (target_s === null) return `no ${objective} set`;
     const verdict = met === null ? '' : `: ${terminal.paint(met ? 'green' : 'red', met ? 'met' : 'missed')}`;
-    return `${span(achieved_s)}; ${objective} ${span(target_s)}${verdict}`;
+    return `${objective} ${span(target_s)}${verdict}`;
   };
   for (const correction of run.outage_corrections ?? [])
     terminal.line(`Incident start corrected ${describeOutageCorrection(correction)}`);
-  terminal.line(`Recovery time: ${measured(rto, SPELLED_OUT.RTO)}`);
-  terminal.line(`Data loss:     ${measured(rpo, SPELLED_OUT.RPO)}`);
+  const time = recoveryTimeOf(run);
+  const met = time === null ? null : isWithinRto(time);
+  terminal.line(`Recovery time: ${formatRecoveryTime(time)}; ${compared({ ...rto, met }, SPELLED_OUT.RTO)}`);
+  terminal.line(`Data loss:     ${span(rpo.achieved_s)}; ${compared(rpo, SPELLED_OUT.RPO)}`);
   if (rpo.has_late_copy) terminal.line(terminal.paint('amber', LATE_COPY.warning));
   terminal.line(
     `Time spent: automated ${span(clocks.tool_s)}, manual ${span(clocks.human_s)}, waiting for third parties ${span(clocks.blocked_s)}`,

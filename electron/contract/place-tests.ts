@@ -33,8 +33,11 @@ export const PlaceTest = z.object({
 });
 export type PlaceTest = z.infer<typeof PlaceTest>;
 
+/** A login that could not be attempted, for example without a route to the host, is `unknown` and also counts. */
 export function findFailure(tests: readonly PlaceTest[]): PlaceFinding['about'] | null {
-  return tests.flatMap(({ findings }) => findings).find(({ outcome }) => outcome === 'fail')?.about ?? null;
+  const isFailure = ({ about, outcome }: PlaceFinding): boolean =>
+    outcome === 'fail' || (about === 'login' && outcome === 'unknown');
+  return tests.flatMap(({ findings }) => findings).find(isFailure)?.about ?? null;
 }
 
 /** Lists the test results, and compares each target's free space with all backups that will be restored to its disk. */

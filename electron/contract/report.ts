@@ -26,6 +26,7 @@ import { TakeoverOrigin } from './run/summary.ts';
 import { OutageCorrection } from './outage-correction.ts';
 import { OutageSummary } from './outage-summary.ts';
 import { ExerciseOutcome } from './tabletop/result.ts';
+import { RunCoverage } from './recovery-time.ts';
 
 const Seconds = z.number().nullable();
 const Instant = z.string().nullable();
@@ -216,6 +217,8 @@ const Target = z.object({ target_s: Seconds, achieved_s: Seconds, met: z.boolean
 const Results = z.object({
   rto: Target,
   rpo: Target,
+  /** What the recovery time covers. Absent in a tabletop exercise, and in reports from earlier versions. */
+  coverage: RunCoverage.optional(),
   clocks: z.object({ tool_s: z.number(), human_s: z.number(), blocked_s: z.number() }),
   /** Null if no objective was measured, or if the run did not get far enough to be evaluated. */
   met: z.boolean().nullable(),

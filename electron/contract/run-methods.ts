@@ -31,7 +31,6 @@ export type ParamQuestion = z.infer<typeof ParamQuestion>;
 /** Preview of what starting a run would do. */
 export const StartOutlook = z.object({
   copies: z.array(CopySlot),
-  expected_s: z.number().nullable(),
   /** The rehearsal would run a database server outside a sandbox, so the user must confirm. */
   is_unisolated: z.boolean().optional(),
   /** The first check that prevents the runbook from being ready. */

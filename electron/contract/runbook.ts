@@ -212,6 +212,8 @@ const StepFields = z.object({
    * The source form of a step that names a target. A live run recompiles it with the target addresses as parameters.
    */
   written: WrittenStep.optional(),
+  /** Marks the system's health check, and says whether it expects content or only a status. */
+  health_check: z.enum(['content', 'status']).optional(),
 });
 export interface Step extends z.infer<typeof StepFields> {
   id: string;

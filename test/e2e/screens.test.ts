@@ -95,7 +95,7 @@ describe('the quiet screens', () => {
     // The demo has to create its sample service first.
     await page.getByRole('button', { name: /Stop checks/u }).waitFor({ timeout: 90_000 });
     await page.getByRole('button', { name: /Run all checks/u }).waitFor({ timeout: 90_000 });
-    await page.getByText('Ready', { exact: true }).first().waitFor();
+    await page.getByText('Checks passed', { exact: true }).first().waitFor();
     await look('readiness');
     expect(await page.locator('.rungs .counts').count()).toBeGreaterThan(0);
   }, 180_000);

@@ -1,6 +1,7 @@
 /** Builds the engine's view of a finished rehearsal, for testing code that consumes run views. */
 import { RunView, StepView } from '../../electron/contract/run.ts';
 import { Runbook } from '../../electron/contract/runbook.ts';
+import type { RunCoverage } from '../../electron/contract/recovery-time.ts';
 
 const at = (minute: number, second = 0): string =>
   new Date(Date.UTC(2026, 8, 15, 1, 12 + minute, second)).toISOString();
@@ -48,6 +49,15 @@ export function stepView(step: Partial<StepView> & { id: string; number: number 
   });
 }
 
+export const FULL_REHEARSAL: RunCoverage = {
+  scope: 'full',
+  untested_steps: 0,
+  is_rebuild: false,
+  snapshot: null,
+  is_content_verified: true,
+  failed_step: null,
+};
+
 export function runView(view: Partial<RunView> = {}): RunView {
   const steps = view.steps ?? [
     stepView({
@@ -78,6 +88,7 @@ export function runView(view: Partial<RunView> = {}): RunView {
     declared_at: at(7),
     finished_at: at(31),
     rto: { target_s: 14_400, achieved_s: 1860, met: true },
+    coverage: FULL_REHEARSAL,
     rpo: { target_s: 900, achieved_s: 690, met: true, newest_at: at(-12) },
     clocks: { tool_s: 900, human_s: 600, blocked_s: 300 },
     forecast_finish: null,

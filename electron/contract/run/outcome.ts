@@ -2,6 +2,7 @@
 import { LATE_COPY } from '../copies.ts';
 import type { RunView, StepView } from '../run.ts';
 import { formatDuration, pluralize, systemName, toSentence } from '../wording.ts';
+import { formatRecoveryTime, recoveryTimeOf } from '../recovery-time.ts';
 
 const DEVIATION_LABELS = {
   failed: 'failed',
@@ -94,7 +95,8 @@ export function judgeRun(view: RunView): RunOutcome | null {
   const noun = isLive ? 'Recovery' : 'Rehearsal';
   const name = systemName(view.system);
   const isRecovered = isServiceRecovered(view);
-  const recovered = isLive ? `${name} is recovered.` : `${name} was recovered in this rehearsal.`;
+  const time = recoveryTimeOf(view);
+  const recovered = isLive ? `${name} is recovered.` : `Recovery time of ${name}: ${formatRecoveryTime(time)}.`;
   const warnings = [
     ...(view.left_behind ?? []).map((left) => toSentence(`Cleanup was incomplete for ${left}`)),
     ...objectiveWarnings(view),
@@ -103,13 +105,13 @@ export function judgeRun(view: RunView): RunOutcome | null {
   ];
   if (view.state !== 'succeeded') {
     const reason = view.aborted === undefined ? '' : ` Reason: ${toSentence(view.aborted)}`;
-    const summary = `The run was aborted ${isRecovered ? 'after' : 'before'} ${name} was recovered.${reason}`;
+    const summary = `The run was aborted ${isRecovered ? 'after' : 'before'} ${name} was ${isLive ? 'recovered' : 'restored in the sandbox'}.${reason}`;
     return { result: 'failure', title: `${noun} aborted`, summary, warnings };
   }
   if (view.left_behind !== undefined)
     return { result: 'failure', title: `${noun} failed`, summary: 'The sandbox was not fully removed.', warnings };
   if (!isRecovered) {
-    const summary = `The run finished without verifying that ${name} is recovered.`;
+    const summary = `The run finished without verifying that ${name} ${isLive ? 'is recovered' : 'works'}.`;
     return { result: 'warning', title: isLive ? 'Recovery not verified' : 'Rehearsal incomplete', summary, warnings };
   }
   if (warnings.length > 0)

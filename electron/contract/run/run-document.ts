@@ -4,7 +4,7 @@ import type { RunSummary } from './summary.ts';
 
 /** Returns exactly the fields of the `RUN` JSON document. */
 export function toRunDocument(view: RunView): RunDocument {
-  const { incident, taken_over, left_running, left_behind, server_isolated, tabletop } = view;
+  const { coverage, incident, taken_over, left_running, left_behind, server_isolated, tabletop } = view;
   return {
     id: view.id,
     runbook: view.runbook,
@@ -16,6 +16,7 @@ export function toRunDocument(view: RunView): RunDocument {
     finished_at: view.finished_at,
     rto: view.rto,
     rpo: view.rpo,
+    ...(coverage === undefined ? {} : { coverage }),
     clocks: view.clocks,
     forecast_finish: view.forecast_finish,
     ...(incident === undefined ? {} : { incident }),

@@ -4,6 +4,7 @@ import { Id, Sha256, Timestamp } from '../scalars.ts';
 import { Mode, RunStatus } from '../vocabulary.ts';
 import { OutageCorrection } from '../outage-correction.ts';
 import { TabletopSummary } from '../tabletop/result.ts';
+import { RunCoverage } from '../recovery-time.ts';
 
 const Seconds = z.number().nullable();
 
@@ -57,6 +58,7 @@ export const RunHead = z.object({
     newest_at: z.string().nullable(),
     has_late_copy: z.literal(true).optional(), // a restored backup was taken after the incident started
   }),
+  coverage: RunCoverage.optional(), // absent in a tabletop exercise
   clocks: z.object({ tool_s: z.number(), human_s: z.number(), blocked_s: z.number() }),
   forecast_finish: z.string().nullable(),
   incident: RunIncident.optional(),

@@ -22,6 +22,7 @@ import { viewExercise } from '../tabletop/view-exercise.ts';
 import { type RunViewSources, toSpan, viewStep, fillAtRoot } from './view-step.ts';
 import { describeCreatedRole, isRoleFixed } from './created-roles.ts';
 import { summariseTabletop } from '../tabletop/summarise-tabletop.ts';
+import { measureCoverage } from './coverage.ts';
 
 export function runStatusOf(run: RunState, isOwned: boolean): RunStatus {
   if (run.finished !== null) return run.finished.state;
@@ -146,6 +147,7 @@ function head(
     finished_at: run.finished === null ? null : iso(run.finished.at.wall),
     rto: measureRto(run),
     rpo: measureRpo(run),
+    ...(run.mode === 'tabletop' ? {} : { coverage: measureCoverage(run) }),
     clocks: {
       tool_s: wholeSeconds(runClockMs(run, 'tool', now)),
       human_s: wholeSeconds(runClockMs(run, 'human', now)),

@@ -113,8 +113,8 @@ export const RUN_LABELS: Readonly<Record<RunStatus, StatusLabel>> = {
 export const FAILED_BACKUP_LABEL: StatusLabel = { word: FAILED_BACKUP, shape: 'failed', tone: 'amber' };
 
 export const READINESS_LABELS: Readonly<Record<ReadinessState, StatusLabel>> = {
-  READY: { word: 'Ready', shape: 'sensed', tone: 'green' },
-  READY_WITH_OVERRIDES: { word: 'Ready with overrides', shape: 'overridden', tone: 'amber' },
+  READY: { word: 'Checks passed', shape: 'sensed', tone: 'green' },
+  READY_WITH_OVERRIDES: { word: 'Checks passed with overrides', shape: 'overridden', tone: 'amber' },
   NEEDS_VERIFICATION: { word: 'Not verified', shape: 'unknown', tone: 'amber' },
   NOT_READY: { word: 'Not ready', shape: 'failed', tone: 'red' },
 };

@@ -820,7 +820,6 @@ export function answersOf(scene: string): ReadonlyMap<string, unknown> {
         of_places: [],
         of_tests: [],
         copies: [],
-        expected_s: null,
         doubt: null,
         outage: null,
         questions: [

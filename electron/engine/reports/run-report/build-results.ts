@@ -5,6 +5,7 @@ import { pluralize, formatDuration } from '../../../contract/wording.ts';
 import { describeResult, isPassed } from '../../../contract/tabletop/result.ts';
 import type { ReportHistory } from './report-history.ts';
 import type { RunFacts } from './run-facts.ts';
+import { formatRecoveryTime, isComplete, recoveryTimeOf } from '../../../contract/recovery-time.ts';
 
 export function buildResults(
   view: RunView,
@@ -22,6 +23,7 @@ export function buildResults(
   return {
     rto,
     rpo,
+    ...(view.coverage === undefined ? {} : { coverage: view.coverage }),
     clocks,
     met: isMet(view, rto.met, rpo.met),
     verdict: verdict(view, facts, notProven),
@@ -72,16 +74,22 @@ function stillRunning({ left_running = [] }: RunView): string {
 
 /** Returns the report's opening sentence, which states whether the objectives were met. */
 function verdict(view: RunView, facts: RunFacts, notProven: number): string {
-  if (view.state !== 'succeeded') return `The system was not recovered (run status: ${view.state}).`;
+  const isLive = view.mode === 'live';
+  if (view.state !== 'succeeded')
+    return `${isLive ? 'The system was not recovered' : 'The rehearsal did not complete'} (run status: ${view.state}).`;
   const open = view.steps.filter(
     ({ id, state, by_hand }) => NOT_AS_WRITTEN.has(state) || by_hand === true || facts.skippedByPeople.has(id),
   ).length;
   const rest = `${stillRunning(view)}${open === 0 ? '' : ` ${pluralize(open, 'step', 'steps')} deviated from the runbook.`}${notMeasured(view, facts, notProven)}`;
   if (view.left_behind !== undefined)
     return `The rehearsal does not count because cleanup was incomplete: ${view.left_behind.join('; ')}.${rest}`;
+  const done = isLive ? 'Recovered' : 'Rehearsed';
   if (view.rto.met === false)
-    return `Recovered, but the recovery time exceeded the RTO by ${formatDuration((view.rto.achieved_s ?? 0) - (view.rto.target_s ?? 0))}.${rest}`;
-  if (view.rpo.met === false) return `Recovered, but the data loss exceeded the RPO.${rest}`;
-  if (view.rto.met === null) return `Recovered. The runbook does not define an RTO.${rest}`;
-  return `Recovered within the RTO, with ${formatDuration((view.rto.target_s ?? 0) - (view.rto.achieved_s ?? 0))} to spare.${rest}`;
+    return `${done}, but the recovery time exceeded the RTO by ${formatDuration((view.rto.achieved_s ?? 0) - (view.rto.target_s ?? 0))}.${rest}`;
+  if (view.rpo.met === false) return `${done}, but the data loss exceeded the RPO.${rest}`;
+  const time = recoveryTimeOf(view);
+  if (time !== null && !isComplete(time))
+    return `Recovery time: ${formatRecoveryTime(time)}. Only a full rehearsal is compared with the RTO.${rest}`;
+  if (view.rto.met === null) return `${done}. The runbook does not define an RTO.${rest}`;
+  return `${done} within the RTO, with ${formatDuration((view.rto.target_s ?? 0) - (view.rto.achieved_s ?? 0))} to spare.${rest}`;
 }

@@ -20,6 +20,7 @@ import { roleTitle } from './trust-parts.ts';
 import { renderPairs, renderStatus, renderTable } from '../../base/document/render-part.ts';
 import { sheetHeader, verdictLine } from '../../base/document/sheet.ts';
 import { headlineOf } from './headline.ts';
+import { describeCoverage, isComplete, recoveryTimeOf } from '../../../contract/recovery-time.ts';
 
 /** Row limit that keeps the summary on one page. Additional rows are counted here and listed in their own section. */
 const FEW = 3;
@@ -88,7 +89,7 @@ function resultBoxes({ results, execution }: Report): Element {
     h('div', [h('div', { class: 'label' }, label), h('div', { class: 'value' }, value), renderStatus(mark)]);
   const target = (seconds: number | null): string => (seconds === null ? 'not set' : formatDuration(seconds));
   return h('div', { class: 'results' }, [
-    box(`Recovery time (RTO ${target(results.rto.target_s)})`, measured(results.rto), judged(results.rto)),
+    box(`Recovery time (RTO ${target(results.rto.target_s)})`, measured(results.rto), judgedRto(results)),
     box(`Data loss (RPO ${target(results.rpo.target_s)})`, measured(results.rpo), judged(results.rpo)),
     box(
       'Result checks',
@@ -105,6 +106,13 @@ function resultBoxes({ results, execution }: Report): Element {
             : statusMark('bad', 'Some failed'),
     ),
   ]);
+}
+
+function judgedRto(results: Report['results']): StatusMark {
+  const time = recoveryTimeOf(results);
+  return time === null || isComplete(time) || results.rto.met === false
+    ? judged(results.rto)
+    : statusMark('quiet', `– ${describeCoverage(time)}`);
 }
 
 function judged({ target_s: target, achieved_s: achieved, met }: Report['results']['rto']): StatusMark {

@@ -5,16 +5,17 @@
 import { metRpo, metRto } from '../../../contract/outage-summary.ts';
 import type { Report } from '../../../contract/report.ts';
 import type { ReportSheet } from '../../base/document/sheet.ts';
+import { assessRto } from './results-part.ts';
 
 export function headlineOf({ results, identity, outage }: Report): ReportSheet['verdict'] {
-  const { met, rto, rpo, verdict: sentence } = results;
+  const { met, rpo, verdict: sentence } = results;
   if (met !== true || identity.type === 'escrow verification') return { met, sentence };
   const system = outage?.systems.find((one) => one.system === identity.system);
   if (system?.said === 'no')
     return { met: false, sentence: 'The runbook completed, but the system is not operational.' };
   if (system?.state === 'restored')
     return { met: null, sentence: 'The runbook completed. The system has not been confirmed as operational.' };
-  const judged = system === undefined ? [rto.met, rpo.met] : [metRto(system), metRpo(system)];
+  const judged = system === undefined ? [assessRto(results).met, rpo.met] : [metRto(system), metRpo(system)];
   if (judged.includes(false))
     return { met: false, sentence: 'The system was recovered, but the incident exceeded its RTO or RPO.' };
   if (!judged.includes(null)) return { met, sentence };

@@ -8,6 +8,7 @@ import {
   type StatusMark,
   pairs,
 } from '../../base/document/block.ts';
+import { formatRecoveryTime, isWithinRto, recoveryTimeOf } from '../../../contract/recovery-time.ts';
 
 export function targetMark(met: boolean | null): StatusMark {
   return met === null
@@ -17,7 +18,14 @@ export function targetMark(met: boolean | null): StatusMark {
       : statusMark('bad', 'not met');
 }
 
+/** The stored `rto.met` compares any measured time with the RTO, but an incomplete rehearsal cannot meet it. */
+export function assessRto(results: Report['results']): Report['results']['rto'] {
+  const time = recoveryTimeOf(results);
+  return time === null ? results.rto : { ...results.rto, met: isWithinRto(time) };
+}
+
 export function results({ results: r, said }: Report): ReportBlock[] {
+  const time = recoveryTimeOf(r);
   const row = (label: string, { target_s, achieved_s, met }: Report['results']['rto']) => [
     label,
     target_s === null ? 'not set' : formatSpan(target_s),
@@ -28,10 +36,11 @@ export function results({ results: r, said }: Report): ReportBlock[] {
     {
       kind: 'table',
       head: ['', 'Objective', 'Actual', 'Result'],
-      rows: [row('Recovery time (RTO)', r.rto), row('Data loss (RPO)', r.rpo)],
+      rows: [row('Recovery time (RTO)', assessRto(r)), row('Data loss (RPO)', r.rpo)],
       none: '',
     },
     pairs([
+      ...(time === null ? [] : [['Recovery time', formatRecoveryTime(time)] as const]),
       ['Verdict', r.verdict],
       ['Verdict by', withAttribution(r.verdict_by, said['results.verdict_by'])],
       [

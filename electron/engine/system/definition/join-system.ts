@@ -16,7 +16,7 @@ import { namesPlace, rebuilds, rehearseStep } from './rehearsed-steps.ts';
 import { ResolvedTargets } from './resolved-targets.ts';
 import { compileCheck, compileStep } from './compile.ts';
 import { listPlaceFiles } from './place-files.ts';
-import { isHealthCheckStep } from './works.ts';
+import { expectsContent, isHealthCheckStep } from './works.ts';
 
 export class SystemJoiner {
   readonly #system: System | null;
@@ -69,6 +69,8 @@ export class SystemJoiner {
       const hasAddress = (written: WrittenStep): boolean =>
         step.block.at !== undefined || namesPlace(written) || isHealthCheckStep(written, this.#live.system);
       if (read !== undefined && this.#system !== null && hasAddress(read.written)) step.written = read.written;
+      if (read !== undefined && this.#system !== null && isHealthCheckStep(read.written, this.#live.system))
+        step.health_check = expectsContent(this.#system.definition) ? 'content' : 'status';
       before.push(step);
     }
     if (this.#system === null) return { checks: runbook.checks };

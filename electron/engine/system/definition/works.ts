@@ -25,6 +25,13 @@ export function isHealthCheckStep(
 }
 type IsWorks = { check: typeof WORKS };
 
+/** A status code alone also passes on an installer's page or an empty database. */
+export function expectsContent({ works, rehearsal }: SystemFile): boolean {
+  return [works, rehearsal?.works ?? works].every(
+    (one) => one !== undefined && ('http' in one ? one.contains : one.expect) !== undefined,
+  );
+}
+
 /**
  * Converts the health check to the equivalent `wait` step.
  * @throws NoHealthCheckTarget

@@ -6,6 +6,7 @@ import { MODE_LABELS, formatAgainstTarget, formatDayTime } from '../../wording.t
 import { useNow } from '../../use-now.ts';
 import { RUNS } from '../record/texts.ts';
 import { runLabel, runTitle } from './texts.ts';
+import { describeCoverage, formatRecoveryDuration, isWithinRto, recoveryTimeOf } from '../../../../electron/contract/recovery-time.ts';
 
 export function Figure({
   figure,
@@ -17,6 +18,17 @@ export function Figure({
     <span className="tx c-red">{RUNS.missed(text)}</span>
   ) : (
     <span className={figure.achieved_s === null ? 't3' : undefined}>{text}</span>
+  );
+}
+
+function RecoveryTimeFigure({ run }: { run: RunSummary }) {
+  const time = recoveryTimeOf(run);
+  if (time === null) return <Figure figure={run.rto} />;
+  return (
+    <>
+      {isWithinRto(time) === null ? formatRecoveryDuration(time) : <Figure figure={run.rto} />}
+      <div className="t3 s12">{describeCoverage(time)}</div>
+    </>
   );
 }
 
@@ -44,7 +56,7 @@ export function RunsTable({ runs, onExport }: { runs: readonly RunSummary[]; onE
               {run.tabletop === undefined ? (
                 <>
                   <td>
-                    <Figure figure={run.rto} />
+                    <RecoveryTimeFigure run={run} />
                   </td>
                   <td>
                     <Figure figure={run.rpo} />

@@ -1,11 +1,12 @@
 /** Pure functions that compute what the RTO and RPO clocks show. */
 import type { RunView } from '../../../../electron/contract/run.ts';
-import { countedSteps, deviationOf, isServiceRecovered } from '../../../../electron/contract/run/outcome.ts';
+import { isServiceRecovered } from '../../../../electron/contract/run/outcome.ts';
 import { findDataLoss } from '../../../../electron/contract/run/status-text.ts';
-import { formatDuration, formatMeasured } from '../../../../electron/contract/wording.ts';
+import { capitalize, formatDuration, formatMeasured } from '../../../../electron/contract/wording.ts';
 import { formatDayTime, parseMillis } from '../../wording.ts';
 import type { RunClocks } from './run-clocks.ts';
 import { CLOCKS } from './texts.ts';
+import { describeCoverage, isWithinRto, recoveryTimeOf } from '../../../../electron/contract/recovery-time.ts';
 
 export interface ObjectiveReading {
   label: string;
@@ -24,17 +25,13 @@ const NO_FIGURE = { used_s: null, met: null, alert: false } as const;
 function recoveryTime(view: RunView, seconds: number): ObjectiveReading {
   const { target_s: target, met } = view.rto;
   const reading = { ...NO_FIGURE, label: CLOCKS.recoveryTime, value: formatMeasured(seconds, target), used_s: seconds };
-  if (met === false) return { ...reading, met, note: CLOCKS.verdict('RTO', met, seconds - (target ?? 0)) };
-  if (!isServiceRecovered(view)) return { ...reading, note: CLOCKS.notVerified };
-  if (target === null) return { ...reading, note: CLOCKS.sinceIncident };
-  // A rehearsal that leaves out work understates the recovery time.
-  const untested = countedSteps(view).filter(
-    (step) =>
-      ['simulated', 'skipped'].includes(deviationOf(step) ?? '') &&
-      !['approve', 'decide', 'notify'].includes(step.kind),
-  );
-  if (view.mode !== 'live' && untested.length > 0) return { ...reading, note: CLOCKS.untested(untested.length) };
-  return { ...reading, met, note: CLOCKS.verdict('RTO', true, target - seconds) };
+  const time = recoveryTimeOf(view);
+  const covers = time === null ? CLOCKS.sinceIncident : capitalize(describeCoverage(time));
+  const verdict = (isMet: boolean): string => `${CLOCKS.verdict('RTO', isMet, seconds - (target ?? 0))}. ${covers}`;
+  if (met === false) return { ...reading, met, note: verdict(false) };
+  if (view.mode === 'live' && !isServiceRecovered(view)) return { ...reading, note: CLOCKS.notVerified };
+  if (time === null || isWithinRto(time) === null) return { ...reading, note: covers };
+  return { ...reading, met, note: verdict(true) };
 }
 
 export function readRto(view: RunView, { elapsed_s, left_s, until }: RunClocks, now: number): ObjectiveReading {

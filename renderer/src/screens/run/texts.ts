@@ -45,7 +45,6 @@ export const CLOCKS = {
       ? `${name} met with ${formatDuration(by)} to spare`
       : `${name} exceeded by ${formatDuration(Math.ceil(Math.abs(by)))}`,
   sinceIncident: 'Measured from the incident start',
-  untested: (steps: number) => `Partial rehearsal: ${pluralize(steps, 'step', 'steps')} not tested`,
   notVerified: 'Service recovery was not verified',
   notRecovered: 'The service was not recovered',
   dataLoss: 'Data loss',

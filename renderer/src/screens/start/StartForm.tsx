@@ -22,13 +22,15 @@ import { StartTarget } from './StartTarget.tsx';
 import { StartWarnings } from './StartWarnings.tsx';
 import { MISSING, MODES, OUTAGE, START } from './texts.ts';
 import { type StartValuesState, useStartValues } from './use-start-values.ts';
+import type { RecoveryTime } from '../../../../electron/contract/recovery-time.ts';
 
 interface StartFormProps {
   row: Pick<RunbookRow, 'id' | 'title' | 'system' | 'example'>;
   mode: Mode;
   offered: IncidentMembership | null;
   draft: StartDraft;
-  head(title: string): ReactNode;
+  recoveryTime: RecoveryTime | null;
+  head(title: string, outlook?: string): ReactNode;
   onChange(part: Partial<StartDraft>): void;
   onOtherRunbook(): void;
   /** Content shown next to the start button. */
@@ -64,11 +66,12 @@ function PreparedForm(props: PreparedProps) {
     outage === null || (outage === '' && mode === 'live')
       ? MISSING.outage
       : (missingToStart(prepared, draft, operator, mode) ?? missingToJoin(part, draft, operator.person !== ''));
-  const failure = findFailure(values.tests?.result?.tests ?? []);
+  const failure = values.tests?.result === null ? 'untested' : findFailure(values.tests?.result.tests ?? []);
+  const outlook = mode === 'live' ? START.outlook(props.recoveryTime, prepared.copies, since ?? now) : undefined;
   const slots = prepared.copies.filter(({ copies, problem }) => copies.length > 0 || problem !== null);
   return (
     <>
-      {props.head(failure === null ? START.outlook(mode, row, prepared, since ?? now) : START.title(mode, row))}
+      {props.head(START.title(mode, row), outlook)}
       <div ref={place} className="card start-questions">
         <SelectedRunbook {...props} />
         {(mode !== 'tabletop' || offered !== null) && (

@@ -21,15 +21,15 @@ import './start.css';
 /** Tabletop exercises are started from the Exercises screen, so they are not offered here. */
 const OTHER_MODE = { live: 'rehearsal', rehearsal: 'live' } as const;
 
-export function StartScreen({ route }: ScreenProps<'start'>) {
+export function StartScreen({ route, home }: ScreenProps<'start'>) {
   return route.runbook === DEMO_ID && route.mode === 'rehearsal' ? (
     <DemoStart from={route.from} />
   ) : (
-    <Questions route={route} />
+    <Questions route={route} home={home} />
   );
 }
 
-function Questions({ route }: Pick<ScreenProps<'start'>, 'route'>) {
+function Questions({ route, home }: Pick<ScreenProps<'start'>, 'route' | 'home'>) {
   const { go, start } = useNavigation();
   const books = useQuery('runbook.list', {});
   const incidents = useQuery('incident.list', {});
@@ -57,8 +57,9 @@ function Questions({ route }: Pick<ScreenProps<'start'>, 'route'>) {
     setMode(other);
     change({ confirmed: false, outage: draft.outage ?? '' });
   };
-  const head = (title: string) => (
-    <PageHead title={title} detail={MODES[mode].detail}>
+  const systems = [...(home?.systems ?? []), ...(home?.examples.systems ?? [])];
+  const head = (title: string, outlook = '') => (
+    <PageHead title={title} detail={`${outlook} ${MODES[mode].detail}`.trim()}>
       <Button look="quiet" letter="Esc" to={route.from}>
         {START.cancel}
       </Button>
@@ -70,6 +71,7 @@ function Questions({ route }: Pick<ScreenProps<'start'>, 'route'>) {
         <StartForm
           key={`${row.id} ${mode}`}
           {...{ row, mode, draft, head }}
+          recoveryTime={systems.find(({ system }) => system === row.system)?.recovery_time ?? null}
           offered={findIncidentMembership(incidents.result?.incidents ?? [], runbook, mode)}
           onChange={change}
           onOtherRunbook={() => setRunbook(null)}

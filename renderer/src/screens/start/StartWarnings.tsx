@@ -15,8 +15,8 @@ export function StartWarnings({
   draft,
   onChange,
 }: {
-  /** The pre-flight check that a target failed, or null if none failed. */
-  failure: PlaceFinding['about'] | null;
+  /** The pre-flight check that a target failed, or null if all passed. */
+  failure: PlaceFinding['about'] | 'untested' | null;
   prepared: MethodResult<'run.prepare'>;
   draft: StartDraft;
   onChange(part: Partial<StartDraft>): void;
@@ -27,7 +27,9 @@ export function StartWarnings({
       <div className="row wrap">
         <span className="t2">{WARNINGS.runbook}</span>
         {failure !== null && isReadyToRun(readiness) ? (
-          <Flag tone="red">{failure === 'login' ? WARNINGS.noAnswer : WARNINGS.notEmpty}</Flag>
+          <Flag tone={failure === 'untested' ? 'grey' : 'red'}>
+            {failure === 'untested' ? WARNINGS.untested : failure === 'login' ? WARNINGS.noAnswer : WARNINGS.notEmpty}
+          </Flag>
         ) : (
           <StatusWord
             state={isReadyToRun(readiness) && doubt !== null ? FAILED_BACKUP_LABEL : READINESS_LABELS[readiness]}

@@ -9,15 +9,16 @@ import {
   COPY_STATUS_LABELS,
 } from '../../../../electron/contract/copies.ts';
 import { roundedDuration } from '../../../../electron/contract/outage-words.ts';
-import type { MethodResult, RunbookRow } from '../../../../electron/contract/methods.ts';
+import type { RunbookRow } from '../../../../electron/contract/methods.ts';
 import type { ParamQuestion } from '../../../../electron/contract/run-methods.ts';
 import type { RunSummary } from '../../../../electron/contract/run/summary.ts';
-import { isReadyToRun, type Mode } from '../../../../electron/contract/vocabulary.ts';
+import type { Mode } from '../../../../electron/contract/vocabulary.ts';
 import { formatUtcDateTime, pluralize } from '../../../../electron/contract/wording.ts';
 import { rich } from '../../rich.ts';
 import { timeZoneName } from '../../use-now.ts';
 import { formatDayTime, formatLocalTime, formatMinutes, systemName } from '../../wording.ts';
 import { isFilledAtStart } from './param-values.ts';
+import { formatRecoveryTime, type RecoveryTime, recoveryTimeOf } from '../../../../electron/contract/recovery-time.ts';
 
 type NamedRunbook = Pick<RunbookRow, 'title' | 'system' | 'example'>;
 
@@ -55,20 +56,12 @@ const atLeast = (copies: readonly (OfferedCopy | null)[]): string =>
 export const START = {
   starting: 'Starting…',
   title: (mode: Mode, row: NamedRunbook) => `${MODES[mode].verb} ${systemName(row.system)}`,
-  /** An estimate is shown only if the runbook is ready. */
-  outlook: (
-    mode: Mode,
-    row: NamedRunbook,
-    { expected_s, copies, readiness }: MethodResult<'run.prepare'>,
-    since: number,
-  ): string => {
-    if (mode !== 'live' || expected_s === null || !isReadyToRun(readiness)) return START.title(mode, row);
-    const losses = copies.map(({ chosen }) => (chosen === null ? null : secondsLostWith(chosen, since)) ?? Number.NaN);
-    const lost = Math.max(...losses);
-    const back = `${systemName(row.system)} can be recovered in about ${roundedDuration(Math.max(60, expected_s))}`;
-    return Number.isFinite(lost)
-      ? `${back}, with ${atLeast(copies.map(({ chosen }) => chosen))}${roundedDuration(lost)} of data loss`
-      : back;
+  /** The recovery time is the one on the start page. */
+  outlook: (time: RecoveryTime | null, copies: readonly CopySlot[], since: number): string => {
+    const chosen = copies.map((slot) => slot.chosen);
+    const lost = Math.max(...chosen.map((copy) => (copy === null ? null : secondsLostWith(copy, since)) ?? Number.NaN));
+    const loss = Number.isFinite(lost) ? ` Data loss: ${atLeast(chosen)}${roundedDuration(lost)}.` : '';
+    return `Recovery time: ${formatRecoveryTime(time)}.${loss}`;
   },
   runbook: (row: NamedRunbook) => `${PICKER.system(row)}: ${row.title}`,
   knownCause: (what: string) => `Summary: ${what}`,
@@ -115,9 +108,7 @@ export const PICKER = {
   choose: 'Select highlighted runbook',
   system: ({ system, example }: NamedRunbook) => `${systemName(system)}${example === true ? ' (example)' : ''}`,
   lastRun: (run: RunSummary | undefined) =>
-    run?.rto.achieved_s == null
-      ? 'not rehearsed'
-      : `${run.mode === 'live' ? 'recovered' : 'rehearsed'} in ${formatMinutes(run.rto.achieved_s)}`,
+    run === undefined ? 'not rehearsed' : formatRecoveryTime(recoveryTimeOf(run)),
   noMatch: 'No matches. Showing all of your runbooks.',
   noOwn: 'You have not added any runbooks yet.',
   add: 'Add runbook…',
@@ -223,6 +214,7 @@ export const WARNINGS = {
   runbook: 'Readiness:',
   noAnswer: 'Target not accessible',
   notEmpty: 'Target not empty',
+  untested: 'Targets not checked yet',
   signedBy: (signers: readonly string[]) => `Signed by ${signers.join(', ')}`,
   whyUnsigned: 'Reason for starting without a trusted signature',
   whyNotReady: 'Reason for starting a runbook that is not ready',

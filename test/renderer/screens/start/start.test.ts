@@ -48,7 +48,6 @@ describe('what a start still lacks', () => {
     of_places: [],
     of_tests: [],
     copies: [],
-    expected_s: null,
     doubt: null,
     outage: null,
     signature: { state: 'signed', signers: [] },

@@ -11,6 +11,11 @@ export function selectLatestRuns(finished: Iterable<RunSummary>): RunSummary[] {
       run.state,
       isMeasuredRecovery(run),
       run.left_behind === undefined,
+      run.coverage?.scope,
+      run.coverage?.untested_steps === 0,
+      run.coverage?.is_content_verified,
+      run.coverage?.failed_step === null,
+      run.coverage?.snapshot === null,
       run.tabletop?.outcome,
       run.tabletop?.systems,
     ].join();

@@ -113,7 +113,6 @@ export class RunManager {
       request.mode === 'live'
         ? findOutageToJoin(this.#deps.journal, { runbook, outage_at: undefined }, this.#incidentStates())
         : undefined;
-    const expected = attempt(() => this.expectedRecoveryMs(request.id, request.mode));
     const doubt =
       report?.checks.find(
         ({ severity, outcome, expired }) =>
@@ -123,7 +122,6 @@ export class RunManager {
       ...prepareStart(this.#sources(), request, state),
       copies: offers.map(toSlot),
       ...(startsUnisolatedServer(this.#deps, this.#sources(), runbook, request) ? { is_unisolated: true } : {}),
-      expected_s: expected === null ? null : expected / 1000,
       doubt:
         doubt === undefined
           ? null

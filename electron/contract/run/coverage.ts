@@ -1,0 +1,62 @@
+/** Determines how much of a real recovery a run carried out. */
+import type { RunCoverage } from '../recovery-time.ts';
+import { runbookOf } from './plan.ts';
+import { type RunState, stepAndCallers, type StepState } from './state.ts';
+
+/** A call is represented by its steps. The others take no machine time. */
+const NO_WORK: ReadonlySet<string> = new Set(['call', 'approve', 'decide', 'notify']);
+
+const does = (step: StepState, what: string): boolean => step.plan.block.at?.does === what;
+const hasRun = ({ state, simulated }: StepState): boolean => state === 'succeeded' && !simulated;
+const hasRunAsWritten = (step: StepState): boolean => hasRun(step) && step.byHand === null;
+
+function isPartOfRecovery(run: RunState, step: StepState): boolean {
+  return (
+    !NO_WORK.has(step.plan.block.kind) &&
+    stepAndCallers(run, step).every(
+      ({ offPath, plan: { block } }) => !offPath && block.teardown !== true && (block.modes?.live ?? 'run') === 'run',
+    )
+  );
+}
+
+function healthCheckOf(run: RunState, { plan }: StepState): 'content' | 'status' | undefined {
+  return runbookOf(run.plan, plan.scope).steps.find(({ id }) => id === plan.block.id)?.health_check;
+}
+
+/** A missing program or a stop by the operator says nothing about the system. */
+const hasFailed = ({ state, attempts, missing, stopped }: StepState): boolean =>
+  (state === 'failed' || state === 'overridden') && attempts > 0 && missing.length === 0 && !stopped;
+
+export function measureCoverage(run: RunState): RunCoverage {
+  const all = run.order.filter((step) => isPartOfRecovery(run, step));
+  const healthCheck = all.findLast((step) => healthCheckOf(run, step) !== undefined);
+  const isRebuild = all.some((step) => does(step, 'rebuild'));
+  // The confirmations and the handover of a rebuild concern the old site and DNS, which a sandbox does not have.
+  const counted = isRebuild
+    ? all.filter(({ plan }) => plan.block.kind !== 'manual' && plan.index <= (healthCheck?.plan.index ?? Infinity))
+    : all;
+  const untested = counted.filter((step) => !(isRebuild ? hasRunAsWritten : hasRun)(step)).length;
+  const isHealthy = healthCheck !== undefined && hasRunAsWritten(healthCheck);
+  return {
+    scope: run.mode === 'live' ? 'live' : scopeOfRehearsal(run, counted, { untested, isHealthy, isRebuild }),
+    untested_steps: untested,
+    is_rebuild: isRebuild,
+    snapshot: run.order.findLast(({ captures }) => 'snapshot_id' in captures)?.captures['snapshot_id'] ?? null,
+    is_content_verified: isHealthy && healthCheckOf(run, healthCheck) === 'content',
+    failed_step: counted.find(hasFailed)?.plan.title ?? null,
+  };
+}
+
+function scopeOfRehearsal(
+  run: RunState,
+  steps: readonly StepState[],
+  { untested, isHealthy, isRebuild }: { untested: number; isHealthy: boolean; isRebuild: boolean },
+): RunCoverage['scope'] {
+  const done = steps.filter(hasRun);
+  const isRestore = (step: StepState): boolean => does(step, 'restore');
+  const isPreparation = ({ plan }: StepState): boolean => ['manual', 'secret'].includes(plan.block.kind);
+  const isDataOnly = untested > 0 || done.every((step) => isRestore(step) || isPreparation(step));
+  if (!isHealthy && done.some(isRestore) && isDataOnly) return 'data';
+  const isEmulated = run.plan.snapshot.root.runbook.front.rehearsal_emulates !== undefined;
+  return untested > 0 || isEmulated || (isRebuild && !isHealthy) ? 'partial' : 'full';
+}
