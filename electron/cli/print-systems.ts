@@ -1,5 +1,5 @@
 /** Prints the state of all systems, as on the start page, or of one system. */
-import type { HomeView, Recoverable, SystemRow } from '../contract/home.ts';
+import type { HomeView, SystemRow } from '../contract/home.ts';
 import { describeLongPause } from '../contract/long-pause.ts';
 import { roundedDuration } from '../contract/outage-words.ts';
 import { withParts } from '../contract/runbook-parts.ts';
@@ -11,28 +11,72 @@ import { type NamedSystem, validRunbooksOf } from '../engine/console/tasks/find-
 import { describeEntry } from './system-argument.ts';
 import type { Session } from './session.ts';
 import type { Colour, Terminal } from './terminal.ts';
+import {
+  Prerequisite,
+  PREREQUISITE_LABELS,
+  type Prerequisites,
+  type PrerequisiteState,
+  STATE_LABELS,
+  type Verdict,
+} from '../contract/prerequisites.ts';
+import { formatRecoveryTime, isWithinRto } from '../contract/recovery-time.ts';
 
-const COLOURS: Readonly<Record<Recoverable, Colour>> = {
+const COLOURS: Readonly<Record<Verdict | PrerequisiteState, Colour | null>> = {
   down: 'red',
-  no: 'red',
-  unknown: 'amber',
-  probably: 'amber',
-  yes: 'green',
+  'not-ready': 'red',
+  failed: 'red',
+  'at-risk': 'amber',
+  warning: 'amber',
+  'not-checked': null,
+  'data-only': null,
+  'not-rehearsed': null,
+  'not-needed': null,
+  ready: 'green',
+  ok: 'green',
 };
 
-const figure = (seconds: number | null, limit: number | null, word: string): string =>
-  `${seconds === null ? 'unknown' : roundedDuration(seconds)}${limit === null ? '' : ` (${word} ${formatDuration(limit)})`}`;
+export function paintState(terminal: Terminal, state: Verdict | PrerequisiteState, text: string): string {
+  const colour = COLOURS[state];
+  return colour === null ? text : terminal.paint(colour, text);
+}
+
+const objective = (word: string, limit: number | null): string =>
+  limit === null ? '' : ` (${word} ${formatDuration(limit)})`;
 
 type Output = Pick<Session, 'terminal' | 'command'>;
 
-export function paintAnswer(terminal: Terminal, { recoverable, answer }: SystemRow): string {
-  return terminal.paint(COLOURS[recoverable], answer);
+export function paintAnswer(terminal: Terminal, { verdict, answer }: SystemRow): string {
+  return paintState(terminal, verdict, answer);
+}
+
+export function printPrerequisites(terminal: Terminal, prerequisites: Prerequisites): void {
+  for (const prerequisite of Prerequisite.options) {
+    const { state, summary, caution } = prerequisites[prerequisite];
+    const label = paintState(terminal, state, STATE_LABELS[state].padEnd(11));
+    terminal.line(`  ${PREREQUISITE_LABELS[prerequisite].padEnd(7)}  ${label}  ${summary}`);
+    if (caution !== undefined) terminal.line(`${' '.repeat(24)}${terminal.paint('amber', caution)}`);
+  }
 }
 
 function printRow(terminal: Terminal, row: SystemRow): void {
+  const { recovery_time: time, lost_s: lost } = row;
   terminal.line(`${systemName(row.system)}: ${paintAnswer(terminal, row)}. ${row.because}`);
-  terminal.line(`  Estimated recovery time: ${figure(row.takes_s, row.rto_s, 'RTO')}`);
-  terminal.line(`  Estimated data loss:     ${figure(row.lost_s, row.rpo_s, 'RPO')}`);
+  printPrerequisites(terminal, row.prerequisites);
+  const isOver = time !== null && isWithinRto(time) === false;
+  terminal.line(
+    `  Recovery time: ${formatRecoveryTime(time)}${objective(isOver ? 'exceeds the RTO of' : 'RTO', row.rto_s)}`,
+  );
+  terminal.line(`  Data loss:     ${lost === null ? 'unknown' : roundedDuration(lost)}${objective('RPO', row.rpo_s)}`);
+}
+
+function printFix({ terminal, command }: Output, { system, fix, main_runbook: runbook }: SystemRow): void {
+  const commands = {
+    check: ['ready', runbook],
+    refresh: ['system', 'refresh', system],
+    rehearse: ['rehearse', runbook],
+    add: ['system', 'add', system, '--from', 'ssh://USER@HOST'],
+  };
+  if (fix !== null && fix.action !== 'open') terminal.line(`\n${fix.title}:`, `  ${command(commands[fix.action])}`);
 }
 
 function printNextSteps({ terminal, command }: Output, systems: readonly SystemRow[]): void {
@@ -47,7 +91,7 @@ function printNextSteps({ terminal, command }: Output, systems: readonly SystemR
 
 /** @throws EngineError `refused` if none of the system's runbooks is valid */
 export function printSystem(output: Output, folder: SystemsReader, named: NamedSystem): ExitStatus {
-  const { terminal, command } = output;
+  const { terminal } = output;
   const home = readHome(folder, Date.now(), validRunbooksOf(named));
   const [system] = home.systems;
   if (system === undefined) throw named.entries[0]?.error ?? new Error(`system ${named.id} has no runbooks`);
@@ -66,7 +110,7 @@ export function printSystem(output: Output, folder: SystemsReader, named: NamedS
     terminal.line(`  ${entry.runbook === null ? terminal.paint('red', describeEntry(entry)) : describeEntry(entry)}`);
   printNextSteps(output, [system]);
   printOpenRuns(output, open);
-  if (!system.checked) terminal.line('', 'To run its readiness checks, run:', `  ${command(['ready', named.id])}`);
+  printFix(output, system);
   return system.ransomware === undefined ? EXIT.good : EXIT.bad;
 }
 
@@ -96,6 +140,7 @@ export function printSystems({ terminal, command }: Output, home: HomeView): Exi
   }
   printNextSteps({ terminal, command }, systems);
   printOpenRuns({ terminal, command }, open);
+  if (systems[0] !== undefined && open.length + incidents.length === 0) printFix({ terminal, command }, systems[0]);
   if (open.length === 0 && incidents.length > 0)
     terminal.line('\nTo close the incident, run:', `  ${command(['incident', 'close', '--by', 'NAME'])}`);
   if (systems.length === 0) terminal.line('\nTo get started, run:', `  ${command(['prove', 'PATH'])}`);

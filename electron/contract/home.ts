@@ -4,6 +4,8 @@ import { IncidentView } from './incident-view.ts';
 import { RunSummary } from './run/summary.ts';
 import { DrillKind, ActionItemStatus, ProofLevel, ReadinessState } from './vocabulary.ts';
 import { RansomwareAlarm } from './comparison.ts';
+import { Fix, Prerequisites, Verdict } from './prerequisites.ts';
+import { RecoveryTime } from './recovery-time.ts';
 
 const DrillResult = z.object({
   run: z.string().nullable(),
@@ -16,10 +18,7 @@ const DrillResult = z.object({
   rpo_target_s: z.number().nullable(),
   status: z.string(),
 });
-/**
- * Whether a system could be recovered now. `probably` means that its backups are verified but its runbook has never
- * been run.
- */
+/** An older, coarser form of the verdict that scripts rely on. It only considers a restore onto an existing server. */
 export const Recoverable = z.enum(['down', 'no', 'unknown', 'probably', 'yes']);
 export type Recoverable = z.infer<typeof Recoverable>;
 
@@ -27,21 +26,30 @@ export const SystemRow = z.object({
   system: z.string(),
   /** Title from the system file, or else the title of the system's first runbook. */
   title: z.string(),
+  /** Where its snapshots come from, or null if it has none. */
+  source: z.enum(['compose', 'systemd']).nullable(),
+  verdict: Verdict,
+  prerequisites: Prerequisites,
+  /** Null if the system is ready or down. */
+  fix: Fix.nullable(),
   recoverable: Recoverable,
-  /** Short status text. `because` gives the reason in one or two sentences. */
+  /** The verdict as text. `because` gives the reason in one or two sentences. */
   answer: z.string(),
   because: z.string(),
   /** The system is down although its incident is closed. It stays down until it is recovered or marked as up. */
   is_left_down: z.literal(true).optional(),
   /** The latest test of one of its backups found signs of ransomware. */
   ransomware: RansomwareAlarm.optional(),
-  /** Last measured recovery time, from a rehearsal or a live recovery. */
+  /** The recovery time that every screen shows. `takes_s` is its duration. */
+  recovery_time: RecoveryTime.nullable(),
   takes_s: z.number().nullable(),
   rto_s: z.number().nullable(),
   /** Age of the latest verified recovery point. With several backups, the oldest of these is used. */
   lost_s: z.number().nullable(),
   rpo_s: z.number().nullable(),
   runbooks: z.array(z.string()),
+  /** The runbook that rebuilds the system, or else the first one. */
+  main_runbook: z.string(),
   state: ReadinessState,
   why: z.string(), // one sentence
   checked: z.boolean(), // whether any of its checks has ever run

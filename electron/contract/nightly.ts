@@ -5,6 +5,8 @@ import { ProbeResult } from './readiness.ts';
 import { Timestamp } from './scalars.ts';
 import { DAY_MS } from './wording.ts';
 import { RansomwareAlarm } from './comparison.ts';
+import { Prerequisites, Verdict } from './prerequisites.ts';
+import { RefreshResult } from './snapshot.ts';
 
 export const NIGHT_OVERDUE_MS = 2 * DAY_MS;
 
@@ -29,6 +31,34 @@ export const NightlyItem = z.object({
 });
 export type NightlyItem = z.infer<typeof NightlyItem>;
 
+export const NightlySystem = z.object({
+  system: z.string(),
+  verdict: Verdict,
+  because: z.string(),
+  prerequisites: Prerequisites,
+  /** Null if the system has no snapshots, or was skipped. */
+  refresh: RefreshResult.nullable(),
+  /** Null unless a snapshot was due for a rehearsal. `unknown` means that it could not run on this laptop. */
+  rehearsal: z.object({ outcome: Outcome, summary: z.string() }).nullable(),
+  /** Errors that prevented a check, the rehearsal or the removal of old snapshots. */
+  problems: z.array(z.string()),
+});
+export type NightlySystem = z.infer<typeof NightlySystem>;
+
+/** For a system without snapshots, only the restore tests decide the outcome of a nightly run. */
+export function alarmOf({
+  verdict,
+  prerequisites,
+  refresh,
+  rehearsal,
+  problems,
+}: NightlySystem): 'fail' | 'warn' | 'pass' {
+  if (refresh === null) return 'pass';
+  const states = Object.values(prerequisites).map(({ state }) => state);
+  if (verdict === 'not-ready' || states.includes('failed') || rehearsal?.outcome === 'fail') return 'fail';
+  return states.includes('warning') || refresh.error !== null || problems.length > 0 ? 'warn' : 'pass';
+}
+
 export const NightlyResult = z.object({
   outcome: Outcome,
   summary: z.string(),
@@ -37,6 +67,8 @@ export const NightlyResult = z.object({
   backups: z.array(NightlyItem),
   /** Backups that were not tested, each with the reason: skipped, or tested once here but not covered by a runbook. */
   not_included: z.array(z.string()),
+  /** Absent if the run did not finish. */
+  systems: z.array(NightlySystem).optional(),
 });
 export type NightlyResult = z.infer<typeof NightlyResult>;
 

@@ -14,3 +14,54 @@ export const PREREQUISITE_LABELS: Readonly<Record<Prerequisite, string>> = {
   images: 'Images',
   config: 'Config',
 };
+
+/** Worst first. */
+export const PrerequisiteState = z.enum(['failed', 'warning', 'not-checked', 'ok', 'not-needed']);
+export type PrerequisiteState = z.infer<typeof PrerequisiteState>;
+
+export const STATE_LABELS: Readonly<Record<PrerequisiteState, string>> = {
+  failed: 'Failed',
+  warning: 'Warning',
+  'not-checked': 'Not checked',
+  ok: 'OK',
+  'not-needed': 'Not needed',
+};
+
+export const PrerequisiteResult = z.object({
+  state: PrerequisiteState,
+  summary: z.string(),
+  /** A risk that does not change the state, such as a key that only this laptop has. */
+  caution: z.string().optional(),
+});
+export type PrerequisiteResult = z.infer<typeof PrerequisiteResult>;
+
+export const Prerequisites = z.record(Prerequisite, PrerequisiteResult);
+export type Prerequisites = z.infer<typeof Prerequisites>;
+
+export function forEachPrerequisite<T>(make: (prerequisite: Prerequisite) => T): Record<Prerequisite, T> {
+  return {
+    backups: make('backups'),
+    keys: make('keys'),
+    tls: make('tls'),
+    images: make('images'),
+    config: make('config'),
+  };
+}
+
+/** Worst first. `not-checked` means that the backups, or a required check of another kind, have no current result. */
+export const Verdict = z.enum(['down', 'not-ready', 'at-risk', 'not-checked', 'data-only', 'not-rehearsed', 'ready']);
+export type Verdict = z.infer<typeof Verdict>;
+
+export const VERDICT_LABELS: Readonly<Record<Verdict, string>> = {
+  down: 'Down',
+  'not-ready': 'Not ready',
+  'at-risk': 'At risk',
+  'not-checked': 'Not checked',
+  'data-only': 'Data only',
+  'not-rehearsed': 'Not rehearsed',
+  ready: 'Ready',
+};
+
+/** The most useful next step for a system. `open` means that a person must look at its page. */
+export const Fix = z.object({ title: z.string(), action: z.enum(['open', 'check', 'refresh', 'rehearse', 'add']) });
+export type Fix = z.infer<typeof Fix>;

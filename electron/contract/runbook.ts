@@ -279,6 +279,7 @@ const InheritedSystem = z.object({
     places: true,
     snapshot: true,
     master_key: true,
+    not_needed: true,
     works: true,
   }),
   /** In a live run, the target fields and restore points that are exposed as parameters in its commands. */

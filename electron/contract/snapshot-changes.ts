@@ -1,5 +1,5 @@
 /** Describes the changes between two snapshots, for the window and the terminal. */
-import type { SnapshotChange } from './snapshot.ts';
+import type { RefreshResult, SnapshotChange } from './snapshot.ts';
 import { pluralize } from './wording.ts';
 
 const SUBJECTS: Readonly<Record<SnapshotChange['what'], (name: string) => string>> = {
@@ -36,4 +36,24 @@ export function describeDrift(changes: readonly SnapshotChange[]): string {
   return changes.length === 1
     ? line
     : `${line.slice(0, -1)} (and ${pluralize(changes.length - 1, 'other change', 'other changes')}).`;
+}
+
+/** Says in one line what a refresh found. */
+export function describeRefresh({
+  outcome,
+  changes,
+  error,
+}: Pick<RefreshResult, 'outcome' | 'changes' | 'error'>): string {
+  const [first, ...others] = changes;
+  const more =
+    others.length === 0
+      ? ''
+      : ` There ${others.length === 1 ? 'is' : 'are'} ${pluralize(others.length, 'other change', 'other changes')}.`;
+  const lines = {
+    unchanged: 'Production matches the snapshot.',
+    stored: `A new snapshot was stored.${first === undefined ? '' : ` ${describeChange(first)}`}${more}`,
+    drifted: describeDrift(changes),
+    failed: 'Production could not be read.',
+  };
+  return `${lines[outcome]} ${error ?? ''}`.trim();
 }

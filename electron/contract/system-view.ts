@@ -5,6 +5,15 @@ import { SystemRow } from './home.ts';
 import { Keeper, PaperAlone } from './paper-alone.ts';
 import { CheckOutcome } from './readiness.ts';
 import { SignatureState } from './runbook.ts';
+import { Prerequisite } from './prerequisites.ts';
+import {
+  DataItem,
+  RefreshResult,
+  SnapshotCertificate,
+  SnapshotChange,
+  SnapshotFile,
+  SnapshotImage,
+} from './snapshot.ts';
 
 /** `no-copy` means that the check found no backup, or none that was recent enough. */
 export const NightState = z.enum(['proven', 'failed', 'no-copy', 'untried']);
@@ -42,11 +51,43 @@ export const SystemPlace = z.object({
 });
 export type SystemPlace = z.infer<typeof SystemPlace>;
 
+export const SnapshotView = z.object({
+  id: z.string(),
+  taken_at: z.string(),
+  /** When it last matched production. Null if it was read from a local file. */
+  confirmed_at: z.string().nullable(),
+  /** How production differs from it. */
+  drift: z.array(SnapshotChange),
+  /** How it differs from the previous snapshot. */
+  changes: z.array(SnapshotChange),
+  certificates: z.array(
+    SnapshotCertificate.pick({ path: true, key_path: true, key_matches: true }).extend({
+      names: z.string(),
+      issuer: z.string(),
+      expires_at: z.string().nullable(),
+    }),
+  ),
+  images: z.array(SnapshotImage.extend({ workloads: z.array(z.string()) })),
+  files: z.array(SnapshotFile),
+  /** `excluded` is the reason why the item needs no backup. */
+  data: z.array(DataItem.extend({ excluded: z.string().nullable() })),
+});
+export type SnapshotView = z.infer<typeof SnapshotView>;
+
 export const SystemView = z.object({
   row: SystemRow,
+  /** The checks that count under the five prerequisites. */
+  checks: z.array(z.object({ runbook: z.string(), id: z.string(), kind: z.string(), prerequisite: Prerequisite })),
+  snapshot: SnapshotView.nullable(),
+  has_system_file: z.boolean(),
+  /** The reasons that the system file gives. */
+  not_needed: z.partialRecord(Prerequisite, z.string()),
+  no_master_key: z.string().nullable(),
   backups: z.array(BackupHistory),
   places: z.array(SystemPlace),
   contacts: z.array(ContactBook),
+  /** Audiences that have no contact list, each with the addresses that the runbook gives. */
+  notify: z.array(z.string()),
   /** `escrow` is the key's id in the register. */
   keys: z.array(z.object({ title: z.string(), sources: z.array(z.string()), escrow: z.string().nullable() })),
   runbooks: z.array(
@@ -60,6 +101,8 @@ export const SystemView = z.object({
 export type SystemView = z.infer<typeof SystemView>;
 
 const Text = z.string().trim().max(200);
+/** An empty reason withdraws the earlier one. */
+const Reason = z.string().trim().max(500);
 
 export const SystemEdit = z.object({
   /** User input, such as "4 hours". */
@@ -70,6 +113,10 @@ export const SystemEdit = z.object({
   values: z.record(z.string(), Text).optional(),
   /** Replaces the contact with the same name, or removes it if both phone and email are empty. */
   contact: z.object({ name: Text.min(1), phone: Text, email: Text }).optional(),
+  not_needed: z.object({ prerequisite: Prerequisite, reason: Reason }).optional(),
+  /** `item` is the id of a data item that needs no backup. */
+  exclude: z.object({ item: z.string().min(1).max(1024), reason: Reason }).optional(),
+  no_master_key: Reason.optional(),
 });
 export type SystemEdit = z.infer<typeof SystemEdit>;
 
@@ -85,6 +132,12 @@ export const SYSTEM_METHODS = {
     }),
     result: z.object({}),
   },
+  /** `result` is null if the refresh was stopped. */
+  'system.refresh': {
+    params: z.strictObject({ system: z.string() }),
+    result: z.object({ result: RefreshResult.nullable() }),
+  },
+  'system.refresh.stop': { params: z.strictObject({ system: z.string() }), result: z.object({}) },
   'system.edit': {
     params: z.strictObject({ system: z.string(), by: z.string(), edit: SystemEdit }),
     result: z.object({ signed: z.boolean() }),

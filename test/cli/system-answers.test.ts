@@ -6,16 +6,19 @@ import { expect, it } from 'vitest';
 import { editSystem } from '../../electron/engine/console/tasks/edit-system.ts';
 import { addTill, openFolder, proveNights } from '../support/till.ts';
 
-it('status without a run says yes only of a system that is proven and rehearsed', async () => {
+it('status says "Data only" of a system whose backups restore, and what its recovery time covers', async () => {
   const cli = await addTill();
   const status = async (): Promise<string> => (await cli.run('status')).stdout;
-  expect(await status()).toMatch(/Till: Not verified\.[^]*Estimated data loss: +unknown \(RPO 1 d\)/u);
+  expect(await status()).toMatch(/Till: Not checked\.[^]*Data loss: +unknown \(RPO 1 d\)/u);
   await cli.run('ready', 'till-restore');
-  expect(await status()).toMatch(
-    /Till: Probably\..*never been rehearsed\.\n +Estimated recovery time: +unknown \(RTO 2 h\)/u,
-  );
-  await cli.run('run', 'till-restore', '--mode', 'rehearsal', '--by', 'Kim Lee');
-  expect(await status()).toMatch(/Till: Yes\.[^]*Estimated recovery time: +\d[^]*Estimated data loss: +\d/u);
+  expect(await status()).toMatch(/Till: Data only\..*\n +Backups +OK[^]*Recovery time: not measured \(RTO 2 h\)/u);
+  expect((await cli.run('status', '--json')).json()).toMatchObject({ systems: [{ recoverable: 'probably' }] });
+  const { stdout } = await cli.run('run', 'till-restore', '--mode', 'rehearsal', '--by', 'Kim Lee');
+  const [time = 'missing'] = /Recovery time: \d+ s, data restore only/u.exec(stdout) ?? [];
+  expect(stdout).not.toMatch(/RTO.*: met|recovered/u);
+  expect(await status()).toMatch(new RegExp(`Till: Data only\\.[^]*${time} \\(RTO 2 h\\)\\n +Data loss: +\\d`, 'u'));
+  await cli.run('report', 'last', '-o', 'report.html');
+  expect(readFileSync(join(cli.folder, 'report.html'), 'utf8')).toContain(`${time}. Only a full rehearsal is compared`);
   expect((await cli.run('status', '--json')).json()).toMatchObject({
     systems: [{ system: 'till', recoverable: 'yes', rto_s: 7200 }],
   });

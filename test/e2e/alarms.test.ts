@@ -6,7 +6,7 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { MARK_UP, SYSTEMS } from '../../renderer/src/screens/home/texts.ts';
+import { MARK_UP } from '../../renderer/src/screens/home/texts.ts';
 import { COMPARED } from '../../renderer/src/screens/prove/texts.ts';
 import { SYSTEM } from '../../renderer/src/screens/system/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
@@ -53,7 +53,7 @@ it.runIf(isLongRun)('shows both alarms, and clears them', { timeout: 240_000 }, 
   await press('Shop');
   await press(COMPARED.intended);
   await confirm(COMPARED.accept);
-  await see(/^Recovering Shop now would lose/u);
+  await see(/^Shop: data only/u);
 
   await cli.run(
     'incident',
@@ -72,7 +72,7 @@ it.runIf(isLongRun)('shows both alarms, and clears them', { timeout: 240_000 }, 
   await see(/^Shop is down/u, 'down');
   await press(MARK_UP.open);
   await confirm(MARK_UP.submit);
-  await see(/^Shop can probably be recovered/u);
+  await see(/^Add a snapshot of Shop/u);
   expect(opened.complaints).toEqual([]);
 });
 
@@ -95,7 +95,8 @@ it.runIf(isLongRun)(
     onTestFinished(() => opened.close());
     const { page } = opened;
     await goTo(page, 'Systems');
-    await page.getByRole('button', { name: SYSTEMS.recoverNamed('shop') }).click();
+    await page.getByRole('button', { name: 'Shop', exact: true }).click();
+    await page.getByRole('button', { name: SYSTEM.recover }).click();
     const [host, address] = [page.getByLabel(/^host/iu), page.getByLabel('Health check address')];
     await host.fill('new.invalid');
     await host.blur();

@@ -139,7 +139,7 @@ describe('the way into a recovery', { retry: 0, timeout: 120_000 }, () => {
     await page.keyboard.press('Control+h');
     await page
       .locator('.sys')
-      .getByText(/^exceeds RTO of/u)
+      .getByText(/^Exceeds RTO by/u)
       .waitFor();
     await look('home');
     expect(opened.complaints).toEqual([]);

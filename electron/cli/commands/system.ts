@@ -6,6 +6,7 @@ import { CliCommand } from '../cli-command.ts';
 import { paintAnswer, printSystem } from '../print-systems.ts';
 import { requireSystem } from '../system-argument.ts';
 import { refreshCommand, snapshotsCommand } from './system-refresh.ts';
+import { systemNotNeededCommand } from './system-not-needed.ts';
 
 export function systemCommand(): CliCommand {
   return new CliCommand('system')
@@ -13,7 +14,8 @@ export function systemCommand(): CliCommand {
     .addCommand(listCommand())
     .addCommand(showCommand())
     .addCommand(refreshCommand())
-    .addCommand(snapshotsCommand());
+    .addCommand(snapshotsCommand())
+    .addCommand(systemNotNeededCommand());
 }
 
 function listCommand(): CliCommand {

@@ -37,6 +37,8 @@ export interface KeepProvingOptions extends NightlyOptions, SourceOptions {
 
 type Options = KeepProvingOptions & { by: string };
 
+const SNAPSHOT_WORK = { refresh: 'Refreshing', check: 'Checking', rehearse: 'Rehearsing' };
+
 const SOURCE_FLAGS = [
   '--passphrase-file',
   '--passphrase-env',
@@ -78,8 +80,11 @@ const COMPATIBLE_FLAGS = new Map<string, (other: string) => boolean>([
 export function withKeepProvingOptions(command: CliCommand): CliCommand {
   command
     .optionsGroup('Nightly run (see also: blackstart timer set):')
-    .option('--all', 'test the backups of all your own runbooks')
-    .option('--dry-run', 'only locate each backup and try its key; do not restore or send notifications')
+    .option('--all', 'test the backups of all your own runbooks, and refresh and check their snapshots')
+    .option(
+      '--dry-run',
+      'only locate each backup, try its key and compare production with its snapshot; do not restore, copy or notify',
+    )
     .addOption(
       new Option('--report-killed', 'used by the scheduler to report that the nightly run was killed').hideHelp(),
     );
@@ -134,6 +139,7 @@ export async function runNightlyTests(session: Session, options: Options, signal
       signal: limited,
       onBackup: ({ runbook, check }) => terminal.progress(`  Testing ${runbook.front.id}, ${check.id}…`),
       onApplication: ({ front }) => terminal.progress(`  Starting the ${front.system} application…`),
+      onSnapshot: (system, doing) => terminal.progress(`  ${SNAPSHOT_WORK[doing]} the snapshot of ${system}…`),
     });
     if (night.backups.length === 0) failure = EXIT.notFound;
     return night;

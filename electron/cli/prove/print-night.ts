@@ -1,7 +1,11 @@
-import { isProven, type NightlyItem } from '../../contract/nightly.ts';
+import { isProven, type NightlyItem, type NightlySystem } from '../../contract/nightly.ts';
 import type { DeliveredResult } from '../../engine/console/nightly/deliver-result.ts';
 import { nameItem } from '../../engine/console/nightly/format-result.ts';
 import type { Colour, Terminal } from '../terminal.ts';
+import { VERDICT_LABELS } from '../../contract/prerequisites.ts';
+import { describeRefresh } from '../../contract/snapshot-changes.ts';
+import { systemName } from '../../contract/wording.ts';
+import { paintState, printPrerequisites } from '../print-systems.ts';
 
 const SIGNS: Readonly<Record<NightlyItem['outcome'], readonly [Colour, string]>> = {
   pass: ['green', '✓'],
@@ -23,11 +27,21 @@ export function isNightlyRunSuccessful({ outcome, deliveries }: DeliveredResult)
   return isProven(outcome) && deliveries.every(({ problem }) => problem === null);
 }
 
+function printSystem(terminal: Terminal, { system, verdict, because, ...more }: NightlySystem): void {
+  const { prerequisites, refresh, rehearsal, problems } = more;
+  terminal.line(`${systemName(system)}: ${paintState(terminal, verdict, VERDICT_LABELS[verdict])}. ${because}`);
+  printPrerequisites(terminal, prerequisites);
+  if (refresh !== null) terminal.line(`  Snapshot: ${describeRefresh(refresh)}`);
+  if (rehearsal !== null) terminal.line(`  Rehearsal: ${rehearsal.summary}`);
+  for (const problem of problems) terminal.line(`  ${outcomeSign(terminal, 'warn')} ${problem}`);
+}
+
 export function printNightlyResult(terminal: Terminal, result: DeliveredResult): void {
   terminal.line(`${outcomeSign(terminal, result.outcome)} ${result.summary}`);
   for (const item of result.backups)
     terminal.line(`  ${outcomeSign(terminal, item.outcome)} ${nameItem(item)}`, `      ${item.summary}`);
   for (const at of result.not_included) terminal.line(`  Not included: ${at}`);
+  for (const system of result.systems ?? []) printSystem(terminal, system);
   for (const { channel, problem } of result.deliveries)
     terminal.line(
       problem === null

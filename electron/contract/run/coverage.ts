@@ -2,11 +2,11 @@
 import type { RunCoverage } from '../recovery-time.ts';
 import { runbookOf } from './plan.ts';
 import { type RunState, stepAndCallers, type StepState } from './state.ts';
+import { isRebuild as rebuilds } from '../step.ts';
 
 /** A call is represented by its steps. The others take no machine time. */
 const NO_WORK: ReadonlySet<string> = new Set(['call', 'approve', 'decide', 'notify']);
 
-const does = (step: StepState, what: string): boolean => step.plan.block.at?.does === what;
 const hasRun = ({ state, simulated }: StepState): boolean => state === 'succeeded' && !simulated;
 const hasRunAsWritten = (step: StepState): boolean => hasRun(step) && step.byHand === null;
 
@@ -28,13 +28,9 @@ const hasFailed = ({ state, attempts, missing, stopped }: StepState): boolean =>
   (state === 'failed' || state === 'overridden') && attempts > 0 && missing.length === 0 && !stopped;
 
 export function measureCoverage(run: RunState): RunCoverage {
-  const all = run.order.filter((step) => isPartOfRecovery(run, step));
-  const healthCheck = all.findLast((step) => healthCheckOf(run, step) !== undefined);
-  const isRebuild = all.some((step) => does(step, 'rebuild'));
-  // The confirmations and the handover of a rebuild concern the old site and DNS, which a sandbox does not have.
-  const counted = isRebuild
-    ? all.filter(({ plan }) => plan.block.kind !== 'manual' && plan.index <= (healthCheck?.plan.index ?? Infinity))
-    : all;
+  const counted = run.order.filter((step) => isPartOfRecovery(run, step));
+  const healthCheck = counted.findLast((step) => healthCheckOf(run, step) !== undefined);
+  const isRebuild = rebuilds({ steps: counted.map(({ plan }) => plan) });
   const untested = counted.filter((step) => !(isRebuild ? hasRunAsWritten : hasRun)(step)).length;
   const isHealthy = healthCheck !== undefined && hasRunAsWritten(healthCheck);
   return {
@@ -53,7 +49,7 @@ function scopeOfRehearsal(
   { untested, isHealthy, isRebuild }: { untested: number; isHealthy: boolean; isRebuild: boolean },
 ): RunCoverage['scope'] {
   const done = steps.filter(hasRun);
-  const isRestore = (step: StepState): boolean => does(step, 'restore');
+  const isRestore = (step: StepState): boolean => step.plan.block.at?.does === 'restore';
   const isPreparation = ({ plan }: StepState): boolean => ['manual', 'secret'].includes(plan.block.kind);
   const isDataOnly = untested > 0 || done.every((step) => isRestore(step) || isPreparation(step));
   if (!isHealthy && done.some(isRestore) && isDataOnly) return 'data';

@@ -27,11 +27,11 @@ function Badge({ count, shape, words }: { count: number; shape: GlyphShape; word
 const overdue = (items: readonly { overdue_days: number }[]): number =>
   items.filter(({ overdue_days }) => overdue_days > 0).length;
 
-/** Counts the systems that are down or not recoverable. If there are none, counts those with unknown status. */
+/** Counts the systems that are down or not ready. If there are none, counts those that are at risk or not checked. */
 export function SystemsBadge({ home }: BadgeProps) {
-  const answers = [...home.systems, ...home.examples.systems].map(({ recoverable }) => recoverable);
-  const bad = answers.filter((answer) => answer === 'down' || answer === 'no').length;
-  const unknown = answers.filter((answer) => answer === 'unknown').length;
+  const verdicts = [...home.systems, ...home.examples.systems].map(({ verdict }) => verdict);
+  const bad = verdicts.filter((verdict) => verdict === 'down' || verdict === 'not-ready').length;
+  const unknown = verdicts.filter((verdict) => verdict === 'at-risk' || verdict === 'not-checked').length;
   return bad > 0 ? (
     <Badge count={bad} shape="failed" words={NAVIGATION.badSystems(bad)} />
   ) : (

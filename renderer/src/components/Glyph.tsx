@@ -6,6 +6,7 @@ import type { CSSProperties, ReactNode } from 'react';
 export type GlyphShape =
   | 'confirmed'
   | 'failed'
+  | 'half'
   | 'mark'
   | 'needs'
   | 'overridden'
@@ -38,6 +39,12 @@ const SHAPES: Readonly<Record<GlyphShape, ReactNode>> = {
     <>
       <path d="M5.1.9h5.8l4.2 4.2v5.8l-4.2 4.2H5.1L.9 10.9V5.1z" fill="currentColor" />
       <path d="m5.4 5.4 5.2 5.2m0-5.2-5.2 5.2" stroke="var(--ink)" strokeWidth="1.9" strokeLinecap="round" />
+    </>
+  ),
+  half: (
+    <>
+      <circle {...LINE} cx="8" cy="8" r="6.5" strokeWidth="1.5" />
+      <path d="M8 1.5a6.5 6.5 0 0 0 0 13z" fill="currentColor" />
     </>
   ),
   mark: (

@@ -1,7 +1,9 @@
 /** A system's page after a month of nightly runs, the last of which failed. */
 import type { SystemRow } from '../../../electron/contract/home.ts';
-import type { BackupHistory, NightState, SystemView } from '../../../electron/contract/system-view.ts';
+import type { BackupHistory, NightState, SnapshotView, SystemView } from '../../../electron/contract/system-view.ts';
 import { DAY_MS, iso } from '../../../electron/contract/wording.ts';
+import { Prerequisite } from '../../../electron/contract/prerequisites.ts';
+import { RESTORED, sampleRow } from '../../support/system-row.ts';
 
 const GAPS: Readonly<Record<number, NightState>> = { 5: 'untried', 6: 'untried', 12: 'no-copy', 19: 'untried' };
 
@@ -18,6 +20,45 @@ function backup(title: string, size: number, last: NightState): BackupHistory {
   return { runbook: 'akko-a', check: title, title, at: `/mnt/nas/${title}`, proven_copy_at: iso(made), nights };
 }
 
+export const SYSTEM_ROWS: SystemRow[] = [
+  sampleRow(
+    'akko',
+    {
+      ...{ verdict: 'at-risk', answer: 'At risk', runbooks: ['akko-a', 'akko-b'] },
+      because: 'Production runs web:1.5.0; this laptop has web:1.4.1.',
+      fix: { title: 'Refresh the snapshot of AKKO', action: 'refresh' },
+    },
+    ...(['ok', 'ok', 'ok', 'warning'] as const),
+  ),
+  sampleRow(
+    'billing',
+    {
+      ...{ verdict: 'not-ready', answer: 'Not ready', source: 'systemd', lost_s: 44 * 3600 },
+      because: 'The stored master key cannot decrypt the latest backup.',
+    },
+    ...(['ok', 'failed', 'not-needed'] as const),
+  ),
+  sampleRow(
+    'wiki',
+    {
+      ...{ verdict: 'data-only', answer: 'Data only', source: null, recovery_time: RESTORED },
+      because: 'Backups restore, but only to an existing server.',
+    },
+    ...(['ok', 'not-checked', 'not-checked', 'not-checked', 'not-checked'] as const),
+  ),
+  sampleRow('login'),
+];
+
+const image = { kind: 'image', repo_digests: [], platform: 'linux/amd64', size: 4.1e8 } as const;
+const SNAPSHOT: SnapshotView = {
+  id: '20260901T020000Z-00000001',
+  taken_at: iso(Date.now() - 21 * DAY_MS),
+  confirmed_at: iso(Date.now() - DAY_MS),
+  drift: [{ prerequisite: 'images', what: 'image', name: 'web', before: 'web:1.4.1', after: 'web:1.5.0' }],
+  images: [{ ...image, repo_digests: [], id: `sha256:${'4e'.repeat(32)}`, names: ['web:1.4.1'], workloads: ['web'] }],
+  ...{ changes: [], certificates: [], files: [], data: [] },
+};
+
 export function systemView(row: SystemRow): SystemView {
   const fields = [{ name: 'host', label: 'Host', value: 'standby-2' }];
   const tested = { outcome: 'pass', at: iso(Date.now() - DAY_MS / 6), summary: '' } as const;
@@ -26,7 +67,12 @@ export function systemView(row: SystemRow): SystemView {
     row: { ...row, rpo_s: 86_400 },
     backups: [backup('database', 6.4e9, 'failed'), backup('uploads', 2e9, 'proven'), backup('settings', 4e4, 'proven')],
     places: [{ name: 'db', title: 'standby-2:5432 as deploy', fields, tested }],
+    checks: Prerequisite.options.map((prerequisite) => ({
+      ...{ runbook: 'akko-a', id: `snapshot-${prerequisite}`, kind: 'snapshot', prerequisite },
+    })),
+    ...{ snapshot: SNAPSHOT, has_system_file: true, not_needed: {}, no_master_key: null },
     contacts: [],
+    notify: ['The boss'],
     keys: [{ title: 'Key to the backups', sources: ['key escrow'], escrow: 'backups' }],
     runbooks: [{ id: 'akko-a', title: 'Rebuild AKKO', steps: 7, path: '/kit/akko.runbook.md', signature }],
     drill_every: '3 months',

@@ -37,6 +37,10 @@ const BY_KEYS = {
   system: async (page) => {
     await page.getByRole('button', { name: 'AKKO', exact: true }).click();
   },
+  images: async (page) => {
+    await BY_KEYS.system(page);
+    await page.getByRole('button', { name: 'View images' }).click();
+  },
   people: async (page) => {
     await page.getByRole('button', { name: 'Settings' }).click();
     await page.getByRole('button', { name: 'People' }).click();

@@ -1,9 +1,26 @@
 /**
  * Formats the nightly result for external channels. It contains only names, outcomes and times, never backup contents.
  */
-import { isProven, type NightlyItem, type NightlyResult } from '../../../contract/nightly.ts';
+import {
+  alarmOf,
+  isProven,
+  type NightlyItem,
+  type NightlyResult,
+  type NightlySystem,
+} from '../../../contract/nightly.ts';
 import { WORST_FIRST } from '../../../contract/proof-tree.ts';
 import { RANSOMWARE } from '../../../contract/comparison.ts';
+import {
+  forEachPrerequisite,
+  Prerequisite,
+  PREREQUISITE_LABELS,
+  PrerequisiteState,
+  STATE_LABELS,
+  Verdict,
+  VERDICT_LABELS,
+} from '../../../contract/prerequisites.ts';
+import { describeChange, describeRefresh } from '../../../contract/snapshot-changes.ts';
+import { joinWithAnd, systemName } from '../../../contract/wording.ts';
 
 const MOST_LINES = 100;
 
@@ -14,20 +31,49 @@ const HEADLINES: Readonly<Record<NightlyResult['outcome'], string>> = {
   unknown: 'Backups NOT verified',
 };
 
-export function formatSubject({ outcome, host, backups }: NightlyResult): string {
+export function formatSubject({ outcome, host, backups, systems = [] }: NightlyResult): string {
   const alarm = backups.some(({ ransomware }) => ransomware !== undefined) ? `: ${RANSOMWARE.toLowerCase()}` : '';
-  return `${HEADLINES[outcome]}${alarm} (Blackstart on ${host})`;
+  const cause =
+    outcome === 'pass' || backups.some((item) => item.outcome === outcome)
+      ? []
+      : systems.filter((one) => alarmOf(one) === outcome);
+  const names = joinWithAnd(cause.map(({ system }) => systemName(system)));
+  const headline =
+    cause.length === 0 ? HEADLINES[outcome] : `${outcome === 'fail' ? 'NOT READY' : 'At risk'}: ${names}`;
+  return `${headline}${alarm} (Blackstart on ${host})`;
 }
 
 export function nameItem({ runbook, check, copy }: NightlyItem): string {
   return `${runbook}${check === null ? '' : `, ${check}`}${copy === 'older' ? ', older backup' : ''}`;
 }
 
-function listLines({ summary, backups, not_included }: NightlyResult): string[] {
+const REHEARSALS: Readonly<Record<NightlyResult['outcome'], string>> = {
+  pass: 'passed',
+  warn: 'passed with a warning',
+  fail: 'FAILED',
+  unknown: 'could not run on this laptop',
+};
+
+function describeSystem({ system, verdict, prerequisites, refresh, rehearsal, problems }: NightlySystem): string[] {
+  const states = Prerequisite.options.map(
+    (one) => `${PREREQUISITE_LABELS[one]} ${STATE_LABELS[prerequisites[one].state]}`,
+  );
+  return [
+    `${VERDICT_LABELS[verdict]} (${states.join(', ')})`,
+    ...(refresh === null || refresh.outcome === 'unchanged' ? [] : [describeRefresh({ ...refresh, error: null })]),
+    ...(rehearsal === null ? [] : [`The rehearsal ${REHEARSALS[rehearsal.outcome]}.`]),
+    ...(problems.length === 0 ? [] : ['Some of the work on its snapshots did not finish.']),
+  ].map((line) => `- ${systemName(system)}: ${line}`);
+}
+
+function listLines({ summary, backups, not_included, systems = [] }: NightlyResult): string[] {
+  const alarms = systems.filter((one) => alarmOf(one) !== 'pass');
   return [
     summary,
+    ...alarms.flatMap(describeSystem),
     ...backups.map((item) => `- ${nameItem(item)}: ${item.brief}`),
     ...not_included.map((at) => `- Not included: ${at}`),
+    ...systems.filter((one) => !alarms.includes(one)).flatMap(describeSystem),
   ];
 }
 
@@ -56,12 +102,23 @@ export function toWebhookDocument(result: NightlyResult): object {
     text: `${formatSubject(result)}\n${formatMessage(result)}`,
     ...result,
     backups: result.backups.map(({ summary: _summary, ...item }) => item),
+    systems: result.systems?.map(({ system, verdict, prerequisites, refresh, rehearsal }) => ({
+      system,
+      verdict,
+      prerequisites: forEachPrerequisite((one) => ({ state: prerequisites[one].state })),
+      refresh: refresh && {
+        outcome: refresh.outcome,
+        snapshot: refresh.snapshot,
+        changes: refresh.changes.map(describeChange),
+      },
+      rehearsal: rehearsal && { outcome: rehearsal.outcome },
+    })),
   };
 }
 
 type Sample = readonly [labels: string, value: number];
 
-export function formatMetrics({ outcome, ended_at, backups }: NightlyResult): string {
+export function formatMetrics({ outcome, ended_at, backups, systems = [] }: NightlyResult): string {
   const seconds = (instant: string): number => Math.floor(Date.parse(instant) / 1000);
   const quote = (value: string): string => `"${value.replace(/["\\]/gu, '\\$&').replaceAll('\n', '\\n')}"`;
   const each = (measure: (item: NightlyItem) => number | null): Sample[] =>
@@ -70,10 +127,14 @@ export function formatMetrics({ outcome, ended_at, backups }: NightlyResult): st
       const labels = `{runbook=${quote(item.runbook)},check=${quote(item.check ?? '')},copy="${item.copy}"}`;
       return value === null ? [] : [[labels, value]];
     });
+  const eachSystem = (measure: (system: NightlySystem) => Sample[]): Sample[] =>
+    systems.flatMap((one) =>
+      measure(one).map(([more, value]): Sample => [`{system=${quote(one.system)}${more}}`, value]),
+    );
   const gauges: [name: string, help: string, samples: Sample[]][] = [
     [
       'prove_success',
-      '1 if at least one backup exists and all backups were verified.',
+      '1 if at least one backup exists, all backups were verified, and no system with snapshots is not ready.',
       [['', Number(isProven(outcome))]],
     ],
     ['prove_last_run_timestamp_seconds', 'Unix time at which the last run ended.', [['', seconds(ended_at)]]],
@@ -105,6 +166,33 @@ export function formatMetrics({ outcome, ended_at, backups }: NightlyResult): st
       'backup_proof_duration_seconds',
       'Duration of the restore test in seconds.',
       each(({ duration_ms: ms }) => (ms === null ? null : ms / 1000)),
+    ],
+    [
+      'system_verdict',
+      '1 for the current verdict of the system, and 0 for the others.',
+      eachSystem(({ verdict }) => Verdict.options.map((one) => [`,verdict="${one}"`, Number(one === verdict)])),
+    ],
+    [
+      'system_prerequisite',
+      '1 for the current state of the prerequisite, and 0 for the others.',
+      eachSystem(({ prerequisites }) =>
+        Prerequisite.options.flatMap((one) =>
+          PrerequisiteState.options.map((state): Sample => [
+            `,prerequisite="${one}",state="${state}"`,
+            Number(state === prerequisites[one].state),
+          ]),
+        ),
+      ),
+    ],
+    [
+      'snapshot_changes',
+      'Number of changes in production that the last refresh found.',
+      eachSystem(({ refresh }) => (refresh === null ? [] : [['', refresh.changes.length]])),
+    ],
+    [
+      'snapshot_confirmed_timestamp_seconds',
+      'Unix time at which the latest snapshot last matched production. Use this for drift alerts.',
+      eachSystem(({ refresh }) => (refresh?.snapshot == null ? [] : [['', seconds(refresh.snapshot.confirmed_at)]])),
     ],
   ];
   return gauges

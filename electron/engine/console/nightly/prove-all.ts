@@ -1,4 +1,7 @@
-/** The nightly run. It tests the latest backup of each series, and periodically an older one. */
+/**
+ * The nightly run. It refreshes the snapshots, tests the latest backup of each series and periodically an older one,
+ * and then checks and rehearses the snapshots.
+ */
 import { STALE_DAYS } from '../../../contract/tried-copies.ts';
 import { randomInt } from 'node:crypto';
 import { hostname } from 'node:os';
@@ -28,6 +31,19 @@ import { describeAlarm, describeLastClean, findAlarm, RANSOMWARE } from '../../.
 import { matchesRestorePoint, readProofMarks } from '../../recovery/copies/proof-marks.ts';
 import { findRecoverableAt } from '../../recovery/copies/recoverable-at.ts';
 import { factsOf } from '../../../contract/backup-facts.ts';
+import type { RefreshResult } from '../../../contract/snapshot.ts';
+import type { OwnSystemFile } from '../data-folder/own-system-files.ts';
+import {
+  checkPrerequisites,
+  findDueRehearsal,
+  isSameBackup,
+  listSnapshotSystems,
+  pruneUnneeded,
+  refreshUnattended,
+  rehearseSnapshot,
+} from './night-snapshots.ts';
+import { readNightlySystems, type SnapshotWork, withSystems } from './night-systems.ts';
+import { SnapshotChecks } from '../../system/checks/snapshot-checks.ts';
 
 const OLDER_EVERY_DAYS = 7;
 export const NOTHING_TO_PROVE =
@@ -43,17 +59,28 @@ export interface NightRequest {
   signal: AbortSignal;
   onBackup?: (backup: OwnBackup) => void;
   onApplication?: (runbook: Runbook) => void;
+  onSnapshot?: (system: string, doing: 'refresh' | 'check' | 'rehearse') => void;
 }
 
+type Night = NightRequest & { snapshots: SnapshotChecks };
+
 /** Runs tests sequentially, so only one restore at a time needs disk space. A test that cannot run is `unknown`. */
-export async function proveAll(folder: DataFolder, request: NightRequest): Promise<NightlyResult> {
+export async function proveAll(folder: DataFolder, given: NightRequest): Promise<NightlyResult> {
+  // One instance serves the whole night, so the snapshot checks reuse what the restore tests found.
+  const request: Night = { ...given, snapshots: new SnapshotChecks(folder.dataDir) };
   const { skip = [] } = request;
   const items: NightlyItem[] = [];
   const known: OwnBackup[] = [];
   const skipped: string[] = [];
+  const refreshed = new Map<OwnSystemFile, RefreshResult>();
+  for (const file of listSnapshotSystems(folder, skip)) {
+    request.onSnapshot?.(file.definition.system, 'refresh');
+    refreshed.set(file, await refreshUnattended(folder, file, { signal: request.signal }));
+  }
   for (const { path, runbook, error, signature } of listOwnEntries(folder)) {
     if (runbook === null) items.push(toItem(path, null, unknown('runbook-invalid', describeError(error))));
     for (const own of backupsOf(folder, runbook)) {
+      if (known.some((other) => isSameBackup(own, other) && !isSkipped(other, skip))) continue;
       known.push(own);
       const [id, check] = [own.runbook.front.id, own.check.id];
       if (isSkipped(own, skip)) skipped.push(`${id}/${check} (skipped with --skip)`);
@@ -66,11 +93,43 @@ export async function proveAll(folder: DataFolder, request: NightRequest): Promi
     if (skip.includes(id) || skip.includes(`${id}/${WORKS}`)) skipped.push(`${id}/${WORKS} (skipped with --skip)`);
     else items.push(await startApplication(folder, application, request));
   }
+  const work = new Map<string, SnapshotWork>();
+  for (const [file, refresh] of refreshed)
+    work.set(file.definition.system, { refresh, ...(await examineSnapshots(folder, file, request)) });
   const loose = folder.proofs
     .list()
     .filter(({ backup, copy }) => !known.some((own) => coversBackup(own, backup, copy)))
     .map(({ backup }) => `${backup.pattern} (not checked by any runbook)`);
-  return { ...summarize(folder.options.clock, items), not_included: [...skipped, ...new Set(loose)] };
+  const result = { ...summarize(folder.options.clock, items), not_included: [...skipped, ...new Set(loose)] };
+  return withSystems(result, readNightlySystems(folder, work));
+}
+
+async function examineSnapshots(
+  folder: DataFolder,
+  file: OwnSystemFile,
+  { signal, snapshots, onSnapshot }: Night,
+): Promise<Omit<SnapshotWork, 'refresh'>> {
+  const { system } = file.definition;
+  const problems: string[] = [];
+  const unlessStopped = async <T>(work: () => Promise<T>): Promise<T | null> => {
+    try {
+      signal.throwIfAborted();
+      return await work();
+    } catch (thrown) {
+      problems.push(signal.aborted ? 'The nightly run was stopped.' : describeError(thrown));
+      return null;
+    }
+  };
+  onSnapshot?.(system, 'check');
+  await unlessStopped(() => checkPrerequisites(folder, file, { signal, snapshots, hidesData: true }));
+  const rehearsal = await unlessStopped(async () => {
+    const due = findDueRehearsal(folder, file);
+    if (due === null) return null;
+    onSnapshot?.(system, 'rehearse');
+    return rehearseSnapshot(folder, due, signal);
+  });
+  await unlessStopped(() => pruneUnneeded(folder, file));
+  return { rehearsal, problems: [...new Set(problems)] };
 }
 
 /** Creates the result for a nightly run that could not start or continue. The user must be notified of that too. */
@@ -124,7 +183,7 @@ async function startApplication(
   return { ...item, is_application: true, brief, duration_ms: Math.round(folder.options.clock.uptime() - start) };
 }
 
-async function proveBackup(folder: DataFolder, own: OwnBackup, request: NightRequest): Promise<NightlyItem[]> {
+async function proveBackup(folder: DataFolder, own: OwnBackup, request: Night): Promise<NightlyItem[]> {
   request.onBackup?.(own);
   const items: NightlyItem[] = [];
   for (const [copy, prove] of [
@@ -152,13 +211,14 @@ async function proveBackup(folder: DataFolder, own: OwnBackup, request: NightReq
 async function proveNewest(
   folder: DataFolder,
   { runbook, check }: OwnBackup,
-  { signal }: NightRequest,
+  { signal, snapshots }: Night,
 ): Promise<ProbeResult> {
   const { checks } = await runReadinessChecks(folder, runbook, {
     only: [check.id],
     prove: true,
     hidesData: true,
     signal,
+    snapshots,
   });
   const result = checks.find(({ id }) => id === check.id);
   if (result === undefined || result.outcome === 'overridden') return unknown('fault', 'The check returned no result.');

@@ -1,4 +1,4 @@
-/** Implements `prove --all --dry-run`, which locates each backup and tests its key without restoring anything. */
+/** Implements `prove --all --dry-run`, which locates each backup, tests its key and reads production's settings. */
 import { describeError } from '../../../contract/errors.ts';
 import { isRecognisedByContent, NO_SOURCE, sourcesOf } from '../../backup/recognise/recognise-named.ts';
 import { recogniseOwnBackup } from '../data-folder/list-copies.ts';
@@ -7,6 +7,9 @@ import { fillCheck, valuesFor, withRunbookSecrets } from '../data-folder/run-rea
 import { backupsOf, isSkipped, listOwnEntries, type OwnBackup, howToProvideSecret } from './own-backups.ts';
 import { HOW_TO_SIGN, NOTHING_TO_PROVE } from './prove-all.ts';
 import { factsOf } from '../../../contract/backup-facts.ts';
+import { listSnapshotSystems, refreshUnattended } from './night-snapshots.ts';
+
+const READ_MS = 45_000;
 
 /** Returns the problems that would prevent the nightly run from testing a backup. */
 export async function reachBackups(folder: DataFolder, skip: readonly string[] = []): Promise<string[]> {
@@ -20,6 +23,10 @@ export async function reachBackups(folder: DataFolder, skip: readonly string[] =
           : await findProblem(folder, own).catch(describeError);
       found.push(problem && `${own.runbook.front.id}, ${own.check.id}: ${problem}`);
     }
+  }
+  for (const file of listSnapshotSystems(folder, skip)) {
+    const { error } = await refreshUnattended(folder, file, { checkOnly: true, signal: AbortSignal.timeout(READ_MS) });
+    if (error !== null) found.push(`${file.definition.system}, snapshot: ${error}`);
   }
   return found.length === 0 ? [NOTHING_TO_PROVE] : found.filter((problem) => problem !== null);
 }

@@ -1,4 +1,4 @@
-/** Common edits to a system: RTO and RPO, rehearsal interval, target addresses and contacts. */
+/** Common edits to a system: RTO and RPO, rehearsal interval, target addresses, contacts and exemptions. */
 import { isMap, parseDocument } from 'yaml';
 import { EngineError } from '../../../contract/errors.ts';
 import { Contacts } from '../../../contract/runbook.ts';
@@ -6,7 +6,7 @@ import type { SystemEdit } from '../../../contract/system-view.ts';
 import { parseTypedDuration } from '../../../contract/typed-duration.ts';
 import { parseTypedPeriod } from '../../../contract/typed-period.ts';
 import { findContactProblem } from '../../record/people/read-contacts.ts';
-import { withEntries, withField, withFrontMatter } from '../../runbooks/authoring/extend-text.ts';
+import { withEntries, withField, withFrontMatter, withMap } from '../../runbooks/authoring/extend-text.ts';
 import { escapeTemplate, formatBlock } from '../../runbooks/authoring/runbook-text.ts';
 import { paramValueProblem } from '../../runbooks/format/params.ts';
 import { withExposedParams } from '../../system/definition/open-values.ts';
@@ -14,6 +14,7 @@ import { entriesOfSystem, RunbookFileEditor } from '../data-folder/edit-own-file
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { findPlannedRehearsal } from '../drill/due-drills.ts';
 import { defaultsOf, followHost, withAddress, WORKS_ADDRESS } from '../../system/definition/works-address.ts';
+import { isRecord } from '../../base/files/plain-data.ts';
 
 const invalid = (message: string, hint = 'Correct the value and try again.'): EngineError =>
   new EngineError('usage', message, { hint });
@@ -22,7 +23,7 @@ const invalid = (message: string, hint = 'Correct the value and try again.'): En
 export async function editSystem(
   folder: DataFolder,
   system: string,
-  { targets = {}, values = {}, contact, drill_every }: SystemEdit,
+  { targets = {}, values = {}, contact, drill_every, ...exemptions }: SystemEdit,
   by: string,
 ): Promise<boolean> {
   const entries = entriesOfSystem(folder, system);
@@ -36,7 +37,34 @@ export async function editSystem(
   if (drill_every !== undefined)
     setDrillPeriod(files, findPlannedRehearsal([{ ...entry, runbook: files.runbook }])?.index, drill_every);
   if (contact !== undefined) setContact(files, contact, new Date(folder.options.clock.now()));
+  setExemptions(files, exemptions);
   return files.save(by);
+}
+
+function withReason(reasons: unknown, name: string, reason: string): Record<string, unknown> {
+  const others = Object.entries(isRecord(reasons) ? reasons : {}).filter(([other]) => other !== name);
+  return Object.fromEntries(reason === '' ? others : [...others, [name, reason]]);
+}
+
+/** Records why a prerequisite, a backup or a master key is not needed. */
+function setExemptions(files: RunbookFileEditor, { not_needed, exclude, no_master_key }: SystemEdit): void {
+  const { system, front } = files.runbook;
+  const edit = (field: string, change: Parameters<typeof withMap>[2]): void => {
+    if (system === undefined)
+      throw new EngineError('refused', `System ${front.system} has no system file.`, {
+        hint: `To create one, run: blackstart system add ${front.system}`,
+      });
+    files.edit(system.file, (text) => withMap(text, field, change));
+  };
+  if (not_needed !== undefined)
+    edit('not_needed', (old) => withReason(old, not_needed.prerequisite, not_needed.reason));
+  if (no_master_key !== undefined)
+    edit('master_key', (old) => (no_master_key === '' ? withReason(old, 'none', '') : { none: no_master_key }));
+  if (exclude !== undefined)
+    edit('snapshot', ({ exclude: old, ...settings }) => {
+      const reasons = withReason(old, exclude.item, exclude.reason);
+      return Object.keys(reasons).length === 0 ? settings : { ...settings, exclude: reasons };
+    });
 }
 
 /** Writes to the runbook if it defines `targets`, otherwise to the system file. */

@@ -32,6 +32,7 @@ const WITHOUT_LOCK: ReadonlySet<MethodName> = new Set<MethodName>([
   ...(['run.prepare', 'run.list', 'run.view', 'run.output', 'run.hot-wash'] as const),
   ...(['tabletop.stock', 'tabletop.paper'] as const),
   ...(['system.view', 'system.paper-alone', 'run.test-places', 'run.prove-copy', 'run.copies'] as const),
+  ...(['system.refresh', 'system.refresh.stop'] as const),
   ...(['scenario.list', 'scenario.company', 'scenario.prepare', 'scenario.save', 'scenario.remove'] as const),
   ...(['scenario.import', 'scenario.export', 'scenario.paper'] as const),
   ...(['incident.list', 'incident.view', 'incident.runs', 'incident.report', 'incident.write'] as const),

@@ -17,7 +17,9 @@ import { listDueDrills } from '../drill/due-drills.ts';
 import { EscrowHandlers, type KeyTarget } from './escrow-handlers.ts';
 import { decodeTextOrThrow } from '../../base/files/read-text-file.ts';
 import { readTimer } from '../data-folder/read-timer.ts';
-import { createHomeView, systemRow, type HomeFacts } from '../../system/status/home-view.ts';
+import { createHomeView, type HomeFacts } from '../../system/status/home-view.ts';
+import { readLaptopFacts } from '../../system/status/read-laptop-facts.ts';
+import { systemRow } from '../../system/status/system-row.ts';
 import { readOutageStatus } from '../../record/outage/outage.ts';
 import { hasProvenBackup } from '../../proof/prove/read-proofs.ts';
 import { createSecretCache } from '../../proof/readiness/secret-cache.ts';
@@ -33,6 +35,7 @@ import { proveHandlers } from './prove-handlers.ts';
 import { timerHandlers } from './timer-handlers.ts';
 import { keepSecret, readinessHandlers } from './readiness-handlers.ts';
 import { recordHandlers } from './record-handlers.ts';
+import { refreshHandlers } from './refresh-handlers.ts';
 import { peopleHandlers, runHandlers } from './run-handlers.ts';
 import { createPageRunView } from './resume-run.ts';
 import { RunPublisher } from './run-publisher.ts';
@@ -185,6 +188,7 @@ export class ConsoleEngine implements PageEngine {
       ...addedRunbookHandlers(real, () => this.#publisher.emitWithHomeChange({ event: 'runbooks.changed' })),
       ...runHandlers(folders, runbookDirs),
       ...scenarioHandlers(real),
+      ...refreshHandlers(real, this.#publisher, this.#closing.signal),
       ...peopleHandlers(folders, changedHome),
       ...this.#escrow.handlers,
       ...this.#sheets.handlers,
@@ -213,6 +217,7 @@ export class ConsoleEngine implements PageEngine {
       'system.paper-alone': ({ system }) => onlyOfSystem(viewPaperAlone(real, clock.now()), system),
       'system.secret-kept': (said) => {
         setSecretLocation(real, said);
+        changedHome();
         return {};
       },
       'system.edit': async ({ system, edit, by }) => {
@@ -323,6 +328,7 @@ export class ConsoleEngine implements PageEngine {
     const runbooks = entries.flatMap(({ runbook }) => runbook ?? []);
     const runs = folders.listLatestRunSummaries();
     return {
+      ...readLaptopFacts(journal, dataDir),
       runbooks,
       invalidRunbooks: entries.length - runbooks.length,
       runs,

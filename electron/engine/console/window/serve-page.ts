@@ -139,6 +139,8 @@ function keyOf(event: EngineEvent, place: number): string {
       return `progress ${event.progress.runbook} ${event.progress.check}`;
     case 'readiness.changed':
       return `readiness ${event.report.runbook.id}`;
+    case 'system.refreshing':
+      return `refreshing ${event.system}`;
     case 'prove.changed':
     case 'home.changed':
     case 'runbooks.changed':

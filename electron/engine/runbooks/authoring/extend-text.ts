@@ -37,6 +37,20 @@ export function withTopField(given: string, field: string, value: unknown): stri
   return `${text.slice(0, pair.key.range[0])}${written}${text.slice(endOfLine(text, pair.value.range[1]))}`;
 }
 
+/**
+ * Rewrites a top-level field, and preserves all other lines.
+ * @param change Receives the current entries. If it returns none, the field is removed.
+ */
+export function withMap(given: string, field: string, change: (entries: Record<string, unknown>) => object): string {
+  const text = given.endsWith('\n') ? given : `${given}\n`;
+  const { contents } = parseDocument(text);
+  const pair = isMap(contents) ? contents.items.find(({ key }) => isScalar(key) && key.value === field) : undefined;
+  const entries = change(isMap(pair?.value) ? { ...pair.value.toJSON() } : {});
+  const written = Object.keys(entries).length === 0 ? '' : `${formatYaml({ [field]: entries })}\n`;
+  if (pair === undefined || !isNode(pair.value)) return `${text}${written}`;
+  return `${text.slice(0, pair.key.range[0])}${written}${text.slice(endOfLine(text, pair.value.range[1]))}`;
+}
+
 /** Sets one field at any depth. Surrounding lines are preserved unless a parent map has to be created. */
 export function withField(text: string, path: readonly string[], value: string | number): string {
   const document = parseDocument(text);

@@ -69,7 +69,8 @@ export class SystemJoiner {
       const hasAddress = (written: WrittenStep): boolean =>
         step.block.at !== undefined || namesPlace(written) || isHealthCheckStep(written, this.#live.system);
       if (read !== undefined && this.#system !== null && hasAddress(read.written)) step.written = read.written;
-      if (read !== undefined && this.#system !== null && isHealthCheckStep(read.written, this.#live.system))
+      const checksHealth = read !== undefined && isHealthCheckStep(read.written, this.#live.system);
+      if (this.#system !== null && (checksHealth || step.block.at?.verb === 'health-check'))
         step.health_check = expectsContent(this.#system.definition) ? 'content' : 'status';
       before.push(step);
     }
@@ -82,13 +83,26 @@ export class SystemJoiner {
       const written = this.#checks.find((one) => one.id === check.id && namesPlace(one));
       if (written !== undefined) check.written = written;
     }
-    const { blackstart, system, title, targets, secrets, backups, places, works, snapshot, master_key } = definition;
+    const { blackstart, system, title, targets, secrets, backups, places, works } = definition;
+    const { snapshot, master_key, not_needed } = definition;
     return {
       checks: [...runbook.checks, ...deriveChecks(runbook, definition, [...named, ...formerly])],
       system: {
         file,
         title,
-        definition: { blackstart, system, title, targets, secrets, backups, places, works, snapshot, master_key },
+        definition: {
+          blackstart,
+          system,
+          title,
+          targets,
+          secrets,
+          backups,
+          places,
+          works,
+          snapshot,
+          master_key,
+          not_needed,
+        },
         values: Object.keys(values),
         own: [],
         unasked: {},

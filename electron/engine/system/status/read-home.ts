@@ -7,6 +7,7 @@ import type { SystemsReader } from '../../console/data-folder/systems-reader.ts'
 import { listDueDrills } from '../../console/drill/due-drills.ts';
 import { readTimer } from '../../console/data-folder/read-timer.ts';
 import { createHomeView } from './home-view.ts';
+import { readLaptopFacts } from './read-laptop-facts.ts';
 
 /** @param runbooks Defaults to all runbooks except the built-in examples. */
 export function readHome(
@@ -16,6 +17,7 @@ export function readHome(
 ): HomeView {
   const runs = folder.runs.summaries();
   return createHomeView({
+    ...readLaptopFacts(folder.journal, folder.dataDir),
     runbooks,
     runs,
     now,

@@ -1,13 +1,12 @@
 /** Lists the prerequisites for recovering each system, and the sources that can provide them. */
 import { statSync } from 'node:fs';
 import { homedir } from 'node:os';
-import { resolve } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import type { SecretSource, SecretSpec } from '../../../contract/front-matter.ts';
 import type { Keeper } from '../../../contract/paper-alone.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { Backup } from '../../../contract/system.ts';
 import { attempt } from '../../base/platform/attempt.ts';
-import { runbookFolder } from '../../recovery/run/manager/start.ts';
 import { fillForDisplay } from '../../recovery/run/rules/template-variables.ts';
 import { resolveParams } from '../../runbooks/format/params.ts';
 import { variablesIn } from '../../runbooks/format/template.ts';
@@ -48,7 +47,7 @@ export function listRecoveryNeeds(runbooks: readonly Runbook[], known: KnownWays
 }
 
 function needsOf(runbook: Runbook, known: KnownWays): Need[] {
-  const builtIns = { runbook_dir: runbookFolder(runbook), data_dir: known.dataDir };
+  const builtIns = { runbook_dir: dirname(resolve(runbook.path)), data_dir: known.dataDir };
   const { questions } = resolveParams(runbook, {}, 'live', { builtIns });
   const usual = Object.fromEntries(questions.flatMap(({ name, value }) => (value === null ? [] : [[name, value]])));
   const fill = (text: string): string =>
@@ -97,7 +96,7 @@ function waysOfSource(source: SecretSource, known: KnownWays, pathOfFile: (file:
 }
 
 const pathOf = (runbook: Runbook, file: string): string =>
-  file.startsWith('~/') ? resolve(homedir(), file.slice(2)) : resolve(runbookFolder(runbook), file);
+  file.startsWith('~/') ? resolve(homedir(), file.slice(2)) : resolve(dirname(runbook.path), file);
 
 /** A file on another device may be on a USB drive or on a server that is unavailable during an incident. */
 function isOnLocalDisk(path: string, dataDir: string): boolean {

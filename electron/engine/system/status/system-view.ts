@@ -2,7 +2,7 @@
 import { EngineError } from '../../../contract/errors.ts';
 import type { SecretSource } from '../../../contract/front-matter.ts';
 import type { SystemRow } from '../../../contract/home.ts';
-import type { Runbook } from '../../../contract/runbook.ts';
+import type { Audience, Runbook } from '../../../contract/runbook.ts';
 import type { SystemPlace, SystemView } from '../../../contract/system-view.ts';
 import { describePeriod } from '../../../contract/typed-period.ts';
 import { CountsStore } from '../../backup/comparison/kept-counts.ts';
@@ -21,6 +21,9 @@ import { listSystemBackups, toHistory } from './backup-history.ts';
 import { PLACE_CHECK_PREFIX } from '../definition/derived-checks.ts';
 import { WORKS_ADDRESS } from '../definition/works-address.ts';
 import { compareTitles } from '../../../contract/compare-titles.ts';
+import { viewSnapshot } from './snapshot-view.ts';
+import { prerequisiteOf } from './system-checks.ts';
+import { listChecksToRun } from './prerequisite-checks.ts';
 
 export function viewSystem(folder: DataFolder, row: SystemRow): SystemView {
   const entries = entriesOfSystem(folder, row.system);
@@ -35,8 +38,18 @@ export function viewSystem(folder: DataFolder, row: SystemRow): SystemView {
   const names = { values: valuesFor(folder, first.runbook).known, captures: new Set<string>() };
   const counted = new CountsStore(folder.dataDir).list().map(({ copy }) => copy);
   const every = findPlannedRehearsal(entries)?.every;
+  const definition = runbooks.find(({ system }) => system !== undefined)?.system?.definition;
+  const { snapshot: settings, master_key: masterKey, not_needed = {} } = definition ?? {};
   return {
     row,
+    checks: listChecksToRun(runbooks, (runbook) => folder.readiness.view(runbook)).flatMap(({ runbook, id, kind }) => {
+      const prerequisite = prerequisiteOf({ id, kind });
+      return prerequisite === undefined ? [] : [{ runbook: runbook.front.id, id, kind, prerequisite }];
+    }),
+    snapshot: settings === undefined ? null : viewSnapshot(folder.dataDir, row.system, settings),
+    has_system_file: definition !== undefined,
+    not_needed,
+    no_master_key: masterKey !== undefined && 'none' in masterKey ? masterKey.none : null,
     drill_every: every === undefined ? null : describePeriod(every),
     backups: listSystemBackups(runbooks, readProofMarks(folder.journal)).map((backup) =>
       toHistory(backup, counted, now),
@@ -45,6 +58,9 @@ export function viewSystem(folder: DataFolder, row: SystemRow): SystemView {
     contacts: createContactBooks(
       runbooks.map((runbook) => ({ runbook, folder: runbookFolder(runbook) })),
       now,
+    ),
+    notify: [...new Set(runbooks.flatMap(({ audiences }) => audiences.flatMap(describeAudience)))].map((text) =>
+      fillForDisplay(text, names),
     ),
     keys: secrets.map(([name, { prompt = name, sources }]) => ({
       title: prompt,
@@ -64,6 +80,11 @@ export function viewSystem(folder: DataFolder, row: SystemRow): SystemView {
       .sort(compareTitles),
     fixed: whyReadOnly(folder, first),
   };
+}
+
+function describeAudience({ id, title = id, channels, people }: Audience): string[] {
+  const addresses = channels.flatMap((channel) => (typeof channel === 'string' ? [] : (channel.address ?? [])));
+  return people === undefined ? [[title, ...addresses].join(', ')] : [];
 }
 
 function describeSource(source: SecretSource): string {

@@ -1,4 +1,4 @@
-/** The home screen, which shows whether each system is recoverable and which systems are down. */
+/** The home screen, which shows the verdict for each system and the most urgent fix. */
 import type { ScreenProps } from '../../app/route.ts';
 import { useDeferredValue } from 'react';
 import { useNavigation } from '../../app/navigation.ts';
@@ -15,7 +15,14 @@ import { describeLongPause } from '../../../../electron/contract/long-pause.ts';
 import { DemoCard } from './DemoCard.tsx';
 import { ExampleSection, FoldedExamples } from './Examples.tsx';
 import { GetStarted } from './GetStarted.tsx';
-import { isFirstLaunch, listFirstSteps, nextFirstStep, type FirstStep } from './first-steps.ts';
+import {
+  findUrgentFix,
+  isFirstLaunch,
+  listFirstSteps,
+  nextFirstStep,
+  type FirstStep,
+  type NextAction,
+} from './first-steps.ts';
 import { HOME, SYSTEMS, FIRST_STEPS, OPEN_WORK } from './texts.ts';
 import { Glyph } from '../../components/Glyph.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
@@ -26,7 +33,7 @@ import { RUN_LABELS } from '../../components/texts.ts';
 import { MODE_LABELS, parseMillis } from '../../wording.ts';
 import { useNow } from '../../use-now.ts';
 
-function Head({ view, next, offersProof }: { view: HomeView; next: FirstStep | undefined; offersProof: boolean }) {
+function Head({ view, next, offersProof }: { view: HomeView; next: NextAction | undefined; offersProof: boolean }) {
   const navigation = useNavigation();
   const [run] = view.open_runs;
   const recover = (): void => navigation.start({ runbook: null, mode: 'live' });
@@ -78,8 +85,10 @@ export function HomeScreen({ home: view }: ScreenProps<'home'>) {
       </Page>
     );
   const steps = listFirstSteps(view);
-  const hasAlarm = systems.some(({ ransomware, recoverable }) => ransomware !== undefined || recoverable === 'down');
-  const next = hasAlarm || incidents.length + runs.length > 0 ? undefined : nextFirstStep(steps);
+  const hasAlarm = systems.some(({ ransomware, verdict }) => ransomware !== undefined || verdict === 'down');
+  const isCalm = !hasAlarm && incidents.length + runs.length === 0;
+  const fix = isCalm ? findUrgentFix(systems) : undefined;
+  const next = isCalm && fix === undefined ? nextFirstStep(steps) : undefined;
   const urgent = mostUrgentWork(incidents[0], runs[0]);
   const outage = urgent !== null && 'incident' in urgent ? urgent.incident : null;
   const otherRuns = runs.filter(({ incident }) => outage === null || incident?.id !== outage.id);
@@ -88,7 +97,7 @@ export function HomeScreen({ home: view }: ScreenProps<'home'>) {
     <Page className="homepage" mode={outage?.mode ?? null}>
       <LongPause view={view} />
       {outage === null ? (
-        <Head view={view} next={next} offersProof={steps.some(({ id, isDone }) => id === 'prove' && isDone)} />
+        <Head view={view} next={fix ?? next} offersProof={steps.some(({ id, isDone }) => id === 'prove' && isDone)} />
       ) : (
         <OutageBanner view={view} outage={outage} />
       )}

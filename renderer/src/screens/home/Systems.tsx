@@ -1,61 +1,105 @@
-/** The systems table, with the recoverability, recovery time and data loss of each system. */
+/** The systems table, with the verdict, the five prerequisites, the recovery time and the data loss of each system. */
+import type { ReactNode } from 'react';
 import type { SystemRow } from '../../../../electron/contract/home.ts';
+import { Prerequisite } from '../../../../electron/contract/prerequisites.ts';
+import { describeCoverage, formatRecoveryDuration, isWithinRto } from '../../../../electron/contract/recovery-time.ts';
+import { capitalize } from '../../../../electron/contract/wording.ts';
 import { ScreenLink } from '../../components/Buttons.tsx';
+import { Glyph } from '../../components/Glyph.tsx';
 import { Meter } from '../../components/Measures.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
-import { useQuery } from '../../engine-context.ts';
 import { formatMinutes, systemName } from '../../wording.ts';
-import { RecoverButton } from './RecoverButton.tsx';
-import { ANSWER_LOOKS, SYSTEMS } from './texts.ts';
 import { MarkUpButton } from './MarkUpButton.tsx';
+import { PREREQUISITE_LOOKS, SYSTEMS, VERDICT_LOOKS } from './texts.ts';
 
 interface FigureProps {
-  value: number | null;
+  text: string | null;
+  objective: 'RTO' | 'RPO';
   target: number | null;
-  note(target: number, isOver: boolean): string;
+  /** Null if the figure must not be compared with the objective. */
+  compared: number | null;
+  children: ReactNode;
 }
 
-function Figure({ value, target, note }: FigureProps) {
-  const isOver = value !== null && target !== null && value > target;
+function Figure({ text, objective, target, compared, children }: FigureProps) {
+  const excess = compared === null || target === null ? 0 : compared - target;
   return (
     <td>
-      <div className={`figure${value === null ? ' t2' : isOver ? ' tx c-red' : ''}`}>
-        {value === null ? SYSTEMS.notKnown : formatMinutes(value)}
+      <div className="measure">
+        <span className={`figure${text === null ? ' t2' : excess > 0 ? ' tx c-red' : ''}`}>
+          {text ?? SYSTEMS.notKnown}
+        </span>
+        <span className="sub">{SYSTEMS.objective(objective, target)}</span>
       </div>
-      {value !== null && target !== null && <Meter value={value} target={target} />}
-      <div className="sub">{target === null ? SYSTEMS.noTarget : note(target, isOver)}</div>
+      {compared !== null && target !== null && <Meter value={compared} target={target} />}
+      {excess > 0 && <div className="sub">{SYSTEMS.exceeds(objective, excess)}</div>}
+      <div className="sub">{children}</div>
     </td>
   );
 }
 
+function Figures({ row: { recovery_time: time, rto_s, lost_s, rpo_s } }: { row: SystemRow }) {
+  return (
+    <>
+      <Figure
+        text={time === null ? null : formatRecoveryDuration(time)}
+        objective="RTO"
+        target={rto_s}
+        compared={time === null || isWithinRto(time) === null ? null : time.seconds}
+      >
+        {time === null ? SYSTEMS.notRehearsed : capitalize(describeCoverage(time))}
+      </Figure>
+      <Figure text={lost_s === null ? null : formatMinutes(lost_s)} objective="RPO" target={rpo_s} compared={lost_s}>
+        {lost_s !== null && SYSTEMS.verifiedBackup}
+      </Figure>
+    </>
+  );
+}
+
+function Row({ row }: { row: SystemRow }) {
+  const { caution } = row.prerequisites.keys;
+  return (
+    <tr>
+      <td>
+        <ScreenLink className="name" to={{ screen: 'system', runbook: row.main_runbook }}>
+          {systemName(row.system)}
+        </ScreenLink>
+        <div className="sub">{SYSTEMS.about(row)}</div>
+      </td>
+      <td>
+        <StatusWord state={{ ...VERDICT_LOOKS[row.verdict], word: row.answer }} />
+        <div className="why">{row.because}</div>
+        {caution !== undefined && <div className="why tx c-amber">{caution}</div>}
+        {row.is_left_down === true && (
+          <div className="why">
+            <MarkUpButton row={row} />
+          </div>
+        )}
+      </td>
+      {Prerequisite.options.map((prerequisite) => {
+        const { state, summary } = row.prerequisites[prerequisite];
+        const { word, ...look } = PREREQUISITE_LOOKS[state];
+        return (
+          <td key={prerequisite} className="prerequisite">
+            <div className={`is-${state}`} title={summary}>
+              <Glyph {...look} />
+              {word}
+            </div>
+          </td>
+        );
+      })}
+      <Figures row={row} />
+    </tr>
+  );
+}
+
 export function Systems({ label, systems }: { label: string; systems: readonly SystemRow[] }) {
-  const needsTitles = systems.some(({ runbooks }) => runbooks.length > 1);
-  const titles = useQuery('runbook.list', needsTitles ? {} : null).result?.runbooks ?? [];
   return (
     <section className="card scroll-x" aria-label={label}>
       <Table className="sys" columns={SYSTEMS.columns}>
         {systems.map((row) => (
-          <tr key={row.system} className={row.recoverable === 'no' ? 'bad' : undefined}>
-            <td>
-              <ScreenLink className="name" to={{ screen: 'system', runbook: row.runbooks[0] ?? '' }}>
-                {systemName(row.system)}
-              </ScreenLink>
-              <div className="sub">{SYSTEMS.about(row)}</div>
-            </td>
-            <td>
-              <StatusWord state={{ ...ANSWER_LOOKS[row.recoverable], word: row.answer }} />
-              <div className="why">{row.because}</div>
-            </td>
-            <Figure value={row.takes_s} target={row.rto_s} note={SYSTEMS.target} />
-            <Figure value={row.lost_s} target={row.rpo_s} note={SYSTEMS.allowed} />
-            <td className="num">
-              <div className="row system-actions">
-                <MarkUpButton row={row} />
-                <RecoverButton row={row} titles={titles} />
-              </div>
-            </td>
-          </tr>
+          <Row key={row.system} row={row} />
         ))}
       </Table>
     </section>

@@ -3,7 +3,7 @@ import { DEMO_ID } from '../../../../electron/contract/demo.ts';
 import { type HomeView, isRehearsed } from '../../../../electron/contract/home.ts';
 import type { Navigation } from '../../app/route.ts';
 import { countsAsBackup } from '../../components/Measures.tsx';
-import { DEMO, FIRST_STEPS } from './texts.ts';
+import { DEMO, FIRST_STEPS, HOME } from './texts.ts';
 
 export interface FirstStep {
   id: 'prove' | 'drill' | 'runbook' | 'people' | 'check' | 'rehearse';
@@ -64,7 +64,7 @@ export function listFirstSteps({ setup, systems, demo }: Pick<HomeView, 'setup' 
           ? null
           : {
               label: check.action(unchecked.system),
-              run: ({ go }) => go({ screen: 'system', runbook: unchecked.runbooks[0] ?? '' }),
+              run: ({ go }) => go({ screen: 'system', runbook: unchecked.main_runbook }),
             },
     },
     {
@@ -76,7 +76,7 @@ export function listFirstSteps({ setup, systems, demo }: Pick<HomeView, 'setup' 
           ? null
           : {
               label: rehearse.action(untried.system),
-              run: ({ start }) => start({ runbook: untried.runbooks[0] ?? null, mode: 'rehearsal' }),
+              run: ({ start }) => start({ runbook: untried.main_runbook, mode: 'rehearsal' }),
             },
     },
   ];
@@ -85,4 +85,18 @@ export function listFirstSteps({ setup, systems, demo }: Pick<HomeView, 'setup' 
 /** Returns the step bound to Enter. Only checking and rehearsing a system take priority over "Start recovery". */
 export function nextFirstStep(steps: readonly FirstStep[]): FirstStep | undefined {
   return steps.find(({ id, isDone }) => !isDone && (id === 'check' || id === 'rehearse'));
+}
+
+export interface NextAction {
+  id: string;
+  action: FirstStep['action'];
+}
+
+/** Returns the action that the headline asks for, if the worst system needs more than routine work. */
+export function findUrgentFix([worst]: HomeView['systems']): NextAction | undefined {
+  if (worst === undefined || !['not-ready', 'at-risk', 'not-rehearsed'].includes(worst.verdict)) return undefined;
+  const runbook = worst.main_runbook;
+  const run = ({ go, start }: Navigation): void =>
+    worst.fix?.action === 'rehearse' ? start({ runbook, mode: 'rehearsal' }) : go({ screen: 'system', runbook });
+  return { id: `fix ${worst.system}`, action: { label: HOME.fix(worst), run } };
 }

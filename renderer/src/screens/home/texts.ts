@@ -1,5 +1,11 @@
 /** UI strings for the home screen. The headline comes from the engine. */
-import type { Recoverable, SystemRow } from '../../../../electron/contract/home.ts';
+import type { SystemRow } from '../../../../electron/contract/home.ts';
+import {
+  PREREQUISITE_LABELS,
+  type PrerequisiteState,
+  STATE_LABELS,
+  type Verdict,
+} from '../../../../electron/contract/prerequisites.ts';
 import { formatDuration, formatMeasured, pluralize } from '../../../../electron/contract/wording.ts';
 import type { StatusLabel } from '../../components/texts.ts';
 import { formatMinutes, systemName } from '../../wording.ts';
@@ -8,6 +14,7 @@ export const HOME = {
   loading: { title: 'Systems', detail: 'Loading systems…' },
   start: 'Start recovery…',
   afterPause: 'Open each system and test its backups again.',
+  fix: ({ system, fix }: SystemRow) => `${fix?.action === 'rehearse' ? 'Rehearse' : 'Open'} ${systemName(system)}…`,
   backToRun: 'Return to open run',
   allRunbooks: 'All runbooks',
   invalid: (count: number) => `${pluralize(count, 'runbook has', 'runbooks have')} errors and cannot be run.`,
@@ -111,19 +118,19 @@ export const EXAMPLES = {
 
 export const SYSTEMS = {
   label: 'Systems',
-  columns: ['System', 'Recoverable', 'Recovery time', 'Data loss', { hidden: 'Action' }],
-  about: ({ system, title, runbooks }: SystemRow) => {
+  columns: ['System', 'Status', ...Object.values(PREREQUISITE_LABELS), 'Recovery time', 'Data loss'],
+  about: ({ system, title, runbooks, source }: SystemRow) => {
+    if (source !== null) return source === 'compose' ? 'Compose' : 'systemd';
     if (runbooks.length > 1) return `${runbooks.length} runbooks`;
-    return title.toLowerCase() === systemName(system).toLowerCase() ? '' : title;
+    return title.toLowerCase() === systemName(system).toLowerCase() ? 'No snapshot' : title;
   },
   objectives: 'RTO: recovery time objective. RPO: recovery point objective.',
   notKnown: 'Unknown',
-  noTarget: 'no objective set',
-  target: (target: number, isOver: boolean) => `${isOver ? 'exceeds RTO of' : 'RTO'} ${formatDuration(target)}`,
-  allowed: (target: number, isOver: boolean) =>
-    isOver ? `exceeds RPO of ${formatDuration(target)}` : `RPO ${formatDuration(target)}`,
-  recover: 'Recover…',
-  recoverNamed: (system: string) => `Recover ${named(system)}…`,
+  notRehearsed: 'Not rehearsed',
+  verifiedBackup: 'Latest verified backup',
+  objective: (name: 'RTO' | 'RPO', target: number | null) =>
+    target === null ? `No ${name}` : `${name} ${formatDuration(target)}`,
+  exceeds: (name: 'RTO' | 'RPO', by: number) => `Exceeds ${name} by ${formatMinutes(Math.ceil(by))}`,
 };
 
 export const MARK_UP = {
@@ -133,12 +140,22 @@ export const MARK_UP = {
   submit: 'Mark as up',
 };
 
-export const ANSWER_LOOKS: Readonly<Record<Recoverable, Omit<StatusLabel, 'word'>>> = {
+export const VERDICT_LOOKS: Readonly<Record<Verdict, Omit<StatusLabel, 'word'>>> = {
   down: { shape: 'failed', tone: 'red' },
-  no: { shape: 'failed', tone: 'red' },
-  unknown: { shape: 'unknown', tone: 'amber' },
-  probably: { shape: 'unknown', tone: 'amber' },
-  yes: { shape: 'sensed', tone: 'green' },
+  'not-ready': { shape: 'failed', tone: 'red' },
+  'at-risk': { shape: 'needs', tone: 'amber' },
+  'not-checked': { shape: 'unknown', tone: 'amber' },
+  'data-only': { shape: 'half', tone: 'grey' },
+  'not-rehearsed': { shape: 'pending', tone: 'grey' },
+  ready: { shape: 'sensed', tone: 'green' },
+};
+
+export const PREREQUISITE_LOOKS: Readonly<Record<PrerequisiteState, StatusLabel>> = {
+  failed: { word: STATE_LABELS.failed, shape: 'failed', tone: 'red' },
+  warning: { word: STATE_LABELS.warning, shape: 'needs', tone: 'amber' },
+  'not-checked': { word: STATE_LABELS['not-checked'], shape: 'unknown', tone: 'grey' },
+  ok: { word: STATE_LABELS.ok, shape: 'sensed', tone: 'green' },
+  'not-needed': { word: STATE_LABELS['not-needed'], shape: 'skipped', tone: 'grey' },
 };
 
 /** Open runs and incidents. */

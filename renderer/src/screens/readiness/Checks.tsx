@@ -20,17 +20,27 @@ import './readiness.css';
 import { isFailedBackup } from '../../../../electron/contract/failed-backup.ts';
 import { isReadyToRun } from '../../../../electron/contract/vocabulary.ts';
 
-export function CheckAllButton({ readiness, report }: { readiness: ReadinessQuery; report: ReadinessReport }) {
+export function CheckAllButton({
+  readiness,
+  report,
+  isPrimary,
+}: {
+  readiness: ReadinessQuery;
+  report: ReadinessReport;
+  isPrimary: boolean;
+}) {
   if (readiness.running.size > 0)
     return (
       <Button look="danger" onPress={readiness.cancel.run}>
         {READINESS.stopChecking}
       </Button>
     );
+  const label = READINESS.checkAll(expectedCheckSeconds(report.checks));
+  if (!isPrimary) return <Button onPress={() => readiness.start.run(null)}>{label}</Button>;
   return (
     <PrimaryButton
       id={`check ${report.runbook.id}`}
-      label={READINESS.checkAll(expectedCheckSeconds(report.checks))}
+      label={label}
       missing={report.checks.length === 0 ? READINESS.noChecks : undefined}
       busy={readiness.start.busy}
       onPress={() => readiness.start.run(null)}

@@ -6,7 +6,12 @@ import { MODE_LABELS, formatAgainstTarget, formatDayTime } from '../../wording.t
 import { useNow } from '../../use-now.ts';
 import { RUNS } from '../record/texts.ts';
 import { runLabel, runTitle } from './texts.ts';
-import { describeCoverage, formatRecoveryDuration, isWithinRto, recoveryTimeOf } from '../../../../electron/contract/recovery-time.ts';
+import {
+  describeCoverage,
+  formatRecoveryDuration,
+  isWithinRto,
+  recoveryTimeOf,
+} from '../../../../electron/contract/recovery-time.ts';
 
 export function Figure({
   figure,

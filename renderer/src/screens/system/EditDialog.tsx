@@ -10,12 +10,19 @@ import { NameField, usePeopleNames, useYourName } from '../../components/NameFie
 import { FORM } from '../../components/texts.ts';
 import { useCall } from '../../engine-context.ts';
 import { EDIT } from './texts.ts';
+import type { Prerequisite } from '../../../../electron/contract/prerequisites.ts';
 
 export type Editing =
   | { kind: 'targets' }
   | { kind: 'drill'; every: string | null }
   | { kind: 'place'; place: SystemPlace }
-  | { kind: 'contact'; card: ContactCard | null };
+  | { kind: 'contact'; card: ContactCard | null }
+  | Exemption;
+
+/** `reason` is the current one, or empty. */
+type Exemption = { reason: string } & (
+  { kind: 'not-needed'; prerequisite: Prerequisite } | { kind: 'exclude'; item: string } | { kind: 'master-key' }
+);
 
 type Values = Record<string, string>;
 
@@ -46,7 +53,21 @@ function contactForm(card: ContactCard | null): Form {
   };
 }
 
+function exemptionForm(of: Exemption): Form {
+  const hint = of.reason === '' ? EDIT.reasonHints[of.kind] : EDIT.withdraw;
+  const form = (title: string, toEdit: (reason: string) => SystemEdit): Form => ({
+    title,
+    fields: [{ name: 'reason', label: EDIT.reason, value: of.reason, hint }],
+    toEdit: ({ reason = '' }) => toEdit(reason),
+  });
+  if (of.kind === 'master-key') return form(EDIT.noMasterKey, (reason) => ({ no_master_key: reason }));
+  return of.kind === 'exclude'
+    ? form(EDIT.exclude(of.item), (reason) => ({ exclude: { item: of.item, reason } }))
+    : form(EDIT.notNeeded(of.prerequisite), (reason) => ({ not_needed: { prerequisite: of.prerequisite, reason } }));
+}
+
 function formOf(editing: Editing, { rto_s, rpo_s }: SystemRow): Form {
+  if ('reason' in editing) return exemptionForm(editing);
   if (editing.kind === 'contact') return contactForm(editing.card);
   if (editing.kind === 'drill')
     return {

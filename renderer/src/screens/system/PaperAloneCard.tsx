@@ -3,14 +3,19 @@
  * secret is stored.
  */
 import { useState } from 'react';
-import { describeKeepers, Keeper, type SecretWhereabouts } from '../../../../electron/contract/paper-alone.ts';
+import {
+  describeKeepers,
+  Keeper,
+  type PaperAlone,
+  type SecretWhereabouts,
+} from '../../../../electron/contract/paper-alone.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { TextField } from '../../components/Fields.tsx';
 import { firstMissing, FormDialog } from '../../components/FormDialog.tsx';
 import { NameField, usePeopleNames, useYourName } from '../../components/NameField.tsx';
 import { Flag } from '../../components/StatusLabels.tsx';
 import { FORM } from '../../components/texts.ts';
-import { useCall, useQuery } from '../../engine-context.ts';
+import { useCall } from '../../engine-context.ts';
 import { EDIT, PAPER } from './texts.ts';
 
 const KINDS = Keeper.shape.kind.options;
@@ -49,24 +54,18 @@ function KeptDialog({ of, onSaved, onClose }: { of: SecretWhereabouts; onSaved()
   );
 }
 
-export function PaperAloneCard({ system }: { system: string }) {
-  const query = useQuery('system.paper-alone', { system });
+/** The warnings are shown under the Keys prerequisite. */
+export function PaperAloneCard({ paper: { systems, warnings, secrets } }: { paper: PaperAlone }) {
   const [asked, setAsked] = useState<SecretWhereabouts | null>(null);
-  const { systems: [own] = [], warnings = [], secrets = [] } = query.result ?? {};
+  const [own] = systems;
   if (own === undefined) return null;
-  const saved = (): void => {
-    setAsked(null);
-    query.reload();
-  };
+  const saved = (): void => setAsked(null);
   return (
     <section className="card paper-alone" aria-label={PAPER.title}>
       <h2 className="label">{PAPER.title}</h2>
-      <Flag tone={own.answer === 'yes' ? 'green' : 'amber'}>{PAPER.answer(own.answer)}</Flag>
-      {warnings.map(({ words }) => (
-        <Flag key={words} tone="amber">
-          {words}
-        </Flag>
-      ))}
+      <Flag tone={own.answer === 'yes' && warnings.length === 0 ? 'green' : 'amber'}>
+        {PAPER.answer(own.answer, warnings.length)}
+      </Flag>
       {secrets.map((one) => (
         <div key={one.secret} className="row wrap">
           <span>

@@ -1,15 +1,12 @@
-/** Cards for a system's objectives, contacts, targets, keys and runbooks, with forms for common edits. */
-import { useState, type ReactNode } from 'react';
+/** Cards for a system's objectives, contacts, targets and keys. */
+import type { ReactNode } from 'react';
 import type { ContactCard } from '../../../../electron/contract/comms.ts';
-import type { RunbookRow } from '../../../../electron/contract/methods.ts';
 import type { SystemView } from '../../../../electron/contract/system-view.ts';
 import { Button } from '../../components/Buttons.tsx';
-import { Notice, StatusWord } from '../../components/StatusLabels.tsx';
+import { StatusWord } from '../../components/StatusLabels.tsx';
 import { useNow } from '../../use-now.ts';
-import { AddRunbookDialog } from '../runbooks/AddRunbookDialog.tsx';
-import { EditDialog, type Editing } from './EditDialog.tsx';
-import { SystemRunbooks } from './SystemRunbooks.tsx';
-import { CARDS, EDIT, testedLabel } from './texts.ts';
+import type { Editing } from './EditDialog.tsx';
+import { CARDS, testedLabel } from './texts.ts';
 
 interface CardProps {
   view: SystemView;
@@ -17,7 +14,7 @@ interface CardProps {
   edit: ((editing: Editing) => void) | null;
 }
 
-function SmallCard({ title, children }: { title: string; children: ReactNode }) {
+export function SmallCard({ title, children }: { title: string; children: ReactNode }) {
   return (
     <section className="card" aria-label={title}>
       <h2 className="label">{title}</h2>
@@ -41,9 +38,13 @@ function Targets({ view, edit }: CardProps) {
         <dt>{CARDS.rpo}</dt>
         <dd>{CARDS.target(view.row.rpo_s)}</dd>
       </dl>
+      <p>{CARDS.measured(view.row.recovery_time)}</p>
       <h2 className="label">{CARDS.contacts}</h2>
-      {people.length === 0 && <p>{CARDS.noContact}</p>}
+      {people.length + view.notify.length === 0 && <p>{CARDS.noContact}</p>}
       <ul className="short-list">
+        {view.notify.map((audience) => (
+          <li key={audience}>{audience}</li>
+        ))}
         {people.map((card) => (
           <li key={card.name}>
             {edit === null ? (
@@ -126,45 +127,12 @@ function Keys({ view: { keys, row } }: Pick<CardProps, 'view'>) {
   );
 }
 
-export function SystemCards({
-  view,
-  runbooks,
-  onChanged,
-}: {
-  view: SystemView;
-  runbooks: readonly RunbookRow[];
-  onChanged(): void;
-}) {
-  const [editing, setEditing] = useState<Editing | null>(null);
-  const [signing, setSigning] = useState<string | null>(null);
-  const [saved, setSaved] = useState<{ signed: boolean } | null>(null);
-  const edit = view.fixed === null ? setEditing : null;
-  const done = (result: { signed: boolean } | null): void => {
-    setSaved(result);
-    setEditing(null);
-    setSigning(null);
-    onChanged();
-  };
+export function SystemCards(props: CardProps) {
   return (
     <>
-      {saved !== null && (
-        <div role="status">
-          <Notice tone={saved.signed ? 'green' : 'amber'} shape="confirmed">
-            {EDIT.saved(saved.signed)}
-          </Notice>
-        </div>
-      )}
-      <SystemRunbooks view={view} listed={runbooks} edit={edit} onSign={setSigning} />
-      <div className="system-cards">
-        <Targets view={view} edit={edit} />
-        <Places view={view} edit={edit} />
-        <Keys view={view} />
-      </div>
-      {view.fixed !== null && <p className="s13 t2">{view.fixed}</p>}
-      {editing !== null && (
-        <EditDialog editing={editing} row={view.row} onSaved={done} onClose={() => setEditing(null)} />
-      )}
-      {signing !== null && <AddRunbookDialog path={signing} onClose={() => done(null)} />}
+      <Targets {...props} />
+      <Places {...props} />
+      <Keys view={props.view} />
     </>
   );
 }

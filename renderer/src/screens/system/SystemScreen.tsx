@@ -1,22 +1,23 @@
-/** The system screen: backup history, objectives, targets, keys, contacts, runbooks and checks. */
+/** The system screen: prerequisites, backup history, objectives, targets, keys, contacts, runbooks and checks. */
 import { useState } from 'react';
 import type { SystemRow } from '../../../../electron/contract/home.ts';
 import type { RunbookRow } from '../../../../electron/contract/methods.ts';
 import { LoadingPage, Page, PageHead } from '../../app/Page.tsx';
 import type { ScreenProps } from '../../app/route.ts';
-import { Button } from '../../components/Buttons.tsx';
+import { useNavigation } from '../../app/navigation.ts';
+import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { useQuery, useReloadOnHomeChange } from '../../engine-context.ts';
 import { systemName } from '../../wording.ts';
-import { RecoverButton } from '../home/RecoverButton.tsx';
+import { RecoverButton } from './RecoverButton.tsx';
 import { CheckProgressLine } from '../readiness/CheckProgressLine.tsx';
 import { CheckAllButton, Checks } from '../readiness/Checks.tsx';
 import { useReadiness } from '../readiness/use-readiness.ts';
 import { useParamValues } from '../start/param-values.ts';
-import { BackupNights, lastFailedProof } from './BackupNights.tsx';
-import { PaperAloneCard } from './PaperAloneCard.tsx';
-import { SystemCards } from './SystemCards.tsx';
-import { CARDS, SYSTEM } from './texts.ts';
+import { lastFailedProof } from './BackupNights.tsx';
+import { SystemOverview } from './SystemOverview.tsx';
+import { usePrerequisites } from './use-prerequisites.ts';
+import { CARDS, SNAPSHOT, SYSTEM } from './texts.ts';
 import './system.css';
 import { ValuesDialog } from '../readiness/ReadinessDialogs.tsx';
 import { MarkUpButton } from '../home/MarkUpButton.tsx';
@@ -59,7 +60,7 @@ interface SystemProps {
   /** The runbook whose checks are shown initially. */
   first: string;
   runbooks: readonly RunbookRow[];
-  /** Undefined for the demo and for a hidden example, whose recoverability is not assessed. */
+  /** Undefined for the demo and for a hidden example, which have no verdict. */
   row: SystemRow | undefined;
 }
 
@@ -71,8 +72,13 @@ function System({ system, first, runbooks, row }: SystemProps) {
   const query = useQuery('system.view', { system });
   useReloadOnHomeChange(query);
   const [view, report] = [query.result, readiness.report];
+  const actions = usePrerequisites(view, runbook, readiness);
+  const isChecking = readiness.running.size > 0;
   const failed = view === null ? null : lastFailedProof(view.backups);
   const name = systemName(system);
+  const { start } = useNavigation();
+  const rehearse = (): void => start({ runbook: row?.main_runbook ?? runbook, mode: 'rehearsal' });
+  const fix = row?.fix?.action === 'rehearse' || row?.fix?.action === 'refresh' ? row.fix.action : null;
   const acceptId = row?.ransomware?.accept_id;
   const reload = (): void => {
     query.reload();
@@ -83,21 +89,34 @@ function System({ system, first, runbooks, row }: SystemProps) {
       <Breadcrumbs current={name} />
       <PageHead
         title={row === undefined ? name : SYSTEM.headline(name, row)}
-        detail={row === undefined ? SYSTEM.example(EXAMPLES.about(system)) : SYSTEM.detail(row)}
+        detail={row === undefined ? SYSTEM.example(EXAMPLES.about(system)) : row.because}
       >
         {failed !== null && <Button to={{ screen: 'proof', id: failed }}>{SYSTEM.seeFailure}</Button>}
         {acceptId != null && <AcceptChanges id={acceptId} name="" isRansomware onAccepted={reload} />}
         {row !== undefined && <MarkUpButton row={row} />}
+        {row?.source != null && fix !== 'rehearse' && <Button onPress={rehearse}>{CARDS.rehearse}</Button>}
         {row !== undefined && <RecoverButton row={row} titles={runbooks} />}
-        {report !== null && <CheckAllButton readiness={readiness} report={report} />}
+        {report !== null && <CheckAllButton readiness={readiness} report={report} isPrimary={fix === null} />}
+        {fix === 'rehearse' && <PrimaryButton id={`rehearse ${system}`} label={CARDS.rehearse} onPress={rehearse} />}
+        {fix === 'refresh' && (
+          <PrimaryButton
+            id={`refresh ${system}`}
+            label={SNAPSHOT.refresh}
+            busy={actions.refresh.busy}
+            onPress={actions.refresh.run}
+          />
+        )}
       </PageHead>
       <ErrorMessage error={query.error ?? readiness.query.error ?? readiness.start.error ?? readiness.cancel.error} />
-      {readiness.running.size > 0 && report !== null && (
-        <CheckProgressLine running={readiness.running} report={report} />
+      <ErrorMessage error={actions.refresh.error ?? actions.check.error} />
+      {isChecking && report !== null && <CheckProgressLine running={readiness.running} report={report} />}
+      {view !== null && (
+        <SystemOverview
+          {...{ view, runbooks, isChecking, actions }}
+          isAssessed={row !== undefined}
+          onChanged={reload}
+        />
       )}
-      {view !== null && row !== undefined && <BackupNights backups={view.backups} allowed_s={view.row.rpo_s} />}
-      {view !== null && <SystemCards view={view} runbooks={runbooks} onChanged={reload} />}
-      {view !== null && row !== undefined && <PaperAloneCard system={system} />}
       {report !== null && (
         <Checks
           readiness={readiness}

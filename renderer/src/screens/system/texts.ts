@@ -1,15 +1,29 @@
 /** UI strings for the system screen. */
 import type { SystemRow } from '../../../../electron/contract/home.ts';
-import { NightState, type BackupHistory, type SystemPlace } from '../../../../electron/contract/system-view.ts';
+import {
+  NightState,
+  type BackupHistory,
+  type SnapshotView,
+  type SystemPlace,
+} from '../../../../electron/contract/system-view.ts';
 import { PAPER_ALONE, PAPER_ANSWERS, type PaperAnswer } from '../../../../electron/contract/paper-alone.ts';
-import { capitalize, formatAgo, formatDuration, pluralize } from '../../../../electron/contract/wording.ts';
+import {
+  capitalize,
+  formatAgo,
+  formatBytes,
+  formatDuration,
+  pluralize,
+} from '../../../../electron/contract/wording.ts';
 import type { StatusLabel } from '../../components/texts.ts';
-import { formatDayTime, formatMinutes, formatShortDay } from '../../wording.ts';
+import { formatDayTime, formatShortDay } from '../../wording.ts';
 import { RANSOMWARE } from '../../../../electron/contract/comparison.ts';
+import { type Prerequisite, PREREQUISITE_LABELS, VERDICT_LABELS } from '../../../../electron/contract/prerequisites.ts';
+import { formatRecoveryTime, type RecoveryTime } from '../../../../electron/contract/recovery-time.ts';
 
 export const PAPER = {
   title: PAPER_ALONE,
-  answer: (answer: PaperAnswer): string => `${capitalize(PAPER_ANSWERS[answer])}.`,
+  answer: (answer: PaperAnswer, warnings: number): string =>
+    `${warnings === 0 ? '' : `See ${pluralize(warnings, 'warning', 'warnings')} under Keys. `}${capitalize(PAPER_ANSWERS[answer])}.`,
   question: (secret: string): string => `Storage location of secret ${secret}`,
   kept: (secret: string, where: string): string => `The secret ${secret} is stored ${where}.`,
   say: 'Set location…',
@@ -30,22 +44,65 @@ export const SYSTEM = {
   notFound: { title: 'System not available', detail: 'Its runbook was removed or is invalid.' },
   example: (about: string) => `Built-in example. ${about}`,
   seeFailure: 'View failure',
-  headline: (name: string, { recoverable, answer, lost_s, ransomware }: SystemRow): string => {
-    if (ransomware !== undefined && recoverable !== 'down') return `${RANSOMWARE} in the backups of ${name}`;
-    if (recoverable === 'down') return `${name} is ${answer.replace('Down', 'down')}`;
-    if (recoverable === 'no') return `${name} cannot be recovered as planned`;
-    if (recoverable === 'unknown') return `${name} is not verified as recoverable`;
-    return lost_s === null
-      ? `${name} is ${recoverable === 'yes' ? '' : 'probably '}recoverable`
-      : `Recovering ${name} now would lose ${formatMinutes(lost_s)} of data`;
+  recover: 'Start recovery…',
+  headline: (name: string, { verdict, answer, ransomware }: SystemRow): string => {
+    if (verdict === 'down') return `${name} is ${answer.replace('Down', 'down')}`;
+    if (ransomware !== undefined) return `${RANSOMWARE} in the backups of ${name}`;
+    return verdict === 'data-only' ? `${name}: data only` : `${name} is ${VERDICT_LABELS[verdict].toLowerCase()}`;
   },
-  detail: (row: SystemRow): string => {
-    const takes =
-      row.takes_s === null || row.ransomware !== undefined
-        ? ''
-        : ` The last recovery took ${formatDuration(row.takes_s)}.`;
-    return `${row.because}${takes}`;
+};
+
+export const PREREQUISITES = {
+  label: 'Prerequisites',
+  check: {
+    backups: 'Run restore test',
+    keys: 'Verify keys',
+    tls: 'Verify certificate',
+    images: 'Verify images',
+    config: 'Verify config',
   },
+  show: { data: 'View or exclude data…', certificates: 'View certificate', images: 'View images', files: 'View files' },
+  notNeeded: 'Not needed…',
+  editReason: 'Edit reason…',
+  noMasterKey: 'No master key…',
+};
+
+export const SNAPSHOT = {
+  title: 'Snapshot',
+  none: 'This laptop has no snapshot yet.',
+  age: ({ taken_at, confirmed_at }: SnapshotView, now: number) =>
+    `Taken ${formatAgo(taken_at, now)}. ${confirmed_at === null ? 'Read from a file, so drift is not checked' : `Matched production ${formatAgo(confirmed_at, now)}`}.`,
+  refresh: 'Refresh snapshot',
+  stop: 'Stop refresh',
+  refreshing: (progress: { done: number; total: number } | null) =>
+    progress === null
+      ? 'Reading production…'
+      : `Copying images: ${formatBytes(progress.done)} of about ${formatBytes(progress.total)}`,
+  viewChanges: 'View changes',
+  titles: {
+    certificates: 'Certificates in snapshot',
+    images: 'Images in snapshot',
+    files: 'Files in snapshot',
+    data: 'Data items of snapshot',
+    changes: 'Changes around snapshot',
+  },
+  columns: {
+    certificates: ['File', 'Names', 'Issuer', 'Expires', 'Private key'],
+    images: ['Service', 'Name', 'ID', 'Platform', 'Size'],
+    files: ['Path', 'Owner', 'Mode', 'Size'],
+    data: ['Item', 'Used by', 'Size', 'Reason for exclusion'],
+  },
+  privateKey: ({ key_path, key_matches }: SnapshotView['certificates'][number]): string =>
+    key_path === null ? 'Not found' : key_matches ? 'Matches' : 'Does not match',
+  unreadable: 'Invalid certificate',
+  action: 'Action',
+  exclude: (reason: string): string => (reason === '' ? 'Exclude…' : 'Edit reason…'),
+  drift: 'Drift in production',
+  sincePrevious: 'Changes since the previous snapshot',
+  noChanges: 'No changes were found.',
+  empty: 'The snapshot has none.',
+  more: (count: number) => `${count} more are listed in snapshot.json.`,
+  close: 'Close',
 };
 
 const STATES: Readonly<Record<NightState, string>> = {
@@ -107,6 +164,7 @@ export const CARDS = {
   rto: 'RTO (recovery time objective)',
   rpo: 'RPO (recovery point objective)',
   target: (seconds: number | null) => (seconds === null ? 'not set' : formatDuration(seconds)),
+  measured: (time: RecoveryTime | null) => `Recovery time: ${formatRecoveryTime(time)}.`,
   changeTargets: 'Edit objectives…',
   contacts: 'Contacts',
   noContact: 'No contacts yet.',
@@ -147,6 +205,16 @@ export const EDIT = {
     label: 'Rehearse every',
     hint: 'For example, 2 weeks, 3 months or 1 year. The due date is shown under Exercises.',
   },
+  notNeeded: (prerequisite: Prerequisite) => `${PREREQUISITE_LABELS[prerequisite]} not needed`,
+  exclude: (item: string) => `Exclude ${item} from backups`,
+  noMasterKey: 'No master key to verify',
+  reason: 'Reason',
+  reasonHints: {
+    'not-needed': 'For example, “TLS ends at the load balancer”.',
+    exclude: 'Excluded data is lost in a rebuild. For example, “A cache that is rebuilt at startup”.',
+    'master-key': 'For example, “The application does not encrypt its data”.',
+  },
+  withdraw: 'To withdraw the reason, clear the field.',
   needTarget: 'Enter a duration.',
   place: (name: string) => `Edit target ${name}`,
   newContact: 'Add contact',

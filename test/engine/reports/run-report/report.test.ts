@@ -34,7 +34,7 @@ function report(view: Partial<RunView> = {}, events: JournalEvent[] = []): Repor
 describe('the report says first whether the target was met', () => {
   it('names the time to spare', () => {
     expect(report({ steps: [stepView({ id: 'restore', number: 1 })] }).results.verdict).toBe(
-      'Recovered within the RTO, with 3 h 29 min to spare.',
+      'Rehearsed within the RTO, with 3 h 29 min to spare.',
     );
   });
 
@@ -101,12 +101,13 @@ describe('the report says first whether the target was met', () => {
 
   it('says by how much a target was missed', () => {
     expect(report({ rto: { target_s: 600, achieved_s: 660, met: false } }).results.verdict).toMatch(
-      /^Recovered, but the recovery time exceeded the RTO by 1 min\./u,
+      /^Rehearsed, but the recovery time exceeded the RTO by 1 min\./u,
     );
   });
 
   it('never calls an unfinished run a success', () => {
-    expect(report({ state: 'aborted' }).results.verdict).toBe('The system was not recovered (run status: aborted).');
+    expect(report({ state: 'aborted' }).results.verdict).toBe('The rehearsal did not complete (run status: aborted).');
+    expect(report({ state: 'aborted', mode: 'live' }).results.verdict).toMatch(/^The system was not recovered/u);
   });
 });
 

@@ -8,6 +8,7 @@ import { readRpo, readRto } from '../../../../renderer/src/screens/run/objective
 import { PassedChecks } from '../../../../renderer/src/screens/run/PassedChecks.tsx';
 import { runClocks } from '../../../../renderer/src/screens/run/run-clocks.ts';
 import { runView, stepView } from '../../../support/run-view.ts';
+import { RESTORED } from '../../../support/system-row.ts';
 
 const START = Date.parse('2026-09-15T01:12:00Z');
 const health = stepView({ id: 'health', number: 2, restores_service: true });
@@ -44,8 +45,8 @@ describe('the two clocks', () => {
 
   it('call the RTO met only after a real and complete recovery', () => {
     expect(rto({})).toMatchObject({ value: '31 min', met: true });
-    expect(rto({ steps: [{ ...health, simulated: true }] }).met).toBeNull();
-    expect(rto({ steps: [stepView({ id: 'restore', number: 1, simulated: true }), health] }).met).toBeNull();
+    expect(rto({ mode: 'live', steps: [{ ...health, state: 'skipped' }] }).met).toBeNull();
+    expect(rto({ coverage: RESTORED })).toMatchObject({ met: null, note: 'Data restore only; 4 steps not tested' });
     expect(rto({ state: 'aborted', rto: running.rto })).toMatchObject({ value: 'Not measured', met: null });
   });
 

@@ -35,6 +35,9 @@ describe('the latest runs', () => {
     const home = (given: readonly RunSummary[]) => {
       const runs = given.toSorted((a, b) => compareCodeUnits(b.id, a.id));
       return createHomeView({
+        snapshotOf: () => ({ latest: null, isBehind: false }),
+        nightlyRehearsals: () => [],
+        laptopOnlySecrets: () => [],
         runbooks,
         runs,
         drills: listDueDrills(runbooks, runs, NOW),

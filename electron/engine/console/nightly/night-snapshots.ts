@@ -1,0 +1,122 @@
+/** The parts of the nightly run that concern systems with snapshots. A fault in one system never stops the run. */
+import { describeError } from '../../../contract/errors.ts';
+import type { NightlySystem } from '../../../contract/nightly.ts';
+import { measureCoverage } from '../../../contract/run/coverage.ts';
+import { measureRto } from '../../../contract/run/clocks.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import type { RefreshResult } from '../../../contract/snapshot.ts';
+import { isRebuild } from '../../../contract/step.ts';
+import { iso } from '../../../contract/wording.ts';
+import { sourcesOf } from '../../backup/recognise/recognise-named.ts';
+import { pruneSnapshots } from '../../system/refresh/keep-snapshots.ts';
+import { refreshSystem } from '../../system/refresh/refresh-system.ts';
+import { SnapshotCatalog } from '../../system/snapshot/catalog.ts';
+import { isCurrent } from '../../system/status/judge-system.ts';
+import { listAttempts, readNightlyRehearsals, recordNightlyRehearsal } from '../../system/status/rehearsals.ts';
+import { prerequisiteOf } from '../../system/status/system-checks.ts';
+import { recogniseOwnBackup } from '../data-folder/list-copies.ts';
+import type { DataFolder } from '../data-folder/open-data-folder.ts';
+import { listOwnSystemFiles, type OwnSystemFile } from '../data-folder/own-system-files.ts';
+import { type CheckRequest, runReadinessChecks } from '../data-folder/run-readiness-checks.ts';
+import { backupsOf, listOwnEntries, type OwnBackup } from './own-backups.ts';
+import { rehearseUnattended } from './rehearse-unattended.ts';
+import { listChecksToRun } from '../../system/status/prerequisite-checks.ts';
+
+/** Leaves out systems whose runbooks are all skipped, and those that were changed after they were signed. */
+export function listSnapshotSystems(folder: DataFolder, skip: readonly string[]): OwnSystemFile[] {
+  const altered = listOwnEntries(folder).filter(({ signature }) => signature.state === 'altered');
+  return listOwnSystemFiles(folder.library).filter(
+    ({ definition, runbooks }) =>
+      definition.snapshot !== undefined &&
+      runbooks.some(({ front }) => !skip.includes(front.id)) &&
+      !altered.some(({ runbook }) => runbook?.front.system === definition.system),
+  );
+}
+
+export function refreshUnattended(
+  folder: DataFolder,
+  file: OwnSystemFile,
+  options: { signal: AbortSignal; checkOnly?: boolean },
+): Promise<RefreshResult> {
+  return refreshSystem(folder, file, { ...options, by: null }).catch((thrown: unknown) => ({
+    ...{ system: file.definition.system, at: iso(folder.options.clock.now()), outcome: 'failed' },
+    ...{ snapshot: null, changes: [], stored_bytes: 0, error: describeError(thrown) },
+  }));
+}
+
+/** Also renews the quick checks that would otherwise expire. The backups have been tested, and the rest need a person. */
+export async function checkPrerequisites(
+  folder: DataFolder,
+  { runbooks }: OwnSystemFile,
+  request: CheckRequest,
+): Promise<void> {
+  const due = listChecksToRun(runbooks, (runbook) => folder.readiness.view(runbook))
+    .filter((check) => check.kind === 'tool' || prerequisiteOf(check) !== undefined)
+    .filter(({ kind }) => kind !== 'backup' && kind !== 'known-answer');
+  for (const [runbook, checks] of Map.groupBy(due, (check) => check.runbook))
+    await runReadinessChecks(folder, runbook, { ...request, only: checks.map(({ id }) => id) });
+}
+
+/** The rebuild and the restore in place use the same backups, and one test gives both their result. */
+export function isSameBackup(a: OwnBackup, b: OwnBackup): boolean {
+  const keyOf = ({ runbook, check }: OwnBackup): string =>
+    JSON.stringify([runbook.front.system, { ...check, severity: null }]);
+  return a.runbook.system?.definition.snapshot !== undefined && keyOf(a) === keyOf(b);
+}
+
+/** Returns the runbook to rehearse if the latest snapshot has no current rehearsal and nothing is known to be broken. */
+export function findDueRehearsal(
+  folder: DataFolder,
+  { definition: { system }, runbooks }: OwnSystemFile,
+): Runbook | null {
+  const runbook = runbooks.find(isRebuild);
+  const latest = new SnapshotCatalog(folder.dataDir).ids(system).at(-1);
+  if (runbook === undefined || latest === undefined || folder.readiness.view(runbook).state === 'NOT_READY')
+    return null;
+  const runs = folder.runs.summaries().filter((run) => run.system === system);
+  const nightly = readNightlyRehearsals(folder.journal).filter((one) => one.system === system);
+  const last = listAttempts(runs, nightly, true).find(({ coverage }) => coverage.snapshot === latest);
+  return last === undefined || last.result === 'failed' || !isCurrent(last, folder.options.clock.now())
+    ? runbook
+    : null;
+}
+
+/** A rehearsal that could not run on this laptop says nothing about the snapshot, so it is not recorded. */
+export async function rehearseSnapshot(
+  folder: DataFolder,
+  runbook: Runbook,
+  signal: AbortSignal,
+): Promise<NonNullable<NightlySystem['rehearsal']>> {
+  const { result, run } = await rehearseUnattended(folder, runbook, signal);
+  const { outcome, summary } = result;
+  if (run !== null && (outcome === 'pass' || outcome === 'fail')) {
+    const seconds = Math.round(measureRto(run).achieved_s ?? (run.last.wall - run.createdAt.wall) / 1000);
+    recordNightlyRehearsal(folder.journal, {
+      system: runbook.front.system,
+      outcome,
+      coverage: measureCoverage(run),
+      seconds,
+    });
+  }
+  return { outcome, summary };
+}
+
+/** Keeps every snapshot unless the restore points of all backups could be listed. */
+export async function pruneUnneeded(
+  folder: DataFolder,
+  { definition: { system }, runbooks }: OwnSystemFile,
+): Promise<void> {
+  if (new SnapshotCatalog(folder.dataDir).ids(system).length < 2) return;
+  const times: number[] = [];
+  for (const { runbook, check } of runbooks.flatMap((one) => backupsOf(folder, one))) {
+    const sources = sourcesOf(check);
+    if (sources.length === 0) return;
+    for (const source of sources) {
+      const backup = await recogniseOwnBackup(folder, source, runbook);
+      if ('outcome' in backup || backup.copies.length === 0) return;
+      times.push(backup.copies.reduce((oldest, copy) => Math.min(oldest, Date.parse(copy.made_at)), Infinity));
+    }
+  }
+  const oldest = Math.min(...times);
+  if (Number.isFinite(oldest)) await pruneSnapshots(folder, system, oldest);
+}

@@ -1,0 +1,30 @@
+/** Adds the verdict of each system to the nightly result. */
+import { alarmOf, type NightlyResult, type NightlySystem } from '../../../contract/nightly.ts';
+import { WORST_FIRST } from '../../../contract/proof-tree.ts';
+import { joinWithAnd, systemName } from '../../../contract/wording.ts';
+import { readHome } from '../../system/status/read-home.ts';
+import type { DataFolder } from '../data-folder/open-data-folder.ts';
+import { readSystems } from '../data-folder/systems-reader.ts';
+
+export type SnapshotWork = Pick<NightlySystem, 'refresh' | 'rehearsal' | 'problems'>;
+
+/** @param work Keyed by system. */
+export function readNightlySystems({ options }: DataFolder, work: ReadonlyMap<string, SnapshotWork>): NightlySystem[] {
+  const reader = readSystems(options);
+  try {
+    return readHome(reader, options.clock.now()).systems.map(({ system, verdict, because, prerequisites }) => ({
+      ...{ system, verdict, because, prerequisites },
+      ...(work.get(system) ?? { refresh: null, rehearsal: null, problems: [] }),
+    }));
+  } finally {
+    reader.close();
+  }
+}
+
+export function withSystems(result: NightlyResult, systems: NightlySystem[]): NightlyResult {
+  const outcomes = [result.outcome, ...systems.map(alarmOf)];
+  const broken = systems.filter((one) => alarmOf(one) === 'fail').map(({ system }) => systemName(system));
+  const alarm = broken.length === 0 ? '' : ` ${joinWithAnd(broken)} ${broken.length === 1 ? 'is' : 'are'} not ready.`;
+  const outcome = WORST_FIRST.find((one) => outcomes.includes(one)) ?? result.outcome;
+  return { ...result, outcome, summary: `${result.summary}${alarm}`, systems };
+}

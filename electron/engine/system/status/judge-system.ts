@@ -1,0 +1,192 @@
+/** Decides the verdict of a system from its five prerequisites and its rehearsals. No side effects. */
+import { RANSOMWARE } from '../../../contract/comparison.ts';
+import type { Recoverable, SystemRow } from '../../../contract/home.ts';
+import {
+  type Fix,
+  Prerequisite,
+  PREREQUISITE_LABELS,
+  type Prerequisites,
+  type PrerequisiteState,
+  type Verdict,
+  VERDICT_LABELS,
+} from '../../../contract/prerequisites.ts';
+import type { CheckResult } from '../../../contract/readiness.ts';
+import type { RecoveryTime } from '../../../contract/recovery-time.ts';
+import type { ReadinessState } from '../../../contract/vocabulary.ts';
+import { DAY_MS, formatAgo, systemName } from '../../../contract/wording.ts';
+import { PLACE_CHECK_PREFIX } from '../definition/derived-checks.ts';
+import type { Downtime } from './downtime.ts';
+import { judgePrerequisites, type PrerequisiteFacts } from './judge-prerequisites.ts';
+import type { SnapshotFacts } from './read-laptop-facts.ts';
+import type { Attempt } from './rehearsals.ts';
+
+export const REHEARSAL_VALID_DAYS = 90;
+/** A rehearsal this far in the future was recorded with a different clock setting, so its age is unknown. */
+const AHEAD_MS = 120_000;
+
+export interface VerdictFacts extends PrerequisiteFacts {
+  system: string;
+  /** The worst readiness of its runbooks, and the reason. They cover the checks that count under none of the five. */
+  state: ReadinessState;
+  why: string;
+  /** Undefined if the system has no snapshots. */
+  snapshot: SnapshotFacts | undefined;
+  /** Latest first. */
+  attempts: readonly Attempt[];
+  recoveryTime: RecoveryTime | null;
+  down: Downtime | null;
+  now: number;
+}
+
+export type Judgement = Pick<SystemRow, 'prerequisites' | 'verdict' | 'answer' | 'because' | 'fix' | 'recoverable'>;
+type Finding = Pick<Judgement, 'verdict' | 'because' | 'fix'>;
+
+const NOUNS: Readonly<Record<Prerequisite, string>> = {
+  backups: 'backups',
+  keys: 'keys',
+  tls: 'TLS certificate',
+  images: 'images',
+  config: 'config',
+};
+
+export function judgeSystem(facts: VerdictFacts): Judgement {
+  const prerequisites = judgePrerequisites(facts);
+  const { down, backups } = facts;
+  const alarm = backups.ransomware === undefined ? '' : prerequisites.backups.summary;
+  const found: Finding =
+    down === null
+      ? (findFailure(facts, prerequisites) ??
+        findRisk(facts, prerequisites) ??
+        findUnchecked(facts, prerequisites) ??
+        judgeRehearsals(facts))
+      : { verdict: 'down', because: `${down.because} ${alarm}`.trim(), fix: null };
+  const answer = down?.answer ?? (alarm === '' ? VERDICT_LABELS[found.verdict] : RANSOMWARE);
+  return { ...found, prerequisites, answer, recoverable: toRecoverable(found.verdict, facts) };
+}
+
+const firstIn = (prerequisites: Prerequisites, state: PrerequisiteState): Prerequisite | undefined =>
+  Prerequisite.options.find((one) => prerequisites[one].state === state);
+
+const refresh = (name: string): Fix => ({ title: `Refresh the snapshot of ${name}`, action: 'refresh' });
+
+function findFailure(facts: VerdictFacts, prerequisites: Prerequisites): Finding | null {
+  const { state, why, backups, snapshot, attempts, now } = facts;
+  const name = systemName(facts.system);
+  const notReady = (because: string, title: string, action: Fix['action'] = 'open'): Finding => ({
+    ...{ verdict: 'not-ready', because: because.trim() },
+    fix: snapshot?.latest === null ? refresh(name) : { title, action },
+  });
+  const failed = firstIn(prerequisites, 'failed');
+  if (failed !== undefined) {
+    const fallback = failed === 'backups' && backups.ransomware === undefined ? backups.latest : '';
+    return notReady(`${prerequisites[failed].summary} ${fallback}`, `Fix the ${NOUNS[failed]} of ${name}`);
+  }
+  if (state === 'NOT_READY') return notReady(why, `Fix what blocks a recovery of ${name}`);
+  const attempt = findFailedRehearsal(attempts);
+  if (attempt === undefined) return null;
+  const { snapshot: id, failed_step: step } = attempt.coverage;
+  const because = `The rehearsal of snapshot ${id ?? ''} failed ${formatAgo(attempt.at, now)}${step === null ? '' : ` at “${step}”`}.`;
+  return notReady(because, `Fix the rebuild of ${name}`, 'rehearse');
+}
+
+/** A failure counts until the same snapshot or a newer one passes, and only if no newer one had passed before. */
+function findFailedRehearsal(attempts: readonly Attempt[]): Attempt | undefined {
+  const idOf = ({ coverage }: Attempt): string => coverage.snapshot ?? '';
+  return attempts.find(
+    (one) =>
+      one.result === 'failed' &&
+      !attempts.some(
+        (other) =>
+          other.result !== 'failed' && (idOf(other) > idOf(one) || (idOf(other) === idOf(one) && other.at > one.at)),
+      ),
+  );
+}
+
+function findRisk({ system, state, why, snapshot }: VerdictFacts, prerequisites: Prerequisites): Finding | null {
+  const name = systemName(system);
+  const warned = firstIn(prerequisites, 'warning');
+  if (warned === undefined && state !== 'READY_WITH_OVERRIDES') return null;
+  const title = `Review the ${warned === undefined ? 'overridden checks' : NOUNS[warned]} of ${name}`;
+  return {
+    verdict: 'at-risk',
+    because: warned === undefined ? why : prerequisites[warned].summary,
+    fix: snapshot?.isBehind === true ? refresh(name) : { title, action: 'open' },
+  };
+}
+
+function findUnchecked(facts: VerdictFacts, prerequisites: Prerequisites): Finding | null {
+  const { state, why, snapshot, checks } = facts;
+  const name = systemName(facts.system);
+  const unchecked = firstIn(prerequisites, 'not-checked');
+  const check: Fix = { title: `Run the checks of ${name}`, action: 'check' };
+  if (unchecked === 'backups') {
+    const hasBackups = checks.some(({ kind }) => kind === 'backup');
+    const fix: Fix = {
+      title: `${hasBackups ? 'Test the backups of' : 'Add a backup check for'} ${name}`,
+      action: 'check',
+    };
+    return { verdict: 'not-checked', because: prerequisites.backups.summary, fix };
+  }
+  const open = state === 'NEEDS_VERIFICATION' ? why : '';
+  if (unchecked === undefined) return open === '' ? null : { verdict: 'not-checked', because: open, fix: check };
+  const because = `${PREREQUISITE_LABELS[unchecked]} not checked. ${prerequisites[unchecked].summary}`;
+  if (prerequisites.backups.state !== 'ok') return { verdict: 'not-checked', because, fix: check };
+  if (snapshot !== undefined) {
+    const fix: Fix = { title: `Verify the ${NOUNS[unchecked]} of ${name}`, action: 'check' };
+    return { verdict: 'data-only', because, fix: snapshot.latest === null ? refresh(name) : fix };
+  }
+  return {
+    verdict: 'data-only',
+    because: `Backups restore, but only to an existing server. ${open || describeTargets(checks)}`.trim(),
+    fix: open === '' ? { title: `Add a snapshot of ${name} to recover it without its server`, action: 'add' } : check,
+  };
+}
+
+/** Target checks are only warnings, but a restore in place depends on them. */
+function describeTargets(checks: readonly CheckResult[]): string {
+  const targets = checks.filter(({ id, kind }) => kind === 'command' && id.startsWith(PLACE_CHECK_PREFIX));
+  const open = targets.find(({ outcome, expired }) => outcome !== 'pass' || expired);
+  if (open === undefined) return '';
+  const isUntested = open.checked_at === null || open.expired;
+  return `Target ${open.id.slice(PLACE_CHECK_PREFIX.length)} ${isUntested ? 'is not checked' : 'was not reachable'}.`;
+}
+
+export function isCurrent({ at }: Attempt, now: number): boolean {
+  const age = now - Date.parse(at);
+  return age > -AHEAD_MS && age <= REHEARSAL_VALID_DAYS * DAY_MS;
+}
+
+function judgeRehearsals({ system, attempts, snapshot, now }: VerdictFacts): Finding {
+  const passed = attempts.find((one) => one.result === 'passed' && isCurrent(one, now));
+  if (passed === undefined) {
+    const fix: Fix = { title: `Rehearse the recovery of ${systemName(system)}`, action: 'rehearse' };
+    return { verdict: 'not-rehearsed', because: whyNotRehearsed(attempts[0], now), fix };
+  }
+  const { scope, snapshot: id } = passed.coverage;
+  const how = `${snapshot === undefined ? 'Started' : 'Rebuilt'} in a ${scope === 'live' ? 'live recovery' : 'rehearsal'}`;
+  const changed =
+    id === null || id === snapshot?.latest ? '' : ` That was snapshot ${id}; production has changed since.`;
+  return {
+    verdict: 'ready',
+    because: `${how} ${formatAgo(passed.at, now)}, and passed its health check.${changed}`,
+    fix: null,
+  };
+}
+
+function whyNotRehearsed(last: Attempt | undefined, now: number): string {
+  if (last === undefined) return 'No full rehearsal has started the application yet.';
+  return last.result === 'unconfirmed'
+    ? 'The health check does not look for restored data. Add “contains” or “expect” under “works” in the system file, then rehearse again.'
+    : `The last full rehearsal was ${formatAgo(last.at, now)}. It counts for ${REHEARSAL_VALID_DAYS} days.`;
+}
+
+function toRecoverable(
+  verdict: Verdict,
+  { state, backups: { problem }, recoveryTime: time }: VerdictFacts,
+): Recoverable {
+  if (verdict === 'down') return 'down';
+  if (verdict === 'not-ready') return 'no';
+  if (state === 'NEEDS_VERIFICATION' || problem?.code === 'unverified') return 'unknown';
+  const isInTime = time !== null && time.seconds <= (time.rto_s ?? Infinity);
+  return state === 'READY' && isInTime && problem?.code !== 'optional-failed' ? 'yes' : 'probably';
+}

@@ -1,0 +1,88 @@
+/** The five prerequisites of a system, each with its state and its actions. */
+import { Prerequisite, PREREQUISITE_LABELS } from '../../../../electron/contract/prerequisites.ts';
+import type { SystemView } from '../../../../electron/contract/system-view.ts';
+import { Button } from '../../components/Buttons.tsx';
+import { type MoreItem, MoreMenu } from '../../components/MoreMenu.tsx';
+import { Flag, StatusWord } from '../../components/StatusLabels.tsx';
+import { PREREQUISITE_LOOKS } from '../home/texts.ts';
+import type { Editing } from './EditDialog.tsx';
+import type { SnapshotPart } from './SnapshotDialog.tsx';
+import { PREREQUISITES } from './texts.ts';
+
+export interface PrerequisitesProps {
+  view: SystemView;
+  /** Risks to the keys, from the analysis of where each is stored. Null while it is loading. */
+  keyWarnings: readonly string[] | null;
+  isBusy: boolean;
+  /** Null if the system's files cannot be edited from the app. */
+  edit: ((editing: Editing) => void) | null;
+  onCheck(prerequisite: Prerequisite): void;
+  onShow(part: SnapshotPart): void;
+}
+
+const PARTS = { backups: 'data', keys: null, tls: 'certificates', images: 'images', config: 'files' } as const;
+
+/** The first action gets a button, and the others are in a menu. */
+function listActions(
+  prerequisite: Prerequisite,
+  { view, edit, isBusy, onCheck, onShow }: PrerequisitesProps,
+): MoreItem[] {
+  const { row, snapshot, checks, has_system_file: hasFile } = view;
+  const [part, { state }] = [PARTS[prerequisite], row.prerequisites[prerequisite]];
+  const item = (label: string, run: () => void): MoreItem[] => [{ id: label, label, run }];
+  const check = checks.some((one) => one.prerequisite === prerequisite)
+    ? item(PREREQUISITES.check[prerequisite], () => void (isBusy || onCheck(prerequisite)))
+    : [];
+  const show = snapshot === null || part === null ? [] : item(PREREQUISITES.show[part], () => onShow(part));
+  const looks = prerequisite === 'backups' || state === 'not-checked' ? [...check, ...show] : [...show, ...check];
+  if (edit === null || !hasFile) return looks;
+  const reason = view.not_needed[prerequisite] ?? '';
+  return [
+    ...looks,
+    ...(prerequisite === 'keys' && row.source !== null
+      ? item(PREREQUISITES.noMasterKey, () => edit({ kind: 'master-key', reason: view.no_master_key ?? '' }))
+      : []),
+    ...item(reason === '' ? PREREQUISITES.notNeeded : PREREQUISITES.editReason, () =>
+      edit({ kind: 'not-needed', prerequisite, reason }),
+    ),
+  ];
+}
+
+function Row({ prerequisite, ...props }: PrerequisitesProps & { prerequisite: Prerequisite }) {
+  const { state, summary, caution } = props.view.row.prerequisites[prerequisite];
+  const [first, ...others] = listActions(prerequisite, props);
+  const label = PREREQUISITE_LABELS[prerequisite];
+  const warnings = (prerequisite === 'keys' ? props.keyWarnings : null) ?? (caution === undefined ? [] : [caution]);
+  return (
+    <li className={`is-${state}`}>
+      <h2>{label}</h2>
+      <StatusWord state={PREREQUISITE_LOOKS[state]} />
+      <div>
+        <p>{summary}</p>
+        {warnings.map((warning) => (
+          <Flag key={warning} tone="amber">
+            {warning}
+          </Flag>
+        ))}
+      </div>
+      <div className="row">
+        {first !== undefined && (
+          <Button label={`${first.label} (${label})`} onPress={first.run}>
+            {first.label}
+          </Button>
+        )}
+        <MoreMenu below items={others} />
+      </div>
+    </li>
+  );
+}
+
+export function Prerequisites(props: PrerequisitesProps) {
+  return (
+    <ul className="card prerequisites" aria-label={PREREQUISITES.label}>
+      {Prerequisite.options.map((prerequisite) => (
+        <Row key={prerequisite} prerequisite={prerequisite} {...props} />
+      ))}
+    </ul>
+  );
+}

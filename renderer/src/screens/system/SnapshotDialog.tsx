@@ -1,0 +1,131 @@
+/** Shows one part of a system's latest snapshot. */
+import { describeChange } from '../../../../electron/contract/snapshot-changes.ts';
+import type { SnapshotChange } from '../../../../electron/contract/snapshot.ts';
+import type { SnapshotView } from '../../../../electron/contract/system-view.ts';
+import { formatBytes } from '../../../../electron/contract/wording.ts';
+import { Button, PrimaryButton } from '../../components/Buttons.tsx';
+import { DialogBox } from '../../components/DialogBox.tsx';
+import { Table } from '../../components/Table.tsx';
+import type { Editing } from './EditDialog.tsx';
+import { SNAPSHOT } from './texts.ts';
+
+export type SnapshotPart = keyof typeof SNAPSHOT.titles;
+
+interface PartProps {
+  part: SnapshotPart;
+  snapshot: SnapshotView;
+  /** Null if the system's files cannot be edited from the app. */
+  edit: ((editing: Editing) => void) | null;
+}
+
+/** A snapshot may have thousands of files. */
+const MOST_ROWS = 500;
+
+function rowsOf(part: Exclude<SnapshotPart, 'changes'>, snapshot: SnapshotView): string[][] {
+  switch (part) {
+    case 'certificates':
+      return snapshot.certificates.map((one) => [
+        one.path,
+        one.names,
+        one.issuer,
+        one.expires_at?.slice(0, 10) ?? SNAPSHOT.unreadable,
+        SNAPSHOT.privateKey(one),
+      ]);
+    case 'images':
+      return snapshot.images.map(({ workloads, names, id, platform, size }) => [
+        workloads.join(', '),
+        names.join(', '),
+        id.slice(7, 19),
+        platform,
+        formatBytes(size),
+      ]);
+    case 'files':
+      return snapshot.files.map(({ path, uid, gid, mode, size }) => [
+        path,
+        `${uid}:${gid}`,
+        mode.toString(8),
+        formatBytes(size),
+      ]);
+    case 'data':
+      return snapshot.data.map(({ id, workloads, size, excluded }) => [
+        id,
+        workloads.join(', '),
+        size === null ? '' : formatBytes(size),
+        excluded ?? '',
+      ]);
+  }
+}
+
+function Changes({ title, changes }: { title: string; changes: readonly SnapshotChange[] }) {
+  return changes.length === 0 ? null : (
+    <section className="stack">
+      <h2 className="label">{title}</h2>
+      <ul>
+        {changes.slice(0, MOST_ROWS).map((change) => (
+          <li key={`${change.what} ${change.name}`}>{describeChange(change)}</li>
+        ))}
+      </ul>
+    </section>
+  );
+}
+
+function Contents({ part, snapshot, edit }: PartProps & { part: Exclude<SnapshotPart, 'changes'> }) {
+  const rows = rowsOf(part, snapshot);
+  if (rows.length === 0) return <p className="t2">{SNAPSHOT.empty}</p>;
+  const mayExclude = part === 'data' && edit !== null;
+  return (
+    <>
+      <Table columns={[...SNAPSHOT.columns[part], ...(mayExclude ? [{ hidden: SNAPSHOT.action }] : [])]}>
+        {rows.slice(0, MOST_ROWS).map((cells, index) => {
+          const [item = '', reason = ''] = [cells[0], cells.at(-1)];
+          return (
+            <tr key={index}>
+              {cells.map((cell, column) => (
+                <td key={column}>{cell}</td>
+              ))}
+              {mayExclude && (
+                <td className="num">
+                  <Button
+                    label={`${SNAPSHOT.exclude(reason)} (${item})`}
+                    onPress={() => edit({ kind: 'exclude', item, reason })}
+                  >
+                    {SNAPSHOT.exclude(reason)}
+                  </Button>
+                </td>
+              )}
+            </tr>
+          );
+        })}
+      </Table>
+      {rows.length > MOST_ROWS && <p className="t2">{SNAPSHOT.more(rows.length - MOST_ROWS)}</p>}
+    </>
+  );
+}
+
+const ASPECTS = { certificates: 'certificate', images: 'image', files: 'file', data: 'data' } as const;
+
+export function SnapshotContents({ part, snapshot, edit }: PartProps) {
+  const ofPart = (changes: SnapshotChange[]): SnapshotChange[] =>
+    changes.filter(({ what }) => part === 'changes' || what === ASPECTS[part]);
+  return (
+    <div className="stack loose snapshot-contents" tabIndex={0}>
+      <Changes title={SNAPSHOT.drift} changes={ofPart(snapshot.drift)} />
+      {part !== 'changes' && <Contents {...{ part, snapshot, edit }} />}
+      <Changes title={SNAPSHOT.sincePrevious} changes={ofPart(snapshot.changes)} />
+      {part === 'changes' && snapshot.drift.length + snapshot.changes.length === 0 && <p>{SNAPSHOT.noChanges}</p>}
+    </div>
+  );
+}
+
+export function SnapshotDialog({ onClose, ...props }: PartProps & { onClose(): void }) {
+  return (
+    <DialogBox
+      wide
+      title={`${SNAPSHOT.titles[props.part]} ${props.snapshot.id}`}
+      onClose={onClose}
+      actions={<PrimaryButton id={`close ${props.part}`} label={SNAPSHOT.close} onPress={onClose} />}
+    >
+      <SnapshotContents {...props} />
+    </DialogBox>
+  );
+}

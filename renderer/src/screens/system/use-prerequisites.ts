@@ -1,0 +1,51 @@
+/** Runs the checks of one prerequisite, and refreshes the snapshot. */
+import { useState } from 'react';
+import type { Prerequisite } from '../../../../electron/contract/prerequisites.ts';
+import type { RefreshResult } from '../../../../electron/contract/snapshot.ts';
+import type { SystemView } from '../../../../electron/contract/system-view.ts';
+import { type Action, useAction, useEngine, useEngineEvents } from '../../engine-context.ts';
+import type { ReadinessQuery } from '../readiness/use-readiness.ts';
+
+export interface PrerequisiteActions {
+  check: Action<[prerequisite: Prerequisite]>;
+  refresh: Action<[]>;
+  stopRefresh: Action<[]>;
+  /** Bytes of images, once the refresh has started to copy them. */
+  progress: { done: number; total: number } | null;
+  refreshed: RefreshResult | null;
+}
+
+/** @param shown The runbook whose checks the page shows. Only their progress is tracked. */
+export function usePrerequisites(
+  view: SystemView | null,
+  shown: string,
+  readiness: ReadinessQuery,
+): PrerequisiteActions {
+  const { client } = useEngine();
+  const system = view?.row.system ?? '';
+  const [progress, setProgress] = useState<PrerequisiteActions['progress']>(null);
+  const [refreshed, setRefreshed] = useState<RefreshResult | null>(null);
+  useEngineEvents((event) => {
+    if (event.event === 'system.refreshing' && event.system === system) setProgress(event);
+  });
+  const start = async (isWanted: (check: SystemView['checks'][number]) => boolean): Promise<void> => {
+    for (const [id, checks] of Map.groupBy(view?.checks.filter(isWanted) ?? [], ({ runbook }) => runbook)) {
+      const only = checks.map((check) => check.id);
+      await (id === shown
+        ? readiness.start.run(only, true)
+        : client.call('readiness.start', { id, only, prove: true }));
+    }
+  };
+  const check = useAction((wanted: Prerequisite) => start(({ prerequisite }) => prerequisite === wanted));
+  const refresh = useAction(async () => {
+    setProgress(null);
+    setRefreshed(null);
+    const { result } = await client.call('system.refresh', { system });
+    setRefreshed(result);
+    if (result !== null) await start(({ kind }) => kind === 'snapshot');
+  });
+  const stopRefresh = useAction(async () => {
+    await client.call('system.refresh.stop', { system });
+  });
+  return { check, refresh, stopRefresh, progress, refreshed };
+}

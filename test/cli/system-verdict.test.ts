@@ -1,0 +1,137 @@
+// @needs sqlite3
+/** Tests the five prerequisites of a system on the command line and in the nightly result. */
+import { appendFileSync, readFileSync, utimesSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { NightlyResult } from '../../electron/contract/nightly.ts';
+import { DAY_MS } from '../../electron/contract/wording.ts';
+import {
+  formatMessage,
+  formatSubject,
+  toWebhookDocument,
+} from '../../electron/engine/console/nightly/format-result.ts';
+import { editSystem } from '../../electron/engine/console/tasks/edit-system.ts';
+import { SnapshotCatalog } from '../../electron/engine/system/snapshot/catalog.ts';
+import { readSystems } from '../../electron/engine/console/data-folder/systems-reader.ts';
+import { readHome } from '../../electron/engine/system/status/read-home.ts';
+import { viewSystem } from '../../electron/engine/system/status/system-view.ts';
+import type { CommandFolder } from '../support/command-folder.ts';
+import { sampleReading, storeSnapshot } from '../support/snapshots.ts';
+import { addTill, openFolder } from '../support/till.ts';
+
+const systemFile = (cli: CommandFolder): string => join(cli.folder, 'till', 'system.yaml');
+
+async function extend(cli: CommandFolder, yaml: string, markdown = ''): Promise<void> {
+  appendFileSync(systemFile(cli), yaml);
+  appendFileSync(join(cli.folder, 'till', 'till-restore.runbook.md'), markdown);
+  const added = await cli.run('runbook', 'add', join(cli.folder, 'till'), '--link', '--sign', '--by', 'Kim Lee');
+  expect(added.status, added.stdout + added.stderr).toBe(0);
+}
+
+async function night(cli: CommandFolder) {
+  const { status, stdout } = await cli.run(
+    'prove',
+    '--all',
+    '--older-every',
+    '0',
+    '--json',
+    '--prometheus',
+    'night.prom',
+  );
+  const metrics = readFileSync(join(cli.folder, 'night.prom'), 'utf8');
+  return { status, metrics, result: NightlyResult.parse(JSON.parse(stdout)) };
+}
+
+function pageOf(cli: CommandFolder) {
+  const folder = openFolder(cli);
+  const reader = readSystems(folder.options);
+  const [row] = readHome(reader, Date.now()).systems;
+  reader.close();
+  if (row === undefined) throw new Error('The system is missing.');
+  return viewSystem(folder, row);
+}
+
+it('a system without snapshots is "Data only" in the nightly result, which still succeeds', async () => {
+  const { status, metrics, result } = await night(await addTill());
+  expect([status, result.outcome]).toEqual([0, 'pass']);
+  expect(metrics).toContain('blackstart_system_verdict{system="till",verdict="data-only"} 1');
+  expect(metrics).toContain('blackstart_system_prerequisite{system="till",prerequisite="tls",state="ok"} 0');
+  expect(formatMessage(result)).toContain('- Till: Data only (Backups OK, Keys Not checked, TLS Not checked, Images');
+  expect(JSON.stringify(toWebhookDocument(result))).not.toContain(result.systems?.[0]?.prerequisites.backups.summary);
+});
+
+it('not-needed records and withdraws a reason, and changes nothing else', async () => {
+  const cli = await addTill();
+  const before = readFileSync(systemFile(cli), 'utf8');
+  const notNeeded = (...args: string[]) =>
+    cli.run('system', 'not-needed', 'Till', ...args, '--by', 'Kim Lee', '--json');
+  for (const wrong of [
+    ['tls'],
+    ['tls', '--reason', ' '],
+    ['dns', '--reason', 'None'],
+    ['tls', '--undo', '--reason', 'x'],
+  ])
+    expect((await notNeeded(...wrong)).status).toBe(2);
+  expect((await notNeeded('TLS', '--reason', 'Ends at: the "balancer" # 2')).json()).toMatchObject({ signed: true });
+  expect((await cli.run('system', 'show', 'till')).stdout).toMatch(/TLS +Not needed +Ends at: the "balancer" # 2\./u);
+  await notNeeded('tls', '--undo');
+  expect(readFileSync(systemFile(cli), 'utf8')).toBe(before);
+});
+
+it('the system page names whom to notify, omits an empty port, and warns of a key that only this laptop has', async () => {
+  const cli = await addTill();
+  cli.write('till/key.txt', 'a stand-in key');
+  const yaml = `  pg: { postgres: till, port: '{{port}}' }
+values: { port: '' }
+secrets: { backup_key: { sources: [{ file: key.txt }] } }
+`;
+  const step = '{ id: open, kind: run, on: pg, run: [psql], env: { KEY: { secret: backup_key } }, budget: 1m }';
+  const audience = '{ id: team, title: The boss, channels: [phone] }';
+  await extend(
+    cli,
+    yaml,
+    `\n### Open\n\n\`\`\`yaml step\n${step}\n\`\`\`\n\n\`\`\`yaml audience\n${audience}\n\`\`\`\n`,
+  );
+  const { notify, places, row } = pageOf(cli);
+  expect([notify, places.at(-1)?.title]).toEqual([['The boss'], 'the database till']);
+  expect(row.prerequisites.keys.caution).toContain('secret backup_key');
+});
+
+it('data without a backup is a nightly alarm until it is excluded, and old snapshots go with their backups', async () => {
+  const cli = await addTill();
+  // The Compose file does not exist, so the refresh fails without contacting a host.
+  const settings = 'snapshot: { compose: till, file: gone.yaml, on: server }\n';
+  const rebuild = '\n### Install\n\n```yaml step\n{ id: install, kind: rebuild, do: check-target }\n```\n';
+  await extend(cli, `  server: laptop\n${settings}not_needed: { tls: None }\n`, rebuild);
+  const cache = { kind: 'volume', path: null, workloads: ['web'], owner: null, size: 1, files_of: null } as const;
+  const data = [{ ...cache, workloads: ['web'], id: 'volume:cache', name: 'cache' }];
+  for (const days of [9, 6, 3]) {
+    const reading = await sampleReading({ deployment: { data }, secrets: { APP_KEY: `stand-in-key-${days}` } });
+    await storeSnapshot(cli.data, reading, { system: 'till', now: Date.now() - days * DAY_MS });
+  }
+  const catalog = new SnapshotCatalog(cli.data);
+  const ids = catalog.ids('till');
+  const made = new Date(Date.now() - DAY_MS / 2);
+  utimesSync(join(cli.folder, 'backups/till.sqlite'), made, made);
+
+  const { status, metrics, result } = await night(cli);
+  expect([status, result.backups[0]?.outcome, formatSubject(result)]).toEqual([
+    1,
+    'pass',
+    expect.stringMatching(/^NOT READY: Till/u),
+  ]);
+  expect(metrics).toContain('blackstart_system_prerequisite{system="till",prerequisite="backups",state="failed"} 1');
+  expect(result.systems).toMatchObject([{ verdict: 'not-ready', refresh: { outcome: 'failed' }, problems: [] }]);
+  expect(catalog.ids('till')).toEqual(ids.slice(-1));
+
+  const folder = openFolder(cli);
+  await editSystem(
+    folder,
+    'till',
+    { exclude: { item: 'volume:cache', reason: 'A cache' }, no_master_key: 'None' },
+    'Kim Lee',
+  );
+  await folder.close();
+  expect((await night(cli)).result.systems?.[0]?.prerequisites.backups.state).not.toBe('failed');
+  expect(pageOf(cli)).toMatchObject({ no_master_key: 'None', snapshot: { data: [{ excluded: 'A cache' }] } });
+});
