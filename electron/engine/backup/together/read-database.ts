@@ -60,13 +60,13 @@ export async function readDatabase(
   for (const one of named) if (!into.namedFiles.has(one.label)) into.namedFiles.set(one.label, one);
 }
 
-function unlessQueryFailed(thrown: unknown): null {
+export function unlessQueryFailed(thrown: unknown): null {
   if (thrown instanceof QueryFailed) return null;
   throw thrown;
 }
 
 /** Rows with a missing value are dropped. */
-function parseRows(answer: string): string[][] {
+export function parseRows(answer: string): string[][] {
   return answer
     .split('\n')
     .map((line) => line.split('\t').map((cell) => parseJson(cell)))

@@ -1,0 +1,197 @@
+/** Adding a system from production: what the scan proposes, and the settings that a person confirms. */
+import { z } from 'zod';
+import { BackupSource, RecognisedBackup } from './prove.ts';
+import { Workload } from './snapshot.ts';
+import { answerProblem } from './system-answers.ts';
+import { MasterKey } from './system.ts';
+import { pluralize } from './wording.ts';
+
+const Text = z.string().trim().max(1000);
+
+export const AddSettings = z.strictObject({
+  /** The display name. The system's id is derived from it. */
+  name: Text,
+  /** The folder for the system file and the runbooks. */
+  into: Text,
+  /** The id of the backup choice for each data item. */
+  covers: z.record(z.string(), z.string()),
+  /** The reason for each service or data item that is left out. */
+  exclude: z.record(z.string(), Text),
+  paused: z.array(z.string()),
+  master_key: MasterKey.nullable(),
+  /** Why the system needs no certificate, or empty. */
+  no_tls: Text,
+  url: Text,
+  text: Text,
+  /** Accepts a health check whose text is missing, or was not found in the backup's data. */
+  accepts_unverified_text: z.boolean(),
+  rto: Text,
+  rpo: Text,
+});
+export type AddSettings = z.infer<typeof AddSettings>;
+
+/** A backup, or a part of one, that the evidence does not rule out for a data item. */
+export const BackupChoice = z.object({
+  id: z.string(),
+  /** The `pattern` of the backup. */
+  backup: z.string(),
+  title: z.string(),
+  made_at: z.string(),
+  /** Completes the sentence "The backup …". */
+  evidence: z.string(),
+  is_match: z.boolean(),
+});
+export type BackupChoice = z.infer<typeof BackupChoice>;
+
+export const ProposedData = z.object({
+  id: z.string(),
+  name: z.string(),
+  /** For example "Volume" or "PostgreSQL 16 database". */
+  type: z.string(),
+  size: z.number().nullable(),
+  services: z.array(z.string()),
+  /** The name of the backup that the system's runbook already restores it from. */
+  restored_from: z.string().nullable(),
+  /** Best first. */
+  choices: z.array(BackupChoice),
+});
+export type ProposedData = z.infer<typeof ProposedData>;
+
+export const FoundBackup = z.object({
+  name: z.string(),
+  source: BackupSource,
+  /** Why it cannot be used, or null if it is verified. */
+  problem: z.string().nullable(),
+  needs: RecognisedBackup.shape.needs,
+});
+export type FoundBackup = z.infer<typeof FoundBackup>;
+
+export const SystemProposal = z.object({
+  /** An `upgrade` gives snapshots to a system that has none. To `extend` is to add backups to one that has. */
+  change: z.enum(['new', 'upgrade', 'extend']),
+  /** For example "Compose project shop". */
+  title: z.string(),
+  /** Null if a local file was read. */
+  host: z.string().nullable(),
+  services: z.array(
+    z.object({
+      name: z.string(),
+      role: Workload.shape.role,
+      image: z.object({ id: z.string(), name: z.string(), source: z.string(), size: z.number() }).nullable(),
+    }),
+  ),
+  data: z.array(ProposedData),
+  backups: z.array(FoundBackup),
+  /** Backups that were tested on this laptop before, and may belong to the system. */
+  known_backups: z.array(z.string()),
+  secrets: z.array(z.object({ name: z.string(), found_in: z.string() })),
+  certificates: z.array(z.object({ names: z.array(z.string()), expires_at: z.string(), key_matches: z.boolean() })),
+  files: z.int(),
+  free_bytes: z.number(),
+  /** What could not be read, or would not come back in a rebuild. */
+  gaps: z.array(z.string()),
+  /** Where the proposed text of the health check was found, or why none is proposed. */
+  health_note: z.string(),
+  settings: AddSettings,
+});
+export type SystemProposal = z.infer<typeof SystemProposal>;
+
+export const AddedSystem = z.object({
+  system: z.string(),
+  /** The id of the rebuild runbook. */
+  runbook: z.string(),
+  snapshot: z.string(),
+  files: z.array(z.object({ path: z.string(), text: z.string() })),
+  /** The paths to pass to `runbook add` to sign the files. */
+  sign_paths: z.array(z.string()),
+  /** Null until a rehearsal was attempted. `problem` says why it did not start or succeed. */
+  rehearsal: z.object({ run: z.string().nullable(), ok: z.boolean(), problem: z.string().nullable() }).nullable(),
+});
+export type AddedSystem = z.infer<typeof AddedSystem>;
+
+export const NOT_PART_OF_SYSTEM = 'Not part of this system';
+
+/** Data that only excluded services use is not part of the system. */
+export function neededData({ data }: SystemProposal, { exclude }: AddSettings): ProposedData[] {
+  return data.filter(({ services }) => services.length === 0 || services.some((name) => !Object.hasOwn(exclude, name)));
+}
+
+export function choiceOf({ id, choices }: ProposedData, { covers }: AddSettings): BackupChoice | undefined {
+  return choices.find((choice) => choice.id === covers[id]);
+}
+
+export function uncoveredData(proposal: SystemProposal, settings: AddSettings): ProposedData[] {
+  return neededData(proposal, settings).filter(
+    (item) =>
+      item.restored_from === null &&
+      choiceOf(item, settings) === undefined &&
+      !Object.hasOwn(settings.exclude, item.id),
+  );
+}
+
+/** Gives the item a backup or a reason, never both. */
+export function withCover(settings: AddSettings, id: string, cover: { choice: string } | { reason: string }) {
+  const without = (all: Record<string, string>) => Object.fromEntries(Object.entries(all).filter(([key]) => key !== id));
+  const [covers, exclude] = [without(settings.covers), without(settings.exclude)];
+  return 'choice' in cover
+    ? { ...settings, exclude, covers: { ...covers, [id]: cover.choice } }
+    : { ...settings, covers, exclude: { ...exclude, [id]: cover.reason } };
+}
+
+/** Takes from a newer proposal whatever the person has not changed since the older one. */
+export function withNewProposal(settings: AddSettings, before: AddSettings, after: AddSettings): AddSettings {
+  const isHealthUntouched = settings.url === before.url && settings.text === before.text;
+  const found = Object.entries(after.covers).filter(([id]) => !Object.hasOwn(settings.exclude, id));
+  const chosen = Object.entries(settings.covers).filter(([id, choice]) => before.covers[id] !== choice);
+  return {
+    ...settings,
+    ...(isHealthUntouched ? { url: after.url, text: after.text } : {}),
+    rpo: settings.rpo === before.rpo ? after.rpo : settings.rpo,
+    covers: Object.fromEntries([...found, ...chosen]),
+  };
+}
+
+export function describeCopy(proposal: SystemProposal, { exclude }: AddSettings): { bytes: number; what: string } {
+  const kept = proposal.services.flatMap(({ name, image }) => (Object.hasOwn(exclude, name) ? [] : (image ?? [])));
+  const sizes = [...new Map(kept.map(({ id, size }) => [id, size])).values()];
+  const [images, files, secrets, certificates] = [
+    pluralize(sizes.length, 'image', 'images'),
+    pluralize(proposal.files, 'config file', 'config files'),
+    pluralize(proposal.secrets.length, 'secret', 'secrets'),
+    pluralize(proposal.certificates.length, 'certificate', 'certificates'),
+  ];
+  return {
+    bytes: sizes.reduce((sum, size) => sum + size, 0),
+    what: `${images}, ${files}, ${secrets} and ${certificates}`,
+  };
+}
+
+export function urlProblem(url: string): string | null {
+  return url === '' || (/^https?:\/\/[^\s/@]+(?:\/\S*)?$/u.test(url) && URL.canParse(url))
+    ? null
+    : 'Enter an http or https URL without credentials or spaces.';
+}
+
+/** Returns the first problem that can be seen without the engine, or null. */
+export function settingsProblem(proposal: SystemProposal, settings: AddSettings): string | null {
+  const { name, into, exclude, url, text, rto, rpo, master_key: key } = settings;
+  const labelled = (label: string, problem: string | null): string | null => problem && `${label}: ${problem}`;
+  const [unexplained] = Object.entries(exclude).find(([, reason]) => reason === '' || reason.length > 500) ?? [];
+  const hasSecret = key === null || 'none' in key || proposal.secrets.some((one) => one.name === key.secret);
+  return (
+    [
+      /\p{L}/u.test(name) ? null : 'Enter a name that contains a letter.',
+      into === '' ? 'Enter an output folder.' : null,
+      proposal.services.every((one) => Object.hasOwn(exclude, one.name)) ? 'Select at least one service.' : null,
+      unexplained === undefined ? null : `Enter a reason of at most 500 characters for excluding ${unexplained}.`,
+      hasSecret ? null : `Master key: select one of ${proposal.secrets.map((one) => one.name).join(', ') || 'none'}.`,
+      key !== null && 'none' in key && key.none.trim() === '' ? 'Enter why no master key is needed.' : null,
+      labelled('Health check', url === '' && text !== '' ? 'Enter the URL of the page.' : urlProblem(url)),
+      labelled('RTO', answerProblem('rto', rto)),
+      labelled('RPO', answerProblem('rpo', rpo)),
+    ].find((problem) => problem !== null) ?? null
+  );
+}
+
+export const describeUncovered = (count: number): string =>
+  `The Backups check will fail until you back up or exclude ${count === 1 ? 'it' : 'them'}.`;
