@@ -8,6 +8,20 @@ import { pluralize } from './wording.ts';
 
 const Text = z.string().trim().max(1000);
 
+export const ScanRequest = z.strictObject({
+  /** An SSH URL or the path of a Compose file. It can be empty for a system that already has snapshots. */
+  from: Text,
+  /** Empty to use the name of the project. The name of an existing system upgrades or extends it. */
+  name: Text,
+  /** The Compose project or the systemd services, if the host has several. */
+  select: z.array(Text),
+  into: Text,
+  via: Text,
+  identity: Text,
+  sudo: z.boolean(),
+});
+export type ScanRequest = z.infer<typeof ScanRequest>;
+
 export const AddSettings = z.strictObject({
   /** The display name. The system's id is derived from it. */
   name: Text,

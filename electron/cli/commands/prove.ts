@@ -29,7 +29,7 @@ import type { Session } from '../session.ts';
 import { offerStarters } from '../starters.ts';
 import { accountName } from '../../engine/base/platform/account-name.ts';
 import { isProven } from '../../contract/nightly.ts';
-import { proveBackup, type ProveRequest } from '../../engine/console/tasks/prove.ts';
+import { otherSources, proveBackup, type ProveRequest } from '../../engine/console/tasks/prove.ts';
 import { ProvenSystem } from '../../engine/proof/prove/proven-system.ts';
 import { acceptChanges, compareInTerminal, type CompareOptions, withCompareOptions } from '../prove/compare.ts';
 import { hasSystemDumpName, mayBeEmpty } from '../../engine/backup/contents/system-dumps.ts';
@@ -201,17 +201,6 @@ async function evaluateAndSave(
     session,
     proven.map(({ proof }) => proof).filter(({ runbook }) => runbook === null),
   );
-}
-
-function otherSources(
-  source: BackupSource,
-  { others, other_folders: folders = [], other_stanzas: stanzas = [], pattern }: OpenedBackup['backup'],
-  known: readonly BackupSource[],
-): BackupSource[] {
-  return [
-    ...[...others, ...folders].map((at) => ({ ...source, at })),
-    ...stanzas.map((stanza) => ({ ...source, at: pattern, stanza })),
-  ].filter(({ at, stanza }) => !known.some((one) => one.at === at && one.stanza === stanza));
 }
 
 async function proveOne(

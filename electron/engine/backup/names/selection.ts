@@ -5,6 +5,7 @@ export function matchesPath(only: string, path: string): boolean {
   const signs: Record<string, string> = { '**/': '(?:.*/)?', '**': '.*', '*': '[^/]*', '?': '[^/]' };
   const body = only
     .replace(/^(?:\.?\/)+|\/+$/gu, '')
+    .replace(/\/\.$/u, '/*')
     .replace(/\*\*\/?|[*?.+^$(){}[\]|\\]/gu, (sign) => signs[sign] ?? `\\${sign}`);
   return new RegExp(`(?:^|/)${body}(?:/|$)`, 'su').test(path);
 }

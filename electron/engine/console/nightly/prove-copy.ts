@@ -33,6 +33,7 @@ export type CopiesRequest = Pick<
   | 'against'
   | 'onCounted'
   | 'onInventory'
+  | 'onOpened'
   | 'isBesideData'
 > & {
   runbook?: string | undefined;

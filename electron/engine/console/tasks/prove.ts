@@ -1,7 +1,7 @@
 /** Tests a backup and bisects its older restore points. Every restore is recorded as a restore test. */
 import { EngineError } from '../../../contract/errors.ts';
 import type { CopySearch } from '../../../contract/nightly.ts';
-import type { BackupProof, CountedTable } from '../../../contract/prove.ts';
+import type { BackupProof, BackupSource, CountedTable, RecognisedBackup } from '../../../contract/prove.ts';
 import { judgeAge } from '../../backup/core/age.ts';
 import type { Inventory } from '../../backup/together/inventory.ts';
 import type { ProvenSystem } from '../../proof/prove/proven-system.ts';
@@ -51,6 +51,18 @@ export async function compareTwoCopies(
   const onCounted: CopiesRequest['onCounted'] = (counted) => void (against = counted);
   const first = await proveWithKeptChecks(folder, { ...earlier, onCounted }, earlier.copy);
   return [first, await proveWithKeptChecks(folder, { ...later, against }, later.copy)];
+}
+
+/** Returns the other backups at the location of a recognised one, apart from those already known. */
+export function otherSources(
+  source: BackupSource,
+  { others, other_folders: folders = [], other_stanzas: stanzas = [], pattern }: RecognisedBackup,
+  known: readonly BackupSource[],
+): BackupSource[] {
+  return [
+    ...[...others, ...folders].map((at) => ({ ...source, at })),
+    ...stanzas.map((stanza) => ({ ...source, at: pattern, stanza })),
+  ].filter(({ at, stanza }) => !known.some((one) => one.at === at && one.stanza === stanza));
 }
 
 export function requireTable({ tables }: BackupProof, name: string): CountedTable {

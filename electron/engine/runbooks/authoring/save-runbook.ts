@@ -43,18 +43,26 @@ export function saveRunbook(
   return hash('sha256', text);
 }
 
+function writeFile(path: string, content: string | Uint8Array): void {
+  createFolderDurably(dirname(path));
+  if (existsSync(path)) writeFileDurably(realpathSync(path), content, statSync(path).mode & 0o777);
+  else writeFileDurably(path, content, 0o644);
+}
+
+/** @returns A function that puts the files back as they are now, as far as the disk allows. */
+export function rememberFiles(paths: readonly string[]): () => void {
+  const before = paths.map((path) => [path, existsSync(path) ? readFileSync(path) : null] as const).toReversed();
+  return () => {
+    for (const [path, bytes] of before) attempt(() => (bytes === null ? rmSync(path) : writeFile(path, bytes)));
+  };
+}
+
 function writeAllOrNone(files: readonly (readonly [path: string, text: string])[]): void {
-  const undo: (() => void)[] = [];
+  const undo = rememberFiles(files.map(([path]) => path));
   try {
-    for (const [path, text] of files) {
-      createFolderDurably(dirname(path));
-      const before = existsSync(path) ? readFileSync(path) : null;
-      const [real, mode] = before === null ? [path, 0o644] : [realpathSync(path), statSync(path).mode & 0o777];
-      writeFileDurably(real, text, mode);
-      undo.unshift(() => (before === null ? rmSync(path) : writeFileDurably(real, before, mode)));
-    }
+    for (const [path, text] of files) writeFile(path, text);
   } catch (thrown) {
-    for (const one of undo) attempt(one);
+    undo();
     throw thrown;
   }
 }

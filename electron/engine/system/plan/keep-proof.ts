@@ -13,11 +13,10 @@ import { actionsOf, type StepBlock } from '../../../contract/step.ts';
 import type { SystemAnswers } from '../../../contract/system-answers.ts';
 import { parseTypedDuration } from '../../../contract/typed-duration.ts';
 import { createFolderDurably, withDiskErrors } from '../../base/files/durable-file.ts';
-import { shorten } from '../../runbooks/authoring/runbook-text.ts';
 import { SAVED_CHECK } from '../definition/released-names.ts';
 import type { DataFolder } from '../../console/data-folder/open-data-folder.ts';
 import { chooseParts, isPartOf } from './choose-parts.ts';
-import { openPlan, placeSystem, requireOwnSystem, type SystemFiles } from './own-systems.ts';
+import { openPlan, placeSystem, requireOwnSystem, type SystemFiles, systemTitleOf } from './own-systems.ts';
 import { addBackup, type PlannedBackup, recordTests, typedPassphrases } from './plan-backup.ts';
 import { addChosenPart, addWholeBackup, type ChosenPart } from './plan-parts.ts';
 import { addHost, planRestoreInPlace } from './plan-service.ts';
@@ -125,8 +124,7 @@ function planSystem(
   for (const part of parts)
     for (const backup of backups.filter(({ asked }) => isPartOf(part, asked)))
       addChosenPart(setting, backup, part, host);
-  const name = shorten(request.name.replace(/[\p{C}\p{Default_Ignorable_Code_Point}{}]/gu, ' '), 100) || system;
-  if (existing === null) planRestoreInPlace(plan, name, answers, host);
+  if (existing === null) planRestoreInPlace(plan, systemTitleOf(request.name, system), answers, host);
   return { plan, backups };
 }
 

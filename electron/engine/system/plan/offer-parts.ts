@@ -25,7 +25,7 @@ export const listIn = ({ evidence }: BackupProof, field: string): string[] =>
 export const isServersOwn = ({ backup, tables }: BackupProof): boolean =>
   hasSystemDumpName(backup.name) && (tables.every(({ rows }) => rows === 0) || hasOnlySystemData(tables, backup.name));
 
-function databaseKindOf(engine: BackupEngine): 'postgres' | 'mysql' | 'sqlite' | null {
+export function databaseKindOf(engine: BackupEngine): 'postgres' | 'mysql' | 'sqlite' | null {
   const { dialect } = FORMATS[engine].content;
   return dialect === POSTGRES ? 'postgres' : dialect === MYSQL ? 'mysql' : dialect === SQLITE ? 'sqlite' : null;
 }
@@ -82,7 +82,7 @@ function usualPath(path: string, isFile: boolean): string {
 }
 
 /** The `only` pattern must also match future backups. It cannot escape `[`, so a wildcard is used instead. */
-const toOnly = (path: string): string =>
+export const toOnly = (path: string): string =>
   toWritablePattern(withoutDates(path.replace(/\/$/u, '').replace(/[*?[\]]/gu, '?')));
 
 function offerFiles(proof: BackupProof): Offer[] {

@@ -8,7 +8,7 @@ import { stageRequestOf } from '../../../contract/step.ts';
 import type { OwnSystem } from '../../../contract/system-answers.ts';
 import type { SystemFile } from '../../../contract/system.ts';
 import { withDiskErrors } from '../../base/files/durable-file.ts';
-import { type Author, toId } from '../../runbooks/authoring/runbook-text.ts';
+import { type Author, shorten, toId } from '../../runbooks/authoring/runbook-text.ts';
 import { isExample } from '../../runbooks/format/examples.ts';
 import { readBesideOnDisk } from '../../runbooks/format/includes.ts';
 import { RUNBOOK_SUFFIX } from '../../runbooks/format/library.ts';
@@ -23,10 +23,13 @@ export interface SystemFiles {
   path: string;
   systemPath: string;
   /** Null for a new system. */
-  existing: { runbook: Runbook; definition: SystemFile } | null;
+  existing: { runbook: Runbook | undefined; definition: SystemFile } | null;
 }
 
 export const systemIdOf = (name: string): string => toId(name, 'backup');
+
+export const systemTitleOf = (name: string, system: string): string =>
+  shorten(name.replace(/[\p{C}\p{Default_Ignorable_Code_Point}{}]/gu, ' '), 100) || system;
 
 /** Skips copies in the data folder, because the next update would overwrite the change. */
 function findExtendable({ library, dataDir }: DataFolder): SystemFiles[] {
@@ -64,19 +67,28 @@ export function requireOwnSystem(folder: DataFolder, name: string): SystemFiles 
   });
 }
 
+const hint = 'Choose another name. Nothing was overwritten.';
+
+function requireFreePath(path: string): void {
+  if (withDiskErrors('saving the runbook', () => lstatSync(path, { throwIfNoEntry: false })) !== undefined)
+    throw new EngineError('refused', `File ${path} already exists.`, { hint });
+}
+
+/** @throws EngineError `refused` */
+export function requireFreeRunbook({ library }: DataFolder, id: string, path: string): void {
+  requireFreePath(path);
+  const owner = library.list().find((entry) => entry.id === id && entry.path !== path);
+  if (owner !== undefined) throw new EngineError('refused', `Runbook ${id} already exists: ${owner.path}.`, { hint });
+}
+
 /** @throws EngineError `refused` if a file or the runbook id already exists. */
-export function placeSystem({ library }: DataFolder, name: string, into: string): SystemFiles {
+export function placeSystem(folder: DataFolder, name: string, into: string): SystemFiles {
   const system = systemIdOf(name);
   const id = `${system}-restore`;
   const named = (end: string): string => resolve(into, `${system}${end}`);
   const files = { path: named(RUNBOOK_SUFFIX), systemPath: named(`.${SYSTEM_FILE}`) };
-  const hint = 'Choose another name. Nothing was overwritten.';
-  const isThere = (path: string): boolean =>
-    withDiskErrors('saving the runbook', () => lstatSync(path, { throwIfNoEntry: false })) !== undefined;
-  const taken = [...Object.values(files), named(`.${FORMER_FILE}`)].find(isThere);
-  if (taken !== undefined) throw new EngineError('refused', `File ${taken} already exists.`, { hint });
-  const owner = library.list().find((entry) => entry.id === id && entry.path !== files.path);
-  if (owner !== undefined) throw new EngineError('refused', `Runbook ${id} already exists: ${owner.path}.`, { hint });
+  [files.path, files.systemPath, named(`.${FORMER_FILE}`)].forEach(requireFreePath);
+  requireFreeRunbook(folder, id, files.path);
   // The new system file would shadow the existing one for its runbooks.
   const other = findSystem(system, readBesideOnDisk(files.path)).system;
   if (other !== null)
@@ -94,6 +106,7 @@ export function openPlan({ system, id, path, systemPath, existing }: SystemFiles
   plan.existing = existing.definition;
   const text = readFileSync(systemPath, 'utf8');
   for (const files of [plan.beside, plan.saved]) files.set(plan.systemFile, text);
+  if (existing.runbook === undefined) return plan;
   const { steps, front, former } = existing.runbook;
   for (const name of [...steps.map((step) => step.id), ...(former?.removed ?? []), ...Object.keys(front.params ?? {})])
     plan.taken.add(name);

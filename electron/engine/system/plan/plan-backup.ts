@@ -110,6 +110,14 @@ export function addBackup(
   return { ...tried, entry, passphraseFor, name: plan.add('backups', wanted, entry) };
 }
 
+/** Each additional database in a dump gets its own backup entry. The tested checks only apply to the first one. */
+export function backupOfDatabase(plan: SystemPlan, { name, entry }: PlannedBackup, database: string | undefined): string {
+  if (database === undefined || escapeTemplate(database) === entry.database) return name;
+  const { at, endpoint, region, credentials, stanza, key, max_age } = entry;
+  const other = { at, endpoint, region, credentials, stanza, key, database: escapeTemplate(database), max_age };
+  return plan.add('backups', toId(database, name), other);
+}
+
 /** Returns the passphrases that the user entered, keyed by their names in the system file. */
 export function typedPassphrases(backups: readonly PlannedBackup[]): Record<string, string> {
   return Object.fromEntries(

@@ -12,7 +12,7 @@ import { FORMATS, repositoryOf } from '../../backup/formats/formats.ts';
 import { asProse, escapeTemplate, toId } from '../../runbooks/authoring/runbook-text.ts';
 import { fillNestedTemplates } from '../../runbooks/format/nested-templates.ts';
 import { isDataFolder, listIn, offerParts } from './offer-parts.ts';
-import type { PlannedBackup } from './plan-backup.ts';
+import { backupOfDatabase, type PlannedBackup } from './plan-backup.ts';
 import type { PlanContext } from './system-plan.ts';
 
 export type ChosenPart = SystemPart & PartAnswer;
@@ -53,14 +53,6 @@ function nameOfPart({ only = '.', database, kind }: SystemPart, backup: string):
   if (kind !== 'folder') return 'database';
   if (/^etc\/|(?:^|\/)\.env/u.test(only)) return 'settings';
   return toId(backupName(posix.basename(only.replace(/\/\*$/u, ''))), 'files');
-}
-
-/** Each additional database in a dump gets its own backup entry. The tested checks only apply to the first one. */
-function backupOfPart({ plan }: PlanContext, { name, entry }: PlannedBackup, { database }: SystemPart): string {
-  if (database === undefined || escapeTemplate(database) === entry.database) return name;
-  const { at, endpoint, region, credentials, stanza, key, max_age } = entry;
-  const other = { at, endpoint, region, credentials, stanza, key, database: escapeTemplate(database), max_age };
-  return plan.add('backups', toId(database, name), other);
 }
 
 const START_SERVER = {
@@ -138,7 +130,7 @@ export function addChosenPart(
     prose: `${asProse(part.title)}. ${replaces ? `${kept} is replaced, and the original is kept under a different name.` : neverReplaces(part)}`,
     id: `restore-${wanted}`,
     kind: 'restore',
-    backup: backupOfPart(setting, backup, part),
+    backup: backupOfDatabase(plan, backup, part.database),
     only: part.only && escapeTemplate(part.only),
     on: place,
     point_of_no_return: replaces ? true : undefined,
@@ -203,7 +195,7 @@ export function addWholeBackup(setting: PlanContext, backup: PlannedBackup): voi
       prose: neverReplaces(part, isAll),
       id: 'restore',
       kind: 'restore',
-      backup: backupOfPart(setting, backup, part),
+      backup: backupOfDatabase(plan, backup, part.database),
       ...(isAll ? { all_databases: true } : { replace: false }),
     } as const;
     plan.addStep({ ...step, only: part.only, copy, on: place, budget: budgetOf(proof) }, wanted);

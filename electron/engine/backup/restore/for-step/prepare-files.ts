@@ -82,6 +82,8 @@ function chooseContent(staged: Staged, { backup: { only }, known_as: path }: Sta
   const least = staged.paths.reduce((depth, one) => Math.min(depth, depthOf(one)), Infinity);
   const paths = staged.paths.filter((one) => depthOf(one) === least);
   const [first = ''] = paths;
+  // ARCHIVE/. is the entire content of a nested archive, even if that is a single folder.
+  if (only?.endsWith('/.') === true) return { top: parentOf(first), names: null };
   if (paths.length === 1 && isFolderIn(staged.folder, first)) return { top: first, names: null };
   if (paths.some((one) => parentOf(one) !== parentOf(first)))
     throw new EngineError('usage', `Several paths in the backup match ${only ?? ''}: ${listSome(paths)}.`);

@@ -1,16 +1,7 @@
 /** Proposes a page of the live site, and a text on it that comes from the data. */
+import type { LivePage, ReadPage } from '../../sources/live-site.ts';
 import { isWritable } from '../writable-text.ts';
 import type { KnownPage } from './backup-texts.ts';
-
-export interface LivePage {
-  /** The URL after redirects. */
-  url: string;
-  status: number;
-  body: string;
-}
-
-/** Resolves to null if production does not answer. */
-export type ReadPage = (url: string) => Promise<LivePage | null>;
 
 export interface HealthEvidence {
   origins: readonly string[];

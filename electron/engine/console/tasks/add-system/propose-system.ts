@@ -1,0 +1,93 @@
+/** Builds the proposal from the scan and the tested backups. */
+import type { AddSettings, SystemProposal } from '../../../../contract/add-system.ts';
+import type { DataItem, Deployment, SnapshotImage } from '../../../../contract/snapshot.ts';
+import { proposeAnswers } from '../../../../contract/system-answers.ts';
+import { capitalize } from '../../../../contract/wording.ts';
+import { findUncovered } from '../../../system/checks/judge-coverage.ts';
+import { proposeMasterKey } from '../../../system/checks/master-key/propose-master-key.ts';
+import type { ProposedHealthCheck } from '../../../system/plan/health-check/propose-health-check.ts';
+import { describeCertificates } from '../../../system/plan/health-check/site-address.ts';
+import { type OfferedBackup, proposeCovers } from '../../../system/plan/offer-backups.ts';
+import { listRestores } from '../../../system/plan/plan-added.ts';
+import { serverOf } from '../../../system/sources/sample-data.ts';
+import type { Scan } from './scan-production.ts';
+
+/** Keyed by the id of the data item. */
+export type Offers = ReadonlyMap<string, readonly OfferedBackup[]>;
+
+const SERVER_NAMES = { postgres: 'PostgreSQL', mariadb: 'MariaDB', mysql: 'MySQL' };
+
+/** Dumps replace the files of a database server, so those are not listed. */
+export const listData = (deployment: Deployment): DataItem[] =>
+  findUncovered(deployment, [], []).toSorted((a, b) => Number(b.kind === 'database') - Number(a.kind === 'database'));
+
+export function chosenOffers(offers: Offers, covers: AddSettings['covers']): { item: string; offer: OfferedBackup }[] {
+  return [...offers].flatMap(([item, all]) => all.filter(({ id }) => id === covers[item]).map((offer) => ({ item, offer })));
+}
+
+function typeOf(deployment: Deployment, item: DataItem): string {
+  const server = serverOf(deployment, item);
+  if (server === undefined) return capitalize(item.kind);
+  const series = (server.engine === 'postgres' ? /^\d+/u : /^\d+\.\d+/u).exec(server.version ?? '') ?? [];
+  return [SERVER_NAMES[server.engine], ...series, 'database'].join(' ');
+}
+
+function originOf({ kind, repo_digests: [digest] }: SnapshotImage, name: string): string {
+  if (kind === 'program') return 'Installed on the server';
+  if (digest === undefined) return 'Only on the server';
+  return /^(?!docker\.io\/)([^/]*[.:][^/]*)\//u.exec(name)?.[1] ?? 'Docker Hub';
+}
+
+/** A job's own backup folder is where the backups go, so restoring it would write over them. */
+function proposeExclusions({ data, workloads }: Deployment): Record<string, string> {
+  const isJob = (name: string): boolean => workloads.some((one) => one.name === name && one.role === 'job');
+  const outputs = data.filter(
+    ({ kind, name, workloads: users }) =>
+      kind !== 'database' && users.length > 0 && users.every(isJob) && /(?<![a-z])(?:backups?|dumps?)(?![a-z])/iu.test(name),
+  );
+  return Object.fromEntries(outputs.map(({ id }) => [id, 'Output of a backup job']));
+}
+
+export function proposeSettings(scan: Scan, offers: Offers, health: Pick<AddSettings, 'url' | 'text'>): AddSettings {
+  const { reading, existing, source } = scan;
+  const { snapshot, targets, title, master_key: key, not_needed: notNeeded } = existing?.definition ?? {};
+  const jobs = reading.deployment.workloads.flatMap(({ name, role }) => (role === 'job' ? name : []));
+  const exclude = snapshot === undefined ? { ...proposeExclusions(reading.deployment), ...source.settings.exclude } : { ...snapshot.exclude };
+  const covers = Object.fromEntries(Object.entries(proposeCovers(offers)).filter(([id]) => snapshot !== undefined || !(id in exclude)));
+  const usual = proposeAnswers(chosenOffers(offers, covers).map(({ offer }) => offer.tested.proof));
+  return {
+    ...{ name: title ?? capitalize(scan.name), into: scan.into, url: health.url, text: health.text, covers },
+    exclude: Object.fromEntries(Object.entries(exclude).filter(([id]) => !(id in covers))),
+    paused: snapshot === undefined ? (source.settings.paused ?? jobs) : (snapshot.paused ?? []),
+    master_key: key ?? proposeMasterKey(reading),
+    no_tls: notNeeded?.tls ?? '',
+    accepts_unverified_text: false,
+    rto: targets?.rto ?? usual.rto,
+    rpo: targets?.rpo ?? usual.rpo,
+  };
+}
+
+export function describeScan(scan: Scan, offers: Offers, health: ProposedHealthCheck) {
+  const { reading: { deployment, values, files }, existing, source: { settings } } = scan;
+  const restores = listRestores(existing, deployment);
+  return {
+    change: existing === null ? 'new' : existing.definition.snapshot === undefined ? 'upgrade' : 'extend',
+    title: 'compose' in settings ? `Compose project ${settings.compose}` : `systemd service ${settings.systemd.join(', ')}`,
+    host: deployment.host?.address ?? null,
+    services: deployment.workloads.map(({ name, role, image }) => {
+      const stored = deployment.images.find(({ id }) => id === image?.id);
+      return { name, role, image: image && stored ? { ...image, source: originOf(stored, image.name), size: stored.size } : null };
+    }),
+    data: listData(deployment).map((item) => ({
+      ...{ id: item.id, name: item.name, type: typeOf(deployment, item), size: item.size, services: item.workloads },
+      restored_from: restores.find((one) => one.item === item.id)?.backup ?? null,
+      choices: (offers.get(item.id) ?? []).map(({ id, backup, title, made_at, evidence, is_match }) => ({ id, backup, title, made_at, evidence, is_match })),
+    })),
+    secrets: Object.entries(values.secrets).map(([name, { found_in }]) => ({ name, found_in })),
+    certificates: describeCertificates(deployment),
+    files: files.filter(({ kind }) => kind === 'file').length,
+    gaps: deployment.gaps.map(({ text }) => text),
+    health_note: health.note,
+    settings: proposeSettings(scan, offers, health),
+  } satisfies Partial<SystemProposal>;
+}

@@ -1,0 +1,140 @@
+/** Reads what is to be added, and checks that its name and folder are free. Nothing is written. */
+import { dirname, sep } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import type { ScanRequest } from '../../../../contract/add-system.ts';
+import { EngineError } from '../../../../contract/errors.ts';
+import type { ProofProgress } from '../../../../contract/prove.ts';
+import { answerProblem } from '../../../../contract/system-answers.ts';
+import type { Place, SnapshotSettings } from '../../../../contract/system.ts';
+import { isExample } from '../../../runbooks/format/examples.ts';
+import { placeSystem, requireFreeRunbook, systemIdOf } from '../../../system/plan/own-systems.ts';
+import { rebuildPathOf } from '../../../system/plan/plan-added.ts';
+import type { Reading } from '../../../system/snapshot/source.ts';
+import { type Candidate, discover, type DiscoverFrom, parseFrom } from '../../../system/sources/discover.ts';
+import type { HostAccess } from '../../../system/sources/host-access.ts';
+import { accessTo, openSource, type SourceRequest } from '../../../system/sources/open-source.ts';
+import { type DataSamples, sampleData } from '../../../system/sources/sample-data.ts';
+import type { DataFolder } from '../../data-folder/open-data-folder.ts';
+import { listOwnSystemFiles, type OwnSystemFile } from '../../data-folder/own-system-files.ts';
+
+export interface Work {
+  signal: AbortSignal;
+  onProgress(progress: ProofProgress): void;
+}
+
+export interface Scan {
+  /** The display name that was asked for, or else that of the project. */
+  name: string;
+  into: string;
+  existing: OwnSystemFile | null;
+  host: Place;
+  source: SourceRequest;
+  /** Null if a local file was read. */
+  access: HostAccess | null;
+  reading: Reading;
+  samples: DataSamples;
+}
+
+export function report({ onProgress }: Work, doing: string, bytes?: { done: number; total: number }): void {
+  const counts = { done_bytes: bytes?.done ?? null, total_bytes: bytes?.total ?? null };
+  onProgress({ doing, level: 'restored', ...counts, elapsed_ms: 0, left_ms: null, tables: [] });
+}
+
+/**
+ * @param request Its paths must be absolute.
+ * @returns The candidates, if the request does not select among them.
+ * @throws EngineError, which is a `HostKeyError` if the host's key must be accepted first.
+ */
+export async function scanProduction(folder: DataFolder, request: ScanRequest, work: Work): Promise<Scan | Candidate[]> {
+  const { name, from: typed } = request;
+  const existing = name === '' ? null : findExisting(folder, systemIdOf(name));
+  const into = existing === null ? request.into : dirname(existing.path);
+  if (name !== '') placeAddedSystem(folder, name, into, existing);
+  const from = typed === '' ? null : withLogin(parseFrom(typed, into), request);
+  const { definition } = existing ?? {};
+  if (definition?.snapshot !== undefined) {
+    const source = { settings: definition.snapshot, definition, baseDir: into };
+    const host = definition.places?.[source.settings.on] ?? 'laptop';
+    if (from !== null && !isSameSource(from, request.select, host, source.settings)) throw nameInUse(definition.system);
+    return read(folder, { name, into, existing, host, source }, work);
+  }
+  if (from === null)
+    throw new EngineError('usage', 'No server or Compose file was specified.', {
+      hint: 'Add --from ssh://USER@HOST, or --from with the path of a Compose file.',
+    });
+  report(work, `Scanning ${typed}`);
+  const { candidates } = await discover(folder, from, work.signal);
+  const [first, ...others] = select(candidates, request);
+  if (first === undefined) return candidates;
+  const units = others.flatMap(({ settings }) => ('systemd' in settings ? settings.systemd : []));
+  const settings = 'systemd' in first.settings ? { ...first.settings, systemd: [...new Set([...first.settings.systemd, ...units])] } : first.settings;
+  const host = 'host' in from ? from.host : 'laptop';
+  const source = { settings, definition: { places: { [settings.on]: host } }, baseDir: into };
+  return read(folder, { name: name || first.name.replace(/\.service$/u, ''), into, existing, host, source }, work);
+}
+
+async function read(folder: DataFolder, scan: Omit<Scan, 'access' | 'reading' | 'samples'>, work: Work): Promise<Scan> {
+  report(work, 'Reading the services and their data');
+  const reading = await openSource(folder, { ...scan.source, measures: true }).read(work.signal);
+  const access = reading.deployment.host === null ? null : accessTo(folder, scan.source);
+  return { ...scan, access, reading, samples: await sampleData(access, reading.deployment, work.signal) };
+}
+
+function withLogin(from: DiscoverFrom, { via, sudo, identity }: ScanRequest): DiscoverFrom {
+  if (!('host' in from) || from.host === 'laptop') return from;
+  const problem = answerProblem('via', via);
+  if (problem !== null) throw new EngineError('usage', 'The jump host is not a valid SSH address.', { hint: problem });
+  return { host: { ...from.host, ...(via && { via }), ...(identity && { identity }), ...(sudo && { sudo }) } };
+}
+
+function isSameSource(from: DiscoverFrom, selected: readonly string[], host: Place, settings: SnapshotSettings): boolean {
+  if ('compose' in settings && selected.some((name) => name !== settings.compose)) return false;
+  if ('file' in from) return 'compose' in settings && settings.file === from.file;
+  const addressOf = (place: Place) => (typeof place === 'object' && 'ssh' in place ? [place.ssh, place.port] : place);
+  return isDeepStrictEqual(addressOf(from.host), addressOf(host));
+}
+
+function select(candidates: readonly Candidate[], { name, select: wanted }: ScanRequest): Candidate[] {
+  const named = (one: string) => candidates.find((candidate) => [one, `${one}.service`].includes(candidate.name));
+  const chosen = wanted.map((one) => {
+    const found = named(one);
+    if (found !== undefined) return found;
+    throw new EngineError('not-found', `No Compose project or systemd service is named ${one}.`, {
+      hint: `Use one of: ${candidates.map((candidate) => candidate.name).join(', ')}.`,
+    });
+  });
+  if (chosen.length > 1 && chosen.some(({ kind }) => kind === 'compose'))
+    throw new EngineError('usage', 'A system is either one Compose project or a set of systemd services.', {
+      hint: 'Add each project as a system of its own.',
+    });
+  if (chosen.length > 0) return chosen;
+  return candidates.length === 1 ? [...candidates] : [named(systemIdOf(name)) ?? []].flat();
+}
+
+function nameInUse(system: string): EngineError {
+  return new EngineError('refused', `System ${system} already exists.`, {
+    hint: `Choose another name. To add a backup to that system, run: blackstart system add ${system}`,
+  });
+}
+
+/** @throws EngineError `refused` if its files are copies, which the next update would overwrite. */
+export function findExisting({ library, dataDir }: DataFolder, system: string): OwnSystemFile | null {
+  const found = listOwnSystemFiles(library).find(({ definition }) => definition.system === system) ?? null;
+  if (found?.path.startsWith(`${dataDir}${sep}`) !== true) return found;
+  throw new EngineError('refused', `System ${system} already exists, and this laptop only has a copy of its files.`, {
+    hint: 'Choose another name, or link the original files with: blackstart runbook add PATH --link',
+  });
+}
+
+/**
+ * @returns The path of the system file.
+ * @throws EngineError `refused` if the name or a file is in use.
+ */
+export function placeAddedSystem(folder: DataFolder, name: string, into: string, existing: OwnSystemFile | null): string {
+  const system = systemIdOf(name);
+  const others = folder.library.list().filter((entry) => !isExample(entry));
+  if (existing === null && others.some(({ runbook }) => runbook?.front.system === system)) throw nameInUse(system);
+  const systemPath = existing?.path ?? placeSystem(folder, name, into).systemPath;
+  if (existing?.definition.snapshot === undefined) requireFreeRunbook(folder, `${system}-rebuild`, rebuildPathOf(systemPath, system));
+  return systemPath;
+}

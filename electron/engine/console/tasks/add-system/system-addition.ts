@@ -1,0 +1,165 @@
+/** Adds a system from a scan of production: proposal, confirmation, then saving. The terminal and the window share it. */
+import { type AddedSystem, type AddSettings, neededData, settingsProblem, type SystemProposal } from '../../../../contract/add-system.ts';
+import { EngineError } from '../../../../contract/errors.ts';
+import type { BackupSource } from '../../../../contract/prove.ts';
+import { freeBytes } from '../../../base/files/file-access.ts';
+import {
+  isInSample,
+  type ProposedHealthCheck,
+  proposeHealthCheck,
+  readErrorPage,
+} from '../../../system/plan/health-check/propose-health-check.ts';
+import { configText, proposeOrigins } from '../../../system/plan/health-check/site-address.ts';
+import { offerBackups, type OfferedBackup, proposeCovers } from '../../../system/plan/offer-backups.ts';
+import { healthSettingsOf, listRestores } from '../../../system/plan/plan-added.ts';
+import { rehearseSaved } from '../../../system/plan/rehearse-saved.ts';
+import { withLiveSite } from '../../../system/sources/live-site.ts';
+import type { DataFolder } from '../../data-folder/open-data-folder.ts';
+import { type BackupSearch, FoundBackups, listLikelyBackups } from './found-backups.ts';
+import { chosenOffers, describeScan, listData, type Offers } from './propose-system.ts';
+import { checkSystem, saveSystem } from './save-system.ts';
+import { report, type Scan } from './scan-production.ts';
+
+const SHORTEST_TYPED_TEXT = 4;
+
+export class SystemAddition {
+  readonly #folder: DataFolder;
+  readonly #scan: Scan;
+  readonly #backups: FoundBackups;
+  readonly #known: BackupSource[];
+  #offers: Offers = new Map();
+  #health: ProposedHealthCheck;
+  #typed: Record<string, string> = {};
+
+  /** @param earlier After a rescan, the addition whose tested backups are kept. */
+  constructor(folder: DataFolder, scan: Scan, earlier?: SystemAddition) {
+    this.#folder = folder;
+    this.#scan = scan;
+    this.#backups = earlier === undefined ? new FoundBackups(folder) : earlier.#backups;
+    this.#known = listLikelyBackups(folder, scan);
+    this.#health = { url: '', text: '', note: '' };
+  }
+
+  proposal(): SystemProposal {
+    return {
+      ...describeScan(this.#scan, this.#offers, this.#health),
+      backups: this.#backups.list(),
+      known_backups: this.#known.map(({ at }) => at),
+      free_bytes: freeBytes(this.#folder.dataDir),
+    };
+  }
+
+  /** Call this first. It tests the backups that an existing system has, unless they already cover all of its data. */
+  async start(search: BackupSearch): Promise<void> {
+    const { existing } = this.#scan;
+    if (existing !== null && this.#openItems().length > 0) await this.#backups.searchOwn(existing, search);
+    await this.#update(search);
+  }
+
+  /**
+   * @param sources If empty, the backups that were tested on this laptop before are used.
+   * @returns The patterns of the backups that were found.
+   */
+  async addBackups(sources: readonly BackupSource[], search: BackupSearch): Promise<string[]> {
+    const patterns: string[] = [];
+    for (const source of sources) patterns.push(...(await this.#backups.search(source, search)));
+    for (const source of sources.length === 0 ? this.#known : [])
+      await this.#backups.search(source, search).catch((thrown: unknown) => {
+        // A backup from an earlier test may have been moved since.
+        if (!(thrown instanceof EngineError) || search.signal.aborted) throw thrown;
+      });
+    await this.#update(search);
+    return patterns;
+  }
+
+  #openItems() {
+    const { existing, reading: { deployment } } = this.#scan;
+    const restored = listRestores(existing, deployment).map(({ item }) => item);
+    return listData(deployment).filter(({ id }) => !restored.includes(id));
+  }
+
+  async #update(search: BackupSearch): Promise<void> {
+    const { reading, samples, access, existing } = this.#scan;
+    const { deployment } = reading;
+    const verified = this.#backups.verified();
+    this.#offers = new Map(this.#openItems().map((item) => [item.id, offerBackups(item, { deployment, samples }, verified)]));
+    const own = healthSettingsOf(existing?.definition.works);
+    if (own !== null) return void (this.#health = { ...own, note: 'The system already has this health check.' });
+    const covers = proposeCovers(this.#offers);
+    const used = [...this.#offers].flatMap(([item, all]) => all.find(({ id }) => id === covers[item]) ?? all.slice(0, 1));
+    const evidence = { origins: proposeOrigins(reading), config: configText(reading), ...textsOf(used) };
+    report(search, 'Looking for a health check');
+    this.#health = await withLiveSite(used.length === 0 ? null : access, deployment, search.signal, (readPage) =>
+      proposeHealthCheck({ ...evidence, readPage }),
+    );
+  }
+
+  /** Returns why the health check would not show that the restored data works, or null if it would. */
+  async healthProblem(settings: AddSettings, search: BackupSearch): Promise<string | null> {
+    const { url, text } = settings;
+    const { access, reading, existing } = this.#scan;
+    const own = healthSettingsOf(existing?.definition.works);
+    if (own?.url === url && own.text === text && (url === '' || existing?.definition.snapshot !== undefined)) return null;
+    if (text === '') return 'The health check has no expected text, so an empty installation would pass it. The system cannot become Ready.';
+    if (text.length < SHORTEST_TYPED_TEXT) return `The text "${text}" is too short to identify restored data.`;
+    const offers = chosenOffers(this.#offers, settings.covers).map(({ offer }) => offer);
+    const { texts, pages } = textsOf(offers);
+    const isSampled = isInSample(text, [...texts, ...pages.map((page) => page.text)]);
+    if (isSampled && own === null && url === this.#health.url && text === this.#health.text) return null;
+    report(search, 'Verifying the health check');
+    const live = await withLiveSite(access, reading.deployment, search.signal, async (readPage) => {
+      const page = (await readPage?.(url)) ?? null;
+      if (readPage === null || page === null) return null;
+      if (page.url !== new URL(url).href) return `The page ${url} redirects. Use ${page.url} instead.`;
+      if (page.status !== 200) return `The live page ${url} returns status ${page.status}.`;
+      if (!page.body.includes(text)) return `The live page ${url} does not contain "${text}".`;
+      const isLayout = (await readErrorPage(readPage, url)).includes(text);
+      return isLayout ? `The text "${text}" is also on the site's error page, so it may appear without any data.` : null;
+    });
+    if (live !== null || isSampled || (await this.#backups.contains(text, offers, search))) return live;
+    return `The text "${text}" was not found in the data of the selected backups, so the page may show it without them.`;
+  }
+
+  /**
+   * Either the system is added completely, or nothing is changed. Cancelling during the checks only skips those.
+   * @throws EngineError, with the reason `unverified-text` if the health check needs the user's consent.
+   */
+  async add(settings: AddSettings, search: BackupSearch): Promise<AddedSystem> {
+    const proposal = this.proposal();
+    const problem = settingsProblem(proposal, settings);
+    if (problem !== null) throw new EngineError('usage', 'A setting is invalid, so nothing was added.', { hint: problem });
+    const doubt = settings.accepts_unverified_text ? null : await this.healthProblem(settings, search);
+    if (doubt !== null)
+      throw new EngineError('refused', doubt, {
+        reason: 'unverified-text',
+        hint: 'Enter a page that shows stored data without a login, and a text from that data, such as a product name.',
+      });
+    const needed = neededData(proposal, settings).map(({ id }) => id);
+    const covers = chosenOffers(this.#offers, settings.covers).filter(({ item }) => needed.includes(item));
+    const { added, typed } = await saveSystem(this.#folder, { scan: this.#scan, settings, covers }, search);
+    this.#typed = typed;
+    await checkSystem(this.#folder, added, typed, search);
+    return added;
+  }
+
+  async rehearse(added: AddedSystem, search: BackupSearch): Promise<AddedSystem> {
+    report(search, 'Rehearsing the rebuild on this laptop');
+    const request = { path: added.runbook, by: search.by, typed: this.#typed, signal: search.signal };
+    const { rehearsal, untried } = await this.#folder.exclusively(() => rehearseSaved(this.#folder, request));
+    return { ...added, rehearsal: { run: rehearsal?.run ?? null, ok: rehearsal?.ok ?? false, problem: untried } };
+  }
+
+  forget(): void {
+    this.#backups.forget();
+    this.#typed = {};
+  }
+}
+
+function textsOf(offers: readonly OfferedBackup[]) {
+  // A SQLite database is backed up with the files around it.
+  const inner = offers.flatMap(({ tested, part, folder }) =>
+    tested.databases.filter((one) => one.kind === 'sqlite' && one.part.startsWith([part, folder].filter(Boolean).join('/'))),
+  );
+  const all = [...inner, ...offers];
+  return { texts: all.flatMap(({ texts }) => texts), pages: all.flatMap(({ pages }) => pages) };
+}
