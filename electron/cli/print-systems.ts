@@ -58,7 +58,7 @@ export function printPrerequisites(terminal: Terminal, prerequisites: Prerequisi
   }
 }
 
-function printRow(terminal: Terminal, row: SystemRow): void {
+export function printRow(terminal: Terminal, row: SystemRow): void {
   const { recovery_time: time, lost_s: lost } = row;
   terminal.line(`${systemName(row.system)}: ${paintAnswer(terminal, row)}. ${row.because}`);
   printPrerequisites(terminal, row.prerequisites);

@@ -207,5 +207,21 @@ export function settingsProblem(proposal: SystemProposal, settings: AddSettings)
   );
 }
 
-export const describeUncovered = (count: number): string =>
-  `The Backups check will fail until you back up or exclude ${count === 1 ? 'it' : 'them'}.`;
+export function describeFindings(proposal: SystemProposal, settings: AddSettings): { headline: string; detail: string } {
+  const { services, host, title, backups, change } = proposal;
+  const open = uncoveredData(proposal, settings).length;
+  const [found, uncovered] = [pluralize(services.length, 'service', 'services'), pluralize(open, 'data item is', 'data items are')];
+  const isSearched = backups.length > 0 || change === 'extend';
+  return {
+    headline: `Found ${found}.${open === 0 ? '' : isSearched ? ` ${uncovered} not backed up.` : ' No backups are selected yet.'}`,
+    detail:
+      host === null
+        ? `Read the ${title} from its file. Production was not contacted, so drift is not checked.`
+        : `Read the ${title} on ${host}. Nothing on the server was changed.`,
+  };
+}
+
+export function describeCertificate({ names, expires_at: end, key_matches }: SystemProposal['certificates'][number]): string {
+  const key = key_matches ? 'The private key matches' : 'No matching private key was found';
+  return `${names.join(', ') || 'No host name'}. Expires ${end.slice(0, 10)}. ${key}.`;
+}

@@ -7,10 +7,12 @@ import { paintAnswer, printSystem } from '../print-systems.ts';
 import { requireSystem } from '../system-argument.ts';
 import { refreshCommand, snapshotsCommand } from './system-refresh.ts';
 import { systemNotNeededCommand } from './system-not-needed.ts';
+import { systemAddCommand } from './system-add.ts';
 
 export function systemCommand(): CliCommand {
   return new CliCommand('system')
     .description('list systems, or show one with its runbooks')
+    .addCommand(systemAddCommand())
     .addCommand(listCommand())
     .addCommand(showCommand())
     .addCommand(refreshCommand())

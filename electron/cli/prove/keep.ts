@@ -130,7 +130,8 @@ async function offerSystem(
     try {
       choice = await askWhatToKeep(dialog, choice);
       const runbook = await save(session, { ...choice, signal });
-      printNextSteps(session, runbook, await offerSigning(dialog, runbook));
+      const files = { files: runbook.files, sign_paths: [runbook.sign_path] };
+      printNextSteps(session, runbook, await offerSigning(dialog, files, runbook.proof.by));
       return [{ runbook, from: chosenProofs(choice) }];
     } catch (thrown) {
       if (thrown instanceof QuestionCancelled) return [];

@@ -1,10 +1,12 @@
 /** Prints what was saved and rehearsed, and offers to sign the files. */
 import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
+import type { AddedSystem } from '../../contract/add-system.ts';
 import { describeError, EngineError } from '../../contract/errors.ts';
 import { describeTried, type KeptRunbook } from '../../contract/proposed-check.ts';
 import { isProven } from '../../contract/nightly.ts';
 import { formatElapsed, formatUtcDateTime } from '../../contract/wording.ts';
+import { planSigning, signFiles } from '../../engine/system/plan/save-plan.ts';
 import { QuestionCancelled } from '../question-cancelled.ts';
 import { printIsolation } from '../run-text.ts';
 import type { Session } from '../session.ts';
@@ -38,29 +40,33 @@ export function printKept({ terminal }: Session, kept: KeptRunbook): void {
 }
 
 /**
- * Shows both files and offers to sign them. The signature covers exactly the bytes that were shown.
+ * Shows the files and offers to sign them. The signature covers exactly the bytes that were shown.
  * @returns whether the files were signed
  */
-export async function offerSigning(dialog: Dialog, { path, sign_path, files, proof }: KeptRunbook): Promise<boolean> {
+export async function offerSigning(
+  dialog: Dialog,
+  { sign_paths: paths, files }: Pick<AddedSystem, 'sign_paths' | 'files'>,
+  by: string,
+): Promise<boolean> {
   const { session } = dialog;
   // Signing a folder would cover more files than are shown here.
-  if (sign_path !== path) return false;
+  if (!paths.every((path) => files.some((file) => file.path === path))) return false;
   try {
-    const { added } = await session.signing();
-    const plan = added.plan(path);
+    const folder = await session.signing();
+    const plans = planSigning(folder, paths);
     for (const file of files) {
       session.terminal.line(`\n${session.terminal.paint('bold', file.path)}`, '');
       for (const line of readFileSync(file.path, 'utf8').trimEnd().split(/\r?\n/u))
         session.terminal.line(`  ${line}`.trimEnd());
     }
-    const others = plan.files
-      .map((one) => one.path)
-      .filter((name) => !files.some((one) => basename(one.path) === name));
+    const covered = new Set(plans.flatMap((plan) => plan.files.map(({ path }) => path)));
+    const others = [...covered].filter((name) => !files.some((one) => basename(one.path) === name));
     if (others.length > 0) dialog.say(`\nThe signature also covers ${others.join(', ')}.`);
     await dialog.discardTypedLines();
-    if (!(await dialog.agrees(`\nSign both files as ${proof.by}, confirming that you have reviewed them?`, false)))
+    const these = files.length === 2 ? 'both files' : 'these files';
+    if (!(await dialog.agrees(`\nSign ${these} as ${by}, confirming that you have reviewed them?`, false)))
       return false;
-    await added.add({ path, digest: plan.digest, link: true, sign: true, by: proof.by });
+    await signFiles(folder, plans, by);
     return true;
   } catch (thrown) {
     if (thrown instanceof EngineError) dialog.say(describeError(thrown));

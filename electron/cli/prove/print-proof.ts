@@ -50,7 +50,7 @@ const VERDICTS: Readonly<Record<BackupProof['outcome'], readonly [Colour, string
 
 export async function withProgressLine<T>(
   { io: { stderr }, terminal }: Session,
-  work: (onProgress: (progress: ProofProgress) => void) => Promise<T>,
+  work: (onProgress: (progress: ProofProgress) => void, pause: () => void) => Promise<T>,
 ): Promise<T> {
   const start = performance.now();
   let latest: ProofProgress | null = null;
@@ -63,8 +63,13 @@ export async function withProgressLine<T>(
     },
     stderr.isTTY ? 250 : LOG_MS,
   );
+  // A prompt needs the line until the next progress is reported.
+  const pause = (): void => {
+    latest = null;
+    if (stderr.isTTY) stderr.write(CLEAR_LINE);
+  };
   try {
-    return await work((progress) => void (latest = progress));
+    return await work((progress) => void (latest = progress), pause);
   } finally {
     clearInterval(timer);
     if (stderr.isTTY) stderr.write(CLEAR_LINE);

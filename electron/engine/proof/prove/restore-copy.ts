@@ -25,6 +25,7 @@ export interface ProofRequest extends BackupAccess, SpecRequest, Omit<VerifyRequ
   /** Measures the restore time, which also writes the files to disk if there is enough space. */
   isTimed?: boolean | undefined;
   onProgress?: ((progress: ProofProgress) => void) | undefined;
+  onOpened?: BackupContext['onOpened'];
 }
 
 type RestoreResult = Omit<BackupResult, 'amount' | 'parts' | 'hasRows'> & Pick<BackupProof, 'tree' | 'comparison'>;
@@ -39,6 +40,7 @@ export async function restoreCopy(
   const context = {
     ...given,
     hidesData: true,
+    onOpened: request.onOpened,
     streamsFiles: request.isTimed !== true,
     progress: progress.report,
     tracker: progress,

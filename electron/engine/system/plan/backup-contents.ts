@@ -28,13 +28,15 @@ export interface TestedBackup extends BackupContents {
 
 const MOST_DATABASES = 20;
 
+export const partOf = ({ name, isPart }: OpenedContent): string => (isPart ? name : '');
+
 export function databasesIn({ restored }: OpenedContent) {
   const named = restored?.databases?.filter(({ role }) => role === 'application').slice(0, MOST_DATABASES) ?? [];
   return named.length > 0 || restored === null ? named : [{ name: null, query: restored.query }];
 }
 
 export async function collectContents(into: BackupContents, opened: OpenedContent): Promise<void> {
-  const { part, engine, restored } = opened;
+  const [{ engine, restored }, part] = [opened, partOf(opened)];
   const { dialect } = FORMATS[engine].content;
   if (restored?.files !== undefined)
     into.folders.push({ part, files: restored.files.list, texts: sampleFileNames(restored.files) });

@@ -29,6 +29,12 @@ type Found = DataMatch & Omit<OfferedBackup, keyof BackupChoice | 'tested'>;
 /** The server and the restore test format a table's name differently. */
 export const plainTable = (name: string): string => name.replaceAll('"', '').replace(/^public\./u, '');
 
+/** Returns true if a nested dump or archive is among the files that the offer restores. */
+export function isInside(nested: string, { part, folder, only }: OfferedBackup): boolean {
+  const above = [part, folder].flatMap((name) => (name === '' ? [] : `${name}/`)).join('');
+  return only !== undefined && nested.startsWith(above);
+}
+
 export function offerBackups(
   item: DataItem,
   production: { deployment: Deployment; samples: DataSamples },

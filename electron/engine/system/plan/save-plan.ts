@@ -1,6 +1,7 @@
 /** Saves a plan to the user's folder, and links it to this laptop. */
 import { hash } from 'node:crypto';
 import { dirname, join } from 'node:path';
+import type { AddPlan } from '../../../contract/added-runbooks.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import type { DataFolder } from '../../console/data-folder/open-data-folder.ts';
 import { saveRunbook, withRunbooksLast } from '../../runbooks/authoring/save-runbook.ts';
@@ -35,4 +36,14 @@ export async function linkPlan({ added }: DataFolder, { path, author }: SystemPl
 /** Returns the path that `runbook add` signs: the runbook, or the folder that was added with it. */
 export function signPathOf({ added }: DataFolder, path: string): string {
   return added.list().find(({ runbooks }) => runbooks.some((one) => one.path === path))?.from ?? path;
+}
+
+/** Captures the files as they are now, so that the signature covers exactly what the user is then shown. */
+export function planSigning({ added }: DataFolder, paths: readonly string[]): AddPlan[] {
+  return paths.map((path) => added.plan(path));
+}
+
+export async function signFiles(folder: DataFolder, plans: readonly AddPlan[], by: string): Promise<void> {
+  for (const { from: path, digest } of plans)
+    await folder.exclusively(() => folder.added.add({ path, digest, link: true, sign: true, by }));
 }

@@ -9,9 +9,9 @@ import { FORMATS } from '../../../backup/formats/formats.ts';
 import { matchDatabase } from '../../../system/cover/match-data.ts';
 import { listKnownBackups } from '../../../system/cover/known-backups.ts';
 import { checkIdOfBackup } from '../../../system/definition/backups.ts';
-import { type BackupContents, collectContents, databasesIn, type TestedBackup } from '../../../system/plan/backup-contents.ts';
+import { type BackupContents, collectContents, databasesIn, partOf, type TestedBackup } from '../../../system/plan/backup-contents.ts';
 import { isInDatabase, isInFiles } from '../../../system/plan/health-check/backup-texts.ts';
-import { type OfferedBackup, plainTable } from '../../../system/plan/offer-backups.ts';
+import { isInside, type OfferedBackup, plainTable } from '../../../system/plan/offer-backups.ts';
 import type { DataFolder } from '../../data-folder/open-data-folder.ts';
 import type { OwnSystemFile } from '../../data-folder/own-system-files.ts';
 import { fillCheck, valuesFor, withRunbookSecrets } from '../../data-folder/run-readiness-checks.ts';
@@ -30,6 +30,8 @@ export interface BackupSearch extends Work {
   /** It is kept until `forget`. */
   passphrase?: Uint8Array | undefined;
   unlock?: Unlock | undefined;
+  /** Called before the credential store may prompt for its passphrase. */
+  onPrompt?: (() => void) | undefined;
 }
 
 const MOST_KNOWN = 10;
@@ -95,6 +97,7 @@ export class FoundBackups {
       const runbook = runbooks.find(({ checks }) => checks.some((check) => check.id === id));
       const block = runbook?.checks.find((check) => check.id === id)?.block;
       if (runbook === undefined || block === undefined) continue;
+      search.onPrompt?.();
       const passphrase = await withRunbookSecrets(this.#folder, runbook, async (secrets) => {
         const bytes = entry.key === undefined ? undefined : secrets.get(entry.key)?.bytes();
         return bytes && Uint8Array.from(bytes);
@@ -136,10 +139,10 @@ export class FoundBackups {
       const results: boolean[] = [];
       const onOpened = async (opened: OpenedContent): Promise<void> => {
         const [{ dialect }, files] = [FORMATS[opened.engine].content, opened.restored?.files];
-        const isUsed = ({ part, folder }: OfferedBackup): boolean =>
-          opened.part === part || opened.part.startsWith([part, folder, ''].filter((one, at) => one !== '' || at === 2).join('/'));
+        const at = partOf(opened);
+        const isUsed = (offer: OfferedBackup): boolean => at === offer.part || isInside(at, offer);
         for (const offer of own.filter(isUsed)) {
-          if (files !== undefined) results.push(await isInFiles(text, files, opened.part === offer.part ? offer.folder : ''));
+          if (files !== undefined) results.push(await isInFiles(text, files, at === offer.part ? offer.folder : ''));
           for (const { name, query } of dialect === undefined ? [] : databasesIn(opened))
             if (dialect !== undefined && (offer.database ?? name) === name) results.push(await isInDatabase(text, dialect, query));
         }

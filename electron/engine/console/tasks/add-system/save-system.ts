@@ -13,7 +13,7 @@ import { typedPassphrases } from '../../../system/plan/plan-backup.ts';
 import { linkPlan, requireValidPlan, savePlan, signPathOf } from '../../../system/plan/save-plan.ts';
 import type { SystemPlan } from '../../../system/plan/system-plan.ts';
 import { acceptSnapshot } from '../../../system/refresh/keep-snapshots.ts';
-import { ensureSnapshotKey } from '../../../system/refresh/snapshot-key.ts';
+import { ensureSnapshotKey, readSnapshotKey } from '../../../system/refresh/snapshot-key.ts';
 import { takeSnapshot } from '../../../system/refresh/take-snapshot.ts';
 import { removeSnapshots } from '../../../system/snapshot/retention.ts';
 import { SnapshotStore } from '../../../system/snapshot/store.ts';
@@ -46,7 +46,10 @@ export async function saveSystem(folder: DataFolder, { scan, settings, covers }:
     return { ...planned, systemPath };
   };
   requireWritableFolder(dirname(plan().systemPath));
+  work.onPrompt?.();
   await folder.exclusively(() => ensureSnapshotKey(folder, by));
+  // The checks need the key too, and would otherwise prompt for the credential store's passphrase halfway.
+  (await readSnapshotKey(folder))?.fill(0);
   report(work, 'Storing the snapshot');
   const onProgress = (bytes: { done: number; total: number }): void => report(work, 'Copying the images', bytes);
   const { outcome, snapshot } = await takeSnapshot(folder, { system, source, reading, by, signal, onProgress });

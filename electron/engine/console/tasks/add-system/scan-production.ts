@@ -76,7 +76,8 @@ export async function scanProduction(folder: DataFolder, request: ScanRequest, w
 async function read(folder: DataFolder, scan: Omit<Scan, 'access' | 'reading' | 'samples'>, work: Work): Promise<Scan> {
   report(work, 'Reading the services and their data');
   const reading = await openSource(folder, { ...scan.source, measures: true }).read(work.signal);
-  const access = reading.deployment.host === null ? null : accessTo(folder, scan.source);
+  // The read-only key of the nightly refresh cannot compare data, so the host's own login is used.
+  const access = reading.deployment.host === null ? null : { ...accessTo(folder, scan.source), identity: undefined };
   return { ...scan, access, reading, samples: await sampleData(access, reading.deployment, work.signal) };
 }
 

@@ -10,7 +10,7 @@ import {
   readErrorPage,
 } from '../../../system/plan/health-check/propose-health-check.ts';
 import { configText, proposeOrigins } from '../../../system/plan/health-check/site-address.ts';
-import { offerBackups, type OfferedBackup, proposeCovers } from '../../../system/plan/offer-backups.ts';
+import { isInside, offerBackups, type OfferedBackup, proposeCovers } from '../../../system/plan/offer-backups.ts';
 import { healthSettingsOf, listRestores } from '../../../system/plan/plan-added.ts';
 import { rehearseSaved } from '../../../system/plan/rehearse-saved.ts';
 import { withLiveSite } from '../../../system/sources/live-site.ts';
@@ -157,8 +157,8 @@ export class SystemAddition {
 
 function textsOf(offers: readonly OfferedBackup[]) {
   // A SQLite database is backed up with the files around it.
-  const inner = offers.flatMap(({ tested, part, folder }) =>
-    tested.databases.filter((one) => one.kind === 'sqlite' && one.part.startsWith([part, folder].filter(Boolean).join('/'))),
+  const inner = offers.flatMap((offer) =>
+    offer.tested.databases.filter(({ kind, part }) => kind === 'sqlite' && isInside(part, offer)),
   );
   const all = [...inner, ...offers];
   return { texts: all.flatMap(({ texts }) => texts), pages: all.flatMap(({ pages }) => pages) };

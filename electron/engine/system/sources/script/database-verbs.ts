@@ -1,6 +1,7 @@
 /**
  * Defines `$read_postgres` and `$read_mysql`: scripts that describe a database server. A source runs them with `sh -c`
  * where the server's client is. Passwords come from that place's environment and never appear in an argument.
+ * With the arguments `tables DATABASE`, they list the tables of that database instead.
  */
 import { quote } from '../../../base/tool/ssh/host-scripts.ts';
 import { sh } from './sh.ts';
@@ -31,6 +32,13 @@ each="select jsonb_build_object('database', current_database(),
 query="select regexp_replace(encode(convert_to(datname, 'UTF8'), 'hex'), '..', '%\\&', 'g')
   from pg_database where datallowconn and not datistemplate"
 names=$(run -c "$query") || { export PGHOST=127.0.0.1; names=$(run -c "$query"); } || exit
+if [ "$0" = tables ]; then
+  export PGDATABASE="$1"
+  run -c "select oid::regclass from pg_class c where relkind in ('r', 'p') and oid >= 16384
+    and not exists (select from pg_inherits where inhrelid = c.oid)
+    and not exists (select from pg_depend where objid = c.oid and deptype = 'e')"
+  exit
+fi
 {
   echo "select jsonb_build_object('version', current_setting('server_version'), 'user', current_user,
     'port', current_setting('port')::int,
@@ -52,8 +60,14 @@ const MYSQL = sh`
 ${SETTING}
 client=$(command -v mariadb || command -v mysql) || { echo "no database client was found" >&2; exit 1; }
 run() { "$client" --user="$user" --connect-timeout=10 --default-character-set=utf8mb4 -BN "$@"; }
+database=$1
 login() {
   user=$1; export MYSQL_PWD="$2"
+  if [ "$0" = tables ]; then
+    run --database="$database" -r -e "select table_name from information_schema.tables
+      where table_schema = database() and table_type not in ('VIEW', 'SEQUENCE')" && exit
+    return
+  fi
   [ -n "$user" ] && run -e "select 'server', version(), @@port, substring_index(current_user(), '@', 1);
     select 'database', schema_name, default_character_set_name, default_collation_name from information_schema.schemata"
 }

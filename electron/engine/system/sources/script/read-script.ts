@@ -10,6 +10,7 @@ import { quote } from '../../../base/tool/ssh/host-scripts.ts';
 import { COMPOSE_VERBS } from './compose-verbs.ts';
 import { DATABASE_SCRIPTS } from './database-verbs.ts';
 import { FILE_VERBS } from './file-verbs.ts';
+import { SAMPLE_VERBS } from './sample-verbs.ts';
 import { sh } from './sh.ts';
 import { SYSTEMD_VERBS } from './systemd-verbs.ts';
 
@@ -75,6 +76,7 @@ function bodyFor(subject: Subject): string {
     FILE_VERBS,
     ...(subject === null || 'project' in subject ? [COMPOSE_VERBS] : []),
     ...(subject === null || 'units' in subject ? [SYSTEMD_VERBS] : []),
+    ...(subject === null ? [SAMPLE_VERBS] : []),
   ].join('\n');
   const about = { project: '', engine: '', units: [], ...subject };
   return [

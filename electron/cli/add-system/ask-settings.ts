@@ -1,0 +1,140 @@
+/** Asks for what the scan could not work out, and lets the user change any proposed setting. */
+import { existsSync } from 'node:fs';
+import {
+  NOT_PART_OF_SYSTEM,
+  neededData,
+  type ProposedData,
+  uncoveredData,
+  urlProblem,
+  withCover,
+} from '../../contract/add-system.ts';
+import { answerProblem, SYSTEM_QUESTIONS } from '../../contract/system-answers.ts';
+import { untilAccepted } from '../ask-line.ts';
+import type { Dialog } from '../prove/dialog.ts';
+import { QuestionCancelled } from '../question-cancelled.ts';
+import type { Draft } from './draft.ts';
+import { readServices } from './options.ts';
+import { labelOfData, printProposal, SETTING_LABELS, type SettingLabel } from './print-proposal.ts';
+
+const anything = (): null => null;
+
+const locationOf = ({ session }: Dialog, typed: string): string => (typed.includes('://') ? typed : session.typedPath(typed));
+
+export async function askBackups(dialog: Dialog, draft: Draft): Promise<void> {
+  const known = draft.proposal.known_backups;
+  dialog.say('\nOne folder or repository is enough: every backup in it is tested and compared with production.');
+  if (known.length > 0) dialog.say(`Press Enter to use the backups already tested here: ${known.join(', ')}`);
+  await dialog.discardTypedLines();
+  await untilAccepted(dialog.session, async () => {
+    const typed = await dialog.ask('Where are the backups? ');
+    await draft.search(typed === '' ? [] : [locationOf(dialog, typed)]);
+  });
+}
+
+export async function askOpenQuestions(dialog: Dialog, draft: Draft): Promise<void> {
+  await dialog.discardTypedLines();
+  for (const { id } of uncoveredData(draft.proposal, draft.settings)) {
+    // The backup that was entered for one item may cover the next too.
+    const item = uncoveredData(draft.proposal, draft.settings).find((one) => one.id === id);
+    if (item === undefined) continue;
+    dialog.say(`\n${labelOfData(item)} has no backup. The Backups check fails until it has one or is excluded.`);
+    await askCover(dialog, draft, item);
+  }
+  if (draft.settings.text !== '' || draft.settings.accepts_unverified_text) return;
+  if ((await draft.withProgress((search) => draft.addition.healthProblem(draft.settings, search))) === null) return;
+  dialog.say(`\n${draft.proposal.health_note}`);
+  await askHealthCheck(dialog, draft);
+}
+
+function askCover(dialog: Dialog, draft: Draft, { id, choices }: ProposedData): Promise<void> {
+  for (const [index, { title, evidence }] of choices.entries()) dialog.say(`  ${index + 1}  ${title} ${evidence}`);
+  const ways = `${choices.length > 0 ? 'a number, ' : ''}the path of its backup, or a reason to exclude it`;
+  return untilAccepted(dialog.session, async () => {
+    const isValid = (text: string): boolean => text === '' || /\p{L}{3}|\//u.test(text) || Number(text) - 1 in choices;
+    const typed = await dialog.askValue(`Enter ${ways} (Enter to skip)`, '', (text) => (isValid(text) ? null : `Enter ${ways}.`));
+    const choice = choices[Number(typed) - 1];
+    if (typed === '') return;
+    if (choice !== undefined) draft.settings = withCover(draft.settings, id, { choice: choice.id });
+    else if (/^\S*\/\S*$|^[/~]/u.test(typed) || existsSync(locationOf(dialog, typed))) await draft.cover(id, locationOf(dialog, typed));
+    else draft.settings = withCover(draft.settings, id, { reason: typed });
+  });
+}
+
+export async function askHealthCheck(dialog: Dialog, draft: Draft): Promise<void> {
+  dialog.say('The health check needs a page that shows stored data without a login, and a text from that data.');
+  for (;;) {
+    const url = await dialog.askValue('URL', draft.settings.url, urlProblem);
+    const text = url === '' ? '' : await dialog.askValue('Expected text', draft.settings.text, anything);
+    draft.settings = { ...draft.settings, url, text, accepts_unverified_text: false };
+    const problem = await draft.withProgress((search) => draft.addition.healthProblem(draft.settings, search));
+    if (problem === null || (await acceptsUnverified(dialog, draft, problem))) return;
+  }
+}
+
+export async function acceptsUnverified(dialog: Dialog, draft: Draft, problem: string): Promise<boolean> {
+  dialog.say(problem);
+  const agrees = await dialog.agrees('Use this health check anyway?', false);
+  draft.settings = { ...draft.settings, accepts_unverified_text: agrees };
+  return agrees;
+}
+
+const EDITORS: Record<SettingLabel, (dialog: Dialog, draft: Draft) => Promise<void>> = {
+  async Services(dialog, draft) {
+    const all = draft.proposal.services.map(({ name }) => name);
+    const now = all.filter((name) => !(name in draft.settings.exclude));
+    const kept = readServices(draft.proposal, await dialog.askValue('Services of the system', now.join(', '), anything));
+    const left = all.filter((name) => !kept.includes(name)).map((name) => [name, NOT_PART_OF_SYSTEM] as const);
+    const others = Object.entries(draft.settings.exclude).filter(([name]) => !kept.includes(name));
+    draft.settings = { ...draft.settings, exclude: Object.fromEntries([...left, ...others]) };
+  },
+  async Data(dialog, draft) {
+    for (const item of neededData(draft.proposal, draft.settings).filter((one) => one.restored_from === null)) {
+      dialog.say(`\n${labelOfData(item)}`);
+      await askCover(dialog, draft, item);
+    }
+  },
+  async 'Master key'(dialog, draft) {
+    const names = draft.proposal.secrets.map(({ name }) => name);
+    dialog.say(`Secrets: ${names.join(', ') || 'none'}`);
+    const typed = await dialog.askValue('The secret that encrypts the data, or why there is none', '', (text) =>
+      text === '' || names.includes(text) || text.includes(' ') ? null : 'Enter one of the secrets, or a sentence.',
+    );
+    if (typed !== '') draft.settings = { ...draft.settings, master_key: names.includes(typed) ? { secret: typed } : { none: typed } };
+  },
+  async TLS(dialog, draft) {
+    const reason = await dialog.askValue('Why the system needs no certificate', draft.settings.no_tls, anything);
+    draft.settings = { ...draft.settings, no_tls: reason };
+  },
+  'Health check': askHealthCheck,
+  async Paused(dialog, draft) {
+    const typed = await dialog.askValue('Services that stay stopped ("-" for none)', draft.settings.paused.join(', '), anything);
+    draft.settings = { ...draft.settings, paused: readServices(draft.proposal, typed) };
+  },
+  async 'RTO and RPO'(dialog, draft) {
+    for (const field of ['rto', 'rpo'] as const) {
+      dialog.say(SYSTEM_QUESTIONS[field].hint);
+      const typed = await dialog.askValue(SYSTEM_QUESTIONS[field].label, draft.settings[field], (text) => answerProblem(field, text));
+      draft.settings = { ...draft.settings, [field]: typed };
+    }
+  },
+  async 'Output folder'(dialog, draft) {
+    if (draft.proposal.change !== 'new') return dialog.say('An existing system stays in its folder.');
+    const typed = await dialog.askValue('Output folder', draft.settings.into, anything);
+    draft.settings = { ...draft.settings, into: dialog.session.typedPath(typed) };
+  },
+};
+
+/** @throws QuestionCancelled if the user quits. */
+export async function confirmSettings(dialog: Dialog, draft: Draft, isShown: boolean): Promise<void> {
+  for (let isPrinted = isShown; ; ) {
+    if (!isPrinted) printProposal(dialog.session.terminal, draft.proposal, draft.settings);
+    await dialog.discardTypedLines();
+    const action = draft.proposal.change === 'new' ? 'add' : 'update';
+    const typed = await dialog.ask(`Press Enter to ${action} ${draft.settings.name}, type a number to change a setting, or q to quit: `);
+    if (/^(?:y|yes|)$/iu.test(typed)) return;
+    if (/^(?:q|quit|n|no)$/iu.test(typed)) throw new QuestionCancelled('declined');
+    const label = SETTING_LABELS[Number(typed) - 1];
+    isPrinted = label === undefined;
+    if (label !== undefined) await untilAccepted(dialog.session, () => EDITORS[label](dialog, draft));
+  }
+}

@@ -1,0 +1,77 @@
+/** Scans production, and asks for the host key and the project where that is needed. */
+import type { ScanRequest } from '../../contract/add-system.ts';
+import { EngineError } from '../../contract/errors.ts';
+import { describeHostKey, type HostKey, hostKeyAdvice } from '../../contract/host-key.ts';
+import { splitList } from '../../contract/system-answers.ts';
+import { type Scan, scanProduction } from '../../engine/console/tasks/add-system/scan-production.ts';
+import { acceptHostKey } from '../../engine/record/journal/host-keys.ts';
+import type { Candidate } from '../../engine/system/sources/discover.ts';
+import { HostKeyError } from '../../engine/system/sources/host-access.ts';
+import { readNamedKeys } from '../accept-host-keys.ts';
+import type { Dialog } from '../prove/dialog.ts';
+import { QuestionCancelled } from '../question-cancelled.ts';
+import type { Session } from '../session.ts';
+import type { WithProgress } from './draft.ts';
+import type { AddOptions } from './options.ts';
+
+export interface AddContext {
+  session: Session;
+  options: AddOptions & { by: string };
+  /** Null if nobody can be asked. */
+  dialog: Dialog | null;
+  withProgress: WithProgress;
+}
+
+export async function scanSource(context: AddContext, name: string): Promise<Scan> {
+  const { session, options, dialog, withProgress } = context;
+  const { from = '', project, unit, into = '.', via = '', identity = '', sudo = false } = options;
+  const request: ScanRequest = {
+    ...{ name, via, sudo, select: [...(project === undefined ? [] : [project]), ...unit], into: session.path(into) },
+    from: from === '' || from.includes('://') ? from : session.path(from),
+    identity: identity && session.path(identity),
+  };
+  const trusted = readNamedKeys(options.acceptHostKey, options.by, {}).map(({ fingerprint }) => fingerprint);
+  for (;;) {
+    try {
+      const found = await withProgress((work) => scanProduction(session.writer(), request, work));
+      if (!Array.isArray(found)) return found;
+      request.select = await askCandidates(dialog, found);
+    } catch (thrown) {
+      if (!(thrown instanceof HostKeyError)) throw thrown;
+      // Each fingerprint is used once, so a host that keeps rejecting it ends the loop.
+      const at = trusted.indexOf(thrown.key.fingerprint);
+      if (at === -1) await askHostKey(dialog, thrown.key);
+      else trusted.splice(at, 1);
+      acceptHostKey(session.writer().journal, thrown.key, { by: options.by, unattended: false });
+    }
+  }
+}
+
+async function askHostKey(dialog: Dialog | null, key: HostKey): Promise<void> {
+  if (dialog === null)
+    throw new EngineError('waiting', describeHostKey(key), {
+      reason: 'host-key',
+      hint: `If it is correct, add --accept-host-key ${key.fingerprint}. ${hostKeyAdvice(key)}`,
+    });
+  dialog.say(describeHostKey(key));
+  dialog.say(hostKeyAdvice(key));
+  await dialog.discardTypedLines();
+  if (!(await dialog.agrees('Trust this host key?', false))) throw new QuestionCancelled('declined');
+}
+
+async function askCandidates(dialog: Dialog | null, candidates: readonly Candidate[]): Promise<string[]> {
+  if (dialog === null)
+    throw new EngineError('usage', 'The host runs several projects or services.', {
+      hint: `Add one of: ${candidates.map(({ kind, name }) => `${kind === 'compose' ? '--project' : '--unit'} ${name}`).join(', ')}.`,
+    });
+  for (const [index, { kind, name, detail, isRunning }] of candidates.entries())
+    dialog.say(`  ${index + 1}  ${kind === 'compose' ? 'Compose project' : 'Service'} ${name}: ${detail}${isRunning ? '' : ' (stopped)'}`);
+  const read = (text: string) => splitList(text).map((word) => candidates[Number(word) - 1]);
+  await dialog.discardTypedLines();
+  const typed = await dialog.askValue('Which is the system? Enter one project, or one or more services', '', (text) => {
+    const chosen = read(text);
+    const isValid = chosen.length > 0 && chosen.every((one) => one !== undefined && (chosen.length === 1 || one.kind === 'systemd'));
+    return isValid ? null : `Enter a number from 1 to ${candidates.length}.`;
+  });
+  return read(typed).flatMap((one) => one?.name ?? []);
+}

@@ -1,0 +1,44 @@
+/** Signs and rehearses a system that was added, and prints its status and what to do next. */
+import type { AddedSystem } from '../../contract/add-system.ts';
+import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
+import { SNAPSHOT_CREDENTIAL } from '../../contract/snapshot.ts';
+import { joinWithAnd } from '../../contract/wording.ts';
+import { findExisting } from '../../engine/console/tasks/add-system/scan-production.ts';
+import { planSigning, signFiles } from '../../engine/system/plan/save-plan.ts';
+import { readHome } from '../../engine/system/status/read-home.ts';
+import { printRow } from '../print-systems.ts';
+import { offerSigning } from '../prove/print-kept.ts';
+import type { AddContext } from './ask-source.ts';
+import type { Draft } from './draft.ts';
+
+async function sign({ session, options, dialog }: AddContext, added: AddedSystem): Promise<boolean> {
+  if (options.sign !== true) return dialog !== null && options.yes !== true && offerSigning(dialog, added, options.by);
+  const folder = await session.signing();
+  await signFiles(folder, planSigning(folder, added.sign_paths), options.by);
+  return true;
+}
+
+export async function finishSystem(context: AddContext, draft: Draft, saved: AddedSystem, signal: AbortSignal): Promise<ExitStatus> {
+  const { session, options, withProgress } = context;
+  const { terminal, command } = session;
+  terminal.line('', `Stored snapshot ${saved.snapshot}, and saved ${joinWithAnd(saved.files.map(({ path }) => path))}.`);
+  const signed = !signal.aborted && (await sign(context, saved));
+  const mayRehearse = options.rehearse && !signal.aborted;
+  const added = mayRehearse ? await withProgress((search) => draft.addition.rehearse(saved, search)) : saved;
+  const { system, runbook, rehearsal } = added;
+  const [row] = readHome(session.reader(), Date.now(), findExisting(session.writer(), system)?.runbooks ?? []).systems;
+  terminal.document({ ...added, signed, proposal: { ...draft.proposal, settings: draft.settings }, status: row ?? null });
+  if (rehearsal?.problem != null) terminal.line('', terminal.paint('amber', rehearsal.problem));
+  terminal.line('');
+  if (row !== undefined) printRow(terminal, row);
+  const next = (what: string, ...words: string[]): void => terminal.line('', `${what}, run:`, `  ${command(words)}`);
+  if (rehearsal?.ok === false && rehearsal.run !== null) next('To see why the rehearsal stopped', 'status', rehearsal.run);
+  if (rehearsal?.ok !== true) next('To rehearse the rebuild', 'rehearse', runbook);
+  if (!signed)
+    terminal.line('', 'To sign the files after you have read them, run:', ...added.sign_paths.map((path) => `  ${command(['runbook', 'add', path, '--link', '--sign'])}`));
+  if (draft.proposal.change !== 'extend') {
+    if (draft.proposal.host !== null) next('To refresh the snapshot every night with a read-only SSH key', 'system', 'access', system);
+    next('Snapshots cannot be opened without their key. To print key shares of it', 'escrow', 'create', '--credential', SNAPSHOT_CREDENTIAL);
+  }
+  return row?.recoverable === 'no' || (rehearsal?.ok === false && rehearsal.run !== null) ? EXIT.bad : EXIT.good;
+}

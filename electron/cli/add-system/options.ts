@@ -1,0 +1,129 @@
+/** The options of `system add`. Each answers one of its prompts. */
+import { type AddSettings, type SystemProposal, withCover } from '../../contract/add-system.ts';
+import { EngineError } from '../../contract/errors.ts';
+import { splitList } from '../../contract/system-answers.ts';
+import type { CliCommand } from '../cli-command.ts';
+import { type SourceOptions, withSourceOptions } from '../prove/open-backup.ts';
+
+export interface AddOptions extends SourceOptions {
+  from?: string;
+  project?: string;
+  unit: string[];
+  via?: string;
+  identity?: string;
+  sudo?: boolean;
+  acceptHostKey: string[];
+  backups?: string[];
+  backupFor: string[];
+  exclude: string[];
+  paused?: string;
+  masterKey?: string;
+  notNeeded: string[];
+  healthCheck?: string;
+  expect?: string;
+  acceptUnverifiedText?: boolean;
+  rto?: string;
+  rpo?: string;
+  into?: string;
+  by?: string;
+  sign?: boolean;
+  rehearse: boolean;
+  yes?: boolean;
+}
+
+export function withAddOptions(command: CliCommand): CliCommand {
+  command
+    .option('--from <source>', 'ssh://[USER@]HOST[:PORT], or the path of a Compose file')
+    .option('--project <name>', 'Compose project, if the host has several (default: the one named like the system)')
+    .repeatableOption('--unit <name>', 'systemd service that belongs to the system')
+    .option('--via <host>', 'SSH jump host')
+    .option('--identity <file>', 'SSH private key (default: your SSH agent and configuration)')
+    .option('--sudo', 'use passwordless sudo on the host')
+    .repeatableOption('--accept-host-key <fingerprint>', 'trust the host key with this SHA256 fingerprint')
+    .option('--backups <path...>', 'backup files, folders or repositories (default: those already tested here)')
+    .repeatableOption('--backup-for <data=path>', 'the backup of one database, volume or folder')
+    .repeatableOption('--exclude <name=reason>', 'leave out a service, or data that needs no backup')
+    .option('--paused <names>', 'comma-separated services that stay stopped after a rebuild (default: the jobs)')
+    .option('--master-key <secret>', 'name of the secret that the application encrypts its data with')
+    .repeatableOption('--not-needed <what=reason>', 'state why the system needs no "tls" or no "master-key"')
+    .option('--health-check <url>', 'page that shows stored data, with the real host name')
+    .option('--expect <text>', 'text on that page that comes from the data')
+    .option('--accept-unverified-text', 'continue if that text is missing or was not found in the backups')
+    .option('--rto <duration>', 'recovery time objective (default: 4h)')
+    .option('--rpo <duration>', 'recovery point objective (default: from the age of the backups)')
+    .option('--into <folder>', 'folder for the system file and runbooks (default: the current folder)')
+    .option('--by <name>', 'your name, recorded in the audit log (default: your username)')
+    .option('--sign', 'sign the files without showing them')
+    .option('--no-rehearse', 'skip the rehearsal')
+    .option('--yes', 'accept the proposal without prompting');
+  return withSourceOptions(command);
+}
+
+/** @throws EngineError `usage` */
+export function splitPair(flag: string, pair: string): [name: string, value: string] {
+  const [, name, value] = /^([^=]+)=(.*\S.*)$/su.exec(pair) ?? [];
+  if (name !== undefined && value !== undefined) return [name.trim(), value.trim()];
+  throw new EngineError('usage', `The value of ${flag} must be a name, an equals sign and a value.`, {
+    hint: `For example: ${flag} ${flag === '--backup-for' ? 'uploads=/mnt/nas/uploads' : "NAME='the reason'"}`,
+  });
+}
+
+function unknownName(name: string, what: string, known: readonly string[]): EngineError {
+  return new EngineError('usage', `The system has no single ${what} named ${name}.`, {
+    hint: `Use one of: ${known.join(', ') || 'none'}.`,
+  });
+}
+
+/** Accepts an id such as volume:uploads, or the name alone if it is unique. */
+export function findData({ data }: SystemProposal, name: string, others: readonly string[] = []): string {
+  const [item, second] = data.filter((one) => one.id === name || one.name === name);
+  if (item !== undefined && second === undefined) return item.id;
+  throw unknownName(name, others.length > 0 ? 'service or data' : 'database, volume or folder', [...others, ...data.map(({ id }) => id)]);
+}
+
+/** @throws EngineError `usage` */
+export function readServices({ services }: SystemProposal, list: string): string[] {
+  const known = services.map(({ name }) => name);
+  const wrong = splitList(list).find((name) => !known.includes(name));
+  if (wrong !== undefined) throw unknownName(wrong, 'service', known);
+  return splitList(list);
+}
+
+/** @throws EngineError `usage` */
+export function withOptions(proposal: SystemProposal, proposed: AddSettings, options: AddOptions): AddSettings {
+  const { healthCheck: url = proposed.url, expect: text = proposed.text, rto = proposed.rto, rpo = proposed.rpo } = options;
+  let settings: AddSettings = { ...proposed, url, text, rto, rpo, accepts_unverified_text: options.acceptUnverifiedText === true };
+  if (options.paused !== undefined) settings.paused = readServices(proposal, options.paused);
+  if (options.masterKey !== undefined) settings.master_key = { secret: options.masterKey };
+  for (const [what, reason] of options.notNeeded.map((pair) => splitPair('--not-needed', pair))) {
+    if (what === 'tls') settings.no_tls = reason;
+    else if (what === 'master-key') settings.master_key = { none: reason };
+    else throw new EngineError('usage', `--not-needed does not accept "${what}".`, { hint: 'Use tls or master-key.' });
+  }
+  const services = proposal.services.map(({ name }) => name);
+  for (const [name, reason] of options.exclude.map((pair) => splitPair('--exclude', pair)))
+    settings = withCover(settings, services.includes(name) ? name : findData(proposal, name, services), { reason });
+  return settings;
+}
+
+/** Returns the options that repeat every setting that differs from the proposal. */
+export function optionsOf({ settings: proposed, data }: SystemProposal, settings: AddSettings): string[] {
+  const { master_key: key } = settings;
+  const ifChanged = (field: keyof AddSettings, ...words: string[]): string[] =>
+    JSON.stringify(settings[field]) === JSON.stringify(proposed[field]) ? [] : words;
+  return [
+    ...data.flatMap(({ id, choices }) => {
+      const chosen = choices.find((choice) => choice.id === settings.covers[id] && choice.id !== proposed.covers[id]);
+      return chosen === undefined ? [] : ['--backup-for', `${id}=${chosen.backup}`];
+    }),
+    ...Object.entries(settings.exclude).flatMap(([name, why]) => (name in proposed.exclude ? [] : ['--exclude', `${name}=${why}`])),
+    ...ifChanged('paused', '--paused', settings.paused.join(',')),
+    ...(key === null ? [] : 'none' in key ? ifChanged('master_key', '--not-needed', `master-key=${key.none}`) : ifChanged('master_key', '--master-key', key.secret)),
+    ...(settings.no_tls === '' ? [] : ifChanged('no_tls', '--not-needed', `tls=${settings.no_tls}`)),
+    ...ifChanged('url', '--health-check', settings.url),
+    ...ifChanged('text', '--expect', settings.text),
+    ...ifChanged('rto', '--rto', settings.rto),
+    ...ifChanged('rpo', '--rpo', settings.rpo),
+    ...ifChanged('into', '--into', settings.into),
+  ];
+}

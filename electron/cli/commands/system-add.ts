@@ -1,0 +1,125 @@
+/** Adds a system by reading production: scan, proposal, confirmation, then snapshot, checks and rehearsal. */
+import { type AddedSystem, settingsProblem, uncoveredData } from '../../contract/add-system.ts';
+import { describeError, EngineError } from '../../contract/errors.ts';
+import type { ExitStatus } from '../../contract/exit-codes.ts';
+import { accountName } from '../../engine/base/platform/account-name.ts';
+import type { BackupSearch } from '../../engine/console/tasks/add-system/found-backups.ts';
+import { SystemAddition } from '../../engine/console/tasks/add-system/system-addition.ts';
+import { acceptsUnverified, askBackups, askHealthCheck, askOpenQuestions, confirmSettings } from '../add-system/ask-settings.ts';
+import { type AddContext, scanSource } from '../add-system/ask-source.ts';
+import { Draft, type WithProgress } from '../add-system/draft.ts';
+import { finishSystem } from '../add-system/finish.ts';
+import { type AddOptions, findData, optionsOf, splitPair, withAddOptions, withOptions } from '../add-system/options.ts';
+import { printProposal } from '../add-system/print-proposal.ts';
+import { CliCommand } from '../cli-command.ts';
+import { interruptible } from '../interruptible.ts';
+import { Dialog } from '../prove/dialog.ts';
+import { openBackup } from '../prove/open-backup.ts';
+import { withProgressLine } from '../prove/print-proof.ts';
+import { QuestionCancelled } from '../question-cancelled.ts';
+import { isInteractiveSession } from '../run-in-terminal.ts';
+import type { Session } from '../session.ts';
+
+export function systemAddCommand(): CliCommand {
+  return withAddOptions(new CliCommand('add'))
+    .description('add a system by reading its server or Compose file, or add a backup to one')
+    .argument('<system>', 'name of a new system, or of one to upgrade or extend')
+    .note('Production is only read. Without a terminal and without --yes, the proposal is printed and nothing is added.')
+    .example('blackstart system add shop --from ssh://root@shop.example.com --backups /mnt/nas/shop')
+    .handle((session, name: string, options: AddOptions) => {
+      if (!/^\s*\P{L}*[a-z]/iu.test(name.normalize('NFKD')))
+        throw new EngineError('usage', 'The system name must contain a letter from A to Z.', { hint: 'Use a name such as shop.' });
+      for (const flag of ['exclude', 'backupFor', 'notNeeded'] as const)
+        for (const pair of options[flag]) splitPair(`--${flag.replace(/[A-Z]/u, (letter) => `-${letter.toLowerCase()}`)}`, pair);
+      session.shareFolder();
+      return interruptible(['SIGINT', 'SIGTERM', 'SIGHUP'], (signal) => addSystem(contextOf(session, options, signal), name, signal));
+    });
+}
+
+function contextOf(session: Session, options: AddOptions, signal: AbortSignal): AddContext {
+  const by = options.by ?? accountName();
+  const withProgress: WithProgress = (work) =>
+    withProgressLine(session, (onProgress, pause) => {
+      const unlock: BackupSearch['unlock'] = (source, typed, onRecognised) => {
+        pause();
+        return openBackup(session, source, signal, typed, onRecognised);
+      };
+      return work({ by, signal, onProgress, unlock, onPrompt: pause });
+    });
+  const dialog = isInteractiveSession(session) ? new Dialog(session, signal) : null;
+  return { session, options: { ...options, by }, dialog, withProgress };
+}
+
+async function addSystem(context: AddContext, name: string, signal: AbortSignal): Promise<ExitStatus> {
+  const { session, options, withProgress } = context;
+  let addition: SystemAddition | undefined;
+  let draft: Draft | undefined;
+  let added: AddedSystem | undefined;
+  try {
+    const started = (addition = new SystemAddition(session.writer(), await scanSource(context, name)));
+    await withProgress((search) => started.start(search));
+    draft = new Draft(session, options, addition, withProgress);
+    await fillDraft(context, draft);
+    added = await confirmAndAdd(context, draft, signal);
+    return await finishSystem(context, draft, added, signal);
+  } catch (thrown) {
+    if (added !== undefined) throw thrown;
+    if (draft !== undefined && context.dialog !== null && options.yes !== true) printAnswers(session, name, options, draft);
+    if (!signal.aborted && !(thrown instanceof QuestionCancelled)) throw thrown;
+    throw new EngineError('waiting', 'The command was cancelled, and nothing was added.', { hint: 'Run it again to add the system.' });
+  } finally {
+    addition?.forget();
+  }
+}
+
+async function fillDraft({ options, dialog }: AddContext, draft: Draft): Promise<void> {
+  const asker = options.yes === true ? null : dialog;
+  // The options are checked before the slow restore tests, and applied again over what those propose.
+  draft.settings = withOptions(draft.proposal, draft.settings, options);
+  const pairs = options.backupFor.map((pair) => splitPair('--backup-for', pair)).map(([data, path]) => [findData(draft.proposal, data), path] as const);
+  const problem = settingsProblem(draft.proposal, { ...draft.settings, text: '' });
+  if (problem !== null) throw new EngineError('usage', 'An option is invalid, so nothing was added.', { hint: problem });
+  if (options.backups !== undefined) await draft.search(options.backups);
+  else if (pairs.length === 0 && uncoveredData(draft.proposal, draft.settings).length > 0)
+    await (asker === null ? draft.search([]) : askBackups(asker, draft));
+  for (const [id, path] of pairs) await draft.cover(id, path);
+  draft.settings = withOptions(draft.proposal, draft.settings, options);
+  if (asker !== null) await askOpenQuestions(asker, draft);
+}
+
+async function confirmAndAdd({ session, options, dialog }: AddContext, draft: Draft, signal: AbortSignal): Promise<AddedSystem> {
+  const add = (): Promise<AddedSystem> => draft.withProgress((search) => draft.addition.add(draft.settings, search));
+  if (dialog === null || options.yes === true) {
+    printProposal(session.terminal, draft.proposal, draft.settings);
+    if (options.yes === true) return add().catch(withFlagHint);
+    session.terminal.document({ proposal: { ...draft.proposal, settings: draft.settings } });
+    throw new EngineError('waiting', 'Nothing was added, because the proposal is not confirmed.', { hint: 'Add --yes to accept it.' });
+  }
+  for (let isShown = false; ; ) {
+    await confirmSettings(dialog, draft, isShown);
+    try {
+      return await add();
+    } catch (thrown) {
+      if (!(thrown instanceof EngineError) || signal.aborted) throw thrown;
+      isShown = thrown.reason !== 'unverified-text';
+      if (isShown) dialog.say(describeError(thrown));
+      else if (!(await acceptsUnverified(dialog, draft, thrown.message))) await askHealthCheck(dialog, draft);
+    }
+  }
+}
+
+function withFlagHint(thrown: unknown): never {
+  if (!(thrown instanceof EngineError) || thrown.reason !== 'unverified-text') throw thrown;
+  throw new EngineError(thrown.code, `Nothing was added. ${thrown.message}`, {
+    reason: thrown.reason,
+    hint: 'Use --health-check and --expect to name a page and a text from the data, or add --accept-unverified-text.',
+  });
+}
+
+function printAnswers({ terminal, command }: Session, name: string, { from }: AddOptions, draft: Draft): void {
+  const backups = draft.locations.length === 0 ? [] : ['--backups', ...new Set(draft.locations)];
+  const answers = [...optionsOf(draft.proposal, draft.settings), ...backups];
+  if (answers.length === 0) return;
+  const line = command(['system', 'add', name, ...(from === undefined ? [] : ['--from', from]), ...answers]);
+  terminal.progress('', 'To continue later with the same answers, run:', `  ${line}`);
+}
