@@ -32,7 +32,7 @@ export const AddSettings = z.strictObject({
   /** The reason for each service or data item that is left out. */
   exclude: z.record(z.string(), Text),
   paused: z.array(z.string()),
-  master_key: MasterKey.nullable(),
+  master_key: z.union([MasterKey, z.strictObject({ none: Text })]).nullable(),
   /** Why the system needs no certificate, or empty. */
   no_tls: Text,
   url: Text,
@@ -123,6 +123,8 @@ export const AddedSystem = z.object({
 });
 export type AddedSystem = z.infer<typeof AddedSystem>;
 
+export const SHARE_SNAPSHOT_KEY = ['keys', 'create', '--snapshot-key'];
+
 export const NOT_PART_OF_SYSTEM = 'Not part of this system';
 
 /** Data that only excluded services use is not part of the system. */
@@ -150,19 +152,6 @@ export function withCover(settings: AddSettings, id: string, cover: { choice: st
   return 'choice' in cover
     ? { ...settings, exclude, covers: { ...covers, [id]: cover.choice } }
     : { ...settings, covers, exclude: { ...exclude, [id]: cover.reason } };
-}
-
-/** Takes from a newer proposal whatever the person has not changed since the older one. */
-export function withNewProposal(settings: AddSettings, before: AddSettings, after: AddSettings): AddSettings {
-  const isHealthUntouched = settings.url === before.url && settings.text === before.text;
-  const found = Object.entries(after.covers).filter(([id]) => !Object.hasOwn(settings.exclude, id));
-  const chosen = Object.entries(settings.covers).filter(([id, choice]) => before.covers[id] !== choice);
-  return {
-    ...settings,
-    ...(isHealthUntouched ? { url: after.url, text: after.text } : {}),
-    rpo: settings.rpo === before.rpo ? after.rpo : settings.rpo,
-    covers: Object.fromEntries([...found, ...chosen]),
-  };
 }
 
 export function describeCopy(proposal: SystemProposal, { exclude }: AddSettings): { bytes: number; what: string } {
@@ -207,13 +196,14 @@ export function settingsProblem(proposal: SystemProposal, settings: AddSettings)
   );
 }
 
+export const hasSearched = ({ backups, change }: SystemProposal): boolean => backups.length > 0 || change === 'extend';
+
 export function describeFindings(proposal: SystemProposal, settings: AddSettings): { headline: string; detail: string } {
-  const { services, host, title, backups, change } = proposal;
+  const { services, host, title } = proposal;
   const open = uncoveredData(proposal, settings).length;
   const [found, uncovered] = [pluralize(services.length, 'service', 'services'), pluralize(open, 'data item is', 'data items are')];
-  const isSearched = backups.length > 0 || change === 'extend';
   return {
-    headline: `Found ${found}.${open === 0 ? '' : isSearched ? ` ${uncovered} not backed up.` : ' No backups are selected yet.'}`,
+    headline: `Found ${found}.${open === 0 ? '' : hasSearched(proposal) ? ` ${uncovered} not backed up.` : ' No backups are selected yet.'}`,
     detail:
       host === null
         ? `Read the ${title} from its file. Production was not contacted, so drift is not checked.`

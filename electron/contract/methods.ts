@@ -21,6 +21,7 @@ import { Greeting, HomeView } from './home.ts';
 import { Typed, none, id, held } from './method-shapes.ts';
 import { ESCROW_METHODS } from './escrow-methods.ts';
 import { SHEET_METHODS } from './sheet-methods.ts';
+import { ADD_SYSTEM_METHODS } from './add-system-methods.ts';
 import { PROVE_METHODS } from './prove-methods.ts';
 import { RECORD_METHODS } from './record-methods.ts';
 import { RUN_METHODS } from './run-methods.ts';
@@ -217,6 +218,7 @@ export const METHODS = {
   ...ESCROW_METHODS,
   ...SHEET_METHODS,
   ...PROVE_METHODS,
+  ...ADD_SYSTEM_METHODS,
   ...RUN_METHODS,
   ...SCENARIO_METHODS,
   ...SYSTEM_METHODS,
@@ -239,6 +241,7 @@ export const EngineEvent = z.discriminatedUnion('event', [
   z.object({ event: z.literal('readiness.progress'), progress: CheckProgress }),
   z.object({ event: z.literal('readiness.changed'), report: ReadinessReport }),
   z.object({ event: z.literal('prove.changed') }),
+  z.object({ event: z.literal('add.changed') }),
   z.object({ event: z.literal('home.changed') }),
   z.object({ event: z.literal('runbooks.changed') }),
   /** A command or the nightly run has modified the data folder. */

@@ -41,7 +41,7 @@ export async function askOpenQuestions(dialog: Dialog, draft: Draft): Promise<vo
     await askCover(dialog, draft, item);
   }
   if (draft.settings.text !== '' || draft.settings.accepts_unverified_text) return;
-  if ((await draft.withProgress((search) => draft.addition.healthProblem(draft.settings, search))) === null) return;
+  if ((await draft.withProgress((search) => draft.addition.healthProblem(search))) === null) return;
   dialog.say(`\n${draft.proposal.health_note}`);
   await askHealthCheck(dialog, draft);
 }
@@ -66,7 +66,7 @@ export async function askHealthCheck(dialog: Dialog, draft: Draft): Promise<void
     const url = await dialog.askValue('URL', draft.settings.url, urlProblem);
     const text = url === '' ? '' : await dialog.askValue('Expected text', draft.settings.text, anything);
     draft.settings = { ...draft.settings, url, text, accepts_unverified_text: false };
-    const problem = await draft.withProgress((search) => draft.addition.healthProblem(draft.settings, search));
+    const problem = await draft.withProgress((search) => draft.addition.healthProblem(search));
     if (problem === null || (await acceptsUnverified(dialog, draft, problem))) return;
   }
 }

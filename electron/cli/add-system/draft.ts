@@ -1,6 +1,5 @@
-/** The settings of a system that is being added in the terminal, and the backups that were searched for it. */
-import { type AddSettings, type SystemProposal, withCover, withNewProposal } from '../../contract/add-system.ts';
-import { EngineError } from '../../contract/errors.ts';
+/** A system that is being added in the terminal, and the locations that were searched for its backups. */
+import type { AddSettings, SystemProposal } from '../../contract/add-system.ts';
 import type { BackupSearch } from '../../engine/console/tasks/add-system/found-backups.ts';
 import type { SystemAddition } from '../../engine/console/tasks/add-system/system-addition.ts';
 import { sourceOf } from '../prove/open-backup.ts';
@@ -14,8 +13,6 @@ export class Draft {
   readonly addition: SystemAddition;
   readonly withProgress: WithProgress;
   readonly locations: string[] = [];
-  proposal: SystemProposal;
-  settings: AddSettings;
   readonly #session: Session;
   readonly #options: AddOptions;
 
@@ -24,29 +21,30 @@ export class Draft {
     this.#options = options;
     this.addition = addition;
     this.withProgress = withProgress;
-    this.proposal = addition.proposal();
-    this.settings = this.proposal.settings;
+  }
+
+  get proposal(): SystemProposal {
+    return this.addition.proposal();
+  }
+
+  get settings(): AddSettings {
+    return this.addition.settings;
+  }
+
+  set settings(settings: AddSettings) {
+    this.addition.settings = settings;
   }
 
   /** @param paths If empty, the backups that were tested on this laptop before are used. */
-  async search(paths: readonly string[]): Promise<string[]> {
+  async search(paths: readonly string[]): Promise<void> {
     const sources = paths.map((path) => sourceOf(this.#session, path, this.#options));
-    const found = await this.withProgress((search) => this.addition.addBackups(sources, search));
+    await this.withProgress((search) => this.addition.addBackups(sources, search));
     this.locations.push(...sources.map(({ at }) => at));
-    const before = this.proposal.settings;
-    this.proposal = this.addition.proposal();
-    this.settings = withNewProposal(this.settings, before, this.proposal.settings);
-    return found;
   }
 
-  /** @throws EngineError `refused` if no verified backup at the path can hold the item. */
   async cover(id: string, path: string): Promise<void> {
-    const found = await this.search([path]);
-    const choice = this.proposal.data.find((item) => item.id === id)?.choices.find(({ backup }) => found.includes(backup));
-    if (choice !== undefined) return void (this.settings = withCover(this.settings, id, { choice: choice.id }));
-    const failed = this.proposal.backups.find(({ source, problem }) => problem !== null && found.includes(source.at));
-    throw new EngineError('refused', `No verified backup at ${path} contains the data of ${id}.`, {
-      hint: failed?.problem ?? 'Check the path, and what the backup job includes.',
-    });
+    const source = sourceOf(this.#session, path, this.#options);
+    await this.withProgress((search) => this.addition.cover(id, source, search));
+    this.locations.push(source.at);
   }
 }

@@ -1,7 +1,6 @@
 /** Signs and rehearses a system that was added, and prints its status and what to do next. */
-import type { AddedSystem } from '../../contract/add-system.ts';
+import { type AddedSystem, SHARE_SNAPSHOT_KEY } from '../../contract/add-system.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
-import { SNAPSHOT_CREDENTIAL } from '../../contract/snapshot.ts';
 import { joinWithAnd } from '../../contract/wording.ts';
 import { findExisting } from '../../engine/console/tasks/add-system/scan-production.ts';
 import { planSigning, signFiles } from '../../engine/system/plan/save-plan.ts';
@@ -38,7 +37,7 @@ export async function finishSystem(context: AddContext, draft: Draft, saved: Add
     terminal.line('', 'To sign the files after you have read them, run:', ...added.sign_paths.map((path) => `  ${command(['runbook', 'add', path, '--link', '--sign'])}`));
   if (draft.proposal.change !== 'extend') {
     if (draft.proposal.host !== null) next('To refresh the snapshot every night with a read-only SSH key', 'system', 'access', system);
-    next('Snapshots cannot be opened without their key. To print key shares of it', 'escrow', 'create', '--credential', SNAPSHOT_CREDENTIAL);
+    next('Snapshots cannot be opened without their key. To print key shares of it', ...SHARE_SNAPSHOT_KEY);
   }
   return row?.recoverable === 'no' || (rehearsal?.ok === false && rehearsal.run !== null) ? EXIT.bad : EXIT.good;
 }

@@ -88,7 +88,7 @@ async function fillDraft({ options, dialog }: AddContext, draft: Draft): Promise
 }
 
 async function confirmAndAdd({ session, options, dialog }: AddContext, draft: Draft, signal: AbortSignal): Promise<AddedSystem> {
-  const add = (): Promise<AddedSystem> => draft.withProgress((search) => draft.addition.add(draft.settings, search));
+  const add = (): Promise<AddedSystem> => draft.withProgress((search) => draft.addition.add(search));
   if (dialog === null || options.yes === true) {
     printProposal(session.terminal, draft.proposal, draft.settings);
     if (options.yes === true) return add().catch(withFlagHint);

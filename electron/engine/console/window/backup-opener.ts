@@ -18,7 +18,7 @@ export function resolveTypedPath(typed: string): string {
   return /^\w{2,}:\/\//u.test(text) ? (attempt(() => fileURLToPath(text)) ?? text) : resolve(homedir(), text);
 }
 
-function resolveSource({ at, key_file, credentials, ...rest }: BackupSource): BackupSource {
+export function resolveSource({ at, key_file, credentials, ...rest }: BackupSource): BackupSource {
   if (at.trim() === '') throw new EngineError('usage', 'No backup was specified.', { hint: 'Enter a path or URL.' });
   return {
     ...rest,

@@ -25,6 +25,7 @@ import { hasProvenBackup } from '../../proof/prove/read-proofs.ts';
 import { createSecretCache } from '../../proof/readiness/secret-cache.ts';
 import { lintPaths } from '../../runbooks/format/lint.ts';
 import type { LibraryEntry } from '../../runbooks/format/library.ts';
+import { AddSystemHandlers } from './add-system-handlers.ts';
 import { addedRunbookHandlers, authoringHandlers } from './authoring-handlers.ts';
 import { commsHandlers } from './comms-handlers.ts';
 import { actionItemHandlers, createCombinedPlan } from './action-item-handlers.ts';
@@ -90,6 +91,7 @@ export class ConsoleEngine implements PageEngine {
   readonly #sheets: SheetHandlers;
   readonly #kit: ReturnType<typeof kitHandlers>;
   readonly #prove: ReturnType<typeof proveHandlers>;
+  readonly #addSystem: AddSystemHandlers;
   readonly #closing = new AbortController();
   #replicating: Promise<unknown> | null = null;
 
@@ -123,6 +125,7 @@ export class ConsoleEngine implements PageEngine {
     this.#stopClockWatch = watchClock(options.clock, this.#publisher);
     this.#kit = kitHandlers(this.#folders, this.#publisher);
     this.#prove = proveHandlers(this.#folders.real, this.#publisher);
+    this.#addSystem = new AddSystemHandlers(this.#folders.real, this.#publisher);
     this.handlers = this.#createHandlers();
     void this.#unlockAtStart();
   }
@@ -147,6 +150,7 @@ export class ConsoleEngine implements PageEngine {
       this.#secrets.forgetAll();
       this.#sheets.forget();
       this.#prove.forget();
+      this.#addSystem.forget();
     };
   }
 
@@ -169,6 +173,7 @@ export class ConsoleEngine implements PageEngine {
     this.#sheets.forget();
     this.#prove.forget();
     await this.#prove.worker.stop();
+    await this.#addSystem.close();
     await this.#kit.importing.ended();
     await this.#replicating?.catch(() => undefined);
     await this.#folders.close();
@@ -184,6 +189,7 @@ export class ConsoleEngine implements PageEngine {
       ...this.#kit.handlers,
       ...authoringHandlers(real, () => this.#publisher.emitWithHomeChange({ event: 'runbooks.changed' })),
       ...this.#prove.handlers,
+      ...this.#addSystem.handlers,
       ...timerHandlers(this.#options),
       ...addedRunbookHandlers(real, () => this.#publisher.emitWithHomeChange({ event: 'runbooks.changed' })),
       ...runHandlers(folders, runbookDirs),

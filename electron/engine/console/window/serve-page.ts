@@ -142,6 +142,7 @@ function keyOf(event: EngineEvent, place: number): string {
     case 'system.refreshing':
       return `refreshing ${event.system}`;
     case 'prove.changed':
+    case 'add.changed':
     case 'home.changed':
     case 'runbooks.changed':
     case 'folder.changed':

@@ -166,7 +166,7 @@ function fillRebuild(plan: SystemPlan, title: string, before: RebuildPlan, after
   if (typeof plan.runbook !== 'string' || plan.replaces === null) {
     const scenario = `The server of ${title} is lost. The backups and this laptop are available.`;
     const introduction = `Rebuilds ${title} on an empty host from its snapshot and its backups, which \`${basename(plan.systemFile)}\` defines.`;
-    plan.runbook = { front: { title: `Rebuild ${title}`, scenario, draft: undefined }, body: [escapeTemplate(introduction), ...bodyOf(after)] };
+    plan.runbook = { front: { title: `Rebuild ${title}`, scenario, pace: 'lines', draft: undefined }, body: [escapeTemplate(introduction), ...bodyOf(after)] };
   } else if (plan.runbook.includes(formatBody(bodyOf(before)))) {
     plan.runbook = plan.runbook.replace(formatBody(bodyOf(before)), () => formatBody(bodyOf(after)));
   } else {
@@ -185,5 +185,5 @@ function fillInPlace(plan: SystemPlan, title: string, before: RebuildPlan, { inP
   }
   const scenario = `${title} has lost its data. Its server and the backups are still available.`;
   const introduction = `This runbook only restores data. If the server was lost, use \`${plan.system}-rebuild\`.`;
-  plan.runbook = { front: { title: `Restore ${title}`, scenario, draft: undefined }, body: [introduction, '## Restore', ...inPlace] };
+  plan.runbook = { front: { title: `Restore ${title}`, scenario, pace: 'lines', draft: undefined }, body: [introduction, '## Restore', ...inPlace] };
 }

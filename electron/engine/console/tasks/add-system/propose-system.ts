@@ -41,11 +41,15 @@ function originOf({ kind, repo_digests: [digest] }: SnapshotImage, name: string)
 /** A job's own backup folder is where the backups go, so restoring it would write over them. */
 function proposeExclusions({ data, workloads }: Deployment): Record<string, string> {
   const isJob = (name: string): boolean => workloads.some((one) => one.name === name && one.role === 'job');
+  const logs = data.filter(({ kind, name }) => kind !== 'database' && /^\/var\/log\/|(?:^|[-_/])logs?$/u.test(name));
   const outputs = data.filter(
     ({ kind, name, workloads: users }) =>
       kind !== 'database' && users.length > 0 && users.every(isJob) && /(?<![a-z])(?:backups?|dumps?)(?![a-z])/iu.test(name),
   );
-  return Object.fromEntries(outputs.map(({ id }) => [id, 'Output of a backup job']));
+  return Object.fromEntries([
+    ...logs.map(({ id }) => [id, 'Log files'] as const),
+    ...outputs.map(({ id }) => [id, 'Output of a backup job'] as const),
+  ]);
 }
 
 export function proposeSettings(scan: Scan, offers: Offers, health: Pick<AddSettings, 'url' | 'text'>): AddSettings {
@@ -64,6 +68,19 @@ export function proposeSettings(scan: Scan, offers: Offers, health: Pick<AddSett
     accepts_unverified_text: false,
     rto: targets?.rto ?? usual.rto,
     rpo: targets?.rpo ?? usual.rpo,
+  };
+}
+
+/** Takes from a newer proposal whatever the person has not changed since the older one. */
+export function withNewProposal(settings: AddSettings, before: AddSettings, after: AddSettings): AddSettings {
+  const isHealthUntouched = settings.url === before.url && settings.text === before.text;
+  const found = Object.entries(after.covers).filter(([id]) => !Object.hasOwn(settings.exclude, id));
+  const chosen = Object.entries(settings.covers).filter(([id, choice]) => before.covers[id] !== choice);
+  return {
+    ...settings,
+    ...(isHealthUntouched ? { url: after.url, text: after.text } : {}),
+    rpo: settings.rpo === before.rpo ? after.rpo : settings.rpo,
+    covers: Object.fromEntries([...found, ...chosen]),
   };
 }
 
@@ -88,6 +105,5 @@ export function describeScan(scan: Scan, offers: Offers, health: ProposedHealthC
     files: files.filter(({ kind }) => kind === 'file').length,
     gaps: deployment.gaps.map(({ text }) => text),
     health_note: health.note,
-    settings: proposeSettings(scan, offers, health),
   } satisfies Partial<SystemProposal>;
 }

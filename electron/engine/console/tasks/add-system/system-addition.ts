@@ -1,5 +1,5 @@
 /** Adds a system from a scan of production: proposal, confirmation, then saving. The terminal and the window share it. */
-import { type AddedSystem, type AddSettings, neededData, settingsProblem, type SystemProposal } from '../../../../contract/add-system.ts';
+import { type AddedSystem, type AddSettings, neededData, settingsProblem, type SystemProposal, withCover } from '../../../../contract/add-system.ts';
 import { EngineError } from '../../../../contract/errors.ts';
 import type { BackupSource } from '../../../../contract/prove.ts';
 import { freeBytes } from '../../../base/files/file-access.ts';
@@ -16,33 +16,38 @@ import { rehearseSaved } from '../../../system/plan/rehearse-saved.ts';
 import { withLiveSite } from '../../../system/sources/live-site.ts';
 import type { DataFolder } from '../../data-folder/open-data-folder.ts';
 import { type BackupSearch, FoundBackups, listLikelyBackups } from './found-backups.ts';
-import { chosenOffers, describeScan, listData, type Offers } from './propose-system.ts';
+import { chosenOffers, describeScan, listData, type Offers, proposeSettings, withNewProposal } from './propose-system.ts';
 import { checkSystem, saveSystem } from './save-system.ts';
 import { report, type Scan } from './scan-production.ts';
 
 const SHORTEST_TYPED_TEXT = 4;
 
 export class SystemAddition {
+  /** What the user has chosen so far. Finding backups updates the settings that they have not changed. */
+  settings: AddSettings;
+  #proposed: AddSettings;
   readonly #folder: DataFolder;
   readonly #scan: Scan;
   readonly #backups: FoundBackups;
   readonly #known: BackupSource[];
   #offers: Offers = new Map();
-  #health: ProposedHealthCheck;
+  #health: ProposedHealthCheck = { url: '', text: '', note: '' };
   #typed: Record<string, string> = {};
 
-  /** @param earlier After a rescan, the addition whose tested backups are kept. */
+  /** @param earlier After a rescan, the addition whose settings and tested backups are kept. */
   constructor(folder: DataFolder, scan: Scan, earlier?: SystemAddition) {
     this.#folder = folder;
     this.#scan = scan;
     this.#backups = earlier === undefined ? new FoundBackups(folder) : earlier.#backups;
     this.#known = listLikelyBackups(folder, scan);
-    this.#health = { url: '', text: '', note: '' };
+    this.#proposed = earlier === undefined ? proposeSettings(scan, this.#offers, this.#health) : earlier.#proposed;
+    this.settings = earlier?.settings ?? this.#proposed;
   }
 
   proposal(): SystemProposal {
     return {
       ...describeScan(this.#scan, this.#offers, this.#health),
+      settings: this.#proposed,
       backups: this.#backups.list(),
       known_backups: this.#known.map(({ at }) => at),
       free_bytes: freeBytes(this.#folder.dataDir),
@@ -72,6 +77,17 @@ export class SystemAddition {
     return patterns;
   }
 
+  /** @throws EngineError `refused` if no verified backup at the location can hold the item. */
+  async cover(id: string, source: BackupSource, search: BackupSearch): Promise<void> {
+    const found = await this.addBackups([source], search);
+    const offer = this.#offers.get(id)?.find(({ backup }) => found.includes(backup));
+    if (offer !== undefined) return void (this.settings = withCover(this.settings, id, { choice: offer.id }));
+    const failed = this.#backups.list().find((one) => one.problem !== null && found.includes(one.source.at));
+    throw new EngineError('refused', `No verified backup at ${source.at} contains the data of ${id}.`, {
+      hint: failed?.problem ?? 'Check the path, and what the backup job includes.',
+    });
+  }
+
   #openItems() {
     const { existing, reading: { deployment } } = this.#scan;
     const restored = listRestores(existing, deployment).map(({ item }) => item);
@@ -79,23 +95,31 @@ export class SystemAddition {
   }
 
   async #update(search: BackupSearch): Promise<void> {
-    const { reading, samples, access, existing } = this.#scan;
-    const { deployment } = reading;
+    const { reading: { deployment }, samples } = this.#scan;
     const verified = this.#backups.verified();
     this.#offers = new Map(this.#openItems().map((item) => [item.id, offerBackups(item, { deployment, samples }, verified)]));
+    this.#health = await this.#proposeHealthCheck(search);
+    const proposed = proposeSettings(this.#scan, this.#offers, this.#health);
+    this.settings = withNewProposal(this.settings, this.#proposed, proposed);
+    this.#proposed = proposed;
+  }
+
+  async #proposeHealthCheck(search: BackupSearch): Promise<ProposedHealthCheck> {
+    const { reading, access, existing } = this.#scan;
     const own = healthSettingsOf(existing?.definition.works);
-    if (own !== null) return void (this.#health = { ...own, note: 'The system already has this health check.' });
+    if (own !== null) return { ...own, note: 'The system already has this health check.' };
     const covers = proposeCovers(this.#offers);
     const used = [...this.#offers].flatMap(([item, all]) => all.find(({ id }) => id === covers[item]) ?? all.slice(0, 1));
     const evidence = { origins: proposeOrigins(reading), config: configText(reading), ...textsOf(used) };
     report(search, 'Looking for a health check');
-    this.#health = await withLiveSite(used.length === 0 ? null : access, deployment, search.signal, (readPage) =>
+    return withLiveSite(used.length === 0 ? null : access, reading.deployment, search.signal, (readPage) =>
       proposeHealthCheck({ ...evidence, readPage }),
     );
   }
 
   /** Returns why the health check would not show that the restored data works, or null if it would. */
-  async healthProblem(settings: AddSettings, search: BackupSearch): Promise<string | null> {
+  async healthProblem(search: BackupSearch): Promise<string | null> {
+    const { settings } = this;
     const { url, text } = settings;
     const { access, reading, existing } = this.#scan;
     const own = healthSettingsOf(existing?.definition.works);
@@ -124,11 +148,11 @@ export class SystemAddition {
    * Either the system is added completely, or nothing is changed. Cancelling during the checks only skips those.
    * @throws EngineError, with the reason `unverified-text` if the health check needs the user's consent.
    */
-  async add(settings: AddSettings, search: BackupSearch): Promise<AddedSystem> {
-    const proposal = this.proposal();
+  async add(search: BackupSearch): Promise<AddedSystem> {
+    const [{ settings }, proposal] = [this, this.proposal()];
     const problem = settingsProblem(proposal, settings);
     if (problem !== null) throw new EngineError('usage', 'A setting is invalid, so nothing was added.', { hint: problem });
-    const doubt = settings.accepts_unverified_text ? null : await this.healthProblem(settings, search);
+    const doubt = settings.accepts_unverified_text ? null : await this.healthProblem(search);
     if (doubt !== null)
       throw new EngineError('refused', doubt, {
         reason: 'unverified-text',

@@ -1,0 +1,44 @@
+/** RPC methods for adding a system. Slow calls return immediately, and `add.changed` signals when to fetch the view. */
+import { z } from 'zod';
+import { AddedSystem, AddSettings, ScanRequest, SystemProposal } from './add-system.ts';
+import { ErrorEnvelope } from './errors.ts';
+import { Fingerprint, HostKey } from './host-key.ts';
+import { none, Typed } from './method-shapes.ts';
+import { BackupSource, ProofProgress } from './prove.ts';
+
+/** The window adds one system at a time. The engine holds its state, so that leaving the screen loses nothing. */
+export const AddView = z.object({
+  request: ScanRequest.nullable(),
+  by: z.string(),
+  work: ProofProgress.pick({ doing: true, done_bytes: true, total_bytes: true }).nullable(),
+  error: ErrorEnvelope.nullable(),
+  /** What the last scan needs answered. */
+  host_key: HostKey.nullable(),
+  candidates: z.array(z.object({ kind: z.enum(['compose', 'systemd']), name: z.string(), detail: z.string() })),
+  proposal: SystemProposal.nullable(),
+  settings: AddSettings.nullable(),
+  added: AddedSystem.nullable(),
+  is_signed: z.boolean(),
+});
+export type AddView = z.infer<typeof AddView>;
+
+export const ADD_SYSTEM_METHODS = {
+  'add.view': { params: none, result: AddView },
+  /** Scanning the same source again keeps the settings and the tested backups. */
+  'add.scan': {
+    params: z.strictObject({ request: ScanRequest, by: z.string().trim().min(1), trust: Fingerprint.optional() }),
+    result: none,
+  },
+  'add.edit': { params: z.strictObject({ settings: AddSettings }), result: none },
+  /** Without a source, it uses the backups that were tested before. `item` is the data that the backup must cover. */
+  'add.backups': {
+    params: z.strictObject({ source: BackupSource.nullable(), item: z.string().optional(), passphrase: Typed.optional() }),
+    result: none,
+  },
+  /** Saves the system, runs its checks and rehearses it. */
+  'add.confirm': { params: z.strictObject({ settings: AddSettings }), result: none },
+  'add.sign': { params: none, result: none },
+  'add.cancel': { params: none, result: none },
+  /** Forgets everything that was read and entered. */
+  'add.close': { params: none, result: none },
+} as const;
