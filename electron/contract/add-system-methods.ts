@@ -32,7 +32,11 @@ export const ADD_SYSTEM_METHODS = {
   'add.edit': { params: z.strictObject({ settings: AddSettings }), result: none },
   /** Without a source, it uses the backups that were tested before. `item` is the data that the backup must cover. */
   'add.backups': {
-    params: z.strictObject({ source: BackupSource.nullable(), item: z.string().optional(), passphrase: Typed.optional() }),
+    params: z.strictObject({
+      source: BackupSource.nullable(),
+      item: z.string().optional(),
+      passphrase: Typed.optional(),
+    }),
     result: none,
   },
   /** Saves the system, runs its checks and rehearses it. */

@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { BackupSource, RecognisedBackup } from './prove.ts';
 import { Workload } from './snapshot.ts';
-import { answerProblem } from './system-answers.ts';
+import { answerProblem, parseLogin } from './system-answers.ts';
 import { MasterKey } from './system.ts';
 import { pluralize } from './wording.ts';
 
@@ -147,7 +147,8 @@ export function uncoveredData(proposal: SystemProposal, settings: AddSettings): 
 
 /** Gives the item a backup or a reason, never both. */
 export function withCover(settings: AddSettings, id: string, cover: { choice: string } | { reason: string }) {
-  const without = (all: Record<string, string>) => Object.fromEntries(Object.entries(all).filter(([key]) => key !== id));
+  const without = (all: Record<string, string>) =>
+    Object.fromEntries(Object.entries(all).filter(([key]) => key !== id));
   const [covers, exclude] = [without(settings.covers), without(settings.exclude)];
   return 'choice' in cover
     ? { ...settings, exclude, covers: { ...covers, [id]: cover.choice } }
@@ -170,9 +171,8 @@ export function describeCopy(proposal: SystemProposal, { exclude }: AddSettings)
 }
 
 export function urlProblem(url: string): string | null {
-  return url === '' || (/^https?:\/\/[^\s/@]+(?:\/\S*)?$/u.test(url) && URL.canParse(url))
-    ? null
-    : 'Enter an http or https URL without credentials or spaces.';
+  const host = /^https?:\/\/([^\s/@]+)(?:\/\S*)?$/u.exec(url)?.[1] ?? '';
+  return url === '' || parseLogin(host) !== null ? null : 'Enter an http or https URL without credentials or spaces.';
 }
 
 /** Returns the first problem that can be seen without the engine, or null. */
@@ -198,10 +198,16 @@ export function settingsProblem(proposal: SystemProposal, settings: AddSettings)
 
 export const hasSearched = ({ backups, change }: SystemProposal): boolean => backups.length > 0 || change === 'extend';
 
-export function describeFindings(proposal: SystemProposal, settings: AddSettings): { headline: string; detail: string } {
+export function describeFindings(
+  proposal: SystemProposal,
+  settings: AddSettings,
+): { headline: string; detail: string } {
   const { services, host, title } = proposal;
   const open = uncoveredData(proposal, settings).length;
-  const [found, uncovered] = [pluralize(services.length, 'service', 'services'), pluralize(open, 'data item is', 'data items are')];
+  const [found, uncovered] = [
+    pluralize(services.length, 'service', 'services'),
+    pluralize(open, 'data item is', 'data items are'),
+  ];
   return {
     headline: `Found ${found}.${open === 0 ? '' : hasSearched(proposal) ? ` ${uncovered} not backed up.` : ' No backups are selected yet.'}`,
     detail:
@@ -211,7 +217,11 @@ export function describeFindings(proposal: SystemProposal, settings: AddSettings
   };
 }
 
-export function describeCertificate({ names, expires_at: end, key_matches }: SystemProposal['certificates'][number]): string {
+export function describeCertificate({
+  names,
+  expires_at: end,
+  key_matches,
+}: SystemProposal['certificates'][number]): string {
   const key = key_matches ? 'The private key matches' : 'No matching private key was found';
   return `${names.join(', ') || 'No host name'}. Expires ${end.slice(0, 10)}. ${key}.`;
 }

@@ -18,7 +18,8 @@ import { labelOfData, printProposal, SETTING_LABELS, type SettingLabel } from '.
 
 const anything = (): null => null;
 
-const locationOf = ({ session }: Dialog, typed: string): string => (typed.includes('://') ? typed : session.typedPath(typed));
+const locationOf = ({ session }: Dialog, typed: string): string =>
+  typed.includes('://') ? typed : session.typedPath(typed);
 
 export async function askBackups(dialog: Dialog, draft: Draft): Promise<void> {
   const known = draft.proposal.known_backups;
@@ -51,11 +52,14 @@ function askCover(dialog: Dialog, draft: Draft, { id, choices }: ProposedData): 
   const ways = `${choices.length > 0 ? 'a number, ' : ''}the path of its backup, or a reason to exclude it`;
   return untilAccepted(dialog.session, async () => {
     const isValid = (text: string): boolean => text === '' || /\p{L}{3}|\//u.test(text) || Number(text) - 1 in choices;
-    const typed = await dialog.askValue(`Enter ${ways} (Enter to skip)`, '', (text) => (isValid(text) ? null : `Enter ${ways}.`));
+    const typed = await dialog.askValue(`Enter ${ways} (Enter to skip)`, '', (text) =>
+      isValid(text) ? null : `Enter ${ways}.`,
+    );
     const choice = choices[Number(typed) - 1];
     if (typed === '') return;
     if (choice !== undefined) draft.settings = withCover(draft.settings, id, { choice: choice.id });
-    else if (/^\S*\/\S*$|^[/~]/u.test(typed) || existsSync(locationOf(dialog, typed))) await draft.cover(id, locationOf(dialog, typed));
+    else if (/^\S*\/\S*$|^[/~]/u.test(typed) || existsSync(locationOf(dialog, typed)))
+      await draft.cover(id, locationOf(dialog, typed));
     else draft.settings = withCover(draft.settings, id, { reason: typed });
   });
 }
@@ -82,7 +86,10 @@ const EDITORS: Record<SettingLabel, (dialog: Dialog, draft: Draft) => Promise<vo
   async Services(dialog, draft) {
     const all = draft.proposal.services.map(({ name }) => name);
     const now = all.filter((name) => !(name in draft.settings.exclude));
-    const kept = readServices(draft.proposal, await dialog.askValue('Services of the system', now.join(', '), anything));
+    const kept = readServices(
+      draft.proposal,
+      await dialog.askValue('Services of the system', now.join(', '), anything),
+    );
     const left = all.filter((name) => !kept.includes(name)).map((name) => [name, NOT_PART_OF_SYSTEM] as const);
     const others = Object.entries(draft.settings.exclude).filter(([name]) => !kept.includes(name));
     draft.settings = { ...draft.settings, exclude: Object.fromEntries([...left, ...others]) };
@@ -99,7 +106,8 @@ const EDITORS: Record<SettingLabel, (dialog: Dialog, draft: Draft) => Promise<vo
     const typed = await dialog.askValue('The secret that encrypts the data, or why there is none', '', (text) =>
       text === '' || names.includes(text) || text.includes(' ') ? null : 'Enter one of the secrets, or a sentence.',
     );
-    if (typed !== '') draft.settings = { ...draft.settings, master_key: names.includes(typed) ? { secret: typed } : { none: typed } };
+    if (typed !== '')
+      draft.settings = { ...draft.settings, master_key: names.includes(typed) ? { secret: typed } : { none: typed } };
   },
   async TLS(dialog, draft) {
     const reason = await dialog.askValue('Why the system needs no certificate', draft.settings.no_tls, anything);
@@ -107,13 +115,19 @@ const EDITORS: Record<SettingLabel, (dialog: Dialog, draft: Draft) => Promise<vo
   },
   'Health check': askHealthCheck,
   async Paused(dialog, draft) {
-    const typed = await dialog.askValue('Services that stay stopped ("-" for none)', draft.settings.paused.join(', '), anything);
+    const typed = await dialog.askValue(
+      'Services that stay stopped ("-" for none)',
+      draft.settings.paused.join(', '),
+      anything,
+    );
     draft.settings = { ...draft.settings, paused: readServices(draft.proposal, typed) };
   },
   async 'RTO and RPO'(dialog, draft) {
     for (const field of ['rto', 'rpo'] as const) {
       dialog.say(SYSTEM_QUESTIONS[field].hint);
-      const typed = await dialog.askValue(SYSTEM_QUESTIONS[field].label, draft.settings[field], (text) => answerProblem(field, text));
+      const typed = await dialog.askValue(SYSTEM_QUESTIONS[field].label, draft.settings[field], (text) =>
+        answerProblem(field, text),
+      );
       draft.settings = { ...draft.settings, [field]: typed };
     }
   },
@@ -126,11 +140,13 @@ const EDITORS: Record<SettingLabel, (dialog: Dialog, draft: Draft) => Promise<vo
 
 /** @throws QuestionCancelled if the user quits. */
 export async function confirmSettings(dialog: Dialog, draft: Draft, isShown: boolean): Promise<void> {
-  for (let isPrinted = isShown; ; ) {
+  for (let isPrinted = isShown; ;) {
     if (!isPrinted) printProposal(dialog.session.terminal, draft.proposal, draft.settings);
     await dialog.discardTypedLines();
     const action = draft.proposal.change === 'new' ? 'add' : 'update';
-    const typed = await dialog.ask(`Press Enter to ${action} ${draft.settings.name}, type a number to change a setting, or q to quit: `);
+    const typed = await dialog.ask(
+      `Press Enter to ${action} ${draft.settings.name}, type a number to change a setting, or q to quit: `,
+    );
     if (/^(?:y|yes|)$/iu.test(typed)) return;
     if (/^(?:q|quit|n|no)$/iu.test(typed)) throw new QuestionCancelled('declined');
     const label = SETTING_LABELS[Number(typed) - 1];

@@ -5,7 +5,7 @@ import { describeHostKey, type HostKey, hostKeyAdvice } from '../../contract/hos
 import { splitList } from '../../contract/system-answers.ts';
 import { type Scan, scanProduction } from '../../engine/console/tasks/add-system/scan-production.ts';
 import { acceptHostKey } from '../../engine/record/journal/host-keys.ts';
-import type { Candidate } from '../../engine/system/sources/discover.ts';
+import type { Candidate } from '../../engine/system/sources/candidate.ts';
 import { HostKeyError } from '../../engine/system/sources/host-access.ts';
 import { readNamedKeys } from '../accept-host-keys.ts';
 import type { Dialog } from '../prove/dialog.ts';
@@ -65,12 +65,15 @@ async function askCandidates(dialog: Dialog | null, candidates: readonly Candida
       hint: `Add one of: ${candidates.map(({ kind, name }) => `${kind === 'compose' ? '--project' : '--unit'} ${name}`).join(', ')}.`,
     });
   for (const [index, { kind, name, detail, isRunning }] of candidates.entries())
-    dialog.say(`  ${index + 1}  ${kind === 'compose' ? 'Compose project' : 'Service'} ${name}: ${detail}${isRunning ? '' : ' (stopped)'}`);
+    dialog.say(
+      `  ${index + 1}  ${kind === 'compose' ? 'Compose project' : 'Service'} ${name}: ${detail}${isRunning ? '' : ' (stopped)'}`,
+    );
   const read = (text: string) => splitList(text).map((word) => candidates[Number(word) - 1]);
   await dialog.discardTypedLines();
   const typed = await dialog.askValue('Which is the system? Enter one project, or one or more services', '', (text) => {
     const chosen = read(text);
-    const isValid = chosen.length > 0 && chosen.every((one) => one !== undefined && (chosen.length === 1 || one.kind === 'systemd'));
+    const isValid =
+      chosen.length > 0 && chosen.every((one) => one !== undefined && (chosen.length === 1 || one.kind === 'systemd'));
     return isValid ? null : `Enter a number from 1 to ${candidates.length}.`;
   });
   return read(typed).flatMap((one) => one?.name ?? []);

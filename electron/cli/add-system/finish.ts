@@ -17,26 +17,45 @@ async function sign({ session, options, dialog }: AddContext, added: AddedSystem
   return true;
 }
 
-export async function finishSystem(context: AddContext, draft: Draft, saved: AddedSystem, signal: AbortSignal): Promise<ExitStatus> {
+export async function finishSystem(
+  context: AddContext,
+  draft: Draft,
+  saved: AddedSystem,
+  signal: AbortSignal,
+): Promise<ExitStatus> {
   const { session, options, withProgress } = context;
   const { terminal, command } = session;
-  terminal.line('', `Stored snapshot ${saved.snapshot}, and saved ${joinWithAnd(saved.files.map(({ path }) => path))}.`);
+  terminal.line(
+    '',
+    `Stored snapshot ${saved.snapshot}, and saved ${joinWithAnd(saved.files.map(({ path }) => path))}.`,
+  );
   const signed = !signal.aborted && (await sign(context, saved));
   const mayRehearse = options.rehearse && !signal.aborted;
   const added = mayRehearse ? await withProgress((search) => draft.addition.rehearse(saved, search)) : saved;
   const { system, runbook, rehearsal } = added;
   const [row] = readHome(session.reader(), Date.now(), findExisting(session.writer(), system)?.runbooks ?? []).systems;
-  terminal.document({ ...added, signed, proposal: { ...draft.proposal, settings: draft.settings }, status: row ?? null });
+  terminal.document({
+    ...added,
+    signed,
+    proposal: { ...draft.proposal, settings: draft.settings },
+    status: row ?? null,
+  });
   if (rehearsal?.problem != null) terminal.line('', terminal.paint('amber', rehearsal.problem));
   terminal.line('');
   if (row !== undefined) printRow(terminal, row);
   const next = (what: string, ...words: string[]): void => terminal.line('', `${what}, run:`, `  ${command(words)}`);
-  if (rehearsal?.ok === false && rehearsal.run !== null) next('To see why the rehearsal stopped', 'status', rehearsal.run);
+  if (rehearsal?.ok === false && rehearsal.run !== null)
+    next('To see why the rehearsal stopped', 'status', rehearsal.run);
   if (rehearsal?.ok !== true) next('To rehearse the rebuild', 'rehearse', runbook);
   if (!signed)
-    terminal.line('', 'To sign the files after you have read them, run:', ...added.sign_paths.map((path) => `  ${command(['runbook', 'add', path, '--link', '--sign'])}`));
+    terminal.line(
+      '',
+      'To sign the files after you have read them, run:',
+      ...added.sign_paths.map((path) => `  ${command(['runbook', 'add', path, '--link', '--sign'])}`),
+    );
   if (draft.proposal.change !== 'extend') {
-    if (draft.proposal.host !== null) next('To refresh the snapshot every night with a read-only SSH key', 'system', 'access', system);
+    if (draft.proposal.host !== null)
+      next('To refresh the snapshot every night with a read-only SSH key', 'system', 'access', system);
     next('Snapshots cannot be opened without their key. To print key shares of it', ...SHARE_SNAPSHOT_KEY);
   }
   return row?.recoverable === 'no' || (rehearsal?.ok === false && rehearsal.run !== null) ? EXIT.bad : EXIT.good;

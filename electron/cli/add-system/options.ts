@@ -78,7 +78,10 @@ function unknownName(name: string, what: string, known: readonly string[]): Engi
 export function findData({ data }: SystemProposal, name: string, others: readonly string[] = []): string {
   const [item, second] = data.filter((one) => one.id === name || one.name === name);
   if (item !== undefined && second === undefined) return item.id;
-  throw unknownName(name, others.length > 0 ? 'service or data' : 'database, volume or folder', [...others, ...data.map(({ id }) => id)]);
+  throw unknownName(name, others.length > 0 ? 'service or data' : 'database, volume or folder', [
+    ...others,
+    ...data.map(({ id }) => id),
+  ]);
 }
 
 /** @throws EngineError `usage` */
@@ -91,8 +94,20 @@ export function readServices({ services }: SystemProposal, list: string): string
 
 /** @throws EngineError `usage` */
 export function withOptions(proposal: SystemProposal, proposed: AddSettings, options: AddOptions): AddSettings {
-  const { healthCheck: url = proposed.url, expect: text = proposed.text, rto = proposed.rto, rpo = proposed.rpo } = options;
-  let settings: AddSettings = { ...proposed, url, text, rto, rpo, accepts_unverified_text: options.acceptUnverifiedText === true };
+  const {
+    healthCheck: url = proposed.url,
+    expect: text = proposed.text,
+    rto = proposed.rto,
+    rpo = proposed.rpo,
+  } = options;
+  let settings: AddSettings = {
+    ...proposed,
+    url,
+    text,
+    rto,
+    rpo,
+    accepts_unverified_text: options.acceptUnverifiedText === true,
+  };
   if (options.paused !== undefined) settings.paused = readServices(proposal, options.paused);
   if (options.masterKey !== undefined) settings.master_key = { secret: options.masterKey };
   for (const [what, reason] of options.notNeeded.map((pair) => splitPair('--not-needed', pair))) {
@@ -116,9 +131,15 @@ export function optionsOf({ settings: proposed, data }: SystemProposal, settings
       const chosen = choices.find((choice) => choice.id === settings.covers[id] && choice.id !== proposed.covers[id]);
       return chosen === undefined ? [] : ['--backup-for', `${id}=${chosen.backup}`];
     }),
-    ...Object.entries(settings.exclude).flatMap(([name, why]) => (name in proposed.exclude ? [] : ['--exclude', `${name}=${why}`])),
+    ...Object.entries(settings.exclude).flatMap(([name, why]) =>
+      name in proposed.exclude ? [] : ['--exclude', `${name}=${why}`],
+    ),
     ...ifChanged('paused', '--paused', settings.paused.join(',')),
-    ...(key === null ? [] : 'none' in key ? ifChanged('master_key', '--not-needed', `master-key=${key.none}`) : ifChanged('master_key', '--master-key', key.secret)),
+    ...(key === null
+      ? []
+      : 'none' in key
+        ? ifChanged('master_key', '--not-needed', `master-key=${key.none}`)
+        : ifChanged('master_key', '--master-key', key.secret)),
     ...(settings.no_tls === '' ? [] : ifChanged('no_tls', '--not-needed', `tls=${settings.no_tls}`)),
     ...ifChanged('url', '--health-check', settings.url),
     ...ifChanged('text', '--expect', settings.text),

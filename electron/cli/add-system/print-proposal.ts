@@ -12,7 +12,16 @@ import {
 import { formatBytes, formatUtcDateTime } from '../../contract/wording.ts';
 import type { Terminal } from '../terminal.ts';
 
-export const SETTING_LABELS = ['Services', 'Data', 'Master key', 'TLS', 'Health check', 'Paused', 'RTO and RPO', 'Output folder'] as const;
+export const SETTING_LABELS = [
+  'Services',
+  'Data',
+  'Master key',
+  'TLS',
+  'Health check',
+  'Paused',
+  'RTO and RPO',
+  'Output folder',
+] as const;
 export type SettingLabel = (typeof SETTING_LABELS)[number];
 
 export const labelOfData = ({ type, name, size }: ProposedData): string =>
@@ -27,10 +36,16 @@ function describeData(terminal: Terminal, item: ProposedData, settings: AddSetti
       `${choice.is_match ? good : terminal.paint('amber', '?')} ${label}: ${choice.title}`,
       `    The backup of ${formatUtcDateTime(choice.made_at)} ${choice.evidence}.`,
     ];
-  return [reason === undefined ? terminal.paint('red', `✕ ${label}: not backed up`) : `- ${label}: excluded (${reason})`];
+  return [
+    reason === undefined ? terminal.paint('red', `✕ ${label}: not backed up`) : `- ${label}: excluded (${reason})`,
+  ];
 }
 
-function describeSettings(terminal: Terminal, proposal: SystemProposal, settings: AddSettings): Record<SettingLabel, string[]> {
+function describeSettings(
+  terminal: Terminal,
+  proposal: SystemProposal,
+  settings: AddSettings,
+): Record<SettingLabel, string[]> {
   const { services, certificates, health_note: note, settings: proposed } = proposal;
   const { master_key: key, url, text, exclude } = settings;
   const width = Math.max(...services.map(({ name }) => name.length));
@@ -41,13 +56,27 @@ function describeSettings(terminal: Terminal, proposal: SystemProposal, settings
       return `${name.padEnd(width)}  ${name in exclude ? 'excluded' : about}`;
     }),
     Data: neededData(proposal, settings).flatMap((item) => describeData(terminal, item, settings)),
-    'Master key': [key === null ? open('Not selected. Keys will be "Not checked".') : 'none' in key ? `Not needed (${key.none})` : key.secret],
-    TLS: settings.no_tls !== '' ? [`Not needed (${settings.no_tls})`] : certificates.length > 0 ? certificates.map(describeCertificate) : [open('No certificate was found. If none is needed, give the reason.')],
+    'Master key': [
+      key === null
+        ? open('Not selected. Keys will be "Not checked".')
+        : 'none' in key
+          ? `Not needed (${key.none})`
+          : key.secret,
+    ],
+    TLS:
+      settings.no_tls !== ''
+        ? [`Not needed (${settings.no_tls})`]
+        : certificates.length > 0
+          ? certificates.map(describeCertificate)
+          : [open('No certificate was found. If none is needed, give the reason.')],
     'Health check': [
       text === '' ? open(`${url || 'No URL'}, without expected text`) : `${url} must contain "${text}"`,
       ...(url === proposed.url && text === proposed.text ? [note] : []),
     ],
-    Paused: settings.paused.length === 0 ? [] : [`${settings.paused.join(', ')} (stopped after a rebuild until you release them)`],
+    Paused:
+      settings.paused.length === 0
+        ? []
+        : [`${settings.paused.join(', ')} (stopped after a rebuild until you release them)`],
     'RTO and RPO': [`${settings.rto} recovery time objective, ${settings.rpo} recovery point objective`],
     'Output folder': [settings.into],
   };
@@ -61,7 +90,9 @@ export function printProposal(terminal: Terminal, proposal: SystemProposal, sett
     const [first = 'None', ...rest] = described[label];
     terminal.line(`${index + 1}  ${label.padEnd(15)}${first}`, ...rest.map((line) => `${' '.repeat(18)}${line}`));
   }
-  const problems = proposal.backups.flatMap(({ name, problem }) => (problem === null ? [] : `Backup ${name} cannot be used. ${problem}`));
+  const problems = proposal.backups.flatMap(({ name, problem }) =>
+    problem === null ? [] : `Backup ${name} cannot be used. ${problem}`,
+  );
   for (const problem of [...problems, ...proposal.gaps]) terminal.line('', terminal.paint('amber', problem));
   const { bytes, what } = describeCopy(proposal, settings);
   terminal.line(

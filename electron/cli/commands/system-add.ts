@@ -5,7 +5,13 @@ import type { ExitStatus } from '../../contract/exit-codes.ts';
 import { accountName } from '../../engine/base/platform/account-name.ts';
 import type { BackupSearch } from '../../engine/console/tasks/add-system/found-backups.ts';
 import { SystemAddition } from '../../engine/console/tasks/add-system/system-addition.ts';
-import { acceptsUnverified, askBackups, askHealthCheck, askOpenQuestions, confirmSettings } from '../add-system/ask-settings.ts';
+import {
+  acceptsUnverified,
+  askBackups,
+  askHealthCheck,
+  askOpenQuestions,
+  confirmSettings,
+} from '../add-system/ask-settings.ts';
 import { type AddContext, scanSource } from '../add-system/ask-source.ts';
 import { Draft, type WithProgress } from '../add-system/draft.ts';
 import { finishSystem } from '../add-system/finish.ts';
@@ -24,15 +30,22 @@ export function systemAddCommand(): CliCommand {
   return withAddOptions(new CliCommand('add'))
     .description('add a system by reading its server or Compose file, or add a backup to one')
     .argument('<system>', 'name of a new system, or of one to upgrade or extend')
-    .note('Production is only read. Without a terminal and without --yes, the proposal is printed and nothing is added.')
+    .note(
+      'Production is only read. Without a terminal and without --yes, the proposal is printed and nothing is added.',
+    )
     .example('blackstart system add shop --from ssh://root@shop.example.com --backups /mnt/nas/shop')
     .handle((session, name: string, options: AddOptions) => {
       if (!/^\s*\P{L}*[a-z]/iu.test(name.normalize('NFKD')))
-        throw new EngineError('usage', 'The system name must contain a letter from A to Z.', { hint: 'Use a name such as shop.' });
+        throw new EngineError('usage', 'The system name must contain a letter from A to Z.', {
+          hint: 'Use a name such as shop.',
+        });
       for (const flag of ['exclude', 'backupFor', 'notNeeded'] as const)
-        for (const pair of options[flag]) splitPair(`--${flag.replace(/[A-Z]/u, (letter) => `-${letter.toLowerCase()}`)}`, pair);
+        for (const pair of options[flag])
+          splitPair(`--${flag.replace(/[A-Z]/u, (letter) => `-${letter.toLowerCase()}`)}`, pair);
       session.shareFolder();
-      return interruptible(['SIGINT', 'SIGTERM', 'SIGHUP'], (signal) => addSystem(contextOf(session, options, signal), name, signal));
+      return interruptible(['SIGINT', 'SIGTERM', 'SIGHUP'], (signal) =>
+        addSystem(contextOf(session, options, signal), name, signal),
+      );
     });
 }
 
@@ -64,9 +77,12 @@ async function addSystem(context: AddContext, name: string, signal: AbortSignal)
     return await finishSystem(context, draft, added, signal);
   } catch (thrown) {
     if (added !== undefined) throw thrown;
-    if (draft !== undefined && context.dialog !== null && options.yes !== true) printAnswers(session, name, options, draft);
+    if (draft !== undefined && context.dialog !== null && options.yes !== true)
+      printAnswers(session, name, options, draft);
     if (!signal.aborted && !(thrown instanceof QuestionCancelled)) throw thrown;
-    throw new EngineError('waiting', 'The command was cancelled, and nothing was added.', { hint: 'Run it again to add the system.' });
+    throw new EngineError('waiting', 'The command was cancelled, and nothing was added.', {
+      hint: 'Run it again to add the system.',
+    });
   } finally {
     addition?.forget();
   }
@@ -76,9 +92,12 @@ async function fillDraft({ options, dialog }: AddContext, draft: Draft): Promise
   const asker = options.yes === true ? null : dialog;
   // The options are checked before the slow restore tests, and applied again over what those propose.
   draft.settings = withOptions(draft.proposal, draft.settings, options);
-  const pairs = options.backupFor.map((pair) => splitPair('--backup-for', pair)).map(([data, path]) => [findData(draft.proposal, data), path] as const);
+  const pairs = options.backupFor
+    .map((pair) => splitPair('--backup-for', pair))
+    .map(([data, path]) => [findData(draft.proposal, data), path] as const);
   const problem = settingsProblem(draft.proposal, { ...draft.settings, text: '' });
-  if (problem !== null) throw new EngineError('usage', 'An option is invalid, so nothing was added.', { hint: problem });
+  if (problem !== null)
+    throw new EngineError('usage', 'An option is invalid, so nothing was added.', { hint: problem });
   if (options.backups !== undefined) await draft.search(options.backups);
   else if (pairs.length === 0 && uncoveredData(draft.proposal, draft.settings).length > 0)
     await (asker === null ? draft.search([]) : askBackups(asker, draft));
@@ -87,15 +106,21 @@ async function fillDraft({ options, dialog }: AddContext, draft: Draft): Promise
   if (asker !== null) await askOpenQuestions(asker, draft);
 }
 
-async function confirmAndAdd({ session, options, dialog }: AddContext, draft: Draft, signal: AbortSignal): Promise<AddedSystem> {
+async function confirmAndAdd(
+  { session, options, dialog }: AddContext,
+  draft: Draft,
+  signal: AbortSignal,
+): Promise<AddedSystem> {
   const add = (): Promise<AddedSystem> => draft.withProgress((search) => draft.addition.add(search));
   if (dialog === null || options.yes === true) {
     printProposal(session.terminal, draft.proposal, draft.settings);
     if (options.yes === true) return add().catch(withFlagHint);
     session.terminal.document({ proposal: { ...draft.proposal, settings: draft.settings } });
-    throw new EngineError('waiting', 'Nothing was added, because the proposal is not confirmed.', { hint: 'Add --yes to accept it.' });
+    throw new EngineError('waiting', 'Nothing was added, because the proposal is not confirmed.', {
+      hint: 'Add --yes to accept it.',
+    });
   }
-  for (let isShown = false; ; ) {
+  for (let isShown = false; ;) {
     await confirmSettings(dialog, draft, isShown);
     try {
       return await add();

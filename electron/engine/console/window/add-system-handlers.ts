@@ -41,7 +41,8 @@ export class AddSystemHandlers {
     'add.view': () => ({ ...this.#view, settings: this.#view.proposal && (this.#addition?.settings ?? null) }),
     'add.scan': ({ request, by, trust }) => {
       const { host_key: key } = this.#view;
-      if (key !== null && key.fingerprint === trust) acceptHostKey(this.#folder.journal, key, { by, unattended: false });
+      if (key !== null && key.fingerprint === trust)
+        acceptHostKey(this.#folder.journal, key, { by, unattended: false });
       return this.#start({ by, host_key: null, candidates: [] }, (search) => this.#scan(request, search));
     },
     'add.edit': ({ settings }) => {
@@ -127,7 +128,9 @@ export class AddSystemHandlers {
 
   #start(change: Partial<AddView>, task: (search: BackupSearch) => Promise<void>): Record<string, never> {
     if (this.#view.work !== null)
-      throw new EngineError('refused', 'A system is still being added.', { hint: 'Wait for it to finish, or cancel it.' });
+      throw new EngineError('refused', 'A system is still being added.', {
+        hint: 'Wait for it to finish, or cancel it.',
+      });
     this.#stop = new AbortController();
     const { signal } = this.#stop;
     this.#update({ ...change, error: null, work: { doing: 'Starting', done_bytes: null, total_bytes: null } });
@@ -140,7 +143,10 @@ export class AddSystemHandlers {
         else if (!signal.aborted) this.#update({ error: toEnvelope(thrown) });
       })
       .finally(() => {
-        this.#update({ work: null, ...(this.#view.added === null && { proposal: this.#addition?.proposal() ?? null }) });
+        this.#update({
+          work: null,
+          ...(this.#view.added === null && { proposal: this.#addition?.proposal() ?? null }),
+        });
         this.#publisher.emitWithHomeChange({ event: 'add.changed' });
       });
     return {};
@@ -148,7 +154,8 @@ export class AddSystemHandlers {
 
   #update(change: Partial<AddView>): void {
     this.#view = { ...this.#view, ...change };
-    this.#timer ??= setTimeout(() => {
+    if (this.#timer !== undefined) return;
+    this.#timer = setTimeout(() => {
       this.#timer = undefined;
       this.#publisher.emit({ event: 'add.changed' });
     }, PROGRESS_INTERVAL_MS).unref();

@@ -47,7 +47,13 @@ export function listRestores(existing: OwnSystemFile | null, deployment: Deploym
   const { snapshot, places } = existing?.definition ?? {};
   if (snapshot === undefined) return [];
   const restores = deployment.data.map(({ id }) => ({ item: id, backup: '' }));
-  const { placeOfItem } = planRebuild({ deployment, host: snapshot.on, restores, hasHealthCheck: true, existing: places });
+  const { placeOfItem } = planRebuild({
+    deployment,
+    host: snapshot.on,
+    restores,
+    hasHealthCheck: true,
+    existing: places,
+  });
   return (findRebuild(existing)?.steps ?? []).flatMap(({ written: step }) => {
     if (step?.kind !== 'restore') return [];
     const [item] = Object.entries(placeOfItem).find(([, place]) => place === step.on) ?? [];
@@ -56,7 +62,10 @@ export function listRestores(existing: OwnSystemFile | null, deployment: Deploym
 }
 
 /** @returns The plans in the order in which they must be saved. The first is the rebuild, and has the system file. */
-export function planAddedSystem(request: AddedSystemRequest): { plans: [SystemPlan, ...SystemPlan[]]; backups: PlannedBackup[] } {
+export function planAddedSystem(request: AddedSystemRequest): {
+  plans: [SystemPlan, ...SystemPlan[]];
+  backups: PlannedBackup[];
+} {
   const { system, systemPath, existing, deployment, settings } = request;
   const plan = openRunbook(request, `${system}-rebuild`, rebuildPathOf(systemPath, system), findRebuild(existing));
   const host = findHost(existing?.definition, request.host) ?? plan.add('places', 'server', request.host);
@@ -74,13 +83,24 @@ export function planAddedSystem(request: AddedSystemRequest): { plans: [SystemPl
   const own = existing?.runbooks.find(({ front }) => front.id === `${system}-restore`);
   if (added.length === 0 || (existing !== null && existing.definition.snapshot === undefined))
     return { plans: [plan], backups };
-  const inPlace = openRunbook(request, `${system}-restore`, join(dirname(systemPath), `${system}${RUNBOOK_SUFFIX}`), own);
-  for (const [file, text] of writePlan(plan).beside) for (const files of [inPlace.beside, inPlace.saved]) files.set(file, text);
+  const inPlace = openRunbook(
+    request,
+    `${system}-restore`,
+    join(dirname(systemPath), `${system}${RUNBOOK_SUFFIX}`),
+    own,
+  );
+  for (const [file, text] of writePlan(plan).beside)
+    for (const files of [inPlace.beside, inPlace.saved]) files.set(file, text);
   fillInPlace(inPlace, title, before, after);
   return { plans: [plan, inPlace], backups };
 }
 
-function openRunbook({ system, systemPath, existing, author }: AddedSystemRequest, id: string, path: string, runbook?: Runbook) {
+function openRunbook(
+  { system, systemPath, existing, author }: AddedSystemRequest,
+  id: string,
+  path: string,
+  runbook?: Runbook,
+) {
   const files = { system, systemPath, id: runbook?.front.id ?? id, path: runbook?.path ?? path };
   return openPlan({ ...files, existing: existing && { definition: existing.definition, runbook } }, author);
 }
@@ -166,7 +186,10 @@ function fillRebuild(plan: SystemPlan, title: string, before: RebuildPlan, after
   if (typeof plan.runbook !== 'string' || plan.replaces === null) {
     const scenario = `The server of ${title} is lost. The backups and this laptop are available.`;
     const introduction = `Rebuilds ${title} on an empty host from its snapshot and its backups, which \`${basename(plan.systemFile)}\` defines.`;
-    plan.runbook = { front: { title: `Rebuild ${title}`, scenario, pace: 'lines', draft: undefined }, body: [escapeTemplate(introduction), ...bodyOf(after)] };
+    plan.runbook = {
+      front: { title: `Rebuild ${title}`, scenario, pace: 'lines', draft: undefined },
+      body: [escapeTemplate(introduction), ...bodyOf(after)],
+    };
   } else if (plan.runbook.includes(formatBody(bodyOf(before)))) {
     plan.runbook = plan.runbook.replace(formatBody(bodyOf(before)), () => formatBody(bodyOf(after)));
   } else {
@@ -185,5 +208,8 @@ function fillInPlace(plan: SystemPlan, title: string, before: RebuildPlan, { inP
   }
   const scenario = `${title} has lost its data. Its server and the backups are still available.`;
   const introduction = `This runbook only restores data. If the server was lost, use \`${plan.system}-rebuild\`.`;
-  plan.runbook = { front: { title: `Restore ${title}`, scenario, pace: 'lines', draft: undefined }, body: [introduction, '## Restore', ...inPlace] };
+  plan.runbook = {
+    front: { title: `Restore ${title}`, scenario, pace: 'lines', draft: undefined },
+    body: [introduction, '## Restore', ...inPlace],
+  };
 }

@@ -111,7 +111,11 @@ export function addBackup(
 }
 
 /** Each additional database in a dump gets its own backup entry. The tested checks only apply to the first one. */
-export function backupOfDatabase(plan: SystemPlan, { name, entry }: PlannedBackup, database: string | undefined): string {
+export function backupOfDatabase(
+  plan: SystemPlan,
+  { name, entry }: PlannedBackup,
+  database: string | undefined,
+): string {
   if (database === undefined || escapeTemplate(database) === entry.database) return name;
   const { at, endpoint, region, credentials, stanza, key, max_age } = entry;
   const other = { at, endpoint, region, credentials, stanza, key, database: escapeTemplate(database), max_age };

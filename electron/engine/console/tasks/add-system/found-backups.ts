@@ -9,7 +9,13 @@ import { FORMATS } from '../../../backup/formats/formats.ts';
 import { matchDatabase } from '../../../system/cover/match-data.ts';
 import { listKnownBackups } from '../../../system/cover/known-backups.ts';
 import { checkIdOfBackup } from '../../../system/definition/backups.ts';
-import { type BackupContents, collectContents, databasesIn, partOf, type TestedBackup } from '../../../system/plan/backup-contents.ts';
+import {
+  type BackupContents,
+  collectContents,
+  databasesIn,
+  partOf,
+  type TestedBackup,
+} from '../../../system/plan/backup-contents.ts';
 import { isInDatabase, isInFiles } from '../../../system/plan/health-check/backup-texts.ts';
 import { isInside, type OfferedBackup, plainTable } from '../../../system/plan/offer-backups.ts';
 import type { DataFolder } from '../../data-folder/open-data-folder.ts';
@@ -61,11 +67,14 @@ export class FoundBackups {
    * @throws EngineError if the location has no backup.
    */
   async search(given: BackupSource, search: BackupSearch): Promise<string[]> {
-    const { signal, unlock = async (source, passphrase, onRecognised) => {
-      const backup = await this.#folder.proofs.recognise(source, { passphrase, signal });
-      onRecognised(backup);
-      return { backup, passphrase };
-    } } = search;
+    const {
+      signal,
+      unlock = async (source, passphrase, onRecognised) => {
+        const backup = await this.#folder.proofs.recognise(source, { passphrase, signal });
+        onRecognised(backup);
+        return { backup, passphrase };
+      },
+    } = search;
     if (search.passphrase !== undefined) this.#passphrases.push(search.passphrase);
     const [sources, patterns] = [[given], new Array<string>()];
     for (const source of sources) {
@@ -84,7 +93,11 @@ export class FoundBackups {
         const backup = seen.at(-1);
         if (!(thrown instanceof EngineError) || (source === given && backup === undefined)) throw thrown;
         const found = { name: backup?.name ?? source.at, source: { ...source, at: backup?.pattern ?? source.at } };
-        this.#found.set(keyOf(found.source), { ...found, problem: describeError(thrown), needs: backup?.needs ?? null });
+        this.#found.set(keyOf(found.source), {
+          ...found,
+          problem: describeError(thrown),
+          needs: backup?.needs ?? null,
+        });
       }
     }
     return patterns;
@@ -121,7 +134,8 @@ export class FoundBackups {
     if (this.#found.get(keyOf(source))?.tested !== undefined) return;
     // A repository can be listed only after it is unlocked, and its series then have names of their own.
     this.#found.delete(keyOf({ at: pattern }));
-    if (needs !== null) return void this.#found.set(keyOf(source), { name, source, needs, problem: toSentence(summary) });
+    if (needs !== null)
+      return void this.#found.set(keyOf(source), { name, source, needs, problem: toSentence(summary) });
     const contents: BackupContents = { folders: [], databases: [] };
     const { proof } = await proveBackup(this.#folder, {
       ...{ backup, passphrase, by: search.by, signal: search.signal },
@@ -129,12 +143,18 @@ export class FoundBackups {
       onOpened: (opened) => collectContents(contents, opened),
     });
     search.signal.throwIfAborted();
-    const result = isProven(proof.outcome) ? { problem: null, tested: { ...contents, proof, passphrase } } : { problem: proof.summary };
+    const result = isProven(proof.outcome)
+      ? { problem: null, tested: { ...contents, proof, passphrase } }
+      : { problem: proof.summary };
     this.#found.set(keyOf(source), { name, source, needs, ...result });
   }
 
   /** Restores the backups again, because only a sample of their data was kept. */
-  async contains(text: string, offers: readonly OfferedBackup[], { by, signal, onProgress }: BackupSearch): Promise<boolean> {
+  async contains(
+    text: string,
+    offers: readonly OfferedBackup[],
+    { by, signal, onProgress }: BackupSearch,
+  ): Promise<boolean> {
     for (const [{ proof, passphrase }, own] of Map.groupBy(offers, ({ tested }) => tested)) {
       const results: boolean[] = [];
       const onOpened = async (opened: OpenedContent): Promise<void> => {
@@ -144,11 +164,15 @@ export class FoundBackups {
         for (const offer of own.filter(isUsed)) {
           if (files !== undefined) results.push(await isInFiles(text, files, at === offer.part ? offer.folder : ''));
           for (const { name, query } of dialect === undefined ? [] : databasesIn(opened))
-            if (dialect !== undefined && (offer.database ?? name) === name) results.push(await isInDatabase(text, dialect, query));
+            if (dialect !== undefined && (offer.database ?? name) === name)
+              results.push(await isInDatabase(text, dialect, query));
         }
       };
       const { proofs } = this.#folder;
-      const backup = await proofs.recognise({ ...proof.backup.source, at: proof.backup.pattern }, { passphrase, signal });
+      const backup = await proofs.recognise(
+        { ...proof.backup.source, at: proof.backup.pattern },
+        { passphrase, signal },
+      );
       await proofs.prove({ backup, passphrase, by, signal, onProgress, onOpened, against: 'nothing' });
       signal.throwIfAborted();
       if (results.includes(true)) return true;

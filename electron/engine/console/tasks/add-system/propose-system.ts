@@ -22,7 +22,9 @@ export const listData = (deployment: Deployment): DataItem[] =>
   findUncovered(deployment, [], []).toSorted((a, b) => Number(b.kind === 'database') - Number(a.kind === 'database'));
 
 export function chosenOffers(offers: Offers, covers: AddSettings['covers']): { item: string; offer: OfferedBackup }[] {
-  return [...offers].flatMap(([item, all]) => all.filter(({ id }) => id === covers[item]).map((offer) => ({ item, offer })));
+  return [...offers].flatMap(([item, all]) =>
+    all.filter(({ id }) => id === covers[item]).map((offer) => ({ item, offer })),
+  );
 }
 
 function typeOf(deployment: Deployment, item: DataItem): string {
@@ -44,7 +46,10 @@ function proposeExclusions({ data, workloads }: Deployment): Record<string, stri
   const logs = data.filter(({ kind, name }) => kind !== 'database' && /^\/var\/log\/|(?:^|[-_/])logs?$/u.test(name));
   const outputs = data.filter(
     ({ kind, name, workloads: users }) =>
-      kind !== 'database' && users.length > 0 && users.every(isJob) && /(?<![a-z])(?:backups?|dumps?)(?![a-z])/iu.test(name),
+      kind !== 'database' &&
+      users.length > 0 &&
+      users.every(isJob) &&
+      /(?<![a-z])(?:backups?|dumps?)(?![a-z])/iu.test(name),
   );
   return Object.fromEntries([
     ...logs.map(({ id }) => [id, 'Log files'] as const),
@@ -56,8 +61,13 @@ export function proposeSettings(scan: Scan, offers: Offers, health: Pick<AddSett
   const { reading, existing, source } = scan;
   const { snapshot, targets, title, master_key: key, not_needed: notNeeded } = existing?.definition ?? {};
   const jobs = reading.deployment.workloads.flatMap(({ name, role }) => (role === 'job' ? name : []));
-  const exclude = snapshot === undefined ? { ...proposeExclusions(reading.deployment), ...source.settings.exclude } : { ...snapshot.exclude };
-  const covers = Object.fromEntries(Object.entries(proposeCovers(offers)).filter(([id]) => snapshot !== undefined || !(id in exclude)));
+  const exclude =
+    snapshot === undefined
+      ? { ...proposeExclusions(reading.deployment), ...source.settings.exclude }
+      : { ...snapshot.exclude };
+  const covers = Object.fromEntries(
+    Object.entries(proposeCovers(offers)).filter(([id]) => snapshot !== undefined || !(id in exclude)),
+  );
   const usual = proposeAnswers(chosenOffers(offers, covers).map(({ offer }) => offer.tested.proof));
   return {
     ...{ name: title ?? capitalize(scan.name), into: scan.into, url: health.url, text: health.text, covers },
@@ -85,20 +95,36 @@ export function withNewProposal(settings: AddSettings, before: AddSettings, afte
 }
 
 export function describeScan(scan: Scan, offers: Offers, health: ProposedHealthCheck) {
-  const { reading: { deployment, values, files }, existing, source: { settings } } = scan;
+  const {
+    reading: { deployment, values, files },
+    existing,
+    source: { settings },
+  } = scan;
   const restores = listRestores(existing, deployment);
   return {
     change: existing === null ? 'new' : existing.definition.snapshot === undefined ? 'upgrade' : 'extend',
-    title: 'compose' in settings ? `Compose project ${settings.compose}` : `systemd service ${settings.systemd.join(', ')}`,
+    title:
+      'compose' in settings ? `Compose project ${settings.compose}` : `systemd service ${settings.systemd.join(', ')}`,
     host: deployment.host?.address ?? null,
     services: deployment.workloads.map(({ name, role, image }) => {
       const stored = deployment.images.find(({ id }) => id === image?.id);
-      return { name, role, image: image && stored ? { ...image, source: originOf(stored, image.name), size: stored.size } : null };
+      return {
+        name,
+        role,
+        image: image && stored ? { ...image, source: originOf(stored, image.name), size: stored.size } : null,
+      };
     }),
     data: listData(deployment).map((item) => ({
       ...{ id: item.id, name: item.name, type: typeOf(deployment, item), size: item.size, services: item.workloads },
       restored_from: restores.find((one) => one.item === item.id)?.backup ?? null,
-      choices: (offers.get(item.id) ?? []).map(({ id, backup, title, made_at, evidence, is_match }) => ({ id, backup, title, made_at, evidence, is_match })),
+      choices: (offers.get(item.id) ?? []).map(({ id, backup, title, made_at, evidence, is_match }) => ({
+        id,
+        backup,
+        title,
+        made_at,
+        evidence,
+        is_match,
+      })),
     })),
     secrets: Object.entries(values.secrets).map(([name, { found_in }]) => ({ name, found_in })),
     certificates: describeCertificates(deployment),

@@ -32,7 +32,10 @@ interface Confirmed extends Pick<AddedSystemRequest, 'covers'> {
 export async function saveSystem(folder: DataFolder, { scan, settings, covers }: Confirmed, work: BackupSearch) {
   const { by, signal } = work;
   const system = scan.existing?.definition.system ?? systemIdOf(settings.name);
-  const source = openSource(folder, { ...scan.source, settings: { ...scan.source.settings, exclude: settings.exclude } });
+  const source = openSource(folder, {
+    ...scan.source,
+    settings: { ...scan.source.settings, exclude: settings.exclude },
+  });
   const hasFewerServices = scan.reading.deployment.workloads.some(({ name }) => name in settings.exclude);
   const reading = hasFewerServices ? await source.read(signal) : scan.reading;
   // The files may be created or edited while the images are copied, so they are planned again under the lock.
@@ -96,24 +99,39 @@ function discardSnapshot({ journal, dataDir }: DataFolder, system: string, id: s
   removeSnapshots(new SnapshotStore(dataDir), system, [id]);
 }
 
-function describeAdded(folder: DataFolder, { system, id }: SystemPlan, systemPath: string, snapshot: string): AddedSystem {
+function describeAdded(
+  folder: DataFolder,
+  { system, id }: SystemPlan,
+  systemPath: string,
+  snapshot: string,
+): AddedSystem {
   const paths = findExisting(folder, system)?.runbooks.map(({ path }) => path) ?? [];
   const files = [systemPath, ...paths].map((path) => ({ path, text: readFileSync(path, 'utf8') }));
   const signed = new Set(paths.map((path) => signPathOf(folder, path)));
   return { system, runbook: id, snapshot, files, sign_paths: [...signed], rehearsal: null };
 }
 
-export async function checkSystem(folder: DataFolder, added: AddedSystem, typed: Record<string, string>, work: BackupSearch) {
+export async function checkSystem(
+  folder: DataFolder,
+  added: AddedSystem,
+  typed: Record<string, string>,
+  work: BackupSearch,
+) {
   const { signal } = work;
   const [secrets, snapshots] = [createSecretStore(), new SnapshotChecks(folder.dataDir)];
   for (const [name, value] of Object.entries(typed)) secrets.put(name, Buffer.from(value), 'prompt');
   const runbooks = findExisting(folder, added.system)?.runbooks ?? [];
   report(work, 'Running the checks');
   try {
-    for (const runbook of runbooks.toSorted((a, b) => Number(b.front.id === added.runbook) - Number(a.front.id === added.runbook))) {
+    for (const runbook of runbooks.toSorted(
+      (a, b) => Number(b.front.id === added.runbook) - Number(a.front.id === added.runbook),
+    )) {
       const { checks } = folder.readiness.view(runbook);
-      const only = checks.flatMap(({ id, checked_at: at }) => (at === null || runbook.front.id === added.runbook ? id : []));
-      if (only.length > 0 && !signal.aborted) await runReadinessChecks(folder, runbook, { only, secrets, snapshots, signal });
+      const only = checks.flatMap(({ id, checked_at: at }) =>
+        at === null || runbook.front.id === added.runbook ? id : [],
+      );
+      if (only.length > 0 && !signal.aborted)
+        await runReadinessChecks(folder, runbook, { only, secrets, snapshots, signal });
     }
   } finally {
     secrets.forgetAll();

@@ -10,7 +10,8 @@ import { isExample } from '../../../runbooks/format/examples.ts';
 import { placeSystem, requireFreeRunbook, systemIdOf } from '../../../system/plan/own-systems.ts';
 import { rebuildPathOf } from '../../../system/plan/plan-added.ts';
 import type { Reading } from '../../../system/snapshot/source.ts';
-import { type Candidate, discover, type DiscoverFrom, parseFrom } from '../../../system/sources/discover.ts';
+import type { Candidate } from '../../../system/sources/candidate.ts';
+import { discover, type DiscoverFrom, parseFrom } from '../../../system/sources/discover.ts';
 import type { HostAccess } from '../../../system/sources/host-access.ts';
 import { accessTo, openSource, type SourceRequest } from '../../../system/sources/open-source.ts';
 import { type DataSamples, sampleData } from '../../../system/sources/sample-data.ts';
@@ -45,7 +46,11 @@ export function report({ onProgress }: Work, doing: string, bytes?: { done: numb
  * @returns The candidates, if the request does not select among them.
  * @throws EngineError, which is a `HostKeyError` if the host's key must be accepted first.
  */
-export async function scanProduction(folder: DataFolder, request: ScanRequest, work: Work): Promise<Scan | Candidate[]> {
+export async function scanProduction(
+  folder: DataFolder,
+  request: ScanRequest,
+  work: Work,
+): Promise<Scan | Candidate[]> {
   const { name, from: typed } = request;
   const existing = name === '' ? null : findExisting(folder, systemIdOf(name));
   const into = existing === null ? request.into : dirname(existing.path);
@@ -67,7 +72,10 @@ export async function scanProduction(folder: DataFolder, request: ScanRequest, w
   const [first, ...others] = select(candidates, request);
   if (first === undefined) return candidates;
   const units = others.flatMap(({ settings }) => ('systemd' in settings ? settings.systemd : []));
-  const settings = 'systemd' in first.settings ? { ...first.settings, systemd: [...new Set([...first.settings.systemd, ...units])] } : first.settings;
+  const settings =
+    'systemd' in first.settings
+      ? { ...first.settings, systemd: [...new Set([...first.settings.systemd, ...units])] }
+      : first.settings;
   const host = 'host' in from ? from.host : 'laptop';
   const source = { settings, definition: { places: { [settings.on]: host } }, baseDir: into };
   return read(folder, { name: name || first.name.replace(/\.service$/u, ''), into, existing, host, source }, work);
@@ -88,7 +96,12 @@ function withLogin(from: DiscoverFrom, { via, sudo, identity }: ScanRequest): Di
   return { host: { ...from.host, ...(via && { via }), ...(identity && { identity }), ...(sudo && { sudo }) } };
 }
 
-function isSameSource(from: DiscoverFrom, selected: readonly string[], host: Place, settings: SnapshotSettings): boolean {
+function isSameSource(
+  from: DiscoverFrom,
+  selected: readonly string[],
+  host: Place,
+  settings: SnapshotSettings,
+): boolean {
   if ('compose' in settings && selected.some((name) => name !== settings.compose)) return false;
   if ('file' in from) return 'compose' in settings && settings.file === from.file;
   const addressOf = (place: Place) => (typeof place === 'object' && 'ssh' in place ? [place.ssh, place.port] : place);
@@ -131,11 +144,17 @@ export function findExisting({ library, dataDir }: DataFolder, system: string): 
  * @returns The path of the system file.
  * @throws EngineError `refused` if the name or a file is in use.
  */
-export function placeAddedSystem(folder: DataFolder, name: string, into: string, existing: OwnSystemFile | null): string {
+export function placeAddedSystem(
+  folder: DataFolder,
+  name: string,
+  into: string,
+  existing: OwnSystemFile | null,
+): string {
   const system = systemIdOf(name);
   const others = folder.library.list().filter((entry) => !isExample(entry));
   if (existing === null && others.some(({ runbook }) => runbook?.front.system === system)) throw nameInUse(system);
   const systemPath = existing?.path ?? placeSystem(folder, name, into).systemPath;
-  if (existing?.definition.snapshot === undefined) requireFreeRunbook(folder, `${system}-rebuild`, rebuildPathOf(systemPath, system));
+  if (existing?.definition.snapshot === undefined)
+    requireFreeRunbook(folder, `${system}-rebuild`, rebuildPathOf(systemPath, system));
   return systemPath;
 }

@@ -1,5 +1,12 @@
 /** Adds a system from a scan of production: proposal, confirmation, then saving. The terminal and the window share it. */
-import { type AddedSystem, type AddSettings, neededData, settingsProblem, type SystemProposal, withCover } from '../../../../contract/add-system.ts';
+import {
+  type AddedSystem,
+  type AddSettings,
+  neededData,
+  settingsProblem,
+  type SystemProposal,
+  withCover,
+} from '../../../../contract/add-system.ts';
 import { EngineError } from '../../../../contract/errors.ts';
 import type { BackupSource } from '../../../../contract/prove.ts';
 import { freeBytes } from '../../../base/files/file-access.ts';
@@ -16,7 +23,14 @@ import { rehearseSaved } from '../../../system/plan/rehearse-saved.ts';
 import { withLiveSite } from '../../../system/sources/live-site.ts';
 import type { DataFolder } from '../../data-folder/open-data-folder.ts';
 import { type BackupSearch, FoundBackups, listLikelyBackups } from './found-backups.ts';
-import { chosenOffers, describeScan, listData, type Offers, proposeSettings, withNewProposal } from './propose-system.ts';
+import {
+  chosenOffers,
+  describeScan,
+  listData,
+  type Offers,
+  proposeSettings,
+  withNewProposal,
+} from './propose-system.ts';
 import { checkSystem, saveSystem } from './save-system.ts';
 import { report, type Scan } from './scan-production.ts';
 
@@ -89,15 +103,23 @@ export class SystemAddition {
   }
 
   #openItems() {
-    const { existing, reading: { deployment } } = this.#scan;
+    const {
+      existing,
+      reading: { deployment },
+    } = this.#scan;
     const restored = listRestores(existing, deployment).map(({ item }) => item);
     return listData(deployment).filter(({ id }) => !restored.includes(id));
   }
 
   async #update(search: BackupSearch): Promise<void> {
-    const { reading: { deployment }, samples } = this.#scan;
+    const {
+      reading: { deployment },
+      samples,
+    } = this.#scan;
     const verified = this.#backups.verified();
-    this.#offers = new Map(this.#openItems().map((item) => [item.id, offerBackups(item, { deployment, samples }, verified)]));
+    this.#offers = new Map(
+      this.#openItems().map((item) => [item.id, offerBackups(item, { deployment, samples }, verified)]),
+    );
     this.#health = await this.#proposeHealthCheck(search);
     const proposed = proposeSettings(this.#scan, this.#offers, this.#health);
     this.settings = withNewProposal(this.settings, this.#proposed, proposed);
@@ -109,7 +131,9 @@ export class SystemAddition {
     const own = healthSettingsOf(existing?.definition.works);
     if (own !== null) return { ...own, note: 'The system already has this health check.' };
     const covers = proposeCovers(this.#offers);
-    const used = [...this.#offers].flatMap(([item, all]) => all.find(({ id }) => id === covers[item]) ?? all.slice(0, 1));
+    const used = [...this.#offers].flatMap(
+      ([item, all]) => all.find(({ id }) => id === covers[item]) ?? all.slice(0, 1),
+    );
     const evidence = { origins: proposeOrigins(reading), config: configText(reading), ...textsOf(used) };
     report(search, 'Looking for a health check');
     return withLiveSite(used.length === 0 ? null : access, reading.deployment, search.signal, (readPage) =>
@@ -123,8 +147,11 @@ export class SystemAddition {
     const { url, text } = settings;
     const { access, reading, existing } = this.#scan;
     const own = healthSettingsOf(existing?.definition.works);
-    if (own?.url === url && own.text === text && (url === '' || existing?.definition.snapshot !== undefined)) return null;
-    if (text === '') return 'The health check has no expected text, so an empty installation would pass it. The system cannot become Ready.';
+    if (own?.url === url && own.text === text && (url === '' || existing?.definition.snapshot !== undefined))
+      return null;
+    if (text === '')
+      return 'The health check has no expected text, so an empty installation would pass it. The system cannot become Ready.';
+    if (!URL.canParse(url)) return `The address ${url} is not a valid URL.`;
     if (text.length < SHORTEST_TYPED_TEXT) return `The text "${text}" is too short to identify restored data.`;
     const offers = chosenOffers(this.#offers, settings.covers).map(({ offer }) => offer);
     const { texts, pages } = textsOf(offers);
@@ -138,7 +165,9 @@ export class SystemAddition {
       if (page.status !== 200) return `The live page ${url} returns status ${page.status}.`;
       if (!page.body.includes(text)) return `The live page ${url} does not contain "${text}".`;
       const isLayout = (await readErrorPage(readPage, url)).includes(text);
-      return isLayout ? `The text "${text}" is also on the site's error page, so it may appear without any data.` : null;
+      return isLayout
+        ? `The text "${text}" is also on the site's error page, so it may appear without any data.`
+        : null;
     });
     if (live !== null || isSampled || (await this.#backups.contains(text, offers, search))) return live;
     return `The text "${text}" was not found in the data of the selected backups, so the page may show it without them.`;
@@ -151,7 +180,8 @@ export class SystemAddition {
   async add(search: BackupSearch): Promise<AddedSystem> {
     const [{ settings }, proposal] = [this, this.proposal()];
     const problem = settingsProblem(proposal, settings);
-    if (problem !== null) throw new EngineError('usage', 'A setting is invalid, so nothing was added.', { hint: problem });
+    if (problem !== null)
+      throw new EngineError('usage', 'A setting is invalid, so nothing was added.', { hint: problem });
     const doubt = settings.accepts_unverified_text ? null : await this.healthProblem(search);
     if (doubt !== null)
       throw new EngineError('refused', doubt, {

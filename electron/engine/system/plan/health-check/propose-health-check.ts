@@ -34,8 +34,7 @@ function plainPartOf(value: string): string {
 const isTelling = (text: string): boolean => text.length >= SHORTEST_TEXT && /\p{L}{3}/u.test(text) && isWritable(text);
 
 /** Tags and scripts are full of words that also occur in data, such as "button". */
-const visibleText = (body: string): string =>
-  body.replace(/<(script|style)\b[^]*?(?:<\/\1>|$)|<[^<>]*>/giu, '\n');
+const visibleText = (body: string): string => body.replace(/<(script|style)\b[^]*?(?:<\/\1>|$)|<[^<>]*>/giu, '\n');
 
 /** The page for a wrong address has the site's layout, but none of its data. */
 export const readErrorPage = async (readPage: ReadPage, url: string): Promise<string> =>
@@ -43,7 +42,9 @@ export const readErrorPage = async (readPage: ReadPage, url: string): Promise<st
 
 export async function proposeHealthCheck(evidence: HealthEvidence): Promise<ProposedHealthCheck> {
   const { origins, readPage } = evidence;
-  const pages = evidence.pages.map(({ path, text }) => ({ path, text: plainPartOf(text) })).filter(({ text }) => text !== '');
+  const pages = evidence.pages
+    .map(({ path, text }) => ({ path, text: plainPartOf(text) }))
+    .filter(({ text }) => text !== '');
   let reached: string | null = null;
   for (const origin of origins.slice(0, MOST_ORIGINS)) {
     const front = (await readPage?.(`${origin}/`)) ?? null;
