@@ -41,7 +41,8 @@ function originOf({ kind, repo_digests: [digest] }: SnapshotImage, name: string)
 }
 
 /** A job's own backup folder is where the backups go, so restoring it would write over them. */
-function proposeExclusions({ data, workloads }: Deployment): Record<string, string> {
+function proposeExclusions({ data, workloads, runtime }: Deployment): Record<string, string> {
+  if (runtime.kind !== 'compose') return {};
   const isJob = (name: string): boolean => workloads.some((one) => one.name === name && one.role === 'job');
   const logs = data.filter(({ kind, name }) => kind !== 'database' && /^\/var\/log\/|(?:^|[-_/])logs?$/u.test(name));
   const outputs = data.filter(
