@@ -36,9 +36,9 @@ function describeData(terminal: Terminal, item: ProposedData, settings: AddSetti
       `${choice.is_match ? good : terminal.paint('amber', '?')} ${label}: ${choice.title}`,
       `    The backup of ${formatUtcDateTime(choice.made_at)} ${choice.evidence}.`,
     ];
-  return [
-    reason === undefined ? terminal.paint('red', `✕ ${label}: not backed up`) : `- ${label}: excluded (${reason})`,
-  ];
+  if (reason !== undefined) return [`- ${label}: excluded (${reason})`];
+  const doubtful = item.choices.slice(0, 3).map(({ title, evidence }) => `    Not selected: ${title} ${evidence}.`);
+  return [terminal.paint('red', `✕ ${label}: not backed up`), ...doubtful];
 }
 
 function describeSettings(

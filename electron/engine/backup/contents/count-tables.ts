@@ -17,7 +17,7 @@ const AFTER_BACKUP_MS = 38 * 3_600_000;
 interface Table {
   name: string;
   from: string;
-  dates: { column: string; instant: string }[];
+  dates: { column: string; quoted: string; instant: string }[];
 }
 
 /** @param madeMs creation time of the backup */
@@ -64,7 +64,7 @@ async function listTables(dialect: SqlDialect, query: RestoredQuery): Promise<Ta
         const instant = dialect.instant(dialect.quote(column), type);
         return instant === null || PLANNED.test(column.replace(/(?<=[a-z])(?=[A-Z])/gu, '_'))
           ? []
-          : [{ column: toDisplayName(column), instant }];
+          : [{ column: toDisplayName(column), quoted: dialect.quote(column), instant }];
       })
       .toSorted((a, b) => Number(WRITTEN.test(b.column)) - Number(WRITTEN.test(a.column)))
       .slice(0, DATES_PER_TABLE),
@@ -89,8 +89,13 @@ function countingQuery({ now, seconds }: SqlDialect, { from, dates }: Table, ind
   return `SELECT concat_ws(',', ${[index, 'count(*)', ...cells].join(', ')}) FROM ${from}`;
 }
 
+function newestQuery(dialect: SqlDialect, from: string, { quoted, instant }: Table['dates'][number]): string {
+  if (instant === quoted) return `SELECT max(${quoted}) FROM ${from} WHERE ${quoted} <= ${dialect.now}`;
+  return `SELECT max(t) FROM (SELECT ${dialect.briefInstant(quoted)} AS t FROM ${from}) a WHERE t <= ${dialect.now}`;
+}
+
 function readCounts(
-  { now }: SqlDialect,
+  dialect: SqlDialect,
   { name, from, dates }: Table,
   [rows = 0, ...cells]: readonly number[],
   madeMs: number,
@@ -113,7 +118,7 @@ function readCounts(
         : {
             at: new Date(newest.ms).toISOString(),
             column: newest.column,
-            query: `SELECT max(${newest.instant}) FROM ${from} WHERE ${newest.instant} <= ${now}`,
+            query: newestQuery(dialect, from, newest),
           },
   };
 }

@@ -14,6 +14,8 @@ export interface SqlDialect {
   quote(name: string): string;
   /** Returns an expression that converts the column to a timestamp, or null if its type cannot hold one. */
   instant(column: string, type: string): string | null;
+  /** Like `instant` for a numeric or text column that is known to hold timestamps, but short enough for a system file. */
+  briefInstant(column: string): string;
   now: string;
   /** Returns an expression for the first characters of a value of any type, as a JSON string. */
   json(value: string, characters: number): string;
@@ -48,6 +50,7 @@ export const POSTGRES: SqlDialect = {
     if (/^(?:date|timestamp|timestamptz)$/u.test(type)) return column;
     return /^int[48]$/u.test(type) && isTimeName(column) ? `to_timestamp(${asSeconds(column)})` : null;
   },
+  briefInstant: (column) => `to_timestamp(left(${column}::text, 10)::bigint)`,
   now: 'now()',
   json: (value, characters) => `to_json(substr(${value}::text, 1, ${characters}))::text`,
   seconds: (instant) => `extract(epoch FROM ${instant})`,
@@ -64,6 +67,7 @@ export const MYSQL: SqlDialect = {
     if (/^(?:date|datetime|timestamp)$/u.test(type)) return column;
     return /^(?:big)?int$/u.test(type) && isTimeName(column) ? `from_unixtime(${asSeconds(column)})` : null;
   },
+  briefInstant: (column) => `from_unixtime(left(${column}, 10) DIV 1)`,
   now: 'now()',
   json: (value, characters) => `json_quote(substr(cast(${value} AS char), 1, ${characters}))`,
   seconds: (instant) => `unix_timestamp(${instant})`,
@@ -79,6 +83,7 @@ export const SQLITE: SqlDialect = {
     if (!/date|time/u.test(type) && !isTimeName(column)) return null;
     return `CASE WHEN ${column} LIKE '____-%' THEN datetime(${column}) ELSE datetime(${asSeconds(column)}, 'unixepoch') END`;
   },
+  briefInstant: (column) => `coalesce(datetime(${column}), datetime(substr(${column}, 1, 10), 'unixepoch'))`,
   now: "datetime('now')",
   json: (value, characters) => `json_quote(substr(cast(${value} AS text), 1, ${characters}))`,
   seconds: (instant) => `strftime('%s', ${instant})`,

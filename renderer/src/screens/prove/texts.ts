@@ -33,7 +33,7 @@ export const formatCount = (count: number): string => count.toLocaleString('en-U
 export const formatMoment = (at: string): string => `${formatShortDay(at, Date.now())} ${formatHourMinute(at)}`;
 const named = (name: string): string => capitalize(name);
 const sentence = (text: string): string => toSentence(text);
-const holdsFiles = (backup: RecognisedBackup): boolean => unitsOf(backup).item === 'file';
+const holdsFiles = (backup: Pick<RecognisedBackup, 'engine' | 'units'>): boolean => unitsOf(backup).item === 'file';
 
 export function proofStatus({ outcome, level }: Pick<BackupProof, 'outcome' | 'level'>): StatusLabel {
   if (outcome === 'fail') return { shape: 'failed', tone: 'red', word: 'Failed' };
@@ -100,11 +100,12 @@ export const CHOSEN = {
   start: 'Run restore test',
   levels: 'Verification levels',
   plan: 'Test steps',
-  steps: (backup: RecognisedBackup) => [
-    `Restore into a temporary ${holdsFiles(backup) ? 'folder' : 'database'} on this laptop.`,
-    holdsFiles(backup)
-      ? 'Count the files, and restore any dumps and databases found.'
-      : 'Count tables and rows, and find the latest records.',
+  steps: (backup: Pick<RecognisedBackup, 'engine' | 'units'>) => [
+    ...(backup.engine === null
+      ? ['Decrypt the backup and restore it on this laptop.', 'Count what it contains.']
+      : holdsFiles(backup)
+        ? ['Restore into a temporary folder on this laptop.', 'Count the files, and restore any dumps and databases found.']
+        : ['Restore into a temporary database on this laptop.', 'Count tables and rows, and find the latest records.']),
     'Delete all restored and decrypted data.',
   ],
   unchanged: 'The backup is not modified.',

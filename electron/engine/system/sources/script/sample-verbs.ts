@@ -13,7 +13,7 @@ do_tables() {
   script=$read_mysql; [ "$1" != postgres ] || script=$read_postgres
   case $3 in
     docker | podman)
-      id=$("$3" ps -q --filter "label=$label.project=$4" --filter "label=$label.service=$5" | head -n 1)
+      id=$("$3" ps -q --filter "label=$label=$4" --filter "label=com.docker.compose.service=$5" | head -n 1)
       "$3" exec "$id" sh -c "$script" tables "$2" || "$3" exec -u postgres "$id" sh -c "$script" tables "$2" ;;
     *) if [ "$1" = postgres ]; then runuser -u postgres -- sh -c "$script" tables "$2"; else sh -c "$script" tables "$2"; fi ;;
   esac

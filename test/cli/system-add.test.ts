@@ -1,0 +1,80 @@
+/** Tests `system add` without a host. The source is a Compose file, and the backups are archives. */
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { z } from 'zod';
+import { AddedSystem, SystemProposal } from '../../electron/contract/add-system.ts';
+import { commandFolder, errorOf } from '../support/command-folder.ts';
+
+const COMPOSE = `name: shop
+services:
+  web:
+    image: shop/web:1
+    ports: ['8080:80']
+    environment: { APP_URL: 'http://shop.example.com:8080' }
+    volumes: ['uploads:/uploads', 'exports:/exports']
+volumes: { uploads: {}, exports: {} }
+`;
+
+function shop() {
+  // DOCKER_HOST keeps the test away from any container engine on this machine.
+  const cli = commandFolder({ VAULT: 'a long passphrase of Kim', BLACKSTART_CREDENTIALS: 'vault', DOCKER_HOST: 'unix:///nonexistent' });
+  onTestFinished(cli.remove);
+  for (const folder of ['project', 'nas', 'uploads/2026', 'exports']) mkdirSync(join(cli.folder, folder), { recursive: true });
+  cli.write('project/compose.yaml', COMPOSE);
+  cli.write('uploads/2026/list.txt', 'Storm lantern\n');
+  cli.write('exports/all.csv', 'a,b\n');
+  for (const name of ['uploads', 'exports']) execFileSync('tar', ['-czf', `nas/${name}.tar.gz`, '-C', name, '.'], { cwd: cli.folder });
+  const add = (...more: string[]) =>
+    cli.run('system', 'add', 'shop', '--json', '--no-rehearse', '--vault-passphrase-env', 'VAULT', ...more);
+  const written = (): string[] => readdirSync(cli.folder).filter((name) => name.startsWith('shop'));
+  return { ...cli, add, written, read: (name: string) => readFileSync(join(cli.folder, name), 'utf8') };
+}
+
+const FROM = ['--from', 'project/compose.yaml'];
+const UPLOADS = ['--backup-for', 'uploads=nas/uploads.tar.gz'];
+
+it('proposes no backup for its name alone, and adds nothing unconfirmed or unverified', async () => {
+  const cli = shop();
+  const shown = await cli.add(...FROM, '--backups', 'nas');
+  const { proposal } = z.object({ proposal: SystemProposal }).parse(JSON.parse(shown.stdout));
+  expect(errorOf(shown).code).toBe('waiting');
+  expect([proposal.backups.length, proposal.settings.covers, proposal.settings.url]).toEqual([2, {}, 'http://shop.example.com:8080/']);
+  for (const text of [[], ['--expect', 'Welcome']])
+    expect(errorOf(await cli.add(...FROM, ...UPLOADS, '--yes', ...text)).reason).toBe('unverified-text');
+  for (const wrong of [['--rto', 'soon'], ['--exclude', 'cache=Rebuilt'], ['--master-key', 'NONE'], ['--paused', 'x']])
+    expect(errorOf(await cli.add(...FROM, '--yes', ...wrong)).code).toBe('usage');
+  expect([cli.written(), existsSync(join(cli.data, 'snapshots', 'shop'))]).toEqual([[], false]);
+});
+
+it('adds a system, refuses its name for another, and takes a further backup later', async () => {
+  const cli = shop();
+  const added = AddedSystem.parse(JSON.parse((await cli.add(...FROM, ...UPLOADS, '--expect', 'Storm lantern', '--yes')).stdout));
+  expect(cli.written()).toEqual(['shop-rebuild.runbook.md', 'shop.runbook.md', 'shop.system.yaml']);
+  expect(added.files.flatMap(({ text }) => text.split('\n')).filter((line) => line.length > 160)).toEqual([]);
+  const coverage = async () => (await cli.run('ready', 'shop-rebuild', '--only', 'snapshot-backups')).stdout;
+  expect(await coverage()).toContain('No backup covers the volume exports');
+  cli.write('project/other.yaml', COMPOSE);
+  expect(errorOf(await cli.add('--from', 'project/other.yaml', '--yes')).code).toBe('refused');
+
+  cli.write('shop.system.yaml', `# Ask Kim.\n${cli.read('shop.system.yaml')}`);
+  const more = await cli.add('--backup-for', 'exports=nas/exports.tar.gz', '--yes');
+  expect(AddedSystem.parse(JSON.parse(more.stdout)).system, more.stderr).toBe('shop');
+  expect(await coverage()).toContain('Backups cover 2 volumes');
+  expect(cli.read('shop.system.yaml')).toMatch(/^# Ask Kim/u);
+  for (const name of ['shop.runbook.md', 'shop-rebuild.runbook.md']) expect(cli.read(name)).toContain('id: restore-exports');
+});
+
+it('upgrades a system that only has data, and keeps its backup and its runbook', async () => {
+  const cli = shop();
+  await cli.run('prove', 'nas/uploads.tar.gz', '--save', '--name', 'shop', '--no-rehearse');
+  expect(cli.written()).toEqual(['shop.runbook.md', 'shop.system.yaml']);
+  const [runbook, system] = [cli.read('shop.runbook.md'), cli.read('shop.system.yaml')];
+  const { stdout, stderr } = await cli.add(...FROM, ...UPLOADS, '--exclude', 'exports=Made again on request', '--expect', 'Storm lantern', '--yes');
+  expect(stdout, stderr).toContain('shop-rebuild');
+  expect(cli.read('shop.runbook.md')).toBe(runbook);
+  const entries = (text: string) => text.match(/uploads\.tar\.gz/gu)?.length;
+  expect(entries(cli.read('shop.system.yaml'))).toBe(entries(system));
+  expect((await cli.run('runbook', 'lint', cli.folder)).status).toBe(0);
+});
