@@ -5,6 +5,7 @@
 import { dirname } from 'node:path';
 import { toRunDocument } from '../contract/run/run-document.ts';
 import type { RunDocument, RunStepDocument, RunView } from '../contract/run.ts';
+import { describeHandover } from '../contract/rebuild.ts';
 import { describeCreatedRole } from '../contract/run/created-roles.ts';
 import { hasLines } from '../contract/run/line-pace.ts';
 import type { RunPace } from '../contract/run/events.ts';
@@ -169,6 +170,8 @@ function printOutcome(
     }
     printVerdict(terminal, view);
   }
+  const handover = view.rebuild?.handover ?? null;
+  if (handover !== null && jsonLines !== true && !terminal.json) terminal.line('', ...describeHandover(handover));
 }
 
 /**

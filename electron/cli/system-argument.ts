@@ -1,5 +1,6 @@
 /** Resolves an argument that may name a system. The argument's other meaning, such as a runbook ID, is tried first. */
 import { EngineError } from '../contract/errors.ts';
+import { isRebuild } from '../contract/step.ts';
 import { systemName } from '../contract/wording.ts';
 import { closestWord } from '../engine/base/files/lint-finding.ts';
 import type { RunbookLibrary } from '../engine/console/data-folder/runbook-library.ts';
@@ -35,9 +36,10 @@ export function describeEntry({ id, path, runbook }: LibraryEntry): string {
 
 /**
  * Returns the ID or path of the runbook that `name` stands for. If a system has several, the user chooses one.
+ * @param wantsRebuild Narrows the choice to the runbooks that rebuild the system, or to the others, if there are any.
  * @throws EngineError `usage` if a choice is needed without a terminal
  */
-export async function chooseRunbook({ io, terminal }: Session, library: RunbookLibrary, name: string): Promise<string> {
+export async function chooseRunbook({ io, terminal }: Session, library: RunbookLibrary, name: string, wantsRebuild = true): Promise<string> {
   let system: NamedSystem;
   try {
     library.find(name);
@@ -45,7 +47,9 @@ export async function chooseRunbook({ io, terminal }: Session, library: RunbookL
   } catch (thrown) {
     system = requireSystem(library, name, thrown);
   }
-  const choices = system.entries.map((entry) => ({ id: entry.id ?? entry.path, name: describeEntry(entry) }));
+  const fitting = system.entries.filter(({ runbook }) => runbook === null || isRebuild(runbook) === wantsRebuild);
+  const entries = fitting.some(({ runbook }) => runbook !== null) ? fitting : system.entries;
+  const choices = entries.map((entry) => ({ id: entry.id ?? entry.path, name: describeEntry(entry) }));
   const [only] = choices;
   if (only !== undefined && choices.length === 1) {
     terminal.progress(`Using runbook ${only.name}`);

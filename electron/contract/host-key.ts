@@ -22,6 +22,10 @@ export function describeHostKey({ host, type, fingerprint, former }: HostKey): s
     : `The host key for ${host} has changed from ${former} to ${fingerprint} (${type}).`;
 }
 
+/** For a test before a run, which cannot accept a key itself. */
+export const describeUnacceptedKey = (key: HostKey): string =>
+  `${describeHostKey(key)} The run asks you to accept it before it connects.`;
+
 /** Returns instructions for verifying a host key before accepting it. */
 export function hostKeyAdvice({ type, former }: HostKey): string {
   const file = `/etc/ssh/ssh_host_${/ed25519|ecdsa|rsa/u.exec(type)?.[0] ?? 'TYPE'}_key.pub`;

@@ -1,10 +1,11 @@
 /** Results of the preflight tests of a recovery's targets. */
 import { z } from 'zod';
 import type { CopySlot } from './copies.ts';
+import { RebuildFinding } from './rebuild.ts';
 import { formatBytes } from './wording.ts';
 
 export const PlaceFinding = z.object({
-  about: z.enum(['login', 'version', 'content', 'room', 'address']),
+  about: z.enum(['version', 'room', ...RebuildFinding.shape.about.options]),
   outcome: z.enum(['pass', 'warn', 'fail', 'unknown']),
   words: z.string(),
 });

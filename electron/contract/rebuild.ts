@@ -86,6 +86,9 @@ export const SiteHandover = z.object({
 });
 export type SiteHandover = z.infer<typeof SiteHandover>;
 
+/** Part of the view of a rebuild's run. Each field is null until the step that determines it has run. */
+export const RebuildProgress = z.object({ snapshot: z.string().nullable(), handover: SiteHandover.nullable() });
+
 export function describeHandover({ dns, paused, action_items }: SiteHandover): string[] {
   const section = (title: string, lines: readonly string[]): string[] =>
     lines.length === 0 ? [] : [title, ...lines.map((line) => `  ${line}`)];

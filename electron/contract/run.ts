@@ -3,7 +3,7 @@
  * renderer.
  */
 import { z } from 'zod';
-import { SiteHandover } from './rebuild.ts';
+import { RebuildProgress } from './rebuild.ts';
 import { AssertionResult } from './assertion.ts';
 import { ChannelName } from './notification-channel.ts';
 import { RunHead } from './run/summary.ts';
@@ -75,7 +75,7 @@ export const RunStepDocument = z.object({
 });
 export type RunStepDocument = z.infer<typeof RunStepDocument>;
 
-export const RunDocument = RunHead.extend({ steps: z.array(RunStepDocument) });
+export const RunDocument = RunHead.extend({ rebuild: RebuildProgress.optional(), steps: z.array(RunStepDocument) });
 export type RunDocument = z.infer<typeof RunDocument>;
 
 /** An interval on the timeline. `to` is null while it is ongoing. */
@@ -313,8 +313,7 @@ export const RunView = RunDocument.extend({
   changed_values: z.array(ChangedValue).default([]),
   copies: z.array(ChosenCopy).default([]),
   restored: z.array(RestoredCopy).default([]),
-  /** Only for a rebuild. Each field is null until the step that determines it has run. */
-  rebuild: z.object({ snapshot: z.string().nullable(), handover: SiteHandover.nullable() }).optional(),
+  rebuild: RebuildProgress.optional(),
   created_roles: z.array(CreatedRole).optional(),
   what: z.string().optional(),
   aborted: z.string().optional(), // the abort reason

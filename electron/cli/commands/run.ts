@@ -12,9 +12,10 @@ import { readGivenParams } from '../given-params.ts';
 import { requireTabletopAnswers } from '../../engine/recovery/run/manager/answers.ts';
 import { isBlankYaml } from '../../engine/base/files/read-yaml.ts';
 import type { ExitStatus } from '../../contract/exit-codes.ts';
+import { prefersRebuild, readRebuildParams, type RebuildOptions } from '../rebuild-options.ts';
 import { chooseRunbook, SYSTEM_OR_RUNBOOK } from '../system-argument.ts';
 
-export interface RunOptions {
+export interface RunOptions extends RebuildOptions {
   param?: Record<string, string>;
   incidentStart?: string;
   declaredAt?: string;
@@ -37,6 +38,7 @@ export function recoverCommand(): CliCommand {
     .description('start a live recovery, which changes the real targets')
     .argument(...SYSTEM_OR_RUNBOOK)
     .example('blackstart recover shop --incident-start "20 min ago"')
+    .example('blackstart recover shop --to ssh://root@new.example.com')
     .handle((session, name: string, options: RunOptions) => startRun(session, name, 'live', options));
 }
 
@@ -70,6 +72,9 @@ export function withRunOptions(command: CliCommand, modes: readonly Mode[]): Cli
     .option('--description <text>', 'incident description for the first page of the report')
     .option('--declared-at <time>', 'time the disaster was declared')
     .option('--operator <name>', 'operator name; must be enrolled for a live run');
+  if (modes.includes('live')) command.option('--to <address>', 'rebuild the system on this host: ssh://USER@HOST[:PORT]');
+  if (modes.some((mode) => mode !== 'tabletop'))
+    command.option('--snapshot <id>', 'rebuild from this snapshot, or "latest" (default: the one for the restore point)');
   if (modes.some((mode) => mode !== 'live'))
     command.option('--simulate-down <name...>', 'services to simulate as down in this exercise');
   return command
@@ -94,13 +99,17 @@ export function withRunOptions(command: CliCommand, modes: readonly Mode[]): Cli
 export async function startRun(session: Session, name: string, mode: Mode, options: RunOptions): Promise<ExitStatus> {
   const { param, incident } = options;
   const folder = await session.signing();
-  const id = await chooseRunbook(session, folder.library, name);
+  const id = await chooseRunbook(session, folder.library, name, prefersRebuild(mode, options));
   const { runbook } = folder.library.find(id);
   warnOfOpenIncident(session, folder, runbook.front.id, mode, incident);
   const request: StartRequest = {
     id,
     mode,
-    params: { ...param, ...readGivenParams(session, runbook, mode, paramsOfScope(param ?? {}, '')) },
+    params: {
+      ...param,
+      ...readGivenParams(session, runbook, mode, paramsOfScope(param ?? {}, '')),
+      ...readRebuildParams(runbook, mode, options),
+    },
     outage_at: options.incidentStart,
     declared_at: options.declaredAt,
     what: options.description,

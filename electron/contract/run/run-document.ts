@@ -25,6 +25,7 @@ export function toRunDocument(view: RunView): RunDocument {
     ...(left_behind === undefined ? {} : { left_behind }),
     ...(server_isolated === undefined ? {} : { server_isolated }),
     ...(tabletop === undefined ? {} : { tabletop }),
+    ...(view.rebuild === undefined ? {} : { rebuild: view.rebuild }),
     steps: view.steps.map(toStepDocument),
   };
 }
@@ -52,6 +53,6 @@ function toStepDocument(step: StepView): RunStepDocument {
 }
 
 export function toRunSummary(view: RunView): RunSummary {
-  const { steps: _steps, ...rest } = toRunDocument(view);
+  const { steps: _steps, rebuild: _rebuild, ...rest } = toRunDocument(view);
   return { ...rest, title: view.title, system: view.system };
 }

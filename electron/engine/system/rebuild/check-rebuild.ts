@@ -3,6 +3,7 @@ import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { EngineError } from '../../../contract/errors.ts';
+import { describeUnacceptedKey } from '../../../contract/host-key.ts';
 import type { RebuildCheck, RebuildFinding } from '../../../contract/rebuild.ts';
 import { type Snapshot, SNAPSHOT_CREDENTIAL } from '../../../contract/snapshot.ts';
 import type { SnapshotSettings, SystemFile } from '../../../contract/system.ts';
@@ -57,7 +58,11 @@ export async function checkRebuild(request: CheckRequest): Promise<RebuildCheck>
     const fix = answer.isStarted
       ? 'The login must be root, or the target needs sudo: true and sudo without a password.'
       : 'Check the address, and add your public key to authorized_keys on the target.';
-    const findings = [...ofLaptop, failed('login', answer.error || 'The target did not run the inspection.', fix)];
+    const login: RebuildFinding =
+      answer.hostKey === undefined
+        ? failed('login', answer.error || 'The target did not run the inspection.', fix)
+        : { about: 'login', outcome: 'unknown', text: describeUnacceptedKey(answer.hostKey), fix: null };
+    const findings = [...ofLaptop, login];
     // What was not inspected must not be overwritten without a confirmation.
     return { ...known, findings, is_occupied: true, target_address: null, addresses: {} };
   }

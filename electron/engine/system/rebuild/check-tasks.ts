@@ -50,7 +50,7 @@ export const checkTarget: RebuildTask = async (context) => {
   // The note stays on this laptop, so after a takeover the operator is asked before anything is overwritten.
   const note = join(context.runDir, `was-empty-${hash('sha256', JSON.stringify(hosts?.now ?? '')).slice(0, 16)}`);
   const check = await checkRebuild({
-    ...{ store, settings, open, run, signal, works: system.works, snapshot: context.snapshot() },
+    ...{ store, settings, open, run, signal, works: system.works, snapshot: await context.measure() },
     ...{ host: hosts?.now.host ?? null, addresses: args['addresses'] ?? '' },
     ...{ wasEmpty: existsSync(note), isQuick: false },
   });

@@ -5,8 +5,9 @@ import type { CommandResult } from './task.ts';
 
 /** @param mask It is applied before the output is shortened, so that no part of a secret remains. */
 export function toCommandResult(outcome: ToolOutcome, mask = (text: string): string => text): CommandResult {
-  const { ok, how, reason, stdout, stderr } = outcome;
+  const { ok, how, reason, stdout, stderr, ssh } = outcome;
   const said = ok ? '' : mask(stderr.text).trim().split('\n').slice(-4).join(' ').slice(-600);
   const error = ok ? '' : `${toSentence(reason ?? 'The command failed')} ${said}`.trim();
-  return { ok, isStarted: how !== 'not-started', stdout: stdout.text, stderr: stderr.text, error };
+  const hostKey = ssh?.kind === 'host-key' ? ssh.key : undefined;
+  return { ok, isStarted: how !== 'not-started', hostKey, stdout: stdout.text, stderr: stderr.text, error };
 }

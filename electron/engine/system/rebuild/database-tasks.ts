@@ -49,6 +49,7 @@ export const createAccounts: RebuildTask = async (context) => {
     accounts?.sql ?? '',
     ...(databases.length === 0 ? [] : [String.raw`\set ON_ERROR_STOP 0`, ...databases]),
   ];
+  if (sql.join('') === '') return {};
   const { ok, stderr, error } = await context.run({ bytes: Buffer.from(`${sql.join('\n')}\n`) });
   // MySQL quotes the statement that failed, which contains a password hash.
   if (!ok) return { problem: error.replace(/IDENTIFIED.*/gsu, '…') };

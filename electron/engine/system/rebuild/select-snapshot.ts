@@ -1,8 +1,16 @@
 /** Selects the snapshot of a rebuild, and finds what no person has reviewed in it. */
 import { EngineError } from '../../../contract/errors.ts';
 import type { Snapshot, SnapshotChange } from '../../../contract/snapshot.ts';
+import type { StageRequest } from '../../../contract/stage-request.ts';
+import { stageRequestOf, type StepBlock } from '../../../contract/step.ts';
 import type { SnapshotCatalog } from '../snapshot/catalog.ts';
 import { compareSnapshots } from '../snapshot/changes.ts';
+
+/** A database is the part of a system that depends most on the software, so its backup selects the snapshot. */
+export function leadingRestore(steps: readonly { block: StepBlock }[]): StageRequest | undefined {
+  const orders = steps.flatMap(({ block }) => stageRequestOf(block) ?? []);
+  return orders.find(({ into }) => into !== 'folder') ?? orders[0];
+}
 
 /**
  * @param chosen `latest`, an id, or a part of one that is unique. Empty for the snapshot that belongs to the backup.

@@ -1,4 +1,5 @@
 /** A task is the part of a rebuild action that depends on the snapshot. It runs inside the engine. */
+import type { HostKey } from '../../../contract/host-key.ts';
 import type { Snapshot } from '../../../contract/snapshot.ts';
 import type { SnapshotSettings, SystemFile } from '../../../contract/system.ts';
 import type { Clock } from '../../base/platform/clock.ts';
@@ -13,6 +14,8 @@ export interface CommandResult {
   ok: boolean;
   /** False if the host could not be reached or refused the login. */
   isStarted: boolean;
+  /** Set if the host's key has not been accepted. */
+  hostKey: HostKey | undefined;
   stdout: string;
   stderr: string;
   /** Why the command failed, with the end of its error output. */
@@ -40,6 +43,8 @@ export interface TaskContext {
   run: RunCommand;
   /** Returns when the backup that the run will restore was made, or null if it restores none. */
   findRestorePoint: () => Promise<number | null>;
+  /** Returns the selected snapshot, with the sizes that its data will have when it is restored. */
+  measure: () => Promise<Snapshot>;
   /** Null unless the run is live. */
   records: RebuildRecords | null;
   /** Adds a line to the step's output. */

@@ -5,6 +5,7 @@ import type { PlaceFinding, TargetDiskSpace } from '../../../../contract/place-t
 import { quoteTemplate } from '../../../../contract/quoting.ts';
 import type { StageRequest } from '../../../../contract/stage-request.ts';
 import { pluralize } from '../../../../contract/wording.ts';
+import { kindOf } from '../../../system/definition/places/behaviour-of.ts';
 import type { ResolvedPlace } from '../../../system/definition/places/place-kind.ts';
 import { COUNT_ON_SERVER } from '../../../system/definition/restore/require-empty.ts';
 import { machineOf } from '../../../system/definition/resolved-targets.ts';
@@ -42,10 +43,31 @@ export async function inspectTarget(
   const findings: PlaceFinding[] = [
     describeContent(order.all_databases === true ? await lookAtServer(place, order, ask) : content, order),
   ];
+  if (content === 'absent' && order.all_databases !== true) findings.push(...(await checkOwner(place, order, ask)));
   if (version !== undefined) findings.unshift({ about: 'version', outcome: 'pass', words: `Running ${version}.` });
   if (disk === undefined) findings.push({ about: 'room', outcome: 'unknown', words: 'Free space is unknown.' });
   return { findings, disk };
 }
+
+const WITHOUT_OWNER: Partial<Record<StageRequest['into'], string>> = {
+  sqlite: 'The file will belong to the owner of its folder, or to the login if the folder is new, with mode 600.',
+  folder: 'The files will keep the numeric owners in the backup, which may be other accounts on this host.',
+  mysql: "The application's database account will not be created.",
+};
+
+/** Data that is missing suggests a new server, which may also lack the application's account. */
+async function checkOwner(place: ResolvedPlace, { into, owner, is_new }: StageRequest, ask: RunOnTarget): Promise<PlaceFinding[]> {
+  const warn = (words: string): PlaceFinding[] => [{ about: 'content', outcome: 'warn', words }];
+  const consequence = WITHOUT_OWNER[into];
+  const isOnServer = kindOf(machineOf(place)?.definition ?? 'laptop') === 'ssh';
+  if (consequence === undefined || is_new === true || !isOnServer) return [];
+  if (owner === '') return warn(`Target ${place.name} has no owner. ${consequence} Set owner in the system file.`);
+  if (into === 'mysql') return [];
+  const [found] = (await ask(machineOf(place), ['sh', '-c', FIND_ACCOUNT, 'sh', owner])) ?? [];
+  return found === 'missing' ? warn(`The owner of ${place.name} has no account on this host. Create it first.`) : [];
+}
+
+const FIND_ACCOUNT = 'u=${1%%:*}; case $u in *[!0-9]*) id -u -- "$u" >/dev/null 2>&1 || echo missing ;; esac';
 
 async function lookAtServer(place: ResolvedPlace, { into }: StageRequest, ask: RunOnTarget): Promise<Seen['content']> {
   if (into !== 'postgres' && into !== 'mysql') return null;
@@ -85,12 +107,12 @@ function readDisk(place: ResolvedPlace, lines: readonly string[] | null): Disk |
 }
 
 /**
- * An inaccessible folder is an error rather than "absent", because it may hide existing data. A relative path is also
- * an error.
+ * An inaccessible folder is an error rather than "absent", because it may hide existing data. So is a relative path,
+ * except in a volume.
  */
 const READ_PATH = [
   'set -e',
-  'case $1 in /*) d=$1 ;; *) exit 1 ;; esac',
+  'case $1 in /* | . | ./*) d=$1 ;; *) exit 1 ;; esac',
   'while [ ! -e "$d" ] && [ ! -L "$d" ]; do d=$(dirname -- "$d"); done',
   'if [ "$d" != "$1" ]; then [ -d "$d" ] || exit 1; [ -x "$d" ]; echo absent; elif [ -d "$d" ]; then ls -A -- "$d/." >/dev/null; ls -Aq -- "$d/." | wc -l; else [ -f "$d" ]; echo file; fi',
   'df -Pk -- "$d" || true',
@@ -99,7 +121,7 @@ const READ_PATH = [
 async function lookAtPath(place: ResolvedPlace, ask: RunOnTarget): Promise<Seen> {
   const lines = await ask(machineOf(place), ['sh', '-c', READ_PATH, 'sh', place.behaviour.fields['path'] ?? '']);
   const found = lines?.[0]?.trim();
-  const isFolder = typeof place.definition === 'object' && 'folder' in place.definition;
+  const isFolder = typeof place.definition === 'object' && ('folder' in place.definition || 'volume' in place.definition);
   const present = isFolder
     ? holding(found, 'file or folder', 'files and folders')
     : found === 'file'

@@ -1,8 +1,10 @@
 /** Tests whether the targets of a live run are reachable and what they currently contain. Does not modify them. */
+import { describeUnacceptedKey, HostKey } from '../../../../contract/host-key.ts';
+import { describeFinding, type RebuildCheck } from '../../../../contract/rebuild.ts';
 import type { PlaceFinding, TargetDiskSpace, PlaceTest } from '../../../../contract/place-tests.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
 import type { StageRequest } from '../../../../contract/stage-request.ts';
-import { stageRequestOf } from '../../../../contract/step.ts';
+import { isRebuild, stageRequestOf } from '../../../../contract/step.ts';
 import { soleValueIn } from '../../../recovery/copies/copy-values.ts';
 import { paramsOfScope, valuesOfPlaceTests } from '../../../recovery/run/manager/start.ts';
 import { fillForDisplay } from '../../../recovery/run/rules/template-variables.ts';
@@ -13,6 +15,7 @@ import { describePlace, ResolvedTargets } from '../../../system/definition/resol
 import type { DataFolder } from '../../data-folder/open-data-folder.ts';
 import { runReadinessChecks, valuesFor } from '../../data-folder/run-readiness-checks.ts';
 import { testTcpPort, listServers } from './test-tcp-port.ts';
+import { checkRebuildTarget } from './check-rebuild-target.ts';
 import { inspectTarget } from './look-at-target.ts';
 import { withPlaceAccess } from './place-access.ts';
 import { defaultsOf, describeHostMismatch, followHost } from '../../../system/definition/works-address.ts';
@@ -34,6 +37,7 @@ export async function testPlaces(folder: DataFolder, id: string, params: Values,
       : folder.runs.view(run).values.filter(({ name, value }) => tested.includes(name) && value !== '');
   const current = Object.fromEntries(ofRun.map(({ name, value }) => [name, value]));
   const given = { ...current, ...paramsOfScope(params, '') };
+  if (isRebuild(read)) return [asPlaceTest(await checkRebuildTarget(folder, id, given))];
   const before = { ...defaultsOf(opened.front), ...current };
   const mismatch = describeHostMismatch(opened, { ...before, ...given, ...followHost(opened, before, params) });
   const { runbook, params: changed } = forReadiness(read, given);
@@ -67,6 +71,11 @@ export async function testPlaces(folder: DataFolder, id: string, params: Values,
   return [...knocked, ...tests.filter(({ findings }) => findings.length > 0), ...health];
 }
 
+const asPlaceTest = ({ snapshot, findings }: RebuildCheck): PlaceTest => ({
+  title: snapshot === null ? 'the snapshot' : `snapshot ${snapshot.id} and the new host`,
+  findings: findings.map((one) => ({ about: one.about, outcome: one.outcome, words: describeFinding(one) })),
+});
+
 const isOnNewCluster = ({ definition, parent }: ResolvedPlace): boolean =>
   (typeof definition === 'object' && 'kubernetes' in definition && definition.new === true) ||
   (parent !== null && isOnNewCluster(parent));
@@ -80,14 +89,13 @@ async function testLogins(folder: DataFolder, runbook: Runbook, params: Values):
   return new Map(
     checks
       .filter(({ id }) => only.includes(id))
-      .map(({ id, outcome, summary }) => [
-        id.slice(PLACE_CHECK_PREFIX.length),
-        {
-          about: 'login',
-          outcome: outcome === 'overridden' ? 'unknown' : outcome,
-          words: outcome === 'pass' ? 'Connected and authenticated.' : summary,
-        },
-      ]),
+      .map(({ id, outcome, summary, evidence }) => {
+        const key = HostKey.safeParse(evidence['host_key']).data;
+        const problem = key === undefined ? summary : describeUnacceptedKey(key);
+        const words = outcome === 'pass' ? 'Connected and authenticated.' : problem;
+        const finding: PlaceFinding = { about: 'login', outcome: outcome === 'overridden' ? 'unknown' : outcome, words };
+        return [id.slice(PLACE_CHECK_PREFIX.length), finding];
+      }),
   );
 }
 

@@ -1,6 +1,7 @@
 /**
  * Builds the run view, adding data that only the engine has: rendered templates, command previews and blob contents.
  */
+import { stageRequestOf, type StepBlock } from '../../../../contract/step.ts';
 import type { RunView } from '../../../../contract/run.ts';
 import type { Audience } from '../../../../contract/runbook.ts';
 import { runbookOf } from '../../../../contract/run/plan.ts';
@@ -177,8 +178,28 @@ function preview(run: RunViewSource, step: StepState, names: TemplateVariables):
   );
 }
 
+const PENDING_VALUES = {
+  room: 'staging path',
+  new: 'temporary name',
+  kept: 'name for the previous data',
+  options: 'database options',
+  accounts: 'accounts of the owner',
+  main_owner: 'owner in the backup',
+  encoding: 'encoding of the backup',
+  form: 'folder or files',
+  mode: 'mode in the backup',
+};
+
+/** A restore only learns these values as it runs, but the operator reads its commands before that. */
+function describePendingValues(block: StepBlock): Record<string, string> {
+  const { prefix } = stageRequestOf(block) ?? {};
+  const entries = prefix === undefined ? [] : Object.entries(PENDING_VALUES);
+  return Object.fromEntries(entries.map(([name, label]) => [`${prefix}_${name}`, `‹${label}›`]));
+}
+
 function rowsShown(run: RunViewSource, whole: StepState, names: TemplateVariables): RunView['steps'][number]['rows'] {
   const table = tableOf(whole.plan.block);
+  const described = { ...names, values: { ...describePendingValues(whole.plan.block), ...names.values } };
   return rowStepsOf(whole, names)
     .filter((row) => !isLeftOut(row, names))
     .map(({ name, isDone, step }, index) => ({
@@ -187,7 +208,7 @@ function rowsShown(run: RunViewSource, whole: StepState, names: TemplateVariable
       values: Object.fromEntries(
         Object.entries(table[index] ?? {}).map(([column, text]) => [column, shownText(run, text, names, {})]),
       ),
-      commands: preview(run, step, names),
+      commands: preview(run, step, described),
       env: environmentShown(run, step, names),
     }));
 }

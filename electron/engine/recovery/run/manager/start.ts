@@ -157,7 +157,10 @@ export function valuesOfPlaces({ system, steps, front }: Runbook): string[] {
 }
 
 export function valuesOfPlaceTests(runbook: Runbook): string[] {
-  return [...valuesOfPlaces(runbook), ...valuesFilledInto(runbook.front.secrets ?? {})];
+  // The check of a rebuild also depends on the snapshot, and so on the restore point.
+  const ofCheck = runbook.steps.filter(({ block }) => block.at?.verb === 'check-target').map(({ block }) => block);
+  const ofRebuild = valuesFilledInto(ofCheck).filter((name) => runbook.front.params?.[name] !== undefined);
+  return [...new Set([...valuesOfPlaces(runbook), ...ofRebuild, ...valuesFilledInto(runbook.front.secrets ?? {})])];
 }
 
 /** @param scope The call path, or empty for the root runbook. */

@@ -14,7 +14,7 @@ import { isSecretMissing } from './obtain-secrets.ts';
 import { storeOutput } from './run-helper.ts';
 import { executeCheckStep } from './check-step.ts';
 import { executeSecretStep } from './secret-step.ts';
-import { leadingRestore } from './restore-step.ts';
+import { leadingRestore } from '../../../system/rebuild/select-snapshot.ts';
 import { rowStepsOf } from './row-steps.ts';
 import { executeTableStep, underRowName } from './table-step.ts';
 import { executeServiceStep } from './service-step.ts';
@@ -48,12 +48,12 @@ export async function executeStep(
 }
 
 async function executeByKind(context: RunContext, execution: StepExecution): Promise<void> {
-  const { block, path } = execution.step.plan;
+  const { block, path, scope } = execution.step.plan;
   switch (block.kind) {
     case 'run': {
       if (await isSecretMissing(context, execution.step)) return;
       // The snapshot is selected for a restore point, which can only be listed with the backup's key.
-      const leading = block.at?.verb === 'check-target' ? leadingRestore(context, execution.step) : undefined;
+      const leading = block.at?.verb === 'check-target' ? leadingRestore(runbookOf(context.runState.plan, scope).steps) : undefined;
       if (leading !== undefined && (await isSecretMissing(context, execution.step, leading.secrets))) return;
       if (rowsOf(block).length > 0) return executeTableStep(context, execution);
       return block.background === undefined

@@ -7,6 +7,7 @@ import { requireSnapshots } from '../../../system/definition/rebuild/compile-reb
 import { defaultsOf } from '../../../system/definition/works-address.ts';
 import { hostAddressOf } from '../../../system/definition/rebuild/host-params.ts';
 import { toCommandResult } from '../../../system/rebuild/command-result.ts';
+import { withRestoredSizes } from '../../../system/rebuild/restored-sizes.ts';
 import type { TaskContext, TaskResult } from '../../../system/rebuild/task.ts';
 import { SnapshotStore } from '../../../system/snapshot/store.ts';
 import { emptyResult, type ResultData } from '../rules/common-events.ts';
@@ -67,6 +68,7 @@ export async function executeTaskAction(
       return toCommandResult(outcome, mask);
     },
     findRestorePoint: () => findRestorePointOfRun(context, execution, attempt.number),
+    measure: async () => withRestoredSizes(snapshot(), runbook, isLive ? await context.offerCopies() : []),
     records: isLive ? context.rebuildRecords(runbook.front.id) : null,
     print: (line) => print(`${mask(line)}\n`),
   };

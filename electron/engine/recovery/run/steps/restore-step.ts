@@ -25,6 +25,7 @@ import { fillNestedTemplates } from '../../../runbooks/format/nested-templates.t
 import type { ProbeContext } from '../../../proof/readiness/probe.ts';
 import { judgeBeforeLoading } from '../../../system/checks/data/verify-restored.ts';
 import { restoredTargetOf } from '../../../system/definition/snapshot-checks.ts';
+import { leadingRestore } from '../../../system/rebuild/select-snapshot.ts';
 import { emptyResult, type ResultData } from '../rules/common-events.ts';
 import { fillWithVariables } from '../rules/template-variables.ts';
 import { faultOf, probeContextOf } from './check-step.ts';
@@ -115,14 +116,6 @@ async function findMismatches(
   );
 }
 
-/** A database is the part of a system that depends most on the software, so its backup selects the snapshot. */
-export function leadingRestore({ runState }: RunContext, { plan }: StepState): StageRequest | undefined {
-  const orders = runState.order.flatMap((step) =>
-    step.plan.scope === plan.scope ? (stageRequestOf(step.plan.block) ?? []) : [],
-  );
-  return orders.find(({ into }) => into !== 'folder') ?? orders[0];
-}
-
 /**
  * Returns when the backup that a later step will restore was made, or null if there is no such step.
  * @throws EngineError `bad` if there is no restore point
@@ -132,7 +125,7 @@ export async function findRestorePointOfRun(
   { step, signal }: StepExecution,
   attempt: number,
 ): Promise<number | null> {
-  const written = leadingRestore(context, step);
+  const written = leadingRestore(runbookOf(context.runState.plan, step.plan.scope).steps);
   if (written === undefined) return null;
   const order = fillOrder(context, step, { ...written, was_occupied: undefined, new_ids: undefined });
   const isFirstDown = order.needs_alive.some((name) => context.runState.dead.includes(name));

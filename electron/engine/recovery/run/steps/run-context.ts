@@ -1,4 +1,5 @@
 /** The context shared by the modules of an active run: its state, journal access and the dependencies of effects. */
+import type { CopySlot } from '../../../../contract/copies.ts';
 import type { RunEventBody } from '../../../../contract/run/events.ts';
 import type { RunState, StepState } from '../../../../contract/run/state.ts';
 import type { ClockReading } from '../../../../contract/run/clock-reading.ts';
@@ -26,6 +27,8 @@ export interface RunContext {
   readonly keychain: Keychain;
   /** Access to escrowed keys, or null if there is no escrow register. */
   readonly escrow: EscrowAccess | null;
+  /** Lists the restore points of a live run. */
+  offerCopies(): Promise<CopySlot[]>;
   /** Returns null if there is no data folder to record a rebuild in. */
   rebuildRecords(runbook: string): RebuildRecords | null;
   /** Invalidates the redactor after the secrets have changed. */

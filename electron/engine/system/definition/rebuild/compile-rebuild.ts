@@ -5,7 +5,7 @@ import type { SnapshotSettings, SystemFile } from '../../../../contract/system.t
 import { TargetError } from '../places/place-kind.ts';
 import type { StepPlacer } from '../step-placer.ts';
 import { composeTarget } from './compose-target.ts';
-import { listDatabaseServers, prepareDatabase } from './database-actions.ts';
+import { databaseActions, listDatabaseServers } from './database-actions.ts';
 import { healthActions } from './health-actions.ts';
 import { type RebuildSite, type RebuildTarget, task, taskCaptures } from './rebuild-target.ts';
 import { systemdTarget } from './systemd-target.ts';
@@ -62,6 +62,7 @@ export function compileRebuild(verb: CommandVerb, placer: StepPlacer): StepActio
 }
 
 function actionsOfVerb(verb: CommandVerb, site: RebuildSite, target: RebuildTarget): StepAction[] {
+  const databases = site.databases.map((place) => databaseActions(site, place));
   switch (verb) {
     case 'check-target':
       return [SELECT_SNAPSHOT, ...target.describe(), inspectTarget(site)];
@@ -80,11 +81,12 @@ function actionsOfVerb(verb: CommandVerb, site: RebuildSite, target: RebuildTarg
     case 'install':
       return target.install();
     case 'start-database':
-      return [...target.startDatabase(), ...site.databases.flatMap((place) => prepareDatabase(site, place))];
+      return [...target.startDatabase(), ...databases.flatMap(({ wait, accounts }) => [wait, accounts])];
     case 'create':
       return target.create();
     case 'start':
-      return target.start();
+      // A grant on a table only takes effect once the table has been restored.
+      return [...databases.map(({ accounts }) => accounts), ...target.start()];
     case 'health-check':
       return healthActions(site);
     case 'hand-over':

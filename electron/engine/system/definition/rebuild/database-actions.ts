@@ -33,7 +33,7 @@ const STATE = {
 /** Captured as `true` if production archives WAL, which stays off on the new host. */
 export const archivingCapture = (place: string): string => `${place.replaceAll('-', '_').slice(0, 50)}_archiving`;
 
-export function prepareDatabase(site: RebuildSite, place: ResolvedPlace): StepAction[] {
+export function databaseActions(site: RebuildSite, place: ResolvedPlace): Record<'wait' | 'accounts', StepAction> {
   const { definition, name, parent } = place;
   const isPostgres = kindOf(definition) === 'postgres';
   const program =
@@ -46,18 +46,18 @@ export function prepareDatabase(site: RebuildSite, place: ResolvedPlace): StepAc
     server: parent?.behaviour.fields['container'] ?? '',
     capture: archivingCapture(name),
   };
-  return [
-    {
+  return {
+    wait: {
       title: `Wait for the server of ${name}`,
       run: site.placer.at(place, [...client, isPostgres ? `--command=${STATE.postgres}` : `--execute=${STATE.mysql}`]),
       by_hand: `Repeat until the first value is t.${isPostgres ? ' The second must be off.' : ''}`,
       ...task('database-up', args),
     },
-    {
-      title: `Create the accounts on the server of ${name}`,
+    accounts: {
+      title: `Apply the accounts and grants on the server of ${name}`,
       run: site.placer.at(place, [...client, ...(isPostgres ? ['--file=-'] : [])], { readsInput: true }),
       by_hand: `The input is the SQL under database_accounts in: age --decrypt --identity KEY ${snapshotFolder(site)}/values.json.age`,
       ...task('database-accounts', args),
     },
-  ];
+  };
 }

@@ -1,0 +1,82 @@
+/** Checks the snapshot and the target of a rebuild before its run starts. Changes nothing. */
+import type { CopySlot } from '../../../../contract/copies.ts';
+import { EngineError } from '../../../../contract/errors.ts';
+import type { RebuildCheck } from '../../../../contract/rebuild.ts';
+import type { Runbook } from '../../../../contract/runbook.ts';
+import { SNAPSHOT_KEY } from '../../../../contract/snapshot.ts';
+import type { BackupContext } from '../../../backup/core/context.ts';
+import { runProgram } from '../../../backup/core/run-program.ts';
+import { toolEnvironment } from '../../../base/tool/environment.ts';
+import { withToolbox } from '../../../proof/readiness/readiness.ts';
+import { paramsOfScope, runbookFolder } from '../../../recovery/run/manager/start.ts';
+import { fillTemplate } from '../../../runbooks/format/template.ts';
+import { withExposedParams } from '../../../system/definition/open-values.ts';
+import { toArgv } from '../../../system/definition/places/command-words.ts';
+import { requireSnapshots } from '../../../system/definition/rebuild/compile-rebuild.ts';
+import { hostAddressOf } from '../../../system/definition/rebuild/host-params.ts';
+import { ResolvedTargets, wrapForTarget } from '../../../system/definition/resolved-targets.ts';
+import { checkRebuild } from '../../../system/rebuild/check-rebuild.ts';
+import { toCommandResult } from '../../../system/rebuild/command-result.ts';
+import { failed } from '../../../system/rebuild/findings.ts';
+import { withRestoredSizes } from '../../../system/rebuild/restored-sizes.ts';
+import { leadingRestore, selectSnapshot } from '../../../system/rebuild/select-snapshot.ts';
+import { SnapshotStore } from '../../../system/snapshot/store.ts';
+import type { DataFolder } from '../../data-folder/open-data-folder.ts';
+import { valuesFor, withRunbookSecrets } from '../../data-folder/run-readiness-checks.ts';
+
+type Values = Readonly<Record<string, string>>;
+
+interface Planned {
+  runbook: Runbook;
+  values: Values;
+  slots: readonly CopySlot[];
+}
+
+const PATIENCE_MS = 60_000;
+
+/**
+ * The run repeats this check, and then also verifies the digest of every layer.
+ * @param id A runbook that rebuilds its system.
+ */
+export async function checkRebuildTarget(folder: DataFolder, id: string, params: Values): Promise<RebuildCheck> {
+  const runbook = withExposedParams(folder.library.find(id).runbook);
+  const values = valuesFor(folder, runbook, paramsOfScope(params, '')).known;
+  const { copies: slots } = await folder.runs.prepare({ id, mode: 'live', params });
+  return withRunbookSecrets(
+    folder,
+    runbook,
+    (secrets) =>
+      folder.proofs.withContext({ at: '' }, { secrets }, (context) => check(folder, { runbook, values, slots }, context).catch(asCheck)),
+    values,
+  );
+}
+
+async function check(folder: DataFolder, { runbook, values, slots }: Planned, context: BackupContext): Promise<RebuildCheck> {
+  const { system, settings } = requireSnapshots(runbook.system?.definition ?? null);
+  const fill = (text: string): string => fillTemplate(text, values, { in: 'text' });
+  const store = new SnapshotStore(folder.dataDir);
+  // The start form reports a backup that cannot be listed with its restore points.
+  const leading = slots.find(({ name }) => leadingRestore(runbook.steps)?.copy === `{{${name}}}`)?.chosen;
+  const madeAt = leading == null ? null : Date.parse(leading.made_at);
+  const snapshot = withRestoredSizes(selectSnapshot(store, system.system, values['snapshot'] ?? '', madeAt), runbook, slots);
+  const key = context.secrets.get(SNAPSHOT_KEY);
+  const host = new ResolvedTargets(system, 'check').place(settings.on);
+  const request = {
+    argv: toArgv(wrapForTarget(host, { argv: ['sh', '-s'], env: {}, readsInput: true })).map(fill),
+    env: withToolbox(toolEnvironment(folder.options.env, runbook.front.env_pass ?? []), folder.dataDir),
+    ...{ cwd: runbookFolder(runbook), timeoutMs: PATIENCE_MS },
+  };
+  return checkRebuild({
+    ...{ store, snapshot, settings, works: system.works, signal: context.signal, wasEmpty: false, isQuick: true },
+    open: key === null ? null : () => store.open(snapshot, key.bytes()),
+    run: async (stdin = { bytes: new Uint8Array() }) => toCommandResult(await runProgram(context, { ...request, stdin })),
+    host: hostAddressOf(system, values)?.host ?? null,
+    addresses: values['addresses'] ?? '',
+  });
+}
+
+function asCheck(thrown: unknown): RebuildCheck {
+  if (!(thrown instanceof EngineError)) throw thrown;
+  const findings = [failed('snapshot', thrown.message, thrown.hint ?? 'Choose another snapshot.')];
+  return { snapshot: null, changes: null, findings, is_occupied: true, target_address: null, addresses: {} };
+}

@@ -1,0 +1,167 @@
+// @needs hosts
+// @long
+/** Rebuilds a Compose project on empty hosts, from a snapshot of a real one. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { stringify } from 'yaml';
+import { z } from 'zod';
+import { RunDocument } from '../../electron/contract/run.ts';
+import { systemClock } from '../../electron/engine/base/platform/clock.ts';
+import { openDataFolder } from '../../electron/engine/console/data-folder/open-data-folder.ts';
+import { checkRebuildTarget } from '../../electron/engine/console/tasks/test-places/check-rebuild-target.ts';
+import { takeSnapshot } from '../../electron/engine/system/refresh/take-snapshot.ts';
+import { saveSnapshotRecipient } from '../../electron/engine/system/snapshot/key.ts';
+import { SnapshotStore } from '../../electron/engine/system/snapshot/store.ts';
+import { openSource } from '../../electron/engine/system/sources/open-source.ts';
+import { BLACKSTART } from '../integration/command-line.ts';
+import { type CommandFolder, commandFolder } from '../support/command-folder.ts';
+import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';
+import type { Host } from '../support/hosts/host.ts';
+import { ATTACHMENT, composeCommand, type Project } from '../support/hosts/projects/project.ts';
+import { installShop, SHOP } from '../support/hosts/projects/shop.ts';
+import { rebuildFiles } from '../support/rebuild-files.ts';
+import { filesWith } from '../support/secret-traces.ts';
+import { SAMPLE_KEY, SAMPLE_RECIPIENT } from '../support/snapshots.ts';
+
+const ANYWAY = ['--acknowledge-unsigned', 'A test', '--proceed-not-ready', 'A test'];
+const ANSWERS = { confirmations: { fence: {}, cutover: {} }, secrets: { snapshot_key: { env: 'KEY' } } };
+const ARCHIVE = '/var/backups/shop/wal';
+
+describe.each(['docker', 'podman'] as const)('a rebuild with %s', { timeout: 240_000 }, (engine) => {
+  let lab: HostLab;
+  let cli: CommandFolder;
+  let old: Host;
+  let shop: Project;
+  let env: Record<string, string>;
+  const books = (): string => join(cli.folder, 'shop');
+  const openFolder = () =>
+    openDataFolder({
+      ...{ dataDir: cli.data, runbookDirs: [books()], clock: systemClock(), nodePath: process.execPath },
+      ...{ launcher: BLACKSTART, env },
+    });
+  const withAnswers = (words: string[], answers: object = {}): string[] => [
+    ...[...words, '--operator', 'Kim', '--runbooks', books()],
+    ...['--answers', cli.write('answers.yaml', stringify({ ...ANSWERS, ...answers }))],
+  ];
+  const recover = (host: Host): string[] => ['recover', 'shop', '--to', host.url, '--incident-start', 'now', ...ANYWAY];
+  async function carry(words: string[], answers?: object): Promise<RunDocument> {
+    const said = await cli.run(...withAnswers(words, answers), '--json');
+    expect(said.stdout, said.stderr).not.toBe('');
+    return z.object({ run: RunDocument }).parse(said.json()).run;
+  }
+  const stepOf = ({ steps }: RunDocument, id: string) => steps.find((step) => step.id === id);
+  const abort = ({ id }: RunDocument) => cli.run('abort', id, '--reason', 'A test', '--by', 'Kim');
+
+  beforeAll(async () => {
+    lab = await startHostLab();
+    env = { PATH: process.env['PATH'] ?? '', ...lab.env, KEY: SAMPLE_KEY, PASSWORD: "it's a secret" };
+    cli = commandFolder(env);
+    old = await lab.startHost({ engine });
+    shop = await installShop(lab, old);
+    // Production archives WAL, and binds its proxy to its own address.
+    const archiving = `    command: [postgres, -c, archive_mode=on, -c, 'archive_command=cp %p /wal/%f']`;
+    await old.write('/tmp/db.yaml', `${archiving}\n`);
+    await old.run(`cd ${SHOP.folder}; install -d -m 777 ${ARCHIVE}
+      sed -i "s/'443:443'/'${old.address}:443:443'/; /image: postgres/r /tmp/db.yaml" compose.yaml
+      sed -i '/- db-data:/a\\      - ${ARCHIVE}:/wal' compose.yaml
+      ${composeCommand(old)} down; ${composeCommand(old)} up --detach`);
+    await vi.waitFor(() => shop.logInAndOpenAttachment(old.address), { timeout: 60_000, interval: 1000 });
+    await shop.backUp(join(cli.folder, 'nas'));
+    await cli.run('people', 'enroll', 'Kim', '--role', 'operator', '--passphrase-env', 'PASSWORD');
+    const places = { server: { ssh: `root@${old.address}` } };
+    const settings = { compose: 'shop', on: 'server', paused: ['worker'], engine };
+    mkdirSync(books());
+    saveSnapshotRecipient(cli.data, SAMPLE_RECIPIENT);
+    const folder = openFolder();
+    const source = openSource(folder, { settings, definition: { places }, baseDir: books() });
+    await takeSnapshot(folder, { system: 'shop', source, by: 'Kim', signal: AbortSignal.timeout(200_000) });
+    await folder.close();
+    const store = new SnapshotStore(cli.data);
+    const snapshot = store.latest('shop') ?? expect.fail('no snapshot');
+    store.recordAccepted('shop', snapshot.id);
+    const at = (name: string) => ({ at: join(cli.folder, 'nas', `shop-${name}-*`) });
+    const fields = {
+      ...{ system: 'shop', places, snapshot: settings, master_key: { secret: 'APP_KEY' } },
+      backups: { database: at('db'), files: at('files') },
+      works: { http: `https://${SHOP.hostName}/`, contains: SHOP.order, within: '30s' },
+    };
+    const restores = [
+      { backup: 'database', item: 'database:db/shop' },
+      { backup: 'files', item: 'volume:uploads' },
+    ];
+    for (const [name, text] of Object.entries(rebuildFiles(snapshot, fields, restores)))
+      cli.write(join('shop', name), text);
+  }, FIRST_START_MS);
+
+  afterAll(async () => {
+    await lab.close();
+    cli.remove();
+  });
+
+  it.runIf(engine === 'docker')('lists all problems of an unfit host, and changes nothing', async () => {
+    const unfit = await lab.startHost({ engine, diskMb: 200 });
+    await unfit.startDaemon('squatter', '/usr/sbin/sshd -D -p 443 -o PidFile=none');
+    const run = await carry(recover(unfit));
+    expect(stepOf(run, 'check-target')?.reason).toMatch(/^.*2 problems found.* free, and .* Port 443\/tcp is in use/u);
+    expect(await unfit.run(`docker images --quiet; ls /srv`)).toBe('');
+    await abort(run);
+
+    await unfit.run(': > /root/.ssh/authorized_keys');
+    const folder = openFolder();
+    const { findings } = await checkRebuildTarget(folder, 'shop-rebuild', { server_login: `root@${unfit.address}` });
+    await folder.close();
+    expect(findings.filter(({ outcome }) => outcome !== 'pass')).toMatchObject([
+      { about: 'key', outcome: 'warn' },
+      { about: 'login', outcome: 'fail' },
+    ]);
+    await unfit.destroy();
+  });
+
+  it('waits for the old site to stop, resumes after a kill, and serves the data', async () => {
+    const fresh = await lab.startHost({ engine });
+    await fresh.run('chown 7:7 /srv; chmod 751 /srv');
+    const refused = await carry(recover(fresh));
+    expect(stepOf(refused, 'check-target')?.state, JSON.stringify(refused.steps[0])).toBe('succeeded');
+    expect(stepOf(refused, 'check-old-site')?.reason).toContain(`still answers at ${old.address} on port 443`);
+    await old.destroy();
+    const mails = lab.mail.messages.length;
+
+    const retry = { failures: { 'check-old-site': [{ do: 'retry', reason: 'It is off now', by: 'Kim' }] } };
+    const argv = [...withAnswers(['resume', refused.id], retry), '--json-lines', '--data-dir', cli.data];
+    const child = spawn(BLACKSTART, argv, { env, detached: true, stdio: ['ignore', 'pipe', 'inherit'] });
+    let events = '';
+    child.stdout.on('data', (chunk: Buffer) => {
+      events += chunk.toString();
+      if (/"step\.row-intent".*"row":"Load the dump/u.test(events) && child.pid !== undefined && !child.killed) {
+        process.kill(-child.pid, 'SIGKILL');
+        child.kill('SIGKILL');
+      }
+    });
+    expect((await once(child, 'exit'))[1], events.slice(-3000)).toBe('SIGKILL');
+
+    const run = await carry(['resume', refused.id]);
+    expect(run.state, JSON.stringify(run.steps.filter(({ state }) => state !== 'succeeded'))).toBe('succeeded');
+    expect(stepOf(run, 'restore-db')?.attempts).toBe(2);
+    expect(await shop.logInAndOpenAttachment(fresh.address)).toBe(ATTACHMENT);
+    expect(await fresh.run(`stat -c '%u %a' /srv ${SHOP.folder}/.env; ls ${ARCHIVE}`)).toBe('7 751\n0 600\n');
+    const inDatabase = `cd ${SHOP.folder}; ${composeCommand(fresh)} exec -T db psql -U shop -Atc`;
+    expect(await fresh.run(`${inDatabase} "SELECT datname FROM pg_database WHERE datname ~ 'shop'"`)).toMatch(/^shop$/mu);
+    expect(await fresh.run(`${inDatabase} "SELECT datname FROM pg_database"`)).not.toContain('shop_');
+    expect(lab.mail.messages).toHaveLength(mails);
+    for (const secret of [SHOP.databasePassword, SHOP.appKey]) expect(filesWith(cli.data, secret)).toEqual([]);
+
+    const { dns, paused = [] } = run.rebuild?.handover ?? {};
+    expect(dns).toEqual([{ name: SHOP.hostName, type: 'A', old: old.address, new: fresh.address }]);
+    expect(paused.map(({ name }) => name)).toEqual(['worker', 'WAL archiving of db']);
+    expect((await cli.run('action-items', 'list', '--runbooks', books())).stdout).toContain('Backups of the new site');
+    expect(readFileSync(join(books(), 'system.yaml'), 'utf8')).toContain(`ssh: root@${fresh.address}`);
+    await fresh.run(paused[0]?.release ?? 'false');
+    await vi.waitUntil(() => lab.mail.messages.length > mails, 20_000);
+
+    const again = await carry(recover(fresh));
+    expect(stepOf(again, 'overwrite')?.state).toBe('waiting');
+  });
+});

@@ -1,0 +1,136 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it } from 'vitest';
+import { planAddresses, withNewAddresses } from '../../../../electron/engine/system/rebuild/addresses.ts';
+import { checkRebuild, type CheckRequest } from '../../../../electron/engine/system/rebuild/check-rebuild.ts';
+import { serviceImages } from '../../../../electron/engine/system/rebuild/compose/images.ts';
+import { HostFacts } from '../../../../electron/engine/system/rebuild/host-facts.ts';
+import { isInstallerPage } from '../../../../electron/engine/system/rebuild/installer-pages.ts';
+import { changesSinceAccepted, selectSnapshot } from '../../../../electron/engine/system/rebuild/select-snapshot.ts';
+import { SnapshotStore } from '../../../../electron/engine/system/snapshot/store.ts';
+import { SAMPLE_KEY, sampleFile, sampleImage, sampleWorkload, storeSnapshot } from '../../../support/snapshots.ts';
+import { sampleShop, SHOP_SETTINGS } from './sample-shop.ts';
+
+const dataDir = mkdtempSync(join(tmpdir(), 'rebuild-'));
+afterAll(() => rmSync(dataDir, { recursive: true }));
+const store = new SnapshotStore(dataDir);
+const DAY = 86_400_000;
+const config = sampleFile('/srv/shop/nginx.conf', 'listen 192.0.2.10:443; allow 192.0.2.100;');
+const snapshot = await storeSnapshot(dataDir, await sampleShop({ files: [config] }), { now: Date.now() - 3 * DAY });
+
+/** The output of the inspection on an empty Debian 12 host with Docker. */
+const EMPTY_HOST = readFileSync(join(import.meta.dirname, 'empty-host.txt'), 'utf8');
+
+async function check(stdout: string, more: Partial<CheckRequest> = {}) {
+  const result = await checkRebuild({
+    ...{ store, snapshot, settings: SHOP_SETTINGS, works: { http: 'https://shop.example.com/' }, host: null },
+    ...{ addresses: '', wasEmpty: false, isQuick: false, signal: new AbortController().signal },
+    open: () => store.open(snapshot, SAMPLE_KEY),
+    run: async () => ({ ok: true, isStarted: true, hostKey: undefined, stdout, stderr: '', error: '' }),
+    ...more,
+  });
+  const failures = result.findings.filter(({ outcome }) => outcome === 'fail');
+  return { ...result, failures, failed: failures.map(({ about }) => about) };
+}
+
+describe('the check of a target', () => {
+  it('passes on an empty host, and follows its address', async () => {
+    const { findings, is_occupied, addresses, target_address } = await check(EMPTY_HOST);
+    expect(findings.filter(({ outcome }) => outcome !== 'pass').map(({ about }) => about)).toEqual(['software']);
+    expect([is_occupied, addresses]).toEqual([false, { '192.0.2.10': target_address }]);
+  });
+
+  it('lists every problem at once, each with a fix', async () => {
+    const unfit = `tcp 00000000:01BB\nmissing curl\n${EMPTY_HOST}`
+      .replace('x86_64', 'aarch64')
+      .replace(/^compose .*/mu, 'compose ')
+      .replace(/^(disk \S+ \d+) \d+/gmu, '$1 100');
+    const otherKey = SAMPLE_KEY.replace('SYJ', 'SYK');
+    const { failed, failures } = await check(unfit, { open: () => store.open(snapshot, otherKey) });
+    expect(failed).toEqual(['key', 'processor', 'software', 'software', 'disk', 'ports']);
+    for (const { fix } of failures) expect(fix).toMatch(/\w/u);
+  });
+
+  it('asks before it overwrites the system, but not its own work', async () => {
+    const holding = `tcp 00000000:01BB\ncontainer shop-proxy-1 0.0.0.0:443->443/tcp\n${EMPTY_HOST}`;
+    expect(await check(holding)).toMatchObject({ is_occupied: true, failed: [] });
+    expect(await check(holding, { wasEmpty: true })).toMatchObject({ is_occupied: false, failed: [] });
+  });
+
+  it('does not call a host empty whose inspection was cut off', async () => {
+    expect(await check(EMPTY_HOST.slice(0, 60))).toMatchObject({ is_occupied: true, failed: ['login'] });
+  });
+
+  it('finds a corrupt layer even if the login is refused', async () => {
+    const reading = await sampleShop({ images: { extra: await sampleImage('shop/extra:1') } });
+    const own = await storeSnapshot(dataDir, reading, { system: 'other' });
+    const [layer = ''] = store.images.layerPaths(own, reading.images.at(-1)?.id ?? '');
+    writeFileSync(layer, readFileSync(layer).reverse());
+    const refused = { ok: false, isStarted: false, hostKey: undefined, stdout: '', stderr: '', error: 'Denied.' };
+    const { failed } = await check('', { snapshot: own, open: null, run: async () => refused });
+    expect(failed).toEqual(['images', 'login']);
+  });
+});
+
+describe("the old host's address", () => {
+  it('is replaced only where it is the whole address', () => {
+    const { content } = withNewAddresses(config, { '192.0.2.10': '198.51.100.7' });
+    expect(Buffer.from(content).toString()).toBe('listen 198.51.100.7:443; allow 192.0.2.100;');
+  });
+
+  it('is asked for if the target has several', () => {
+    const facts = new HostFacts('ip 198.51.100.7/24 eth0\nip 203.0.113.9/24 eth1\nip 172.17.0.1/16 docker0\n');
+    expect(planAddresses(snapshot, [config], facts, '').findings).toMatchObject([{ outcome: 'fail' }]);
+    expect(planAddresses(snapshot, [config], facts, '192.0.2.10=203.0.113.9').map).toEqual({
+      '192.0.2.10': '203.0.113.9',
+    });
+    expect(planAddresses(snapshot, [config], facts, '192.0.2.10=$(id)').findings).toMatchObject([{ outcome: 'fail' }]);
+  });
+});
+
+it('selects the snapshot of the restore point, and lists what nobody has accepted', async () => {
+  const moved = await sampleImage('shop/web:latest', [{ version: '2' }]);
+  const reading = await sampleShop({ files: [config], images: { web: moved } });
+  reading.deployment.workloads[1] = sampleWorkload('web', moved, { privileges: ['privileged'] });
+  reading.deployment.workloads[2] = sampleWorkload('worker', moved, { role: 'job' });
+  const later = await storeSnapshot(dataDir, reading, { now: Date.now() - DAY });
+  const twoAndAHalfDaysAgo = Date.now() - 2.5 * DAY;
+  expect(selectSnapshot(store, 'shop', '', twoAndAHalfDaysAgo).id).toBe(snapshot.id);
+  expect(selectSnapshot(store, 'shop', 'latest', twoAndAHalfDaysAgo).id).toBe(later.id);
+  expect(() => selectSnapshot(store, 'shop', '../other', null)).toThrow('has no snapshot');
+  expect(changesSinceAccepted(store, later)).toBeNull();
+  store.recordAccepted('shop', snapshot.id);
+  expect(changesSinceAccepted(store, snapshot)).toEqual([]);
+  expect(changesSinceAccepted(store, later)?.map(({ what }) => what)).toEqual(['image', 'image', 'privileges']);
+});
+
+it('renames an image only if its name would not identify it after a load', () => {
+  const idOf = (digit: string): string => `sha256:${digit.repeat(64)}`;
+  const images = [
+    ['shop-proxy', '1'],
+    [`postgres:15@${idOf('a')}`, '2'],
+    ['shop/web:latest', '3'],
+    ['docker.io/shop/web', '4'],
+    ['registry.example.com:5000/tool', '5'],
+  ] as const;
+  const [like = expect.fail()] = snapshot.workloads;
+  const workloads = images.map(([name, digit]) => ({ ...like, image: { name, id: idOf(digit) } }));
+  expect(serviceImages({ ...snapshot, workloads }).map(({ name }) => name)).toEqual([
+    'shop-proxy:latest',
+    'localhost/blackstart:shop-222222222222',
+    'localhost/blackstart:shop-333333333333',
+    'localhost/blackstart:shop-444444444444',
+    'registry.example.com:5000/tool:latest',
+  ]);
+});
+
+it.each([
+  ['<title>WordPress &rsaquo; Installation</title>', true],
+  ['<title>Installation - Gitea: Git with a cup of tea</title>', true],
+  ['<title>Shop</title><div class="page-content install">', true],
+  ['<title>Installation guide for the storm lantern</title>', false],
+  ['<title>Teapots</title> Setup takes a minute.', false],
+])('tells an installer from a page with data: %s', (html, expected) => {
+  expect(isInstallerPage(html)).toBe(expected);
+});
