@@ -17,7 +17,11 @@ export function prefersRebuild(mode: Mode, { to, snapshot }: RebuildOptions): bo
 }
 
 /** @throws EngineError `usage` */
-export function readRebuildParams(runbook: Runbook, mode: Mode, { to, snapshot }: RebuildOptions): Record<string, string> {
+export function readRebuildParams(
+  runbook: Runbook,
+  mode: Mode,
+  { to, snapshot }: RebuildOptions,
+): Record<string, string> {
   if (to === undefined && snapshot === undefined) return {};
   const { id, system } = runbook.front;
   const option = to === undefined ? '--snapshot' : '--to';
@@ -30,7 +34,9 @@ export function readRebuildParams(runbook: Runbook, mode: Mode, { to, snapshot }
       hint: `Name the rebuild runbook of ${system} instead.`,
     });
   if (to !== undefined && mode !== 'live')
-    throw new EngineError('usage', '--to is only for a live recovery.', { hint: 'An exercise uses a sandbox. Remove --to.' });
+    throw new EngineError('usage', '--to is only for a live recovery.', {
+      hint: 'An exercise uses a sandbox. Remove --to.',
+    });
   return {
     ...(to === undefined ? {} : paramsOfAddress(withExposedParams(runbook), to)),
     ...(snapshot === undefined ? {} : { snapshot }),

@@ -39,7 +39,12 @@ export function describeEntry({ id, path, runbook }: LibraryEntry): string {
  * @param wantsRebuild Narrows the choice to the runbooks that rebuild the system, or to the others, if there are any.
  * @throws EngineError `usage` if a choice is needed without a terminal
  */
-export async function chooseRunbook({ io, terminal }: Session, library: RunbookLibrary, name: string, wantsRebuild = true): Promise<string> {
+export async function chooseRunbook(
+  { io, terminal }: Session,
+  library: RunbookLibrary,
+  name: string,
+  wantsRebuild = true,
+): Promise<string> {
   let system: NamedSystem;
   try {
     library.find(name);

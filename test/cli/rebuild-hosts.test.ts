@@ -148,7 +148,9 @@ describe.each(['docker', 'podman'] as const)('a rebuild with %s', { timeout: 240
     expect(await shop.logInAndOpenAttachment(fresh.address)).toBe(ATTACHMENT);
     expect(await fresh.run(`stat -c '%u %a' /srv ${SHOP.folder}/.env; ls ${ARCHIVE}`)).toBe('7 751\n0 600\n');
     const inDatabase = `cd ${SHOP.folder}; ${composeCommand(fresh)} exec -T db psql -U shop -Atc`;
-    expect(await fresh.run(`${inDatabase} "SELECT datname FROM pg_database WHERE datname ~ 'shop'"`)).toMatch(/^shop$/mu);
+    expect(await fresh.run(`${inDatabase} "SELECT datname FROM pg_database WHERE datname ~ 'shop'"`)).toMatch(
+      /^shop$/mu,
+    );
     expect(await fresh.run(`${inDatabase} "SELECT datname FROM pg_database"`)).not.toContain('shop_');
     expect(lab.mail.messages).toHaveLength(mails);
     for (const secret of [SHOP.databasePassword, SHOP.appKey]) expect(filesWith(cli.data, secret)).toEqual([]);

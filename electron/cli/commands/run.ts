@@ -72,9 +72,13 @@ export function withRunOptions(command: CliCommand, modes: readonly Mode[]): Cli
     .option('--description <text>', 'incident description for the first page of the report')
     .option('--declared-at <time>', 'time the disaster was declared')
     .option('--operator <name>', 'operator name; must be enrolled for a live run');
-  if (modes.includes('live')) command.option('--to <address>', 'rebuild the system on this host: ssh://USER@HOST[:PORT]');
+  if (modes.includes('live'))
+    command.option('--to <address>', 'rebuild the system on this host: ssh://USER@HOST[:PORT]');
   if (modes.some((mode) => mode !== 'tabletop'))
-    command.option('--snapshot <id>', 'rebuild from this snapshot, or "latest" (default: the one for the restore point)');
+    command.option(
+      '--snapshot <id>',
+      'rebuild from this snapshot, or "latest" (default: the one for the restore point)',
+    );
   if (modes.some((mode) => mode !== 'live'))
     command.option('--simulate-down <name...>', 'services to simulate as down in this exercise');
   return command

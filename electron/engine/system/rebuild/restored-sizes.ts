@@ -6,7 +6,11 @@ import { stageRequestOf } from '../../../contract/step.ts';
 import { dataItemOfPlace } from '../definition/rebuild/data-of-place.ts';
 
 /** Without a restore test, only the size of the backup itself is known, which may be compressed. */
-export function withRestoredSizes(snapshot: Snapshot, { steps, system }: Runbook, slots: readonly CopySlot[]): Snapshot {
+export function withRestoredSizes(
+  snapshot: Snapshot,
+  { steps, system }: Runbook,
+  slots: readonly CopySlot[],
+): Snapshot {
   const sizes = new Map(
     steps.flatMap(({ block }) => {
       const order = stageRequestOf(block);

@@ -46,19 +46,29 @@ export async function checkRebuildTarget(folder: DataFolder, id: string, params:
     folder,
     runbook,
     (secrets) =>
-      folder.proofs.withContext({ at: '' }, { secrets }, (context) => check(folder, { runbook, values, slots }, context).catch(asCheck)),
+      folder.proofs.withContext({ at: '' }, { secrets }, (context) =>
+        check(folder, { runbook, values, slots }, context).catch(asCheck),
+      ),
     values,
   );
 }
 
-async function check(folder: DataFolder, { runbook, values, slots }: Planned, context: BackupContext): Promise<RebuildCheck> {
+async function check(
+  folder: DataFolder,
+  { runbook, values, slots }: Planned,
+  context: BackupContext,
+): Promise<RebuildCheck> {
   const { system, settings } = requireSnapshots(runbook.system?.definition ?? null);
   const fill = (text: string): string => fillTemplate(text, values, { in: 'text' });
   const store = new SnapshotStore(folder.dataDir);
   // The start form reports a backup that cannot be listed with its restore points.
   const leading = slots.find(({ name }) => leadingRestore(runbook.steps)?.copy === `{{${name}}}`)?.chosen;
   const madeAt = leading == null ? null : Date.parse(leading.made_at);
-  const snapshot = withRestoredSizes(selectSnapshot(store, system.system, values['snapshot'] ?? '', madeAt), runbook, slots);
+  const snapshot = withRestoredSizes(
+    selectSnapshot(store, system.system, values['snapshot'] ?? '', madeAt),
+    runbook,
+    slots,
+  );
   const key = context.secrets.get(SNAPSHOT_KEY);
   const host = new ResolvedTargets(system, 'check').place(settings.on);
   const request = {
@@ -69,7 +79,8 @@ async function check(folder: DataFolder, { runbook, values, slots }: Planned, co
   return checkRebuild({
     ...{ store, snapshot, settings, works: system.works, signal: context.signal, wasEmpty: false, isQuick: true },
     open: key === null ? null : () => store.open(snapshot, key.bytes()),
-    run: async (stdin = { bytes: new Uint8Array() }) => toCommandResult(await runProgram(context, { ...request, stdin })),
+    run: async (stdin = { bytes: new Uint8Array() }) =>
+      toCommandResult(await runProgram(context, { ...request, stdin })),
     host: hostAddressOf(system, values)?.host ?? null,
     addresses: values['addresses'] ?? '',
   });

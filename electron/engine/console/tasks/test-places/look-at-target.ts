@@ -56,7 +56,11 @@ const WITHOUT_OWNER: Partial<Record<StageRequest['into'], string>> = {
 };
 
 /** Data that is missing suggests a new server, which may also lack the application's account. */
-async function checkOwner(place: ResolvedPlace, { into, owner, is_new }: StageRequest, ask: RunOnTarget): Promise<PlaceFinding[]> {
+async function checkOwner(
+  place: ResolvedPlace,
+  { into, owner, is_new }: StageRequest,
+  ask: RunOnTarget,
+): Promise<PlaceFinding[]> {
   const warn = (words: string): PlaceFinding[] => [{ about: 'content', outcome: 'warn', words }];
   const consequence = WITHOUT_OWNER[into];
   const isOnServer = kindOf(machineOf(place)?.definition ?? 'laptop') === 'ssh';
@@ -121,7 +125,8 @@ const READ_PATH = [
 async function lookAtPath(place: ResolvedPlace, ask: RunOnTarget): Promise<Seen> {
   const lines = await ask(machineOf(place), ['sh', '-c', READ_PATH, 'sh', place.behaviour.fields['path'] ?? '']);
   const found = lines?.[0]?.trim();
-  const isFolder = typeof place.definition === 'object' && ('folder' in place.definition || 'volume' in place.definition);
+  const isFolder =
+    typeof place.definition === 'object' && ('folder' in place.definition || 'volume' in place.definition);
   const present = isFolder
     ? holding(found, 'file or folder', 'files and folders')
     : found === 'file'

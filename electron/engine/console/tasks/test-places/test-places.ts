@@ -93,7 +93,11 @@ async function testLogins(folder: DataFolder, runbook: Runbook, params: Values):
         const key = HostKey.safeParse(evidence['host_key']).data;
         const problem = key === undefined ? summary : describeUnacceptedKey(key);
         const words = outcome === 'pass' ? 'Connected and authenticated.' : problem;
-        const finding: PlaceFinding = { about: 'login', outcome: outcome === 'overridden' ? 'unknown' : outcome, words };
+        const finding: PlaceFinding = {
+          about: 'login',
+          outcome: outcome === 'overridden' ? 'unknown' : outcome,
+          words,
+        };
         return [id.slice(PLACE_CHECK_PREFIX.length), finding];
       }),
   );

@@ -53,7 +53,8 @@ async function executeByKind(context: RunContext, execution: StepExecution): Pro
     case 'run': {
       if (await isSecretMissing(context, execution.step)) return;
       // The snapshot is selected for a restore point, which can only be listed with the backup's key.
-      const leading = block.at?.verb === 'check-target' ? leadingRestore(runbookOf(context.runState.plan, scope).steps) : undefined;
+      const leading =
+        block.at?.verb === 'check-target' ? leadingRestore(runbookOf(context.runState.plan, scope).steps) : undefined;
       if (leading !== undefined && (await isSecretMissing(context, execution.step, leading.secrets))) return;
       if (rowsOf(block).length > 0) return executeTableStep(context, execution);
       return block.background === undefined
