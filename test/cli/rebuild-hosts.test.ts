@@ -102,7 +102,7 @@ describe.each(['docker', 'podman'] as const)('a rebuild with %s', { timeout: 240
   });
 
   it.runIf(engine === 'docker')('lists all problems of an unfit host, and changes nothing', async () => {
-    const unfit = await lab.startHost({ engine, diskMb: 200 });
+    const unfit = await lab.startHost({ engine, diskMb: 100 });
     await unfit.startDaemon('squatter', '/usr/sbin/sshd -D -p 443 -o PidFile=none');
     const run = await carry(recover(unfit));
     expect(stepOf(run, 'check-target')?.reason).toMatch(/^.*2 problems found.* free, and .* Port 443\/tcp is in use/u);
