@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { stringify } from 'yaml';
 import { z } from 'zod';
-import { RunDocument } from '../../electron/contract/run.ts';
+import { type RunCommand, RunDocument } from '../../electron/contract/run.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { openDataFolder } from '../../electron/engine/console/data-folder/open-data-folder.ts';
 import { checkRebuildTarget } from '../../electron/engine/console/tasks/test-places/check-rebuild-target.ts';
@@ -118,6 +118,28 @@ describe.each(['docker', 'podman'] as const)('a rebuild with %s', { timeout: 240
       { about: 'login', outcome: 'fail' },
     ]);
     await unfit.destroy();
+  });
+
+  it.runIf(engine === 'docker')('checks again if the address is changed to a host that holds the system', async () => {
+    const empty = await lab.startHost({ engine });
+    const { id } = await carry(recover(empty));
+    const folder = openFolder();
+    const live = await folder.runs.resume(id, { operator: 'Kim', pace: 'auto' });
+    const change = { name: 'server_login', value: `root@${old.address}`, reason: 'A test', step: null, repeat: [] };
+    for (const command of [
+      { do: 'change', ...change },
+      { do: 'secret', step: 'check-target', value: SAMPLE_KEY },
+      { do: 'confirm', step: 'fence' },
+      { do: 'retry', step: 'check-old-site', reason: 'A test' },
+    ] satisfies RunCommand[]) {
+      await folder.runs.executeCommand(id, command);
+      await live.whenIdle();
+    }
+    const run = folder.runs.view(id);
+    await folder.close();
+    expect(['overwrite', 'install'].map((step) => stepOf(run, step)?.state)).toEqual(['waiting', 'pending']);
+    await abort(run);
+    await empty.destroy();
   });
 
   it('waits for the old site to stop, resumes after a kill, and serves the data', async () => {

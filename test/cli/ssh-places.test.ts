@@ -7,6 +7,9 @@ import { stringify } from 'yaml';
 import { z } from 'zod';
 import { ReadinessReport } from '../../electron/contract/readiness.ts';
 import { RunDocument } from '../../electron/contract/run.ts';
+import { systemClock } from '../../electron/engine/base/platform/clock.ts';
+import { openDataFolder } from '../../electron/engine/console/data-folder/open-data-folder.ts';
+import { testPlaces } from '../../electron/engine/console/tasks/test-places/test-places.ts';
 import { spawnInTerminal } from '../support/at-terminal.ts';
 import { type CommandFolder, commandFolder } from '../support/command-folder.ts';
 import { startMariaDbSource } from '../support/mariadb.ts';
@@ -116,6 +119,45 @@ describe.runIf(CAN_RUN_SSHD)('a place by SSH', { timeout: 180_000 }, () => {
     await host.rebuild();
     const host_key = { fingerprint: host.fingerprint(), former };
     expect(await check(...accept)).toMatchObject({ outcome: 'unknown', evidence: { host_key } });
+  });
+
+  it('warns of missing owners on an empty server, and leaves its new host key to the run', async () => {
+    const host = await lab.onLoopback();
+    const places = {
+      server: direct(host),
+      login: { sqlite: join(host.home, 'login.sqlite'), on: 'server' },
+      files: { folder: join(host.home, 'files'), owner: 'no-such-account', on: 'server' },
+    };
+    const steps = ['login', 'files'].map((on) => ({ id: on, kind: 'restore', backup: 'all', on }));
+    write({}, steps, { places, backups: { all: { at: join(cli.folder, 'backups') } } });
+    const found = async (): Promise<string[]> => {
+      const folder = openDataFolder({
+        ...{ dataDir: cli.data, runbookDirs: [join(cli.folder, 'shop')], clock: systemClock() },
+        ...{ nodePath: process.execPath, launcher: 'blackstart', env: { ...process.env, HOME: lab.home } },
+      });
+      const tests = await testPlaces(folder, 'whole', {}).finally(() => folder.close());
+      return tests.flatMap(({ findings }) => findings.map(({ words }) => words));
+    };
+    expect(await found()).toEqual([
+      expect.stringMatching(/ is new: .* The run asks you to accept it before it connects\.$/u),
+    ]);
+    await cli.run(
+      'ready',
+      'whole',
+      ...books(),
+      '--only',
+      'place-server',
+      '--accept-host-key',
+      host.fingerprint(),
+      '--by',
+      'Ada',
+    );
+    expect(await found()).toEqual(
+      expect.arrayContaining([
+        expect.stringContaining('Target login has no owner.'),
+        'The owner of files has no account on this host. Create it first.',
+      ]),
+    );
   });
 
   it('leaves a row whose connection was lost to a person, and goes on with that row', async () => {

@@ -1,7 +1,7 @@
 /** Parameters and front matter that a runbook inherits from its system. */
 import type { Param, SecretSpec } from '../../../contract/front-matter.ts';
 import type { FormerIds, Runbook } from '../../../contract/runbook.ts';
-import { SNAPSHOT_CREDENTIAL, SNAPSHOT_KEY } from '../../../contract/snapshot.ts';
+import { SNAPSHOT_CREDENTIAL, SNAPSHOT_ESCROW, SNAPSHOT_KEY } from '../../../contract/snapshot.ts';
 import { SharedFront } from '../../../contract/system.ts';
 import { isRecord } from '../../base/files/plain-data.ts';
 import type { System } from './system.ts';
@@ -11,7 +11,10 @@ import { valuesFilledInto } from '../../runbooks/format/template.ts';
 /** These fields are merged with the system's entries. Any other field in the runbook overrides the system's. */
 const JOINED = ['secrets', 'scratch', 'params'] as const;
 
-const SNAPSHOT_SECRET: SecretSpec = { sources: [{ keychain: SNAPSHOT_CREDENTIAL }, 'prompt'], prompt: 'Snapshot key' };
+const SNAPSHOT_SECRET: SecretSpec = {
+  sources: [{ keychain: SNAPSHOT_CREDENTIAL }, { escrow: SNAPSHOT_ESCROW }, 'prompt'],
+  prompt: 'Snapshot key',
+};
 
 /** @param own The front matter as written. */
 export function withSharedFront(own: Record<string, unknown>, { definition, values }: System): Record<string, unknown> {

@@ -22,8 +22,8 @@ export interface CommandResult {
   error: string;
 }
 
-/** Runs the action's command on the host. Its output is not recorded, because it may contain secrets. */
-export type RunCommand = (input?: ToolInput) => Promise<CommandResult>;
+/** Runs the action's command on the host. Its output is not recorded, because it may contain secrets. The step's own `timeout` overrides `timeoutMs`. */
+export type RunCommand = (input?: ToolInput, timeoutMs?: number) => Promise<CommandResult>;
 
 export interface TaskContext {
   /** The task's arguments, with values substituted. */

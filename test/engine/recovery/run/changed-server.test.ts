@@ -169,3 +169,15 @@ it('leaves a system down that the operator says does not work, although its heal
   ]);
   expect(data.incidents.markUp('shop', 'Olga').left_down).toBeUndefined();
 });
+
+it('describes the values that a restore only learns as it runs', async () => {
+  const folder = makeFolder();
+  const system = {
+    places: { live: { folder: join(folder, 'live') } },
+    backups: { files: { at: join(folder, '*.tar') } },
+  };
+  const { view } = await begin(folder, system, [ASK, { id: 'restore', kind: 'restore', backup: 'files', on: 'live' }]);
+  const commands = view.steps[1]?.rows?.flatMap((row) => row.commands.map((argv) => argv.join(' '))) ?? [];
+  expect(commands).toContain('rm -rf ‹staging path›‹temporary name›');
+  expect(commands.join()).not.toContain('{{');
+});

@@ -60,9 +60,10 @@ export async function executeTaskAction(
         .toSorted((a, b) => b.length - a.length);
       return opened;
     },
-    async run(stdin) {
+    async run(stdin, timeoutMs) {
       const withInput = { ...attempt, prepared: { ...attempt.prepared, stdin } };
-      const hidden = { sink: discardOutput(), isUnpublished: true };
+      const limit = timeoutMs === undefined || step.plan.block.timeout !== undefined ? {} : { timeoutMs };
+      const hidden = { sink: discardOutput(), isUnpublished: true, ...limit };
       const outcome = await runPreparedProgram(context, execution, withInput, hidden);
       throwSshProblem(outcome);
       return toCommandResult(outcome, mask);

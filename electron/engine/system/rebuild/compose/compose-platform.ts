@@ -44,12 +44,15 @@ const selectServices: RebuildTask = async (context) => {
   return { captures: { compose_started: started.join(' ') } };
 };
 
+/** Compose waits for a service to become healthy without any limit, and Podman only runs health checks under systemd. */
+const UP_MS = 10 * 60_000;
+
 const up: RebuildTask = async ({ args, open, run }) => {
   // Without a list of services, Compose would start all of them.
   if (args['services'] === '') return {};
   // An error message of Compose can quote a secret.
   await open();
-  return resultOf(await run());
+  return resultOf(await run(undefined, UP_MS));
 };
 
 const createExternal: RebuildTask = async ({ snapshot, run, print }) => {

@@ -46,8 +46,7 @@ function judgeSoftware({ snapshot, facts }: Inspected): RebuildFinding[] {
     findings.push(
       warning('software', `${name} ${version} is older than production's ${before}.`, 'Upgrade it if a step fails.'),
     );
-  if (compose === '')
-    findings.push(failed('software', 'Compose is not installed.', `Install ${plugin}.`));
+  if (compose === '') findings.push(failed('software', 'Compose is not installed.', `Install ${plugin}.`));
   // Rootless Podman keeps everything under one account.
   if (!facts.isRoot && engine === 'docker')
     findings.push(
