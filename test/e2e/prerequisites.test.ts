@@ -76,6 +76,7 @@ it('the first nightly run rehearses the snapshot, which makes the system ready',
   const { status, stdout } = await cli.run('prove', '--all', '--older-every', '0', '--json', ...VAULT);
   const { backups, systems } = NightlyResult.parse(JSON.parse(stdout));
   expect(systems, stdout).toMatchObject([{ verdict: 'ready', refresh: { outcome: 'unchanged' }, rehearsal: { outcome: 'pass' } }]);
+  expect(systems?.[0]?.prerequisites.keys.caution).toContain('snapshot_key');
   expect([status, backups.length, lab.mail.messages.length]).toEqual([0, 2, 1]);
   expect((await cli.run('status')).stdout).toMatch(/^Shop is ready[^]*, full rehearsal on this laptop \(RTO 2 h\)/u);
 });
@@ -121,6 +122,7 @@ it('the window shows drift, refreshes the snapshot, and records what is not need
   await dialog.getByRole('button', { name: EDIT.save }).click();
   await row('TLS').getByText('TLS ends at the load balancer').waitFor();
   expect(readFileSync(join(cli.folder, 'shop', 'system.yaml'), 'utf8')).toContain('not_needed');
+  await row('Keys').getByRole('button', { name: PREREQUISITES.check.keys }).waitFor();
   await look('refreshed');
   expect(opened.complaints).toEqual([]);
 });

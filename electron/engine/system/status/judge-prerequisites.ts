@@ -71,7 +71,8 @@ function isSufficient(check: CheckResult, prerequisite: Prerequisite): boolean {
 function judgeCheck(check: CheckResult): PrerequisiteResult {
   const { kind, title, outcome, severity, override } = check;
   const about = (text: string): string => toSentence(kind === 'snapshot' ? text : `${title}: ${text}`);
-  const summary = about(check.summary);
+  // The summary of a snapshot check may end with a command.
+  const summary = kind === 'snapshot' ? check.summary : about(check.summary);
   if (outcome === 'fail') return { state: severity === 'blocker' ? 'failed' : 'warning', summary };
   if (check.checked_at === null) return { state: 'not-checked', summary: about('The check has not run yet') };
   if (check.expired) return { state: 'not-checked', summary: about('The last result has expired') };

@@ -23,10 +23,11 @@ export function readLaptopFacts(journal: Pick<JournalReader, 'events'>, dataDir:
   const catalog = new SnapshotCatalog(dataDir);
   const rehearsals = readNightlyRehearsals(journal);
   const { credentials } = readCredentialsState(journal);
+  const escrowed = new Set([...journal.events({ types: ['escrow.enrolled'] })].map(({ data }) => data['key']));
   const known = {
     dataDir,
     // Whether an escrowed key is intact is the subject of its own check.
-    isEscrowed: () => true,
+    isEscrowed: (key: string) => escrowed.has(key),
     isInKeychain: (name: string) => credentials.some((one) => one.name === name),
     keptOf: readWhereabouts(journal),
   };

@@ -3,6 +3,8 @@ import { isFailedBackup } from '../../../contract/failed-backup.ts';
 import type { UnavailableDependency } from '../../../contract/outage.ts';
 import { Prerequisite, SNAPSHOT_CHECK_PREFIX } from '../../../contract/prerequisites.ts';
 import type { CheckResult, ReadinessReport } from '../../../contract/readiness.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import { isRebuild } from '../../../contract/step.ts';
 import { pluralize, toSentence } from '../../../contract/wording.ts';
 import { describeMissingRunbook } from '../../proof/readiness/build-readiness-report.ts';
 import { blocksRecovery } from '../../record/outage/dependencies.ts';
@@ -24,10 +26,10 @@ export function prerequisiteOf({ kind, id }: { kind: string; id: string }): Prer
     : PREREQUISITE_OF_KIND.get(kind);
 }
 
-/** A restore in place inherits the snapshot checks as warnings, but only those of the rebuild count. */
-export function withoutRepeatedSnapshotChecks<T extends { kind: string; severity: string }>(checks: readonly T[]): T[] {
-  const isOfRebuild = ({ kind, severity }: T): boolean => kind === 'snapshot' && severity === 'blocker';
-  return checks.some(isOfRebuild) ? checks.filter((one) => one.kind !== 'snapshot' || isOfRebuild(one)) : [...checks];
+/** A restore in place inherits the snapshot checks, but only those of the rebuild count. */
+export function withoutRepeatedChecks(report: ReadinessReport, runbook: Runbook, all: readonly Runbook[]): ReadinessReport {
+  if (isRebuild(runbook) || !all.some(isRebuild)) return report;
+  return { ...report, checks: report.checks.filter(({ kind }) => kind !== 'snapshot') };
 }
 
 /** Summarises all of a system's runbooks in one sentence. The worst problem takes precedence. */
@@ -67,10 +69,8 @@ export function distinctChecks(reports: readonly ReadinessReport[]): CheckResult
       checks.flatMap((one) => (one.runbook === undefined ? keyOf(runbook.id, one) : [])),
     ),
   );
-  return withoutRepeatedSnapshotChecks(
-    reports.flatMap(({ checks }) =>
-      checks.filter((one) => one.runbook === undefined || !own.has(keyOf(one.runbook, one))),
-    ),
+  return reports.flatMap(({ checks }) =>
+    checks.filter((one) => one.runbook === undefined || !own.has(keyOf(one.runbook, one))),
   );
 }
 

@@ -18,7 +18,7 @@ import { judgeBackupTests } from './judge-backup-tests.ts';
 import { judgeSystem } from './judge-system.ts';
 import type { LaptopFacts } from './read-laptop-facts.ts';
 import { chooseRecoveryTime, listAttempts } from './rehearsals.ts';
-import { distinctChecks, summariseChecks } from './system-checks.ts';
+import { distinctChecks, summariseChecks, withoutRepeatedChecks } from './system-checks.ts';
 import { isRebuild } from '../../../contract/step.ts';
 
 export interface SystemFacts extends LaptopFacts {
@@ -56,7 +56,10 @@ export function systemRow(system: string, facts: SystemFacts): SystemRow {
   const settings = inherited?.definition.snapshot;
   const rebuilds = settings === undefined ? [] : runbooks.filter(isRebuild);
   const reports = runbooks
-    .flatMap(({ front }) => facts.readiness.get(front.id) ?? [])
+    .flatMap((runbook) => {
+      const report = facts.readiness.get(runbook.front.id);
+      return report === undefined ? [] : [withoutRepeatedChecks(report, runbook, runbooks)];
+    })
     .sort((a, b) => WORST_FIRST.indexOf(a.state) - WORST_FIRST.indexOf(b.state));
   const [state, why] = [reports[0]?.state ?? 'NEEDS_VERIFICATION', summariseChecks(reports)];
   const ids = withParts(runbooks).map(({ front }) => front.id);
