@@ -94,7 +94,7 @@ export function snapshotsCommand(): CliCommand {
     });
 }
 
-function requireOwnSystem(library: RunbookLibrary, name: string): OwnSystemFile {
+export function requireOwnSystem(library: RunbookLibrary, name: string): OwnSystemFile {
   const missing = new EngineError('not-found', `System ${name} was not found.`, {
     hint: 'To list the systems, run: blackstart system list',
   });

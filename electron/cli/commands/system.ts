@@ -5,6 +5,7 @@ import { listSystems, validRunbooksOf } from '../../engine/console/tasks/find-sy
 import { CliCommand } from '../cli-command.ts';
 import { paintAnswer, printSystem } from '../print-systems.ts';
 import { requireSystem } from '../system-argument.ts';
+import { accessCommand } from './system-access.ts';
 import { refreshCommand, snapshotsCommand } from './system-refresh.ts';
 import { systemNotNeededCommand } from './system-not-needed.ts';
 import { systemAddCommand } from './system-add.ts';
@@ -16,6 +17,7 @@ export function systemCommand(): CliCommand {
     .addCommand(listCommand())
     .addCommand(showCommand())
     .addCommand(refreshCommand())
+    .addCommand(accessCommand())
     .addCommand(snapshotsCommand())
     .addCommand(systemNotNeededCommand());
 }

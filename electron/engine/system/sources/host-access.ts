@@ -25,6 +25,12 @@ export interface HostAccess {
   identity?: string | undefined;
   /** The folder that relative key paths start from. */
   baseDir?: string | undefined;
+  onRequest?: ((request: HostRequest) => void) | undefined;
+}
+
+export interface HostRequest {
+  verb: string;
+  args: readonly string[];
 }
 
 /** Show `key` to the user, record their consent with `acceptHostKey`, and try again. */
@@ -53,8 +59,11 @@ export const addressOf = ({ place }: HostAccess): string => (place === 'laptop' 
 export const lastWords = (stderr: string): string =>
   nonEmptyLines(stderr).slice(-2).join(' ').slice(-300).replace(/\.$/u, '') || 'no error message';
 
+export const keyPathOf = ({ folder, baseDir = '.' }: HostAccess, key: string): string =>
+  resolve(baseDir, parseTypedPath(key, folder.options.env['HOME'] ?? homedir()));
+
 export function logIn(access: HostAccess): Login {
-  const { folder, place, baseDir = '.' } = access;
+  const { folder, place } = access;
   const { env } = folder.options;
   const ready = `echo; echo ${SHELL_READY}; exec`;
   if (place === 'laptop') {
@@ -62,7 +71,7 @@ export function logIn(access: HostAccess): Login {
     return { ...session, failure: async () => noShell(access, (await session.ended).stderr) };
   }
   const key = access.identity ?? place.identity;
-  const keyPath = key === undefined ? key : resolve(baseDir, parseTypedPath(key, env['HOME'] ?? homedir()));
+  const keyPath = key === undefined ? key : keyPathOf(access, key);
   const session = startSshSession(
     {
       destination: place.ssh,

@@ -17,6 +17,7 @@ export interface SourceRequest {
   baseDir: string;
   /** Measures the size of volumes and folders, which can take minutes. Otherwise their size is null. */
   measures?: boolean;
+  onRequest?: HostAccess['onRequest'];
 }
 
 /** @throws EngineError `refused` if `settings.on` is not a host. */
@@ -31,7 +32,10 @@ export function openSource(folder: SourceFolder, request: SourceRequest): Snapsh
   return localComposeSource(folder, { file: resolve(request.baseDir, settings.file), folder: deployedAt }, settings);
 }
 
-export function accessTo(folder: SourceFolder, { settings, definition, baseDir }: SourceRequest): HostAccess {
+export function accessTo(
+  folder: SourceFolder,
+  { settings, definition, baseDir, onRequest }: SourceRequest,
+): HostAccess {
   const place = definition.places?.[settings.on];
   if (place === 'laptop') return { folder, place };
   if (place === undefined || !('ssh' in place))
@@ -49,5 +53,5 @@ export function accessTo(folder: SourceFolder, { settings, definition, baseDir }
     port: fill(place.port),
     identity: fill(place.identity),
   };
-  return { folder, place: { ...place, ...login }, identity: fill(settings.identity), baseDir };
+  return { folder, place: { ...place, ...login }, identity: fill(settings.identity), baseDir, onRequest };
 }

@@ -3,7 +3,15 @@ import { randomBytes } from 'node:crypto';
 import { EngineError } from '../../../contract/errors.ts';
 import { SNAPSHOT_LIMITS } from '../../../contract/snapshot.ts';
 import { formatBytes, formatDuration } from '../../../contract/wording.ts';
-import { addressOf, type HostAccess, lastWords, logIn, type Login, SHELL_READY } from './host-access.ts';
+import {
+  addressOf,
+  type HostAccess,
+  type HostRequest,
+  lastWords,
+  logIn,
+  type Login,
+  SHELL_READY,
+} from './host-access.ts';
 import { encodeRequest, GREETING, readScript, REFUSED, scriptVersion, type Subject } from './script/read-script.ts';
 
 export interface HostAnswer {
@@ -29,9 +37,8 @@ const LOGIN_LINES = 1_000;
 
 export class ProductionHost {
   readonly address: string;
-  /** True if a forced command answers. */
-  isRestricted = false;
   readonly #login: Login;
+  readonly #onRequest: HostAccess['onRequest'];
   readonly #signal: AbortSignal;
   readonly #mark = randomBytes(16).toString('hex');
   #unread: Buffer = Buffer.alloc(0);
@@ -43,6 +50,7 @@ export class ProductionHost {
     signal.throwIfAborted();
     this.address = addressOf(access);
     this.#signal = signal;
+    this.#onRequest = access.onRequest;
     this.#login = logIn(access);
     signal.addEventListener('abort', this.#stop);
   }
@@ -71,7 +79,7 @@ export class ProductionHost {
     access: HostAccess,
     subject: Subject,
     signal: AbortSignal,
-    { verb, args, ...limits }: { verb: string; args: readonly string[] } & RequestLimits,
+    { verb, args, ...limits }: HostRequest & RequestLimits,
   ): AsyncGenerator<Uint8Array> {
     const { maxBytes, timeoutMs } = { ...STREAM, ...limits };
     const host = new ProductionHost(access, signal);
@@ -96,6 +104,7 @@ export class ProductionHost {
 
   /** Requests are sent at once and answered in order, so all that are awaited together cost one round trip. */
   ask(verb: string, args: readonly string[] = [], limits: RequestLimits = {}): Promise<HostAnswer> {
+    this.#onRequest?.({ verb, args });
     this.#login.write(encodeRequest(this.#mark, verb, args));
     const answer = this.#queue.then(async () => {
       const stdout = await this.#readUntil(`\n${this.#mark} `, { ...ANSWER, ...limits });
@@ -111,7 +120,7 @@ export class ProductionHost {
   /** Skips whatever the login shell prints first. */
   async #start(subject: Subject): Promise<void> {
     for (let count = 0; count < LOGIN_LINES; count += 1) {
-      const [first, version, restricted] = (await this.#readUntil('\n', ANSWER)).toString().split(' ');
+      const [first, version] = (await this.#readUntil('\n', ANSWER)).toString().split(' ');
       // The braces make the shell parse the entire script before it reads a request.
       if (first === SHELL_READY) this.#login.write(`{\n${readScript(subject, null)}\nexit\n}\n`);
       if (first !== GREETING) continue;
@@ -121,7 +130,6 @@ export class ProductionHost {
           `The forced command on ${this.address} is for another version of Blackstart or another system.`,
           { reason: 'outdated-script', hint: UPDATE_SCRIPT },
         );
-      this.isRestricted = restricted === 'yes';
       this.#isStarted = true;
       return;
     }
@@ -188,4 +196,4 @@ export class ProductionHost {
   }
 }
 
-export const UPDATE_SCRIPT = 'Install the current script on the host. To print it, run: blackstart system access NAME';
+const UPDATE_SCRIPT = 'Install the current script on the host. To print it, run: blackstart system access NAME';

@@ -16,8 +16,6 @@ interface Comparison {
   shell: ReadonlyMap<string, string>;
 }
 
-/** File times are whole seconds. */
-const SECOND_MS = 1000;
 const MOST_NAMED = 5;
 
 /**
@@ -37,7 +35,7 @@ export async function findUnappliedEdits(
     const used = variablesIn(JSON.stringify(parts.map(({ value }) => value)));
     const unset = used.filter((one) => !one.hasDefault && !files.variables.has(one.name)).map((one) => one.name);
     const isEdited = [...parts.map(({ file }) => file), ...files.variableFiles].some(
-      (file) => config.modifiedMs(file) + SECOND_MS > container.Created,
+      (file) => config.modifiedMs(file) > container.Created,
     );
     const isHashComparable =
       !used.some((one) => shell.has(one.name)) &&

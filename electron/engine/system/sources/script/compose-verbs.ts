@@ -33,9 +33,10 @@ do_networks() {
 }
 do_changes() { container "$1"; "$engine" diff "$1"; }
 do_hashes() {
-  container "$1"; id=$1
-  of() { "$engine" container inspect --format "{{index .Config.Labels \"$label.$1\"}}" "$id"; }
-  files=$(of config_files) env_files=$(of environment_file); cd "$(of working_dir)" || exit
+  container "$1"; of="{{index .Config.Labels \"$label"
+  found=$(docker container inspect --format "$of.working_dir\"}}$nl$of.config_files\"}}$nl$of.environment_file\"}}." "$1")
+  cd "\${found%%"$nl"*}" || exit
+  found=\${found#*"$nl"}; found=\${found%.}; files=\${found%%"$nl"*} env_files=\${found#*"$nl"}
   set -- --project-directory . -p "$project" --profile '*'; IFS=,
   for one in $files; do set -- "$@" -f "$one"; done
   for one in $env_files; do set -- "$@" --env-file "$one"; done

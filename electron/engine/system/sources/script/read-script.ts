@@ -22,7 +22,7 @@ export interface ReadScope {
   paths: readonly string[];
   images: readonly string[];
   /** The units that belong to the system without being its subject, such as its database server. */
-  units?: readonly string[];
+  units: readonly string[];
 }
 
 export const GREETING = 'blackstart-read';
@@ -57,7 +57,7 @@ if [ -n "$restricted" ]; then
   done
   unset IFS
 fi
-printf '\n%s %s %s\n' ${GREETING} "$version" "\${restricted:-no}"
+printf '\n%s %s\n' ${GREETING} "$version"
 while read -r mark verb count; do
   number "$count"; [ \${#count} -le 4 ] || refuse "$count"; set --
   while [ $# -lt "$count" ]; do
@@ -70,6 +70,11 @@ while read -r mark verb count; do
   { errors=$("do_$verb" "$@" 2>&1 >&3 3>&- </dev/null); } 3>&1
   printf '\n%s %s %s\n%s ' "$mark" $? "$errors" "$mark"
 done`;
+
+/** The verbs whose first argument must be in the scope. */
+export const PATH_VERBS = `${FILE_VERBS}\n${SYSTEMD_VERBS}`
+  .split(/^(?=\w+\(\))/mu)
+  .flatMap((code) => /^do_(\w+)\(\) \{\s*(?:for path; do allow "\$path"|allow "\$1")/u.exec(code)?.[1] ?? []);
 
 function bodyFor(subject: Subject): string {
   const verbs = [

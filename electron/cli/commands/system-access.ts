@@ -1,0 +1,37 @@
+import { prepareReadOnlyAccess } from '../../engine/system/sources/read-only-access.ts';
+import { CliCommand } from '../cli-command.ts';
+import { interruptible } from '../interruptible.ts';
+import { requireOwnSystem } from './system-refresh.ts';
+
+export function accessCommand(): CliCommand {
+  return new CliCommand('access')
+    .description('create an SSH key that can only read one system, for the nightly refresh')
+    .argument('<system>', 'system name')
+    .note(
+      'Prints the forced command for the key to stdout, and the installation steps to stderr. Nothing is changed on the host.\nRun it again if the system mounts new paths, or if a refresh reports that the script is outdated.',
+    )
+    .example('blackstart system access shop > blackstart-read-shop')
+    .handle(async ({ terminal, reader, dataDir, io }, name: string) => {
+      const { library, journal } = reader();
+      const file = requireOwnSystem(library, name);
+      const access = await interruptible(['SIGINT', 'SIGTERM', 'SIGHUP'], (signal) =>
+        prepareReadOnlyAccess({ dataDir, journal, options: { env: io.env } }, file, signal),
+      );
+      terminal.document(access);
+      terminal.line(...access.script.trimEnd().split('\n'));
+      if (terminal.json) return;
+      terminal.progress(
+        '',
+        `The key can read the settings of ${name}, including its secrets, images and data, and these paths:`,
+        ...access.paths.map((path) => `  ${path}`),
+        '',
+        `1. Install the script on the host as ${access.script_path}, owned by root and with mode 755.`,
+        `2. Add this line to ~/.ssh/authorized_keys of ${access.host}, unless it is already there:`,
+        `  ${access.authorized_keys}`,
+        ...(access.is_configured
+          ? [`3. ${file.path} already uses the key.`]
+          : [`3. Add this field under "snapshot" in ${file.path}:`, `  identity: ${JSON.stringify(access.identity)}`]),
+        `4. To test the key, run: blackstart system refresh ${name}`,
+      );
+    });
+}
