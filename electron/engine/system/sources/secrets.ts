@@ -21,8 +21,9 @@ export interface SecretSources {
 
 const SETTINGS_FILE = /\.(?:ini|toml|properties|env)$|^(?:homeserver|config|secrets|settings)\.ya?ml$|^\.env\./u;
 const PHP_FILE = /^(?:wp-config|config|LocalSettings|settings)\.php$/u;
+/** The official WordPress image writes its generated keys as the defaults of `getenv_docker`. */
 const PHP_SETTING =
-  /(?:define\(\s*['"](\w+)['"]\s*,|['"](\w+)['"]\s*=>|\$(\w+)\s*=)\s*(?:'((?:[^'\\]|\\.)*)'|"([^"$\\]*)")\s*[),;]/gu;
+  /(?:define\(\s*['"](\w+)['"]\s*,(?:\s*getenv_docker\('\w+(?:KEY|SALT)',)?|['"](\w+)['"]\s*=>|\$(\w+)\s*=)\s*(?:'((?:[^'\\]|\\.)*)'|"([^"$\\]*)")\s*[),;]/gu;
 const LONGEST_FILE = 1024 ** 2;
 const LONGEST_LINE = 1000;
 

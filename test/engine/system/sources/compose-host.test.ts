@@ -1,9 +1,9 @@
 // @needs hosts
 // @long
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
 import { Deployment } from '../../../../electron/contract/snapshot.ts';
-import type { PlaceOf } from '../../../../electron/contract/system.ts';
+import type { PlaceOf, SnapshotSettings } from '../../../../electron/contract/system.ts';
 import type { Reading } from '../../../../electron/engine/system/snapshot/source.ts';
 import { discover } from '../../../../electron/engine/system/sources/discover.ts';
 import { openSource } from '../../../../electron/engine/system/sources/open-source.ts';
@@ -11,6 +11,7 @@ import { commandFolder } from '../../../support/command-folder.ts';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../../../support/hosts/host-lab.ts';
 import type { Host } from '../../../support/hosts/host.ts';
 import { loadImage } from '../../../support/hosts/images.ts';
+import { installBilling } from '../../../support/hosts/projects/billing.ts';
 import { installShop, SHOP } from '../../../support/hosts/projects/shop.ts';
 import { retried, runProgram } from '../../../support/hosts/shell.ts';
 import { rebuildFiles } from '../../../support/rebuild-files.ts';
@@ -36,6 +37,23 @@ const withoutSizes = (reading: Reading): Reading => ({
   ...reading,
   deployment: { ...reading.deployment, data: reading.deployment.data.map((item) => ({ ...item, size: null })) },
 });
+
+/** Follows the steps that `system access` prints, and returns the path of the private key. */
+async function installReadOnlyKey(on: Host, { deployment }: Reading, snapshot: SnapshotSettings): Promise<string> {
+  const cli = commandFolder(lab.env);
+  onTestFinished(() => cli.remove());
+  const fields = { system: 'shop', targets: { rto: '4h' }, places: { server: { ssh: `root@${on.address}` } }, snapshot };
+  for (const [name, text] of Object.entries(rebuildFiles(deployment, fields, []))) cli.write(name, text);
+  const printed = await cli.run('system', 'access', 'shop', '--json', '--runbooks', cli.folder);
+  expect(printed.stderr).toBe('');
+  const access = z
+    .object({ script: z.string(), script_path: z.string(), authorized_keys: z.string(), identity: z.string() })
+    .parse(JSON.parse(printed.stdout));
+  expect((await cli.run('system', 'access', 'shop', '--runbooks', cli.folder)).stdout).toBe(access.script);
+  await on.write(access.script_path, access.script, '755');
+  await on.run('cat >>/root/.ssh/authorized_keys', { input: `\n${access.authorized_keys}\n` });
+  return access.identity;
+}
 
 it('reads a project twice with the same result, and changes nothing', SLOW, async () => {
   const state = (): Promise<string> =>
@@ -117,21 +135,38 @@ it('finds variables from the shell, links, stopped services and data outside vol
   });
 });
 
+it('gives SQL that recreates MariaDB accounts, and certificates that a proxy keeps in a volume', SLOW, async () => {
+  await loadImage(host, 'mariadb');
+  await loadImage(host, 'busybox');
+  await host.write(
+    '/srv/maria/compose.yaml',
+    `services:
+  db: { image: 'mariadb:10.11', environment: { MARIADB_ROOT_PASSWORD: made-up, MARIADB_DATABASE: app } }
+  proxy: { image: 'busybox:1', init: true, command: [sleep, '900'], volumes: ['tls:/data'] }
+volumes: { tls: }
+`,
+  );
+  await host.run(`cd /srv/maria; docker compose up -d
+    to=/var/lib/docker/volumes/maria_tls/_data/caddy/certificates/acme/shop; mkdir -p $to
+    cp /srv/shop/certs/fullchain.pem $to/shop.crt; cp /srv/shop/certs/privkey.pem $to/shop.key`);
+  const client = 'docker exec -i -e MYSQL_PWD=made-up maria-db-1 mariadb -uroot';
+  await host.run(retried(`${client} -h127.0.0.1 -e 'DO 0'`));
+  const [user, table] = ["`o'dd x`@'%'", 'CREATE TABLE app.t (a int);\n'];
+  await host.run(client, {
+    input: `${table}CREATE ROLE reader; GRANT SELECT ON app.* TO reader; CREATE USER ${user} IDENTIFIED BY 'made-up';
+      GRANT reader TO ${user}; GRANT UPDATE ON app.t TO ${user};`,
+  });
+  const { values, deployment } = await open('maria').read(signal);
+  expect(deployment.certificates).toMatchObject([{ in_data: 'volume:tls', key_matches: true }]);
+  const { sql = '', hashes } = values.database_accounts['db'] ?? {};
+  expect(hashes?.["o'dd x@%"]).toMatch(/^\*[\dA-F]{40}$/u);
+  await host.run(client, { input: `DROP TABLE app.t; DROP USER ${user}; DROP ROLE reader;\n${sql}${table}${sql}` });
+  expect((await open('maria').read(signal)).values.database_accounts).toEqual(values.database_accounts);
+});
+
 it('reads the same through the read-only key, which can do nothing else', SLOW, async () => {
   const reading = await open('shop').read(signal);
-  const cli = commandFolder(lab.env);
-  const fields = { system: 'shop', targets: { rto: '4h' }, places: { server }, snapshot: { compose: 'shop', on: 'server' } };
-  for (const [name, text] of Object.entries(rebuildFiles(reading.deployment, fields, []))) cli.write(name, text);
-  const printed = await cli.run('system', 'access', 'shop', '--json', '--runbooks', cli.folder);
-  expect(printed.stderr).toBe('');
-  const access = z
-    .object({ script: z.string(), script_path: z.string(), authorized_keys: z.string(), identity: z.string() })
-    .parse(JSON.parse(printed.stdout));
-  expect((await cli.run('system', 'access', 'shop', '--runbooks', cli.folder)).stdout).toBe(access.script);
-  const { identity } = access;
-  await host.write(access.script_path, access.script, '755');
-  await host.run('cat >>/root/.ssh/authorized_keys', { input: `\n${access.authorized_keys}\n` });
-
+  const identity = await installReadOnlyKey(host, reading, { compose: 'shop', on: 'server' });
   const source = open('shop', { identity });
   expect(withoutSizes(await source.read(signal))).toEqual(withoutSizes(reading));
   let size = 0;
@@ -145,7 +180,6 @@ it('reads the same through the read-only key, which can do nothing else', SLOW, 
   await expect(open('odd', { identity }).read(signal)).rejects.toMatchObject({ reason: 'outdated-script' });
   await runProgram(['ssh', '-n', '-F', lab.sshConfig, '-i', identity, server.ssh, 'touch /tmp/ran']);
   expect(await host.run('ls /tmp')).not.toContain('ran');
-  cli.remove();
 });
 
 it('explains a refused login, a missing project, a denied socket and an unknown host key', SLOW, async () => {
@@ -156,4 +190,18 @@ it('explains a refused login, a missing project, a denied socket and an unknown 
   await expect(from(`guest@${host.address}`)).rejects.toMatchObject({ code: 'refused', reason: 'no-engine' });
   const unknown = await lab.startHost({ isKnown: false });
   await expect(from(`root@${unknown.address}`)).rejects.toMatchObject({ reason: 'host-key', key: { fingerprint: unknown.fingerprint } });
+});
+
+it('reads a systemd service through the read-only key', SLOW, async () => {
+  const other = await lab.startHost({ systemd: true });
+  await installBilling(lab, other);
+  const settings = { systemd: ['billing.service'], on: 'server' };
+  const request = { definition: { places: { server: { ssh: `root@${other.address}` } } }, baseDir: '/' };
+  const reading = await openSource(sourceFolder(lab.env), { ...request, settings }).read(signal);
+  const identity = await installReadOnlyKey(other, reading, settings);
+  const source = openSource(sourceFolder(lab.env), { ...request, settings: { ...settings, identity } });
+  expect(withoutSizes(await source.read(signal))).toEqual(withoutSizes(reading));
+  let size = 0;
+  for await (const chunk of source.fetchImages(reading.deployment.images.slice(0, 1), signal)) size += chunk.length;
+  expect(size).toBeGreaterThan(0);
 });

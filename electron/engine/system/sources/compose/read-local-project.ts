@@ -1,10 +1,11 @@
 /** Reads a Compose project from a copy of its files. The user's own environment plays no part. */
-import { basename, dirname, posix } from 'node:path';
+import { basename, dirname, join, posix } from 'node:path';
 import { EngineError } from '../../../../contract/errors.ts';
 import type { SnapshotGap } from '../../../../contract/snapshot.ts';
 import { joinWithAnd } from '../../../../contract/wording.ts';
+import { parseEnvFile } from '../../../base/files/read-settings.ts';
 import { settingsOf } from '../../cover/compose-model.ts';
-import { readDeploymentFile } from '../../cover/foreign-yaml.ts';
+import { readDeploymentFile, tryReadDeploymentFile } from '../../cover/foreign-yaml.ts';
 import { withOverride } from '../../cover/read-deployment.ts';
 import { isSecretVariable, variablesIn } from '../../cover/recognise.ts';
 import type { Reading } from '../../snapshot/source.ts';
@@ -34,7 +35,10 @@ export async function openLocalProject({ file, folder }: LocalCopy, settings: Co
   if ('fault' in read) throw new EngineError('not-found', `${file} cannot be read: ${read.fault}.`, { hint });
   const hostFiles = localFiles({ here: dirname(file), there: folder, include: settings.include ?? [] });
   const config = new ConfigFiles(hostFiles);
-  const names = [...new Set(withOverride(file))].map((one) => `${folder}/${basename(one)}`);
+  const settingsText = tryReadDeploymentFile(join(dirname(file), '.env')) ?? '';
+  const listed = (parseEnvFile(Buffer.from(settingsText)).get('COMPOSE_FILE') ?? '').split(':').map((one) => posix.resolve(folder, one));
+  const beside = [...new Set(withOverride(file))].map((one) => `${folder}/${basename(one)}`);
+  const names = listed.includes(`${folder}/${basename(file)}`) ? listed : beside;
   const location = { project: settings.compose, folder, files: names, envFiles: [] };
   const files = await readProjectFiles(config, location, { shell: new Map(), isExcluded: isExcludedBy(settings) });
   if (files.model.services.size === 0)

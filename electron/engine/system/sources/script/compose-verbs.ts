@@ -19,7 +19,16 @@ image() {
   [ -z "$restricted" ] || listed "\${1#sha256:}" "$used_images" || listed "$1" "$images" ||
     member "\${1#sha256:}" "$("$engine" image inspect --format '{{.Id}}' $images 2>/dev/null | sed s/^sha256://)"
 }
-do_projects() { [ -z "$restricted" ] || refuse 'other projects'; case $1 in docker | podman) engine=$1 project=; inspect_all ;; esac; }
+do_projects() {
+  [ -z "$restricted" ] || refuse 'other projects'
+  engine=$1 project=
+  [ "$engine" != docker ] || { inspect_all; return; }
+  # Podman would create its storage if this account has never used it.
+  if [ "$(id -u)" = 0 ]; then set -- /var/lib/containers/storage /run/libpod
+  else set -- "$HOME/.local/share/containers" "$XDG_RUNTIME_DIR/libpod"; fi
+  [ -d "$1" ] || [ -d "$2" ] || exit 127
+  engine=podman; inspect_all
+}
 do_containers() { if [ -n "$inspected" ]; then printf %s "$inspected"; else inspect_all; fi; }
 do_engine() { if [ "$engine" = podman ]; then podman --version; else docker version --format '{{.Server.Version}}'; fi; }
 do_images() { for one; do image "$one"; done; "$engine" image inspect "$@"; }
