@@ -31,8 +31,13 @@ beforeAll(async () => {
 afterAll(() => lab.close(), 120_000);
 
 const open = (compose: string, more: object = {}) =>
-  openSource(sourceFolder(lab.env), { settings: { compose, on: 'server', ...more }, definition: { places: { server } }, baseDir: '/' });
-const gapsOf = ({ deployment }: Reading): string[] => deployment.gaps.map((one) => `${one.prerequisite} ${one.severity} ${one.text}`);
+  openSource(sourceFolder(lab.env), {
+    settings: { compose, on: 'server', ...more },
+    definition: { places: { server } },
+    baseDir: '/',
+  });
+const gapsOf = ({ deployment }: Reading): string[] =>
+  deployment.gaps.map((one) => `${one.prerequisite} ${one.severity} ${one.text}`);
 const withoutSizes = (reading: Reading): Reading => ({
   ...reading,
   deployment: { ...reading.deployment, data: reading.deployment.data.map((item) => ({ ...item, size: null })) },
@@ -42,7 +47,12 @@ const withoutSizes = (reading: Reading): Reading => ({
 async function installReadOnlyKey(on: Host, { deployment }: Reading, snapshot: SnapshotSettings): Promise<string> {
   const cli = commandFolder(lab.env);
   onTestFinished(() => cli.remove());
-  const fields = { system: 'shop', targets: { rto: '4h' }, places: { server: { ssh: `root@${on.address}` } }, snapshot };
+  const fields = {
+    system: 'shop',
+    targets: { rto: '4h' },
+    places: { server: { ssh: `root@${on.address}` } },
+    snapshot,
+  };
   for (const [name, text] of Object.entries(rebuildFiles(deployment, fields, []))) cli.write(name, text);
   const printed = await cli.run('system', 'access', 'shop', '--json', '--runbooks', cli.folder);
   expect(printed.stderr).toBe('');
@@ -56,8 +66,11 @@ async function installReadOnlyKey(on: Host, { deployment }: Reading, snapshot: S
 }
 
 it('reads a project twice with the same result, and changes nothing', SLOW, async () => {
+  // The engine writes a temporary file for each health check and each exec.
   const state = (): Promise<string> =>
-    host.run(`docker ps -aq; docker images -aq; docker volume ls -q; find /srv /tmp /var/tmp /dev/shm /root /etc -printf '%p %T@\\n'`);
+    host.run(
+      `docker ps -aq; docker images -aq | sort; docker volume ls -q; find /srv /tmp /var/tmp /dev/shm /root /etc -mindepth 1 ! -name 'runc-process*' -printf '%p %T@\\n'`,
+    );
   const before = await state();
   const reading = await open('shop').read(signal);
   expect(withoutSizes(await open('shop').read(signal))).toEqual(withoutSizes(reading));
@@ -88,8 +101,12 @@ it('keeps the running image, and reports files that are not applied', SLOW, asyn
   await loadImage(host, 'shop-next');
   expect((await open('shop').read(signal)).deployment.images).toEqual(before.deployment.images);
   await host.run('cd /srv/shop; cp .env /tmp/env; sed -i s/^APP_KEY=/APP_KEY=x/ .env');
-  expect(gapsOf(await open('shop').read(signal))).toContainEqual(expect.stringMatching(/^keys warn The service web .*\(APP_KEY\)/u));
-  await host.run("cd /srv/shop; cp /tmp/env .env; cp compose.yaml /tmp; sed -i 's/retries: 60/retries: 61/' compose.yaml");
+  expect(gapsOf(await open('shop').read(signal))).toContainEqual(
+    expect.stringMatching(/^keys warn The service web .*\(APP_KEY\)/u),
+  );
+  await host.run(
+    "cd /srv/shop; cp /tmp/env .env; cp compose.yaml /tmp; sed -i 's/retries: 60/retries: 61/' compose.yaml",
+  );
   expect(gapsOf(await open('shop').read(signal))).toEqual([expect.stringMatching(/^config warn The service db /u)]);
   await host.run('cp /tmp/compose.yaml /srv/shop');
   expect(gapsOf(await open('shop').read(signal))).toEqual([]);
@@ -124,12 +141,22 @@ it('finds variables from the shell, links, stopped services and data outside vol
   const reading = await open('odd').read(signal);
   const { runtime, workloads, data, certificates } = reading.deployment;
   expect(runtime).toMatchObject({ profiles: ['setup'], env_files: ['/srv/odd/blackstart.env'] });
-  expect(workloads).toMatchObject([{ name: 'app', is_running: true }, { name: 'once', is_running: false }]);
+  expect(workloads).toMatchObject([
+    { name: 'app', is_running: true },
+    { name: 'once', is_running: false },
+  ]);
   expect(data.map(({ id }) => id)).toEqual(['volume:app/kept']);
   expect(certificates).toMatchObject([{ path: '/etc/letsencrypt/live/odd/fullchain.pem', key_matches: true }]);
-  expect(gapsOf(reading)).toEqual([expect.stringMatching(/^backups warn The service app has written to \/app\/uploads,/u)]);
-  await host.write('/tmp/recovered.env', Buffer.from(reading.files.find(({ path }) => path.endsWith('blackstart.env'))?.content ?? []));
-  const rendered = await host.run('cd /srv/odd; docker compose -f stack.yaml --env-file /tmp/recovered.env config --format json');
+  expect(gapsOf(reading)).toEqual([
+    expect.stringMatching(/^backups warn The service app has written to \/app\/uploads,/u),
+  ]);
+  await host.write(
+    '/tmp/recovered.env',
+    Buffer.from(reading.files.find(({ path }) => path.endsWith('blackstart.env'))?.content ?? []),
+  );
+  const rendered = await host.run(
+    'cd /srv/odd; docker compose -f stack.yaml --env-file /tmp/recovered.env config --format json',
+  );
   expect(JSON.parse(rendered.replaceAll('$$', '$'))).toMatchObject({
     services: { app: { image: 'busybox:1', environment: { URL: 'x://you/y', MASTER_KEY: key } } },
   });
@@ -176,7 +203,9 @@ it('reads the same through the read-only key, which can do nothing else', SLOW, 
     expect.stringMatching(/^config fail \/srv\/odd is outside the scope/u),
   ]);
   const foreign = (await open('odd').read(signal)).deployment.images;
-  await expect(source.fetchImages(foreign, signal)[Symbol.asyncIterator]().next()).rejects.toMatchObject({ code: 'bad' });
+  await expect(source.fetchImages(foreign, signal)[Symbol.asyncIterator]().next()).rejects.toMatchObject({
+    code: 'bad',
+  });
   await expect(open('odd', { identity }).read(signal)).rejects.toMatchObject({ reason: 'outdated-script' });
   await runProgram(['ssh', '-n', '-F', lab.sshConfig, '-i', identity, server.ssh, 'touch /tmp/ran']);
   expect(await host.run('ls /tmp')).not.toContain('ran');
@@ -189,7 +218,10 @@ it('explains a refused login, a missing project, a denied socket and an unknown 
   await host.run("useradd -m -p '*' guest; cp -r /root/.ssh /home/guest; chown -R guest /home/guest");
   await expect(from(`guest@${host.address}`)).rejects.toMatchObject({ code: 'refused', reason: 'no-engine' });
   const unknown = await lab.startHost({ isKnown: false });
-  await expect(from(`root@${unknown.address}`)).rejects.toMatchObject({ reason: 'host-key', key: { fingerprint: unknown.fingerprint } });
+  await expect(from(`root@${unknown.address}`)).rejects.toMatchObject({
+    reason: 'host-key',
+    key: { fingerprint: unknown.fingerprint },
+  });
 });
 
 it('reads a systemd service through the read-only key', SLOW, async () => {

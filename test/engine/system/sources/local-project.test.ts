@@ -68,14 +68,29 @@ describe('a copy of a Compose project', () => {
   it('has the services of the active profiles, with their roles', () => {
     const { workloads, runtime, host } = Deployment.parse(reading.deployment);
     expect([host, runtime]).toMatchObject([null, { project: 'notes', folder: '/srv/notes' }]);
-    expect(workloads.map(({ name, role }) => `${name} ${role}`)).toEqual(['db database', 'mail job', 'proxy proxy', 'web application']);
+    expect(workloads.map(({ name, role }) => `${name} ${role}`)).toEqual([
+      'db database',
+      'mail job',
+      'proxy proxy',
+      'web application',
+    ]);
     expect(workloads[2]?.privileges).toEqual(['cap_add: NET_ADMIN']);
-    expect(workloads[2]?.ports.map(({ port, protocol }) => `${port}/${protocol}`)).toEqual(['443/tcp', '8000/udp', '8001/udp']);
+    expect(workloads[2]?.ports.map(({ port, protocol }) => `${port}/${protocol}`)).toEqual([
+      '443/tcp',
+      '8000/udp',
+      '8001/udp',
+    ]);
   });
 
   it('stores every file that the project refers to', () => {
-    const stored = reading.files.filter(({ kind }) => kind === 'file').map(({ path }) => path.replace('/srv/notes/', ''));
-    expect(stored).toEqual(Object.keys(FILES).filter((name) => name !== 'bin/docker').sort());
+    const stored = reading.files
+      .filter(({ kind }) => kind === 'file')
+      .map(({ path }) => path.replace('/srv/notes/', ''));
+    expect(stored).toEqual(
+      Object.keys(FILES)
+        .filter((name) => name !== 'bin/docker')
+        .sort(),
+    );
   });
 
   it('lists the data', () => {
@@ -90,7 +105,9 @@ describe('a copy of a Compose project', () => {
   });
 
   it('names the secrets, and takes none from the shell', () => {
-    expect(Object.fromEntries(Object.entries(reading.values.secrets).map(([name, { value }]) => [name, value]))).toEqual({
+    expect(
+      Object.fromEntries(Object.entries(reading.values.secrets).map(([name, { value }]) => [name, value])),
+    ).toEqual({
       APP_KEY: 'ke$y',
       DATABASE_URL: 'p@ss',
       SMTP_PASSWORD: 'a$b',
@@ -101,8 +118,15 @@ describe('a copy of a Compose project', () => {
   });
 
   it('reports what a rebuild would lack', () => {
-    const gaps = reading.deployment.gaps.map(({ prerequisite, severity, text }) => `${prerequisite} ${severity} ${text}`);
-    for (const expected of [/^keys fail .*API_TOKEN/u, /^images fail .*docker pull notes:1\.4/u, /^config fail \/etc\/ssl\/notes is outside/u, /^backups unknown .*REPORTS_DB_HOST/u])
+    const gaps = reading.deployment.gaps.map(
+      ({ prerequisite, severity, text }) => `${prerequisite} ${severity} ${text}`,
+    );
+    for (const expected of [
+      /^keys fail .*API_TOKEN/u,
+      /^images fail .*docker pull notes:1\.4/u,
+      /^config fail \/etc\/ssl\/notes is outside/u,
+      /^backups unknown .*REPORTS_DB_HOST/u,
+    ])
       expect(gaps).toContainEqual(expect.stringMatching(expected));
     expect(gaps).toHaveLength(9);
   });
@@ -120,17 +144,24 @@ describe('certificates', () => {
     );
 
   it('pairs a certificate with the key that the proxy loads, even if another one fits', () => {
-    const files = { '/c/site.crt': pem('new.crt'), '/c/a.key': pem('old.key'), '/c/b.key': pem('new.key'), '/c/ca.crt': pem('ca.crt') };
+    const files = {
+      '/c/site.crt': pem('new.crt'),
+      '/c/a.key': pem('old.key'),
+      '/c/b.key': pem('new.key'),
+      '/c/ca.crt': pem('ca.crt'),
+    };
     expect(find(files)).toEqual([['/c/site.crt', '/c/b.key', true]]);
     const conf = 'ssl_certificate /etc/certs/site.crt;\nssl_certificate_key /etc/certs/a.key;';
-    expect(find({ ...files, '/nginx.conf': conf, '/c/former.crt': pem('old.crt') })).toEqual([['/c/site.crt', '/c/a.key', false]]);
+    expect(find({ ...files, '/nginx.conf': conf, '/c/former.crt': pem('old.crt') })).toEqual([
+      ['/c/site.crt', '/c/a.key', false],
+    ]);
   });
 
   it("skips certbot's earlier certificates", () => {
     const live = { '/le/live/x/cert.pem': pem('new.crt'), '/le/live/x/fullchain.pem': pem('new.crt') + pem('ca.crt') };
-    expect(find({ '/le/archive/x/cert1.pem': pem('old.crt'), ...live, '/le/live/x/privkey.pem': pem('new.key') })).toEqual([
-      ['/le/live/x/fullchain.pem', '/le/live/x/privkey.pem', true],
-    ]);
+    expect(
+      find({ '/le/archive/x/cert1.pem': pem('old.crt'), ...live, '/le/live/x/privkey.pem': pem('new.key') }),
+    ).toEqual([['/le/live/x/fullchain.pem', '/le/live/x/privkey.pem', true]]);
   });
 
   it("reads Traefik's store", () => {

@@ -36,7 +36,8 @@ describe.runIf(process.platform === 'linux')('requests to a host', () => {
     const names = ["it's", '-rf', 'a\nb', 'a\\nb', '*', ' x ', 'ends\n', '%s\\c', 'größe'];
     const content = Buffer.from(Array.from({ length: 200_000 }, (_, index) => index % 256));
     mkdirSync(folder);
-    for (const name of names) writeFileSync(join(folder, name), Buffer.concat([content, Buffer.from(name)]), { mode: 0o600 });
+    for (const name of names)
+      writeFileSync(join(folder, name), Buffer.concat([content, Buffer.from(name)]), { mode: 0o600 });
     symlinkSync('a\nb', join(folder, 'link'));
     const config = await ProductionHost.use(withDockerStandIn('exit 1'), subject, signal, async (host) => {
       const collected = new ConfigFiles(filesOn(host));
@@ -46,10 +47,16 @@ describe.runIf(process.platform === 'linux')('requests to a host', () => {
     });
     for (const name of names) {
       const file = config.get(join(folder, name));
-      expect([name, file?.mode, Buffer.concat([content, Buffer.from(name)]).equals(file?.content ?? Buffer.of())]).toEqual([name, 0o600, true]);
+      expect([
+        name,
+        file?.mode,
+        Buffer.concat([content, Buffer.from(name)]).equals(file?.content ?? Buffer.of()),
+      ]).toEqual([name, 0o600, true]);
     }
     expect(config.get(join(folder, 'link'))?.path).toBe(join(folder, 'a\nb'));
-    expect(config.gaps).toEqual([{ prerequisite: 'config', severity: 'fail', text: expect.stringContaining('absent does not exist') }]);
+    expect(config.gaps).toEqual([
+      { prerequisite: 'config', severity: 'fail', text: expect.stringContaining('absent does not exist') },
+    ]);
   });
 
   it('stops at an answer that is too large or too slow', async () => {
@@ -61,7 +68,9 @@ describe.runIf(process.platform === 'linux')('requests to a host', () => {
 
   it('streams images, and fails if the stream is too long or ends with an error', async () => {
     const save = (script: string) =>
-      sizeOf(ProductionHost.stream(withDockerStandIn(script), subject, signal, { verb: 'save', args: ['a'], maxBytes: 4e6 }));
+      sizeOf(
+        ProductionHost.stream(withDockerStandIn(script), subject, signal, { verb: 'save', args: ['a'], maxBytes: 4e6 }),
+      );
     expect(await save('head -c 3000000 /dev/zero')).toBe(3e6);
     await expect(save('exec yes')).rejects.toMatchObject({ code: 'refused' });
     await expect(save('echo half; exit 1')).rejects.toMatchObject({ code: 'bad' });
@@ -73,8 +82,15 @@ describe.runIf(process.platform === 'linux')('requests to a host', () => {
     ['[ "$1" != ps ] || echo a; echo "{}"', 'bad', 'no-engine'],
     ['exit 0', 'not-found', 'nothing-deployed'],
   ])('explains an engine that does: %s', async (script, code, reason) => {
-    const request = { settings: { compose: 'shop', on: 'here' }, definition: { places: { here: 'laptop' as const } }, baseDir: root };
-    await expect(openSource(withDockerStandIn(script).folder, request).read(signal)).rejects.toMatchObject({ code, reason });
+    const request = {
+      settings: { compose: 'shop', on: 'here' },
+      definition: { places: { here: 'laptop' as const } },
+      baseDir: root,
+    };
+    await expect(openSource(withDockerStandIn(script).folder, request).read(signal)).rejects.toMatchObject({
+      code,
+      reason,
+    });
   });
 });
 
@@ -121,7 +137,9 @@ describe.runIf(process.platform === 'linux')('the forced command', () => {
 });
 
 it('parses the source of a system', () => {
-  expect(parseFrom('ssh://me@shop.example.com:2222', root)).toEqual({ host: { ssh: 'me@shop.example.com', port: 2222 } });
+  expect(parseFrom('ssh://me@shop.example.com:2222', root)).toEqual({
+    host: { ssh: 'me@shop.example.com', port: 2222 },
+  });
   expect(parseFrom('ssh://[2001:db8::1]', root)).toEqual({ host: { ssh: '2001:db8::1' } });
   expect(parseFrom('compose.yaml', root)).toEqual({ file: join(root, 'compose.yaml') });
   for (const text of ['ssh://-v', 'ssh://me:password@host', 'ssh://host:0', 'http://host'])

@@ -49,12 +49,14 @@ export async function sortMounts(context: MountContext, services: readonly Roled
     Promise.all([...binds].map(([path, own]) => judgeBind(context, path, own))),
   ]);
   const folders = bound.flatMap((one) => (one !== null && 'id' in one ? [one] : []));
-  const isCoveredBy = (path: string, outer: FoundData): boolean => isInside(path, outer.name) && !context.isExcluded(outer.id);
+  const isCoveredBy = (path: string, outer: FoundData): boolean =>
+    isInside(path, outer.name) && !context.isExcluded(outer.id);
   for (const one of bound) {
     if (one === null || 'id' in one) continue;
     // Content that is only served from a data folder, such as uploads, comes back with that folder.
     const isContent = !binds.get(one.path)?.some(({ target }) => CONFIG_TARGET.test(target));
-    if (isContent && one.listing.entries[0]?.kind === 'folder' && folders.some((outer) => isCoveredBy(one.path, outer))) continue;
+    if (isContent && one.listing.entries[0]?.kind === 'folder' && folders.some((outer) => isCoveredBy(one.path, outer)))
+      continue;
     const without = folders.map(({ name }) => name).filter((name) => isInside(name, one.path));
     await context.config.addListing(one.path, one.listing, { without });
   }

@@ -36,7 +36,9 @@ export async function openLocalProject({ file, folder }: LocalCopy, settings: Co
   const hostFiles = localFiles({ here: dirname(file), there: folder, include: settings.include ?? [] });
   const config = new ConfigFiles(hostFiles);
   const settingsText = tryReadDeploymentFile(join(dirname(file), '.env')) ?? '';
-  const listed = (parseEnvFile(Buffer.from(settingsText)).get('COMPOSE_FILE') ?? '').split(':').map((one) => posix.resolve(folder, one));
+  const listed = (parseEnvFile(Buffer.from(settingsText)).get('COMPOSE_FILE') ?? '')
+    .split(':')
+    .map((one) => posix.resolve(folder, one));
   const beside = [...new Set(withOverride(file))].map((one) => `${folder}/${basename(one)}`);
   const names = listed.includes(`${folder}/${basename(file)}`) ? listed : beside;
   const location = { project: settings.compose, folder, files: names, envFiles: [] };

@@ -91,7 +91,11 @@ export async function readProject(
     Promise.all(services.map((service) => queryDatabase(host, service))).then((each) => each.flat()),
     Promise.all(external.map(async ({ name }) => [name, parseSubnets(await host.ask('networks', [name]))] as const)),
     // Compose would download a remote file that the project includes, which is one of the files' gaps.
-    findUnappliedEdits(engine === 'docker' && files.gaps.length === 0 ? host : null, { files, config, shell }, services),
+    findUnappliedEdits(
+      engine === 'docker' && files.gaps.length === 0 ? host : null,
+      { files, config, shell },
+      services,
+    ),
     Promise.all(services.map((service) => findDataInContainer(host, hostFiles, service, isExcluded))),
   ]);
   const envFile = shell.size === 0 ? null : completeEnvFile(files, config, shell);

@@ -43,7 +43,8 @@ do_read() {
 }
 do_size() { allow "$1"; du -skx "$1"; }
 do_search() {
-  allow "$1"; cd -P "$1" || exit; set +f
+  allow "$1"; cd -P "$1" || exit; folder=$PWD
+  allow "$folder"; cd "$folder" || exit; set +f
   for file in ${WELL_KNOWN}; do
     [ -f "$file" ] || continue
     case $(readlink -f "./$file") in "$PWD"/*) printf '%s\0' "$file" ;; esac
