@@ -5,22 +5,29 @@ import type { ProbeResult } from '../../../../contract/readiness.ts';
 import type { MasterKey } from '../../../../contract/system.ts';
 import type { OpenedContent } from '../../../backup/core/context.ts';
 import { matchesPath } from '../../../backup/names/selection.ts';
+import { recogniseNamed, sourcesOf } from '../../../backup/recognise/recognise-named.ts';
 import type { ProbeContext } from '../../../proof/readiness/probe.ts';
 import { runBackupProbe } from '../../../proof/readiness/run-probe.ts';
 import { type Finding, notChecked } from '../finding.ts';
 import { type DatabaseSample, type RestoredSample, sampleBackup, samplesFor } from './sample-database.ts';
 
+/** A rebuild selects the snapshot before it opens the backup, so it only knows the time in the listing. */
+export interface BackupTime {
+  stated: number;
+  listed: number;
+}
+
 interface Sampled {
   result: ProbeResult;
   samples: DatabaseSample[];
-  madeMs: number | null;
+  time: BackupTime | null;
   error: string | null;
 }
 
 export interface SampledData {
   databases: RestoredSample[];
   /** When each of their backups was made. */
-  times: number[];
+  times: BackupTime[];
   /** One for each database backup that could not be examined. */
   problems: Finding[];
 }
@@ -56,12 +63,12 @@ export class BackupSamples {
     const isSearching = ofDatabases.length === 0 && masterKey !== undefined && 'secret' in masterKey;
     const data: SampledData = { databases: [], times: [], problems: [] };
     for (const { into, check, backup } of isSearching ? restores : ofDatabases) {
-      const { result, samples, madeMs, error } = await (this.#taken.get(`${system}/${check}`) ??
+      const { result, samples, time, error } = await (this.#taken.get(`${system}/${check}`) ??
         this.take({ system, check, backup }, masterKey, { ...context, hidesData: true }));
       const selected = samples.filter(({ part }) => backup.only !== undefined && matchesPath(backup.only, part));
       const found = samplesFor(into, selected.length > 0 ? selected : samples);
       data.databases.push(...found);
-      if (madeMs !== null && found.length > 0) data.times.push(madeMs);
+      if (time !== null && found.length > 0) data.times.push(time);
       const isRestored = result.outcome === 'pass' || result.outcome === 'warn';
       if (error !== null || (found.length === 0 && !(isSearching && isRestored))) {
         const why = error ?? (isRestored ? 'It contains no such database.' : result.summary);
@@ -79,11 +86,11 @@ async function restoreAndSample(
   masterKey: MasterKey | undefined,
   context: ProbeContext,
 ): Promise<Sampled> {
-  const sampled: Omit<Sampled, 'result'> = { samples: [], madeMs: null, error: null };
+  const sampled: Omit<Sampled, 'result'> = { samples: [], time: null, error: null };
   const onOpened = async (content: OpenedContent): Promise<void> => {
-    sampled.madeMs = Math.trunc(content.madeMs);
     try {
       sampled.samples.push(...(await sampleBackup(content, masterKey, context)));
+      if (sampled.samples.length > 0) sampled.time ??= await dateBackup(backup, content, context);
     } catch (thrown) {
       // The backup has been restored, so this must not change the result of its check.
       sampled.error = describeError(thrown);
@@ -91,4 +98,16 @@ async function restoreAndSample(
   };
   const result = await runBackupProbe(backup, { ...context, onOpened });
   return { ...sampled, result };
+}
+
+async function dateBackup(backup: ProbeOf<'backup'>, { name, madeMs }: OpenedContent, context: ProbeContext): Promise<BackupTime> {
+  const stated = Math.trunc(madeMs);
+  for (const source of sourcesOf(backup)) {
+    const found = await recogniseNamed(source, { ...context, passwordSecret: backup.cipher?.secret });
+    const copies = 'outcome' in found ? [] : found.copies;
+    // A backup that appeared during the restore is not the one that was restored.
+    const restored = copies.find((copy) => copy.name === name) ?? copies[0];
+    if (restored !== undefined) return { stated, listed: Date.parse(restored.made_at) };
+  }
+  return { stated, listed: stated };
 }

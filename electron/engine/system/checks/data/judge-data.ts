@@ -72,7 +72,9 @@ export async function findFittingSnapshot(
     keys: hasKey ? await judgeSecrets(snapshot, databases, 'the latest backup', host) : [],
     servers: await judgeServers(snapshot, databases, host),
   });
-  const [likeliest = latest, ...others] = times.length === 0 ? [] : store.forBackup(latest.system, Math.max(...times));
+  const [time] = times.toSorted((a, b) => b.stated - a.stated);
+  const candidates = [time?.listed, time?.stated].flatMap((at) => (at === undefined ? [] : store.forBackup(latest.system, at)));
+  const [likeliest = latest, ...others] = new Map(candidates.map((one) => [one.id, one])).values();
   const score = ({ keys, servers }: Fit): number => rankOf(keys) + rankOf(servers);
   let best = await judge(likeliest);
   for (const other of others) {
@@ -81,6 +83,6 @@ export async function findFittingSnapshot(
   }
   const fits = [...best.keys, ...best.servers].every(({ outcome }) => outcome !== 'fail');
   if (fits && others.length > 0 && (hasKey || best.snapshot !== likeliest))
-    for (const time of times) store.recordFit(latest.system, time, best.snapshot.id);
+    for (const { listed } of times) store.recordFit(latest.system, listed, best.snapshot.id);
   return best;
 }
