@@ -1,29 +1,23 @@
 /** Checks that a backup brings back everything that production writes. No side effects. */
 import { posix } from 'node:path';
 import type { RestoredTarget } from '../../../contract/check.ts';
-import type { DatabaseServer, DataItem, Deployment } from '../../../contract/snapshot.ts';
+import type { DataItem, Deployment } from '../../../contract/snapshot.ts';
 import { joinWithAnd, pluralize } from '../../../contract/wording.ts';
 import { listSome } from '../../backup/contents/list-some.ts';
+import { isOn, serversOf, standsFor } from '../definition/rebuild/data-of-place.ts';
 import { failed, type Finding, notChecked, passed } from './finding.ts';
 
 type Data = Pick<Deployment, 'data' | 'database_servers'>;
 
-export const serversOf = ({ database_servers: all }: Data, { kind, server }: RestoredTarget): DatabaseServer[] =>
-  all.filter(({ id, engine }) => (engine === 'postgres' ? 'postgres' : 'mysql') === kind && (server ?? id) === id);
-
-const isInside = (path: string, folder: string): boolean => !/^\.\.(?:\/|$)/u.test(posix.relative(folder, path));
-
+/** A target also restores what is inside it: the folders below a folder, or all databases of a server. */
 function restores(deployment: Data, target: RestoredTarget, item: DataItem): boolean {
-  if (target.kind === 'volume') return item.kind === 'volume' && item.name === target.name;
-  if (target.kind === 'folder')
-    return item.path !== null && target.name.startsWith('/') && isInside(item.path, target.name);
-  // A mounted file is listed as a folder.
-  if (target.kind === 'sqlite') return item.path === target.name;
-  const servers = serversOf(deployment, target).filter(({ id }) => isOn(item, id));
-  return servers.length > 0 && (target.all_databases === true || target.name === item.name);
+  if (item.kind === 'database')
+    return (
+      serversOf(deployment, target).some(({ id }) => isOn(item, id)) && (target.all_databases ?? standsFor(target, item))
+    );
+  const isBelow = target.kind === 'folder' && item.path?.startsWith(posix.join(target.name, '/')) === true;
+  return isBelow || standsFor(target, item);
 }
-
-const isOn = ({ id, name }: DataItem, server: string): boolean => id === `database:${server}/${name}`;
 
 export const isRestored = (deployment: Data, targets: readonly RestoredTarget[], item: DataItem): boolean =>
   targets.some((target) => restores(deployment, target, item));

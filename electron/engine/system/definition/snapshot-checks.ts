@@ -1,13 +1,14 @@
 /** Derives the checks of a system's snapshot, one for each prerequisite. */
-import { CheckBlock, type ProbeOf, type RestoredTarget } from '../../../contract/check.ts';
+import { CheckBlock, type ProbeOf } from '../../../contract/check.ts';
 import type { FrontMatter } from '../../../contract/front-matter.ts';
 import { Prerequisite, SNAPSHOT_CHECK_PREFIX } from '../../../contract/prerequisites.ts';
 import type { Step } from '../../../contract/runbook.ts';
 import { SNAPSHOT_KEY } from '../../../contract/snapshot.ts';
 import { stageRequestOf } from '../../../contract/step.ts';
-import type { Place, SystemFile } from '../../../contract/system.ts';
+import type { SystemFile } from '../../../contract/system.ts';
 import { checkIdOfBackup } from './backups.ts';
-import { parentNameOf, type ResolvedTargets } from './resolved-targets.ts';
+import { restoredTargetOf } from './rebuild/data-of-place.ts';
+import type { ResolvedTargets } from './resolved-targets.ts';
 import { PSQL } from './restore/clients.ts';
 import { StepPlacer } from './step-placer.ts';
 import { defaultsOf, findAddress } from './works-address.ts';
@@ -64,21 +65,6 @@ function restoresOf(steps: readonly Step[], system: SystemFile): NonNullable<Pro
     return [{ into, check: checkIdOfBackup(stage.name, backup), backup: stage.backup }];
   });
 }
-
-/** Returns null for a target that holds no data that a snapshot can list. */
-export function restoredTargetOf({ places = {} }: Pick<SystemFile, 'places'>, name: string): RestoredTarget | null {
-  const place = places[name];
-  if (typeof place !== 'object') return null;
-  if ('volume' in place) return { kind: 'volume', name: String(place.volume) };
-  if ('folder' in place) return { kind: 'folder', name: place.folder };
-  if ('sqlite' in place) return { kind: 'sqlite', name: place.sqlite };
-  const server = containerOf(places[parentNameOf(place) ?? '']);
-  if ('postgres' in place) return { kind: 'postgres', name: place.postgres, ...server };
-  return 'mysql' in place ? { kind: 'mysql', name: place.mysql, ...server } : null;
-}
-
-const containerOf = (place?: Place): { server?: string } =>
-  typeof place === 'object' && 'container' in place && place.container !== undefined ? { server: place.container } : {};
 
 /** No certificate is issued for a loopback address. */
 function hostNamesOf(system: SystemFile, front: FrontMatter): string[] {

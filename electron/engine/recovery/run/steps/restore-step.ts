@@ -24,7 +24,7 @@ import { removeLeftoverData } from '../../../proof/prove/leftover-data.ts';
 import { fillNestedTemplates } from '../../../runbooks/format/nested-templates.ts';
 import type { ProbeContext } from '../../../proof/readiness/probe.ts';
 import { judgeBeforeLoading } from '../../../system/checks/data/verify-restored.ts';
-import { restoredTargetOf } from '../../../system/definition/snapshot-checks.ts';
+import { restoredTargetOf } from '../../../system/definition/rebuild/data-of-place.ts';
 import { leadingRestore } from '../../../system/rebuild/select-snapshot.ts';
 import { emptyResult, type ResultData } from '../rules/common-events.ts';
 import { fillWithVariables } from '../rules/template-variables.ts';

@@ -2,7 +2,7 @@
 import type { DatabaseServer, Snapshot } from '../../../../contract/snapshot.ts';
 import type { Reading } from '../../snapshot/source.ts';
 import { failed, type Finding, passed } from '../finding.ts';
-import { serversOf } from '../judge-coverage.ts';
+import { serversOf } from '../../definition/rebuild/data-of-place.ts';
 import { findLogins, type Login } from './find-logins.ts';
 import { passwordFits } from './password-hashes.ts';
 import type { RestoredSample } from './sample-database.ts';

@@ -2,7 +2,7 @@
 import type { DatabaseServer, Snapshot } from '../../../../contract/snapshot.ts';
 import { listSome } from '../../../backup/contents/list-some.ts';
 import { failed, type Finding, notChecked, passed, warned } from '../finding.ts';
-import { serversOf } from '../judge-coverage.ts';
+import { serversOf } from '../../definition/rebuild/data-of-place.ts';
 import type { RestoredSample } from './sample-database.ts';
 import { findMissingExtensions, type ServerHost, softwareOf, versionOf } from './server-software.ts';
 

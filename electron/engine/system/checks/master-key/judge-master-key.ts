@@ -3,8 +3,6 @@ import type { KeyProof, KnownAnswer } from '../../../../contract/known-answer.ts
 import type { MasterKey } from '../../../../contract/system.ts';
 import { pluralize } from '../../../../contract/wording.ts';
 import { listSome } from '../../../backup/contents/list-some.ts';
-import { createRedactor } from '../../../base/secrets/create-redactor.ts';
-import { createSecretStore } from '../../../base/secrets/secret-store.ts';
 import { proveKnownAnswer, toSample } from '../../../escrow/proof/known-answer.ts';
 import type { ProbeContext } from '../../../proof/readiness/probe.ts';
 import { proveByCommand } from '../../../proof/readiness/prove-by-command.ts';
@@ -88,20 +86,9 @@ async function tryAnswer(
       { nodePath: context.nodePath, signal: context.signal },
     );
   }
-  const secrets = createSecretStore();
-  try {
-    const redactor = createRedactor([...context.secrets.all(), secrets.put('master_key', secret, 'the snapshot')]);
-    const proof = await proveByCommand(
-      answer,
-      secret,
-      { ...context, redactor },
-      values.map((value) => `${value}\n`).join(''),
-    );
-    // The command's own message may quote what it has decrypted.
-    return { ...proof, detail: 'the command in master_key failed to run, or accepts any key' };
-  } finally {
-    secrets.forgetAll();
-  }
+  const proof = await proveByCommand(answer, secret, context, values.map((value) => `${value}\n`).join(''));
+  // The command's own message may quote the key, or what it has decrypted.
+  return { ...proof, detail: 'the command in master_key failed to run, or accepts any key' };
 }
 
 /** A column only counts if its cipher is certain, or a master key has decrypted it now or before. */

@@ -1,37 +1,47 @@
 /** Matches the targets in a system file with the data that a snapshot lists. */
 import { posix } from 'node:path';
-import type { DataItem, Deployment } from '../../../../contract/snapshot.ts';
+import type { RestoredTarget } from '../../../../contract/check.ts';
+import type { DatabaseServer, DataItem, Deployment } from '../../../../contract/snapshot.ts';
 import type { SystemFile } from '../../../../contract/system.ts';
 import { parentNameOf } from '../resolved-targets.ts';
 
 type Places = Pick<SystemFile, 'places'>;
 
-/**
- * Returns the data item that a restore into this target brings back completely, or null. A folder inside a volume does
- * not stand for the volume.
- */
-export function dataItemOfPlace(system: Places, name: string, { data }: Pick<Deployment, 'data'>): DataItem | null {
+/** Returns null for a target that holds no data that a snapshot can list. The names are still templates. */
+export function restoredTargetOf(system: Places, name: string): RestoredTarget | null {
   const place = system.places?.[name];
   if (typeof place !== 'object') return null;
+  if ('volume' in place) return { kind: 'volume', name: place.volume };
   const parent = system.places?.[parentNameOf(place) ?? ''];
-  const find = (kind: DataItem['kind'], test: (item: DataItem) => boolean): DataItem | null =>
-    data.find((item) => item.kind === kind && test(item)) ?? null;
-  if ('volume' in place) return find('volume', (item) => item.name === literal(place.volume));
-  if ('postgres' in place || 'mysql' in place) {
-    const database = literal('postgres' in place ? place.postgres : place.mysql);
-    const server = typeof parent === 'object' && 'container' in parent ? literal(parent.container ?? '') : null;
-    return find(
-      'database',
-      (item) => item.name === database && (server === null || item.id === `database:${server}/${database}`),
-    );
-  }
+  const server = typeof parent === 'object' && 'container' in parent ? { server: parent.container } : {};
+  if ('postgres' in place) return { kind: 'postgres', name: place.postgres, ...server };
+  if ('mysql' in place) return { kind: 'mysql', name: place.mysql, ...server };
   const path = pathOnHost(system, name);
-  return path === null
-    ? null
-    : (find('folder', (item) => item.name === path) ?? find('volume', (item) => item.path === path));
+  return path === null ? null : { kind: 'sqlite' in place ? 'sqlite' : 'folder', name: path };
 }
 
-const literal = (template: string): string => template.replaceAll('{{{{', '{{');
+export const serversOf = (
+  { database_servers: all }: Pick<Deployment, 'database_servers'>,
+  { kind, server }: RestoredTarget,
+): DatabaseServer[] =>
+  all.filter(({ id, engine }) => (engine === 'postgres' ? 'postgres' : 'mysql') === kind && (server ?? id) === id);
+
+/** A folder inside a volume does not stand for the volume. */
+export function standsFor({ kind, name, server }: RestoredTarget, item: DataItem): boolean {
+  if (kind === 'volume') return item.kind === 'volume' && item.name === name;
+  if (kind === 'folder' || kind === 'sqlite') return item.path === name;
+  return item.kind === 'database' && item.name === name && (server === undefined || isOn(item, server));
+}
+
+export const isOn = ({ id, name }: DataItem, server: string): boolean => id === `database:${server}/${name}`;
+
+/** Returns the data item that a restore into this target brings back completely, or null. */
+export function dataItemOfPlace(system: Places, place: string, { data }: Pick<Deployment, 'data'>): DataItem | null {
+  const target = restoredTargetOf(system, place);
+  if (target === null) return null;
+  const literal = { ...target, name: target.name.replaceAll('{{{{', '{{') };
+  return data.find((item) => standsFor(literal, item)) ?? null;
+}
 
 function pathOnHost(system: Places, name: string, depth = 0): string | null {
   const place = system.places?.[name];
@@ -41,6 +51,8 @@ function pathOnHost(system: Places, name: string, depth = 0): string | null {
   if (own === null) return null;
   const parentName = parentNameOf(place) ?? '';
   const parent = system.places?.[parentName];
+  // A parameter may be an absolute path.
+  if (/^\{\{\w/u.test(own) && (typeof parent !== 'object' || 'ssh' in parent)) return own;
   const above = typeof parent !== 'object' || 'ssh' in parent ? '/' : pathOnHost(system, parentName, depth + 1);
-  return above === null ? null : posix.join(above, literal(own)).replace(/(?<=.)\/$/u, '');
+  return above === null ? null : posix.join(above, own).replace(/(?<=.)\/$/u, '');
 }
