@@ -20,21 +20,22 @@ const PASSWORD = /^(.*?)(?:password|passwd|pass|pwd)(?:_{1,2}file)?$/iu;
 const ADDRESS = /^(?:jdbc:)?(?:postgres(?:ql)?|pgsql|postgis|mysql2?|mariadb)(?:\+\w+)?:\/\//u;
 const LARGEST_FILE_BYTES = 256 * 1024;
 
+type Opened = Pick<Reading, 'files' | 'values'>;
+
 /** A database container's own variables are left out, because they only apply to an empty data folder. */
-export function findLogins(
-  workloads: readonly Workload[],
-  { files, values }: Pick<Reading, 'files' | 'values'>,
-): Login[] {
-  const ofVariables = workloads
-    .filter(({ role }) => role !== 'database')
-    .flatMap((workload) => {
-      const variables = Object.entries(values.workloads[workload.name]?.environment ?? {}).map(
-        ([name, value]) => [name, /_file$/iu.test(name) ? readMounted(workload, value, files) : value] as const,
-      );
-      return loginsIn(new Map(variables), workload.name);
-    });
-  const small = files.filter(({ kind, content }) => kind === 'file' && content.length <= LARGEST_FILE_BYTES);
-  return [...ofVariables, ...small.flatMap((file) => loginsIn(settingsIn(file), file.path))];
+export function findLogins(workloads: readonly Workload[], opened: Opened): Login[] {
+  const small = opened.files.filter(({ kind, content }) => kind === 'file' && content.length <= LARGEST_FILE_BYTES);
+  return [
+    ...workloads.filter(({ role }) => role !== 'database').flatMap((workload) => loginsOfWorkload(workload, opened)),
+    ...small.flatMap((file) => loginsIn(settingsIn(file), file.path)),
+  ];
+}
+
+export function loginsOfWorkload(workload: Workload, { files, values }: Opened): Login[] {
+  const variables = Object.entries(values.workloads[workload.name]?.environment ?? {}).map(
+    ([name, value]) => [name, /_file$/iu.test(name) ? readMounted(workload, value, files) : value] as const,
+  );
+  return loginsIn(new Map(variables), workload.name);
 }
 
 function readMounted({ mounts }: Workload, path: string, files: readonly ConfigFile[]): string {

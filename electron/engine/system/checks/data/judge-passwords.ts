@@ -3,7 +3,7 @@ import type { DatabaseServer, Snapshot } from '../../../../contract/snapshot.ts'
 import type { Reading } from '../../snapshot/source.ts';
 import { failed, type Finding, passed } from '../finding.ts';
 import { serversOf } from '../../definition/rebuild/data-of-place.ts';
-import { findLogins, type Login } from './find-logins.ts';
+import { findLogins, type Login, loginsOfWorkload } from './find-logins.ts';
 import { passwordFits } from './password-hashes.ts';
 import type { RestoredSample } from './sample-database.ts';
 
@@ -33,9 +33,15 @@ export async function judgePasswords(
     const { user, password, foundIn } = login;
     const results: { fits: boolean | null; isMeant: boolean }[] = [];
     for (const [server, ofData] of servers) {
+      const isMeant = connectsTo(login, server, snapshot);
       const ofSnapshot = hashesByUser(opened.values.database_accounts[server.id]?.hashes ?? {}, server);
-      for (const hash of ofData.get(user) ?? ofSnapshot.get(user) ?? [])
-        results.push({ fits: await passwordFits(hash, user, password), isMeant: connectsTo(login, server, snapshot) });
+      const hashes = ofData.get(user) ?? ofSnapshot.get(user);
+      for (const hash of hashes ?? []) results.push({ fits: await passwordFits(hash, user, password), isMeant });
+      // Without a stored hash, a new container creates the account from its own variables.
+      const container = hashes === undefined ? snapshot.workloads.find(({ name }) => name === server.id) : undefined;
+      const created = container?.role === 'database' ? loginsOfWorkload(container, opened) : [];
+      for (const account of created.filter((one) => one.user === user))
+        results.push({ fits: account.password === password, isMeant });
     }
     if (results.some(({ fits }) => fits === true)) findings.push(passed(`The database password of ${user} fits.`));
     else if (results.some(({ isMeant }) => isMeant) && results.every(({ fits }) => fits === false))
@@ -47,7 +53,7 @@ export async function judgePasswords(
       );
   }
   // A login through a socket needs no password, so this is not a reason for "Not checked".
-  return findings.length > 0 ? findings : [passed('No database password was found to compare.')];
+  return findings.length > 0 ? findings : [passed('No database password could be compared.')];
 }
 
 /** An account of the same name on another server is no evidence. */

@@ -5,6 +5,7 @@ import type { Snapshot } from '../../../../contract/snapshot.ts';
 import type { OpenedContent } from '../../../backup/core/context.ts';
 import { QueryFailed } from '../../../backup/core/restored.ts';
 import { lastErrorLine } from '../../../backup/core/run-program.ts';
+import { answerOrError } from '../../../backup/open/ask-queries.ts';
 import type { ProbeContext } from '../../../proof/readiness/probe.ts';
 import { runWithSecrets } from '../../../proof/readiness/run-with-secrets.ts';
 import { CheckNotes } from '../check-notes.ts';
@@ -74,10 +75,11 @@ async function sampleTarget(
   };
   try {
     const [accounts, encrypted] = await Promise.all([
-      query(ACCOUNTS[engine]),
+      // Only an administrator can read the hashes. Those in the snapshot are used otherwise.
+      answerOrError(query, ACCOUNTS[engine]),
       findEncryptedValues(DIALECTS[engine], query, masterKey),
     ]);
-    const rows = accounts.split('\n').map((line) => line.split('\t').map((cell) => Buffer.from(cell, 'hex')));
+    const rows = (accounts instanceof QueryFailed ? '' : accounts).split('\n').map((line) => line.split('\t').map((cell) => Buffer.from(cell, 'hex')));
     const byUser = Map.groupBy(rows, ([user]) => user?.toString('utf8') ?? '');
     const hashes = new Map(
       [...byUser].map(([user, all]) => [user, all.map(([, hash]) => hash?.toString('latin1') ?? '')]),
