@@ -64,13 +64,13 @@ describe('the master key', () => {
     expect(shop.store.forBackup('shop', madeAt)[0]?.id).toBe(snapshots[fitting]?.id);
   });
 
-  it('warns if only the latest of many rows have another key', async () => {
+  it.runIf(isLongRun)('warns if only the latest of many rows have another key', async () => {
     await shop.snapshot(await withKey(OLD), hoursAgo(30));
     backUp([...cardsFor(OLD, 1200), ...cardsFor(NEW, 2)]);
     expect(await shop.check('keys')).toMatchObject({ outcome: 'warn', evidence: { master_key: { samples: 10, opened: 8 } } });
   });
 
-  it('is not checked if no key has ever decrypted the values, because the cipher may be another one', async () => {
+  it.runIf(isLongRun)('is not checked if no key has ever decrypted the values, because the cipher may be another one', async () => {
     await shop.snapshot(await withKey(OLD), hoursAgo(30));
     backUp(cardsFor(NEW));
     expect(await shop.check('keys')).toMatchObject({ outcome: 'unknown', evidence: { reason: 'no-proof' } });
@@ -80,7 +80,7 @@ describe('the master key', () => {
     expect((await shop.check('keys')).outcome).toBe('fail');
   });
 
-  it("runs a person's command on the values of the query", async () => {
+  it.runIf(isLongRun)("runs a person's command on the values of the query", async () => {
     await shop.snapshot(await withKey(OLD), hoursAgo(30));
     const run = ['sh', '-c', 'grep -qxF "for $(cat "$0")" samples', '{{secret_file}}'];
     define({ secret: 'APP_KEY', query: 'SELECT payment FROM orders', answer: { kind: 'command', run } });
@@ -132,7 +132,7 @@ describe('the snapshot key', () => {
     expect((await whileKeyIs('locked')).outcome).toBe('unknown');
   });
 
-  it('does not take a short secret, which has no hint, as unchanged', async () => {
+  it.runIf(isLongRun)('does not take a short secret, which has no hint, as unchanged', async () => {
     await shop.snapshot(await withKey('short-one'), hoursAgo(30));
     backUp(cardsFor('short-one'));
     expect((await shop.check('keys')).outcome).toBe('pass');

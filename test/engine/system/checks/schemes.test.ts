@@ -5,6 +5,7 @@ import { sampleImage, sampleReading } from '../../../support/snapshots.ts';
 
 const LARAVEL_KEY = 'base64:a2tra2tra2tra2tra2tra2tra2tra2tra2tra2tra2s=';
 const FERNET_KEY = 'ZmZmZmZmZmZmZmZmZmZmZmZmZmZmZmZmZmZmZmZmZmY=';
+const GITEA_KEY = 'made-up-secret-key-of-gitea-5d1c9e7b3a';
 const RAILS_SECRETS = {
   ACTIVE_RECORD_ENCRYPTION_KEY_DERIVATION_SALT: 'rails-salt',
   ACTIVE_RECORD_ENCRYPTION_DETERMINISTIC_KEY: 'rails-deterministic-key',
@@ -23,7 +24,8 @@ describe('a built-in scheme', () => {
     ["Python's cryptography", '', FERNET_KEY, 'gAAAAABrMyCz-a880W6wXARPuaJXO8yKGxiZ9oJ_b2Uu_tprhj1iZ3Ch6mo70C2YrKeBeJpmWVDDDbT2wunQSn_WJAd71KLtpg=='],
     ['Rails 7.2', '', 'rails-primary-key', '{"p":"lYndVnBvWA==","h":{"iv":"5cjrIb597ooAmHGM","at":"v6UFwAOs1c5v5ziM/InomA=="}}'],
     ["openssl, in n8n's format", 'credentials_entity.data', 'n8n-encryption-key', 'U2FsdGVkX18b5A/bKre9MvHsKpcDeBFOcaizGl0/ckU='],
-    /*GITEA*/
+    ['Gitea 1.25 for a webhook', 'webhook.header_authorization_encrypted', GITEA_KEY, 'e84cd7575f1d6efbb8bf300e0bcbbccf64e54b7c639b78b7c0e0782bcbe42d3e739b3d54b48ce951ed4b97dd'],
+    ['Gitea 1.25 for a second factor', 'two_factor.secret', GITEA_KEY, 'PAH3OOX6Bg/Ilr3pILT56zh5kSSflCKpaI/wrk2RCJQYajhgdItjyPUQgo5fkwDIefGP7ic1FzxLivxaw7JNbXzQN77/0RMrXDcghO5oHx4XTO8lFd+9lUSCMHcFl8pwEnq14mSACzU='],
   ])('accepts only the right key for a value made by %s', (_, column, key, value) => {
     expect(tryKey(column, key, value).opens).toBe(true);
     expect(tryKey(column, `${key.slice(0, 9)}X${key.slice(10)}`, value)).toEqual({ opens: false, isCertain: true });
