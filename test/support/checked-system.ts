@@ -9,7 +9,10 @@ import { HOUR_MS } from '../../electron/contract/wording.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { createSecretStore } from '../../electron/engine/base/secrets/secret-store.ts';
 import type { DataFolder } from '../../electron/engine/console/data-folder/open-data-folder.ts';
-import { type CheckRequest, runReadinessChecks } from '../../electron/engine/console/data-folder/run-readiness-checks.ts';
+import {
+  type CheckRequest,
+  runReadinessChecks,
+} from '../../electron/engine/console/data-folder/run-readiness-checks.ts';
 import { SnapshotStore } from '../../electron/engine/system/snapshot/store.ts';
 import { commandFolder } from './command-folder.ts';
 import { loadRunbook } from './load-runbook.ts';
@@ -36,8 +39,16 @@ export class CheckedSystem {
   }
 
   /** @param restores the backup to restore into each target */
-  define(fields: { places?: object; snapshot?: object } & Record<string, unknown>, restores: Record<string, string> = {}): void {
-    const steps = Object.entries(restores).map(([on, backup]) => ({ id: `restore-${on}`, kind: 'restore', on, backup }));
+  define(
+    fields: { places?: object; snapshot?: object } & Record<string, unknown>,
+    restores: Record<string, string> = {},
+  ): void {
+    const steps = Object.entries(restores).map(([on, backup]) => ({
+      id: `restore-${on}`,
+      kind: 'restore',
+      on,
+      backup,
+    }));
     const system = {
       ...fields,
       places: { server: { ssh: 'root@shop.invalid' }, ...fields.places },

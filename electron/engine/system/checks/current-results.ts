@@ -8,11 +8,16 @@ export function stateOfSnapshots(
   catalog: SnapshotCatalog,
   system: string,
   prerequisite: Prerequisite,
-): { snapshot: string | null; drift: string | null } {
-  const { last } = catalog.history(system);
+): { snapshot: string | null; drift: string | null; confirmed_at: string | null } {
+  const { last, confirmed } = catalog.history(system);
+  const snapshot = catalog.ids(system).at(-1) ?? null;
   const changes = last?.outcome === 'drifted' ? last.changes.filter((one) => one.prerequisite === prerequisite) : [];
   const drift = changes.map(({ what, name, after }) => `${what} ${name} ${after ?? 'removed'}`).join('; ');
-  return { snapshot: catalog.ids(system).at(-1) ?? null, drift: drift === '' ? null : drift.slice(0, 300) };
+  return {
+    snapshot,
+    drift: drift === '' ? null : drift.slice(0, 300),
+    confirmed_at: confirmed[snapshot ?? ''] ?? null,
+  };
 }
 
 export function currentResultsIn(dataDir: string): IsCurrent {
@@ -20,9 +25,10 @@ export function currentResultsIn(dataDir: string): IsCurrent {
   return ({ system, prerequisite }, evidence, now) => {
     // A check that could not start has examined no snapshot.
     if (!('snapshot' in evidence)) return true;
-    const { snapshot, drift } = stateOfSnapshots(catalog, system, prerequisite);
+    const { snapshot, drift, confirmed_at: confirmedAt } = stateOfSnapshots(catalog, system, prerequisite);
     const until = evidence['holds_until'];
     const hasLapsed = typeof until === 'string' && Date.parse(until) <= now;
-    return !hasLapsed && evidence['snapshot'] === snapshot && evidence['drift'] === drift;
+    const mayBeFixed = evidence['is_fixed_by_refresh'] === true && evidence['confirmed_at'] !== confirmedAt;
+    return !hasLapsed && !mayBeFixed && evidence['snapshot'] === snapshot && evidence['drift'] === drift;
   };
 }

@@ -13,7 +13,8 @@ type Data = Pick<Deployment, 'data' | 'database_servers'>;
 function restores(deployment: Data, target: RestoredTarget, item: DataItem): boolean {
   if (item.kind === 'database')
     return (
-      serversOf(deployment, target).some(({ id }) => isOn(item, id)) && (target.all_databases ?? standsFor(target, item))
+      serversOf(deployment, target).some(({ id }) => isOn(item, id)) &&
+      (target.all_databases ?? standsFor(target, item))
     );
   const isBelow = target.kind === 'folder' && item.path?.startsWith(posix.join(target.name, '/')) === true;
   return isBelow || standsFor(target, item);

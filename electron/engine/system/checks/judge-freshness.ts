@@ -27,7 +27,7 @@ export function judgeFreshness(
   const hasFailed = last?.outcome === 'failed';
   const text = hasFailed ? `${age} The last refresh failed: ${toSentence(last.error ?? 'the cause is unknown')}` : age;
   const limit = Date.parse(since) + WARN_AFTER_DAYS[hasFailed ? 'failed' : 'otherwise'] * DAY_MS;
-  if (now >= limit) return [warned(`${text} ${refresh}`)];
+  if (now >= limit) return [warned(`${text} ${refresh}`, { is_fixed_by_refresh: true })];
   const isRecent = !hasFailed && now - Date.parse(since) < SHOW_AGE_MS;
   return [passed(isRecent ? 'No drift.' : text, { holds_until: iso(limit) })];
 }

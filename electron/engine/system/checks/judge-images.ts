@@ -34,7 +34,7 @@ export async function judgeImages(
   };
   const intact = images.filter((image) => !problems.some((problem) => problem.image.id === image.id));
   const findings = [
-    ...problems.map(({ text }) => failed(`${text} ${refresh}`)),
+    ...problems.map(({ text }) => failed(`${text} ${refresh}`, { is_fixed_by_refresh: true })),
     ...absent.map(({ name }) => failed(`The snapshot has no image for ${name}. ${refresh}`)),
     ...intact.flatMap((image) => {
       const platform = platformOf(image);

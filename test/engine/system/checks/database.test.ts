@@ -42,7 +42,10 @@ afterAll(async () => {
 beforeEach(() => {
   shop = new CheckedSystem();
   const places = { db: { postgres: 'ampora', on: 'server' } };
-  shop.define({ places, backups: { db: { at: join(shop.backups, 'shop.dump') } }, master_key: { secret: 'APP_KEY' } }, { db: 'db' });
+  shop.define(
+    { places, backups: { db: { at: join(shop.backups, 'shop.dump') } }, master_key: { secret: 'APP_KEY' } },
+    { db: 'db' },
+  );
   shop.backUp('shop.dump', Date.now(), (path) => writeFileSync(path, source.dump(['-Fc'])));
 });
 
@@ -55,7 +58,13 @@ interface Production {
 
 async function take({ server = {}, layers = [CONTRIB], variables = [], secrets = {} }: Production = {}) {
   const described: DatabaseServer = {
-    ...{ id: 'db', engine: 'postgres', version: `${source.server.programs.major}.1`, administrator: 'postgres', port: 5432 },
+    ...{
+      id: 'db',
+      engine: 'postgres',
+      version: `${source.server.programs.major}.1`,
+      administrator: 'postgres',
+      port: 5432,
+    },
     ...{ available_extensions: ['citext', 'plpgsql'], databases: [], accounts: ['shop'], ...server },
   };
   const reading = await sampleReading({
@@ -76,16 +85,29 @@ describe('the latest backup', () => {
     };
     await take();
     const { checks } = await shop.run(['snapshot-keys', 'snapshot-images', 'backup-db'], { snapshots });
-    expect(checks.filter(({ checked_at }) => checked_at !== null).map(({ outcome }) => outcome)).toEqual(['pass', 'pass', 'pass']);
+    expect(checks.filter(({ checked_at }) => checked_at !== null).map(({ outcome }) => outcome)).toEqual([
+      'pass',
+      'pass',
+      'pass',
+    ]);
     expect(shop.shown('keys').summary).toMatch(/2 of 2 samples.*password of shop fits/u);
-    expect(await after('keys', { secrets: { DB_PASSWORD: 'changed' } })).toMatchObject({ outcome: 'fail', evidence: { account: 'shop' } });
+    expect(await after('keys', { secrets: { DB_PASSWORD: 'changed' } })).toMatchObject({
+      outcome: 'fail',
+      evidence: { account: 'shop' },
+    });
     const missing = { outcome: 'fail', evidence: { missing_extensions: ['citext'] } };
     // The running server has the extension in both cases, but a container made from the image would not.
     expect(await after('images', { layers: [{ [`${EXTENSIONS}/plpgsql.control`]: '' }] })).toMatchObject(missing);
-    expect(await after('images', { layers: [CONTRIB, { [`${EXTENSIONS}/.wh.citext.control`]: '' }] })).toMatchObject(missing);
-    expect(await after('images', { layers: [{ other: '' }], server: { available_extensions: [] } })).toMatchObject(missing);
+    expect(await after('images', { layers: [CONTRIB, { [`${EXTENSIONS}/.wh.citext.control`]: '' }] })).toMatchObject(
+      missing,
+    );
+    expect(await after('images', { layers: [{ other: '' }], server: { available_extensions: [] } })).toMatchObject(
+      missing,
+    );
     const older = source.server.programs.major - 1;
-    expect((await after('images', { server: { version: `${older}.9` } })).summary).toContain(`has PostgreSQL ${older}.`);
+    expect((await after('images', { server: { version: `${older}.9` } })).summary).toContain(
+      `has PostgreSQL ${older}.`,
+    );
     const unasked = { version: null, available_extensions: null };
     expect((await after('images', { server: unasked, variables: [`PG_MAJOR=${older}`] })).outcome).toBe('fail');
     expect((await after('images', { server: unasked, variables: [`PG_MAJOR=${older + 2}`] })).outcome).toBe('pass');
@@ -108,13 +130,19 @@ describe('a rebuild', () => {
   it('asks the restored server before the application starts', async () => {
     const { host, port, user } = source.server;
     const places = { db: { postgres: 'ampora', host, port, user } };
-    const probe = probeOfRestoredData(new ResolvedTargets({ blackstart: 1, system: 'shop', title: 'Shop', places }, 'live'), ['db']);
+    const probe = probeOfRestoredData(
+      new ResolvedTargets({ blackstart: 1, system: 'shop', title: 'Shop', places }, 'live'),
+      ['db'],
+    );
     const verify = async (production: Production) => {
       const restored = probe.restored && { ...probe.restored, snapshot: (await take(production)).id };
       return new SnapshotChecks(shop.folder.dataDir).probe({ ...probe, restored }, bench.context(), shop.runbook);
     };
     const fitting = await verify({});
-    expect([fitting.outcome, fitting.summary]).toEqual(['pass', expect.stringMatching(/2 of 2 samples.*password of shop fits/u)]);
+    expect([fitting.outcome, fitting.summary]).toEqual([
+      'pass',
+      expect.stringMatching(/2 of 2 samples.*password of shop fits/u),
+    ]);
     expect((await verify({ secrets: { DB_PASSWORD: 'changed' } })).outcome).toBe('fail');
     expect((await verify({ secrets: { APP_KEY: 'another key' } })).outcome).toBe('fail');
   });

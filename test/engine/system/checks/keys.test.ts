@@ -8,6 +8,7 @@ import { judgeLockedKeys } from '../../../../electron/engine/system/checks/locke
 import { SnapshotChecks } from '../../../../electron/engine/system/checks/snapshot-checks.ts';
 import { generateSnapshotKey } from '../../../../electron/engine/system/snapshot/key.ts';
 import { CheckedSystem, hoursAgo } from '../../../support/checked-system.ts';
+import { isLongRun } from '../../../support/property-seed.ts';
 import { filesWith, sealedSample } from '../../../support/secret-traces.ts';
 import { sampleFile, sampleReading } from '../../../support/snapshots.ts';
 
@@ -50,35 +51,54 @@ describe('the master key', () => {
     const rotated = await shop.check('keys');
     expect(rotated).toMatchObject({ outcome: 'fail', evidence: { master_key: { samples: 3, opened: 0 } } });
     expect(rotated.summary).toContain('The stored master key cannot decrypt the latest backup');
-    for (const secret of [OLD, 'the vault is the right one']) expect(filesWith(shop.folder.dataDir, secret)).toEqual([]);
+    for (const secret of [OLD, 'the vault is the right one'])
+      expect(filesWith(shop.folder.dataDir, secret)).toEqual([]);
   });
 
   it.each([
     ['before', OLD, 0, hoursAgo(2)],
     ['after', NEW, 1, hoursAgo(22)],
-  ])('survives a rotation with a backup from %s it, although the other snapshot is nearer', async (_, key, fitting, madeAt) => {
-    const snapshots = [await shop.snapshot(await withKey(OLD), hoursAgo(24)), await shop.snapshot(await withKey(NEW), hoursAgo(1))];
-    backUp(cardsFor(key), madeAt);
-    expect(shop.store.forBackup('shop', madeAt)[0]?.id).not.toBe(snapshots[fitting]?.id);
-    expect((await shop.check('keys')).outcome).toBe('pass');
-    expect(shop.store.forBackup('shop', madeAt)[0]?.id).toBe(snapshots[fitting]?.id);
-  });
+  ])(
+    'survives a rotation with a backup from %s it, although the other snapshot is nearer',
+    async (_, key, fitting, madeAt) => {
+      const snapshots = [
+        await shop.snapshot(await withKey(OLD), hoursAgo(24)),
+        await shop.snapshot(await withKey(NEW), hoursAgo(1)),
+      ];
+      backUp(cardsFor(key), madeAt);
+      expect(shop.store.forBackup('shop', madeAt)[0]?.id).not.toBe(snapshots[fitting]?.id);
+      expect((await shop.check('keys')).outcome).toBe('pass');
+      expect(shop.store.forBackup('shop', madeAt)[0]?.id).toBe(snapshots[fitting]?.id);
+    },
+  );
 
   it.runIf(isLongRun)('warns if only the latest of many rows have another key', async () => {
     await shop.snapshot(await withKey(OLD), hoursAgo(30));
     backUp([...cardsFor(OLD, 1200), ...cardsFor(NEW, 2)]);
-    expect(await shop.check('keys')).toMatchObject({ outcome: 'warn', evidence: { master_key: { samples: 10, opened: 8 } } });
+    expect(await shop.check('keys')).toMatchObject({
+      outcome: 'warn',
+      evidence: { master_key: { samples: 10, opened: 8 } },
+    });
   });
 
-  it.runIf(isLongRun)('is not checked if no key has ever decrypted the values, because the cipher may be another one', async () => {
-    await shop.snapshot(await withKey(OLD), hoursAgo(30));
-    backUp(cardsFor(NEW));
-    expect(await shop.check('keys')).toMatchObject({ outcome: 'unknown', evidence: { reason: 'no-proof' } });
-    const answer = { kind: 'aead', alg: 'aes-256-gcm', encoding: 'base64url', prefix: 'enc:v1:', key: { kdf: 'sha256' } };
-    define({ secret: 'APP_KEY', query: 'SELECT payment FROM orders', answer });
-    expect(shop.shown('keys').checked_at).toBeNull();
-    expect((await shop.check('keys')).outcome).toBe('fail');
-  });
+  it.runIf(isLongRun)(
+    'is not checked if no key has ever decrypted the values, because the cipher may be another one',
+    async () => {
+      await shop.snapshot(await withKey(OLD), hoursAgo(30));
+      backUp(cardsFor(NEW));
+      expect(await shop.check('keys')).toMatchObject({ outcome: 'unknown', evidence: { reason: 'no-proof' } });
+      const answer = {
+        kind: 'aead',
+        alg: 'aes-256-gcm',
+        encoding: 'base64url',
+        prefix: 'enc:v1:',
+        key: { kdf: 'sha256' },
+      };
+      define({ secret: 'APP_KEY', query: 'SELECT payment FROM orders', answer });
+      expect(shop.shown('keys').checked_at).toBeNull();
+      expect((await shop.check('keys')).outcome).toBe('fail');
+    },
+  );
 
   it.runIf(isLongRun)("runs a person's command on the values of the query", async () => {
     await shop.snapshot(await withKey(OLD), hoursAgo(30));
@@ -95,7 +115,12 @@ describe('the master key', () => {
     backUp(['plain']);
     const snapshots = new SnapshotChecks(shop.folder.dataDir);
     const outcomes = [];
-    for (const masterKey of [{ secret: 'APP_KEY' }, undefined, { none: 'Nothing is encrypted' }, { secret: 'constructor' }]) {
+    for (const masterKey of [
+      { secret: 'APP_KEY' },
+      undefined,
+      { none: 'Nothing is encrypted' },
+      { secret: 'constructor' },
+    ]) {
       define(masterKey);
       outcomes.push((await shop.check('keys', { snapshots })).outcome);
     }
@@ -116,12 +141,20 @@ describe('the master key', () => {
 describe('the snapshot key', () => {
   const keychain = (kind: 'locked' | 'absent') => ({ keychain: { read: async () => ({ kind }) } });
   const whileKeyIs = (kind: 'locked' | 'absent') =>
-    judgeLockedKeys(new CheckNotes(shop.folder.dataDir, 'shop'), shop.store.get('shop', shop.store.ids('shop').at(-1) ?? ''), { secret: 'APP_KEY' }, keychain(kind));
+    judgeLockedKeys(
+      new CheckNotes(shop.folder.dataDir, 'shop'),
+      shop.store.get('shop', shop.store.ids('shop').at(-1) ?? ''),
+      { secret: 'APP_KEY' },
+      keychain(kind),
+    );
 
   it('leaves the last dated result while it is locked, until a secret changes or the key is gone', async () => {
     await shop.snapshot(await withKey(OLD), hoursAgo(30));
     backUp(cardsFor(OLD));
-    expect(await shop.check('keys', { key: null })).toMatchObject({ outcome: 'unknown', evidence: { missing_secret: SNAPSHOT_KEY } });
+    expect(await shop.check('keys', { key: null })).toMatchObject({
+      outcome: 'unknown',
+      evidence: { missing_secret: SNAPSHOT_KEY },
+    });
     const { checked_at: checkedAt } = await shop.check('keys');
     await shop.snapshot(await withKey(OLD, { files: [sampleFile('/srv/shop/nginx.conf', 'gzip on;')] }), hoursAgo(1));
     const locked = await whileKeyIs('locked');

@@ -2,7 +2,12 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { RestoredTarget } from '../../../../electron/contract/check.ts';
-import type { DatabaseServer, DataItem, Deployment, SnapshotCertificate } from '../../../../electron/contract/snapshot.ts';
+import type {
+  DatabaseServer,
+  DataItem,
+  Deployment,
+  SnapshotCertificate,
+} from '../../../../electron/contract/snapshot.ts';
 import { DAY_MS } from '../../../../electron/contract/wording.ts';
 import { findUncovered } from '../../../../electron/engine/system/checks/judge-coverage.ts';
 import { takeSnapshot } from '../../../../electron/engine/system/refresh/take-snapshot.ts';
@@ -19,9 +24,16 @@ beforeEach(() => {
   shop.define({ works: { http: 'https://shop.example.com/', contains: 'Teapot' } });
 });
 
-const take = async (deployment: Partial<Deployment>, now?: number) => shop.snapshot(await sampleReading({ deployment }), now);
+const take = async (deployment: Partial<Deployment>, now?: number) =>
+  shop.snapshot(await sampleReading({ deployment }), now);
 const compareWith = (source: SnapshotSource) =>
-  takeSnapshot(shop.folder, { system: 'shop', source, checkOnly: true, by: null, signal: new AbortController().signal });
+  takeSnapshot(shop.folder, {
+    system: 'shop',
+    source,
+    checkOnly: true,
+    by: null,
+    signal: new AbortController().signal,
+  });
 
 function item(kind: DataItem['kind'], name: string, more: Partial<DataItem> = {}): DataItem {
   const [id, path] = kind === 'database' ? [`db/${name}`, null] : [name, kind === 'folder' ? name : `/volumes/${name}`];
@@ -39,13 +51,19 @@ it('checks nothing without a snapshot, and never blocks a restore in place', asy
 
 describe('Backups', () => {
   it('fails for a volume that appears later, until it is excluded', async () => {
-    const fields = { places: { media: { folder: '/srv/shop/media', on: 'server' } }, backups: { media: { at: 'media.tar' } } };
+    const fields = {
+      places: { media: { folder: '/srv/shop/media', on: 'server' } },
+      backups: { media: { at: 'media.tar' } },
+    };
     shop.define(fields, { media: 'media' });
     await take({ data: [item('folder', '/srv/shop/media')] }, hoursAgo(24));
     expect(await shop.check('backups')).toMatchObject({ outcome: 'pass', summary: 'Backups cover 1 folder.' });
     await take({ data: [item('folder', '/srv/shop/media'), item('volume', 'invoices')] });
     expect(shop.shown('backups')).toMatchObject({ outcome: 'unknown', checked_at: null });
-    expect(await shop.check('backups')).toMatchObject({ outcome: 'fail', evidence: { uncovered: ['volume:invoices'] } });
+    expect(await shop.check('backups')).toMatchObject({
+      outcome: 'fail',
+      evidence: { uncovered: ['volume:invoices'] },
+    });
     shop.define({ ...fields, snapshot: { exclude: { 'volume:invoices': 'Generated again' } } }, { media: 'media' });
     expect((await shop.check('backups')).outcome).toBe('pass');
   });
@@ -54,14 +72,33 @@ describe('Backups', () => {
     ...{ id: 'db', engine: 'postgres', version: '16.4', administrator: 'postgres', port: 5432 },
     ...{ available_extensions: null, databases: [], accounts: [] },
   };
-  const data = [item('database', 'shop'), item('database', 'stats'), item('volume', 'pg', { files_of: 'db' }), item('folder', '/srv/media')];
+  const data = [
+    item('database', 'shop'),
+    item('database', 'stats'),
+    item('volume', 'pg', { files_of: 'db' }),
+    item('folder', '/srv/media'),
+  ];
   const dump: RestoredTarget = { kind: 'postgres', name: 'shop', server: 'db' };
 
   it.each<[string, RestoredTarget[], string[]]>([
     ['one of two databases', [dump], ['stats', '/srv/media']],
     ['a database of that name on another server', [{ ...dump, server: 'other' }], ['shop', 'stats', '/srv/media']],
-    ['all databases and a parent folder', [{ ...dump, all_databases: true }, { kind: 'folder', name: '/srv' }], []],
-    ['the files of the server, and a subfolder', [{ kind: 'volume', name: 'pg' }, { kind: 'folder', name: '/srv/media/2026' }], ['/srv/media']],
+    [
+      'all databases and a parent folder',
+      [
+        { ...dump, all_databases: true },
+        { kind: 'folder', name: '/srv' },
+      ],
+      [],
+    ],
+    [
+      'the files of the server, and a subfolder',
+      [
+        { kind: 'volume', name: 'pg' },
+        { kind: 'folder', name: '/srv/media/2026' },
+      ],
+      ['/srv/media'],
+    ],
   ])('counts a restore of %s', (_, targets, uncovered) => {
     expect(findUncovered({ data, database_servers: [server] }, targets, []).map(({ name }) => name)).toEqual(uncovered);
   });
@@ -75,7 +112,13 @@ describe('TLS', () => {
   const pem = (name: string): string => readFileSync(join(shop.backups, `${name}.crt`), 'utf8');
   function issue(name: string, { days = 90, host = 'shop.example.com', chain = 'ca' } = {}): SnapshotCertificate {
     makeLeaf(shop.backups, name, { by: 'ca', days, names: `DNS:${host}` });
-    return { path: `/certs/${name}.crt`, chain: pem(name) + pem(chain), key_path: `/certs/${name}.key`, key_matches: true, in_data: null };
+    return {
+      path: `/certs/${name}.crt`,
+      chain: pem(name) + pem(chain),
+      key_path: `/certs/${name}.key`,
+      key_matches: true,
+      in_data: null,
+    };
   }
   async function outcomeOf(...certificates: SnapshotCertificate[]): Promise<string> {
     await take({ certificates, data: [item('volume', 'caddy')] }, Date.now() + 1000 * shop.store.ids('shop').length);
@@ -154,6 +197,8 @@ describe('Images and Config', () => {
     expect([outcome, summary]).toEqual(['pass', expect.stringContaining('2 d ago')]);
     shop.aheadMs = DAY_MS;
     expect((await shop.check('config')).outcome).toBe('warn');
+    await compareWith(standInSource(await sampleReading()));
+    expect(shop.shown('config').outcome).toBe('unknown');
   });
 
   it('say that drift is not checked for a local file', async () => {

@@ -75,8 +75,11 @@ async function addSystem(host: Host, project: Project) {
     master_key: proposeMasterKey({ deployment: snapshot, ...(await store.open(snapshot, SAMPLE_KEY)) }) ?? undefined,
     backups: { db: { at: join(nas, `${system}-db-*`) }, files: { at: join(nas, `${system}-files-*`) } },
   };
-  const restores = data.filter((item) => !excluded.includes(item)).map(({ id, kind }) => ({ item: id, backup: kind === 'database' ? 'db' : 'files' }));
-  for (const [name, text] of Object.entries(rebuildFiles(snapshot, fields, restores))) cli.write(join(system, name), text);
+  const restores = data
+    .filter((item) => !excluded.includes(item))
+    .map(({ id, kind }) => ({ item: id, backup: kind === 'database' ? 'db' : 'files' }));
+  for (const [name, text] of Object.entries(rebuildFiles(snapshot, fields, restores)))
+    cli.write(join(system, name), text);
   return {
     data: cli.data,
     refresh,
@@ -95,7 +98,17 @@ async function addSystem(host: Host, project: Project) {
     async rehearse() {
       await folder.close();
       const answers = cli.write('answers.yaml', stringify({ secrets: { [SNAPSHOT_KEY]: { env: 'KEY' } } }));
-      const said = await cli.run('rehearse', `${system}-rebuild`, '--runbooks', books, '--operator', 'Kim', '--answers', answers, '--json');
+      const said = await cli.run(
+        'rehearse',
+        `${system}-rebuild`,
+        '--runbooks',
+        books,
+        '--operator',
+        'Kim',
+        '--answers',
+        answers,
+        '--json',
+      );
       folder = openDataFolder({ ...options, launcher: BLACKSTART, env });
       expect(said.stdout, said.stderr).not.toBe('');
       const { steps } = z.object({ run: RunDocument }).parse(said.json()).run;
@@ -110,7 +123,9 @@ it("decrypts Gitea's own values, and catches a key that was changed", { timeout:
   const { outcomes, text } = await gitea.check();
   expect(outcomes, text).toEqual(ALL_PASS);
   expect(text).toMatch(/decrypts 2 of 2 samples.*password of gitea fits/u);
-  await host.run(`cd ${GITEA.folder}; sed -i 's/^SECRET_KEY=.*/SECRET_KEY=another-made-up-key/' .env; docker compose up --detach`);
+  await host.run(
+    `cd ${GITEA.folder}; sed -i 's/^SECRET_KEY=.*/SECRET_KEY=another-made-up-key/' .env; docker compose up --detach`,
+  );
   await gitea.refresh();
   await gitea.backUp();
   expect(await gitea.check(['keys'])).toMatchObject({ outcomes: { keys: 'fail' }, state: 'NOT_READY' });
@@ -127,18 +142,24 @@ it('passes WordPress on MariaDB without a master key, also in a rehearsal', { ti
   expect(JSON.stringify(steps.get('verify-data')?.assertions), failures).toContain('password of blog fits');
 });
 
-it('catches an image without an extension, and does not load the dump into it', { timeout: FIRST_START_MS }, async () => {
-  const host = await lab.startHost({ engine: 'docker' });
-  const shop = await addSystem(host, await installShop(lab, host));
-  const { outcomes, text } = await shop.check();
-  expect(outcomes, text).toEqual(ALL_PASS);
-  expect(text).toContain('APP_KEY decrypts 1 of 1 sample from orders.card');
-  expect(filesWith(shop.data, SHOP.card)).toEqual([]);
-  await loadImage(host, 'postgres-without-contrib', 'postgres:15');
-  await host.run(`cd ${SHOP.folder}; docker compose up --detach db; ${retried('docker compose exec -T db pg_isready -h 127.0.0.1')}`);
-  await shop.refresh();
-  expect((await shop.check(['images'])).outcomes).toEqual({ images: 'pass' });
-  shop.loseFirstSnapshot();
-  expect((await shop.check(['images'])).outcomes).toEqual({ images: 'fail' });
-  expect((await shop.rehearse()).get('restore-db')?.reason).toMatch(/extension citext.*No changes were made/u);
-});
+it(
+  'catches an image without an extension, and does not load the dump into it',
+  { timeout: FIRST_START_MS },
+  async () => {
+    const host = await lab.startHost({ engine: 'docker' });
+    const shop = await addSystem(host, await installShop(lab, host));
+    const { outcomes, text } = await shop.check();
+    expect(outcomes, text).toEqual(ALL_PASS);
+    expect(text).toContain('APP_KEY decrypts 1 of 1 sample from orders.card');
+    expect(filesWith(shop.data, SHOP.card)).toEqual([]);
+    await loadImage(host, 'postgres-without-contrib', 'postgres:15');
+    await host.run(
+      `cd ${SHOP.folder}; docker compose up --detach db; ${retried('docker compose exec -T db pg_isready -h 127.0.0.1')}`,
+    );
+    await shop.refresh();
+    expect((await shop.check(['images'])).outcomes).toEqual({ images: 'pass' });
+    shop.loseFirstSnapshot();
+    expect((await shop.check(['images'])).outcomes).toEqual({ images: 'fail' });
+    expect((await shop.rehearse()).get('restore-db')?.reason).toMatch(/extension citext.*No changes were made/u);
+  },
+);

@@ -100,7 +100,11 @@ async function restoreAndSample(
   return { ...sampled, result };
 }
 
-async function dateBackup(backup: ProbeOf<'backup'>, { name, madeMs }: OpenedContent, context: ProbeContext): Promise<BackupTime> {
+async function dateBackup(
+  backup: ProbeOf<'backup'>,
+  { name, madeMs }: OpenedContent,
+  context: ProbeContext,
+): Promise<BackupTime> {
   const stated = Math.trunc(madeMs);
   for (const source of sourcesOf(backup)) {
     const found = await recogniseNamed(source, { ...context, passwordSecret: backup.cipher?.secret });

@@ -73,7 +73,9 @@ export async function findFittingSnapshot(
     servers: await judgeServers(snapshot, databases, host),
   });
   const [time] = times.toSorted((a, b) => b.stated - a.stated);
-  const candidates = [time?.listed, time?.stated].flatMap((at) => (at === undefined ? [] : store.forBackup(latest.system, at)));
+  const candidates = [time?.listed, time?.stated].flatMap((at) =>
+    at === undefined ? [] : store.forBackup(latest.system, at),
+  );
   const [likeliest = latest, ...others] = new Map(candidates.map((one) => [one.id, one])).values();
   const score = ({ keys, servers }: Fit): number => rankOf(keys) + rankOf(servers);
   let best = await judge(likeliest);

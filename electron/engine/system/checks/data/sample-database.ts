@@ -39,10 +39,15 @@ export async function sampleBackup(
 ): Promise<DatabaseSample[]> {
   const { restored, dumpedFrom, name: part } = content;
   const engine = ENGINES.find((one) => DIALECTS[one] === FORMATS[content.engine].content.dialect);
-  if (engine === undefined || restored === null) return [];
-  const named = (restored.databases ?? []).slice(0, MOST_DATABASES);
+  if (engine === undefined) return [];
   const needs = await readNeeds(content, context);
   const hashes = new Map([...(needs?.hashes ?? [])].map(([role, hash]) => [role, [hash]]));
+  // Without a temporary server, a dump still says what it needs.
+  if (restored === null) {
+    const extensions = (needs?.extensions ?? []).flatMap(({ name, database }) => (database === null ? name : []));
+    return [{ engine, part, name: null, dumpedFrom, extensions, hashes, encrypted: { columns: [] } }];
+  }
+  const named = (restored.databases ?? []).slice(0, MOST_DATABASES);
   const samples: DatabaseSample[] = [];
   for (const { name, query } of named.length > 1 ? named : [{ name: null, query: restored.query }]) {
     const ofDump = needs?.extensions.filter(({ database }) => name === null || (database ?? name) === name);

@@ -79,7 +79,9 @@ async function sampleTarget(
       answerOrError(query, ACCOUNTS[engine]),
       findEncryptedValues(DIALECTS[engine], query, masterKey),
     ]);
-    const rows = (accounts instanceof QueryFailed ? '' : accounts).split('\n').map((line) => line.split('\t').map((cell) => Buffer.from(cell, 'hex')));
+    const rows = (accounts instanceof QueryFailed ? '' : accounts)
+      .split('\n')
+      .map((line) => line.split('\t').map((cell) => Buffer.from(cell, 'hex')));
     const byUser = Map.groupBy(rows, ([user]) => user?.toString('utf8') ?? '');
     const hashes = new Map(
       [...byUser].map(([user, all]) => [user, all.map(([, hash]) => hash?.toString('latin1') ?? '')]),
