@@ -3,7 +3,7 @@ import type { SourceFolder } from '../../electron/engine/system/sources/host-acc
 /** Stands in for a data folder in which no host key has been accepted. */
 export function sourceFolder(env: Readonly<Record<string, string>>): SourceFolder {
   return {
-    journal: { head: { size: 0, hash: '' }, events: () => [] },
+    journal: { head: { size: 0, hash: '' }, events: () => [].values() },
     options: { env: { PATH: process.env['PATH'], ...env } },
   };
 }

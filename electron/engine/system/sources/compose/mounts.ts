@@ -32,7 +32,7 @@ const DATABASE_FILE = /\.(?:db|sqlite3?|rdb|aof|mdb)$|-wal$|\/PG_VERSION$/u;
 const LOG_FILE = /\.log(?:\.\d+)?$/u;
 const MOST_CONFIG = { entries: 2_000, bytes: 16 * 1024 ** 2 };
 
-export const isHostPath = (path: string): boolean => SYSTEM_PATH.test(path) || HOST_PATH.test(path);
+const isHostPath = (path: string): boolean => SYSTEM_PATH.test(path) || HOST_PATH.test(path);
 
 export async function sortMounts(context: MountContext, services: readonly RoledService[]): Promise<FoundData[]> {
   const uses = services.flatMap((service) => service.mounts.map((mount) => ({ ...mount, service })));
