@@ -19,9 +19,14 @@ import { sampleReading, storeSnapshot } from '../../../support/snapshots.ts';
 const SLOW = { timeout: FIRST_START_MS };
 const PROJECT = `services:
   web: { image: IMAGE, user: '999', command: [httpd, -f, -p, '8080', -h, /etc], ports: ['443:8080'], environment: [KEY=canary] }
-  tool: { image: IMAGE, command: [sleep, '600'], privileged: true, volumes: ['/:/host', 'files:/files'] }
+  tool: { image: IMAGE, command: [sleep, '600'], cap_add: [ALL], volumes: ['/:/host', 'files:/files'] }
 volumes: { files: {} }`;
 const ADD_USER = `useradd -m kim; cp -r /root/.ssh /home/kim/; chown -R kim /home/kim/.ssh; usermod -p '*' kim`;
+/** A user namespace can only mount these if they are visible without masks, as they are outside a container. */
+const LIKE_A_MACHINE = `mkdir -m 700 /run/whole; for kind in proc sysfs; do mkdir /run/whole/$kind; mount -t $kind none /run/whole/$kind; done`;
+/** The test hosts have no PAM module for systemd. */
+const START_SESSION = `mkdir -p /run/systemd/system/user@.service.d; cd /run/systemd/system/user@.service.d
+printf '[Service]\\nEnvironment=XDG_RUNTIME_DIR=/run/user/%%i\\n' >runtime.conf; systemctl daemon-reload; systemctl start user@$(id -u kim)`;
 
 let lab: HostLab;
 beforeAll(async () => void (lab = await startHostLab()), FIRST_START_MS);
@@ -30,7 +35,7 @@ afterAll(() => lab.close());
 async function startServer(options: HostOptions): Promise<Host> {
   const server = await lab.startHost({ ...options, packages: ['curl', 'uidmap'] });
   onTestFinished(() => server.destroy());
-  await server.run(`${ADD_USER}; echo private >/srv/note`);
+  await server.run(`${ADD_USER}; ${LIKE_A_MACHINE}; echo private >/srv/note`);
   return server;
 }
 
@@ -114,7 +119,7 @@ it.each([
 
 it.each(['root', 'kim'])('boots systemd for %s, without the services of its machine', SLOW, async (user) => {
   const server = await startServer({ systemd: true });
-  await server.run('systemctl start user@$(id -u kim)');
+  await server.run(START_SESSION);
   const sandbox = await (await sandboxOn(server, user, 'systemd')).start();
   const script =
     'systemd-run --quiet --wait --pipe --property=User=postgres id -un; systemctl is-active postgresql nginx || true';

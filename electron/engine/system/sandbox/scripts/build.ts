@@ -117,7 +117,8 @@ mount --rbind /tmp /tmp; cd /tmp
 mount -t proc proc proc; mount --rbind dev dev
 mount -t devpts -o newinstance,ptmxmode=666 devpts dev/pts; mount -t tmpfs shm dev/shm
 if [ "$kind" != command ]; then
-  mount -t sysfs sysfs sys; mount -t cgroup2 cgroup2 sys/fs/cgroup
+  mount -t sysfs sysfs sys || mount -t sysfs -o ro sysfs sys
+  mount -t cgroup2 cgroup2 sys/fs/cgroup
   mount --rbind run run
 fi
 pivot_root . mnt; cd /; umount -l /mnt; mount --make-rshared /

@@ -33,8 +33,18 @@ if grep -q dockerd engine-programs; then
 fi
 ! grep -q $compose programs || offer podman-compose "DOCKER_HOST=unix:///run/docker.sock exec $compose \"\$@\""
 offer docker '[ "$1" != compose ] || { shift; exec podman-compose "$@"; }; exec podman "$@"'
-printf '%s\n' '[containers]' 'cgroups = "disabled"' 'log_driver = "k8s-file"' 'log_size_max = 10000000' 'keyring = false' 'default_ulimits = []' \
-  '[engine]' 'cgroup_manager = "cgroupfs"' 'events_logger = "file"' >root/etc/containers/containers.conf
+printf '%s\n' '[containers]' 'cgroups = "disabled"' 'cgroupns = "host"' 'pids_limit = 0' 'log_driver = "k8s-file"' 'log_size_max = 10000000' 'keyring = false' 'default_ulimits = []' \
+  '[engine]' 'cgroup_manager = "cgroupfs"' 'events_logger = "file"' 'static_dir = "/var/lib/containers/storage/libpod"' >root/etc/containers/containers.conf
+if ! has crun; then
+  # Podman only runs crun without cgroups. runc can do the same, but only without resource limits and crun's option.
+  offer crun 'for word; do
+  shift; [ "$last" != --bundle ] || sed -i "s/\"resources\":{/\"unused\":{/" "$word/config.json"; last=$word
+  case $word in --cgroup-manager|disabled) ;; *) set -- "$@" "$word" ;; esac
+done; exec '"$(command -v runc)"' "$@"'
+  printf '%s\n' 'runtime = "crun"' '[engine.runtimes]' 'crun = ["/usr/local/sbin/crun"]' >>root/etc/containers/containers.conf
+fi
+case $(stat -f -c %T disk) in ext*|xfs|btrfs|f2fs|tmpfs) driver=overlay ;; *) driver=vfs ;; esac
+printf '%s\n' '[storage]' "driver = \"$driver\"" 'runroot = "/run/containers"' 'graphroot = "/var/lib/containers/storage"' >root/etc/containers/storage.conf
 echo '{ "default": [{ "type": "insecureAcceptAnything" }] }' >root/etc/containers/policy.json
 echo 'unqualified-search-registries = ["docker.io"]' >root/etc/containers/registries.conf
 `;
@@ -62,12 +72,12 @@ case $kind in
       XDG_RUNTIME_DIR=/run setsid dockerd --config-file /etc/docker/daemon.json --host unix:///run/docker.sock --data-root /var/lib/docker \
         --exec-root /run/docker --pidfile /run/docker.pid </dev/null >/var/log/engine.log 2>&1 &
     else
-      in_memory /var/lib/containers/storage/libpod; in_memory /var/lib/containers/storage/overlay-containers
+      for name in libpod overlay-containers vfs-containers; do in_memory /var/lib/containers/storage/$name; done
       setsid podman system service --time=0 unix:///run/docker.sock </dev/null >/var/log/engine.log 2>&1 &
     fi
     daemon=$!
-    await test -S /run/docker.sock && await docker info ||
-      fail "A container engine that starts in a user namespace. Error: $(tail -n 1 /var/log/engine.log)"
+    await test -S /run/docker.sock && docker info >/dev/null 2>>/var/log/engine.log ||
+      fail "A container engine on HERE that starts in a user namespace. Error: $(tail -n 1 /var/log/engine.log)"
     # Podman relies on systemd timers for health checks.
     [ -e /etc/docker/daemon.json ] ||
       setsid sh -c 'while sleep 2; do podman ps -q --filter health=starting --filter health=unhealthy | xargs -rn1 podman healthcheck run; done' </dev/null >/dev/null 2>&1 &
