@@ -57,6 +57,8 @@ export const NEEDS = {
     ...need('debootstrap ip ssh flock nsenter skopeo micromamba', 'debootstrap iproute2 openssh-client skopeo'),
     isMet: () => process.getuid?.() === 0,
   },
+  // Only the programs are used. A rehearsal starts its own daemon.
+  docker: need('dockerd docker', 'docker.io'),
   // keytar has no prebuilt binary, so its tests compile it.
   keyring: need(
     'dbus-daemon gnome-keyring-daemon secret-tool pkg-config make g++',

@@ -70,8 +70,8 @@ it.each([
 ] as const)(
   'runs a project on an empty $engine for $user, cut off from its machine',
   SLOW,
-  async ({ engine, user }) => {
-    const server = await startServer({ engine });
+  async ({ user, ...options }) => {
+    const server = await startServer(options);
     const { start, dataDir } = await sandboxOn(server, user, 'containers');
     const sandbox = await start();
     const inside = (script: string, input?: Buffer): Promise<string> =>
@@ -87,7 +87,7 @@ it.each([
       Buffer.from(PROJECT.replaceAll('IMAGE', image)),
     );
     const tool = (script: string): Promise<string> =>
-      inside(`cd /srv/shop; docker compose exec -T tool sh -c ${quote(script)}`);
+      inside(`docker exec $(docker ps -qf label=com.docker.compose.service=tool) sh -c ${quote(script)}`);
     expect(await tool('wget -qO- http://web:8080/passwd')).toContain('root:');
     expect(await inside('curl -sS http://192.0.2.10:443/passwd')).toContain('root:');
 

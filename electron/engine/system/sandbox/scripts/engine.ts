@@ -68,7 +68,7 @@ case $kind in
   containers)
     # The engines store each container's environment in clear.
     if [ -e /etc/docker/daemon.json ]; then
-      in_memory /var/lib/docker/containers
+      in_memory /var/lib/docker/containers; in_memory /var/lib/docker/containerd/daemon/io.containerd.metadata.v1.bolt
       XDG_RUNTIME_DIR=/run setsid dockerd --config-file /etc/docker/daemon.json --host unix:///run/docker.sock --data-root /var/lib/docker \
         --exec-root /run/docker --pidfile /run/docker.pid </dev/null >/var/log/engine.log 2>&1 &
     else
