@@ -35,13 +35,21 @@ describe('the rehearsal of a rebuild', { timeout: 300_000 }, () => {
     const said = await cli.run(...REHEARSE);
     expect(said.stdout, said.stderr).not.toBe('');
     const { run } = z.object({ run: RunDocument }).parse(said.json());
-    const states = run.steps.map(({ id, state, reason }) => [id, reason === 'Simulated' ? 'not verified' : state] as const);
-    return { id: run.id, states: Object.fromEntries(states), why: JSON.stringify(run.steps.map(({ id, reason }) => [id, reason])) };
+    const states = run.steps.map(
+      ({ id, state, reason }) => [id, reason === 'Simulated' ? 'not verified' : state] as const,
+    );
+    return {
+      id: run.id,
+      states: Object.fromEntries(states),
+      why: JSON.stringify(run.steps.map(({ id, reason }) => [id, reason])),
+    };
   }
 
   beforeAll(async () => {
     lab = await startHostLab();
-    const PATH = [join(lab.folder, 'bin'), process.env['PATH'], dirname(await condaProgram('docker-compose'))].join(':');
+    const PATH = [join(lab.folder, 'bin'), process.env['PATH'], dirname(await condaProgram('docker-compose'))].join(
+      ':',
+    );
     env = { ...lab.env, PATH, VAULT: 'under the harbour wall', DBUS_SESSION_BUS_ADDRESS: 'unix:path=/nowhere' };
     cli = commandFolder(env);
     const old = await lab.startHost({ engine: 'docker' });
@@ -65,7 +73,11 @@ describe('the rehearsal of a rebuild', { timeout: 300_000 }, () => {
     execFileSync('cp', [cli.write('refusing', '#!/bin/sh\necho not permitted >&2; exit 1\n'), join(tools, 'setpriv')]);
     chmodSync(join(tools, 'setpriv'), 0o755);
     const { id, states, why } = await rehearse();
-    expect(states, why).toMatchObject({ 'restore-db': 'succeeded', 'restore-uploads': 'succeeded', 'health-check': 'not verified' });
+    expect(states, why).toMatchObject({
+      'restore-db': 'succeeded',
+      'restore-uploads': 'succeeded',
+      'health-check': 'not verified',
+    });
     expect(Object.values(states), why).not.toContain('failed');
     expect((await cli.run('report', id, '--format', 'json')).stdout).toContain('namespaces on this laptop');
   });
@@ -88,7 +100,10 @@ describe('the rehearsal of a rebuild', { timeout: 300_000 }, () => {
     const child = spawn(BLACKSTART, [...REHEARSE, '--data-dir', cli.data], { env, cwd: cli.folder, stdio: 'ignore' });
     onTestFinished(() => void child.kill('SIGKILL'));
     const hasDatabase = (): boolean =>
-      scratch().some((host) => namesInFolder(join(cli.data, 'scratch', host, 'disk/var/lib/docker/volumes/shop_db-data/_data')).length > 0);
+      scratch().some(
+        (host) =>
+          namesInFolder(join(cli.data, 'scratch', host, 'disk/var/lib/docker/volumes/shop_db-data/_data')).length > 0,
+      );
     await expect.poll(hasDatabase, { timeout: 200_000, interval: 500 }).toBe(true);
     child.kill('SIGKILL');
     await expect.poll(left, { timeout: 60_000, interval: 500 }).toEqual([]);

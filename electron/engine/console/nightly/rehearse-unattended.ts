@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import type { ProbeResult } from '../../../contract/readiness.ts';
 import type { RunState } from '../../../contract/run/state.ts';
 import type { Runbook, SignatureState, Step } from '../../../contract/runbook.ts';
+import { isRebuild } from '../../../contract/step.ts';
 import { endingWhenKilled } from '../../base/tool/end-when-killed.ts';
 import { SshTransport } from '../../base/tool/ssh/ssh-transport.ts';
-import { rebuilds } from '../../system/definition/rehearsed-steps.ts';
 import { withNodeLauncher } from '../../base/tool/installation.ts';
 import { createRunTool } from '../../base/tool/run-tool.ts';
 import { createTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
@@ -68,7 +68,7 @@ export async function rehearseUnattended(
         'The nightly run only starts an application from a signed runbook. To sign it, run: blackstart runbook add PATH --sign',
       ),
     );
-  if (!rebuilds(runbook.steps) && !startsApplication(runbook))
+  if (!isRebuild(runbook) && !startsApplication(runbook))
     return notStarted(
       unknown(
         'not-started',
@@ -78,7 +78,7 @@ export async function rehearseUnattended(
   const scratch = createTemporaryFolder(join(folder.dataDir, 'scratch'));
   const run = await removeAfter(scratch, () => rehearseInOwnFolder(folder, runbook, scratch, signal));
   if (signal.aborted) return { result: unknown('cancelled', 'The restore test was cancelled.'), run };
-  return { result: (rebuilds(runbook.steps) ? judgeRebuild : judgeApplication)(run, runbook), run };
+  return { result: (isRebuild(runbook) ? judgeRebuild : judgeApplication)(run, runbook), run };
 }
 
 /** Uses a separate journal, so the run does not count as an exercise and its lock cannot block a recovery. */
@@ -113,7 +113,7 @@ async function rehearseInOwnFolder(
       const found = folder.library.find(wanted);
       return {
         ...found,
-        runbook: (rebuilds(found.runbook.steps) ? withoutPeople : withAutomatedStepsOnly)(found.runbook),
+        runbook: (isRebuild(found.runbook) ? withoutPeople : withAutomatedStepsOnly)(found.runbook),
       };
     },
     readiness: () => 'READY',

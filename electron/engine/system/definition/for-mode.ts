@@ -1,7 +1,8 @@
 /** Specialises a runbook for the mode of a run. */
 import type { Runbook } from '../../../contract/runbook.ts';
+import { isRebuild } from '../../../contract/step.ts';
 import type { Mode } from '../../../contract/vocabulary.ts';
-import { isLeftOut, rebuilds, withoutOpenCondition } from './rehearsed-steps.ts';
+import { isLeftOut, withoutOpenCondition } from './rehearsed-steps.ts';
 import { namesUsedIn } from './shared-values.ts';
 import { withExposedParams } from './open-values.ts';
 
@@ -13,7 +14,8 @@ import { withExposedParams } from './open-values.ts';
 export function runbookForMode(read: Runbook, mode: Mode, given: readonly string[]): Runbook {
   const runbook = mode === 'live' ? withExposedParams(read) : read;
   const isRehearsal = mode === 'rehearsal';
-  const isHosted = rebuilds(runbook.steps);
+  // Only a runbook that rebuilds the system can be rehearsed on an empty host.
+  const isHosted = isRebuild(runbook);
   const chosen = runbook.steps.map(({ rehearsed, hosted, written: _, ...step }) => {
     const instead = (isHosted ? hosted : undefined) ?? rehearsed;
     return isRehearsal && instead !== undefined ? { ...step, block: { ...instead, ...ofPart(step) } } : step;

@@ -5,14 +5,14 @@
 import { WORKS } from '../../../contract/application.ts';
 import type { CheckBlock } from '../../../contract/check.ts';
 import type { LintFinding, Runbook, Step } from '../../../contract/runbook.ts';
-import type { StepBlock } from '../../../contract/step.ts';
+import { isRebuild, type StepBlock } from '../../../contract/step.ts';
 import type { WrittenCheck, WrittenStep } from '../../../contract/written-step.ts';
 import { errorAt } from '../../base/files/lint-finding.ts';
 import type { FieldLocator } from '../../runbooks/format/draft.ts';
 import { deriveChecks } from './derived-checks.ts';
 import { TargetError } from './places/place-kind.ts';
 import type { System } from './system.ts';
-import { namesPlace, rebuilds, rehearseStep } from './rehearsed-steps.ts';
+import { namesPlace, rehearseStep } from './rehearsed-steps.ts';
 import { ResolvedTargets } from './resolved-targets.ts';
 import { compileCheck, compileStep } from './compile.ts';
 import { listPlaceFiles } from './place-files.ts';
@@ -117,7 +117,7 @@ export class SystemJoiner {
 
   /** Adds the `hosted` variant of each step, and returns the sandbox resources that these use. */
   #rehearseOnHost(steps: readonly Step[]): ResolvedTargets['scratch'] {
-    if (!rebuilds(steps)) return {};
+    if (!isRebuild({ steps })) return {};
     const scene = new ResolvedTargets(this.#live.system, 'hosted');
     const before: Step[] = [];
     for (const step of steps) {

@@ -1,7 +1,7 @@
 /** Compiles the rehearsal variant of each step, which runs in a sandbox, runs on a temporary target, or is omitted. */
 import { Probe } from '../../../contract/check.ts';
 import type { Step } from '../../../contract/runbook.ts';
-import { capturesOf, isRebuild, type StepBlock } from '../../../contract/step.ts';
+import { capturesOf, type StepBlock } from '../../../contract/step.ts';
 import type { WrittenCheck, WrittenStep } from '../../../contract/written-step.ts';
 import { NoSandbox, type ResolvedTargets } from './resolved-targets.ts';
 import { compileCheck, compileStep } from './compile.ts';
@@ -34,9 +34,6 @@ export function rehearseStep(
   const rehearsed = missing === undefined ? block : notProven(step.block, `A rehearsal of step ${missing}.`);
   if (JSON.stringify(rehearsed) !== JSON.stringify(step.block)) step.rehearsed = rehearsed;
 }
-
-/** Only a runbook that rebuilds the system can be rehearsed on an empty host. */
-export const rebuilds = (steps: readonly Step[]): boolean => isRebuild({ steps });
 
 export const isLeftOut = ({ modes }: StepBlock): boolean =>
   modes?.rehearsal === 'simulate' || modes?.rehearsal === 'skip';

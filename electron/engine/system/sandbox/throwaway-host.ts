@@ -73,7 +73,12 @@ export async function awaitHost(
   if (processor === undefined || path === undefined) {
     const last = nonEmptyLines(output).at(-1) ?? 'no response';
     const need = /^needs (.*)$/mu.exec(output)?.[1] ?? `A working sandbox on HERE. Error: ${last}`;
-    throw new MissingPrerequisiteError(`${need.replace('HERE', () => where).slice(0, 500).replace(/[.:\s]+$/u, '')}.`);
+    throw new MissingPrerequisiteError(
+      `${need
+        .replace('HERE', () => where)
+        .slice(0, 500)
+        .replace(/[.:\s]+$/u, '')}.`,
+    );
   }
   const stop = async (): Promise<void> => {
     kept.release();
