@@ -70,8 +70,8 @@ describe('the rehearsal of a rebuild', { timeout: 300_000 }, () => {
     const tools = join(lab.folder, 'bin');
     execFileSync('mkdir', [tools]);
     onTestFinished(() => void execFileSync('rm', ['-r', tools]));
-    execFileSync('cp', [cli.write('refusing', '#!/bin/sh\necho not permitted >&2; exit 1\n'), join(tools, 'setpriv')]);
-    chmodSync(join(tools, 'setpriv'), 0o755);
+    execFileSync('cp', [cli.write('refusing', '#!/bin/sh\necho not permitted >&2; exit 1\n'), join(tools, 'unshare')]);
+    chmodSync(join(tools, 'unshare'), 0o755);
     const { id, states, why } = await rehearse();
     expect(states, why).toMatchObject({
       'restore-db': 'succeeded',
