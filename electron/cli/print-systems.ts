@@ -143,6 +143,8 @@ export function printSystems({ terminal, command }: Output, home: HomeView): Exi
   if (systems[0] !== undefined && open.length + incidents.length === 0) printFix({ terminal, command }, systems[0]);
   if (open.length === 0 && incidents.length > 0)
     terminal.line('\nTo close the incident, run:', `  ${command(['incident', 'close', '--by', 'NAME'])}`);
-  if (systems.length === 0) terminal.line('\nTo get started, run:', `  ${command(['prove', 'PATH'])}`);
-  return alarms.length === 0 ? EXIT.good : EXIT.bad;
+  if (systems.length > 0) return alarms.length === 0 ? EXIT.good : EXIT.bad;
+  terminal.line('\nTo add a system, run:', `  ${command(['system', 'add', 'NAME', '--from', 'ssh://USER@HOST'])}`);
+  terminal.line('To test a backup, run:', `  ${command(['prove', 'PATH'])}`);
+  return EXIT.good;
 }

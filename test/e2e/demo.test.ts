@@ -138,7 +138,7 @@ describe('the demo in the window', () => {
       /recovery time \d.*RTO \(recovery time objective\) \d.*\nData loss \d.*RPO \(recovery point objective\) \d/u,
     );
     expect(await primaryLabel(page)).toBe(DEMO.run);
-    await page.getByRole('button', { name: GET_STARTED.backup.title }).waitFor();
+    await page.getByRole('button', { name: GET_STARTED.server.title }).waitFor();
     await picture('home-after');
     await page.getByRole('button', { name: DEMO.report }).press('Enter');
     await page.locator('iframe.sheet').waitFor();

@@ -58,5 +58,5 @@ export async function finishSystem(
       next('To refresh the snapshot every night with a read-only SSH key', 'system', 'access', system);
     next('Snapshots cannot be opened without their key. To print key shares of it', ...SHARE_SNAPSHOT_KEY);
   }
-  return row?.recoverable === 'no' || (rehearsal?.ok === false && rehearsal.run !== null) ? EXIT.bad : EXIT.good;
+  return row?.verdict === 'not-ready' || (rehearsal?.ok === false && rehearsal.run !== null) ? EXIT.bad : EXIT.good;
 }

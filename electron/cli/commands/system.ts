@@ -51,7 +51,7 @@ function listCommand(): CliCommand {
       for (const { system, path } of invalid)
         terminal.line(`${system.padEnd(width)}  ${terminal.paint('red', `${path} has errors`)}`);
       if (systems.length + invalid.length === 0)
-        terminal.line('No systems yet. To add one from its backup, run: blackstart prove PATH --save');
+        terminal.line('No systems yet. To add one, run: blackstart system add NAME --from ssh://USER@HOST');
       if (examples.length > 0) terminal.line('', 'Built-in examples:');
       print(examples);
     });

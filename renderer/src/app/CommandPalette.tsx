@@ -47,6 +47,7 @@ function usePaletteItems(home: HomeView | null, runbooks: readonly RunbookRow[])
       parts.length < 2 ? [] : parts.map((part) => to(`part ${part.title}`, part.title, title, part.route)),
     ),
     to('runbooks', SEARCH.runbooks, ENTRY_TITLES.systems, { screen: 'runbooks' }),
+    to('add-system', SEARCH.addSystem, SEARCH.action, { screen: 'add-system', source: 'ssh' }),
     to('prove', SEARCH.prove, SEARCH.action, { screen: 'prove' }),
     { id: 'theme', label: SEARCH.switchTheme, group: SEARCH.action, go: switchTheme },
     ...(home?.systems ?? []).map(({ system, runbooks: [runbook = ''] }) =>

@@ -20,6 +20,10 @@ export const SCREENS: { readonly [S in ScreenName]: Screen<S> } = {
     component: lazyScreen(async () => (await import('../screens/system/SystemScreen.tsx')).SystemScreen),
     entry: 'systems',
   },
+  'add-system': {
+    component: lazyScreen(async () => (await import('../screens/add-system/AddSystemScreen.tsx')).AddSystemScreen),
+    entry: 'systems',
+  },
   prove: {
     component: lazyScreen(async () => (await import('../screens/prove/ProveScreen.tsx')).ProveScreen),
     entry: 'systems',

@@ -59,6 +59,7 @@ export const NOTICES = {
 };
 
 export const SEARCH = {
+  addSystem: 'Add a system',
   title: 'Search and commands',
   openRun: 'Open run',
   startRecovery: 'Start recovery…',

@@ -1,8 +1,11 @@
 /** What a backup contains, collected during its restore test. It includes production data, so it is never stored. */
+import { Readable } from 'node:stream';
 import type { BackupProof } from '../../../contract/prove.ts';
 import type { OpenedContent } from '../../backup/core/context.ts';
-import type { RestoredFile } from '../../backup/core/restored-files.ts';
+import { readHead, type RestoredFile } from '../../backup/core/restored-files.ts';
 import { FORMATS } from '../../backup/formats/formats.ts';
+import { ArchiveBytes } from '../../backup/formats/postgres-dump/archive-bytes.ts';
+import { readArchiveHead } from '../../backup/formats/postgres-dump/archive-head.ts';
 import { type KnownPage, sampleDatabase, sampleFileNames } from './health-check/backup-texts.ts';
 import { databaseKindOf } from './offer-parts.ts';
 
@@ -12,7 +15,7 @@ export interface BackupContents {
   databases: {
     part: string;
     kind: ReturnType<typeof databaseKindOf>;
-    /** Set if the dump creates the database. */
+    /** Set if the dump records it. */
     name: string | null;
     isOneOfSeveral: boolean;
     tables: string[];
@@ -35,6 +38,13 @@ export function databasesIn({ restored }: OpenedContent) {
   return named.length > 0 || restored === null ? named : [{ name: null, query: restored.query }];
 }
 
+/** A pg_dump archive names its database in its header, but is restored under any name. */
+async function readArchivedName({ engine, path }: OpenedContent): Promise<string | null> {
+  const head = engine === 'postgres-custom' && path !== null ? readHead(path) : null;
+  const found = head && (await readArchiveHead(new ArchiveBytes(Readable.from([head]))).catch(() => null));
+  return found?.database ?? null;
+}
+
 export async function collectContents(into: BackupContents, opened: OpenedContent): Promise<void> {
   const [{ engine, restored }, part] = [opened, partOf(opened)];
   const { dialect } = FORMATS[engine].content;
@@ -42,8 +52,9 @@ export async function collectContents(into: BackupContents, opened: OpenedConten
     into.folders.push({ part, files: restored.files.list, texts: sampleFileNames(restored.files) });
   if (dialect === undefined) return;
   const databases = databasesIn(opened);
+  const archived = await readArchivedName(opened);
   for (const { name, query } of databases) {
-    const about = { part, name, kind: databaseKindOf(engine), isOneOfSeveral: databases.length > 1 };
+    const about = { part, name: archived ?? name, kind: databaseKindOf(engine), isOneOfSeveral: databases.length > 1 };
     into.databases.push({ ...about, ...(await sampleDatabase(dialect, query)) });
   }
 }

@@ -1,5 +1,6 @@
 /** The ways from the first-launch page to a first system. */
-import { DatabaseBackup, FilePen, FileText } from 'lucide-react';
+import { FilePen, FileText, Server } from 'lucide-react';
+import { ScreenLink } from '../../components/Buttons.tsx';
 import { DropZone } from '../prove/DropZone.tsx';
 import { GET_STARTED } from './texts.ts';
 import { Tile } from './Tile.tsx';
@@ -7,7 +8,7 @@ import { Tile } from './Tile.tsx';
 const ICON = { size: 20, strokeWidth: 1.5, 'aria-hidden': true };
 
 export function GetStarted() {
-  const { title, detail, backup, add, write, drop } = GET_STARTED;
+  const { title, detail, server, file, add, drop } = GET_STARTED;
   return (
     <div className="get-started">
       <section>
@@ -16,15 +17,18 @@ export function GetStarted() {
           <p>{detail}</p>
         </div>
         <ul className="tiles">
-          <Tile to={{ screen: 'prove' }} icon={<DatabaseBackup {...ICON} />} {...backup} />
-          <Tile to={{ screen: 'runbooks' }} icon={<FileText {...ICON} />} {...add} />
-          <Tile to={{ screen: 'new-runbook' }} icon={<FilePen {...ICON} />} {...write} />
+          <Tile to={{ screen: 'add-system', source: 'ssh' }} icon={<Server {...ICON} />} {...server} />
+          <Tile to={{ screen: 'add-system', source: 'file' }} icon={<FileText {...ICON} />} {...file} />
+          <Tile to={{ screen: 'runbooks' }} icon={<FilePen {...ICON} />} {...add} />
         </ul>
       </section>
       <div>
         <div className="section-head">
           <h2>{drop.title}</h2>
-          <p>{drop.detail}</p>
+          <p className="grow">{drop.detail}</p>
+          <ScreenLink className="link" to={{ screen: 'prove' }}>
+            {drop.typed}
+          </ScreenLink>
         </div>
         <DropZone />
       </div>

@@ -39,6 +39,7 @@ function Head({ view, next, offersProof }: { view: HomeView; next: NextAction | 
   const recover = (): void => navigation.start({ runbook: null, mode: 'live' });
   return (
     <PageHead title={view.headline} detail={view.detail}>
+      <Button to={{ screen: 'add-system', source: 'ssh' }}>{HOME.addSystem}</Button>
       {offersProof && <Button to={{ screen: 'prove' }}>{FIRST_STEPS.prove.action}</Button>}
       {run === undefined && next === undefined ? (
         <PrimaryButton id="start" label={HOME.start} onPress={recover} />

@@ -11,6 +11,7 @@ import type { StatusLabel } from '../../components/texts.ts';
 import { formatMinutes, systemName } from '../../wording.ts';
 
 export const HOME = {
+  addSystem: 'Add system…',
   loading: { title: 'Systems', detail: 'Loading systems…' },
   start: 'Start recovery…',
   afterPause: 'Open each system and test its backups again.',
@@ -86,12 +87,12 @@ export const DEMO = {
 };
 
 export const GET_STARTED = {
-  title: 'Get started',
-  detail: 'Use your own backups and runbooks',
-  backup: { title: 'Test a backup', detail: 'Restore it on this laptop, then save it as a system.' },
-  add: { title: 'Add a runbook', detail: 'Add a file, or import a wiki page or script.' },
-  write: { title: 'Write a runbook', detail: 'Answer five questions to generate one.' },
-  drop: { title: 'Quick restore test', detail: 'The backup is not modified' },
+  title: 'Add your system',
+  detail: 'Discovery is read-only',
+  server: { title: 'From a server', detail: 'Find Compose or systemd services over SSH.' },
+  file: { title: 'From a Compose file', detail: 'Use a local file. No access to production needed.' },
+  add: { title: 'From a runbook', detail: 'Write one, or import a wiki page or script.' },
+  drop: { title: 'Test a backup', detail: 'Run a one-off restore test', typed: 'Enter a path or URL' },
 };
 
 /** In display order, starting with the simplest. */

@@ -1,6 +1,9 @@
 /** The five prerequisites of a system, each with its state and its actions. */
+import { useContext } from 'react';
 import { Prerequisite, PREREQUISITE_LABELS } from '../../../../electron/contract/prerequisites.ts';
 import type { SystemView } from '../../../../electron/contract/system-view.ts';
+import { NavigationContext } from '../../app/navigation.ts';
+import type { Navigation } from '../../app/route.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { type MoreItem, MoreMenu } from '../../components/MoreMenu.tsx';
 import { Flag, StatusWord } from '../../components/StatusLabels.tsx';
@@ -26,6 +29,7 @@ const PARTS = { backups: 'data', keys: null, tls: 'certificates', images: 'image
 function listActions(
   prerequisite: Prerequisite,
   { view, edit, isBusy, onCheck, onShow }: PrerequisitesProps,
+  navigation: Navigation | null,
 ): MoreItem[] {
   const { row, snapshot, checks, has_system_file: hasFile } = view;
   const [part, { state }] = [PARTS[prerequisite], row.prerequisites[prerequisite]];
@@ -39,6 +43,9 @@ function listActions(
   const reason = view.not_needed[prerequisite] ?? '';
   return [
     ...looks,
+    ...(prerequisite === 'backups' && row.source !== null
+      ? item(PREREQUISITES.addBackup, () => navigation?.go({ screen: 'add-system', source: 'own', name: row.system }))
+      : []),
     ...(prerequisite === 'keys' && row.source !== null
       ? item(PREREQUISITES.noMasterKey, () => edit({ kind: 'master-key', reason: view.no_master_key ?? '' }))
       : []),
@@ -50,7 +57,7 @@ function listActions(
 
 function Row({ prerequisite, ...props }: PrerequisitesProps & { prerequisite: Prerequisite }) {
   const { state, summary, caution } = props.view.row.prerequisites[prerequisite];
-  const [first, ...others] = listActions(prerequisite, props);
+  const [first, ...others] = listActions(prerequisite, props, useContext(NavigationContext));
   const label = PREREQUISITE_LABELS[prerequisite];
   const warnings = (prerequisite === 'keys' ? props.keyWarnings : null) ?? (caution === undefined ? [] : [caution]);
   return (

@@ -95,6 +95,9 @@ function System({ system, first, runbooks, row }: SystemProps) {
         {acceptId != null && <AcceptChanges id={acceptId} name="" isRansomware onAccepted={reload} />}
         {row !== undefined && <MarkUpButton row={row} />}
         {row?.source != null && fix !== 'rehearse' && <Button onPress={rehearse}>{CARDS.rehearse}</Button>}
+        {row?.source === null && view?.fixed === null && view.has_system_file && (
+          <Button to={{ screen: 'add-system', source: 'ssh', name: system }}>{SNAPSHOT.add}</Button>
+        )}
         {row !== undefined && <RecoverButton row={row} titles={runbooks} />}
         {report !== null && <CheckAllButton readiness={readiness} report={report} isPrimary={fix === null} />}
         {fix === 'rehearse' && <PrimaryButton id={`rehearse ${system}`} label={CARDS.rehearse} onPress={rehearse} />}

@@ -53,6 +53,7 @@ export const SYSTEM = {
 };
 
 export const PREREQUISITES = {
+  addBackup: 'Add backup…',
   label: 'Prerequisites',
   check: {
     backups: 'Run restore test',
@@ -68,6 +69,7 @@ export const PREREQUISITES = {
 };
 
 export const SNAPSHOT = {
+  add: 'Add snapshot…',
   title: 'Snapshot',
   none: 'This laptop has no snapshot yet.',
   age: ({ taken_at, confirmed_at }: SnapshotView, now: number) =>

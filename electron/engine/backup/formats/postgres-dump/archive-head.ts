@@ -13,6 +13,7 @@ export interface ArchiveHead {
   compression: BlockCompression;
   /** Local time on the host that ran pg_dump. The time zone is not recorded. */
   madeAt: Date | null;
+  database: string | null;
   /** Source server version. */
   server: string | null;
   /** pg_dump version. */
@@ -50,14 +51,14 @@ export async function readArchiveHead(bytes: ArchiveBytes, layout?: number): Pro
     version >= 15 ? COMPRESSIONS[await bytes.takeByte()] : (await bytes.takeInt()) === 0 ? 'none' : 'zlib';
   if (compression === undefined) throw new DumpDamaged('the dump header is corrupt: unknown compression method');
   const madeAt = await readLocalTime(bytes);
-  await bytes.takeText(); // Database name.
-  const [server, writer] = [await bytes.takeText(), await bytes.takeText()];
+  const [database, server, writer] = [await bytes.takeText(), await bytes.takeText(), await bytes.takeText()];
   return {
     version,
     offsetSize,
     kind: format === 1 ? 'custom' : 'files',
     compression,
     madeAt,
+    database: database?.toString() ?? null,
     server: server?.toString() ?? null,
     writer: writer?.toString() ?? null,
   };

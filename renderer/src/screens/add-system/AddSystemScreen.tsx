@@ -1,0 +1,41 @@
+/** Adds a system: the source, then the proposal, then the result. */
+import { useState } from 'react';
+import type { AddView } from '../../../../electron/contract/add-system-methods.ts';
+import { Breadcrumbs } from '../../app/Breadcrumbs.tsx';
+import { LoadingPage, Page } from '../../app/Page.tsx';
+import type { ScreenProps } from '../../app/route.ts';
+import { useEngineEvents, useQuery } from '../../engine-context.ts';
+import './add-system.css';
+import { AddedPage } from './AddedPage.tsx';
+import { ProposalForm } from './ProposalForm.tsx';
+import { ScanQuestions, SourceForm } from './SourceForm.tsx';
+import { ADD_SYSTEM } from './texts.ts';
+
+export function AddSystemScreen({ route, home }: ScreenProps<'add-system'>) {
+  const query = useQuery('add.view', {});
+  useEngineEvents(({ event }) => event === 'add.changed' && query.reload());
+  const view = query.result;
+  // What is left from another system is not shown, but work in progress always is.
+  const [leftOver, setLeftOver] = useState<string | null>(null);
+  if (view === null) return <LoadingPage texts={ADD_SYSTEM} error={query.error} />;
+  if (leftOver === null) setLeftOver(isLeftOver(view, route.name) ? JSON.stringify(view) : '');
+  const isHidden = leftOver === null || leftOver === JSON.stringify(view);
+  const { proposal, settings, added } = view;
+  return (
+    <Page className="add-system">
+      <Breadcrumbs current={ADD_SYSTEM.title} />
+      {!isHidden && added !== null ? (
+        <AddedPage view={view} added={added} row={home?.systems.find(({ system }) => system === added.system)} />
+      ) : !isHidden && proposal !== null && settings !== null ? (
+        <ProposalForm view={view} proposal={proposal} saved={settings} onStarted={query.reload} />
+      ) : (
+        <SourceForm route={route} view={isHidden ? { ...view, request: null, error: null } : view} onStarted={query.reload} />
+      )}
+      {!isHidden && <ScanQuestions view={view} onStarted={query.reload} />}
+    </Page>
+  );
+}
+
+function isLeftOver({ work, added, request }: AddView, name = ''): boolean {
+  return work === null && request !== null && (added !== null || request.name !== name);
+}

@@ -1,0 +1,97 @@
+/** Shows a system that was just added: its verdict, its files for signing, and what to do next. */
+import type { AddView } from '../../../../electron/contract/add-system-methods.ts';
+import { type AddedSystem, SHARE_SNAPSHOT_KEY } from '../../../../electron/contract/add-system.ts';
+import type { SystemRow } from '../../../../electron/contract/home.ts';
+import { Prerequisite, PREREQUISITE_LABELS } from '../../../../electron/contract/prerequisites.ts';
+import { useNavigation } from '../../app/navigation.ts';
+import { PageHead } from '../../app/Page.tsx';
+import { Button, PrimaryButton } from '../../components/Buttons.tsx';
+import { Card } from '../../components/Card.tsx';
+import { ErrorMessage } from '../../components/ErrorMessage.tsx';
+import { Flag, Notice, StatusWord } from '../../components/StatusLabels.tsx';
+import { Table } from '../../components/Table.tsx';
+import { useCall } from '../../engine-context.ts';
+import { systemName } from '../../wording.ts';
+import { PREREQUISITE_LOOKS } from '../home/texts.ts';
+import { ADDED } from './texts.ts';
+import { WorkLine } from './WorkLine.tsx';
+
+export function AddedPage({ view, added, row }: { view: AddView; added: AddedSystem; row: SystemRow | undefined }) {
+  const { go } = useNavigation();
+  const { system, runbook, rehearsal, files } = added;
+  const { work, proposal, by } = view;
+  const open = useCall('add.close', {}, () => go({ screen: 'system', runbook }));
+  const sign = useCall('add.sign', {}, () => {});
+  const name = systemName(system);
+  const head = work !== null || row === undefined ? { title: ADDED.saved(name) } : { title: ADDED.headline(name, row.answer), detail: row.because };
+  return (
+    <>
+      <PageHead {...head}>
+        {rehearsal?.run != null && <Button to={{ screen: 'run', run: rehearsal.run }}>{ADDED.report}</Button>}
+        {work === null && <PrimaryButton id={`open ${system}`} label={ADDED.open} onPress={open.run} />}
+      </PageHead>
+      {work !== null && (
+        <div className="card">
+          <div className="body">
+            <WorkLine work={work} />
+          </div>
+        </div>
+      )}
+      <ErrorMessage error={sign.error ?? view.error} />
+      {rehearsal?.problem != null && <Notice tone="amber">{rehearsal.problem}</Notice>}
+      {row !== undefined && (
+        <Card title={ADDED.prerequisites}>
+          <Table columns={ADDED.columns}>
+            {Prerequisite.options.map((one) => (
+              <tr key={one}>
+                <td className="med">{PREREQUISITE_LABELS[one]}</td>
+                <td className="nw">
+                  <StatusWord state={PREREQUISITE_LOOKS[row.prerequisites[one].state]} />
+                </td>
+                <td className="t2">{row.prerequisites[one].summary}</td>
+              </tr>
+            ))}
+          </Table>
+        </Card>
+      )}
+      <Card title={ADDED.files}>
+        <div className="body stack s13">
+          {files.map(({ path, text }) => (
+            <details key={path} className="folded">
+              <summary className="mono anywhere">{path}</summary>
+              <div className="cmd" translate="no">
+                {text}
+              </div>
+            </details>
+          ))}
+          {view.is_signed ? (
+            <Flag tone="green">{ADDED.signed}</Flag>
+          ) : (
+            <div className="row">
+              <p className="grow t2">{ADDED.whySign}</p>
+              <Button disabled={work !== null || sign.busy} onPress={sign.run}>
+                {ADDED.sign(by)}
+              </Button>
+            </div>
+          )}
+        </div>
+      </Card>
+      {proposal?.change !== 'extend' && (
+        <Card title={ADDED.next}>
+          <div className="body stack s13">
+            {proposal?.host !== null && <NextStep text={ADDED.access} words={['system', 'access', system]} />}
+            <NextStep text={ADDED.shares} words={SHARE_SNAPSHOT_KEY} />
+          </div>
+        </Card>
+      )}
+    </>
+  );
+}
+
+function NextStep({ text, words }: { text: string; words: readonly string[] }) {
+  return (
+    <p className="t2">
+      {text} <code className="t1 nw">{['blackstart', ...words].join(' ')}</code>
+    </p>
+  );
+}

@@ -1,0 +1,99 @@
+/** The dialogs that give a data item a backup, exclude it, or unlock a backup. */
+import { useState } from 'react';
+import { choiceOf, type FoundBackup, type ProposedData, withCover } from '../../../../electron/contract/add-system.ts';
+import { capitalize } from '../../../../electron/contract/wording.ts';
+import { Button } from '../../components/Buttons.tsx';
+import { PassphraseField, RadioField, TextField, usePassphrase } from '../../components/Fields.tsx';
+import { firstMissing, FormDialog } from '../../components/FormDialog.tsx';
+import { PathField } from '../../components/PathField.tsx';
+import { useAction, useEngine } from '../../engine-context.ts';
+import type { FormProps } from './ProposalForm.tsx';
+import { DATA } from './texts.ts';
+
+interface DialogProps {
+  onStarted(): void;
+  onClose(): void;
+}
+type ItemProps = FormProps & DialogProps & { item: ProposedData };
+
+const OTHER = 'other';
+
+export function SelectBackupDialog(props: ItemProps) {
+  const { item, settings, edit, onStarted, onClose } = props;
+  const { client } = useEngine();
+  const [choice, setChoice] = useState(choiceOf(item, settings)?.id ?? item.choices[0]?.id ?? OTHER);
+  const [at, setAt] = useState('');
+  const [isExcluding, setExcluding] = useState(false);
+  const submit = useAction(async () => {
+    if (choice === OTHER) await client.call('add.backups', { source: { at }, item: item.id });
+    else edit(withCover(settings, item.id, { choice }));
+    onStarted();
+    onClose();
+  });
+  if (isExcluding) return <ExcludeDialog {...props} />;
+  const options = item.choices.map(({ id, title, evidence }) => ({ value: id, label: title, detail: capitalize(evidence) }));
+  return (
+    <FormDialog
+      id={`select backup ${item.id}`}
+      wide
+      title={DATA.selectTitle(item.name)}
+      label={DATA.use}
+      missing={firstMissing([choice !== OTHER || at, DATA.needsPath])}
+      more={<Button onPress={() => setExcluding(true)}>{DATA.exclude}</Button>}
+      submit={submit}
+      onClose={onClose}
+    >
+      {options.length > 0 && (
+        <RadioField legend={DATA.legend} value={choice} onChange={setChoice} options={[...options, { value: OTHER, label: DATA.other }]} />
+      )}
+      {choice === OTHER && <PathField {...DATA.where} folder required value={at} onChange={setAt} />}
+    </FormDialog>
+  );
+}
+
+export function ExcludeDialog({ item, settings, edit, onClose }: ItemProps) {
+  const [reason, setReason] = useState(settings.exclude[item.id] ?? '');
+  const run = (): void => {
+    edit(withCover(settings, item.id, { reason: reason.trim() }));
+    onClose();
+  };
+  return (
+    <FormDialog
+      id={`exclude ${item.id}`}
+      title={DATA.excludeTitle(item.name)}
+      label={DATA.excludeLabel}
+      missing={firstMissing([reason, DATA.needsReason])}
+      submit={{ run, busy: false, error: null }}
+      onClose={onClose}
+    >
+      <TextField {...DATA.reason} required autoFocus value={reason} onChange={setReason} />
+    </FormDialog>
+  );
+}
+
+export function UnlockDialog({ backup: { name, source, needs }, onStarted, onClose }: DialogProps & { backup: FoundBackup }) {
+  const { client } = useEngine();
+  const passphrase = usePassphrase();
+  const [path, setPath] = useState('');
+  const isStore = needs === 'store-keys';
+  const submit = useAction(async () => {
+    const typed = new TextEncoder().encode(passphrase.take());
+    const given = path.trim() === '' ? source : { ...source, [isStore ? 'credentials' : 'key_file']: path };
+    await client.call('add.backups', { source: given, ...(typed.length > 0 && { passphrase: typed }) });
+    onStarted();
+    onClose();
+  });
+  return (
+    <FormDialog
+      id={`unlock ${source.at}`}
+      title={DATA.unlockTitle(name)}
+      label={DATA.unlockLabel}
+      missing={firstMissing([passphrase.isTyped || path, DATA.needsSecret])}
+      submit={submit}
+      onClose={onClose}
+    >
+      {needs !== 'passphrase' && <PathField label={isStore ? DATA.storeKeys : DATA.keyFile} autoFocus value={path} onChange={setPath} />}
+      {!isStore && <PassphraseField label={DATA.passphrase} autoFocus={needs === 'passphrase'} {...passphrase.field} />}
+    </FormDialog>
+  );
+}

@@ -1,0 +1,216 @@
+/** Shows what the scan found and proposes, and adds the system once the user confirms. */
+import { useState } from 'react';
+import type { AddView } from '../../../../electron/contract/add-system-methods.ts';
+import {
+  type AddSettings,
+  describeCopy,
+  describeFindings,
+  hasSearched,
+  NOT_PART_OF_SYSTEM,
+  settingsProblem,
+  type SystemProposal,
+  uncoveredData,
+} from '../../../../electron/contract/add-system.ts';
+import { formatBytes } from '../../../../electron/contract/wording.ts';
+import { useNavigation } from '../../app/navigation.ts';
+import { PageHead } from '../../app/Page.tsx';
+import { Button, PrimaryButton } from '../../components/Buttons.tsx';
+import { Card } from '../../components/Card.tsx';
+import { ErrorMessage } from '../../components/ErrorMessage.tsx';
+import { memberOf } from '../../components/Fields.tsx';
+import { firstMissing, FormDialog } from '../../components/FormDialog.tsx';
+import { Notice } from '../../components/StatusLabels.tsx';
+import { Table } from '../../components/Table.tsx';
+import { useAction, useCall, useEngine } from '../../engine-context.ts';
+import { DataCard } from './DataCard.tsx';
+import { SettingsCard } from './SettingsCard.tsx';
+import { StoreDialog } from './StoreDialog.tsx';
+import { ADD_SYSTEM, DATA, SECRETS, SERVICES, SETTINGS } from './texts.ts';
+import { WorkLine } from './WorkLine.tsx';
+
+export interface FormProps {
+  proposal: SystemProposal;
+  settings: AddSettings;
+  edit(settings: AddSettings): void;
+}
+
+interface Props {
+  view: AddView;
+  proposal: SystemProposal;
+  /** The settings as the engine has them. A task that finds backups changes them. */
+  saved: AddSettings;
+  onStarted(): void;
+}
+
+export function ProposalForm({ view, proposal, saved, onStarted }: Props) {
+  const { client } = useEngine();
+  const { go } = useNavigation();
+  const { work, request, by } = view;
+  const [edited, setEdited] = useState<AddSettings | null>(null);
+  const [lockedStore, setLockedStore] = useState<'none' | 'locked' | null>(null);
+  const [isDoubtDismissed, setDoubtDismissed] = useState(false);
+  const settings = edited ?? saved;
+  const edit = (next: AddSettings): void => {
+    setEdited(next);
+    // Confirming sends the settings again, and reports any error.
+    client.call('add.edit', { settings: next }).catch(() => {});
+  };
+  const started = (): void => {
+    onStarted();
+    setDoubtDismissed(false);
+  };
+  if (work !== null && edited !== null) setEdited(null);
+  const confirm = useAction(async (confirmed: AddSettings) => {
+    const { place, vault } = await client.call('credentials.view', {});
+    const state = place === 'vault' && (vault.state === 'none' || vault.state === 'locked') ? vault.state : null;
+    setLockedStore(state);
+    if (state !== null) return;
+    await client.call('add.confirm', { settings: confirmed });
+    started();
+  });
+  const rescan = useAction(async () => {
+    if (request !== null) await client.call('add.scan', { request, by });
+    started();
+  });
+  const [location, setLocation] = useState('');
+  const find = useAction(async (at: string | null) => {
+    await client.call('add.backups', { source: at === null ? null : { at } });
+    setLocation('');
+    started();
+  });
+  const isFinding = uncoveredData(proposal, settings).length > 0 && (location.trim() !== '' || !hasSearched(proposal));
+  const close = useCall('add.close', {}, () => go({ screen: 'home' }));
+  const { headline, detail } = describeFindings(proposal, settings);
+  const { bytes, what } = describeCopy(proposal, settings);
+  const doubt = view.error?.reason === 'unverified-text' ? view.error : null;
+  const form = { proposal, settings, edit };
+  return (
+    <>
+      <PageHead title={headline} detail={detail}>
+        <Button disabled={work !== null} onPress={rescan.run}>
+          {ADD_SYSTEM.rescan}
+        </Button>
+      </PageHead>
+      <fieldset className="proposal" disabled={work !== null}>
+        <div className="stack">
+          <ServicesCard {...form} />
+          <DataCard {...form} location={{ value: location, onChange: setLocation }} find={find.run} onStarted={started} />
+          <SecretsCard proposal={proposal} />
+          {proposal.gaps.map((gap) => (
+            <Notice key={gap} tone="amber">
+              {gap}
+            </Notice>
+          ))}
+        </div>
+        <SettingsCard {...form} />
+      </fieldset>
+      <div className="add-foot">
+        <ErrorMessage error={confirm.error ?? find.error ?? rescan.error ?? (doubt === null || isDoubtDismissed ? view.error : null)} />
+        {work !== null ? (
+          <WorkLine work={work} />
+        ) : (
+          <div className="row">
+            <div className="grow">
+              <p>
+                <b className="semi">{ADD_SYSTEM.copied(bytes)}</b> {ADD_SYSTEM.copiedTo}{' '}
+                <span className="t3">{ADD_SYSTEM.free(proposal.free_bytes)}</span>
+              </p>
+              <p className="s13 t3">{ADD_SYSTEM.copies(what)}</p>
+            </div>
+            <Button tall look="quiet" onPress={close.run}>
+              {ADD_SYSTEM.cancel}
+            </Button>
+            {isFinding ? (
+              <PrimaryButton id="find backups" label={DATA.find} missing={firstMissing([location, DATA.needsPath])} busy={find.busy} onPress={() => find.run(location)} />
+            ) : (
+            <PrimaryButton
+              id="add system"
+              label={ADD_SYSTEM.submit(proposal.change)}
+              missing={settingsProblem(proposal, settings) ?? undefined}
+              busy={confirm.busy}
+              onPress={() => confirm.run(settings)}
+            />
+            )}
+          </div>
+        )}
+      </div>
+      {lockedStore !== null && (
+        <StoreDialog isNew={lockedStore === 'none'} onOpened={() => confirm.run(settings)} onClose={() => setLockedStore(null)} />
+      )}
+      {doubt !== null && !isDoubtDismissed && (
+        <FormDialog
+          id="accept unverified text"
+          role="alertdialog"
+          title={SETTINGS.unverified}
+          label={SETTINGS.useAnyway}
+          escape={SETTINGS.changeCheck}
+          submit={{ ...confirm, run: () => confirm.run({ ...settings, accepts_unverified_text: true }) }}
+          onClose={() => setDoubtDismissed(true)}
+        >
+          <p>{doubt.message}</p>
+          <p className="t2">{doubt.hint}</p>
+        </FormDialog>
+      )}
+    </>
+  );
+}
+
+function ServicesCard({ proposal: { services }, settings, edit }: FormProps) {
+  const include = (name: string, isOn: boolean): void => {
+    const others = Object.entries(settings.exclude).filter(([one]) => one !== name);
+    edit({ ...settings, exclude: Object.fromEntries(isOn ? others : [...others, [name, NOT_PART_OF_SYSTEM]]) });
+  };
+  return (
+    <Card title={SERVICES.title}>
+      <Table columns={SERVICES.columns}>
+        {services.map(({ name, image }) => {
+          const isPart = !(name in settings.exclude);
+          const paused = memberOf(settings.paused, name, (all) => edit({ ...settings, paused: all }));
+          return (
+            <tr key={name}>
+              <td>
+                <label className="tick med">
+                  <input type="checkbox" checked={isPart} onChange={(event) => include(name, event.target.checked)} />
+                  {name}
+                </label>
+              </td>
+              <td className="mono s12 anywhere">{image?.name}</td>
+              <td className="t3">{image?.source}</td>
+              <td>
+                <label className="tick t2">
+                  <input
+                    type="checkbox"
+                    aria-label={SERVICES.pause(name)}
+                    disabled={!isPart}
+                    checked={paused.value}
+                    onChange={(event) => paused.onChange(event.target.checked)}
+                  />
+                  {SERVICES.paused}
+                </label>
+              </td>
+              <td className="num nw">{image && formatBytes(image.size)}</td>
+            </tr>
+          );
+        })}
+      </Table>
+    </Card>
+  );
+}
+
+function SecretsCard({ proposal }: Pick<FormProps, 'proposal'>) {
+  return (
+    <section className="card" aria-label={SECRETS.title}>
+      <div className="body stack s13">
+        <p className="t2">
+          <b className="semi t1">{SECRETS.title}</b> {SECRETS.found(proposal)}
+        </p>
+        {proposal.secrets.length > 0 && (
+          <details className="folded">
+            <summary>{SECRETS.view}</summary>
+            <p className="mono s12 anywhere">{proposal.secrets.map(({ name }) => name).join(', ')}</p>
+          </details>
+        )}
+      </div>
+    </section>
+  );
+}

@@ -1,0 +1,70 @@
+import { type AddSettings, describeCertificate } from '../../../../electron/contract/add-system.ts';
+import { SYSTEM_QUESTIONS } from '../../../../electron/contract/system-answers.ts';
+import { Card } from '../../components/Card.tsx';
+import { SelectField, TextField } from '../../components/Fields.tsx';
+import type { FormProps } from './ProposalForm.tsx';
+import { SETTINGS } from './texts.ts';
+
+const [OPEN, NONE, SECRET] = ['open', 'none', 'secret '];
+
+export function SettingsCard({ proposal, settings, edit }: FormProps) {
+  const { certificates, change, health_note: note, settings: proposed } = proposal;
+  const field = (name: 'name' | 'into' | 'no_tls' | 'url' | 'text' | 'rto' | 'rpo') => ({
+    value: settings[name],
+    onChange: (value: string) => edit({ ...settings, [name]: value, accepts_unverified_text: false }),
+  });
+  const isProposed = proposal.backups.length > 0 && settings.url === proposed.url && settings.text === proposed.text;
+  return (
+    <Card title={SETTINGS.title}>
+      <div className="body stack loose">
+        {change === 'new' && <TextField label={SETTINGS.name} required {...field('name')} />}
+        <MasterKeyFields proposal={proposal} settings={settings} edit={edit} />
+        {certificates.length === 0 || settings.no_tls !== '' ? (
+          <TextField {...SETTINGS.noTls} {...field('no_tls')} />
+        ) : (
+          <div className="field">
+            <span className="label">{SETTINGS.tls}</span>
+            {[...new Set(certificates.map(describeCertificate))].map((line) => (
+              <p key={line} className="s13 anywhere">
+                {line}
+              </p>
+            ))}
+          </div>
+        )}
+        <TextField label={SETTINGS.url} mono {...field('url')} />
+        <TextField label={SETTINGS.text} hint={isProposed ? note : SETTINGS.textHint} {...field('text')} />
+        <div className="field">
+          <div className="pair">
+            <TextField label={SYSTEM_QUESTIONS.rto.label} {...field('rto')} />
+            <TextField label={SYSTEM_QUESTIONS.rpo.label} {...field('rpo')} />
+          </div>
+          <span className="s12 t3">{SETTINGS.objectives}</span>
+        </div>
+        {change === 'new' && <TextField label={SETTINGS.into} mono {...field('into')} />}
+      </div>
+    </Card>
+  );
+}
+
+function MasterKeyFields({ proposal: { secrets, settings: proposed }, settings, edit }: FormProps) {
+  const { master_key: key } = settings;
+  const set = (next: AddSettings['master_key']): void => edit({ ...settings, master_key: next });
+  const options = [
+    { value: OPEN, label: SETTINGS.keyOptions.open },
+    ...secrets.map(({ name }) => ({ value: `${SECRET}${name}`, label: name })),
+    { value: NONE, label: SETTINGS.keyOptions.none },
+  ];
+  const isBest = key !== null && 'secret' in key && JSON.stringify(key) === JSON.stringify(proposed.master_key);
+  return (
+    <>
+      <SelectField
+        label={SETTINGS.key}
+        hint={key === null ? SETTINGS.keyOpen : isBest ? SETTINGS.keyHint(secrets.length) : undefined}
+        options={options}
+        value={key === null ? OPEN : 'none' in key ? NONE : `${SECRET}${key.secret}`}
+        onChange={(value) => set(value === OPEN ? null : value === NONE ? { none: '' } : { secret: value.slice(SECRET.length) })}
+      />
+      {key !== null && 'none' in key && <TextField label={SETTINGS.keyReason} required value={key.none} onChange={(none) => set({ none })} />}
+    </>
+  );
+}

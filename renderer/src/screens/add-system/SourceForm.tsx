@@ -1,0 +1,137 @@
+/** Asks what to scan, and for the host key and the project where a scan needs them. */
+import { useState } from 'react';
+import type { AddView } from '../../../../electron/contract/add-system-methods.ts';
+import type { ScanRequest } from '../../../../electron/contract/add-system.ts';
+import { type HostKey, hostKeyAdvice } from '../../../../electron/contract/host-key.ts';
+import { PageHead } from '../../app/Page.tsx';
+import type { ScreenParams } from '../../app/route.ts';
+import { PrimaryButton } from '../../components/Buttons.tsx';
+import { ErrorMessage } from '../../components/ErrorMessage.tsx';
+import { CheckField, memberOf, RadioField, TextField } from '../../components/Fields.tsx';
+import { firstMissing, FormDialog, useForm } from '../../components/FormDialog.tsx';
+import { NameField, useYourName } from '../../components/NameField.tsx';
+import { PathField } from '../../components/PathField.tsx';
+import { useCall } from '../../engine-context.ts';
+import { systemName } from '../../wording.ts';
+import { HOST_KEY } from '../run/questions/texts.ts';
+import { SOURCE } from './texts.ts';
+import { WorkLine } from './WorkLine.tsx';
+
+interface Props {
+  view: AddView;
+  onStarted(): void;
+}
+
+export function SourceForm({ route, view, onStarted }: Props & { route: ScreenParams['add-system'] }) {
+  const { from: earlier = '', via = '', identity = '', sudo = false } = view.request ?? {};
+  const wasSsh = earlier.startsWith('ssh://');
+  const { form, field } = useForm({
+    source: route.source === 'file' ? 'file' : 'ssh',
+    address: wasSsh ? earlier.slice('ssh://'.length) : '',
+    file: wasSsh ? '' : earlier,
+    ...{ via, identity, sudo },
+  });
+  const [by, setBy] = useYourName(view.by);
+  const [isOwn, isSsh] = [route.source === 'own', form.source === 'ssh'];
+  const from = isOwn ? '' : isSsh ? `ssh://${form.address.trim().replace(/^ssh:\/\//u, '')}` : form.file;
+  const request = { from, name: route.name ?? '', select: [], into: '', via: form.via, identity: form.identity, sudo: form.sudo };
+  const scan = useCall('add.scan', { request, by }, onStarted);
+  const missing = firstMissing(
+    [isOwn || (isSsh ? form.address : form.file), SOURCE.missing[isSsh ? 'ssh' : 'file']],
+    [by, SOURCE.missing.by],
+  );
+  return (
+    <>
+      <PageHead title={SOURCE.title(route.name && systemName(route.name))} detail={SOURCE.detail} />
+      <div className="card source-form">
+        <fieldset className="body stack loose" disabled={view.work !== null}>
+          {!isOwn && <RadioField legend={SOURCE.legend} options={SOURCE.kinds} {...field('source')} />}
+          {!isOwn && !isSsh && <PathField label={SOURCE.file} autoFocus required {...field('file')} />}
+          {!isOwn && isSsh && (
+            <>
+              <TextField {...SOURCE.address} mono autoFocus required {...field('address')} />
+              <details className="folded">
+                <summary>{SOURCE.more}</summary>
+                <div className="stack loose">
+                  <TextField label={SOURCE.via} mono {...field('via')} />
+                  <PathField label={SOURCE.identity} {...field('identity')} />
+                  <CheckField label={SOURCE.sudo} {...field('sudo')} />
+                </div>
+              </details>
+            </>
+          )}
+          <NameField value={by} onChange={setBy} />
+          <ErrorMessage error={scan.error ?? view.error} />
+        </fieldset>
+        <div className="row body">
+          {view.work === null ? (
+            <PrimaryButton id="scan" label={SOURCE.scan} missing={missing} busy={scan.busy} onPress={scan.run} />
+          ) : (
+            <WorkLine work={view.work} />
+          )}
+        </div>
+      </div>
+    </>
+  );
+}
+
+export function ScanQuestions({ view, onStarted }: Props) {
+  const { request, host_key: key, candidates, work } = view;
+  const [isDismissed, setDismissed] = useState(false);
+  const isAsked = work === null && (key !== null || candidates.length > 0);
+  if (isDismissed && !isAsked) setDismissed(false);
+  if (request === null || !isAsked || isDismissed) return null;
+  const shared = { view, request, onStarted, onClose: () => setDismissed(true) };
+  return key === null ? <CandidatesDialog {...shared} /> : <HostKeyDialog key={key.fingerprint} hostKey={key} {...shared} />;
+}
+
+type DialogProps = Props & { request: ScanRequest; onClose(): void };
+
+function HostKeyDialog({ view: { by }, request, hostKey, onStarted, onClose }: DialogProps & { hostKey: HostKey }) {
+  const { host, type, fingerprint, former } = hostKey;
+  const [isCompared, setCompared] = useState(false);
+  return (
+    <FormDialog
+      id={`trust ${fingerprint}`}
+      wide
+      title={former === null ? HOST_KEY.isNew(host) : HOST_KEY.hasChanged(host)}
+      label={SOURCE.trust}
+      missing={isCompared ? undefined : HOST_KEY.compareFirst}
+      submit={useCall('add.scan', { request, by, trust: fingerprint }, onStarted)}
+      onClose={onClose}
+    >
+      <p className="anywhere">
+        {HOST_KEY.now(type)} <code>{fingerprint}</code>
+      </p>
+      {former !== null && (
+        <p className="anywhere t2">
+          {HOST_KEY.before} <code>{former}</code>
+        </p>
+      )}
+      <p className="t2 anywhere">{hostKeyAdvice(hostKey)}</p>
+      <CheckField label={HOST_KEY.compared} value={isCompared} onChange={setCompared} />
+    </FormDialog>
+  );
+}
+
+function CandidatesDialog({ view: { by, candidates }, request, onStarted, onClose }: DialogProps) {
+  const [select, setSelect] = useState<string[]>([]);
+  const hasProject = candidates.some(({ kind, name }) => kind === 'compose' && select.includes(name));
+  return (
+    <FormDialog
+      id="select candidates"
+      wide
+      title={SOURCE.candidates}
+      label={SOURCE.scan}
+      missing={select.length === 1 || (select.length > 1 && !hasProject) ? undefined : SOURCE.candidatesHint}
+      submit={useCall('add.scan', { request: { ...request, select }, by }, onStarted)}
+      onClose={onClose}
+    >
+      <div className="ticks">
+        {candidates.map(({ kind, name, detail }) => (
+          <CheckField key={name} label={SOURCE.candidate(kind, name, detail)} {...memberOf(select, name, setSelect)} />
+        ))}
+      </div>
+    </FormDialog>
+  );
+}

@@ -1,0 +1,138 @@
+import type { SystemProposal } from '../../../../electron/contract/add-system.ts';
+import { formatBytes, joinWithAnd, pluralize } from '../../../../electron/contract/wording.ts';
+
+export const ADD_SYSTEM = {
+  title: 'Add system',
+  loading: 'Loading…',
+  cancel: 'Cancel',
+  rescan: 'Rescan',
+  submit: (change: SystemProposal['change']) => (change === 'new' ? 'Add system' : 'Update system'),
+  copied: (bytes: number) => `Up to ${formatBytes(bytes)}`,
+  copiedTo: 'will be copied to this laptop',
+  free: (bytes: number) => `(${formatBytes(bytes)} free)`,
+  copies: (what: string) => `${what}. The backups stay where they are.`,
+  progress: (done: number, total: number) => `${formatBytes(done)} of ${formatBytes(total)}`,
+  working: 'You can leave this screen. The work continues.',
+};
+
+export const SOURCE = {
+  title: (name: string | undefined) => (name === undefined ? 'Add a system' : `Update ${name} from production`),
+  detail: 'Blackstart reads the services, their config and their data. Nothing in production is changed.',
+  legend: 'Source',
+  kinds: [
+    { value: 'ssh', label: 'Server', detail: 'Compose projects and systemd services, over SSH' },
+    { value: 'file', label: 'Compose file', detail: 'No access to production, so drift is not checked' },
+  ],
+  address: { label: 'SSH address', hint: 'Uses your SSH agent and configuration.', placeholder: 'root@shop.example.com' },
+  file: 'Compose file',
+  more: 'SSH options',
+  via: 'Jump host',
+  identity: 'Private key file',
+  sudo: 'Use passwordless sudo',
+  scan: 'Scan',
+  missing: { ssh: 'Enter the SSH address', file: 'Choose the Compose file', by: 'Enter your name' },
+  trust: 'Trust and scan',
+  candidates: 'Select the system',
+  candidatesHint: 'Select one Compose project, or one or more services.',
+  candidate: (kind: string, name: string, detail: string) =>
+    `${kind === 'compose' ? 'Compose project' : 'Service'} ${name}: ${detail}`,
+} as const;
+
+export const SERVICES = {
+  title: 'Services',
+  columns: ['Service', 'Running image', 'Source', 'After a rebuild', { numeric: 'Size' }],
+  paused: 'Paused',
+  pause: (name: string) => `Keep ${name} paused after a rebuild`,
+};
+
+export const DATA = {
+  title: 'Databases and volumes',
+  columns: ['Name', 'Type', 'Backup', { numeric: 'Size' }, { hidden: 'Actions' }],
+  none: 'The services store no data.',
+  where: { label: 'Backup folder or repository', hint: 'Every backup in it is tested and compared with production.' },
+  find: 'Find backups',
+  useKnown: (count: number) => `Use ${pluralize(count, 'tested backup', 'tested backups')}`,
+  missing: 'Not backed up',
+  notSelected: 'No backup selected',
+  excluded: (reason: string) => `Excluded: ${reason}`,
+  existing: (name: string) => `Backup ${name}`,
+  evidence: (age: string, evidence: string) => `${age} ago; ${evidence}`,
+  willFail: 'The Backups check will fail until you back up or exclude the marked data.',
+  select: 'Select backup…',
+  change: 'Change…',
+  exclude: 'Exclude…',
+  actionFor: (action: string, name: string) => `${action.replace('…', '')} for ${name}`,
+  selectTitle: (name: string) => `Select the backup of ${name}`,
+  legend: 'Backup',
+  other: 'Another location',
+  use: 'Use this backup',
+  excludeTitle: (name: string) => `Exclude ${name}`,
+  excludeLabel: 'Exclude',
+  reason: { label: 'Reason', hint: 'It will be empty after a rebuild. Say why that is acceptable.' },
+  needsReason: 'Enter a reason',
+  needsPath: 'Enter where the backups are',
+  unusable: (name: string) => `Backup ${name} cannot be used.`,
+  unlock: 'Unlock…',
+  unlockTitle: (name: string) => `Unlock ${name}`,
+  unlockLabel: 'Unlock',
+  passphrase: 'Passphrase',
+  keyFile: 'Key file',
+  storeKeys: 'Credentials file or AWS profile',
+  needsSecret: 'Enter the passphrase or key',
+};
+
+export const SECRETS = {
+  title: 'Secrets',
+  found: ({ secrets }: SystemProposal) => {
+    const files = [...new Set(secrets.map(({ found_in }) => found_in.replace(/^.*\//u, '')))].slice(0, 3);
+    return secrets.length === 0 ? 'None found.' : `${secrets.length} found in ${joinWithAnd(files)}. They will be encrypted on this laptop.`;
+  },
+  view: 'View names',
+};
+
+export const SETTINGS = {
+  title: 'Proposed settings',
+  name: 'Name',
+  key: 'Master key',
+  keyOptions: { open: 'Not selected', none: 'Not needed' },
+  keyHint: (count: number) => `Best match among ${pluralize(count, 'secret', 'secrets')}`,
+  keyOpen: 'Keys stays “Not checked” until you select one.',
+  keyReason: 'Why no master key is needed',
+  tls: 'TLS certificate',
+  noTls: { label: 'Why no certificate is needed', hint: 'None was found. Example: TLS ends at the load balancer.' },
+  url: 'Health check URL',
+  text: 'Expected text',
+  textHint: 'A text on that page that comes from the data.',
+  objectives: 'RTO is the recovery time objective, and RPO the recovery point objective.',
+  into: 'Output folder',
+  unverified: 'The health check is not verified',
+  useAnyway: 'Use it anyway',
+  changeCheck: 'change it',
+};
+
+export const STORE = {
+  title: (isNew: boolean) => (isNew ? 'Protect the snapshot key' : 'Unlock the credential file'),
+  why: (isNew: boolean) =>
+    isNew
+      ? 'Config files and secrets are encrypted with a new key. This laptop has no keyring, so the key is stored in a credential file. Choose its passphrase.'
+      : 'The key that encrypts the snapshots is stored in the credential file.',
+  passphrase: 'Passphrase',
+  missing: 'Enter the passphrase',
+  submit: 'Continue',
+};
+
+export const ADDED = {
+  saved: (name: string) => `${name} is saved.`,
+  headline: (name: string, answer: string) => `${name}: ${answer}`,
+  prerequisites: 'Prerequisites',
+  columns: ['Prerequisite', 'Status', 'Details'],
+  open: 'Open system',
+  report: 'View rehearsal',
+  files: 'Files',
+  sign: (by: string) => `Sign as ${by}`,
+  whySign: 'Read the files, then sign them. A live recovery warns about unsigned files.',
+  signed: 'Signed',
+  next: 'Next steps',
+  access: 'Refresh the snapshot every night with a read-only SSH key. This command prints how to set it up:',
+  shares: 'Snapshots cannot be opened without their key. This command prints key shares of it:',
+};

@@ -1,0 +1,69 @@
+// @needs hosts, postgres
+// @long
+/** Adds a real Compose project in the window, from the first-launch page to its verdict. */
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { FIELDS } from '../../renderer/src/components/texts.ts';
+import { ADD_SYSTEM, ADDED, DATA, SETTINGS, SOURCE } from '../../renderer/src/screens/add-system/texts.ts';
+import { GET_STARTED } from '../../renderer/src/screens/home/texts.ts';
+import { HOST_KEY } from '../../renderer/src/screens/run/questions/texts.ts';
+import { ROOT } from '../../scripts/places.mjs';
+import { enterUntil } from '../support/drive-console.ts';
+import { launchConsole } from '../support/electron.ts';
+import { startHostLab } from '../support/hosts/host-lab.ts';
+import { installShop } from '../support/hosts/projects/shop.ts';
+import { expectAccessible, takePictures } from '../support/look.ts';
+
+const SLOW = { timeout: 240_000 };
+
+it('adds a project from its server, and rehearses it', { timeout: 900_000 }, async () => {
+  const lab = await startHostLab();
+  onTestFinished(() => lab.close());
+  const host = await lab.startHost({ engine: 'docker', isKnown: false });
+  const nas = join(lab.folder, 'nas');
+  await (await installShop(lab, host)).backUp(nas);
+  const env = { ...lab.env, BLACKSTART_CREDENTIALS: 'vault' };
+  const opened = await launchConsole({ dataDir: join(lab.folder, 'data'), env });
+  onTestFinished(() => opened.close());
+  const { page } = opened;
+  const button = (name: string) => page.getByRole('button', { name });
+  const look = async (name: string): Promise<void> => {
+    await takePictures(opened, join(ROOT, 'screenshots'), `add-system-${name}`);
+    await expectAccessible(page, name);
+  };
+
+  await button(GET_STARTED.server.title).waitFor(SLOW);
+  await look('welcome');
+  await button(GET_STARTED.server.title).click();
+  await page.getByLabel(SOURCE.address.label).fill(`root@${host.address}`);
+  await look('source');
+  await button(SOURCE.scan).click();
+  await page.getByText(host.fingerprint).waitFor(SLOW);
+  await page.getByLabel(HOST_KEY.compared).check();
+  await button(SOURCE.trust).click();
+
+  await page.getByRole('textbox', { name: DATA.where.label }).fill(nas, SLOW);
+  await look('scanned');
+  await enterUntil(page, async () => !(await button(DATA.find).isVisible()));
+  const text = page.getByLabel(SETTINGS.text);
+  await expect.poll(() => text.inputValue(), SLOW).toBe('Storm lantern');
+  await button(ADD_SYSTEM.submit('new')).waitFor(SLOW);
+  await look('proposal');
+
+  await text.fill('Set up your shop');
+  await button(ADD_SYSTEM.submit('new')).click();
+  for (const label of [FIELDS.newPassphrase, FIELDS.repeatPassphrase])
+    await page.getByLabel(label, { exact: true }).fill('a long passphrase of Kim');
+  await enterUntil(page, async () => !(await page.getByLabel(FIELDS.repeatPassphrase).isVisible()));
+  await page.getByRole('alertdialog', { name: SETTINGS.unverified }).waitFor(SLOW);
+  await page.keyboard.press('Escape');
+  await text.fill('Storm lantern');
+  await button(ADD_SYSTEM.submit('new')).click();
+
+  await button(ADDED.open).waitFor(SLOW);
+  await look('added');
+  await page.getByRole('button', { name: /^Sign as/u }).click();
+  await page.getByText(ADDED.signed, { exact: true }).waitFor();
+  await expect.poll(() => page.locator('h1').textContent()).toBe(ADDED.headline('Shop', 'Ready'));
+  expect(opened.complaints).toEqual([]);
+});
