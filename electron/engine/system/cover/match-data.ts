@@ -26,6 +26,7 @@ const WHOLE = 0.9;
 /** A migration since the backup adds or drops a few tables. */
 const SAME_SCHEMA = 0.8;
 
+const count = ({ length }: readonly unknown[]): string => length.toLocaleString('en-US');
 const below = (folder: string, name: string): string => (folder === '' ? name : `${folder}/${name}`);
 
 /**
@@ -57,9 +58,9 @@ export function matchFolder(
     (isMutual && (old.length === 0 ? found.length * 2 > sample.files.length : same.some(({ size }) => size > 0)));
   const isMatch = isIdentified && same.length >= old.length * WHOLE;
   const files = `${countOf(sample.files.length, 'file', 'files')}${sample.isComplete ? '' : ' sampled'}`;
-  if (!isMatch) return { folder, isMatch, evidence: `has only ${same.length} of ${files} unchanged, among ${inside}` };
+  if (!isMatch) return { folder, isMatch, evidence: `has only ${count(same)} of ${files} unchanged, among ${inside}` };
   const rest = found.length < sample.files.length && same.length === old.length ? '; the rest are newer' : '';
-  return { folder, isMatch, evidence: `has ${found.length} of ${files}${rest}` };
+  return { folder, isMatch, evidence: `has ${count(found)} of ${files}${rest}` };
 }
 
 /** A volume's path ends in NAME/_data wherever the engine stores it. */

@@ -47,10 +47,11 @@ export async function proposeHealthCheck(evidence: HealthEvidence): Promise<Prop
     .filter(({ text }) => text !== '');
   let reached: string | null = null;
   for (const origin of origins.slice(0, MOST_ORIGINS)) {
-    const front = (await readPage?.(`${origin}/`)) ?? null;
-    if (readPage === null || front === null) continue;
-    reached ??= `${origin}/`;
-    const found = (await findKnownPage(origin, pages, readPage)) ?? (await findText(front, evidence, readPage));
+    if (readPage === null) break;
+    const known = await findKnownPage(origin, pages, readPage);
+    const front = known === null ? await readPage(`${origin}/`) : null;
+    if (front !== null) reached ??= `${origin}/`;
+    const found = known ?? (front && (await findText(front, evidence, readPage)));
     if (found !== null) return { ...found, note: 'The text is on the live page and in the backup.' };
   }
   const [[origin], [known]] = [origins, pages];
@@ -64,7 +65,8 @@ export async function proposeHealthCheck(evidence: HealthEvidence): Promise<Prop
 async function findKnownPage(origin: string, pages: readonly KnownPage[], readPage: ReadPage) {
   for (const { path, text } of pages) {
     const page = await readPage(`${origin}${encodeURI(path)}`);
-    if (page?.status === 200 && page.body.includes(text)) return { url: page.url, text };
+    if (page === null) break;
+    if (page.status === 200 && page.body.includes(text)) return { url: page.url, text };
   }
   return null;
 }

@@ -19,6 +19,6 @@ do_tables() {
   esac
 }
 do_page() {
-  curl --disable --silent --include --insecure --globoff --noproxy '*' --proto =http,https --max-time 10 \
+  curl --disable --silent --include --insecure --globoff --noproxy '*' --proto =http,https --connect-timeout 5 --max-time 30 \
     --connect-to "::$2:" --url "$1" | head -c ${PAGE_BYTES}
 }`;
