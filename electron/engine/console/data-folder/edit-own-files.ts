@@ -1,13 +1,13 @@
 /** Edits the files of a user's system and reloads them. Files that were signed are signed again. */
-import { existsSync, realpathSync, statSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
-import { withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
+import { withDiskErrors } from '../../base/files/durable-file.ts';
 import { kitRoot } from '../../base/files/kit-place.ts';
 import { readTextFile } from '../../base/files/read-text-file.ts';
-import { withRunbooksLast } from '../../runbooks/authoring/save-runbook.ts';
+import { withRunbooksLast, writeAllOrNone } from '../../runbooks/authoring/save-runbook.ts';
 import { isExample } from '../../runbooks/format/examples.ts';
 import { readBesideOnDisk } from '../../runbooks/format/includes.ts';
 import type { LibraryEntry } from '../../runbooks/format/library.ts';
@@ -103,17 +103,9 @@ export class RunbookFileEditor {
   }
 
   #write(): () => void {
-    const put = (path: string, bytes: Uint8Array | string): void =>
-      existsSync(path)
-        ? writeFileDurably(realpathSync(path), bytes, statSync(path).mode & 0o777)
-        : writeFileDurably(path, bytes, 0o644);
-    const before = withRunbooksLast(this.#texts).flatMap(([file, text]) => {
-      const path = join(dirname(this.#original), file);
-      const old = existsSync(path) ? readTextFile(path, { largest: SIZE_LIMITS.runbook }) : null;
-      if (old?.text === text) return [];
-      withDiskErrors('saving the change', () => put(path, text));
-      return old === null ? [] : [{ path, bytes: old.bytes }];
-    });
-    return () => before.forEach(({ path, bytes }) => put(path, bytes));
+    const changed = withRunbooksLast(this.#texts)
+      .map(([file, text]) => [join(dirname(this.#original), file), text] as const)
+      .filter(([path, text]) => !existsSync(path) || readTextFile(path, { largest: SIZE_LIMITS.runbook }).text !== text);
+    return withDiskErrors('saving the change', () => writeAllOrNone(changed));
   }
 }

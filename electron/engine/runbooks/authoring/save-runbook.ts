@@ -57,10 +57,12 @@ export function rememberFiles(paths: readonly string[]): () => void {
   };
 }
 
-function writeAllOrNone(files: readonly (readonly [path: string, text: string])[]): void {
+/** @returns A function that undoes it. */
+export function writeAllOrNone(files: readonly (readonly [path: string, text: string])[]): () => void {
   const undo = rememberFiles(files.map(([path]) => path));
   try {
     for (const [path, text] of files) writeFile(path, text);
+    return undo;
   } catch (thrown) {
     undo();
     throw thrown;

@@ -114,16 +114,15 @@ function planSystem(
   const { by: owner = '', ended_at: now = '' } = tried[0]?.proof ?? {};
   const plan = openPlan(files, { owner, now: new Date(now) });
   if (answers?.extends === false) plan.taken.add('stop').add('start');
-  const setting = { plan, system, into: dirname(files.path) };
   const host = answers && addHost(plan, answers);
   const backups = tried.map((one, index) => {
     const check = answers === undefined && index === 0 ? SAVED_CHECK : undefined;
     return addBackup(plan, one, tried, check);
   });
-  if (answers === undefined) for (const backup of backups) addWholeBackup(setting, backup);
+  if (answers === undefined) for (const backup of backups) addWholeBackup(plan, backup);
   for (const part of parts)
     for (const backup of backups.filter(({ asked }) => isPartOf(part, asked)))
-      addChosenPart(setting, backup, part, host);
+      addChosenPart(plan, backup, part, host);
   if (existing === null) planRestoreInPlace(plan, systemTitleOf(request.name, system), answers, host);
   return { plan, backups };
 }

@@ -161,7 +161,8 @@ export function healthSettingsOf(works: Works | undefined): Pick<AddSettings, 'u
 
 /** Leaves alone the fields that have not changed, so that they keep their comments. */
 function setFields(plan: SystemPlan, { system, settings, snapshot }: AddedSystemRequest, on: string): void {
-  const { url, text, exclude, paused, master_key: key, no_tls: reason } = settings;
+  const paused = settings.paused.filter((name) => !Object.hasOwn(settings.exclude, name));
+  const { url, text, exclude, master_key: key, no_tls: reason } = settings;
   const { existing } = plan;
   const isSameCheck = url === '' || isDeepStrictEqual(healthSettingsOf(existing?.works), { url, text });
   const fields: Partial<SystemFile> = {

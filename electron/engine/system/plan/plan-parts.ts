@@ -1,6 +1,6 @@
 /** Plans the targets and steps that restore the parts of a backup. */
 import { homedir } from 'node:os';
-import { join, posix } from 'node:path';
+import { dirname, join, posix } from 'node:path';
 import type { Param } from '../../../contract/front-matter.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
 import { isOnServer, type PartAnswer, parseDatabase, type SystemPart } from '../../../contract/system-answers.ts';
@@ -13,7 +13,7 @@ import { asProse, escapeTemplate, toId } from '../../runbooks/authoring/runbook-
 import { fillNestedTemplates } from '../../runbooks/format/nested-templates.ts';
 import { isDataFolder, listIn, offerParts } from './offer-parts.ts';
 import { backupOfDatabase, type PlannedBackup } from './plan-backup.ts';
-import type { PlanContext } from './system-plan.ts';
+import type { SystemPlan } from './system-plan.ts';
 
 export type ChosenPart = SystemPart & PartAnswer;
 
@@ -71,7 +71,7 @@ const LOAD_BY_HAND = {
  * Adds a manual step to start the server on a restored data directory, or to load a Redis, etcd, Vault or git backup
  * with its own tools.
  */
-function addFollowUp({ plan }: PlanContext, { proof }: PlannedBackup, { kind }: SystemPart, place: string): void {
+function addFollowUp(plan: SystemPlan, { proof }: PlannedBackup, { kind }: SystemPart, place: string): void {
   const { engine } = proof.backup;
   if (kind === 'mongodb')
     plan.cannotRehearse ??=
@@ -114,12 +114,11 @@ function neverReplaces({ kind }: SystemPart, isWholeServer = false): string {
  * @param on Name of the host target.
  */
 export function addChosenPart(
-  setting: PlanContext,
+  plan: SystemPlan,
   backup: PlannedBackup,
   part: ChosenPart,
   on: string | undefined,
 ): void {
-  const { plan } = setting;
   const typed = placeOf(part, on);
   const wanted = nameOfPart(part, backup.name);
   const place = plan.share('places', wanted, Place.parse(fillNestedTemplates(typed, escapeTemplate)));
@@ -136,11 +135,11 @@ export function addChosenPart(
     point_of_no_return: replaces ? true : undefined,
     budget: budgetOf(backup.proof),
   });
-  addFollowUp(setting, backup, part, place);
+  addFollowUp(plan, backup, part, place);
 }
 
 /** Adds the parameter that selects a backup other than the latest. */
-function addCopyValue({ plan }: PlanContext, { name, proof: { backup, copy } }: PlannedBackup): string | undefined {
+function addCopyValue(plan: SystemPlan, { name, proof: { backup, copy } }: PlannedBackup): string | undefined {
   const value = (wanted: string, param: Param): string => `{{${plan.add('values', wanted, param, name)}}}`;
   if (repositoryOf(backup.engine) !== null)
     return value('snapshot', { type: 'string', default: 'latest', prompt: `Snapshot of ${name} to restore` });
@@ -156,13 +155,13 @@ function isWholeServer(proof: BackupProof): boolean {
   return format.isWholeServer === true || listIn(proof, 'databases').length > 0;
 }
 
-function newPlace({ plan, system, into }: PlanContext, backup: PlannedBackup, part: SystemPart, name: string): Place {
-  const isFirst = plan.steps.length === 0;
+function newPlace(plan: SystemPlan, backup: PlannedBackup, part: SystemPart, name: string): Place {
+  const [{ system }, isFirst] = [plan, plan.steps.length === 0];
   const shared = (wanted: string, param: Param): string => `{{${plan.share('values', wanted, param, name)}}}`;
   const own = (wanted: string, param: Param): string => `{{${plan.add('values', wanted, param, name)}}}`;
   if (part.kind === 'mongodb') return { mongodb: shared('server', { ...MONGODB_SERVER, default: part.usual_place }) };
   if (!isOnServer(part)) {
-    const path = escapeTemplate(join(into, `${system}${isFirst ? '' : `-${name}`}-restored`));
+    const path = escapeTemplate(join(dirname(plan.path), `${system}${isFirst ? '' : `-${name}`}-restored`));
     const folder = own('folder', { ...NEW_FOLDER, default: path });
     if (part.kind === 'sqlite') return { sqlite: `${folder}/${system}.db` };
     return { folder: isDataFolder(backup.proof.backup.engine) ? `${folder}/data` : folder };
@@ -181,15 +180,14 @@ function newPlace({ plan, system, into }: PlanContext, backup: PlannedBackup, pa
 }
 
 /** Without answers from the user, restores the entire backup to a new target, which each run can override. */
-export function addWholeBackup(setting: PlanContext, backup: PlannedBackup): void {
-  const { plan } = setting;
+export function addWholeBackup(plan: SystemPlan, backup: PlannedBackup): void {
   const { proof } = backup;
   const isAll = isWholeServer(proof);
   const offered = offerParts(proof).filter(({ only = '.' }) => only === '.');
-  const copy = addCopyValue(setting, backup);
+  const copy = addCopyValue(plan, backup);
   for (const part of isAll || isDataFolder(proof.backup.engine) ? offered.slice(0, 1) : offered) {
     const wanted = isAll ? backup.name : nameOfPart(part, backup.name);
-    const place = plan.add('places', wanted, newPlace(setting, backup, part, wanted));
+    const place = plan.add('places', wanted, newPlace(plan, backup, part, wanted));
     const step = {
       title: `Restore ${isAll ? 'all databases' : wanted}`,
       prose: neverReplaces(part, isAll),
@@ -199,6 +197,6 @@ export function addWholeBackup(setting: PlanContext, backup: PlannedBackup): voi
       ...(isAll ? { all_databases: true } : { replace: false }),
     } as const;
     plan.addStep({ ...step, only: part.only, copy, on: place, budget: budgetOf(proof) }, wanted);
-    addFollowUp(setting, backup, part, place);
+    addFollowUp(plan, backup, part, place);
   }
 }

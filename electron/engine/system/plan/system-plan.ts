@@ -20,13 +20,6 @@ export interface PlannedRunbook {
   body: (string | PlannedStep)[];
 }
 
-export interface PlanContext {
-  plan: SystemPlan;
-  system: string;
-  /** The runbook's folder. */
-  into: string;
-}
-
 export const SECTIONS = ['values', 'secrets', 'backups', 'places'] as const;
 type Section = (typeof SECTIONS)[number];
 type Entries = { [S in Section]: NonNullable<SystemFile[S]> };

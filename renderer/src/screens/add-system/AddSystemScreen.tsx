@@ -29,7 +29,11 @@ export function AddSystemScreen({ route, home }: ScreenProps<'add-system'>) {
       ) : !isHidden && proposal !== null && settings !== null ? (
         <ProposalForm view={view} proposal={proposal} saved={settings} onStarted={query.reload} />
       ) : (
-        <SourceForm route={route} view={isHidden ? { ...view, request: null, error: null } : view} onStarted={query.reload} />
+        <SourceForm
+          route={route}
+          view={isHidden ? { ...view, request: null, error: null } : view}
+          onStarted={query.reload}
+        />
       )}
       {!isHidden && <ScanQuestions view={view} onStarted={query.reload} />}
     </Page>

@@ -23,7 +23,10 @@ export function AddedPage({ view, added, row }: { view: AddView; added: AddedSys
   const open = useCall('add.close', {}, () => go({ screen: 'system', runbook }));
   const sign = useCall('add.sign', {}, () => {});
   const name = systemName(system);
-  const head = work !== null || row === undefined ? { title: ADDED.saved(name) } : { title: ADDED.headline(name, row.answer), detail: row.because };
+  const head =
+    work !== null || row === undefined
+      ? { title: ADDED.saved(name) }
+      : { title: ADDED.headline(name, row.answer), detail: row.because };
   return (
     <>
       <PageHead {...head}>

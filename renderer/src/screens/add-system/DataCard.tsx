@@ -56,12 +56,20 @@ export function DataCard({ location, find, onStarted, ...form }: Props) {
                 <td className="num nw">{item.size !== null && formatBytes(item.size)}</td>
                 <td className="num nw">
                   {item.restored_from === null && (
-                    <Button look="quiet" label={DATA.actionFor(select, item.name)} onPress={() => setOpen({ select: item })}>
+                    <Button
+                      look="quiet"
+                      label={DATA.actionFor(select, item.name)}
+                      onPress={() => setOpen({ select: item })}
+                    >
                       {select}
                     </Button>
                   )}
                   {isOpen && (
-                    <Button look="quiet" label={DATA.excludeTitle(item.name)} onPress={() => setOpen({ exclude: item })}>
+                    <Button
+                      look="quiet"
+                      label={DATA.excludeTitle(item.name)}
+                      onPress={() => setOpen({ exclude: item })}
+                    >
                       {DATA.exclude}
                     </Button>
                   )}
@@ -78,7 +86,7 @@ export function DataCard({ location, find, onStarted, ...form }: Props) {
             <PathField {...DATA.where} {...location} folder autoFocus={!isSearched} onPick={find} />
             {!isSearched && proposal.known_backups.length > 0 && (
               <Button tall onPress={() => find(null)}>
-                {DATA.useKnown(proposal.known_backups.length)}
+                {DATA.takeKnown(proposal.known_backups.length)}
               </Button>
             )}
           </div>
@@ -107,7 +115,8 @@ function Cover({ item, settings, isSearched }: FormProps & { item: ProposedData;
   const [choice, reason] = [choiceOf(item, settings), settings.exclude[item.id]];
   if (item.restored_from !== null) return <Flag tone="green">{DATA.existing(item.restored_from)}</Flag>;
   if (reason !== undefined) return <span className="t2">{DATA.excluded(reason)}</span>;
-  if (choice === undefined) return isSearched ? <Flag tone="red">{DATA.missing}</Flag> : <span className="t3">{DATA.notSelected}</span>;
+  if (choice === undefined)
+    return isSearched ? <Flag tone="red">{DATA.missing}</Flag> : <span className="t3">{DATA.notSelected}</span>;
   const age = roundedDuration(Math.max(0, now - Date.parse(choice.made_at)) / 1000);
   return (
     <div className="row">

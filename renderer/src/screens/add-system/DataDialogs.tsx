@@ -31,7 +31,11 @@ export function SelectBackupDialog(props: ItemProps) {
     onClose();
   });
   if (isExcluding) return <ExcludeDialog {...props} />;
-  const options = item.choices.map(({ id, title, evidence }) => ({ value: id, label: title, detail: capitalize(evidence) }));
+  const options = item.choices.map(({ id, title, evidence }) => ({
+    value: id,
+    label: title,
+    detail: capitalize(evidence),
+  }));
   return (
     <FormDialog
       id={`select backup ${item.id}`}
@@ -44,7 +48,12 @@ export function SelectBackupDialog(props: ItemProps) {
       onClose={onClose}
     >
       {options.length > 0 && (
-        <RadioField legend={DATA.legend} value={choice} onChange={setChoice} options={[...options, { value: OTHER, label: DATA.other }]} />
+        <RadioField
+          legend={DATA.legend}
+          value={choice}
+          onChange={setChoice}
+          options={[...options, { value: OTHER, label: DATA.other }]}
+        />
       )}
       {choice === OTHER && <PathField {...DATA.where} folder required value={at} onChange={setAt} />}
     </FormDialog>
@@ -71,7 +80,11 @@ export function ExcludeDialog({ item, settings, edit, onClose }: ItemProps) {
   );
 }
 
-export function UnlockDialog({ backup: { name, source, needs }, onStarted, onClose }: DialogProps & { backup: FoundBackup }) {
+export function UnlockDialog({
+  backup: { name, source, needs },
+  onStarted,
+  onClose,
+}: DialogProps & { backup: FoundBackup }) {
   const { client } = useEngine();
   const passphrase = usePassphrase();
   const [path, setPath] = useState('');
@@ -92,7 +105,9 @@ export function UnlockDialog({ backup: { name, source, needs }, onStarted, onClo
       submit={submit}
       onClose={onClose}
     >
-      {needs !== 'passphrase' && <PathField label={isStore ? DATA.storeKeys : DATA.keyFile} autoFocus value={path} onChange={setPath} />}
+      {needs !== 'passphrase' && (
+        <PathField label={isStore ? DATA.storeKeys : DATA.keyFile} autoFocus value={path} onChange={setPath} />
+      )}
       {!isStore && <PassphraseField label={DATA.passphrase} autoFocus={needs === 'passphrase'} {...passphrase.field} />}
     </FormDialog>
   );

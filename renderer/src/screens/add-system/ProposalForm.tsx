@@ -57,9 +57,9 @@ export function ProposalForm({ view, proposal, saved, onStarted }: Props) {
   };
   const started = (): void => {
     onStarted();
+    setEdited(null);
     setDoubtDismissed(false);
   };
-  if (work !== null && edited !== null) setEdited(null);
   const confirm = useAction(async (confirmed: AddSettings) => {
     const { place, vault } = await client.call('credentials.view', {});
     const state = place === 'vault' && (vault.state === 'none' || vault.state === 'locked') ? vault.state : null;
@@ -81,7 +81,6 @@ export function ProposalForm({ view, proposal, saved, onStarted }: Props) {
   const isFinding = uncoveredData(proposal, settings).length > 0 && (location.trim() !== '' || !hasSearched(proposal));
   const close = useCall('add.close', {}, () => go({ screen: 'home' }));
   const { headline, detail } = describeFindings(proposal, settings);
-  const { bytes, what } = describeCopy(proposal, settings);
   const doubt = view.error?.reason === 'unverified-text' ? view.error : null;
   const form = { proposal, settings, edit };
   return (
@@ -94,48 +93,57 @@ export function ProposalForm({ view, proposal, saved, onStarted }: Props) {
       <fieldset className="proposal" disabled={work !== null}>
         <div className="stack">
           <ServicesCard {...form} />
-          <DataCard {...form} location={{ value: location, onChange: setLocation }} find={find.run} onStarted={started} />
+          <DataCard
+            {...form}
+            location={{ value: location, onChange: setLocation }}
+            find={find.run}
+            onStarted={started}
+          />
           <SecretsCard proposal={proposal} />
-          {proposal.gaps.map((gap) => (
-            <Notice key={gap} tone="amber">
-              {gap}
-            </Notice>
-          ))}
+          <Gaps gaps={proposal.gaps} />
         </div>
         <SettingsCard {...form} />
       </fieldset>
       <div className="add-foot">
-        <ErrorMessage error={confirm.error ?? find.error ?? rescan.error ?? (doubt === null || isDoubtDismissed ? view.error : null)} />
+        <ErrorMessage
+          error={
+            confirm.error ?? find.error ?? rescan.error ?? (doubt === null || isDoubtDismissed ? view.error : null)
+          }
+        />
         {work !== null ? (
           <WorkLine work={work} />
         ) : (
           <div className="row">
-            <div className="grow">
-              <p>
-                <b className="semi">{ADD_SYSTEM.copied(bytes)}</b> {ADD_SYSTEM.copiedTo}{' '}
-                <span className="t3">{ADD_SYSTEM.free(proposal.free_bytes)}</span>
-              </p>
-              <p className="s13 t3">{ADD_SYSTEM.copies(what)}</p>
-            </div>
+            <CopySummary {...form} />
             <Button tall look="quiet" onPress={close.run}>
               {ADD_SYSTEM.cancel}
             </Button>
             {isFinding ? (
-              <PrimaryButton id="find backups" label={DATA.find} missing={firstMissing([location, DATA.needsPath])} busy={find.busy} onPress={() => find.run(location)} />
+              <PrimaryButton
+                id="find backups"
+                label={DATA.find}
+                missing={firstMissing([location, DATA.needsPath])}
+                busy={find.busy}
+                onPress={() => find.run(location)}
+              />
             ) : (
-            <PrimaryButton
-              id="add system"
-              label={ADD_SYSTEM.submit(proposal.change)}
-              missing={settingsProblem(proposal, settings) ?? undefined}
-              busy={confirm.busy}
-              onPress={() => confirm.run(settings)}
-            />
+              <PrimaryButton
+                id="add system"
+                label={ADD_SYSTEM.submit(proposal.change)}
+                missing={settingsProblem(proposal, settings) ?? undefined}
+                busy={confirm.busy}
+                onPress={() => confirm.run(settings)}
+              />
             )}
           </div>
         )}
       </div>
       {lockedStore !== null && (
-        <StoreDialog isNew={lockedStore === 'none'} onOpened={() => confirm.run(settings)} onClose={() => setLockedStore(null)} />
+        <StoreDialog
+          isNew={lockedStore === 'none'}
+          onOpened={() => confirm.run(settings)}
+          onClose={() => setLockedStore(null)}
+        />
       )}
       {doubt !== null && !isDoubtDismissed && (
         <FormDialog
@@ -152,6 +160,27 @@ export function ProposalForm({ view, proposal, saved, onStarted }: Props) {
         </FormDialog>
       )}
     </>
+  );
+}
+
+function Gaps({ gaps }: { gaps: readonly string[] }) {
+  return gaps.map((gap) => (
+    <Notice key={gap} tone="amber">
+      {gap}
+    </Notice>
+  ));
+}
+
+function CopySummary({ proposal, settings }: FormProps) {
+  const { bytes, what } = describeCopy(proposal, settings);
+  return (
+    <div className="grow">
+      <p>
+        <b className="semi">{ADD_SYSTEM.copied(bytes)}</b> {ADD_SYSTEM.copiedTo}{' '}
+        <span className="t3">{ADD_SYSTEM.free(proposal.free_bytes)}</span>
+      </p>
+      <p className="s13 t3">{ADD_SYSTEM.copies(what)}</p>
+    </div>
   );
 }
 

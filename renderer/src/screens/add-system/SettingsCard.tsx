@@ -62,9 +62,13 @@ function MasterKeyFields({ proposal: { secrets, settings: proposed }, settings, 
         hint={key === null ? SETTINGS.keyOpen : isBest ? SETTINGS.keyHint(secrets.length) : undefined}
         options={options}
         value={key === null ? OPEN : 'none' in key ? NONE : `${SECRET}${key.secret}`}
-        onChange={(value) => set(value === OPEN ? null : value === NONE ? { none: '' } : { secret: value.slice(SECRET.length) })}
+        onChange={(value) =>
+          set(value === OPEN ? null : value === NONE ? { none: '' } : { secret: value.slice(SECRET.length) })
+        }
       />
-      {key !== null && 'none' in key && <TextField label={SETTINGS.keyReason} required value={key.none} onChange={(none) => set({ none })} />}
+      {key !== null && 'none' in key && (
+        <TextField label={SETTINGS.keyReason} required value={key.none} onChange={(none) => set({ none })} />
+      )}
     </>
   );
 }

@@ -34,7 +34,15 @@ export function SourceForm({ route, view, onStarted }: Props & { route: ScreenPa
   const [by, setBy] = useYourName(view.by);
   const [isOwn, isSsh] = [route.source === 'own', form.source === 'ssh'];
   const from = isOwn ? '' : isSsh ? `ssh://${form.address.trim().replace(/^ssh:\/\//u, '')}` : form.file;
-  const request = { from, name: route.name ?? '', select: [], into: '', via: form.via, identity: form.identity, sudo: form.sudo };
+  const request = {
+    from,
+    name: route.name ?? '',
+    select: [],
+    into: '',
+    via: form.via,
+    identity: form.identity,
+    sudo: form.sudo,
+  };
   const scan = useCall('add.scan', { request, by }, onStarted);
   const missing = firstMissing(
     [isOwn || (isSsh ? form.address : form.file), SOURCE.missing[isSsh ? 'ssh' : 'file']],
@@ -82,7 +90,11 @@ export function ScanQuestions({ view, onStarted }: Props) {
   if (isDismissed && !isAsked) setDismissed(false);
   if (request === null || !isAsked || isDismissed) return null;
   const shared = { view, request, onStarted, onClose: () => setDismissed(true) };
-  return key === null ? <CandidatesDialog {...shared} /> : <HostKeyDialog key={key.fingerprint} hostKey={key} {...shared} />;
+  return key === null ? (
+    <CandidatesDialog {...shared} />
+  ) : (
+    <HostKeyDialog key={key.fingerprint} hostKey={key} {...shared} />
+  );
 }
 
 type DialogProps = Props & { request: ScanRequest; onClose(): void };

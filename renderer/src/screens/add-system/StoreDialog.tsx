@@ -24,7 +24,11 @@ export function StoreDialog({ isNew, onOpened, onClose }: { isNew: boolean; onOp
       onClose={onClose}
     >
       <p>{STORE.why(isNew)}</p>
-      {isNew ? <NewPassphraseFields of={fresh.fields} /> : <PassphraseField label={STORE.passphrase} {...known.field} />}
+      {isNew ? (
+        <NewPassphraseFields of={fresh.fields} />
+      ) : (
+        <PassphraseField label={STORE.passphrase} {...known.field} />
+      )}
     </FormDialog>
   );
 }

@@ -6,7 +6,11 @@ import { useCall } from '../../engine-context.ts';
 import { ADD_SYSTEM } from './texts.ts';
 
 /** Shows what the engine is doing, and cancels it. */
-export function WorkLine({ work: { doing, done_bytes: done, total_bytes: total } }: { work: NonNullable<AddView['work']> }) {
+export function WorkLine({
+  work: { doing, done_bytes: done, total_bytes: total },
+}: {
+  work: NonNullable<AddView['work']>;
+}) {
   const cancel = useCall('add.cancel', {}, () => {});
   return (
     <div className="row grow work-line">
@@ -15,7 +19,9 @@ export function WorkLine({ work: { doing, done_bytes: done, total_bytes: total }
         <p className="med cut" role="status">
           {doing}…
         </p>
-        <p className="s12 t3 tn">{done === null || total === null ? ADD_SYSTEM.working : ADD_SYSTEM.progress(Math.min(done, total), total)}</p>
+        <p className="s12 t3 tn">
+          {done === null || total === null ? ADD_SYSTEM.working : ADD_SYSTEM.progress(Math.min(done, total), total)}
+        </p>
       </div>
       {done !== null && total !== null && <Meter value={Math.min(done, total)} target={total} tone="blue" />}
       <Button tall onPress={cancel.run}>

@@ -23,7 +23,11 @@ export const SOURCE = {
     { value: 'ssh', label: 'Server', detail: 'Compose projects and systemd services, over SSH' },
     { value: 'file', label: 'Compose file', detail: 'No access to production, so drift is not checked' },
   ],
-  address: { label: 'SSH address', hint: 'Uses your SSH agent and configuration.', placeholder: 'root@shop.example.com' },
+  address: {
+    label: 'SSH address',
+    hint: 'Uses your SSH agent and configuration.',
+    placeholder: 'root@shop.example.com',
+  },
   file: 'Compose file',
   more: 'SSH options',
   via: 'Jump host',
@@ -51,7 +55,7 @@ export const DATA = {
   none: 'The services store no data.',
   where: { label: 'Backup folder or repository', hint: 'Every backup in it is tested and compared with production.' },
   find: 'Find backups',
-  useKnown: (count: number) => `Use ${pluralize(count, 'tested backup', 'tested backups')}`,
+  takeKnown: (count: number) => `Use ${pluralize(count, 'tested backup', 'tested backups')}`,
   missing: 'Not backed up',
   notSelected: 'No backup selected',
   excluded: (reason: string) => `Excluded: ${reason}`,
@@ -85,7 +89,9 @@ export const SECRETS = {
   title: 'Secrets',
   found: ({ secrets }: SystemProposal) => {
     const files = [...new Set(secrets.map(({ found_in }) => found_in.replace(/^.*\//u, '')))].slice(0, 3);
-    return secrets.length === 0 ? 'None found.' : `${secrets.length} found in ${joinWithAnd(files)}. They will be encrypted on this laptop.`;
+    return secrets.length === 0
+      ? 'None found.'
+      : `${secrets.length} found in ${joinWithAnd(files)}. They will be encrypted on this laptop.`;
   },
   view: 'View names',
 };

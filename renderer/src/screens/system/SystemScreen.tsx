@@ -2,6 +2,7 @@
 import { useState } from 'react';
 import type { SystemRow } from '../../../../electron/contract/home.ts';
 import type { RunbookRow } from '../../../../electron/contract/methods.ts';
+import type { SystemView } from '../../../../electron/contract/system-view.ts';
 import { LoadingPage, Page, PageHead } from '../../app/Page.tsx';
 import type { ScreenProps } from '../../app/route.ts';
 import { useNavigation } from '../../app/navigation.ts';
@@ -55,6 +56,11 @@ export function SystemScreen({ route: { runbook }, home }: ScreenProps<'system'>
   );
 }
 
+function AddSnapshotButton({ view }: { view: SystemView | null }) {
+  if (view?.row.source !== null || view.fixed !== null || !view.has_system_file) return null;
+  return <Button to={{ screen: 'add-system', source: 'ssh', name: view.row.system }}>{SNAPSHOT.add}</Button>;
+}
+
 interface SystemProps {
   system: string;
   /** The runbook whose checks are shown initially. */
@@ -95,9 +101,7 @@ function System({ system, first, runbooks, row }: SystemProps) {
         {acceptId != null && <AcceptChanges id={acceptId} name="" isRansomware onAccepted={reload} />}
         {row !== undefined && <MarkUpButton row={row} />}
         {row?.source != null && fix !== 'rehearse' && <Button onPress={rehearse}>{CARDS.rehearse}</Button>}
-        {row?.source === null && view?.fixed === null && view.has_system_file && (
-          <Button to={{ screen: 'add-system', source: 'ssh', name: system }}>{SNAPSHOT.add}</Button>
-        )}
+        <AddSnapshotButton view={view} />
         {row !== undefined && <RecoverButton row={row} titles={runbooks} />}
         {report !== null && <CheckAllButton readiness={readiness} report={report} isPrimary={fix === null} />}
         {fix === 'rehearse' && <PrimaryButton id={`rehearse ${system}`} label={CARDS.rehearse} onPress={rehearse} />}
