@@ -23,10 +23,12 @@ export const STAND_INS = '/run/blackstart-stand-ins';
 /** Any build of the same major version replaces these. */
 const POSTGRES_PACKAGE = /^postgresql(?:-common|-?\d*(?:-server|-contrib|-libs)?|-client-[\w]+)$/u;
 
-/** The copy of the machine's /etc has its own sites, and its /var is empty. */
+/** The copy of the machine's /etc has its own sites, and its /var is empty. A user namespace has no real-time priority. */
 const FOLDERS = String.raw`rm -f /etc/nginx/sites-enabled/* /etc/nginx/conf.d/* /etc/apache2/sites-enabled/*
 for name; do dpkg-query -L -- "$name" "$name-common" || rpm -ql -- "$name"; done 2>/dev/null |
   grep -E '^/var/(lib|log|cache|www)/[^.]*$' | xargs -r -d '\n' mkdir -p
+mkdir -p /etc/systemd/system/service.d
+printf '%s\n' '[Service]' CPUSchedulingPolicy= IOSchedulingClass= >/etc/systemd/system/service.d/zz-sandbox.conf
 : >${STAND_INS}`;
 
 const START_UNIT = String.raw`start() {

@@ -98,6 +98,7 @@ do_survey() {
   find "$1" -mindepth 1 -maxdepth 3 ${anyName(LIBRARIES)} -prune -o \( -type d -o -type l -o ${anyName(SURVEYED)} \) -print0 |
     xargs -0 -r stat -c "$entry"
 }
+do_ids() { allow "$1"; find "$1" -maxdepth 3 -printf '%U %G\n' | head -n 100000 | sort -u; }
 program_files() {
   root=$1; shift
   for one; do shift; set -- "$@" -o -path "$one"; done

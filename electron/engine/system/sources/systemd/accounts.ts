@@ -64,6 +64,10 @@ export async function readAccounts(
 const distinct = <T extends { name: string }>(all: readonly T[]): T[] =>
   [...new Map(all.map((one) => [one.name, one])).values()].sort((a, b) => compareText(a.name, b.name));
 
+/** Parses lines of the form `UID GID`. */
+export const parseOwners = (text: string): { uid: number; gid: number }[] =>
+  [...text.matchAll(/^(\d+) (\d+)$/gmu)].map(([, uid, gid]) => ({ uid: Number(uid), gid: Number(gid) }));
+
 /** @param excluded The keys of `snapshot.exclude`. */
 export async function findCronJobs(
   host: ProductionHost,

@@ -5,6 +5,7 @@ import { gap, unreadableGap } from '../gaps.ts';
 import { type HostAccess, lastWords } from '../host-access.ts';
 import { ProductionHost } from '../production-host.ts';
 import type { Subject } from '../script/read-script.ts';
+import { parseOwners } from './accounts.ts';
 
 /** Either files on the disk, or the executable of a unit's process if its file has been replaced. */
 export type ProgramRequest = { path: string } & ({ without: readonly string[] } | { runningIn: string });
@@ -47,7 +48,7 @@ export async function identifyProgram(
       platform,
       size: Number(size),
     },
-    owners: [...owners.matchAll(/(\d+) (\d+)/gu)].map(([, uid, gid]) => ({ uid: Number(uid), gid: Number(gid) })),
+    owners: parseOwners(owners),
   };
 }
 

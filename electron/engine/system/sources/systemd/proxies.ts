@@ -14,7 +14,9 @@ const SITE_FILE = /\/(?:sites-enabled|conf\.d|vhosts\.d)\/[^/]+$/u;
 
 /** Caddy renews the certificates of its own CA twice a day, and issues them again after a restore. */
 export const CADDY_STORAGE = ['certificates', 'pki', 'acme'].map((name) => `/var/lib/caddy/.local/share/caddy/${name}`);
+/** What is not enabled may name the files of other systems, or a placeholder certificate. */
 export const NOT_STORED = [
+  '/etc/nginx/snippets/snakeoil.conf',
   `${CADDY_STORAGE[0] ?? ''}/local`,
   '/etc/nginx/sites-available',
   '/etc/apache2/sites-available',

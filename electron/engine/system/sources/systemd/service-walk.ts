@@ -20,6 +20,8 @@ import { stemOf, type Unit } from './units.ts';
 export interface Selection {
   all: readonly Unit[];
   selected: readonly Unit[];
+  /** They belong to the system even while they are disabled, as they are after a rebuild. */
+  paused: readonly string[];
   include: readonly string[];
   excluded: readonly string[];
 }
@@ -53,9 +55,9 @@ export class ServiceWalk {
   }
 
   async run(facts: SnapshotHost): Promise<void> {
-    const { all, selected, include } = this.#selection;
+    const { all, selected, paused, include } = this.#selection;
     this.#listeners = parseListeners((await this.#host.ask('sockets')).stdout.toString());
-    await this.#add(selected);
+    await this.#add([...selected, ...all.filter(({ name }) => paused.includes(name))]);
     const included = include.map((path): Reference => ({
       path: posix.resolve('/', path),
       use: 'config',

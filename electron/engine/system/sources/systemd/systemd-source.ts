@@ -13,7 +13,7 @@ import { compareText, isInside } from '../host-files.ts';
 import { ProductionHost } from '../production-host.ts';
 import { findSecrets } from '../secrets.ts';
 import { searchData, textsOf } from '../text-files.ts';
-import { findCronJobs, readAccounts } from './accounts.ts';
+import { findCronJobs, parseOwners, readAccounts } from './accounts.ts';
 import { findPackages, listPackages } from './packages.ts';
 import { copyProgram, identifyProgram, type Program, type ProgramRequest } from './programs.ts';
 import type { Service } from './read-service.ts';
@@ -70,8 +70,9 @@ async function readServices(
       hint: 'Check the address.',
     });
   const excluded = Object.keys(settings.exclude ?? {}).flatMap((name) => [name, fullUnitName(name)]);
+  const paused = (settings.paused ?? []).map(fullUnitName);
   const selected = selectUnits(settings.systemd, listed.units, host.address);
-  const walk = new ServiceWalk(host, { all: listed.units, selected, excluded, include: settings.include ?? [] });
+  const walk = new ServiceWalk(host, { all: listed.units, selected, paused, excluded, include: settings.include ?? [] });
   await walk.run(facts);
   const services = walk.services.toSorted((a, b) => compareText(a.name, b.name));
   const names = services.map(({ name }) => name);
@@ -84,7 +85,8 @@ async function readServices(
   ]);
   const programs = identified.filter((one) => 'image' in one);
   const files = await walk.config.finish();
-  const owners = [...files, ...programs.flatMap((one) => one.owners)];
+  const ofData = await Promise.all(folders.map(({ name }) => host.ask('ids', [name])));
+  const owners = [...files, ...programs.flatMap((one) => one.owners), ...ofData.flatMap(({ stdout }) => parseOwners(stdout.toString()))];
   const users = services.flatMap(({ user, role, settings: own }) =>
     user === '' || role === 'database' || own.text('DynamicUser') === 'yes' ? [] : [user],
   );

@@ -1,0 +1,126 @@
+// @needs hosts, postgres, mariadb
+// @long
+/** Rehearses and rebuilds services of real systemd hosts. */
+import { hash } from 'node:crypto';
+import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { stringify } from 'yaml';
+import { z } from 'zod';
+import { RunDocument } from '../../electron/contract/run.ts';
+import type { Snapshot } from '../../electron/contract/snapshot.ts';
+import { SnapshotStore } from '../../electron/engine/system/snapshot/store.ts';
+import { type CommandFolder, commandFolder } from '../support/command-folder.ts';
+import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';
+import type { Host } from '../support/hosts/host.ts';
+import { BILLING, installBilling, takeBillingUid } from '../support/hosts/projects/billing.ts';
+import { installNotes, NOTES, NOTES_HOST } from '../support/hosts/projects/notes.ts';
+import { ATTACHMENT, openBrowser, tarOf } from '../support/hosts/projects/project.ts';
+import { filesWith } from '../support/secret-traces.ts';
+
+const UNLOCK = ['--vault-passphrase-env', 'PASSWORD'];
+const ANSWERS = { confirmations: { fence: {}, cutover: {} } };
+
+describe('a systemd service', { timeout: FIRST_START_MS }, () => {
+  let lab: HostLab;
+  let cli: CommandFolder;
+  let old: Host;
+  const at = (...names: string[]): string => join(cli.folder, ...names);
+  const backups = (): string[] => readdirSync(at('nas')).map((name) => `${name} ${hash('sha256', readFileSync(at('nas', name)))}`);
+  const unfinished = ({ steps }: RunDocument): string => JSON.stringify(steps.filter(({ state }) => state !== 'succeeded'));
+
+  async function carry(words: string[], answers: object = {}): Promise<RunDocument> {
+    const file = cli.write('answers.yaml', stringify({ ...ANSWERS, ...answers }));
+    const said = await cli.run(...words, '--operator', 'Kim', ...UNLOCK, '--answers', file, '--json');
+    expect(said.stdout, said.stderr).not.toBe('');
+    return z.object({ run: RunDocument }).parse(said.json()).run;
+  }
+  const recover = (system: string, { url }: Host, answers?: object): Promise<RunDocument> =>
+    carry(['recover', system, '--to', url, '--incident-start', 'now'], answers);
+
+  async function add(system: string, ...options: string[]): Promise<{ shown: string; snapshot: Snapshot }> {
+    const { stdout, stderr } = await cli.run('system', 'add', system, '--from', old.url, '--backups', 'nas', '--sign', '--yes', ...UNLOCK, ...options);
+    const shown = `${stdout}${stderr}`;
+    console.log(shown); //TMP
+    return { shown, snapshot: new SnapshotStore(cli.data).latest(system) ?? expect.fail(shown) };
+  }
+
+  beforeEach(async () => {
+    lab = await startHostLab();
+    cli = commandFolder({ ...lab.env, BLACKSTART_CREDENTIALS: 'vault', PASSWORD: 'a long passphrase of Kim' });
+    mkdirSync(at('nas'));
+    await cli.run('people', 'enroll', 'Kim', '--role', 'operator', '--passphrase-env', 'PASSWORD');
+  }, FIRST_START_MS);
+
+  afterEach(async () => {
+    await lab.close();
+    cli.remove();
+  });
+
+  it('is added, rehearsed, and rebuilt on a host where its uid is taken', async () => {
+    old = await lab.startHost({ systemd: true });
+    const billing = await installBilling(lab, old);
+    await billing.backUp(at('nas'));
+    expect((await add('billing', '--no-rehearse')).snapshot.gaps).toEqual([]);
+    await old.destroy();
+    const [mails, before] = [lab.mail.messages.length, backups()];
+
+    const rehearsal = await carry(['rehearse', 'billing-rebuild']);
+    expect(rehearsal.steps.find(({ id }) => id === 'health-check')?.state, unfinished(rehearsal)).toBe('succeeded');
+
+    const fresh = await lab.startHost({ systemd: true });
+    await takeBillingUid(fresh);
+    const run = await recover('billing', fresh);
+    expect(run.state, unfinished(run)).toBe('succeeded');
+    expect(await billing.logInAndOpenAttachment(fresh.address)).toBe(ATTACHMENT);
+    expect(await fresh.run(`find ${BILLING.state} ${BILLING.config} -user deploy -o -group deploy`)).toBe('');
+    expect(await fresh.run(`find ${BILLING.state} ! -user billing -o ! -group billing`)).toBe('');
+    const enabled = 'systemctl is-enabled billing.service billing-reminder.timer || true';
+    expect(await fresh.run(`systemctl start billing-reminder.timer; ${enabled}`)).toBe('enabled\ndisabled\n');
+
+    const again = await recover('billing', fresh, { confirmations: { ...ANSWERS.confirmations, overwrite: {} }, point_of_no_return: { overwrite: 'overwrite' } });
+    expect(again.state, unfinished(again)).toBe('succeeded');
+    expect(lab.mail.messages).toHaveLength(mails);
+    expect(backups()).toEqual(before);
+    for (const secret of [BILLING.databasePassword, BILLING.secretKey, BILLING.apiToken]) expect(filesWith(cli.data, secret)).toEqual([]);
+
+    await fresh.run(run.rebuild?.handover?.paused[0]?.release ?? 'false');
+    await vi.waitUntil(() => lab.mail.messages.length > mails, 20_000);
+  });
+
+  it('comes back with its folder, socket, credential, proxy and running binary', async () => {
+    old = await lab.startHost(NOTES_HOST);
+    await installNotes(lab, old);
+    await old.run('mariadb-dump notes', { outputFile: at('nas', 'notes-db-1.sql') });
+    const [uploads, index] = [`${NOTES.folder}/uploads`, '/var/lib/private/notes-index'];
+    await old.run(tarOf(uploads), { outputFile: at('nas', 'notes-uploads-1.tar.gz') });
+    await old.run(tarOf(index), { outputFile: at('nas', 'notes-index-1.tar.gz') });
+    const { snapshot, shown } = await add('notes', '--not-needed', 'master-key=It encrypts nothing', '--expect', 'Shopping list');
+    await old.destroy();
+    expect(snapshot.gaps).toEqual([]);
+    expect(snapshot.data.map(({ name }) => name)).toEqual(['notes', uploads, index]);
+    expect(snapshot.images.flatMap(({ names }) => names)).toEqual([NOTES.folder, '/usr/local/bin/notes-index']);
+    expect(snapshot.certificates).toMatchObject([{ key_matches: true }]);
+    for (const secret of [NOTES.sessionKey, NOTES.databasePassword, NOTES.credential]) expect(filesWith(cli.data, secret)).toEqual([]);
+
+    expect(shown).toMatch(existsSync('/usr/sbin/nginx') ? /Notes: Ready/u : /install .*nginx[^]*Notes: Not rehearsed/u);
+
+    const fresh = await lab.startHost(NOTES_HOST);
+    await fresh.run('dpkg --remove --force-depends nginx');
+    const refused = await recover('notes', fresh);
+    expect(refused.steps[0]?.reason).toContain('On the target, run: apt-get install nginx');
+    expect(await fresh.run('ls /opt; getent passwd notes || true')).toBe('');
+    await cli.run('abort', refused.id, '--reason', 'A test', '--by', 'Kim');
+    await fresh.destroy();
+
+    // The two accounts exist, each with the other's id.
+    const other = await lab.startHost(NOTES_HOST);
+    await other.run('useradd --uid 1501 --user-group notes; useradd --uid 1500 --gid notes scanner');
+    const run = await recover('notes', other);
+    expect(run.state, unfinished(run)).toBe('succeeded');
+    expect(await openBrowser(lab, NOTES.hostName, other.address)('/')).toBe(`Notes\nShopping list\n${ATTACHMENT}`);
+    expect(await other.run(`cd ${NOTES.folder}; stat -c %U:%G .env uploads/*; ls /etc/nginx/sites-enabled; cat /var/lib/notes-index/state`)).toBe(
+      'root:notes\nnotes:notes\nscanner:www-data\nnotes\nindexed\n',
+    );
+  });
+});
