@@ -69,9 +69,12 @@ export async function* copyProgram(
   const now = await ProductionHost.use(access, subject, signal, (host) =>
     identifyProgram(host, request, image.platform),
   );
-  if (!('image' in now) || now.image.id !== image.id)
-    throw new EngineError('bad', `The program ${request.path} changed while it was copied.`, {
-      hint: 'Try again after the deployment. If the service writes there, list that folder in ReadWritePaths in its unit.',
-    });
+  if (!('image' in now) || now.image.id !== image.id) throw programChanged(request.path);
   if (last !== undefined) yield last;
+}
+
+export function programChanged(path: string): EngineError {
+  return new EngineError('bad', `The program ${path} changed while the snapshot was taken.`, {
+    hint: 'Try again after the deployment. If the service writes there, list that folder in ReadWritePaths in its unit.',
+  });
 }

@@ -15,7 +15,7 @@ import { findSecrets } from '../secrets.ts';
 import { searchData, textsOf } from '../text-files.ts';
 import { findCronJobs, parseOwners, readAccounts } from './accounts.ts';
 import { findPackages, listPackages } from './packages.ts';
-import { copyProgram, identifyProgram, type Program, type ProgramRequest } from './programs.ts';
+import { copyProgram, identifyProgram, type Program, programChanged, type ProgramRequest } from './programs.ts';
 import type { Service } from './read-service.ts';
 import { credentialsOf, environmentFilesOf, pathsIn, valuesOf } from './references.ts';
 import { extensionFilesOf, findExternalDatabases, readServer } from './servers.ts';
@@ -29,16 +29,21 @@ type Settings = Extract<SnapshotSettings, { systemd: string[] }>;
 export function systemdSource(access: HostAccess, settings: Settings, measures: boolean): SnapshotSource {
   const subject = { units: settings.systemd };
   const programs = new Map<string, Program>();
+  async function read(signal: AbortSignal): Promise<Reading> {
+    const found = await ProductionHost.use(access, subject, signal, (host) => readServices(host, settings, measures));
+    for (const program of found.programs) programs.set(program.image.id, program);
+    return found.reading;
+  }
   return {
-    async read(signal) {
-      const found = await ProductionHost.use(access, subject, signal, (host) => readServices(host, settings, measures));
-      for (const program of found.programs) programs.set(program.image.id, program);
-      return found.reading;
-    },
-    fetchImages([image], signal) {
-      const program = programs.get(image?.id ?? '');
-      if (program === undefined) throw new Error('a program was requested before this source had read it');
-      return copyProgram(access, subject, program, signal);
+    read,
+    async *fetchImages(images, signal) {
+      for (const { id, names } of images) {
+        // Only a reading shows which of the files in a program's folder are settings or data.
+        if (!programs.has(id)) await read(signal);
+        const program = programs.get(id);
+        if (program === undefined) throw programChanged(names.join(', '));
+        yield* copyProgram(access, subject, program, signal);
+      }
     },
   };
 }
