@@ -5,10 +5,10 @@ import { hash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { stringify } from 'yaml';
+import { parseDocument, stringify } from 'yaml';
 import { z } from 'zod';
 import { RunDocument } from '../../electron/contract/run.ts';
-import type { Snapshot } from '../../electron/contract/snapshot.ts';
+import { RefreshResult, type Snapshot } from '../../electron/contract/snapshot.ts';
 import { SnapshotStore } from '../../electron/engine/system/snapshot/store.ts';
 import { type CommandFolder, commandFolder } from '../support/command-folder.ts';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';
@@ -19,6 +19,7 @@ import { ATTACHMENT, openBrowser, tarOf } from '../support/hosts/projects/projec
 import { filesWith } from '../support/secret-traces.ts';
 
 const UNLOCK = ['--vault-passphrase-env', 'PASSWORD'];
+const DRIFTED = ['--proceed-not-ready', 'Production changed after the snapshot'];
 const ANSWERS = { confirmations: { fence: {}, cutover: {} } };
 
 describe('a systemd service', { timeout: FIRST_START_MS }, () => {
@@ -35,14 +36,30 @@ describe('a systemd service', { timeout: FIRST_START_MS }, () => {
     expect(said.stdout, said.stderr).not.toBe('');
     return z.object({ run: RunDocument }).parse(said.json()).run;
   }
-  const recover = (system: string, { url }: Host, answers?: object): Promise<RunDocument> =>
-    carry(['recover', system, '--to', url, '--incident-start', 'now'], answers);
+  const recover = (system: string, { url }: Host, answers?: object, ...more: string[]): Promise<RunDocument> =>
+    carry(['recover', system, '--to', url, '--incident-start', 'now', ...more], answers);
 
   async function add(system: string, ...options: string[]): Promise<{ shown: string; snapshot: Snapshot }> {
     const { stdout, stderr } = await cli.run('system', 'add', system, '--from', old.url, '--backups', 'nas', '--sign', '--yes', ...UNLOCK, ...options);
     const shown = `${stdout}${stderr}`;
-    console.log(shown); //TMP
     return { shown, snapshot: new SnapshotStore(cli.data).latest(system) ?? expect.fail(shown) };
+  }
+
+  async function useReadOnlyKey(system: string): Promise<void> {
+    const access = z
+      .object({ script: z.string(), script_path: z.string(), authorized_keys: z.string(), identity: z.string() })
+      .parse((await cli.run('system', 'access', system, '--json')).json());
+    await old.write(access.script_path, access.script, '755');
+    await old.write('/root/.ssh/authorized_keys', `${access.authorized_keys}\n`, '600');
+    const file = parseDocument(readFileSync(at(`${system}.system.yaml`), 'utf8'));
+    file.setIn(['snapshot', 'identity'], access.identity);
+    cli.write(`${system}.system.yaml`, file.toString());
+    await cli.run('runbook', 'add', `${system}-rebuild.runbook.md`, '--link', '--sign', ...UNLOCK);
+  }
+
+  async function refresh(system: string): Promise<RefreshResult> {
+    const said = await cli.run('system', 'refresh', system, '--check', '--json');
+    return z.object({ systems: z.tuple([RefreshResult]) }).parse(said.json()).systems[0];
   }
 
   beforeEach(async () => {
@@ -61,7 +78,7 @@ describe('a systemd service', { timeout: FIRST_START_MS }, () => {
     old = await lab.startHost({ systemd: true });
     const billing = await installBilling(lab, old);
     await billing.backUp(at('nas'));
-    expect((await add('billing', '--no-rehearse')).snapshot.gaps).toEqual([]);
+    expect((await add('billing')).shown).toContain('Billing: Ready');
     await old.destroy();
     const [mails, before] = [lab.mail.messages.length, backups()];
 
@@ -96,6 +113,10 @@ describe('a systemd service', { timeout: FIRST_START_MS }, () => {
     await old.run(tarOf(uploads), { outputFile: at('nas', 'notes-uploads-1.tar.gz') });
     await old.run(tarOf(index), { outputFile: at('nas', 'notes-index-1.tar.gz') });
     const { snapshot, shown } = await add('notes', '--not-needed', 'master-key=It encrypts nothing', '--expect', 'Shopping list');
+    await useReadOnlyKey('notes');
+    expect(await refresh('notes')).toMatchObject({ outcome: 'unchanged' });
+    await old.run(`echo Pages >${NOTES.folder}/templates/title.txt; echo DEBUG=1 >>${NOTES.folder}/.env`);
+    expect((await refresh('notes')).changes.map(({ what, name }) => `${what} ${name}`)).toEqual(['image notes.service', `file ${NOTES.folder}/.env`]);
     await old.destroy();
     expect(snapshot.gaps).toEqual([]);
     expect(snapshot.data.map(({ name }) => name)).toEqual(['notes', uploads, index]);
@@ -103,11 +124,11 @@ describe('a systemd service', { timeout: FIRST_START_MS }, () => {
     expect(snapshot.certificates).toMatchObject([{ key_matches: true }]);
     for (const secret of [NOTES.sessionKey, NOTES.databasePassword, NOTES.credential]) expect(filesWith(cli.data, secret)).toEqual([]);
 
-    expect(shown).toMatch(existsSync('/usr/sbin/nginx') ? /Notes: Ready/u : /install .*nginx[^]*Notes: Not rehearsed/u);
+    expect(shown).toMatch(existsSync('/usr/sbin/nginx') ? /full rehearsal on/u : /requires: .* install .*nginx[^]*data restore only/u);
 
     const fresh = await lab.startHost(NOTES_HOST);
     await fresh.run('dpkg --remove --force-depends nginx');
-    const refused = await recover('notes', fresh);
+    const refused = await recover('notes', fresh, {}, ...DRIFTED);
     expect(refused.steps[0]?.reason).toContain('On the target, run: apt-get install nginx');
     expect(await fresh.run('ls /opt; getent passwd notes || true')).toBe('');
     await cli.run('abort', refused.id, '--reason', 'A test', '--by', 'Kim');
@@ -116,7 +137,7 @@ describe('a systemd service', { timeout: FIRST_START_MS }, () => {
     // The two accounts exist, each with the other's id.
     const other = await lab.startHost(NOTES_HOST);
     await other.run('useradd --uid 1501 --user-group notes; useradd --uid 1500 --gid notes scanner');
-    const run = await recover('notes', other);
+    const run = await recover('notes', other, {}, ...DRIFTED);
     expect(run.state, unfinished(run)).toBe('succeeded');
     expect(await openBrowser(lab, NOTES.hostName, other.address)('/')).toBe(`Notes\nShopping list\n${ATTACHMENT}`);
     expect(await other.run(`cd ${NOTES.folder}; stat -c %U:%G .env uploads/*; ls /etc/nginx/sites-enabled; cat /var/lib/notes-index/state`)).toBe(

@@ -58,6 +58,8 @@ async function rehearse(
   const { steps, server_isolated } = runs.view(live.id);
   if (!isFinalRunStatus(state)) await runWithAnswers(await runs.resume(live.id, { pace: 'auto', abort }), {}, options);
   const failed = steps.find((step) => step.state === 'failed');
+  const first = live.runState.order.find(({ plan }) => plan.block.at?.verb === 'check-target')?.plan.block;
+  const lacking = first?.proven_by === undefined ? null : `Only the data was restored. A full rehearsal requires: ${first.proven_by}`;
   const missing = steps.flatMap((step) => step.missing);
   const reason =
     missing.length > 0
@@ -71,7 +73,7 @@ async function rehearse(
     },
     untried:
       state === 'succeeded'
-        ? null
+        ? lacking
         : `The rehearsal stopped${failed === undefined ? '' : ` at "${failed.title}"`}. ${reason}`,
     worked: new Map(
       steps
