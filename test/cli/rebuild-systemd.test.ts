@@ -27,8 +27,10 @@ describe('a systemd service', { timeout: FIRST_START_MS }, () => {
   let cli: CommandFolder;
   let old: Host;
   const at = (...names: string[]): string => join(cli.folder, ...names);
-  const backups = (): string[] => readdirSync(at('nas')).map((name) => `${name} ${hash('sha256', readFileSync(at('nas', name)))}`);
-  const unfinished = ({ steps }: RunDocument): string => JSON.stringify(steps.filter(({ state }) => state !== 'succeeded'));
+  const backups = (): string[] =>
+    readdirSync(at('nas')).map((name) => `${name} ${hash('sha256', readFileSync(at('nas', name)))}`);
+  const unfinished = ({ steps }: RunDocument): string =>
+    JSON.stringify(steps.filter(({ state }) => state !== 'succeeded'));
 
   async function carry(words: string[], answers: object = {}): Promise<RunDocument> {
     const file = cli.write('answers.yaml', stringify({ ...ANSWERS, ...answers }));
@@ -40,7 +42,19 @@ describe('a systemd service', { timeout: FIRST_START_MS }, () => {
     carry(['recover', system, '--to', url, '--incident-start', 'now', ...more], answers);
 
   async function add(system: string, ...options: string[]): Promise<{ shown: string; snapshot: Snapshot }> {
-    const { stdout, stderr } = await cli.run('system', 'add', system, '--from', old.url, '--backups', 'nas', '--sign', '--yes', ...UNLOCK, ...options);
+    const { stdout, stderr } = await cli.run(
+      'system',
+      'add',
+      system,
+      '--from',
+      old.url,
+      '--backups',
+      'nas',
+      '--sign',
+      '--yes',
+      ...UNLOCK,
+      ...options,
+    );
     const shown = `${stdout}${stderr}`;
     return { shown, snapshot: new SnapshotStore(cli.data).latest(system) ?? expect.fail(shown) };
   }
@@ -95,11 +109,15 @@ describe('a systemd service', { timeout: FIRST_START_MS }, () => {
     const enabled = 'systemctl is-enabled billing.service billing-reminder.timer || true';
     expect(await fresh.run(`systemctl start billing-reminder.timer; ${enabled}`)).toBe('enabled\ndisabled\n');
 
-    const again = await recover('billing', fresh, { confirmations: { ...ANSWERS.confirmations, overwrite: {} }, point_of_no_return: { overwrite: 'overwrite' } });
+    const again = await recover('billing', fresh, {
+      confirmations: { ...ANSWERS.confirmations, overwrite: {} },
+      point_of_no_return: { overwrite: 'overwrite' },
+    });
     expect(again.state, unfinished(again)).toBe('succeeded');
     expect(lab.mail.messages).toHaveLength(mails);
     expect(backups()).toEqual(before);
-    for (const secret of [BILLING.databasePassword, BILLING.secretKey, BILLING.apiToken]) expect(filesWith(cli.data, secret)).toEqual([]);
+    for (const secret of [BILLING.databasePassword, BILLING.secretKey, BILLING.apiToken])
+      expect(filesWith(cli.data, secret)).toEqual([]);
 
     await fresh.run(run.rebuild?.handover?.paused[0]?.release ?? 'false');
     await vi.waitUntil(() => lab.mail.messages.length > mails, 20_000);
@@ -112,19 +130,31 @@ describe('a systemd service', { timeout: FIRST_START_MS }, () => {
     const [uploads, index] = [`${NOTES.folder}/uploads`, '/var/lib/private/notes-index'];
     await old.run(tarOf(uploads), { outputFile: at('nas', 'notes-uploads-1.tar.gz') });
     await old.run(tarOf(index), { outputFile: at('nas', 'notes-index-1.tar.gz') });
-    const { snapshot, shown } = await add('notes', '--not-needed', 'master-key=It encrypts nothing', '--expect', 'Shopping list');
+    const { snapshot, shown } = await add(
+      'notes',
+      '--not-needed',
+      'master-key=It encrypts nothing',
+      '--expect',
+      'Shopping list',
+    );
     await useReadOnlyKey('notes');
     expect(await refresh('notes')).toMatchObject({ outcome: 'unchanged' });
     await old.run(`echo Pages >${NOTES.folder}/templates/title.txt; echo DEBUG=1 >>${NOTES.folder}/.env`);
-    expect((await refresh('notes')).changes.map(({ what, name }) => `${what} ${name}`)).toEqual(['image notes.service', `file ${NOTES.folder}/.env`]);
+    expect((await refresh('notes')).changes.map(({ what, name }) => `${what} ${name}`)).toEqual([
+      'image notes.service',
+      `file ${NOTES.folder}/.env`,
+    ]);
     await old.destroy();
     expect(snapshot.gaps).toEqual([]);
     expect(snapshot.data.map(({ name }) => name)).toEqual(['notes', uploads, index]);
     expect(snapshot.images.flatMap(({ names }) => names)).toEqual([NOTES.folder, '/usr/local/bin/notes-index']);
     expect(snapshot.certificates).toMatchObject([{ key_matches: true }]);
-    for (const secret of [NOTES.sessionKey, NOTES.databasePassword, NOTES.credential]) expect(filesWith(cli.data, secret)).toEqual([]);
+    for (const secret of [NOTES.sessionKey, NOTES.databasePassword, NOTES.credential])
+      expect(filesWith(cli.data, secret)).toEqual([]);
 
-    expect(shown).toMatch(existsSync('/usr/sbin/nginx') ? /full rehearsal on/u : /requires: .* install .*nginx[^]*data restore only/u);
+    expect(shown).toMatch(
+      existsSync('/usr/sbin/nginx') ? /full rehearsal on/u : /requires: .* install .*nginx[^]*data restore only/u,
+    );
 
     const fresh = await lab.startHost(NOTES_HOST);
     await fresh.run('dpkg --remove --force-depends nginx');
@@ -140,8 +170,10 @@ describe('a systemd service', { timeout: FIRST_START_MS }, () => {
     const run = await recover('notes', other, {}, ...DRIFTED);
     expect(run.state, unfinished(run)).toBe('succeeded');
     expect(await openBrowser(lab, NOTES.hostName, other.address)('/')).toBe(`Notes\nShopping list\n${ATTACHMENT}`);
-    expect(await other.run(`cd ${NOTES.folder}; stat -c %U:%G .env uploads/*; ls /etc/nginx/sites-enabled; cat /var/lib/notes-index/state`)).toBe(
-      'root:notes\nnotes:notes\nscanner:www-data\nnotes\nindexed\n',
-    );
+    expect(
+      await other.run(
+        `cd ${NOTES.folder}; stat -c %U:%G .env uploads/*; ls /etc/nginx/sites-enabled; cat /var/lib/notes-index/state`,
+      ),
+    ).toBe('root:notes\nnotes:notes\nscanner:www-data\nnotes\nindexed\n');
   });
 });

@@ -59,7 +59,8 @@ async function rehearse(
   if (!isFinalRunStatus(state)) await runWithAnswers(await runs.resume(live.id, { pace: 'auto', abort }), {}, options);
   const failed = steps.find((step) => step.state === 'failed');
   const first = live.runState.order.find(({ plan }) => plan.block.at?.verb === 'check-target')?.plan.block;
-  const lacking = first?.proven_by === undefined ? null : `Only the data was restored. A full rehearsal requires: ${first.proven_by}`;
+  const lacking =
+    first?.proven_by === undefined ? null : `Only the data was restored. A full rehearsal requires: ${first.proven_by}`;
   const missing = steps.flatMap((step) => step.missing);
   const reason =
     missing.length > 0

@@ -104,7 +104,10 @@ export async function installStandIns(
     (await inside(`set -- ${args.map(quote).join(' ')}\n${script}`)).stdout;
   const hasPostgres = servers.some(({ engine }) => engine === 'postgres');
   // The package around a server's core only adds the unit and the data directory.
-  const hasCore = (name: string): boolean => runtime.packages.some((one) => one.name === name.replace(/^(mariadb|mysql)-server/u, '$&-core') && one.name !== name);
+  const hasCore = (name: string): boolean =>
+    runtime.packages.some(
+      (one) => one.name === name.replace(/^(mariadb|mysql)-server/u, '$&-core') && one.name !== name,
+    );
   const wanted = runtime.packages.filter(({ name }) => !(hasPostgres && POSTGRES_PACKAGE.test(name)) && !hasCore(name));
   const names = wanted.map(({ name }) => name).filter(isPackageName);
   const rows = (await run(`${packageQuery(names)}\n${FOLDERS}`, names)).split('\n').map((line) => line.split(' '));

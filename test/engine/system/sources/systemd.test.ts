@@ -6,14 +6,22 @@ import { classifyPath } from '../../../../electron/engine/system/sources/systemd
 import { proposeServices } from '../../../../electron/engine/system/sources/systemd/discover-services.ts';
 import { listPackages } from '../../../../electron/engine/system/sources/systemd/packages.ts';
 import { findSites } from '../../../../electron/engine/system/sources/systemd/proxies.ts';
-import { parseDirectives, parseEnvironmentFile, type Service } from '../../../../electron/engine/system/sources/systemd/read-service.ts';
+import {
+  parseDirectives,
+  parseEnvironmentFile,
+  type Service,
+} from '../../../../electron/engine/system/sources/systemd/read-service.ts';
 import { pathsIn, type Use } from '../../../../electron/engine/system/sources/systemd/references.ts';
 import { parseListen, parseListeners } from '../../../../electron/engine/system/sources/systemd/sockets.ts';
 import { gapsOfUnit } from '../../../../electron/engine/system/sources/systemd/unit-gaps.ts';
 import { parseUnits, Properties, type Unit } from '../../../../electron/engine/system/sources/systemd/units.ts';
 
-const fixture = (name: string): string => readFileSync(new URL(`../../../fixtures/systemd/${name}`, import.meta.url), 'utf8');
-const UNITS: Unit[] = parseUnits(fixture('units.txt')).map((unit) => ({ ...unit, package: unit.file.startsWith('/lib/') ? 'some' : null }));
+const fixture = (name: string): string =>
+  readFileSync(new URL(`../../../fixtures/systemd/${name}`, import.meta.url), 'utf8');
+const UNITS: Unit[] = parseUnits(fixture('units.txt')).map((unit) => ({
+  ...unit,
+  package: unit.file.startsWith('/lib/') ? 'some' : null,
+}));
 const BILLING = UNITS.find(({ name }) => name === 'billing.service') ?? expect.fail();
 
 describe('discovery of services', () => {
@@ -28,7 +36,11 @@ describe('discovery of services', () => {
   });
 
   it('pauses a worker, and keeps services apart that only share www-data', () => {
-    const units = ['wiki-worker', 'wiki', 'blog'].map((name) => ({ ...BILLING, name: `${name}.service`, user: 'www-data' }));
+    const units = ['wiki-worker', 'wiki', 'blog'].map((name) => ({
+      ...BILLING,
+      name: `${name}.service`,
+      user: 'www-data',
+    }));
     expect(proposeServices(units).map(({ settings }) => settings)).toEqual([
       { systemd: ['wiki.service'], paused: ['wiki-worker.service'], on: 'server' },
       { systemd: ['blog.service'], on: 'server' },
@@ -48,7 +60,8 @@ describe('what a service refers to', () => {
   });
 
   it('finds paths, but not in comments or URLs', () => {
-    const text = '# /old\nkey = "/etc/a/key.pem";\ninclude /etc/a/conf.d/*.conf;\nurl = https://example.com/b\ndb=sqlite:////srv/a/a.db';
+    const text =
+      '# /old\nkey = "/etc/a/key.pem";\ninclude /etc/a/conf.d/*.conf;\nurl = https://example.com/b\ndb=sqlite:////srv/a/a.db';
     expect(pathsIn(text)).toEqual(['/etc/a/key.pem', '/etc/a/conf.d', '/srv/a/a.db']);
   });
 
@@ -71,15 +84,28 @@ describe('what a service refers to', () => {
   });
 
   it('lists listening sockets, without those of UDP clients', () => {
-    const output = 'tcp 1 0100007F:1538\ntcp 2 00000000000000000000000001000000:01BB\nudp 3 00000000:C001\nunix 4 /run/a.sock';
-    expect([...parseListeners(output).values()]).toMatchObject([{ address: '127.0.0.1', port: 5432 }, { address: '::1', port: 443 }, '/run/a.sock']);
+    const output =
+      'tcp 1 0100007F:1538\ntcp 2 00000000000000000000000001000000:01BB\nudp 3 00000000:C001\nunix 4 /run/a.sock';
+    expect([...parseListeners(output).values()]).toMatchObject([
+      { address: '127.0.0.1', port: 5432 },
+      { address: '::1', port: 443 },
+      '/run/a.sock',
+    ]);
   });
 
   it.each([
-    ['nginx', 'conf.d/a.conf:upstream app { server localhost:8080; }\nsites-enabled/a:  proxy_pass http://app;', ['conf.d/a.conf', 'sites-enabled/a']],
+    [
+      'nginx',
+      'conf.d/a.conf:upstream app { server localhost:8080; }\nsites-enabled/a:  proxy_pass http://app;',
+      ['conf.d/a.conf', 'sites-enabled/a'],
+    ],
     ['apache2', 'sites-enabled/a.conf:  ProxyPass / http://192.0.2.1:8080/', ['sites-enabled/a.conf']],
     ['caddy', 'Caddyfile:  reverse_proxy :8080', ['Caddyfile']],
-    ['nginx', 'conf.d/a.conf:  # proxy_pass http://127.0.0.1:8080;\nconf.d/a.conf:  proxy_pass http://192.0.2.7:8080;', []],
+    [
+      'nginx',
+      'conf.d/a.conf:  # proxy_pass http://127.0.0.1:8080;\nconf.d/a.conf:  proxy_pass http://192.0.2.7:8080;',
+      [],
+    ],
   ])('finds the files of %s that forward to the service', (proxy, lines, own) => {
     const sites = findSites(lines.replace(/^/gmu, `/etc/${proxy}/`), parseListen('[::]:8080 (Stream)'), ['192.0.2.1']);
     expect(sites.own).toEqual(own.map((path) => `/etc/${proxy}/${path}`));
@@ -89,7 +115,9 @@ describe('what a service refers to', () => {
     const service: Service = {
       ...{ ...BILLING, role: 'application', isScheduled: false, settings: new Properties('NeedDaemonReload=no') },
       ...{ commands: [], writtenFiles: [], endpoints: [], gaps: [] },
-      directives: parseDirectives('[Service]\nLoadCredentialEncrypted=\\\n  key:/etc/key.cred\nRootImage=/a\nRootImage=\n'),
+      directives: parseDirectives(
+        '[Service]\nLoadCredentialEncrypted=\\\n  key:/etc/key.cred\nRootImage=/a\nRootImage=\n',
+      ),
       process: { program: '/bin/a', isReplaced: false, libraries: [], environment: { APP_KEY: 'made-up-old' } },
     };
     const gaps = gapsOfUnit(service, { APP_KEY: 'made-up-new' }, []);
@@ -100,7 +128,11 @@ describe('what a service refers to', () => {
 
 describe('packages', () => {
   it('requires what the services run, and only mentions what else was installed', () => {
-    const used = { programs: new Set(['bash', 'postgresql-15']), libraries: new Set(['libc6', 'libssl3']), optional: new Set(['perl']) };
+    const used = {
+      programs: new Set(['bash', 'postgresql-15']),
+      libraries: new Set(['libc6', 'libssl3']),
+      optional: new Set(['perl']),
+    };
     expect(listPackages(fixture('packages.txt'), used)).toMatchObject({
       packages: [{ name: 'postgresql-15', version: '15.18-0+deb12u1' }],
       other_packages: ['git'],

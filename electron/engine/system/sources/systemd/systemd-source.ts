@@ -77,7 +77,13 @@ async function readServices(
   const excluded = Object.keys(settings.exclude ?? {}).flatMap((name) => [name, fullUnitName(name)]);
   const paused = (settings.paused ?? []).map(fullUnitName);
   const selected = selectUnits(settings.systemd, listed.units, host.address);
-  const walk = new ServiceWalk(host, { all: listed.units, selected, paused, excluded, include: settings.include ?? [] });
+  const walk = new ServiceWalk(host, {
+    all: listed.units,
+    selected,
+    paused,
+    excluded,
+    include: settings.include ?? [],
+  });
   await walk.run(facts);
   const services = walk.services.toSorted((a, b) => compareText(a.name, b.name));
   const names = services.map(({ name }) => name);
@@ -91,7 +97,11 @@ async function readServices(
   const programs = identified.filter((one) => 'image' in one);
   const files = await walk.config.finish();
   const ofData = await Promise.all(folders.map(({ name }) => host.ask('ids', [name])));
-  const owners = [...files, ...programs.flatMap((one) => one.owners), ...ofData.flatMap(({ stdout }) => parseOwners(stdout.toString()))];
+  const owners = [
+    ...files,
+    ...programs.flatMap((one) => one.owners),
+    ...ofData.flatMap(({ stdout }) => parseOwners(stdout.toString())),
+  ];
   const users = services.flatMap(({ user, role, settings: own }) =>
     user === '' || role === 'database' || own.text('DynamicUser') === 'yes' ? [] : [user],
   );
