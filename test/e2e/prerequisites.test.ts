@@ -44,14 +44,27 @@ beforeAll(async () => {
   const exclude = { 'folder:/var/backups/shop': 'It only has a log' };
   const settings = { compose: 'shop', on: 'server', paused: ['worker'], exclude };
   const folder = openDataFolder({
-    ...{ dataDir: cli.data, runbookDirs: [], clock: systemClock(), nodePath: process.execPath, launcher: BLACKSTART, env },
+    ...{
+      dataDir: cli.data,
+      runbookDirs: [],
+      clock: systemClock(),
+      nodePath: process.execPath,
+      launcher: BLACKSTART,
+      env,
+    },
   });
   const source = openSource(folder, { settings, definition: { places }, baseDir: cli.folder });
   await takeSnapshot(folder, { system: 'shop', source, by: 'Kim', signal: AbortSignal.timeout(200_000) });
   await folder.close();
   const at = (name: string): string => join(cli.folder, 'nas', `shop-${name}-*`);
   const fields = {
-    ...{ system: 'shop', places, snapshot: settings, master_key: { secret: 'APP_KEY' }, targets: { rto: '2h', rpo: '24h' } },
+    ...{
+      system: 'shop',
+      places,
+      snapshot: settings,
+      master_key: { secret: 'APP_KEY' },
+      targets: { rto: '2h', rpo: '24h' },
+    },
     backups: { database: { at: at('db'), rows: { orders: 1 } }, files: { at: at('files'), holds: ['invoice.txt'] } },
     works: { http: `https://${SHOP.hostName}/`, contains: SHOP.order, within: '60s' },
   };
@@ -61,7 +74,8 @@ beforeAll(async () => {
   ];
   const snapshot = new SnapshotCatalog(cli.data).latest('shop') ?? expect.fail('no snapshot');
   mkdirSync(join(cli.folder, 'shop'));
-  for (const [name, text] of Object.entries(rebuildFiles(snapshot, fields, restores))) cli.write(join('shop', name), text);
+  for (const [name, text] of Object.entries(rebuildFiles(snapshot, fields, restores)))
+    cli.write(join('shop', name), text);
   const added = await cli.run('runbook', 'add', 'shop', '--link', '--sign', '--by', 'Kim', ...VAULT);
   expect(added.status, added.stdout + added.stderr).toBe(0);
   await cli.run('examples', 'hide');
@@ -75,7 +89,9 @@ afterAll(async () => {
 it('the first nightly run rehearses the snapshot, which makes the system ready', LONG, async () => {
   const { status, stdout } = await cli.run('prove', '--all', '--older-every', '0', '--json', ...VAULT);
   const { backups, systems } = NightlyResult.parse(JSON.parse(stdout));
-  expect(systems, stdout).toMatchObject([{ verdict: 'ready', refresh: { outcome: 'unchanged' }, rehearsal: { outcome: 'pass' } }]);
+  expect(systems, stdout).toMatchObject([
+    { verdict: 'ready', refresh: { outcome: 'unchanged' }, rehearsal: { outcome: 'pass' } },
+  ]);
   expect(systems?.[0]?.prerequisites.keys.caution).toContain('snapshot_key');
   expect([status, backups.length, lab.mail.messages.length]).toEqual([0, 2, 1]);
   expect((await cli.run('status')).stdout).toMatch(/^Shop is ready[^]*, full rehearsal on this laptop \(RTO 2 h\)/u);
@@ -92,7 +108,8 @@ it('the window shows drift, refreshes the snapshot, and records what is not need
     await takePictures(opened, join(ROOT, 'screenshots', 'prerequisites'), name);
     await expectAccessible(page, name);
   };
-  const row = (label: string) => page.locator('.prerequisites > li').filter({ has: page.getByRole('heading', { name: label }) });
+  const row = (label: string) =>
+    page.locator('.prerequisites > li').filter({ has: page.getByRole('heading', { name: label }) });
   const choose = async (label: string, action: string): Promise<void> => {
     await row(label).getByRole('button').last().click();
     await page.getByRole('menuitem', { name: action }).click();

@@ -8,7 +8,7 @@ import { withoutRepeatedChecks } from './system-checks.ts';
 export function listChecksToRun(
   runbooks: readonly Runbook[],
   reportOf: (runbook: Runbook) => ReadinessReport,
-): { runbook: Runbook; id: string; kind: string; }[] {
+): { runbook: Runbook; id: string; kind: string }[] {
   const all = runbooks
     .toSorted((a, b) => Number(isRebuild(b)) - Number(isRebuild(a)))
     .flatMap((runbook) =>

@@ -27,7 +27,11 @@ export function prerequisiteOf({ kind, id }: { kind: string; id: string }): Prer
 }
 
 /** A restore in place inherits the snapshot checks, but only those of the rebuild count. */
-export function withoutRepeatedChecks(report: ReadinessReport, runbook: Runbook, all: readonly Runbook[]): ReadinessReport {
+export function withoutRepeatedChecks(
+  report: ReadinessReport,
+  runbook: Runbook,
+  all: readonly Runbook[],
+): ReadinessReport {
   if (isRebuild(runbook) || !all.some(isRebuild)) return report;
   return { ...report, checks: report.checks.filter(({ kind }) => kind !== 'snapshot') };
 }
