@@ -42,13 +42,15 @@ async function night(cli: CommandFolder) {
   return { status, metrics, result: NightlyResult.parse(JSON.parse(stdout)) };
 }
 
-function pageOf(cli: CommandFolder) {
+async function pageOf(cli: CommandFolder) {
   const folder = openFolder(cli);
   const reader = readSystems(folder.options);
   const [row] = readHome(reader, Date.now()).systems;
   reader.close();
   if (row === undefined) throw new Error('The system is missing.');
-  return viewSystem(folder, row);
+  const view = viewSystem(folder, row);
+  await folder.close();
+  return view;
 }
 
 it('a system without snapshots is "Data only" in the nightly result, which still succeeds', async () => {
@@ -92,7 +94,7 @@ secrets: { backup_key: { sources: [{ file: key.txt }] } }
     yaml,
     `\n### Open\n\n\`\`\`yaml step\n${step}\n\`\`\`\n\n\`\`\`yaml audience\n${audience}\n\`\`\`\n`,
   );
-  const { notify, places, row } = pageOf(cli);
+  const { notify, places, row } = await pageOf(cli);
   expect([notify, places.at(-1)?.title]).toEqual([['The boss'], 'the database till']);
   expect(row.prerequisites.keys.caution).toContain('secret backup_key');
 });
@@ -123,7 +125,7 @@ it('data without a backup is a nightly alarm until it is excluded, and old snaps
   expect(metrics).toContain('blackstart_system_prerequisite{system="till",prerequisite="backups",state="failed"} 1');
   expect(result.systems).toMatchObject([{ verdict: 'not-ready', refresh: { outcome: 'failed' }, problems: [] }]);
   // The key is locked, so its check is inconclusive. It must still be offered.
-  expect(pageOf(cli).checks.map(({ id }) => id)).toContain('snapshot-keys');
+  expect((await pageOf(cli)).checks.map(({ id }) => id)).toContain('snapshot-keys');
   expect(catalog.ids('till')).toEqual(ids.slice(-1));
 
   const folder = openFolder(cli);
@@ -135,5 +137,5 @@ it('data without a backup is a nightly alarm until it is excluded, and old snaps
   );
   await folder.close();
   expect((await night(cli)).result.systems?.[0]?.prerequisites.backups.state).not.toBe('failed');
-  expect(pageOf(cli)).toMatchObject({ no_master_key: 'None', snapshot: { data: [{ excluded: 'A cache' }] } });
+  expect(await pageOf(cli)).toMatchObject({ no_master_key: 'None', snapshot: { data: [{ excluded: 'A cache' }] } });
 });
