@@ -48,7 +48,7 @@ export function DataCard({ location, find, onStarted, ...form }: Props) {
             const select = isOpen ? DATA.select : DATA.change;
             return (
               <tr key={item.id} className={isOpen && isSearched ? 'uncovered' : undefined}>
-                <td className="med anywhere">{item.name}</td>
+                <td className="med data-name">{item.name}</td>
                 <td className="t2">{item.type}</td>
                 <td>
                   <Cover {...form} item={item} isSearched={isSearched} />

@@ -139,6 +139,6 @@ export const ADDED = {
   whySign: 'Read the files, then sign them. A live recovery warns about unsigned files.',
   signed: 'Signed',
   next: 'Next steps',
-  access: 'Refresh the snapshot every night with a read-only SSH key. This command prints how to set it up:',
+  access: 'Refresh the snapshot every night with a read-only SSH key. To create one, run:',
   shares: 'Snapshots cannot be opened without their key. This command prints key shares of it:',
 };
