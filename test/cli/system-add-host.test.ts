@@ -10,7 +10,7 @@ import { startHostLab } from '../support/hosts/host-lab.ts';
 import { installShop, SHOP } from '../support/hosts/projects/shop.ts';
 
 const PASSPHRASE = 'a long passphrase of Kim';
-const STATE = `docker ps -aq --no-trunc; docker images -q; find ${SHOP.folder} /var/lib/docker/volumes/shop_uploads -printf '%p %T@\\n'`;
+const STATE = `docker ps -aq --no-trunc; docker images -q | sort; find ${SHOP.folder} /var/lib/docker/volumes/shop_uploads -printf '%p %T@\\n'`;
 
 it('reaches Ready with six answers, and changes nothing in production', { timeout: 600_000 }, async () => {
   const lab = await startHostLab();

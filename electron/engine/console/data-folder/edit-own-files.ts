@@ -105,7 +105,9 @@ export class RunbookFileEditor {
   #write(): () => void {
     const changed = withRunbooksLast(this.#texts)
       .map(([file, text]) => [join(dirname(this.#original), file), text] as const)
-      .filter(([path, text]) => !existsSync(path) || readTextFile(path, { largest: SIZE_LIMITS.runbook }).text !== text);
+      .filter(
+        ([path, text]) => !existsSync(path) || readTextFile(path, { largest: SIZE_LIMITS.runbook }).text !== text,
+      );
     return withDiskErrors('saving the change', () => writeAllOrNone(changed));
   }
 }

@@ -121,8 +121,7 @@ function planSystem(
   });
   if (answers === undefined) for (const backup of backups) addWholeBackup(plan, backup);
   for (const part of parts)
-    for (const backup of backups.filter(({ asked }) => isPartOf(part, asked)))
-      addChosenPart(plan, backup, part, host);
+    for (const backup of backups.filter(({ asked }) => isPartOf(part, asked))) addChosenPart(plan, backup, part, host);
   if (existing === null) planRestoreInPlace(plan, systemTitleOf(request.name, system), answers, host);
   return { plan, backups };
 }

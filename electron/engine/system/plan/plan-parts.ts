@@ -113,12 +113,7 @@ function neverReplaces({ kind }: SystemPart, isWholeServer = false): string {
  * Adds a step that replaces the existing data at the target that the user chose.
  * @param on Name of the host target.
  */
-export function addChosenPart(
-  plan: SystemPlan,
-  backup: PlannedBackup,
-  part: ChosenPart,
-  on: string | undefined,
-): void {
+export function addChosenPart(plan: SystemPlan, backup: PlannedBackup, part: ChosenPart, on: string | undefined): void {
   const typed = placeOf(part, on);
   const wanted = nameOfPart(part, backup.name);
   const place = plan.share('places', wanted, Place.parse(fillNestedTemplates(typed, escapeTemplate)));
