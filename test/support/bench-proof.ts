@@ -27,27 +27,36 @@ export function runShell(cwd: string, line: string, words: readonly string[] = [
   });
 }
 
+export interface Measurement {
+  seconds: number;
+  megabytes: number;
+}
+
+/** Measures a restore test with a fresh data folder. */
+export function measureProof(folder: string, backup: string, expected: string): Promise<Measurement> {
+  const words = ['prove', join(folder, backup), '--data-dir', mkdtempSync(join(folder, 'data-'))];
+  return measureCommand(words, expected, { env: RESTIC });
+}
+
 /**
- * Measures the entire command with a fresh data folder. Memory covers only Blackstart's own process, and is only
- * measured on Linux.
+ * Measures the entire command. Memory covers only Blackstart's own process, and is only measured on Linux.
  * @param expected text that the output must contain
  */
-export async function measureProof(
-  folder: string,
-  backup: string,
+export async function measureCommand(
+  words: readonly string[],
   expected: string,
-): Promise<{ seconds: number; megabytes: number }> {
-  const words = ['prove', join(folder, backup), '--data-dir', mkdtempSync(join(folder, 'data-'))];
+  { cwd, env }: { cwd?: string; env: object },
+): Promise<Measurement> {
   const start = performance.now();
-  const child = spawn(LAUNCHER, words, { env: { ...process.env, ...RESTIC }, stdio: ['ignore', 'pipe', 'ignore'] });
+  const child = spawn(LAUNCHER, words, { cwd, env: { ...process.env, ...env }, stdio: ['ignore', 'pipe', 'pipe'] });
   let megabytes = 0;
   const watch = setInterval(() => {
     const most = /VmHWM:\s+(\d+)/u.exec(tryReadText(`/proc/${child.pid}/status`) ?? '')?.[1];
     if (most !== undefined) megabytes = Math.round((Number(most) * 1024) / 1e6);
   }, 50);
-  const [printed] = await Promise.all([text(child.stdout), once(child, 'close')]);
+  const [printed, errors] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
   clearInterval(watch);
-  if (child.exitCode !== 0 || !printed.includes(expected)) throw new Error(`The proof lacks "${expected}": ${printed}`);
+  if (child.exitCode !== 0 || !printed.includes(expected)) throw new Error(`The command failed or did not print "${expected}": ${printed}${errors}`);
   return { seconds: (performance.now() - start) / 1000, megabytes };
 }
 
@@ -57,7 +66,7 @@ export async function measureProof(
  */
 export async function timeAgainstBaseline(
   peer: { name: string; run(): void; tidy?(): void },
-  prove: () => Promise<{ seconds: number; megabytes: number }>,
+  prove: () => Promise<Measurement>,
 ): Promise<{ ratio: number; seconds: number }> {
   const rounds: { ratio: number; seconds: number }[] = [];
   for (let round = 0; round < ROUNDS; round += 1) {

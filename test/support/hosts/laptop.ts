@@ -9,12 +9,7 @@ import type { CommandResult } from '../../integration/command-line.ts';
 import { type CommandFolder, commandFolder } from '../command-folder.ts';
 import type { HostLab } from './host-lab.ts';
 import type { Host } from './host.ts';
-
-const PASSPHRASE = 'a long passphrase of Kim';
-export const OPERATOR_ENV = { BLACKSTART_CREDENTIALS: 'vault', PASSPHRASE };
-export const UNLOCK = ['--vault-passphrase-env', 'PASSPHRASE'];
-export const ENROLL = ['people', 'enroll', 'Kim', '--role', 'operator', '--passphrase-env', 'PASSPHRASE'];
-export const RECOVERY_ANSWERS = 'confirmations: { review: {}, fence: {}, cutover: {} }\n';
+import { ENROLL, OPERATOR_ENV, RECOVERY_ANSWERS, UNLOCK } from './operator.ts';
 
 export interface Laptop extends CommandFolder {
   /** The folder for backups. */
