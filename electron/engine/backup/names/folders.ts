@@ -5,8 +5,8 @@ const FOLDERS = {
   users: String.raw`uploads?|attachments?|filestore|media|documents|downloads|originals?|sends|lfs|wp-content`,
   /** Installed packages, sample files and test data. */
   programs: String.raw`node_modules|vendor|(?:site|dist)-packages|usr/(?:local/)?(?:share|lib\w*|src)|nix/store|pkg/mod|gems|\.git|\.terraform|mocks|migrations?|tests?|specs?|fixtures?|examples?|samples?|contrib|test[_-]?data|__\w+__`,
-  /** Caches, and browser and desktop application profiles. They are copied while in use, and rebuilt if lost. */
-  state: String.raw`\.?cache|caches|\.?trash[^/]*|\.mozilla|\.thunderbird|firefox|[^/]+\.default(?:-[\w-]+)?|google-chrome|chromium|BraveSoftware|User Data|AppData/(?:Local|LocalLow|Roaming)|Application Support|\.config/Code|\.vscode[\w-]*|\.pki|\.local/share/(?:tracker\w*|zeitgeist|gvfs-metadata)`,
+  /** Caches, search indexes and desktop application profiles. They are copied while in use, and rebuilt if lost. */
+  state: String.raw`\.?cache|caches|[^/]+\.bleve|\.?trash[^/]*|\.mozilla|\.thunderbird|firefox|[^/]+\.default(?:-[\w-]+)?|google-chrome|chromium|BraveSoftware|User Data|AppData/(?:Local|LocalLow|Roaming)|Application Support|\.config/Code|\.vscode[\w-]*|\.pki|\.local/share/(?:tracker\w*|zeitgeist|gvfs-metadata)`,
 } as const;
 
 export type FolderKind = keyof typeof FOLDERS;
