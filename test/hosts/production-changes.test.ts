@@ -1,6 +1,7 @@
 // @needs hosts, postgres
 // @long
 /** Changes production as people do. Each change must be caught before the outage, or survived. The tests run in order. */
+import { cpSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';
 import type { Host } from '../support/hosts/host.ts';
@@ -96,7 +97,8 @@ describe('a change in production', { timeout: 600_000 }, () => {
     await applyConfig();
     const other = laptopFor(lab, 'shop');
     onTestFinished(other.remove);
-    const given = ['--backups', laptop.nas, '--expect', 'Storm lantern', '--accept-unverified-text'];
+    cpSync(laptop.nas, other.nas, { recursive: true, preserveTimestamps: true });
+    const given = ['--expect', 'Storm lantern', '--accept-unverified-text'];
     const added = await other.add(old, ...given, '--no-rehearse');
     expect((await other.status()).prerequisites.images, added.stdout + added.stderr).toMatchObject({
       state: 'failed',
@@ -108,7 +110,7 @@ describe('a change in production', { timeout: 600_000 }, () => {
     await old.destroy();
     const [backups, mails] = [laptop.backupDigests(), lab.mail.messages.length];
     const empty = await lab.startHost({ engine: 'docker' });
-    const points = ['--param', `copy_of_database=${firstBackups.database}`, '--param', `copy_of_uploads=${firstBackups.files}`];
+    const points = ['--param', `copy_of_db=${firstBackups.database}`, '--param', `copy_of_files=${firstBackups.files}`];
     const run = await laptop.rebuildOn(empty, ...points);
     expect(run.state, troubleOf(run)).toBe('succeeded');
     expect(await shop.logInAndOpenAttachment(empty.address)).toBe(ATTACHMENT);

@@ -32,8 +32,11 @@ export function laptopFor(lab: HostLab, system: string): Laptop {
     z.object({ systems: z.tuple([SystemRow]) }).parse((await run('system', 'list', '--json')).json()).systems[0];
   return {
     ...{ ...cli, run, nas, status },
-    add: ({ url }, ...options) =>
-      run('system', 'add', system, '--from', url, '--backups', nas, '--yes', '--sign', '--by', 'Kim', ...options),
+    async add({ url }, ...options) {
+      const added = await run('system', 'add', system, '--from', url, '--backups', nas, '--yes', '--sign', '--by', 'Kim', ...options);
+      if (!added.stdout.includes('Stored snapshot')) throw new Error(added.stdout + added.stderr);
+      return added;
+    },
     async refreshAndCheck() {
       await run('system', 'refresh', system);
       await run('ready', `${system}-rebuild`);
