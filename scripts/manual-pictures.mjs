@@ -9,13 +9,13 @@ export const PICTURES = {
   prove: {
     shots: {
       'restore-test': 'came-back-dark',
-      'save-system': 'keep-dark',
       'test-report': 'page-dark',
       'nightly-schedule': 'nightly-dark',
     },
   },
   'long-pause': { folder: 'home', shots: { 'overdue-tests': 'long-pause-dark' } },
-  system: { isLong: true, shots: { home: 'systems-dark' } },
+  'add-system': { isLong: true, shots: { 'add-system': 'proposal-dark' } },
+  prerequisites: { isLong: true, shots: { home: 'home-dark' } },
   night: {
     shots: { 'start-recovery': 'start-dark', 'failed-step': 'failed-dark', 'incident-report': 'report-dark' },
   },
