@@ -28,7 +28,7 @@ it('adds a project from its server, and rehearses it', { timeout: 900_000 }, asy
   const { page } = opened;
   const button = (name: string) => page.getByRole('button', { name });
   const look = async (name: string): Promise<void> => {
-    await takePictures(opened, join(ROOT, 'screenshots'), `add-system-${name}`);
+    await takePictures(opened, join(ROOT, 'screenshots', 'add-system'), name);
     await expectAccessible(page, name);
   };
 
