@@ -10,7 +10,6 @@ export const RebuildVerb = z.enum([
   'load-images',
   'install',
   'start-database',
-  'create',
   'verify-data',
   'start',
   'health-check',

@@ -4,6 +4,7 @@
  */
 import type { Works } from '../../../contract/application.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
+import { isRebuild } from '../../../contract/step.ts';
 import type { SystemFile } from '../../../contract/system.ts';
 import { THIS_LAPTOP } from './resolved-targets.ts';
 
@@ -91,9 +92,10 @@ export function followHost(runbook: Pick<Runbook, 'system'>, before: Values, cha
 }
 
 /** @returns A warning if a server was replaced and the health check does not point to any current server. */
-export function describeHostMismatch(runbook: Pick<Runbook, 'system' | 'front'>, values: Values): string | null {
+export function describeHostMismatch(runbook: Pick<Runbook, 'system' | 'front' | 'steps'>, values: Values): string | null {
   const { works, places } = runbook.system?.definition ?? {};
-  if (works === undefined) return null;
+  // The health check of a rebuild connects to the new host, whatever its address says.
+  if (works === undefined || isRebuild(runbook)) return null;
   const text = fill(wordsOf(works).join(' '), values);
   const address = URL_IN_TEXT.exec(text)?.[0] ?? values[WORKS_ADDRESS];
   if (address === undefined) return null;

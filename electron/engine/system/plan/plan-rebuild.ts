@@ -95,23 +95,18 @@ function buildStages({ runtime, images }: Deployment, databases: Restore[], file
   const ofCompose = images.length > 0 ? [rebuild('Load the images', 'load-images')] : [];
   const rest = isCompose ? ofCompose : [rebuild('Create the accounts and install the programs', 'load-images')];
   const ids = (steps: readonly PlannedStep[]): string[] => steps.map(({ id }) => id);
-  const ready = hasDatabase ? 'start-database' : 'install';
   const start = hasDatabase
     ? [rebuild('Start only the database', 'start-database', { needs: ['install', ...ids(first)] })]
     : [];
-  const create = isCompose
-    ? [rebuild('Create the containers and volumes', 'create', { needs: [ready, ...ids(rest)] })]
-    : [];
   const onNewHost = (steps: Restore[], needs: string[] | undefined): PlannedStep[] =>
     steps.map((step, index) => ({ ...step, new_host: true, needs: index === 0 ? needs : undefined }));
-  const ends = [databases.at(-1), files.at(-1) ?? create[0]].flatMap((step) => step?.id ?? []);
+  const ends = ids([databases.at(-1), files.at(-1)].filter((step) => step !== undefined));
   const restore = [
     ...start,
     ...onNewHost(databases, undefined),
-    ...create,
-    ...onNewHost(files, isCompose ? undefined : ['install']),
+    ...onNewHost(files, ['install']),
     rebuild('Verify the data against the software', 'verify-data', {
-      needs: databases.length + files.length === 0 ? ['install', ...ends] : ends,
+      needs: [...(ends.length === 0 ? ['install'] : ends), ...(isCompose ? ids(rest) : [])],
     }),
   ];
   return [

@@ -42,7 +42,7 @@ describe('the planned runbooks', () => {
     expect(before('start')).toEqual(
       expect.arrayContaining(['restore-db', 'restore-uploads', 'restore-media', 'verify-data', 'load-images']),
     );
-    expect(before('restore-db')).not.toContain('load-images');
+    for (const id of ['restore-db', 'restore-uploads']) expect(before(id)).not.toContain('load-images');
   });
 
   it('have one target for each data item, which leads back to it', () => {

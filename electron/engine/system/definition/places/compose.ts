@@ -43,7 +43,8 @@ export function volume(place: PlaceOf<'volume'>, { parent }: PlaceSetting): Plac
   const prefix = project === null ? '' : `${project.project ?? defaultProjectName(project.compose)}_`;
   const name = place.name ?? `${prefix}${place.volume}`;
   const inVolume = [
-    `d=$(${engine} volume inspect --format '{{{{.Mountpoint}}' -- "$0") || exit`,
+    // A volume with a device is only mounted while a container uses it, so its mount point would hide the files.
+    `d=$(${engine} volume inspect --format '{{{{or (index .Options "device") .Mountpoint}}' -- "$0") || exit`,
     // Rootless Podman maps the owners of the files, so they are only right inside its user namespace.
     ...(engine === 'podman' ? ['[ "$(id -u)" = 0 ] || set -- podman unshare "$@"'] : []),
     'cd -- "${d:?}" && exec "$@"',

@@ -17,7 +17,6 @@ export const REBUILD_BUDGETS: Readonly<Record<RebuildVerb, string>> = {
   'load-images': '5m',
   install: '1m',
   'start-database': '2m',
-  create: '1m',
   'verify-data': '2m',
   start: '2m',
   'health-check': '5m',
@@ -82,8 +81,6 @@ function actionsOfVerb(verb: CommandVerb, site: RebuildSite, target: RebuildTarg
       return target.install();
     case 'start-database':
       return [...target.startDatabase(), ...databases.flatMap(({ wait, accounts }) => [wait, accounts])];
-    case 'create':
-      return target.create();
     case 'start':
       // A grant on a table only takes effect once the table has been restored.
       return [...databases.map(({ accounts }) => accounts), ...target.start()];

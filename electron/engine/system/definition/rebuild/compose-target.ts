@@ -8,12 +8,11 @@ import { forEachInput, type RebuildSite, type RebuildTarget, task, taskCaptures 
 
 type Engine = 'docker' | 'podman';
 
-/** The options and the lists of services are captured as quoted shell words. */
+/** The options are captured as quoted shell words. */
 const COMPOSE_CAPTURES = {
   compose_folder: 'string',
   compose_project: 'string',
   compose_options: 'string',
-  compose_services: 'string',
 } as const;
 
 /** In podman-compose, `--pull` takes no value. The override file sets the pull policy for both engines. */
@@ -22,11 +21,20 @@ export const upOptions = (engine: Engine): string =>
 
 const OF_PROJECT = '--filter "label=com.docker.compose.project=$1"';
 
+const createVolume = (engine: Engine): string[] => [
+  `if ${engine} volume inspect -- "$1" >/dev/null 2>&1; then exit 0; fi`,
+  `${engine} volume create $2 \${3:+--opt=type=none --opt=o=bind "--opt=device=$3"} -- "$1"`,
+  '[ -n "$4" ] && [ "$(id -u)" = 0 ] || exit 0',
+  `d=$(${engine} volume inspect --format '{{{{.Mountpoint}}' -- "$1")`,
+  'chown -- "$4" "$d"',
+  'chmod -- "$5" "$d"',
+];
+
 export function composeTarget(site: RebuildSite, engine: Engine): RebuildTarget {
   const { there } = site;
   const databases = site.databases.flatMap(({ parent }) => parent?.behaviour.fields['container'] ?? []);
-  const up = (title: string, how: string, services: string): StepAction => {
-    const line = `${composeProgram({ engine }).join(' ')} {{compose_options}} up ${how} ${upOptions(engine)} ${services}`;
+  const up = (title: string, services: string): StepAction => {
+    const line = `${composeProgram({ engine }).join(' ')} {{compose_options}} up --detach ${upOptions(engine)} ${services}`;
     return {
       title,
       run: there(script([`cd -- "$1" && ${line}`], '{{compose_folder}}')),
@@ -72,17 +80,22 @@ export function composeTarget(site: RebuildSite, engine: Engine): RebuildTarget 
       },
       ...installFiles(site),
       {
-        title: 'Create missing external networks and volumes',
+        title: 'Create missing external networks',
         run: there(
-          forEachInput(3, [`${engine} "$1" inspect -- "$2" >/dev/null 2>&1 || ${engine} "$1" create $3 -- "$2"`]),
+          forEachInput(2, [`${engine} network inspect -- "$1" >/dev/null 2>&1 || ${engine} network create $2 -- "$1"`]),
           true,
         ),
-        by_hand: 'The input is the kind, name and subnet options of each one in snapshot.json.',
-        ...task('compose-external'),
+        by_hand: 'The input is the name and subnet options of each one in snapshot.json.',
+        ...task('compose-networks'),
+      },
+      {
+        title: 'Create missing volumes',
+        run: there(forEachInput(5, createVolume(engine)), true),
+        by_hand: 'The input is the name, Compose labels, bound folder, UID:GID and mode of each external or restored volume.',
+        ...task('compose-volumes'),
       },
     ],
-    startDatabase: () => (databases.length === 0 ? [] : [up('Start the database', '--detach', asShellLine(databases))]),
-    create: () => [up('Create the containers and volumes', '--no-start --no-recreate', '{{compose_services}}')],
+    startDatabase: () => (databases.length === 0 ? [] : [up('Start the database', asShellLine(databases))]),
     start: () => [
       {
         title: 'Select the services to start',
@@ -90,7 +103,7 @@ export function composeTarget(site: RebuildSite, engine: Engine): RebuildTarget 
         ...task('compose-services'),
         ...taskCaptures({ compose_started: 'string' }),
       },
-      up('Start the services that are not paused', '--detach', '{{compose_started}}'),
+      up('Start the services that are not paused', '{{compose_started}}'),
       {
         title: 'Verify the running containers',
         run: there(

@@ -13,12 +13,10 @@ export interface RebuildTarget {
   /** Runs after the snapshot is selected, and captures what the later commands need from it. */
   describe(): StepAction[];
   loadImages(which: 'database' | 'others'): StepAction[];
-  /** Stops whatever runs of the system, then installs accounts, folders, configuration and secrets. */
+  /** Stops whatever runs of the system, then installs configuration and secrets, and creates what files are restored into. */
   install(): StepAction[];
   /** Only starts the servers. Waiting for them and creating their accounts is the same for all platforms. */
   startDatabase(): StepAction[];
-  /** Creates whatever else data is restored into, without starting anything. */
-  create(): StepAction[];
   /** Starts everything that is not paused. */
   start(): StepAction[];
 }

@@ -134,7 +134,6 @@ export function systemdTarget(site: RebuildSite): RebuildTarget {
         'the unit of each server, the path of postgresql.conf, and "enable" if it starts at boot',
       ),
     ],
-    create: () => [],
     start: () => [
       action(
         'Put back programs and settings that the backup of their folder lacks',

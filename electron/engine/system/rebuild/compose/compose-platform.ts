@@ -5,11 +5,12 @@ import { upOptions } from '../../definition/rebuild/compose-target.ts';
 import { archivingCapture } from '../../definition/rebuild/database-actions.ts';
 import { shellWord } from '../host-facts.ts';
 import type { RebuildPlatform } from '../platform.ts';
-import { nulSeparated, type RebuildTask, resultOf, type TaskContext } from '../task.ts';
+import { type RebuildTask, resultOf, type TaskContext } from '../task.ts';
 import { isStoredImage, loadImages, serviceImages, verifyImages } from './images.ts';
 import { inspectEngine, judgeEngine } from './inspect-engine.ts';
 import { oneShotServices, withOverrideFiles } from './override-files.ts';
 import { composeOptions, pausedServices, projectOf } from './project.ts';
+import { createNetworks, createVolumes } from './resources.ts';
 
 const describeProject: RebuildTask = async ({ snapshot: get }) => {
   const snapshot = get();
@@ -19,9 +20,6 @@ const describeProject: RebuildTask = async ({ snapshot: get }) => {
       compose_folder: folder,
       compose_project: project,
       compose_options: composeOptions(snapshot),
-      compose_services: serviceImages(snapshot)
-        .map(({ service }) => service)
-        .join(' '),
     },
   };
 };
@@ -53,21 +51,6 @@ const up: RebuildTask = async ({ args, open, run }) => {
   // An error message of Compose can quote a secret.
   await open();
   return resultOf(await run(undefined, UP_MS));
-};
-
-const createExternal: RebuildTask = async ({ snapshot, run, print }) => {
-  const { networks, volumes } = projectOf(snapshot());
-  const subnetOptions = (subnets: readonly string[]): string => {
-    const valid = subnets.filter((subnet) => /^[\da-f.:]+\/\d+$/iu.test(subnet));
-    const ipv6 = valid.some((subnet) => subnet.includes(':')) ? ['--ipv6'] : [];
-    return [...ipv6, ...valid.map((subnet) => `--subnet=${subnet}`)].join(' ');
-  };
-  const wanted = [
-    ...networks.filter((one) => one.is_external).map(({ name, subnets }) => ['network', name, subnetOptions(subnets)]),
-    ...volumes.filter((one) => one.is_external).map(({ name }) => ['volume', name, '']),
-  ];
-  for (const words of wanted) print(words.join(' ').trim());
-  return wanted.length === 0 ? {} : resultOf(await run(nulSeparated(wanted.flat())));
 };
 
 const verifyRunning: RebuildTask = async (context) => {
@@ -109,7 +92,8 @@ export const COMPOSE: RebuildPlatform = {
     'compose-project': describeProject,
     'compose-load': loadImages,
     'compose-loaded': verifyImages,
-    'compose-external': createExternal,
+    'compose-networks': createNetworks,
+    'compose-volumes': createVolumes,
     'compose-services': selectServices,
     'compose-up': up,
     'compose-running': verifyRunning,

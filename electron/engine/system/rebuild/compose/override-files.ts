@@ -8,6 +8,7 @@ import type { ConfigFile } from '../../snapshot/source.ts';
 import type { OpenedSnapshot, TaskContext } from '../task.ts';
 import { serviceImages } from './images.ts';
 import { hasPostgres, IMAGES_FILE, isGenerated, NO_ARCHIVING_FILE, projectOf } from './project.ts';
+import { deviceOf } from './resources.ts';
 
 const ComposeFile = z.object({
   version: z.unknown().optional(),
@@ -61,7 +62,12 @@ export function withOverrideFiles({ snapshot: get }: TaskContext, { files, value
       const command = withoutArchiving(values.workloads[id]?.command ?? []);
       return [id, command === null ? { pull_policy: 'never' } : { command }] as const;
     });
+  // The engine does not create the folder that a volume is bound to.
+  const devices = snapshot.data
+    .filter((item) => deviceOf(item) !== '')
+    .map((item): ConfigFile => ({ path: deviceOf(item), kind: 'folder', uid: 0, gid: 0, mode: 0o755, ...item.owner, content: Buffer.alloc(0) }));
   return [
+    ...devices,
     ...files.filter(({ path }) => !isGenerated(path)),
     generate(IMAGES_FILE, 'It pins the images that were loaded from the snapshot.', images),
     ...(hasPostgres(snapshot) ? [generate(NO_ARCHIVING_FILE, 'It keeps WAL archiving off.', commands)] : []),
