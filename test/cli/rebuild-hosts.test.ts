@@ -167,7 +167,9 @@ describe.each(['docker', 'podman'] as const)('a rebuild with %s', { timeout: 240
     const run = await carry(['resume', refused.id]);
     expect(run.state, JSON.stringify(run.steps.filter(({ state }) => state !== 'succeeded'))).toBe('succeeded');
     expect(stepOf(run, 'restore-db')?.attempts).toBe(2);
-    expect(await fresh.run(`${engine} volume ls --quiet --filter label=com.docker.compose.project`)).toContain('uploads');
+    expect(await fresh.run(`${engine} volume ls --quiet --filter label=com.docker.compose.project`)).toContain(
+      'uploads',
+    );
     expect(await shop.logInAndOpenAttachment(fresh.address)).toBe(ATTACHMENT);
     expect(await fresh.run(`stat -c '%u %a' /srv ${SHOP.folder}/.env; ls ${ARCHIVE}`)).toBe('7 751\n0 600\n');
     const inDatabase = `cd ${SHOP.folder}; ${composeCommand(fresh)} exec -T db psql -U shop -Atc`;

@@ -1,6 +1,8 @@
 import { chmodSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
+import { z } from 'zod';
+import { RunDocument } from '../../electron/contract/run.ts';
 import { sampleShop, sampleShopFiles } from '../engine/system/rebuild/sample-shop.ts';
 import { commandFolder, errorOf } from '../support/command-folder.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
@@ -47,4 +49,19 @@ it('counts a unit that a new server does not have as stopped', async () => {
     ...['--acknowledge-unsigned', 'A test', '--proceed-not-ready', 'A test'],
   );
   expect(status, stderr).toBe(0);
+});
+
+it('walks through a rebuild in a tabletop exercise', async () => {
+  const answers = cli.write('answers.yaml', '{}\n');
+  const said = await cli.run(
+    'tabletop',
+    'shop',
+    '--runbooks',
+    join(cli.folder, 'rebuilt'),
+    '--answers',
+    answers,
+    '--json',
+  );
+  const { steps } = z.object({ run: RunDocument }).parse(said.json()).run;
+  expect(steps.filter(({ state }) => state !== 'succeeded').map(({ id }) => id)).toEqual(['review', 'overwrite']);
 });

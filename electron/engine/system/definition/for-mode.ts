@@ -22,7 +22,8 @@ export function runbookForMode(read: Runbook, mode: Mode, given: readonly string
   });
   const { system, front } = runbook;
   if (system === undefined) return { ...runbook, steps: chosen };
-  const steps = isRehearsal ? chosen.map((step) => withoutOpenCondition(step, chosen)) : chosen;
+  const decided = mode === 'tabletop' && isHosted ? chosen.map(asOnEmptyHost) : chosen;
+  const steps = isRehearsal ? chosen.map((step) => withoutOpenCondition(step, chosen)) : decided;
   const used = namesUsedIn({ ...runbook, steps });
   const params = Object.entries(front.params ?? {}).flatMap(([name, param]) => {
     const declared = system.unasked[name];
@@ -39,6 +40,18 @@ export function runbookForMode(read: Runbook, mode: Mode, given: readonly string
     front: { ...front, params: Object.fromEntries(params), scratch: Object.fromEntries(scratch) },
     system: { ...system, pins: isRehearsal ? system.rehearsal.pins : system.pins },
   };
+}
+
+const TABLETOP_CONDITIONS: Readonly<Record<string, string>> = {
+  is_live: 'true',
+  snapshot_changed: 'false',
+  target_occupied: 'false',
+};
+
+/** A simulated check captures nothing, so a tabletop exercise walks through a live rebuild on an empty host. */
+function asOnEmptyHost<T extends Pick<Runbook['steps'][number], 'block'>>(step: T): T {
+  const when = TABLETOP_CONDITIONS[step.block.when ?? ''];
+  return when === undefined ? step : { ...step, block: { ...step.block, when } };
 }
 
 /**

@@ -92,7 +92,10 @@ export function followHost(runbook: Pick<Runbook, 'system'>, before: Values, cha
 }
 
 /** @returns A warning if a server was replaced and the health check does not point to any current server. */
-export function describeHostMismatch(runbook: Pick<Runbook, 'system' | 'front' | 'steps'>, values: Values): string | null {
+export function describeHostMismatch(
+  runbook: Pick<Runbook, 'system' | 'front' | 'steps'>,
+  values: Values,
+): string | null {
   const { works, places } = runbook.system?.definition ?? {};
   // The health check of a rebuild connects to the new host, whatever its address says.
   if (works === undefined || isRebuild(runbook)) return null;

@@ -91,7 +91,8 @@ export function composeTarget(site: RebuildSite, engine: Engine): RebuildTarget 
       {
         title: 'Create missing volumes',
         run: there(forEachInput(5, createVolume(engine)), true),
-        by_hand: 'The input is the name, Compose labels, bound folder, UID:GID and mode of each external or restored volume.',
+        by_hand:
+          'The input is the name, Compose labels, bound folder, UID:GID and mode of each external or restored volume.',
         ...task('compose-volumes'),
       },
     ],

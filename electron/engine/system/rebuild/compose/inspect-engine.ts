@@ -14,6 +14,7 @@ const INFO = {
 
 export function inspectEngine(snapshot: Snapshot): string[] {
   const { engine, project, folder, files, volumes } = projectOf(snapshot);
+  const compose = composeProgram({ engine }).join(' ');
   const ofProject = shellWord(`label=com.docker.compose.project=${project}`);
   return [
     `command -v ${engine} >/dev/null && echo installed`,
@@ -25,7 +26,8 @@ export function inspectEngine(snapshot: Snapshot): string[] {
         `  d=$(${engine} volume inspect --format '{{.Mountpoint}}' -- ${shellWord(name)}) && { f=$(ls -A -- "$d") && [ -z "$f" ] || echo volume ${index}; }`,
     ),
     'fi',
-    `echo "compose $(${composeProgram({ engine }).join(' ')} version --short | tail -n 1)"`,
+    // podman-compose 1.0.3, which Debian 12 has, does not know --short.
+    `echo "compose $(${compose} version --short | grep . || ${compose} version | grep -o '[0-9][0-9.]*' | head -n 1)"`,
     `disk project ${shellWord(folder)}`,
     `[ ! -e ${shellWord(files[0] ?? folder)} ] || echo configured`,
   ];

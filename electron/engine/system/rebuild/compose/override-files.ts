@@ -5,49 +5,60 @@ import { z } from 'zod';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 import type { ConfigFile } from '../../snapshot/source.ts';
+import { shellWord } from '../host-facts.ts';
 import type { OpenedSnapshot, TaskContext } from '../task.ts';
 import { serviceImages } from './images.ts';
 import { hasPostgres, IMAGES_FILE, isGenerated, NO_ARCHIVING_FILE, projectOf } from './project.ts';
 import { deviceOf } from './resources.ts';
 
-const ComposeFile = z.object({
-  version: z.unknown().optional(),
-  services: z.record(
-    z.string(),
-    z
-      .object({ depends_on: z.record(z.string(), z.object({ condition: z.string() })).catch({}) })
-      .catch({ depends_on: {} }),
-  ),
+const Service = z.object({
+  command: z.unknown().optional(),
+  depends_on: z.record(z.string(), z.object({ condition: z.string() })).catch({}),
 });
+const ComposeFile = z.object({ services: z.record(z.string(), Service.catch({ depends_on: {} })) });
+
+/** Returns what each of the project's files says about a service. */
+function definitionsOf(
+  snapshot: Snapshot,
+  files: OpenedSnapshot['files'],
+): (name: string) => z.infer<typeof Service>[] {
+  const parsed = projectOf(snapshot).files.flatMap((path) => {
+    const text = Buffer.from(files.find((file) => file.path === path)?.content ?? []).toString('utf8');
+    const yaml = attempt((): unknown => parse(text, { merge: true, logLevel: 'error' }));
+    return isGenerated(path) ? [] : (ComposeFile.safeParse(yaml).data ?? []);
+  });
+  return (name) => parsed.flatMap(({ services }) => (Object.hasOwn(services, name) ? (services[name] ?? []) : []));
+}
 
 /** Returns the services that others wait for to exit, such as one that fills a volume. */
 export function oneShotServices(snapshot: Snapshot, { files }: OpenedSnapshot, started: readonly string[]): string[] {
-  return projectOf(snapshot).files.flatMap((path) => {
-    const text = Buffer.from(files.find((file) => file.path === path)?.content ?? []).toString('utf8');
-    const { services = {} } =
-      ComposeFile.safeParse(attempt((): unknown => parse(text, { merge: true, logLevel: 'error' }))).data ?? {};
-    return started
-      .flatMap((name) => Object.entries(services[name]?.depends_on ?? {}))
-      .filter(([, { condition }]) => condition === 'service_completed_successfully')
-      .map(([name]) => name);
-  });
+  return started
+    .flatMap(definitionsOf(snapshot, files))
+    .flatMap(({ depends_on }) => Object.entries(depends_on))
+    .filter(([, { condition }]) => condition === 'service_completed_successfully')
+    .map(([name]) => name);
 }
 
 const ARCHIVING_OFF = ['-c', 'archive_mode=off'];
 
-/** Returns the server's command with archiving off, or null if it is not started directly. The last setting wins. */
-function withoutArchiving(command: readonly string[]): string[] | null {
-  const start = command.findIndex((word) => posix.basename(word) === 'postgres');
+/**
+ * Returns the server's command with archiving off, or null if it is not started directly. The last setting wins.
+ * @param mayBeAppended podman-compose 1.0.3 appends a list to the project's command, so it must only contain options.
+ */
+function withoutArchiving(command: readonly string[], mayBeAppended: boolean): string[] | null {
   // The official entrypoint starts postgres if the command only has options.
-  const own = start >= 0 ? command.slice(start) : command.slice(command[0]?.endsWith('entrypoint.sh') === true ? 1 : 0);
-  if (start < 0 && own[0]?.startsWith('-') !== true) return null;
+  const entrypoint = command.findIndex((word) => /entrypoint(?:\.sh)?$/u.test(word));
+  const [first = '', ...rest] = command.slice(entrypoint + 1);
+  const isNamed = posix.basename(first) === 'postgres';
+  if (!isNamed && !first.startsWith('-')) return null;
+  const own = isNamed && entrypoint >= 0 && mayBeAppended ? rest : [first, ...rest];
   const earlier = own.slice(-2).join(' ') === ARCHIVING_OFF.join(' ') ? own.slice(0, -2) : own;
   return [...earlier, ...ARCHIVING_OFF].map((word) => word.replaceAll('$', '$$$$'));
 }
 
 export function withOverrideFiles({ snapshot: get }: TaskContext, { files, values }: OpenedSnapshot): ConfigFile[] {
   const snapshot = get();
-  const { folder, files: paths } = projectOf(snapshot);
+  const { folder, files: paths, engine: program } = projectOf(snapshot);
   const { uid = 0, gid = 0 } = files.find(({ path }) => path === paths[0]) ?? {};
   const generate = (name: string, purpose: string, services: (readonly [string, object])[]): ConfigFile => {
     const text = `# Written by Blackstart during a rebuild. ${purpose}\n${stringify({ services: Object.fromEntries(services) }, { defaultStringType: 'QUOTE_DOUBLE' })}`;
@@ -59,13 +70,24 @@ export function withOverrideFiles({ snapshot: get }: TaskContext, { files, value
   const commands = snapshot.database_servers
     .filter(({ engine }) => engine === 'postgres')
     .map(({ id }) => {
-      const command = withoutArchiving(values.workloads[id]?.command ?? []);
+      const words = withoutArchiving(values.workloads[id]?.command ?? [], program === 'podman');
+      // podman-compose 1.0.3 also refuses to merge a list into a string.
+      const isString = definitionsOf(snapshot, files)(id).some((one) => typeof one.command === 'string');
+      const command = words !== null && isString ? words.map(shellWord).join(' ') : words;
       return [id, command === null ? { pull_policy: 'never' } : { command }] as const;
     });
   // The engine does not create the folder that a volume is bound to.
   const devices = snapshot.data
     .filter((item) => deviceOf(item) !== '')
-    .map((item): ConfigFile => ({ path: deviceOf(item), kind: 'folder', uid: 0, gid: 0, mode: 0o755, ...item.owner, content: Buffer.alloc(0) }));
+    .map((item): ConfigFile => ({
+      path: deviceOf(item),
+      kind: 'folder',
+      uid: 0,
+      gid: 0,
+      mode: 0o755,
+      ...item.owner,
+      content: Buffer.alloc(0),
+    }));
   return [
     ...devices,
     ...files.filter(({ path }) => !isGenerated(path)),

@@ -34,7 +34,8 @@ export const createVolumes: RebuildTask = async ({ snapshot, system, run, print 
     .map(({ key, name, is_external }) => {
       const item = snapshot().data.find((one) => one.kind === 'volume' && one.name === key);
       const labels = `--label=com.docker.compose.project=${project} --label=com.docker.compose.volume=${key}`;
-      const owner = item?.owner == null ? ['', ''] : [`${item.owner.uid}:${item.owner.gid}`, item.owner.mode.toString(8)];
+      const owner =
+        item?.owner == null ? ['', ''] : [`${item.owner.uid}:${item.owner.gid}`, item.owner.mode.toString(8)];
       return [name, is_external ? '' : labels, item === undefined ? '' : deviceOf(item), ...owner];
     });
   for (const [name = ''] of wanted) print(name);
