@@ -53,6 +53,12 @@ export function pod({ pod: target, container }: PlaceOf<'pod'>): PlaceBehaviour 
   };
 }
 
+/** `podman-compose exec` puts the service's secrets into arguments, and version 1.0.3 also prints them. */
+const FIND_CONTAINER = [
+  'c=$(podman ps --quiet --filter "label=com.docker.compose.project=$0" --filter "label=com.docker.compose.service=$1" | head -n 1)',
+  '[ -n "$c" ] || { echo "Service $1 is not running." >&2; exit 1; }',
+].join('; ');
+
 /** In a Compose project, `container` is a service name. */
 export function container(place: PlaceOf<'container'>, { parent }: PlaceSetting): PlaceBehaviour {
   const { container: target, user, engine = 'docker' } = place;
@@ -79,6 +85,11 @@ export function container(place: PlaceOf<'container'>, { parent }: PlaceSetting)
         ...(user === undefined ? [] : [`--user=${user}`]),
         ...Object.keys(inner.env).map((name) => `--env=${name}`),
       ];
+      if (project?.engine === 'podman' && project.project !== undefined) {
+        const flags = [...(command.readsInput === true ? ['--interactive'] : []), ...(hasTerminal ? ['--tty'] : [])];
+        const line = `${FIND_CONTAINER}; shift; exec podman exec ${asShellLine([...flags, ...options])} "$c" "$@"`;
+        return { ...inner, argv: ['sh', '-c', line, project.project, target, ...inner.argv] };
+      }
       return { ...inner, argv: [...exec, ...options, target, ...inner.argv] };
     },
   };
