@@ -37,6 +37,7 @@ const RunbookRow = z.object({
   severity: z.string(),
   scenario: z.string().optional(),
   draft: z.boolean().optional(),
+  is_rebuild: z.boolean().optional(),
   example: z.boolean().optional(), // a built-in example
   hidden: z.boolean().optional(), // set for an example while examples are hidden
   path: z.string(),

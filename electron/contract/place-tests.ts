@@ -35,8 +35,12 @@ export const PlaceTest = z.object({
 export type PlaceTest = z.infer<typeof PlaceTest>;
 
 /** A login that could not be attempted, for example without a route to the host, is `unknown` and also counts. */
-export function findFailure(tests: readonly PlaceTest[]): PlaceFinding['about'] | null {
-  const isFailure = ({ about, outcome }: PlaceFinding): boolean =>
+type Finding = Pick<PlaceFinding, 'about' | 'outcome'>;
+
+export function findFailure(
+  tests: readonly { title?: string; findings: readonly Finding[] }[],
+): PlaceFinding['about'] | null {
+  const isFailure = ({ about, outcome }: Finding): boolean =>
     outcome === 'fail' || (about === 'login' && outcome === 'unknown');
   return tests.flatMap(({ findings }) => findings).find(isFailure)?.about ?? null;
 }

@@ -1,5 +1,6 @@
 /** A rebuild brings a system back on an empty host, from a snapshot and the backups. */
 import { z } from 'zod';
+import { HostKey } from './host-key.ts';
 import { SnapshotChange, SnapshotId } from './snapshot.ts';
 
 /** The values of `do` in a `rebuild` step, in the order of a rebuild. */
@@ -40,6 +41,19 @@ export const TARGET_CAPTURES = {
   address_map: 'string',
 } as const;
 
+/** These are known before `check-target` has run, so a rehearsal never announces a step that it will leave out. */
+export const CAPTURES_OF_REHEARSAL = { is_live: 'false', snapshot_changed: 'false', target_occupied: 'false' };
+
+/** Conditions that are usually false. */
+export const ONLY_IF_NEEDED = ['snapshot_changed', 'target_occupied'];
+
+/** Why a step is left out, keyed by its condition. */
+export const WHY_NOT_NEEDED: ReadonlyMap<string, string> = new Map([
+  ['is_live', 'Only needed in a live recovery'],
+  ['snapshot_changed', 'Only needed in a live recovery from a snapshot with unreviewed changes'],
+  ['target_occupied', 'Not needed: the target does not hold this system'],
+]);
+
 /** Captured by `hand-over`: a `SiteHandover` as JSON. */
 export const SITE_HANDOVER = 'site_handover';
 
@@ -55,6 +69,8 @@ export const RebuildFinding = z.object({
   outcome: z.enum(['pass', 'warn', 'fail', 'unknown']),
   text: z.string(),
   fix: z.string().nullable(),
+  /** A few words for a table cell. */
+  brief: z.string().optional(),
 });
 export type RebuildFinding = z.infer<typeof RebuildFinding>;
 
@@ -67,6 +83,8 @@ export const RebuildCheck = z.object({
   /** Differences from the snapshot that a person last accepted. Null if none was ever accepted. */
   changes: z.array(SnapshotChange).nullable(),
   findings: z.array(RebuildFinding),
+  /** Set if the target was not inspected because its host key has not been accepted. */
+  host_key: HostKey.optional(),
   /** The target already holds the system, so overwriting it needs a confirmation. */
   is_occupied: z.boolean(),
   target_address: z.string().nullable(),
@@ -74,6 +92,16 @@ export const RebuildCheck = z.object({
   addresses: z.record(z.string(), z.string()),
 });
 export type RebuildCheck = z.infer<typeof RebuildCheck>;
+
+/** The snapshots that a rebuild can use, latest first. */
+export const SnapshotChoice = z.object({
+  /** The snapshot that belongs to the restore point. */
+  belongs: SnapshotId.nullable(),
+  snapshots: z.array(
+    z.object({ id: SnapshotId, taken_at: z.string(), is_accepted: z.boolean(), changes: RebuildCheck.shape.changes }),
+  ),
+});
+export type SnapshotChoice = z.infer<typeof SnapshotChoice>;
 
 /** What remains to be done when the new site has passed its health check. */
 export const SiteHandover = z.object({
@@ -86,13 +114,25 @@ export const SiteHandover = z.object({
 export type SiteHandover = z.infer<typeof SiteHandover>;
 
 /** Part of the view of a rebuild's run. Each field is null until the step that determines it has run. */
-export const RebuildProgress = z.object({ snapshot: z.string().nullable(), handover: SiteHandover.nullable() });
+export const RebuildProgress = z.object({
+  /** The SSH address of the new server. Null unless the run is live. */
+  server: z.string().nullable(),
+  snapshot: z.string().nullable(),
+  handover: SiteHandover.nullable(),
+});
+
+export const DNS_TEXTS = {
+  columns: ['Name', 'Type', 'Old value', 'New value'],
+  noOld: '(unknown)',
+  noNew: '(remove or replace)',
+  none: 'No DNS record is known to need a change.',
+};
 
 export function describeHandover({ dns, paused, action_items }: SiteHandover): string[] {
   const section = (title: string, lines: readonly string[]): string[] =>
     lines.length === 0 ? [] : [title, ...lines.map((line) => `  ${line}`)];
   const records = dns.map(
-    ({ name, type, old, new: now }) => `${name}  ${type}  ${old || '(unknown)'} → ${now || '(remove or replace)'}`,
+    ({ name, type, old, new: now }) => `${name}  ${type}  ${old || DNS_TEXTS.noOld} → ${now || DNS_TEXTS.noNew}`,
   );
   return [
     ...section('DNS records to change:', records),

@@ -41,7 +41,10 @@ export function isWithinRto(time: RecoveryTime): boolean | null {
 }
 
 export function describeCoverage({ scope, untested_steps: untested, is_rebuild }: RunCoverage): string {
-  if (scope === 'live') return 'live recovery, from the incident start';
+  if (scope === 'live')
+    return is_rebuild
+      ? 'live rebuild, from the incident start to the cutover'
+      : 'live recovery, from the incident start';
   if (scope === 'full') return is_rebuild ? 'full rehearsal on this laptop' : 'full rehearsal';
   const what = scope === 'data' ? 'data restore only' : 'partial rehearsal';
   return untested === 0 ? what : `${what}; ${pluralize(untested, 'step', 'steps')} not tested`;

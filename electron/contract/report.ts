@@ -27,6 +27,7 @@ import { OutageCorrection } from './outage-correction.ts';
 import { OutageSummary } from './outage-summary.ts';
 import { ExerciseOutcome } from './tabletop/result.ts';
 import { RunCoverage } from './recovery-time.ts';
+import { RebuildProgress } from './rebuild.ts';
 
 const Seconds = z.number().nullable();
 const Instant = z.string().nullable();
@@ -300,6 +301,7 @@ export const Report = z.object({
    */
   not_proven: z.array(LeftOutStep.extend({ proven_by: z.string() })).optional(),
   not_taken: z.array(LeftOutStep).optional(),
+  rebuild: RebuildProgress.optional(),
   data: ReportData,
   results: Results,
   communications: z.object({

@@ -14,6 +14,9 @@ import { CopySlot } from './copies.ts';
 import { ClosingAnswers } from './closing.ts';
 import { PlaceTest } from './place-tests.ts';
 import { ExercisePaper } from './tabletop/papers.ts';
+import { HostParams } from './host-address.ts';
+import { HostKey } from './host-key.ts';
+import { RebuildCheck, SnapshotChoice } from './rebuild.ts';
 
 /** A parameter prompt on the Start screen. */
 export const ParamQuestion = z.object({
@@ -60,6 +63,8 @@ export const RUN_METHODS = {
       questions: z.array(ParamQuestion),
       of_places: z.array(z.string()),
       of_tests: z.array(z.string()), // parameters that `run.test-places` depends on
+      /** Only for a rebuild. `host` is null unless the run can be given another SSH address. */
+      rebuild: z.object({ host: HostParams.nullable() }).optional(),
       confirm: z.array(z.string()).optional(), // parameters that the runbook asks the user to confirm
       fixed: z.array(z.string()).optional(), // parameters that the mode sets, overriding any input
       signature: SignatureState,
@@ -76,6 +81,11 @@ export const RUN_METHODS = {
     params: z.strictObject({ id: z.string(), params: Values, run: z.string().optional() }),
     result: z.object({ tests: z.array(PlaceTest) }),
   },
+  /** Checks the snapshot and the new server of a live rebuild. Changes nothing. */
+  'run.check-target': { params: z.strictObject({ id: z.string(), params: Values }), result: RebuildCheck },
+  'run.snapshots': { params: z.strictObject({ id: z.string(), mode: Mode, params: Values }), result: SnapshotChoice },
+  /** Accepts the key that `run.check-target` reported, before the run starts. */
+  'run.accept-host-key': { params: z.strictObject({ key: HostKey, by: z.string() }), result: z.object({}) },
   /** Tests one restore point with the checks of its runbook. */
   'run.prove-copy': {
     params: z.strictObject({ id: z.string(), check: z.string().nullable(), copy: z.string(), by: z.string() }),

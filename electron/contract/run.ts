@@ -3,7 +3,7 @@
  * renderer.
  */
 import { z } from 'zod';
-import { RebuildProgress } from './rebuild.ts';
+import { RebuildProgress, RebuildVerb } from './rebuild.ts';
 import { AssertionResult } from './assertion.ts';
 import { ChannelName } from './notification-channel.ts';
 import { RunHead } from './run/summary.ts';
@@ -245,6 +245,8 @@ export const StepView = RunStepDocument.extend({
   by_person: z.boolean().optional(), // skipped by the operator
   by_hand: z.boolean().optional(), // marked as done manually; `assertions` shows what was verified
   substituted: z.boolean().optional(), // this rehearsal runs a different command than a live recovery
+  verb: RebuildVerb.optional(), // set for a step of kind `rebuild`
+  is_conditional: z.boolean().optional(), // a pending step of a rebuild that is usually left out
   tty: z.boolean().optional(), // the program runs in its own terminal and accepts input
   /** The prompt for the operator, by step kind. */
   asks: z

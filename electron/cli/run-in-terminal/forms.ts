@@ -15,6 +15,7 @@ import { askApproval } from './approval.ts';
 import { askToStart, stepHeading } from './start-stage.ts';
 import { toSentence } from '../../contract/wording.ts';
 import { describeHostKey, hostKeyAdvice } from '../../contract/host-key.ts';
+import { splitStatement } from '../../contract/run/confirm-statement.ts';
 
 const OTHERS = '? for more options';
 
@@ -91,7 +92,10 @@ async function confirm(
 ): Promise<PromptResult> {
   const { questions, signal } = at;
   for (const item of checklist) questions.say(`    [ ] ${item}`);
-  questions.say(`  ${toSentence(text)}${checklist.length === 0 ? '' : ' All checklist items are complete.'}`);
+  const { statement, items } = splitStatement(text);
+  const sentence = items.length === 0 ? toSentence(statement) : statement;
+  questions.say(`  ${sentence}${checklist.length === 0 ? '' : ' All checklist items are complete.'}`);
+  for (const item of items) questions.say(`    - ${item}`);
   const said = (await questions.line(`Type yes to confirm (${OTHERS}): `, signal)).trim();
   if (!/^y(?:es)?$/iu.test(said)) return said === '?' ? 'other-ways' : 'again';
   const proof =

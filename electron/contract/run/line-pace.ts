@@ -3,6 +3,7 @@
  */
 import type { ClockReading } from './clock-reading.ts';
 import type { RunState, StepState } from './state.ts';
+import { isPartOfRebuild, isRebuild } from '../step.ts';
 
 /** Cleanup steps belong to no stage but start together like one. This id cannot collide with a stage id. */
 export const CLEANUP_LINE = '(cleanup)';
@@ -25,7 +26,9 @@ export function lineIdOf({ plan }: StepState): string {
 }
 
 export function isLineRunning(run: RunState, step: StepState): boolean {
-  return goesByLines(run) && run.runningLines.has(lineIdOf(step));
+  // The stages of a rebuild overlap, and it has its own confirmations, so one start covers them all.
+  const isCovered = run.runningLines.size > 0 && isPartOfRebuild(step.plan.block);
+  return goesByLines(run) && (isCovered || run.runningLines.has(lineIdOf(step)));
 }
 
 /** Returns true if this call started the stage running automatically. */
@@ -41,6 +44,11 @@ export function startLine(run: RunState, step: StepState, at: ClockReading): boo
   if (run.stepByStep || run.runningLines.has(line)) return false;
   run.runningLines.add(line);
   return true;
+}
+
+export function pauseLine(run: RunState, step: StepState): void {
+  if (isRebuild(run.plan)) run.runningLines.clear();
+  else run.runningLines.delete(lineIdOf(step));
 }
 
 /** Revokes earlier starts after a resume, takeover or runbook edit, because the systems may have changed since. */

@@ -96,7 +96,8 @@ export function judgeRun(view: RunView): RunOutcome | null {
   const name = systemName(view.system);
   const isRecovered = isServiceRecovered(view);
   const time = recoveryTimeOf(view);
-  const recovered = isLive ? `${name} is recovered.` : `Recovery time of ${name}: ${formatRecoveryTime(time)}.`;
+  const where = view.rebuild?.server == null ? '' : ` on ${view.rebuild.server.replace(/^.*@/u, '')}`;
+  const recovered = isLive ? `${name} is recovered${where}.` : `Recovery time of ${name}: ${formatRecoveryTime(time)}.`;
   const warnings = [
     ...(view.left_behind ?? []).map((left) => toSentence(`Cleanup was incomplete for ${left}`)),
     ...objectiveWarnings(view),

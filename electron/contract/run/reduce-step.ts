@@ -3,7 +3,7 @@ import type { StepStatus } from '../run.ts';
 import { startsOver } from '../step.ts';
 import { recordSentMessage } from './cadence.ts';
 import type { BlobReference, RunEventOf, RunEvent } from './events.ts';
-import { goesByLines, hasAttendedLines, lineIdOf, startLine } from './line-pace.ts';
+import { goesByLines, hasAttendedLines, isLineRunning, pauseLine, startLine } from './line-pace.ts';
 import { noteCreatedRoles } from './note-created-roles.ts';
 import { restoresService } from './plan.ts';
 import {
@@ -160,8 +160,7 @@ function toLook({ step: _, ...found }: RunEventOf<'step.looked'>['data']): StepS
  * stage.
  */
 function moveLine(run: RunState, step: StepState, { type }: StepEvent, at: ClockReading): void {
-  if (type === 'step.stopped' || type === 'step.undone' || type === 'step.refused')
-    run.runningLines.delete(lineIdOf(step));
+  if (type === 'step.stopped' || type === 'step.undone' || type === 'step.refused') pauseLine(run, step);
   const isAnswer =
     type === 'step.confirmed' || type === 'step.decided' || (type === 'step.secret' && step.state === 'waiting');
   if (isAnswer || type === 'step.released' || type === 'step.retried') continueLine(run, step, at);
@@ -179,7 +178,7 @@ function isItsOwnSecret({ plan: { block } }: StepState, name: string): boolean {
 function continueLine(run: RunState, step: StepState, at: ClockReading): void {
   if (!startLine(run, step, at)) return;
   for (const other of run.order)
-    if (other.waitingFor === 'start' && lineIdOf(other) === lineIdOf(step)) rest(run, other, 'pending', at);
+    if (other.waitingFor === 'start' && isLineRunning(run, other)) rest(run, other, 'pending', at);
 }
 
 /** Updates a step after all of its processes have exited. */

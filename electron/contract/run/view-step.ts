@@ -26,6 +26,7 @@ import { viewChannels, draftMessageFor } from './audiences.ts';
 import { maskContacts } from '../tabletop/mask-contacts.ts';
 import { iso } from '../wording.ts';
 import { describeHostKey } from '../host-key.ts';
+import { ONLY_IF_NEEDED } from '../rebuild.ts';
 
 export interface RunViewSources {
   now: ClockReading;
@@ -174,6 +175,7 @@ export function viewStep(run: RunState, step: StepState, given: StepSources): St
     forecast: window === undefined ? null : { start: iso(window.start), end: iso(window.end) },
     ...placeInRun(run, step, sources),
     ...placeInLine(run, step, sources),
+    ...placeInRebuild(step),
     ...(restoresService(run.plan, plan) ? { restores_service: true } : {}),
     ...(step.isSkippedByPerson && step.state === 'skipped' ? { by_person: true } : {}),
     ...(step.byHand === null ? {} : { by_hand: true }),
@@ -193,6 +195,13 @@ export function viewStep(run: RunState, step: StepState, given: StepSources): St
 function isAboutToBeSimulated(run: RunState, step: StepState, sources: RunViewSources): boolean {
   const isAhead = step.state === 'waiting' || (step.state === 'pending' && hasLines(run));
   return isAhead && sources.simulates?.(step) === true;
+}
+
+function placeInRebuild({ state, plan: { block } }: StepState): Pick<StepView, 'verb' | 'is_conditional'> {
+  return {
+    ...(block.at?.verb === undefined ? {} : { verb: block.at.verb }),
+    ...(state === 'pending' && ONLY_IF_NEEDED.includes(block.when ?? '') ? { is_conditional: true } : {}),
+  };
 }
 
 function substitution({ mode }: RunState, { plan }: StepState): Pick<StepView, 'substituted'> {

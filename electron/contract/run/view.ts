@@ -23,6 +23,7 @@ import { type RunViewSources, toSpan, viewStep, fillAtRoot } from './view-step.t
 import { describeCreatedRole, isRoleFixed } from './created-roles.ts';
 import { summariseTabletop } from '../tabletop/summarise-tabletop.ts';
 import { measureCoverage } from './coverage.ts';
+import { formatHostAddress } from '../host-address.ts';
 
 export function runStatusOf(run: RunState, isOwned: boolean): RunStatus {
   if (run.finished !== null) return run.finished.state;
@@ -69,7 +70,7 @@ export function viewRun(run: RunState, sources: RunViewSources): RunView {
     copies: [...run.chosenCopies.values()],
     restored: [...run.restoredCopies.values()],
     ...(run.createdRoles.length === 0 ? {} : { created_roles: [...run.createdRoles] }),
-    ...viewRebuild(run),
+    ...viewRebuild(run, sources),
     ...(run.created.what === undefined ? {} : { what: run.created.what }),
     ...(run.aborted === null ? {} : { aborted: run.aborted }),
     interruptions: run.interruptions,
@@ -117,12 +118,17 @@ export function viewRun(run: RunState, sources: RunViewSources): RunView {
   };
 }
 
-function viewRebuild(run: RunState): Pick<RunView, 'rebuild'> {
+function viewRebuild(run: RunState, sources: RunViewSources): Pick<RunView, 'rebuild'> {
   if (!isRebuild(run.plan)) return {};
   const captured = (name: string): string | null =>
     run.order.find(({ captures }) => name in captures)?.captures[name] ?? null;
   const handover = SiteHandover.safeParse(JSON.parse(captured(SITE_HANDOVER) ?? 'null')).data ?? null;
-  return { rebuild: { snapshot: captured('snapshot_id'), handover } };
+  const { snapshot, places } = run.plan.snapshot.root.runbook.system?.definition ?? {};
+  const host = places?.[snapshot?.on ?? ''];
+  const fill = fillAtRoot(run, sources);
+  const isSsh = run.mode === 'live' && typeof host === 'object' && 'ssh' in host;
+  const server = isSsh ? formatHostAddress(fill(host.ssh), fill(String(host.port ?? ''))) : null;
+  return { rebuild: { server, snapshot: captured('snapshot_id'), handover } };
 }
 
 function lineStart({ lineStarts }: RunState, phase: string): { started_at?: string } {

@@ -271,17 +271,18 @@ export function RadioField<V extends string>({
   inline = false,
 }: RadioFieldProps<V>) {
   const name = useId();
+  const focused = options.find((option) => option.value === value) ?? options[0];
   return (
     <fieldset className={`radios${inline ? ' inline' : ''}`}>
       <legend className={hideLegend ? 'sr' : 'label'}>{legend}</legend>
-      {options.map((option, index) => (
+      {options.map((option) => (
         <label key={option.value} className={`radio${option.value === value ? ' on' : ''}`}>
           <input
             type="radio"
             name={name}
             value={option.value}
             checked={option.value === value}
-            autoFocus={autoFocus && index === 0}
+            autoFocus={autoFocus && option === focused}
             onChange={() => onChange(option.value)}
           />
           <span className="grow">

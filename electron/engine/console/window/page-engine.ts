@@ -64,6 +64,7 @@ import { onlyOfSystem } from '../../../contract/paper-alone.ts';
 import { setSecretLocation, viewPaperAlone } from '../tasks/paper-alone.ts';
 import { compareTitles } from '../../../contract/compare-titles.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
+import { isRebuild } from '../../../contract/step.ts';
 
 /** Throws the same errors as `openDataFolder`. */
 export function openConsoleEngine(options: DataFolderOptions): ConsoleEngine {
@@ -392,6 +393,7 @@ function runbookRow(entry: LibraryEntry, hidesExamples: boolean) {
     system: row.system ?? '',
     severity: row.severity ?? '',
     scenario: entry.runbook?.front.scenario ?? '',
+    is_rebuild: entry.runbook !== null && isRebuild(entry.runbook),
     example: isExample(entry),
     hidden: hidesExamples && isExample(entry),
     rto: entry.runbook?.front.targets?.rto ?? null,

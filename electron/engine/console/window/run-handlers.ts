@@ -8,6 +8,9 @@ import { toSlot } from '../../recovery/copies/chosen-copies.ts';
 import { proveOfferedCopy } from '../tasks/prove-offered-copy.ts';
 import { testPlaces } from '../tasks/test-places/test-places.ts';
 import { paperSourceOf, renderExercisePaper } from '../../recovery/tabletop/exercise-papers.ts';
+import { acceptHostKey } from '../../record/journal/host-keys.ts';
+import { offerSnapshots } from '../tasks/offer-snapshots.ts';
+import { checkRebuildTarget } from '../tasks/test-places/check-rebuild-target.ts';
 
 export function runHandlers(folders: RealAndDemoFolders, runbookDirs: readonly string[]) {
   return {
@@ -18,6 +21,12 @@ export function runHandlers(folders: RealAndDemoFolders, runbookDirs: readonly s
     'run.test-places': async ({ id, params, run }) => ({
       tests: await testPlaces(folders.ofRunbook(id), id, params, run),
     }),
+    'run.check-target': ({ id, params }) => checkRebuildTarget(folders.ofRunbook(id), id, params),
+    'run.snapshots': (request) => offerSnapshots(folders.ofRunbook(request.id), request),
+    'run.accept-host-key': ({ key, by }) => {
+      acceptHostKey(folders.real.journal, key, { by, unattended: false });
+      return {};
+    },
     'run.prove-copy': async (request) => ({ summary: (await proveOfferedCopy(folders.real, request)).summary }),
     'run.copies': async ({ run }) => ({
       copies: ((await folders.ofRun(run).runs.live(run)?.offerCopies()) ?? []).map(toSlot),

@@ -99,6 +99,7 @@ export function buildReport(sources: ReportSources): Report {
     not_executed: listNotExecuted(view),
     lines: buildLines({ ...view, spans }, sources.now),
     ...gaps,
+    ...(view.rebuild === undefined ? {} : { rebuild: view.rebuild }),
     data: dataGroup(sources, checks, execution, facts, history),
     results,
     communications: communications(view, runbook, facts, history),

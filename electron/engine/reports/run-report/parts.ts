@@ -22,6 +22,7 @@ import { people } from './people-part.ts';
 import { results } from './results-part.ts';
 import { outageCorrectionRows } from '../../../contract/outage-correction.ts';
 import { outageParts } from './outage-parts.ts';
+import { rebuildParts } from './rebuild-part.ts';
 
 export const REPORT_TYPE_TITLES: Readonly<Record<Report['identity']['type'], string>> = {
   live: 'Live recovery',
@@ -37,6 +38,7 @@ const describeLevel = (level: string | null): string | null => (level === 'not p
 export function reportParts(report: Report): ReportPart[] {
   return [
     ...summaryParts(report),
+    ...rebuildParts(report),
     ...outageParts(report),
     part(1, 'Identity', identity(report)),
     part(2, 'Scope', scope(report)),

@@ -4,12 +4,18 @@ import { pluralize } from '../../../contract/wording.ts';
 import type { ReportBlock, ReportPart } from '../../base/document/block.ts';
 import { lineCells } from './execution-part.ts';
 
-export function summaryParts({ lines, not_proven, not_taken = [] }: Report): ReportPart[] {
+export function summaryParts({ lines, not_proven, not_taken = [], rebuild }: Report): ReportPart[] {
   return [
     ...(lines === undefined ? [] : [{ id: 'lines', title: 'Recovery summary', blocks: linesBlocks(lines) }]),
     ...(not_proven === undefined
       ? []
-      : [{ id: 'not-proven', title: 'Not verified', blocks: [...notProven(not_proven), ...notTaken(not_taken)] }]),
+      : [
+          {
+            id: 'not-proven',
+            title: 'Not verified',
+            blocks: [...notProven(not_proven), ...notTaken(not_taken, rebuild !== undefined)],
+          },
+        ]),
   ];
 }
 
@@ -34,11 +40,14 @@ function notProven(steps: NonNullable<Report['not_proven']>): ReportBlock[] {
   ];
 }
 
-function notTaken(steps: NonNullable<Report['not_taken']>): ReportBlock[] {
+function notTaken(steps: NonNullable<Report['not_taken']>, isRebuild: boolean): ReportBlock[] {
   if (steps.length === 0) return [];
   return [
     { kind: 'title', text: 'Branches not taken' },
-    { kind: 'text', text: 'This rehearsal did not cover these steps. To test them, rehearse the other branch.' },
+    {
+      kind: 'text',
+      text: `This rehearsal did not cover these steps.${isRebuild ? '' : ' To test them, rehearse the other branch.'}`,
+    },
     {
       kind: 'table',
       head: ['', 'Step', 'Reason'],

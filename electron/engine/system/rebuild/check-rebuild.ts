@@ -63,8 +63,9 @@ export async function checkRebuild(request: CheckRequest): Promise<RebuildCheck>
         ? failed('login', answer.error || 'The target did not run the inspection.', fix)
         : { about: 'login', outcome: 'unknown', text: describeUnacceptedKey(answer.hostKey), fix: null };
     const findings = [...ofLaptop, login];
+    const key = answer.hostKey === undefined ? {} : { host_key: answer.hostKey };
     // What was not inspected must not be overwritten without a confirmation.
-    return { ...known, findings, is_occupied: true, target_address: null, addresses: {} };
+    return { ...known, ...key, findings, is_occupied: true, target_address: null, addresses: {} };
   }
   const inspected = { snapshot, settings, store, facts };
   const report = platform.judge(inspected);

@@ -10,9 +10,17 @@ import { formatAddressMap } from './addresses.ts';
 import { checkRebuild } from './check-rebuild.ts';
 import { changesSinceAccepted, selectSnapshot } from './select-snapshot.ts';
 import type { RebuildTask } from './task.ts';
+import { asListItems } from '../../../contract/run/confirm-statement.ts';
 
-const SUMMARY_CHARACTERS = 1_200;
+const SUMMARY_BYTES = 4_000;
 const LABELS = { pass: 'OK', warn: 'Warning', fail: 'Failed', unknown: 'Not checked' } as const;
+
+function summarise(changes: readonly string[]): string {
+  let bytes = 0;
+  const shown = changes.filter((change) => (bytes += Buffer.byteLength(JSON.stringify(change)) + 3) <= SUMMARY_BYTES);
+  const rest = changes.length - shown.length;
+  return asListItems(rest === 0 ? shown : [...shown, `${rest} more, which are listed in the output of the check.`]);
+}
 
 export const chooseSnapshot: RebuildTask = async ({ args, store, system, isLive, findRestorePoint, print }) => {
   const chosen = args['snapshot'] ?? '';
@@ -30,17 +38,12 @@ export const chooseSnapshot: RebuildTask = async ({ args, store, system, isLive,
     ),
   ];
   if (isLive && changes.length > 0) for (const line of ['Changes to review:', ...changes]) print(line);
-  const all = changes.join(' ');
-  const summary =
-    all.length <= SUMMARY_CHARACTERS
-      ? all
-      : `${all.slice(0, SUMMARY_CHARACTERS)}… (see the full list in the output of the check)`;
   return {
     captures: {
       snapshot_id: snapshot.id,
       is_live: String(isLive),
       snapshot_changed: String(isLive && changes.length > 0),
-      snapshot_changes: summary,
+      snapshot_changes: summarise(changes),
     },
   };
 };

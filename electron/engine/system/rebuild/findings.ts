@@ -3,7 +3,10 @@ import type { RebuildFinding } from '../../../contract/rebuild.ts';
 
 type About = RebuildFinding['about'];
 
-export const passed = (about: About, text: string): RebuildFinding => ({ about, outcome: 'pass', text, fix: null });
+export const passed = (about: About, text: string, brief?: string): RebuildFinding => ({
+  ...{ about, outcome: 'pass', text, fix: null },
+  ...(brief === undefined ? {} : { brief }),
+});
 
 export const failed = (about: About, text: string, fix: string): RebuildFinding => ({
   ...{ about, outcome: 'fail' },
@@ -15,5 +18,5 @@ export const warning = (about: About, text: string, fix: string): RebuildFinding
   outcome: 'warn',
 });
 
-export const orPassed = (found: RebuildFinding[], about: About, text: string): RebuildFinding[] =>
-  found.length === 0 ? [passed(about, text)] : found;
+export const orPassed = (found: RebuildFinding[], about: About, text: string, brief?: string): RebuildFinding[] =>
+  found.length === 0 ? [passed(about, text, brief)] : found;

@@ -20,7 +20,7 @@ export function judgeProcessor({ snapshot, facts }: Inspected): RebuildFinding[]
   const own = ARCHITECTURES[machine] ?? machine;
   const foreign = snapshot.images.filter(({ platform }) => ![own, ''].includes(architectureOf(platform)));
   const [first] = foreign;
-  if (first === undefined) return [passed('processor', `The processor is ${own}.`)];
+  if (first === undefined) return [passed('processor', `The processor is ${own}.`, own)];
   const needed = architectureOf(first.platform);
   const text = `The processor is ${own}, but ${foreign.map(imageLabel).slice(0, 5).join(', ')} ${foreign.length === 1 ? 'is' : 'are'} built for ${needed}.`;
   return architectureOf(snapshot.host?.platform ?? '') === own
@@ -50,9 +50,10 @@ export function judgeDisks(inspected: Inspected, { diskNeeds }: PlatformReport, 
     if (Number.isNaN(free))
       return [{ about: 'disk', outcome: 'unknown', text: 'The free disk space could not be read.', fix: null }];
     const text = `${mount} has ${formatBytes(free)} free, and the rebuild needs about ${formatBytes(needed)}.`;
+    const brief = `${formatBytes(free)} free, ${formatBytes(needed)} needed`;
     const fix = 'Free up space, or use a larger disk.';
     if (free < needed && !isResumed) return [failed('disk', text, fix)];
-    return [free < 1.5 * needed ? warning('disk', text, fix) : passed('disk', text)];
+    return [free < 1.5 * needed ? warning('disk', text, fix) : passed('disk', text, brief)];
   });
 }
 
@@ -82,5 +83,9 @@ export function judgePorts(
         return [text, failed('ports', text, `Stop the program that uses it. To find it, run: ${find}`)] as const;
       }),
   );
-  return orPassed([...new Map(taken).values()], 'ports', 'All required ports are free.');
+  const all = new Set(
+    snapshot.workloads.flatMap(({ ports, is_running }) => (is_running ? ports : [])).map(({ port }) => port),
+  );
+  const brief = all.size === 0 ? 'None needed' : `${all.size > 6 ? 'All' : [...all].join(', ')} available`;
+  return orPassed([...new Map(taken).values()], 'ports', 'All required ports are free.', brief);
 }

@@ -142,6 +142,12 @@ export class ImageStore {
     for await (const chunk of tar) yield z.instanceof(Buffer).parse(chunk);
   }
 
+  /** Returns the size of `archive`, without its headers and index files. */
+  archiveSize(snapshot: HasImages, wanted: readonly { id: string }[]): number {
+    const blobs = wanted.flatMap(({ id }) => blobsOf(this.#require(snapshot, id).content));
+    return [...new Map(blobs.map(({ digest, size }) => [digest, size])).values()].reduce((sum, size) => sum + size, 0);
+  }
+
   #find({ stored_images: all }: HasImages, id: string): Omit<NamedImage, 'names'> | null {
     const stored = all.find((one) => one.id === id);
     return stored === undefined ? null : this.read(stored);

@@ -94,6 +94,8 @@ function Body({
         )}
       </>
     );
+  // The generated actions of a rebuild capture dozens of values for each other.
+  const showsCaptures = view.rebuild === undefined || (step.verb === undefined && step.rows === undefined);
   const areCommandsLast = failed || (says && actionsShown(step).length > 0);
   // While a stage runs automatically, show the command and its output above the description.
   const isProseLast = view.pace !== undefined && isWorking(step) && step.tty !== true;
@@ -125,7 +127,7 @@ function Body({
       {isProseLast && <Prose text={step.prose} />}
       {!failed && <Assertions step={step} />}
       {areCommandsLast && <StepCommands step={step} />}
-      <Pairs mono className="captures" rows={Object.entries(step.captures)} />
+      {showsCaptures && <Pairs mono className="captures" rows={Object.entries(step.captures)} />}
     </>
   );
 }

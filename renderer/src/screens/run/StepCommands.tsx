@@ -21,16 +21,25 @@ const MAX_EXPANDED_COMMAND_LENGTH = 240;
 function Actions({ actions }: { actions: NonNullable<StepView['rows']> }) {
   return (
     <ol className="step-actions">
-      {actions.map(({ name, done, commands }, index) => (
-        <li key={index}>
-          <details open={!done && commands.flat().join(' ').length <= MAX_EXPANDED_COMMAND_LENGTH}>
-            <summary className="s13">
-              {name} {done && <span className="tx c-green">{ROWS.state(done)}</span>}
-            </summary>
-            <CommandText commands={commands} label={name} />
-          </details>
-        </li>
-      ))}
+      {actions.map(({ name, done, commands }, index) => {
+        const title = (
+          <>
+            {name} {done && <span className="tx c-green">{ROWS.state(done)}</span>}
+          </>
+        );
+        return (
+          <li key={index}>
+            {commands.length === 0 ? (
+              <p className="s13 no-command">{title}</p>
+            ) : (
+              <details open={!done && commands.flat().join(' ').length <= MAX_EXPANDED_COMMAND_LENGTH}>
+                <summary className="s13">{title}</summary>
+                <CommandText commands={commands} label={name} />
+              </details>
+            )}
+          </li>
+        );
+      })}
     </ol>
   );
 }

@@ -10,7 +10,7 @@ import type { Query } from '../../engine-context.ts';
 import { PLACES } from './texts.ts';
 import './start.css';
 
-const TONES = { pass: 'green', warn: 'amber', fail: 'red', unknown: 'grey' } as const;
+export const OUTCOME_TONES = { pass: 'green', warn: 'amber', fail: 'red', unknown: 'grey' } as const;
 
 interface PlaceTestsProps {
   query: Query<MethodResult<'run.test-places'>>;
@@ -31,7 +31,7 @@ export function PlaceTests({ query: { result, error, reload }, slots = [] }: Pla
             <ul className="place-findings">
               {findings.map(({ about, outcome, words }) => (
                 <li key={about}>
-                  <Flag tone={TONES[outcome]}>
+                  <Flag tone={OUTCOME_TONES[outcome]}>
                     <span className="sr">{PLACES.outcomes[outcome]}</span>
                   </Flag>
                   {words}

@@ -1,7 +1,6 @@
 /** The start form: runbook, incident start, restore point, target and operator. */
 import type { ReactNode } from 'react';
 import type { CopySlot } from '../../../../electron/contract/copies.ts';
-import { findFailure } from '../../../../electron/contract/place-tests.ts';
 import type { MethodResult, RunbookRow } from '../../../../electron/contract/methods.ts';
 import type { Mode } from '../../../../electron/contract/vocabulary.ts';
 import { useNavigation } from '../../app/navigation.ts';
@@ -18,16 +17,19 @@ import { OutageField } from './OutageField.tsx';
 import { missingToStart, type StartDraft } from './start-draft.ts';
 import { StartCopies } from './StartCopies.tsx';
 import { focusNextAnswer, StartQuestion, useAnswerFocus } from './StartQuestion.tsx';
-import { StartTarget } from './StartTarget.tsx';
+import { type ServerChoice, StartTarget } from './StartTarget.tsx';
 import { StartWarnings } from './StartWarnings.tsx';
-import { MISSING, MODES, OUTAGE, START } from './texts.ts';
+import { MISSING, MODES, OUTAGE, PICKER, START } from './texts.ts';
 import { type StartValuesState, useStartValues } from './use-start-values.ts';
 import type { RecoveryTime } from '../../../../electron/contract/recovery-time.ts';
+import { StartSnapshot } from './rebuild/StartSnapshot.tsx';
+import { SERVER } from './rebuild/texts.ts';
 
 interface StartFormProps {
   row: Pick<RunbookRow, 'id' | 'title' | 'system' | 'example'>;
   mode: Mode;
   offered: IncidentMembership | null;
+  servers: ServerChoice | null;
   draft: StartDraft;
   recoveryTime: RecoveryTime | null;
   head(title: string, outlook?: string): ReactNode;
@@ -54,7 +56,7 @@ export function StartForm(props: StartFormProps) {
 
 function PreparedForm(props: PreparedProps) {
   const { row, mode, offered, draft, values, prepared, onChange } = props;
-  const place = useAnswerFocus();
+  const place = useAnswerFocus(props.servers?.hasSwitched !== true);
   const now = useNow();
   const operator = useOperatorChoice(prepared.operators);
   const part = draft.joins ? offered : null;
@@ -65,8 +67,10 @@ function PreparedForm(props: PreparedProps) {
   const missing =
     outage === null || (outage === '' && mode === 'live')
       ? MISSING.outage
-      : (missingToStart(prepared, draft, operator, mode) ?? missingToJoin(part, draft, operator.person !== ''));
-  const failure = values.tests?.result === null ? 'untested' : findFailure(values.tests?.result.tests ?? []);
+      : values.needsAddress
+        ? SERVER.needAddress
+        : (missingToStart(prepared, draft, operator, mode) ?? missingToJoin(part, draft, operator.person !== ''));
+  const by = prepared.operators.find(({ id }) => id === operator.person)?.name ?? '';
   const outlook = mode === 'live' ? START.outlook(props.recoveryTime, prepared.copies, since ?? now) : undefined;
   const slots = prepared.copies.filter(({ copies, problem }) => copies.length > 0 || problem !== null);
   return (
@@ -101,15 +105,24 @@ function PreparedForm(props: PreparedProps) {
                 question={prepared.questions.find(({ name }) => name === slot.name)}
                 value={values.params[slot.name] ?? ''}
                 since={since}
-                by={prepared.operators.find(({ id }) => id === operator.person)?.name ?? ''}
+                by={by}
                 onChoose={(value) => values.chooseCopy(slot.name, value)}
                 onProven={values.reload}
               />
             ))}
           </StartQuestion>
         )}
+        {values.snapshots !== null && (
+          <StartSnapshot
+            query={values.snapshots}
+            chosen={values.typed['snapshot'] ?? ''}
+            onChoose={values.chooseSnapshot}
+          />
+        )}
         <StartTarget
-          {...{ mode, prepared, values }}
+          {...{ mode, prepared, values, by }}
+          servers={props.servers}
+          runbook={row.id}
           isConfirmed={draft.confirmed}
           onConfirm={(confirmed) => onChange({ confirmed })}
         />
@@ -121,7 +134,7 @@ function PreparedForm(props: PreparedProps) {
             onEnrolled={values.reload}
           />
           {mode !== 'tabletop' && (
-            <StartWarnings failure={failure} prepared={prepared} draft={draft} onChange={onChange} />
+            <StartWarnings failure={values.failure} prepared={prepared} draft={draft} onChange={onChange} />
           )}
         </StartQuestion>
         <div className="start-actions">
@@ -142,12 +155,12 @@ function PreparedForm(props: PreparedProps) {
   );
 }
 
-function SelectedRunbook({ row, mode, draft, onChange, onOtherRunbook, prepared: { outage } }: PreparedProps) {
+function SelectedRunbook({ row, mode, draft, onChange, onOtherRunbook, servers, prepared: { outage } }: PreparedProps) {
   const known = outage?.is_own === true ? outage.what : null;
   return (
     <StartQuestion title={MODES[mode].what}>
       <div className="row wrap what-is-down">
-        <b className="med">{START.runbook(row)}</b>
+        <b className="med">{servers === null ? START.runbook(row) : PICKER.system(row)}</b>
         <Button look="quiet" label={START.changeAnswer(MODES[mode].what)} onPress={onOtherRunbook}>
           {START.change}
         </Button>

@@ -17,9 +17,12 @@ export function focusNextAnswer(place: HTMLElement | null): void {
   (empty ?? place?.querySelector<HTMLElement>('[data-primary]'))?.focus();
 }
 
-export function useAnswerFocus() {
+/** @param isWanted False if a field takes the focus itself. */
+export function useAnswerFocus(isWanted = true) {
   const place = useRef<HTMLDivElement>(null);
   // Defer to a microtask, because the page takes the focus when it mounts.
-  useEffect(() => queueMicrotask(() => focusNextAnswer(place.current)), []);
+  useEffect(() => {
+    if (isWanted) queueMicrotask(() => focusNextAnswer(place.current));
+  }, [isWanted]);
   return place;
 }

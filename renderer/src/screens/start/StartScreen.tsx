@@ -16,6 +16,8 @@ import { EMPTY_START_DRAFT, type StartDraft } from './start-draft.ts';
 import { StartForm } from './StartForm.tsx';
 import { StartQuestion, useAnswerFocus } from './StartQuestion.tsx';
 import { MODES, START } from './texts.ts';
+import { findRecoveryPair, withPairsMerged } from './rebuild/recovery-pair.ts';
+import { SERVER } from './rebuild/texts.ts';
 import './start.css';
 
 /** Tabletop exercises are started from the Exercises screen, so they are not offered here. */
@@ -35,6 +37,7 @@ function Questions({ route, home }: Pick<ScreenProps<'start'>, 'route' | 'home'>
   const incidents = useQuery('incident.list', {});
   const [runbook, setRunbook] = useState(route.runbook);
   const [mode, setMode] = useState(route.mode);
+  const [hasSwitched, setSwitched] = useState(false);
   const [draft, setDraft] = useState(EMPTY_START_DRAFT);
   const change = (part: Partial<StartDraft>): void => setDraft((old) => ({ ...old, ...part }));
   useShortcuts([{ key: 'Escape', label: START.cancel, run: () => go(route.from) }]);
@@ -51,11 +54,21 @@ function Questions({ route, home }: Pick<ScreenProps<'start'>, 'route' | 'home'>
   const choose = (id: string): void => {
     if (id === DEMO_ID && mode !== 'tabletop') return start({ runbook: id, mode: 'rehearsal' });
     setRunbook(id);
+    setSwitched(false);
     setDraft({ ...EMPTY_START_DRAFT, outage: draft.outage, what: draft.what });
   };
+  const rows = books.result?.runbooks ?? [];
+  const pair = mode === 'live' && runbook !== null ? findRecoveryPair(rows, runbook) : null;
   const switchMode = (other: Mode): void => {
     setMode(other);
+    // An exercise covers as much as it can.
+    if (pair !== null) setRunbook(pair.new);
     change({ confirmed: false, outage: draft.outage ?? '' });
+  };
+  const switchServer = (id: string): void => {
+    setRunbook(id);
+    setSwitched(true);
+    change({ confirmed: false, notReady: '' });
   };
   const systems = [...(home?.systems ?? []), ...(home?.examples.systems ?? [])];
   const head = (title: string, outlook = '') => (
@@ -71,6 +84,7 @@ function Questions({ route, home }: Pick<ScreenProps<'start'>, 'route' | 'home'>
         <StartForm
           key={`${row.id} ${mode}`}
           {...{ row, mode, draft, head }}
+          servers={pair === null ? null : { pair, hasSwitched, onChoose: switchServer }}
           recoveryTime={systems.find(({ system }) => system === row.system)?.recovery_time ?? null}
           offered={findIncidentMembership(incidents.result?.incidents ?? [], runbook, mode)}
           onChange={change}
@@ -85,7 +99,13 @@ function Questions({ route, home }: Pick<ScreenProps<'start'>, 'route' | 'home'>
       ) : (
         <>
           {head(MODES[mode].title)}
-          {isLoaded && <WhichRunbook mode={mode} rows={books.result?.runbooks ?? []} onChoose={choose} />}
+          {isLoaded && (
+            <WhichRunbook
+              mode={mode}
+              rows={mode === 'live' ? withPairsMerged(rows, SERVER.pairTitle) : rows}
+              onChoose={choose}
+            />
+          )}
         </>
       )}
       <ErrorMessage error={books.error ?? unlisted.error ?? incidents.error} />

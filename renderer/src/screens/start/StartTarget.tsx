@@ -1,7 +1,7 @@
 /** The target section of the start form, with pre-flight results and the runbook's other parameters. */
 import type { MethodResult } from '../../../../electron/contract/methods.ts';
 import type { Mode } from '../../../../electron/contract/vocabulary.ts';
-import { CheckField } from '../../components/Fields.tsx';
+import { CheckField, RadioField } from '../../components/Fields.tsx';
 import { ParamFields } from './ParamFields.tsx';
 import { PlaceTests } from './PlaceTests.tsx';
 import { needsConfirmation } from './start-draft.ts';
@@ -9,8 +9,25 @@ import { StartQuestion } from './StartQuestion.tsx';
 import { StartValues } from './StartValues.tsx';
 import { START, VALUES } from './texts.ts';
 import type { StartValuesState } from './use-start-values.ts';
+import { REBUILD_PARAMS } from '../../../../electron/contract/rebuild.ts';
+import { NewServer } from './rebuild/NewServer.tsx';
+import { Preflight } from './rebuild/Preflight.tsx';
+import type { RecoveryPair } from './rebuild/recovery-pair.ts';
+import { SERVER } from './rebuild/texts.ts';
+import './rebuild/rebuild.css';
+
+export interface ServerChoice {
+  pair: RecoveryPair;
+  /** Switching replaces the form, and the focus must stay on the choice. */
+  hasSwitched: boolean;
+  onChoose(runbook: string): void;
+}
 
 interface StartTargetProps {
+  runbook: string;
+  servers: ServerChoice | null;
+  /** The operator's name, or empty if none is selected. */
+  by: string;
   mode: Mode;
   prepared: MethodResult<'run.prepare'>;
   values: StartValuesState;
@@ -18,13 +35,30 @@ interface StartTargetProps {
   onConfirm(isConfirmed: boolean): void;
 }
 
-export function StartTarget({ mode, prepared, values, isConfirmed, onConfirm }: StartTargetProps) {
+export function StartTarget({
+  runbook,
+  servers,
+  by,
+  mode,
+  prepared,
+  values,
+  isConfirmed,
+  onConfirm,
+}: StartTargetProps) {
   const isLive = mode === 'live';
-  const { tests } = values;
-  const ofPlaces = prepared.questions.filter(({ name }) => isLive && prepared.of_places.includes(name));
+  const { tests, check } = values;
+  const host = prepared.rebuild?.host ?? null;
+  const isAddressAsked =
+    'addresses' in values.typed ||
+    check?.result?.findings.some(({ about, outcome }) => about === 'address' && outcome === 'fail') === true;
+  const internal = prepared.rebuild === undefined ? [] : [host?.login, host?.port, ...Object.keys(REBUILD_PARAMS)];
+  const questions = prepared.questions.filter(({ name }) => !internal.includes(name));
+  // The choice of server replaces the fields of the targets, which are then collapsed with the other parameters.
+  const showsPlaces = isLive && host === null && servers?.pair.original !== runbook;
+  const ofPlaces = questions.filter(({ name }) => showsPlaces && prepared.of_places.includes(name));
   const isCopy = (name: string): boolean =>
     prepared.copies.some((one) => one.name === name && (one.copies.length > 0 || one.before !== undefined));
-  const others = prepared.questions.filter((one) => !ofPlaces.includes(one) && !isCopy(one.name));
+  const others = questions.filter((one) => !ofPlaces.includes(one) && !isCopy(one.name));
   const fields = {
     values: values.typed,
     onChange: values.setJudged,
@@ -33,12 +67,33 @@ export function StartTarget({ mode, prepared, values, isConfirmed, onConfirm }: 
       onConfirm(false);
     },
   };
-  const hasPlaces = ofPlaces.length > 0 || (tests?.result?.tests.length ?? 0) > 0;
+  const isLiveRebuild = isLive && prepared.rebuild !== undefined;
+  const hasPlaces = servers !== null || isLiveRebuild || ofPlaces.length > 0 || (tests?.result?.tests.length ?? 0) > 0;
   if (!hasPlaces && others.length === 0) return null;
   return (
     <StartQuestion title={hasPlaces ? START.where : START.values}>
+      {(servers !== null || host !== null) && (
+        <div className="row wrap server-choice">
+          {servers !== null && (
+            <RadioField
+              hideLegend
+              legend={SERVER.legend}
+              autoFocus={servers.hasSwitched}
+              value={servers.pair.new === runbook ? 'new' : 'original'}
+              options={SERVER.options}
+              onChange={(server) => servers.onChoose(servers.pair[server])}
+            />
+          )}
+          {host !== null && <NewServer names={host} values={values} />}
+          {servers?.pair.original === runbook && <p className="s13 t2">{SERVER.inPlace}</p>}
+        </div>
+      )}
       <ParamFields legend={START.where} isCompact questions={ofPlaces} {...fields} />
       {tests !== null && hasPlaces && <PlaceTests query={tests} slots={prepared.copies} />}
+      {isLiveRebuild && <Preflight query={check} by={by} onKeyAccepted={values.reload} />}
+      {isAddressAsked && (
+        <ParamFields isCompact questions={prepared.questions.filter(({ name }) => name === 'addresses')} {...fields} />
+      )}
       <StartValues prepared={{ ...prepared, questions: others }} mode={mode} {...fields}>
         {needsConfirmation(prepared, mode) && (
           <CheckField label={VALUES.confirm} value={isConfirmed} onChange={onConfirm} />

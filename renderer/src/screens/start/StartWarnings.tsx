@@ -8,6 +8,13 @@ import { FAILED_BACKUP_LABEL, READINESS_LABELS, SIGNATURE_LABELS } from '../../c
 import type { StartDraft } from './start-draft.ts';
 import { WARNINGS } from './texts.ts';
 
+type Failure = PlaceFinding['about'] | 'untested';
+const FAILURES: Readonly<Partial<Record<Failure, string>>> = {
+  untested: WARNINGS.untested,
+  login: WARNINGS.noAnswer,
+  content: WARNINGS.notEmpty,
+};
+
 /** Shows pre-start warnings. Overriding one requires a reason, which is recorded in the audit log. */
 export function StartWarnings({
   failure,
@@ -16,7 +23,7 @@ export function StartWarnings({
   onChange,
 }: {
   /** The pre-flight check that a target failed, or null if all passed. */
-  failure: PlaceFinding['about'] | 'untested' | null;
+  failure: Failure | null;
   prepared: MethodResult<'run.prepare'>;
   draft: StartDraft;
   onChange(part: Partial<StartDraft>): void;
@@ -26,11 +33,10 @@ export function StartWarnings({
     <div className="acks">
       <div className="row wrap">
         <span className="t2">{WARNINGS.runbook}</span>
-        {failure !== null && isReadyToRun(readiness) ? (
-          <Flag tone={failure === 'untested' ? 'grey' : 'red'}>
-            {failure === 'untested' ? WARNINGS.untested : failure === 'login' ? WARNINGS.noAnswer : WARNINGS.notEmpty}
-          </Flag>
-        ) : (
+        {failure !== null && (
+          <Flag tone={failure === 'untested' ? 'grey' : 'red'}>{FAILURES[failure] ?? WARNINGS.checkFailed}</Flag>
+        )}
+        {(failure === null || !isReadyToRun(readiness)) && (
           <StatusWord
             state={isReadyToRun(readiness) && doubt !== null ? FAILED_BACKUP_LABEL : READINESS_LABELS[readiness]}
           />

@@ -214,6 +214,7 @@ export const WARNINGS = {
   runbook: 'Readiness:',
   noAnswer: 'Target not accessible',
   notEmpty: 'Target not empty',
+  checkFailed: 'Pre-flight check failed',
   untested: 'Targets not checked yet',
   signedBy: (signers: readonly string[]) => `Signed by ${signers.join(', ')}`,
   whyUnsigned: 'Reason for starting without a trusted signature',

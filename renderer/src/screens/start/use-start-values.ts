@@ -5,6 +5,8 @@ import type { Mode } from '../../../../electron/contract/vocabulary.ts';
 import { useQuery } from '../../engine-context.ts';
 import { type ParamValues, useParamValues, withValue } from './param-values.ts';
 import { usePreparedStart } from './use-prepared-start.ts';
+import { findFailure } from '../../../../electron/contract/place-tests.ts';
+import { useRebuildStart } from './rebuild/use-rebuild-start.ts';
 
 export function useStartValues(runbook: string, mode: Mode) {
   const [typed, setTyped, forget] = useParamValues(runbook, mode);
@@ -32,10 +34,20 @@ export function useStartValues(runbook: string, mode: Mode) {
   const canTest =
     mode === 'live' && shown?.questions.every(({ name, problem }) => problem === null || !isTested(name)) === true;
   const ofTests = Object.fromEntries(Object.entries(judged).filter(([name]) => isTested(name)));
-  const asked = useQuery('run.test-places', canTest ? { id: runbook, params: ofTests } : null);
-  const tests = canTest ? asked : null;
-  const prepared = shown === null ? null : { ...shown, questions };
-  return { prepared, tests, error, reload, params, typed, setTyped, setJudged, chooseCopy, forget };
+  const testsPlaces = canTest && shown.rebuild === undefined;
+  const asked = useQuery('run.test-places', testsPlaces ? { id: runbook, params: ofTests } : null);
+  const rebuild = useRebuildStart(shown?.rebuild, { runbook, mode, canTest, copies, judged, typed });
+  const chooseSnapshot = (id: string): void => {
+    setTyped(withValue(typed, 'snapshot', id || undefined));
+    setJudged(withValue(judged, 'snapshot', id || undefined));
+  };
+  const ofPlaces = asked.result === null ? ('untested' as const) : findFailure(asked.result.tests);
+  return {
+    ...{ ...rebuild, error, reload, params, typed, setTyped, setJudged, chooseCopy, chooseSnapshot, forget },
+    prepared: shown === null ? null : { ...shown, questions },
+    tests: testsPlaces ? asked : null,
+    failure: testsPlaces ? ofPlaces : rebuild.failure,
+  };
 }
 
 export type StartValuesState = ReturnType<typeof useStartValues>;

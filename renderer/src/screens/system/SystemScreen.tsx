@@ -102,7 +102,7 @@ function System({ system, first, runbooks, row }: SystemProps) {
         {row !== undefined && <MarkUpButton row={row} />}
         {row?.source != null && fix !== 'rehearse' && <Button onPress={rehearse}>{CARDS.rehearse}</Button>}
         <AddSnapshotButton view={view} />
-        {row !== undefined && <RecoverButton row={row} titles={runbooks} />}
+        {row !== undefined && <RecoverButton row={row} runbooks={runbooks} />}
         {report !== null && <CheckAllButton readiness={readiness} report={report} isPrimary={fix === null} />}
         {fix === 'rehearse' && <PrimaryButton id={`rehearse ${system}`} label={CARDS.rehearse} onPress={rehearse} />}
         {fix === 'refresh' && (

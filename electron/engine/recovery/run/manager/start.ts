@@ -22,6 +22,9 @@ import { withRenamedValues, withValuesOfCalled } from '../../../system/definitio
 import { withExposedParams } from '../../../system/definition/open-values.ts';
 import { WORKS_ADDRESS } from '../../../system/definition/works-address.ts';
 import { parsePersonName } from '../../../record/people/person-name.ts';
+import type { HostParams } from '../../../../contract/host-address.ts';
+import { isRebuild } from '../../../../contract/step.ts';
+import { hostParamsOf } from '../../../system/definition/rebuild/host-params.ts';
 
 export interface FoundRunbook {
   runbook: Runbook;
@@ -62,6 +65,7 @@ export interface StartPreparation {
   of_places: string[];
   /** All parameters that a target test depends on: `of_places` plus those that locate secrets. */
   of_tests: string[];
+  rebuild?: { host: HostParams | null };
   signature: SignatureState;
   readiness: ReadinessState;
   operators: Person[];
@@ -138,6 +142,7 @@ export function prepareStart(
     fixed,
     of_places: valuesOfPlaces(asking),
     of_tests: valuesOfPlaceTests(asking),
+    ...(isRebuild(runbook) ? { rebuild: { host: live ? hostParamsOf(asking) : null } } : {}),
     signature,
     readiness,
     short_of,

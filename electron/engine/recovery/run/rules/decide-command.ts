@@ -178,7 +178,8 @@ function start(step: StepState, typed: string | undefined): CommandDecision {
       return reject(`Step ${path} cannot be undone. To start it, type its ID.`, `Type ${block.id}.`);
     return accept({ type: 'step.released', data: { step: path, typed_id: true } });
   }
-  return step.waitingFor === 'start'
+  // A step that waits for a secret tries its sources again, for example after the credential file was unlocked.
+  return step.waitingFor === 'start' || step.waitingFor === 'secret'
     ? accept({ type: 'step.released', data: { step: path, typed_id: false } })
     : reject(`Step ${path} cannot be started: it is ${describeState(step)}.`);
 }

@@ -6,6 +6,8 @@ import { hasLines } from '../../../../contract/run/line-pace.ts';
 import { type RunState, type StepState, siblingPath, stepAndCallers } from '../../../../contract/run/state.ts';
 import { isUnneededFallback } from './mode-rules.ts';
 import { evaluateCondition } from './template-variables.ts';
+import { CAPTURES_OF_REHEARSAL } from '../../../../contract/rebuild.ts';
+import { isRebuild } from '../../../../contract/step.ts';
 
 /**
  * The number of paths multiplies with each decision. Above this limit, some decisions count all their options, which
@@ -37,6 +39,7 @@ export type RuleOut = (step: StepState, choices?: readonly Choice[]) => boolean;
  */
 export function createRuleOut(runState: RunState): RuleOut {
   const answers = new Map<string, boolean>();
+  const known = runState.mode === 'rehearsal' && isRebuild(runState.plan) ? CAPTURES_OF_REHEARSAL : {};
   return (step, choices = []) => {
     const { scope, block } = step.plan;
     const { when } = block;
@@ -47,7 +50,7 @@ export function createRuleOut(runState: RunState): RuleOut {
       .map(({ name, option }): [string, string] => [name, option]);
     const key = `${scope} ${assumed.join()} ${when}`;
     if (!answers.has(key)) {
-      const condition = evaluateCondition(runState, step, Object.fromEntries(assumed));
+      const condition = evaluateCondition(runState, step, { ...known, ...Object.fromEntries(assumed) });
       answers.set(key, 'value' in condition && !condition.value);
     }
     return answers.get(key) === true;

@@ -13,7 +13,8 @@ import {
 } from '../../../../contract/run/state.ts';
 import { attestationOf } from '../../../../contract/run/plan.ts';
 import { durationSeconds } from '../../../../contract/scalars.ts';
-import { isPartOfRebuild } from '../../../../contract/step.ts';
+import { WHY_NOT_NEEDED } from '../../../../contract/rebuild.ts';
+import { isPartOfRebuild, isRebuild } from '../../../../contract/step.ts';
 import { isExerciseRunning } from '../../../../contract/tabletop/state.ts';
 import {
   downWithAlternate,
@@ -220,7 +221,7 @@ function startOrSkip(runState: RunState, step: StepState, rules: StepEvaluator):
       return skipStep(step, 'when', `Not needed: no decision was made for ${step.plan.block.when}`);
     if ('problem' in condition)
       return emit({ type: 'step.halted', data: { step: step.plan.path, reason: condition.problem } });
-    if (!condition.value) return skipStep(step, 'when', `Not needed: condition ${step.plan.block.when} is false`);
+    if (!condition.value) return skipStep(step, 'when', describeFalseCondition(runState, step.plan.block.when));
   }
   const down = findDownRequirements(runState, step);
   if (down.length > 0)
@@ -237,6 +238,10 @@ function startOrSkip(runState: RunState, step: StepState, rules: StepEvaluator):
   const refused = rules.refusal(step);
   if (refused !== null) return emit({ type: 'step.halted', data: { step: step.plan.path, reason: refused } });
   return gate(runState, step) ?? begin(runState, step);
+}
+
+function describeFalseCondition({ plan }: RunState, when: string): string {
+  return (isRebuild(plan) ? WHY_NOT_NEEDED.get(when) : undefined) ?? `Not needed: condition ${when} is false`;
 }
 
 function whySkipped(

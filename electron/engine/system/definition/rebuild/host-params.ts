@@ -2,6 +2,7 @@
 import { EngineError } from '../../../../contract/errors.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
 import type { SystemFile } from '../../../../contract/system.ts';
+import { type HostParams, paramsOfHost } from '../../../../contract/host-address.ts';
 
 type Values = Readonly<Record<string, string>>;
 
@@ -26,30 +27,35 @@ export function hostAddressOf(
   return { destination, host: destination.replace(/^.*@|[[\]]/gu, ''), port: fill(String(place.port ?? '')) };
 }
 
-const ADDRESS = /^ssh:\/\/(?:(\w[\w.+-]*)@)?(?:\[([\da-f:.]+)\]|(\w[\w.-]*))(?::(\d{1,5}))?\/?$/iu;
-
 /**
+ * Returns null if the host is not an SSH target, or if its address uses the system's own parameters.
  * @param runbook A rebuild runbook with its parameters exposed.
- * @param address For example ssh://root@new.example.com:2222.
- * @throws EngineError `usage`
  */
-export function paramsOfAddress({ system, front }: Runbook, address: string): Record<string, string> {
-  const [, user, ipv6, name = ipv6, port = ''] = ADDRESS.exec(address) ?? [];
-  if (name === undefined || Number(port) > 65_535)
-    throw new EngineError('usage', `${JSON.stringify(address)} is not a valid target address.`, {
-      hint: 'Use ssh://USER@HOST or ssh://USER@HOST:PORT.',
-    });
+export function hostParamsOf({ system, front }: Runbook): HostParams | null {
   const on = system?.definition.snapshot?.on;
-  const [host, portParam] = ['ssh', 'port'].map(
+  const [login, port = null] = ['ssh', 'port'].map(
     (field) =>
       Object.entries(system?.opened ?? {}).find(
         ([, opened]) => 'place' in opened && opened.place === on && opened.field === field,
       )?.[0],
   );
-  if (host === undefined || (portParam === undefined && port !== ''))
-    throw new EngineError('usage', `The address of target ${on} cannot be replaced.`, {
-      hint: 'It is not an SSH target, or it uses parameters. Set those with --param.',
+  return login === undefined ? null : { login, port, original: String(front.params?.[login]?.default) };
+}
+
+/**
+ * @param address For example ssh://root@new.example.com:2222.
+ * @throws EngineError `usage`
+ */
+export function paramsOfAddress(runbook: Runbook, address: string): Record<string, string> {
+  if (!/^ssh:/iu.test(address) || paramsOfHost({ login: 'login', port: 'port', original: '' }, address) === null)
+    throw new EngineError('usage', `${JSON.stringify(address)} is not a valid target address.`, {
+      hint: 'Use ssh://USER@HOST or ssh://USER@HOST:PORT.',
     });
-  const login = user === undefined ? (/^.*@/u.exec(String(front.params?.[host]?.default))?.[0] ?? '') : `${user}@`;
-  return { [host]: `${login}${name}`, ...(portParam === undefined ? {} : { [portParam]: port }) };
+  const names = hostParamsOf(runbook);
+  const params = names === null ? null : paramsOfHost(names, address);
+  if (params !== null) return params;
+  const on = runbook.system?.definition.snapshot?.on;
+  throw new EngineError('usage', `The address of target ${on} cannot be replaced.`, {
+    hint: 'It is not an SSH target, or it uses parameters. Set those with --param.',
+  });
 }

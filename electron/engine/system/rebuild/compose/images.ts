@@ -3,6 +3,7 @@ import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { formatBytes } from '../../../../contract/wording.ts';
 import { storedImageName } from '../../snapshot/paths.ts';
 import { nulSeparated, type RebuildTask, resultOf, type TaskContext } from '../task.ts';
+import { withProgress } from '../transfer.ts';
 
 const TAGGED = /^(?:[\w.-]+(?::\d+)?\/)?[a-z0-9][a-z0-9._/-]{0,200}:\w[\w.-]{0,127}$/u;
 
@@ -42,7 +43,9 @@ export const loadImages: RebuildTask = async (context) => {
   const snapshot = context.snapshot();
   for (const { id, tags } of wanted)
     context.print(`${tags.join(', ')}: ${formatBytes(snapshot.images.find((one) => one.id === id)?.size ?? 0)}`);
-  return resultOf(await context.run({ stream: context.store.images.archive(snapshot, wanted) }));
+  const { images } = context.store;
+  const stream = withProgress(context, images.archiveSize(snapshot, wanted), images.archive(snapshot, wanted));
+  return resultOf(await context.run({ stream }));
 };
 
 /** An engine reports the digest of the config or, with the containerd store, of the manifest. Podman omits `sha256:`. */

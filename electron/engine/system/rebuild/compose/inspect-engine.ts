@@ -58,7 +58,9 @@ function judgeSoftware({ snapshot, facts }: Inspected): RebuildFinding[] {
         'Log in as root, or add sudo: true to the host in the system file.',
       ),
     );
-  return findings.length > 0 ? findings : [passed('software', `${name} ${version} and Compose ${compose} respond.`)];
+  return findings.length > 0
+    ? findings
+    : [passed('software', `${name} ${version} and Compose ${compose} respond.`, `${name} ${version}`)];
 }
 
 /** The engine unpacks the archive next to its store before it imports the layers. */

@@ -81,7 +81,7 @@ function judgeSystemd({ snapshot, facts }: Inspected): RebuildFinding[] {
           `systemd ${version} is older than production's ${before}, and ignores settings that it does not know.`,
           'Use a newer release if a unit fails.',
         )
-      : passed('software', `systemd ${version} is running.`),
+      : passed('software', `systemd ${version} is running.`, `systemd ${version}`),
   ];
 }
 

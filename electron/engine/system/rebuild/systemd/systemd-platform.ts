@@ -16,6 +16,7 @@ import { createAccounts, createGroups, withNewOwners } from './accounts.ts';
 import { withDatabaseSettings } from './database-settings.ts';
 import { inspectServices, judgeServices } from './inspect-services.ts';
 import { pausedUnits, releasedUnits, type Unit, unitsOf } from './units.ts';
+import { withProgress } from '../transfer.ts';
 
 const CHUNK_BYTES = 1024 ** 2;
 
@@ -33,15 +34,15 @@ const withWords =
   };
 
 function extractProgram(
-  { run, store, snapshot }: TaskContext,
-  { id, names: [path = ''] }: SnapshotImage,
+  { run, store, snapshot, clock, print }: TaskContext,
+  { id, size, names: [path = ''] }: SnapshotImage,
 ): Promise<CommandResult> {
   async function* input(): AsyncGenerator<Uint8Array> {
     yield Buffer.from(`${path}\n`);
     for (const layer of store.images.layerPaths(snapshot(), id))
       yield* createReadStream(layer, { highWaterMark: CHUNK_BYTES });
   }
-  return run({ stream: input() });
+  return run({ stream: withProgress({ clock, print }, size, input()) });
 }
 
 const extractPrograms: RebuildTask = async (context) => {

@@ -15,6 +15,7 @@ import { channelKindOf, type NotificationDraft, reachableContacts } from './noti
 import './comms.css';
 import { CONTACT, NOTIFY } from './texts.ts';
 import { unknownValueMark } from '../../../../../electron/contract/run/messages.ts';
+import { CopyButton } from '../../../components/CopyButton.tsx';
 
 export function NotifyForm({ notification, lead }: { notification: NotificationDraft; lead: boolean }) {
   return (
@@ -83,7 +84,9 @@ function SaveMessage({ notification }: { notification: NotificationDraft }) {
   return (
     <>
       <div className="row wrap">
-        <CopyButton text={words} onCopied={() => setDone(NOTIFY.copied)} />
+        <CopyButton text={words} onCopied={() => setDone(NOTIFY.copied)}>
+          {NOTIFY.copy}
+        </CopyButton>
         {channel !== null && channelKindOf(channels, channel) === 'email' && (
           <Button onPress={() => save.run('eml')}>{NOTIFY.saveAsEmail}</Button>
         )}
@@ -95,25 +98,6 @@ function SaveMessage({ notification }: { notification: NotificationDraft }) {
           {done}
         </p>
       )}
-    </>
-  );
-}
-
-/**
- * The renderer has no clipboard permission, so this selects the text in a separate field and copies it as Ctrl C would.
- */
-function CopyButton({ text, onCopied }: { text: string; onCopied(): void }) {
-  const field = useRef<HTMLTextAreaElement>(null);
-  const copy = (): void => {
-    const back = document.activeElement;
-    field.current?.select();
-    if (document.execCommand('copy')) onCopied();
-    if (back instanceof HTMLElement) back.focus();
-  };
-  return (
-    <>
-      <Button onPress={copy}>{NOTIFY.copy}</Button>
-      <textarea ref={field} className="sr" aria-hidden="true" tabIndex={-1} readOnly value={text} />
     </>
   );
 }

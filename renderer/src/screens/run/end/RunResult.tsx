@@ -10,6 +10,8 @@ import { useShortcuts } from '../../../shortcuts/use-shortcuts.tsx';
 import { RunClocksPanel } from '../RunClocksPanel.tsx';
 import { NEXT_ACTION, SHORTCUTS } from '../texts.ts';
 import { END } from './texts.ts';
+import { readHealth } from '../rebuild/rebuild-facts.ts';
+import { HEALTH } from '../rebuild/texts.ts';
 import './end.css';
 
 const TONES = { success: 'green', warning: 'amber', failure: 'red' } as const;
@@ -42,6 +44,7 @@ interface RunResultProps {
 export function RunResult({ view, received, outcome, offersReport, children, onDetails }: RunResultProps) {
   const { go } = useNavigation();
   const tone = TONES[outcome.result];
+  const health = readHealth(view);
   const debrief = (): void => go({ screen: 'report', run: view.id, ask: 'hot-wash' });
   useShortcuts([{ key: 'w', label: SHORTCUTS.recordDebrief, run: debrief }]);
   return (
@@ -68,7 +71,11 @@ export function RunResult({ view, received, outcome, offersReport, children, onD
         </div>
       </section>
       <RunClocksPanel view={view} received={received}>
-        <StepCount view={view} />
+        {health === null ? (
+          <StepCount view={view} />
+        ) : (
+          <Clock className="objective health" label={HEALTH.label} {...health} />
+        )}
       </RunClocksPanel>
     </div>
   );

@@ -6,6 +6,7 @@ import { stepStatusLabel } from '../../../components/texts.ts';
 import { PassedChecks } from '../PassedChecks.tsx';
 import { PanelHead } from '../StepHead.tsx';
 import { END, SUBSTITUTED } from './texts.ts';
+import { RebuildSummary } from '../rebuild/RebuildSummary.tsx';
 
 interface RunSummaryProps {
   view: RunView;
@@ -18,7 +19,7 @@ export function RunSummary({ view, outcome: { warnings }, onSelect }: RunSummary
   const deviating = countedSteps(view).filter((step) => ![null, 'not-run'].includes(deviationOf(step)));
   return (
     <>
-      <PanelHead title={END.summary} detail={END.hint} />
+      {view.rebuild === undefined && <PanelHead title={END.summary} detail={END.hint} />}
       {warnings.length > 0 && (
         <Notice tone="amber">
           <ul aria-label={END.warnings}>
@@ -43,7 +44,7 @@ export function RunSummary({ view, outcome: { warnings }, onSelect }: RunSummary
           ))}
         </section>
       )}
-      <PassedChecks view={view} limit={Infinity} />
+      {view.rebuild === undefined ? <PassedChecks view={view} limit={Infinity} /> : <RebuildSummary view={view} />}
     </>
   );
 }

@@ -38,7 +38,9 @@ function usePrintedProgress(run: string, { id, attempts, output }: StepView): Pr
 /** Shows the progress of a running step's current attempt. No bar is shown if the progress is unknown. */
 function StepProgress({ run, step }: { run: string; step: StepView }) {
   const printed = usePrintedProgress(run, step);
-  const progress = step.rows === undefined ? printed : countRows(step.rows);
+  // A transfer takes nearly all the time of its rebuild step, so it says more than the number of finished actions.
+  const isPrinted = step.verb !== undefined && printed !== null;
+  const progress = step.rows === undefined || isPrinted ? printed : countRows(step.rows);
   if (progress === null) return step.budget_s === null ? null : STEP.budget(formatDuration(step.budget_s));
   return (
     <span className="step-progress">
@@ -107,7 +109,27 @@ function LineSteps({ view, line, rows, step, onSelect }: StepsProps & { line: Ru
   );
 }
 
-function LineHead({ line, isOpen, onOpen }: { line: RunLine; isOpen: boolean; onOpen(): void }) {
+/** Shows what a collapsed stage is working on. */
+function LineWork({ run, line }: { run: string; line: RunLine }) {
+  const step = line.steps.find(isWorking);
+  if (step === undefined) return null;
+  return (
+    <div className="line-work">
+      <span className="cut">{step.title}</span>
+      <StepProgress key={`${step.id} ${step.attempts}`} run={run} step={step} />
+    </div>
+  );
+}
+
+interface LineHeadProps {
+  line: RunLine;
+  isOpen: boolean;
+  /** Another stage is running too. */
+  isParallel: boolean;
+  onOpen(): void;
+}
+
+function LineHead({ line, isOpen, isParallel, onOpen }: LineHeadProps) {
   const { status, elapsed_s, target_s, forecast_start } = line;
   const target = target_s === null ? '' : formatDuration(target_s);
   const isWordOnly = status === 'done' && line.steps.every((step) => stepStatusLabel(step).shape === 'confirmed');
@@ -119,7 +141,11 @@ function LineHead({ line, isOpen, onOpen }: { line: RunLine; isOpen: boolean; on
       <Glyph shape={shape} tone={tone} size={24} />
       <span className="line-title">{line.title}</span>
       <span className={`line-status ${tone === 'grey' ? 't3' : 'tx'}`}>
-        {status === 'pending' && forecast_start !== null ? LINES.from(formatHourMinute(forecast_start)) : word}
+        {status === 'pending' && forecast_start !== null
+          ? LINES.from(formatHourMinute(forecast_start))
+          : isParallel && status === 'running'
+            ? LINES.inParallel
+            : word}
         {status === 'partial' && leftOut > 0 && <span className="block s12 t3">{LINES.stepsLeftOut(leftOut)}</span>}
       </span>
       <span className="tm">
@@ -138,6 +164,7 @@ export function LineList(props: LineListProps) {
   const open =
     lineOfStep(lines, step) ??
     lineOfStep(lines, view.steps.find(isWorking) ?? view.steps.find(({ id }) => id === view.current));
+  const isParallel = lines.filter(({ status }) => status === 'running').length > 1;
   const openLine = (line: RunLine | undefined): void =>
     onSelect(line === undefined ? null : (leadingStep(line)?.id ?? null));
   const moveLine = (by: 1 | -1) => (): void =>
@@ -169,8 +196,12 @@ export function LineList(props: LineListProps) {
           key={line.id}
           className={`line-item c-${lineStatusLabel(line.status).tone}${line === open ? ' is-open' : ''}`}
         >
-          <LineHead line={line} isOpen={line === open} onOpen={() => openLine(line)} />
-          {line === open && <LineSteps {...props} line={line} rows={rowsBeside(lines.length)} />}
+          <LineHead line={line} isOpen={line === open} isParallel={isParallel} onOpen={() => openLine(line)} />
+          {line === open ? (
+            <LineSteps {...props} line={line} rows={rowsBeside(lines.length)} />
+          ) : (
+            <LineWork run={view.id} line={line} />
+          )}
         </div>
       ))}
       <OutsideLines {...props}>

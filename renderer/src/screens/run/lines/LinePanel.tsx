@@ -45,8 +45,8 @@ function PlannedSteps({ steps }: { steps: readonly StepView[] }) {
   );
 }
 
-function ComingStops({ lines, now }: { lines: readonly RunLine[]; now: number }) {
-  const [next, ...later] = comingStops(lines);
+function ComingStops({ view, lines, now }: { view: RunView; lines: readonly RunLine[]; now: number }) {
+  const [next, ...later] = comingStops(lines, view.rebuild !== undefined);
   if (next === undefined) return <p className="coming t2">{LINE_PANEL.nothingAhead}</p>;
   return (
     <section className="line-facts coming">
@@ -97,7 +97,11 @@ export function LinePanel({ view, step, children, onSelect }: LinePanelProps) {
       <>
         <PanelHead
           title={LINE_PANEL.title(line.title)}
-          detail={LINE_PANEL.introduction(ahead.filter(needsPerson).length)}
+          detail={
+            view.rebuild === undefined
+              ? LINE_PANEL.introduction(ahead.filter(needsPerson).length)
+              : LINE_PANEL.allStages
+          }
         />
         <PlannedSteps steps={ahead} />
       </>
@@ -111,7 +115,7 @@ export function LinePanel({ view, step, children, onSelect }: LinePanelProps) {
   return (
     <>
       {isAsked && urgent !== undefined && <UrgentStepNotice step={urgent} onSelect={onSelect} />}
-      {isWorking(step) && view.pace === 'lines' && <ComingStops lines={lines} now={now} />}
+      {isWorking(step) && view.pace === 'lines' && <ComingStops view={view} lines={lines} now={now} />}
       {children}
       {isAsked && line !== undefined && <PassedChecks view={view} limit={SHOWN_FACTS} />}
       {step.starts_line === true && line !== undefined && ahead.length > 1 && (

@@ -58,6 +58,7 @@ export function visibleRange(count: number, at: number, rows: number): [from: nu
 export function outlookOf(step: StepView): string {
   if (step.not_needed === true) return LINES.leftOut;
   if (step.simulated) return LINES.simulated;
+  if (step.is_conditional === true) return LINES.ifNeeded;
   if (cannotBeUndone(step)) return LINES.noUndo;
   return needsPerson(step) ? LINES.stops : '';
 }
@@ -86,12 +87,15 @@ export function watchedStep({ steps, pace }: RunView, shown: StepView | null): S
 }
 
 /** Returns the upcoming steps that need operator input, earliest first. */
-export function comingStops(lines: readonly RunLine[]): { step: StepView; title: string; at: number }[] {
+export function comingStops(
+  lines: readonly RunLine[],
+  isRebuild = false,
+): { step: StepView; title: string; at: number }[] {
   return lines
     .flatMap((line) =>
       openSteps(line).flatMap((step, index) => {
-        const isStart = index === 0 && line.status === 'pending';
-        if (step.forecast === null || !(isStart || needsPerson(step))) return [];
+        const isStart = index === 0 && line.status === 'pending' && !isRebuild;
+        if (step.forecast === null || step.is_conditional === true || !(isStart || needsPerson(step))) return [];
         const title = needsPerson(step) ? step.title : LINE_PANEL.startLine(line.title);
         return [{ step, title, at: Date.parse(step.forecast.start) }];
       }),

@@ -1,6 +1,7 @@
 /** Derives a running step's progress from row counts or command output. Elapsed time is never used as progress. */
 import type { StepView } from '../../../../../electron/contract/run.ts';
 import { PROGRESS } from './texts.ts';
+import { TRANSFER_LINE } from '../../../../../electron/contract/transfer-progress.ts';
 
 export interface Progress {
   done: number;
@@ -22,6 +23,7 @@ function percent(done: string): Progress {
 
 /** Match only formats known to report overall progress. Other percentages may refer to disk usage or a single file. */
 const PROGRESS_PATTERNS: readonly [pattern: RegExp, read: (done: string, total: string) => Progress][] = [
+  [TRANSFER_LINE, (done, words) => ({ done: Number(done), total: 100, words })],
   [/: (?:restore|backup) file .*B, (\d+(?:\.\d+)?)%\)/u, percent], // pgBackRest
   [/\d kB \((\d+)%\), \d+\/\d+ tablespace/u, percent], // pg_basebackup
   [

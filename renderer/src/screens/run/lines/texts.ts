@@ -33,6 +33,8 @@ export const LINES = {
   stepsLeftOut: (count: number) => `${count} skipped`,
   target: (time: string) => `planned ${time}`,
   confirmed: 'Signed off',
+  inParallel: 'In parallel',
+  ifNeeded: 'only if needed',
   noUndo: 'irreversible',
   stops: 'needs input',
   simulated: 'simulated',
@@ -61,6 +63,8 @@ export const LINE_PANEL = {
   title: (title: string) => `Stage: ${title}`,
   introduction: (stops: number) =>
     `The steps in this stage run automatically once you start it. The run pauses ${stops === 0 ? '' : 'before manual or irreversible steps, and '}if a step fails.`,
+  allStages:
+    'All stages of the rebuild run automatically once you start this one. The run pauses before manual steps, and if a step fails.',
   needsYou: (seconds: number, title: string) =>
     `Input needed ${seconds < 60 ? 'next' : `in about ${formatRoughDuration(seconds)}`}: ${title}`,
   onlyRead: 'simulated: do not perform',

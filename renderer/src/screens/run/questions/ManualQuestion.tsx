@@ -6,6 +6,8 @@ import { useEngine } from '../../../engine-context.ts';
 import { useStepForm } from '../step-form.ts';
 import type { QuestionProps } from './question-of.ts';
 import { QUESTION } from './texts.ts';
+import { splitStatement } from '../../../../../electron/contract/run/confirm-statement.ts';
+import { DnsRecords } from '../rebuild/Handover.tsx';
 
 /** The form for a manual step. The operator confirms each checklist item and provides the required evidence. */
 export function ManualQuestion({ run, step, asks }: QuestionProps<'manual'>) {
@@ -15,6 +17,9 @@ export function ManualQuestion({ run, step, asks }: QuestionProps<'manual'>) {
   const [files, setFiles] = useState<string[]>([]);
   const place = useRef<HTMLElement>(null);
   const hasLines = run.view?.pace !== undefined;
+  const { statement, items } = splitStatement(asks.confirm);
+  const isCutover = run.view?.steps.find(({ id }) => id === step)?.restores_service === true;
+  const dns = isCutover ? run.view?.rebuild?.handover?.dns : undefined;
   const wantsFile = asks.evidence === 'file' || asks.evidence === 'photo';
   const open = ticked.filter((isOn) => !isOn).length;
   const missing = firstMissing(
@@ -53,7 +58,15 @@ export function ManualQuestion({ run, step, asks }: QuestionProps<'manual'>) {
   };
   return (
     <section className="ask" ref={place}>
-      <h2 className="s16">{QUESTION.confirmThat(asks.confirm)}</h2>
+      <h2 className="s16">{QUESTION.confirmThat(statement)}</h2>
+      {items.length > 0 && (
+        <ul className="bullets stack">
+          {items.map((item, index) => (
+            <li key={index}>{item}</li>
+          ))}
+        </ul>
+      )}
+      {dns !== undefined && <DnsRecords dns={dns} isPending />}
       {asks.checklist.length > 0 && (
         <div className="ticks">
           {asks.checklist.map((item, index) => (

@@ -1,6 +1,6 @@
 import { useRef, useState } from 'react';
 import { Button } from '../../../components/Buttons.tsx';
-import { takeBytes } from '../../../components/Fields.tsx';
+import { PassphraseField, takeBytes } from '../../../components/Fields.tsx';
 import { SecretField } from '../../../components/SecretField.tsx';
 import { CeremonyDialog } from '../../escrow/ceremony/CeremonyDialog.tsx';
 import { useQuery } from '../../../engine-context.ts';
@@ -8,6 +8,9 @@ import { isWholeKeyFormat } from '../../../../../electron/contract/escrow.ts';
 import { useStepForm } from '../step-form.ts';
 import type { QuestionProps } from './question-of.ts';
 import { SECRET } from './texts.ts';
+import { FORM } from '../../../components/texts.ts';
+import { CREDENTIALS } from '../../record/texts.ts';
+import { useLockedCredential } from './use-locked-credential.ts';
 
 /** Returns the ID of the escrowed key that the runbook lists as a source, or null if there is none. */
 export function escrowKeyIdOf(sources: readonly string[]): string | null {
@@ -33,9 +36,25 @@ export function SecretQuestion({ run, step, asks }: QuestionProps<'secret'>) {
     ) === true
       ? named
       : null;
-  const byQuorum = key !== null && bytes === 0;
-  const missing = byQuorum ? null : bytes === 0 ? SECRET.needSecret : bytes < 6 ? SECRET.tooShort : null;
-  useStepForm(byQuorum ? SECRET.startCeremony : null, missing, () => {
+  const file = useLockedCredential(run, asks.sources);
+  const byUnlock = file.isLocked && bytes === 0 && (file.passphrase.isTyped || key === null);
+  const byQuorum = !byUnlock && key !== null && bytes === 0;
+  const missing = byUnlock
+    ? file.passphrase.isTyped
+      ? null
+      : FORM.needPassphrase
+    : byQuorum
+      ? null
+      : bytes === 0
+        ? SECRET.needSecret
+        : bytes < 6
+          ? SECRET.tooShort
+          : null;
+  useStepForm(byUnlock ? SECRET.unlock : byQuorum ? SECRET.startCeremony : null, missing, () => {
+    if (byUnlock) {
+      void file.unlock.run();
+      return;
+    }
     if (byQuorum) {
       setMeeting(true);
       return;
@@ -50,14 +69,30 @@ export function SecretQuestion({ run, step, asks }: QuestionProps<'secret'>) {
   return (
     <section className="ask">
       <h2 className="s16">{asks.prompt}</h2>
+      {file.isLocked && (
+        <PassphraseField
+          {...file.passphrase.field}
+          autoFocus
+          label={CREDENTIALS.passphrase}
+          hint={SECRET.inLockedFile}
+          problem={file.unlock.error?.message ?? null}
+        />
+      )}
       {key !== null && (
         <div className="row wrap">
           <span className="s13 t2">{SECRET.inEscrow(<span className="mono">{key}</span>)}</span>
           <Button onPress={() => setMeeting(true)}>{SECRET.startCeremony}</Button>
         </div>
       )}
-      {others.length > 0 && asks.sources.length > 1 && <p className="s13 t2">{SECRET.notFound(others.join(', '))}</p>}
-      <SecretField label={SECRET.label(key === null, asks.secret)} field={field} bytes={bytes} onBytes={setBytes} />
+      {!file.isLocked && others.length > 0 && asks.sources.length > 1 && (
+        <p className="s13 t2">{SECRET.notFound(others.join(', '))}</p>
+      )}
+      <SecretField
+        label={SECRET.label(key === null && !file.isLocked, asks.secret)}
+        field={field}
+        bytes={bytes}
+        onBytes={setBytes}
+      />
       {meeting && key !== null && (
         <CeremonyDialog
           keyId={key}

@@ -35,6 +35,8 @@ export const SECRET = {
     rich`This key is in escrow as ${key}. Its custodians can reconstruct it from their shares.`,
   notFound: (places: string) => `Not found in: ${places}.`,
   label: (noKey: boolean, secret: string) => (noKey ? `Secret ${secret}` : `Or enter the complete secret ${secret}`),
+  inLockedFile: 'This secret is stored in the encrypted credential file, which is locked.',
+  unlock: 'Unlock',
   needSecret: 'Type or paste the secret.',
   tooShort: 'The secret must be at least 6 bytes long to be masked in output.',
 };

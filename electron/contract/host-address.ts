@@ -1,0 +1,27 @@
+/** The SSH address of a rebuild's new host, and the parameters of a live run that hold it. */
+import { z } from 'zod';
+
+/** The names of the parameters. `port` is null if the system file does not let a run change the port. */
+export const HostParams = z.object({
+  login: z.string(),
+  port: z.string().nullable(),
+  /** USER@HOST in the system file. */
+  original: z.string(),
+});
+export type HostParams = z.infer<typeof HostParams>;
+
+const ADDRESS = /^(?:ssh:\/\/)?(?:(\w[\w.+-]*)@)?(?:\[([\da-f:.]+)\]|(\w[\w.-]*))(?::(\d{1,5}))?\/?$/iu;
+
+/** Accepts [ssh://][USER@]HOST[:PORT]. The user defaults to the original one. Returns null for anything else. */
+export function paramsOfHost(names: HostParams, address: string): Record<string, string> | null {
+  const [, user, ipv6, host = ipv6, port = ''] = ADDRESS.exec(address.trim()) ?? [];
+  if (host === undefined || Number(port) > 65_535 || (names.port === null && port !== '')) return null;
+  const login = user === undefined ? (/^.*@/u.exec(names.original)?.[0] ?? '') : `${user}@`;
+  return { [names.login]: `${login}${host}`, ...(names.port === null ? {} : { [names.port]: port }) };
+}
+
+/** Returns text that `paramsOfHost` accepts. */
+export function formatHostAddress(destination: string, port: string): string {
+  const bracketed = destination.replace(/[^@]*:[^@]*$/u, (ipv6) => `[${ipv6.replace(/[[\]]/gu, '')}]`);
+  return port === '' ? bracketed : `${bracketed}:${port}`;
+}

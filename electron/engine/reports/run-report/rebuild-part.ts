@@ -1,0 +1,33 @@
+/** Renders the section about a rebuild: the new server, the snapshot, the DNS records and what is paused. */
+import { DNS_TEXTS, type SiteHandover } from '../../../contract/rebuild.ts';
+import type { Report } from '../../../contract/report.ts';
+import { pairs, type ReportBlock, type ReportPart } from '../../base/document/block.ts';
+
+export function rebuildParts({ rebuild, identity }: Report): ReportPart[] {
+  if (rebuild === undefined || identity.type === 'tabletop') return [];
+  const { server, snapshot, handover } = rebuild;
+  const facts = pairs([
+    ...(server === null ? [] : [['New server', server] as const]),
+    ['Snapshot', snapshot ?? 'none was selected'],
+  ]);
+  return [{ id: 'rebuild', title: 'Rebuild', blocks: [facts, ...(handover === null ? [] : handoverBlocks(handover))] }];
+}
+
+function handoverBlocks({ dns, paused }: SiteHandover): ReportBlock[] {
+  return [
+    { kind: 'title', text: 'DNS records' },
+    {
+      kind: 'table',
+      head: DNS_TEXTS.columns,
+      rows: dns.map(({ name, type, old, new: now }) => [name, type, old || DNS_TEXTS.noOld, now || DNS_TEXTS.noNew]),
+      none: DNS_TEXTS.none,
+    },
+    { kind: 'title', text: 'Paused at the handover' },
+    {
+      kind: 'table',
+      head: ['Name', 'Command that releases it on the new server'],
+      rows: paused.map(({ name, release }) => [name, release]),
+      none: 'Nothing was paused.',
+    },
+  ];
+}

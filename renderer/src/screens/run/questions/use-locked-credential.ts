@@ -1,0 +1,22 @@
+/** A secret in the locked credential file needs only the file's passphrase. The operator may not know its value. */
+import { usePassphrase } from '../../../components/Fields.tsx';
+import { useAction, useEngine, useQuery } from '../../../engine-context.ts';
+import type { RunSession } from '../use-run.ts';
+
+export function useLockedCredential(run: RunSession, sources: readonly string[]) {
+  const { client } = useEngine();
+  const { result, reload } = useQuery('credentials.view', {});
+  const passphrase = usePassphrase();
+  const isLocked =
+    result?.vault.state === 'locked' &&
+    result.credentials.some(({ name, place }) => place === 'vault' && sources.some((one) => one.endsWith(` ${name}`)));
+  const unlock = useAction(async () => {
+    const bytes = new TextEncoder().encode(passphrase.take());
+    await client.call('credentials.unlock', { passphrase: bytes }).finally(() => bytes.fill(0));
+    // Parallel steps can be waiting for the same file.
+    for (const { id, waiting_for } of run.view?.steps ?? [])
+      if (waiting_for === 'secret') await run.send({ do: 'start', step: id });
+    reload();
+  });
+  return { isLocked, passphrase, unlock };
+}

@@ -1,0 +1,62 @@
+/** The DNS records and the paused services of a new site. */
+import { useState } from 'react';
+import { escapeInvisible } from '../../../../../electron/contract/escape-invisible.ts';
+import { DNS_TEXTS, type SiteHandover } from '../../../../../electron/contract/rebuild.ts';
+import { Card } from '../../../components/Card.tsx';
+import { CopyButton } from '../../../components/CopyButton.tsx';
+import { Table } from '../../../components/Table.tsx';
+import { formatDnsRecords } from './rebuild-facts.ts';
+import { HANDOVER } from './texts.ts';
+import './rebuild.css';
+
+export function DnsRecords({ dns, isPending }: { dns: SiteHandover['dns']; isPending: boolean }) {
+  const [isCopied, setCopied] = useState(false);
+  const copy = dns.length > 0 && (
+    <CopyButton text={formatDnsRecords(dns)} onCopied={() => setCopied(true)}>
+      {isCopied ? HANDOVER.copied : HANDOVER.copyRecords}
+    </CopyButton>
+  );
+  return (
+    <Card className="dns-records" title={isPending ? HANDOVER.dnsToChange : HANDOVER.dns} action={copy}>
+      {dns.length === 0 ? (
+        <p className="body t2">{DNS_TEXTS.none}</p>
+      ) : (
+        <Table columns={DNS_TEXTS.columns}>
+          {dns.map(({ name, type, old, new: now }) => (
+            <tr key={`${name} ${type}`}>
+              <td className="med">{name}</td>
+              <td className="t2 nw">{type}</td>
+              <td className={old === '' ? 't2' : 'mono t2'}>{old || DNS_TEXTS.noOld}</td>
+              <td className={now === '' ? 'med' : 'mono semi'}>{now || DNS_TEXTS.noNew}</td>
+            </tr>
+          ))}
+        </Table>
+      )}
+    </Card>
+  );
+}
+
+export function PausedServices({ paused }: Pick<SiteHandover, 'paused'>) {
+  const [copied, setCopied] = useState('');
+  if (paused.length === 0) return null;
+  return (
+    <Card className="paused" title={HANDOVER.paused} action={<span className="s13 t2">{HANDOVER.howToRelease}</span>}>
+      <ul>
+        {paused.map(({ name, release }) => (
+          <li key={name}>
+            <b className="med">{name}</b>
+            <code translate="no">{release}</code>
+            {/* The command contains names from production, so the clipboard gets exactly what is shown. */}
+            <CopyButton
+              text={escapeInvisible(release)}
+              label={HANDOVER.copyCommand(name)}
+              onCopied={() => setCopied(name)}
+            >
+              {copied === name ? HANDOVER.copied : HANDOVER.copy}
+            </CopyButton>
+          </li>
+        ))}
+      </ul>
+    </Card>
+  );
+}

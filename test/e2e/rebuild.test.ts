@@ -1,0 +1,192 @@
+// @needs hosts, postgres
+// @long
+/** Rehearses the rebuild of a real Compose project in the window, and then rebuilds it on an empty host. */
+import { once } from 'node:events';
+import { join } from 'node:path';
+import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
+import { ROOT } from '../../scripts/places.mjs';
+import { CREDENTIALS } from '../../renderer/src/screens/record/texts.ts';
+import { HOST_KEY } from '../../renderer/src/screens/run/questions/texts.ts';
+import { HANDOVER, REHEARSAL } from '../../renderer/src/screens/run/rebuild/texts.ts';
+import { PREFLIGHT, SERVER } from '../../renderer/src/screens/start/rebuild/texts.ts';
+import { WARNINGS } from '../../renderer/src/screens/start/texts.ts';
+import { type CommandFolder, commandFolder } from '../support/command-folder.ts';
+import { enterUntil, tabTo, typeHere } from '../support/drive-console.ts';
+import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
+import { enginePids } from '../support/engine-processes.ts';
+import { choose, press, write } from '../support/fill-in.ts';
+import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';
+import type { Host } from '../support/hosts/host.ts';
+import { largeImages } from '../support/hosts/large-images.ts';
+import { ATTACHMENT, type Project } from '../support/hosts/projects/project.ts';
+import { installShop, SHOP } from '../support/hosts/projects/shop.ts';
+import { expectAccessible, takePictures } from '../support/look.ts';
+import { answerStart, submitStart } from '../support/start-run.ts';
+import { TEXTS } from '../support/texts.ts';
+
+const PASSPHRASE = 'a long passphrase of Kim';
+const SLOW = { timeout: 300_000, interval: 200 };
+
+let lab: HostLab;
+let cli: CommandFolder;
+let old: Host;
+let shop: Project;
+let opened: LaunchedConsole | undefined;
+
+async function launch(): Promise<LaunchedConsole['page']> {
+  opened = await launchConsole({ dataDir: cli.data, env: { ...lab.env, BLACKSTART_CREDENTIALS: 'vault' } });
+  opened.page.setDefaultTimeout(60_000);
+  await opened.page.locator('[data-primary]').waitFor(SLOW);
+  return opened.page;
+}
+
+async function look(name: string): Promise<void> {
+  if (opened === undefined) return;
+  await takePictures(opened, join(ROOT, 'screenshots'), `rebuild-${name}`);
+  await expectAccessible(opened.page, name);
+}
+
+/** Answers each prompt with Enter, and returns the prompts. */
+async function drive(page: LaunchedConsole['page'], isThere: () => Promise<boolean>): Promise<string[]> {
+  const asked = async (): Promise<string> => (await page.locator('.now-step').getAttribute('data-asked')) ?? '';
+  const stops: string[] = [];
+  for (;;) {
+    const question = await vi.waitUntil(async () => (await isThere()) || (await asked()), SLOW);
+    if (question === true) return stops;
+    const [step = '', , what = ''] = question.split(' ');
+    // A process that outlived the window ends by itself, and its step is then repeated.
+    if (what === 'outcome') {
+      await vi.waitUntil(async () => (await asked()) !== question, SLOW);
+      continue;
+    }
+    expect(what, await page.locator('.now-step').innerText()).not.toBe('answer');
+    stops.push(`${step} ${what}`);
+    if (what === 'secret') await page.getByLabel(CREDENTIALS.passphrase).waitFor();
+    if (step === 'check-target' || step === 'review') await look(`${step}-${what}`);
+    if (what === 'secret') await typeHere(page, PASSPHRASE);
+    await enterUntil(page, async () => (await asked()) !== question);
+  }
+}
+
+beforeAll(async () => {
+  lab = await startHostLab();
+  cli = commandFolder({ ...lab.env, PATH: process.env['PATH'] ?? '', BLACKSTART_CREDENTIALS: 'vault', PASSPHRASE });
+  old = await lab.startHost({ engine: 'docker' });
+  shop = await installShop(lab, old);
+  await shop.backUp(join(cli.folder, 'nas'));
+  await cli.run('people', 'enroll', 'Kim', '--role', 'operator', '--passphrase-env', 'PASSPHRASE');
+  const added = await cli.run(
+    ...['system', 'add', 'shop', '--from', old.url, '--backups', 'nas', '--yes', '--sign', '--no-rehearse'],
+    ...['--vault-passphrase-env', 'PASSPHRASE'],
+  );
+  expect(added.status, added.stdout + added.stderr).toBe(0);
+}, FIRST_START_MS);
+
+afterEach(async ({ task }) => {
+  if (task.result?.state === 'fail') console.error(await opened?.page.innerText('body').catch(String));
+  await opened?.close();
+});
+
+afterAll(async () => {
+  await lab.close();
+  cli.remove();
+});
+
+it('a rehearsal needs one start and the passphrase, and says what it verified', { timeout: 600_000 }, async () => {
+  const page = await launch();
+  const form = await answerStart(page, { runbook: 'shop', mode: 'rehearsal' });
+  await form.getByText(/^Images, config and keys/u).waitFor();
+  await look('rehearsal-start');
+  await submitStart(page);
+  expect.soft(await page.locator('.line-list').innerText()).not.toMatch(/fence|overwrite/u);
+  const stops = await drive(page, () => page.locator('.outcome').isVisible());
+  await look('rehearsal-end');
+  expect.soft(stops).toEqual(['check-target start', 'check-target secret']);
+  expect.soft(await page.locator('.outcome h1').innerText()).toBe('Rehearsal complete');
+  expect
+    .soft(await page.getByRole('region', { name: REHEARSAL.verified }).innerText())
+    .toContain(REHEARSAL.health(`https://${SHOP.hostName}/`, true));
+});
+
+it('rebuilds on an empty host, although the window is killed', { timeout: 600_000 }, async () => {
+  // Production gains a service whose image takes a while to load.
+  const [{ tag, archive } = expect.fail('no image')] = await largeImages(250, 1);
+  await old.run('docker load', { inputFile: archive });
+  await old.run(`cd ${SHOP.folder}; sed -i '/^services:/a\\  search: { image: "${tag}" }' compose.yaml
+    docker compose up --detach --no-recreate`);
+  expect((await cli.run('system', 'refresh', 'shop')).status).toBe(0);
+  await shop.backUp(join(cli.folder, 'nas'));
+  await old.destroy();
+  const fresh = await lab.startHost({ engine: 'docker', isKnown: false });
+  await fresh.startDaemon('squatter', '/usr/sbin/sshd -D -p 443 -o PidFile=/run/squatter.pid');
+
+  let page = await launch();
+  const outage = new Date().toISOString().slice(0, 19).replace('T', ' ');
+  const form = await answerStart(page, { runbook: 'shop', mode: 'live', outage });
+  await choose(page, form.locator('.server-choice'), 'Original server');
+  await form.getByText(SERVER.inPlace).waitFor();
+  await form.getByText(WARNINGS.noAnswer).waitFor(SLOW);
+  await look('original');
+  await page.keyboard.press('ArrowUp');
+  await write(page, form.getByLabel(SERVER.address), `root@${fresh.address}`);
+  await page.keyboard.press('Tab');
+  await form.getByText(fresh.fingerprint).waitFor(SLOW);
+  await form.getByText(WARNINGS.noAnswer).waitFor();
+  await look('host-key');
+  await tabTo(page, form.getByLabel(HOST_KEY.compared));
+  await page.keyboard.press('Space');
+  await press(page, form.getByRole('button', { name: PREFLIGHT.acceptKey }));
+  await form.getByText('Port 443/tcp is in use').waitFor(SLOW);
+  await form.getByText(WARNINGS.checkFailed).waitFor();
+  await look('problems');
+  await fresh.run('kill "$(cat /run/squatter.pid)"');
+  await press(page, form.getByRole('button', { name: 'Check again' }));
+  await form.getByText('443 available').waitFor(SLOW);
+  expect.soft(await form.innerText()).toContain('Service search was added');
+  const reason = form.getByLabel(WARNINGS.whyNotReady);
+  if (await reason.isVisible()) await write(page, reason, 'Production is gone');
+  await write(page, form.getByLabel(TEXTS.passphrase), PASSPHRASE);
+  await look('start');
+  await submitStart(page);
+
+  const loading = page.locator('.line-item', { hasText: 'Load images' }).getByText(/MB of .* MB/u);
+  expect
+    .soft(await drive(page, () => loading.isVisible()))
+    .toEqual(['check-target start', 'check-target secret', 'review confirmation', 'fence confirmation']);
+  await fresh.setLink('down');
+  await look('run');
+  const window = opened?.app.process() ?? expect.fail('no window');
+  for (const pid of enginePids(cli.data)) process.kill(pid, 'SIGKILL');
+  window.kill('SIGKILL');
+  await once(window, 'exit');
+  await fresh.setLink('up');
+
+  page = await launch();
+  const dialog = page.getByRole('dialog');
+  await enterUntil(page, () => dialog.isVisible());
+  await write(page, dialog.getByLabel(TEXTS.passphrase), PASSPHRASE);
+  await enterUntil(page, async () => !(await dialog.isVisible()));
+  const records = page.getByRole('region', { name: HANDOVER.dnsToChange });
+  const stops = await drive(page, () => records.isVisible());
+  expect.soft(stops.length, stops.join()).toBeLessThanOrEqual(2);
+  expect.soft(await records.locator('td').allTextContents()).toEqual([SHOP.hostName, 'A', old.address, fresh.address]);
+  await look('cutover');
+  expect.soft(await drive(page, () => page.locator('.outcome').isVisible())).toEqual(['cutover confirmation']);
+
+  await page.getByText('Backups of the new site are not running yet').waitFor();
+  await look('end');
+  expect.soft(await page.locator('.outcome h1').innerText()).toBe('Recovery complete');
+  expect.soft(await page.locator('.clocks').innerText()).toMatch(/to the cutover.*on the new server, over TLS/su);
+  await press(page, page.getByRole('button', { name: HANDOVER.copyRecords }));
+  await expect
+    .poll(() => opened?.app.evaluate(({ clipboard }) => clipboard.readText()))
+    .toBe(`${SHOP.hostName}. IN A ${fresh.address}\n`);
+  expect.soft(await shop.logInAndOpenAttachment(fresh.address)).toBe(ATTACHMENT);
+  await fresh.run(await page.locator('.paused code').first().innerText());
+
+  await press(page, page.getByRole('button', { name: 'Open report' }));
+  const part = page.frameLocator('iframe').locator('body');
+  await expect
+    .poll(() => part.innerText(), SLOW)
+    .toMatch(new RegExp(`New server\\s+root@${fresh.address}\\s+Snapshot\\s+\\d{8}T.*${old.address}.*worker`, 'su'));
+});

@@ -1,0 +1,69 @@
+import { describe, expect, it } from 'vitest';
+import type { StepView } from '../../../../electron/contract/run.ts';
+import { asListItems, splitStatement } from '../../../../electron/contract/run/confirm-statement.ts';
+import { formatTransfer } from '../../../../electron/contract/transfer-progress.ts';
+import { readProgress } from '../../../../renderer/src/screens/run/lines/progress.ts';
+import {
+  formatDnsRecords,
+  listVerifiedFacts,
+  readHealth,
+} from '../../../../renderer/src/screens/run/rebuild/rebuild-facts.ts';
+import { HEALTH, REHEARSAL } from '../../../../renderer/src/screens/run/rebuild/texts.ts';
+import { FULL_REHEARSAL, runView, stepView } from '../../../support/run-view.ts';
+
+const SITE = 'https://shop.example.com/';
+const health = (part: Partial<StepView> = {}): StepView =>
+  stepView({ id: 'health', number: 3, verb: 'health-check', captures: { health_url: SITE }, ...part });
+
+it('reads the bytes and the time left from the output of a transfer', () => {
+  const output = `web:1.5: 3.2 GB\n${formatTransfer(2.5e9, 3.2e9, 900)}\n`;
+  expect(readProgress(output)).toEqual({ done: 78, total: 100, words: '2.5 GB of 3.2 GB, 4 min left' });
+  expect(readProgress(formatTransfer(3.3e9, 3.2e9, 900))).toEqual({ done: 100, total: 100, words: '3.2 GB of 3.2 GB' });
+});
+
+it('a name with a line break cannot add an item to the review', () => {
+  expect(splitStatement(`I expect: ${asListItems(['File a\n- b changed.', 'File c changed.'])}`)).toEqual({
+    statement: 'I expect:',
+    items: ['File a - b changed.', 'File c changed.'],
+  });
+});
+
+describe('the health check at the end', () => {
+  const read = (part: Partial<StepView>, is_content_verified = true) =>
+    readHealth(runView({ mode: 'live', steps: [health(part)], coverage: { ...FULL_REHEARSAL, is_content_verified } }));
+
+  it('says where and how it was checked', () => {
+    expect(read({})).toMatchObject({ value: HEALTH.passed, met: true, note: 'Checked on the new server, over TLS' });
+    expect(read({ captures: { health_url: 'http://shop.example.com/' } }, false)?.note).toBe(
+      `Checked on the new server, without TLS. ${HEALTH.statusOnly}`,
+    );
+  });
+
+  it.each([
+    [{ state: 'overridden' }, HEALTH.failed],
+    [{ state: 'skipped', attempts: 0 }, HEALTH.notRun],
+    [{ simulated: true }, HEALTH.notRun],
+    [{ by_hand: true }, HEALTH.manual],
+  ] as const)('has not passed with %j', (part, value) => {
+    expect(read(part)).toMatchObject({ value, met: null, note: '' });
+  });
+});
+
+it('a rehearsal claims only what its steps did', () => {
+  const steps = [
+    stepView({ id: 'install', number: 1, verb: 'install' }),
+    stepView({ id: 'start', number: 2, verb: 'start', state: 'overridden' }),
+    health({ simulated: true }),
+  ];
+  expect(listVerifiedFacts(runView({ steps }))).toEqual([REHEARSAL.fact('install')]);
+});
+
+it('copies DNS records in zone file syntax, without publishing a stale one', () => {
+  const name = 'shop.example.com';
+  expect(
+    formatDnsRecords([
+      { name, type: 'A', old: '192.0.2.1', new: '192.0.2.2' },
+      { name, type: 'AAAA', old: '2001:db8::1', new: '' },
+    ]),
+  ).toBe('shop.example.com. IN A 192.0.2.2\n; remove: shop.example.com. IN AAAA 2001:db8::1\n');
+});
