@@ -4,6 +4,7 @@ import type { RebuildVerb } from '../../../contract/rebuild.ts';
 import type { DataItem, Deployment } from '../../../contract/snapshot.ts';
 import type { Place } from '../../../contract/system.ts';
 import { escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
+import { contains, holdsDatabaseFiles } from '../definition/rebuild/data-of-place.ts';
 import { RebuildPlaces } from './rebuild-places.ts';
 import type { PlannedStep } from './system-plan.ts';
 
@@ -36,6 +37,13 @@ export interface RebuildPlan {
 
 type Restore = Extract<PlannedStep, { kind: 'restore' }>;
 
+interface RestoreOrder {
+  databases: Restore[];
+  files: Restore[];
+  /** A restored folder contains files of a database server, so the server must not run during that restore. */
+  isFilesFirst: boolean;
+}
+
 const LIVE = 'is_live';
 const CONFIRM_DATA = 'I logged in and opened data that existed before the incident.';
 
@@ -50,21 +58,27 @@ const manual = (title: string, id: string, confirm: string, when: string) =>
 export function planRebuild(request: RebuildRequest): RebuildPlan {
   const { deployment, host, existing } = request;
   const places = new RebuildPlaces(deployment, host, existing);
-  const restores = request.restores.flatMap(({ backup, item: id, only }) => {
+  const planned = request.restores.flatMap(({ backup, item: id, only }) => {
     const item = deployment.data.find((one) => one.id === id);
     if (item === undefined) return [];
     const on = places.ofItem(item);
     const step: Restore = { title: titleOf(item), id: `restore-${on}`, kind: 'restore', backup, on, only };
     return [{ item, step }];
   });
+  // A restore replaces the folders inside its own, so those are restored after it.
+  const depthOf = ({ path }: DataItem): number =>
+    planned.filter(({ item }) => item.path !== path && contains(item, path)).length;
+  const restores = planned.toSorted((a, b) => depthOf(a.item) - depthOf(b.item));
   const stepsOf = (isDatabase: boolean): Restore[] =>
     restores.filter(({ item }) => (item.kind === 'database') === isDatabase).map(({ step }) => step);
   const [databases, files] = [stepsOf(true), stepsOf(false)];
-  const inPlace = planInPlace(request, places.application, restores);
+  const isFilesFirst = databases.length > 0 && restores.some(({ item }) => holdsDatabaseFiles(deployment, item));
+  const order = { databases, files, isFilesFirst };
+  const inPlace = planInPlace(request, places.application, restores, order);
   return {
     places: places.added,
     placeOfItem: Object.fromEntries(restores.map(({ item, step }) => [item.id, step.on])),
-    stages: [checkStage(), ...buildStages(deployment, databases, files), startStage(request), handOverStage()],
+    stages: [checkStage(), ...buildStages(deployment, order), startStage(request), handOverStage()],
     inPlace,
   };
 }
@@ -88,7 +102,10 @@ function checkStage(): PlannedStage {
 }
 
 /** A step without `needs` follows the step before it. */
-function buildStages({ runtime, images }: Deployment, databases: Restore[], files: Restore[]): PlannedStage[] {
+function buildStages(
+  { runtime, images }: Deployment,
+  { databases, files, isFilesFirst }: RestoreOrder,
+): PlannedStage[] {
   const isCompose = runtime.kind === 'compose';
   const hasDatabase = databases.length > 0;
   const first = isCompose && hasDatabase ? [rebuild('Load the database image', 'load-database-images')] : [];
@@ -96,15 +113,18 @@ function buildStages({ runtime, images }: Deployment, databases: Restore[], file
   const rest = isCompose ? ofCompose : [rebuild('Create the accounts and install the programs', 'load-images')];
   const ids = (steps: readonly PlannedStep[]): string[] => steps.map(({ id }) => id);
   const start = hasDatabase
-    ? [rebuild('Start only the database', 'start-database', { needs: ['install', ...ids(first)] })]
+    ? [
+        rebuild('Start only the database', 'start-database', {
+          needs: [...(isFilesFirst ? ids(files.slice(-1)) : ['install']), ...ids(first)],
+        }),
+      ]
     : [];
   const onNewHost = (steps: Restore[], needs: string[] | undefined): PlannedStep[] =>
     steps.map((step, index) => ({ ...step, new_host: true, needs: index === 0 ? needs : undefined }));
   const ends = ids([databases.at(-1), files.at(-1)].filter((step) => step !== undefined));
+  const [ofDatabases, ofFiles] = [[...start, ...onNewHost(databases, undefined)], onNewHost(files, ['install'])];
   const restore = [
-    ...start,
-    ...onNewHost(databases, undefined),
-    ...onNewHost(files, ['install']),
+    ...(isFilesFirst ? [...ofFiles, ...ofDatabases] : [...ofDatabases, ...ofFiles]),
     rebuild('Verify the data against the software', 'verify-data', {
       needs: [...(ends.length === 0 ? ['install'] : ends), ...(isCompose ? ids(rest) : [])],
     }),
@@ -145,11 +165,12 @@ function handOverStage(): PlannedStage {
   };
 }
 
-/** A database server keeps running if a dump is loaded into it. */
+/** A database server keeps running if a dump is loaded into it, unless its files are replaced too. */
 function planInPlace(
   { deployment, hasHealthCheck }: RebuildRequest,
   on: string,
   restores: readonly { item: DataItem; step: Restore }[],
+  { databases, files, isFilesFirst }: RestoreOrder,
 ): PlannedStep[] {
   const needed = deployment.database_servers.filter(({ id }) =>
     restores.some(({ item }) => item.id === `database:${id}/${item.name}`),
@@ -159,10 +180,24 @@ function planInPlace(
     .map(({ name }) => escapeTemplate(name));
   const around = (kind: 'stop' | 'start', title: string): PlannedStep[] =>
     what.length === 0 ? [] : [{ title, id: kind, kind, what, on }];
+  const ofServers = (kind: 'stop' | 'start', title: string): PlannedStep => ({
+    ...{ title, id: `${kind}-database`, kind, on },
+    what: needed.map(({ id }) => escapeTemplate(id)),
+  });
+  const final = (steps: readonly Restore[]): PlannedStep[] =>
+    steps.map((step) => ({ ...step, point_of_no_return: true }));
+  const restore = isFilesFirst
+    ? [
+        ofServers('stop', 'Stop the database'),
+        ...final(files),
+        ofServers('start', 'Start the database'),
+        ...final(databases),
+      ]
+    : final(restores.map(({ step }) => step));
   const check = { title: 'Run the health check', id: WORKS, restores_service: true };
   return [
     ...around('stop', 'Stop the application'),
-    ...restores.map(({ step }) => ({ ...step, point_of_no_return: true })),
+    ...restore,
     ...around('start', 'Start the application'),
     hasHealthCheck
       ? { ...check, kind: 'check', check: WORKS }

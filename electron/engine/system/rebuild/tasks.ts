@@ -4,7 +4,7 @@ import { checkTarget, chooseSnapshot } from './check-tasks.ts';
 import { createAccounts, waitForDatabase } from './database-tasks.ts';
 import { handOver, moveHost } from './hand-over.ts';
 import { findEndpoint, requestPage } from './health-tasks.ts';
-import { createFolders, extractFiles } from './install-tasks.ts';
+import { createFolders, extractFiles, extractFilesInData } from './install-tasks.ts';
 import { checkOldSite } from './old-site.ts';
 import { platformOf } from './platforms.ts';
 import type { RebuildTask, TaskContext, TaskResult } from './task.ts';
@@ -15,6 +15,7 @@ const COMMON: Readonly<Record<string, RebuildTask>> = {
   'old-site': checkOldSite,
   folders: createFolders,
   files: extractFiles,
+  'files-in-data': extractFilesInData,
   'database-up': waitForDatabase,
   'database-accounts': createAccounts,
   'health-endpoint': findEndpoint,

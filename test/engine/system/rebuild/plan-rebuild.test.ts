@@ -1,9 +1,11 @@
+import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import type { Runbook } from '../../../../electron/contract/runbook.ts';
 import { actionsOf } from '../../../../electron/contract/step.ts';
 import { lintDraft } from '../../../../electron/engine/runbooks/format/lint.ts';
 import { type ParsedRunbook, parseRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
 import { ancestorsOf } from '../../../../electron/engine/runbooks/format/rules/order-rules.ts';
+import { fillTemplate } from '../../../../electron/engine/runbooks/format/template.ts';
 import { runbookForMode } from '../../../../electron/engine/system/definition/for-mode.ts';
 import { dataItemOfPlace } from '../../../../electron/engine/system/definition/rebuild/data-of-place.ts';
 import { paramsOfAddress } from '../../../../electron/engine/system/definition/rebuild/host-params.ts';
@@ -43,6 +45,24 @@ describe('the planned runbooks', () => {
       expect.arrayContaining(['restore-db', 'restore-uploads', 'restore-media', 'verify-data', 'load-images']),
     );
     for (const id of ['restore-db', 'restore-uploads']) expect(before(id)).not.toContain('load-images');
+  });
+
+  it('do not replace a folder while a database server runs from it', () => {
+    const [database = expect.fail(), , media = expect.fail()] = deployment.data;
+    const folder = (path: string) => ({ ...media, id: `folder:${path}`, name: path, path });
+    const restored = [database, folder('/srv/data/certs'), folder('/srv/data')];
+    const nested = { ...deployment, data: [...restored, { ...folder('/srv/data/pg'), files_of: 'db' }] };
+    const files = sampleShopFiles(nested, {}, restored);
+    const runbook = sound(files);
+    const before = (id: string): string[] => [...ancestorsOf(runbook.steps, stepOf(runbook, id))];
+    expect(before('restore-certs')).toContain('restore-data');
+    expect(before('start-database')).toEqual(expect.arrayContaining(['restore-certs', 'load-database-images']));
+    expect(before('start')).toContain('restore-db');
+    expect(sound(files, 'restore').steps.map(({ id }) => id)).toEqual([
+      ...['stop', 'stop-database', 'restore-data', 'restore-certs', 'start-database', 'restore-db', 'start', 'works'],
+    ]);
+    for (const verb of ['rebuild', 'restore'])
+      expect(lintDraft(parse(files, verb).draft ?? expect.fail(), new Date())).toEqual([]);
   });
 
   it('have one target for each data item, which leads back to it', () => {
@@ -86,6 +106,15 @@ describe('a live rebuild', () => {
       );
     },
   );
+
+  it('keeps the stopped containers from starting at the next boot', () => {
+    const [stop] = actionsOf(stepOf(live(), 'install').block);
+    const line = fillTemplate(stop?.run?.at(-1) ?? '', { compose_project: 'shop' }, { in: 'text' });
+    const standInDocker = String.raw`docker() { case $1:$2 in ps:--all) echo a b c ;; ps:*) echo a b ;;
+      inspect:*) printf 'always a\nno b\nalways c\n' ;; *) echo "$*" ;; esac; }`;
+    const input = `${standInDocker}\nsh() { script=$2; shift 3; eval "$script"; }\n${line}`;
+    expect(execFileSync('sh', { input, encoding: 'utf8' })).toBe('update --restart=unless-stopped a c\nstop a b\n');
+  });
 
   it('needs a system with snapshots', () => {
     const files = sampleShopFiles(deployment);

@@ -48,8 +48,12 @@ export async function sampleShop(
 
 export const SHOP_SETTINGS = { compose: 'shop', on: 'server', paused: ['worker'] };
 
-export function sampleShopFiles(deployment: Deployment, more: Partial<SystemFile> = {}): Record<string, string> {
-  const restores = deployment.data.map(({ id, kind }) => ({ backup: kind, item: id }));
+export function sampleShopFiles(
+  deployment: Deployment,
+  more: Partial<SystemFile> = {},
+  restored = deployment.data,
+): Record<string, string> {
+  const restores = restored.map(({ id, kind }) => ({ backup: kind, item: id }));
   const fields = {
     system: 'shop',
     targets: { rto: '4h', rpo: '24h' },

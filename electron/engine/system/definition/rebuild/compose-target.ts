@@ -3,7 +3,7 @@ import type { StepAction } from '../../../../contract/step.ts';
 import { asShellLine } from '../places/command-words.ts';
 import { composeProgram } from '../places/compose.ts';
 import { script } from '../restore/load-target.ts';
-import { installFiles } from './install-files.ts';
+import { installFiles, reinstallFiles } from './install-files.ts';
 import { forEachInput, type RebuildSite, type RebuildTarget, task, taskCaptures } from './rebuild-target.ts';
 
 type Engine = 'docker' | 'podman';
@@ -20,6 +20,13 @@ export const upOptions = (engine: Engine): string =>
   `--no-deps --no-build${engine === 'docker' ? ' --pull=never' : ''}`;
 
 const OF_PROJECT = '--filter "label=com.docker.compose.project=$1"';
+
+/** When Docker starts, it also starts the stopped containers whose restart policy is `always`. */
+const KEEP_STOPPED = [
+  `all=$(docker ps --all --quiet ${OF_PROJECT})`,
+  `always=$([ -z "$all" ] || docker inspect --format '{{{{.HostConfig.RestartPolicy.Name}} {{{{.Id}}' $all | sed -n 's/^always //p')`,
+  '[ -z "$always" ] || docker update --restart=unless-stopped $always',
+];
 
 const createVolume = (engine: Engine): string[] => [
   `if ${engine} volume inspect -- "$1" >/dev/null 2>&1; then exit 0; fi`,
@@ -73,7 +80,12 @@ export function composeTarget(site: RebuildSite, engine: Engine): RebuildTarget 
         title: "Stop the project's containers, if there are any",
         run: there(
           script(
-            ['set -e', `ids=$(${engine} ps --quiet ${OF_PROJECT})`, `[ -z "$ids" ] || ${engine} stop $ids`],
+            [
+              'set -e',
+              ...(engine === 'docker' ? KEEP_STOPPED : []),
+              `ids=$(${engine} ps --quiet ${OF_PROJECT})`,
+              `[ -z "$ids" ] || ${engine} stop $ids`,
+            ],
             '{{compose_project}}',
           ),
         ),
@@ -96,8 +108,12 @@ export function composeTarget(site: RebuildSite, engine: Engine): RebuildTarget 
         ...task('compose-volumes'),
       },
     ],
-    startDatabase: () => (databases.length === 0 ? [] : [up('Start the database', asShellLine(databases))]),
+    startDatabase: () =>
+      databases.length === 0
+        ? []
+        : [reinstallFiles(site, 'database'), up('Start the database', asShellLine(databases))],
     start: () => [
+      reinstallFiles(site, 'all'),
       {
         title: 'Select the services to start',
         by_hand: 'Start the services that ran in production, except those under paused in the system file.',

@@ -43,6 +43,24 @@ export function dataItemOfPlace(system: Places, place: string, { data }: Pick<De
   return data.find((item) => standsFor(literal, item)) ?? null;
 }
 
+export const contains = ({ path }: Pick<DataItem, 'path'>, inner: string | null): boolean =>
+  path !== null && `${inner}/`.startsWith(`${path}/`);
+
+/** Returns true if restoring the item would move files away that a running database server needs. */
+export function holdsDatabaseFiles(
+  { runtime, workloads, data, database_servers: servers }: Deployment,
+  item: DataItem,
+): boolean {
+  const needed = servers.flatMap(({ id }) => [
+    ...(runtime.kind === 'compose' ? [runtime.folder, ...runtime.files, ...runtime.env_files] : []),
+    ...data.filter(({ files_of }) => files_of === id).map(({ path }) => path),
+    ...workloads
+      .flatMap(({ name, mounts }) => (name === id ? mounts : []))
+      .flatMap(({ kind, source }) => (kind === 'bind' && source !== item.path ? source : [])),
+  ]);
+  return needed.some((path) => contains(item, path));
+}
+
 function pathOnHost(system: Places, name: string, depth = 0): string | null {
   const place = system.places?.[name];
   if (typeof place !== 'object' || depth > 8) return null;

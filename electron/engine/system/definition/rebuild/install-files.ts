@@ -12,6 +12,8 @@ const CREATE_FOLDER = [
   'chmod -- "$2" "$3"',
 ];
 
+const EXTRACT = script(['umask 022', 'tar -x -p --numeric-owner -f - -C /']);
+
 export function installFiles(site: RebuildSite): StepAction[] {
   return [
     {
@@ -22,9 +24,22 @@ export function installFiles(site: RebuildSite): StepAction[] {
     },
     {
       title: 'Extract the configuration, secrets and certificates',
-      run: site.there(script(['umask 022', 'tar -x -p --numeric-owner -f - -C /']), true),
+      run: site.there(EXTRACT, true),
       by_hand: `The input is: age --decrypt --identity KEY ${snapshotFolder(site)}/files.tar.age. Then replace IP addresses of the old host in the extracted files.`,
       ...task('files'),
     },
   ];
+}
+
+/**
+ * A restore replaces a folder entirely, including what was installed in it.
+ * @param folders `database` selects the data folders that are restored before the database starts.
+ */
+export function reinstallFiles(site: RebuildSite, folders: 'database' | 'all'): StepAction {
+  return {
+    title: 'Put back the configuration inside restored folders',
+    run: site.there(EXTRACT, true),
+    by_hand: 'The input is the installed files that are inside a restored folder. Skip this if there are none.',
+    ...task('files-in-data', { folders }),
+  };
 }
