@@ -78,7 +78,7 @@ export async function checkRebuild(request: CheckRequest): Promise<RebuildCheck>
     ...judgeProcessor(inspected),
     ...judgePrograms(inspected, works !== undefined && 'http' in works),
     ...report.findings,
-    ...judgeDisks(inspected, report, wasEmpty || present.length > 0),
+    ...judgeDisks(inspected, report, wasEmpty),
     ...judgePorts(inspected, report, map),
     ...ofAddresses,
     present.length === 0

@@ -62,7 +62,8 @@ export const checkTarget: RebuildTask = async (context) => {
   if (!check.is_occupied && problems.length === 0) writeFileDurably(note, '');
   // The captures let an operator override a failed check.
   const captures = {
-    target_occupied: String(check.is_occupied),
+    // A throwaway host can have files from the laptop's /etc, but nothing to protect.
+    target_occupied: String(context.isLive && check.is_occupied),
     target_address: check.target_address ?? '',
     address_map: formatAddressMap(check.addresses),
   };

@@ -1,7 +1,7 @@
 /** The tasks of `start-database` that all platforms share. */
 import { sqlText } from '../../../contract/quoting.ts';
 import type { DatabaseServer } from '../../../contract/snapshot.ts';
-import { type RebuildTask, type TaskContext, waitUntil } from './task.ts';
+import { type CommandResult, type RebuildTask, type TaskContext, waitUntil } from './task.ts';
 
 const START_SECONDS = 300;
 
@@ -38,6 +38,11 @@ function createDatabases({ engine, databases }: DatabaseServer): string[] {
   });
 }
 
+/** MariaDB prints the failed statement before the error, and a syntax error quotes it. It can contain a password hash. */
+export function describeAccountsError({ stderr, error }: Pick<CommandResult, 'stderr' | 'error'>): string {
+  return (/^ERROR \d+.*/mu.exec(stderr)?.[0] ?? error).replace(/(?:IDENTIFIED|near ['"]).*/su, '…');
+}
+
 export const createAccounts: RebuildTask = async (context) => {
   const server = serverOf(context);
   if (server === undefined)
@@ -51,8 +56,7 @@ export const createAccounts: RebuildTask = async (context) => {
   ];
   if (sql.join('') === '') return {};
   const { ok, stderr, error } = await context.run({ bytes: Buffer.from(`${sql.join('\n')}\n`) });
-  // MySQL quotes the statement that failed, which contains a password hash.
-  if (!ok) return { problem: error.replace(/IDENTIFIED.*/gsu, '…') };
+  if (!ok) return { problem: describeAccountsError({ stderr, error }) };
   for (const line of stderr.split('\n').filter((one) => one.includes('ERROR'))) context.print(`Warning: ${line}`);
   context.print(accounts === undefined ? 'The snapshot has no accounts.' : `Accounts: ${server.accounts.join(', ')}.`);
   return {};

@@ -43,9 +43,14 @@ export const findEndpoint: RebuildTask = async ({ args, values, snapshot, print 
   return { captures: { health_endpoint: endpoint, health_scheme: scheme, health_url: url.href } };
 };
 
-function findFault({ ok, stdout, stderr, error }: CommandResult, status: string, contains: string): string | null {
+export function findFault(
+  { ok, stdout, stderr, error }: CommandResult,
+  status: string,
+  contains: string,
+): string | null {
   if (!ok) return error;
-  const [, found = ''] = /HTTP (\d+)$/u.exec(stderr.trim()) ?? [];
+  // Before version 7.63, which RHEL 8 does not have, curl appends the status to the page.
+  const [, found = ''] = /HTTP (\d+)$/u.exec(stderr.trim()) ?? /HTTP (\d{3})$/u.exec(stdout.slice(-8)) ?? [];
   if (found !== status) return `The HTTP status is ${found}, not ${status}.`;
   if (isInstallerPage(stdout)) return 'The page is an installer, so the application does not see its data.';
   return stdout.includes(contains) ? null : `The page does not contain “${contains}”.`;

@@ -23,11 +23,15 @@ cat /proc/net/udp /proc/net/udp6 | awk '$4 == "07" { print "udp", $2 }'`;
 
 export const dataFolders = ({ data }: Snapshot): Snapshot['data'] => data.filter(({ kind }) => kind === 'folder');
 
+/** A folder that cannot be read counts as filled, because it may hold data. */
+export const ifFilled = (folder: string, line: string): string =>
+  `[ ! -e ${shellWord(folder)} ] || [ -z "$(find ${shellWord(`${folder}/.`)} -type f 2>&1 | head -n 1)" ] || echo ${line}`;
+
 /** The braces make the shell read the whole script before any command can consume its input. */
 export function inspectionScript(snapshot: Snapshot, ofPlatform: readonly string[]): string {
   const folders = dataFolders(snapshot).flatMap(({ name }, index) => [
     `disk folder-${index} ${shellWord(name)}`,
-    `[ -z "$(find ${shellWord(`${name}/.`)} -type f | head -n 1)" ] || echo filled ${index}`,
+    ifFilled(name, `filled ${index}`),
   ]);
   return ['{', COMMON, ...folders, ...ofPlatform, `echo ${END}`, '} </dev/null 2>/dev/null\n'].join('\n');
 }

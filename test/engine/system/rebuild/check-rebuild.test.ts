@@ -1,11 +1,15 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { planAddresses, withNewAddresses } from '../../../../electron/engine/system/rebuild/addresses.ts';
 import { checkRebuild, type CheckRequest } from '../../../../electron/engine/system/rebuild/check-rebuild.ts';
 import { serviceImages } from '../../../../electron/engine/system/rebuild/compose/images.ts';
-import { HostFacts } from '../../../../electron/engine/system/rebuild/host-facts.ts';
+import { inspectEngine } from '../../../../electron/engine/system/rebuild/compose/inspect-engine.ts';
+import { describeAccountsError } from '../../../../electron/engine/system/rebuild/database-tasks.ts';
+import { findFault } from '../../../../electron/engine/system/rebuild/health-tasks.ts';
+import { HostFacts, inspectionScript } from '../../../../electron/engine/system/rebuild/host-facts.ts';
 import { isInstallerPage } from '../../../../electron/engine/system/rebuild/installer-pages.ts';
 import { changesSinceAccepted, selectSnapshot } from '../../../../electron/engine/system/rebuild/select-snapshot.ts';
 import { SnapshotStore } from '../../../../electron/engine/system/snapshot/store.ts';
@@ -56,6 +60,34 @@ describe('the check of a target', () => {
     const holding = `tcp 00000000:01BB\ncontainer shop-proxy-1 0.0.0.0:443->443/tcp\n${EMPTY_HOST}`;
     expect(await check(holding)).toMatchObject({ is_occupied: true, failed: [] });
     expect(await check(holding, { wasEmpty: true })).toMatchObject({ is_occupied: false, failed: [] });
+  });
+
+  it('asks before it overwrites a bound volume or a file outside the project', async () => {
+    const [disk, file] = [join(dataDir, "old disk's"), join(dataDir, 'proxy $HOME.conf')];
+    const [volume = expect.fail()] = snapshot.data.filter(({ kind }) => kind === 'volume');
+    const [like = expect.fail()] = snapshot.files;
+    const own = { ...snapshot, data: [{ ...volume, path: disk }], files: [{ ...like, path: file }] };
+    // The function stands in for a host without Docker.
+    const input = `docker() { return 127; }\n${inspectionScript(own, inspectEngine(own))}`;
+    const content = async () =>
+      (await check(execFileSync('sh', { input, encoding: 'utf8' }), { snapshot: own, open: null })).findings.at(-1);
+    mkdirSync(disk);
+    expect(await content()).toMatchObject({ about: 'content', outcome: 'pass' });
+    for (const path of [join(disk, 'PG_VERSION'), file]) writeFileSync(path, '');
+    expect((await content())?.text).toBe(`The target already holds shop: files in ${disk}, ${file}.`);
+  });
+
+  it('fails on a full disk even if the target holds the system, unless this run filled it', async () => {
+    const full = `container shop-web-1\n${EMPTY_HOST}`.replace(/^(disk \S+ \d+) \d+/gmu, '$1 100');
+    expect((await check(full)).failed).toEqual(['disk']);
+    expect((await check(full, { wasEmpty: true })).failed).toEqual([]);
+  });
+
+  it('warns about a job that is not paused', async () => {
+    const { findings } = await check(EMPTY_HOST, { settings: { ...SHOP_SETTINGS, paused: [] } });
+    expect(findings).toContainEqual(
+      expect.objectContaining({ outcome: 'warn', text: expect.stringMatching(/^worker /u) }),
+    );
   });
 
   it('does not call a host empty whose inspection was cut off', async () => {
@@ -133,4 +165,20 @@ it.each([
   ['<title>Teapots</title> Setup takes a minute.', false],
 ])('tells an installer from a page with data: %s', (html, expected) => {
   expect(isInstallerPage(html)).toBe(expected);
+});
+
+it('reads the HTTP status from a curl that cannot write it to stderr', () => {
+  const stderr = "curl: unknown --write-out variable: 'stderr'\n";
+  const fault = (stdout: string) =>
+    findFault({ ok: true, isStarted: true, hostKey: undefined, stdout, stderr, error: '' }, '200', 'Teapot');
+  expect(fault('<p>Teapot</p>HTTP 200')).toBeNull();
+  expect(fault('<p>Teapot HTTP 200</p>HTTP 503')).toBe('The HTTP status is 503, not 200.');
+});
+
+it('says why an account was refused, without its password hash', () => {
+  const statement = "--------------\nALTER USER `shop`@`%` IDENTIFIED BY PASSWORD '*0A1B'\n--------------\n\n";
+  const said = (line: string) => describeAccountsError({ stderr: statement + line, error: statement + line });
+  const denied = 'ERROR 1227 (42000) at line 2: Access denied';
+  expect(said(`${denied}\n`)).toBe(denied);
+  expect(said("ERROR 1064 (42000) at line 2: Check the syntax near 'AS 0x0A1B' at line 1\n")).not.toContain('0A1B');
 });

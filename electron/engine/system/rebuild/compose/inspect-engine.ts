@@ -3,17 +3,29 @@ import type { RebuildFinding } from '../../../../contract/rebuild.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { composeProgram } from '../../definition/places/compose.ts';
 import { failed, passed, warning } from '../findings.ts';
-import { shellWord } from '../host-facts.ts';
+import { ifFilled, shellWord } from '../host-facts.ts';
 import type { Inspected, PlatformReport } from '../platform.ts';
-import { projectOf } from './project.ts';
+import { pausedServices, projectOf } from './project.ts';
+import { deviceOf } from './resources.ts';
 
 const INFO = {
   docker: '{{.ServerVersion}} {{.DockerRootDir}}',
   podman: '{{.Version.Version}} {{.Store.GraphRoot}}',
 };
 
+/** A mounted file can be outside the project's folder, where it may belong to other software on the target. */
+const replacedFiles = (snapshot: Snapshot): string[] => [
+  ...new Set([
+    ...projectOf(snapshot).files,
+    ...snapshot.files.flatMap(({ kind, path }) => (kind === 'folder' ? [] : path)),
+  ]),
+];
+
+/** The folder of a bound volume can hold data before the volume exists, for example on a disk from the old host. */
+const boundFolders = ({ data }: Snapshot): string[] => data.map(deviceOf).filter((path) => path !== '');
+
 export function inspectEngine(snapshot: Snapshot): string[] {
-  const { engine, project, folder, files, volumes } = projectOf(snapshot);
+  const { engine, project, folder, volumes } = projectOf(snapshot);
   const compose = composeProgram({ engine }).join(' ');
   const ofProject = shellWord(`label=com.docker.compose.project=${project}`);
   return [
@@ -29,7 +41,10 @@ export function inspectEngine(snapshot: Snapshot): string[] {
     // podman-compose 1.0.3, which Debian 12 has, does not know --short.
     `echo "compose $(${compose} version --short | grep . || ${compose} version | grep -o '[0-9][0-9.]*' | head -n 1)"`,
     `disk project ${shellWord(folder)}`,
-    `[ ! -e ${shellWord(files[0] ?? folder)} ] || echo configured`,
+    ...boundFolders(snapshot).map((path, index) => ifFilled(path, `bound ${index}`)),
+    '{ :',
+    ...replacedFiles(snapshot).map((path, index) => `[ ! -e ${shellWord(path)} ] || echo configured ${index}`),
+    '} | head -n 20',
   ];
 }
 
@@ -63,6 +78,20 @@ function judgeSoftware({ snapshot, facts }: Inspected): RebuildFinding[] {
     : [passed('software', `${name} ${version} and Compose ${compose} respond.`, `${name} ${version}`)];
 }
 
+/** The system file only lists the jobs that production had when the system was added. */
+function judgeJobs({ snapshot, settings }: Inspected): RebuildFinding[] {
+  const paused = pausedServices(snapshot, settings);
+  return snapshot.workloads
+    .filter(({ name, role, is_running }) => role === 'job' && is_running && !paused.includes(name))
+    .map(({ name }) =>
+      warning(
+        'snapshot',
+        `${name} looks like a job, and the rebuild will start it.`,
+        'If it makes backups or sends mail, add it to snapshot.paused in the system file first.',
+      ),
+    );
+}
+
 /** The engine unpacks the archive next to its store before it imports the layers. */
 function imageBytes({ snapshot, store }: Inspected): number {
   const layers = snapshot.stored_images.flatMap((image) => store.images.read(image)?.content.layers ?? []);
@@ -72,18 +101,20 @@ function imageBytes({ snapshot, store }: Inspected): number {
 
 export function judgeEngine(inspected: Inspected): PlatformReport {
   const { snapshot, settings, facts } = inspected;
-  const { volumes, files } = projectOf(snapshot);
+  const { volumes } = projectOf(snapshot);
+  const [files, bound] = [replacedFiles(snapshot), boundFolders(snapshot)];
   const containers = facts.all('container');
   const dataBytes = snapshot.data
     .filter(({ id, kind, files_of }) => kind !== 'folder' && files_of === null && settings.exclude?.[id] === undefined)
     .reduce((sum, { size }) => sum + (size ?? 0), 0);
   const published = containers.flatMap((words) => [...words.join(' ').matchAll(/:(\d+)(?:-(\d+))?->/gu)]);
   return {
-    findings: judgeSoftware(inspected),
+    findings: [...judgeSoftware(inspected), ...judgeJobs(inspected)],
     present: [
       ...containers.map(([name]) => `container ${name}`),
       ...facts.all('volume').map(([index]) => `volume ${volumes[Number(index)]?.name}`),
-      ...facts.all('configured').map(() => files[0] ?? ''),
+      ...facts.all('bound').map(([index]) => `files in ${bound[Number(index)]}`),
+      ...facts.all('configured').map(([index]) => files[Number(index)] ?? ''),
     ],
     ownPorts: published.flatMap(([, first, last = first]) =>
       Array.from({ length: Number(last) - Number(first) + 1 }, (_, index) => Number(first) + index),
