@@ -15,7 +15,7 @@ const LAYERS = [
   ['backup', 'servers names core stock layers file-types contents sources streamed formats copies recognise'],
   ['backup', 'applications parts together comparison tree read judge open verify plan restore key-trial'],
   ['proof', 'readiness prove'],
-  ['system', 'snapshot checks sandbox rebuild'],
+  ['system', 'compose snapshot checks sandbox rebuild'],
   ['recovery', 'incident comms copies tabletop run/rules run/steps run/unplanned run/manager'],
   ['reports', 'signed-pages run-report imported-runs replicate'],
   ['console', 'installation data-folder drill'],

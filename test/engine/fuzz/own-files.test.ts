@@ -7,7 +7,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { EngineError } from '../../../electron/contract/errors.ts';
 import { fillScenario } from '../../../electron/contract/scenario/fill-scenario.ts';
 import { parseEnvFile } from '../../../electron/engine/base/files/read-settings.ts';
-import { interpolate, readComposeFile } from '../../../electron/engine/system/sandbox/compose-file.ts';
+import { readComposeServices } from '../../../electron/engine/system/sandbox/compose-services.ts';
 import { MissingPrerequisiteError } from '../../../electron/engine/system/sandbox/throwaway-host.ts';
 import { parseScenario } from '../../../electron/engine/recovery/tabletop/scenario/parse-scenario.ts';
 import { writeScenario } from '../../../electron/engine/recovery/tabletop/scenario/write-scenario.ts';
@@ -96,12 +96,12 @@ services:
   const read = (bytes: Buffer) => {
     const file = join(bench.folder, 'compose.yaml');
     writeFileSync(file, bytes);
-    return readComposeFile({ file, sha256: hash('sha256', bytes) });
+    return readComposeServices({ file, sha256: hash('sha256', bytes) }, new Map());
   };
   expect(read(Buffer.from(sample))).toHaveLength(2);
   const inputs = fc.oneof(damaged(Buffer.from(sample), [...YAML_MARKS, '$', '${']), withOtherValue(sample));
   return fuzz(inputs, { rounds: 60, refusals: [MissingPrerequisiteError] }, (bytes) =>
-    expect(interpolate(JSON.stringify(read(bytes)), {})).not.toMatch(STRAY_VALUE),
+    expect(JSON.stringify(read(bytes))).not.toMatch(STRAY_VALUE),
   );
 });
 

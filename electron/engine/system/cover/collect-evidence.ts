@@ -16,7 +16,7 @@ import { readTar } from '../../backup/formats/tar/read-tar.ts';
 import type { BackupContext } from '../../backup/core/context.ts';
 import { runProbe } from '../../proof/readiness/run-probe.ts';
 import { createRunTool } from '../../base/tool/run-tool.ts';
-import { listAt, textAt } from './foreign-yaml.ts';
+import { listAt, textAt } from '../../base/files/foreign-yaml.ts';
 import type { Inventory } from './inventory.ts';
 import {
   describeBackup,

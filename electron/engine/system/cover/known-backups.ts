@@ -5,7 +5,7 @@ import type { CheckResult } from '../../../contract/readiness.ts';
 import type { DataFolderReader } from '../../console/data-folder/read-data-folder.ts';
 import { isRestoredLevel } from '../../backup/core/ladder.ts';
 import { ownRunbooksIn } from '../../runbooks/format/examples.ts';
-import { textAt } from './foreign-yaml.ts';
+import { textAt } from '../../base/files/foreign-yaml.ts';
 import { DAY_MS } from '../../../contract/wording.ts';
 import { allIdsOfCheck } from '../../../contract/current-check-id.ts';
 import type { Runbook } from '../../../contract/runbook.ts';

@@ -9,19 +9,11 @@ import {
   lastText,
   portsOf,
   settingsOf,
-} from './compose-model.ts';
-import { entriesAt, textAt, tryReadDeploymentFile, valueAt } from './foreign-yaml.ts';
+} from '../compose/compose-model.ts';
+import { entriesAt, textAt, tryReadDeploymentFile, valueAt } from '../../base/files/foreign-yaml.ts';
+import { variablesIn } from '../compose/variables.ts';
 import type { Inventory } from './inventory.ts';
-import {
-  databaseFamily,
-  databaseNamedBy,
-  databaseNameIn,
-  expandVariables,
-  isDataFolder,
-  isSecretVariable,
-  servedDatabase,
-  variablesIn,
-} from './recognise.ts';
+import { databaseFamily, databaseNamedBy, databaseNameIn, expandVariables, isDataFolder, isSecretVariable, servedDatabase } from './recognise.ts';
 
 /** @param prefix Prepended to asset names to keep them unique across projects. */
 export function readCompose(inventory: Inventory, folder: string, files: readonly ComposePart[], prefix: string): void {

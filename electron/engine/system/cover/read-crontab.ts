@@ -12,7 +12,7 @@ import {
   type StartedProgram,
 } from '../../runbooks/format/commands.ts';
 import { readDump, readFileCopy, type Dump } from './copy-commands.ts';
-import { tryReadDeploymentFile } from './foreign-yaml.ts';
+import { tryReadDeploymentFile } from '../../base/files/foreign-yaml.ts';
 import type { Inventory, ListedAsset } from './inventory.ts';
 import { familyOf, isSecretVariable, expandVariables } from './recognise.ts';
 import { readArguments } from './read-arguments.ts';

@@ -1,6 +1,6 @@
 /** Collects the assets that Kubernetes objects define or reference. Only the name and type of a Secret are used. */
 import { dirname, resolve } from 'node:path';
-import { entriesAt, listAt, textAt, valueAt } from './foreign-yaml.ts';
+import { entriesAt, listAt, textAt, valueAt } from '../../base/files/foreign-yaml.ts';
 import type { Asset, Inventory } from './inventory.ts';
 import { databaseFamily, databaseNamedBy, isDatabaseHelper, isDataFolder, isSecretVariable } from './recognise.ts';
 

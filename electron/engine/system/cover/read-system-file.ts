@@ -10,7 +10,7 @@ import { NOT_SIGNED } from '../../runbooks/format/manifest.ts';
 import { findSystem, SYSTEM_FILE } from '../definition/read-system.ts';
 import type { System } from '../definition/system.ts';
 import { parentNameOf } from '../definition/resolved-targets.ts';
-import { parseDocuments, readDeploymentFile, textAt } from './foreign-yaml.ts';
+import { parseDocuments, readDeploymentFile, textAt } from '../../base/files/foreign-yaml.ts';
 import type { Inventory, ListedAsset } from './inventory.ts';
 
 export interface CoveredSystem extends System {

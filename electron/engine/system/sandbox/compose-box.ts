@@ -5,7 +5,7 @@ import { EngineError } from '../../../contract/errors.ts';
 import { askProgram, type ProgramAnswer, startAttached } from '../../base/tool/start-attached.ts';
 import { type AppRuntime, LAUNCHER, lastLineOf, livePortOf, pathInCopy, quote, writeInHost } from './box.ts';
 import { environmentOf, volumesOf } from './compose-data.ts';
-import { type ComposeService, interpolate, readComposeFile } from './compose-file.ts';
+import { type ComposeService, readComposeServices } from './compose-services.ts';
 import { SOCKET_FOLDERS } from './database-bridge.ts';
 import { type IsolationSpec, requireProgram } from './isolation-spec.ts';
 import { TRY_ENGINE } from './scripts/engine.ts';
@@ -23,7 +23,7 @@ const SERVER_IMAGES = {
 export class ComposeRuntime implements AppRuntime {
   readonly port: number | null;
   readonly names: string[];
-  readonly #order: IsolationSpec;
+  readonly #spec: IsolationSpec;
   readonly #podman: string;
   readonly #services: ComposeService[];
   /** The service that listens on the port. */
@@ -33,23 +33,19 @@ export class ComposeRuntime implements AppRuntime {
 
   /** @throws MissingPrerequisiteError */
   constructor(spec: IsolationSpec, compose: NonNullable<IsolationSpec['compose']>) {
-    this.#order = spec;
+    this.#spec = spec;
     this.#podman = requireProgram(spec, 'podman', 'podman');
-    const all = readComposeFile(compose);
+    const all = readComposeServices(compose, new Map(Object.entries(spec.variables)));
     this.names = all.flatMap(namesOf);
     this.#services = all.filter((service) => !this.#isReplaced(service));
-    const door = spec.address === null ? undefined : this.#findDoor();
-    this.#front = door?.service;
-    this.port = spec.address === null ? null : (spec.port ?? door?.port ?? 80);
-  }
-
-  #fill(text: string): string {
-    return interpolate(text, this.#order.variables);
+    const front = spec.address === null ? undefined : this.#findFront();
+    this.#front = front?.service;
+    this.port = spec.address === null ? null : (spec.port ?? front?.port ?? 80);
   }
 
   #isReplaced(service: ComposeService): boolean {
-    const { replaced, postgres, mysql } = this.#order;
-    const image = this.#fill(service.image ?? '');
+    const { replaced, postgres, mysql } = this.#spec;
+    const image = service.image ?? '';
     if (namesOf(service).some((name) => replaced.includes(name))) return true;
     return (
       (postgres.length > 0 && SERVER_IMAGES.postgres.test(image)) ||
@@ -57,23 +53,15 @@ export class ComposeRuntime implements AppRuntime {
     );
   }
 
-  #findDoor(): { service: ComposeService; port: number } | undefined {
-    const doors = this.#services.flatMap((service) =>
-      [...service.ports, ...service.expose.map((target) => ({ target, published: '' }))].map(
-        ({ target, published }) => ({
-          service,
-          port: Number(this.#fill(target)),
-          published: Number(this.#fill(published)),
-        }),
-      ),
-    );
-    if (this.#order.port !== null) return doors.find(({ port }) => port === this.#order.port);
-    const publishedAs = (wanted: number | null) => doors.find(({ published }) => published === wanted);
-    return publishedAs(livePortOf(this.#order)) ?? publishedAs(80) ?? doors.find(({ port }) => port > 0);
+  #findFront(): { service: ComposeService; port: number } | undefined {
+    const ports = this.#services.flatMap((service) => service.ports.map((port) => ({ service, ...port })));
+    if (this.#spec.port !== null) return ports.find(({ port }) => port === this.#spec.port);
+    const publishedAs = (wanted: number | null) => ports.find(({ published }) => published === wanted);
+    return publishedAs(livePortOf(this.#spec)) ?? publishedAs(80) ?? ports.find(({ port }) => port > 0);
   }
 
   #ask(...argv: string[]): Promise<ProgramAnswer> {
-    return askProgram(argv, this.#order.tools);
+    return askProgram(argv, this.#spec.tools);
   }
 
   plan(): HostPlan {
@@ -81,7 +69,7 @@ export class ComposeRuntime implements AppRuntime {
   }
 
   #copies(): string[] {
-    const all = this.#order.files.map(({ copy }) => copy);
+    const all = this.#spec.files.map(({ copy }) => copy);
     return all.filter((copy) => !all.some((other) => copy.startsWith(`${other}/`)));
   }
 
@@ -93,9 +81,9 @@ export class ComposeRuntime implements AppRuntime {
         throw new MissingPrerequisiteError(
           `An image for service ${name} in the Compose file. Building images is not supported.`,
         );
-      if ((await this.#ask(this.#podman, 'image', 'exists', '--', this.#fill(image))).status !== 0)
+      if ((await this.#ask(this.#podman, 'image', 'exists', '--', image)).status !== 0)
         throw new MissingPrerequisiteError(
-          `Image ${this.#fill(image)} on this laptop. Add it with podman pull or podman load.`,
+          `Image ${image} on this laptop. Add it with podman pull or podman load.`,
         );
     }
     const tried = await this.#ask(...enterHost(host), 'sh', '-c', TRY_ENGINE, 'host');
@@ -116,7 +104,7 @@ export class ComposeRuntime implements AppRuntime {
     const loaded = new Map<string, string>();
     const commands = new Map<ComposeService, string[]>();
     for (const service of this.#services) {
-      const image = this.#fill(service.image ?? '');
+      const image = service.image ?? '';
       if (!loaded.has(image))
         loaded.set(
           image,
@@ -140,13 +128,13 @@ export class ComposeRuntime implements AppRuntime {
   }
 
   async #commandOf(service: ComposeService, image: string, host: ThrowawayHost): Promise<string[]> {
-    const { name, entrypoint, command, user, working_dir } = service;
+    const { name, entrypoint, command, user, workingDir } = service;
     const leaveOut = (what: string): void => void process.stdout.write(`Skipped for service ${name}: ${what}.\n`);
     for (const field of service.leftOut) leaveOut(field);
-    await writeInHost(host, `/run/${name}.env`, environmentOf(service, this.#order, leaveOut));
+    await writeInHost(host, `/run/${name}.env`, environmentOf(service, this.#spec, leaveOut));
     const volumes = [
       ...SOCKET_FOLDERS.map((folder) => `/run/${folder}:/run/${folder}`),
-      ...volumesOf(service, this.#order, PREFIX, leaveOut),
+      ...volumesOf(service, this.#spec, PREFIX, leaveOut),
     ];
     const [program = '', ...args] = entrypoint ?? [];
     return [
@@ -154,12 +142,10 @@ export class ComposeRuntime implements AppRuntime {
       ...['--security-opt=no-new-privileges', '--log-driver=none', `--env-file=/run/${name}.env`],
       ...volumes.map((volume) => `--volume=${volume}`),
       ...service.tmpfs.map((path) => `--tmpfs=${path}`),
-      ...[
         ...(entrypoint ? [`--entrypoint=${program}`] : []),
         ...(user === undefined ? [] : [`--user=${user}`]),
-        ...(working_dir === undefined ? [] : [`--workdir=${working_dir}`]),
+        ...(workingDir === undefined ? [] : [`--workdir=${workingDir}`]),
         ...['--', image, ...args, ...(command ?? [])],
-      ].map((word) => this.#fill(word)),
     ];
   }
 
@@ -169,16 +155,16 @@ export class ComposeRuntime implements AppRuntime {
     waiting: string[],
   ): Promise<void> {
     if (this.#ends.has(service.name) || waiting.includes(service.name)) return;
-    for (const [name, { condition }] of Object.entries(service.depends_on)) {
+    for (const { name, condition } of service.dependencies) {
       const needed = this.#services.find((one) => one.name === name);
       if (needed === undefined) continue;
       await this.#startService(needed, commands, [...waiting, service.name]);
       await this.#waitFor(needed, condition);
     }
-    this.#ends.set(service.name, startAttached(commands.get(service) ?? [], this.#order.tools).ended);
+    this.#ends.set(service.name, startAttached(commands.get(service) ?? [], this.#spec.tools).ended);
   }
 
-  async #waitFor({ name, healthcheck }: ComposeService, condition: string | undefined): Promise<void> {
+  async #waitFor({ name, healthCheck }: ComposeService, condition: string): Promise<void> {
     const ended = this.#ends.get(name);
     if (ended === undefined) return;
     if (condition === 'service_completed_successfully' && (await ended) !== 0)
@@ -186,10 +172,7 @@ export class ComposeRuntime implements AppRuntime {
         hint: 'Check its output above.',
       });
     if (condition !== 'service_healthy') return;
-    const written = healthcheck?.test ?? ['NONE'];
-    const [kind, ...words] = (typeof written === 'string' ? ['CMD-SHELL', written] : written).map((word) =>
-      this.#fill(word),
-    );
+    const [kind, ...words] = healthCheck;
     const isHealthy = async (): Promise<boolean> =>
       kind === 'NONE' ||
       (await this.#ask(...this.#enter, 'sh', LAUNCHER, name, ...(kind === 'CMD' ? words : ['sh', '-c', ...words])))
@@ -202,6 +185,6 @@ export class ComposeRuntime implements AppRuntime {
   }
 }
 
-function namesOf({ name, container_name, hostname: host }: ComposeService): string[] {
-  return [name, container_name, host].filter((one) => one !== undefined);
+function namesOf({ name, containerName, hostname }: ComposeService): string[] {
+  return [name, containerName, hostname].filter((one) => one !== undefined);
 }

@@ -5,8 +5,9 @@ import { parseEnv } from 'node:util';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
 import { isFile } from '../../base/files/file-access.ts';
 import { readNamedFile } from '../../base/files/read-text-file.ts';
+import { interpolate } from '../compose/variables.ts';
 import { pathInCopy, relativePathWithin } from './box.ts';
-import { type ComposeService, interpolate } from './compose-file.ts';
+import type { ComposeService } from './compose-services.ts';
 import type { IsolationSpec, RestoredFiles } from './isolation-spec.ts';
 
 type LeaveOut = (what: string) => void;
@@ -17,18 +18,16 @@ type LeaveOut = (what: string) => void;
  */
 export function volumesOf(service: ComposeService, spec: IsolationSpec, prefix: string, leaveOut: LeaveOut): string[] {
   const mounts = new Map<string, string>();
-  for (const volume of service.volumes) {
-    const [source, target] = [interpolate(volume.source, spec.variables), interpolate(volume.target, spec.variables)];
-    const isNamed = /^\w[\w.-]*$/u.test(source);
+  for (const { source, target, isNamed, isAnonymous, isReadOnly, written } of service.mounts) {
     if (isNamed) mounts.set(target, `${prefix}-${source}:${target}`);
-    if (volume.source === '') mounts.set(target, target);
+    if (isAnonymous) mounts.set(target, target);
     const found = source === '' ? [] : restoredAt(isNamed ? volumePath(source, spec) : hostPath(source, spec), spec);
     for (const { from, below } of found)
-      mounts.set(posix.join(target, below), bind(from, posix.join(target, below), volume.read_only));
-    if (!isNamed && volume.source !== '' && found.length === 0) leaveOut(`mount ${volume.source}`);
+      mounts.set(posix.join(target, below), bind(from, posix.join(target, below), isReadOnly));
+    if (!isNamed && !isAnonymous && found.length === 0) leaveOut(`mount ${written.text}`);
   }
   for (const { service: name, live, copy } of spec.files)
-    if (name !== '' && [service.name, service.container_name].includes(name))
+    if (name !== '' && [service.name, service.containerName].includes(name))
       mounts.set(live, bind(pathInCopy(copy, ''), live, false));
   return [...mounts.values()];
 }
@@ -82,20 +81,23 @@ export function environmentOf(service: ComposeService, spec: IsolationSpec, leav
       ? parseEnv(readNamedFile(file, SIZE_LIMITS.runbook).toString('utf8'))
       : null;
   };
-  const variables = { ...read('.env'), ...spec.variables };
+  const variables = new Map<string, string>();
+  for (const [key, value = ''] of Object.entries({ ...read('.env'), ...spec.variables })) variables.set(key, value);
+  const skip = (key: string): void => leaveOut(`variable ${key} (multi-line value or invalid name)`);
   const all = new Map<string, string | undefined>();
-  for (const name of service.env_file) {
-    const found = read(interpolate(name, spec.variables));
+  for (const name of service.envFiles) {
+    const found = read(name);
     if (found === null) leaveOut(`env_file ${name} (not found in the restored files)`);
     for (const [key, value] of Object.entries(found ?? {})) all.set(key, value);
   }
-  for (const [key, value] of Object.entries(service.environment))
-    all.set(key, value === null ? variables[key] : interpolate(value, variables));
+  for (const [key, { text, isInherited, isValid }] of service.environment)
+    if (isValid) all.set(key, isInherited ? variables.get(key) : interpolate(text, variables));
+    else skip(key);
   for (const [key, value] of Object.entries(spec.variables)) all.set(key, value);
   return [...all]
     .flatMap(([key, value]) => {
       const fits = /^[\w.-]+$/u.test(key) && !/[\r\n]/u.test(value ?? '');
-      if (!fits) leaveOut(`variable ${key} (multi-line value or invalid name)`);
+      if (!fits) skip(key);
       return fits && value !== undefined ? [`${key}=${value}\n`] : [];
     })
     .join('');

@@ -3,7 +3,7 @@ import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { posix } from 'node:path';
 import type { SnapshotCertificate, SnapshotGap } from '../../../contract/snapshot.ts';
 import { attempt } from '../../base/platform/attempt.ts';
-import { entriesAt, listAt, textAt } from '../cover/foreign-yaml.ts';
+import { entriesAt, listAt, textAt } from '../../base/files/foreign-yaml.ts';
 import { gap } from './gaps.ts';
 import { compareText } from './host-files.ts';
 

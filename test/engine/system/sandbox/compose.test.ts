@@ -4,8 +4,9 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { interpolate } from '../../../../electron/engine/system/compose/variables.ts';
 import { environmentOf, volumesOf } from '../../../../electron/engine/system/sandbox/compose-data.ts';
-import { interpolate, readComposeFile } from '../../../../electron/engine/system/sandbox/compose-file.ts';
+import { readComposeServices } from '../../../../electron/engine/system/sandbox/compose-services.ts';
 import { parseIsolationArgs } from '../../../../electron/engine/system/sandbox/isolation-spec.ts';
 
 function project(service: string) {
@@ -14,13 +15,13 @@ function project(service: string) {
   const [file, copy, text] = [join(folder, 'compose.yaml'), join(folder, 'copy'), `services:\n  web: ${service}\n`];
   writeFileSync(file, text);
   mkdirSync(copy);
-  const [web] = readComposeFile({ file, sha256: hash('sha256', text) });
+  const [web] = readComposeServices({ file, sha256: hash('sha256', text) }, new Map());
   if (web === undefined) throw new Error('no service');
   const order = parseIsolationArgs(['--project', '/srv/shop', '--files', 'data', '', '/srv/shop', copy], {});
   const left = [...web.leftOut];
   const leaveOut = (what: string): void => void left.push(what);
   const volumes = () => volumesOf(web, order, 'scratch', leaveOut).map((one) => one.replace(/:r[wo]$/u, ''));
-  return { folder, file, copy, left, volumes, environment: () => environmentOf(web, order, leaveOut) };
+  return { web, folder, file, copy, left, volumes, environment: () => environmentOf(web, order, leaveOut) };
 }
 
 it('mounts only restored files and scratch volumes, and names what it leaves out', () => {
@@ -49,13 +50,42 @@ it('takes the values of variables from restored settings, but no path', () => {
   writeFileSync(join(copy, 'app.env'), 'B=old\nC="c d"');
   expect(environment()).toBe('B=./up\nC=c d\n');
   expect(volumes()).toEqual([]);
-  expect(interpolate('$$A ${A:-${B-b}} ${A-x}. ${C:+c} $C', { A: '', C: '1' })).toBe('$A b . c 1');
+  expect(interpolate('$$A ${A:-${B-b}} ${A-x}. ${C:+c} $C', new Map(Object.entries({ A: '', C: '1' })))).toBe('$A b . c 1');
 });
 
 it('refuses a file that changed after the runbook was read, or that takes a part from another', () => {
   const { file } = project('{ image: web }');
-  expect(() => readComposeFile({ file, sha256: '0'.repeat(64) })).toThrow(
+  expect(() => readComposeServices({ file, sha256: '0'.repeat(64) }, new Map())).toThrow(
     'has not changed since the runbook was loaded',
   );
   expect(() => project('{ extends: { file: other.yaml, service: web } }')).toThrow('without include or extends');
+});
+
+it('passes no variable that is unset or has an invalid name', () => {
+  const { left, environment } = project("{ image: web, environment: [UNSET, 'EMPTY=', 'Db:Host=x'] }");
+  expect(environment()).toBe('EMPTY=\n');
+  expect(left).toEqual(['variable Db (multi-line value or invalid name)']);
+});
+
+it('reads the short and long forms of a service, and refuses a field of the wrong type', () => {
+  const { web, volumes, left } = project(`
+    image: 'web:\${TAG:-1}'
+    command: serve --name "a b"
+    entrypoint: []
+    ports: ['127.0.0.1:\${PORT:-8080}:80/tcp', { target: 443 }]
+    expose: [9000]
+    volumes: [/cache, '\${UNSET}:/a', { type: tmpfs, target: /run }]
+    healthcheck: { test: curl localhost }
+    depends_on: { db: { condition: service_healthy } }`);
+  expect(web).toMatchObject({
+    image: 'web:1',
+    command: ['serve', '--name', 'a b'],
+    entrypoint: [],
+    ports: [{ port: 80, published: 8080 }, { port: 443 }, { port: 9000 }],
+    tmpfs: ['/run'],
+    healthCheck: ['CMD-SHELL', 'curl localhost'],
+    dependencies: [{ name: 'db', condition: 'service_healthy' }],
+  });
+  expect([volumes(), left]).toEqual([['/cache'], ['mount ${UNSET}']]);
+  expect(() => project('{ image: web, volumes: ./data }')).toThrow('Fix the field services.web.volumes.');
 });

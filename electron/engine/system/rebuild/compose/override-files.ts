@@ -1,9 +1,9 @@
 /** Generates the Compose files that a rebuild merges after the project's own. Those stay as they were written. */
 import { posix } from 'node:path';
-import { parse, stringify } from 'yaml';
-import { z } from 'zod';
+import { stringify } from 'yaml';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
-import { attempt } from '../../../base/platform/attempt.ts';
+import { parseDocuments, valueAt } from '../../../base/files/foreign-yaml.ts';
+import { ComposeModel, type ComposePart, dependenciesOf } from '../../compose/compose-model.ts';
 import type { ConfigFile } from '../../snapshot/source.ts';
 import { shellWord } from '../host-facts.ts';
 import type { OpenedSnapshot, TaskContext } from '../task.ts';
@@ -11,32 +11,23 @@ import { serviceImages } from './images.ts';
 import { hasPostgres, IMAGES_FILE, isGenerated, NO_ARCHIVING_FILE, projectOf } from './project.ts';
 import { deviceOf } from './resources.ts';
 
-const Service = z.object({
-  command: z.unknown().optional(),
-  depends_on: z.record(z.string(), z.object({ condition: z.string() })).catch({}),
-});
-const ComposeFile = z.object({ services: z.record(z.string(), Service.catch({ depends_on: {} })) });
-
 /** Returns what each of the project's files says about a service. */
-function definitionsOf(
-  snapshot: Snapshot,
-  files: OpenedSnapshot['files'],
-): (name: string) => z.infer<typeof Service>[] {
-  const parsed = projectOf(snapshot).files.flatMap((path) => {
-    const text = Buffer.from(files.find((file) => file.path === path)?.content ?? []).toString('utf8');
-    const yaml = attempt((): unknown => parse(text, { merge: true, logLevel: 'error' }));
-    return isGenerated(path) ? [] : (ComposeFile.safeParse(yaml).data ?? []);
-  });
-  return (name) => parsed.flatMap(({ services }) => (Object.hasOwn(services, name) ? (services[name] ?? []) : []));
+function definitionsOf(snapshot: Snapshot, files: OpenedSnapshot['files']): (name: string) => ComposePart[] {
+  const { folder, files: paths } = projectOf(snapshot);
+  const read = (path: string): string =>
+    Buffer.from(files.find((file) => file.path === path)?.content ?? []).toString('utf8');
+  const parts = paths
+    .filter((file) => !isGenerated(file))
+    .flatMap((file) => parseDocuments(read(file)).documents.map((value) => ({ file, value, folder })));
+  const { services } = new ComposeModel(parts, { paths: posix, expand: (text) => text, read });
+  return (name) => services.get(name) ?? [];
 }
 
 /** Returns the services that others wait for to exit, such as one that fills a volume. */
 export function oneShotServices(snapshot: Snapshot, { files }: OpenedSnapshot, started: readonly string[]): string[] {
-  return started
-    .flatMap(definitionsOf(snapshot, files))
-    .flatMap(({ depends_on }) => Object.entries(depends_on))
-    .filter(([, { condition }]) => condition === 'service_completed_successfully')
-    .map(([name]) => name);
+  return dependenciesOf(started.flatMap(definitionsOf(snapshot, files)))
+    .filter(({ condition }) => condition === 'service_completed_successfully')
+    .map(({ name }) => name);
 }
 
 const ARCHIVING_OFF = ['-c', 'archive_mode=off'];
@@ -72,7 +63,7 @@ export function withOverrideFiles({ snapshot: get }: TaskContext, { files, value
     .map(({ id }) => {
       const words = withoutArchiving(values.workloads[id]?.command ?? [], program === 'podman');
       // podman-compose 1.0.3 also refuses to merge a list into a string.
-      const isString = definitionsOf(snapshot, files)(id).some((one) => typeof one.command === 'string');
+      const isString = definitionsOf(snapshot, files)(id).some(({ value }) => typeof valueAt(value, 'command') === 'string');
       const command = words !== null && isString ? words.map(shellWord).join(' ') : words;
       return [id, command === null ? { pull_policy: 'never' } : { command }] as const;
     });

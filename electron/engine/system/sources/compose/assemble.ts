@@ -1,7 +1,7 @@
 /** Builds the reading of a Compose project from its services, whether they are running or only declared. */
 import type { ComposeProject, Deployment, SnapshotGap, Workload } from '../../../../contract/snapshot.ts';
 import type { SnapshotSettings } from '../../../../contract/system.ts';
-import { entriesAt, listAt, textAt } from '../../cover/foreign-yaml.ts';
+import { entriesAt, listAt, textAt } from '../../../base/files/foreign-yaml.ts';
 import { databaseNameIn } from '../../cover/recognise.ts';
 import type { Reading } from '../../snapshot/source.ts';
 import { findCertificates } from '../certificates.ts';

@@ -2,9 +2,9 @@
 import { posix } from 'node:path';
 import type { SnapshotGap } from '../../../../contract/snapshot.ts';
 import { parseEnvFile } from '../../../base/files/read-settings.ts';
-import { ComposeModel, type ComposePart } from '../../cover/compose-model.ts';
-import { entriesAt, listAt, parseDocuments, textAt } from '../../cover/foreign-yaml.ts';
-import { interpolate } from '../../cover/recognise.ts';
+import { ComposeModel, type ComposePart } from '../../compose/compose-model.ts';
+import { entriesAt, listAt, parseDocuments, textAt } from '../../../base/files/foreign-yaml.ts';
+import { interpolate } from '../../compose/variables.ts';
 import type { ConfigFiles } from '../config-files.ts';
 import { gap } from '../gaps.ts';
 

@@ -1,8 +1,8 @@
 /** Describes a service from its container, or from the Compose files if it has none. */
 import { posix } from 'node:path';
 import type { Workload } from '../../../../contract/snapshot.ts';
-import { type ComposePart, lastList, portsOf, settingsOf } from '../../cover/compose-model.ts';
-import { entriesAt, listAt, textAt, valueAt } from '../../cover/foreign-yaml.ts';
+import { type ComposePart, lastList, portsOf, settingsOf } from '../../compose/compose-model.ts';
+import { entriesAt, listAt, textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
 import { databaseFamily, isJob, isProxy, servedDatabase } from '../../cover/recognise.ts';
 import type { ConfigFiles } from '../config-files.ts';
 import { compareText } from '../host-files.ts';

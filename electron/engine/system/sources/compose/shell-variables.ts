@@ -3,8 +3,8 @@
  * be read from the containers.
  */
 import { posix } from 'node:path';
-import { lastList, lastText, portsOf, settingsOf } from '../../cover/compose-model.ts';
-import { interpolate, VARIABLE } from '../../cover/recognise.ts';
+import { lastList, lastText, portsOf, settingsOf } from '../../compose/compose-model.ts';
+import { interpolate, VARIABLE } from '../../compose/variables.ts';
 import type { ConfigFile } from '../../snapshot/source.ts';
 import type { ConfigFiles } from '../config-files.ts';
 import { compareText } from '../host-files.ts';

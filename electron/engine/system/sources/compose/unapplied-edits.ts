@@ -1,8 +1,9 @@
 /** Finds services that run with other settings than the Compose files give, which is what a rebuild would use. */
 import type { SnapshotGap } from '../../../../contract/snapshot.ts';
 import { joinWithAnd } from '../../../../contract/wording.ts';
-import { valueAt } from '../../cover/foreign-yaml.ts';
-import { isSecretVariable, variablesIn } from '../../cover/recognise.ts';
+import { valueAt } from '../../../base/files/foreign-yaml.ts';
+import { variablesIn } from '../../compose/variables.ts';
+import { isSecretVariable } from '../../cover/recognise.ts';
 import type { ConfigFiles } from '../config-files.ts';
 import { gap } from '../gaps.ts';
 import type { ProductionHost } from '../production-host.ts';

@@ -1,6 +1,6 @@
 /** Parses a Compose project: its overrides, includes and extended services. The caller decides where files come from. */
 import type { PlatformPath } from 'node:path';
-import { entriesAt, listAt, parseDocuments, textAt, valueAt } from './foreign-yaml.ts';
+import { entriesAt, listAt, parseDocuments, textAt, valueAt } from '../../base/files/foreign-yaml.ts';
 
 /** A YAML fragment and the file it came from. */
 export interface ComposePart {
@@ -25,9 +25,9 @@ export interface ComposeReader {
   /** Returns the text of an included or extended file, or null. */
   read(file: string): string | null;
   /** Called for each file of the project, possibly more than once. */
-  onFile(file: string): void;
+  onFile?(file: string): void;
   /** @param file Null for a remote file. */
-  onUnread(from: string, file: string | null): void;
+  onUnread?(from: string, file: string | null): void;
 }
 
 const MOST_EXTENDS = 8;
@@ -64,7 +64,7 @@ export class ComposeModel {
         this.includedEnvFiles.set(this.#reader.paths.resolve(folder, '.env'), { isOptional: true });
     }
     this.files.push(part);
-    this.#reader.onFile(file);
+    this.#reader.onFile?.(file);
     for (const [name] of entriesAt(value, 'services'))
       this.services.set(name, [...(this.services.get(name) ?? []), ...this.#extended(part, name, 0)]);
   }
@@ -81,8 +81,8 @@ export class ComposeModel {
     const isRemote = /:\/\/|@/u.test(written);
     const file = isRemote ? from.file : this.path(from, written);
     const [value = null] = isRemote ? [] : parseDocuments(this.#reader.read(file) ?? '').documents;
-    if (value === null) this.#reader.onUnread(from.file, isRemote ? null : file);
-    this.#reader.onFile(file);
+    if (value === null) this.#reader.onUnread?.(from.file, isRemote ? null : file);
+    this.#reader.onFile?.(file);
     return { file, value };
   }
 
@@ -164,19 +164,43 @@ export function lastList(parts: readonly ComposePart[], field: string): string[]
   return listAt(part?.value, field).flatMap((word) => textAt(word) ?? []);
 }
 
-/** Reads `environment` or `labels`, as a list or a mapping. A name without a value stands for that variable. */
-export function settingsOf(parts: readonly ComposePart[], field: string): Map<string, { file: string; text: string }> {
+/** Returns `command` or `entrypoint` as arguments, with their variables unexpanded. Null if the image's applies. */
+export function argumentsOf(parts: readonly ComposePart[], field: string): string[] | null {
+  const written = parts.map(({ value }) => valueAt(value, field)).findLast((one) => one !== undefined) ?? null;
+  if (written === null) return null;
+  return typeof written === 'string' ? splitWords(written) : lastList(parts, field);
+}
+
+/** Returns the services that this one depends on, and the condition that it waits for. */
+export function dependenciesOf(parts: readonly ComposePart[]): { name: string; condition: string }[] {
+  return parts
+    .flatMap(({ value }) => listAt(value, 'depends_on'))
+    .flatMap((one): [string, unknown][] => (typeof one === 'string' ? [[one, null]] : entriesAt(one)))
+    .map(([name, options]) => ({ name, condition: textAt(options, 'condition') ?? 'service_started' }));
+}
+
+export interface ComposeSetting {
+  file: string;
+  text: string;
+  /** It has no value, so `text` stands for the variable of the same name. */
+  isInherited: boolean;
+  /** False if only the start of the name is valid. The rest is dropped, because it may be a secret. */
+  isValid: boolean;
+}
+
+/** Reads `environment` or `labels`, as a list or a mapping. */
+export function settingsOf(parts: readonly ComposePart[], field: string): Map<string, ComposeSetting> {
   return new Map(
     parts.flatMap(({ file, value }) =>
-      listAt(value, field)
-        .flatMap((line): [string, unknown][] => {
-          const [, key, text] = /^([\w.-]+)(?:\s*[=:](.*))?$/su.exec(textAt(line) ?? '') ?? [];
-          return key === undefined ? entriesAt(line) : [[key, text]];
-        })
-        .map(([written, text]) => {
-          const key = written.replace(/[^\w.-].*/su, '');
-          return [key, { file, text: textAt(text) ?? `\${${key}}` }] as const;
-        }),
+      listAt(value, field).flatMap((line) => {
+        const [, name, sign = '=', rest] = /^([\w.-]+)(?:(\s*[=:])(.*))?$/su.exec(textAt(line) ?? '') ?? [];
+        const entries: [string, unknown][] = name === undefined ? entriesAt(line) : [[name, rest]];
+        return entries.map(([written, given]): [string, ComposeSetting] => {
+          const [key, text] = [written.replace(/[^\w.-].*/su, ''), textAt(given)];
+          const isValid = key !== '' && key === written && sign === '=';
+          return [key, { file, text: text ?? `\${${key}}`, isInherited: text === undefined, isValid }];
+        });
+      }),
     ),
   );
 }
@@ -198,4 +222,14 @@ export function portsOf(
 /** A colon in `${NAME:-default}` does not separate fields. */
 function splitAtColons(text: string): string[] {
   return text.split(/:(?![^{}]*\})/u);
+}
+
+function splitWords(line: string): string[] {
+  return (line.match(/(?:"(?:\\.|[^"\\])*"|'[^']*'|\\.|[^\s"'\\])+/gsu) ?? []).map((word) =>
+    word.replace(
+      /"((?:\\.|[^"\\])*)"|'([^']*)'|\\(.)/gsu,
+      (_whole, double?: string, single?: string, escaped?: string) =>
+        double?.replace(/\\(["\\])/gu, '$1') ?? single ?? escaped ?? '',
+    ),
+  );
 }
