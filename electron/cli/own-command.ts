@@ -3,6 +3,7 @@
  */
 import { accessSync, constants, existsSync } from 'node:fs';
 import { basename, delimiter, dirname, join, relative } from 'node:path';
+import { shellWord } from '../contract/quoting.ts';
 import { findInstallation, kindOfInstallation } from '../engine/base/tool/installation.ts';
 import { attempt } from '../engine/base/platform/attempt.ts';
 import { replaceInvisible } from '../contract/escape-invisible.ts';
@@ -81,7 +82,7 @@ function isOnPath(name: string, env: CallerContext['env']): boolean {
 
 /** Quotes an argument for cmd.exe on Windows, and for a POSIX shell elsewhere. */
 export function quoteArgument(text: string, platform: NodeJS.Platform): string {
-  if (platform !== 'win32') return /^[\w@%+=:,./-]+$/u.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
+  if (platform !== 'win32') return shellWord(text);
   if (/^[\w+=:./\\-]+$/u.test(text)) return text;
   // cmd.exe expands %NAME% even inside quotes, so percent signs are escaped outside them.
   return text === '' ? '""' : text.replace(/%|[^%]+/gu, (part) => (part === '%' ? '^%' : inDoubleQuotes(part)));

@@ -3,6 +3,7 @@ import { EngineError } from '../contract/errors.ts';
 import { isRebuild } from '../contract/step.ts';
 import { systemName } from '../contract/wording.ts';
 import { closestWord } from '../engine/base/files/lint-finding.ts';
+import { listOwnSystemFiles, type OwnSystemFile } from '../engine/console/data-folder/own-system-files.ts';
 import type { RunbookLibrary } from '../engine/console/data-folder/runbook-library.ts';
 import { findSystem, listSystems, type NamedSystem } from '../engine/console/tasks/find-system.ts';
 import type { LibraryEntry } from '../engine/runbooks/format/library.ts';
@@ -12,11 +13,14 @@ import type { Session } from './session.ts';
 
 export const SYSTEM_OR_RUNBOOK = ['<system>', 'system name, runbook ID or runbook path'] as const;
 
+const notFound = (name: string, hint = 'To list the systems, run: blackstart system list'): EngineError =>
+  new EngineError('not-found', `System ${name} was not found.`, { hint });
+
 /**
  * @param otherMeaning the error from looking up the argument's other meaning. It is rethrown unless it is `not-found`
  * and a system has this name or a similar one.
  */
-export function requireSystem(library: RunbookLibrary, name: string, otherMeaning: unknown): NamedSystem {
+export function requireSystem(library: RunbookLibrary, name: string, otherMeaning: unknown = notFound(name)): NamedSystem {
   if (!(otherMeaning instanceof EngineError) || otherMeaning.code !== 'not-found') throw otherMeaning;
   const systems = listSystems(library.list());
   const system = findSystem(systems, name);
@@ -25,9 +29,16 @@ export function requireSystem(library: RunbookLibrary, name: string, otherMeanin
     name.toLowerCase(),
     systems.map(({ id }) => id),
   );
-  throw meant === null
-    ? otherMeaning
-    : new EngineError('not-found', `System ${name} was not found.`, { hint: `Did you mean ${meant}?` });
+  throw meant === null ? otherMeaning : notFound(name, `Did you mean ${meant}?`);
+}
+
+export function requireOwnSystem(library: RunbookLibrary, name: string): OwnSystemFile {
+  const { id } = requireSystem(library, name);
+  const found = listOwnSystemFiles(library).find(({ definition }) => definition.system === id);
+  if (found !== undefined) return found;
+  throw new EngineError('refused', `System ${id} is a built-in example, or has no valid system file.`, {
+    hint: 'To check your files, run: blackstart runbook lint',
+  });
 }
 
 export function describeEntry({ id, path, runbook }: LibraryEntry): string {

@@ -24,6 +24,11 @@ export const mysqlName = (name: string): string => `\`${QUOTINGS.mysqlname(name)
 /** Quotes text as an SQL string literal. */
 export const sqlText = (text: string): string => `'${QUOTINGS.sql(text)}'`;
 
+/** Quotes any text as one word for a POSIX shell. */
+export const shellText = (text: string): string => `'${QUOTINGS.sh(text)}'`;
+/** Like `shellText`, but a plain word stays unquoted, so that the line is easier to read. */
+export const shellWord = (text: string): string => (/^[\w@%+=:,./-]+$/u.test(text) ? text : shellText(text));
+
 /** @param marks the filters that follow the name, such as `|sql|sh` */
 export function quoteValue(value: string, marks: string): string {
   return marks

@@ -25,6 +25,9 @@ export const SNAPSHOT_LIMITS = {
   items: 500,
 } as const;
 
+/** A workload on one of these ports is assumed to serve HTTPS. */
+export const TLS_PORTS: readonly number[] = [443, 8443];
+
 const Text = z.string().max(4096);
 const many = <T extends z.ZodType>(item: T, max: number = SNAPSHOT_LIMITS.items) => z.array(item).max(max);
 const Time = z.iso.datetime();

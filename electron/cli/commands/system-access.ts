@@ -1,7 +1,7 @@
 import { prepareReadOnlyAccess } from '../../engine/system/sources/read-only-access.ts';
 import { CliCommand } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';
-import { requireOwnSystem } from './system-refresh.ts';
+import { requireOwnSystem } from '../system-argument.ts';
 
 export function accessCommand(): CliCommand {
   return new CliCommand('access')

@@ -35,10 +35,7 @@ export function systemNotNeededCommand(): CliCommand {
           hint: 'Say why the prerequisite is not needed, for example: --reason "TLS ends at the load balancer"',
         });
       const folder = session.writer();
-      const missing = new EngineError('not-found', `System ${name} was not found.`, {
-        hint: 'To list the systems, run: blackstart system list',
-      });
-      const { id: system } = requireSystem(folder.library, name, missing);
+      const { id: system } = requireSystem(folder.library, name);
       const signed = await editSystem(folder, system, { not_needed: { prerequisite, reason } }, actorName(options.by));
       session.terminal.document({ system, prerequisite, reason: reason === '' ? null : reason, signed });
       session.terminal.line(

@@ -3,8 +3,7 @@ import { EXIT } from '../../contract/exit-codes.ts';
 import { describeChange, describeDrift } from '../../contract/snapshot-changes.ts';
 import type { RefreshResult, Snapshot, SnapshotChange } from '../../contract/snapshot.ts';
 import { formatAgo, formatBytes, formatUtcDateTime, pluralize } from '../../contract/wording.ts';
-import { listOwnSystemFiles, type OwnSystemFile } from '../../engine/console/data-folder/own-system-files.ts';
-import type { RunbookLibrary } from '../../engine/console/data-folder/runbook-library.ts';
+import { listOwnSystemFiles } from '../../engine/console/data-folder/own-system-files.ts';
 import { acceptSnapshot } from '../../engine/system/refresh/keep-snapshots.ts';
 import { refreshSystem } from '../../engine/system/refresh/refresh-system.ts';
 import { SnapshotCatalog } from '../../engine/system/snapshot/catalog.ts';
@@ -14,7 +13,7 @@ import { actorName } from '../escrow-input.ts';
 import { interruptible } from '../interruptible.ts';
 import { BY_OPTION } from '../option-values.ts';
 import type { Session } from '../session.ts';
-import { requireSystem } from '../system-argument.ts';
+import { requireOwnSystem } from '../system-argument.ts';
 import type { Terminal } from '../terminal.ts';
 
 const MOST_CHANGES_SHOWN = 20;
@@ -92,18 +91,6 @@ export function snapshotsCommand(): CliCommand {
       if (accepted !== latest.id)
         terminal.line(`To accept these changes, run: ${session.command(['system', 'snapshots', system, '--accept'])}`);
     });
-}
-
-export function requireOwnSystem(library: RunbookLibrary, name: string): OwnSystemFile {
-  const missing = new EngineError('not-found', `System ${name} was not found.`, {
-    hint: 'To list the systems, run: blackstart system list',
-  });
-  const { id } = requireSystem(library, name, missing);
-  const found = listOwnSystemFiles(library).find(({ definition }) => definition.system === id);
-  if (found !== undefined) return found;
-  throw new EngineError('refused', `System ${id} is a built-in example, or has no valid system file.`, {
-    hint: 'To check your files, run: blackstart runbook lint',
-  });
 }
 
 function contentsOf({ images, files, secrets }: Snapshot): string {

@@ -1,4 +1,3 @@
-import { EngineError } from '../../contract/errors.ts';
 import { pluralize } from '../../contract/wording.ts';
 import { readHome } from '../../engine/system/status/read-home.ts';
 import { listSystems, validRunbooksOf } from '../../engine/console/tasks/find-system.ts';
@@ -64,9 +63,6 @@ function showCommand(): CliCommand {
     .example('blackstart system show kravn')
     .handle((session, name: string) => {
       const folder = session.reader();
-      const missing = new EngineError('not-found', `System ${name} was not found.`, {
-        hint: 'To list the systems, run: blackstart system list',
-      });
-      return printSystem(session, folder, requireSystem(folder.library, name, missing));
+      return printSystem(session, folder, requireSystem(folder.library, name));
     });
 }

@@ -20,7 +20,7 @@ export function contentsOf(path: string): string {
   return names.map((name) => `${name}\n${contentsOf(join(path, name))}`).join('\n');
 }
 
-export function cacheFolder(name: string, inputs: readonly string[]): string {
+function cacheFolder(name: string, inputs: readonly string[]): string {
   return join(HOSTS_FOLDER, `${name}-${createHash('sha256').update(inputs.join('\0')).digest('hex').slice(0, 10)}`);
 }
 

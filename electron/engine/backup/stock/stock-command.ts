@@ -1,6 +1,7 @@
 /** Commands for standard tools, as printed in a plan. */
 import type { BackupSource } from '../../../contract/prove.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
+import { shellWord } from '../../../contract/quoting.ts';
 
 /** Has the same shape as a runbook step. */
 export interface StockProgram {
@@ -61,14 +62,10 @@ export const copyFolder = (from: string, to: string): StockProgram => ({ run: ['
 export function formatStockCommand(command: StockCommand): string {
   if ('comment' in command) return `# ${command.comment}`;
   if ('variables' in command)
-    return ['export', ...Object.entries(command.variables).map(([name, value]) => `${name}=${quote(value)}`)].join(' ');
+    return ['export', ...Object.entries(command.variables).map(([name, value]) => `${name}=${shellWord(value)}`)].join(' ');
   const { run = [], pipe = [run], stdin, stdout, cwd } = command;
-  const stages = pipe.map((argv) => argv.map(quote).join(' '));
-  if (stdin !== undefined) stages[0] += ` < ${quote(stdin.file)}`;
-  const line = `${stages.join(' | ')}${stdout === undefined ? '' : ` > ${quote(stdout)}`}`;
-  return cwd === undefined ? line : `(cd ${quote(cwd)} && ${line})`;
-}
-
-function quote(word: string): string {
-  return /^[\w@%+=:,./-]+$/u.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
+  const stages = pipe.map((argv) => argv.map(shellWord).join(' '));
+  if (stdin !== undefined) stages[0] += ` < ${shellWord(stdin.file)}`;
+  const line = `${stages.join(' | ')}${stdout === undefined ? '' : ` > ${shellWord(stdout)}`}`;
+  return cwd === undefined ? line : `(cd ${shellWord(cwd)} && ${line})`;
 }

@@ -2,6 +2,7 @@
 import { posix, win32 } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import type { TimerSystem } from '../../../contract/nightly.ts';
+import { shellText } from '../../../contract/quoting.ts';
 
 export interface TimerContext {
   /** Unique per data folder. */
@@ -101,19 +102,18 @@ ExecStopPost=-/bin/sh -c '[ "$$EXIT_CODE" = exited ] || exec "$$@"' sh /usr/bin/
 const LONGEST_CRON_LINE = 990;
 
 const planCron: Planner = ({ name, dataDir }, { argv, path, limit_s }, { hour, minute }) => {
-  const quote = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`;
   const script = posix.join(dataDir, 'nightly.sh');
   // Outside quotes, `\%` works whether or not this cron implementation strips the backslash.
-  const cronLine = `${Number(minute)} ${Number(hour)} * * * /bin/sh ${quote(script).replaceAll('%', "'\\%'")} # ${name}`;
+  const cronLine = `${Number(minute)} ${Number(hour)} * * * /bin/sh ${shellText(script).replaceAll('%', "'\\%'")} # ${name}`;
   if (cronLine.length > LONGEST_CRON_LINE)
     throw new EngineError('refused', 'The data folder path is too long for cron.', {
       hint: 'Use a shorter path.',
     });
-  const log = quote(posix.join(dataDir, LOG_FILE));
+  const log = shellText(posix.join(dataDir, LOG_FILE));
   const text = `# ${TITLE}. If a run fails, cron emails the output to this user.
 umask 077
-export PATH=${quote(path)}
-set -- ${argv.map(quote).join(' ')}
+export PATH=${shellText(path)}
+set -- ${argv.map(shellText).join(' ')}
 limit=
 command -v timeout >/dev/null && limit='timeout -s KILL ${killAfterSeconds(limit_s)}'
 $limit "$@" >${log} 2>&1 && exit

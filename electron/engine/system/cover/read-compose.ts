@@ -12,6 +12,7 @@ import {
 } from '../compose/compose-model.ts';
 import { entriesAt, textAt, tryReadDeploymentFile, valueAt } from '../../base/files/foreign-yaml.ts';
 import { variablesIn } from '../compose/variables.ts';
+import { projectName } from '../definition/places/compose.ts';
 import type { Inventory } from './inventory.ts';
 import { databaseFamily, databaseNamedBy, databaseNameIn, expandVariables, isDataFolder, isSecretVariable, servedDatabase } from './recognise.ts';
 
@@ -193,8 +194,6 @@ class ComposeProject {
     return expandVariables(text, new Map([['PWD', this.#folder], ...this.#variables]));
   }
 }
-
-export const projectName = (name: string): string => name.toLowerCase().replace(/[^\w-]/gu, '');
 
 function readEnvFile(path: string): Map<string, string> {
   return parseEnvFile(Buffer.from(tryReadDeploymentFile(path) ?? ''));

@@ -16,7 +16,7 @@ import { createFolderDurably, withDiskErrors } from '../../base/files/durable-fi
 import { SAVED_CHECK } from '../definition/released-names.ts';
 import type { DataFolder } from '../../console/data-folder/open-data-folder.ts';
 import { chooseParts, isPartOf } from './choose-parts.ts';
-import { openPlan, placeSystem, requireOwnSystem, type SystemFiles, systemTitleOf } from './own-systems.ts';
+import { openPlan, placeSystem, requireExtendableSystem, type SystemFiles, systemTitleOf } from './own-systems.ts';
 import { addBackup, type PlannedBackup, recordTests, typedPassphrases } from './plan-backup.ts';
 import { addChosenPart, addWholeBackup, type ChosenPart } from './plan-parts.ts';
 import { addHost, planRestoreInPlace } from './plan-service.ts';
@@ -51,7 +51,7 @@ export function checkKeepRequest(
   const { name, into, answers } = request;
   const proofs = request.backups.map(({ proof }) => proof);
   proofs.forEach(requireKeepable);
-  const files = answers?.extends === true ? requireOwnSystem(folder, name) : placeSystem(folder, name, into);
+  const files = answers?.extends === true ? requireExtendableSystem(folder, name) : placeSystem(folder, name, into);
   return { files, parts: answers === undefined ? [] : chooseParts(proofs, answers) };
 }
 

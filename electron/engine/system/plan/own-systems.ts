@@ -59,7 +59,7 @@ export function listOwnSystems(folder: DataFolder): OwnSystem[] {
 }
 
 /** @throws EngineError `not-found` */
-export function requireOwnSystem(folder: DataFolder, name: string): SystemFiles {
+export function requireExtendableSystem(folder: DataFolder, name: string): SystemFiles {
   const found = findExtendable(folder).find(({ system }) => system === name);
   if (found !== undefined) return found;
   throw new EngineError('not-found', `Cannot add a backup to system ${name} on this laptop.`, {

@@ -39,7 +39,7 @@ type Restores = RebuildRequest['restores'];
 export const rebuildPathOf = (systemPath: string, system: string): string =>
   join(dirname(systemPath), `${system}-rebuild${RUNBOOK_SUFFIX}`);
 
-export const findRebuild = (existing: OwnSystemFile | null): Runbook | undefined =>
+const findRebuild = (existing: OwnSystemFile | null): Runbook | undefined =>
   existing?.runbooks.find(({ steps }) => steps.some(({ written }) => written?.kind === 'rebuild'));
 
 /** Returns the restore steps of the system's rebuild, with the data item that each restores. */
@@ -184,7 +184,7 @@ function setFields(plan: SystemPlan, { system, settings, snapshot }: AddedSystem
       Object.assign(plan.settings, { [field]: value });
 }
 
-const bodyOf = ({ stages }: RebuildPlan) => stages.flatMap(({ title, steps }) => [`## ${title}`, ...steps]);
+export const bodyOf = ({ stages }: RebuildPlan) => stages.flatMap(({ title, steps }) => [`## ${title}`, ...steps]);
 
 function fillRebuild(plan: SystemPlan, title: string, before: RebuildPlan, after: RebuildPlan): void {
   if (typeof plan.runbook !== 'string' || plan.replaces === null) {

@@ -4,7 +4,7 @@ import type { RebuildVerb } from '../../../contract/rebuild.ts';
 import type { DataItem, Deployment } from '../../../contract/snapshot.ts';
 import type { Place } from '../../../contract/system.ts';
 import { escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
-import { contains, holdsDatabaseFiles } from '../definition/rebuild/data-of-place.ts';
+import { contains, holdsDatabaseFiles, isOn } from '../definition/rebuild/data-of-place.ts';
 import { RebuildPlaces } from './rebuild-places.ts';
 import type { PlannedStep } from './system-plan.ts';
 
@@ -173,7 +173,7 @@ function planInPlace(
   { databases, files, isFilesFirst }: RestoreOrder,
 ): PlannedStep[] {
   const needed = deployment.database_servers.filter(({ id }) =>
-    restores.some(({ item }) => item.id === `database:${id}/${item.name}`),
+    restores.some(({ item }) => isOn(item, id)),
   );
   const what = deployment.workloads
     .filter(({ name, is_running }) => is_running && !needed.some(({ id }) => id === name))

@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { ComposeProject, DataItem, Deployment } from '../../../contract/snapshot.ts';
 import type { Place } from '../../../contract/system.ts';
 import { escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
+import { serverOf } from '../definition/rebuild/data-of-place.ts';
 import { THIS_LAPTOP } from '../definition/resolved-targets.ts';
 
 /** Compose finds these files without being told. */
@@ -38,8 +39,8 @@ export class RebuildPlaces {
   }
 
   #database(item: DataItem): string {
-    const { runtime, database_servers: servers } = this.#deployment;
-    const server = servers.find(({ id }) => item.id === `database:${id}/${item.name}`);
+    const { runtime } = this.#deployment;
+    const server = serverOf(this.#deployment, item);
     if (server === undefined) throw new Error(`the snapshot has no server for ${item.id}`);
     const isCompose = runtime.kind === 'compose';
     const on = isCompose

@@ -7,6 +7,7 @@ import { describeUnacceptedKey } from '../../../contract/host-key.ts';
 import type { RebuildCheck, RebuildFinding } from '../../../contract/rebuild.ts';
 import { type Snapshot, SNAPSHOT_CREDENTIAL } from '../../../contract/snapshot.ts';
 import type { SnapshotSettings, SystemFile } from '../../../contract/system.ts';
+import type { OpenedSnapshot } from '../snapshot/source.ts';
 import type { SnapshotStore } from '../snapshot/store.ts';
 import { planAddresses } from './addresses.ts';
 import { failed, orPassed, passed, warning } from './findings.ts';
@@ -14,7 +15,7 @@ import { dataFolders, HostFacts, inspectionScript } from './host-facts.ts';
 import { judgeDisks, judgePorts, judgeProcessor, judgePrograms } from './judge-host.ts';
 import { platformOf } from './platforms.ts';
 import { changesSinceAccepted } from './select-snapshot.ts';
-import type { OpenedSnapshot, RunCommand } from './task.ts';
+import type { RunCommand } from './task.ts';
 
 export interface CheckRequest {
   store: SnapshotStore;

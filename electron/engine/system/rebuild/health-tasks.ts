@@ -1,13 +1,12 @@
 /** The tasks of `health-check` for a URL. */
 import { rootCertificates } from 'node:tls';
 import { durationSeconds } from '../../../contract/scalars.ts';
-import type { Workload } from '../../../contract/snapshot.ts';
+import { TLS_PORTS, type Workload } from '../../../contract/snapshot.ts';
 import { parseAddressMap } from './addresses.ts';
 import { isInstallerPage } from './installer-pages.ts';
 import { isWildcard } from './judge-host.ts';
 import { type CommandResult, type RebuildTask, waitUntil } from './task.ts';
 
-const TLS_PORTS = [443, 8443];
 const SERVES_PAGES: readonly Workload['role'][] = ['proxy', 'application'];
 /** Ports that an application publishes for something other than HTTP. */
 const OTHER_PORTS = [22, 25, 465, 587, 2222];

@@ -1,10 +1,6 @@
 /** Inspects a rebuild's target with one read-only script. */
-import { quoteValue } from '../../../contract/quoting.ts';
+import { shellWord } from '../../../contract/quoting.ts';
 import type { Snapshot } from '../../../contract/snapshot.ts';
-
-/** Quotes any text as one shell word. */
-export const shellWord = (text: string): string =>
-  /^[\w@%+=:,./-]+$/u.test(text) ? text : `'${quoteValue(text, '|sh')}'`;
 
 const END = 'inspected';
 

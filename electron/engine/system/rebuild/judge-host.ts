@@ -2,28 +2,19 @@
 import type { RebuildFinding } from '../../../contract/rebuild.ts';
 import { formatBytes } from '../../../contract/wording.ts';
 import { imageLabel } from '../snapshot/images.ts';
+import { processorOfMachine, processorOfPlatform } from '../snapshot/processors.ts';
 import { failed, orPassed, passed, warning } from './findings.ts';
 import { dataFolders } from './host-facts.ts';
 import type { Inspected, PlatformReport } from './platform.ts';
 
-const ARCHITECTURES: Readonly<Record<string, string>> = {
-  x86_64: 'amd64',
-  aarch64: 'arm64',
-  armv6l: 'arm',
-  armv7l: 'arm',
-  i686: '386',
-};
-const architectureOf = (platform: string): string => platform.split('/')[1] ?? '';
-
 export function judgeProcessor({ snapshot, facts }: Inspected): RebuildFinding[] {
-  const machine = facts.text('machine');
-  const own = ARCHITECTURES[machine] ?? machine;
-  const foreign = snapshot.images.filter(({ platform }) => ![own, ''].includes(architectureOf(platform)));
+  const own = processorOfMachine(facts.text('machine'));
+  const foreign = snapshot.images.filter(({ platform }) => ![own, ''].includes(processorOfPlatform(platform)));
   const [first] = foreign;
   if (first === undefined) return [passed('processor', `The processor is ${own}.`, own)];
-  const needed = architectureOf(first.platform);
+  const needed = processorOfPlatform(first.platform);
   const text = `The processor is ${own}, but ${foreign.map(imageLabel).slice(0, 5).join(', ')} ${foreign.length === 1 ? 'is' : 'are'} built for ${needed}.`;
-  return architectureOf(snapshot.host?.platform ?? '') === own
+  return processorOfPlatform(snapshot.host?.platform ?? '') === own
     ? [warning('processor', `${text} The old host ran this under emulation.`, `Install emulation for ${needed}.`)]
     : [failed('processor', text, `Use a host with an ${needed} processor.`)];
 }

@@ -2,10 +2,10 @@
 import type { RebuildFinding, SiteHandover } from '../../../contract/rebuild.ts';
 import type { Snapshot } from '../../../contract/snapshot.ts';
 import type { SnapshotSettings } from '../../../contract/system.ts';
-import type { ConfigFile } from '../snapshot/source.ts';
+import type { ConfigFile, OpenedSnapshot } from '../snapshot/source.ts';
 import type { SnapshotStore } from '../snapshot/store.ts';
 import type { HostFacts } from './host-facts.ts';
-import type { OpenedSnapshot, RebuildTask, TaskContext } from './task.ts';
+import type { RebuildTask, TaskContext } from './task.ts';
 
 export interface Inspected {
   snapshot: Snapshot;

@@ -5,10 +5,8 @@ import type { SnapshotSettings, SystemFile } from '../../../contract/system.ts';
 import type { Clock } from '../../base/platform/clock.ts';
 import type { ToolInput } from '../../base/tool/tool.ts';
 import type { HostAddress } from '../definition/rebuild/host-params.ts';
-import type { Reading } from '../snapshot/source.ts';
+import type { OpenedSnapshot } from '../snapshot/source.ts';
 import type { SnapshotStore } from '../snapshot/store.ts';
-
-export type OpenedSnapshot = Pick<Reading, 'files' | 'values'>;
 
 export interface CommandResult {
   ok: boolean;

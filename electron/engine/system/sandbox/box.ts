@@ -3,9 +3,8 @@ import { lstatSync, realpathSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { Readable } from 'node:stream';
 import { EngineError } from '../../../contract/errors.ts';
-import { quoteValue } from '../../../contract/quoting.ts';
 import { attempt } from '../../base/platform/attempt.ts';
-import { feedAttached, type ProgramAnswer } from '../../base/tool/start-attached.ts';
+import { feedAttached } from '../../base/tool/start-attached.ts';
 import type { IsolationSpec } from './isolation-spec.ts';
 import { enterHost, type HostPlan, type ThrowawayHost } from './throwaway-host.ts';
 
@@ -30,8 +29,6 @@ export interface AppRuntime {
 
 /** A script in the host that takes a service name, then runs a command in the application's environment. */
 export const LAUNCHER = '/run/application';
-
-export const quote = (text: string): string => `'${quoteValue(text, '|sh')}'`;
 
 /** The text is passed on stdin, because it may contain secrets. */
 export async function writeInHost(host: ThrowawayHost, path: string, text: string): Promise<void> {
@@ -78,6 +75,3 @@ export function hostsFile(names: readonly string[]): string {
   const valid = names.filter((name) => /^[\w.-]*[a-z][\w.-]*$/iu.test(name));
   return [...new Set(['localhost', ...valid])].map((name) => `127.0.0.1 ${name}\n`).join('');
 }
-
-export const lastLineOf = ({ stderr, status }: ProgramAnswer): string =>
-  stderr.trim().split('\n').at(-1)?.slice(0, 300) || `exit status ${status}`;

@@ -6,20 +6,13 @@ import { existsSync, lstatSync, readlinkSync, realpathSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
+import { shellText } from '../../../contract/quoting.ts';
 import { namesInFolder } from '../../base/files/file-access.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { findProgramPath } from '../../base/tool/find-program.ts';
+import { lastWords } from '../../base/tool/last-words.ts';
 import { askProgram, startAttached } from '../../base/tool/start-attached.ts';
-import {
-  type AppRuntime,
-  LAUNCHER,
-  lastLineOf,
-  livePortOf,
-  pathInCopy,
-  quote,
-  relativePathWithin,
-  writeInHost,
-} from './box.ts';
+import { type AppRuntime, LAUNCHER, livePortOf, pathInCopy, relativePathWithin, writeInHost } from './box.ts';
 import type { IsolationSpec } from './isolation-spec.ts';
 import { enterHost, type HostMount, MissingPrerequisiteError } from './throwaway-host.ts';
 
@@ -60,13 +53,13 @@ export function createCommandRuntime(spec: IsolationSpec, hasData: boolean): App
       const tried = await askProgram([...enterHost(host), ...AS_ACCOUNT, 'true'], spec.tools);
       if (tried.status !== 0)
         throw new MissingPrerequisiteError(
-          `Nested user namespaces, with util-linux 2.36 or later. Error: ${lastLineOf(tried)}`,
+          `Nested user namespaces, with util-linux 2.36 or later. Error: ${lastWords(tried.stderr)}.`,
         );
     },
     async start(host) {
       const launcher = [
-        `set -e; shift; as=$(command -v unshare); mkdir -p ${quote(home)}; cd ${quote(resolve(home, spec.cwd ?? ''))}`,
-        ...Object.entries(env).map(([name, value]) => `export ${quote(`${name}=${value}`)}`),
+        `set -e; shift; as=$(command -v unshare); mkdir -p ${shellText(home)}; cd ${shellText(resolve(home, spec.cwd ?? ''))}`,
+        ...Object.entries(env).map(([name, value]) => `export ${shellText(`${name}=${value}`)}`),
         `exec "$as" ${AS_ACCOUNT.slice(1).join(' ')} "$@"`,
       ];
       await writeInHost(host, LAUNCHER, launcher.join('\n'));

@@ -2,8 +2,10 @@
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { EngineError } from '../../../contract/errors.ts';
+import { shellText } from '../../../contract/quoting.ts';
+import { lastWords } from '../../base/tool/last-words.ts';
 import { askProgram, type ProgramAnswer, startAttached } from '../../base/tool/start-attached.ts';
-import { type AppRuntime, LAUNCHER, lastLineOf, livePortOf, pathInCopy, quote, writeInHost } from './box.ts';
+import { type AppRuntime, LAUNCHER, livePortOf, pathInCopy, writeInHost } from './box.ts';
 import { environmentOf, volumesOf } from './compose-data.ts';
 import { type ComposeService, readComposeServices } from './compose-services.ts';
 import { SOCKET_FOLDERS } from './database-bridge.ts';
@@ -89,13 +91,13 @@ export class ComposeRuntime implements AppRuntime {
     const tried = await this.#ask(...enterHost(host), 'sh', '-c', TRY_ENGINE, 'host');
     if (tried.status !== 0)
       throw new MissingPrerequisiteError(
-        `A container engine that works in a user namespace. Error: ${lastLineOf(tried)}`,
+        `A container engine that works in a user namespace. Error: ${lastWords(tried.stderr)}.`,
       );
   }
 
   async start(host: ThrowawayHost): Promise<{ ended: Promise<string> }> {
     this.#enter = enterHost(host);
-    const choices = this.#services.map((one) => `${namesOf(one).map(quote).join('|')}) name=${one.name} ;;`);
+    const choices = this.#services.map((one) => `${namesOf(one).map(shellText).join('|')}) name=${one.name} ;;`);
     await writeInHost(
       host,
       LAUNCHER,
@@ -122,7 +124,7 @@ export class ComposeRuntime implements AppRuntime {
   async #copy(script: string, ...args: string[]): Promise<string> {
     const done = await this.#ask('/bin/sh', '-c', script, ...args, ...this.#enter);
     if (done.status === 0) return done.stdout;
-    throw new EngineError('bad', `Could not copy ${args.at(-1) ?? ''} into the sandbox: ${lastLineOf(done)}`, {
+    throw new EngineError('bad', `Could not copy ${args.at(-1) ?? ''} into the sandbox: ${lastWords(done.stderr)}.`, {
       hint: 'Check the free disk space.',
     });
   }

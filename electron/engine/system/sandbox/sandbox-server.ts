@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
-import { quoteValue } from '../../../contract/quoting.ts';
+import { shellText } from '../../../contract/quoting.ts';
 import type { Snapshot } from '../../../contract/snapshot.ts';
 import { createRedactor } from '../../base/secrets/create-redactor.ts';
 import { createTemporaryFolder } from '../../base/tool/temporary-folder.ts';
@@ -34,7 +34,7 @@ export class SandboxServer {
   }
 
   #shell(args: readonly string[]): string[] {
-    const line = [this.#ssh.at(-1), ...args.map((word) => `'${quoteValue(word, '|sh')}'`)].join(' ');
+    const line = [this.#ssh.at(-1), ...args.map(shellText)].join(' ');
     return this.#ssh.with(-1, line);
   }
 

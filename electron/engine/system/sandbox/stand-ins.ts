@@ -3,10 +3,10 @@
  * stand in for the packages, and an empty database server runs under the name of production's unit.
  */
 import { dirname } from 'node:path';
+import { shellText } from '../../../contract/quoting.ts';
 import { isUnitName, type DatabaseServer, type Snapshot } from '../../../contract/snapshot.ts';
 import { findPostgres } from '../../backup/contents/postgres/find-postgres.ts';
 import { postgresAdvice } from '../../backup/servers/install-advice.ts';
-import { quote } from '../../base/tool/ssh/host-scripts.ts';
 import {
   comparePackages,
   installCommand,
@@ -101,7 +101,7 @@ export async function installStandIns(
   const { runtime, database_servers: servers } = snapshot;
   if (runtime.kind !== 'systemd') return null;
   const run = async (script: string, args: readonly string[]): Promise<string> =>
-    (await inside(`set -- ${args.map(quote).join(' ')}\n${script}`)).stdout;
+    (await inside(`set -- ${args.map(shellText).join(' ')}\n${script}`)).stdout;
   const hasPostgres = servers.some(({ engine }) => engine === 'postgres');
   // The package around a server's core only adds the unit and the data directory.
   const hasCore = (name: string): boolean =>

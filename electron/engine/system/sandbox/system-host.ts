@@ -3,9 +3,10 @@ import { join } from 'node:path';
 import { describeError, EngineError } from '../../../contract/errors.ts';
 import type { ScratchSpec } from '../../../contract/front-matter.ts';
 import type { Snapshot } from '../../../contract/snapshot.ts';
+import { lastWords } from '../../base/tool/last-words.ts';
 import { askProgram, type ProgramAnswer } from '../../base/tool/start-attached.ts';
 import { SnapshotCatalog } from '../snapshot/catalog.ts';
-import { lastLineOf } from './box.ts';
+import { processorOfMachine, processorOfPlatform } from '../snapshot/processors.ts';
 import { type Laptop, SandboxServer } from './sandbox-server.ts';
 import { TRY_ENGINE } from './scripts/engine.ts';
 import { installStandIns, standInMounts } from './stand-ins.ts';
@@ -20,7 +21,6 @@ import {
 
 export type HostSpec = Extract<ScratchSpec, { kind: 'host' }>;
 
-const PROCESSORS: Readonly<Record<string, string>> = { x86_64: 'amd64', aarch64: 'arm64', armv7l: 'arm' };
 const MISSING_PROGRAMS = `command -v curl >/dev/null || echo curl
 [ "$0" != containers ] || docker compose version >/dev/null 2>&1 || echo 'Docker Compose or podman-compose'
 if [ "$0" = containers ] && [ ! -e /etc/docker/daemon.json ]; then
@@ -88,14 +88,14 @@ async function requireFit(
   const tried = runs === 'containers' ? await inside(TRY_ENGINE, 'bridge') : null;
   if (tried !== null && tried.status !== 0)
     throw new MissingPrerequisiteError(
-      `A container engine on ${where} that works in a user namespace. Error: ${lastLineOf(tried)}`,
+      `A container engine on ${where} that works in a user namespace. Error: ${lastWords(tried.stderr)}.`,
     );
 }
 
 function findMismatch({ host, images, data }: Snapshot, sandbox: ThrowawayHost, where: string): string | null {
-  const processor = PROCESSORS[sandbox.processor] ?? sandbox.processor;
+  const processor = processorOfMachine(sandbox.processor);
   const other = [host, ...images]
-    .map((one) => one?.platform.split('/')[1] ?? processor)
+    .map((one) => processorOfPlatform(one?.platform ?? '') || processor)
     .find((one) => one !== processor);
   if (other !== undefined)
     return `A sandbox server with an ${other} processor under "rehearsal.places". The processor of ${where} is ${processor}.`;

@@ -1,5 +1,5 @@
 /** Compares the packages of a snapshot with those of the machine that will run it. */
-import { quoteValue } from '../../../contract/quoting.ts';
+import { shellText } from '../../../contract/quoting.ts';
 import type { SystemdServices } from '../../../contract/snapshot.ts';
 
 type Package = SystemdServices['packages'][number];
@@ -18,7 +18,7 @@ fi`;
 export const isPackageName = (name: string): boolean => /^\w[\w.+-]*$/u.test(name);
 
 export function packageQuery(names: readonly string[]): string {
-  return `wanted='${quoteValue(names.filter(isPackageName).join(' '), '|sh')}'\n${QUERY}`;
+  return `wanted=${shellText(names.filter(isPackageName).join(' '))}\n${QUERY}`;
 }
 
 /** Returns an empty string for a version that is a date or a serial number. */

@@ -33,6 +33,9 @@ export interface Reading {
   values: PrivateValues;
 }
 
+/** The decrypted parts of a snapshot. */
+export type OpenedSnapshot = Pick<Reading, 'files' | 'values'>;
+
 export interface SnapshotSource {
   /** @throws EngineError if production cannot be read. A part that cannot be read is a gap instead. */
   read(signal: AbortSignal): Promise<Reading>;

@@ -10,7 +10,7 @@ import { filesOfArchive } from './files-archive.ts';
 import { ImageStore } from './images.ts';
 import { decryptWithKey } from './key.ts';
 import { SEALED_FILES } from './paths.ts';
-import { PrivateValues, type Reading } from './source.ts';
+import { type OpenedSnapshot, PrivateValues } from './source.ts';
 
 type SealedPart = keyof typeof SEALED_FILES;
 
@@ -30,7 +30,7 @@ export class SnapshotStore extends SnapshotCatalog {
   }
 
   /** @throws EngineError `bad` if the key is wrong or the snapshot is corrupt */
-  async open(snapshot: Snapshot, key: Uint8Array | string): Promise<Pick<Reading, 'files' | 'values'>> {
+  async open(snapshot: Snapshot, key: Uint8Array | string): Promise<OpenedSnapshot> {
     const decrypt = async (part: SealedPart): Promise<Buffer> => {
       const ciphertext = this.#ciphertext(snapshot, part);
       if (ciphertext !== null) return decryptWithKey(ciphertext, key, snapshot.sealed.recipient);

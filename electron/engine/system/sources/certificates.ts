@@ -1,11 +1,11 @@
 /** Finds server certificates and their private keys in files, and in Traefik's `acme.json`. */
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { posix } from 'node:path';
+import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import type { SnapshotCertificate, SnapshotGap } from '../../../contract/snapshot.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { entriesAt, listAt, textAt } from '../../base/files/foreign-yaml.ts';
 import { gap } from './gaps.ts';
-import { compareText } from './host-files.ts';
 
 export interface TextFile {
   path: string;
@@ -59,7 +59,7 @@ export function findCertificates(
       const chain = `${one.chain.join('\n')}\n`;
       return [{ path: one.path, chain, key_path: path, key_matches: fits(one, key), in_data: one.inData }];
     });
-  return { certificates: certificates.sort((a, b) => compareText(a.path, b.path)), gaps };
+  return { certificates: certificates.sort((a, b) => compareCodeUnits(a.path, b.path)), gaps };
 }
 
 const fits = ({ leaf }: Found, key: KeyObject | null | undefined): boolean =>

@@ -1,10 +1,11 @@
 /** Collects the files of a snapshot, with the folders above them. Whatever cannot be collected becomes a gap. */
 import { posix } from 'node:path';
+import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import { SNAPSHOT_LIMITS, type SnapshotGap } from '../../../contract/snapshot.ts';
 import { formatBytes } from '../../../contract/wording.ts';
 import type { ConfigFile } from '../snapshot/source.ts';
 import { gap, unreadableGap } from './gaps.ts';
-import { compareText, type HostEntry, type HostFiles, isInside, type Listing } from './host-files.ts';
+import { type HostEntry, type HostFiles, isInside, type Listing } from './host-files.ts';
 
 /** Every host has these, and a rebuild must not change their owners or modes. */
 export const STANDARD_FOLDER =
@@ -116,7 +117,7 @@ export class ConfigFiles {
 
   /** Returns what has been collected so far, sorted by path. */
   all(): ConfigFile[] {
-    return [...this.#files.values()].sort((a, b) => compareText(a.path, b.path));
+    return [...this.#files.values()].sort((a, b) => compareCodeUnits(a.path, b.path));
   }
 
   /** Adds the folders above the files, whose modes may be all that protects a secret, and returns everything. */

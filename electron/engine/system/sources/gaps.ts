@@ -1,6 +1,7 @@
 /** Builds the gaps of a reading. Their texts are stored in clear, so they never contain a value from production. */
+import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import type { SnapshotGap } from '../../../contract/snapshot.ts';
-import { compareText, type Unreadable } from './host-files.ts';
+import type { Unreadable } from './host-files.ts';
 
 const MOST_GAPS = 100;
 const ORDER = ['fail', 'unknown', 'warn'];
@@ -30,7 +31,7 @@ export function unreadableGap(
 /** Removes duplicates and puts the worst first. Each prerequisite keeps its worst gaps if there are too many. */
 export function sortGaps(gaps: readonly SnapshotGap[]): SnapshotGap[] {
   const sorted = [...new Map(gaps.map((one) => [`${one.prerequisite} ${one.text}`, one])).values()].sort(
-    (a, b) => ORDER.indexOf(a.severity) - ORDER.indexOf(b.severity) || compareText(a.text, b.text),
+    (a, b) => ORDER.indexOf(a.severity) - ORDER.indexOf(b.severity) || compareCodeUnits(a.text, b.text),
   );
   return [...Map.groupBy(sorted, (one) => one.prerequisite).values()].flatMap((own) => own.slice(0, MOST_GAPS));
 }

@@ -4,9 +4,9 @@ import { resolve } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { describeHostKey, type HostKey, hostKeyAdvice } from '../../../contract/host-key.ts';
 import type { PlaceOf } from '../../../contract/system.ts';
-import { nonEmptyLines } from '../../base/files/characters.ts';
 import { parseTypedPath } from '../../base/files/typed-path.ts';
 import { toolEnvironment } from '../../base/tool/environment.ts';
+import { lastWords } from '../../base/tool/last-words.ts';
 import { startSshSession } from '../../base/tool/ssh/ssh-session.ts';
 import { type Session, startSession } from '../../base/tool/start-session.ts';
 import { createHostKeyReader } from '../../record/journal/host-keys.ts';
@@ -54,10 +54,6 @@ export interface Login extends Session {
 }
 
 export const addressOf = ({ place }: HostAccess): string => (place === 'laptop' ? 'this laptop' : place.ssh);
-
-/** Other programs' messages are untrusted, so only a short end of them is shown. */
-export const lastWords = (stderr: string): string =>
-  nonEmptyLines(stderr).slice(-2).join(' ').slice(-300).replace(/\.$/u, '') || 'no error message';
 
 export const keyPathOf = ({ folder, baseDir = '.' }: HostAccess, key: string): string =>
   resolve(baseDir, parseTypedPath(key, folder.options.env['HOME'] ?? homedir()));

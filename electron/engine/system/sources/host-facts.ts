@@ -2,15 +2,9 @@
 import { hash } from 'node:crypto';
 import { isIP } from 'node:net';
 import type { SnapshotHost } from '../../../contract/snapshot.ts';
+import { processorOfMachine } from '../snapshot/processors.ts';
 import type { ProductionHost } from './production-host.ts';
 
-const PROCESSORS: Readonly<Record<string, string>> = {
-  x86_64: 'amd64',
-  aarch64: 'arm64',
-  armv7l: 'arm',
-  armv6l: 'arm',
-  i686: '386',
-};
 /** Docker and Podman number their bridges from these ranges, in the order in which networks are created. */
 const BRIDGE_ADDRESS = /^(?:172\.(?:1[7-9]|2\d|3[01])\.0|10\.8[89]\.\d+)\.1$/u;
 const MOST_VALUES = 100;
@@ -22,7 +16,7 @@ export async function readHostFacts(host: ProductionHost): Promise<SnapshotHost>
   return {
     address: host.address,
     name,
-    platform: `${kernel.toLowerCase()}/${PROCESSORS[processor] ?? processor}`,
+    platform: `${kernel.toLowerCase()}/${processorOfMachine(processor)}`,
     os,
     host_keys: keys
       .flatMap((line) => line.split(' ')[1] ?? [])

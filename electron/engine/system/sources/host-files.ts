@@ -1,6 +1,7 @@
 /** Reads files on the host that a snapshot is taken from. */
+import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import { SNAPSHOT_LIMITS } from '../../../contract/snapshot.ts';
-import { lastWords } from './host-access.ts';
+import { lastWords } from '../../base/tool/last-words.ts';
 import type { HostAnswer, ProductionHost } from './production-host.ts';
 import { LISTING_BYTES } from './script/file-verbs.ts';
 
@@ -46,7 +47,6 @@ export interface HostFiles {
 const KINDS: Readonly<Record<number, HostEntry['kind']>> = { 0o10: 'file', 0o4: 'folder', 0o12: 'link' };
 const LONGEST_PATH = 4096;
 
-export const compareText = (a: string, b: string): number => (a < b ? -1 : Number(a > b));
 export const isInside = (path: string, folder: string): boolean => `${path}/`.startsWith(`${folder}/`);
 
 /** Parses the answer to `stat`, `folders` or `list`. */
@@ -63,7 +63,7 @@ export function parseEntries(stdout: Buffer): HostEntry[] {
         { path, kind: KINDS[bits >> 12] ?? 'other', ...owner, size: Number(size), modifiedMs: Number(time) * 1000 },
       ];
     })
-    .sort((a, b) => compareText(a.path, b.path));
+    .sort((a, b) => compareCodeUnits(a.path, b.path));
 }
 
 function faultOf({ isRefused, stderr }: HostAnswer): Unreadable {

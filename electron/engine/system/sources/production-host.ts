@@ -3,15 +3,8 @@ import { randomBytes } from 'node:crypto';
 import { EngineError } from '../../../contract/errors.ts';
 import { SNAPSHOT_LIMITS } from '../../../contract/snapshot.ts';
 import { formatBytes, formatDuration } from '../../../contract/wording.ts';
-import {
-  addressOf,
-  type HostAccess,
-  type HostRequest,
-  lastWords,
-  logIn,
-  type Login,
-  SHELL_READY,
-} from './host-access.ts';
+import { lastWords } from '../../base/tool/last-words.ts';
+import { addressOf, type HostAccess, type HostRequest, logIn, type Login, SHELL_READY } from './host-access.ts';
 import { encodeRequest, GREETING, readScript, REFUSED, scriptVersion, type Subject } from './script/read-script.ts';
 
 export interface HostAnswer {

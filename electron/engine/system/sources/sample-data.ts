@@ -2,6 +2,7 @@
 import type { DataItem, Deployment } from '../../../contract/snapshot.ts';
 import { nonEmptyLines } from '../../base/files/characters.ts';
 import type { FolderSample } from '../cover/match-data.ts';
+import { serverOf } from '../definition/rebuild/data-of-place.ts';
 import type { HostAccess } from './host-access.ts';
 import { ProductionHost } from './production-host.ts';
 import { SAMPLE_BYTES } from './script/sample-verbs.ts';
@@ -11,9 +12,6 @@ export interface DataSamples {
   folders: Map<string, FolderSample>;
   tables: Map<string, string[]>;
 }
-
-export const serverOf = ({ database_servers: all }: Deployment, item: DataItem) =>
-  all.find(({ id }) => item.id === `database:${id}/${item.name}`);
 
 /** @param access Null if there is no production to read. */
 export async function sampleData(

@@ -1,12 +1,12 @@
 /** Names the secrets of a system, so that a change can be reported and a master key proposed. */
 import { posix } from 'node:path';
+import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import { SNAPSHOT_LIMITS } from '../../../contract/snapshot.ts';
 import { parseEnvFile, parseSettings } from '../../base/files/read-settings.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { isSecretVariable } from '../cover/recognise.ts';
 import type { PrivateValues } from '../snapshot/source.ts';
 import type { TextFile } from './certificates.ts';
-import { compareText } from './host-files.ts';
 
 export interface SecretSources {
   /** The variables of each workload. */
@@ -55,7 +55,7 @@ export function findSecrets({ environments, envFiles, secretFiles, files }: Secr
       const short = `${posix.basename(path)}/${name}`;
       add(secrets.has(short) ? `${path}/${name}` : short, value, path);
     }
-  return Object.fromEntries([...secrets].slice(0, SNAPSHOT_LIMITS.secrets).sort(([a], [b]) => compareText(a, b)));
+  return Object.fromEntries([...secrets].slice(0, SNAPSHOT_LIMITS.secrets).sort(([a], [b]) => compareCodeUnits(a, b)));
 }
 
 /** Of a URL, only the password is the secret. */

@@ -20,7 +20,7 @@ import { judgePrerequisites, type PrerequisiteFacts } from './judge-prerequisite
 import type { SnapshotFacts } from './read-laptop-facts.ts';
 import type { Attempt } from './rehearsals.ts';
 
-export const REHEARSAL_VALID_DAYS = 90;
+const REHEARSAL_VALID_DAYS = 90;
 /** A rehearsal this far in the future was recorded with a different clock setting, so its age is unknown. */
 const AHEAD_MS = 120_000;
 

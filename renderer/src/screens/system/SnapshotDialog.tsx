@@ -104,7 +104,7 @@ function Contents({ part, snapshot, edit }: PartProps & { part: Exclude<Snapshot
 
 const ASPECTS = { certificates: 'certificate', images: 'image', files: 'file', data: 'data' } as const;
 
-export function SnapshotContents({ part, snapshot, edit }: PartProps) {
+function SnapshotContents({ part, snapshot, edit }: PartProps) {
   const ofPart = (changes: SnapshotChange[]): SnapshotChange[] =>
     changes.filter(({ what }) => part === 'changes' || what === ASPECTS[part]);
   return (

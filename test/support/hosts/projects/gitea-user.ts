@@ -6,7 +6,7 @@ import { ATTACHMENT, type Browser, UNTIL_UP, USER } from './project.ts';
 
 export const GITEA_SECRET_KEY = 'made-up-secret-key-of-gitea-5d1c9e7b3a';
 /** The name of a public repository, which `/explore/repos` lists without a login. */
-export const PUBLIC_REPOSITORY = 'handbook';
+const PUBLIC_REPOSITORY = 'handbook';
 export const CREATE_USER = `admin user create --username ${USER.name} --password ${USER.password} --email ${USER.name}@example.com --must-change-password=false`;
 
 export const waitForGitea = (browse: Browser): Promise<string> => browse('/api/healthz', ...UNTIL_UP);

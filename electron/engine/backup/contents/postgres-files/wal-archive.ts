@@ -1,6 +1,7 @@
 /** Access to a WAL archive during recovery. */
 import { rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { shellText } from '../../../../contract/quoting.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { readCompressed, readOrDescribeFault } from '../../layers/read-compressed.ts';
 import { makeFolderFor } from '../postgres/account.ts';
@@ -22,7 +23,6 @@ export interface WalArchive {
 const ASKED = 'recovery asks for';
 export const CREATES_TABLESPACE = 'the WAL creates a tablespace';
 
-const quote = (word: string): string => `'${word.replaceAll("'", String.raw`'\''`)}'`;
 
 /** Returns the fetch command for an archive of uncompressed files in a single folder. */
 export const fetchFromFolder = (folder: string): string[] => ['/bin/sh', '-c', 'cp "$0/$1" "$2" 2>/dev/null', folder];
@@ -37,15 +37,15 @@ export function writeRestoreCommand(cluster: PostgresCluster, { fetch }: WalArch
   const script = [
     'PATH=$PATH:/usr/bin:/bin',
     `echo "${ASKED} $1" >&2`,
-    `file=${quote(fetched)}/$1`,
-    `${fetch.map(quote).join(' ')} "$1" "$file" || exit 1`,
-    `if ${quote(serverProgram(cluster, 'pg_waldump'))} -r Tablespace "$file" 2>/dev/null | grep -q 'desc: CREATE'; then`,
+    `file=${shellText(fetched)}/$1`,
+    `${fetch.map(shellText).join(' ')} "$1" "$file" || exit 1`,
+    `if ${shellText(serverProgram(cluster, 'pg_waldump'))} -r Tablespace "$file" 2>/dev/null | grep -q 'desc: CREATE'; then`,
     `  echo "${CREATES_TABLESPACE}" >&2; exit 126`,
     'fi',
     'exec mv "$file" "$2"',
   ];
   const path = writePrivateFile(cluster, 'restore-wal.sh', `${script.join('\n')}\n`);
-  return `/bin/sh ${quote(path).replaceAll('%', '%%')} %f %p`;
+  return `/bin/sh ${shellText(path).replaceAll('%', '%%')} %f %p`;
 }
 
 /**

@@ -3,7 +3,7 @@
  * control shell, so no login shell parses its arguments and its secrets never appear in a process list. A running
  * command has a state folder, `blackstart.KEY.ID.PID`, which identifies it even from another connection.
  */
-import { quoteValue } from '../../../../contract/quoting.ts';
+import { shellText } from '../../../../contract/quoting.ts';
 
 export interface HostCommand {
   id: string;
@@ -21,8 +21,6 @@ export interface HostCommand {
   /** Parent of the command's state folder. */
   stateIn: string;
 }
-
-export const quote = (text: string): string => `'${quoteValue(text, '|sh')}'`;
 
 const STATE_FOLDERS = ['/tmp', '/dev/shm', '/var/tmp'];
 const statesOf = (id: string): string => STATE_FOLDERS.map((folder) => `${folder}/blackstart.*.${id}.*`).join(' ');
@@ -102,7 +100,7 @@ export function uploadScript(command: HostCommand): string {
     command.input === 'stream'
       ? `[ "$(printf ab | head -c -1 2>&1)" = a ] || { echo 'The host requires head from coreutils or BusyBox.'; return; }\n`
       : '';
-  return `${needs}umask 077; set -C; printf %s ${quote(commandScript(command))} >${command.file} && echo left`;
+  return `${needs}umask 077; set -C; printf %s ${shellText(commandScript(command))} >${command.file} && echo left`;
 }
 
 /** Prints the command ID to stdout and stderr to mark the start. Any earlier output is from the login shell. */
@@ -113,7 +111,7 @@ state=${stateIn}/blackstart.${key}.${id}.$$
 trap : HUP INT TERM PIPE
 mkdir -m 700 "$state" || exit
 trap 'status=$?; clean "$state"; [ $status != 255 ] || mkdir -p "$state/255"; exit $status' EXIT
-printf %s ${quote(secrets.remove)} >"$state/clean" || exit
+printf %s ${shellText(secrets.remove)} >"$state/clean" || exit
 ${/\bsudo /u.test(line) ? 'echo yes >"$state/sudo"' : ''}
 ${secrets.write}
 ${input === 'stream' ? 'mkfifo "$state/input" "$state/copy" || exit' : ''}

@@ -1,7 +1,8 @@
 /** Copies the local secret files that a command refers to into private files on the remote host. */
 import { readFileSync } from 'node:fs';
+import { shellText } from '../../../../contract/quoting.ts';
 import { secretPaths } from '../../secrets/secret-paths.ts';
-import { type HostCommand, quote } from './host-scripts.ts';
+import type { HostCommand } from './host-scripts.ts';
 
 const WORD = /(?:'[^']*'|\\.|[^\s'\\])+/gsu;
 /** Arguments cannot contain NUL, so it is a safe placeholder delimiter. */
@@ -46,7 +47,7 @@ function accountAfter(words: readonly string[]): string | null {
 }
 
 function runAs(account: string | null, script: string): string {
-  const shell = `sh -c ${quote(script)}`;
+  const shell = `sh -c ${shellText(script)}`;
   if (account === null) return shell;
   return `if [ "$(id -u)" = 0 ]; then runuser -u ${account} -- ${shell}; else sudo -n -u ${account} -- ${shell}; fi`;
 }

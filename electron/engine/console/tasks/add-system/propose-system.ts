@@ -5,11 +5,11 @@ import { proposeAnswers } from '../../../../contract/system-answers.ts';
 import { capitalize } from '../../../../contract/wording.ts';
 import { findUncovered } from '../../../system/checks/judge-coverage.ts';
 import { proposeMasterKey } from '../../../system/checks/master-key/propose-master-key.ts';
+import { serverOf } from '../../../system/definition/rebuild/data-of-place.ts';
 import type { ProposedHealthCheck } from '../../../system/plan/health-check/propose-health-check.ts';
 import { describeCertificates } from '../../../system/plan/health-check/site-address.ts';
 import { type OfferedBackup, proposeCovers } from '../../../system/plan/offer-backups.ts';
 import { listRestores } from '../../../system/plan/plan-added.ts';
-import { serverOf } from '../../../system/sources/sample-data.ts';
 import type { Scan } from './scan-production.ts';
 
 /** Keyed by the id of the data item. */

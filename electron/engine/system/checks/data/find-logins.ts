@@ -2,7 +2,7 @@
 import type { Workload } from '../../../../contract/snapshot.ts';
 import { parseSettings } from '../../../base/files/read-settings.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
-import type { ConfigFile, Reading } from '../../snapshot/source.ts';
+import type { ConfigFile, OpenedSnapshot } from '../../snapshot/source.ts';
 
 export interface Login {
   user: string;
@@ -20,10 +20,8 @@ const PASSWORD = /^(.*?)(?:password|passwd|pass|pwd)(?:_{1,2}file)?$/iu;
 const ADDRESS = /^(?:jdbc:)?(?:postgres(?:ql)?|pgsql|postgis|mysql2?|mariadb)(?:\+\w+)?:\/\//u;
 const LARGEST_FILE_BYTES = 256 * 1024;
 
-type Opened = Pick<Reading, 'files' | 'values'>;
-
 /** A database container's own variables are left out, because they only apply to an empty data folder. */
-export function findLogins(workloads: readonly Workload[], opened: Opened): Login[] {
+export function findLogins(workloads: readonly Workload[], opened: OpenedSnapshot): Login[] {
   const small = opened.files.filter(({ kind, content }) => kind === 'file' && content.length <= LARGEST_FILE_BYTES);
   return [
     ...workloads.filter(({ role }) => role !== 'database').flatMap((workload) => loginsOfWorkload(workload, opened)),
@@ -31,7 +29,7 @@ export function findLogins(workloads: readonly Workload[], opened: Opened): Logi
   ];
 }
 
-export function loginsOfWorkload(workload: Workload, { files, values }: Opened): Login[] {
+export function loginsOfWorkload(workload: Workload, { files, values }: OpenedSnapshot): Login[] {
   const variables = Object.entries(values.workloads[workload.name]?.environment ?? {}).map(
     ([name, value]) => [name, /_file$/iu.test(name) ? readMounted(workload, value, files) : value] as const,
   );

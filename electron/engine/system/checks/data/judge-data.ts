@@ -4,7 +4,7 @@ import { SNAPSHOT_KEY, type Snapshot } from '../../../../contract/snapshot.ts';
 import type { MasterKey } from '../../../../contract/system.ts';
 import { requireSecret } from '../../../backup/core/context.ts';
 import type { ProbeContext } from '../../../proof/readiness/probe.ts';
-import type { Reading } from '../../snapshot/source.ts';
+import type { OpenedSnapshot } from '../../snapshot/source.ts';
 import type { SnapshotStore } from '../../snapshot/store.ts';
 import type { CheckNotes } from '../check-notes.ts';
 import { failed, type Finding, rankOf } from '../finding.ts';
@@ -20,8 +20,6 @@ export interface DataHost {
   masterKey: MasterKey | undefined;
   context: ProbeContext;
 }
-
-export type OpenedSnapshot = Pick<Reading, 'files' | 'values'>;
 
 export async function openSnapshot(
   snapshot: Snapshot,

@@ -1,6 +1,6 @@
 /** Checks that the application can log in to the restored database with the password in its configuration. */
 import type { DatabaseServer, Snapshot } from '../../../../contract/snapshot.ts';
-import type { Reading } from '../../snapshot/source.ts';
+import type { OpenedSnapshot } from '../../snapshot/source.ts';
 import { failed, type Finding, passed } from '../finding.ts';
 import { serversOf } from '../../definition/rebuild/data-of-place.ts';
 import { findLogins, type Login, loginsOfWorkload } from './find-logins.ts';
@@ -21,7 +21,7 @@ function hashesByUser(accounts: Readonly<Record<string, string>>, { engine }: Da
 
 export async function judgePasswords(
   snapshot: Snapshot,
-  opened: Pick<Reading, 'files' | 'values'>,
+  opened: OpenedSnapshot,
   databases: readonly Pick<RestoredSample, 'into' | 'hashes'>[],
 ): Promise<Finding[]> {
   const servers = new Map(

@@ -23,7 +23,7 @@ export interface EncryptedValues {
   error?: string;
 }
 
-export const QUERY_COLUMN = 'master_key.query';
+const QUERY_COLUMN = 'master_key.query';
 const [SHORTEST, LONGEST] = [24, 4_000];
 const VALUES_PER_END = 5;
 const MOST_QUERIED = 100;

@@ -40,7 +40,7 @@ export function composeProject(place: PlaceOf<'compose'>): PlaceBehaviour {
 export function volume(place: PlaceOf<'volume'>, { parent }: PlaceSetting): PlaceBehaviour {
   const project = typeof parent?.definition === 'object' && 'compose' in parent.definition ? parent.definition : null;
   const engine = place.engine ?? project?.engine ?? 'docker';
-  const prefix = project === null ? '' : `${project.project ?? defaultProjectName(project.compose)}_`;
+  const prefix = project === null ? '' : `${project.project ?? projectName(posix.basename(project.compose))}_`;
   const name = place.name ?? `${prefix}${place.volume}`;
   const inVolume = [
     // A volume with a device is only mounted while a container uses it, so its mount point would hide the files.
@@ -62,8 +62,5 @@ export function volume(place: PlaceOf<'volume'>, { parent }: PlaceSetting): Plac
   };
 }
 
-const defaultProjectName = (folder: string): string =>
-  posix
-    .basename(folder)
-    .toLowerCase()
-    .replace(/[^\w-]/gu, '');
+/** Reduces a name to the characters that Compose allows. */
+export const projectName = (name: string): string => name.toLowerCase().replace(/[^\w-]/gu, '');

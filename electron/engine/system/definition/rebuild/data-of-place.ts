@@ -35,6 +35,9 @@ export function standsFor({ kind, name, server }: RestoredTarget, item: DataItem
 
 export const isOn = ({ id, name }: DataItem, server: string): boolean => id === `database:${server}/${name}`;
 
+export const serverOf = ({ database_servers: all }: Deployment, item: DataItem): DatabaseServer | undefined =>
+  all.find(({ id }) => isOn(item, id));
+
 /** Returns the data item that a restore into this target brings back completely, or null. */
 export function dataItemOfPlace(system: Places, place: string, { data }: Pick<Deployment, 'data'>): DataItem | null {
   const target = restoredTargetOf(system, place);

@@ -1,7 +1,7 @@
 /** Works out the URL under which users reach the system. */
 import { X509Certificate } from 'node:crypto';
 import type { SystemProposal } from '../../../../contract/add-system.ts';
-import type { Deployment } from '../../../../contract/snapshot.ts';
+import { type Deployment, TLS_PORTS } from '../../../../contract/snapshot.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 import type { Reading } from '../../snapshot/source.ts';
 
@@ -11,7 +11,6 @@ const NAMED = new RegExp(
   String.raw`(?:(?:(?:APP|ROOT|BASE|SITE|PUBLIC|EXTERNAL)_URL|WP_HOME|VIRTUAL_HOST|\bDOMAIN)\W{1,6}(?:https?://)?|server_?name\s+|Host\(\W|^(?=\S+ \{$))(${HOST_NAME})`,
   'gimu',
 );
-const TLS_PORTS = [443, 8443];
 
 export function describeCertificates({ certificates }: Deployment): SystemProposal['certificates'] {
   return certificates.flatMap(({ chain, key_matches }) => {

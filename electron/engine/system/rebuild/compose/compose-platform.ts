@@ -1,9 +1,9 @@
 /** The tasks that rebuild a Compose project. */
+import { shellWord } from '../../../../contract/quoting.ts';
 import type { SiteHandover } from '../../../../contract/rebuild.ts';
 import { composeProgram } from '../../definition/places/compose.ts';
 import { upOptions } from '../../definition/rebuild/compose-target.ts';
 import { archivingCapture } from '../../definition/rebuild/database-actions.ts';
-import { shellWord } from '../host-facts.ts';
 import type { RebuildPlatform } from '../platform.ts';
 import { type RebuildTask, resultOf, type TaskContext } from '../task.ts';
 import { isStoredImage, loadImages, serviceImages, verifyImages } from './images.ts';

@@ -1,9 +1,10 @@
 /** Checks the container engine of a target, and whether it already holds the project. */
+import { shellWord } from '../../../../contract/quoting.ts';
 import type { RebuildFinding } from '../../../../contract/rebuild.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { composeProgram } from '../../definition/places/compose.ts';
 import { failed, passed, warning } from '../findings.ts';
-import { ifFilled, shellWord } from '../host-facts.ts';
+import { ifFilled } from '../host-facts.ts';
 import type { Inspected, PlatformReport } from '../platform.ts';
 import { pausedServices, projectOf } from './project.ts';
 import { deviceOf } from './resources.ts';

@@ -1,12 +1,12 @@
 /** Generates the Compose files that a rebuild merges after the project's own. Those stay as they were written. */
 import { posix } from 'node:path';
 import { stringify } from 'yaml';
+import { shellWord } from '../../../../contract/quoting.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { parseDocuments, valueAt } from '../../../base/files/foreign-yaml.ts';
 import { ComposeModel, type ComposePart, dependenciesOf } from '../../compose/compose-model.ts';
-import type { ConfigFile } from '../../snapshot/source.ts';
-import { shellWord } from '../host-facts.ts';
-import type { OpenedSnapshot, TaskContext } from '../task.ts';
+import type { ConfigFile, OpenedSnapshot } from '../../snapshot/source.ts';
+import type { TaskContext } from '../task.ts';
 import { serviceImages } from './images.ts';
 import { hasPostgres, IMAGES_FILE, isGenerated, NO_ARCHIVING_FILE, projectOf } from './project.ts';
 import { deviceOf } from './resources.ts';

@@ -1,9 +1,9 @@
 /** Derives the Compose command line and the lists of services from a snapshot. */
 import { posix } from 'node:path';
 import { EngineError } from '../../../../contract/errors.ts';
+import { shellWord } from '../../../../contract/quoting.ts';
 import type { ComposeProject, Snapshot } from '../../../../contract/snapshot.ts';
 import type { SnapshotSettings } from '../../../../contract/system.ts';
-import { shellWord } from '../host-facts.ts';
 
 /** Pins the images. It is merged after the project's own files. */
 export const IMAGES_FILE = 'compose.blackstart.yaml';

@@ -1,10 +1,10 @@
 /** Checks that a target has systemd and the packages, and whether it already holds the services. */
+import { shellWord } from '../../../../contract/quoting.ts';
 import type { RebuildFinding } from '../../../../contract/rebuild.ts';
 import type { DatabaseServer, Snapshot } from '../../../../contract/snapshot.ts';
 import { STAND_INS } from '../../sandbox/stand-ins.ts';
 import { comparePackages, installCommand, packageQuery, postgresConfigOf } from '../../snapshot/packages.ts';
 import { failed, passed, warning } from '../findings.ts';
-import { shellWord } from '../host-facts.ts';
 import type { Inspected, PlatformReport } from '../platform.ts';
 import { servicesOf, unitsOf } from './units.ts';
 

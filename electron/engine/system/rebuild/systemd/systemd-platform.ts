@@ -1,6 +1,7 @@
 /** The tasks that rebuild systemd services. */
 import { createReadStream } from 'node:fs';
 import { posix } from 'node:path';
+import { shellWord } from '../../../../contract/quoting.ts';
 import type { SiteHandover } from '../../../../contract/rebuild.ts';
 import type { SnapshotImage } from '../../../../contract/snapshot.ts';
 import { formatBytes } from '../../../../contract/wording.ts';
@@ -9,7 +10,7 @@ import { pauseFile, POSTGRES_OVERRIDES } from '../../definition/rebuild/systemd-
 import { archiveOf } from '../../snapshot/files-archive.ts';
 import { postgresConfigOf } from '../../snapshot/packages.ts';
 import { parseAddressMap, withNewAddresses } from '../addresses.ts';
-import { dataFolders, shellWord } from '../host-facts.ts';
+import { dataFolders } from '../host-facts.ts';
 import type { RebuildPlatform } from '../platform.ts';
 import { type CommandResult, nulSeparated, type RebuildTask, resultOf, type TaskContext } from '../task.ts';
 import { createAccounts, createGroups, withNewOwners } from './accounts.ts';

@@ -1,4 +1,5 @@
 /** Builds the reading of a Compose project from its services, whether they are running or only declared. */
+import { compareCodeUnits } from '../../../../contract/compare-code-units.ts';
 import type { ComposeProject, Deployment, SnapshotGap, Workload } from '../../../../contract/snapshot.ts';
 import type { SnapshotSettings } from '../../../../contract/system.ts';
 import { entriesAt, listAt, textAt } from '../../../base/files/foreign-yaml.ts';
@@ -9,7 +10,7 @@ import type { ConfigFiles } from '../config-files.ts';
 import type { DatabaseReading } from '../databases/database-reading.ts';
 import type { ExpectedServer } from '../databases/read-database.ts';
 import { sortGaps } from '../gaps.ts';
-import { compareText, type HostFiles } from '../host-files.ts';
+import type { HostFiles } from '../host-files.ts';
 import { findSecrets } from '../secrets.ts';
 import { addIncluded, searchData, textsOf } from '../text-files.ts';
 import { describeImage } from './inspect.ts';
@@ -97,7 +98,7 @@ export async function assembleReading(state: ProjectState): Promise<Reading> {
   const environments = Object.fromEntries(
     services.map(({ name, environment }) => [
       name,
-      Object.fromEntries([...environment].sort(([a], [b]) => compareText(a, b))),
+      Object.fromEntries([...environment].sort(([a], [b]) => compareCodeUnits(a, b))),
     ]),
   );
   const serviceEnvFiles = [...files.model.services.values()].flatMap((parts) => files.model.envFilesOf(parts));
@@ -125,7 +126,7 @@ export async function assembleReading(state: ProjectState): Promise<Reading> {
       }),
       certificates: tls.certificates,
       data: [...data.map(({ item }) => item), ...databases.flatMap((one) => one.data)].sort((a, b) =>
-        compareText(a.id, b.id),
+        compareCodeUnits(a.id, b.id),
       ),
       database_servers: databases.map(({ server }) => server),
       gaps: sortGaps([...gaps, ...config.gaps, ...tls.gaps, ...data.flatMap((one) => one.gaps)]),
@@ -158,7 +159,7 @@ function runtimeOf({ settings, files, engine_version, profiles, subnets }: Proje
     })),
     volumes: [...volumeKeys(files)]
       .map(([name, key]) => ({ key, name, is_external: model.resourceOf('volumes', key, project).isExternal }))
-      .sort((a, b) => compareText(a.key, b.key)),
+      .sort((a, b) => compareCodeUnits(a.key, b.key)),
   };
 }
 

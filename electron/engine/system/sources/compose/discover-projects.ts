@@ -1,11 +1,11 @@
 /** Finds the Compose projects on a host, or the project in a local file. */
 import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { compareCodeUnits } from '../../../../contract/compare-code-units.ts';
 import { EngineError } from '../../../../contract/errors.ts';
 import { isFolder } from '../../../base/files/file-access.ts';
-import { projectName } from '../../cover/read-compose.ts';
+import { projectName } from '../../definition/places/compose.ts';
 import { type Candidate, type Discovery, HOST_TARGET } from '../candidate.ts';
-import { compareText } from '../host-files.ts';
 import type { ProductionHost } from '../production-host.ts';
 import { labelOf, NOT_INSTALLED, parseContainers } from './inspect.ts';
 import { defaultFolder, openLocalProject } from './read-local-project.ts';
@@ -36,7 +36,7 @@ export async function discoverProjects(host: ProductionHost): Promise<Discovery>
       found.problems.push(thrown);
     }
   }
-  found.candidates.sort((a, b) => compareText(a.name, b.name));
+  found.candidates.sort((a, b) => compareCodeUnits(a.name, b.name));
   return found;
 }
 

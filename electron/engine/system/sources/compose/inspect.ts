@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { EngineError } from '../../../../contract/errors.ts';
 import type { SnapshotImage } from '../../../../contract/snapshot.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
-import { lastWords } from '../host-access.ts';
+import { lastWords } from '../../../base/tool/last-words.ts';
 import type { HostAnswer } from '../production-host.ts';
 
 const Text = z.string().catch('');

@@ -1,9 +1,10 @@
 /** Presents a copy of a project on this laptop as the files of the host that it is deployed on. */
 import { lstatSync, readdirSync, readFileSync, statSync, type Stats } from 'node:fs';
 import { join, posix, resolve } from 'node:path';
+import { compareCodeUnits } from '../../../../contract/compare-code-units.ts';
 import { SNAPSHOT_LIMITS } from '../../../../contract/snapshot.ts';
 import { errorCode } from '../../../base/platform/attempt.ts';
-import { compareText, type HostEntry, type HostFiles, isInside, type Listing, type Unreadable } from '../host-files.ts';
+import { type HostEntry, type HostFiles, isInside, type Listing, type Unreadable } from '../host-files.ts';
 
 export interface LocalProject {
   /** The project's folder on this laptop, and on the host. */
@@ -41,7 +42,7 @@ export function localFiles({ here, there, include }: LocalProject): HostFiles {
     const local = locate(path);
     if (local === null) return { ...listing, problem: OUTSIDE };
     visit(path, local, 0);
-    return { ...listing, entries: listing.entries.sort((a, b) => compareText(a.path, b.path)) };
+    return { ...listing, entries: listing.entries.sort((a, b) => compareCodeUnits(a.path, b.path)) };
   };
   return {
     list: async (path, depth) => list(path, depth),

@@ -1,11 +1,11 @@
 /** Describes a service from its container, or from the Compose files if it has none. */
 import { posix } from 'node:path';
+import { compareCodeUnits } from '../../../../contract/compare-code-units.ts';
 import type { Workload } from '../../../../contract/snapshot.ts';
 import { type ComposePart, lastList, portsOf, settingsOf } from '../../compose/compose-model.ts';
 import { entriesAt, listAt, textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
 import { databaseFamily, isJob, isProxy, servedDatabase } from '../../cover/recognise.ts';
 import type { ConfigFiles } from '../config-files.ts';
-import { compareText } from '../host-files.ts';
 import { type Container, type Image, isSameImageName } from './inspect.ts';
 import { type ProjectFiles, variablesOf } from './project-files.ts';
 
@@ -30,7 +30,7 @@ const SET_BY_ENGINE =
 const MOST_PORTS = 400;
 const sorted = <T>(items: readonly T[]): T[] =>
   [...new Map(items.map((item) => [JSON.stringify(item), item]))]
-    .sort(([a], [b]) => compareText(a, b))
+    .sort(([a], [b]) => compareCodeUnits(a, b))
     .map(([, item]) => item);
 
 export function imageNameOf({ model, project }: ProjectFiles, service: string): string {
@@ -117,7 +117,7 @@ export function runningService(files: ProjectFiles, declared: Service, container
     imageName: isId || isSameImageName(Config.Image, declared.imageName) ? declared.imageName : Config.Image,
     user: Config.User,
     ports: sorted(ports).slice(0, MOST_PORTS),
-    mounts: mounts.sort((a, b) => compareText(a.target, b.target)),
+    mounts: mounts.sort((a, b) => compareCodeUnits(a.target, b.target)),
     privileges: privilegesOf(HostConfig),
     command: [...Config.Entrypoint, ...Config.Cmd],
     ownCommand: [...own('Entrypoint'), ...own('Cmd')],

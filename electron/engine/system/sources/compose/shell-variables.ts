@@ -3,11 +3,11 @@
  * be read from the containers.
  */
 import { posix } from 'node:path';
+import { compareCodeUnits } from '../../../../contract/compare-code-units.ts';
 import { lastList, lastText, portsOf, settingsOf } from '../../compose/compose-model.ts';
 import { interpolate, VARIABLE } from '../../compose/variables.ts';
 import type { ConfigFile } from '../../snapshot/source.ts';
 import type { ConfigFiles } from '../config-files.ts';
-import { compareText } from '../host-files.ts';
 import { isSameImageName } from './inspect.ts';
 import type { ProjectFiles } from './project-files.ts';
 import type { Service } from './services.ts';
@@ -34,7 +34,7 @@ export function findShellVariables(
   for (const { written, actual } of pairs)
     if (interpolate(written, known) !== actual)
       for (const [name, value] of solve(written, actual, known)) known.set(name, value);
-  return new Map([...known].filter(([name]) => !files.variables.has(name)).sort(([a], [b]) => compareText(a, b)));
+  return new Map([...known].filter(([name]) => !files.variables.has(name)).sort(([a], [b]) => compareCodeUnits(a, b)));
 }
 
 function pairsOf({ model, variables }: ProjectFiles, config: ConfigFiles, service: Service): Pair[] {

@@ -1,6 +1,6 @@
 /** Parses the output of `$read_mysql`. */
+import { compareCodeUnits } from '../../../../contract/compare-code-units.ts';
 import { mysqlName } from '../../../../contract/quoting.ts';
-import { compareText } from '../host-files.ts';
 import { databaseItem, type DatabaseReading } from './database-reading.ts';
 
 const SYSTEM_DATABASES = ['information_schema', 'mysql', 'performance_schema', 'sys'];
@@ -26,7 +26,7 @@ export function parseMysql(id: string, output: string): DatabaseReading | null {
   const databases = rows
     .filter(([type, name = '']) => type === 'database' && !SYSTEM_DATABASES.includes(name))
     .map(([, name = '', encoding = '', collation = '']) => ({ name, owner: '', encoding, collation, extensions: [] }))
-    .sort((a, b) => compareText(a.name, b.name));
+    .sort((a, b) => compareCodeUnits(a.name, b.name));
   const all = accountsIn(rows);
   const own = all.filter(({ name }) => !SYSTEM_ACCOUNT.test(name));
   const listed = all.filter(({ name }) => name === 'root@localhost' || !SYSTEM_ACCOUNT.test(name));
@@ -68,7 +68,7 @@ function accountsIn(rows: readonly string[][]): Account[] {
     } else if (/^(?:GRANT (?!PROXY )|REVOKE |SET DEFAULT ROLE )/u.test(first))
       account?.grants.push(ifObjectExists(first));
   }
-  return accounts.sort((a, b) => compareText(a.name, b.name));
+  return accounts.sort((a, b) => compareCodeUnits(a.name, b.name));
 }
 
 /** A grant on a table or routine fails until the restore has created it, so it takes effect in a later run. */

@@ -1,9 +1,9 @@
 /** Parses the output of `$read_postgres`. */
 import { z } from 'zod';
+import { compareCodeUnits } from '../../../../contract/compare-code-units.ts';
 import { sqlName } from '../../../../contract/quoting.ts';
 import { nonEmptyLines } from '../../../base/files/characters.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
-import { compareText } from '../host-files.ts';
 import { databaseItem, type DatabaseReading } from './database-reading.ts';
 
 /** An aggregate over no rows is null, and its order is not defined. */
@@ -11,7 +11,7 @@ const rows = <T extends z.ZodType>(item: T) =>
   z
     .array(item)
     .nullable()
-    .transform((all) => (all ?? []).sort((a, b) => compareText(JSON.stringify(a), JSON.stringify(b))));
+    .transform((all) => (all ?? []).sort((a, b) => compareCodeUnits(JSON.stringify(a), JSON.stringify(b))));
 
 const Role = z.object({
   rolname: z.string(),

@@ -1,7 +1,7 @@
 /** Turns the answer of `$read_postgres` or `$read_mysql` into the description of a database server. */
 import type { DatabaseServer, SnapshotGap } from '../../../../contract/snapshot.ts';
+import { lastWords } from '../../../base/tool/last-words.ts';
 import { gap } from '../gaps.ts';
-import { lastWords } from '../host-access.ts';
 import type { HostAnswer } from '../production-host.ts';
 import { databaseItem, type DatabaseReading } from './database-reading.ts';
 import { parseMysql } from './mysql.ts';

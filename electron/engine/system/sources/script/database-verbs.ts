@@ -3,7 +3,7 @@
  * where the server's client is. Passwords come from that place's environment and never appear in an argument.
  * With the arguments `tables DATABASE`, they list the tables of that database instead.
  */
-import { quote } from '../../../base/tool/ssh/host-scripts.ts';
+import { shellText } from '../../../../contract/quoting.ts';
 import { sh } from './sh.ts';
 
 /** The official images accept each variable also as NAME_FILE. */
@@ -84,4 +84,4 @@ else
   login "$(setting MARIADB_USER MYSQL_USER)" "$(setting MARIADB_PASSWORD MYSQL_PASSWORD)" && run -e "select 'limited'"
 fi`;
 
-export const DATABASE_SCRIPTS = `read_postgres=${quote(POSTGRES)}\nread_mysql=${quote(MYSQL)}`;
+export const DATABASE_SCRIPTS = `read_postgres=${shellText(POSTGRES)}\nread_mysql=${shellText(MYSQL)}`;

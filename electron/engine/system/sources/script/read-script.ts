@@ -6,7 +6,7 @@
  * `\nMARK STATUS `, its error output and `\nMARK `. With the mark `-`, the output is not framed and the script ends.
  */
 import { hash } from 'node:crypto';
-import { quote } from '../../../base/tool/ssh/host-scripts.ts';
+import { shellText } from '../../../../contract/quoting.ts';
 import { COMPOSE_VERBS } from './compose-verbs.ts';
 import { DATABASE_SCRIPTS } from './database-verbs.ts';
 import { FILE_VERBS } from './file-verbs.ts';
@@ -85,8 +85,8 @@ function bodyFor(subject: Subject): string {
   ].join('\n');
   const about = { project: '', engine: '', units: [], ...subject };
   return [
-    `project=${quote(about.project)} engine=${quote(about.engine)} units=${quote(about.units.join('\n'))}`,
-    `verbs=${quote([...verbs.matchAll(/^do_(\w+)\(/gmu)].map(([, verb]) => verb).join('\n'))}`,
+    `project=${shellText(about.project)} engine=${shellText(about.engine)} units=${shellText(about.units.join('\n'))}`,
+    `verbs=${shellText([...verbs.matchAll(/^do_(\w+)\(/gmu)].map(([, verb]) => verb).join('\n'))}`,
     'roots= inspected=',
     GUARDS,
     DATABASE_SCRIPTS,
@@ -103,7 +103,7 @@ export function scriptVersion(subject: Subject): string {
 /** @param scope Null for an ordinary login, which can read everything anyway. */
 export function readScript(subject: Subject, scope: ReadScope | null): string {
   const lines = (values: readonly string[] = []): string =>
-    quote(values.filter((value) => !value.includes('\n')).join('\n'));
+    shellText(values.filter((value) => !value.includes('\n')).join('\n'));
   return [
     `version=${scriptVersion(subject)} restricted=${scope === null ? '' : 'yes'}`,
     `paths=${lines(scope?.paths)}`,

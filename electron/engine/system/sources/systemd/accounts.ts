@@ -1,7 +1,7 @@
 /** Reads the accounts and groups that a system needs. */
+import { compareCodeUnits } from '../../../../contract/compare-code-units.ts';
 import type { SnapshotGap, SystemdServices } from '../../../../contract/snapshot.ts';
 import { gap } from '../gaps.ts';
-import { compareText } from '../host-files.ts';
 import type { ProductionHost } from '../production-host.ts';
 
 type Key = string | number;
@@ -62,7 +62,7 @@ export async function readAccounts(
 }
 
 const distinct = <T extends { name: string }>(all: readonly T[]): T[] =>
-  [...new Map(all.map((one) => [one.name, one])).values()].sort((a, b) => compareText(a.name, b.name));
+  [...new Map(all.map((one) => [one.name, one])).values()].sort((a, b) => compareCodeUnits(a.name, b.name));
 
 /** Parses lines of the form `UID GID`. */
 export const parseOwners = (text: string): { uid: number; gid: number }[] =>

@@ -1,6 +1,6 @@
 /** Finds the packages that own files, with dpkg or rpm. */
+import { compareCodeUnits } from '../../../../contract/compare-code-units.ts';
 import type { SystemdServices } from '../../../../contract/snapshot.ts';
-import { compareText } from '../host-files.ts';
 import type { ProductionHost } from '../production-host.ts';
 import { isPartOfOs } from './operating-system.ts';
 
@@ -79,10 +79,10 @@ export function listPackages(
   );
   return {
     package_manager: manager === 'dpkg' || manager === 'rpm' ? manager : null,
-    packages: required.sort(compareText).map((name) => ({ name, version: installed.get(name)?.version ?? '' })),
+    packages: required.sort(compareCodeUnits).map((name) => ({ name, version: installed.get(name)?.version ?? '' })),
     other_packages: [...new Set([...used.optional, ...chosen])]
       .filter((name) => !required.includes(name) && !base.includes(name) && !implied.has(name))
       .slice(0, MOST_OTHERS)
-      .sort(compareText),
+      .sort(compareCodeUnits),
   };
 }

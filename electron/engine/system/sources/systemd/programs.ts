@@ -1,8 +1,9 @@
 /** Identifies and copies the programs that no package owns. */
 import { EngineError } from '../../../../contract/errors.ts';
 import type { SnapshotGap, SnapshotImage } from '../../../../contract/snapshot.ts';
+import { lastWords } from '../../../base/tool/last-words.ts';
 import { gap, unreadableGap } from '../gaps.ts';
-import { type HostAccess, lastWords } from '../host-access.ts';
+import type { HostAccess } from '../host-access.ts';
 import { ProductionHost } from '../production-host.ts';
 import type { Subject } from '../script/read-script.ts';
 import { parseOwners } from './accounts.ts';

@@ -1,7 +1,7 @@
 /** Reads the settings of a unit, and what its processes use. */
 import type { SnapshotGap, Workload } from '../../../../contract/snapshot.ts';
+import { lastWords } from '../../../base/tool/last-words.ts';
 import { gap, unreadableGap } from '../gaps.ts';
-import { lastWords } from '../host-access.ts';
 import type { ProductionHost } from '../production-host.ts';
 import { type Endpoint, parseListen } from './sockets.ts';
 import { Properties, splitWords, type Unit } from './units.ts';

@@ -1,4 +1,5 @@
 /** Takes snapshots of systemd services. */
+import { compareCodeUnits } from '../../../../contract/compare-code-units.ts';
 import { EngineError } from '../../../../contract/errors.ts';
 import type { DataItem, SnapshotGap, Workload } from '../../../../contract/snapshot.ts';
 import type { SnapshotSettings } from '../../../../contract/system.ts';
@@ -9,7 +10,7 @@ import { findCertificates, type TextFile } from '../certificates.ts';
 import { sortGaps } from '../gaps.ts';
 import type { HostAccess } from '../host-access.ts';
 import { readHostFacts } from '../host-facts.ts';
-import { compareText, isInside } from '../host-files.ts';
+import { isInside } from '../host-files.ts';
 import { ProductionHost } from '../production-host.ts';
 import { findSecrets } from '../secrets.ts';
 import { searchData, textsOf } from '../text-files.ts';
@@ -85,7 +86,7 @@ async function readServices(
     include: settings.include ?? [],
   });
   await walk.run(facts);
-  const services = walk.services.toSorted((a, b) => compareText(a.name, b.name));
+  const services = walk.services.toSorted((a, b) => compareCodeUnits(a.name, b.name));
   const names = services.map(({ name }) => name);
   const [servers, identified, folders] = await Promise.all([
     Promise.all(

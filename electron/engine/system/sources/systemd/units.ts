@@ -1,7 +1,7 @@
 /** Lists the units of a host, and how they depend on each other. */
+import { compareCodeUnits } from '../../../../contract/compare-code-units.ts';
 import { EngineError } from '../../../../contract/errors.ts';
-import { lastWords } from '../host-access.ts';
-import { compareText } from '../host-files.ts';
+import { lastWords } from '../../../base/tool/last-words.ts';
 import type { ProductionHost } from '../production-host.ts';
 import { findPackages } from './packages.ts';
 
@@ -82,7 +82,7 @@ export function parseUnits(output: string): Omit<Unit, 'package'>[] {
       after: unit.words('After'),
     }));
   // An alias is listed under the name of its unit.
-  return [...new Map(units.map((unit) => [unit.name, unit])).values()].sort((a, b) => compareText(a.name, b.name));
+  return [...new Map(units.map((unit) => [unit.name, unit])).values()].sort((a, b) => compareCodeUnits(a.name, b.name));
 }
 
 /** Returns null if the host does not run systemd. */
