@@ -7,7 +7,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { EngineError } from '../../../electron/contract/errors.ts';
 import { fillScenario } from '../../../electron/contract/scenario/fill-scenario.ts';
 import { parseEnvFile } from '../../../electron/engine/base/files/read-settings.ts';
-import { readComposeServices } from '../../../electron/engine/system/sandbox/compose-services.ts';
+import { readComposeServices } from '../../../electron/engine/system/sandbox/application/compose-services.ts';
 import { MissingPrerequisiteError } from '../../../electron/engine/system/sandbox/throwaway-host.ts';
 import { parseScenario } from '../../../electron/engine/recovery/tabletop/scenario/parse-scenario.ts';
 import { writeScenario } from '../../../electron/engine/recovery/tabletop/scenario/write-scenario.ts';

@@ -12,7 +12,7 @@ import {
 import type { Step } from '../../../contract/runbook.ts';
 import { COMMON_STEP_FIELDS, type StepBlock } from '../../../contract/step.ts';
 import { WrittenStep, type WrittenStepOf } from '../../../contract/written-step.ts';
-import { buildIsolationArgs } from './application-order.ts';
+import { buildIsolationArgs } from './isolation-args.ts';
 import { kindOf } from './places/behaviour-of.ts';
 import type { System } from './system.ts';
 import { ResolvedTargets, THIS_LAPTOP } from './resolved-targets.ts';

@@ -4,7 +4,7 @@ import type { Param } from '../../../contract/front-matter.ts';
 import type { SystemFile } from '../../../contract/system.ts';
 import type { SystemFault } from './system.ts';
 import { THIS_LAPTOP } from './resolved-targets.ts';
-import { isDataPlace } from './application-order.ts';
+import { isDataPlace } from './isolation-args.ts';
 import { BUILT_IN_VARIABLES } from '../../runbooks/format/template.ts';
 
 type Values = Readonly<Record<string, Param>>;

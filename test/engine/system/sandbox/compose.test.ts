@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { interpolate } from '../../../../electron/engine/system/compose/variables.ts';
-import { environmentOf, volumesOf } from '../../../../electron/engine/system/sandbox/compose-data.ts';
-import { readComposeServices } from '../../../../electron/engine/system/sandbox/compose-services.ts';
-import { parseIsolationArgs } from '../../../../electron/engine/system/sandbox/isolation-spec.ts';
+import { environmentOf, volumesOf } from '../../../../electron/engine/system/sandbox/application/compose-data.ts';
+import { readComposeServices } from '../../../../electron/engine/system/sandbox/application/compose-services.ts';
+import { parseIsolationArgs } from '../../../../electron/engine/system/sandbox/application/isolation-spec.ts';
 
 function project(service: string) {
   const folder = mkdtempSync(join(tmpdir(), 'compose-'));

@@ -4,7 +4,7 @@ import type { Runbook } from '../../../../contract/runbook.ts';
 import { toolEnvironment } from '../../../base/tool/environment.ts';
 import { withToolbox } from '../../../proof/readiness/readiness.ts';
 import { withoutThrowawayHost } from '../../../system/definition/for-mode.ts';
-import type { HostSpec } from '../../../system/sandbox/system-host.ts';
+import type { HostSpec } from '../../../system/sandbox/rebuild-host.ts';
 import { MissingPrerequisiteError, type ThrowawayHost } from '../../../system/sandbox/throwaway-host.ts';
 import { showArgv, type TemplateVariables } from '../rules/template-variables.ts';
 import { simulateUnstartableApplications } from './leave-out-application.ts';
@@ -21,7 +21,7 @@ export async function startSystemHost(
   isTrial = false,
 ): Promise<ThrowawayHost> {
   const { dataDir, processEnv, runTool } = laptop;
-  const { startHostFor } = await import('../../../system/sandbox/system-host.ts');
+  const { startHostFor } = await import('../../../system/sandbox/rebuild-host.ts');
   const env = withToolbox(toolEnvironment(processEnv, []), dataDir);
   return startHostFor({ ...spec, on: spec.on && showArgv(spec.on, names) }, { dataDir, runTool, env }, isTrial);
 }

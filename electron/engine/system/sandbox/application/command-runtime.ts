@@ -5,16 +5,16 @@
 import { existsSync, lstatSync, readlinkSync, realpathSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
-import { EngineError } from '../../../contract/errors.ts';
-import { shellText } from '../../../contract/quoting.ts';
-import { namesInFolder } from '../../base/files/file-access.ts';
-import { attempt } from '../../base/platform/attempt.ts';
-import { findProgramPath } from '../../base/tool/find-program.ts';
-import { lastWords } from '../../base/tool/last-words.ts';
-import { askProgram, startAttached } from '../../base/tool/start-attached.ts';
-import { type AppRuntime, LAUNCHER, livePortOf, pathInCopy, relativePathWithin, writeInHost } from './box.ts';
+import { EngineError } from '../../../../contract/errors.ts';
+import { shellText } from '../../../../contract/quoting.ts';
+import { namesInFolder } from '../../../base/files/file-access.ts';
+import { attempt } from '../../../base/platform/attempt.ts';
+import { findProgramPath } from '../../../base/tool/find-program.ts';
+import { lastWords } from '../../../base/tool/last-words.ts';
+import { askProgram, startAttached } from '../../../base/tool/start-attached.ts';
+import { type AppRuntime, LAUNCHER, livePortOf, pathInCopy, relativePathWithin, writeInHost } from './app-runtime.ts';
 import type { IsolationSpec } from './isolation-spec.ts';
-import { enterHost, type HostMount, MissingPrerequisiteError } from './throwaway-host.ts';
+import { enterHost, type HostMount, MissingPrerequisiteError } from '../throwaway-host.ts';
 
 const SYSTEM = ['/usr', '/opt', '/nix/store'];
 const SYSTEM_PATH = '/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin';

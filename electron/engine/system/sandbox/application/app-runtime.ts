@@ -2,11 +2,11 @@
 import { lstatSync, realpathSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { Readable } from 'node:stream';
-import { EngineError } from '../../../contract/errors.ts';
-import { attempt } from '../../base/platform/attempt.ts';
-import { feedAttached } from '../../base/tool/start-attached.ts';
+import { EngineError } from '../../../../contract/errors.ts';
+import { attempt } from '../../../base/platform/attempt.ts';
+import { feedAttached } from '../../../base/tool/start-attached.ts';
 import type { IsolationSpec } from './isolation-spec.ts';
-import { enterHost, type HostPlan, type ThrowawayHost } from './throwaway-host.ts';
+import { enterHost, type HostPlan, type ThrowawayHost } from '../throwaway-host.ts';
 
 export interface AppRuntime {
   /** The port that the application listens on, or null if `works` has no URL. */

@@ -1,8 +1,8 @@
-/** Parses the arguments of `blackstart isolated`, which `system/definition/application-order.ts` generates. */
-import { VARIABLE_PREFIX } from '../../../contract/application.ts';
-import { EngineError } from '../../../contract/errors.ts';
-import { findProgramPath } from '../../base/tool/find-program.ts';
-import { MissingPrerequisiteError } from './throwaway-host.ts';
+/** Parses the arguments of `blackstart isolated`, which `system/definition/isolation-args.ts` generates. */
+import { VARIABLE_PREFIX } from '../../../../contract/application.ts';
+import { EngineError } from '../../../../contract/errors.ts';
+import { findProgramPath } from '../../../base/tool/find-program.ts';
+import { MissingPrerequisiteError } from '../throwaway-host.ts';
 
 /** Maps each option to the number of arguments that it takes. */
 const OPTIONS: Readonly<Record<string, number>> = {

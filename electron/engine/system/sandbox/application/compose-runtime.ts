@@ -1,17 +1,17 @@
 /** Runs an application defined by a Compose file. All services share the network of the throwaway host. */
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { EngineError } from '../../../contract/errors.ts';
-import { shellText } from '../../../contract/quoting.ts';
-import { lastWords } from '../../base/tool/last-words.ts';
-import { askProgram, type ProgramAnswer, startAttached } from '../../base/tool/start-attached.ts';
-import { type AppRuntime, LAUNCHER, livePortOf, pathInCopy, writeInHost } from './box.ts';
+import { EngineError } from '../../../../contract/errors.ts';
+import { shellText } from '../../../../contract/quoting.ts';
+import { lastWords } from '../../../base/tool/last-words.ts';
+import { askProgram, type ProgramAnswer, startAttached } from '../../../base/tool/start-attached.ts';
+import { type AppRuntime, LAUNCHER, livePortOf, pathInCopy, writeInHost } from './app-runtime.ts';
 import { environmentOf, volumesOf } from './compose-data.ts';
 import { type ComposeService, readComposeServices } from './compose-services.ts';
 import { SOCKET_FOLDERS } from './database-bridge.ts';
 import { type IsolationSpec, requireProgram } from './isolation-spec.ts';
-import { TRY_ENGINE } from './scripts/engine.ts';
-import { enterHost, type HostPlan, MissingPrerequisiteError, type ThrowawayHost } from './throwaway-host.ts';
+import { TRY_ENGINE } from '../scripts/engine.ts';
+import { enterHost, type HostPlan, MissingPrerequisiteError, type ThrowawayHost } from '../throwaway-host.ts';
 
 const PREFIX = 'app';
 /** The containers' ids are unknown, so everyone in the host gets access. */

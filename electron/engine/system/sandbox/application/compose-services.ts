@@ -1,11 +1,11 @@
 /** Selects what a rehearsal supports of an application's Compose file. Other fields never reach the container engine. */
 import { hash } from 'node:crypto';
 import { basename, dirname } from 'node:path';
-import { SIZE_LIMITS } from '../../../contract/limits.ts';
-import { entriesAt, listAt, parseDocuments, textAt, valueAt } from '../../base/files/foreign-yaml.ts';
-import { isRecord } from '../../base/files/plain-data.ts';
-import { readNamedFile } from '../../base/files/read-text-file.ts';
-import { attempt } from '../../base/platform/attempt.ts';
+import { SIZE_LIMITS } from '../../../../contract/limits.ts';
+import { entriesAt, listAt, parseDocuments, textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
+import { isRecord } from '../../../base/files/plain-data.ts';
+import { readNamedFile } from '../../../base/files/read-text-file.ts';
+import { attempt } from '../../../base/platform/attempt.ts';
 import {
   argumentsOf,
   ComposeModel,
@@ -14,9 +14,9 @@ import {
   lastList,
   portsOf,
   settingsOf,
-} from '../compose/compose-model.ts';
-import { interpolate } from '../compose/variables.ts';
-import { MissingPrerequisiteError } from './throwaway-host.ts';
+} from '../../compose/compose-model.ts';
+import { interpolate } from '../../compose/variables.ts';
+import { MissingPrerequisiteError } from '../throwaway-host.ts';
 
 /** The supported fields, by the forms that they may have. */
 const FIELDS = {

@@ -3,15 +3,15 @@ import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { isIPv4 } from 'node:net';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ISOLATED } from '../../../contract/application.ts';
-import { EngineError } from '../../../contract/errors.ts';
-import { namesInFolder } from '../../base/files/file-access.ts';
-import { MARKER_NAME } from '../../base/tool/process-table.ts';
-import { askProgram, startHeld } from '../../base/tool/start-attached.ts';
-import { isLeftover } from '../../base/tool/temporary-folder.ts';
-import { type AppRuntime, hostsFile, writeInHost } from './box.ts';
-import { createCommandRuntime } from './command-box.ts';
-import { ComposeRuntime } from './compose-box.ts';
+import { ISOLATED } from '../../../../contract/application.ts';
+import { EngineError } from '../../../../contract/errors.ts';
+import { namesInFolder } from '../../../base/files/file-access.ts';
+import { MARKER_NAME } from '../../../base/tool/process-table.ts';
+import { askProgram, startHeld } from '../../../base/tool/start-attached.ts';
+import { isLeftover } from '../../../base/tool/temporary-folder.ts';
+import { type AppRuntime, hostsFile, writeInHost } from './app-runtime.ts';
+import { createCommandRuntime } from './command-runtime.ts';
+import { ComposeRuntime } from './compose-runtime.ts';
 import { SOCKET_FOLDERS } from './database-bridge.ts';
 import { type IsolationSpec, requireProgram } from './isolation-spec.ts';
 import { STOP_FILE, stopApplication, UP_FILE } from './running-application.ts';
@@ -22,7 +22,7 @@ import {
   MissingPrerequisiteError,
   startLocalHost,
   type ThrowawayHost,
-} from './throwaway-host.ts';
+} from '../throwaway-host.ts';
 
 /**
  * @param args The arguments that `spec` was parsed from.

@@ -2,11 +2,11 @@
 import { existsSync, mkdirSync } from 'node:fs';
 import { posix } from 'node:path';
 import { parseEnv } from 'node:util';
-import { SIZE_LIMITS } from '../../../contract/limits.ts';
-import { isFile } from '../../base/files/file-access.ts';
-import { readNamedFile } from '../../base/files/read-text-file.ts';
-import { interpolate } from '../compose/variables.ts';
-import { pathInCopy, relativePathWithin } from './box.ts';
+import { SIZE_LIMITS } from '../../../../contract/limits.ts';
+import { isFile } from '../../../base/files/file-access.ts';
+import { readNamedFile } from '../../../base/files/read-text-file.ts';
+import { interpolate } from '../../compose/variables.ts';
+import { pathInCopy, relativePathWithin } from './app-runtime.ts';
 import type { ComposeService } from './compose-services.ts';
 import type { IsolationSpec, RestoredFiles } from './isolation-spec.ts';
 

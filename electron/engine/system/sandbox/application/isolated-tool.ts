@@ -1,10 +1,10 @@
 /** Implements `blackstart isolated`, which runs the `application` of a system file on a throwaway host. */
 import { text } from 'node:stream/consumers';
-import { describeError } from '../../../contract/errors.ts';
-import type { ProgramAnswer } from '../../base/tool/start-attached.ts';
+import { describeError } from '../../../../contract/errors.ts';
+import type { ProgramAnswer } from '../../../base/tool/start-attached.ts';
 import { type IsolationSpec, parseIsolationArgs } from './isolation-spec.ts';
 import { askApplication, stopApplication } from './running-application.ts';
-import { MissingPrerequisiteError } from './throwaway-host.ts';
+import { MissingPrerequisiteError } from '../throwaway-host.ts';
 
 /**
  * `check` takes the same arguments as `start`. If isolation is not possible, it fails with one line that names the

@@ -2,11 +2,11 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { tryReadText } from '../../base/files/file-access.ts';
-import { askProgram, type ProgramAnswer } from '../../base/tool/start-attached.ts';
-import { LAUNCHER } from './box.ts';
+import { tryReadText } from '../../../base/files/file-access.ts';
+import { askProgram, type ProgramAnswer } from '../../../base/tool/start-attached.ts';
+import { LAUNCHER } from './app-runtime.ts';
 import type { IsolationSpec } from './isolation-spec.ts';
-import { enterHost, enterNetwork } from './throwaway-host.ts';
+import { enterHost, enterNetwork } from '../throwaway-host.ts';
 
 /** Exists once the application is up. It contains the port, then the folder of the host. */
 export const UP_FILE = 'up';
