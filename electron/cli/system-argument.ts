@@ -20,7 +20,11 @@ const notFound = (name: string, hint = 'To list the systems, run: blackstart sys
  * @param otherMeaning the error from looking up the argument's other meaning. It is rethrown unless it is `not-found`
  * and a system has this name or a similar one.
  */
-export function requireSystem(library: RunbookLibrary, name: string, otherMeaning: unknown = notFound(name)): NamedSystem {
+export function requireSystem(
+  library: RunbookLibrary,
+  name: string,
+  otherMeaning: unknown = notFound(name),
+): NamedSystem {
   if (!(otherMeaning instanceof EngineError) || otherMeaning.code !== 'not-found') throw otherMeaning;
   const systems = listSystems(library.list());
   const system = findSystem(systems, name);

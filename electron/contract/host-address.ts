@@ -1,4 +1,4 @@
-/** The SSH address of a rebuild's new host, and the parameters of a live run that hold it. */
+/** The SSH address of a host, and the parameters of a live rebuild that hold it. */
 import { z } from 'zod';
 
 /** The names of the parameters. `port` is null if the system file does not let a run change the port. */
@@ -10,12 +10,20 @@ export const HostParams = z.object({
 });
 export type HostParams = z.infer<typeof HostParams>;
 
-const ADDRESS = /^(?:ssh:\/\/)?(?:(\w[\w.+-]*)@)?(?:\[([\da-f:.]+)\]|(\w[\w.-]*))(?::(\d{1,5}))?\/?$/iu;
+const ADDRESS = /^(?:ssh:\/\/)?(?:(\w[\w.+@-]*)@)?(?:\[([\da-f:.]+)\]|(\w[\w.-]*))(?::(\d{1,5}))?\/?$/iu;
 
-/** Accepts [ssh://][USER@]HOST[:PORT]. The user defaults to the original one. Returns null for anything else. */
+/** Parses [ssh://][USER@]HOST[:PORT]. The port is empty for the default. Returns null for anything else. */
+export function parseHostAddress(text: string): { user: string | undefined; host: string; port: string } | null {
+  const [, user, ipv6, host = ipv6, port = ''] = ADDRESS.exec(text.trim()) ?? [];
+  const isValidPort = port === '' || (Number(port) >= 1 && Number(port) <= 65_535);
+  return host !== undefined && isValidPort ? { user, host, port } : null;
+}
+
+/** The user defaults to the original one. Returns null if the address is invalid, or its port cannot be set. */
 export function paramsOfHost(names: HostParams, address: string): Record<string, string> | null {
-  const [, user, ipv6, host = ipv6, port = ''] = ADDRESS.exec(address.trim()) ?? [];
-  if (host === undefined || Number(port) > 65_535 || (names.port === null && port !== '')) return null;
+  const parsed = parseHostAddress(address);
+  if (parsed === null || (names.port === null && parsed.port !== '')) return null;
+  const { user, host, port } = parsed;
   const login = user === undefined ? (/^.*@/u.exec(names.original)?.[0] ?? '') : `${user}@`;
   return { [names.login]: `${login}${host}`, ...(names.port === null ? {} : { [names.port]: port }) };
 }

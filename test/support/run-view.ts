@@ -49,7 +49,7 @@ export function stepView(step: Partial<StepView> & { id: string; number: number 
   });
 }
 
-const FULL_REHEARSAL: RunCoverage = {
+export const FULL_REHEARSAL: RunCoverage = {
   scope: 'full',
   untested_steps: 0,
   is_rebuild: false,

@@ -62,7 +62,9 @@ export const copyFolder = (from: string, to: string): StockProgram => ({ run: ['
 export function formatStockCommand(command: StockCommand): string {
   if ('comment' in command) return `# ${command.comment}`;
   if ('variables' in command)
-    return ['export', ...Object.entries(command.variables).map(([name, value]) => `${name}=${shellWord(value)}`)].join(' ');
+    return ['export', ...Object.entries(command.variables).map(([name, value]) => `${name}=${shellWord(value)}`)].join(
+      ' ',
+    );
   const { run = [], pipe = [run], stdin, stdout, cwd } = command;
   const stages = pipe.map((argv) => argv.map(shellWord).join(' '));
   if (stdin !== undefined) stages[0] += ` < ${shellWord(stdin.file)}`;

@@ -14,7 +14,15 @@ import { entriesAt, textAt, tryReadDeploymentFile, valueAt } from '../../base/fi
 import { variablesIn } from '../compose/variables.ts';
 import { projectName } from '../definition/places/compose.ts';
 import type { Inventory } from './inventory.ts';
-import { databaseFamily, databaseNamedBy, databaseNameIn, expandVariables, isDataFolder, isSecretVariable, servedDatabase } from './recognise.ts';
+import {
+  databaseFamily,
+  databaseNamedBy,
+  databaseNameIn,
+  expandVariables,
+  isDataFolder,
+  isSecretVariable,
+  servedDatabase,
+} from './recognise.ts';
 
 /** @param prefix Prepended to asset names to keep them unique across projects. */
 export function readCompose(inventory: Inventory, folder: string, files: readonly ComposePart[], prefix: string): void {

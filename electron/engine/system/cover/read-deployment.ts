@@ -4,7 +4,14 @@ import { basename, dirname, join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { isFile, isFolder } from '../../base/files/file-access.ts';
 import { attempt } from '../../base/platform/attempt.ts';
-import { entriesAt, listAt, parseDocuments, readDeploymentFile, textAt, valueAt } from '../../base/files/foreign-yaml.ts';
+import {
+  entriesAt,
+  listAt,
+  parseDocuments,
+  readDeploymentFile,
+  textAt,
+  valueAt,
+} from '../../base/files/foreign-yaml.ts';
 import { Inventory } from './inventory.ts';
 import type { ComposePart } from '../compose/compose-model.ts';
 import { readCompose } from './read-compose.ts';

@@ -172,9 +172,7 @@ function planInPlace(
   restores: readonly { item: DataItem; step: Restore }[],
   { databases, files, isFilesFirst }: RestoreOrder,
 ): PlannedStep[] {
-  const needed = deployment.database_servers.filter(({ id }) =>
-    restores.some(({ item }) => isOn(item, id)),
-  );
+  const needed = deployment.database_servers.filter(({ id }) => restores.some(({ item }) => isOn(item, id)));
   const what = deployment.workloads
     .filter(({ name, is_running }) => is_running && !needed.some(({ id }) => id === name))
     .map(({ name }) => escapeTemplate(name));

@@ -1,6 +1,7 @@
 /** Finds what could be added as a system. */
 import { resolve } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
+import { parseHostAddress } from '../../../contract/host-address.ts';
 import type { PlaceOf } from '../../../contract/system.ts';
 import type { Discovery } from './candidate.ts';
 import { discoverLocalProject, discoverProjects } from './compose/discover-projects.ts';
@@ -13,14 +14,15 @@ export type DiscoverFrom = { host: PlaceOf<'ssh'> | 'laptop' } | { file: string 
 /** Parses `ssh://[USER@]HOST[:PORT]` or the path of a Compose file. */
 export function parseFrom(text: string, cwd: string): DiscoverFrom {
   if (!/^[a-z]+:\/\//u.test(text)) return { file: resolve(cwd, text) };
-  const [, user = '', plain, bracketed, port] =
-    /^ssh:\/\/(\w[\w.+@-]*@)?(?:(\w[\w.-]*)|\[([\da-f:.]+)\])(?::(\d{1,5}))?\/?$/iu.exec(text) ?? [];
-  const host = plain ?? bracketed;
-  if (host === undefined || Number(port ?? 1) > 65_535 || Number(port ?? 1) < 1)
+  const address = parseHostAddress(text);
+  if (address === null)
     throw new EngineError('usage', 'The source is not a valid SSH address.', {
       hint: 'Use ssh://USER@HOST, with an optional port and no password, or the path of a Compose file.',
     });
-  return { host: { ssh: user + host, ...(port === undefined ? {} : { port: Number(port) }) } };
+  const { user, host, port } = address;
+  return {
+    host: { ssh: user === undefined ? host : `${user}@${host}`, ...(port === '' ? {} : { port: Number(port) }) },
+  };
 }
 
 /**

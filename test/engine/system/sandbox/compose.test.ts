@@ -50,7 +50,9 @@ it('takes the values of variables from restored settings, but no path', () => {
   writeFileSync(join(copy, 'app.env'), 'B=old\nC="c d"');
   expect(environment()).toBe('B=./up\nC=c d\n');
   expect(volumes()).toEqual([]);
-  expect(interpolate('$$A ${A:-${B-b}} ${A-x}. ${C:+c} $C', new Map(Object.entries({ A: '', C: '1' })))).toBe('$A b . c 1');
+  expect(interpolate('$$A ${A:-${B-b}} ${A-x}. ${C:+c} $C', new Map(Object.entries({ A: '', C: '1' })))).toBe(
+    '$A b . c 1',
+  );
 });
 
 it('refuses a file that changed after the runbook was read, or that takes a part from another', () => {

@@ -23,7 +23,6 @@ export interface WalArchive {
 const ASKED = 'recovery asks for';
 export const CREATES_TABLESPACE = 'the WAL creates a tablespace';
 
-
 /** Returns the fetch command for an archive of uncompressed files in a single folder. */
 export const fetchFromFolder = (folder: string): string[] => ['/bin/sh', '-c', 'cp "$0/$1" "$2" 2>/dev/null', folder];
 

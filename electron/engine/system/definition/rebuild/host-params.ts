@@ -2,7 +2,7 @@
 import { EngineError } from '../../../../contract/errors.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
 import type { SystemFile } from '../../../../contract/system.ts';
-import { type HostParams, paramsOfHost } from '../../../../contract/host-address.ts';
+import { type HostParams, paramsOfHost, parseHostAddress } from '../../../../contract/host-address.ts';
 
 type Values = Readonly<Record<string, string>>;
 
@@ -47,7 +47,7 @@ export function hostParamsOf({ system, front }: Runbook): HostParams | null {
  * @throws EngineError `usage`
  */
 export function paramsOfAddress(runbook: Runbook, address: string): Record<string, string> {
-  if (!/^ssh:/iu.test(address) || paramsOfHost({ login: 'login', port: 'port', original: '' }, address) === null)
+  if (!/^ssh:/iu.test(address) || parseHostAddress(address) === null)
     throw new EngineError('usage', `${JSON.stringify(address)} is not a valid target address.`, {
       hint: 'Use ssh://USER@HOST or ssh://USER@HOST:PORT.',
     });

@@ -63,7 +63,10 @@ export function withOverrideFiles({ snapshot: get }: TaskContext, { files, value
     .map(({ id }) => {
       const words = withoutArchiving(values.workloads[id]?.command ?? [], program === 'podman');
       // podman-compose 1.0.3 also refuses to merge a list into a string.
-      const isString = definitionsOf(snapshot, files)(id).some(({ value }) => typeof valueAt(value, 'command') === 'string');
+      const isString = definitionsOf(
+        snapshot,
+        files,
+      )(id).some(({ value }) => typeof valueAt(value, 'command') === 'string');
       const command = words !== null && isString ? words.map(shellWord).join(' ') : words;
       return [id, command === null ? { pull_policy: 'never' } : { command }] as const;
     });

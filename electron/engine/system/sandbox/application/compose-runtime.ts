@@ -84,9 +84,7 @@ export class ComposeRuntime implements AppRuntime {
           `An image for service ${name} in the Compose file. Building images is not supported.`,
         );
       if ((await this.#ask(this.#podman, 'image', 'exists', '--', image)).status !== 0)
-        throw new MissingPrerequisiteError(
-          `Image ${image} on this laptop. Add it with podman pull or podman load.`,
-        );
+        throw new MissingPrerequisiteError(`Image ${image} on this laptop. Add it with podman pull or podman load.`);
     }
     const tried = await this.#ask(...enterHost(host), 'sh', '-c', TRY_ENGINE, 'host');
     if (tried.status !== 0)
@@ -144,10 +142,10 @@ export class ComposeRuntime implements AppRuntime {
       ...['--security-opt=no-new-privileges', '--log-driver=none', `--env-file=/run/${name}.env`],
       ...volumes.map((volume) => `--volume=${volume}`),
       ...service.tmpfs.map((path) => `--tmpfs=${path}`),
-        ...(entrypoint ? [`--entrypoint=${program}`] : []),
-        ...(user === undefined ? [] : [`--user=${user}`]),
-        ...(workingDir === undefined ? [] : [`--workdir=${workingDir}`]),
-        ...['--', image, ...args, ...(command ?? [])],
+      ...(entrypoint ? [`--entrypoint=${program}`] : []),
+      ...(user === undefined ? [] : [`--user=${user}`]),
+      ...(workingDir === undefined ? [] : [`--workdir=${workingDir}`]),
+      ...['--', image, ...args, ...(command ?? [])],
     ];
   }
 

@@ -37,7 +37,9 @@ const COMMANDS = [
 const DELETED = / \(deleted\)$/u;
 
 export const parseAssignments = (words: readonly string[]): Record<string, string> =>
-  Object.fromEntries(words.flatMap((word) => [...word.matchAll(/^([^=]+)=(.*)$/gsu)]).map(([, name = '', value = '']) => [name, value]));
+  Object.fromEntries(
+    words.flatMap((word) => [...word.matchAll(/^([^=]+)=(.*)$/gsu)]).map(([, name = '', value = '']) => [name, value]),
+  );
 
 export function parseDirectives(text: string): Service['directives'] {
   const joined = text.replace(/^[ \t]*[#;].*\n/gmu, '').replaceAll('\\\n', ' ');
