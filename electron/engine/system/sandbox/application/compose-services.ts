@@ -66,16 +66,25 @@ export function readComposeServices(
     .map(([name, parts]) => describeService(model, name, parts));
 }
 
+/** YAML reads `.inf` and `.nan` as numbers, and their text is then lost. */
+function losesText(value: unknown): boolean {
+  if (typeof value === 'number') return !Number.isFinite(value);
+  return Array.isArray(value) ? value.some(losesText) : entriesAt(value).some(([, one]) => losesText(one));
+}
+
+function isUsable(field: string, value: unknown): boolean {
+  if (!SUPPORTED.has(field)) return true;
+  if (value === null) return field === 'command' || field === 'entrypoint';
+  const form = Array.isArray(value) ? 'list' : isRecord(value) ? 'mapping' : 'text';
+  return FIELDS[form].includes(field) && !losesText(value);
+}
+
 /** The parser skips what it cannot use, and the application would then run without that setting. */
 function findInvalidField(document: unknown): string | undefined {
   if (!isRecord(valueAt(document, 'services'))) return 'services';
-  const fits = ([field, value]: [string, unknown]): boolean =>
-    !SUPPORTED.has(field) ||
-    (value === null && ['command', 'entrypoint'].includes(field)) ||
-    (value !== null && FIELDS[Array.isArray(value) ? 'list' : isRecord(value) ? 'mapping' : 'text'].includes(field));
   for (const [name, fields] of entriesAt(document, 'services')) {
     if (!/^\w[\w.-]*$/u.test(name) || !isRecord(fields)) return `services.${name}`;
-    const [field] = entriesAt(fields).find((entry) => !fits(entry)) ?? [];
+    const [field] = entriesAt(fields).find(([key, value]) => !isUsable(key, value)) ?? [];
     if (field !== undefined) return `services.${name}.${field}`;
   }
   return undefined;
