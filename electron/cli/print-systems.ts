@@ -75,6 +75,7 @@ function printFix({ terminal, command }: Output, { system, fix, main_runbook: ru
     refresh: ['system', 'refresh', system],
     rehearse: ['rehearse', runbook],
     add: ['system', 'add', system, '--from', 'ssh://USER@HOST'],
+    'add-backup': ['system', 'add', system, '--backups', 'PATH'],
   };
   if (fix !== null && fix.action !== 'open') terminal.line(`\n${fix.title}:`, `  ${command(commands[fix.action])}`);
 }

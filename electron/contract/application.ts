@@ -34,6 +34,8 @@ export const Works = z.union([
       ),
     status: z.int().min(100).max(599).optional(),
     contains: z.string().min(1).optional(),
+    /** The text is not known to come from the data, so the check cannot make the system Ready. */
+    unverified: z.boolean().optional(),
     ...asked,
   }),
   z.strictObject({ run: Argv, expect: Expected.optional(), ...asked }),

@@ -12,8 +12,10 @@ export const RunCoverage = z.object({
   snapshot: z.string().nullable(),
   /** The health check passed, and it expects content instead of only a status. */
   is_content_verified: z.boolean(),
-  /** The title of the step at which the run failed. */
+  /** The title of the step at which the system failed. */
   failed_step: z.string().nullable(),
+  /** The digest of the steps, targets, backups and health check that were used. */
+  procedure: z.string().optional(),
 });
 export type RunCoverage = z.infer<typeof RunCoverage>;
 
@@ -41,9 +43,10 @@ export function isWithinRto(time: RecoveryTime): boolean | null {
 }
 
 export function describeCoverage({ scope, untested_steps: untested, is_rebuild }: RunCoverage): string {
+  const skipped = untested === 0 ? '' : `; ${pluralize(untested, 'step', 'steps')} not run as written`;
   if (scope === 'live')
     return is_rebuild
-      ? 'live rebuild, from the incident start to the cutover'
+      ? `live rebuild, from the incident start to the cutover${skipped}`
       : 'live recovery, from the incident start';
   if (scope === 'full') return is_rebuild ? 'full rehearsal on this laptop' : 'full rehearsal';
   const what = scope === 'data' ? 'data restore only' : 'partial rehearsal';

@@ -297,6 +297,8 @@ const InheritedSystem = z.object({
   pins: z.array(PinnedPlace),
   /** Whether `prove --all` starts its application. */
   nightly: z.boolean().optional(),
+  /** A digest of the steps, targets, backups and health check. Absent if there is no health check. */
+  procedure: z.string().optional(),
   rehearsal: z.object({ pins: z.array(PinnedPlace), scratch: z.record(Name, ScratchSpec) }),
 });
 export type InheritedSystem = z.infer<typeof InheritedSystem>;

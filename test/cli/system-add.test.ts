@@ -19,13 +19,19 @@ volumes: { uploads: {}, exports: {} }
 
 function shop() {
   // DOCKER_HOST keeps the test away from any container engine on this machine.
-  const cli = commandFolder({ VAULT: 'a long passphrase of Kim', BLACKSTART_CREDENTIALS: 'vault', DOCKER_HOST: 'unix:///nonexistent' });
+  const cli = commandFolder({
+    VAULT: 'a long passphrase of Kim',
+    BLACKSTART_CREDENTIALS: 'vault',
+    DOCKER_HOST: 'unix:///nonexistent',
+  });
   onTestFinished(cli.remove);
-  for (const folder of ['project', 'nas', 'uploads/2026', 'exports']) mkdirSync(join(cli.folder, folder), { recursive: true });
+  for (const folder of ['project', 'nas', 'uploads/2026', 'exports'])
+    mkdirSync(join(cli.folder, folder), { recursive: true });
   cli.write('project/compose.yaml', COMPOSE);
   cli.write('uploads/2026/list.txt', 'Storm lantern\n');
   cli.write('exports/all.csv', 'a,b\n');
-  for (const name of ['uploads', 'exports']) execFileSync('tar', ['-czf', `nas/${name}.tar.gz`, '-C', name, '.'], { cwd: cli.folder });
+  for (const name of ['uploads', 'exports'])
+    execFileSync('tar', ['-czf', `nas/${name}.tar.gz`, '-C', name, '.'], { cwd: cli.folder });
   const add = (...more: string[]) =>
     cli.run('system', 'add', 'shop', '--json', '--no-rehearse', '--vault-passphrase-env', 'VAULT', ...more);
   const written = (): string[] => readdirSync(cli.folder).filter((name) => name.startsWith('shop'));
@@ -40,17 +46,37 @@ it('proposes no backup for its name alone, and adds nothing unconfirmed or unver
   const shown = await cli.add(...FROM, '--backups', 'nas');
   const { proposal } = z.object({ proposal: SystemProposal }).parse(JSON.parse(shown.stdout));
   expect(errorOf(shown).code).toBe('waiting');
-  expect([proposal.backups.length, proposal.settings.covers, proposal.settings.url]).toEqual([2, {}, 'http://shop.example.com:8080/']);
-  for (const text of [[], ['--expect', 'Welcome']])
+  expect([proposal.backups.length, proposal.settings.covers, proposal.settings.url]).toEqual([
+    2,
+    {},
+    'http://shop.example.com:8080/',
+  ]);
+  for (const text of [[], ['--expect', 'Welcome'], ['--expect', 'example.com']])
     expect(errorOf(await cli.add(...FROM, ...UPLOADS, '--yes', ...text)).reason).toBe('unverified-text');
-  for (const wrong of [['--rto', 'soon'], ['--exclude', 'cache=Rebuilt'], ['--master-key', 'NONE'], ['--paused', 'x']])
+  for (const wrong of [
+    ['--rto', 'soon'],
+    ['--exclude', 'cache=Rebuilt'],
+    ['--master-key', 'NONE'],
+    ['--paused', 'x'],
+  ])
     expect(errorOf(await cli.add(...FROM, '--yes', ...wrong)).code).toBe('usage');
   expect([cli.written(), existsSync(join(cli.data, 'snapshots', 'shop'))]).toEqual([[], false]);
 });
 
+it('marks a text that was accepted without verification', async () => {
+  const cli = shop();
+  await cli.add(...FROM, ...UPLOADS, '--expect', 'Welcome', '--accept-unverified-text', '--yes');
+  expect(cli.read('shop.system.yaml')).toContain('unverified: true');
+});
+
 it('adds a system, refuses its name for another, and takes a further backup later', async () => {
   const cli = shop();
-  const added = AddedSystem.parse(JSON.parse((await cli.add(...FROM, ...UPLOADS, '--expect', 'Storm lantern', '--yes')).stdout));
+  const added = AddedSystem.parse(
+    JSON.parse(
+      (await cli.add(...FROM, ...UPLOADS, '--expect', 'Storm lantern', '--accept-unverified-text', '--yes')).stdout,
+    ),
+  );
+  expect(cli.read('shop.system.yaml')).not.toContain('unverified');
   expect(cli.written()).toEqual(['shop-rebuild.runbook.md', 'shop.runbook.md', 'shop.system.yaml']);
   expect(added.files.flatMap(({ text }) => text.split('\n')).filter((line) => line.length > 160)).toEqual([]);
   const coverage = async () => (await cli.run('ready', 'shop-rebuild', '--only', 'snapshot-backups')).stdout;
@@ -63,7 +89,8 @@ it('adds a system, refuses its name for another, and takes a further backup late
   expect(AddedSystem.parse(JSON.parse(more.stdout)).system, more.stderr).toBe('shop');
   expect(await coverage()).toContain('Backups cover 2 volumes');
   expect(cli.read('shop.system.yaml')).toMatch(/^# Ask Kim/u);
-  for (const name of ['shop.runbook.md', 'shop-rebuild.runbook.md']) expect(cli.read(name)).toContain('id: restore-exports');
+  for (const name of ['shop.runbook.md', 'shop-rebuild.runbook.md'])
+    expect(cli.read(name)).toContain('id: restore-exports');
 });
 
 it('upgrades a system that only has data, and keeps its backup and its runbook', async () => {
@@ -71,7 +98,15 @@ it('upgrades a system that only has data, and keeps its backup and its runbook',
   await cli.run('prove', 'nas/uploads.tar.gz', '--save', '--name', 'shop', '--no-rehearse');
   expect(cli.written()).toEqual(['shop.runbook.md', 'shop.system.yaml']);
   const [runbook, system] = [cli.read('shop.runbook.md'), cli.read('shop.system.yaml')];
-  const { stdout, stderr } = await cli.add(...FROM, ...UPLOADS, '--exclude', 'exports=Made again on request', '--expect', 'Storm lantern', '--yes');
+  const { stdout, stderr } = await cli.add(
+    ...FROM,
+    ...UPLOADS,
+    '--exclude',
+    'exports=Made again on request',
+    '--expect',
+    'Storm lantern',
+    '--yes',
+  );
   expect(stdout, stderr).toContain('shop-rebuild');
   expect(cli.read('shop.runbook.md')).toBe(runbook);
   const entries = (text: string) => text.match(/uploads\.tar\.gz/gu)?.length;

@@ -2,7 +2,7 @@
 import type { RunCoverage } from '../recovery-time.ts';
 import { runbookOf } from './plan.ts';
 import { type RunState, stepAndCallers, type StepState } from './state.ts';
-import { isRebuild as rebuilds } from '../step.ts';
+import { isRebuild as rebuilds, stageRequestOf } from '../step.ts';
 
 /** A call is represented by its steps. The others take no machine time. */
 const NO_WORK: ReadonlySet<string> = new Set(['call', 'approve', 'decide', 'notify']);
@@ -23,9 +23,19 @@ function healthCheckOf(run: RunState, { plan }: StepState): 'content' | 'status'
   return runbookOf(run.plan, plan.scope).steps.find(({ id }) => id === plan.block.id)?.health_check;
 }
 
-/** A missing program or a stop by the operator says nothing about the system. */
-const hasFailed = ({ state, attempts, missing, stopped }: StepState): boolean =>
-  (state === 'failed' || state === 'overridden') && attempts > 0 && missing.length === 0 && !stopped;
+type StepEnd = Pick<StepState, 'state' | 'attempts' | 'missing' | 'stopped' | 'captures'> & {
+  plan: Pick<StepState['plan'], 'block'>;
+};
+
+/**
+ * A missing program, a stop by the operator, an unsuitable target or a backup that cannot be read says nothing about
+ * the system. A backup that was read, but that its target rejects, does.
+ */
+export function showsSystemFault({ state, attempts, missing, stopped, captures, plan: { block } }: StepEnd): boolean {
+  const stage = stageRequestOf(block);
+  const hasBegun = block.at?.verb !== 'check-target' && (stage === undefined || `${stage.prefix}_copy` in captures);
+  return (state === 'failed' || state === 'overridden') && attempts > 0 && missing.length === 0 && !stopped && hasBegun;
+}
 
 export function measureCoverage(run: RunState): RunCoverage {
   const counted = run.order.filter((step) => isPartOfRecovery(run, step));
@@ -33,13 +43,15 @@ export function measureCoverage(run: RunState): RunCoverage {
   const isRebuild = rebuilds({ steps: counted.map(({ plan }) => plan) });
   const untested = counted.filter((step) => !(isRebuild ? hasRunAsWritten : hasRun)(step)).length;
   const isHealthy = healthCheck !== undefined && hasRunAsWritten(healthCheck);
+  const procedure = run.plan.snapshot.root.runbook.system?.procedure;
   return {
     scope: run.mode === 'live' ? 'live' : scopeOfRehearsal(run, counted, { untested, isHealthy, isRebuild }),
     untested_steps: untested,
     is_rebuild: isRebuild,
     snapshot: run.order.findLast(({ captures }) => 'snapshot_id' in captures)?.captures['snapshot_id'] ?? null,
     is_content_verified: isHealthy && healthCheckOf(run, healthCheck) === 'content',
-    failed_step: counted.find(hasFailed)?.plan.title ?? null,
+    failed_step: counted.find(showsSystemFault)?.plan.title ?? null,
+    ...(procedure === undefined ? {} : { procedure }),
   };
 }
 

@@ -1,12 +1,12 @@
 /** The parts of the nightly run that concern systems with snapshots. A fault in one system never stops the run. */
 import { describeError } from '../../../contract/errors.ts';
-import type { NightlySystem } from '../../../contract/nightly.ts';
+import { isProven, type NightlySystem } from '../../../contract/nightly.ts';
 import { measureCoverage } from '../../../contract/run/coverage.ts';
 import { measureRto } from '../../../contract/run/clocks.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { RefreshResult } from '../../../contract/snapshot.ts';
 import { isRebuild } from '../../../contract/step.ts';
-import { iso } from '../../../contract/wording.ts';
+import { DAY_MS, iso } from '../../../contract/wording.ts';
 import { sourcesOf } from '../../backup/recognise/recognise-named.ts';
 import { pruneSnapshots } from '../../system/refresh/keep-snapshots.ts';
 import { refreshSystem } from '../../system/refresh/refresh-system.ts';
@@ -21,6 +21,9 @@ import { type CheckRequest, runReadinessChecks } from '../data-folder/run-readin
 import { backupsOf, listOwnEntries, type OwnBackup } from './own-backups.ts';
 import { rehearseUnattended } from './rehearse-unattended.ts';
 import { listChecksToRun } from '../../system/status/prerequisite-checks.ts';
+
+/** A rehearsal is repeated before it expires, because the laptop may miss some nights. */
+const RENEW_EARLY_MS = 7 * DAY_MS;
 
 /** Leaves out systems whose runbooks are all skipped, and those that were changed after they were signed. */
 export function listSnapshotSystems(folder: DataFolder, skip: readonly string[]): OwnSystemFile[] {
@@ -75,10 +78,10 @@ export function findDueRehearsal(
     return null;
   const runs = folder.runs.summaries().filter((run) => run.system === system);
   const nightly = readNightlyRehearsals(folder.journal).filter((one) => one.system === system);
-  const last = listAttempts(runs, nightly, true).find(({ coverage }) => coverage.snapshot === latest);
-  return last === undefined || last.result === 'failed' || !isCurrent(last, folder.options.clock.now())
-    ? runbook
-    : null;
+  const last = listAttempts(runs, nightly, true, runbooks).find(({ coverage }) => coverage.snapshot === latest);
+  if (last === undefined || last.result === 'failed' || last.result === 'outdated') return runbook;
+  const now = folder.options.clock.now();
+  return isCurrent(last, now) && isCurrent(last, now + RENEW_EARLY_MS) ? null : runbook;
 }
 
 /** A rehearsal that could not run on this laptop says nothing about the snapshot, so it is not recorded. */
@@ -101,12 +104,17 @@ export async function rehearseSnapshot(
   return { outcome, summary };
 }
 
-/** Keeps every snapshot unless the restore points of all backups could be listed. */
+/**
+ * Keeps every snapshot unless all backups have passed their test and could be listed. Ransomware replaces the old
+ * backups with new files, and the offline copies then need the old snapshots.
+ */
 export async function pruneUnneeded(
   folder: DataFolder,
   { definition: { system }, runbooks }: OwnSystemFile,
 ): Promise<void> {
   if (new SnapshotCatalog(folder.dataDir).ids(system).length < 2) return;
+  const tests = runbooks.flatMap((one) => folder.readiness.view(one).checks).filter(({ kind }) => kind === 'backup');
+  if (tests.some(({ outcome, expired }) => outcome === 'overridden' || !isProven(outcome) || expired)) return;
   const times: number[] = [];
   for (const { runbook, check } of runbooks.flatMap((one) => backupsOf(folder, one))) {
     const sources = sourcesOf(check);

@@ -2,6 +2,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ProbeResult } from '../../../contract/readiness.ts';
+import { measureCoverage, showsSystemFault } from '../../../contract/run/coverage.ts';
 import type { RunState } from '../../../contract/run/state.ts';
 import type { Runbook, SignatureState, Step } from '../../../contract/runbook.ts';
 import { isRebuild } from '../../../contract/step.ts';
@@ -169,18 +170,18 @@ function withoutPeople(runbook: Runbook): Runbook {
   return { ...runbook, steps, audiences: [], front: { ...runbook.front, pace: undefined } };
 }
 
-function judgeRebuild({ order, aborted }: RunState, { front }: Runbook): ProbeResult {
+function judgeRebuild(run: RunState, { front }: Runbook): ProbeResult {
+  const { order, aborted } = run;
+  // The latest backup may belong to an earlier snapshot than the latest.
+  const used = `snapshot ${measureCoverage(run).snapshot ?? ''} and the latest backups`;
   const next = `For details, run: blackstart rehearse ${front.id}`;
   const failed = order.find(({ state, attempts }) => state === 'failed' && attempts > 0);
-  const at = failed?.plan.block.at;
-  // The backups have their own checks, and the first step also fails for reasons such as a locked key.
-  if (failed !== undefined && failed.missing.length === 0 && at?.does !== 'restore' && at?.verb !== 'check-target')
-    return fail(
-      `The rebuild does not work with the latest snapshot and backups: step ${failed.plan.path} failed. ${next}`,
-    );
+  const faulty = order.find(showsSystemFault);
+  if (faulty !== undefined)
+    return fail(`The rebuild does not work with ${used}: step ${faulty.plan.path} failed. ${next}`);
   const check = order.findLast(({ plan: { block } }) => block.at?.verb === 'health-check');
   if (check?.state === 'succeeded' && !check.simulated)
-    return pass('The system was rebuilt from the latest snapshot and backups, and passed its health check.');
+    return pass(`The system was rebuilt from ${used}, and passed its health check.`);
   if (check?.plan.block.modes?.rehearsal === 'simulate')
     return unknown('not-started', `The rebuild was not rehearsed. Requires: ${check.plan.block.proven_by ?? ''}`);
   const open = failed ?? order.find(({ state }) => state !== 'succeeded' && state !== 'skipped');

@@ -19,6 +19,10 @@ export const failed = findingOf('fail');
 export const notChecked = (reason: string, text: string, evidence?: Evidence): Finding =>
   findingOf('unknown')(text, { ...evidence, reason });
 
+/** The window has a button for this, and `status` prints the command. */
+export const needsRefresh = (outcome: 'warn' | 'fail', text: string): Finding =>
+  findingOf(outcome)(`${text} Refresh the snapshot.`, { is_fixed_by_refresh: true });
+
 /** Lower is worse. */
 export const rankOf = (findings: readonly Finding[]): number =>
   Math.min(WORST_FIRST.length - 1, ...findings.map(({ outcome }) => WORST_FIRST.indexOf(outcome)));

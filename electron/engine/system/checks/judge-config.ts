@@ -3,7 +3,7 @@ import type { Snapshot } from '../../../contract/snapshot.ts';
 import { pluralize } from '../../../contract/wording.ts';
 import { listSome } from '../../backup/contents/list-some.ts';
 import type { SnapshotStore } from '../snapshot/store.ts';
-import { failed, type Finding, passed } from './finding.ts';
+import { type Finding, needsRefresh, passed } from './finding.ts';
 
 export function judgeConfig(store: SnapshotStore, snapshot: Snapshot): Finding[] {
   const { runtime, files } = snapshot;
@@ -13,7 +13,7 @@ export function judgeConfig(store: SnapshotStore, snapshot: Snapshot): Finding[]
     ...store.verifySealed(snapshot),
     ...(missing.length === 0 ? [] : [`The snapshot does not contain ${listSome(missing)}.`]),
   ];
-  if (problems.length > 0) return [failed(`${problems.join(' ')} Run: blackstart system refresh ${snapshot.system}`)];
+  if (problems.length > 0) return [needsRefresh('fail', problems.join(' '))];
   const count = files.filter(({ kind }) => kind === 'file').length;
   return [passed(`${pluralize(count, 'file is', 'files are')} intact.`, { files: count })];
 }

@@ -43,16 +43,16 @@ export function findUncovered(
 }
 
 export function judgeCoverage(
-  snapshot: Data & { system: string },
+  snapshot: Data,
   targets: readonly RestoredTarget[],
   excluded: readonly string[],
 ): Finding {
-  const { data, system } = snapshot;
+  const { data } = snapshot;
   const uncovered = findUncovered(snapshot, targets, excluded);
   const [first] = uncovered;
   if (first !== undefined)
     return failed(
-      `No backup covers ${listSome(uncovered.map(({ kind, name }) => `the ${kind} ${name}`))}. Add a backup with "blackstart system add ${system} --backups PATH", or list ${first.id} with a reason under snapshot.exclude in the system file.`,
+      `No backup covers ${listSome(uncovered.map(({ kind, name }) => `the ${kind} ${name}`))}. Add a backup, or list ${first.id} with a reason under snapshot.exclude in the system file.`,
       { uncovered: uncovered.map(({ id }) => id) },
     );
   if (data.length === 0 && targets.length > 0)

@@ -4,7 +4,7 @@ import { formatBytes, pluralize } from '../../../contract/wording.ts';
 import { formatPlatform, ImageConfig } from '../../proof/readiness/image/image.ts';
 import type { ProbeContext } from '../../proof/readiness/probe.ts';
 import { imageLabel, type ImageStore } from '../snapshot/images.ts';
-import { failed, type Finding, passed } from './finding.ts';
+import { failed, type Finding, needsRefresh, passed } from './finding.ts';
 
 /** A 64-bit processor also runs the 32-bit programs of its family. */
 const ALSO_RUNS: Readonly<Record<string, string>> = { amd64: '386', arm64: 'arm' };
@@ -20,7 +20,6 @@ export async function judgeImages(
   { signal, progress }: Pick<ProbeContext, 'signal' | 'progress'>,
 ): Promise<Finding[]> {
   const { images, host, runtime } = snapshot;
-  const refresh = `Run: blackstart system refresh ${snapshot.system}`;
   const problems = await store.verify(snapshot, {
     signal,
     onProgress: (image) => progress(`verifying ${imageLabel(image)}`),
@@ -34,8 +33,8 @@ export async function judgeImages(
   };
   const intact = images.filter((image) => !problems.some((problem) => problem.image.id === image.id));
   const findings = [
-    ...problems.map(({ text }) => failed(`${text} ${refresh}`, { is_fixed_by_refresh: true })),
-    ...absent.map(({ name }) => failed(`The snapshot has no image for ${name}. ${refresh}`)),
+    ...problems.map(({ text }) => needsRefresh('fail', text)),
+    ...absent.map(({ name }) => needsRefresh('fail', `The snapshot has no image for ${name}.`)),
     ...intact.flatMap((image) => {
       const platform = platformOf(image);
       if (host === null || runsOn(platform, host.platform)) return [];

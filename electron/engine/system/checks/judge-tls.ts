@@ -20,7 +20,7 @@ const [FAIL_DAYS, WARN_DAYS] = [14, 30];
 const NOT_NEEDED = 'If TLS ends elsewhere, give the reason under not_needed.tls in the system file.';
 
 type Stored = SnapshotCertificate & { leaf: X509Certificate; all: X509Certificate[]; names: string[] };
-type Subject = Pick<Snapshot, 'system' | 'certificates' | 'workloads' | 'data' | 'database_servers'>;
+type Subject = Pick<Snapshot, 'certificates' | 'workloads' | 'data' | 'database_servers'>;
 
 interface Request {
   snapshot: Subject;
@@ -103,22 +103,21 @@ async function judgeCertificate(
   { snapshot, targets, now }: Request,
 ): Promise<Finding> {
   const what = `The certificate for ${name}`;
-  const refresh = `then run: blackstart system refresh ${snapshot.system}`;
   const validity = validityOf(leaf, now);
   const evidence = { cert: path, not_after: iso(validity.to * 1000), left_s: validity.left_s };
   const until = (days: number) => ({ ...evidence, holds_until: iso((validity.to - days * DAY_S) * 1000) });
-  const expiry = `${what} expires in ${formatRoughDuration(validity.left_s)}, on ${evidence.not_after.slice(0, 10)}. Renew it, ${refresh}`;
+  const expiry = `${what} expires in ${formatRoughDuration(validity.left_s)}, on ${evidence.not_after.slice(0, 10)}. Renew it, then refresh the snapshot.`;
   const dates = validityFault(what, validity, now);
-  if (dates !== null) return failed(`${dates}. Renew it, ${refresh}`, evidence);
+  if (dates !== null) return failed(`${dates}. Renew it, then refresh the snapshot.`, evidence);
   if (validity.left_s < FAIL_DAYS * DAY_S) return failed(expiry, evidence);
   if (keyPath === null)
     return failed(
-      `${what} has no private key in the snapshot. Add the key file to snapshot.include, ${refresh}`,
+      `${what} has no private key in the snapshot. Add the key file to snapshot.include, then refresh the snapshot.`,
       evidence,
     );
   if (!keyMatches)
     return failed(
-      `The private key ${keyPath} does not match the certificate ${path}. Fix it in production, ${refresh}`,
+      `The private key ${keyPath} does not match the certificate ${path}. Fix it in production, then refresh the snapshot.`,
       evidence,
     );
   const holder = snapshot.data.find(({ id }) => id === inData);
@@ -137,7 +136,7 @@ async function judgeCertificate(
   // A private root may sign directly, but a public CA never does, and it publishes the address of its intermediate.
   if (sent.length === 1 && !isSelfIssued(leaf) && leaf.infoAccess?.includes('CA Issuers') === true)
     return warned(
-      `${what} is stored without its intermediate certificate. Use the full chain in production, ${refresh}`,
+      `${what} is stored without its intermediate certificate. Use the full chain in production, then refresh the snapshot.`,
       until(FAIL_DAYS),
     );
   const checked = sent.length > 1 ? 'key and chain match' : 'the key matches';

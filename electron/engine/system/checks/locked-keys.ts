@@ -10,7 +10,11 @@ import { type Finding, notChecked, summarize } from './finding.ts';
 /** The hint of a secret that is too short to have one. */
 const NO_HINT = '0000';
 
-function fingerprintOf({ secrets, sealed, private_digest }: Snapshot, masterKey: MasterKey | undefined) {
+function fingerprintOf({ secrets: named, files, sealed, private_digest }: Snapshot, masterKey: MasterKey | undefined) {
+  // The digest also changes with each certificate renewal. A short secret is unchanged if its file is.
+  const secrets = named.map((one) =>
+    one.hint === NO_HINT ? { ...one, hint: files.find(({ path }) => path === one.found_in)?.hint ?? NO_HINT } : one,
+  );
   const hasHints = secrets.length > 0 && secrets.every(({ hint }) => hint !== NO_HINT);
   return {
     settings: hash('sha256', JSON.stringify([masterKey, sealed.recipient])),

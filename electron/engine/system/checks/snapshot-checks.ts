@@ -13,7 +13,7 @@ import { stateOfSnapshots } from './current-results.ts';
 import { BackupSamples } from './data/backup-samples.ts';
 import { type DataHost, findFittingSnapshot, openSnapshot } from './data/judge-data.ts';
 import { verifyRestoredData } from './data/verify-restored.ts';
-import { failed, type Finding, notChecked, passed, summarize } from './finding.ts';
+import { failed, type Finding, needsRefresh, notChecked, passed, summarize } from './finding.ts';
 import { judgeConfig } from './judge-config.ts';
 import { judgeCoverage } from './judge-coverage.ts';
 import { judgeFreshness } from './judge-freshness.ts';
@@ -59,11 +59,10 @@ export class SnapshotChecks implements SnapshotProber {
 
   async #judge(probe: SnapshotProbe, snapshot: Snapshot | null, host: DataHost): Promise<Finding[]> {
     const { system, prerequisite } = probe;
-    const refresh = `Run: blackstart system refresh ${system}`;
     if (snapshot === null)
       return this.#store.ids(system).length === 0
-        ? [notChecked('no-snapshot', `There is no snapshot of ${system} yet. ${refresh}`)]
-        : [failed(`All snapshots of ${system} are corrupt. ${refresh}`)];
+        ? [notChecked('no-snapshot', `There is no snapshot of ${system} yet.`)]
+        : [needsRefresh('fail', `All snapshots of ${system} are corrupt.`)];
     const gaps = snapshot.gaps
       .filter((gap) => gap.prerequisite === prerequisite)
       .map(({ severity, text }) =>

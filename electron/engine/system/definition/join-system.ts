@@ -16,6 +16,8 @@ import { namesPlace, rehearseStep } from './rehearsed-steps.ts';
 import { ResolvedTargets } from './resolved-targets.ts';
 import { compileCheck, compileStep } from './compile.ts';
 import { listPlaceFiles } from './place-files.ts';
+import { digestProcedure } from './procedure-digest.ts';
+import { defaultsOf } from './works-address.ts';
 import { expectsContent, isHealthCheckStep } from './works.ts';
 
 export class SystemJoiner {
@@ -85,6 +87,7 @@ export class SystemJoiner {
     }
     const { blackstart, system, title, targets, secrets, backups, places, works } = definition;
     const { snapshot, master_key, not_needed } = definition;
+    const steps = runbook.steps.flatMap(({ block }) => this.#steps.get(block)?.written ?? []);
     return {
       checks: [...runbook.checks, ...deriveChecks(runbook, definition, [...named, ...formerly])],
       system: {
@@ -110,6 +113,7 @@ export class SystemJoiner {
         files: listPlaceFiles(definition),
         pins: this.#live.pins(),
         nightly: definition.application?.nightly,
+        ...(works === undefined ? {} : { procedure: digestProcedure(definition, steps, defaultsOf(runbook.front)) }),
         rehearsal: { pins: scene.pins(), scratch },
       },
     };

@@ -28,8 +28,18 @@ type IsWorks = { check: typeof WORKS };
 /** A status code alone also passes on an installer's page or an empty database. */
 export function expectsContent({ works, rehearsal }: SystemFile): boolean {
   return [works, rehearsal?.works ?? works].every(
-    (one) => one !== undefined && ('http' in one ? one.contains : one.expect) !== undefined,
+    (one) =>
+      one !== undefined &&
+      ('http' in one
+        ? one.contains !== undefined && one.unverified !== true && !isEchoed(one.contains, one.http)
+        : one.expect !== undefined),
   );
+}
+
+/** Links repeat the host name, and a search page its query. A path without data normally gives status 404 instead. */
+export function isEchoed(text: string, address: string): boolean {
+  const url = URL.parse(address);
+  return url !== null && [url.origin, ...url.searchParams.values()].some((part) => part.includes(text));
 }
 
 /**

@@ -165,6 +165,10 @@ function setFields(plan: SystemPlan, { system, settings, snapshot }: AddedSystem
   const { url, text, exclude, master_key: key, no_tls: reason } = settings;
   const { existing } = plan;
   const isSameCheck = url === '' || isDeepStrictEqual(healthSettingsOf(existing?.works), { url, text });
+  const works = isSameCheck
+    ? existing?.works
+    : { http: escapeTemplate(url), contains: escapeTemplate(text) || undefined };
+  const isUnverified = text !== '' && settings.accepts_unverified_text;
   const fields: Partial<SystemFile> = {
     title: existing?.title ?? systemTitleOf(settings.name, system),
     targets: { ...existing?.targets, ...targetsOf(settings) },
@@ -176,7 +180,7 @@ function setFields(plan: SystemPlan, { system, settings, snapshot }: AddedSystem
     },
     master_key: key ?? undefined,
     not_needed: reason === '' ? undefined : { ...existing?.not_needed, tls: reason },
-    works: isSameCheck ? undefined : { http: escapeTemplate(url), contains: escapeTemplate(text) || undefined },
+    works: works !== undefined && 'http' in works && isUnverified ? { ...works, unverified: true } : works,
   };
   const before = new Map<string, unknown>(Object.entries(existing ?? {}));
   for (const [field, value] of Object.entries(fields))

@@ -114,6 +114,11 @@ export class SnapshotCatalog {
     this.#write(system, 'fits', [...others, { made_at: madeAt, id }].slice(-MOST_FITS));
   }
 
+  /** Returns the snapshots that were verified against a backup from this time or later. */
+  fittingSince(system: string, madeAt: number): string[] {
+    return this.#fits(system).flatMap((one) => (one.made_at >= madeAt ? one.id : []));
+  }
+
   history(system: string): SnapshotHistory {
     const refresh = NOTES.refresh.safeParse(this.#read(system, 'refresh')).data;
     const accepted = NOTES.accepted.safeParse(this.#read(system, 'accepted')).data;

@@ -13,11 +13,11 @@ import type { SnapshotStore } from './store.ts';
 
 /**
  * A snapshot is needed until the next one is older than the oldest backup. The accepted snapshot is kept too, because
- * later ones are compared with it.
+ * later ones are compared with it. So is one that a backup fits, because copying a backup can make it look newer.
  */
 export function findUnneededSnapshots(store: SnapshotStore, system: string, oldestBackup: number): string[] {
   const ids = store.ids(system);
-  const kept = [store.history(system).accepted, store.latest(system)?.id];
+  const kept = [store.history(system).accepted, store.latest(system)?.id, ...store.fittingSince(system, oldestBackup)];
   return ids.filter((id, index) => {
     const next = ids[index + 1];
     return next !== undefined && timeOfSnapshotId(next) <= oldestBackup && !kept.includes(id);

@@ -36,7 +36,8 @@ export function judgePrerequisites(facts: PrerequisiteFacts): Prerequisites {
   const all = forEachPrerequisite((prerequisite) => judgeOne(prerequisite, facts));
   const { laptopOnlySecrets: secrets } = facts;
   if (secrets.length === 0) return all;
-  const caution = `Only this laptop has ${joinWithAnd(secrets)}. If it is lost, the system cannot be recovered.`;
+  const fix = secrets.length === 1 ? 'Create key shares for it.' : 'Create key shares for them.';
+  const caution = `Only this laptop has ${joinWithAnd(secrets)}. If the laptop is lost, the system cannot be recovered. ${fix}`;
   return { ...all, keys: { ...all.keys, caution } };
 }
 
@@ -71,7 +72,6 @@ function isSufficient(check: CheckResult, prerequisite: Prerequisite): boolean {
 function judgeCheck(check: CheckResult): PrerequisiteResult {
   const { kind, title, outcome, severity, override } = check;
   const about = (text: string): string => toSentence(kind === 'snapshot' ? text : `${title}: ${text}`);
-  // The summary of a snapshot check may end with a command.
   const summary = kind === 'snapshot' ? check.summary : about(check.summary);
   if (outcome === 'fail') return { state: severity === 'blocker' ? 'failed' : 'warning', summary };
   if (check.checked_at === null) return { state: 'not-checked', summary: about('The check has not run yet') };

@@ -7,6 +7,7 @@ import {
   PREREQUISITE_LABELS,
   type Prerequisites,
   type PrerequisiteState,
+  SNAPSHOT_CHECK_PREFIX,
   type Verdict,
   VERDICT_LABELS,
 } from '../../../contract/prerequisites.ts';
@@ -31,6 +32,7 @@ export interface VerdictFacts extends PrerequisiteFacts {
   why: string;
   /** Undefined if the system has no snapshots. */
   snapshot: SnapshotFacts | undefined;
+  isFromLocalFile: boolean;
   /** Latest first. */
   attempts: readonly Attempt[];
   recoveryTime: RecoveryTime | null;
@@ -69,6 +71,20 @@ const firstIn = (prerequisites: Prerequisites, state: PrerequisiteState): Prereq
 
 const refresh = (name: string): Fix => ({ title: `Refresh the snapshot of ${name}`, action: 'refresh' });
 
+/** A summary names no command, because the window has a button for it. */
+function fixOfCheck(
+  { system, checks }: VerdictFacts,
+  prerequisite: Prerequisite,
+  outcome: 'fail' | 'warn',
+): Fix | null {
+  const name = systemName(system);
+  const check = checks.find((one) => one.id === `${SNAPSHOT_CHECK_PREFIX}${prerequisite}` && one.outcome === outcome);
+  if (check === undefined) return null;
+  const { evidence } = check;
+  if ('uncovered' in evidence) return { title: `Add the missing backups of ${name}`, action: 'add-backup' };
+  return evidence['is_fixed_by_refresh'] === true ? refresh(name) : null;
+}
+
 function findFailure(facts: VerdictFacts, prerequisites: Prerequisites): Finding | null {
   const { state, why, backups, snapshot, attempts, now } = facts;
   const name = systemName(facts.system);
@@ -79,7 +95,8 @@ function findFailure(facts: VerdictFacts, prerequisites: Prerequisites): Finding
   const failed = firstIn(prerequisites, 'failed');
   if (failed !== undefined) {
     const fallback = failed === 'backups' && backups.ransomware === undefined ? backups.latest : '';
-    return notReady(`${prerequisites[failed].summary} ${fallback}`, `Fix the ${NOUNS[failed]} of ${name}`);
+    const finding = notReady(`${prerequisites[failed].summary} ${fallback}`, `Fix the ${NOUNS[failed]} of ${name}`);
+    return { ...finding, fix: fixOfCheck(facts, failed, 'fail') ?? finding.fix };
   }
   if (state === 'NOT_READY') return notReady(why, `Fix what blocks a recovery of ${name}`);
   const attempt = findFailedRehearsal(attempts);
@@ -102,15 +119,17 @@ function findFailedRehearsal(attempts: readonly Attempt[]): Attempt | undefined 
   );
 }
 
-function findRisk({ system, state, why, snapshot }: VerdictFacts, prerequisites: Prerequisites): Finding | null {
+function findRisk(facts: VerdictFacts, prerequisites: Prerequisites): Finding | null {
+  const { system, state, why, snapshot } = facts;
   const name = systemName(system);
   const warned = firstIn(prerequisites, 'warning');
   if (warned === undefined && state !== 'READY_WITH_OVERRIDES') return null;
   const title = `Review the ${warned === undefined ? 'overridden checks' : NOUNS[warned]} of ${name}`;
+  const ofCheck = warned === undefined ? null : fixOfCheck(facts, warned, 'warn');
   return {
     verdict: 'at-risk',
     because: warned === undefined ? why : prerequisites[warned].summary,
-    fix: snapshot?.isBehind === true ? refresh(name) : { title, action: 'open' },
+    fix: snapshot?.isBehind === true ? refresh(name) : (ofCheck ?? { title, action: 'open' }),
   };
 }
 
@@ -156,7 +175,7 @@ export function isCurrent({ at }: Attempt, now: number): boolean {
   return age > -AHEAD_MS && age <= REHEARSAL_VALID_DAYS * DAY_MS;
 }
 
-function judgeRehearsals({ system, attempts, snapshot, now }: VerdictFacts): Finding {
+function judgeRehearsals({ system, attempts, snapshot, isFromLocalFile, now }: VerdictFacts): Finding {
   const passed = attempts.find((one) => one.result === 'passed' && isCurrent(one, now));
   if (passed === undefined) {
     const fix: Fix = { title: `Rehearse the recovery of ${systemName(system)}`, action: 'rehearse' };
@@ -166,17 +185,20 @@ function judgeRehearsals({ system, attempts, snapshot, now }: VerdictFacts): Fin
   const how = `${snapshot === undefined ? 'Started' : 'Rebuilt'} in a ${scope === 'live' ? 'live recovery' : 'rehearsal'}`;
   const changed =
     id === null || id === snapshot?.latest ? '' : ` That was snapshot ${id}; production has changed since.`;
+  const blind = isFromLocalFile ? ' The snapshot is from a local file, so drift is not checked.' : '';
   return {
     verdict: 'ready',
-    because: `${how} ${formatAgo(passed.at, now)}, and passed its health check.${changed}`,
+    because: `${how} ${formatAgo(passed.at, now)}, and passed its health check.${changed}${blind}`,
     fix: null,
   };
 }
 
 function whyNotRehearsed(last: Attempt | undefined, now: number): string {
   if (last === undefined) return 'No full rehearsal has started the application yet.';
+  if (last.result === 'outdated')
+    return 'The runbook, the backups or the health check changed after the last full rehearsal.';
   return last.result === 'unconfirmed'
-    ? 'The health check does not look for restored data. Add “contains” or “expect” under “works” in the system file, then rehearse again.'
+    ? 'The health check may pass without restored data. Under “works” in the system file, expect a text from the data that is not in the URL, and remove any “unverified”. Then rehearse again.'
     : `The last full rehearsal was ${formatAgo(last.at, now)}. It counts for ${REHEARSAL_VALID_DAYS} days.`;
 }
 

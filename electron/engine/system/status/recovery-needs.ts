@@ -5,6 +5,7 @@ import { dirname, resolve } from 'node:path';
 import type { SecretSource, SecretSpec } from '../../../contract/front-matter.ts';
 import type { Keeper } from '../../../contract/paper-alone.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
+import { SNAPSHOT_KEY } from '../../../contract/snapshot.ts';
 import type { Backup } from '../../../contract/system.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { fillForDisplay } from '../../recovery/run/rules/template-variables.ts';
@@ -61,7 +62,7 @@ function needsOf(runbook: Runbook, known: KnownWays): Need[] {
       const kept = known.keptOf(runbook.front.system, secret);
       const isAsked = kept.length > 0 || !found.some(({ kind }) => kind === 'paper');
       return {
-        what: `secret ${secret}`,
+        what: secret === SNAPSHOT_KEY ? 'the snapshot key' : `secret ${secret}`,
         ways: [...found, ...kept],
         ...(isAsked ? { asked: { secret, title: fill(prompt), kept } } : {}),
       };

@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import { isComplete, type RecoveryTime, recoveryTimeOf, RunCoverage } from '../../../contract/recovery-time.ts';
 import { isMeasuredRecovery, type RunSummary } from '../../../contract/run/summary.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
 import type { Journal, JournalReader } from '../../record/journal/journal.ts';
 
 const EVENT_TYPE = 'snapshot.rehearsed';
@@ -29,8 +30,11 @@ export function readNightlyRehearsals(journal: Pick<JournalReader, 'events'>): N
 
 export interface Attempt {
   at: string;
-  /** `unconfirmed` means that every step ran, but no health check found expected content. */
-  result: 'passed' | 'unconfirmed' | 'failed';
+  /**
+   * `unconfirmed` means that every step ran, but no health check found expected content. `outdated` means that every
+   * step ran, but no runbook has that procedure any more.
+   */
+  result: 'passed' | 'unconfirmed' | 'outdated' | 'failed';
   coverage: RunCoverage;
   time: RecoveryTime | null;
 }
@@ -38,16 +42,18 @@ export interface Attempt {
 /**
  * Returns the attempts, latest first.
  * @param hasSnapshots If true, only a rebuild counts, because a restore in place does not use the snapshot.
+ * @param runbooks The system's valid runbooks.
  */
 export function listAttempts(
   runs: readonly RunSummary[],
   nightly: readonly NightlyRehearsal[],
   hasSnapshots: boolean,
+  runbooks: readonly Pick<Runbook, 'system'>[],
 ): Attempt[] {
   const ofRuns = runs.flatMap((run) => {
     const { coverage, mode, state, left_behind: leftBehind } = run;
     if (coverage === undefined || (hasSnapshots && !coverage.is_rebuild)) return [];
-    // A live rebuild can fail because of its target. A rehearsal that has selected no snapshot lacked something here.
+    // A live rebuild can fail because of its target. Only a rebuild selects a snapshot.
     const hasFailed = mode === 'rehearsal' && coverage.failed_step !== null && coverage.snapshot !== null;
     const hasEnded = state === 'succeeded' && leftBehind === undefined;
     const at = run.finished_at ?? run.declared_at ?? '';
@@ -56,7 +62,11 @@ export function listAttempts(
   const ofNights = nightly.flatMap(({ at, outcome, coverage, seconds }) =>
     toAttempt({ at, coverage, time: { ...coverage, seconds, rto_s: null } }, outcome === 'fail', true),
   );
-  return [...ofRuns, ...ofNights].toSorted((a, b) => compareCodeUnits(b.at, a.at));
+  const isOutdated = ({ result, coverage: { procedure } }: Attempt): boolean =>
+    result !== 'failed' && procedure !== undefined && !runbooks.some(({ system }) => system?.procedure === procedure);
+  return [...ofRuns, ...ofNights]
+    .map((one): Attempt => (isOutdated(one) ? { ...one, result: 'outdated' } : one))
+    .toSorted((a, b) => compareCodeUnits(b.at, a.at));
 }
 
 function toAttempt(attempt: Omit<Attempt, 'result'>, hasFailed: boolean, hasEnded: boolean): Attempt[] {

@@ -54,7 +54,6 @@ export function systemRow(system: string, facts: SystemFacts): SystemRow {
   const runbooks = runbooksOf(system, facts.runbooks);
   const inherited = runbooks.find((one) => one.system !== undefined)?.system;
   const settings = inherited?.definition.snapshot;
-  const rebuilds = settings === undefined ? [] : runbooks.filter(isRebuild);
   const reports = runbooks
     .flatMap((runbook) => {
       const report = facts.readiness.get(runbook.front.id);
@@ -66,7 +65,7 @@ export function systemRow(system: string, facts: SystemFacts): SystemRow {
   const runs = facts.runs.filter(({ runbook }) => ids.includes(runbook.id));
   const drill = lastDrill(withParts(runbooks), runs);
   const objectives = objectivesOf(runbooks, drill);
-  const attempts = listAttempts(runs, facts.nightlyRehearsals(system), settings !== undefined);
+  const attempts = listAttempts(runs, facts.nightlyRehearsals(system), settings !== undefined, runbooks);
   const measured = chooseRecoveryTime(runs, settings === undefined ? [] : attempts);
   const time = measured === null ? null : { ...measured, rto_s: objectives.rto_s };
   const down = findDowntime(system, incidents, now);
@@ -76,6 +75,7 @@ export function systemRow(system: string, facts: SystemFacts): SystemRow {
     checks: distinctChecks(reports),
     notNeeded: inherited?.definition.not_needed ?? {},
     snapshot: settings === undefined ? undefined : facts.snapshotOf(system),
+    isFromLocalFile: settings !== undefined && 'compose' in settings && settings.file !== undefined,
     laptopOnlySecrets: facts.laptopOnlySecrets(runbooks),
     recoveryTime: time,
   });
@@ -83,10 +83,7 @@ export function systemRow(system: string, facts: SystemFacts): SystemRow {
   const isOutdated = isReadyToRun(state) && judged.recoverable === 'no';
   return {
     system,
-    title: inherited?.title ?? runbooks[0]?.front.title ?? system,
-    source: settings === undefined ? null : 'compose' in settings ? 'compose' : 'systemd',
-    runbooks: idsByTitle(runbooks),
-    main_runbook: idsByTitle(rebuilds.length > 0 ? rebuilds : runbooks)[0] ?? '',
+    ...namesOf(system, inherited, runbooks),
     ...(isOutdated ? { state: 'NOT_READY', why: judged.because } : { state, why }),
     checked: reports.some(({ checks }) => checks.some(({ checked_at }) => checked_at !== null)),
     backup: newestBackup(reports),
@@ -100,6 +97,21 @@ export function systemRow(system: string, facts: SystemFacts): SystemRow {
     ...(backups.ransomware === undefined ? {} : { ransomware: backups.ransomware }),
     ...(down?.isLeftDown === true ? { is_left_down: true } : {}),
     ...judged,
+  };
+}
+
+function namesOf(
+  system: string,
+  inherited: Runbook['system'],
+  runbooks: readonly Runbook[],
+): Pick<SystemRow, 'title' | 'source' | 'runbooks' | 'main_runbook'> {
+  const settings = inherited?.definition.snapshot;
+  const rebuilds = settings === undefined ? [] : runbooks.filter(isRebuild);
+  return {
+    title: inherited?.title ?? runbooks[0]?.front.title ?? system,
+    source: settings === undefined ? null : 'compose' in settings ? 'compose' : 'systemd',
+    runbooks: idsByTitle(runbooks),
+    main_runbook: idsByTitle(rebuilds.length > 0 ? rebuilds : runbooks)[0] ?? '',
   };
 }
 

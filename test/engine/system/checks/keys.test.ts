@@ -4,7 +4,8 @@ import Database from 'better-sqlite3';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { SNAPSHOT_KEY } from '../../../../electron/contract/snapshot.ts';
 import { CheckNotes } from '../../../../electron/engine/system/checks/check-notes.ts';
-import { judgeLockedKeys } from '../../../../electron/engine/system/checks/locked-keys.ts';
+import { passed } from '../../../../electron/engine/system/checks/finding.ts';
+import { judgeLockedKeys, rememberKeys } from '../../../../electron/engine/system/checks/locked-keys.ts';
 import { SnapshotChecks } from '../../../../electron/engine/system/checks/snapshot-checks.ts';
 import { generateSnapshotKey } from '../../../../electron/engine/system/snapshot/key.ts';
 import { CheckedSystem, hoursAgo } from '../../../support/checked-system.ts';
@@ -162,6 +163,20 @@ describe('the snapshot key', () => {
     expect(locked.text).toContain(checkedAt?.slice(0, 10));
     expect((await whileKeyIs('absent')).outcome).toBe('unknown');
     await shop.snapshot(await withKey(NEW));
+    expect((await whileKeyIs('locked')).outcome).toBe('unknown');
+  });
+
+  it('takes a short secret as unchanged while its file is', async () => {
+    const reading = (password: string, certificate: string) =>
+      withKey(OLD, {
+        secrets: { APP_KEY: OLD, PASSWORD: password },
+        files: [sampleFile('/srv/site.pem', certificate)],
+      });
+    const checked = await shop.snapshot(await reading('one', 'old'), hoursAgo(30));
+    rememberKeys(new CheckNotes(shop.store.dataDir, 'shop'), checked, { secret: 'APP_KEY' }, [passed('It fits.')], 0);
+    await shop.snapshot(await reading('one', 'renewed'), hoursAgo(20));
+    expect((await whileKeyIs('locked')).outcome).toBe('pass');
+    await shop.snapshot(await reading('two', 'renewed'));
     expect((await whileKeyIs('locked')).outcome).toBe('unknown');
   });
 

@@ -2,6 +2,7 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { RestoredTarget } from '../../../../electron/contract/check.ts';
+import { EngineError } from '../../../../electron/contract/errors.ts';
 import type {
   DatabaseServer,
   DataItem,
@@ -199,6 +200,15 @@ describe('Images and Config', () => {
     expect((await shop.check('config')).outcome).toBe('warn');
     await compareWith(standInSource(await sampleReading()));
     expect(shop.shown('config').outcome).toBe('unknown');
+  });
+
+  it('are not free of drift if production is unreachable after another change was found', async () => {
+    await take({}, hoursAgo(100));
+    await compareWith(standInSource(await sampleReading({ deployment: { data: [item('volume', 'new')] } })));
+    const read = () => Promise.reject(new EngineError('waiting', 'No route to host.'));
+    await expect(compareWith({ ...standInSource(await sampleReading()), read })).rejects.toThrow('No route');
+    const { outcome, summary } = await shop.check('images');
+    expect([outcome, summary]).toEqual(['warn', expect.stringMatching(/No route to host\. Refresh the snapshot\.$/u)]);
   });
 
   it('say that drift is not checked for a local file', async () => {

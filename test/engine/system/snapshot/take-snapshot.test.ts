@@ -291,6 +291,13 @@ describe('snapshots and backups', () => {
     expect(versionsFor(third - HOUR_MS)).toEqual(['1', '2']);
   });
 
+  it('keeps the snapshot that a backup fits, although the backup looks newer', async () => {
+    const [, second = 0] = await refreshDaily(['1', '2']);
+    store.recordFit('shop', second + HOUR_MS, store.ids('shop')[0] ?? '');
+    expect(await pruneSnapshots(folder, 'shop', second + HOUR_MS)).toEqual([]);
+    expect(await pruneSnapshots(folder, 'shop', second + DAY_MS)).toHaveLength(1);
+  });
+
   it('keeps a snapshot while a backup may need it, and a layer while any system needs it', async () => {
     const [, , third = 0] = await refreshDaily(['1', '2', '3', '4']);
     await take(await shopAt('2'), { system: 'wiki' });

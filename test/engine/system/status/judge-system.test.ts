@@ -1,11 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { Prerequisite } from '../../../../electron/contract/prerequisites.ts';
 import type { CheckResult } from '../../../../electron/contract/readiness.ts';
-import type { RunCoverage } from '../../../../electron/contract/recovery-time.ts';
+import { describeCoverage, type RunCoverage } from '../../../../electron/contract/recovery-time.ts';
 import { toRunSummary } from '../../../../electron/contract/run/run-document.ts';
 import type { RunSummary } from '../../../../electron/contract/run/summary.ts';
 import { DAY_MS, iso } from '../../../../electron/contract/wording.ts';
 import { readinessStateOf } from '../../../../electron/engine/proof/readiness/build-readiness-report.ts';
+import { selectLatestRuns } from '../../../../electron/engine/recovery/run/manager/latest-runs.ts';
 import { judgeSystem, type VerdictFacts } from '../../../../electron/engine/system/status/judge-system.ts';
 import { chooseRecoveryTime, listAttempts } from '../../../../electron/engine/system/status/rehearsals.ts';
 import { runView } from '../../../support/run-view.ts';
@@ -44,10 +45,10 @@ function judge(checks: CheckResult[], runs: RunSummary[] = [], more: Partial<Ver
   const hasSnapshots = checks.some(({ kind }) => kind === 'snapshot');
   return judgeSystem({
     ...{ system: 'shop', checks, state: readinessStateOf(checks), why: 'Disk: full.', now: NOW, down: null },
-    ...{ notNeeded: {}, laptopOnlySecrets: [], recoveryTime: chooseRecoveryTime(runs, []) },
+    ...{ notNeeded: {}, laptopOnlySecrets: [], isFromLocalFile: false, recoveryTime: chooseRecoveryTime(runs, []) },
     backups: { lostSeconds: 60, latest: 'It is a minute old.', problem: null },
     snapshot: hasSnapshots ? { latest: OLD, isBehind: false } : undefined,
-    attempts: listAttempts(runs, [], hasSnapshots),
+    attempts: listAttempts(runs, [], hasSnapshots, []),
     ...more,
   });
 }
@@ -141,6 +142,24 @@ describe('the verdict', () => {
     expect(judge(five({ images: { outcome: 'warn' } }), [], { snapshot }).fix?.action).toBe('refresh');
   });
 
+  it.each<[Partial<CheckResult>, string]>([
+    [{ outcome: 'warn', evidence: { is_fixed_by_refresh: true } }, 'refresh'],
+    [{ outcome: 'fail', evidence: { is_fixed_by_refresh: true } }, 'refresh'],
+    [{ outcome: 'fail', evidence: { uncovered: ['volume:exports'] } }, 'add-backup'],
+    [{ outcome: 'fail' }, 'open'],
+  ])('offers the fix of a check: %j', (backups, action) => {
+    expect(judge(five({ backups })).fix?.action).toBe(action);
+  });
+
+  it('says that a local file shows no drift', () => {
+    expect(judge(five(), [run(1)], { isFromLocalFile: true }).because).toContain('drift is not checked');
+  });
+
+  it('is the same from the latest runs as from all', () => {
+    const runs = [run(1, {}, { id: 'd' }), failure(2, OLD, { id: 'c' }), failure(3, NEW, { id: 'b' })];
+    expect(judge(five(), selectLatestRuns(runs)).verdict).toBe('not-ready');
+  });
+
   it.each<[string, RunSummary[], string]>([
     ['none', [], 'not-rehearsed'],
     ['one 90 days ago', [run(90)], 'ready'],
@@ -155,6 +174,7 @@ describe('the verdict', () => {
     ['a restore in place', [run(1, { scope: 'live', is_rebuild: false }, { mode: 'live' })], 'not-rehearsed'],
     ['one that restored only the data', [run(1, { scope: 'data', untested_steps: 6 })], 'not-rehearsed'],
     ['one whose health check expects no content', [run(1, { is_content_verified: false })], 'not-rehearsed'],
+    ['one of a procedure that no runbook has', [run(1, { procedure: 'earlier' })], 'not-rehearsed'],
     ['one that left data behind', [run(1, {}, { left_behind: ['host'] })], 'not-rehearsed'],
     ['a failure with a newer snapshot', [failure(1, NEW), run(5)], 'not-ready'],
     ['a failure with a newer snapshot, then the old one again', [run(1), failure(2, NEW)], 'not-ready'],
@@ -173,12 +193,16 @@ describe('the verdict', () => {
 
   it('counts the failure of a nightly rehearsal', () => {
     const night = { system: 'shop', at: iso(NOW), seconds: 9, coverage: { ...REBUILT, snapshot: NEW } };
-    const attempts = listAttempts([run(5)], [{ ...night, outcome: 'fail' }], true);
+    const attempts = listAttempts([run(5)], [{ ...night, outcome: 'fail' }], true, []);
     expect(judge(five(), [], { attempts })).toMatchObject({ verdict: 'not-ready', recoverable: 'no' });
   });
 });
 
+it('says that a live rebuild skipped steps', () => {
+  expect(describeCoverage({ ...REBUILT, scope: 'live', untested_steps: 2 })).toContain('2 steps not run as written');
+});
+
 it('keeps the time of a full rebuild when a data restore follows', () => {
   const runs = [run(1, RESTORED), run(5)];
-  expect(chooseRecoveryTime(runs, listAttempts(runs, [], true))?.scope).toBe('full');
+  expect(chooseRecoveryTime(runs, listAttempts(runs, [], true, []))?.scope).toBe('full');
 });

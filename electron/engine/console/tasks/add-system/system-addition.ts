@@ -10,6 +10,7 @@ import {
 import { EngineError } from '../../../../contract/errors.ts';
 import type { BackupSource } from '../../../../contract/prove.ts';
 import { freeBytes } from '../../../base/files/file-access.ts';
+import { isEchoed } from '../../../system/definition/works.ts';
 import {
   isInSample,
   type ProposedHealthCheck,
@@ -143,20 +144,27 @@ export class SystemAddition {
 
   /** Returns why the health check would not show that the restored data works, or null if it would. */
   async healthProblem(search: BackupSearch): Promise<string | null> {
+    const doubt = await this.#findDoubt(search);
+    return doubt === null ? null : `${doubt} With this health check, the system cannot become Ready.`;
+  }
+
+  async #findDoubt(search: BackupSearch): Promise<string | null> {
     const { settings } = this;
     const { url, text } = settings;
     const { access, reading, existing } = this.#scan;
     const own = healthSettingsOf(existing?.definition.works);
     if (own?.url === url && own.text === text && (url === '' || existing?.definition.snapshot !== undefined))
       return null;
-    if (text === '')
-      return 'The health check has no expected text, so an empty installation would pass it. The system cannot become Ready.';
+    if (text === '') return 'The health check has no expected text, so an empty installation would pass it.';
     if (!URL.canParse(url)) return `The address ${url} is not a valid URL.`;
     if (text.length < SHORTEST_TYPED_TEXT) return `The text "${text}" is too short to identify restored data.`;
+    if (isEchoed(text, url)) return `The text "${text}" is part of the URL, so the page may show it without any data.`;
     const offers = chosenOffers(this.#offers, settings.covers).map(({ offer }) => offer);
     const { texts, pages } = textsOf(offers);
     const isSampled = isInSample(text, [...texts, ...pages.map((page) => page.text)]);
     if (isSampled && own === null && url === this.#health.url && text === this.#health.text) return null;
+    if (configText(reading).includes(text))
+      return `The text "${text}" is also in the config, so the page may show it without any data.`;
     report(search, 'Verifying the health check');
     const live = await withLiveSite(access, reading.deployment, search.signal, async (readPage) => {
       const page = (await readPage?.(url)) ?? null;
@@ -182,15 +190,16 @@ export class SystemAddition {
     const problem = settingsProblem(proposal, settings);
     if (problem !== null)
       throw new EngineError('usage', 'A setting is invalid, so nothing was added.', { hint: problem });
-    const doubt = settings.accepts_unverified_text ? null : await this.healthProblem(search);
-    if (doubt !== null)
+    const doubt = await this.healthProblem(search);
+    if (doubt !== null && !settings.accepts_unverified_text)
       throw new EngineError('refused', doubt, {
         reason: 'unverified-text',
         hint: 'Enter a page that shows stored data without a login, and a text from that data, such as a product name.',
       });
     const needed = neededData(proposal, settings).map(({ id }) => id);
     const covers = chosenOffers(this.#offers, settings.covers).filter(({ item }) => needed.includes(item));
-    const { added, typed } = await saveSystem(this.#folder, { scan: this.#scan, settings, covers }, search);
+    const saved = { ...settings, accepts_unverified_text: doubt !== null };
+    const { added, typed } = await saveSystem(this.#folder, { scan: this.#scan, settings: saved, covers }, search);
     this.#typed = typed;
     await checkSystem(this.#folder, added, typed, search);
     return added;

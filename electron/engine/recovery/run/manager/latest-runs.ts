@@ -1,7 +1,7 @@
 /** Selects the few finished runs that the start page and the exercise schedule need. */
 import { isMeasuredRecovery, type RunSummary } from '../../../../contract/run/summary.ts';
 
-/** Returns the last started and last finished run for each combination of runbook, mode and result. */
+/** Returns the last started and last finished run for each combination of runbook, mode, snapshot and result. */
 export function selectLatestRuns(finished: Iterable<RunSummary>): RunSummary[] {
   const [begun, ended] = [new Map<string, RunSummary>(), new Map<string, RunSummary>()];
   for (const run of finished) {
@@ -15,7 +15,8 @@ export function selectLatestRuns(finished: Iterable<RunSummary>): RunSummary[] {
       run.coverage?.untested_steps === 0,
       run.coverage?.is_content_verified,
       run.coverage?.failed_step === null,
-      run.coverage?.snapshot === null,
+      run.coverage?.snapshot,
+      run.coverage?.procedure,
       run.tabletop?.outcome,
       run.tabletop?.systems,
     ].join();

@@ -45,7 +45,7 @@ export async function judgeSecrets(
   const secrets = Object.fromEntries(Object.entries(opened.values.secrets).map(([name, { value }]) => [name, value]));
   const encrypted = databases.map((database) => database.encrypted);
   return [
-    await judgeMasterKey({ system: snapshot.system, secrets, encrypted, subject }, host),
+    await judgeMasterKey({ secrets, encrypted, subject }, host),
     ...(await judgePasswords(snapshot, opened, databases)),
   ];
 }

@@ -47,7 +47,7 @@ export async function judgePasswords(
     else if (results.some(({ isMeant }) => isMeant) && results.every(({ fits }) => fits === false))
       findings.push(
         failed(
-          `The database password in ${foundIn} does not fit the restored account ${user}. Make them match in production, then run: blackstart system refresh ${snapshot.system}`,
+          `The database password in ${foundIn} does not fit the restored account ${user}. Make them match in production, then refresh the snapshot.`,
           { account: user },
         ),
       );

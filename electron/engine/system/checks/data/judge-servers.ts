@@ -41,7 +41,7 @@ async function judgeServer(
   host: ServerHost,
 ): Promise<Finding> {
   const software = softwareOf(snapshot, server);
-  const fix = `Refresh the snapshot while production runs the right software: blackstart system refresh ${snapshot.system}`;
+  const fix = 'Refresh the snapshot while production runs the right software.';
   const wanted = [...new Set(extensions)].filter((name) => name !== 'plpgsql');
   const missing = wanted.length === 0 ? [] : await findMissingExtensions(snapshot, server, wanted, host);
   if (missing !== null && missing.length > 0)

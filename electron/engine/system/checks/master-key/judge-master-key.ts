@@ -12,7 +12,6 @@ import type { ColumnValues, EncryptedValues } from './find-values.ts';
 import type { MasterKeyValue } from './scheme.ts';
 
 interface Trial {
-  system: string;
   secrets: MasterKeyValue['secrets'];
   /** One entry for each database. */
   encrypted: readonly EncryptedValues[];
@@ -130,7 +129,7 @@ function judgeTally({ columns, samples, opened }: Tally, name: string, trial: Tr
   );
 }
 
-const wrongKey = (name: string, { subject, system }: Trial, detail: string): Finding =>
+const wrongKey = (name: string, { subject }: Trial, detail: string): Finding =>
   failed(
-    `The stored master key cannot decrypt ${subject} (${name}: ${detail}). If it was rotated, run: blackstart system refresh ${system}`,
+    `The stored master key cannot decrypt ${subject} (${name}: ${detail}). If it was rotated, refresh the snapshot.`,
   );
