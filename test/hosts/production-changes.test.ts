@@ -114,7 +114,7 @@ describe('a change in production', { timeout: 600_000 }, () => {
     const run = await laptop.rebuildOn(empty, ...points);
     expect(run.state, troubleOf(run)).toBe('succeeded');
     expect(await shop.logInAndOpenAttachment(empty.address)).toBe(ATTACHMENT);
-    expect(await empty.run('docker exec shop-web-1 printenv SHOP_VERSION APP_KEY')).toBe(`1.4.1\n${SHOP.appKey}\n`);
+    expect(await empty.run(`docker exec shop-web-1 sh -c 'echo $SHOP_VERSION $APP_KEY'`)).toBe(`1.4.1 ${SHOP.appKey}\n`);
     expect([laptop.backupDigests(), lab.mail.messages.length]).toEqual([backups, mails]);
   });
 });
