@@ -87,7 +87,7 @@ export const SecretSpec = z.strictObject({
 });
 export type SecretSpec = z.infer<typeof SecretSpec>;
 
-export const ScratchSpec = z.discriminatedUnion('kind', [
+const WrittenScratch = z.discriminatedUnion('kind', [
   z.strictObject({
     kind: z.literal('postgres'),
     database: z.string().optional(),
@@ -100,6 +100,10 @@ export const ScratchSpec = z.discriminatedUnion('kind', [
     /** It contains real data, so it is deleted even if the rehearsal is left unfinished or interrupted. */
     temporary: z.boolean().optional(),
   }),
+]);
+
+export const ScratchSpec = z.discriminatedUnion('kind', [
+  ...WrittenScratch.options,
   /** An empty host without network access. Blackstart derives it from the system's `snapshot`. */
   z.strictObject({
     kind: z.literal('host'),
@@ -111,7 +115,7 @@ export const ScratchSpec = z.discriminatedUnion('kind', [
 ]);
 export type ScratchSpec = z.infer<typeof ScratchSpec>;
 
-export const FrontMatter = z.strictObject({
+export const WrittenFrontMatter = z.strictObject({
   blackstart: z.literal(1),
   id: Id,
   title: z.string().min(1).max(200),
@@ -144,7 +148,7 @@ export const FrontMatter = z.strictObject({
     .optional(),
   params: z.record(Name, Param).optional(),
   secrets: z.record(Name, SecretSpec).optional(),
-  scratch: z.record(Name, ScratchSpec).optional(),
+  scratch: z.record(Name, WrittenScratch).optional(),
   /** What a rehearsal only emulates, such as `AWS`. Such a rehearsal does not count as a scheduled exercise. */
   rehearsal_emulates: z.string().min(1).max(200).optional(),
   drills: z
@@ -197,4 +201,7 @@ export const FrontMatter = z.strictObject({
     .optional(),
   estimate: z.strictObject({ min: Duration.optional(), max: Duration.optional() }).optional(),
 });
+
+/** A rehearsal adds the sandbox resources that are derived from the system file. */
+export const FrontMatter = WrittenFrontMatter.extend({ scratch: z.record(Name, ScratchSpec).optional() });
 export type FrontMatter = z.infer<typeof FrontMatter>;

@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { Application, Works } from './application.ts';
 import { BackupAge, BackupEngine, BackupToProve, keeping, OtherSource, RowCount } from './check.ts';
-import { FrontMatter, Param } from './front-matter.ts';
+import { WrittenFrontMatter, Param } from './front-matter.ts';
 import { KnownAnswer } from './known-answer.ts';
 import { Prerequisite } from './prerequisites.ts';
 import { Id, Name } from './scalars.ts';
@@ -183,7 +183,7 @@ export type MasterKey = z.infer<typeof MasterKey>;
 const Scalar = z.union([z.string(), z.int(), z.boolean()]);
 
 /** Front matter that a runbook inherits from the system file unless it overrides it. */
-export const SharedFront = FrontMatter.pick({
+export const SharedFront = WrittenFrontMatter.pick({
   owner: true,
   reviewed: true,
   review_every: true,

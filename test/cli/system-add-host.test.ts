@@ -21,7 +21,9 @@ it('reaches Ready with six answers, and changes nothing in production', { timeou
   onTestFinished(cli.remove);
   await (await installShop(lab, host)).backUp(join(cli.folder, 'nas'));
   const before = await host.run(STATE);
-  expect(errorOf(await cli.run('system', 'add', 'shop', '--from', host.url, '--yes', '--json')).reason).toBe('host-key');
+  expect(errorOf(await cli.run('system', 'add', 'shop', '--from', host.url, '--yes', '--json')).reason).toBe(
+    'host-key',
+  );
 
   const argv = ['system', 'add', 'shop', '--from', host.url, '--data-dir', cli.data];
   const terminal = spawnInTerminal(argv, { env, cwd: cli.folder, patienceMs: 180_000 });

@@ -45,7 +45,10 @@ describe('a change in production', { timeout: 600_000 }, () => {
   it('fails TLS if the certificate expires soon or does not match its key', async () => {
     await installCertificate(lab, old, { ...CERTIFICATE, days: 10 });
     const failed = (text: string) => ({ state: 'failed', summary: expect.stringContaining(text) });
-    expect(await laptop.refreshAndCheck()).toMatchObject({ verdict: 'not-ready', prerequisites: { tls: failed('expires') } });
+    expect(await laptop.refreshAndCheck()).toMatchObject({
+      verdict: 'not-ready',
+      prerequisites: { tls: failed('expires') },
+    });
     await inProject('cp certs/privkey.pem /root/old.key');
     await installCertificate(lab, old, CERTIFICATE);
     await inProject('cp /root/old.key certs/privkey.pem');
@@ -72,7 +75,10 @@ describe('a change in production', { timeout: 600_000 }, () => {
     const checked = await laptop.run('system', 'refresh', '--check');
     expect([checked.status, checked.stdout]).toEqual([1, expect.stringContaining('Production runs')]);
     await laptop.run('ready', 'shop-rebuild');
-    expect(await laptop.status()).toMatchObject({ verdict: 'at-risk', prerequisites: { images: { state: 'warning' } } });
+    expect(await laptop.status()).toMatchObject({
+      verdict: 'at-risk',
+      prerequisites: { images: { state: 'warning' } },
+    });
   });
 
   it('fails Keys after a rotation until the nightly run has read the new key', async () => {
@@ -114,7 +120,9 @@ describe('a change in production', { timeout: 600_000 }, () => {
     const run = await laptop.rebuildOn(empty, ...points);
     expect(run.state, troubleOf(run)).toBe('succeeded');
     expect(await shop.logInAndOpenAttachment(empty.address)).toBe(ATTACHMENT);
-    expect(await empty.run(`docker exec shop-web-1 sh -c 'echo $SHOP_VERSION $APP_KEY'`)).toBe(`1.4.1 ${SHOP.appKey}\n`);
+    expect(await empty.run(`docker exec shop-web-1 sh -c 'echo $SHOP_VERSION $APP_KEY'`)).toBe(
+      `1.4.1 ${SHOP.appKey}\n`,
+    );
     expect([laptop.backupDigests(), lab.mail.messages.length]).toEqual([backups, mails]);
   });
 });

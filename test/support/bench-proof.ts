@@ -56,7 +56,8 @@ export async function measureCommand(
   }, 50);
   const [printed, errors] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
   clearInterval(watch);
-  if (child.exitCode !== 0 || !printed.includes(expected)) throw new Error(`The command failed or did not print "${expected}": ${printed}${errors}`);
+  if (child.exitCode !== 0 || !printed.includes(expected))
+    throw new Error(`The command failed or did not print "${expected}": ${printed}${errors}`);
   return { seconds: (performance.now() - start) / 1000, megabytes };
 }
 

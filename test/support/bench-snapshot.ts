@@ -21,8 +21,14 @@ export async function addLargeShop(lab: HostLab, folder: string, megabytes: numb
   await (await installShop(lab, host)).backUp(join(folder, 'nas'));
   const dataDir = join(folder, 'data');
   const blackstart: LargeShop['blackstart'] = (words, expected) =>
-    measureCommand([...words, ...UNLOCK, '--data-dir', dataDir], expected, { cwd: folder, env: { ...lab.env, ...OPERATOR_ENV } });
-  await blackstart(['system', 'add', 'shop', '--from', host.url, '--backups', 'nas', '--yes', '--sign', '--no-rehearse'], 'Stored');
+    measureCommand([...words, ...UNLOCK, '--data-dir', dataDir], expected, {
+      cwd: folder,
+      env: { ...lab.env, ...OPERATOR_ENV },
+    });
+  await blackstart(
+    ['system', 'add', 'shop', '--from', host.url, '--backups', 'nas', '--yes', '--sign', '--no-rehearse'],
+    'Stored',
+  );
   const images = await largeImages(megabytes);
   for (const { archive } of images) await host.run('docker load', { inputFile: archive });
   const services = images.map(({ tag }, index) => `  part-${index}: { image: '${tag}' }\n`).join('');

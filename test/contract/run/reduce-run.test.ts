@@ -40,6 +40,7 @@ describe('the document of a run', () => {
       'finished_at',
       'rto',
       'rpo',
+      'coverage',
       'clocks',
       'forecast_finish',
       'steps',

@@ -18,7 +18,11 @@ it.each(Object.entries(FORMS))('finds the latest row by a query that fits on a l
   for (const ms of [LATEST - 86_400_000, LATEST, Date.parse('2200-01-01T00:00:00Z')])
     database.prepare('INSERT INTO orders VALUES (?)').run(write(ms));
   const query = async (sql: string): Promise<string> =>
-    database.prepare(sql).all().map((row) => Object.values(row).join('\t')).join('\n');
+    database
+      .prepare(sql)
+      .all()
+      .map((row) => Object.values(row).join('\t'))
+      .join('\n');
   const tables: CountedTable[] = [];
   await countTables(SQLITE, query, LATEST, (table) => tables.push(table));
   const saved = tables[0]?.newest?.query ?? '';

@@ -33,7 +33,20 @@ export function laptopFor(lab: HostLab, system: string): Laptop {
   return {
     ...{ ...cli, run, nas, status },
     async add({ url }, ...options) {
-      const added = await run('system', 'add', system, '--from', url, '--backups', nas, '--yes', '--sign', '--by', 'Kim', ...options);
+      const added = await run(
+        'system',
+        'add',
+        system,
+        '--from',
+        url,
+        '--backups',
+        nas,
+        '--yes',
+        '--sign',
+        '--by',
+        'Kim',
+        ...options,
+      );
       if (!added.stdout.includes('Stored snapshot')) throw new Error(added.stdout + added.stderr);
       return added;
     },
@@ -44,7 +57,14 @@ export function laptopFor(lab: HostLab, system: string): Laptop {
     },
     async rebuildOn({ url }, ...options) {
       await run(...ENROLL);
-      const start = ['--incident-start', 'now', '--operator', 'Kim', '--answers', cli.write('answers.yaml', RECOVERY_ANSWERS)];
+      const start = [
+        '--incident-start',
+        'now',
+        '--operator',
+        'Kim',
+        '--answers',
+        cli.write('answers.yaml', RECOVERY_ANSWERS),
+      ];
       const { stdout, stderr } = await run('recover', system, '--to', url, ...start, '--json', ...options);
       if (stdout === '') throw new Error(stderr);
       return z.object({ run: RunDocument }).parse(JSON.parse(stdout)).run;

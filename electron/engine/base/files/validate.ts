@@ -1,6 +1,6 @@
 /** Converts schema validation issues to lint findings with file positions. */
 import { type LintFinding, BLOCKS } from '../../../contract/runbook.ts';
-import { FrontMatter } from '../../../contract/front-matter.ts';
+import { WrittenFrontMatter } from '../../../contract/front-matter.ts';
 import { z } from 'zod';
 import { describeNonAscii } from './characters.ts';
 import { isRecord, valueAt } from './plain-data.ts';
@@ -44,7 +44,7 @@ interface BlockWithSchema extends ParsedBlock {
   names(): string[];
 }
 
-const OF_RUNBOOK: ReadonlySet<z.ZodType> = new Set<z.ZodType>([FrontMatter, ...Object.values(BLOCKS)]);
+const OF_RUNBOOK: ReadonlySet<z.ZodType> = new Set<z.ZodType>([WrittenFrontMatter, ...Object.values(BLOCKS)]);
 
 /** Builds the fix for an invalid value from a correction or an example. */
 function writeLike(path: FieldPath, block: BlockWithSchema): string {
@@ -343,7 +343,7 @@ let known: ReadonlySet<string> | undefined;
 
 /** Returns all field names of the runbook format, for "did you mean" suggestions. */
 function runbookNames(): ReadonlySet<string> {
-  known ??= new Set([FrontMatter, ...Object.values(BLOCKS)].flatMap((schema) => [...namesIn(schema)]));
+  known ??= new Set([WrittenFrontMatter, ...Object.values(BLOCKS)].flatMap((schema) => [...namesIn(schema)]));
   return known;
 }
 

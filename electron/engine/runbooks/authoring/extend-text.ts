@@ -1,5 +1,6 @@
 /** Edits a system file or runbook while preserving the formatting of existing lines. */
 import { isMap, isNode, isScalar, parseDocument, stringify } from 'yaml';
+import { isRecord } from '../../base/files/plain-data.ts';
 import { parseOutline } from '../format/outline.ts';
 import { formatYaml } from './runbook-text.ts';
 
@@ -45,7 +46,8 @@ export function withMap(given: string, field: string, change: (entries: Record<s
   const text = given.endsWith('\n') ? given : `${given}\n`;
   const { contents } = parseDocument(text);
   const pair = isMap(contents) ? contents.items.find(({ key }) => isScalar(key) && key.value === field) : undefined;
-  const entries = change(isMap(pair?.value) ? { ...pair.value.toJSON() } : {});
+  const present: unknown = isMap(pair?.value) ? pair.value.toJSON() : {};
+  const entries = change(isRecord(present) ? present : {});
   const written = Object.keys(entries).length === 0 ? '' : `${formatYaml({ [field]: entries })}\n`;
   if (pair === undefined || !isNode(pair.value)) return `${text}${written}`;
   return `${text.slice(0, pair.key.range[0])}${written}${text.slice(endOfLine(text, pair.value.range[1]))}`;

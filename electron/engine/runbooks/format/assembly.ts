@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import type { z } from 'zod';
 import { CheckKindName } from '../../../contract/check.ts';
-import { FrontMatter } from '../../../contract/front-matter.ts';
+import { type FrontMatter, WrittenFrontMatter } from '../../../contract/front-matter.ts';
 import {
   type BlockType,
   type Check,
@@ -170,7 +170,7 @@ export class Assembly {
     if (block.data === undefined) return null;
     const data = isRecord(block.data) ? this.joinSystem(block.data, block.locate) : block.data;
     if (this.lookup.faults.length > 0) return null;
-    const checked = validateBlock(FrontMatter, { ...block, data });
+    const checked = validateBlock(WrittenFrontMatter, { ...block, data });
     if (checked.ok) return { value: checked.value, locate: block.locate };
     this.findings.push(...checked.findings);
     return null;

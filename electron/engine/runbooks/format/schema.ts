@@ -1,6 +1,6 @@
 /** Generates the published JSON Schema (2020-12) for the front matter and all blocks from the parser's own schemas. */
 import { BLOCKS, Contacts, FormerFile } from '../../../contract/runbook.ts';
-import { FrontMatter } from '../../../contract/front-matter.ts';
+import { WrittenFrontMatter } from '../../../contract/front-matter.ts';
 import { z } from 'zod';
 import { SystemFile } from '../../../contract/system.ts';
 
@@ -9,7 +9,7 @@ import { SystemFile } from '../../../contract/system.ts';
  */
 export function buildRunbookSchema(): Record<string, unknown> {
   // A runbook can inherit these from its system file.
-  const front = FrontMatter.partial({ owner: true, reviewed: true });
+  const front = WrittenFrontMatter.partial({ owner: true, reviewed: true });
   const named = { 'front-matter': front, ...BLOCKS, contacts: Contacts, system: SystemFile, former: FormerFile };
   // Generate everything as one object, so shared definitions are emitted once and referenced.
   const { properties, $defs } = z.toJSONSchema(z.object(named), {

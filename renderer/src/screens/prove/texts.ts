@@ -104,7 +104,10 @@ export const CHOSEN = {
     ...(backup.engine === null
       ? ['Decrypt the backup and restore it on this laptop.', 'Count what it contains.']
       : holdsFiles(backup)
-        ? ['Restore into a temporary folder on this laptop.', 'Count the files, and restore any dumps and databases found.']
+        ? [
+            'Restore into a temporary folder on this laptop.',
+            'Count the files, and restore any dumps and databases found.',
+          ]
         : ['Restore into a temporary database on this laptop.', 'Count tables and rows, and find the latest records.']),
     'Delete all restored and decrypted data.',
   ],

@@ -29,7 +29,10 @@ it('never matches on a name, a shared boilerplate file or a part of the files', 
 });
 
 it('needs the full path if production was not listed', () => {
-  expect(match(filesOf(UPLOADS, `${VOLUME.slice(1)}/`), null)).toMatchObject({ isMatch: true, folder: VOLUME.slice(1) });
+  expect(match(filesOf(UPLOADS, `${VOLUME.slice(1)}/`), null)).toMatchObject({
+    isMatch: true,
+    folder: VOLUME.slice(1),
+  });
   expect(match(filesOf(UPLOADS, 'uploads/'), null)?.isMatch).toBe(false);
 });
 

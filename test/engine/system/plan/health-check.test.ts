@@ -20,11 +20,20 @@ function standInSite(pages: Record<string, string>) {
 }
 
 it('proposes a text from the data, not from the layout, the config or the markup', async () => {
-  const site = standInSite({ '/': '<p class="in stock">Lantern Store</p>', '/products': '<li>Kim&#39;s storm lantern</li>' });
+  const site = standInSite({
+    '/': '<p class="in stock">Lantern Store</p>',
+    '/products': '<li>Kim&#39;s storm lantern</li>',
+  });
   const texts = ['Northern Lights', 'Lantern Store', 'in stock', "Kim's storm lantern"];
-  expect(await proposeHealthCheck({ ...site.evidence, texts })).toMatchObject({ url: `${ORIGIN}/products`, text: 's storm lantern' });
+  expect(await proposeHealthCheck({ ...site.evidence, texts })).toMatchObject({
+    url: `${ORIGIN}/products`,
+    text: 's storm lantern',
+  });
   expect(site.asked).not.toContain('/logout');
-  expect(await proposeHealthCheck({ ...site.evidence, texts: texts.slice(0, 3) })).toMatchObject({ url: `${ORIGIN}/`, text: '' });
+  expect(await proposeHealthCheck({ ...site.evidence, texts: texts.slice(0, 3) })).toMatchObject({
+    url: `${ORIGIN}/`,
+    text: '',
+  });
 });
 
 it('samples no secrets, and searches the whole database for a typed text', async () => {
@@ -33,7 +42,11 @@ it('samples no secrets, and searches the whole database for a typed text', async
     WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT 300) INSERT INTO users SELECT 'User ' || i, 'hunter2' FROM n;
     INSERT INTO users VALUES ('O''Brien 100%', '')`);
   const query = async (sql: string): Promise<string> =>
-    database.prepare(sql).all().map((row) => Object.values(row).join('\t')).join('\n');
+    database
+      .prepare(sql)
+      .all()
+      .map((row) => Object.values(row).join('\t'))
+      .join('\n');
   const { texts } = await sampleDatabase(SQLITE, query);
   expect([texts[0], texts.includes('hunter2'), texts.includes('User 300')]).toEqual(['User 1', false, false]);
   const found = ["O'Brien 100%", 'User 300', 'O-Brien', "' OR 1=1 --"].map((text) => isInDatabase(text, SQLITE, query));
@@ -42,7 +55,9 @@ it('samples no secrets, and searches the whole database for a typed text', async
 
 it('uses the configured host name and prefers the port with TLS', async () => {
   const image = await sampleImage('nginx');
-  const ports = [80, 443].map((inner) => ({ address: '', port: 8000 + inner, protocol: 'tcp', inner_port: inner }) as const);
+  const ports = [80, 443].map(
+    (inner) => ({ address: '', port: 8000 + inner, protocol: 'tcp', inner_port: inner }) as const,
+  );
   const reading = await sampleReading({
     deployment: { workloads: [sampleWorkload('proxy', image, { role: 'proxy', ports })] },
     files: [sampleFile('/srv/shop/nginx.conf', 'server {\n  server_name store.example.org;\n}\n')],
