@@ -108,7 +108,7 @@ async function checkKey({
   open,
 }: CheckRequest): Promise<{ files: OpenedSnapshot['files']; findings: RebuildFinding[] }> {
   if (open === null) {
-    const fix = `Unlock the credential ${SNAPSHOT_CREDENTIAL}, or enter the key when the run asks for it.`;
+    const fix = `The run asks you to unlock the credential ${SNAPSHOT_CREDENTIAL}, or to enter the key.`;
     return { files: [], findings: [warning('key', 'The snapshot key is locked or not on this laptop.', fix)] };
   }
   try {

@@ -33,15 +33,19 @@ export function judgeDisks(inspected: Inspected, { diskNeeds }: PlatformReport, 
     ({ id, size }, index) => [`folder-${index}`, settings.exclude?.[id] === undefined ? (size ?? 0) : 0] as const,
   );
   const needs = new Map([...ofFolders, ...Object.entries(diskNeeds)]);
-  const disks = Map.groupBy(facts.all('disk'), ([, device]) => device);
-  return [...disks.values()].flatMap((lines): RebuildFinding[] => {
+  const disks = [...Map.groupBy(facts.all('disk'), ([, device]) => device).values()].map((lines) => {
     const [, , kilobytes, mount = ''] = lines[0] ?? [];
-    const free = Number(kilobytes) * 1024;
     const needed = lines.reduce((sum, [label = '']) => sum + (needs.get(label) ?? 0), 0);
+    return { mount, needed, free: Number(kilobytes) * 1024 };
+  });
+  // The summary has room for one disk: the one that receives most.
+  const [main] = disks.toSorted((a, b) => b.needed - a.needed);
+  return disks.flatMap((disk): RebuildFinding[] => {
+    const { mount, needed, free } = disk;
     if (Number.isNaN(free))
       return [{ about: 'disk', outcome: 'unknown', text: 'The free disk space could not be read.', fix: null }];
     const text = `${mount} has ${formatBytes(free)} free, and the rebuild needs about ${formatBytes(needed)}.`;
-    const brief = `${formatBytes(free)} free, ${formatBytes(needed)} needed`;
+    const brief = disk === main ? `${formatBytes(free)} free, ${formatBytes(needed)} needed` : undefined;
     const fix = 'Free up space, or use a larger disk.';
     if (free < needed && !isResumed) return [failed('disk', text, fix)];
     return [free < 1.5 * needed ? warning('disk', text, fix) : passed('disk', text, brief)];

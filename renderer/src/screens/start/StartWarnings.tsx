@@ -8,10 +8,11 @@ import { FAILED_BACKUP_LABEL, READINESS_LABELS, SIGNATURE_LABELS } from '../../c
 import type { StartDraft } from './start-draft.ts';
 import { WARNINGS } from './texts.ts';
 
-type Failure = PlaceFinding['about'] | 'untested';
+type Failure = PlaceFinding['about'] | 'untested' | 'host-key';
 const FAILURES: Readonly<Partial<Record<Failure, string>>> = {
   untested: WARNINGS.untested,
   login: WARNINGS.noAnswer,
+  'host-key': WARNINGS.hostKey,
   content: WARNINGS.notEmpty,
 };
 

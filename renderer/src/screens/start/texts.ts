@@ -213,6 +213,7 @@ export const WARNINGS = {
   withoutIsolation: 'Rehearse without isolation',
   runbook: 'Readiness:',
   noAnswer: 'Target not accessible',
+  hostKey: 'Host key not accepted',
   notEmpty: 'Target not empty',
   checkFailed: 'Pre-flight check failed',
   untested: 'Targets not checked yet',

@@ -1,5 +1,5 @@
 /** Shows the check of a rebuild's server: four facts, and every problem with its fix. */
-import { useState } from 'react';
+import { useEffect, useRef, useState } from 'react';
 import type { HostKey } from '../../../../../electron/contract/host-key.ts';
 import type { RebuildCheck, RebuildFinding } from '../../../../../electron/contract/rebuild.ts';
 import { Button } from '../../../components/Buttons.tsx';
@@ -32,7 +32,25 @@ function Fact({ title, findings }: { title: string; findings: readonly RebuildFi
   );
 }
 
-export function PreflightResult({ check, onAgain }: { check: RebuildCheck; onAgain(): void }) {
+function CheckStatus({ text, onAgain }: { text: string; onAgain(): void }) {
+  return (
+    <div className="row">
+      <span className="grow t2">{text}</span>
+      <Button look="quiet" onPress={onAgain}>
+        {PLACES.again}
+      </Button>
+    </div>
+  );
+}
+
+interface PreflightResultProps {
+  check: RebuildCheck;
+  /** The check is being repeated. */
+  isOutdated?: boolean;
+  onAgain(): void;
+}
+
+export function PreflightResult({ check, isOutdated = false, onAgain }: PreflightResultProps) {
   const { findings, host_key: key } = check;
   const isReached = findings.some(({ about, outcome }) => about === 'login' && outcome === 'pass');
   // A replaced address changes the config, so it is listed although it is no problem.
@@ -40,14 +58,10 @@ export function PreflightResult({ check, onAgain }: { check: RebuildCheck; onAga
     about === 'login' && key !== undefined ? false : outcome !== 'pass' || about === 'address',
   );
   const passed = findings.filter(({ outcome }) => outcome === 'pass').length;
+  const summary = isReached ? PREFLIGHT.count(passed, findings.length) : PREFLIGHT.unreached;
   return (
     <>
-      <div className="row">
-        <span className="grow t2">{isReached ? PREFLIGHT.count(passed, findings.length) : PREFLIGHT.unreached}</span>
-        <Button look="quiet" onPress={onAgain}>
-          {PLACES.again}
-        </Button>
-      </div>
+      <CheckStatus text={isOutdated ? PREFLIGHT.checking : summary} onAgain={onAgain} />
       {isReached && (
         <dl className="server-facts">
           {Object.entries(PREFLIGHT.columns).map(([about, title]) => (
@@ -62,7 +76,7 @@ export function PreflightResult({ check, onAgain }: { check: RebuildCheck; onAga
               <Glyph tone={OUTCOME_TONES[outcome]} />
               <span>
                 <span className="sr">{PLACES.outcomes[outcome]}</span>
-                {text} <span className="t2">{fix}</span>
+                {text} <span className="block t2">{fix}</span>
               </span>
             </li>
           ))}
@@ -98,23 +112,38 @@ interface PreflightProps {
 }
 
 export function Preflight({ query, by, onKeyAccepted }: PreflightProps) {
+  const { result = null, error = null } = query ?? {};
+  const answer = error ?? result;
+  const [outdated, setOutdated] = useState<typeof answer>(null);
+  const place = useRef<HTMLDivElement>(null);
+  // The answer arrives below the address field, which is often behind the start button.
+  useEffect(() => {
+    const focus = place.current?.closest('section')?.compareDocumentPosition(document.activeElement ?? document.body);
+    const isWorkingAbove = focus === Node.DOCUMENT_POSITION_PRECEDING;
+    if (answer !== null && !isWorkingAbove) place.current?.scrollIntoView({ block: 'nearest' });
+  }, [answer]);
   if (query === null) return <p className="s13 t2">{PREFLIGHT.waiting}</p>;
-  const { result, error, reload } = query;
-  if (error !== null) return <ErrorMessage error={error} />;
+  const isOutdated = answer === outdated;
+  const again = (): void => {
+    setOutdated(answer);
+    query.reload();
+  };
   const accepted = (): void => {
-    reload();
+    again();
     onKeyAccepted();
   };
+  const key = error === null && !isOutdated ? result?.host_key : undefined;
   return (
-    <div className="preflight" role="status">
-      {result === null ? (
+    <div ref={place} className="preflight" role="status">
+      {error !== null ? (
+        <CheckStatus text={isOutdated ? PREFLIGHT.checking : PREFLIGHT.unreached} onAgain={again} />
+      ) : result === null ? (
         <p className="t2">{PREFLIGHT.checking}</p>
       ) : (
-        <PreflightResult check={result} onAgain={reload} />
+        <PreflightResult check={result} isOutdated={isOutdated} onAgain={again} />
       )}
-      {result?.host_key !== undefined && (
-        <AcceptHostKey key={result.host_key.fingerprint} hostKey={result.host_key} by={by} onAccepted={accepted} />
-      )}
+      <ErrorMessage error={error} />
+      {key !== undefined && <AcceptHostKey key={key.fingerprint} hostKey={key} by={by} onAccepted={accepted} />}
     </div>
   );
 }

@@ -1,8 +1,9 @@
 /** Queries the snapshots of a rebuild and the check of its new server. Does nothing for any other runbook. */
 import type { MethodResult } from '../../../../../electron/contract/methods.ts';
 import { findFailure } from '../../../../../electron/contract/place-tests.ts';
+import type { RebuildCheck } from '../../../../../electron/contract/rebuild.ts';
 import type { Mode } from '../../../../../electron/contract/vocabulary.ts';
-import { useQuery } from '../../../engine-context.ts';
+import { type Query, useQuery } from '../../../engine-context.ts';
 import type { ParamValues } from '../param-values.ts';
 
 interface StartInput {
@@ -15,6 +16,11 @@ interface StartInput {
   typed: ParamValues;
 }
 
+function findCheckFailure({ result, error }: Query<RebuildCheck>) {
+  if (result === null || error !== null) return 'untested' as const;
+  return result.host_key === undefined ? findFailure([result]) : ('host-key' as const);
+}
+
 export function useRebuildStart(
   rebuild: MethodResult<'run.prepare'>['rebuild'],
   { runbook: id, mode, canTest, copies, judged, typed }: StartInput,
@@ -25,11 +31,10 @@ export function useRebuildStart(
   const check = useQuery('run.check-target', canCheck ? { id, params: { ...copies, ...judged } } : null);
   const hasSnapshots = rebuild !== undefined && mode !== 'tabletop';
   const snapshots = useQuery('run.snapshots', hasSnapshots ? { id, mode, params: copies } : null);
-  const failure = check.result === null || check.error !== null ? ('untested' as const) : findFailure([check.result]);
   return {
     check: canCheck ? check : null,
     snapshots: hasSnapshots ? snapshots : null,
     needsAddress: !hasAddress(typed),
-    failure: rebuild !== undefined && mode === 'live' ? failure : null,
+    failure: rebuild !== undefined && mode === 'live' ? findCheckFailure(check) : null,
   };
 }
