@@ -1,5 +1,6 @@
 /** Formats argv for display, with minimal quoting, highlighted secrets and parameters, and line wrapping. */
 import { escapeInvisible } from '../../electron/contract/escape-invisible.ts';
+import { withoutUnsetSshOptions } from '../../electron/contract/ssh-place.ts';
 
 export interface CommandPiece {
   kind: 'text' | 'secret' | 'param';
@@ -7,13 +8,14 @@ export interface CommandPiece {
 }
 
 const PLAIN = /^[\p{L}\p{N}_@%+=:,./{}‹›-]+$/u;
-const PLACEHOLDER_PATTERN = /(‹secret [^›]*›|\{\{\s*secret_file:[^}]*\}\}|\{\{[^{}]*\}\})/u;
+/** A field of a Go template, as in `docker inspect --format={{.Id}}`, is literal text. */
+const PLACEHOLDER_PATTERN = /(‹secret [^›]*›|\{\{\s*secret_file:[^}]*\}\}|\{\{(?!(?:[^{}]*\s)?\.)[^{}]*\}\})/u;
 /** Number of characters that fit next to the step list in a 1280 px window. */
 const WIDTH = 74;
 
 function pieceOf(part: string): CommandPiece {
   if (part.startsWith('‹secret ')) return { kind: 'secret', text: part.slice(8, -1).replace(/^[^,]*, /u, 'secret, ') };
-  const template = /^\{\{\s*(.*?)\s*\}\}$/u.exec(part)?.[1];
+  const template = PLACEHOLDER_PATTERN.test(part) ? /^\{\{\s*(.*?)\s*\}\}$/u.exec(part)?.[1] : undefined;
   if (template === undefined) return { kind: 'text', text: escapeInvisible(part) };
   if (template.startsWith('secret_file:'))
     return { kind: 'secret', text: `file containing ${escapeInvisible(template.slice(12))}` };
@@ -44,7 +46,7 @@ function length(pieces: readonly CommandPiece[]): number {
 export function commandLines(argv: readonly string[]): CommandPiece[][] {
   const lines: CommandPiece[][] = [[]];
   let used = 0;
-  for (const argument of argv) {
+  for (const argument of withoutUnsetSshOptions(argv)) {
     const pieces = argumentPieces(argument);
     const wide = length(pieces);
     const line = lines.at(-1);
@@ -73,7 +75,7 @@ function shellWord(argument: string): string {
 }
 
 export function formatOneLine(argv: readonly string[]): string {
-  return escapeInvisible(argv.map(shellWord).join(' '));
+  return escapeInvisible(withoutUnsetSshOptions(argv).map(shellWord).join(' '));
 }
 
 /**
@@ -84,7 +86,9 @@ export function formatShellScript(
   env: Readonly<Record<string, string>>,
 ): string {
   const given = Object.entries(env).map(([name, value]) => `${name}=${shellWord(value)}`);
-  return commands.map((argv, stage) => wrapped([...(stage === 0 ? given : []), ...argv.map(shellWord)])).join(' |\n');
+  return commands
+    .map((argv, stage) => wrapped([...(stage === 0 ? given : []), ...withoutUnsetSshOptions(argv).map(shellWord)]))
+    .join(' |\n');
 }
 
 function wrapped(words: readonly string[]): string {

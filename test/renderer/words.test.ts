@@ -151,3 +151,13 @@ describe('a command to type on another machine', () => {
     ).toBe('pg_dump --host db.example.test --format custom --file \\\n    /media/kit/dumps/keycloak.dump |\ngzip -9');
   });
 });
+
+it('shows a command that works when it is pasted: no unset SSH option, and Go templates as text', () => {
+  const ssh = ['ssh', '-oSetEnv=BLACKSTART_PLACE=a', '-p', '', '-i', 'key', '--', 'root@new', 'true'];
+  expect(text(ssh)).toBe('ssh -oSetEnv=BLACKSTART_PLACE=a -i key -- root@new true');
+  expect(formatShellScript([ssh], {})).toBe(text(ssh));
+  expect(text(['ssh', '-p', '', '--', 'new'])).toBe("ssh -p '' -- new");
+  expect(text(['docker', '--format={{.Id}}', '{{json .State}}', '{{image}}'])).toBe(
+    "docker --format={{.Id}} '{{json .State}}' [param image]",
+  );
+});

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { createSecretStore } from '../../../../electron/engine/base/secrets/secret-store.ts';
 import { createRunTool } from '../../../../electron/engine/base/tool/run-tool.ts';
-import { PLACE_OPTION } from '../../../../electron/engine/base/tool/ssh-place.ts';
+import { PLACE_OPTION } from '../../../../electron/contract/ssh-place.ts';
 import { SshTransport } from '../../../../electron/engine/base/tool/ssh/ssh-transport.ts';
 import type { ToolRequest } from '../../../../electron/engine/base/tool/tool.ts';
 import { writeSecretFile } from '../../../../electron/engine/record/credentials/secret-file.ts';

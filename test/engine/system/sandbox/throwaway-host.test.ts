@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { runTool } from '../../../../electron/engine/base/tool/run-tool.ts';
-import { PLACE_OPTION } from '../../../../electron/engine/base/tool/ssh-place.ts';
+import { PLACE_OPTION } from '../../../../electron/contract/ssh-place.ts';
 import { SshTransport } from '../../../../electron/engine/base/tool/ssh/ssh-transport.ts';
 import { type HostSpec, startHostFor } from '../../../../electron/engine/system/sandbox/rebuild-host.ts';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../../../support/hosts/host-lab.ts';

@@ -1,5 +1,5 @@
 /** Parses the SSH command for a remote target: `ssh MARK [-J JUMP] [-p PORT] [-i KEY] -- DESTINATION LINE`. */
-import { PLACE_OPTION } from '../ssh-place.ts';
+import { PLACE_OPTION } from '../../../../contract/ssh-place.ts';
 
 export interface SshStage {
   destination: string;

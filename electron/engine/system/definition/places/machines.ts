@@ -1,6 +1,6 @@
 /** Target types that can run any program: this laptop, an SSH host, a pod and a container. */
 import type { PlaceOf } from '../../../../contract/system.ts';
-import { PLACE_OPTION } from '../../../base/tool/ssh-place.ts';
+import { PLACE_OPTION } from '../../../../contract/ssh-place.ts';
 import {
   asAccount,
   asShellLine,
