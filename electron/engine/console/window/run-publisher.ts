@@ -23,6 +23,7 @@ export class RunPublisher {
   readonly #talking = new Map<string, NodeJS.Timeout>();
   readonly #refresh: NodeJS.Timeout;
   #timer: NodeJS.Timeout | undefined;
+  #isHomeStale = false;
   #isClosed = false;
 
   constructor(host: RunPublisherDeps) {
@@ -63,19 +64,24 @@ export class RunPublisher {
       run,
       setTimeout(() => {
         this.#talking.delete(run);
-        this.#markStale(run);
+        // The home view shows no output, and rebuilding it every second would slow down the run's own transfers.
+        this.#markStale(run, false);
       }, HEARD_MS).unref(),
     );
   }
 
-  #markStale(run: string): void {
+  #markStale(run: string, affectsHome = true): void {
     if (this.#isClosed) return; // Runs are parked during shutdown, when no window is left to notify.
     this.#stale.add(run);
+    this.#isHomeStale ||= affectsHome;
     this.#timer ??= setTimeout(() => {
       this.#timer = undefined;
+      const { publisher } = this.#host;
       for (const stale of this.#stale)
-        this.#host.publisher.emitWithHomeChange({ event: 'run.changed', run: stale, view: this.#host.view(stale) });
+        publisher.emit({ event: 'run.changed', run: stale, view: this.#host.view(stale) });
+      if (this.#isHomeStale) publisher.emit({ event: 'home.changed' });
       this.#stale.clear();
+      this.#isHomeStale = false;
     }, VIEW_MS);
   }
 }
