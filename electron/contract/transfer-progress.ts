@@ -5,8 +5,10 @@ import { formatBytes, formatRoughDuration } from './wording.ts';
 export function formatTransfer(sent: number, total: number, seconds: number): string {
   const done = Math.min(sent, total);
   const rate = done / seconds;
-  const left = done === total || done === 0 ? '' : `, ${formatRoughDuration(Math.ceil((total - done) / rate))} left`;
   const percent = total === 0 ? 100 : Math.floor((100 * done) / total);
+  // Below 1%, the rate mostly measures the time to connect.
+  const left =
+    percent === 100 || percent === 0 ? '' : `, ${formatRoughDuration(Math.ceil((total - done) / rate))} left`;
   return `[${percent}%] ${formatBytes(done)} of ${formatBytes(total)}${left} (${formatBytes(Math.round(rate))}/s)`;
 }
 

@@ -49,11 +49,13 @@ function Time({ step }: { step: StepView }) {
     return step.budget_s === null ? null : <div className="end t2">{STEP.budget(formatDuration(step.budget_s))}</div>;
   const over = step.budget_s !== null && spent > step.budget_s;
   const isOnTime = step.forecast !== null && Date.parse(step.forecast.end) > now + CLOCK_LAG_MS;
+  // A transfer prints its own estimate, which is measured. The forecast comes from the budget.
+  const isTransfer = step.verb === 'load-images' || step.verb === 'load-database-images';
   return (
     <div className="end">
       <span className={`semi tn${over ? ' tx c-amber' : ''}`}>{formatDuration(spent)}</span>
       {step.budget_s !== null && <span className="t3"> {STEP.ofBudget(formatDuration(step.budget_s))}</span>}
-      {step.state === 'running' && step.forecast !== null && (isOnTime || over) && (
+      {step.state === 'running' && step.forecast !== null && !isTransfer && (isOnTime || over) && (
         <div className="s12 t2">{STEP.forecast(isOnTime, formatUntilDue(step.forecast.end, now))}</div>
       )}
     </div>

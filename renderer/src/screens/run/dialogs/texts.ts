@@ -280,9 +280,13 @@ export const RUNBOOK_VERSIONS = [
   },
 ] as const;
 
-export function whatHappened({ state }: RunView): string {
+export function whatHappened({ state, rebuild }: RunView): string {
+  const next =
+    rebuild === undefined
+      ? 'Interrupted steps are not retried automatically; you will be asked for their outcome first.'
+      : 'Interrupted rebuild steps are repeated automatically. For any other step, you will be asked for its outcome.';
   return state === 'interrupted'
-    ? 'Blackstart stopped during this run. No recorded data was lost. Interrupted steps are not retried automatically; you will be asked for their outcome first.'
+    ? `Blackstart stopped during this run. No recorded data was lost. ${next}`
     : 'This run was closed in another window or a terminal before it finished. No recorded data was lost. The run resumes where it stopped.';
 }
 

@@ -43,7 +43,7 @@ function StepProgress({ run, step }: { run: string; step: StepView }) {
   const progress = step.rows === undefined || isPrinted ? printed : countRows(step.rows);
   if (progress === null) return step.budget_s === null ? null : STEP.budget(formatDuration(step.budget_s));
   return (
-    <span className="step-progress">
+    <span className={isPrinted ? 'step-progress is-transfer' : 'step-progress'}>
       {progress.words}
       <Meter value={progress.done} target={progress.total} tone="blue" />
     </span>

@@ -8,7 +8,6 @@ import { isWholeKeyFormat } from '../../../../../electron/contract/escrow.ts';
 import { useStepForm } from '../step-form.ts';
 import type { QuestionProps } from './question-of.ts';
 import { SECRET } from './texts.ts';
-import { FORM } from '../../../components/texts.ts';
 import { CREDENTIALS } from '../../record/texts.ts';
 import { useLockedCredential } from './use-locked-credential.ts';
 
@@ -37,12 +36,10 @@ export function SecretQuestion({ run, step, asks }: QuestionProps<'secret'>) {
       ? named
       : null;
   const file = useLockedCredential(run, asks.sources);
-  const byUnlock = file.isLocked && bytes === 0 && (file.passphrase.isTyped || key === null);
+  const byUnlock = file.isLocked && bytes === 0 && (file.passphrase.isTyped || file.unlock.busy || key === null);
   const byQuorum = !byUnlock && key !== null && bytes === 0;
   const missing = byUnlock
-    ? file.passphrase.isTyped
-      ? null
-      : FORM.needPassphrase
+    ? file.missing
     : byQuorum
       ? null
       : bytes === 0

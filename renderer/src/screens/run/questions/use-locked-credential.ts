@@ -1,7 +1,9 @@
 /** A secret in the locked credential file needs only the file's passphrase. The operator may not know its value. */
 import { usePassphrase } from '../../../components/Fields.tsx';
+import { FORM } from '../../../components/texts.ts';
 import { useAction, useEngine, useQuery } from '../../../engine-context.ts';
 import type { RunSession } from '../use-run.ts';
+import { SECRET } from './texts.ts';
 
 export function useLockedCredential(run: RunSession, sources: readonly string[]) {
   const { client } = useEngine();
@@ -14,9 +16,10 @@ export function useLockedCredential(run: RunSession, sources: readonly string[])
     const bytes = new TextEncoder().encode(passphrase.take());
     await client.call('credentials.unlock', { passphrase: bytes }).finally(() => bytes.fill(0));
     // Parallel steps can be waiting for the same file.
-    for (const { id, waiting_for } of run.view?.steps ?? [])
-      if (waiting_for === 'secret') await run.send({ do: 'start', step: id });
+    const waiting = run.view?.steps.filter(({ waiting_for }) => waiting_for === 'secret') ?? [];
+    await Promise.all(waiting.map(({ id }) => run.send({ do: 'start', step: id })));
     reload();
   });
-  return { isLocked, passphrase, unlock };
+  const missing = unlock.busy ? SECRET.unlocking : passphrase.isTyped ? null : FORM.needPassphrase;
+  return { isLocked, passphrase, unlock, missing };
 }
