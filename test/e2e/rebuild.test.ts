@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
 import { ROOT } from '../../scripts/places.mjs';
 import { CREDENTIALS } from '../../renderer/src/screens/record/texts.ts';
-import { HOST_KEY } from '../../renderer/src/screens/run/questions/texts.ts';
+import { HOST_KEY, SECRET } from '../../renderer/src/screens/run/questions/texts.ts';
 import { HANDOVER, REHEARSAL } from '../../renderer/src/screens/run/rebuild/texts.ts';
 import { PREFLIGHT, SERVER } from '../../renderer/src/screens/start/rebuild/texts.ts';
 import { WARNINGS } from '../../renderer/src/screens/start/texts.ts';
@@ -25,6 +25,7 @@ import { answerStart, submitStart } from '../support/start-run.ts';
 import { TEXTS } from '../support/texts.ts';
 
 const PASSPHRASE = 'a long passphrase of Kim';
+const PICTURES = join(ROOT, 'screenshots', 'rebuild');
 const SLOW = { timeout: 300_000, interval: 200 };
 
 let lab: HostLab;
@@ -42,7 +43,7 @@ async function launch(): Promise<LaunchedConsole['page']> {
 
 async function look(name: string): Promise<void> {
   if (opened === undefined) return;
-  await takePictures(opened, join(ROOT, 'screenshots'), `rebuild-${name}`);
+  await takePictures(opened, PICTURES, name);
   await expectAccessible(opened.page, name);
 }
 
@@ -54,9 +55,10 @@ async function drive(page: LaunchedConsole['page'], isThere: () => Promise<boole
     const question = await vi.waitUntil(async () => (await isThere()) || (await asked()), SLOW);
     if (question === true) return stops;
     const [step = '', , what = ''] = question.split(' ');
-    // A process that outlived the window ends by itself, and its step is then repeated.
-    if (what === 'outcome') {
-      await vi.waitUntil(async () => (await asked()) !== question, SLOW);
+    const hasMoved = async (): Promise<boolean> => (await asked()) !== question;
+    // A process that outlived the window ends by itself, and one unlock answers all steps that wait for the secret.
+    if (what === 'outcome' || (what === 'secret' && stops.some((stop) => stop.endsWith(' secret')))) {
+      await vi.waitUntil(hasMoved, SLOW);
       continue;
     }
     expect(what, await page.locator('.now-step').innerText()).not.toBe('answer');
@@ -64,7 +66,8 @@ async function drive(page: LaunchedConsole['page'], isThere: () => Promise<boole
     if (what === 'secret') await page.getByLabel(CREDENTIALS.passphrase).waitFor();
     if (step === 'check-target' || step === 'review') await look(`${step}-${what}`);
     if (what === 'secret') await typeHere(page, PASSPHRASE);
-    await enterUntil(page, async () => (await asked()) !== question);
+    await enterUntil(page, async () => (await hasMoved()) || page.getByText(SECRET.unlocking).isVisible());
+    await vi.waitUntil(hasMoved, SLOW);
   }
 }
 
@@ -83,7 +86,10 @@ beforeAll(async () => {
 }, FIRST_START_MS);
 
 afterEach(async ({ task }) => {
-  if (task.result?.state === 'fail') console.error(await opened?.page.innerText('body').catch(String));
+  if (task.result?.state === 'fail') {
+    console.error(await opened?.page.innerText('body').catch(String));
+    await opened?.page.screenshot({ path: join(PICTURES, 'failure.png') }).catch(String);
+  }
   await opened?.close();
 });
 
@@ -131,7 +137,7 @@ it('rebuilds on an empty host, although the window is killed', { timeout: 600_00
   await write(page, form.getByLabel(SERVER.address), `root@${fresh.address}`);
   await page.keyboard.press('Tab');
   await form.getByText(fresh.fingerprint).waitFor(SLOW);
-  await form.getByText(WARNINGS.noAnswer).waitFor();
+  await form.getByText(WARNINGS.hostKey).waitFor();
   await look('host-key');
   await tabTo(page, form.getByLabel(HOST_KEY.compared));
   await page.keyboard.press('Space');
@@ -164,6 +170,7 @@ it('rebuilds on an empty host, although the window is killed', { timeout: 600_00
   page = await launch();
   const dialog = page.getByRole('dialog');
   await enterUntil(page, () => dialog.isVisible());
+  await dialog.getByText('rebuild steps are repeated automatically').waitFor();
   await write(page, dialog.getByLabel(TEXTS.passphrase), PASSPHRASE);
   await enterUntil(page, async () => !(await dialog.isVisible()));
   const records = page.getByRole('region', { name: HANDOVER.dnsToChange });
@@ -189,4 +196,6 @@ it('rebuilds on an empty host, although the window is killed', { timeout: 600_00
   await expect
     .poll(() => part.innerText(), SLOW)
     .toMatch(new RegExp(`New server\\s+root@${fresh.address}\\s+Snapshot\\s+\\d{8}T.*${old.address}.*worker`, 'su'));
+  await press(page, page.locator('.parts').getByRole('button', { name: 'Rebuild', exact: true }));
+  if (opened !== undefined) await takePictures(opened, PICTURES, 'report');
 });
