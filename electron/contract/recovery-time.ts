@@ -15,7 +15,7 @@ export const RunCoverage = z.object({
   /** The title of the step at which the system failed. */
   failed_step: z.string().nullable(),
   /** The digest of the steps, targets, backups and health check that were used. */
-  procedure: z.string().optional(),
+  procedure: z.string().exactOptional(),
 });
 export type RunCoverage = z.infer<typeof RunCoverage>;
 

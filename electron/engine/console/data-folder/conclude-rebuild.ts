@@ -2,12 +2,12 @@
 import { parseDocument } from 'yaml';
 import type { RebuildRecords } from '../../system/rebuild/task.ts';
 import { withField } from '../../runbooks/authoring/extend-text.ts';
-import { RunbookFileEditor } from './edit-own-files.ts';
-import type { DataFolder } from './open-data-folder.ts';
+import type { ActionItems } from '../../record/action-items/action-items.ts';
+import { type EditableFolder, RunbookFileEditor } from './edit-own-files.ts';
 
 /** Both operations can be repeated. */
 export function createRebuildRecords(
-  folder: DataFolder,
+  folder: EditableFolder & { readonly actionItems: ActionItems },
   { run, runbook, by }: { run: string; runbook: string; by: string },
 ): RebuildRecords {
   return {

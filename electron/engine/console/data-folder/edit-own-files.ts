@@ -13,18 +13,26 @@ import { readBesideOnDisk } from '../../runbooks/format/includes.ts';
 import type { LibraryEntry } from '../../runbooks/format/library.ts';
 import { parseRunbook } from '../../runbooks/format/parse.ts';
 import { readRunbookBytes, toRunbookError } from '../../runbooks/format/read-runbook.ts';
-import type { DataFolder } from './open-data-folder.ts';
+import type { AddedRunbookManager } from '../../runbooks/own-runbooks/added-runbooks.ts';
+import type { RunbookLibrary } from './runbook-library.ts';
+
+/** The parts of a data folder that editing needs. */
+export interface EditableFolder {
+  readonly dataDir: string;
+  readonly library: RunbookLibrary;
+  readonly added: AddedRunbookManager;
+}
 
 export type OwnEntry = LibraryEntry & { runbook: Runbook };
 
-export function entriesOfSystem({ library }: DataFolder, system: string): OwnEntry[] {
+export function entriesOfSystem({ library }: EditableFolder, system: string): OwnEntry[] {
   return library
     .list()
     .flatMap(({ runbook, ...entry }) => (runbook?.front.system === system ? [{ ...entry, runbook }] : []));
 }
 
 /** Returns the reason why the files are read-only, or null if they can be edited. */
-export function whyReadOnly({ dataDir, added }: DataFolder, entry: OwnEntry): string | null {
+export function whyReadOnly({ dataDir, added }: EditableFolder, entry: OwnEntry): string | null {
   if (isExample(entry)) return 'This is a built-in example. Copy it to make changes.';
   if (entry.path.startsWith(kitRoot(dataDir)))
     return 'Its files were imported from the recovery kit. Edit them on the laptop that builds the kit.';
@@ -37,13 +45,13 @@ export function whyReadOnly({ dataDir, added }: DataFolder, entry: OwnEntry): st
 export class RunbookFileEditor {
   /** Parsed from the original file, which is newer than the added copy after an interrupted or external edit. */
   readonly runbook: Runbook;
-  readonly #folder: DataFolder;
+  readonly #folder: EditableFolder;
   readonly #entry: OwnEntry;
   readonly #original: string;
   readonly #texts = new Map<string, string>();
 
   /** @throws EngineError `refused` if the files are read-only. */
-  constructor(folder: DataFolder, entry: OwnEntry) {
+  constructor(folder: EditableFolder, entry: OwnEntry) {
     const why = whyReadOnly(folder, entry);
     if (why !== null)
       throw new EngineError('refused', `Runbook ${entry.runbook.front.id} is read-only.`, { hint: why });

@@ -18,7 +18,7 @@ import { Flag } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
 import { useNow } from '../../use-now.ts';
 import { ExcludeDialog, SelectBackupDialog, UnlockDialog } from './DataDialogs.tsx';
-import type { FormProps } from './ProposalForm.tsx';
+import type { FormProps } from './form-props.ts';
 import { DATA } from './texts.ts';
 
 type Open = { select: ProposedData } | { exclude: ProposedData } | { unlock: FoundBackup };

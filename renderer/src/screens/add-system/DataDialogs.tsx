@@ -7,7 +7,7 @@ import { PassphraseField, RadioField, TextField, usePassphrase } from '../../com
 import { firstMissing, FormDialog } from '../../components/FormDialog.tsx';
 import { PathField } from '../../components/PathField.tsx';
 import { useAction, useEngine } from '../../engine-context.ts';
-import type { FormProps } from './ProposalForm.tsx';
+import type { FormProps } from './form-props.ts';
 import { DATA } from './texts.ts';
 
 interface DialogProps {

@@ -23,16 +23,11 @@ import { Notice } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
 import { useAction, useCall, useEngine } from '../../engine-context.ts';
 import { DataCard } from './DataCard.tsx';
+import type { FormProps } from './form-props.ts';
 import { SettingsCard } from './SettingsCard.tsx';
 import { StoreDialog } from './StoreDialog.tsx';
 import { ADD_SYSTEM, DATA, SECRETS, SERVICES, SETTINGS } from './texts.ts';
 import { WorkLine } from './WorkLine.tsx';
-
-export interface FormProps {
-  proposal: SystemProposal;
-  settings: AddSettings;
-  edit(settings: AddSettings): void;
-}
 
 interface Props {
   view: AddView;

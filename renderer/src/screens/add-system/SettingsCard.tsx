@@ -2,7 +2,7 @@ import { type AddSettings, describeCertificate } from '../../../../electron/cont
 import { SYSTEM_QUESTIONS } from '../../../../electron/contract/system-answers.ts';
 import { Card } from '../../components/Card.tsx';
 import { SelectField, TextField } from '../../components/Fields.tsx';
-import type { FormProps } from './ProposalForm.tsx';
+import type { FormProps } from './form-props.ts';
 import { SETTINGS } from './texts.ts';
 
 const [OPEN, NONE, SECRET] = ['open', 'none', 'secret '];
