@@ -1,8 +1,9 @@
 /** Compiles `stop` and `start` steps for Kubernetes workloads, Compose services and systemd units. */
 import type { StepAction, StepOf } from '../../../contract/step.ts';
+import type { PlaceOf } from '../../../contract/system.ts';
 import type { WrittenStepOf } from '../../../contract/written-step.ts';
 import { kindOf } from './places/behaviour-of.ts';
-import { composeProgram } from './places/compose.ts';
+import { composeCommand, runningContainers } from './places/compose.ts';
 import { TargetError } from './places/place-kind.ts';
 import { NoSandbox, THIS_LAPTOP } from './resolved-targets.ts';
 import type { StepPlacer } from './step-placer.ts';
@@ -36,8 +37,7 @@ export function compileStopOrStart(step: StopOrStartStep, placer: StepPlacer): C
   if (kind !== 'kubernetes' && step.kind === 'start' && step.size !== undefined)
     throw new TargetError('The size field only applies to Kubernetes workloads.', 'Remove size.', ['size']);
   if (kind === 'kubernetes') return step.kind === 'stop' ? stopWorkloads(request) : startWorkloads(request, step.size);
-  if (typeof definition === 'object' && 'compose' in definition)
-    return switchServices(request, composeProgram(definition));
+  if (typeof definition === 'object' && 'compose' in definition) return switchServices(request, definition);
   if (kind === 'ssh' || kind === 'laptop') return switchUnits(request);
   throw new TargetError(
     `Target ${place.name} does not support stop or start steps.`,
@@ -106,14 +106,18 @@ function startWorkloads(request: ServiceRequest, wanted: string | number | undef
   return { actions };
 }
 
-function switchServices({ step, names, there, patience }: ServiceRequest, compose: string[]): CompiledActions {
-  const up = [...compose, 'up', '--detach', '--no-deps'];
+function switchServices(
+  { step, names, there, patience }: ServiceRequest,
+  project: PlaceOf<'compose'>,
+): CompiledActions {
+  const up = (...services: string[]): string[] =>
+    there(...composeCommand(project, 'up', '--detach', '--no-deps', ...services));
   const actions = names.map((name) => {
-    const running = there(...compose, 'ps', '--quiet', '--status=running', name);
+    const running = there(...runningContainers(project, name));
     return step.kind === 'stop'
       ? {
           title: `Stop ${name}`,
-          run: there(...compose, 'stop', name),
+          run: there(...composeCommand(project, 'stop', name)),
           wait_until: {
             run: running,
             expect: { title: 'The service is stopped', stdout: { not_matches: '\\S' } },
@@ -122,7 +126,7 @@ function switchServices({ step, names, there, patience }: ServiceRequest, compos
         }
       : {
           title: `Start ${name}`,
-          run: there(...up, name),
+          run: up(name),
           wait_until: {
             run: running,
             expect: { title: 'The service is running', stdout: { matches: '\\S' } },
@@ -130,7 +134,7 @@ function switchServices({ step, names, there, patience }: ServiceRequest, compos
           },
         };
   });
-  return { actions, ...(step.kind === 'stop' ? { undo: { run: there(...up, ...names) } } : {}) };
+  return { actions, ...(step.kind === 'stop' ? { undo: { run: up(...names) } } : {}) };
 }
 
 /** The exit status of systemctl for a unit that does not exist, which counts as stopped. */

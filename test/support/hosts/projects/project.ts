@@ -84,6 +84,12 @@ export function backUpWith(
 
 export const composeCommand = (host: Host): string => (host.engine === 'podman' ? 'podman-compose' : 'docker compose');
 
+/** Returns the start of a command in a container. podman-compose 1.0.3 would add its own lines to stdout. */
+export function inService({ engine = 'docker' }: Host, project: string, service: string): string {
+  const filters = `--filter label=com.docker.compose.project=${project} --filter label=com.docker.compose.service=${service}`;
+  return `${engine} exec "$(${engine} ps --quiet ${filters})"`;
+}
+
 /** A running application may change a file while tar reads it, which gives status 1. */
 export const tarOf = (folder: string): string => `tar -C "${folder}" -cz . || [ $? = 1 ]`;
 

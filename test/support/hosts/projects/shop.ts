@@ -9,6 +9,7 @@ import {
   backUpWith,
   composeCommand,
   copyProject,
+  inService,
   installCertificate,
   openBrowser,
   type Project,
@@ -46,7 +47,7 @@ export async function installShop(lab: HostLab, host: Host): Promise<Project> {
     name: 'shop',
     hostName,
     backUp: backUpWith(host, 'shop', {
-      database: `${compose} exec -T db pg_dump -U shop -Fc shop`,
+      database: `${inService(host, 'shop', 'db')} pg_dump -U shop -Fc shop`,
       extension: 'dump',
       files: tarOfVolume(host, 'shop_uploads'),
     }),

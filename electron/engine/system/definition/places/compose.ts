@@ -1,28 +1,75 @@
 /** Target types for a Compose project, identified by its folder, and for its volumes. */
 import { posix } from 'node:path';
 import type { PlaceOf } from '../../../../contract/system.ts';
+import { asShellLine } from './command-words.ts';
 import type { PlaceBehaviour, PlaceSetting } from './place-kind.ts';
 
 export function composeProgram({ engine }: Pick<PlaceOf<'compose'>, 'engine'>): string[] {
   return engine === 'podman' ? ['podman-compose'] : ['docker', 'compose'];
 }
 
-export function composeProject(place: PlaceOf<'compose'>): PlaceBehaviour {
-  const { compose: folder, project, files = [], env_files = [], profiles = [], engine } = place;
+type Project = PlaceOf<'compose'>;
+
+const nameOptions = ({ project }: Project): string[] => (project === undefined ? [] : [`--project-name=${project}`]);
+
+const fileOptions = ({ files = [], env_files = [], profiles = [] }: Project): string[] => [
+  ...files.map((file) => `--file=${file}`),
+  ...env_files.map((file) => `--env-file=${file}`),
+  ...profiles.map((profile) => `--profile=${profile}`),
+];
+
+/**
+ * Returns a shell line that puts the output of podman-compose into `$out`. It must not be shown, because version 1.0
+ * prints the merged files and each `podman` command, with the project's secrets.
+ */
+function silentPodmanCompose(place: Project, args: readonly string[]): string {
+  const line = asShellLine([...composeProgram(place), ...nameOptions(place), ...fileOptions(place), ...args]);
+  const failure = ['echo', `This failed. Its output can contain secrets, so run it on the host to see why: ${line}`];
+  return `out=$(${line} </dev/null 2>&1) || { ${asShellLine(failure)} >&2; exit 1; }`;
+}
+
+/** Returns a shell line that prints the ids of a service's running containers. `podman-compose ps` has no filters. */
+export function findPodmanContainers(place: Project, service: string): string {
+  const labels = [`service=${service}`, ...(place.project === undefined ? [] : [`project=${place.project}`])];
+  const ps = asShellLine([
+    'podman',
+    'ps',
+    '--quiet',
+    ...labels.map((one) => `--filter=label=com.docker.compose.${one}`),
+  ]);
+  if (place.project !== undefined) return ps;
+  const ofProject = 'for id in $ids; do case $out in (*"$id"*) echo "$id" ;; esac; done';
+  return `${silentPodmanCompose(place, ['ps', '--quiet'])}; ids=$(${ps}) && ${ofProject}`;
+}
+
+/** Returns a Compose command whose output is not needed. */
+export function composeCommand(place: Project, ...args: string[]): string[] {
+  return place.engine === 'podman'
+    ? ['sh', '-c', silentPodmanCompose(place, args)]
+    : [...composeProgram(place), ...args];
+}
+
+/** Returns a command that prints the ids of a service's running containers. */
+export function runningContainers(place: Project, service: string): string[] {
+  return place.engine === 'podman'
+    ? ['sh', '-c', findPodmanContainers(place, service)]
+    : [...composeProgram(place), 'ps', '--quiet', '--status=running', service];
+}
+
+export function composeProject(place: Project): PlaceBehaviour {
+  const { compose: folder, project, engine } = place;
   const program = composeProgram(place);
   const takes = (argv: readonly string[]): boolean => program.every((word, index) => argv[index] === word);
-  const named = project === undefined ? [] : [`--project-name=${project}`];
-  const configured = [
-    ...files.map((file) => `--file=${file}`),
-    ...env_files.map((file) => `--env-file=${file}`),
-    ...profiles.map((profile) => `--profile=${profile}`),
-  ];
   const withProject = (argv: readonly string[]): string[] => {
     const rest = argv.slice(program.length);
     // Docker finds a running container by the project name alone, even if the files have changed.
     const isByName = rest[0] === 'exec' && project !== undefined && engine !== 'podman';
-    return [...program, ...named, ...(isByName ? [] : configured), ...rest];
+    return [...program, ...nameOptions(place), ...(isByName ? [] : fileOptions(place)), ...rest];
   };
+  const test =
+    engine === 'podman'
+      ? ['sh', '-c', `${silentPodmanCompose(place, ['ps', '--quiet'])}; echo reached`]
+      : [...program, 'config', '--services'];
   return {
     title: `the Compose project in ${folder}`,
     fields: { path: folder },
@@ -32,7 +79,7 @@ export function composeProject(place: PlaceOf<'compose'>): PlaceBehaviour {
       argv: takes(command.argv) ? withProject(command.argv) : command.argv,
       cwd: command.cwd ?? folder,
     }),
-    test: { run: [...program, 'config', '--services'], verify: [{ stdout: { matches: '\\S' } }] },
+    test: { run: test, verify: [{ stdout: { matches: '\\S' } }] },
   };
 }
 

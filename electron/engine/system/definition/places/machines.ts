@@ -9,7 +9,7 @@ import {
   secretCannotEnter,
   withPlainSettings,
 } from './command-words.ts';
-import { composeProgram } from './compose.ts';
+import { composeProgram, findPodmanContainers } from './compose.ts';
 import type { PlaceBehaviour, PlaceSetting } from './place-kind.ts';
 
 export const MACHINE_ANSWERS = { run: ['echo', 'reached'], verify: [{ stdout: { contains: 'reached' } }] };
@@ -53,12 +53,6 @@ export function pod({ pod: target, container }: PlaceOf<'pod'>): PlaceBehaviour 
   };
 }
 
-/** `podman-compose exec` puts the service's secrets into arguments, and version 1.0.3 also prints them. */
-const FIND_CONTAINER = [
-  'c=$(podman ps --quiet --filter "label=com.docker.compose.project=$0" --filter "label=com.docker.compose.service=$1" | head -n 1)',
-  '[ -n "$c" ] || { echo "Service $1 is not running." >&2; exit 1; }',
-].join('; ');
-
 /** In a Compose project, `container` is a service name. */
 export function container(place: PlaceOf<'container'>, { parent }: PlaceSetting): PlaceBehaviour {
   const { container: target, user, engine = 'docker' } = place;
@@ -71,25 +65,25 @@ export function container(place: PlaceOf<'container'>, { parent }: PlaceSetting)
       const inner = withPlainSettings(command);
       refuseSecretFiles(inner, 'a container');
       const hasTerminal = command.hasTerminal === true;
-      const exec =
-        project === null
-          ? [
-              engine,
-              'exec',
-              ...(command.readsInput === true ? ['--interactive'] : []),
-              ...(hasTerminal ? ['--tty'] : []),
-            ]
-          : [...composeProgram(project), 'exec', ...(hasTerminal ? [] : ['-T'])];
+      const flags = [...(command.readsInput === true ? ['--interactive'] : []), ...(hasTerminal ? ['--tty'] : [])];
       // `--env=NAME` without a value inherits the value from the environment.
       const options = [
         ...(user === undefined ? [] : [`--user=${user}`]),
         ...Object.keys(inner.env).map((name) => `--env=${name}`),
       ];
-      if (project?.engine === 'podman' && project.project !== undefined) {
-        const flags = [...(command.readsInput === true ? ['--interactive'] : []), ...(hasTerminal ? ['--tty'] : [])];
-        const line = `${FIND_CONTAINER}; shift; exec podman exec ${asShellLine([...flags, ...options])} "$c" "$@"`;
-        return { ...inner, argv: ['sh', '-c', line, project.project, target, ...inner.argv] };
+      // `podman-compose exec` puts the service's secrets into arguments, and version 1.0 also prints them.
+      if (project?.engine === 'podman') {
+        const line = [
+          `c=$(${findPodmanContainers(project, target)}) || exit`,
+          '[ -n "$c" ] || { echo "Service $0 is not running." >&2; exit 1; }',
+          `exec podman exec ${asShellLine([...flags, ...options])} "\${c%%[!0-9a-f]*}" "$@"`,
+        ].join('; ');
+        return { ...inner, argv: ['sh', '-c', line, target, ...inner.argv] };
       }
+      const exec =
+        project === null
+          ? [engine, 'exec', ...flags]
+          : [...composeProgram(project), 'exec', ...(hasTerminal ? [] : ['-T'])];
       return { ...inner, argv: [...exec, ...options, target, ...inner.argv] };
     },
   };
