@@ -3,7 +3,7 @@
 /** Rebuilds a Compose project on empty hosts, from a snapshot of a real one. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, readFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { stringify } from 'yaml';
@@ -18,19 +18,34 @@ import { SnapshotStore } from '../../electron/engine/system/snapshot/store.ts';
 import { openSource } from '../../electron/engine/system/sources/open-source.ts';
 import { BLACKSTART } from '../integration/command-line.ts';
 import { type CommandFolder, commandFolder } from '../support/command-folder.ts';
+import { countCuts, cutConnectionOnce } from '../support/hosts/cut-connection.ts';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';
 import type { Host } from '../support/hosts/host.ts';
-import { ATTACHMENT, composeCommand, type Project } from '../support/hosts/projects/project.ts';
+import { ATTACHMENT, composeCommand, inService, type Project } from '../support/hosts/projects/project.ts';
 import { installShop, SHOP } from '../support/hosts/projects/shop.ts';
+import { startRegistry } from '../support/hosts/registry.ts';
 import { rebuildFiles } from '../support/rebuild-files.ts';
 import { filesWith } from '../support/secret-traces.ts';
 import { SAMPLE_KEY, SAMPLE_RECIPIENT } from '../support/snapshots.ts';
+import { runbookText, writeSystem } from '../support/system-folder.ts';
 
 const ANYWAY = ['--acknowledge-unsigned', 'A test', '--proceed-not-ready', 'A test'];
 const ANSWERS = { confirmations: { fence: {}, cutover: {} }, secrets: { snapshot_key: { env: 'KEY' } } };
 const ARCHIVE = '/var/backups/shop/wal';
+const EDGE_SUBNET = '172.29.7.0/24';
 
-describe.each(['docker', 'podman'] as const)('a rebuild with %s', { timeout: 240_000 }, (engine) => {
+/** Names the proxy's image by digest, and adds the proxy to a network that Compose does not create. */
+async function pinProxy(lab: HostLab, host: Host): Promise<void> {
+  const registry = await startRegistry(lab);
+  await registry.pullOn(host, 'nginx');
+  await registry.host.destroy();
+  await host.run(String.raw`cd ${SHOP.folder}; docker network create --subnet=${EDGE_SUBNET} edge
+    pinned=$(docker image inspect --format '{{index .RepoDigests 0}}' nginx:1.22)
+    sed -i "s|image: nginx:1.22|image: $pinned\n    networks: [default, edge]|" compose.yaml
+    echo 'networks: { edge: { external: true } }' >>compose.yaml; grep 'image: nginx@sha256:' compose.yaml`);
+}
+
+describe.each(['docker', 'podman'] as const)('a rebuild with %s', { timeout: FIRST_START_MS }, (engine) => {
   let lab: HostLab;
   let cli: CommandFolder;
   let old: Host;
@@ -55,12 +70,40 @@ describe.each(['docker', 'podman'] as const)('a rebuild with %s', { timeout: 240
   const stepOf = ({ steps }: RunDocument, id: string) => steps.find((step) => step.id === id);
   const abort = ({ id }: RunDocument) => cli.run('abort', id, '--reason', 'A test', '--by', 'Kim');
 
+  /** With several files, podman-compose 1.0.3 prints the secrets in every command. */
+  async function restartWithoutProjectName({ address }: Host): Promise<void> {
+    const places = {
+      server: { ssh: `root@${address}` },
+      app: { compose: SHOP.folder, files: ['compose.yaml', 'compose.blackstart.yaml'], engine, on: 'server' },
+      db: { container: 'db', on: 'app' },
+    };
+    const steps = [
+      { id: 'stop', kind: 'stop', on: 'app', what: 'proxy', timeout: '30s' },
+      {
+        id: 'ask',
+        kind: 'run',
+        on: 'db',
+        run: ['psql', '-U', 'shop', '-Atc', 'SELECT user'],
+        verify: [{ stdout: { equals: 'shop' } }],
+      },
+      { id: 'start', kind: 'start', on: 'app', what: 'proxy', timeout: '30s' },
+    ].map((step) => ({ ...step, budget: '1m' }));
+    const runbooks = { 'shop-restart': runbookText('shop-restart', steps) };
+    const plain = writeSystem(join(cli.folder, 'plain'), { places }, runbooks);
+    const said = await cli.run(
+      ...['recover', 'shop-restart', '--runbooks', plain, '--incident-start', 'now', ...ANYWAY],
+      ...['--operator', 'Kim', '--answers', cli.write('none.yaml', '{}\n')],
+    );
+    expect(said.status, `${said.stdout}${said.stderr}`).toBe(0);
+  }
+
   beforeAll(async () => {
     lab = await startHostLab();
     env = { PATH: process.env['PATH'] ?? '', ...lab.env, KEY: SAMPLE_KEY, PASSWORD: "it's a secret" };
     cli = commandFolder(env);
     old = await lab.startHost({ engine });
     shop = await installShop(lab, old);
+    if (engine === 'docker') await pinProxy(lab, old);
     // Production archives WAL, and binds its proxy to its own address.
     const archiving = `    command: [postgres, -c, archive_mode=on, -c, 'archive_command=cp %p /wal/%f']`;
     await old.write('/tmp/db.yaml', `${archiving}\n`);
@@ -104,8 +147,15 @@ describe.each(['docker', 'podman'] as const)('a rebuild with %s', { timeout: 240
   it.runIf(engine === 'docker')('lists all problems of an unfit host, and changes nothing', async () => {
     const unfit = await lab.startHost({ engine, diskMb: 100 });
     await unfit.startDaemon('squatter', '/usr/sbin/sshd -D -p 443 -o PidFile=none');
-    const run = await carry(recover(unfit));
-    expect(stepOf(run, 'check-target')?.reason).toMatch(/^.*2 problems found.* free, and .* Port 443\/tcp is in use/u);
+    const store = new SnapshotStore(cli.data);
+    const snapshot = store.latest('shop') ?? expect.fail('no snapshot');
+    const web = snapshot.workloads.find(({ name }) => name === 'web')?.image?.id ?? '';
+    const layer = store.images.layerPaths(snapshot, web).at(-1) ?? '';
+    renameSync(layer, `${layer}.away`);
+    const run = await carry(recover(unfit)).finally(() => renameSync(`${layer}.away`, layer));
+    expect(stepOf(run, 'check-target')?.reason).toMatch(
+      /3 problems found.*shop\/web:latest has a missing layer.* free, and .* Port 443\/tcp is in use/u,
+    );
     expect(await unfit.run(`docker images --quiet; ls /srv`)).toBe('');
     await abort(run);
 
@@ -142,7 +192,7 @@ describe.each(['docker', 'podman'] as const)('a rebuild with %s', { timeout: 240
     await empty.destroy();
   });
 
-  it('waits for the old site to stop, resumes after a kill, and serves the data', async () => {
+  it('waits for the old site to stop, resumes after lost connections and a kill, and serves the data', async () => {
     const fresh = await lab.startHost({ engine });
     await fresh.run('chown 7:7 /srv; chmod 751 /srv');
     const refused = await carry(recover(fresh));
@@ -150,6 +200,11 @@ describe.each(['docker', 'podman'] as const)('a rebuild with %s', { timeout: 240
     expect(stepOf(refused, 'check-old-site')?.reason).toContain(`still answers at ${old.address} on port 443`);
     await old.destroy();
     const mails = lab.mail.messages.length;
+
+    const [load, up] = ['load*', "*' up '*web*"];
+    await cutConnectionOnce(fresh, engine, engine === 'docker' ? [load, up] : [load]);
+    if (engine === 'podman') await cutConnectionOnce(fresh, 'podman-compose', [up]);
+    await cutConnectionOnce(fresh, 'tar', ["*'-f - -C /'"]);
 
     const retry = { failures: { 'check-old-site': [{ do: 'retry', reason: 'It is off now', by: 'Kim' }] } };
     const argv = [...withAnswers(['resume', refused.id], retry), '--json-lines', '--data-dir', cli.data];
@@ -167,17 +222,25 @@ describe.each(['docker', 'podman'] as const)('a rebuild with %s', { timeout: 240
     const run = await carry(['resume', refused.id]);
     expect(run.state, JSON.stringify(run.steps.filter(({ state }) => state !== 'succeeded'))).toBe('succeeded');
     expect(stepOf(run, 'restore-db')?.attempts).toBe(2);
+    expect(await countCuts(fresh)).toBe(3);
+    for (const id of ['load-database-images', 'install', 'start'])
+      expect(stepOf(run, id)?.attempts, id).toBeGreaterThan(1);
+    if (engine === 'docker') {
+      const format = '{{range .IPAM.Config}}{{.Subnet}}{{end}} {{range .Containers}}{{.Name}}{{end}}';
+      expect(await fresh.run(`docker network inspect --format '${format}' edge`)).toBe(`${EDGE_SUBNET} shop-proxy-1\n`);
+    }
     expect(await fresh.run(`${engine} volume ls --quiet --filter label=com.docker.compose.project`)).toContain(
       'uploads',
     );
     expect(await shop.logInAndOpenAttachment(fresh.address)).toBe(ATTACHMENT);
     expect(await fresh.run(`stat -c '%u %a' /srv ${SHOP.folder}/.env; ls ${ARCHIVE}`)).toBe('7 751\n0 600\n');
-    const inDatabase = `cd ${SHOP.folder}; ${composeCommand(fresh)} exec -T db psql -U shop -Atc`;
+    const inDatabase = `${inService(fresh, 'shop', 'db')} psql -U shop -Atc`;
     expect(await fresh.run(`${inDatabase} "SELECT datname FROM pg_database WHERE datname ~ 'shop'"`)).toMatch(
       /^shop$/mu,
     );
     expect(await fresh.run(`${inDatabase} "SELECT datname FROM pg_database"`)).not.toContain('shop_');
     expect(lab.mail.messages).toHaveLength(mails);
+    if (engine === 'podman') await restartWithoutProjectName(fresh);
     for (const secret of [SHOP.databasePassword, SHOP.appKey]) expect(filesWith(cli.data, secret)).toEqual([]);
 
     const { dns, paused = [] } = run.rebuild?.handover ?? {};

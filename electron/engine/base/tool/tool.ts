@@ -32,6 +32,11 @@ export interface ToolRequest {
    * Lock name for remote commands. The tool does not start while another with the same name is running on that host.
    */
   exclusive?: string;
+  /**
+   * How long an SSH stage keeps trying to start while an earlier attempt is still running, or after the connection
+   * dropped before anything was started. By default it fails at once.
+   */
+  startWithinMs?: number;
   cwd: string;
   /** The complete environment. Nothing is inherited, but `BLACKSTART_STEP` is set to `marker`. */
   env: Readonly<Record<string, string>>;

@@ -56,6 +56,17 @@ describe('the check of a target', () => {
     for (const { fix } of failures) expect(fix).toMatch(/\w/u);
   });
 
+  it('refuses a snapshot for another processor, unless production emulated it', async () => {
+    const images = snapshot.images.map((image) => ({ ...image, platform: 'linux/arm64/v8' }));
+    const from = (platform: string) => ({
+      snapshot: { ...snapshot, images, host: { ...(snapshot.host ?? expect.fail()), platform } },
+    });
+    const { failures } = await check(EMPTY_HOST, from('linux/arm64'));
+    expect(failures).toMatchObject([{ about: 'processor', fix: 'Use a host with an arm64 processor.' }]);
+    expect(failures[0]?.text).toMatch(/^The processor is amd64, but .* are built for arm64\.$/u);
+    expect((await check(EMPTY_HOST, from('linux/amd64'))).failed).toEqual([]);
+  });
+
   it('asks before it overwrites the system, but not its own work', async () => {
     const holding = `tcp 00000000:01BB\ncontainer shop-proxy-1 0.0.0.0:443->443/tcp\n${EMPTY_HOST}`;
     expect(await check(holding)).toMatchObject({ is_occupied: true, failed: [] });

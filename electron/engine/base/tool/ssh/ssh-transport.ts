@@ -1,6 +1,7 @@
 /** Runs stages that have an SSH target through the system's OpenSSH. All other stages pass through unchanged. */
 import { homedir } from 'node:os';
 import { basename } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import type { HostKey } from '../../../../contract/host-key.ts';
 import { findProgram } from '../find-program.ts';
 import type { RunTool, ToolOutcome, ToolRequest } from '../tool.ts';
@@ -18,13 +19,14 @@ export interface SshDeps {
 }
 
 const SSH_FAILED = 255;
+const RETRY_MS = 1_000;
 
 /** Remote resources that a tool holds while it runs. */
 interface Held {
   connections: Connection[];
   stages: Map<number, RemoteStage>;
 }
-type Refusal = Partial<StageProblem> & { reason: string };
+type Refusal = Partial<StageProblem> & { reason: string; isTransient?: boolean };
 
 export class SshTransport {
   readonly #deps: SshDeps;
@@ -61,23 +63,35 @@ export class SshTransport {
 
   /** Connects to all hosts before any stage of the pipeline starts. */
   async #prepare(request: ToolRequest, held: Held): Promise<Refusal | null> {
-    const { signal: stop, timeoutMs, exclusive } = request;
+    const { signal: stop, timeoutMs } = request;
     const limit = timeoutMs === undefined ? [] : [AbortSignal.timeout(Math.ceil(Math.min(timeoutMs, 2 ** 31 - 1)))];
     const signal = AbortSignal.any([...(stop === undefined ? [] : [stop]), ...limit]);
-    for (const [index, argv] of request.stages.entries()) {
-      if (!hasSshTarget(argv)) continue;
-      const stage = readSshStage(argv);
-      if ('problem' in stage) return { reason: stage.problem };
-      const connection = await this.#reach(stage, request, signal);
-      if (!(connection instanceof Connection)) return connection;
-      held.connections.push(connection);
-      if (stage.line === '') continue;
-      const piped = index > 0 || request.stdin !== undefined ? 'stream' : 'none';
-      const input = request.tty === undefined ? piped : 'terminal';
-      const prepared = await RemoteStage.prepare(stage, connection, { input, exclusive, signal });
-      if (!(prepared instanceof RemoteStage)) return prepared;
-      held.stages.set(index, prepared);
-    }
+    const end = performance.now() + (request.startWithinMs ?? 0);
+    for (const index of request.stages.keys())
+      for (;;) {
+        const refusal = await this.#prepareStage(request, index, held, signal);
+        if (refusal === null) break;
+        if (refusal.isTransient !== true || performance.now() >= end) return refusal;
+        if (await delay(RETRY_MS, false, { signal }).catch(() => true)) return refusal;
+      }
+    return null;
+  }
+
+  async #prepareStage(request: ToolRequest, index: number, held: Held, signal: AbortSignal): Promise<Refusal | null> {
+    const argv = request.stages[index] ?? [];
+    if (!hasSshTarget(argv)) return null;
+    const stage = readSshStage(argv);
+    if ('problem' in stage) return { reason: stage.problem };
+    const connection = await this.#reach(stage, request, signal);
+    if (!(connection instanceof Connection)) return connection;
+    held.connections.push(connection);
+    if (stage.line === '') return null;
+    const piped = index > 0 || request.stdin !== undefined ? 'stream' : 'none';
+    const input = request.tty === undefined ? piped : 'terminal';
+    const prepared = await RemoteStage.prepare(stage, connection, { input, exclusive: request.exclusive, signal });
+    if (!(prepared instanceof RemoteStage))
+      return { ...prepared, isTransient: prepared.problem.kind === 'busy' || !connection.isUsable };
+    held.stages.set(index, prepared);
     return null;
   }
 

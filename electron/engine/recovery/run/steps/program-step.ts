@@ -6,6 +6,7 @@ import type { RunEventOf, ExecutionPurpose, RunEventBody } from '../../../../con
 import { toEnvelope } from '../../../../contract/errors.ts';
 import { requireStep, type StepState } from '../../../../contract/run/state.ts';
 import { durationSeconds } from '../../../../contract/scalars.ts';
+import { isPartOfRebuild } from '../../../../contract/step.ts';
 import type { OutputSink, ToolInput, ToolOutcome } from '../../../base/tool/tool.ts';
 import { findProgram } from '../../../base/tool/find-program.ts';
 import type { Redactor } from '../../../base/secrets/redactor.ts';
@@ -42,6 +43,8 @@ export interface PreparedProgram {
   alternate: boolean;
   files: SecretFiles;
 }
+/** A rebuild repeats an interrupted step by itself, while the command of that attempt may still run on the host. */
+const EARLIER_ATTEMPT_MS = 10 * 60_000;
 const TTY = { columns: 120, rows: 32 };
 
 /** @throws EngineError if the step's templates cannot be rendered. Nothing has run at that point. */
@@ -219,6 +222,7 @@ export async function runPreparedProgram(
       env: prepared.env,
       marker: processMarker(context.id, path, attempt),
       exclusive: exclusiveName(context, step),
+      ...(isPartOfRebuild(block) ? { startWithinMs: EARLIER_ATTEMPT_MS } : {}),
       okExitCodes: ('ok_exit_codes' in block ? block.ok_exit_codes : undefined) ?? [0],
       redactor: choices.redactor ?? context.redactor(),
       output: sink,
