@@ -85,6 +85,8 @@ export const SystemProposal = z.object({
   change: z.enum(['new', 'upgrade', 'extend']),
   /** For example "Compose project shop". */
   title: z.string(),
+  /** What the services run. A systemd service has programs, which are stored like images. */
+  software: z.enum(['image', 'program']),
   /** Null if a local file was read. */
   host: z.string().nullable(),
   services: z.array(
@@ -159,7 +161,7 @@ export function describeCopy(proposal: SystemProposal, { exclude }: AddSettings)
   const kept = proposal.services.flatMap(({ name, image }) => (Object.hasOwn(exclude, name) ? [] : (image ?? [])));
   const sizes = [...new Map(kept.map(({ id, size }) => [id, size])).values()];
   const [images, files, secrets, certificates] = [
-    pluralize(sizes.length, 'image', 'images'),
+    pluralize(sizes.length, proposal.software, `${proposal.software}s`),
     pluralize(proposal.files, 'config file', 'config files'),
     pluralize(proposal.secrets.length, 'secret', 'secrets'),
     pluralize(proposal.certificates.length, 'certificate', 'certificates'),

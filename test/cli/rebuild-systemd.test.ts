@@ -145,6 +145,7 @@ describe('a systemd service', { timeout: FIRST_START_MS }, () => {
       `file ${NOTES.folder}/.env`,
     ]);
     await old.destroy();
+    expect(shown).toMatch(/will be copied to this laptop .*: 2 programs, /u);
     expect(snapshot.gaps).toEqual([]);
     expect(snapshot.data.map(({ name }) => name)).toEqual(['notes', uploads, index]);
     expect(snapshot.images.flatMap(({ names }) => names)).toEqual([NOTES.folder, '/usr/local/bin/notes-index']);

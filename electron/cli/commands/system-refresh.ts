@@ -1,7 +1,7 @@
 import { EngineError } from '../../contract/errors.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
 import { describeChange, describeDrift } from '../../contract/snapshot-changes.ts';
-import type { RefreshResult, Snapshot, SnapshotChange } from '../../contract/snapshot.ts';
+import { type RefreshResult, type Snapshot, type SnapshotChange, softwareOf } from '../../contract/snapshot.ts';
 import { formatAgo, formatBytes, formatUtcDateTime, pluralize } from '../../contract/wording.ts';
 import { listOwnSystemFiles } from '../../engine/console/data-folder/own-system-files.ts';
 import { acceptSnapshot } from '../../engine/system/refresh/keep-snapshots.ts';
@@ -93,9 +93,10 @@ export function snapshotsCommand(): CliCommand {
     });
 }
 
-function contentsOf({ images, files, secrets }: Snapshot): string {
+function contentsOf({ runtime, images, files, secrets }: Snapshot): string {
+  const software = softwareOf({ runtime });
   return [
-    pluralize(images.length, 'image', 'images'),
+    pluralize(images.length, software, `${software}s`),
     pluralize(files.filter(({ kind }) => kind === 'file').length, 'file', 'files'),
     pluralize(secrets.length, 'secret', 'secrets'),
   ].join(', ');

@@ -179,14 +179,14 @@ function CopySummary({ proposal, settings }: FormProps) {
   );
 }
 
-function ServicesCard({ proposal: { services }, settings, edit }: FormProps) {
+function ServicesCard({ proposal: { services, software }, settings, edit }: FormProps) {
   const include = (name: string, isOn: boolean): void => {
     const others = Object.entries(settings.exclude).filter(([one]) => one !== name);
     edit({ ...settings, exclude: Object.fromEntries(isOn ? others : [...others, [name, NOT_PART_OF_SYSTEM]]) });
   };
   return (
     <Card title={SERVICES.title}>
-      <Table columns={SERVICES.columns}>
+      <Table columns={SERVICES.columns(software)}>
         {services.map(({ name, image }) => {
           const isPart = !(name in settings.exclude);
           const paused = memberOf(settings.paused, name, (all) => edit({ ...settings, paused: all }));

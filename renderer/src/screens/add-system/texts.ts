@@ -44,7 +44,7 @@ export const SOURCE = {
 
 export const SERVICES = {
   title: 'Services',
-  columns: ['Service', 'Running image', 'Source', 'After a rebuild', { numeric: 'Size' }],
+  columns: (software: string) => ['Service', `Running ${software}`, 'Source', 'After a rebuild', { numeric: 'Size' }],
   paused: 'Paused',
   pause: (name: string) => `Keep ${name} paused after a rebuild`,
 };

@@ -1,6 +1,6 @@
 /** Builds the proposal from the scan and the tested backups. */
 import type { AddSettings, SystemProposal } from '../../../../contract/add-system.ts';
-import type { DataItem, Deployment, SnapshotImage } from '../../../../contract/snapshot.ts';
+import { type DataItem, type Deployment, type SnapshotImage, softwareOf } from '../../../../contract/snapshot.ts';
 import { proposeAnswers } from '../../../../contract/system-answers.ts';
 import { capitalize } from '../../../../contract/wording.ts';
 import { findUncovered } from '../../../system/checks/judge-coverage.ts';
@@ -106,6 +106,7 @@ export function describeScan(scan: Scan, offers: Offers, health: ProposedHealthC
     change: existing === null ? 'new' : existing.definition.snapshot === undefined ? 'upgrade' : 'extend',
     title:
       'compose' in settings ? `Compose project ${settings.compose}` : `systemd service ${settings.systemd.join(', ')}`,
+    software: softwareOf(deployment),
     host: deployment.host?.address ?? null,
     services: deployment.workloads.map(({ name, role, image }) => {
       const stored = deployment.images.find(({ id }) => id === image?.id);

@@ -2,6 +2,7 @@
 import { accessSync, constants, existsSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { AddedSystem, AddSettings } from '../../../../contract/add-system.ts';
+import { softwareOf } from '../../../../contract/snapshot.ts';
 import { withDiskErrors } from '../../../base/files/durable-file.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 import { createSecretStore } from '../../../base/secrets/secret-store.ts';
@@ -54,7 +55,8 @@ export async function saveSystem(folder: DataFolder, { scan, settings, covers }:
   // The checks need the key too, and would otherwise prompt for the credential store's passphrase halfway.
   (await readSnapshotKey(folder))?.fill(0);
   report(work, 'Storing the snapshot');
-  const onProgress = (bytes: { done: number; total: number }): void => report(work, 'Copying the images', bytes);
+  const onProgress = (bytes: { done: number; total: number }): void =>
+    report(work, `Copying the ${softwareOf(reading.deployment)}s`, bytes);
   const { outcome, snapshot } = await takeSnapshot(folder, { system, source, reading, by, signal, onProgress });
   const id = snapshot?.id ?? '';
   return folder.exclusively(async () => {
