@@ -75,7 +75,7 @@ describe('a rehearsal', () => {
   it('is repeated at night after the health check has changed, and a week before it expires', async () => {
     const shop = new CheckedSystem();
     const { id } = await shop.snapshot(await sampleReading());
-    const coverage = { ...REBUILT, snapshot: id, procedure: original.system?.procedure };
+    const coverage = { ...REBUILT, snapshot: id, procedure: original.system?.procedure ?? expect.fail('no procedure') };
     recordNightlyRehearsal(shop.folder.journal, { system: 'shop', outcome: 'pass', coverage, seconds: 9 });
     const isDue = (runbook: Runbook): boolean => findDueRehearsal(shop.folder, fileOf(runbook)) !== null;
     expect([original, rebuildWith({}, (text) => text.replace('Teapot', 'Kettle'))].map(isDue)).toEqual([false, true]);
