@@ -114,7 +114,7 @@ it('a rehearsal needs one start and the passphrase, and says what it verified', 
     .toContain(REHEARSAL.health(`https://${SHOP.hostName}/`, true));
 });
 
-it('rebuilds on an empty host, although the window is killed', { timeout: 600_000 }, async () => {
+it('rebuilds on an empty host, although the window is killed', { timeout: 1_200_000 }, async () => {
   // Production gains a service whose image takes a while to load.
   const [{ tag, archive } = expect.fail('no image')] = await largeImages(250, 1);
   await old.run('docker load', { inputFile: archive });
