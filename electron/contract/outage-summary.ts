@@ -60,6 +60,8 @@ export const OutageSummary = z.object({
   closing: Closing.nullable(),
   /** Roles that a restore created in any attempt. Omitted if there are none. */
   roles_to_mend: z.array(CreatedRole).optional(),
+  /** The action items that a rebuild raised. Omitted if there are none. */
+  action_items: z.array(z.string()).optional(),
   /** Where the restores preserved the data that they replaced. Omitted if nothing was replaced. */
   replaced: z.array(z.string()).optional(),
 });
@@ -79,7 +81,7 @@ export function summariseOutage(
   );
   const since = ordered[0]?.outage_at ?? ordered[0]?.begun_at ?? '';
   const systems = [...new Set([...ordered.map(({ system }) => system), ...unstarted])];
-  const [roles, replaced] = [listRolesToFix(ordered), listReplaced(ordered)];
+  const [roles, replaced, items] = [listRolesToFix(ordered), listReplaced(ordered), listRebuildItems(ordered)];
   return {
     since,
     what: [closing?.what, ...ordered.map(({ what }) => what)].find((text) => (text ?? '') !== '') ?? '',
@@ -94,12 +96,17 @@ export function summariseOutage(
     attempts: ordered.map((run) => toAttempt(run, since)),
     closing,
     ...(roles.length === 0 ? {} : { roles_to_mend: roles }),
+    ...(items.length === 0 ? {} : { action_items: items }),
     ...(replaced.length === 0 ? {} : { replaced }),
   };
 }
 
 function listReplaced(runs: readonly RunView[]): string[] {
   return runs.flatMap(({ restored }) => restored.flatMap(({ kept }) => (kept ? [kept] : [])));
+}
+
+export function listRebuildItems(runs: readonly RunView[]): string[] {
+  return [...new Set(runs.flatMap(({ rebuild }) => rebuild?.handover?.action_items ?? []))];
 }
 
 export function listRolesToFix(runs: readonly RunView[]): CreatedRole[] {

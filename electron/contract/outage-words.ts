@@ -228,7 +228,13 @@ function describeCopy(
   return `${isNamed ? `For ${title}, the` : 'The'} backup from ${timeInOutage(made_at, since)} was restored. It ${proof[standing]}.${others}${why}`;
 }
 
-function whatIsOpen({ systems, attempts, closing, roles_to_mend = [] }: OutageSummary): OutagePage['sections'][number] {
+function whatIsOpen({
+  systems,
+  attempts,
+  closing,
+  roles_to_mend = [],
+  action_items = [],
+}: OutageSummary): OutagePage['sections'][number] {
   const title = 'Open items';
   const lastOfEach = systems.flatMap(({ system }) => attempts.findLast((one) => one.system === system) ?? []);
   const items = [
@@ -262,6 +268,7 @@ function whatIsOpen({ systems, attempts, closing, roles_to_mend = [] }: OutageSu
       (words) => `This correction has not been saved to the runbook yet. ${toSentence(words)}`,
     ),
     ...roles_to_mend.map(describeCreatedRole),
+    ...action_items.filter((item) => closing?.open.some((one) => one.title === item) !== true).map(toSentence),
     ...(closing?.open ?? []).map(({ title: what, owner, due }) => {
       const who = [owner, due === null ? '' : `due ${due}`].filter((part) => part !== '').join(', ');
       return who === '' ? what : `${what} (${who})`;

@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { NOTHING_SAID } from '../../electron/contract/closing.ts';
 import { type ChosenCopy, LATE_COPY } from '../../electron/contract/copies.ts';
-import type { OutageSummary } from '../../electron/contract/outage-summary.ts';
+import { type OutageSummary, summariseOutage } from '../../electron/contract/outage-summary.ts';
 import { describeOutage } from '../../electron/contract/outage-words.ts';
+import { runView } from '../support/run-view.ts';
 
 const COPY: ChosenCopy = {
   slot: 'copy_of_database',
@@ -55,6 +56,16 @@ describe('the first page of an outage', () => {
   it('gives both days of a loss that spans two, and its minutes', () => {
     expect(firstPage({})).toContain('between 2026-03-03 02:00 and 2026-03-04 03:20 UTC');
     expect(firstPage({})).toContain('25 h 20 min');
+  });
+
+  it('lists the action items of a rebuild once, although the operator reported none', () => {
+    const handover = { dns: [], paused: [], action_items: ['Backups of the new site are not running yet'] };
+    const run = runView({ mode: 'live', rebuild: { server: null, snapshot: null, handover } });
+    const closing = { ...NOTHING_SAID, unkept: [], by: 'Kim', at: '2026-03-04T04:10:00Z', unattended: false };
+    const { sections } = describeOutage(summariseOutage([run, { ...run, id: 'second' }], closing));
+    expect(sections.flatMap(({ paragraphs }) => paragraphs).filter((text) => text.startsWith('Backups of'))).toEqual([
+      'Backups of the new site are not running yet.',
+    ]);
   });
 
   it('spells out both objectives', () => {

@@ -2,7 +2,7 @@
 import { type ClosingAnswers, NOTHING_SAID, type WorksAnswer } from '../../contract/closing.ts';
 import { describeError, EngineError } from '../../contract/errors.ts';
 import { listKeepOffers } from '../../contract/keep-offers.ts';
-import { listRolesToFix, summariseOutage } from '../../contract/outage-summary.ts';
+import { listRebuildItems, listRolesToFix, summariseOutage } from '../../contract/outage-summary.ts';
 import { describeOutage } from '../../contract/outage-words.ts';
 import { describeCreatedRole } from '../../contract/run/created-roles.ts';
 import { systemName } from '../../contract/wording.ts';
@@ -58,7 +58,8 @@ async function ask(questions: Questions, folder: DataFolder, id: string, by: str
     answers.works[system] = said;
   }
   answers.note = (await questions.line('How did you verify this? (Enter to skip): ')).trim().slice(0, 300);
-  for (const role of listRolesToFix(runs)) questions.say(`Remaining work: ${describeCreatedRole(role)}`);
+  for (const item of [...listRolesToFix(runs).map(describeCreatedRole), ...listRebuildItems(runs)])
+    questions.say(`Remaining work: ${item}`);
   while (answers.open.length < 12) {
     const title = (await questions.line('Remaining work (one item per line; empty line to finish): '))
       .trim()
