@@ -98,6 +98,10 @@ export const SystemProposal = z.object({
   ),
   data: z.array(ProposedData),
   backups: z.array(FoundBackup),
+  /** Verified backups that match no data. `choices` has the ids under which one can still be selected. */
+  unmatched_backups: z.array(z.object({ title: z.string(), choices: z.array(z.string()) })),
+  /** Mounted folders that the snapshot stores, so that no backup restores them. */
+  config_folders: z.array(z.string()),
   /** Backups that were tested on this laptop before, and may belong to the system. */
   known_backups: z.array(z.string()),
   secrets: z.array(z.object({ name: z.string(), found_in: z.string() })),
@@ -145,6 +149,22 @@ export function uncoveredData(proposal: SystemProposal, settings: AddSettings): 
       choiceOf(item, settings) === undefined &&
       !Object.hasOwn(settings.exclude, item.id),
   );
+}
+
+/** Names what a person may expect a rebuild to restore from a backup, although it does not. */
+export function describeUnrestored(proposal: SystemProposal, { covers }: AddSettings): string[] {
+  const selected = Object.values(covers);
+  const { config_folders: folders, unmatched_backups: backups } = proposal;
+  return [
+    ...backups
+      .filter(({ choices }) => !choices.some((id) => selected.includes(id)))
+      .map(({ title }) => `Backup ${title} matches no data, so a rebuild does not restore it.`),
+    ...(folders.length === 0
+      ? []
+      : [
+          `Mounted folders stored as config: ${folders.join(', ')}. A rebuild restores them from the snapshot, not from a backup.`,
+        ]),
+  ];
 }
 
 /** Gives the item a backup or a reason, never both. */

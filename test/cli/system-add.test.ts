@@ -1,7 +1,7 @@
 /** Tests `system add` without a host. The source is a Compose file, and the backups are archives. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
 import { AddedSystem, SystemProposal } from '../../electron/contract/add-system.ts';
@@ -61,6 +61,33 @@ it('proposes no backup for its name alone, and adds nothing unconfirmed or unver
   ])
     expect(errorOf(await cli.add(...FROM, '--yes', ...wrong)).code).toBe('usage');
   expect([cli.written(), existsSync(join(cli.data, 'snapshots', 'shop'))]).toEqual([[], false]);
+});
+
+it('takes a read-only folder of documents for data, and names what no backup restores', async () => {
+  const cli = shop();
+  const mounts = ['./docs:/docs:ro', './site:/site:ro', './conf:/etc/web:ro'];
+  cli.write('project/compose.yaml', COMPOSE.replace("'exports:/exports'", mounts.join(', ')));
+  for (const path of [
+    'docs/a.pdf',
+    'docs/b.PDF',
+    'docs/c.txt',
+    'site/a.png',
+    'site/b.png',
+    'site/index.html',
+    'conf/a.png',
+  ]) {
+    mkdirSync(dirname(join(cli.folder, 'project', path)), { recursive: true });
+    cli.write(`project/${path}`, 'content');
+  }
+  const { stdout, stderr } = await cli.run(
+    ...['system', 'add', 'shop', '--no-rehearse', '--vault-passphrase-env', 'VAULT', ...FROM, ...UPLOADS],
+    ...['--backups', 'nas', '--expect', 'Storm lantern', '--accept-unverified-text', '--yes'],
+  );
+  const text = stdout.replace(/\s+/gu, ' ');
+  expect(text, stderr).toContain('Folder /srv/shop/docs: not backed up');
+  expect(text).toContain('stored as config: /srv/shop/conf, /srv/shop/site.');
+  expect(text.match(/\S+(?= matches no data)/gu)).toEqual(['exports.tar.gz']);
+  expect(text).toMatch(/nobody is enrolled\. .* people enroll ['"]YOUR NAME['"] --role operator/u);
 });
 
 it('marks a text that was accepted without verification', async () => {

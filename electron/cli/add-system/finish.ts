@@ -53,6 +53,16 @@ export async function finishSystem(
       'To sign the files after you have read them, run:',
       ...added.sign_paths.map((path) => `  ${command(['runbook', 'add', path, '--link', '--sign'])}`),
     );
+  if (
+    !session
+      .writer()
+      .people.list()
+      .some(({ revoked_at }) => revoked_at === null)
+  )
+    next(
+      'A live recovery requires an enrolled operator, and nobody is enrolled. To enroll yourself',
+      ...['people', 'enroll', 'YOUR NAME', '--role', 'operator'],
+    );
   if (draft.proposal.change !== 'extend') {
     if (draft.proposal.host !== null)
       next('To refresh the snapshot every night with a read-only SSH key', 'system', 'access', system);

@@ -5,6 +5,7 @@ import {
   describeCertificate,
   describeCopy,
   describeFindings,
+  describeUnrestored,
   neededData,
   type ProposedData,
   type SystemProposal,
@@ -93,7 +94,8 @@ export function printProposal(terminal: Terminal, proposal: SystemProposal, sett
   const problems = proposal.backups.flatMap(({ name, problem }) =>
     problem === null ? [] : `Backup ${name} cannot be used. ${problem}`,
   );
-  for (const problem of [...problems, ...proposal.gaps]) terminal.line('', terminal.paint('amber', problem));
+  for (const problem of [...problems, ...describeUnrestored(proposal, settings), ...proposal.gaps])
+    terminal.line('', terminal.paint('amber', problem));
   const { bytes, what } = describeCopy(proposal, settings);
   terminal.line(
     '',

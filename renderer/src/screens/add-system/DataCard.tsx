@@ -2,6 +2,7 @@
 import { useState } from 'react';
 import {
   choiceOf,
+  describeUnrestored,
   type FoundBackup,
   hasSearched,
   neededData,
@@ -103,6 +104,12 @@ export function DataCard({ location, find, onStarted, ...form }: Props) {
             {backup.needs !== null && <Button onPress={() => setOpen({ unlock: backup })}>{DATA.unlock}</Button>}
           </div>
         ))}
+      {describeUnrestored(proposal, settings).map((text) => (
+        <div key={text} className="body row below s13">
+          <Glyph tone="amber" />
+          <p className="grow anywhere">{text}</p>
+        </div>
+      ))}
       {open !== null && 'select' in open && <SelectBackupDialog {...form} {...dialog} item={open.select} />}
       {open !== null && 'exclude' in open && <ExcludeDialog {...form} {...dialog} item={open.exclude} />}
       {open !== null && 'unlock' in open && <UnlockDialog {...dialog} backup={open.unlock} />}

@@ -1,4 +1,5 @@
 /** Builds the proposal from the scan and the tested backups. */
+import { posix } from 'node:path';
 import type { AddSettings, SystemProposal } from '../../../../contract/add-system.ts';
 import { type DataItem, type Deployment, type SnapshotImage, softwareOf } from '../../../../contract/snapshot.ts';
 import { proposeAnswers } from '../../../../contract/system-answers.ts';
@@ -8,8 +9,11 @@ import { proposeMasterKey } from '../../../system/checks/master-key/propose-mast
 import { serverOf } from '../../../system/definition/rebuild/data-of-place.ts';
 import type { ProposedHealthCheck } from '../../../system/plan/health-check/propose-health-check.ts';
 import { describeCertificates } from '../../../system/plan/health-check/site-address.ts';
-import { type OfferedBackup, proposeCovers } from '../../../system/plan/offer-backups.ts';
+import type { TestedBackup } from '../../../system/plan/backup-contents.ts';
+import { offerBackups, type OfferedBackup, proposeCovers } from '../../../system/plan/offer-backups.ts';
 import { listRestores } from '../../../system/plan/plan-added.ts';
+import type { Reading } from '../../../system/snapshot/source.ts';
+import { isInside } from '../../../system/sources/host-files.ts';
 import type { Scan } from './scan-production.ts';
 
 /** Keyed by the id of the data item. */
@@ -95,6 +99,33 @@ export function withNewProposal(settings: AddSettings, before: AddSettings, afte
   };
 }
 
+/** Also compares with the data that an existing system already restores, for which nothing is offered. */
+export function listUnmatched(
+  { reading: { deployment }, samples, existing }: Scan,
+  verified: readonly TestedBackup[],
+): SystemProposal['unmatched_backups'] {
+  const own = Object.values(existing?.definition.backups ?? {}).map(({ at }) => posix.basename(at));
+  const offers = listData(deployment).flatMap((item) => offerBackups(item, { deployment, samples }, verified));
+  return verified.flatMap((tested) => {
+    const { pattern, source } = tested.proof.backup;
+    const [name, offered] = [posix.basename(pattern), offers.filter((offer) => offer.tested === tested)];
+    if (own.includes(name) || offered.some(({ is_match }) => is_match)) return [];
+    return [{ title: [name, source.stanza ?? []].flat().join(' › '), choices: offered.map(({ id }) => id) }];
+  });
+}
+
+function listConfigFolders({ deployment: { workloads, data }, files }: Reading): string[] {
+  const stored = new Map(files.map((file) => [file.path, file]));
+  const mounted = workloads.flatMap(({ mounts }) => mounts.filter(({ kind }) => kind === 'bind'));
+  const paths = mounted.map(({ source }) => {
+    const file = stored.get(source);
+    return file?.kind === 'link' ? posix.resolve(source, '..', Buffer.from(file.content).toString()) : source;
+  });
+  // A data folder is also stored, without its content, if a config file is inside it.
+  const isData = (path: string): boolean => data.some(({ kind, name }) => kind === 'folder' && isInside(path, name));
+  return [...new Set(paths)].filter((path) => stored.get(path)?.kind === 'folder' && !isData(path)).sort();
+}
+
 export function describeScan(scan: Scan, offers: Offers, health: ProposedHealthCheck) {
   const {
     reading: { deployment, values, files },
@@ -131,6 +162,7 @@ export function describeScan(scan: Scan, offers: Offers, health: ProposedHealthC
     secrets: Object.entries(values.secrets).map(([name, { found_in }]) => ({ name, found_in })),
     certificates: describeCertificates(deployment),
     files: files.filter(({ kind }) => kind === 'file').length,
+    config_folders: listConfigFolders(scan.reading),
     gaps: deployment.gaps.map(({ text }) => text),
     health_note: health.note,
   } satisfies Partial<SystemProposal>;

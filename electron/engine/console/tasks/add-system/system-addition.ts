@@ -28,6 +28,7 @@ import {
   chosenOffers,
   describeScan,
   listData,
+  listUnmatched,
   type Offers,
   proposeSettings,
   withNewProposal,
@@ -46,6 +47,7 @@ export class SystemAddition {
   readonly #backups: FoundBackups;
   readonly #known: BackupSource[];
   #offers: Offers = new Map();
+  #unmatched: SystemProposal['unmatched_backups'] = [];
   #health: ProposedHealthCheck = { url: '', text: '', note: '' };
   #typed: Record<string, string> = {};
 
@@ -64,6 +66,7 @@ export class SystemAddition {
       ...describeScan(this.#scan, this.#offers, this.#health),
       settings: this.#proposed,
       backups: this.#backups.list(),
+      unmatched_backups: this.#unmatched,
       known_backups: this.#known.map(({ at }) => at),
       free_bytes: freeBytes(this.#folder.dataDir),
     };
@@ -121,6 +124,7 @@ export class SystemAddition {
     this.#offers = new Map(
       this.#openItems().map((item) => [item.id, offerBackups(item, { deployment, samples }, verified)]),
     );
+    this.#unmatched = listUnmatched(this.#scan, verified);
     this.#health = await this.#proposeHealthCheck(search);
     const proposed = proposeSettings(this.#scan, this.#offers, this.#health);
     this.settings = withNewProposal(this.settings, this.#proposed, proposed);

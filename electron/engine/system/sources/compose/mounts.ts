@@ -30,6 +30,9 @@ const CONFIG_TARGET =
 const CERTIFICATE_TARGET = /cert|ssl|tls|acme|letsencrypt/u;
 const DATABASE_FILE = /\.(?:db|sqlite3?|rdb|aof|mdb)$|-wal$|\/PG_VERSION$/u;
 const LOG_FILE = /\.log(?:\.\d+)?$/u;
+const DOCUMENT_FILE =
+  /\.(?:pdf|docx?|xlsx?|pptx?|od[tspg]|rtf|epub|eml|jpe?g|png|gif|webp|avif|heic|tiff?|mp[34]|m4[av]|mov|mkv|avi|webm|wav|flac|ogg)$/iu;
+const SITE_FILE = /\.(?:html?|css|m?js|php)$/iu;
 const MOST_CONFIG = { entries: 2_000, bytes: 16 * 1024 ** 2 };
 
 const isHostPath = (path: string): boolean => SYSTEM_PATH.test(path) || HOST_PATH.test(path);
@@ -158,7 +161,14 @@ async function judgeBind(
     content.entries.length > MOST_CONFIG.entries ||
     files.reduce((sum, { size }) => sum + size, 0) > MOST_CONFIG.bytes;
   const isWrittenTo = files.some((file) => DATABASE_FILE.test(file.path) || (isWritable && LOG_FILE.test(file.path)));
-  return isLarge || isWrittenTo ? asData() : { path: real, listing: content };
+  const isContent = !uses.some(({ target }) => CONFIG_TARGET.test(target)) && holdsDocuments(files);
+  return isLarge || isWrittenTo || isContent ? asData() : { path: real, listing: content };
+}
+
+/** People add documents on the host, even if the mount is read-only. The images of a static site ship with its pages. */
+function holdsDocuments(files: readonly HostEntry[]): boolean {
+  const count = (pattern: RegExp): number => files.filter(({ path }) => pattern.test(path)).length;
+  return count(SITE_FILE) === 0 && count(DOCUMENT_FILE) > files.length / 2;
 }
 
 /** Returns true if the file is configuration. */
