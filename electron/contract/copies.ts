@@ -23,6 +23,8 @@ export const OfferedCopy = z.object({
   newest_at: z.string().nullable(),
   /** A WAL archive extends this backup, so data loss is never measured from `made_at`. */
   has_wal_archive: z.literal(true).exactOptional(),
+  /** It matches the backup's pattern, but is named unlike the series. It may hold other data, so it is never a default. */
+  is_other_series: z.literal(true).exactOptional(),
   /** Disk usage of the restored files or database, if the restore test measured it. */
   files_bytes: z.int().optional(),
   database_bytes: z.int().optional(),
@@ -57,6 +59,8 @@ export const ChosenCopy = OfferedCopy.omit({ value: true, files_bytes: true, dat
   /** How many of the newer restore points had failed their test, and how many were verified. */
   newer_failed: z.int().default(0),
   newer_proven: z.int().default(0),
+  /** The warning about a newer backup that matches the pattern, but is not part of the series. */
+  newer_match: z.string().exactOptional(),
 });
 export type ChosenCopy = z.infer<typeof ChosenCopy>;
 
@@ -75,8 +79,23 @@ export const RestoredCopy = z.object({
 
 /** Returns the latest verified restore point, or else the latest one that has not failed. */
 export function recommendCopy({ copies }: Pick<CopySlot, 'copies'>): OfferedCopy | undefined {
-  const first = (...standings: CopyTestStatus[]) => copies.find(({ standing }) => standings.includes(standing));
-  return first('proven') ?? first('outdated', 'none') ?? copies[0];
+  const own = copies.filter(({ is_other_series }) => is_other_series !== true);
+  const first = (...standings: CopyTestStatus[]) => own.find(({ standing }) => standings.includes(standing));
+  return first('proven') ?? first('outdated', 'none') ?? own[0];
+}
+
+/** Returns a warning if a newer backup matches the pattern, but is not part of the series. */
+export function warnOfNewerMatch(
+  { title, copies }: Pick<CopySlot, 'title' | 'copies'>,
+  selected: OfferedCopy | null,
+): string | null {
+  if (selected === null) return null;
+  const newer = copies.find(
+    ({ is_other_series, made_at }) => is_other_series === true && Date.parse(made_at) > Date.parse(selected.made_at),
+  );
+  return newer === undefined
+    ? null
+    : `A newer backup matches the pattern for ${title}: ${newer.source}. It is not the default because its name differs from the series, so it may hold other data.`;
 }
 
 /** Selected restore points, each with the `before` limit that applied when it was selected. */

@@ -78,6 +78,8 @@ export const RecognisedBackup = z.object({
   copies: z.array(DatedCopy),
   /** Patterns for the other backup series at the same location. */
   others: z.array(z.string()),
+  /** The latest backups of those series, latest first, if the address is a pattern that matches them too. */
+  other_copies: z.array(DatedCopy).optional(),
   /** Folders of plain files at the same location. They do not make the path ambiguous. */
   other_folders: z.array(z.string()).optional(),
   /**

@@ -1,12 +1,13 @@
 /** Tests what a live run reports about its backups and targets when it starts. */
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { holdCopies } from '../../electron/contract/copies.ts';
+import { holdCopies, warnOfNewerMatch } from '../../electron/contract/copies.ts';
 import { listFindings } from '../../electron/contract/place-tests.ts';
 import { parseDatabase, withDatabaseLogin } from '../../electron/contract/system-answers.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { openDataFolder } from '../../electron/engine/console/data-folder/open-data-folder.ts';
+import { proveOfferedCopy } from '../../electron/engine/console/tasks/prove-offered-copy.ts';
 import { testPlaces } from '../../electron/engine/console/tasks/test-places/test-places.ts';
 import type { CopyListings } from '../../electron/engine/recovery/copies/offer-copies.ts';
 import { type CommandFolder, errorOf } from '../support/command-folder.ts';
@@ -62,6 +63,36 @@ it('offers, recommends and judges only copies from before the time, also those o
   rmSync(join(cli.folder, 'backups', copyOfDay(1)));
   expect((await prepare('restore-files', {}, listings)).copies[0]?.copies).toHaveLength(3);
   expect((await prepare('restore-files')).copies[0]?.copies).toHaveLength(2);
+});
+
+it('offers a newer backup that matches the pattern under another name, and never passes over it in silence', async () => {
+  const cli = await prepareDatedCopies();
+  const name = copyOfDay(4).replace('.tar', '-b.tar');
+  const path = join(cli.folder, 'backups', name);
+  copyFileSync(join(cli.folder, 'backups', copyOfDay(2)), path);
+  const run = (...more: string[]) =>
+    cli.run('run', 'restore-files', '--mode', 'live', '--operator', KIM.name, '--json', ...more);
+  expect((await run()).stderr).toContain(`A newer backup matches the pattern for files: ${path}.`);
+  expect(readFileSync(join(cli.folder, 'live/day.txt'), 'utf8')).toBe('day 3');
+
+  rmSync(join(cli.folder, 'live'), { recursive: true });
+  await run('--param', `copy_of_files=${path}`, '--proceed-not-ready', 'a test');
+  expect(readFileSync(join(cli.folder, 'live/day.txt'), 'utf8')).toBe('day 2');
+
+  const { folder, prepare } = open(cli);
+  const { copies: slots } = await prepare('restore-files');
+  expect(slots[0]?.copies[0]).toMatchObject({ name, value: path, is_other_series: true });
+  await proveOfferedCopy(folder, { id: 'restore-files', check: slots[0]?.check ?? null, copy: name, by: KIM.name });
+  const tested = await prepare('restore-files');
+  expect(tested.copies[0]?.copies[0]?.standing).toBe('proven');
+  expect(holdCopies({}, tested.copies)['copy_of_files']?.value).toBe(copyOfDay(3));
+  const warnings = async (params: Record<string, string>) =>
+    (await prepare('restore-files', params)).copies.map((slot) => [
+      slot.chosen?.name,
+      warnOfNewerMatch(slot, slot.chosen),
+    ]);
+  expect(await warnings({ copy_of_files: path })).toEqual([[name, null]]);
+  expect(await warnings({ last_good: NOON_OF_DAY_2 })).toEqual([[copyOfDay(2), null]]);
 });
 
 it.runIf(isLongRun)(

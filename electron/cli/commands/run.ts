@@ -132,7 +132,10 @@ export async function startRun(session: Session, name: string, mode: Mode, optio
     // Scripts pass `{}` or the null device to state explicitly that there are no answers.
     if (mode === 'tabletop' && options.answers !== undefined && options.answers !== devNull && isBlankYaml(text))
       requireTabletopAnswers(answers, options.answers);
-    return folder.runs.start(complete, paceAtTerminal(session, mode, runbook.front, options), answers);
+    const live = await folder.runs.start(complete, paceAtTerminal(session, mode, runbook.front, options), answers);
+    for (const { newer_match: warning } of live.runState.chosenCopies.values())
+      if (warning !== undefined) session.terminal.progress(warning);
+    return live;
   });
 }
 

@@ -1,5 +1,6 @@
 /** Prompts for what a run needs before it starts: parameters, the operator, and reasons for overriding any warnings. */
 import { describeError, EngineError, toEnvelope } from '../../contract/errors.ts';
+import { joinLines } from '../../contract/escape-invisible.ts';
 import { NOT_ISOLATED } from '../../contract/isolation.ts';
 import { TIME_EXAMPLES } from '../../contract/typed-time.ts';
 import { formatDuration, formatUtcDateTime } from '../../contract/wording.ts';
@@ -17,6 +18,7 @@ import {
   isLateCopy,
   type OfferedCopy,
   secondsLostWith,
+  warnOfNewerMatch,
   whyLossUnknown,
   COPY_STATUS_LABELS,
 } from '../../contract/copies.ts';
@@ -85,7 +87,7 @@ async function resolveIncidentStart(
   return undefined;
 }
 
-/** Skips the prompt if the latest restore point is verified or is the only one. */
+/** Skips the prompt if the latest restore point is verified or is the only one, and no newer backup matches. */
 async function askCopies(
   { questions, folder, prepare }: Start,
   request: StartRequest,
@@ -107,7 +109,10 @@ async function askCopies(
       const asked = { id: slot.called ?? request.id, check: slot.check, copy, by: request.operator ?? '' };
       questions.say(await proveOfferedCopy(folder, asked).then(({ summary }) => summary, describeError));
     };
-    const isClear = (slot.chosen.standing === 'proven' && !isLateCopy(slot.chosen, outage)) || slot.copies.length === 1;
+    const warning = warnOfNewerMatch(slot, slot.chosen);
+    if (warning !== null) questions.say(joinLines(warning));
+    const isSound = warning === null && slot.chosen.standing === 'proven' && !isLateCopy(slot.chosen, outage);
+    const isClear = isSound || slot.copies.length === 1;
     const copy = isClear ? slot.chosen : await chooseCopy(questions, slot, outage, prove);
     if (copy === null) continue;
     params[slot.name] = copy.value;

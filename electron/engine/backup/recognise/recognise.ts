@@ -3,6 +3,7 @@ import type { BackupEngine } from '../../../contract/check.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import {
   type BackupSource,
+  type DatedCopy,
   describeSkippedFiles,
   type SkippedFiles,
   type RecognisedBackup,
@@ -25,7 +26,7 @@ import { identifyCopy } from '../copies/identify-copy.ts';
 import type { BackupLocation } from '../sources/place.ts';
 import { withPlace, normalizeAddress } from '../copies/with-place.ts';
 import { recogniseRepository } from './recognise-repository.ts';
-import { backupName } from '../names/series.ts';
+import { backupName, isPattern } from '../names/series.ts';
 import { claimedType } from '../file-types/file-types.ts';
 import { FORMATS, KINDS_READ } from '../formats/formats.ts';
 import { warnOfMissingCopies, warnOfStoppedJob } from '../copies/missing-copies.ts';
@@ -35,6 +36,7 @@ import { hasBackupName } from '../names/endings.ts';
 
 /** Maximum number of files with inconclusive names that are opened. */
 const MOST_OPENED = 500;
+const MOST_OTHER_COPIES = 20;
 
 /** @param engine the format specified by a check */
 export async function recogniseBackup(
@@ -113,8 +115,10 @@ async function recogniseAt(
     ];
     const passedOver = listPassedOver(passed);
     const closed = found.others.filter((file) => file.closed === 'unreadable');
+    const matching = isPattern(source.at) && !found.isNamedAlone ? latestCopiesOf(rest) : [];
     return {
       ...backup,
+      ...(matching.length === 0 ? {} : { other_copies: matching }),
       others: [...rest.map(({ pattern }) => pattern), ...closed.map(({ at }) => at)],
       ...(further.length === 0 ? {} : { other_folders: further.map(({ pattern }) => pattern) }),
       ...(warnings.length === 0 ? {} : { warnings }),
@@ -123,6 +127,14 @@ async function recogniseAt(
   }
   if (errors.length > 0) throw errors[0];
   throw errorOfNoBackup(source.at, passed);
+}
+
+function latestCopiesOf(series: readonly CopySeries[]): DatedCopy[] {
+  return series
+    .flatMap(({ copies }) => copies)
+    .toSorted((a, b) => b.madeMs - a.madeMs)
+    .slice(0, MOST_OTHER_COPIES)
+    .map(({ name, at, size, madeMs }) => ({ name, at, size, made_at: new Date(madeMs).toISOString() }));
 }
 
 function errorOfNoBackup(at: string, passed: PassedFiles): EngineError {

@@ -23,10 +23,12 @@ export async function proveOfferedCopy(
   const { at, endpoint, region, credentials, database, stanza, cipher } = own.check;
   return withRunbookSecrets(folder, runbook, async (secrets) => {
     const passphrase = secrets.get(cipher?.secret ?? '')?.bytes();
-    const backup = await folder.proofs.recognise(
+    const series = await folder.proofs.recognise(
       { at, endpoint, region, credentials, database, stanza },
       { secrets, passphrase },
     );
+    // The backups of other series come last, because none of them may count as the latest of this one.
+    const backup = { ...series, copies: [...series.copies, ...(series.other_copies ?? [])] };
     const found = backup.copies.find(({ name }) => name === copy);
     if (found === undefined)
       throw new EngineError('not-found', `Backup ${copy} was not found at ${at}.`, {

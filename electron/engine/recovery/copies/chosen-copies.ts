@@ -1,6 +1,6 @@
 /** Pure functions that derive a run's readiness and audit log data from its selected restore points. */
 import { WORST_FIRST } from '../../../contract/proof-tree.ts';
-import type { ChosenCopy, CopySlot } from '../../../contract/copies.ts';
+import { type ChosenCopy, type CopySlot, warnOfNewerMatch } from '../../../contract/copies.ts';
 import type { CheckResult, ReadinessReport } from '../../../contract/readiness.ts';
 import { readinessStateOf } from '../../proof/readiness/build-readiness-report.ts';
 import { blocksRecovery } from '../../record/outage/dependencies.ts';
@@ -17,7 +17,9 @@ export function asChosen({ name: slot, title, copies, chosen }: CopySlot): Chose
   const newer = copies.filter(({ made_at }) => Date.parse(made_at) > Date.parse(copy.made_at));
   const failed = newer.filter(({ standing }) => standing === 'failed');
   const proven = newer.filter(({ proven_at }) => proven_at !== null);
-  return { ...copy, slot, title, newer: newer.length, newer_failed: failed.length, newer_proven: proven.length };
+  const counts = { newer: newer.length, newer_failed: failed.length, newer_proven: proven.length };
+  const warning = warnOfNewerMatch({ title, copies }, chosen);
+  return { ...copy, slot, title, ...counts, ...(warning === null ? {} : { newer_match: warning }) };
 }
 
 /** Pins the selected restore points, so that a backup that arrives later is not restored instead. */

@@ -55,6 +55,8 @@ export interface CopyOffer extends CopySlot {
 
 interface Listing {
   copies: DatedCopy[];
+  /** Backups that match the pattern, but belong to another series. */
+  others?: DatedCopy[] | undefined;
   at: string;
   engine?: RecognisedBackup['engine'];
 }
@@ -138,7 +140,8 @@ async function list({ name, backup, step, runbook, values }: CopyUse, sources: C
       const asked = sources.listings.get(key) ?? sources.recognise(source, runbook);
       sources.listings.set(key, asked);
       const found = await asked;
-      if (!('outcome' in found)) return { at: found.source.at, copies: found.copies, engine: found.engine };
+      if (!('outcome' in found))
+        return { at: found.source.at, copies: found.copies, others: found.other_copies, engine: found.engine };
       problems.push(found.summary);
     }
     return problems.join(' ') || 'The backup location is marked as down.';
@@ -183,10 +186,15 @@ function judge(
   const isMeant = ({ name, at }: DatedCopy): boolean =>
     [...NEWEST, name, at].includes(value) || (/^[\da-f]{8,64}$/u.test(value) && value.startsWith(name));
   const inList = listing.copies.filter(isMeant);
-  const named = inList.length > 0 ? inList : describeFile(value);
+  const { others: matching = [] } = listing;
+  const byPath = matching.filter(({ at }) => at === value);
+  const named = [inList, byPath].find((found) => found.length > 0) ?? describeFile(value);
   const meant = named.find(isEarly);
   const early = listing.copies.filter(isEarly);
-  const others = use.chooser.isFixed ? [] : early.slice(0, MOST_COPIES);
+  const newer = matching.filter(
+    (copy) => early[0] !== undefined && isEarly(copy) && Date.parse(copy.made_at) > Date.parse(early[0].made_at),
+  );
+  const others = use.chooser.isFixed ? [] : [...newer, ...early.slice(0, MOST_COPIES)];
   const shown = [...new Set([...others, ...(meant === undefined ? [] : [meant])])];
   const copies = shown.map((copy, index): OfferedCopy => {
     const mark = markOf(copy);
@@ -203,6 +211,7 @@ function judge(
       proven_at: standing === 'proven' || standing === 'outdated' ? (mark?.at ?? null) : null,
       newest_at: mark?.newest_at ?? null,
       ...(hasWalArchive(listing.engine ?? use.check?.engine) ? { has_wal_archive: true } : {}),
+      ...(matching.includes(copy) ? { is_other_series: true } : {}),
       files_bytes: mark?.files_bytes,
       database_bytes: mark?.database_bytes,
     };

@@ -1,6 +1,12 @@
 /** Lists a backup's restore points with their creation time, expected data loss and verification status. */
 import { type ReactNode, useId, useState } from 'react';
-import { type CopySlot, isLateCopy, type OfferedCopy, recommendCopy } from '../../../../electron/contract/copies.ts';
+import {
+  type CopySlot,
+  isLateCopy,
+  type OfferedCopy,
+  recommendCopy,
+  warnOfNewerMatch,
+} from '../../../../electron/contract/copies.ts';
 import { formatBytes } from '../../../../electron/contract/wording.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { Flag, Notice } from '../../components/StatusLabels.tsx';
@@ -26,11 +32,13 @@ export function CopyChoice({ slot, value, since, onChoose, action }: CopyChoiceP
   const now = useNow();
   const [showsAll, setShowsAll] = useState(false);
   const best = recommendCopy(slot);
+  const newerMatch = warnOfNewerMatch(slot, slot.copies.find((copy) => copy.value === value) ?? null);
   const shown = slot.copies.filter((copy, index) => showsAll || index < FEW || copy === best || copy.value === value);
   return (
     <fieldset className="copies">
       <legend className="label">{COPIES.legend(slot, now)}</legend>
       {slot.problem !== null && <Notice tone="amber">{slot.problem}</Notice>}
+      {newerMatch !== null && <Notice tone="amber">{newerMatch}</Notice>}
       {shown.map((copy) => (
         <div key={copy.value} className="row">
           <label className={`radio grow${copy.value === value ? ' on' : ''}`} title={copy.source}>
