@@ -77,6 +77,11 @@ export class SnapshotCatalog {
     return this.ids(system).flatMap((id) => this.find(system, id) ?? []);
   }
 
+  /** The snapshots of all systems, which share their images. */
+  listAll(): Snapshot[] {
+    return this.systems().flatMap((system) => this.list(system));
+  }
+
   latest(system: string): Snapshot | null {
     for (const id of this.ids(system).toReversed()) {
       const snapshot = this.find(system, id);

@@ -29,6 +29,14 @@ export function requireFreeSpace(folder: string, bytes: number): void {
   );
 }
 
+/** @throws EngineError `refused` */
+export function requireWithinImageLimit(bytes: number): void {
+  if (bytes <= SNAPSHOT_LIMITS.imageBytes) return;
+  throw new EngineError('refused', `The images exceed the limit of ${formatBytes(SNAPSHOT_LIMITS.imageBytes)}.`, {
+    hint: 'Exclude the services that do not belong to this system.',
+  });
+}
+
 export class IncomingBlobs {
   readonly #folder: string;
   readonly #sizes = new Map<string, number>();
@@ -54,10 +62,7 @@ export class IncomingBlobs {
     this.#checkedAt = this.#total;
     // Production reports the size of its images, and may be wrong.
     requireFreeSpace(this.#folder, SPACE_CHECK_BYTES);
-    if (this.#total > SNAPSHOT_LIMITS.imageBytes)
-      throw new EngineError('refused', `The images exceed the limit of ${formatBytes(SNAPSHOT_LIMITS.imageBytes)}.`, {
-        hint: 'Exclude the services that do not belong to this system.',
-      });
+    requireWithinImageLimit(this.#total);
   }
 
   finish(): Blob {
@@ -72,10 +77,6 @@ export class IncomingBlobs {
   addJson(value: object): Blob {
     this.write(Buffer.from(JSON.stringify(value)));
     return this.finish();
-  }
-
-  has(digest: string): boolean {
-    return this.#sizes.has(digest);
   }
 
   sizeOf(digest: string): number {

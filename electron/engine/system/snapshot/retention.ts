@@ -1,7 +1,6 @@
 /** Removes the snapshots that no backup needs, and keeps the image layout in step. Callers hold the folder lock. */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Snapshot } from '../../../contract/snapshot.ts';
 import { createPrivateFolder, renameWithRetry, syncFolder, writeFileDurably } from '../../base/files/durable-file.ts';
 import { namesInFolder } from '../../base/files/file-access.ts';
 import { createTemporaryFolder } from '../../base/tool/temporary-folder.ts';
@@ -34,10 +33,8 @@ export function removeSnapshots(store: SnapshotStore, system: string, ids: reado
   removeUnusedBlobs(store);
 }
 
-const allSnapshots = (store: SnapshotStore): Snapshot[] => store.systems().flatMap((system) => store.list(system));
-
 function removeUnusedBlobs(store: SnapshotStore): void {
-  const snapshots = allSnapshots(store);
+  const snapshots = store.listAll();
   const images = snapshots.flatMap(({ stored_images }) => stored_images).map((image) => store.images.read(image));
   // What a corrupt manifest refers to is unknown, and may still be salvaged manually.
   if (images.includes(null) || snapshots.length < store.systems().flatMap((system) => store.ids(system)).length) return;
@@ -53,9 +50,11 @@ function removeUnusedBlobs(store: SnapshotStore): void {
 /** Only other tools read the index. Blackstart finds images through the snapshots. */
 export function writeImageIndex(store: SnapshotStore): void {
   const named = new Map(
-    allSnapshots(store).flatMap(({ system, stored_images: images }) =>
-      images.map((image) => [storedImageName(system, image.id), image] as const),
-    ),
+    store
+      .listAll()
+      .flatMap(({ system, stored_images: images }) =>
+        images.map((image) => [storedImageName(system, image.id), image] as const),
+      ),
   );
   const images = [...named].flatMap(([name, stored]) => {
     const image = store.images.read(stored);

@@ -7,15 +7,15 @@ import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
-import { SNAPSHOT_LIMITS, type Snapshot, type SnapshotImage, SnapshotManifest } from '../../../contract/snapshot.ts';
-import { formatBytes, iso } from '../../../contract/wording.ts';
+import { type Snapshot, type SnapshotImage, SnapshotManifest } from '../../../contract/snapshot.ts';
+import { iso } from '../../../contract/wording.ts';
 import { createPrivateFolder, renameWithRetry, syncFolder } from '../../base/files/durable-file.ts';
 import { snapshotIdOf, timeOfSnapshotId } from './catalog.ts';
 import { type ProductionState, sortedByPath } from './describe-reading.ts';
 import { archiveOf } from './files-archive.ts';
 import { blobsOf, type StoredImage } from './images.ts';
 import { importImages, importProgram } from './import-images.ts';
-import { IncomingBlobs, requireFreeSpace } from './incoming-blobs.ts';
+import { IncomingBlobs, requireFreeSpace, requireWithinImageLimit } from './incoming-blobs.ts';
 import { encryptTo } from './key.ts';
 import { OciManifest } from './oci.ts';
 import { MANIFEST_FILE, SEALED_FILES } from './paths.ts';
@@ -107,10 +107,7 @@ async function fetchMissingImages(
   const present = findStoredImages(store, state.images);
   const missing = state.images.filter(({ id }) => !present.some((one) => one.id === id));
   const total = missing.reduce((sum, { size }) => sum + size, 0);
-  if (total > SNAPSHOT_LIMITS.imageBytes)
-    throw new EngineError('refused', `The images exceed the limit of ${formatBytes(SNAPSHOT_LIMITS.imageBytes)}.`, {
-      hint: 'Exclude the services that do not belong to this system.',
-    });
+  requireWithinImageLimit(total);
   requireFreeSpace(staging, total);
   const blobs = new IncomingBlobs(staging, (done) => onProgress?.({ done, total: Math.max(done, total) }));
   const imported: StoredImage[] = [];
@@ -141,7 +138,7 @@ async function fetchMissingImages(
 
 /** Also finds the images of other systems and of earlier snapshots. */
 function findStoredImages(store: SnapshotStore, wanted: readonly SnapshotImage[]): StoredImage[] {
-  const known = store.systems().flatMap((system) => store.list(system).flatMap(({ stored_images }) => stored_images));
+  const known = store.listAll().flatMap(({ stored_images }) => stored_images);
   return wanted.flatMap(({ id }) => known.findLast((one) => one.id === id && store.images.isComplete(one)) ?? []);
 }
 
