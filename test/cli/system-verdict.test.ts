@@ -80,7 +80,7 @@ it('not-needed records and withdraws a reason, and changes nothing else', async 
   expect(readFileSync(systemFile(cli), 'utf8')).toBe(before);
 });
 
-it('the system page names whom to notify, omits an empty port, and warns of a key that only this laptop has', async () => {
+it('the system page names the contacts, omits an empty port, and warns of a key that only this laptop has', async () => {
   const cli = await addTill();
   cli.write('till/key.txt', 'a stand-in key');
   const yaml = `  pg: { postgres: till, port: '{{port}}' }
