@@ -47,6 +47,7 @@ export async function sortMounts(context: MountContext, services: readonly Roled
     uses.filter(({ kind, source }) => kind === 'bind' && !isHostPath(source)),
     ({ source }) => source,
   );
+  context.gaps.push(...uses.flatMap((use) => writtenHomeFolder(context, use)));
   const [inVolumes, bound] = await Promise.all([
     Promise.all([...volumes].map(([name, own]) => describeVolume(context, name, own))),
     Promise.all([...binds].map(([path, own]) => judgeBind(context, path, own))),
@@ -69,6 +70,14 @@ export async function sortMounts(context: MountContext, services: readonly Roled
     !inner.hasCertificates &&
     folders.some((outer) => outer !== inner && isCoveredBy(inner.name, outer));
   return [...inVolumes.flatMap((one) => one ?? []), ...folders.filter((one) => !isNested(one))];
+}
+
+/** A file or mail server keeps its data there, but a restore cannot replace the folder on a new host. */
+function writtenHomeFolder({ isExcluded }: MountContext, { kind, source, is_read_only, service }: Use): SnapshotGap[] {
+  if (kind !== 'bind' || is_read_only || !['/home', '/root'].includes(source) || isExcluded(`folder:${source}`))
+    return [];
+  const text = `The service ${service.name} can write to ${source}, which a rebuild does not restore. Mount only the folders that hold its data, or add "folder:${source}" to "snapshot.exclude".`;
+  return [gap('backups', 'unknown', text)];
 }
 
 function databaseOf(uses: readonly Use[]): Use | undefined {

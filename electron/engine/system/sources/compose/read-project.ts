@@ -45,7 +45,7 @@ export async function readProject(
   const all = parseContainers(listed, engine, host.address);
   const containers = selectContainers(all, project, host.address);
   const hostFiles = filesOn(host);
-  const config = new ConfigFiles(hostFiles);
+  let config = new ConfigFiles(hostFiles);
   const ids = [...new Set([...containers].filter(([name]) => !isExcluded(name)).map(([, { Image }]) => Image))];
   const [inspected, location] = await Promise.all([host.ask('images', ids), locate(hostFiles, project, all)]);
   const images = parseImages(inspected);
@@ -63,8 +63,8 @@ export async function readProject(
     config,
     [...containers.keys()].map((name) => describe(written, name)),
   );
-  // Without those variables, some paths were wrong.
-  if (shell.size > 0) config.gaps.length = 0;
+  // Without those variables, some paths were wrong, so the files and their gaps are collected again.
+  if (shell.size > 0) config = new ConfigFiles(hostFiles);
   const files = shell.size === 0 ? written : await readProjectFiles(config, location, { shell, isExcluded });
   const { profiles, active } = selectProfiles(files, [...containers.keys()]);
   const orphans = [...containers]

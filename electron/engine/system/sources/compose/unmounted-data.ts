@@ -59,7 +59,9 @@ export function findOutsideDatabases(
   services: readonly RoledService[],
   isExcluded: (id: string) => boolean,
 ): SnapshotGap[] {
-  const servers = services.filter(({ family }) => family !== null);
+  // A cache in the project does not explain a connection to a database on the host.
+  const hasServer = (wanted: string): boolean =>
+    services.some(({ family }) => (wanted === '' ? family !== null && family !== 'Redis' : family === wanted));
   const inside = [
     ...[...model.services].flatMap(([name, parts]) => [
       name,
@@ -70,14 +72,16 @@ export function findOutsideDatabases(
       container?.Name.replace(/^\//u, ''),
       ...Object.values(container?.NetworkSettings.Networks ?? {}).flatMap(({ Aliases }) => Aliases),
     ]),
-    ...(servers.length > 0 ? ['localhost', '127.0.0.1', ''] : []),
   ];
   return services
     .filter(({ family }) => family === null)
     .flatMap(({ name, environment }) =>
       [...environment].flatMap(([key, value]) => {
-        const host = databaseNamedBy(key, value)?.host.replace(/^(?:localhost:)?\/.*/u, '');
-        if (host === undefined || inside.includes(host) || isExcluded(`database:${key}`)) return [];
+        const named = databaseNamedBy(key, value);
+        if (named === null || isExcluded(`database:${key}`)) return [];
+        const host = named.host.replace(/^(?:localhost:)?\/.*/u, '');
+        if (inside.includes(host) || (['localhost', '127.0.0.1', ''].includes(host) && hasServer(named.family)))
+          return [];
         const text = `The variable ${key} of ${name} points to a database outside the project, which was not read. Add it as a system of its own, then add "database:${key}" to "snapshot.exclude".`;
         return [gap('backups', 'unknown', text)];
       }),

@@ -6,6 +6,8 @@ import { databaseItem, type DatabaseReading } from './database-reading.ts';
 const SYSTEM_DATABASES = ['information_schema', 'mysql', 'performance_schema', 'sys'];
 /** A new server creates these accounts itself, with passwords that its own scripts depend on. */
 const SYSTEM_ACCOUNT = /^(?:mariadb\.sys|mysql\.\w+|healthcheck|debian-sys-maint)@|^(?:root|mysql)@localhost$/u;
+/** Other folders, such as #innodb_redo and lost+found, contain characters that a server would have encoded. */
+const DATABASE_FOLDER = /^(?:\w|@[\da-f]{4})+$/u;
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', t: '\t', 0: '\0' };
 const NAME = '`((?:[^`]|``)+)`';
 const OBJECT_GRANT = new RegExp(` ON (PROCEDURE |FUNCTION )?${NAME}\\.${NAME} TO `, 'u');
@@ -23,9 +25,13 @@ export function parseMysql(id: string, output: string): DatabaseReading | null {
     .map((line) => line.split('\t').map((cell) => cell.replace(/\\(.)/gu, (_, sign: string) => ESCAPES[sign] ?? sign)));
   const [, version, port = '', administrator = ''] = rows.find(([type]) => type === 'server') ?? [];
   if (version === undefined || !/^\d{1,5}$/u.test(port)) return null;
-  const databases = rows
-    .filter(([type, name = '']) => type === 'database' && !SYSTEM_DATABASES.includes(name))
-    .map(([, name = '', encoding = '', collation = '']) => ({ name, owner: '', encoding, collation, extensions: [] }))
+  const visible = rows.filter(([type]) => type === 'database').map(([, ...cells]) => cells);
+  const hidden = rows
+    .flatMap(([type, folder = '']) => (type === 'folder' && DATABASE_FOLDER.test(folder) ? nameOfFolder(folder) : []))
+    .filter((name) => !visible.some(([other]) => other === name));
+  const databases = [...visible, ...hidden.map((name) => [name])]
+    .filter(([name = '']) => !SYSTEM_DATABASES.includes(name))
+    .map(([name = '', encoding = '', collation = '']) => ({ name, owner: '', encoding, collation, extensions: [] }))
     .sort((a, b) => compareCodeUnits(a.name, b.name));
   const all = accountsIn(rows);
   const own = all.filter(({ name }) => !SYSTEM_ACCOUNT.test(name));
@@ -49,6 +55,9 @@ export function parseMysql(id: string, output: string): DatabaseReading | null {
     data: databases.map(({ name }) => databaseItem(id, name, null)),
   };
 }
+
+const nameOfFolder = (folder: string): string =>
+  folder.replace(/@([\da-f]{4})/gu, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)));
 
 function accountsIn(rows: readonly string[][]): Account[] {
   const accounts: Account[] = [];

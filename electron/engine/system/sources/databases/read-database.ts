@@ -27,7 +27,7 @@ export function readDatabase(
     answer === null
       ? `The database server ${expected.id} is not running, so its databases and accounts are unknown. Start it, then refresh the snapshot.`
       : `The database server ${expected.id} could not be queried (${lastWords(answer.stderr)}). Allow its administrator to log in locally, then refresh the snapshot.`;
-  return { ...assumedDatabase(expected), gaps: [gap('config', 'unknown', text)] };
+  return { ...assumedDatabase(expected), gaps: [gap('config', 'unknown', text), gap('backups', 'unknown', text)] };
 }
 
 export function assumedDatabase({ id, engine, administrator, databases }: ExpectedServer): DatabaseReading {

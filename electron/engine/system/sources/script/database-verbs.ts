@@ -55,7 +55,10 @@ fi
   for name in $names; do printf '\\connect postgresql:///%s\n%s\n' "$name" "$each"; done
 } | run`;
 
-/** Prints rows whose first column is their type. A random root password leaves only the application's account. */
+/**
+ * Prints rows whose first column is their type. A random root password leaves only the application's account, which
+ * cannot see other databases, so the folders of the data directory are listed too.
+ */
 const MYSQL = sh`
 ${SETTING}
 client=$(command -v mariadb || command -v mysql) || { echo "no database client was found" >&2; exit 1; }
@@ -81,7 +84,9 @@ if login root "$(setting MARIADB_ROOT_PASSWORD MYSQL_ROOT_PASSWORD)" || login ro
         from mysql.user where 1 /*M! and is_role = 'N' */" || echo "the accounts could not be listed;"
   } | run --binary-mode
 else
-  login "$(setting MARIADB_USER MYSQL_USER)" "$(setting MARIADB_PASSWORD MYSQL_PASSWORD)" && run -e "select 'limited'"
+  login "$(setting MARIADB_USER MYSQL_USER)" "$(setting MARIADB_PASSWORD MYSQL_PASSWORD)" || exit
+  folder=$(run -r -e "select @@datadir") && cd "$folder" || exit
+  for name in */; do [ ! -d "$name" ] || printf 'folder\t%s\n' "\${name%/}"; done
 fi`;
 
 export const DATABASE_SCRIPTS = `read_postgres=${shellText(POSTGRES)}\nread_mysql=${shellText(MYSQL)}`;

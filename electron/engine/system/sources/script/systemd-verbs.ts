@@ -16,7 +16,9 @@ const properties = (names: string): string => `--property=${names.split(/\s+/u).
 const NOT_PROGRAM = '.git .ssh .gnupg .cache .npm __pycache__ .*_history *.log *.log.[0-9]* *.pid';
 const LIBRARIES = '.git node_modules vendor site-packages';
 const SURVEYED = `.env* *.env .netrc .npmrc .pgpass config.* *-config.* secrets.* settings*.* local_settings.* *.conf *.cfg *.ini
-*.toml *.yml *.yaml *.properties *.key *.pem *.crt *.p12 *.jks *.db *.sqlite *.sqlite3`;
+*.toml *.yml *.yaml *.properties *.key *.pem *.crt *.p12 *.jks *.pfx *.keystore id_rsa id_ecdsa id_ed25519 .htpasswd .git-credentials
+.pypirc appsettings*.json credentials *credentials*.json service?account*.json auth.json configuration.php database.php
+LocalSettings.php *.db *.sqlite *.sqlite3`;
 const anyName = (names: string): string => String.raw`\( -name '${names.split(/\s+/u).join("' -o -name '")}' \)`;
 
 const FORWARDING = [

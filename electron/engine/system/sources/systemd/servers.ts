@@ -56,13 +56,11 @@ export async function readServer(
   const port = socket[0] ?? String(portsAmong(service.endpoints)[0]?.port ?? 5432);
   const answer = service.isActive ? await host.ask('server', [id, engine, port]) : null;
   const read = readDatabase({ id, engine, databases: [] }, answer);
-  const gaps = [...read.gaps, ...read.gaps.map((one) => ({ ...one, prerequisite: 'backups' as const }))];
   const words = new Set(settings.match(/[\w$-]+/gu));
   const isNamed = ({ name }: { name: string }): boolean => words.has(name) || /[^\w$-]/u.test(name);
-  if (!read.data.some(({ name }) => words.has(name))) return { ...read, gaps };
+  if (!read.data.some(({ name }) => words.has(name))) return read;
   return {
     ...read,
-    gaps,
     server: { ...read.server, databases: read.server.databases.filter(isNamed) },
     data: read.data.filter(isNamed),
   };
