@@ -15,6 +15,7 @@ import { discover, type DiscoverFrom, parseFrom } from '../../../system/sources/
 import type { HostAccess } from '../../../system/sources/host-access.ts';
 import { accessTo, openSource, type SourceRequest } from '../../../system/sources/open-source.ts';
 import { type DataSamples, sampleData } from '../../../system/sources/sample-data.ts';
+import { selectCandidate } from '../../../system/sources/select-candidate.ts';
 import type { DataFolder } from '../../data-folder/open-data-folder.ts';
 import { listOwnSystemFiles, type OwnSystemFile } from '../../data-folder/own-system-files.ts';
 
@@ -68,17 +69,13 @@ export async function scanProduction(
       hint: 'Add --from ssh://USER@HOST, or --from with the path of a Compose file.',
     });
   report(work, `Scanning ${typed}`);
-  const { candidates } = await discover(folder, from, work.signal);
-  const [first, ...others] = select(candidates, request);
-  if (first === undefined) return candidates;
-  const units = others.flatMap(({ settings }) => ('systemd' in settings ? settings.systemd : []));
-  const settings =
-    'systemd' in first.settings
-      ? { ...first.settings, systemd: [...new Set([...first.settings.systemd, ...units])] }
-      : first.settings;
+  const found = await discover(folder, from, work.signal);
+  const selected = selectCandidate(found, request.select, systemIdOf(name));
+  if (selected === null) return found.candidates;
+  const { settings } = selected;
   const host = 'host' in from ? from.host : 'laptop';
   const source = { settings, definition: { places: { [settings.on]: host } }, baseDir: into };
-  return read(folder, { name: name || first.name.replace(/\.service$/u, ''), into, existing, host, source }, work);
+  return read(folder, { name: name || selected.name, into, existing, host, source }, work);
 }
 
 async function read(folder: DataFolder, scan: Omit<Scan, 'access' | 'reading' | 'samples'>, work: Work): Promise<Scan> {
@@ -106,23 +103,6 @@ function isSameSource(
   if ('file' in from) return 'compose' in settings && settings.file === from.file;
   const addressOf = (place: Place) => (typeof place === 'object' && 'ssh' in place ? [place.ssh, place.port] : place);
   return isDeepStrictEqual(addressOf(from.host), addressOf(host));
-}
-
-function select(candidates: readonly Candidate[], { name, select: wanted }: ScanRequest): Candidate[] {
-  const named = (one: string) => candidates.find((candidate) => [one, `${one}.service`].includes(candidate.name));
-  const chosen = wanted.map((one) => {
-    const found = named(one);
-    if (found !== undefined) return found;
-    throw new EngineError('not-found', `No Compose project or systemd service is named ${one}.`, {
-      hint: `Use one of: ${candidates.map((candidate) => candidate.name).join(', ')}.`,
-    });
-  });
-  if (chosen.length > 1 && chosen.some(({ kind }) => kind === 'compose'))
-    throw new EngineError('usage', 'A system is either one Compose project or a set of systemd services.', {
-      hint: 'Add each project as a system of its own.',
-    });
-  if (chosen.length > 0) return chosen;
-  return candidates.length === 1 ? [...candidates] : [named(systemIdOf(name)) ?? []].flat();
 }
 
 function nameInUse(system: string): EngineError {
