@@ -5,6 +5,11 @@ import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
 import { AddedSystem, SystemProposal } from '../../electron/contract/add-system.ts';
+import { actionsOf } from '../../electron/contract/step.ts';
+import { readBesideOnDisk } from '../../electron/engine/runbooks/format/includes.ts';
+import { parseRunbook } from '../../electron/engine/runbooks/format/parse.ts';
+import { withExposedParams } from '../../electron/engine/system/definition/open-values.ts';
+import { hostAddressOf, paramsOfAddress } from '../../electron/engine/system/definition/rebuild/host-params.ts';
 import { commandFolder, errorOf } from '../support/command-folder.ts';
 
 const COMPOSE = `name: shop
@@ -94,6 +99,21 @@ it('marks a text that was accepted without verification', async () => {
   const cli = shop();
   await cli.add(...FROM, ...UPLOADS, '--expect', 'Welcome', '--accept-unverified-text', '--yes');
   expect(cli.read('shop.system.yaml')).toContain('unverified: true');
+});
+
+it('rebuilds a system from a Compose file over SSH, and never on this laptop', async () => {
+  const cli = shop();
+  await cli.add(...FROM, ...UPLOADS, '--accept-unverified-text', '--yes');
+  const path = join(cli.folder, 'shop-rebuild.runbook.md');
+  const live = withExposedParams(
+    parseRunbook(readFileSync(path), path, readBesideOnDisk(path)).runbook ?? expect.fail(),
+  );
+  const values = paramsOfAddress(live, 'ssh://root@new.example.com:2222');
+  expect(values).toEqual({ server_login: 'root@new.example.com', server_port: '2222' });
+  expect(live.front.params?.['server_login']).not.toHaveProperty('default');
+  const programs = live.steps.flatMap(({ block }) => actionsOf(block)).flatMap(({ run }) => run?.[0] ?? []);
+  expect([...new Set(programs)]).toEqual(['ssh']);
+  expect(hostAddressOf(live.system?.definition ?? {}, {})?.host).toBe('');
 });
 
 it('adds a system, refuses its name for another, and takes a further backup later', async () => {

@@ -108,6 +108,16 @@ class ParamExposer {
     return { ...place, ...Object.fromEntries(fields) };
   }
 
+  /** A system that was read from a Compose file names no host, and must not be rebuilt on this laptop instead. */
+  unknownHost(name: string): Place {
+    const login = asName(name, 'login');
+    if (!this.#isWanted(login)) return 'laptop';
+    const place = { ssh: `{{${login}}}` };
+    this.params[login] = { type: 'string', pattern: PATTERNS['login'], prompt: `Target ${name} (login)` };
+    this.opened[login] = { place: name, field: 'ssh' };
+    return this.place(name, place, openFieldsOfNewHost(place));
+  }
+
   /** @param system The system, with its targets already parameterised. */
   works(system: SystemFile, front: Runbook['front']): SystemFile {
     const defaults = defaultsOf({ params: { ...front.params, ...this.params } });
@@ -138,8 +148,11 @@ export function withExposedParams(runbook: Runbook, only?: readonly string[]): R
   if (system === undefined || system.opened !== undefined) return runbook;
   const taken = new Set([...Object.keys(front.params ?? {}), ...valuesFilledInto([runbook.steps, runbook.checks])]);
   const opener = new ParamExposer((name) => !taken.has(name) && name.length <= 64 && (only?.includes(name) ?? true));
-  const newHost = isRebuild(runbook) ? system.definition.snapshot?.on : undefined;
+  const { snapshot } = system.definition;
+  const newHost = isRebuild(runbook) ? snapshot?.on : undefined;
+  const isFromFile = snapshot !== undefined && 'file' in snapshot && snapshot.file !== undefined;
   const places = Object.entries(system.definition.places ?? {}).map(([name, place]) => {
+    if (name === newHost && place === 'laptop' && isFromFile) return [name, opener.unknownHost(name)] as const;
     const open = newHost === undefined ? openFieldsOf(place) : name === newHost ? openFieldsOfNewHost(place) : [];
     return [name, opener.place(name, place, open)] as const;
   });

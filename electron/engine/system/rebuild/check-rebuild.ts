@@ -57,7 +57,9 @@ export async function checkRebuild(request: CheckRequest): Promise<RebuildCheck>
   const ofLaptop = [...ofKey, ...images, ...gaps];
   if (!answer.ok || !facts.isComplete) {
     const fix = answer.isStarted
-      ? 'The login must be root, or the target needs sudo: true and sudo without a password.'
+      ? /\bsudo\b/u.test(answer.error)
+        ? 'Install sudo on the target and allow it without a password. For a root login, you can instead remove sudo: true from the system file.'
+        : 'The login must be root, or the target needs sudo: true and sudo without a password.'
       : 'Check the address, and add your public key to authorized_keys on the target.';
     const login: RebuildFinding =
       answer.hostKey === undefined

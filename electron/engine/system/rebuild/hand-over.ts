@@ -50,6 +50,10 @@ export const moveHost: RebuildTask = async ({ hosts, records, print }) => {
     print('The address is unchanged.');
     return {};
   }
+  if (hosts.old.host === '') {
+    print('The system file has no host address to update. Enter the new host under "places".');
+    return {};
+  }
   const { file, isSigned } = await records.moveHost(hosts.now);
   print(`${file} now points at ${hosts.now.destination}.${isSigned ? '' : ' It is not signed.'}`);
   return {};

@@ -23,6 +23,11 @@ function answers(host: string, port: number, signal: AbortSignal): Promise<boole
 export const checkOldSite: RebuildTask = async ({ hosts, snapshot, values, print, signal }) => {
   if (hosts === null) return {};
   const { old, now } = hosts;
+  if (old.host === '')
+    return {
+      problem:
+        'The old site was not checked, because the system file does not have its address. Check it yourself, then override this step with a reason.',
+    };
   if (old.host === now.host && old.port === now.port) {
     print('The target has the address of the old site, so the target check applies.');
     return {};

@@ -7,7 +7,7 @@ import { type HostParams, paramsOfHost, parseHostAddress } from '../../../../con
 type Values = Readonly<Record<string, string>>;
 
 export interface HostAddress {
-  /** USER@HOST, or only the host. */
+  /** USER@HOST, or only the host. Empty if the address is a parameter without a value. */
   destination: string;
   host: string;
   /** Empty for the default. */
@@ -23,7 +23,7 @@ export function hostAddressOf(
   if (typeof place !== 'object' || !('ssh' in place)) return null;
   const fill = (text: string): string =>
     text.replace(/\{\{(\w+)\}\}/gu, (whole, name: string) => values[name] ?? whole);
-  const destination = fill(place.ssh);
+  const destination = fill(place.ssh).replace(/^\{\{\w+\}\}$/u, '');
   return { destination, host: destination.replace(/^.*@|[[\]]/gu, ''), port: fill(String(place.port ?? '')) };
 }
 
@@ -39,7 +39,7 @@ export function hostParamsOf({ system, front }: Runbook): HostParams | null {
         ([, opened]) => 'place' in opened && opened.place === on && opened.field === field,
       )?.[0],
   );
-  return login === undefined ? null : { login, port, original: String(front.params?.[login]?.default) };
+  return login === undefined ? null : { login, port, original: String(front.params?.[login]?.default ?? '') };
 }
 
 /**
