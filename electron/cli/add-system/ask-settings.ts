@@ -58,7 +58,8 @@ function askCover(dialog: Dialog, draft: Draft, { id, choices }: ProposedData): 
     const choice = choices[Number(typed) - 1];
     if (typed === '') return;
     if (choice !== undefined) draft.settings = withCover(draft.settings, id, { choice: choice.id });
-    else if (/^\S*\/\S*$|^[/~]/u.test(typed) || existsSync(locationOf(dialog, typed)))
+    // A mistyped file name must not become the reason for an exclusion.
+    else if (/^\S*(?:\/\S*|\.\w+)$|^[/~]/u.test(typed) || existsSync(locationOf(dialog, typed)))
       await draft.cover(id, locationOf(dialog, typed));
     else draft.settings = withCover(draft.settings, id, { reason: typed });
   });

@@ -2,6 +2,7 @@
 import { type AddedSystem, SHARE_SNAPSHOT_KEY } from '../../contract/add-system.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
 import { joinWithAnd } from '../../contract/wording.ts';
+import type { OwnSystemFile } from '../../engine/console/data-folder/own-system-files.ts';
 import { findExisting } from '../../engine/console/tasks/add-system/scan-production.ts';
 import { planSigning, signFiles } from '../../engine/system/plan/save-plan.ts';
 import { readHome } from '../../engine/system/status/read-home.ts';
@@ -15,6 +16,14 @@ async function sign({ session, options, dialog }: AddContext, added: AddedSystem
   const folder = await session.signing();
   await signFiles(folder, planSigning(folder, added.sign_paths), options.by);
   return true;
+}
+
+/** A passphrase that was typed is only used until the command ends. */
+function listUnstoredSecrets({ session }: AddContext, own: OwnSystemFile | null): string[] {
+  const stored = session.writer().credentials.list();
+  return Object.values(own?.definition.secrets ?? {})
+    .flatMap(({ sources: [first] }) => (typeof first === 'object' && 'keychain' in first ? first.keychain : []))
+    .filter((entry) => !stored.some(({ name }) => name === entry));
 }
 
 export async function finishSystem(
@@ -33,7 +42,8 @@ export async function finishSystem(
   const mayRehearse = options.rehearse && !signal.aborted;
   const added = mayRehearse ? await withProgress((search) => draft.addition.rehearse(saved, search)) : saved;
   const { system, runbook, rehearsal } = added;
-  const [row] = readHome(session.reader(), Date.now(), findExisting(session.writer(), system)?.runbooks ?? []).systems;
+  const own = findExisting(session.writer(), system);
+  const [row] = readHome(session.reader(), Date.now(), own?.runbooks ?? []).systems;
   terminal.document({
     ...added,
     signed,
@@ -62,6 +72,11 @@ export async function finishSystem(
     next(
       'A live recovery requires an enrolled operator, and nobody is enrolled. To enroll yourself',
       ...['people', 'enroll', 'YOUR NAME', '--role', 'operator'],
+    );
+  for (const name of listUnstoredSecrets(context, own))
+    next(
+      'The nightly run needs the passphrase of the backups, which was not saved. To store it',
+      ...['credentials', 'set', name, '--in', 'vault'],
     );
   if (draft.proposal.change !== 'extend') {
     if (draft.proposal.host !== null)

@@ -121,6 +121,27 @@ export function withOptions(proposal: SystemProposal, proposed: AddSettings, opt
   return settings;
 }
 
+/** Returns the given options that reach production and open the backups. None of them holds a secret. */
+export function accessOptionsOf(options: AddOptions): string[] {
+  const login = ['from', 'project', 'unit', 'via', 'identity'] as const;
+  const backups = [
+    'passphraseFile',
+    'passphraseEnv',
+    'keyFile',
+    'database',
+    'stanza',
+    'endpoint',
+    'region',
+    'credentials',
+  ] as const;
+  const given = [...login, ...backups].flatMap((field) =>
+    [options[field] ?? []].flat().flatMap((value) => [flagOf(field), value]),
+  );
+  return options.sudo === true ? [...given, '--sudo'] : given;
+}
+
+export const flagOf = (field: keyof AddOptions): string => `--${field.replace(/[A-Z]/gu, '-$&').toLowerCase()}`;
+
 /** Returns the options that repeat every setting that differs from the proposal. */
 export function optionsOf({ settings: proposed, data }: SystemProposal, settings: AddSettings): string[] {
   const { master_key: key } = settings;

@@ -15,7 +15,16 @@ import {
 import { type AddContext, scanSource } from '../add-system/ask-source.ts';
 import { Draft, type WithProgress } from '../add-system/draft.ts';
 import { finishSystem } from '../add-system/finish.ts';
-import { type AddOptions, findData, optionsOf, splitPair, withAddOptions, withOptions } from '../add-system/options.ts';
+import {
+  accessOptionsOf,
+  type AddOptions,
+  findData,
+  flagOf,
+  optionsOf,
+  splitPair,
+  withAddOptions,
+  withOptions,
+} from '../add-system/options.ts';
 import { printProposal } from '../add-system/print-proposal.ts';
 import { CliCommand } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';
@@ -40,8 +49,7 @@ export function systemAddCommand(): CliCommand {
           hint: 'Use a name such as shop.',
         });
       for (const flag of ['exclude', 'backupFor', 'notNeeded'] as const)
-        for (const pair of options[flag])
-          splitPair(`--${flag.replace(/[A-Z]/u, (letter) => `-${letter.toLowerCase()}`)}`, pair);
+        for (const pair of options[flag]) splitPair(flagOf(flag), pair);
       session.shareFolder();
       return interruptible(['SIGINT', 'SIGTERM', 'SIGHUP'], (signal) =>
         addSystem(contextOf(session, options, signal), name, signal),
@@ -141,10 +149,10 @@ function withFlagHint(thrown: unknown): never {
   });
 }
 
-function printAnswers({ terminal, command }: Session, name: string, { from }: AddOptions, draft: Draft): void {
+function printAnswers({ terminal, command }: Session, name: string, options: AddOptions, draft: Draft): void {
   const backups = draft.locations.length === 0 ? [] : ['--backups', ...new Set(draft.locations)];
   const answers = [...optionsOf(draft.proposal, draft.settings), ...backups];
   if (answers.length === 0) return;
-  const line = command(['system', 'add', name, ...(from === undefined ? [] : ['--from', from]), ...answers]);
+  const line = command(['system', 'add', name, ...accessOptionsOf(options), ...answers]);
   terminal.progress('', 'To continue later with the same answers, run:', `  ${line}`);
 }

@@ -75,7 +75,9 @@ function findByPath(files: readonly RestoredFile[], path: string | null): string
 }
 
 function findByName(files: readonly RestoredFile[], path: string | null): string {
-  return (path === null ? null : findByPath(files, `/${posix.basename(path)}`)) ?? '';
+  if (path === null) return '';
+  // Every volume's folder is named _data, so only the folder above it tells them apart.
+  return findByPath(files, `/${posix.basename(path.replace(/\/_data$/u, ''))}`) ?? '';
 }
 
 /** Returns the folder under which the most files of the sample appear. */

@@ -27,6 +27,8 @@ export interface BackupContents {
 export interface TestedBackup extends BackupContents {
   proof: BackupProof;
   passphrase: Uint8Array | undefined;
+  /** The secret of the existing system that the passphrase was read from. */
+  ownKey: string | undefined;
 }
 
 const MOST_DATABASES = 20;

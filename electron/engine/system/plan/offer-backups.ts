@@ -25,6 +25,11 @@ export interface OfferedBackup extends BackupChoice {
   pages: readonly KnownPage[];
 }
 
+interface Production {
+  deployment: Deployment;
+  samples: DataSamples;
+}
+
 type Found = DataMatch & Omit<OfferedBackup, keyof BackupChoice | 'tested'>;
 
 /** The server and the restore test format a table's name differently. */
@@ -38,7 +43,7 @@ export function isInside(nested: string, { part, folder, only }: OfferedBackup):
 
 export function offerBackups(
   item: DataItem,
-  production: { deployment: Deployment; samples: DataSamples },
+  production: Production,
   backups: readonly TestedBackup[],
 ): OfferedBackup[] {
   return backups
@@ -69,21 +74,23 @@ function isVerified(nodes: readonly ProofNode[], part: string): boolean {
   });
 }
 
-function inFiles(item: DataItem, { samples }: { samples: DataSamples }, { proof, folders }: TestedBackup): Found[] {
+/** A Compose file does not say where the engine stores a volume, but it does say how that path ends. */
+function pathOf({ kind, name, path }: DataItem, { runtime }: Deployment): string | null {
+  const volume = kind === 'volume' && runtime.kind === 'compose' && runtime.volumes.find(({ key }) => key === name);
+  return path ?? (volume ? `/${volume.name}/_data` : null);
+}
+
+function inFiles(item: DataItem, { deployment, samples }: Production, { proof, folders }: TestedBackup): Found[] {
   const madeMs = Date.parse(proof.copy.made_at);
   return folders.flatMap(({ part, files, texts }) => {
-    const match = matchFolder({ files, madeMs }, item.path, samples.folders.get(item.id) ?? null);
+    const match = matchFolder({ files, madeMs }, pathOf(item, deployment), samples.folders.get(item.id) ?? null);
     if (match === null) return [];
     const only = [...(part === '' ? [] : [toOnly(part)]), match.folder === '' ? '.' : toOnly(match.folder)].join('/');
     return [{ ...match, part, only, texts, database: undefined, isAnonymous: false, pages: [] }];
   });
 }
 
-function inDumps(
-  item: DataItem,
-  { deployment, samples }: { deployment: Deployment; samples: DataSamples },
-  { proof, databases }: TestedBackup,
-): Found[] {
+function inDumps(item: DataItem, { deployment, samples }: Production, { proof, databases }: TestedBackup): Found[] {
   const wanted = serverOf(deployment, item)?.engine === 'postgres' ? 'postgres' : 'mysql';
   const tables = samples.tables.get(item.id)?.map(plainTable) ?? null;
   return databases.flatMap(({ part, kind, isOneOfSeveral, texts, pages, ...dump }) => {

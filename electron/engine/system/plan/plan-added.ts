@@ -14,7 +14,7 @@ import type { OfferedBackup } from './offer-backups.ts';
 import { openPlan, systemTitleOf } from './own-systems.ts';
 import { addBackup, backupOfDatabase, type PlannedBackup } from './plan-backup.ts';
 import { planRebuild, type RebuildPlan, type RebuildRequest } from './plan-rebuild.ts';
-import { targetsOf } from './plan-service.ts';
+import { shareHost, targetsOf } from './plan-service.ts';
 import { proposeChecks } from './propose-checks.ts';
 import { refusePinnedSnapshot } from './refuse-pinned.ts';
 import type { SystemPlan } from './system-plan.ts';
@@ -68,7 +68,7 @@ export function planAddedSystem(request: AddedSystemRequest): {
 } {
   const { system, systemPath, existing, deployment, settings } = request;
   const plan = openRunbook(request, `${system}-rebuild`, rebuildPathOf(systemPath, system), findRebuild(existing));
-  const host = findHost(existing?.definition, request.host) ?? plan.add('places', 'server', request.host);
+  const host = existing?.definition.snapshot?.on ?? shareHost(plan, request.host);
   const { backups, restores: added } = addBackups(plan, request.covers);
   setFields(plan, request, host);
   const earlier = listRestores(existing, deployment);
@@ -105,14 +105,6 @@ function openRunbook(
   return openPlan({ ...files, existing: existing && { definition: existing.definition, runbook } }, author);
 }
 
-function findHost(definition: SystemFile | undefined, host: Place): string | undefined {
-  const isSame = (place: Place): boolean =>
-    typeof place === 'object' && typeof host === 'object' && 'ssh' in place && 'ssh' in host
-      ? (['ssh', 'port', 'via', 'sudo'] as const).every((field) => place[field] === host[field])
-      : place === host;
-  return definition?.snapshot?.on ?? Object.entries(definition?.places ?? {}).find(([, place]) => isSame(place))?.[0];
-}
-
 function addBackups(plan: SystemPlan, covers: AddedSystemRequest['covers']) {
   const groups = [...Map.groupBy(covers, ({ offer }) => offer.tested).values()];
   const tried = groups.map((group) => toTried(group.map(({ offer }) => offer)));
@@ -123,7 +115,8 @@ function addBackups(plan: SystemPlan, covers: AddedSystemRequest['covers']) {
         ([, { at, stanza }]) => at === escapeTemplate(pattern) && stanza === source.stanza,
       ) ?? [];
     if (name === undefined || entry === undefined) return addBackup(plan, one, tried);
-    return { ...one, name, entry, passphraseFor: entry.key ?? null };
+    const secret = source.key_file === undefined ? (entry.key ?? '') : `${entry.key}_passphrase`;
+    return { ...one, name, entry, passphraseFor: plan.existing?.secrets?.[secret] === undefined ? null : secret };
   });
   const restores = backups.flatMap((backup, index) =>
     (groups[index] ?? []).map(({ item, offer: { only, database } }) => ({
@@ -139,7 +132,7 @@ function addBackups(plan: SystemPlan, covers: AddedSystemRequest['covers']) {
 function toTried(offers: readonly OfferedBackup[]): TriedBackup {
   const [first] = offers;
   if (first === undefined) throw new Error('A backup was planned without any data.');
-  const { proof: asked, passphrase } = first.tested;
+  const { proof: asked, passphrase, ownKey } = first.tested;
   const proof = { ...asked, backup: { ...asked.backup, pattern: toWritablePattern(asked.backup.pattern) } };
   const hasRows = unitsOf(proof.backup).item === 'row';
   // Nobody reviews these limits, so they leave room for a table that shrinks.
@@ -149,7 +142,7 @@ function toTried(offers: readonly OfferedBackup[]): TriedBackup {
   const holds = offers.flatMap(({ only = '.' }) => (only === '.' ? [] : [only]));
   refusePinnedSnapshot(proof, {});
   const questions = { holds: holds.length === 0 ? undefined : holds };
-  return { proof, asked, passphrase, checks: checks.slice(0, 3), questions, database: null, appKey: undefined };
+  return { proof, asked, passphrase, ownKey, checks: checks.slice(0, 3), questions, database: null, appKey: undefined };
 }
 
 /** Returns the health check as a person edits it. A command has no URL. */

@@ -43,6 +43,7 @@ const inFile = (path: string, prompt: string, variable?: string): SecretSpec => 
 function addKey(plan: SystemPlan, tried: TriedBackup, name: string, stored: string) {
   if (!isEncrypted(tried)) return { key: undefined, passphraseFor: null };
   const { source, cipher } = tried.proof.backup;
+  if (tried.ownKey !== undefined && source.key_file === undefined) return { key: tried.ownKey, passphraseFor: null };
   const { key_file: keyFile, passphrase_file: file, passphrase_env: env } = source;
   const prompt = 'Backup passphrase';
   const passphrase: SecretSpec =

@@ -11,6 +11,7 @@ import {
   splitList,
   type SystemAnswers,
 } from '../../../contract/system-answers.ts';
+import type { Place } from '../../../contract/system.ts';
 import { parseTypedDuration } from '../../../contract/typed-duration.ts';
 import { escapeTemplate, formatBlock } from '../../runbooks/authoring/runbook-text.ts';
 import { THIS_LAPTOP } from '../definition/resolved-targets.ts';
@@ -29,13 +30,18 @@ export function addHost(
   if (login === null) return undefined;
   const { user, host, port } = login;
   const ssh = user === undefined ? host : `${user}@${host}`;
-  // Reuse an existing target for this host, because it may also specify a key file.
-  const [same] =
-    Object.entries(plan.existing?.places ?? {}).find(
-      ([, one]) =>
-        typeof one === 'object' && 'ssh' in one && one.ssh === ssh && one.port === port && (one.via ?? '') === via,
-    ) ?? [];
-  return same ?? plan.add('places', 'server', { ssh, port, via: via || undefined, sudo: sudo || undefined });
+  return shareHost(plan, { ssh, port, via: via || undefined, sudo: sudo || undefined });
+}
+
+/** Reuses a target with the same login. It may also have a key file or sudo, but it must have those that are wanted. */
+export function shareHost(plan: SystemPlan, host: Place): string {
+  const fits = (place: Place): boolean =>
+    typeof place === 'object' && typeof host === 'object' && 'ssh' in place && 'ssh' in host
+      ? (['ssh', 'port', 'via'] as const).every((field) => place[field] === host[field]) &&
+        (['identity', 'sudo'] as const).every((field) => host[field] === undefined || place[field] === host[field])
+      : place === host;
+  const [same] = Object.entries(plan.existing?.places ?? {}).find(([, place]) => fits(place)) ?? [];
+  return same ?? plan.add('places', 'server', host);
 }
 
 function switchService(plan: SystemPlan, service: string, host: string | undefined): [PlannedStep, PlannedStep] {

@@ -82,14 +82,11 @@ export class SystemPlan {
     return name;
   }
 
-  /** Returns the name of an identical entry, or null. */
-  find<S extends Section>(section: S, entry: Entries[S][string]): string | null {
-    const present = Object.entries({ ...this.existing?.[section], ...this.entries[section] });
-    return present.find(([, other]) => isDeepStrictEqual(asWritten(other), asWritten(entry)))?.[0] ?? null;
-  }
-
+  /** Like `add`, but reuses an identical entry. */
   share<S extends Section>(section: S, wanted: string, entry: Entries[S][string], more = ''): string {
-    return this.find(section, entry) ?? this.add(section, wanted, entry, more);
+    const present = Object.entries({ ...this.existing?.[section], ...this.entries[section] });
+    const [same] = present.find(([, other]) => isDeepStrictEqual(asWritten(other), asWritten(entry))) ?? [];
+    return same ?? this.add(section, wanted, entry, more);
   }
 
   addStep(step: PlannedStep, more = ''): void {

@@ -34,6 +34,8 @@ export interface TriedBackup extends BackupToKeep {
   /** Name of the tested database, if the dump creates it. */
   database: string | null;
   appKey: AppKeySource | undefined;
+  /** The secret of the existing system that opens the backup. */
+  ownKey?: string | undefined;
   questions: Pick<BackupSpec, 'assert' | 'key' | 'max_age' | 'holds'>;
 }
 

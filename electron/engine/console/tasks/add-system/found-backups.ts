@@ -1,11 +1,16 @@
 /** Finds and tests every backup below the given locations, and remembers what each contains. */
+import { homedir } from 'node:os';
+import { resolve } from 'node:path';
 import type { FoundBackup } from '../../../../contract/add-system.ts';
 import { describeError, EngineError } from '../../../../contract/errors.ts';
 import { isProven } from '../../../../contract/nightly.ts';
 import { type BackupSource, ownTables, type RecognisedBackup, unitsOf } from '../../../../contract/prove.ts';
+import type { Runbook } from '../../../../contract/runbook.ts';
 import { toSentence } from '../../../../contract/wording.ts';
 import type { OpenedContent } from '../../../backup/core/context.ts';
 import { FORMATS } from '../../../backup/formats/formats.ts';
+import { parseTypedPath } from '../../../base/files/typed-path.ts';
+import { runbookFolder } from '../../../recovery/run/manager/start.ts';
 import { matchDatabase } from '../../../system/cover/match-data.ts';
 import { listKnownBackups } from '../../../system/cover/known-backups.ts';
 import { checkIdOfBackup } from '../../../system/definition/backups.ts';
@@ -44,10 +49,15 @@ const MOST_KNOWN = 10;
 
 const keyOf = ({ at, stanza }: BackupSource): string => `${at}\n${stanza ?? ''}`;
 
+const namesKey = ({ key_file, passphrase_file, passphrase_env }: BackupSource): boolean =>
+  (key_file ?? passphrase_file ?? passphrase_env) !== undefined;
+
 export class FoundBackups {
   readonly #folder: DataFolder;
   readonly #found = new Map<string, FoundBackup & { tested?: TestedBackup }>();
   readonly #passphrases: Uint8Array[] = [];
+  /** The names of those that are secrets of the existing system. */
+  readonly #ownKeys = new Map<Uint8Array | undefined, string>();
 
   constructor(folder: DataFolder) {
     this.#folder = folder;
@@ -76,16 +86,19 @@ export class FoundBackups {
       },
     } = search;
     if (search.passphrase !== undefined) this.#passphrases.push(search.passphrase);
+    // An earlier passphrase would take precedence over the key that the source names.
+    let last = search.passphrase ?? (namesKey(given) ? undefined : this.#passphrases.at(-1));
     const [sources, patterns] = [[given], new Array<string>()];
     for (const source of sources) {
       const seen: RecognisedBackup[] = [];
       try {
         report(search, `Looking for backups in ${source.at}`);
-        const opened = await unlock(source, this.#passphrases.at(-1), (backup) => {
+        const opened = await unlock(source, last, (backup) => {
           seen.push(backup);
           sources.push(...otherSources(source, backup, sources));
         });
         if (opened.passphrase !== undefined) this.#passphrases.push(opened.passphrase);
+        last = opened.passphrase ?? last;
         patterns.push(opened.backup.pattern);
         await this.#test(opened.backup, opened.passphrase, search);
       } catch (thrown) {
@@ -111,15 +124,17 @@ export class FoundBackups {
       const block = runbook?.checks.find((check) => check.id === id)?.block;
       if (runbook === undefined || block === undefined) continue;
       search.onPrompt?.();
-      const passphrase = await withRunbookSecrets(this.#folder, runbook, async (secrets) => {
-        const bytes = entry.key === undefined ? undefined : secrets.get(entry.key)?.bytes();
-        return bytes && Uint8Array.from(bytes);
-      });
       try {
+        const { key_file, secret } = keyAccessOf(runbook, entry.key);
+        const passphrase = await withRunbookSecrets(this.#folder, runbook, async (secrets) => {
+          const bytes = secrets.get(secret)?.bytes();
+          return bytes && Uint8Array.from(bytes);
+        });
+        if (passphrase !== undefined && key_file === undefined) this.#ownKeys.set(passphrase, secret);
         const check = fillCheck(block, valuesFor(this.#folder, runbook));
         if (check.kind !== 'backup') continue;
         const { at, endpoint, region, credentials, stanza } = check;
-        await this.search({ at, endpoint, region, credentials, stanza }, { ...search, passphrase });
+        await this.search({ at, endpoint, region, credentials, stanza, key_file }, { ...search, passphrase });
       } catch (thrown) {
         if (!(thrown instanceof EngineError) || search.signal.aborted) throw thrown;
         const source = { at: entry.at };
@@ -144,7 +159,7 @@ export class FoundBackups {
     });
     search.signal.throwIfAborted();
     const result = isProven(proof.outcome)
-      ? { problem: null, tested: { ...contents, proof, passphrase } }
+      ? { problem: null, tested: { ...contents, proof, passphrase, ownKey: this.#ownKeys.get(passphrase) } }
       : { problem: proof.summary };
     this.#found.set(keyOf(source), { name, source, needs, ...result });
   }
@@ -184,6 +199,16 @@ export class FoundBackups {
     for (const passphrase of this.#passphrases) passphrase.fill(0);
     this.#found.clear();
   }
+}
+
+/** A private key that is binary or has a passphrase can only be passed as a file. `secret` is then that passphrase. */
+function keyAccessOf(runbook: Runbook, key = ''): { key_file: string | undefined; secret: string } {
+  const { secrets = {} } = runbook.front;
+  const [spec, secret] = [secrets[key], `${key}_passphrase`];
+  const file = spec?.sources.find((source) => typeof source === 'object' && 'file' in source)?.file;
+  if (file === undefined || (spec?.binary !== true && secrets[secret] === undefined))
+    return { key_file: undefined, secret: key };
+  return { key_file: resolve(runbookFolder(runbook), parseTypedPath(file, homedir())), secret };
 }
 
 /** Returns the verified backups that belong to no system yet, apart from dumps of other databases. */

@@ -19,6 +19,8 @@ import type { Scan } from './scan-production.ts';
 /** Keyed by the id of the data item. */
 export type Offers = ReadonlyMap<string, readonly OfferedBackup[]>;
 
+/** Message brokers and databases call their data a log too. */
+const LOGS = /^\/var\/log\/|(?:^|[-_/])(?<!(?:kafka|kraft|combined|commit|bin|wal|txn?|raft|audit)[-_/])logs?$/u;
 const SERVER_NAMES = { postgres: 'PostgreSQL', mariadb: 'MariaDB', mysql: 'MySQL' };
 
 /** Dumps replace the files of a database server, so those are not listed. */
@@ -48,7 +50,7 @@ function originOf({ kind, repo_digests: [digest] }: SnapshotImage, name: string)
 function proposeExclusions({ data, workloads, runtime }: Deployment): Record<string, string> {
   if (runtime.kind !== 'compose') return {};
   const isJob = (name: string): boolean => workloads.some((one) => one.name === name && one.role === 'job');
-  const logs = data.filter(({ kind, name }) => kind !== 'database' && /^\/var\/log\/|(?:^|[-_/])logs?$/u.test(name));
+  const logs = data.filter(({ kind, name }) => kind !== 'database' && LOGS.test(name));
   const outputs = data.filter(
     ({ kind, name, workloads: users }) =>
       kind !== 'database' &&

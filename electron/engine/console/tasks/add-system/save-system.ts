@@ -2,7 +2,7 @@
 import { accessSync, constants, existsSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { AddedSystem, AddSettings } from '../../../../contract/add-system.ts';
-import { softwareOf } from '../../../../contract/snapshot.ts';
+import { type Deployment, softwareOf } from '../../../../contract/snapshot.ts';
 import { withDiskErrors } from '../../../base/files/durable-file.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 import { createSecretStore } from '../../../base/secrets/secret-store.ts';
@@ -37,8 +37,7 @@ export async function saveSystem(folder: DataFolder, { scan, settings, covers }:
     ...scan.source,
     settings: { ...scan.source.settings, exclude: settings.exclude },
   });
-  const hasFewerServices = scan.reading.deployment.workloads.some(({ name }) => name in settings.exclude);
-  const reading = hasFewerServices ? await source.read(signal) : scan.reading;
+  const reading = changesReading(scan.reading.deployment, settings) ? await source.read(signal) : scan.reading;
   // The files may be created or edited while the images are copied, so they are planned again under the lock.
   const plan = () => {
     const existing = scan.existing && findExisting(folder, system);
@@ -67,12 +66,23 @@ export async function saveSystem(folder: DataFolder, { scan, settings, covers }:
       await saveAndLink(folder, systemPath, plans);
       // The proposal does not show what changed since an earlier snapshot, so only a first one counts as reviewed.
       if (isFirst) acceptSnapshot(folder, system, id, by);
-      return { added: describeAdded(folder, plans[0], systemPath, id), typed: typedPassphrases(backups) };
+      const added = describeAdded(folder, plans[0], systemPath, id);
+      return { added, typed: typedPassphrases(backups), gaps: reading.deployment.gaps };
     } catch (thrown) {
       if (isFirst && outcome === 'stored') attempt(() => discardSnapshot(folder, system, id));
       throw thrown;
     }
   });
+}
+
+/** The scan left out the mounts inside a data folder, because the backup of that folder would have restored them. */
+function changesReading({ workloads, data }: Deployment, { exclude }: AddSettings): boolean {
+  const folders = data.filter(({ id, kind }) => kind === 'folder' && Object.hasOwn(exclude, id));
+  return workloads.some(
+    ({ name, mounts }) =>
+      Object.hasOwn(exclude, name) ||
+      mounts.some(({ source }) => folders.some((folder) => source.startsWith(`${folder.name}/`))),
+  );
 }
 
 function requireWritableFolder(path: string): void {

@@ -50,6 +50,7 @@ export class SystemAddition {
   #unmatched: SystemProposal['unmatched_backups'] = [];
   #health: ProposedHealthCheck = { url: '', text: '', note: '' };
   #typed: Record<string, string> = {};
+  #missingImage: string | undefined;
 
   /** @param earlier After a rescan, the addition whose settings and tested backups are kept. */
   constructor(folder: DataFolder, scan: Scan, earlier?: SystemAddition) {
@@ -203,13 +204,23 @@ export class SystemAddition {
     const needed = neededData(proposal, settings).map(({ id }) => id);
     const covers = chosenOffers(this.#offers, settings.covers).filter(({ item }) => needed.includes(item));
     const saved = { ...settings, accepts_unverified_text: doubt !== null };
-    const { added, typed } = await saveSystem(this.#folder, { scan: this.#scan, settings: saved, covers }, search);
+    const { added, typed, gaps } = await saveSystem(
+      this.#folder,
+      { scan: this.#scan, settings: saved, covers },
+      search,
+    );
     this.#typed = typed;
+    this.#missingImage = gaps.find((gap) => gap.prerequisite === 'images' && gap.severity === 'fail')?.text;
     await checkSystem(this.#folder, added, typed, search);
     return added;
   }
 
   async rehearse(added: AddedSystem, search: BackupSearch): Promise<AddedSystem> {
+    // The health check would wait for minutes for an application that cannot start.
+    if (this.#missingImage !== undefined) {
+      const problem = `The rebuild was not rehearsed. ${this.#missingImage}`;
+      return { ...added, rehearsal: { run: null, ok: false, problem } };
+    }
     report(search, 'Rehearsing the rebuild on this laptop');
     const request = { path: added.runbook, by: search.by, typed: this.#typed, signal: search.signal };
     const { rehearsal, untried } = await this.#folder.exclusively(() => rehearseSaved(this.#folder, request));
