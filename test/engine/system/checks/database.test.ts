@@ -28,7 +28,8 @@ beforeAll(async () => {
   source = await startSource(
     bench,
     `CREATE EXTENSION citext; CREATE ROLE shop LOGIN PASSWORD '${PASSWORD}';
-    CREATE TABLE "Orders" (id serial PRIMARY KEY, email citext, card text, iban bytea, note json);
+    CREATE TYPE charge_state AS ENUM ('paid');
+    CREATE TABLE "Orders" (id serial PRIMARY KEY, email citext, card text, iban bytea, note json, tags text[], state charge_state);
     INSERT INTO "Orders" (card, iban) VALUES ('${sealedSample(SAMPLE_APP_KEY)}', '\\x${bytes}')`,
   );
   hash = await source.server.query(`SELECT rolpassword FROM pg_authid WHERE rolname = 'shop'`);

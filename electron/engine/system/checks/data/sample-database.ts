@@ -45,7 +45,8 @@ export async function sampleBackup(
   // Without a temporary server, a dump still says what it needs.
   if (restored === null) {
     const extensions = (needs?.extensions ?? []).flatMap(({ name, database }) => (database === null ? name : []));
-    return [{ engine, part, name: null, dumpedFrom, extensions, hashes, encrypted: { columns: [] } }];
+    const encrypted = { columns: [], error: 'the backup was not restored into a database server' };
+    return [{ engine, part, name: null, dumpedFrom, extensions, hashes, encrypted }];
   }
   const named = (restored.databases ?? []).slice(0, MOST_DATABASES);
   const samples: DatabaseSample[] = [];

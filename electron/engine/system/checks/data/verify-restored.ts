@@ -48,9 +48,12 @@ export async function judgeBeforeLoading(
 /** Only evidence of a fault stops a rebuild, so what could not be checked is a warning. */
 export async function verifyRestoredData(system: string, restored: Restored, host: DataHost): Promise<ProbeResult> {
   const snapshot = host.store.get(system, restored.snapshot);
-  const sampled = await Promise.all(restored.databases.map((database) => sampleTarget(database, host)));
-  const databases = sampled.flatMap((one) => ('outcome' in one ? [] : one));
-  const problems = sampled.flatMap((one) => ('outcome' in one ? one : []));
+  const databases = await Promise.all(restored.databases.map((database) => sampleTarget(database, host)));
+  const problems = databases.flatMap(({ into, encrypted: { error } }) =>
+    error === undefined
+      ? []
+      : notChecked('not-read', `The restored database ${into.name} was not examined, because ${error}.`),
+  );
   const result = summarize([...problems, ...(await judgeSecrets(snapshot, databases, 'the restored data', host))]);
   const outcome = result.outcome === 'unknown' ? 'warn' : result.outcome;
   return { ...result, outcome, evidence: { ...result.evidence, snapshot: snapshot.id } };
@@ -59,7 +62,7 @@ export async function verifyRestoredData(system: string, restored: Restored, hos
 async function sampleTarget(
   { into, run }: Restored['databases'][number],
   { context, masterKey }: DataHost,
-): Promise<RestoredSample | Finding> {
+): Promise<RestoredSample> {
   const engine = into.kind === 'mysql' ? 'mysql' : 'postgres';
   const query = async (sql: string): Promise<string> => {
     const stdin = { bytes: Buffer.from(`${sql};\n`) };
@@ -73,22 +76,17 @@ async function sampleTarget(
     if (outcome.ok) return outcome.stdout.text.replace(/\n$/u, '');
     throw new QueryFailed(lastErrorLine({ ...outcome, stdout: { ...outcome.stdout, text: '' } }));
   };
-  try {
-    const [accounts, encrypted] = await Promise.all([
-      // Only an administrator can read the hashes. Those in the snapshot are used otherwise.
-      answerOrError(query, ACCOUNTS[engine]),
-      findEncryptedValues(DIALECTS[engine], query, masterKey),
-    ]);
-    const rows = (accounts instanceof QueryFailed ? '' : accounts)
-      .split('\n')
-      .map((line) => line.split('\t').map((cell) => Buffer.from(cell, 'hex')));
-    const byUser = Map.groupBy(rows, ([user]) => user?.toString('utf8') ?? '');
-    const hashes = new Map(
-      [...byUser].map(([user, all]) => [user, all.map(([, hash]) => hash?.toString('latin1') ?? '')]),
-    );
-    return { into, engine, part: '', name: into.name, dumpedFrom: undefined, extensions: [], hashes, encrypted };
-  } catch (thrown) {
-    if (!(thrown instanceof QueryFailed)) throw thrown;
-    return notChecked('not-read', `The restored database ${into.name} was not examined: ${thrown.message}.`);
-  }
+  const [accounts, encrypted] = await Promise.all([
+    // Only an administrator can read the hashes. Those in the snapshot are used otherwise.
+    answerOrError(query, ACCOUNTS[engine]),
+    findEncryptedValues(DIALECTS[engine], query, masterKey),
+  ]);
+  const rows = (accounts instanceof QueryFailed ? '' : accounts)
+    .split('\n')
+    .map((line) => line.split('\t').map((cell) => Buffer.from(cell, 'hex')));
+  const byUser = Map.groupBy(rows, ([user]) => user?.toString('utf8') ?? '');
+  const hashes = new Map(
+    [...byUser].map(([user, all]) => [user, all.map(([, hash]) => hash?.toString('latin1') ?? '')]),
+  );
+  return { into, engine, part: '', name: into.name, dumpedFrom: undefined, extensions: [], hashes, encrypted };
 }

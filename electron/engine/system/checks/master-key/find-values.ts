@@ -4,7 +4,6 @@ import { listColumns, type RestoredQuery, toDisplayName } from '../../../backup/
 import { POSTGRES, type SqlDialect } from '../../../backup/contents/sql-dialects.ts';
 import { QueryFailed } from '../../../backup/core/restored.ts';
 import { queryFaultWithoutValues } from '../../../backup/core/without-values.ts';
-import { answerOrError } from '../../../backup/open/ask-queries.ts';
 import { parseJson } from '../../../base/platform/attempt.ts';
 import type { Scheme } from './scheme.ts';
 import { SCHEMES } from './schemes.ts';
@@ -19,7 +18,7 @@ export interface ColumnValues {
 
 export interface EncryptedValues {
   columns: ColumnValues[];
-  /** Why the query from the system file failed. */
+  /** Why no values could be read, as a clause. It quotes no data. */
   error?: string;
 }
 
@@ -31,8 +30,9 @@ const MOST_COLUMNS = 200;
 /** Other columns are only searched near both ends of their table, so that a large database stays fast. */
 const SOUNDS_SECRET = /secret|passw|token|crypt|cipher|key|credential|card|iban/iu;
 const ROWS_PER_END = 1_000;
-const BINARY = /bytea|blob|binary/u;
-const TEXT = /char|text|string|^$/u;
+/** Only whole names match. PostgreSQL has no `length` for an array such as `_text`, or an enum such as `charge_state`. */
+const BINARY = /^(?:bytea|(?:tiny|medium|long)?blob|(?:var)?binary)(?:$|\()/u;
+const TEXT = /^(?:(?:n?var|n|bp)?char(?:acter)?|(?:tiny|medium|long|ci)?text|string|)(?:$|[ (])/u;
 
 interface Column {
   label: string;
@@ -58,21 +58,32 @@ function groupByScheme(column: string, values: readonly string[], known?: Scheme
   }));
 }
 
-/** @throws QueryFailed */
+/** A failed query is returned as `error`, because it says nothing about the rest of the backup. */
 export async function findEncryptedValues(
   dialect: SqlDialect,
   query: RestoredQuery,
   masterKey: MasterKey | undefined,
 ): Promise<EncryptedValues> {
   if (masterKey === undefined || 'none' in masterKey) return { columns: [] };
-  if (masterKey.query !== undefined) {
-    const answer = await answerOrError(query, masterKey.query.replace(/;\s*$/u, ''));
-    if (answer instanceof QueryFailed) return { columns: [], error: queryFaultWithoutValues(answer) };
-    const values = answer.split('\n').filter((value) => !['', '\\N', 'NULL'].includes(value));
-    return { columns: groupByScheme(QUERY_COLUMN, values.slice(0, MOST_QUERIED)) };
+  const { query: sql } = masterKey;
+  try {
+    return { columns: await (sql === undefined ? searchColumns(dialect, query) : askForValues(query, sql)) };
+  } catch (thrown) {
+    if (!(thrown instanceof QueryFailed)) throw thrown;
+    const what = sql === undefined ? 'the search for encrypted values' : QUERY_COLUMN;
+    return { columns: [], error: `${what} failed: ${queryFaultWithoutValues(thrown)}` };
   }
+}
+
+async function askForValues(query: RestoredQuery, sql: string): Promise<ColumnValues[]> {
+  const answer = await query(sql.replace(/;\s*$/u, ''));
+  const values = answer.split('\n').filter((value) => !['', '\\N', 'NULL'].includes(value));
+  return groupByScheme(QUERY_COLUMN, values.slice(0, MOST_QUERIED));
+}
+
+async function searchColumns(dialect: SqlDialect, query: RestoredQuery): Promise<ColumnValues[]> {
   const columns = chooseColumns(await listColumns(dialect, query));
-  if (columns.length === 0) return { columns: [] };
+  if (columns.length === 0) return [];
   const answer = await query(
     columns.flatMap((column, index) => selectEnds(dialect, column, index)).join(' UNION ALL '),
   );
@@ -80,15 +91,13 @@ export async function findEncryptedValues(
     answer.split('\n').map((line) => line.split('\t')),
     ([index]) => index,
   );
-  return {
-    columns: columns.flatMap(({ label, scheme, isBinary }, index) => {
-      const values = (rows.get(String(index)) ?? [])
-        .map(([, json = '']) => parseJson(json))
-        .filter((value) => typeof value === 'string');
-      const written = values.map((value) => (isBinary ? fromHex(value) : value));
-      return groupByScheme(label, written, scheme).filter((found) => found.scheme !== null);
-    }),
-  };
+  return columns.flatMap(({ label, scheme, isBinary }, index) => {
+    const values = (rows.get(String(index)) ?? [])
+      .map(([, json = '']) => parseJson(json))
+      .filter((value) => typeof value === 'string');
+    const written = values.map((value) => (isBinary ? fromHex(value) : value));
+    return groupByScheme(label, written, scheme).filter((found) => found.scheme !== null);
+  });
 }
 
 /** A binary column holds either the ciphertext itself or a token in ASCII. */

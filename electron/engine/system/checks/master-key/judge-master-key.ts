@@ -48,12 +48,12 @@ export async function judgeMasterKey(trial: Trial, { masterKey, notes, context }
     return failed(`The master key ${name} is not in the snapshot. Correct master_key.secret in the system file.`);
   const columns = trial.encrypted.flatMap((one) => one.columns);
   const error = trial.encrypted.find((one) => one.error !== undefined)?.error;
-  if (columns.length === 0 && error !== undefined)
-    return notChecked('no-proof', `The master key ${name} was not tested, because master_key.query failed: ${error}.`);
   if (columns.length === 0 && (answer?.kind !== 'command' || query !== undefined))
     return notChecked(
       'no-proof',
-      `The master key ${name} was not tested: no encrypted value was found in ${trial.subject}. ${HOW_TO_CHECK}`,
+      error === undefined
+        ? `The master key ${name} was not tested: no encrypted value was found in ${trial.subject}. ${HOW_TO_CHECK}`
+        : `The master key ${name} was not tested, because ${error}.`,
     );
   if (answer === undefined)
     return judgeTally(tryBuiltIn({ name, value, secrets: trial.secrets }, columns, notes), name, trial);
