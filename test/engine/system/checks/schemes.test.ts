@@ -1,4 +1,6 @@
+import { createHmac } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
+import { LARAVEL } from '../../../../electron/engine/system/checks/master-key/laravel.ts';
 import { proposeMasterKey } from '../../../../electron/engine/system/checks/master-key/propose-master-key.ts';
 import { SCHEMES } from '../../../../electron/engine/system/checks/master-key/schemes.ts';
 import { sampleImage, sampleReading } from '../../../support/snapshots.ts';
@@ -71,6 +73,17 @@ describe('a built-in scheme', () => {
       'gAAAAABrMyCzBHG8frNlr1KJDgt14FI5u_FBuCWZlOHtN4rGaEVcdWHIbUz0f6zlak4jQ6rWLSNXJ7vqVUUnONZhLhnHbXZ-aw==';
     expect(tryKey('', 'django-secret', token).opens).toBe(true);
     expect(tryKey('', 'another-secret', token)).toEqual({ opens: false, isCertain: false });
+  });
+
+  it('uses the previous keys of Laravel', () => {
+    const payload = { iv: 'aXY=', value: 'dmFsdWU=' };
+    const mac = createHmac('sha256', 'k'.repeat(32))
+      .update(payload.iv + payload.value)
+      .digest('hex');
+    const value = btoa(JSON.stringify({ ...payload, mac }));
+    const opens = (secrets: Record<string, string>) =>
+      LARAVEL.prepare({ name: 'APP_KEY', value: 'rotated', secrets })(value);
+    expect([opens({}), opens({ APP_PREVIOUS_KEYS: `another,${LARAVEL_KEY}` })]).toEqual([false, true]);
   });
 
   it('skips a value that Rails encrypted with its deterministic key', () => {
