@@ -83,9 +83,10 @@ describe('the database password in the config', () => {
           { WORDPRESS_DB_USER: 'shop', WORDPRESS_DB_PASSWORD_FILE: '/run/secrets/db' },
           files(password).slice(0, 1),
         ),
+        await judge({ DATABASE_URL: `mysql://shop:${encodeURIComponent(password)}@shop-db-1/shop` }, []),
         await judge({}, files(password).slice(1, 2)),
         await judge({}, files(password).slice(2)),
-      ]).toEqual(Array(5).fill(outcome));
+      ]).toEqual(Array(6).fill(outcome));
     }
     const others = {
       SMTP_USER: 'shop',
@@ -93,5 +94,14 @@ describe('the database password in the config', () => {
       REPORTS_URL: 'mysql://shop:wrong@reports.example.com/shop',
     };
     expect(await judge(others, [])).toBe('pass');
+
+    const servers = ['db', 'stats'].flatMap((id) => snapshot.database_servers.map((one) => ({ ...one, id })));
+    const environment = { DB_HOST: 'stats', DB_USER: 'shop', DB_PASSWORD: PASSWORD };
+    const values = { secrets: {}, workloads: { web: { command: [], environment } }, database_accounts: {} };
+    const ofAnotherServer = await judgePasswords({ ...snapshot, database_servers: servers }, { files: [], values }, [
+      { into: { kind: 'mysql', name: 'shop', server: 'db' }, hashes: new Map([['shop', [NATIVE]]]) },
+      { into: { kind: 'mysql', name: 'stats', server: 'stats' }, hashes: new Map([['shop', [`*${'0'.repeat(40)}`]]]) },
+    ]);
+    expect(ofAnotherServer).toMatchObject([{ outcome: 'fail' }]);
   });
 });

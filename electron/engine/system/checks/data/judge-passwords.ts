@@ -43,8 +43,10 @@ export async function judgePasswords(
       for (const account of created.filter((one) => one.user === user))
         results.push({ fits: account.password === password, isMeant });
     }
-    if (results.some(({ fits }) => fits === true)) findings.push(passed(`The database password of ${user} fits.`));
-    else if (results.some(({ isMeant }) => isMeant) && results.every(({ fits }) => fits === false))
+    const meant = results.filter(({ isMeant }) => isMeant);
+    if ((meant.length > 0 ? meant : results).some(({ fits }) => fits === true))
+      findings.push(passed(`The database password of ${user} fits.`));
+    else if (meant.length > 0 && meant.every(({ fits }) => fits === false))
       findings.push(
         failed(
           `The database password in ${foundIn} does not fit the restored account ${user}. Make them match in production, then refresh the snapshot.`,
@@ -57,8 +59,16 @@ export async function judgePasswords(
 }
 
 /** An account of the same name on another server is no evidence. */
-function connectsTo({ host }: Login, { id }: DatabaseServer, { host: machine }: Snapshot): boolean {
+function connectsTo({ host }: Login, { id }: DatabaseServer, snapshot: Snapshot): boolean {
+  const { host: machine, runtime, workloads, database_servers: servers } = snapshot;
+  // A snapshot does not list container names or aliases. With one server, a short name that no service has means it.
+  const isAlias =
+    runtime.kind === 'compose' &&
+    servers.length === 1 &&
+    /^[\w-]+$/u.test(host ?? '') &&
+    !workloads.some(({ name }) => name === host);
   return (
+    isAlias ||
     host === null ||
     host === id ||
     LOCAL.test(host) ||
