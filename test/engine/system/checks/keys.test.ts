@@ -8,6 +8,7 @@ import { passed } from '../../../../electron/engine/system/checks/finding.ts';
 import { judgeLockedKeys, rememberKeys } from '../../../../electron/engine/system/checks/locked-keys.ts';
 import { SnapshotChecks } from '../../../../electron/engine/system/checks/snapshot-checks.ts';
 import { generateSnapshotKey } from '../../../../electron/engine/system/snapshot/key.ts';
+import { MANIFEST_FILE } from '../../../../electron/engine/system/snapshot/paths.ts';
 import { CheckedSystem, hoursAgo } from '../../../support/checked-system.ts';
 import { isLongRun } from '../../../support/property-seed.ts';
 import { filesWith, sealedSample } from '../../../support/secret-traces.ts';
@@ -72,6 +73,17 @@ describe('the master key', () => {
       expect(shop.store.forBackup('shop', madeAt)[0]?.id).toBe(snapshots[fitting]?.id);
     },
   );
+
+  it('pairs a backup with the latest snapshot if its own is corrupt and the key fits', async () => {
+    const corrupt = await shop.snapshot(await withKey(OLD), hoursAgo(30));
+    const latest = await shop.snapshot(await withKey(OLD), hoursAgo(1));
+    const madeAt = hoursAgo(40);
+    backUp(cardsFor(OLD), madeAt);
+    rmSync(join(shop.store.folderOf(corrupt), MANIFEST_FILE));
+    expect(shop.store.forBackup('shop', madeAt)).toEqual([]);
+    expect((await shop.check('keys')).outcome).toBe('pass');
+    expect(shop.store.forBackup('shop', madeAt)[0]?.id).toBe(latest.id);
+  });
 
   it.runIf(isLongRun)('warns if only the latest of many rows have another key', async () => {
     await shop.snapshot(await withKey(OLD), hoursAgo(30));

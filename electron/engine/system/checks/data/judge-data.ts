@@ -82,7 +82,10 @@ export async function findFittingSnapshot(
     if (score(fit) > score(best)) best = fit;
   }
   const fits = [...best.keys, ...best.servers].every(({ outcome }) => outcome !== 'fail');
-  if (fits && others.length > 0 && (hasKey || best.snapshot !== likeliest))
+  // If the backup's own snapshot is corrupt, a rebuild can only use one that a check has verified.
+  const isVerified = [...best.keys, ...best.servers].every(({ outcome }) => outcome === 'pass');
+  const isOpen = others.length > 0 || (candidates.length === 0 && isVerified);
+  if (fits && isOpen && (hasKey || best.snapshot !== likeliest))
     for (const { listed } of times) store.recordFit(latest.system, listed, best.snapshot.id);
   return best;
 }
