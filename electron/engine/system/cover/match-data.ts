@@ -38,7 +38,8 @@ export function matchFolder(
   path: string | null,
   sample: FolderSample | null,
 ): FolderMatch | null {
-  const atPath = findByPath(backup.files, path);
+  // A path such as /data is only a name, which any backup may contain.
+  const atPath = path?.includes('/', 1) === true ? findByPath(backup.files, path) : null;
   if (sample === null || sample.files.length === 0) {
     const why = sample === null ? 'production was not listed' : 'it is empty in production';
     if (atPath !== null) return { folder: atPath, isMatch: true, evidence: `has files at ${path ?? ''} (${why})` };
@@ -63,15 +64,17 @@ export function matchFolder(
   return { folder, isMatch, evidence: `has ${count(found)} of ${files}${rest}` };
 }
 
-/** A volume's path ends in NAME/_data wherever the engine stores it. */
+/** A volume's path ends in NAME/_data wherever the engine stores it. A copy of a folder is deeper than the original. */
 function findByPath(files: readonly RestoredFile[], path: string | null): string | null {
   if (path === null) return null;
   const ending = `${/\/[^/]+\/_data$/u.exec(path)?.[0] ?? path}/`;
+  let shortest: string | null = null;
   for (const { name } of files) {
     const at = `/${name}`.indexOf(ending);
-    if (at >= 0) return name.slice(0, at + ending.length - 2);
+    const length = at + ending.length - 2;
+    if (at >= 0 && length < (shortest?.length ?? Infinity)) shortest = name.slice(0, length);
   }
-  return null;
+  return shortest;
 }
 
 function findByName(files: readonly RestoredFile[], path: string | null): string {

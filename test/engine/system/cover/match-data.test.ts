@@ -36,6 +36,17 @@ it('needs the full path if production was not listed', () => {
   expect(match(filesOf(UPLOADS, 'uploads/'), null)?.isMatch).toBe(false);
 });
 
+it('takes neither a folder of the same name nor a deeper copy for the folder', () => {
+  const other = { files: filesOf({ 'app.ini': 5 }, 'wiki/data/'), madeMs: MADE_MS };
+  expect(matchFolder(other, '/data', null)?.isMatch).toBe(false);
+  expect(matchFolder(other, '/data', { files: filesOf({ 'shop.db': 9 }, '', 2_000), isComplete: true })).toBeNull();
+  const files = [...filesOf({ 'index.html': 1 }, 'old/srv/media/'), ...filesOf(UPLOADS, 'srv/media/')];
+  expect(matchFolder({ files, madeMs: MADE_MS }, '/srv/media', production)).toMatchObject({
+    folder: 'srv/media',
+    isMatch: true,
+  });
+});
+
 it('matches a dump by its tables, but not the dump of a staging database', () => {
   const tables = ['orders', 'users', 'items', 'carts', 'added_yesterday'];
   const isMatch = (name: string | null, held: string[], live: string[] | null = tables) =>
