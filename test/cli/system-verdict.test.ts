@@ -124,6 +124,7 @@ it('data without a backup is a nightly alarm until it is excluded, and old snaps
   ]);
   expect(metrics).toContain('blackstart_system_prerequisite{system="till",prerequisite="backups",state="failed"} 1');
   expect(result.systems).toMatchObject([{ verdict: 'not-ready', refresh: { outcome: 'failed' }, problems: [] }]);
+  expect(metrics).not.toContain('blackstart_snapshot_changes{');
   // The key is locked, so its check is inconclusive. It must still be offered.
   expect((await pageOf(cli)).checks.map(({ id }) => id)).toContain('snapshot-keys');
   expect(catalog.ids('till')).toEqual(ids.slice(-1));

@@ -186,8 +186,10 @@ export function formatMetrics({ outcome, ended_at, backups, systems = [] }: Nigh
     ],
     [
       'snapshot_changes',
-      'Number of changes in production that the last refresh found.',
-      eachSystem(({ refresh }) => (refresh === null ? [] : [['', refresh.changes.length]])),
+      'Number of changes in production that the last refresh found. Absent if production could not be read.',
+      eachSystem(({ refresh }) =>
+        refresh === null || refresh.outcome === 'failed' ? [] : [['', refresh.changes.length]],
+      ),
     ],
     [
       'snapshot_confirmed_timestamp_seconds',

@@ -2,6 +2,7 @@
 import type { Prerequisite } from '../../../contract/prerequisites.ts';
 import type { IsCurrent } from '../../proof/readiness/build-readiness-report.ts';
 import { SnapshotCatalog } from '../snapshot/catalog.ts';
+import { driftOf } from './judge-freshness.ts';
 
 /** Returns the evidence that says which state a result is about. */
 export function stateOfSnapshots(
@@ -11,7 +12,7 @@ export function stateOfSnapshots(
 ): { snapshot: string | null; drift: string | null; confirmed_at: string | null } {
   const { last, confirmed } = catalog.history(system);
   const snapshot = catalog.ids(system).at(-1) ?? null;
-  const changes = last?.outcome === 'drifted' ? last.changes.filter((one) => one.prerequisite === prerequisite) : [];
+  const changes = driftOf(last, prerequisite);
   const drift = changes.map(({ what, name, after }) => `${what} ${name} ${after ?? 'removed'}`).join('; ');
   return {
     snapshot,

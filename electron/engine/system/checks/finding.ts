@@ -40,6 +40,12 @@ export function summarize(findings: readonly Finding[]): ProbeResult {
   const shown = outcome === 'pass' ? texts : texts.slice(0, MOST_SHOWN);
   const more = texts.length > shown.length ? [`(${texts.length - shown.length} more)`] : [];
   const evidence = Object.fromEntries(sorted.toReversed().flatMap((one) => Object.entries(one.evidence ?? {})));
+  // The result is out of date as soon as any of its findings is.
+  const [until] = sorted
+    .map((one) => one.evidence?.['holds_until'])
+    .filter((at) => typeof at === 'string')
+    .toSorted();
+  if (until !== undefined) evidence['holds_until'] = until;
   const all = sorted.slice(0, MOST_RECORDED).map((one) => `${one.outcome}: ${one.text}`);
   return { outcome, summary: [...shown, ...more].join(' '), evidence: { ...evidence, findings: all } };
 }

@@ -1,6 +1,6 @@
 /** Checks whether a snapshot is still what production runs. No side effects. */
 import type { Prerequisite } from '../../../contract/prerequisites.ts';
-import type { Snapshot } from '../../../contract/snapshot.ts';
+import type { RefreshResult, Snapshot, SnapshotChange } from '../../../contract/snapshot.ts';
 import { describeDrift } from '../../../contract/snapshot-changes.ts';
 import { DAY_MS, formatAgo, iso, toSentence } from '../../../contract/wording.ts';
 import type { SnapshotHistory } from '../snapshot/catalog.ts';
@@ -10,6 +10,14 @@ import { type Finding, needsRefresh, passed } from './finding.ts';
 const WARN_AFTER_DAYS = { failed: 3, otherwise: 7 };
 const SHOW_AGE_MS = 1.5 * DAY_MS;
 
+/** Returns the changes that were found but not stored. A new service is one change, but its image is missing too. */
+export function driftOf(last: RefreshResult | null, prerequisite: Prerequisite): SnapshotChange[] {
+  return (last?.outcome === 'drifted' ? last.changes : []).filter(
+    ({ prerequisite: own, what, before }) =>
+      own === prerequisite || (prerequisite === 'images' && what === 'workload' && before === null),
+  );
+}
+
 export function judgeFreshness(
   snapshot: Snapshot,
   { last, confirmed }: SnapshotHistory,
@@ -17,7 +25,7 @@ export function judgeFreshness(
   now: number,
 ): Finding[] {
   const isDrifted = last?.outcome === 'drifted' && last.snapshot?.id === snapshot.id;
-  const drift = isDrifted ? last.changes.filter((one) => one.prerequisite === prerequisite) : [];
+  const drift = isDrifted ? driftOf(last, prerequisite) : [];
   if (drift.length > 0) return [needsRefresh('warn', describeDrift(drift))];
   if (prerequisite !== 'images' && prerequisite !== 'config') return [];
   if (snapshot.host === null) return [passed('Read from a local file; drift not checked.')];

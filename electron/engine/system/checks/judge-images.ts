@@ -1,5 +1,5 @@
 /** Checks that every image and program of a snapshot is on this laptop, and can run where production does. */
-import type { Snapshot, SnapshotImage } from '../../../contract/snapshot.ts';
+import { type Snapshot, type SnapshotImage, softwareOf } from '../../../contract/snapshot.ts';
 import { formatBytes, pluralize } from '../../../contract/wording.ts';
 import { formatPlatform, ImageConfig } from '../../proof/readiness/image/image.ts';
 import type { ProbeContext } from '../../proof/readiness/probe.ts';
@@ -47,7 +47,7 @@ export async function judgeImages(
 }
 
 function describeImages({ images, runtime }: Snapshot): string {
-  const noun = runtime.kind === 'compose' ? 'image' : 'program';
+  const noun = softwareOf({ runtime });
   const size = formatBytes(images.reduce((sum, image) => sum + image.size, 0));
   const platforms = [...new Set(images.map(({ platform }) => platform))].join(', ');
   const stored =

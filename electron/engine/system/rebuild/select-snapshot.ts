@@ -4,7 +4,7 @@ import type { Snapshot, SnapshotChange } from '../../../contract/snapshot.ts';
 import type { StageRequest } from '../../../contract/stage-request.ts';
 import { stageRequestOf, type StepBlock } from '../../../contract/step.ts';
 import type { SnapshotCatalog } from '../snapshot/catalog.ts';
-import { compareSnapshots } from '../snapshot/changes.ts';
+import { compareSnapshots, isRoutine } from '../snapshot/changes.ts';
 
 /** A database is the part of a system that depends most on the software, so its backup selects the snapshot. */
 export function leadingRestore(steps: readonly { block: StepBlock }[]): StageRequest | undefined {
@@ -37,15 +37,9 @@ export function selectSnapshot(
   });
 }
 
-/** Renewed certificates and new data items do not change what runs on the host. */
-const HARMLESS: ReadonlySet<SnapshotChange['what']> = new Set(['certificate', 'data', 'database']);
-
 /** Returns null if no person has accepted a snapshot that is still here. */
 export function changesSinceAccepted(store: SnapshotCatalog, snapshot: Snapshot): SnapshotChange[] | null {
   const accepted = store.find(snapshot.system, store.history(snapshot.system).accepted ?? '');
   if (accepted === null) return null;
-  const ofTls = new Set(accepted.certificates.flatMap(({ path, key_path }) => [path, key_path]));
-  return compareSnapshots(accepted, snapshot).filter(
-    ({ what, name }) => !HARMLESS.has(what) && !(what === 'file' && ofTls.has(name)),
-  );
+  return compareSnapshots(accepted, snapshot).filter((change) => !isRoutine(change, accepted));
 }

@@ -134,12 +134,34 @@ export function compareSnapshots(before: ProductionState, after: ProductionState
   const all = ASPECTS.flatMap((aspect) => compareAspect(aspect, before, after));
   const whole = new Set(all.filter(({ what }) => what === 'workload').map(({ name }) => name));
   const changes = all.filter(({ what, name }) => !(OF_WORKLOAD.has(what) && whole.has(name)));
-  if (changes.length > 0) return changes;
+  // A routine change needs no review, so it must not hide a change that has no name.
+  return changes.every((change) => isRoutine(change, before))
+    ? [...changes, ...findUnnamed(before, after, changes)]
+    : changes;
+}
+
+const ROUTINE = new Set<SnapshotChange['what']>(['certificate', 'data', 'database']);
+
+/** Renewed certificates and new data items do not change what runs on the host. */
+export function isRoutine({ what, name }: SnapshotChange, { certificates }: ProductionState): boolean {
+  return (
+    ROUTINE.has(what) || (what === 'file' && certificates.some(({ path, key_path }) => [path, key_path].includes(name)))
+  );
+}
+
+function findUnnamed(
+  before: ProductionState,
+  after: ProductionState,
+  named: readonly SnapshotChange[],
+): SnapshotChange[] {
   const unnamed = { before: '', after: '', what: 'settings' } as const;
-  if (before.private_digest !== after.private_digest)
+  // Files and database accounts are part of the digest.
+  const isExplained = named.some(({ what }) => what === 'file' || what === 'database');
+  if (before.private_digest !== after.private_digest && !isExplained)
     return [{ ...unnamed, prerequisite: 'keys', name: 'A secret or an environment variable' }];
+  // A gap often comes or goes with a named change.
   const [old, now] = [before, after].map(({ runtime, host, gaps, images, workloads }) =>
-    JSON.stringify([runtime, host, gaps, images, workloads]),
+    JSON.stringify([runtime, host, named.length === 0 ? gaps : [], images, workloads]),
   );
   return old === now ? [] : [{ ...unnamed, prerequisite: 'config', name: 'The host or the state of a service' }];
 }
