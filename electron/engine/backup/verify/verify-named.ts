@@ -1,5 +1,8 @@
 /** Runs a check on a backup whose format is detected from its content, as `prove` does. */
 import { isProven } from '../../../contract/nightly.ts';
+import type { DatedCopy } from '../../../contract/prove.ts';
+import { toDisplayName } from '../contents/count-tables.ts';
+import { seriesPattern } from '../names/series.ts';
 import { verdictFromError } from '../core/finding-of.ts';
 import type { BackupContext } from '../core/context.ts';
 import { withStoredCredentials } from '../sources/s3/stored-credentials.ts';
@@ -41,5 +44,23 @@ async function proveSource(named: NamedBackup, context: BackupContext, prove: Pr
     listedAs: at === copy.at ? copy.name : undefined,
   };
   const request = { name: copy.name, isCheck: spec.rows === undefined };
-  return withStoredCredentials(spec, context, (withKeys) => prove(spec, withKeys, request));
+  const verdict = await withStoredCredentials(spec, context, (withKeys) => prove(spec, withKeys, request));
+  return withNewerMatch(verdict, copy, backup.other_copies ?? []);
+}
+
+/** A recovery also offers a newer backup that matches the pattern, so the check must say that it did not test it. */
+function withNewerMatch(verdict: Verdict, tested: DatedCopy, others: readonly DatedCopy[]): Verdict {
+  const isNewer = ({ made_at }: DatedCopy): boolean => Date.parse(made_at) > Date.parse(tested.made_at);
+  // A series that the job has always written alongside, such as a dump of the roles, is no reason for a warning.
+  const usual = others.filter((one) => !isNewer(one)).map(({ name }) => seriesPattern(name));
+  const unusual = others.find((one) => isNewer(one) && !usual.includes(seriesPattern(one.name)));
+  const newer = unusual ?? others.find(isNewer);
+  if (newer === undefined) return verdict;
+  const summary = `${verdict.summary} The newer backup ${toDisplayName(newer.name)} matches the pattern, but was not tested because its name differs from the series.`;
+  if (unusual === undefined) return { ...verdict, summary };
+  return {
+    ...verdict,
+    summary: `${summary} If the backup job now uses this name, change the field at. Otherwise move the file.`,
+    outcome: isProven(verdict.outcome) ? 'warn' : verdict.outcome,
+  };
 }

@@ -16,7 +16,7 @@ import { SEALED_FILES } from '../../../../electron/engine/system/snapshot/paths.
 import type { SnapshotSource } from '../../../../electron/engine/system/snapshot/source.ts';
 import { makeAuthority, makeLeaf } from '../../../support/certificates.ts';
 import { CheckedSystem, hoursAgo } from '../../../support/checked-system.ts';
-import { sampleImage, sampleReading, standInSource } from '../../../support/snapshots.ts';
+import { sampleImage, sampleReading, standInSource, tarOf } from '../../../support/snapshots.ts';
 
 let shop: CheckedSystem;
 
@@ -67,6 +67,23 @@ describe('Backups', () => {
     });
     shop.define({ ...fields, snapshot: { exclude: { 'volume:invoices': 'Generated again' } } }, { media: 'media' });
     expect((await shop.check('backups')).outcome).toBe('pass');
+  });
+
+  it('names a newer backup that a recovery would offer, and warns if its name is new', async () => {
+    const places = { media: { folder: '/srv/shop/media', on: 'server' } };
+    shop.define({ places, backups: { media: { at: `${shop.backups}/media-*.tar` } } }, { media: 'media' });
+    const archive = await tarOf({ 'a.txt': 'Teapot' });
+    const checkAfter = async (hours: number, suffix: string) => {
+      const name = `media-${new Date(hoursAgo(hours)).toISOString().slice(0, 10)}${suffix}.tar`;
+      shop.backUp(name, hoursAgo(hours), (path) => writeFileSync(path, archive));
+      const { outcome, summary } =
+        (await shop.run(['backup-media'])).checks.find(({ id }) => id === 'backup-media') ?? expect.fail();
+      return [outcome, summary.includes(`The newer backup ${name} matches`)];
+    };
+    expect(await checkAfter(96, '')).toEqual(['pass', false]);
+    expect(await checkAfter(72, '-b')).toEqual(['warn', true]);
+    expect(await checkAfter(48, '')).toEqual(['pass', false]);
+    expect(await checkAfter(24, '-b')).toEqual(['pass', true]);
   });
 
   const server: DatabaseServer = {
