@@ -7,12 +7,12 @@ import { lastWords } from '../../base/tool/last-words.ts';
 import { askProgram, type ProgramAnswer } from '../../base/tool/start-attached.ts';
 import { SnapshotCatalog } from '../snapshot/catalog.ts';
 import { processorOfMachine, processorOfPlatform } from '../snapshot/processors.ts';
+import { findMemoryShortage, FREE_MEMORY, planStorage, type StoragePlan } from './plan-storage.ts';
 import { type Laptop, SandboxServer } from './sandbox-server.ts';
 import { TRY_ENGINE } from './scripts/engine.ts';
 import { installStandIns, standInMounts } from './stand-ins.ts';
 import {
   enterHost,
-  type HostMount,
   type HostPlan,
   MissingPrerequisiteError,
   startLocalHost,
@@ -37,17 +37,16 @@ export async function startHostFor(
   isTrial: boolean,
 ): Promise<ThrowawayHost> {
   const snapshots = new SnapshotCatalog(laptop.dataDir).list(system).toSorted((a, b) => a.id.localeCompare(b.id));
-  const folders = snapshots.flatMap(({ data }) => data.flatMap(({ kind, path }) => (kind === 'folder' && path) || []));
   const latest = snapshots.at(-1);
-  const onDisk = [...new Set(folders)].toSorted().map((path): HostMount => ['disk', '-', path]);
+  const storage = planStorage(snapshots, on === undefined);
   const shared = on === undefined ? standInMounts(latest, laptop.env) : [];
-  const plan: HostPlan = { kind: runs, mounts: [...onDisk, ...shared] };
+  const plan: HostPlan = { kind: runs, mounts: [...storage.mounts, ...shared] };
   const server = on === undefined ? null : new SandboxServer(on, laptop);
   await server?.refuseProduction(snapshots);
   let host: ThrowawayHost | undefined;
   try {
     host = await (server?.start(plan) ?? startLocalHost(plan, join(laptop.dataDir, 'scratch'), laptop.env));
-    if (isTrial) await requireFit(host, runs, latest, server ?? laptop);
+    if (isTrial) await requireFit(host, { runs, latest, storage }, server ?? laptop);
     const machine = { where: server?.name ?? 'this laptop', env: laptop.env };
     const lacking = latest && (await installStandIns(latest, shellIn(host, server ?? laptop), machine));
     if (typeof lacking === 'string') throw new MissingPrerequisiteError(lacking);
@@ -72,14 +71,16 @@ function shellIn(host: ThrowawayHost, on: SandboxServer | Laptop): (...args: str
 
 async function requireFit(
   host: ThrowawayHost,
-  runs: HostSpec['runs'],
-  latest: Snapshot | undefined,
+  { runs, latest, storage }: { runs: HostSpec['runs']; latest: Snapshot | undefined; storage: StoragePlan },
   on: SandboxServer | Laptop,
 ): Promise<void> {
   const where = on instanceof SandboxServer ? on.name : 'this laptop';
   const inside = shellIn(host, on);
   const mismatch = latest === undefined ? null : findMismatch(latest, host, where);
   if (mismatch !== null) throw new MissingPrerequisiteError(mismatch);
+  const shortage =
+    storage.inMemory.length === 0 ? null : findMemoryShortage(storage, (await inside(FREE_MEMORY)).stdout);
+  if (shortage !== null) throw new MissingPrerequisiteError(shortage);
   const missing = (await inside(MISSING_PROGRAMS, runs)).stdout.trim();
   if (missing !== '')
     throw new MissingPrerequisiteError(

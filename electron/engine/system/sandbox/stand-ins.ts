@@ -15,6 +15,7 @@ import {
   packageQuery,
   postgresConfigOf,
 } from '../snapshot/packages.ts';
+import { DATA_DISK } from './scripts/build.ts';
 import type { HostMount } from './throwaway-host.ts';
 
 /** Exists in a host whose packages have been compared. */
@@ -41,7 +42,7 @@ set -e; exec 2>&1; cd /`;
 
 /** Arguments: the unit, the major version, the path of postgresql.conf, a folder with the programs, then extensions. */
 const POSTGRES = String.raw`${START_UNIT}
-unit=$1 major=$2 config=$3 data=/var/lib/postgresql/stand-in-$(printf %s "$1" | cksum | cut -d ' ' -f 1)
+unit=$1 major=$2 config=$3 data=${DATA_DISK}/postgres-$(printf %s "$1" | cksum | cut -d ' ' -f 1)
 for bin in "$4" "/usr/lib/postgresql/$major/bin" "/usr/pgsql-$major/bin" ''; do
   [ -n "$bin" ] || { echo lacks server; exit; }
   if [ -x "$bin/psql" ] && "$bin/postgres" --version 2>/dev/null | grep -q ") $major[^0-9]"; then break; fi

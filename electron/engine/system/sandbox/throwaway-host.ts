@@ -12,8 +12,8 @@ export class MissingPrerequisiteError extends Error {
   override readonly name = 'MissingPrerequisiteError';
 }
 
-/** `ro` and `rw` share a path, `link` creates a symlink, and `disk` keeps a folder out of memory. */
-export type HostMount = [how: 'ro' | 'rw' | 'link' | 'disk', source: string, target: string];
+/** `ro` and `rw` share a path, `link` creates a symlink, and `disk` or `memory` says where a folder is stored. */
+export type HostMount = [how: 'ro' | 'rw' | 'link' | 'disk' | 'memory', source: string, target: string];
 
 export interface HostPlan {
   kind: 'containers' | 'systemd' | 'command';

@@ -9,9 +9,14 @@ protocols ssl pki ca-certificates crypto-policies pam.d security login.defs shel
 const PRIVATE_ETC = `systemd|cron*|rc?.d|init.d|fstab|crypttab|mtab|machine-id|host*|resolv.conf|passwd*|group*|*shadow*|sub?id*|ssh|sudoers*|\
 docker|containerd|containers|cni|NetworkManager|network|letsencrypt|postgresql|environment`;
 
+/** Holds the data folders and the stand-in databases. */
+export const DATA_DISK = '/var/lib/blackstart-data';
+/** These can grow larger than the memory. */
+export const ON_DISK = ['/tmp', '/var/tmp', '/var/lib/docker', '/var/lib/containers', '/var/lib/mysql', DATA_DISK];
+
 /**
  * Runs outside the host, as the owner of its ids. The host has a nested user namespace, so it cannot undo these mounts or
- * act as the laptop's user. Its root is in memory, and only /var and /tmp are on disk.
+ * act as the laptop's user. Its root is in memory, and only the folders of `ON_DISK` are on disk.
  *
  * A MOUNT is `ro SOURCE TARGET` or `rw SOURCE TARGET`. A host for a command has no /usr unless it is among them.
  */
@@ -27,10 +32,10 @@ if [ "$stage" = start ]; then
   as_owner sh "$0" "${'$'}{first:-1879048192}" "$@"
 fi
 set -e; umask 022; shift; first=$stage
-mkdir root disk disk/var disk/tmp
+mkdir root; for path in ${ON_DISK.join(' ')}; do mkdir -p disk$path; done; chmod 1777 disk/tmp disk/var/tmp
 mount -t tmpfs -o mode=755 root root
 (cd root; mkdir -p dev/pts dev/shm etc home mnt opt proc root run/lock srv sys tmp usr/local var)
-(cd disk/var; mkdir -p cache lib log spool tmp; ln -s ../run run; ln -s ../run/lock lock; chmod 1777 tmp ../tmp)
+(cd root/var; mkdir -p cache lib log spool; ln -s ../run run; ln -s ../run/lock lock)
 mkdir -p root/usr/local/bin root/usr/local/sbin root/usr/local/lib
 
 copy_etc() {
@@ -63,7 +68,7 @@ share() {
   mount --rbind "$2" "root$3"
   [ "$1" = rw ] || findmnt -Rlno TARGET "$PWD/root$3" | while read -r point; do mount -o remount,bind,ro "$point"; done
 }
-share rw disk/var /var; share rw disk/tmp /tmp
+for path in ${ON_DISK.join(' ')}; do share rw disk$path $path; done
 for name in null zero full random urandom tty fuse; do [ ! -c /dev/$name ] || share rw /dev/$name /dev/$name; done
 for name in bin sbin lib lib32 lib64; do
   if [ -h /$name ]; then cp -P /$name root/; elif [ -d /$name ]; then share ro /$name /$name; fi

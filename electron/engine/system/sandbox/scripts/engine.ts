@@ -1,5 +1,6 @@
 /** The scripts that give a throwaway host its own, empty container engine. */
 import { ID_FUNCTIONS } from '../../../base/tool/subordinate-ids.ts';
+import { DATA_DISK } from './build.ts';
 
 const PLUGIN_FOLDERS = `"$HOME/.docker/cli-plugins" /usr/local/lib/docker/cli-plugins /usr/local/libexec/docker/cli-plugins \
 /usr/lib/docker/cli-plugins /usr/libexec/docker/cli-plugins`;
@@ -49,14 +50,19 @@ echo '{ "default": [{ "type": "insecureAcceptAnything" }] }' >root/etc/container
 echo 'unqualified-search-registries = ["docker.io"]' >root/etc/containers/registries.conf
 `;
 
-/** Runs inside the host with the arguments of `keep`, and returns when its services answer. `disk - PATH` puts a folder on disk. */
+/**
+ * Runs inside the host with the arguments of `keep`, and returns when its services answer. `disk - PATH` puts a folder on
+ * disk, and `memory - PATH` in memory.
+ */
 export const SERVICES = String.raw`
 kind=$1; shift
 fail() { printf 'needs %s\n' "$*"; exit 1; }
 await() { tries=0; until "$@" >/dev/null 2>&1; do [ $((tries += 1)) -lt 600 ] && { [ -z "$daemon" ] || kill -s 0 "$daemon"; } || return; sleep 0.1; done; }
 while [ $# -gt 0 ]; do
   if [ "$1" = disk ] && [ "$(stat -f -c %T "$(mkdir -p "$3" && echo "$3")")" = tmpfs ]; then
-    data=$(mktemp -d /var/lib/data.XXXXXX); chmod 755 "$data"; mount --bind "$data" "$3"
+    data=$(mktemp -d ${DATA_DISK}/XXXXXX); chmod 755 "$data"; mount --bind "$data" "$3"
+  elif [ "$1" = memory ]; then
+    mkdir -p "$3" && mount -t tmpfs -o "mode=$(stat -c %a "$3")" files "$3" || fail "A sandbox on HERE that can keep $3 in memory."
   fi
   shift 3
 done
