@@ -7,6 +7,7 @@ import { planAddresses, withNewAddresses } from '../../../../electron/engine/sys
 import { checkRebuild, type CheckRequest } from '../../../../electron/engine/system/rebuild/check-rebuild.ts';
 import { serviceImages } from '../../../../electron/engine/system/rebuild/compose/images.ts';
 import { inspectEngine } from '../../../../electron/engine/system/rebuild/compose/inspect-engine.ts';
+import { projectOf } from '../../../../electron/engine/system/rebuild/compose/project.ts';
 import { describeAccountsError } from '../../../../electron/engine/system/rebuild/database-tasks.ts';
 import { findFault } from '../../../../electron/engine/system/rebuild/health-tasks.ts';
 import { HostFacts, inspectionScript } from '../../../../electron/engine/system/rebuild/host-facts.ts';
@@ -99,6 +100,15 @@ describe('the check of a target', () => {
     expect(findings).toContainEqual(
       expect.objectContaining({ outcome: 'warn', text: expect.stringMatching(/^worker /u) }),
     );
+  });
+
+  it('warns that podman-compose shows secrets in arguments, unless the target hides processes', async () => {
+    const runtime = { ...projectOf(snapshot), engine: 'podman' } as const;
+    const warns = async (stdout: string, own = snapshot) =>
+      (await check(stdout, { snapshot: own })).findings.some(({ fix }) => fix?.includes('hidepid'));
+    expect(await warns(EMPTY_HOST, { ...snapshot, runtime })).toBe(true);
+    expect(await warns(`hidepid\n${EMPTY_HOST}`, { ...snapshot, runtime })).toBe(false);
+    expect(await warns(EMPTY_HOST)).toBe(false);
   });
 
   it('does not call a host empty whose inspection was cut off', async () => {

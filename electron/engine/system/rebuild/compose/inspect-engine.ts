@@ -41,6 +41,7 @@ export function inspectEngine(snapshot: Snapshot): string[] {
     'fi',
     // podman-compose 1.0.3, which Debian 12 has, does not know --short.
     `echo "compose $(${compose} version --short | grep . || ${compose} version | grep -o '[0-9][0-9.]*' | head -n 1)"`,
+    `grep -q '^[^ ]* /proc .*hidepid=[1-4inp]' /proc/mounts && echo hidepid`,
     `disk project ${shellWord(folder)}`,
     ...boundFolders(snapshot).map((path, index) => ifFilled(path, `bound ${index}`)),
     '{ :',
@@ -79,6 +80,22 @@ function judgeSoftware({ snapshot, facts }: Inspected): RebuildFinding[] {
     : [passed('software', `${name} ${version} and Compose ${compose} respond.`, `${name} ${version}`)];
 }
 
+/**
+ * podman-compose passes each variable as `podman run -e NAME=VALUE`. Docker Compose on Podman's socket would not, but
+ * podman-compose could not manage those containers afterwards.
+ */
+function judgeArguments({ snapshot, facts }: Inspected): RebuildFinding[] {
+  if (projectOf(snapshot).engine !== 'podman' || snapshot.secrets.length === 0 || facts.all('hidepid').length > 0)
+    return [];
+  return [
+    warning(
+      'software',
+      "podman-compose passes environment variables as arguments, so the target's other users can read secrets in them while the services start.",
+      'If the target has other users, run this on it first: mount -o remount,hidepid=2 /proc',
+    ),
+  ];
+}
+
 /** The system file only lists the jobs that production had when the system was added. */
 function judgeJobs({ snapshot, settings }: Inspected): RebuildFinding[] {
   const paused = pausedServices(snapshot, settings);
@@ -110,7 +127,7 @@ export function judgeEngine(inspected: Inspected): PlatformReport {
     .reduce((sum, { size }) => sum + (size ?? 0), 0);
   const published = containers.flatMap((words) => [...words.join(' ').matchAll(/:(\d+)(?:-(\d+))?->/gu)]);
   return {
-    findings: [...judgeSoftware(inspected), ...judgeJobs(inspected)],
+    findings: [...judgeSoftware(inspected), ...judgeArguments(inspected), ...judgeJobs(inspected)],
     present: [
       ...containers.map(([name]) => `container ${name}`),
       ...facts.all('volume').map(([index]) => `volume ${volumes[Number(index)]?.name}`),
