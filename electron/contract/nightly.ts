@@ -56,7 +56,8 @@ export function alarmOf({
   if (refresh === null) return 'pass';
   const states = Object.values(prerequisites).map(({ state }) => state);
   if (verdict === 'not-ready' || states.includes('failed') || rehearsal?.outcome === 'fail') return 'fail';
-  return states.includes('warning') || refresh.error !== null || problems.length > 0 ? 'warn' : 'pass';
+  const isUnrehearsed = verdict === 'at-risk' && rehearsal?.outcome === 'unknown';
+  return isUnrehearsed || states.includes('warning') || refresh.error !== null || problems.length > 0 ? 'warn' : 'pass';
 }
 
 export const NightlyResult = z.object({

@@ -36,7 +36,7 @@ try {
   const saved = await secondsOf(() => runShell(folder, save, [lab.sshConfig, host.url]));
   const first = await firstSnapshot(shop);
   compare('first snapshot', first.seconds, 'ssh docker save', saved, 1.2);
-  const again = await blackstart(['system', 'refresh'], 'has not changed');
+  const again = await blackstart(['system', 'refresh', '--skip-checks'], 'has not changed');
   compare('refresh', again.seconds, 'first snapshot', first.seconds, 0.1);
 
   await host.run(`tar -C / -c .${SHOP.folder}`, { outputFile: join(folder, 'config.tar') });

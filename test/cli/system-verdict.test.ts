@@ -3,7 +3,7 @@
 import { appendFileSync, readFileSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { NightlyResult } from '../../electron/contract/nightly.ts';
+import { alarmOf, NightlyResult } from '../../electron/contract/nightly.ts';
 import { DAY_MS } from '../../electron/contract/wording.ts';
 import {
   formatMessage,
@@ -15,8 +15,10 @@ import { SnapshotCatalog } from '../../electron/engine/system/snapshot/catalog.t
 import { readSystems } from '../../electron/engine/console/data-folder/systems-reader.ts';
 import { readHome } from '../../electron/engine/system/status/read-home.ts';
 import { viewSystem } from '../../electron/engine/system/status/system-view.ts';
+import { recordNightlyRehearsal } from '../../electron/engine/system/status/rehearsals.ts';
 import type { CommandFolder } from '../support/command-folder.ts';
 import { sampleReading, storeSnapshot } from '../support/snapshots.ts';
+import { REBUILT } from '../support/system-row.ts';
 import { addTill, openFolder } from '../support/till.ts';
 
 const systemFile = (cli: CommandFolder): string => join(cli.folder, 'till', 'system.yaml');
@@ -139,4 +141,49 @@ it('data without a backup is a nightly alarm until it is excluded, and old snaps
   await folder.close();
   expect((await night(cli)).result.systems?.[0]?.prerequisites.backups.state).not.toBe('failed');
   expect(await pageOf(cli)).toMatchObject({ no_master_key: 'None', snapshot: { data: [{ excluded: 'A cache' }] } });
+});
+
+/** The Compose file does not exist, so a refresh fails without contacting a host. The snapshot key is not available. */
+async function addTillWithSnapshots(): Promise<{ cli: CommandFolder; ids: string[] }> {
+  const cli = await addTill();
+  const settings = 'snapshot: { compose: till, file: gone.yaml, on: server }\nnot_needed: { tls: None }\n';
+  const rebuild = '\n### Install\n\n```yaml step\n{ id: install, kind: rebuild, do: check-target }\n```\n';
+  await extend(cli, `  server: laptop\n${settings}`, rebuild);
+  for (const days of [2, 1]) {
+    const reading = await sampleReading({ secrets: { APP_KEY: `stand-in-key-${days}` } });
+    await storeSnapshot(cli.data, reading, { system: 'till', now: Date.now() - days * DAY_MS });
+  }
+  return { cli, ids: new SnapshotCatalog(cli.data).ids('till') };
+}
+
+it('a new snapshot that the nightly run cannot rehearse puts the system at risk, until it is rehearsed', async () => {
+  const { cli, ids } = await addTillWithSnapshots();
+  const pass = async (snapshot = ''): Promise<void> => {
+    const folder = openFolder(cli);
+    const coverage = { ...REBUILT, snapshot };
+    recordNightlyRehearsal(folder.journal, { system: 'till', outcome: 'pass', coverage, seconds: 9 });
+    await folder.close();
+  };
+  await pass(ids[0]);
+  const [till = expect.fail()] = (await night(cli)).result.systems ?? [];
+  expect(till).toMatchObject({ verdict: 'at-risk', rehearsal: { outcome: 'unknown' } });
+  expect(till.because).toContain(`${ids[1]}. The snapshot key is locked or missing. Unlock`);
+  expect(alarmOf({ ...till, refresh: till.refresh && { ...till.refresh, error: null } })).toBe('warn');
+  expect((await pageOf(cli)).row).toMatchObject({ because: till.because, fix: { action: 'rehearse' } });
+  await pass(ids[1]);
+  expect((await pageOf(cli)).row.verdict).not.toBe('at-risk');
+});
+
+it('a refresh records its failure, and runs the snapshot checks that have no current result', async () => {
+  const { cli, ids } = await addTillWithSnapshots();
+  const refresh = (...options: string[]) => cli.run('system', 'refresh', 'till', ...options);
+  const images = async () => (await pageOf(cli)).row.prerequisites.images.state;
+  const failed = (await refresh('--skip-checks', '--json')).json();
+  const { last } = new SnapshotCatalog(cli.data).history('till');
+  expect([failed, last]).toMatchObject([{ systems: [last] }, { outcome: 'failed', snapshot: { id: ids[1] } }]);
+  expect(await images()).toBe('not-checked');
+  const { stdout, stderr } = await refresh();
+  expect(stderr).toContain('Checking the prerequisites');
+  expect([await images(), stdout]).toEqual(['ok', expect.stringContaining('\n  Not checked: ')]);
+  expect((await refresh()).stderr).not.toContain('Checking the prerequisites');
 });

@@ -40,5 +40,5 @@ export async function addLargeShop(lab: HostLab, folder: string, megabytes: numb
 /** `system add` also tests the backups, so the snapshot alone is measured as a refresh of an emptied store. */
 export function firstSnapshot({ dataDir, blackstart }: LargeShop): Promise<Measurement> {
   for (const folder of [imagesFolder(dataDir), systemsFolder(dataDir)]) rmSync(folder, { recursive: true });
-  return blackstart(['system', 'refresh'], 'stored a new snapshot');
+  return blackstart(['system', 'refresh', '--skip-checks'], 'stored a new snapshot');
 }

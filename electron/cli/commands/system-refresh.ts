@@ -4,10 +4,13 @@ import { describeChange, describeDrift } from '../../contract/snapshot-changes.t
 import { type RefreshResult, type Snapshot, type SnapshotChange, softwareOf } from '../../contract/snapshot.ts';
 import { formatAgo, formatBytes, formatUtcDateTime, pluralize } from '../../contract/wording.ts';
 import { listOwnSystemFiles } from '../../engine/console/data-folder/own-system-files.ts';
+import { readSystems } from '../../engine/console/data-folder/systems-reader.ts';
 import { acceptSnapshot } from '../../engine/system/refresh/keep-snapshots.ts';
+import { recheckSnapshot } from '../../engine/system/refresh/recheck-snapshot.ts';
 import { refreshSystem } from '../../engine/system/refresh/refresh-system.ts';
 import { SnapshotCatalog } from '../../engine/system/snapshot/catalog.ts';
 import { compareSnapshots } from '../../engine/system/snapshot/changes.ts';
+import { readHome } from '../../engine/system/status/read-home.ts';
 import { CliCommand } from '../cli-command.ts';
 import { actorName } from '../escrow-input.ts';
 import { interruptible } from '../interruptible.ts';
@@ -24,32 +27,41 @@ export function refreshCommand(): CliCommand {
     .description('read production, and store a new snapshot if it has changed')
     .argument('[system]', 'system name (default: every system that has snapshots)')
     .option('--check', 'only report drift; the exit status is 1 if there is any')
+    .option('--skip-checks', 'do not check the prerequisites afterwards')
     .option(...BY_OPTION)
     .example('blackstart system refresh shop')
-    .handle(async (session, name: string | undefined, options: { check?: boolean; by?: string }) => {
-      const { terminal } = session;
-      session.shareFolder();
-      const folder = session.writer();
-      const systems =
-        name === undefined
-          ? listOwnSystemFiles(folder.library).filter(({ definition }) => definition.snapshot !== undefined)
-          : [requireOwnSystem(folder.library, name)];
-      if (systems.length === 0)
-        throw new EngineError('not-found', 'No system has snapshots.', {
-          hint: 'To add one, run: blackstart system add NAME --from ssh://USER@HOST',
+    .handle(
+      async (session, name: string | undefined, options: { check?: boolean; skipChecks?: boolean; by?: string }) => {
+        const { terminal } = session;
+        session.shareFolder();
+        const folder = session.writer();
+        const systems =
+          name === undefined
+            ? listOwnSystemFiles(folder.library).filter(({ definition }) => definition.snapshot !== undefined)
+            : [requireOwnSystem(folder.library, name)];
+        if (systems.length === 0)
+          throw new EngineError('not-found', 'No system has snapshots.', {
+            hint: 'To add one, run: blackstart system add NAME --from ssh://USER@HOST',
+          });
+        const results: RefreshResult[] = [];
+        await interruptible(['SIGINT', 'SIGTERM', 'SIGHUP'], async (signal) => {
+          for (const system of systems) {
+            const request = { by: actorName(options.by), checkOnly: options.check, signal };
+            const result = await refreshSystem(folder, system, { ...request, onProgress: copyProgress(terminal) });
+            signal.throwIfAborted();
+            printResult(terminal, result);
+            results.push(result);
+            if (options.skipChecks === true) continue;
+            const onStart = (): void => terminal.progress(`Checking the prerequisites of ${result.system}…`);
+            await recheckSnapshot(folder, system.runbooks, { signal, onStart });
+            signal.throwIfAborted();
+            printVerdict(session, result.system);
+          }
         });
-      const results: RefreshResult[] = [];
-      await interruptible(['SIGINT', 'SIGTERM', 'SIGHUP'], async (signal) => {
-        for (const system of systems) {
-          const request = { by: actorName(options.by), checkOnly: options.check, signal };
-          const result = await refreshSystem(folder, system, { ...request, onProgress: copyProgress(terminal) });
-          printResult(session, result);
-          results.push(result);
-        }
-      });
-      terminal.document({ systems: results });
-      return results.every(({ outcome }) => outcome === 'unchanged' || outcome === 'stored') ? EXIT.good : EXIT.bad;
-    });
+        terminal.document({ systems: results });
+        return results.every(({ outcome }) => outcome === 'unchanged' || outcome === 'stored') ? EXIT.good : EXIT.bad;
+      },
+    );
 }
 
 export function snapshotsCommand(): CliCommand {
@@ -117,8 +129,7 @@ function printChanges(terminal: Terminal, changes: readonly SnapshotChange[]): v
   if (more > 0) terminal.line(`  ${pluralize(more, 'more change', 'more changes')}; use --json to list all.`);
 }
 
-function printResult(session: Session, result: RefreshResult): void {
-  const { terminal } = session;
+function printResult(terminal: Terminal, result: RefreshResult): void {
   const { system, outcome, snapshot, changes, stored_bytes, error } = result;
   const headlines = {
     unchanged: terminal.paint('green', `✓ ${system}: production has not changed.`),
@@ -136,5 +147,14 @@ function printResult(session: Session, result: RefreshResult): void {
     terminal.line(
       `  Snapshot ${snapshot.id} was kept. It last matched production ${formatAgo(snapshot.confirmed_at, Date.now())}.`,
     );
-  if (outcome === 'stored') terminal.line(`  To check it now, run: ${session.command(['ready', system])}`);
+}
+
+function printVerdict({ terminal, folderOptions }: Session, system: string): void {
+  const reader = readSystems(folderOptions);
+  try {
+    const row = readHome(reader, Date.now()).systems.find((one) => one.system === system);
+    if (row !== undefined) terminal.line(`  ${row.answer}: ${row.because}`);
+  } finally {
+    reader.close();
+  }
 }

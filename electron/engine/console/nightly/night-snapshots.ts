@@ -4,22 +4,27 @@ import { isProven, type NightlySystem } from '../../../contract/nightly.ts';
 import { measureCoverage } from '../../../contract/run/coverage.ts';
 import { measureRto } from '../../../contract/run/clocks.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
-import type { RefreshResult } from '../../../contract/snapshot.ts';
+import { SNAPSHOT_KEY } from '../../../contract/snapshot.ts';
 import { isRebuild } from '../../../contract/step.ts';
-import { DAY_MS, iso } from '../../../contract/wording.ts';
+import { DAY_MS } from '../../../contract/wording.ts';
+import { unknown } from '../../backup/core/outcome.ts';
 import { sourcesOf } from '../../backup/recognise/recognise-named.ts';
 import { pruneSnapshots } from '../../system/refresh/keep-snapshots.ts';
-import { refreshSystem } from '../../system/refresh/refresh-system.ts';
 import { SnapshotCatalog } from '../../system/snapshot/catalog.ts';
 import { isCurrent } from '../../system/status/judge-system.ts';
-import { listAttempts, readNightlyRehearsals, recordNightlyRehearsal } from '../../system/status/rehearsals.ts';
+import {
+  listAttempts,
+  readNightlyRehearsals,
+  recordMissedRehearsal,
+  recordNightlyRehearsal,
+} from '../../system/status/rehearsals.ts';
 import { prerequisiteOf } from '../../system/status/system-checks.ts';
 import { recogniseOwnBackup } from '../data-folder/list-copies.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { listOwnSystemFiles, type OwnSystemFile } from '../data-folder/own-system-files.ts';
-import { type CheckRequest, runReadinessChecks } from '../data-folder/run-readiness-checks.ts';
+import { type CheckRequest, runReadinessChecks, withRunbookSecrets } from '../data-folder/run-readiness-checks.ts';
 import { backupsOf, listOwnEntries, type OwnBackup } from './own-backups.ts';
-import { rehearseUnattended } from './rehearse-unattended.ts';
+import { rehearseUnattended, type UnattendedRehearsal } from './rehearse-unattended.ts';
 import { listChecksToRun } from '../../system/status/prerequisite-checks.ts';
 
 /** A rehearsal is repeated before it expires, because the laptop may miss some nights. */
@@ -34,17 +39,6 @@ export function listSnapshotSystems(folder: DataFolder, skip: readonly string[])
       runbooks.some(({ front }) => !skip.includes(front.id)) &&
       !altered.some(({ runbook }) => runbook?.front.system === definition.system),
   );
-}
-
-export function refreshUnattended(
-  folder: DataFolder,
-  file: OwnSystemFile,
-  options: { signal: AbortSignal; checkOnly?: boolean },
-): Promise<RefreshResult> {
-  return refreshSystem(folder, file, { ...options, by: null }).catch((thrown: unknown) => ({
-    ...{ system: file.definition.system, at: iso(folder.options.clock.now()), outcome: 'failed' },
-    ...{ snapshot: null, changes: [], stored_bytes: 0, error: describeError(thrown) },
-  }));
 }
 
 /** Also renews the quick checks that would otherwise expire. The backups have been tested, and the rest need a person. */
@@ -84,23 +78,34 @@ export function findDueRehearsal(
   return isCurrent(last, now) && isCurrent(last, now + RENEW_EARLY_MS) ? null : runbook;
 }
 
-/** A rehearsal that could not run on this laptop says nothing about the snapshot, so it is not recorded. */
+async function rehearseWithKey(
+  folder: DataFolder,
+  runbook: Runbook,
+  signal: AbortSignal,
+): Promise<UnattendedRehearsal> {
+  if (await withRunbookSecrets(folder, runbook, async (secrets) => secrets.get(SNAPSHOT_KEY) !== null))
+    return rehearseUnattended(folder, runbook, signal);
+  const fix = `Unlock the credential store for the nightly run, or run: blackstart rehearse ${runbook.front.id}`;
+  return { result: unknown('secret-missing', `The snapshot key is locked or missing. ${fix}`), run: null };
+}
+
+/** A rehearsal that could not run on this laptop says nothing about the snapshot, so only its reason is recorded. */
 export async function rehearseSnapshot(
   folder: DataFolder,
   runbook: Runbook,
   signal: AbortSignal,
 ): Promise<NonNullable<NightlySystem['rehearsal']>> {
-  const { result, run } = await rehearseUnattended(folder, runbook, signal);
+  const { system } = runbook.front;
+  const snapshot = new SnapshotCatalog(folder.dataDir).ids(system).at(-1) ?? '';
+  const { result, run } = await rehearseWithKey(folder, runbook, signal).catch((thrown: unknown) => ({
+    result: unknown('not-started', describeError(thrown)),
+    run: null,
+  }));
   const { outcome, summary } = result;
   if (run !== null && (outcome === 'pass' || outcome === 'fail')) {
     const seconds = Math.round(measureRto(run).achieved_s ?? (run.last.wall - run.createdAt.wall) / 1000);
-    recordNightlyRehearsal(folder.journal, {
-      system: runbook.front.system,
-      outcome,
-      coverage: measureCoverage(run),
-      seconds,
-    });
-  }
+    recordNightlyRehearsal(folder.journal, { system, outcome, coverage: measureCoverage(run), seconds });
+  } else recordMissedRehearsal(folder.journal, { system, snapshot, reason: summary.slice(0, 1_000) });
   return { outcome, summary };
 }
 

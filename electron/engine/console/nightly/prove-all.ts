@@ -39,10 +39,10 @@ import {
   isSameBackup,
   listSnapshotSystems,
   pruneUnneeded,
-  refreshUnattended,
   rehearseSnapshot,
 } from './night-snapshots.ts';
 import { readNightlySystems, type SnapshotWork, withSystems } from './night-systems.ts';
+import { refreshSystem } from '../../system/refresh/refresh-system.ts';
 import { SnapshotChecks } from '../../system/checks/snapshot-checks.ts';
 
 const OLDER_EVERY_DAYS = 7;
@@ -75,7 +75,7 @@ export async function proveAll(folder: DataFolder, given: NightRequest): Promise
   const refreshed = new Map<OwnSystemFile, RefreshResult>();
   for (const file of listSnapshotSystems(folder, skip)) {
     request.onSnapshot?.(file.definition.system, 'refresh');
-    refreshed.set(file, await refreshUnattended(folder, file, { signal: request.signal }));
+    refreshed.set(file, await refreshSystem(folder, file, { by: null, signal: request.signal }));
   }
   for (const { path, runbook, error, signature } of listOwnEntries(folder)) {
     if (runbook === null) items.push(toItem(path, null, unknown('runbook-invalid', describeError(error))));

@@ -7,7 +7,8 @@ import { fillCheck, valuesFor, withRunbookSecrets } from '../data-folder/run-rea
 import { backupsOf, isSkipped, listOwnEntries, type OwnBackup, howToProvideSecret } from './own-backups.ts';
 import { HOW_TO_SIGN, NOTHING_TO_PROVE } from './prove-all.ts';
 import { factsOf } from '../../../contract/backup-facts.ts';
-import { listSnapshotSystems, refreshUnattended } from './night-snapshots.ts';
+import { refreshSystem } from '../../system/refresh/refresh-system.ts';
+import { listSnapshotSystems } from './night-snapshots.ts';
 
 const READ_MS = 45_000;
 
@@ -25,7 +26,11 @@ export async function reachBackups(folder: DataFolder, skip: readonly string[] =
     }
   }
   for (const file of listSnapshotSystems(folder, skip)) {
-    const { error } = await refreshUnattended(folder, file, { checkOnly: true, signal: AbortSignal.timeout(READ_MS) });
+    const { error } = await refreshSystem(folder, file, {
+      by: null,
+      checkOnly: true,
+      signal: AbortSignal.timeout(READ_MS),
+    });
     if (error !== null) found.push(`${file.definition.system}, snapshot: ${error}`);
   }
   return found.length === 0 ? [NOTHING_TO_PROVE] : found.filter((problem) => problem !== null);

@@ -25,10 +25,8 @@ export function refreshHandlers(folder: DataFolder, publisher: EventPublisher, c
         publisher.emit({ event: 'system.refreshing', system, done, total });
       running.set(system, stop);
       try {
-        return { result: await refreshSystem(folder, file, { by: null, signal, onProgress }) };
-      } catch (thrown) {
-        if (signal.aborted) return { result: null };
-        throw thrown;
+        const result = await refreshSystem(folder, file, { by: null, signal, onProgress });
+        return { result: signal.aborted && result.error !== null ? null : result };
       } finally {
         running.delete(system);
         publisher.emitWithHomeChange({ event: 'folder.changed' });

@@ -23,7 +23,7 @@ const BY_TOPIC = {
   restore: ['started', 'ended'],
   kit: ['pinned', 'signing', 'importing', 'imported', 'import-failed'],
   program: ['changing', 'changed'],
-  snapshot: ['storing', 'refreshed', 'accepted', 'removing', 'rehearsed'],
+  snapshot: ['storing', 'refreshed', 'accepted', 'removing', 'rehearsed', 'unrehearsed'],
   escrow: [
     'printing',
     'enrolled',

@@ -1,17 +1,15 @@
 /** Refreshes the snapshot of a system from the source that its file names. */
 import { dirname } from 'node:path';
-import { describeError, EngineError } from '../../../contract/errors.ts';
+import { EngineError } from '../../../contract/errors.ts';
 import type { RefreshResult } from '../../../contract/snapshot.ts';
-import { iso } from '../../../contract/wording.ts';
 import type { DataFolder } from '../../console/data-folder/open-data-folder.ts';
 import type { OwnSystemFile } from '../../console/data-folder/own-system-files.ts';
-import { SnapshotCatalog } from '../snapshot/catalog.ts';
 import { openSource } from '../sources/open-source.ts';
 import { ensureSnapshotKey } from './snapshot-key.ts';
-import { type RefreshOptions, takeSnapshot } from './take-snapshot.ts';
+import { type RefreshOptions, trySnapshot } from './take-snapshot.ts';
 
 /**
- * If production cannot be read or copied, the result has an `error`.
+ * If production cannot be read or copied, or the refresh is stopped, the result has an `error`.
  * @throws EngineError `refused` if the system has no `snapshot` field
  */
 export async function refreshSystem(
@@ -24,16 +22,9 @@ export async function refreshSystem(
     throw new EngineError('refused', `System ${system} has no snapshots.`, {
       hint: `To take the first one, run: blackstart system add ${system} --from ssh://USER@HOST`,
     });
-  const at = iso(folder.options.clock.now());
-  try {
+  const { result } = await trySnapshot(folder, { ...options, system }, async () => {
     if (options.by !== null && options.checkOnly !== true) await ensureSnapshotKey(folder, options.by);
-    const source = openSource(folder, { settings, definition, baseDir: dirname(path) });
-    return await takeSnapshot(folder, { ...options, system, source });
-  } catch (thrown) {
-    if (!(thrown instanceof EngineError)) throw thrown;
-    const { last } = new SnapshotCatalog(folder.dataDir).history(system);
-    if (last !== null && last.at >= at) return last;
-    const snapshot = last?.snapshot ?? null;
-    return { system, at, outcome: 'failed', snapshot, changes: [], stored_bytes: 0, error: describeError(thrown) };
-  }
+    return openSource(folder, { settings, definition, baseDir: dirname(path) });
+  });
+  return result;
 }

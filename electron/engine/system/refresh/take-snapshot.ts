@@ -3,6 +3,7 @@ import { describeError, EngineError } from '../../../contract/errors.ts';
 import { type RefreshResult, type Snapshot, SNAPSHOT_LIMITS } from '../../../contract/snapshot.ts';
 import { iso } from '../../../contract/wording.ts';
 import { toDiskError } from '../../base/files/durable-file.ts';
+import { attempt } from '../../base/platform/attempt.ts';
 import { createTemporaryFolder, removeAfter, removeLeftoverFolders } from '../../base/tool/temporary-folder.ts';
 import type { DataFolder } from '../../console/data-folder/open-data-folder.ts';
 import { compareSnapshots } from '../snapshot/changes.ts';
@@ -36,46 +37,60 @@ interface TakeOptions extends RefreshOptions {
 export const actorOf = (by: string | null): string => (by === null ? 'unattended' : `person/${by}`);
 
 /**
- * The outcome is recorded, also if this throws. Earlier snapshots are never changed.
+ * The outcome is recorded, also if this throws.
  * @throws EngineError if production cannot be read, or the snapshot cannot be stored
  */
 export async function takeSnapshot(folder: SnapshotFolder, options: TakeOptions): Promise<RefreshResult> {
-  const { system, source, signal } = options;
+  const { result, cause } = await trySnapshot(folder, options, async () => options.source);
+  if (result.error !== null) throw cause;
+  return result;
+}
+
+/** Returns a failure as a result with an `error`, together with its cause. Earlier snapshots are never changed. */
+export async function trySnapshot(
+  folder: SnapshotFolder,
+  options: Omit<TakeOptions, 'source'>,
+  openSource: () => Promise<SnapshotSource>,
+): Promise<{ result: RefreshResult; cause?: unknown }> {
+  const { system, signal } = options;
   const store = new SnapshotStore(folder.dataDir);
   const now = folder.options.clock.now();
-  const latest = store.latest(system);
+  let latest: Snapshot | null = null;
   let changes: RefreshResult['changes'] = [];
-  const record = (outcome: RefreshResult['outcome'], snapshot: Snapshot | null, more: Partial<RefreshResult> = {}) => {
+  const resultOf = (outcome: RefreshResult['outcome'], snapshot: Snapshot | null): RefreshResult => {
     const isCurrent = outcome === 'unchanged' || outcome === 'stored';
     const confirmed = isCurrent ? iso(now) : store.history(system).confirmed[snapshot?.id ?? ''];
-    return recordResult(folder, store, options.by, {
-      ...{ system, at: iso(now), outcome, changes, stored_bytes: 0, error: null, ...more },
+    return {
+      ...{ system, at: iso(now), outcome, changes, stored_bytes: 0, error: null },
       snapshot: snapshot && {
         id: snapshot.id,
         taken_at: snapshot.taken_at,
         confirmed_at: confirmed ?? snapshot.taken_at,
       },
-    });
+    };
   };
+  const record = (result: RefreshResult) => ({ result: recordResult(folder, store, options.by, result) });
   try {
+    latest = store.latest(system);
+    const source = await openSource();
     const reading = options.reading ?? (await source.read(signal));
     const state = await describeReading(folder.dataDir, reading);
     changes = latest === null ? [] : compareSnapshots(latest, state).slice(0, SNAPSHOT_LIMITS.items);
-    const isSame = latest !== null && changes.length === 0;
-    if (isSame && (options.checkOnly === true || isIntact(store, latest))) return record('unchanged', latest);
-    if (options.checkOnly === true) return record('drifted', latest);
-    const { snapshot, newBytes } = await storeReading(folder, store, { ...options, reading, state, now });
-    return record('stored', snapshot, { stored_bytes: newBytes });
+    if (latest !== null && changes.length === 0 && (options.checkOnly === true || isIntact(store, latest)))
+      return record(resultOf('unchanged', latest));
+    if (options.checkOnly === true) return record(resultOf('drifted', latest));
+    const { snapshot, newBytes } = await storeReading(folder, store, { ...options, source, reading, state, now });
+    return record({ ...resultOf('stored', snapshot), stored_bytes: newBytes });
   } catch (thrown) {
-    signal.throwIfAborted();
-    const error = toDiskError(thrown, 'saving the snapshot');
-    if (error instanceof EngineError && latest !== null) {
-      // Drift that an earlier refresh found is still there, as far as anyone knows.
-      const { last } = store.history(system);
-      if (changes.length === 0 && last !== null && last.outcome !== 'stored') changes = last.changes;
-      record(changes.length > 0 ? 'drifted' : 'failed', latest, { error: describeError(error).slice(0, 4_000) });
-    }
-    throw error;
+    const cause: unknown = signal.aborted ? signal.reason : toDiskError(thrown, 'saving the snapshot');
+    // Drift that an earlier refresh found is still there, as far as anyone knows.
+    const { last } = store.history(system);
+    if (changes.length === 0 && last !== null && last.outcome !== 'stored') changes = last.changes;
+    const error = describeError(cause).slice(0, 4_000);
+    const result = { ...resultOf(changes.length > 0 ? 'drifted' : 'failed', latest), error };
+    // On a full disk the failure cannot be recorded either, and that must not hide the cause.
+    if (!signal.aborted && latest !== null) attempt(() => record(result));
+    return { result, cause };
   }
 }
 

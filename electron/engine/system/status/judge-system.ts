@@ -59,6 +59,7 @@ export function judgeSystem(facts: VerdictFacts): Judgement {
     down === null
       ? (findFailure(facts, prerequisites) ??
         findRisk(facts, prerequisites) ??
+        findUnrehearsedChange(facts) ??
         findUnchecked(facts, prerequisites) ??
         judgeRehearsals(facts))
       : { verdict: 'down', because: `${down.because} ${alarm}`.trim(), fix: null };
@@ -130,6 +131,19 @@ function findRisk(facts: VerdictFacts, prerequisites: Prerequisites): Finding | 
     verdict: 'at-risk',
     because: warned === undefined ? why : prerequisites[warned].summary,
     fix: snapshot?.isBehind === true ? refresh(name) : (ofCheck ?? { title, action: 'open' }),
+  };
+}
+
+/** "Ready" may rest on an earlier snapshot only while the nightly run can be expected to rehearse the new one. */
+function findUnrehearsedChange({ system, attempts, snapshot, now }: VerdictFacts): Finding | null {
+  if (snapshot?.whyUnrehearsed === undefined) return null;
+  const { latest, whyUnrehearsed } = snapshot;
+  const passed = attempts.filter((one) => one.result === 'passed' && isCurrent(one, now));
+  if (passed.length === 0 || passed.some(({ coverage }) => coverage.snapshot === latest)) return null;
+  return {
+    verdict: 'at-risk',
+    because: `Production has changed, and the nightly run could not rehearse the new snapshot ${latest ?? ''}. ${whyUnrehearsed}`,
+    fix: { title: `Rehearse the new snapshot of ${systemName(system)}`, action: 'rehearse' },
   };
 }
 

@@ -5,12 +5,14 @@ import { readWhereabouts } from '../../record/credentials/whereabouts.ts';
 import type { JournalReader } from '../../record/journal/journal.ts';
 import { SnapshotCatalog } from '../snapshot/catalog.ts';
 import { listRecoveryNeeds, THIS_LAPTOP } from './recovery-needs.ts';
-import { type NightlyRehearsal, readNightlyRehearsals } from './rehearsals.ts';
+import { type NightlyRehearsal, readMissedRehearsals, readNightlyRehearsals } from './rehearsals.ts';
 
 export interface SnapshotFacts {
   latest: string | null;
   /** The last refresh failed, or found changes that it did not store. */
   isBehind: boolean;
+  /** Why the last nightly run could not rehearse the latest snapshot. */
+  whyUnrehearsed?: string | undefined;
 }
 
 export interface LaptopFacts {
@@ -22,6 +24,7 @@ export interface LaptopFacts {
 export function readLaptopFacts(journal: Pick<JournalReader, 'events'>, dataDir: string): LaptopFacts {
   const catalog = new SnapshotCatalog(dataDir);
   const rehearsals = readNightlyRehearsals(journal);
+  const missed = readMissedRehearsals(journal);
   const { credentials } = readCredentialsState(journal);
   const escrowed = new Set([...journal.events({ types: ['escrow.enrolled'] })].map(({ data }) => data['key']));
   const known = {
@@ -32,10 +35,14 @@ export function readLaptopFacts(journal: Pick<JournalReader, 'events'>, dataDir:
     keptOf: readWhereabouts(journal),
   };
   return {
-    snapshotOf: (system) => ({
-      latest: catalog.ids(system).at(-1) ?? null,
-      isBehind: ['drifted', 'failed'].includes(catalog.history(system).last?.outcome ?? ''),
-    }),
+    snapshotOf(system) {
+      const [latest, last] = [catalog.ids(system).at(-1) ?? null, missed.get(system)];
+      return {
+        latest,
+        isBehind: ['drifted', 'failed'].includes(catalog.history(system).last?.outcome ?? ''),
+        whyUnrehearsed: last?.snapshot === latest ? last.reason : undefined,
+      };
+    },
     nightlyRehearsals: (system) => rehearsals.filter((one) => one.system === system),
     laptopOnlySecrets: (runbooks) =>
       listRecoveryNeeds(runbooks, known)

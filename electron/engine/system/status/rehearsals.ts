@@ -28,6 +28,25 @@ export function readNightlyRehearsals(journal: Pick<JournalReader, 'events'>): N
   }));
 }
 
+const MISSED_TYPE = 'snapshot.unrehearsed';
+
+/** A nightly rehearsal that was due, but could not run on this laptop. */
+const MissedRehearsal = z.object({ system: z.string(), snapshot: z.string(), reason: z.string() });
+type MissedRehearsal = z.infer<typeof MissedRehearsal>;
+
+export function recordMissedRehearsal(journal: Journal, data: MissedRehearsal): void {
+  journal.append({ type: MISSED_TYPE, run: null, actor: 'engine', data });
+}
+
+/** Keyed by system. A later nightly rehearsal that ran shows that the reason no longer applies. */
+export function readMissedRehearsals(journal: Pick<JournalReader, 'events'>): Map<unknown, MissedRehearsal> {
+  const missed = new Map<unknown, MissedRehearsal>();
+  for (const { type, data } of journal.events({ types: [EVENT_TYPE, MISSED_TYPE] }))
+    if (type === MISSED_TYPE) missed.set(data['system'], MissedRehearsal.parse(data));
+    else missed.delete(data['system']);
+  return missed;
+}
+
 export interface Attempt {
   at: string;
   /**

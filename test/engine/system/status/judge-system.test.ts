@@ -191,6 +191,15 @@ describe('the verdict', () => {
     expect(judge(five(), [run(1)], { snapshot: { latest: NEW, isBehind: false } }).because).toContain(OLD);
   });
 
+  it.each<[string, RunSummary[], string]>([
+    ['only an earlier one has passed', [run(5)], 'at-risk'],
+    ['a person has rehearsed it', [run(1, { snapshot: NEW }), run(5)], 'ready'],
+    ['none has ever passed', [], 'not-rehearsed'],
+  ])('after the nightly run could not rehearse the latest snapshot, and %s', (_, runs, verdict) => {
+    const snapshot = { latest: NEW, isBehind: false, whyUnrehearsed: 'The key is locked.' };
+    expect(judge(five(), runs, { snapshot }).verdict).toBe(verdict);
+  });
+
   it('counts the failure of a nightly rehearsal', () => {
     const night = { system: 'shop', at: iso(NOW), seconds: 9, coverage: { ...REBUILT, snapshot: NEW } };
     const attempts = listAttempts([run(5)], [{ ...night, outcome: 'fail' }], true, []);
