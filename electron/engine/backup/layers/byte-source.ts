@@ -1,4 +1,4 @@
-/** A chunked byte stream that supports peeking and pushing bytes back. */
+/** A chunked byte stream that supports peeking and pushing bytes back. Its source may reuse one buffer for all chunks. */
 export class ByteSource {
   readonly #chunks: AsyncIterator<Buffer>;
   readonly #returned: Buffer[] = [];
@@ -28,8 +28,8 @@ export class ByteSource {
     for (let length = 0; length < count;) {
       const chunk = await this.next();
       if (chunk === null) break;
-      found.push(chunk);
       length += chunk.length;
+      found.push(length < count ? Buffer.from(chunk) : chunk);
     }
     const bytes = found.length === 1 ? (found[0] ?? Buffer.alloc(0)) : Buffer.concat(found);
     this.giveBack(bytes);

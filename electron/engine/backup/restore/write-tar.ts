@@ -16,6 +16,7 @@ import type { FileOwner } from '../core/restored-files.ts';
 
 const BLOCK = 512;
 const NAME_BYTES = 100;
+const END = Buffer.alloc(2 * BLOCK);
 const SLASH = Buffer.from('/');
 
 export interface Packing {
@@ -71,10 +72,27 @@ export async function writeTar(
   }
   async function* whole(): AsyncGenerator<Buffer, void, void> {
     yield* pack(Buffer.from('.'));
-    yield Buffer.alloc(2 * BLOCK);
+    yield END;
   }
   await pipeline(whole, createWriteStream(file, { mode: 0o600 }), { signal });
   return total;
+}
+
+export interface TarFile {
+  name: string;
+  size: number;
+  content: Iterable<Buffer>;
+}
+
+/** Passes on the chunks of each file without copying them. The files belong to root. */
+export function* tarOfFiles(files: Iterable<TarFile>): Generator<Buffer> {
+  const common = { uid: 0, gid: 0, mode: 0o644, flag: '0', mtime: 0, target: Buffer.alloc(0) };
+  for (const { name, size, content } of files) {
+    yield headers({ ...common, name: Buffer.from(name), size });
+    yield* content;
+    yield padding(size);
+  }
+  yield END;
 }
 
 function describe(name: Buffer, state: Stats, packing: Packing): Entry {

@@ -153,7 +153,7 @@ export function listTemporaryFiles(folder: string): string[] {
     .map((name) => join(folder, name));
 }
 
-function writeAll(handle: number, bytes: Uint8Array): void {
-  for (let written = 0; written < bytes.length;)
-    written += writeSync(handle, bytes, written, bytes.length - written, written);
+/** Writes at the file's current position. */
+export function writeAll(handle: number, bytes: Uint8Array): void {
+  for (let written = 0; written < bytes.length;) written += writeSync(handle, bytes, written);
 }

@@ -1,10 +1,13 @@
 /** A program that this process talks to through stdin and stdout. Its output is neither masked nor stored. */
 import { spawn } from 'node:child_process';
-import { attempt } from '../platform/attempt.ts';
+import { withFile } from '../files/file-access.ts';
+import { attempt, errorMessage } from '../platform/attempt.ts';
+import { PipeReader } from './pipe-reader.ts';
+import { openPipes } from './pipes.ts';
 
 export interface Session {
   write(text: string): void;
-  /** The program blocks while this is not being read. */
+  /** The program blocks while this is not being read. Each chunk overwrites the previous one. */
   output: AsyncIterator<Uint8Array>;
   /** Resolves when the program has exited. `stderr` is the end of its error output. */
   ended: Promise<{ exitCode: number | null; stderr: string }>;
@@ -16,14 +19,39 @@ const KEPT_CHARACTERS = 64 * 1024;
 
 /** @param program an absolute path */
 export function startSession(program: string, args: readonly string[], env: Readonly<Record<string, string>>): Session {
+  const started = start(program, args, env);
+  const whenStarted = (act: (session: Session) => void): void => void started.then(act, () => {});
+  return {
+    write: (text) => whenStarted((session) => session.write(text)),
+    output: { next: async () => (await started).output.next() },
+    ended: started.then(
+      ({ ended }) => ended,
+      (thrown: unknown) => ({ exitCode: null, stderr: errorMessage(thrown) }),
+    ),
+    stop: () => whenStarted((session) => session.stop()),
+  };
+}
+
+async function start(
+  program: string,
+  args: readonly string[],
+  env: Readonly<Record<string, string>>,
+): Promise<Session> {
+  const pipes = await openPipes(1);
+  pipes?.remove();
+  const pipe = pipes?.pipes[0];
+  if (pipe === undefined) throw new Error('this platform has no named pipes');
+  const stdout = new PipeReader(pipe.readEnd);
   // In its own session, the program has no terminal to prompt on.
-  const child = spawn(program, args, { cwd: '/', env, detached: true });
+  const child = withFile(pipe.writeEnd, (end) =>
+    spawn(program, args, { cwd: '/', env, detached: true, stdio: ['pipe', end, 'pipe'] }),
+  );
   let stderr = '';
   let hasEnded = false;
-  child.stderr.setEncoding('utf8').on('data', (text: string) => {
+  child.stderr?.setEncoding('utf8').on('data', (text: string) => {
     stderr = (stderr + text).slice(-KEPT_CHARACTERS);
   });
-  child.stdin.on('error', () => {}); // The failure is reported when the process exits.
+  child.stdin?.on('error', () => {}); // The failure is reported when the process exits.
   const ended: Session['ended'] = new Promise((resolve) => {
     const end = (exitCode: number | null): void => {
       hasEnded = true;
@@ -32,13 +60,13 @@ export function startSession(program: string, args: readonly string[], env: Read
     child.once('close', end).once('error', () => end(null));
   });
   return {
-    write: (text) => void child.stdin.write(text),
-    output: child.stdout[Symbol.asyncIterator](),
+    write: (text) => void child.stdin?.write(text),
+    output: stdout[Symbol.asyncIterator](),
     ended,
     stop() {
       const { pid } = child;
       if (!hasEnded && pid !== undefined) attempt(() => process.kill(-pid, 'SIGKILL'));
-      for (const stream of [child.stdin, child.stdout]) stream.destroy();
+      for (const stream of [child.stdin, stdout]) stream?.destroy();
     },
   };
 }

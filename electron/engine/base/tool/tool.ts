@@ -20,8 +20,18 @@ export interface OutputSink {
   finish(): Promise<StoredOutput>;
 }
 
-/** If a stream throws, the tool's input ends early, so only use one for a format in which a truncation is an error. */
-export type ToolInput = { file: string } | { bytes: Uint8Array } | { stream: AsyncIterable<Uint8Array> };
+/**
+ * If a stream throws, the tool's input ends early, so only use one for a format in which a truncation is an error. A
+ * stream may reuse its buffer, because each chunk is written before the next one is read.
+ */
+export type ToolInput =
+  | { file: string }
+  | { bytes: Uint8Array }
+  | {
+      stream: AsyncIterable<Uint8Array>;
+      /** The tool itself rejects input that is cut off at any byte, so a remote tool may read it without an end marker. */
+      isSelfChecking?: boolean;
+    };
 
 export interface ToolRequest {
   /** One argv per pipeline stage, in order. */

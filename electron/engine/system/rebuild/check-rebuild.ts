@@ -101,9 +101,13 @@ export async function checkRebuild(request: CheckRequest): Promise<RebuildCheck>
 
 async function checkImages({ store, snapshot, isQuick, signal }: CheckRequest): Promise<RebuildFinding[]> {
   const fix = `Choose another snapshot. To list them, run: blackstart system snapshots ${snapshot.system}`;
-  const problems = await store.images.verify(snapshot, { isQuick, signal });
+  const problems = await store.images.verify(snapshot, { depth: isQuick ? 'sizes' : 'changed', signal });
   const found = problems.map(({ text }) => failed('images', text, fix));
-  return orPassed(found, 'images', `All images are ${isQuick ? 'on this laptop' : 'intact'}.`);
+  return orPassed(
+    found,
+    'images',
+    isQuick ? 'All images are on this laptop.' : 'All images were verified in the last 24 hours, and are unchanged.',
+  );
 }
 
 async function checkKey({

@@ -1,16 +1,16 @@
 /** Reads and verifies the images of snapshots. They share one OCI layout, in which each layer is stored once. */
 import { hash } from 'node:crypto';
-import { createReadStream, existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { pipeline } from 'node:stream/promises';
-import { pack } from 'tar-stream';
-import { z } from 'zod';
 import { EngineError } from '../../../contract/errors.ts';
 import type { Snapshot, SnapshotImage } from '../../../contract/snapshot.ts';
+import { tarOfFiles } from '../../backup/restore/write-tar.ts';
+import { readChunks } from '../../base/files/file-access.ts';
 import { hashFile } from '../../base/files/hash-file.ts';
 import { attempt, parseJson } from '../../base/platform/attempt.ts';
 import { type BlobRef, blobName, indexFiles, MEDIA_TYPES, type NamedImage, OciManifest } from './oci.ts';
 import { hexOf, imagesFolder, snapshotsFolder, storedImageName } from './paths.ts';
+import { VerifiedBlobs } from './verified-blobs.ts';
 
 type HasImages = Pick<Snapshot, 'system' | 'images' | 'stored_images'>;
 export type StoredImage = Snapshot['stored_images'][number];
@@ -21,7 +21,15 @@ export interface ImageProblem {
   text: string;
 }
 
-const CHUNK_BYTES = 1024 * 1024;
+interface VerifyOptions {
+  /**
+   * `digests`, the default, hashes every blob. `changed` skips the blobs that were hashed in the last 24 hours and have
+   * not been touched since. `sizes` reads no blob.
+   */
+  depth?: 'sizes' | 'changed' | 'digests';
+  signal?: AbortSignal;
+  onProgress?: (image: SnapshotImage) => void;
+}
 
 export const imageLabel = ({ names, id }: Pick<SnapshotImage, 'names' | 'id'>): string =>
   names[0] ?? hexOf(id).slice(0, 12);
@@ -67,11 +75,8 @@ export class ImageStore {
     );
   }
 
-  /** @param options.isQuick If true, sizes are compared instead of digests. */
-  async verify(
-    snapshot: HasImages,
-    options: { isQuick?: boolean; signal?: AbortSignal; onProgress?: (image: SnapshotImage) => void } = {},
-  ): Promise<ImageProblem[]> {
+  async verify(snapshot: HasImages, options: VerifyOptions = {}): Promise<ImageProblem[]> {
+    const verified = new VerifiedBlobs(this.#dataDir);
     const intact = new Set<string>();
     const problems: ImageProblem[] = [];
     for (const image of snapshot.images) {
@@ -80,7 +85,7 @@ export class ImageStore {
       const report = (what: string): number => problems.push({ image, text: `Image ${imageLabel(image)} ${what}.` });
       if (content === undefined) report('is not on this laptop');
       for (const blob of content === undefined ? [] : blobsOf(content)) {
-        if (intact.has(blob.digest) || (await this.#isIntact(blob, options))) intact.add(blob.digest);
+        if (intact.has(blob.digest) || (await this.#isIntact(blob, verified, options))) intact.add(blob.digest);
         else {
           const state = existsSync(this.blobPath(blob.digest)) ? 'corrupt' : 'missing';
           report(
@@ -90,14 +95,19 @@ export class ImageStore {
         }
       }
     }
+    verified.save();
     return problems;
   }
 
-  async #isIntact(blob: BlobRef, { isQuick, signal }: { isQuick?: boolean; signal?: AbortSignal }): Promise<boolean> {
+  async #isIntact(blob: BlobRef, verified: VerifiedBlobs, { depth, signal }: VerifyOptions): Promise<boolean> {
     if (!this.#isPresent(blob)) return false;
-    if (isQuick === true) return true;
-    const { sha256 } = await hashFile(this.blobPath(blob.digest), signal === undefined ? {} : { signal });
-    if (sha256 === hexOf(blob.digest)) return true;
+    const path = this.blobPath(blob.digest);
+    if (depth === 'sizes' || (depth === 'changed' && verified.has(path))) return true;
+    const isIntact = await verified.record(
+      path,
+      async () => (await hashFile(path, signal === undefined ? {} : { signal })).sha256 === hexOf(blob.digest),
+    );
+    if (isIntact) return true;
     const marker = this.corruptionMarker(blob.digest);
     attempt(() => {
       mkdirSync(dirname(marker), { recursive: true });
@@ -116,7 +126,10 @@ export class ImageStore {
     return this.#require(snapshot, id).content.layers.map(({ digest }) => this.blobPath(digest));
   }
 
-  /** Streams an archive for `docker load` or `podman load`. Each image also gets the name from `storedImageName`. */
+  /**
+   * Streams an archive for `docker load` or `podman load`. Each image also gets the name from `storedImageName`. A chunk
+   * is only valid until the next one is read.
+   */
   async *archive(
     snapshot: HasImages,
     wanted: readonly { id: string; tags: readonly string[] }[],
@@ -128,18 +141,17 @@ export class ImageStore {
     const blobs = new Map(
       images.flatMap(({ manifest, content }) => [manifest, ...blobsOf(content)]).map((blob) => [blob.digest, blob]),
     );
-    const tar = pack();
-    const fill = async (): Promise<void> => {
-      for (const [name, text] of Object.entries(indexFiles(images))) tar.entry({ name }, text);
-      for (const { digest, size } of blobs.values())
-        await pipeline(
-          createReadStream(this.blobPath(digest), { highWaterMark: CHUNK_BYTES }),
-          tar.entry({ name: blobName(digest), size }),
-        );
-      tar.finalize();
-    };
-    fill().catch((thrown: unknown) => tar.destroy(z.instanceof(Error).parse(thrown)));
-    for await (const chunk of tar) yield z.instanceof(Buffer).parse(chunk);
+    const index = Object.entries(indexFiles(images)).map(([name, text]) => ({
+      name,
+      size: Buffer.byteLength(text),
+      content: [Buffer.from(text)],
+    }));
+    const files = [...blobs.values()].map(({ digest, size }) => ({
+      name: blobName(digest),
+      size,
+      content: readChunks(this.blobPath(digest)),
+    }));
+    yield* tarOfFiles([...index, ...files]);
   }
 
   /** Returns the size of `archive`, without its headers and index files. */

@@ -1,11 +1,13 @@
 /** Holds the blobs of an unfinished snapshot in a temporary folder, named by their digest. */
 import { createHash } from 'node:crypto';
-import { closeSync, openSync, readFileSync, renameSync, writeSync } from 'node:fs';
+import { closeSync, openSync, readFileSync, renameSync } from 'node:fs';
+import { open as openFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { SNAPSHOT_LIMITS } from '../../../contract/snapshot.ts';
 import { formatBytes } from '../../../contract/wording.ts';
 import { RESERVE } from '../../backup/core/with-free-space.ts';
+import { writeAll } from '../../base/files/durable-file.ts';
 import { freeBytes } from '../../base/files/file-access.ts';
 import { parseJson } from '../../base/platform/attempt.ts';
 import { hexOf } from './paths.ts';
@@ -17,6 +19,8 @@ export interface Blob {
 
 const LARGEST_JSON = 16 * 1024 * 1024;
 const SPACE_CHECK_BYTES = 64 * 1024 * 1024;
+/** A blob of this size is synced while the next one arrives. */
+const EARLY_SYNC_BYTES = 4 * 1024 * 1024;
 
 /** @throws EngineError `disk` unless `bytes` fit and leave space for the audit log */
 export function requireFreeSpace(folder: string, bytes: number): void {
@@ -40,6 +44,7 @@ export function requireWithinImageLimit(bytes: number): void {
 export class IncomingBlobs {
   readonly #folder: string;
   readonly #sizes = new Map<string, number>();
+  readonly #syncs = new Map<string, Promise<void>>();
   readonly #onProgress: (bytes: number) => void;
   #open: { file: number; hash: ReturnType<typeof createHash>; size: number } | null = null;
   #total = 0;
@@ -54,7 +59,7 @@ export class IncomingBlobs {
   write(chunk: Uint8Array): void {
     const open = (this.#open ??= { file: openSync(this.#partPath(), 'w', 0o600), hash: createHash('sha256'), size: 0 });
     open.hash.update(chunk);
-    for (let written = 0; written < chunk.length;) written += writeSync(open.file, chunk, written);
+    writeAll(open.file, chunk);
     open.size += chunk.length;
     this.#total += chunk.length;
     this.#onProgress(this.#total);
@@ -71,7 +76,19 @@ export class IncomingBlobs {
     this.close();
     renameSync(this.#partPath(), this.pathOf(blob.digest));
     this.#sizes.set(blob.digest, blob.size);
+    // The rename may have replaced a synced file that had the same content.
+    this.#syncs.delete(blob.digest);
+    if (blob.size >= EARLY_SYNC_BYTES) this.sync(blob.digest).catch(() => {}); // The next call reports the error.
     return blob;
+  }
+
+  /** Resolves once the blob is on disk. */
+  sync(digest: string): Promise<void> {
+    const synced =
+      this.#syncs.get(digest) ??
+      openFile(this.pathOf(digest), 'r+').then((file) => file.sync().finally(() => file.close()));
+    this.#syncs.set(digest, synced);
+    return synced;
   }
 
   addJson(value: object): Blob {

@@ -1,6 +1,7 @@
 /** Removes the snapshots that no backup needs, and keeps the image layout in step. Callers hold the folder lock. */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Snapshot } from '../../../contract/snapshot.ts';
 import { createPrivateFolder, renameWithRetry, syncFolder, writeFileDurably } from '../../base/files/durable-file.ts';
 import { namesInFolder } from '../../base/files/file-access.ts';
 import { createTemporaryFolder } from '../../base/tool/temporary-folder.ts';
@@ -29,12 +30,12 @@ export function removeSnapshots(store: SnapshotStore, system: string, ids: reado
   for (const id of ids) renameWithRetry(store.folderOf({ system, id }), join(trash, id));
   syncFolder(systemFolder(store.dataDir, system));
   rmSync(trash, { recursive: true });
-  writeImageIndex(store);
-  removeUnusedBlobs(store);
+  const snapshots = store.listAll();
+  writeImageIndex(store, snapshots);
+  removeUnusedBlobs(store, snapshots);
 }
 
-function removeUnusedBlobs(store: SnapshotStore): void {
-  const snapshots = store.listAll();
+function removeUnusedBlobs(store: SnapshotStore, snapshots: readonly Snapshot[]): void {
   const images = snapshots.flatMap(({ stored_images }) => stored_images).map((image) => store.images.read(image));
   // What a corrupt manifest refers to is unknown, and may still be salvaged manually.
   if (images.includes(null) || snapshots.length < store.systems().flatMap((system) => store.ids(system)).length) return;
@@ -48,13 +49,11 @@ function removeUnusedBlobs(store: SnapshotStore): void {
 }
 
 /** Only other tools read the index. Blackstart finds images through the snapshots. */
-export function writeImageIndex(store: SnapshotStore): void {
+export function writeImageIndex(store: SnapshotStore, snapshots: readonly Snapshot[]): void {
   const named = new Map(
-    store
-      .listAll()
-      .flatMap(({ system, stored_images: images }) =>
-        images.map((image) => [storedImageName(system, image.id), image] as const),
-      ),
+    snapshots.flatMap(({ system, stored_images: images }) =>
+      images.map((image) => [storedImageName(system, image.id), image] as const),
+    ),
   );
   const images = [...named].flatMap(([name, stored]) => {
     const image = store.images.read(stored);

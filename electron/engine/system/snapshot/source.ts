@@ -41,7 +41,7 @@ export interface SnapshotSource {
   read(signal: AbortSignal): Promise<Reading>;
   /**
    * Streams a tar archive: the output of `docker save` for images, or the files of one program at their absolute
-   * paths. Images and programs are never requested together.
+   * paths. Images and programs are never requested together. A chunk is only valid until the next one is read.
    */
   fetchImages(images: readonly SnapshotImage[], signal: AbortSignal): AsyncIterable<Uint8Array>;
 }

@@ -4,7 +4,6 @@
  */
 import { hash } from 'node:crypto';
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
-import { open } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { type Snapshot, type SnapshotImage, SnapshotManifest } from '../../../contract/snapshot.ts';
@@ -89,7 +88,7 @@ export async function stageSnapshot(store: SnapshotStore, request: SnapshotReque
       createPrivateFolder(dirname(target));
       renameWithRetry(folder, target);
       syncFolder(dirname(target));
-      writeImageIndex(store);
+      writeImageIndex(store, store.listAll());
     },
   };
 }
@@ -129,10 +128,7 @@ async function fetchMissingImages(
     size: blobs.sizeOf(digest),
     path: blobs.pathOf(digest),
   }));
-  for (const { path } of fetched) {
-    const file = await open(path, 'r+');
-    await file.sync().finally(() => file.close());
-  }
+  for (const { digest } of fetched) await blobs.sync(digest);
   return { stored: [...present, ...imported], fetched };
 }
 

@@ -67,7 +67,10 @@ export class ProductionHost {
     }
   }
 
-  /** Streams the output of one request with backpressure. It throws after the last chunk if the request failed. */
+  /**
+   * Streams the output of one request with backpressure. Each chunk overwrites the previous one. It throws after the
+   * last chunk if the request failed.
+   */
   static async *stream(
     access: HostAccess,
     subject: Subject,

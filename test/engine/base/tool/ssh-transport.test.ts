@@ -69,6 +69,18 @@ describe.runIf(CAN_RUN_SSHD).each(TOOLS)('a command on a host with %s', { timeou
     expect(await run(['head', '-c', '2'], { stdin: { bytes } })).toMatchObject({ ok: true });
   });
 
+  it('sends a stream that needs no end marker, also from a reused buffer', async () => {
+    const [buffer, sent] = [Buffer.alloc(500_000), createHash('sha256')];
+    async function* stream(): AsyncGenerator<Buffer> {
+      for (let count = 0; count < 4; count += 1) {
+        sent.update(buffer.fill(count));
+        yield buffer;
+      }
+    }
+    const outcome = await run(['sha256sum'], { stdin: { stream: stream(), isSelfChecking: true } });
+    expect(outcome.stdout.text).toBe(`${sent.digest('hex')}  -\n`);
+  });
+
   it('tells the exit status 255 from a host that cannot be reached', async () => {
     const own = await run(['sh', '-c', 'exit 255']);
     expect([own.how, own.stages[0]?.exitCode, own.ssh]).toEqual(['exited', 255, undefined]);

@@ -117,6 +117,19 @@ describe('a snapshot', () => {
     expect(await store.images.verify(latest())).toEqual([]);
   });
 
+  it('stores images that arrive in one reused buffer', async () => {
+    const reading = await shopAt('1');
+    const [archive, buffer] = [await imageArchive(reading.images), Buffer.alloc(333)];
+    await take({
+      ...standInSource(reading),
+      async *fetchImages() {
+        for (let at = 0; at < archive.length; at += buffer.length)
+          yield buffer.subarray(0, archive.copy(buffer, 0, at));
+      },
+    });
+    expect(await store.images.verify(latest())).toEqual([]);
+  });
+
   it('stores a program as one layer', async () => {
     const program = { ...(await sampleImage('/usr/local/bin/billing')), kind: 'program' } as const;
     const archive = await tarOf({ 'usr/local/bin/billing': 'program' });

@@ -62,6 +62,8 @@ export async function readMembers(source: ByteSource, visit: (member: Member) =>
         continue;
       default:
     }
+    // Reading the map can overwrite the chunk that holds the header.
+    if (header.flag === 'S') block = Buffer.from(block);
     const map = header.flag === 'S' ? await takeOldMap(source, block) : records.get(SPARSE_MAP)?.split(',').map(Number);
     const member = describe(header, block, global.size === 0 ? records : new Map([...global, ...records]));
     records = NO_RECORDS;

@@ -26,7 +26,13 @@ const FIXED = [
   'LogLevel ERROR',
 ];
 /** Defaults that the user's configuration can override. */
-const LIMITS = ['ConnectTimeout 15', 'ServerAliveInterval 10', 'ServerAliveCountMax 3'];
+const DEFAULTS = [
+  'ConnectTimeout 15',
+  'ServerAliveInterval 10',
+  'ServerAliveCountMax 3',
+  // Processors have instructions for AES, so it costs a fraction of ChaCha20. The other ciphers remain available.
+  'Ciphers ^aes256-gcm@openssh.com',
+];
 
 /**
  * Returns a private folder that contains `config`. Each key that a host presents is logged to stderr, prefixed with
@@ -42,7 +48,7 @@ export function writeClientConfig(home: string, accepted: readonly HostKey[]): s
     ...FIXED,
     `Include ${JSON.stringify(join(home, '.ssh', 'config'))}`,
     'Include /etc/ssh/ssh_config',
-    ...LIMITS,
+    ...DEFAULTS,
   ];
   writeFileSync(join(folder, 'config'), `${lines.join('\n')}\n`, { mode: 0o600 });
   return folder;

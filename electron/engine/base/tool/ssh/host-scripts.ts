@@ -17,7 +17,8 @@ export interface HostCommand {
   line: string;
   /** Shell commands that write and remove the command's secrets. */
   secrets: { write: string; remove: string };
-  input: 'none' | 'stream' | 'terminal';
+  /** `direct` is a stream without an end marker, which saves copying it four times. */
+  input: 'none' | 'stream' | 'direct' | 'terminal';
   /** Parent of the command's state folder. */
   stateIn: string;
 }

@@ -29,8 +29,9 @@ skip() {
   printf %s "$held" >&2; printf ' 255' >&5
 }
 feed() { [ "$input" != stream ] || { command -p cat && printf %s "$0"; }; }
+send() { if [ "$input" = direct ]; then "$@" 2>&1 >&3; else feed 3>&- | "$@" 2>&1 >&3; fi; }
 input=$1; shift; exec 4>&1
-status=$({ { { feed 3>&- | "$@" 2>&1 >&3; printf ' %s' $? >&5; } | skip >&2 3>&-; } 3>&1 | skip >&4; } 5>&1)
+status=$({ { { send "$@"; printf ' %s' $? >&5; } | skip >&2 3>&-; } 3>&1 | skip >&4; } 5>&1)
 exit "${'$'}{status##* }"`;
 
 export class RemoteStage {

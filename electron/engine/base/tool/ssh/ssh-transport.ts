@@ -8,6 +8,7 @@ import type { RunTool, ToolOutcome, ToolRequest } from '../tool.ts';
 import { loginVariables } from './client-config.ts';
 import { Connection } from './connection.ts';
 import { Connections } from './connections.ts';
+import type { HostCommand } from './host-scripts.ts';
 import { RemoteStage, type StageProblem } from './remote-stage.ts';
 import { hasSshTarget, readSshStage, type SshStage } from './ssh-stage.ts';
 
@@ -86,8 +87,7 @@ export class SshTransport {
     if (!(connection instanceof Connection)) return connection;
     held.connections.push(connection);
     if (stage.line === '') return null;
-    const piped = index > 0 || request.stdin !== undefined ? 'stream' : 'none';
-    const input = request.tty === undefined ? piped : 'terminal';
+    const input = inputOf(request, index);
     const prepared = await RemoteStage.prepare(stage, connection, { input, exclusive: request.exclusive, signal });
     if (!(prepared instanceof RemoteStage))
       return { ...prepared, isTransient: prepared.problem.kind === 'busy' || !connection.isUsable };
@@ -131,6 +131,13 @@ export class SshTransport {
     const reason = outcome.how === 'exited' ? worst.reason : `${outcome.reason ?? ''} ${worst.reason}`;
     return { ...outcome, stages: ran, ok: false, ssh: worst.problem, reason: request.redactor.text(reason) };
   }
+}
+
+function inputOf({ tty, stdin }: ToolRequest, index: number): HostCommand['input'] {
+  if (tty !== undefined) return 'terminal';
+  if (index > 0) return 'stream';
+  if (stdin === undefined) return 'none';
+  return 'stream' in stdin && stdin.isSelfChecking === true ? 'direct' : 'stream';
 }
 
 /** A null `refusal` means that the request was only a connection test. */

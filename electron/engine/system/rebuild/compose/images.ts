@@ -45,7 +45,8 @@ export const loadImages: RebuildTask = async (context) => {
     context.print(`${tags.join(', ')}: ${formatBytes(snapshot.images.find((one) => one.id === id)?.size ?? 0)}`);
   const { images } = context.store;
   const stream = withProgress(context, images.archiveSize(snapshot, wanted), images.archive(snapshot, wanted));
-  return resultOf(await context.run({ stream }));
+  // The engine compares every layer with its digest before it registers an image.
+  return resultOf(await context.run({ stream, isSelfChecking: true }));
 };
 
 /** An engine reports the digest of the config or, with the containerd store, of the manifest. Podman omits `sha256:`. */

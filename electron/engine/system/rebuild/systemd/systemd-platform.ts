@@ -1,10 +1,10 @@
 /** The tasks that rebuild systemd services. */
-import { createReadStream } from 'node:fs';
 import { posix } from 'node:path';
 import { shellWord } from '../../../../contract/quoting.ts';
 import type { SiteHandover } from '../../../../contract/rebuild.ts';
 import type { SnapshotImage } from '../../../../contract/snapshot.ts';
 import { formatBytes } from '../../../../contract/wording.ts';
+import { readChunks } from '../../../base/files/file-access.ts';
 import { archivingCapture } from '../../definition/rebuild/database-actions.ts';
 import { pauseFile, POSTGRES_OVERRIDES } from '../../definition/rebuild/systemd-target.ts';
 import { archiveOf } from '../../snapshot/files-archive.ts';
@@ -18,8 +18,6 @@ import { withDatabaseSettings } from './database-settings.ts';
 import { inspectServices, judgeServices } from './inspect-services.ts';
 import { pausedUnits, releasedUnits, type Unit, unitsOf } from './units.ts';
 import { withProgress } from '../transfer.ts';
-
-const CHUNK_BYTES = 1024 ** 2;
 
 const namesOf = (units: readonly Unit[]): string[] => units.map(({ name }) => name);
 const released = ({ snapshot, settings }: TaskContext): Unit[] => releasedUnits(unitsOf(snapshot()), settings);
@@ -40,8 +38,7 @@ function extractProgram(
 ): Promise<CommandResult> {
   async function* input(): AsyncGenerator<Uint8Array> {
     yield Buffer.from(`${path}\n`);
-    for (const layer of store.images.layerPaths(snapshot(), id))
-      yield* createReadStream(layer, { highWaterMark: CHUNK_BYTES });
+    for (const layer of store.images.layerPaths(snapshot(), id)) yield* readChunks(layer);
   }
   return run({ stream: withProgress({ clock, print }, size, input()) });
 }

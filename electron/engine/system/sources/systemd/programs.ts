@@ -61,17 +61,11 @@ export async function* copyProgram(
   signal: AbortSignal,
 ): AsyncGenerator<Uint8Array> {
   const verb = 'runningIn' in request ? 'running' : 'program';
-  let last: Uint8Array | undefined;
-  // A reader stops at the end of the archive, so the last chunk is held back until the copy is verified.
-  for await (const chunk of ProductionHost.stream(access, subject, signal, { verb, args: argsOf(request) })) {
-    if (last !== undefined) yield last;
-    last = chunk;
-  }
+  yield* ProductionHost.stream(access, subject, signal, { verb, args: argsOf(request) });
   const now = await ProductionHost.use(access, subject, signal, (host) =>
     identifyProgram(host, request, image.platform),
   );
   if (!('image' in now) || now.image.id !== image.id) throw programChanged(request.path);
-  if (last !== undefined) yield last;
 }
 
 export function programChanged(path: string): EngineError {
