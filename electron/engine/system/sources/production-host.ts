@@ -38,6 +38,7 @@ export class ProductionHost {
   #received = 0;
   #queue: Promise<unknown> = Promise.resolve();
   #isStarted = false;
+  #hasTimedOut = false;
 
   private constructor(access: HostAccess, signal: AbortSignal) {
     signal.throwIfAborted();
@@ -153,15 +154,14 @@ export class ProductionHost {
   }
 
   async #next(timeoutMs: number): Promise<Uint8Array | null> {
-    const waited = new AbortController();
     const timer = setTimeout(() => {
-      waited.abort();
+      this.#hasTimedOut = true;
       this.#stop();
     }, timeoutMs);
     const read = await this.#login.output.next().catch(() => null);
     clearTimeout(timer);
     this.#signal.throwIfAborted();
-    if (waited.signal.aborted)
+    if (this.#hasTimedOut)
       throw new EngineError('bad', `Reading ${this.address} timed out after ${formatDuration(timeoutMs / 1000)}.`, {
         reason: 'unreachable',
         hint: 'Check whether the host or one of its disks is stuck, then try again.',
