@@ -48,7 +48,9 @@ export async function measureCommand(
   { cwd, env }: { cwd?: string; env: object },
 ): Promise<Measurement> {
   const start = performance.now();
-  const child = spawn(LAUNCHER, words, { cwd, env: { ...process.env, ...env }, stdio: ['ignore', 'pipe', 'pipe'] });
+  // Under `npm run`, Blackstart resolves relative paths from INIT_CWD.
+  const variables = { ...process.env, INIT_CWD: cwd, ...env };
+  const child = spawn(LAUNCHER, words, { cwd, env: variables, stdio: ['ignore', 'pipe', 'pipe'] });
   let megabytes = 0;
   const watch = setInterval(() => {
     const most = /VmHWM:\s+(\d+)/u.exec(tryReadText(`/proc/${child.pid}/status`) ?? '')?.[1];
