@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { ChannelName } from './notification-channel.ts';
 import { CheckBlock, CheckKindName } from './check.ts';
 import { FrontMatter, Param, ScratchSpec, Targets } from './front-matter.ts';
+import { RebuildBlock } from './listed-step.ts';
 import { Day, Duration, Id, Name } from './scalars.ts';
 import { StepBlock } from './step.ts';
 import { TypedDay } from './typed-time.ts';
@@ -163,6 +164,7 @@ export const PartSummary = PartBlock.pick({
 export const BLOCKS = {
   phase: PhaseBlock,
   step: WrittenStep,
+  rebuild: RebuildBlock,
   check: WrittenCheck,
   symptoms: SymptomsBlock,
   audience: AudienceBlock,

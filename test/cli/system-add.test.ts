@@ -136,8 +136,8 @@ it('adds a system, refuses its name for another, and takes a further backup late
   expect(AddedSystem.parse(JSON.parse(more.stdout)).system, more.stderr).toBe('shop');
   expect(await coverage()).toContain('Backups cover 2 volumes');
   expect(cli.read('shop.system.yaml')).toMatch(/^# Ask Kim/u);
-  for (const name of ['shop.runbook.md', 'shop-rebuild.runbook.md'])
-    expect(cli.read(name)).toContain('id: restore-exports');
+  expect(cli.read('shop.runbook.md')).toContain('id: restore-exports');
+  expect(cli.read('shop-rebuild.runbook.md')).toContain('- {title: Restore the volume exports, backup: exports,');
 });
 
 it('upgrades a system that only has data, and keeps its backup and its runbook', async () => {

@@ -2,7 +2,7 @@
 import type { Deployment } from '../../electron/contract/snapshot.ts';
 import type { SystemFile } from '../../electron/contract/system.ts';
 import { formatYaml } from '../../electron/engine/runbooks/authoring/runbook-text.ts';
-import { bodyOf } from '../../electron/engine/system/plan/plan-added.ts';
+import { formatStages } from '../../electron/engine/system/plan/format-stages.ts';
 import { planRebuild, type RebuildRequest } from '../../electron/engine/system/plan/plan-rebuild.ts';
 import { type PlannedRunbook, SystemPlan } from '../../electron/engine/system/plan/system-plan.ts';
 import { writePlan } from '../../electron/engine/system/plan/write-plan.ts';
@@ -28,7 +28,7 @@ export function rebuildFiles(
   const places = { ...existing, ...rebuild.places };
   return Object.fromEntries([
     ['system.yaml', `${formatYaml({ blackstart: 1, title: system, ...fields, places })}\n`],
-    runbook('rebuild', bodyOf(rebuild)),
+    runbook('rebuild', [formatStages(rebuild.stages)]),
     runbook('restore', ['## Restore', ...rebuild.inPlace]),
   ]);
 }

@@ -103,7 +103,8 @@ function pathOf(issue: Issue): (string | number)[] {
 
 function findingsOf(issue: Issue, block: BlockWithSchema): LintFinding[] {
   const path = pathOf(issue);
-  const name = path.length === 0 ? 'The YAML' : path.join('.');
+  const isItem = path.length === 1 && typeof path[0] === 'number';
+  const name = path.length === 0 ? 'The YAML' : isItem ? `Item ${Number(path[0]) + 1}` : path.join('.');
   switch (issue.code) {
     case 'unrecognized_keys':
       return issue.keys.slice(0, MAX_SHOWN).map((key) => unknownField([...path, key], block));

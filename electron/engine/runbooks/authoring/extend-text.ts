@@ -1,8 +1,10 @@
 /** Edits a system file or runbook while preserving the formatting of existing lines. */
-import { isMap, isNode, isScalar, parseDocument, stringify } from 'yaml';
+import { isMap, isNode, isScalar, isSeq, parseDocument, stringify } from 'yaml';
+import { ListedStep } from '../../../contract/listed-step.ts';
 import { isRecord } from '../../base/files/plain-data.ts';
-import { parseOutline } from '../format/outline.ts';
-import { formatYaml } from './runbook-text.ts';
+import { expandListed } from '../../system/definition/rebuild/listed-steps.ts';
+import { type Outline, parseOutline } from '../format/outline.ts';
+import { formatFence, formatYaml } from './runbook-text.ts';
 
 const endOfLine = (text: string, at: number): number => text.indexOf('\n', at - 1) + 1;
 
@@ -84,8 +86,36 @@ export function withStepsAt(text: string, where: 'before' | 'after', step: strin
   const section = sections.find(({ fences }) =>
     fences.some((fence) => fence.info === 'yaml step' && parseDocument(fence.text).get('id') === step),
   );
-  if (section === undefined) return null;
+  if (section === undefined) return withStepsInList({ lines, sections }, where, step, more);
   const at = where === 'before' ? section.line - 1 : section.endLine;
-  const pieces = [lines.slice(0, at).join('\n'), more, lines.slice(at).join('\n')].map((piece) => piece.trimEnd());
-  return `${pieces.join('\n\n').trimEnd()}\n`;
+  return joinParagraphs([lines.slice(0, at).join('\n'), more, lines.slice(at).join('\n')]);
+}
+
+/** Splits the `yaml rebuild` block that lists the step, and puts the sections between its halves. */
+function withStepsInList(
+  { lines, sections }: Pick<Outline, 'lines' | 'sections'>,
+  where: 'before' | 'after',
+  step: string,
+  more: string,
+): string | null {
+  for (const { info, text, line, endLine } of sections.flatMap(({ fences }) => fences)) {
+    const list = info === 'yaml rebuild' ? parseDocument(text).contents : null;
+    if (!isSeq(list) || list.flow === true) continue;
+    const index = list.items.findIndex((item) => {
+      const { data } = ListedStep.safeParse(item.toJSON());
+      return data !== undefined && expandListed(data).id === step;
+    });
+    if (index < 0) continue;
+    const next = list.items[where === 'before' ? index : index + 1];
+    const at = next === undefined ? text.length : text.lastIndexOf('\n', next.range[0]) + 1;
+    const fenced = (half: string): string => (half === '' ? '' : formatFence(info, half.trimEnd()));
+    const [above, below] = [lines.slice(0, line - 1).join('\n'), lines.slice(endLine).join('\n').trimStart()];
+    return joinParagraphs([above, fenced(text.slice(0, at)), more, fenced(text.slice(at)), below]);
+  }
+  return null;
+}
+
+function joinParagraphs(pieces: readonly string[]): string {
+  const kept = pieces.map((piece) => piece.trimEnd()).filter((piece) => piece !== '');
+  return `${kept.join('\n\n')}\n`;
 }

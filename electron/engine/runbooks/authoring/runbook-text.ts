@@ -10,15 +10,15 @@ export interface Author {
 }
 
 /** Writes lists of scalars and small maps in flow style, as an author would. */
-export function formatYaml(value: object): string {
+export function formatYaml(value: object, { isOneLine = false } = {}): string {
   const document = new Document(value, { aliasDuplicateObjects: false, compat: 'yaml-1.1' });
-  const isOneLine = (node: unknown): boolean => isScalar(node) && !String(node.value).includes('\n');
+  const isShort = (node: unknown): boolean => isScalar(node) && !String(node.value).includes('\n');
   visit(document, {
     Seq(_key, node) {
-      node.flow = node.items.every(isOneLine);
+      node.flow = node.items.every(isShort);
     },
     Map(_key, node) {
-      node.flow = node !== document.contents && node.items.every((pair) => isOneLine(pair.value));
+      node.flow = isOneLine || (node !== document.contents && node.items.every((pair) => isShort(pair.value)));
     },
   });
   return document.toString({ lineWidth: 0, singleQuote: true, flowCollectionPadding: false }).trimEnd();

@@ -23,6 +23,7 @@ import { type ParsedBlock, parseBlock } from '../../base/files/yaml-block.ts';
 import { judgeLost, judgeLostHeading, crowdedAssertions } from './outline-findings.ts';
 import type { ReadBeside } from './includes.ts';
 import { SystemJoiner } from '../../system/definition/join-system.ts';
+import { expandListed, listedIds } from '../../system/definition/rebuild/listed-steps.ts';
 import { findSystem, type SystemLookup } from '../../system/definition/read-system.ts';
 import { withSharedFront } from '../../system/definition/shared-values.ts';
 
@@ -69,6 +70,7 @@ export class Assembly {
   private readonly parts: Assembled['parts'] = [];
   private readonly former: Located<(typeof BLOCKS)['former-ids']>[] = [];
   private introduction = '';
+  private hasInvalidList = false;
   private id: string | null = null;
   private lookup: SystemLookup = { system: null, faults: [], digests: {} };
   private joiner = new SystemJoiner(null, this.findings);
@@ -194,6 +196,9 @@ export class Assembly {
     for (const fence of machine) this.readFence(fence, section);
     const stepFence = steps[0];
     const prose = proseBetween(this.outline.lines, section.bodyLine, section.endLine, machine);
+    const lists = machine.filter((fence) => fence.info === 'yaml rebuild');
+    const isAbove = ({ line }: Fence): boolean => line < (stepFence?.line ?? 0);
+    for (const list of lists.filter(isAbove)) this.readList(list, title);
     if (section.level === 3 && stepFence !== undefined) {
       for (const extra of this.withoutLostHeadings(section, steps.slice(1)))
         this.refuse(
@@ -204,6 +209,7 @@ export class Assembly {
         );
       this.readStep(stepFence, section, prose, title);
     } else this.readProse(section, prose, steps);
+    for (const list of lists.filter((one) => !isAbove(one))) this.readList(list, title);
   }
 
   /** If a step's heading is only malformed, reports the heading line instead of the block. */
@@ -308,6 +314,7 @@ export class Assembly {
       case null: // Plain text.
       case 'include': // Already expanded.
       case 'step': // Parsed together with its heading.
+      case 'rebuild': // Parsed in order with the step of its section.
         return;
       case 'part':
         this.parts.push(...this.readBlock(fence, BLOCKS.part));
@@ -366,23 +373,47 @@ export class Assembly {
   private readStep(fence: Fence, section: Section, prose: string, title: string): void {
     const [read] = this.readBlock(fence, BLOCKS.step);
     if (read === undefined) return;
+    if (section.title === '')
+      this.refuse(section.line, 'step-heading', 'The step heading is empty.', 'Add a step title.');
+    this.addStep(read, { title: section.title, prose, line: section.line, source: fence.text }, title);
+  }
+
+  private readList(fence: Fence, runbookTitle: string): void {
+    const [read] = this.readBlock(fence, BLOCKS.rebuild);
+    // Later steps use what earlier ones capture, so after one invalid list each of them would report unknown names.
+    this.hasInvalidList ||= read === undefined;
+    if (read === undefined || this.hasInvalidList) return listedIds(fence.text).forEach((id) => this.broken.add(id));
+    for (const [index, item] of read.value.entries()) {
+      const { title, ...value } = expandListed(item);
+      const locate: FieldLocator = (path, part) => read.locate([index, ...path], part);
+      const source = JSON.stringify(value);
+      this.addStep({ value, locate }, { title, prose: '', line: locate([]).line, source }, runbookTitle);
+    }
+  }
+
+  private addStep(
+    read: Located<typeof BLOCKS.step>,
+    { source, ...section }: Pick<Step, 'title' | 'prose' | 'line'> & { source: string },
+    title: string,
+  ): void {
     const block = this.joiner.step(read.value, read.locate);
-    if (block === null) return this.noteBroken(read.value, fence.text);
+    if (block === null) {
+      this.broken.add(read.value.id);
+      return this.noteBroken(read.value, source);
+    }
     if (this.phases.length === 0) this.phases.push({ id: 'steps', title, prose: '', line: section.line, steps: [] });
     const phase = this.phases.at(-1);
     if (phase === undefined) throw new Error('expected an open stage');
     const step: Step = {
       id: block.id,
       title: section.title,
-      prose,
+      prose: section.prose,
       phase: phase.id,
       line: section.line,
-      sha256: createHash('sha256').update(fence.text).digest('hex'),
+      sha256: createHash('sha256').update(source).digest('hex'),
       needs: block.needs ?? [],
       block,
     };
-    if (section.title === '')
-      this.refuse(section.line, 'step-heading', 'The step heading is empty.', 'Add a step title.');
     phase.steps.push(step.id);
     this.steps.set(step, read.locate);
     if (block.needs !== undefined) this.statesNeeds.add(step);

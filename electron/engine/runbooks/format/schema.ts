@@ -22,7 +22,7 @@ export function buildRunbookSchema(): Record<string, unknown> {
     $id: 'urn:blackstart:runbook:v1',
     title: 'Blackstart runbook, format version 1',
     description:
-      'Front matter and fenced YAML blocks of NAME.runbook.md. Use the definition for the block type: front-matter, step, check, phase, symptoms, audience, inject, findings, include, part or former-ids. The definitions contacts, system and former describe contacts.yaml, system.yaml and former.yaml.',
+      'Front matter and fenced YAML blocks of NAME.runbook.md. Use the definition for the block type: front-matter, step, rebuild, check, phase, symptoms, audience, inject, findings, include, part or former-ids. The definitions contacts, system and former describe contacts.yaml, system.yaml and former.yaml.',
     anyOf: Object.keys(named).map((name) => ({ $ref: `#/$defs/${name}` })),
     $defs: { ...properties, ...$defs },
   };

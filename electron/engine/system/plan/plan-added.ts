@@ -1,5 +1,5 @@
 /** Plans a system that was read from production: its system file, its rebuild and its restore in place. */
-import { basename, dirname, join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { AddSettings } from '../../../contract/add-system.ts';
 import type { Works } from '../../../contract/application.ts';
@@ -10,6 +10,8 @@ import type { Place, SnapshotSettings, SystemFile } from '../../../contract/syst
 import { type Author, escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
 import { RUNBOOK_SUFFIX } from '../../runbooks/format/library.ts';
 import type { OwnSystemFile } from '../../console/data-folder/own-system-files.ts';
+import { expandListed } from '../definition/rebuild/listed-steps.ts';
+import { formatStages } from './format-stages.ts';
 import type { OfferedBackup } from './offer-backups.ts';
 import { openPlan, systemTitleOf } from './own-systems.ts';
 import { addBackup, backupOfDatabase, type PlannedBackup } from './plan-backup.ts';
@@ -20,7 +22,7 @@ import { refusePinnedSnapshot } from './refuse-pinned.ts';
 import type { SystemPlan } from './system-plan.ts';
 import type { TriedBackup } from './try-checks.ts';
 import { toWritablePattern } from './writable-text.ts';
-import { formatBody, writePlan } from './write-plan.ts';
+import { writePlan } from './write-plan.ts';
 
 export interface AddedSystemRequest {
   system: string;
@@ -181,22 +183,19 @@ function setFields(plan: SystemPlan, { system, settings, snapshot }: AddedSystem
       Object.assign(plan.settings, { [field]: value });
 }
 
-export const bodyOf = ({ stages }: RebuildPlan) => stages.flatMap(({ title, steps }) => [`## ${title}`, ...steps]);
-
 function fillRebuild(plan: SystemPlan, title: string, before: RebuildPlan, after: RebuildPlan): void {
   if (typeof plan.runbook !== 'string' || plan.replaces === null) {
     const scenario = `The server of ${title} is lost. The backups and this laptop are available.`;
-    const introduction = `Rebuilds ${title} on an empty host from its snapshot and its backups, which \`${basename(plan.systemFile)}\` defines.`;
     plan.runbook = {
       front: { title: `Rebuild ${title}`, scenario, pace: 'lines', draft: undefined },
-      body: [escapeTemplate(introduction), ...bodyOf(after)],
+      body: [formatStages(after.stages)],
     };
-  } else if (plan.runbook.includes(formatBody(bodyOf(before)))) {
-    plan.runbook = plan.runbook.replace(formatBody(bodyOf(before)), () => formatBody(bodyOf(after)));
+  } else if (plan.runbook.includes(formatStages(before.stages))) {
+    plan.runbook = plan.runbook.replace(formatStages(before.stages), () => formatStages(after.stages));
   } else {
     // The user has edited the steps, so only the new restore steps are inserted.
-    const known = before.stages.flatMap(({ steps }) => steps.map(({ id }) => id));
-    for (const step of after.stages.flatMap(({ steps }) => steps))
+    const known = before.stages.flatMap(({ steps }) => steps.map((item) => expandListed(item).id));
+    for (const step of after.stages.flatMap(({ steps }) => steps.map(expandListed)))
       if (step.kind === 'restore' && !known.includes(step.id)) plan.addStep({ ...step, needs: undefined });
   }
 }

@@ -1,10 +1,11 @@
 /** Plans the targets and the two runbooks of a system with snapshots: the rebuild, and the restore in place. */
 import { WORKS } from '../../../contract/application.ts';
-import type { RebuildVerb } from '../../../contract/rebuild.ts';
+import type { ListedStep, StandardStep } from '../../../contract/listed-step.ts';
 import type { DataItem, Deployment } from '../../../contract/snapshot.ts';
 import type { Place } from '../../../contract/system.ts';
 import { escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
 import { contains, holdsDatabaseFiles, isOn } from '../definition/rebuild/data-of-place.ts';
+import { CONFIRM_DATA } from '../definition/rebuild/listed-steps.ts';
 import { RebuildPlaces } from './rebuild-places.ts';
 import type { PlannedStep } from './system-plan.ts';
 
@@ -21,7 +22,7 @@ export interface RebuildRequest {
 
 export interface PlannedStage {
   title: string;
-  steps: PlannedStep[];
+  steps: ListedStep[];
 }
 
 export interface RebuildPlan {
@@ -43,17 +44,6 @@ interface RestoreOrder {
   /** A restored folder contains files of a database server, so the server must not run during that restore. */
   isFilesFirst: boolean;
 }
-
-const LIVE = 'is_live';
-const CONFIRM_DATA = 'I logged in and opened data that existed before the incident.';
-
-const rebuild = (title: string, verb: RebuildVerb, more: { needs?: string[]; when?: string } = {}): PlannedStep => ({
-  ...{ title, id: verb, kind: 'rebuild', do: verb },
-  ...more,
-});
-
-const manual = (title: string, id: string, confirm: string, when: string) =>
-  ({ title, id, kind: 'manual', confirm, when, budget: '5m' }) as const;
 
 export function planRebuild(request: RebuildRequest): RebuildPlan {
   const { deployment, host, existing } = request;
@@ -78,27 +68,18 @@ export function planRebuild(request: RebuildRequest): RebuildPlan {
   return {
     places: places.added,
     placeOfItem: Object.fromEntries(restores.map(({ item, step }) => [item.id, step.on])),
-    stages: [checkStage(), ...buildStages(deployment, order), startStage(request), handOverStage()],
+    stages: [
+      { title: 'Check target', steps: ['check-target', 'review', 'fence', 'check-old-site', 'overwrite'] },
+      ...buildStages(deployment, order),
+      { title: 'Start and health check', steps: ['start', request.hasHealthCheck ? 'health-check' : 'confirm-data'] },
+      { title: 'Hand over', steps: ['hand-over', 'cutover', 'update-system-file'] },
+    ],
     inPlace,
   };
 }
 
 function titleOf({ kind, name }: DataItem): string {
   return `Restore the ${kind} ${name.replace(/[^\w ./@-]/gu, '_').slice(0, 100)}`;
-}
-
-function checkStage(): PlannedStage {
-  const overwrite = 'The target already holds this system. Stop it, and replace its configuration and data.';
-  return {
-    title: 'Check target',
-    steps: [
-      rebuild('Check the snapshot and the target', 'check-target'),
-      manual('Review changes', 'review', 'I expect these changes: {{snapshot_changes}}', 'snapshot_changed'),
-      manual('Stop or fence the old site', 'fence', 'The old site is stopped or fenced.', LIVE),
-      rebuild('Verify that the old site is down', 'check-old-site', { when: LIVE }),
-      manual('Confirm the overwrite', 'overwrite', overwrite, 'target_occupied'),
-    ],
-  };
 }
 
 /** A step without `needs` follows the step before it. */
@@ -108,61 +89,36 @@ function buildStages(
 ): PlannedStage[] {
   const isCompose = runtime.kind === 'compose';
   const hasDatabase = databases.length > 0;
-  const first = isCompose && hasDatabase ? [rebuild('Load the database image', 'load-database-images')] : [];
-  const ofCompose = images.length > 0 ? [rebuild('Load the images', 'load-images')] : [];
-  const rest = isCompose ? ofCompose : [rebuild('Create the accounts and install the programs', 'load-images')];
-  const ids = (steps: readonly PlannedStep[]): string[] => steps.map(({ id }) => id);
-  const start = hasDatabase
-    ? [
-        rebuild('Start only the database', 'start-database', {
-          needs: [...(isFilesFirst ? ids(files.slice(-1)) : ['install']), ...ids(first)],
-        }),
-      ]
+  const first: StandardStep[] = isCompose && hasDatabase ? ['load-database-images'] : [];
+  const ofCompose: StandardStep[] = images.length > 0 ? ['load-images'] : [];
+  const ids = (steps: readonly Restore[]): string[] => steps.map(({ id }) => id);
+  const start: ListedStep[] = hasDatabase
+    ? [{ do: 'start-database', needs: [...(isFilesFirst ? ids(files.slice(-1)) : ['install']), ...first] }]
     : [];
-  const onNewHost = (steps: Restore[], needs: string[] | undefined): PlannedStep[] =>
-    steps.map((step, index) => ({ ...step, new_host: true, needs: index === 0 ? needs : undefined }));
+  const listed = (steps: Restore[], needs: string[] | undefined): ListedStep[] =>
+    steps.map(({ title, backup, on, only }, index) => ({
+      title,
+      backup,
+      on,
+      only,
+      needs: index === 0 ? needs : undefined,
+    }));
   const ends = ids([databases.at(-1), files.at(-1)].filter((step) => step !== undefined));
-  const [ofDatabases, ofFiles] = [[...start, ...onNewHost(databases, undefined)], onNewHost(files, ['install'])];
-  const restore = [
-    ...(isFilesFirst ? [...ofFiles, ...ofDatabases] : [...ofDatabases, ...ofFiles]),
-    rebuild('Verify the data against the software', 'verify-data', {
-      needs: [...(ends.length === 0 ? ['install'] : ends), ...(isCompose ? ids(rest) : [])],
-    }),
-  ];
-  return [
-    { title: 'Load images', steps: [...first, ...rest] },
+  const [ofDatabases, ofFiles] = [[...start, ...listed(databases, undefined)], listed(files, ['install'])];
+  const verify: ListedStep = {
+    do: 'verify-data',
+    needs: [...(ends.length === 0 ? ['install'] : ends), ...(isCompose ? ofCompose : [])],
+  };
+  const stages: PlannedStage[] = [
+    { title: 'Load images', steps: isCompose ? [...first, ...ofCompose] : ['install-programs'] },
+    // The files of a systemd service belong to its accounts, so they cannot be installed before those exist.
+    { title: 'Install config and secrets', steps: [isCompose ? { do: 'install', needs: ['overwrite'] } : 'install'] },
     {
-      title: 'Install config and secrets',
-      // The files of a systemd service belong to its accounts, so they cannot be installed before those exist.
-      steps: [
-        rebuild('Install the config, secrets and certificates', 'install', isCompose ? { needs: ['overwrite'] } : {}),
-      ],
+      title: 'Restore data',
+      steps: [...(isFilesFirst ? [...ofFiles, ...ofDatabases] : [...ofDatabases, ...ofFiles]), verify],
     },
-    { title: 'Restore data', steps: restore },
-  ].filter(({ steps }) => steps.length > 0);
-}
-
-function startStage({ hasHealthCheck }: RebuildRequest): PlannedStage {
-  const title = 'Run the health check on the new host';
-  return {
-    title: 'Start and health check',
-    steps: [
-      rebuild('Start the application', 'start'),
-      hasHealthCheck ? rebuild(title, 'health-check') : manual(title, 'health-check', CONFIRM_DATA, LIVE),
-    ],
-  };
-}
-
-function handOverStage(): PlannedStage {
-  const cutover = manual('Switch users to the new site', 'cutover', 'Users reach the new site.', LIVE);
-  return {
-    title: 'Hand over',
-    steps: [
-      rebuild('List DNS changes and paused services', 'hand-over', { when: LIVE }),
-      { ...cutover, budget: '15m', restores_service: true },
-      rebuild('Point the system file at the new site', 'update-system-file', { when: LIVE }),
-    ],
-  };
+  ];
+  return stages.filter(({ steps }) => steps.length > 0);
 }
 
 /** A database server keeps running if a dump is loaded into it, unless its files are replaced too. */

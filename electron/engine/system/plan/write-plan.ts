@@ -55,7 +55,7 @@ function writeSystemFile({ system, systemFile, beside, settings, entries }: Syst
   );
 }
 
-export function formatBody(body: PlannedRunbook['body'], untried: Untried | null = null): string {
+function formatBody(body: PlannedRunbook['body'], untried: Untried | null = null): string {
   const isUntried = (step: PlannedRunbook['body'][number]): boolean =>
     typeof step !== 'string' && untried?.steps.includes(step.id) === true;
   const first = body.find(isUntried);

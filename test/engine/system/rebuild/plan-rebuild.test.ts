@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import type { Runbook } from '../../../../electron/contract/runbook.ts';
 import { actionsOf } from '../../../../electron/contract/step.ts';
+import { withStepsAt } from '../../../../electron/engine/runbooks/authoring/extend-text.ts';
 import { lintDraft } from '../../../../electron/engine/runbooks/format/lint.ts';
 import { type ParsedRunbook, parseRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
 import { ancestorsOf } from '../../../../electron/engine/runbooks/format/rules/order-rules.ts';
@@ -73,6 +74,41 @@ describe('the planned runbooks', () => {
     for (const { id } of deployment.data)
       expect(dataItemOfPlace(system, placeOfItem[id] ?? '', deployment)?.id).toBe(id);
     expect(dataItemOfPlace(system, 'inner', deployment)).toBeNull();
+  });
+});
+
+describe('the list of rebuild steps', () => {
+  const files = sampleShopFiles(deployment);
+  const text = files['shop-rebuild.runbook.md'] ?? '';
+  const edited = (to: string | null) => ({ ...files, 'shop-rebuild.runbook.md': to ?? '' });
+
+  it('reads in a minute', () => {
+    expect(text.trimEnd().split('\n').length).toBeLessThan(60);
+    expect(text.split(/\s+/u).length).toBeLessThan(250);
+  });
+
+  it.each([
+    ['before', 'check-target', 0],
+    ['before', 'restore-db', 0],
+    ['after', 'restore-uploads', 1],
+    ['after', 'update-system-file', 1],
+  ] as const)('keeps its order around a step that is added %s %s', (where, id, offset) => {
+    const own = '### Call Kim\n\n```yaml step\n{ id: call, kind: manual, confirm: Done. }\n```';
+    const ids = sound().steps.map((step) => step.id);
+    const runbook = sound(edited(withStepsAt(text, where, id, own)));
+    expect(runbook.steps.map((step) => step.id)).toEqual(ids.toSpliced(ids.indexOf(id) + offset, 0, 'call'));
+    expect(stepOf(runbook, 'call').phase).toBe(stepOf(runbook, id).phase);
+  });
+
+  it.each([
+    ['- fence', '- fense'],
+    ['do: install', 'do: instal'],
+    ["'on': media", "'on': medai"],
+  ])('reports the line where "%s" is mistyped', (right, wrong) => {
+    const line = text.split('\n').findIndex((one) => one.includes(right)) + 1;
+    const { runbook, findings } = parse(edited(text.replace(right, wrong)));
+    expect(runbook).toBeNull();
+    expect(findings.map((finding) => finding.line)).toEqual([line]);
   });
 });
 

@@ -39,8 +39,8 @@ describe('a rehearsal', () => {
     ['do: verify-data', 'do: start', false],
     ['root@shop.example.com', 'root@new.example.com', true],
     ['rto: 4h', 'rto: 2h', true],
-    ['Start the application', 'Start it', true],
-    ['Users reach the new site', 'Customers are back', true],
+    ['Restore the volume uploads', 'Restore the uploads', true],
+    ['## Hand over', '## Go live', true],
   ])('after changing "%s" to "%s" still counts: %s', (before, after, counts) => {
     const edited = rebuildWith({}, (text) => text.replace(before, after));
     expect(edited).not.toEqual(original);

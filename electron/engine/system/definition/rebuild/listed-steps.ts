@@ -1,0 +1,54 @@
+/** Expands an item of a `yaml rebuild` block to the step that it stands for. */
+import type { ListedStep, StandardStep } from '../../../../contract/listed-step.ts';
+import type { RebuildVerb } from '../../../../contract/rebuild.ts';
+import type { WrittenStep } from '../../../../contract/written-step.ts';
+
+type TitledStep = { title: string } & WrittenStep;
+
+const LIVE = 'is_live';
+export const CONFIRM_DATA = 'I logged in and opened data that existed before the incident.';
+const HEALTH_CHECK = 'Run the health check on the new host';
+const OVERWRITE = 'The target already holds this system. Stop it, and replace its configuration and data.';
+
+const automated = (verb: RebuildVerb, title: string, more: { when?: string } = {}): TitledStep => ({
+  ...{ title, id: verb, kind: 'rebuild', do: verb },
+  ...more,
+});
+
+const manual = (id: string, title: string, confirm: string, when: string) =>
+  ({ title, id, kind: 'manual', confirm, when, budget: '5m' }) as const;
+
+const STANDARD_STEPS: Readonly<Record<StandardStep, TitledStep>> = {
+  'check-target': automated('check-target', 'Check the snapshot and the target'),
+  review: manual('review', 'Review changes', 'I expect these changes: {{snapshot_changes}}', 'snapshot_changed'),
+  fence: manual('fence', 'Stop or fence the old site', 'The old site is stopped or fenced.', LIVE),
+  'check-old-site': automated('check-old-site', 'Verify that the old site is down', { when: LIVE }),
+  overwrite: manual('overwrite', 'Confirm the overwrite', OVERWRITE, 'target_occupied'),
+  'load-database-images': automated('load-database-images', 'Load the database image'),
+  'load-images': automated('load-images', 'Load the images'),
+  'install-programs': automated('load-images', 'Create the accounts and install the programs'),
+  install: automated('install', 'Install the config, secrets and certificates'),
+  'start-database': automated('start-database', 'Start only the database'),
+  'verify-data': automated('verify-data', 'Verify the data against the software'),
+  start: automated('start', 'Start the application'),
+  'health-check': automated('health-check', HEALTH_CHECK),
+  'confirm-data': manual('health-check', HEALTH_CHECK, CONFIRM_DATA, LIVE),
+  'hand-over': automated('hand-over', 'List DNS changes and paused services', { when: LIVE }),
+  cutover: {
+    ...manual('cutover', 'Switch users to the new site', 'Users reach the new site.', LIVE),
+    ...{ budget: '15m', restores_service: true },
+  },
+  'update-system-file': automated('update-system-file', 'Point the system file at the new site', { when: LIVE }),
+};
+
+export function expandListed(item: ListedStep): TitledStep {
+  if (typeof item === 'string') return STANDARD_STEPS[item];
+  if (!('do' in item)) return { id: `restore-${item.on}`, kind: 'restore', ...item, new_host: true };
+  const { do: name, ...order } = item;
+  return { ...STANDARD_STEPS[name], ...order };
+}
+
+/** Returns the ids that an invalid block may define. */
+export function listedIds(text: string): string[] {
+  return (text.match(/[a-z][\w-]*/gu) ?? []).flatMap((word) => [word, `restore-${word}`]);
+}

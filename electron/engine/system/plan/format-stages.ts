@@ -1,0 +1,25 @@
+/** Writes the stages of a rebuild as Markdown, with one line for each step. */
+import type { ListedStep, StandardStep } from '../../../contract/listed-step.ts';
+import { formatFence, formatYaml } from '../../runbooks/authoring/runbook-text.ts';
+import type { PlannedStage } from './plan-rebuild.ts';
+
+/** Tells the reader where the run waits for a person. */
+const COMMENTS: Readonly<Partial<Record<StandardStep, string>>> = {
+  review: 'you confirm unreviewed changes in the snapshot, if any',
+  fence: 'you confirm that the old site is stopped or fenced',
+  overwrite: 'you confirm, if the target already holds this system',
+  'confirm-data': 'you log in and open data from before the incident',
+  cutover: 'you confirm that users reach the new site',
+};
+
+export function formatStages(stages: readonly PlannedStage[]): string {
+  return stages
+    .map(({ title, steps }) => `## ${title}\n\n${formatFence('yaml rebuild', steps.map(formatItem).join('\n'))}`)
+    .join('\n\n');
+}
+
+function formatItem(item: ListedStep): string {
+  if (typeof item !== 'string') return `- ${formatYaml(item, { isOneLine: true })}`;
+  const comment = COMMENTS[item];
+  return comment === undefined ? `- ${item}` : `- ${item} # ${comment}`;
+}
