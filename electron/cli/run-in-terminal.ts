@@ -9,6 +9,7 @@ import { describeHandover } from '../contract/rebuild.ts';
 import { describeCreatedRole } from '../contract/run/created-roles.ts';
 import { hasLines } from '../contract/run/line-pace.ts';
 import type { RunPace } from '../contract/run/events.ts';
+import { isRebuild } from '../contract/step.ts';
 import type { Mode } from '../contract/vocabulary.ts';
 import type { DataFolder } from '../engine/console/data-folder/open-data-folder.ts';
 import type { JournalEvent } from '../engine/record/journal/journal.ts';
@@ -37,8 +38,8 @@ interface RunInTerminalOptions {
   startAgain?: readonly string[];
   /** See `TerminalPrompt`. */
   isBrief?: boolean;
-  /** Shows commands and their output even if the run is unattended. */
-  isVerbose?: boolean;
+  /** Shows commands and their output even if the run is unattended or a rebuild. */
+  verbose?: boolean;
 }
 
 /** Returns whether the user can be prompted. Tabletop exercises are driven by the answers file regardless. */
@@ -83,6 +84,8 @@ export async function runInTerminal(
     const live = await begin(answers, text);
     terminal.progress(`Run ${live.id}`);
     const isAsked = isInteractiveSession(session) && live.runState.exercise === null;
+    if (isAsked && options.verbose !== true && isRebuild(live.runState.plan))
+      terminal.progress('Commands are recorded in the run report. To print them as they run, use --verbose.');
     const prompt = {
       folder,
       terminal,
@@ -181,7 +184,7 @@ function printOutcome(
 function watch(
   session: Session,
   folder: DataFolder,
-  { jsonLines, isBrief = false, isVerbose = false }: RunInTerminalOptions,
+  { jsonLines, isBrief = false, verbose: isVerbose = false }: RunInTerminalOptions,
   questions: Questions,
 ): () => void {
   const { io, terminal } = session;
@@ -210,7 +213,9 @@ function watch(
     for (const warning of warnings.filter((one) => !warned.includes(one)))
       questions.say(terminal.paint('amber', `Warning: ${warning}`));
     warned = warnings;
-    if (isBrief || isVerbose || (isAsked && hasLines(run))) progress.showChange(changed);
+    // A rebuild has dozens of long ssh commands, which would bury its progress.
+    const withCommands = isVerbose || !isRebuild(run.plan);
+    if (isBrief || isVerbose || (isAsked && hasLines(run))) progress.showChange(changed, withCommands);
     else
       for (const line of changeLines(terminal, changed, { outageAt: run.created.outage_at, seen, isAsked }))
         questions.say(toOneLine(line));

@@ -76,7 +76,7 @@ async function runDemo(session: Session, request: DemoRequest): Promise<ExitStat
         startAgain: [...(isReleased ? ['drill', 'first'] : ['demo']), '--fresh'],
         jsonLines,
         isBrief,
-        isVerbose,
+        verbose: isVerbose,
         ...(isInteractive ? {} : { answers: join(session.installation.runbooks, DEMO_ID, 'answers.yaml') }),
       },
       async () =>

@@ -9,6 +9,7 @@ interface Options {
   answers?: string;
   operator?: string;
   jsonLines?: boolean;
+  verbose?: boolean;
   retry?: boolean;
   runbook?: 'old' | 'new';
 }
@@ -26,6 +27,7 @@ export function resumeCommand(): CliCommand {
     )
     .option('--operator <name>', 'operator who resumes the run')
     .option('--json-lines', 'stream events as JSON lines, followed by a run summary')
+    .option('--verbose', 'show every command and its output')
     .example('blackstart resume last --retry')
     .handle(async (session, run: string, options: Options) => {
       const folder = await session.signing();

@@ -24,6 +24,7 @@ export interface RunOptions extends RebuildOptions {
   simulateDown?: string[];
   answers?: string;
   jsonLines?: boolean;
+  verbose?: boolean;
   acknowledgeUnsigned?: string;
   proceedNotReady?: string;
   incident?: string;
@@ -75,10 +76,9 @@ export function withRunOptions(command: CliCommand, modes: readonly Mode[]): Cli
   if (modes.includes('live'))
     command.option('--to <address>', 'rebuild the system on this host: ssh://USER@HOST[:PORT]');
   if (modes.some((mode) => mode !== 'tabletop'))
-    command.option(
-      '--snapshot <id>',
-      'rebuild from this snapshot, or "latest" (default: the one for the restore point)',
-    );
+    command
+      .option('--snapshot <id>', 'rebuild from this snapshot, or "latest" (default: the one for the restore point)')
+      .option('--verbose', 'show every command and its output');
   if (modes.some((mode) => mode !== 'live'))
     command.option('--simulate-down <name...>', 'services to simulate as down in this exercise');
   return command

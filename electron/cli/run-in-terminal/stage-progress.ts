@@ -19,7 +19,8 @@ export class StageProgress {
     this.#at = at;
   }
 
-  showChange(step: StepProgress): void {
+  /** @param withCommands If false, a step that starts is printed without its commands. */
+  showChange(step: StepProgress, withCommands: boolean): void {
     const { id, looked } = step;
     if (step.state === 'running' && looked !== undefined && looked.words !== this.#looked) {
       this.#looked = looked.words;
@@ -29,7 +30,7 @@ export class StageProgress {
     this.#shownStates.set(id, step.state);
     this.#print(this.#held.get(id));
     this.#held.delete(id);
-    if (step.off_path !== true && step.state !== 'waiting' && step.state !== 'pending') this.#showStep(step);
+    if (step.off_path !== true && step.state !== 'waiting' && step.state !== 'pending') this.#showStep(step, withCommands);
   }
 
   showOutput(step: string, bytes: Uint8Array): void {
@@ -42,13 +43,13 @@ export class StageProgress {
     this.#held.set(step, all.subarray(end));
   }
 
-  #showStep(step: StepProgress): void {
+  #showStep(step: StepProgress, withCommands: boolean): void {
     if (step.state === 'running' && this.#at.isBrief === true) return;
     const rows = formatStepLines(this.#at.terminal, { ...step, id: step.title });
     // After a failure, the next prompt shows the reason.
     for (const row of step.waiting_for === null ? rows : rows.slice(0, 1)) this.#at.questions.say(`  ${row}`);
     if (step.state !== 'running') return;
-    showCommands(this.#at, step, '      ');
+    if (withCommands) showCommands(this.#at, step, '      ');
     this.#held.set(step.id, Buffer.alloc(0));
   }
 

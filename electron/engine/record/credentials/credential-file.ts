@@ -2,6 +2,7 @@
  * In-memory state of the credential file. It is locked until the user enters the passphrase, and is wiped after use.
  */
 import { EngineError, describeError } from '../../../contract/errors.ts';
+import { SNAPSHOT_CREDENTIAL } from '../../../contract/snapshot.ts';
 import { passphraseVariants, normalizePassphrase } from '../../base/files/typed-secret.ts';
 import type { KeychainResult, KeychainChangeResult, WritableKeychain } from '../../base/secrets/keychain.ts';
 import {
@@ -18,13 +19,16 @@ export type CredentialFileState =
 
 const SHORTEST_PASSPHRASE = 8;
 
+/** @param wanted Names the credential that is being read, for the prompt. */
+export type AskPassphrase = (wanted?: string) => Promise<Uint8Array | null>;
+
 /**
  * @param askPassphrase called once when the file is needed and locked; resolves to null in a non-interactive session
  * @param workFactor log2 of scrypt's N; defaults to 18. Lower values make brute-forcing cheaper.
  */
 export function openCredentialFile(
   dataDir: string,
-  askPassphrase: () => Promise<Uint8Array | null> = async () => null,
+  askPassphrase: AskPassphrase = async () => null,
   workFactor?: number,
 ): CredentialFile {
   return new CredentialFile(credentialFilePath(dataDir), askPassphrase, workFactor);
@@ -32,7 +36,7 @@ export function openCredentialFile(
 
 export class CredentialFile implements WritableKeychain {
   readonly path: string;
-  readonly #ask: () => Promise<Uint8Array | null>;
+  readonly #ask: AskPassphrase;
   readonly #workFactor: number | undefined;
   #asked: Promise<void> | null = null;
   #passphrase: Buffer | null = null;
@@ -43,7 +47,7 @@ export class CredentialFile implements WritableKeychain {
   /** Serialises changes. */
   #last: Promise<unknown> = Promise.resolve();
 
-  constructor(path: string, ask: () => Promise<Uint8Array | null>, workFactor: number | undefined) {
+  constructor(path: string, ask: AskPassphrase, workFactor: number | undefined) {
     this.#workFactor = workFactor;
     this.path = path;
     this.#ask = ask;
@@ -99,9 +103,10 @@ export class CredentialFile implements WritableKeychain {
 
   async read(service: string, account: string): Promise<KeychainResult> {
     if (credentialFileVersion(this.path) === null) return { kind: 'absent' };
-    const stopped = await this.#stopped();
+    const name = `${service}/${account}`;
+    const stopped = await this.#stopped(name === SNAPSHOT_CREDENTIAL ? 'the snapshot key' : name);
     if (stopped !== null) return stopped;
-    const bytes = this.#entries.get(`${service}/${account}`);
+    const bytes = this.#entries.get(name);
     return bytes === undefined
       ? { kind: 'absent' }
       : { kind: 'found', bytes: Uint8Array.from(bytes), where: `the credential file ${this.path}` };
@@ -149,9 +154,9 @@ export class CredentialFile implements WritableKeychain {
   }
 
   /** Returns why the file is unavailable, or null if it is unlocked and the cached entries are current. */
-  async #stopped(): Promise<{ kind: 'locked'; why: string } | { kind: 'unavailable'; why: string } | null> {
+  async #stopped(wanted?: string): Promise<{ kind: 'locked'; why: string } | { kind: 'unavailable'; why: string } | null> {
     try {
-      if (await this.#isOpen()) return null;
+      if (await this.#isOpen(wanted)) return null;
       const isNew = credentialFileVersion(this.path) === null;
       return {
         kind: 'locked',
@@ -163,9 +168,9 @@ export class CredentialFile implements WritableKeychain {
   }
 
   /** Prompts for the passphrase at most once, and reloads the file if another process has changed it. */
-  async #isOpen(): Promise<boolean> {
+  async #isOpen(wanted?: string): Promise<boolean> {
     if (this.#passphrase === null) {
-      this.#asked ??= this.#ask().then(async (given) => (given === null ? undefined : this.unlock(given)));
+      this.#asked ??= this.#ask(wanted).then(async (given) => (given === null ? undefined : this.unlock(given)));
       await this.#asked;
     }
     if (this.#passphrase === null) return false;

@@ -30,7 +30,7 @@ import {
   type KeyringState,
   type WritableKeychain,
 } from '../../base/secrets/keychain.ts';
-import { openCredentialFile, type CredentialFile } from './credential-file.ts';
+import { type AskPassphrase, openCredentialFile, type CredentialFile } from './credential-file.ts';
 import { MAX_CREDENTIAL_BYTES } from './credential-file-format.ts';
 
 /** Overrides the store for one process. The setting in the audit log applies to all processes. */
@@ -42,7 +42,7 @@ export interface CredentialsOptions {
   journal: Pick<JournalReader, 'events'> & Partial<Pick<Journal, 'append'>>;
   env: Readonly<Record<string, string | undefined>>;
   /** Called once when the credential file is needed and locked. Resolves to null in a non-interactive session. */
-  askVaultPassphrase?: (() => Promise<Uint8Array | null>) | undefined;
+  askVaultPassphrase?: AskPassphrase | undefined;
   /** Defaults to the system keyring, through both libraries. */
   libraries?: Readonly<Record<KeychainLibrary, WritableKeychain>> | undefined;
 }
