@@ -50,7 +50,7 @@ export function listFindings(
   tests: readonly PlaceTest[],
   slots: readonly CopySlot[],
 ): { title: string; findings: PlaceFinding[] }[] {
-  return tests.map(({ title, findings, room }) => {
+  return mergeLoginFailures(tests).map(({ title, findings, room }) => {
     if (room === undefined) return { title, findings };
     const needs = tests.flatMap((other) => (other.room?.disk === room.disk ? other.room.needs : []));
     const sizes = needs.map((need) => need && slots.find(({ name }) => name === need.slot)?.chosen?.[need.as]);
@@ -60,6 +60,17 @@ export function listFindings(
       findings: [...findings, checkFreeSpace(room.free_bytes, needed, needs.length > room.needs.length)],
     };
   });
+}
+
+/** All targets on an unreachable host report the same error, which is listed once. */
+function mergeLoginFailures(tests: readonly PlaceTest[]): PlaceTest[] {
+  const groups = Map.groupBy(tests, (test) => {
+    const [only, ...more] = test.findings;
+    return only?.about === 'login' && only.outcome !== 'pass' && more.length === 0 ? only.words : test;
+  });
+  return [...groups.values()].flatMap((group) =>
+    group.slice(0, 1).map((first) => ({ ...first, title: group.map(({ title }) => title).join('; ') })),
+  );
 }
 
 /** Requires twice the restored size, because a restore needs extra space, for example for the database log. */

@@ -133,6 +133,7 @@ it('rebuilds on an empty host, although the window is killed', { timeout: 1_200_
   await form.getByText(SERVER.inPlace).waitFor();
   await form.getByText(WARNINGS.noAnswer).waitFor(SLOW);
   await look('original');
+  expect.soft(await form.locator('.place-findings > li').allInnerTexts()).toHaveLength(1);
   await page.keyboard.press('ArrowUp');
   await write(page, form.getByLabel(SERVER.address), `root@${fresh.address}`);
   await page.keyboard.press('Tab');

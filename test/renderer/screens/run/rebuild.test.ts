@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { StepView } from '../../../../electron/contract/run.ts';
 import { asListItems, splitStatement } from '../../../../electron/contract/run/confirm-statement.ts';
-import { formatTransfer } from '../../../../electron/contract/transfer-progress.ts';
+import { formatTransfer, secondsLeftIn } from '../../../../electron/contract/transfer-progress.ts';
+import { withTransferEnd } from '../../../../renderer/src/screens/run/lines/line-steps.ts';
 import { readProgress } from '../../../../renderer/src/screens/run/lines/progress.ts';
 import {
   formatDnsRecords,
@@ -19,6 +20,22 @@ it('reads the bytes and the time left from the output of a transfer', () => {
   const output = `web:1.5: 3.2 GB\n${formatTransfer(2.5e9, 3.2e9, 900)}\n`;
   expect(readProgress(output)).toEqual({ done: 78, total: 100, words: '2.5 GB of 3.2 GB, 4 min left' });
   expect(readProgress(formatTransfer(3.3e9, 3.2e9, 900))).toEqual({ done: 100, total: 100, words: '3.2 GB of 3.2 GB' });
+});
+
+it('expects the next input after the transfer has ended', () => {
+  const at = (minutes: number): string => new Date(minutes * 60_000).toISOString();
+  const step = (id: string, needs: string[], start: number, end: number): StepView =>
+    stepView({ id, number: 1, needs, forecast: { start: at(start), end: at(end) } });
+  const steps = [
+    ...[step('load', [], 0, 5), step('restore', [], 0, 15)],
+    ...[step('verify', ['load', 'restore'], 15, 17), step('cutover', ['verify'], 17, 32)],
+  ];
+  const cutoverWith = (transferred: number): string | undefined => {
+    const left = secondsLeftIn(formatTransfer(transferred, 41e9, 60)) ?? expect.fail('no time left');
+    return withTransferEnd(runView({ steps }), 'load', left * 1000, 0).steps.at(-1)?.forecast?.start;
+  };
+  expect(cutoverWith(1e9)).toBe(at(42));
+  expect(cutoverWith(20.5e9)).toBe(at(17));
 });
 
 it('a name with a line break cannot add an item to the review', () => {

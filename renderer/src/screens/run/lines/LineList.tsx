@@ -1,5 +1,5 @@
 /** Lists all stages with their status and time, and the steps of the expanded stage. */
-import { useEffect, useState, useRef } from 'react';
+import { useEffect, useRef } from 'react';
 import type { StepView } from '../../../../../electron/contract/run.ts';
 import type { RunLine } from '../../../../../electron/contract/run/lines.ts';
 import { formatDuration } from '../../../../../electron/contract/wording.ts';
@@ -16,24 +16,8 @@ import { type LineListProps, OutsideLines } from './OutsideLines.tsx';
 import { LINES, lineStatusLabel } from './texts.ts';
 import './lines.css';
 import { Meter } from '../../../components/Measures.tsx';
-import { useOutput } from '../use-run.ts';
-import { countRows, type Progress, readProgress } from './progress.ts';
-
-const TAIL_LENGTH = 2048;
-
-function usePrintedProgress(run: string, { id, attempts, output }: StepView): Progress | null {
-  const source = useOutput(run, id, attempts, output?.size ?? 0);
-  const [progress, setProgress] = useState<Progress | null>(null);
-  useEffect(() => {
-    const decoder = new TextDecoder();
-    let tail = '';
-    return source.follow((bytes) => {
-      tail = (tail + decoder.decode(bytes.subarray(-TAIL_LENGTH))).slice(-TAIL_LENGTH);
-      setProgress(readProgress(tail));
-    });
-  }, [source]);
-  return progress;
-}
+import { countRows } from './progress.ts';
+import { usePrintedProgress } from './use-printed-progress.ts';
 
 /** Shows the progress of a running step's current attempt. No bar is shown if the progress is unknown. */
 function StepProgress({ run, step }: { run: string; step: StepView }) {

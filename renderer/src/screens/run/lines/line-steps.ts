@@ -86,6 +86,26 @@ export function watchedStep({ steps, pace }: RunView, shown: StepView | null): S
   return printed.sort((a, b) => Date.parse(b.finished_at ?? '') - Date.parse(a.finished_at ?? ''))[0] ?? null;
 }
 
+/**
+ * The engine estimates a step from its budget or from earlier runs, which may have had a faster link. This moves the
+ * steps that wait for a transfer to when it really ends.
+ */
+export function withTransferEnd(view: RunView, transfer: string, end: number, now: number): RunView {
+  const ends = new Map<string, number>();
+  const moved = new Set([transfer]);
+  const steps = view.steps.map((step) => {
+    if (step.forecast === null) return step;
+    const planned = { start: Date.parse(step.forecast.start), end: Date.parse(step.forecast.end) };
+    if (step.needs.some((id) => moved.has(id))) moved.add(step.id);
+    const isWaiting = moved.has(step.id) && step.id !== transfer;
+    const start = isWaiting ? Math.max(now, ...step.needs.map((id) => ends.get(id) ?? now)) : planned.start;
+    const finish = step.id === transfer ? end : start + planned.end - planned.start;
+    ends.set(step.id, finish);
+    return { ...step, forecast: { start: new Date(start).toISOString(), end: new Date(finish).toISOString() } };
+  });
+  return { ...view, steps };
+}
+
 /** Returns the upcoming steps that need operator input, earliest first. */
 export function comingStops(
   lines: readonly RunLine[],
