@@ -129,7 +129,10 @@ export function openSession(io: ProcessContext, given: unknown): BasicSession {
     askVaultPassphrase: async (wanted) =>
       (await readNamedSecret(vault, 'The credential file passphrase', caller)) ??
       (existsSync(credentialFilePath(dataDir))
-        ? askSecret(io, `Credential file passphrase${wanted === undefined ? '' : `, to unlock ${wanted}`} (Enter to skip): `)
+        ? askSecret(
+            io,
+            `Credential file passphrase${wanted === undefined ? '' : `, to unlock ${wanted}`} (Enter to skip): `,
+          )
         : askNewSecret(io, 'the new credential file')),
   };
   const devicePassphrase = async (): Promise<Uint8Array | null> =>

@@ -4,7 +4,15 @@ import { RebuildVerb } from './rebuild.ts';
 import { Id } from './scalars.ts';
 
 /** The standard steps: those that Blackstart performs, and those that the operator confirms. */
-export const StandardStep = z.enum([...RebuildVerb.options, 'install-programs', 'review', 'fence', 'overwrite', 'confirm-data', 'cutover']);
+export const StandardStep = z.enum([
+  ...RebuildVerb.options,
+  'install-programs',
+  'review',
+  'fence',
+  'overwrite',
+  'confirm-data',
+  'cutover',
+]);
 export type StandardStep = z.infer<typeof StandardStep>;
 
 const needs = z.array(Id).optional();

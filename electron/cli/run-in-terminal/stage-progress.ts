@@ -30,7 +30,8 @@ export class StageProgress {
     this.#shownStates.set(id, step.state);
     this.#print(this.#held.get(id));
     this.#held.delete(id);
-    if (step.off_path !== true && step.state !== 'waiting' && step.state !== 'pending') this.#showStep(step, withCommands);
+    if (step.off_path !== true && step.state !== 'waiting' && step.state !== 'pending')
+      this.#showStep(step, withCommands);
   }
 
   showOutput(step: string, bytes: Uint8Array): void {

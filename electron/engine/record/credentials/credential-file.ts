@@ -154,7 +154,9 @@ export class CredentialFile implements WritableKeychain {
   }
 
   /** Returns why the file is unavailable, or null if it is unlocked and the cached entries are current. */
-  async #stopped(wanted?: string): Promise<{ kind: 'locked'; why: string } | { kind: 'unavailable'; why: string } | null> {
+  async #stopped(
+    wanted?: string,
+  ): Promise<{ kind: 'locked'; why: string } | { kind: 'unavailable'; why: string } | null> {
     try {
       if (await this.#isOpen(wanted)) return null;
       const isNew = credentialFileVersion(this.path) === null;

@@ -1,12 +1,7 @@
 /** The panel around the current step: the stage preview, passed checks and the next step that needs input. */
 import type { ReactNode } from 'react';
 import type { RunView, StepView } from '../../../../../electron/contract/run.ts';
-import {
-  cannotBeUndone,
-  linesOfRun,
-  needsPerson,
-  openSteps,
-} from '../../../../../electron/contract/run/lines.ts';
+import { cannotBeUndone, linesOfRun, needsPerson, openSteps } from '../../../../../electron/contract/run/lines.ts';
 import { secondsLeftIn } from '../../../../../electron/contract/transfer-progress.ts';
 import { Button } from '../../../components/Buttons.tsx';
 import { StepCommands } from '../StepCommands.tsx';
