@@ -36,7 +36,7 @@ describe('a rehearsal', () => {
   it.each([
     ['Teapot', 'Kettle', false],
     ['/mnt/nas/shop/volume', '/mnt/usb/volume', false],
-    ['do: verify-data', 'do: start', false],
+    ['- {do: verify-data', '# {do: verify-data', false],
     ['root@shop.example.com', 'root@new.example.com', true],
     ['rto: 4h', 'rto: 2h', true],
     ['Restore the volume uploads', 'Restore the uploads', true],
