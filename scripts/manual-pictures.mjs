@@ -15,7 +15,7 @@ export const PICTURES = {
   },
   'long-pause': { folder: 'home', shots: { 'overdue-tests': 'long-pause-dark' } },
   'add-system': { isLong: true, shots: { 'add-system': 'proposal-dark' } },
-  prerequisites: { isLong: true, shots: { home: 'home-dark' } },
+  rebuild: { isLong: true, shots: { home: 'home-dark' } },
   night: {
     shots: { 'start-recovery': 'start-dark', 'failed-step': 'failed-dark', 'incident-report': 'report-dark' },
   },

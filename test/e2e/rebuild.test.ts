@@ -15,6 +15,7 @@ import { enterUntil, tabTo, typeHere } from '../support/drive-console.ts';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { enginePids } from '../support/engine-processes.ts';
 import { choose, press, write } from '../support/fill-in.ts';
+import { goTo } from '../support/go-to.ts';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';
 import type { Host } from '../support/hosts/host.ts';
 import { largeImages } from '../support/hosts/large-images.ts';
@@ -112,6 +113,9 @@ it('a rehearsal needs one start and the passphrase, and says what it verified', 
   expect
     .soft(await page.getByRole('region', { name: REHEARSAL.verified }).innerText())
     .toContain(REHEARSAL.health(`https://${SHOP.hostName}/`, true));
+  await goTo(page, 'Systems');
+  await page.getByRole('heading', { name: 'Shop is ready' }).waitFor();
+  if (opened !== undefined) await takePictures(opened, PICTURES, 'home');
 });
 
 it('rebuilds on an empty host, although the window is killed', { timeout: 1_200_000 }, async () => {

@@ -1,4 +1,5 @@
 /** UI strings for the system screen. */
+import { SNAPSHOT_KEY } from '../../../../electron/contract/snapshot.ts';
 import type { SystemRow } from '../../../../electron/contract/home.ts';
 import {
   NightState,
@@ -24,7 +25,7 @@ export const PAPER = {
   title: PAPER_ALONE,
   answer: (answer: PaperAnswer, warnings: number): string =>
     `${warnings === 0 ? '' : `See ${pluralize(warnings, 'warning', 'warnings')} under Keys. `}${capitalize(PAPER_ANSWERS[answer])}.`,
-  question: (secret: string): string => `Storage location of secret ${secret}`,
+  question: (secret: string): string => `Storage location of ${secret === SNAPSHOT_KEY ? 'the snapshot key' : `secret ${secret}`}`,
   kept: (secret: string, where: string): string => `The secret ${secret} is stored ${where}.`,
   say: 'Set location…',
   change: 'Change…',

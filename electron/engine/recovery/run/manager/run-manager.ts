@@ -125,7 +125,7 @@ export class RunManager {
       doubt:
         doubt === undefined
           ? null
-          : `“${doubt.title}” ${doubt.expired ? 'has expired.' : `did not pass: ${doubt.summary}`}`,
+          : `“${doubt.title}” ${doubt.expired ? 'has expired.' : `${doubt.outcome === 'fail' ? 'failed' : 'has no result'}: ${doubt.summary}`}`,
       outage:
         outage === undefined
           ? null

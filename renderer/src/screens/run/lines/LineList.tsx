@@ -17,7 +17,7 @@ import { LINES, lineStatusLabel } from './texts.ts';
 import './lines.css';
 import { Meter } from '../../../components/Measures.tsx';
 import { countRows } from './progress.ts';
-import { usePrintedProgress } from './use-printed-progress.ts';
+import { usePrintedProgress, useTransferForecast } from './use-printed-progress.ts';
 
 /** Shows the progress of a running step's current attempt. No bar is shown if the progress is unknown. */
 function StepProgress({ run, step }: { run: string; step: StepView }) {
@@ -144,7 +144,9 @@ function LineHead({ line, isOpen, isParallel, onOpen }: LineHeadProps) {
 
 export function LineList(props: LineListProps) {
   const { view, step, onSelect } = props;
-  const lines = listedStages(view, useNow());
+  const now = useNow();
+  const lines = listedStages(view, now);
+  const expected = listedStages(useTransferForecast(view, now), now);
   const open =
     lineOfStep(lines, step) ??
     lineOfStep(lines, view.steps.find(isWorking) ?? view.steps.find(({ id }) => id === view.current));
@@ -175,12 +177,12 @@ export function LineList(props: LineListProps) {
   ]);
   return (
     <nav className="line-list" aria-label={LINES.lines}>
-      {lines.map((line) => (
+      {lines.map((line, index) => (
         <div
           key={line.id}
           className={`line-item c-${lineStatusLabel(line.status).tone}${line === open ? ' is-open' : ''}`}
         >
-          <LineHead line={line} isOpen={line === open} isParallel={isParallel} onOpen={() => openLine(line)} />
+          <LineHead line={expected[index] ?? line} isOpen={line === open} isParallel={isParallel} onOpen={() => openLine(line)} />
           {line === open ? (
             <LineSteps {...props} line={line} rows={rowsBeside(lines.length)} />
           ) : (

@@ -2,7 +2,6 @@
 import type { ReactNode } from 'react';
 import type { RunView, StepView } from '../../../../../electron/contract/run.ts';
 import { cannotBeUndone, linesOfRun, needsPerson, openSteps } from '../../../../../electron/contract/run/lines.ts';
-import { secondsLeftIn } from '../../../../../electron/contract/transfer-progress.ts';
 import { Button } from '../../../components/Buttons.tsx';
 import { StepCommands } from '../StepCommands.tsx';
 import { Prose } from '../../../components/Prose.tsx';
@@ -14,9 +13,9 @@ import { APPROVAL } from '../dialogs/texts.ts';
 import { lineStartedBy } from '../next-action.ts';
 import { PassedChecks } from '../PassedChecks.tsx';
 import { PanelHead } from '../StepHead.tsx';
-import { comingStops, isWorking, lineOfStep, outlookOf, withTransferEnd } from './line-steps.ts';
+import { comingStops, isWorking, lineOfStep, outlookOf } from './line-steps.ts';
 import { LINE_PANEL, LINES } from './texts.ts';
-import { usePrintedProgress } from './use-printed-progress.ts';
+import { useTransferForecast } from './use-printed-progress.ts';
 
 const SHOWN_FACTS = 4;
 const SHOWN_STOPS = 2;
@@ -41,13 +40,8 @@ function PlannedSteps({ steps }: { steps: readonly StepView[] }) {
   );
 }
 
-const isLoadingImages = (step: StepView): boolean =>
-  isWorking(step) && (step.verb === 'load-images' || step.verb === 'load-database-images');
-
-/** @param timed The running step whose output may say how long it still takes. */
-function ComingStops({ view, timed, now }: { view: RunView; timed: StepView; now: number }) {
-  const left = secondsLeftIn(usePrintedProgress(view.id, timed)?.words ?? '');
-  const expected = left === null ? view : withTransferEnd(view, timed.id, now + left * 1000, now);
+function ComingStops({ view, now }: { view: RunView; now: number }) {
+  const expected = useTransferForecast(view, now);
   const [next, ...later] = comingStops(linesOfRun(expected, now), view.rebuild !== undefined);
   if (next === undefined) return <p className="coming t2">{LINE_PANEL.nothingAhead}</p>;
   return (
@@ -108,7 +102,6 @@ export function LinePanel({ view, step, children, onSelect }: LinePanelProps) {
         <PlannedSteps steps={ahead} />
       </>
     );
-  const timed = view.steps.find(isLoadingImages) ?? step;
   const isAsked = step.state === 'waiting';
   const urgent = view.steps.find(
     ({ id, waiting_for }) => id === view.current && id !== step.id && waiting_for !== null,
@@ -118,7 +111,7 @@ export function LinePanel({ view, step, children, onSelect }: LinePanelProps) {
   return (
     <>
       {isAsked && urgent !== undefined && <UrgentStepNotice step={urgent} onSelect={onSelect} />}
-      {isWorking(step) && view.pace === 'lines' && <ComingStops key={timed.id} view={view} timed={timed} now={now} />}
+      {isWorking(step) && view.pace === 'lines' && <ComingStops view={view} now={now} />}
       {children}
       {isAsked && line !== undefined && <PassedChecks view={view} limit={SHOWN_FACTS} />}
       {step.starts_line === true && line !== undefined && ahead.length > 1 && (

@@ -16,7 +16,8 @@ export function WatchedStep({
   onDialog(dialog: RunDialog): void;
 }) {
   const title = LINE_PANEL.watched(step.state === 'running', step.number, step.title);
-  const command = `$ ${currentCommands(step).map(formatOneLine).join(' | ')}`;
+  const stages = currentCommands(step);
+  const command = stages.length === 0 ? '' : `$ ${stages.map(formatOneLine).join(' | ')}`;
   return (
     <section className="watched" aria-label={title}>
       <p className="cut s13" title={command}>
