@@ -25,7 +25,8 @@ export const PAPER = {
   title: PAPER_ALONE,
   answer: (answer: PaperAnswer, warnings: number): string =>
     `${warnings === 0 ? '' : `See ${pluralize(warnings, 'warning', 'warnings')} under Keys. `}${capitalize(PAPER_ANSWERS[answer])}.`,
-  question: (secret: string): string => `Storage location of ${secret === SNAPSHOT_KEY ? 'the snapshot key' : `secret ${secret}`}`,
+  question: (secret: string): string =>
+    `Storage location of ${secret === SNAPSHOT_KEY ? 'the snapshot key' : `secret ${secret}`}`,
   kept: (secret: string, where: string): string => `The secret ${secret} is stored ${where}.`,
   say: 'Set location…',
   change: 'Change…',

@@ -101,14 +101,15 @@ describe('the list of rebuild steps', () => {
   });
 
   it.each([
-    ['- fence', '- fense'],
-    ['do: install', 'do: instal'],
-    ["'on': media", "'on': medai"],
-  ])('reports the line where "%s" is mistyped', (right, wrong) => {
+    ['- fence', '- fense', [0]],
+    ['do: install', 'do: instal', [0]],
+    // The id of a restore follows its target, so the next step needs an unknown step.
+    ["'on': media", "'on': medai", [0, 1]],
+  ])('reports the line where "%s" is mistyped', (right, wrong, offsets) => {
     const line = text.split('\n').findIndex((one) => one.includes(right)) + 1;
     const { runbook, findings } = parse(edited(text.replace(right, wrong)));
     expect(runbook).toBeNull();
-    expect(findings.map((finding) => finding.line)).toEqual([line]);
+    expect(findings.map((finding) => finding.line - line)).toEqual(offsets);
   });
 });
 

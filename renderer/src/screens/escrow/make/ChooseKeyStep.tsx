@@ -73,7 +73,11 @@ export function ChooseKeyStep({ way, as, before, onDone }: Props) {
     return { given: new TextEncoder().encode(first) };
   };
   const choose = useAction(async () => {
-    const [from, at, title] = [await take(), emptyToNull(form.backups), isForSnapshots ? null : emptyToNull(form.title)];
+    const [from, at, title] = [
+      await take(),
+      emptyToNull(form.backups),
+      isForSnapshots ? null : emptyToNull(form.title),
+    ];
     const about = { key: id, as, backups: at === null ? null : { at }, is_unused: form.isUnused };
     try {
       onDone(await client.call('sheets.choose-key', { ...about, ...(title === null ? {} : { title }), from }));
@@ -113,10 +117,12 @@ export function ChooseKeyStep({ way, as, before, onDone }: Props) {
             <span className="s12 t3">{backupsHint(before)}</span>
           </div>
         )}
-        {!isForSnapshots && (<div className="two-fields">
-          {before === null && <TextField mono {...CHOOSE_KEY.id} {...field('id')} />}
-          <TextField {...CHOOSE_KEY.name} {...field('title')} />
-        </div>)}
+        {!isForSnapshots && (
+          <div className="two-fields">
+            {before === null && <TextField mono {...CHOOSE_KEY.id} {...field('id')} />}
+            <TextField {...CHOOSE_KEY.name} {...field('title')} />
+          </div>
+        )}
         <RadioField
           legend={CHOOSE_KEY.source}
           {...field('source')}

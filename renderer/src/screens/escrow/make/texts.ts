@@ -61,7 +61,7 @@ export const CHOOSE_KEY = {
     shares: 'Reconstruct from the old sheets',
     passphrase: 'Generate a passphrase',
     age: 'Generate an age identity',
-    snapshots: 'Use the snapshot key of this laptop',
+    snapshots: 'Use the snapshot key',
   },
   passphrase: 'Passphrase',
   repeat: 'Confirm passphrase',

@@ -182,7 +182,12 @@ export function LineList(props: LineListProps) {
           key={line.id}
           className={`line-item c-${lineStatusLabel(line.status).tone}${line === open ? ' is-open' : ''}`}
         >
-          <LineHead line={expected[index] ?? line} isOpen={line === open} isParallel={isParallel} onOpen={() => openLine(line)} />
+          <LineHead
+            line={expected[index] ?? line}
+            isOpen={line === open}
+            isParallel={isParallel}
+            onOpen={() => openLine(line)}
+          />
           {line === open ? (
             <LineSteps {...props} line={line} rows={rowsBeside(lines.length)} />
           ) : (
