@@ -251,8 +251,14 @@ export const EngineEvent = z.discriminatedUnion('event', [
   z.object({ event: z.literal('clock.changed') }),
   /** The register or the ceremony changed. */
   z.object({ event: z.literal('escrow.changed'), view: EscrowView }),
-  /** Bytes of images that a refresh has copied. */
-  z.object({ event: z.literal('system.refreshing'), system: z.string(), done: z.number(), total: z.number() }),
+  /** Bytes of images or programs that a refresh has copied. */
+  z.object({
+    event: z.literal('system.refreshing'),
+    system: z.string(),
+    software: z.enum(['image', 'program']),
+    done: z.number(),
+    total: z.number(),
+  }),
   z.object({ event: z.literal('kit.progress'), progress: KitImportProgress }),
   z.object({ event: z.literal('replication.progress'), progress: ReplicationProgress }),
   z.object({ event: z.literal('notice'), level: z.enum(['info', 'attention', 'alarm']), text: z.string() }),

@@ -149,6 +149,8 @@ export const DatabaseServer = z.object({
     }),
   ),
   accounts: many(Text),
+  /** Whether PostgreSQL archives WAL. Missing if the server could not be asked. */
+  is_archiving: z.boolean().optional(),
 });
 export type DatabaseServer = z.infer<typeof DatabaseServer>;
 
@@ -164,7 +166,15 @@ export const ComposeProject = z.object({
   profiles: many(Text),
   /** `key` is the name in the Compose file, and `name` the engine's. */
   networks: many(z.object({ key: Text, name: Text, is_external: z.boolean(), subnets: many(Text) })),
-  volumes: many(z.object({ key: Text, name: Text, is_external: z.boolean() })),
+  volumes: many(
+    z.object({
+      key: Text,
+      name: Text,
+      is_external: z.boolean(),
+      /** The file system type or the driver, such as nfs, if the volume's data outlives the host. */
+      remote: Text.optional(),
+    }),
+  ),
 });
 export type ComposeProject = z.infer<typeof ComposeProject>;
 

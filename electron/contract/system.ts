@@ -54,7 +54,7 @@ export const PLACE_KINDS = {
     ...on,
   }),
   volume: z.strictObject({
-    /** On a Compose project, the volume's key in the Compose file. */
+    /** On a Compose project, the volume's key in the Compose file, or SERVICE/MOUNT/PATH if it is anonymous. */
     volume: Text,
     /** The engine's name for it, if that is not PROJECT_KEY. */
     name: Text.optional(),
@@ -151,6 +151,8 @@ const snapshotOptions = {
   exclude: z.record(Text, Reason).optional(),
   /** Services and timers that stay stopped after a rebuild until the operator releases them. */
   paused: z.array(Text).max(100).optional(),
+  /** Jobs that a rebuild starts. Any other job is paused, even if it is not listed in `paused`. */
+  not_paused: z.array(Text).max(100).optional(),
 };
 
 /** Where the snapshots of a system come from. */

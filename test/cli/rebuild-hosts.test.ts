@@ -32,6 +32,7 @@ import { runbookText, writeSystem } from '../support/system-folder.ts';
 const ANYWAY = ['--acknowledge-unsigned', 'A test', '--proceed-not-ready', 'A test'];
 const ANSWERS = { confirmations: { fence: {}, cutover: {} }, secrets: { snapshot_key: { env: 'KEY' } } };
 const ARCHIVE = '/var/backups/shop/wal';
+const ANONYMOUS = '/srv/copy';
 const EDGE_SUBNET = '172.29.7.0/24';
 
 /** Names the proxy's image by digest, and adds the proxy to a network that Compose does not create. */
@@ -51,6 +52,8 @@ describe.each(['docker', 'podman'] as const)('a rebuild with %s', { timeout: FIR
   let old: Host;
   let shop: Project;
   let env: Record<string, string>;
+  // The worker is not listed, as if it had been added to production later.
+  const settings = { compose: 'shop', on: 'server', engine };
   const books = (): string => join(cli.folder, 'shop');
   const openFolder = () =>
     openDataFolder({
@@ -69,6 +72,38 @@ describe.each(['docker', 'podman'] as const)('a rebuild with %s', { timeout: FIR
   }
   const stepOf = ({ steps }: RunDocument, id: string) => steps.find((step) => step.id === id);
   const abort = ({ id }: RunDocument) => cli.run('abort', id, '--reason', 'A test', '--by', 'Kim');
+
+  function writeFiles(folder: string, { address }: Host, more: object = {}): void {
+    const snapshot = new SnapshotStore(cli.data).latest('shop') ?? expect.fail('no snapshot');
+    const at = (name: string) => ({ at: join(cli.folder, 'nas', `shop-${name}-*`) });
+    const fields = {
+      ...{ system: 'shop', places: { server: { ssh: `root@${address}` } }, snapshot: settings },
+      ...{ master_key: { secret: 'APP_KEY' }, backups: { database: at('db'), files: at('files') }, ...more },
+    };
+    const restores = [
+      { backup: 'database', item: 'database:db/shop' },
+      { backup: 'files', item: 'volume:uploads' },
+      { backup: 'files', item: `volume:web${ANONYMOUS}` },
+    ];
+    for (const [name, text] of Object.entries(rebuildFiles(snapshot, fields, restores)))
+      cli.write(join(folder, name), text);
+  }
+
+  /** It has no health check, because that would request the shop by its public name. */
+  async function restoreInPlace(host: Host): Promise<void> {
+    mkdirSync(join(cli.folder, 'in-place'));
+    writeFiles('in-place', host);
+    const steps = ['restore-db', 'restore-uploads', 'restore-web-srv-copy'];
+    const answers = {
+      confirmations: { works: {} },
+      point_of_no_return: Object.fromEntries(steps.map((id) => [id, id])),
+    };
+    const said = await cli.run(
+      ...['recover', 'shop-restore', '--runbooks', join(cli.folder, 'in-place'), '--incident-start', 'now', ...ANYWAY],
+      ...['--operator', 'Kim', '--answers', cli.write('in-place.yaml', stringify(answers))],
+    );
+    expect(said.status, `${said.stdout}${said.stderr}`).toBe(0);
+  }
 
   /** With several files, podman-compose 1.0.3 prints the secrets in every command. */
   async function restartWithoutProjectName({ address }: Host): Promise<void> {
@@ -110,12 +145,13 @@ describe.each(['docker', 'podman'] as const)('a rebuild with %s', { timeout: FIR
     await old.run(`cd ${SHOP.folder}; install -d -m 777 ${ARCHIVE}
       sed -i "s/'443:443'/'${old.address}:443:443'/; /image: postgres/r /tmp/db.yaml" compose.yaml
       sed -i '/- db-data:/a\\      - ${ARCHIVE}:/wal' compose.yaml
+      sed -i '/- uploads:/a\\      - ${ANONYMOUS}' compose.yaml
       ${composeCommand(old)} down; ${composeCommand(old)} up --detach`);
     await vi.waitFor(() => shop.logInAndOpenAttachment(old.address), { timeout: 60_000, interval: 1000 });
+    await old.run(`${inService(old, 'shop', 'web').replace(' exec ', ' exec --user=0 ')} touch ${ANONYMOUS}/used`);
     await shop.backUp(join(cli.folder, 'nas'));
     await cli.run('people', 'enroll', 'Kim', '--role', 'operator', '--passphrase-env', 'PASSWORD');
     const places = { server: { ssh: `root@${old.address}` } };
-    const settings = { compose: 'shop', on: 'server', paused: ['worker'], engine };
     mkdirSync(books());
     saveSnapshotRecipient(cli.data, SAMPLE_RECIPIENT);
     const folder = openFolder();
@@ -125,18 +161,8 @@ describe.each(['docker', 'podman'] as const)('a rebuild with %s', { timeout: FIR
     const store = new SnapshotStore(cli.data);
     const snapshot = store.latest('shop') ?? expect.fail('no snapshot');
     store.recordAccepted('shop', snapshot.id);
-    const at = (name: string) => ({ at: join(cli.folder, 'nas', `shop-${name}-*`) });
-    const fields = {
-      ...{ system: 'shop', places, snapshot: settings, master_key: { secret: 'APP_KEY' } },
-      backups: { database: at('db'), files: at('files') },
-      works: { http: `https://${SHOP.hostName}/`, contains: SHOP.order, within: '30s' },
-    };
-    const restores = [
-      { backup: 'database', item: 'database:db/shop' },
-      { backup: 'files', item: 'volume:uploads' },
-    ];
-    for (const [name, text] of Object.entries(rebuildFiles(snapshot, fields, restores)))
-      cli.write(join('shop', name), text);
+    const works = { http: `https://${SHOP.hostName}/`, contains: SHOP.order, within: '30s' };
+    writeFiles('shop', old, { works });
   }, FIRST_START_MS);
 
   afterAll(async () => {
@@ -248,6 +274,13 @@ describe.each(['docker', 'podman'] as const)('a rebuild with %s', { timeout: FIR
     expect(paused.map(({ name }) => name)).toEqual(['worker', 'WAL archiving of db']);
     expect((await cli.run('action-items', 'list', '--runbooks', books())).stdout).toContain('Backups of the new site');
     expect(readFileSync(join(books(), 'system.yaml'), 'utf8')).toContain(`ssh: root@${fresh.address}`);
+    const inWeb = inService(fresh, 'shop', 'web');
+    expect(await fresh.run(`${inWeb} cat ${ANONYMOUS}/invoice.txt`)).toBe(ATTACHMENT);
+    await fresh.run(`${inWeb} rm ${ANONYMOUS}/invoice.txt`);
+    await restoreInPlace(fresh);
+    expect(await fresh.run(`${inWeb} cat ${ANONYMOUS}/invoice.txt`)).toBe(ATTACHMENT);
+    expect(await fresh.run(`${engine} ps --all`)).not.toContain('worker');
+
     await fresh.run(paused[0]?.release ?? 'false');
     await vi.waitUntil(() => lab.mail.messages.length > mails, 20_000);
 

@@ -11,6 +11,7 @@ import { refreshSystem } from '../../engine/system/refresh/refresh-system.ts';
 import { SnapshotCatalog } from '../../engine/system/snapshot/catalog.ts';
 import { compareSnapshots } from '../../engine/system/snapshot/changes.ts';
 import { readHome } from '../../engine/system/status/read-home.ts';
+import type { CopyProgress } from '../../engine/system/snapshot/write-snapshot.ts';
 import { CliCommand } from '../cli-command.ts';
 import { actorName } from '../escrow-input.ts';
 import { interruptible } from '../interruptible.ts';
@@ -114,12 +115,12 @@ function contentsOf({ runtime, images, files, secrets }: Snapshot): string {
   ].join(', ');
 }
 
-function copyProgress(terminal: Terminal): (progress: { done: number; total: number }) => void {
+function copyProgress(terminal: Terminal): (progress: CopyProgress) => void {
   let printedAt = Date.now();
-  return ({ done, total }) => {
+  return ({ software, done, total }) => {
     if (Date.now() - printedAt < PROGRESS_MS) return;
     printedAt = Date.now();
-    terminal.progress(`Copying images: ${formatBytes(done)} of at most ${formatBytes(total)}`);
+    terminal.progress(`Copying ${software}s: ${formatBytes(done)} of at most ${formatBytes(total)}`);
   };
 }
 

@@ -21,8 +21,8 @@ export function refreshHandlers(folder: DataFolder, publisher: EventPublisher, c
         });
       const stop = new AbortController();
       const signal = AbortSignal.any([stop.signal, closing]);
-      const onProgress = ({ done, total }: CopyProgress): void =>
-        publisher.emit({ event: 'system.refreshing', system, done, total });
+      const onProgress = (progress: CopyProgress): void =>
+        publisher.emit({ event: 'system.refreshing', system, ...progress });
       running.set(system, stop);
       try {
         const result = await refreshSystem(folder, file, { by: null, signal, onProgress });

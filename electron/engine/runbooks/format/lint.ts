@@ -109,8 +109,11 @@ export function lintDraft(draft: RunbookDraft, at: Date): LintFinding[] {
 function* judgeCommands(subject: LintSubject): Iterable<LintFinding> {
   // Skip generated restore and rebuild commands, which the runbook author cannot change.
   const isRestore = subject.step !== null && startsOver(subject.step.block);
+  // Stop and start steps use generated scripts too, but the names in them are the author's.
+  const isSwitch = ['stop', 'start'].includes(subject.step?.block.at?.does ?? '');
   for (const used of subject.argvs.filter((one) => !isRestore || !isMain(one)))
     for (const [rule, judge] of Object.entries(COMMAND_RULES)) {
+      if (rule === 'shell' && isSwitch && used.path[0] !== 'verify') continue;
       const advice = used.commands.map((command) => judge({ subject, used, command })).find((one) => one !== null);
       if (advice !== undefined) yield warningAt(subject.locate(used.path), rule, advice.message, advice.fix);
     }

@@ -145,6 +145,14 @@ export class ComposeModel {
     return { name: field('name') ?? field('external', 'name') ?? (isExternal ? key : `${project}_${key}`), isExternal };
   }
 
+  /** Returns the driver or the file system type of a volume that is not stored in a folder of the host. */
+  remoteOf(volume: string): string | undefined {
+    const field = (...path: string[]): string => this.last(this.files, 'volumes', volume, ...path) ?? '';
+    if (!['', 'local'].includes(field('driver'))) return field('driver');
+    const type = field('driver_opts', 'type');
+    return ['', 'tmpfs'].includes(type) || this.deviceOf(volume) !== undefined ? undefined : type;
+  }
+
   /** Returns the folder that a volume is bound to, if it is. */
   deviceOf(volume: string): string | undefined {
     const option = (name: string): string | undefined => lastText(this.files, 'volumes', volume, 'driver_opts', name);

@@ -21,6 +21,7 @@ export function digestProcedure(
     Object.entries(backups).map(([name, { at, only, database, stanza }]) => [name, at, only, database, stanza]),
     Object.entries(places).filter(([, place]) => typeof place === 'object' && !('ssh' in place)),
     snapshot?.paused,
+    ...(snapshot?.not_paused ?? []),
     steps.filter(({ kind }) => !FOR_PEOPLE.has(kind)).map((step) => ({ ...step, ...WITHOUT_EFFECT })),
   ]);
   const used = Object.entries(defaults).filter(([name]) => text.includes(`{{${name}}}`));

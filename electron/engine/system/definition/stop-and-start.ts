@@ -3,8 +3,10 @@ import type { StepAction, StepOf } from '../../../contract/step.ts';
 import type { PlaceOf } from '../../../contract/system.ts';
 import type { WrittenStepOf } from '../../../contract/written-step.ts';
 import { kindOf } from './places/behaviour-of.ts';
-import { composeCommand, runningContainers } from './places/compose.ts';
+import { asShellLine } from './places/command-words.ts';
+import { composeCommand, composeProject, runningContainers } from './places/compose.ts';
 import { TargetError } from './places/place-kind.ts';
+import { pauseGuards, unlessUnitPaused } from './rebuild/paused-services.ts';
 import { NoSandbox, THIS_LAPTOP } from './resolved-targets.ts';
 import type { StepPlacer } from './step-placer.ts';
 
@@ -17,6 +19,8 @@ interface ServiceRequest {
   /** Wraps a command for the step's target. */
   there(...argv: string[]): string[];
   patience: { every: string; within: string };
+  /** The system has snapshots, so its host may be a rebuilt one with paused jobs. */
+  mayBeRebuilt: boolean;
 }
 
 /** The replica count is stored in the cluster, so it survives an aborted run or a laptop failure. */
@@ -31,6 +35,7 @@ export function compileStopOrStart(step: StopOrStartStep, placer: StepPlacer): C
     names: [step.what].flat(),
     there: (...argv) => placer.at(place, argv),
     patience: { every: '2s', within: step.timeout ?? '10m' },
+    mayBeRebuilt: placer.scene.system?.snapshot !== undefined,
   };
   const { definition } = place;
   const kind = kindOf(definition);
@@ -107,51 +112,65 @@ function startWorkloads(request: ServiceRequest, wanted: string | number | undef
 }
 
 function switchServices(
-  { step, names, there, patience }: ServiceRequest,
+  { step, names, there, patience, mayBeRebuilt }: ServiceRequest,
   project: PlaceOf<'compose'>,
 ): CompiledActions {
-  const up = (...services: string[]): string[] =>
-    there(...composeCommand(project, 'up', '--detach', '--no-deps', ...services));
+  const guards =
+    mayBeRebuilt && project.project !== undefined ? pauseGuards(project.engine ?? 'docker', project.project) : null;
+  const guarded = (what: 'stop' | 'start' | 'running', name: string, argv: string[]): string[] =>
+    guards?.[what](name, composeProject(project).enter({ argv, env: {} }).argv) ?? argv;
+  const up = (...services: string[]): string[] => composeCommand(project, 'up', '--detach', '--no-deps', ...services);
+  const start = (name: string): string[] => guarded('start', name, up(name));
+  const startAll =
+    guards === null ? up(...names) : ['sh', '-c', names.map((name) => asShellLine(start(name))).join(' && ')];
   const actions = names.map((name) => {
-    const running = there(...runningContainers(project, name));
+    const running = runningContainers(project, name);
     return step.kind === 'stop'
       ? {
           title: `Stop ${name}`,
-          run: there(...composeCommand(project, 'stop', name)),
+          run: there(...guarded('stop', name, composeCommand(project, 'stop', name))),
           wait_until: {
-            run: running,
+            run: there(...running),
             expect: { title: 'The service is stopped', stdout: { not_matches: '\\S' } },
             ...patience,
           },
         }
       : {
           title: `Start ${name}`,
-          run: up(name),
+          run: there(...start(name)),
           wait_until: {
-            run: running,
-            expect: { title: 'The service is running', stdout: { matches: '\\S' } },
+            run: there(...guarded('running', name, running)),
+            expect: {
+              title: `The service is running${guards === null ? '' : ' or paused'}`,
+              stdout: { matches: '\\S' },
+            },
             ...patience,
           },
         };
   });
-  return { actions, ...(step.kind === 'stop' ? { undo: { run: up(...names) } } : {}) };
+  return { actions, ...(step.kind === 'stop' ? { undo: { run: there(...startAll) } } : {}) };
 }
 
 /** The exit status of systemctl for a unit that does not exist, which counts as stopped. */
 const UNIT_NOT_LOADED = 5;
 
 /** Does not block on systemd, because a unit can wait for other units, as an etcd member does. */
-function switchUnits({ step, names, there, patience }: ServiceRequest): CompiledActions {
+function switchUnits({ step, names, there, patience, mayBeRebuilt }: ServiceRequest): CompiledActions {
   const isStop = step.kind === 'stop';
+  const showState = (name: string): string[] => {
+    const argv = ['systemctl', 'show', '--property=ActiveState', '--value', name];
+    return mayBeRebuilt && !isStop ? unlessUnitPaused(name, argv) : argv;
+  };
+  const started = mayBeRebuilt
+    ? { title: 'The unit is active or paused', stdout: { matches: '^(?:active|paused)$' } }
+    : { title: 'The unit is active', stdout: { equals: 'active' } };
   const actions = names.map((name) => ({
     title: `${isStop ? 'Stop' : 'Start'} ${name}`,
     run: there('systemctl', step.kind, '--no-block', name),
     ...(isStop ? { ok_exit_codes: [0, UNIT_NOT_LOADED] } : {}),
     wait_until: {
-      run: there('systemctl', 'show', '--property=ActiveState', '--value', name),
-      expect: isStop
-        ? { title: 'The unit is stopped', stdout: { matches: '^(?:inactive|failed)$' } }
-        : { title: 'The unit is active', stdout: { equals: 'active' } },
+      run: there(...showState(name)),
+      expect: isStop ? { title: 'The unit is stopped', stdout: { matches: '^(?:inactive|failed)$' } } : started,
       ...patience,
     },
   }));

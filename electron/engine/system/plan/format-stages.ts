@@ -7,7 +7,7 @@ import type { PlannedStage } from './plan-rebuild.ts';
 const COMMENTS: Readonly<Partial<Record<StandardStep, string>>> = {
   review: 'you confirm unreviewed changes in the snapshot, if any',
   fence: 'you confirm that the old site is stopped or fenced',
-  overwrite: 'you confirm, if the target already holds this system',
+  overwrite: 'you confirm, if the target or its remote storage already holds this system',
   'confirm-data': 'you log in and open data from before the incident',
   cutover: 'you confirm that users reach the new site',
 };

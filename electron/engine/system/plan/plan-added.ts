@@ -154,8 +154,20 @@ export function healthSettingsOf(works: Works | undefined): Pick<AddSettings, 'u
   return works.contains === undefined ? null : { url: works.http, text: works.contains };
 }
 
+/** Returns the jobs that a person can choose to start in a rebuild. Timers and what they start are always paused. */
+export function optionalJobs({ workloads, runtime }: Deployment): string[] {
+  const schedulers = (runtime.kind === 'systemd' ? runtime.units : []).filter(({ name }) =>
+    /\.(?:timer|path)$/u.test(name),
+  );
+  const scheduled = schedulers.flatMap(({ name, triggers }) => [name, ...triggers]);
+  return workloads.flatMap(({ name, role }) => (role === 'job' && !scheduled.includes(name) ? name : []));
+}
+
 /** Leaves alone the fields that have not changed, so that they keep their comments. */
-function setFields(plan: SystemPlan, { system, settings, snapshot }: AddedSystemRequest, on: string): void {
+function setFields(plan: SystemPlan, { system, settings, snapshot, deployment }: AddedSystemRequest, on: string): void {
+  const started = optionalJobs(deployment).filter(
+    (name) => !settings.paused.includes(name) && !Object.hasOwn(settings.exclude, name),
+  );
   const paused = settings.paused.filter((name) => !Object.hasOwn(settings.exclude, name));
   const { url, text, exclude, master_key: key, no_tls: reason } = settings;
   const { existing } = plan;
@@ -171,6 +183,7 @@ function setFields(plan: SystemPlan, { system, settings, snapshot }: AddedSystem
       ...snapshot,
       on,
       paused: paused.length === 0 ? undefined : paused,
+      not_paused: started.length === 0 ? undefined : started,
       exclude: Object.keys(exclude).length === 0 ? undefined : exclude,
     },
     master_key: key ?? undefined,

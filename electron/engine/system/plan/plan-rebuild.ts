@@ -110,7 +110,9 @@ function buildStages(
     needs: [...(ends.length === 0 ? ['install'] : ends), ...(isCompose ? ofCompose : [])],
   };
   const stages: PlannedStage[] = [
-    { title: 'Load images', steps: isCompose ? [...first, ...ofCompose] : ['install-programs'] },
+    isCompose
+      ? { title: 'Load images', steps: [...first, ...ofCompose] }
+      : { title: 'Install the program', steps: ['install-programs'] },
     // The files of a systemd service belong to its accounts, so they cannot be installed before those exist.
     { title: 'Install config and secrets', steps: [isCompose ? { do: 'install', needs: ['overwrite'] } : 'install'] },
     {

@@ -28,6 +28,8 @@ export interface CheckRequest {
   run: RunCommand;
   /** The target's SSH host name. Null in a sandbox. */
   host: string | null;
+  /** A rehearsal replaces remote volumes with local ones. */
+  isLive: boolean;
   /** The parameter `addresses`. */
   addresses: string;
   /** The same run found the target empty before, so what is there now is its own work. */
@@ -74,7 +76,13 @@ export async function checkRebuild(request: CheckRequest): Promise<RebuildCheck>
   const report = platform.judge(inspected);
   const filled = facts.all('filled').flatMap(([index]) => dataFolders(snapshot)[Number(index)]?.name ?? []);
   const present = wasEmpty ? [] : [...report.present, ...filled.map((path) => `files in ${path}`)];
+  const remote = request.isLive ? report.remote : [];
   const { map, findings: ofAddresses } = planAddresses(snapshot, files, facts, request.addresses);
+  const holds = `The target already holds ${snapshot.system}: ${present.slice(0, 8).join(', ')}.`;
+  const ofContent =
+    present.length === 0
+      ? []
+      : [warning('content', holds, 'Use another host, or confirm the overwrite when the run asks.')];
   const findings = [
     ...ofLaptop,
     passed('login', 'Connected and authenticated.'),
@@ -84,19 +92,23 @@ export async function checkRebuild(request: CheckRequest): Promise<RebuildCheck>
     ...judgeDisks(inspected, report, wasEmpty),
     ...judgePorts(inspected, report, map),
     ...ofAddresses,
-    present.length === 0
-      ? passed(
-          'content',
-          `The target does not hold ${snapshot.system}${wasEmpty ? ", apart from this run's work" : ''}.`,
-        )
-      : warning(
-          'content',
-          `The target already holds ${snapshot.system}: ${present.slice(0, 8).join(', ')}.`,
-          'Use another host, or confirm the overwrite when the run asks.',
+    ...orPassed(
+      [
+        ...ofContent,
+        ...remote.map((name) =>
+          warning(
+            'content',
+            `The ${name} is remote storage, which may still hold the old site's data. The rebuild can overwrite it.`,
+            'Copy what you need from it first, then confirm the overwrite when the run asks.',
+          ),
         ),
+      ],
+      'content',
+      `The target does not hold ${snapshot.system}${wasEmpty ? ", apart from this run's work" : ''}.`,
+    ),
   ];
   const target_address = (await resolveHost(request.host)) ?? facts.addresses[0] ?? null;
-  return { ...known, findings, is_occupied: present.length > 0, target_address, addresses: map };
+  return { ...known, findings, is_occupied: present.length + remote.length > 0, target_address, addresses: map };
 }
 
 async function checkImages({ store, snapshot, isQuick, signal }: CheckRequest): Promise<RebuildFinding[]> {

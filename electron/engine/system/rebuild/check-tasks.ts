@@ -55,7 +55,7 @@ export const checkTarget: RebuildTask = async (context) => {
   const check = await checkRebuild({
     ...{ store, settings, open, run, signal, works: system.works, snapshot: await context.measure() },
     ...{ host: hosts?.now.host ?? null, addresses: args['addresses'] ?? '' },
-    ...{ wasEmpty: existsSync(note), isQuick: false },
+    ...{ wasEmpty: existsSync(note), isQuick: false, isLive: context.isLive },
   });
   for (const finding of check.findings) print(`${LABELS[finding.outcome]}: ${describeFinding(finding)}`);
   const problems = check.findings.filter(({ outcome }) => outcome === 'fail').map(describeFinding);

@@ -45,7 +45,7 @@ export const handOver: RebuildTask = async (context) => {
   return { captures: { [SITE_HANDOVER]: JSON.stringify(handover) } };
 };
 
-export const moveHost: RebuildTask = async ({ hosts, records, print }) => {
+export const moveHost: RebuildTask = async ({ hosts, records, system, settings, print }) => {
   if (hosts === null || records === null || JSON.stringify(hosts.old) === JSON.stringify(hosts.now)) {
     print('The address is unchanged.');
     return {};
@@ -56,5 +56,10 @@ export const moveHost: RebuildTask = async ({ hosts, records, print }) => {
   }
   const { file, isSigned } = await records.moveHost(hosts.now);
   print(`${file} now points at ${hosts.now.destination}.${isSigned ? '' : ' It is not signed.'}`);
+  if (settings.identity !== undefined) {
+    const fix = `blackstart system access ${system.system}`;
+    print(`snapshot.identity was removed, because the new host does not know that key. To set it up, run: ${fix}`);
+    records.raiseActionItems([`Set up read-only access to the new site: ${fix}`]);
+  }
   return {};
 };

@@ -1,18 +1,27 @@
 /** Verifies that the old site no longer answers, because two live sites would both accept writes and run jobs. */
+import { rm } from 'node:fs/promises';
 import { connect } from 'node:net';
+import { homedir } from 'node:os';
+import { join } from 'node:path';
 import { errorCode } from '../../base/platform/attempt.ts';
+import { writeClientConfig } from '../../base/tool/ssh/client-config.ts';
+import { askProgram } from '../../base/tool/start-attached.ts';
+import type { HostAddress } from '../definition/rebuild/host-params.ts';
 import { ownAddresses } from './addresses.ts';
-import type { RebuildTask } from './task.ts';
+import type { RebuildTask, TaskContext } from './task.ts';
 
 const PATIENCE_MS = 2_000;
 const MOST_PORTS = 20;
 const MOST_ADDRESSES = 4;
 
-/** Returns null if the name has no address. */
+/** These errors say nothing about the host: its name has no address, or this laptop has no route to it. */
+const UNTOLD = ['ENOTFOUND', 'EAI_AGAIN', 'ENETUNREACH'];
+
+/** Returns null if this laptop cannot tell. */
 function answers(host: string, port: number, signal: AbortSignal): Promise<boolean | null> {
   return new Promise((resolve) => {
     const socket = connect({ host, port, signal: AbortSignal.any([signal, AbortSignal.timeout(PATIENCE_MS)]) });
-    socket.once('error', (error) => resolve(['ENOTFOUND', 'EAI_AGAIN'].includes(errorCode(error)) ? null : false));
+    socket.once('error', (error) => resolve(UNTOLD.includes(errorCode(error)) ? null : false));
     socket.once('connect', () => {
       socket.destroy();
       resolve(true);
@@ -20,7 +29,23 @@ function answers(host: string, port: number, signal: AbortSignal): Promise<boole
   });
 }
 
-export const checkOldSite: RebuildTask = async ({ hosts, snapshot, values, print, signal }) => {
+/** Returns why a direct connection may fail although the host is up, or null. */
+async function whyIndirect(
+  { system, settings, env }: TaskContext,
+  { destination }: HostAddress,
+): Promise<string | null> {
+  const behind = 'it is behind a jump host';
+  const place = system.places?.[settings.on];
+  if (typeof place === 'object' && 'ssh' in place && place.via !== undefined) return behind;
+  const folder = writeClientConfig(env['HOME'] ?? homedir(), []);
+  const { status, stdout } = await askProgram(['ssh', '-G', '-F', join(folder, 'config'), '--', destination], env);
+  await rm(folder, { recursive: true, force: true });
+  if (status !== 0) return 'its SSH configuration cannot be read';
+  return /^proxy(?:jump|command) (?!none$)/mu.test(stdout) ? behind : null;
+}
+
+export const checkOldSite: RebuildTask = async (context) => {
+  const { hosts, snapshot, values, print, signal } = context;
   if (hosts === null) return {};
   const { old, now } = hosts;
   if (old.host === '')
@@ -40,22 +65,25 @@ export const checkOldSite: RebuildTask = async ({ hosts, snapshot, values, print
   const ports = published.length === 0 ? [Number(old.port || 22)] : [...new Set(published)].slice(0, MOST_PORTS);
   const probe = async (host: string) => {
     const results = await Promise.all(ports.map((port) => answers(host, port, signal)));
-    return { host, isResolved: !results.includes(null), open: ports.filter((_, index) => results[index] === true) };
+    return { host, isTold: !results.includes(null), open: ports.filter((_, index) => results[index] === true) };
   };
   const byName = await probe(old.host);
   // The name may be an alias in the SSH configuration, or DNS may be down.
   const known = ownAddresses(snapshot()).filter((address) => address !== values['target_address']);
-  const probed = byName.isResolved ? [byName] : await Promise.all(known.slice(0, MOST_ADDRESSES).map(probe));
-  const override = 'or override this step with a reason.';
-  if (probed.length === 0)
-    return {
-      problem: `The old site was not checked, because ${old.host} cannot be resolved. Fix the name, ${override}`,
-    };
+  const probed = byName.isTold ? [byName] : await Promise.all(known.slice(0, MOST_ADDRESSES).map(probe));
   for (const { host, open } of probed)
     if (open.length > 0)
       return {
-        problem: `The old site still answers at ${host} on port ${open.join(', ')}. Stop or fence it and retry, ${override}`,
+        problem: `The old site still answers at ${host} on port ${open.join(', ')}. Stop or fence it and retry, or override this step with a reason.`,
       };
-  for (const { host } of probed) print(`${host} does not answer this laptop on port ${ports.join(', ')}.`);
+  const silent = probed.filter(({ isTold }) => isTold);
+  const why =
+    (await whyIndirect(context, old)) ??
+    (silent.length === 0 ? `this laptop cannot resolve ${old.host} or has no route to it` : null);
+  if (why !== null)
+    return {
+      problem: `The state of the old site is unknown, because ${why}. From its own network, check that it does not answer on port ${ports.join(', ')}. Then override this step with a reason.`,
+    };
+  for (const { host } of silent) print(`${host} does not answer this laptop on port ${ports.join(', ')}.`);
   return {};
 };

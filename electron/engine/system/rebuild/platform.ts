@@ -19,6 +19,8 @@ export interface PlatformReport {
   findings: RebuildFinding[];
   /** What the host already holds of the system. A database that exists must be listed, or a restore drops it. */
   present: string[];
+  /** Remote storage that the host would mount. It cannot be inspected, and may hold the old site's data. */
+  remote: string[];
   /** Ports that are in use, but by something that the rebuild stops or takes over. */
   ownPorts: number[];
   /** Required bytes, keyed by the label that the inspection passed to `disk`. Data folders are already counted. */

@@ -47,6 +47,8 @@ export interface TaskContext {
   records: RebuildRecords | null;
   /** Adds a line to the step's output. */
   print: (line: string) => void;
+  /** The environment for programs on this laptop. */
+  env: Readonly<Record<string, string>>;
   runDir: string;
   clock: Clock;
   signal: AbortSignal;
@@ -54,7 +56,7 @@ export interface TaskContext {
 
 export interface RebuildRecords {
   raiseActionItems(titles: readonly string[]): void;
-  /** Saves the address in the system file. */
+  /** Saves the address in the system file, and removes the read-only key of the old host. */
   moveHost(address: HostAddress): Promise<{ file: string; isSigned: boolean }>;
 }
 

@@ -6,7 +6,7 @@ import { hash } from 'node:crypto';
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
-import { type Snapshot, type SnapshotImage, SnapshotManifest } from '../../../contract/snapshot.ts';
+import { type Snapshot, type SnapshotImage, SnapshotManifest, softwareOf } from '../../../contract/snapshot.ts';
 import { iso } from '../../../contract/wording.ts';
 import { createPrivateFolder, renameWithRetry, syncFolder } from '../../base/files/durable-file.ts';
 import { snapshotIdOf, timeOfSnapshotId } from './catalog.ts';
@@ -23,6 +23,7 @@ import type { Reading, SnapshotSource } from './source.ts';
 import type { SnapshotStore } from './store.ts';
 
 export interface CopyProgress {
+  software: 'image' | 'program';
   done: number;
   /** As production reports it. Shared layers count once for each image. */
   total: number;
@@ -108,7 +109,9 @@ async function fetchMissingImages(
   const total = missing.reduce((sum, { size }) => sum + size, 0);
   requireWithinImageLimit(total);
   requireFreeSpace(staging, total);
-  const blobs = new IncomingBlobs(staging, (done) => onProgress?.({ done, total: Math.max(done, total) }));
+  const blobs = new IncomingBlobs(staging, (done) =>
+    onProgress?.({ software: softwareOf(state), done, total: Math.max(done, total) }),
+  );
   const imported: StoredImage[] = [];
   try {
     const { image: images = [], program: programs = [] } = Object.groupBy(missing, ({ kind }) => kind);

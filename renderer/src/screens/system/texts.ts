@@ -78,10 +78,10 @@ export const SNAPSHOT = {
     `Taken ${formatAgo(taken_at, now)}. ${confirmed_at === null ? 'Read from a file, so drift is not checked' : `Matched production ${formatAgo(confirmed_at, now)}`}.`,
   refresh: 'Refresh snapshot',
   stop: 'Stop refresh',
-  refreshing: (progress: { done: number; total: number } | null) =>
+  refreshing: (progress: { software: string; done: number; total: number } | null) =>
     progress === null
       ? 'Reading production…'
-      : `Copying images: ${formatBytes(progress.done)} of about ${formatBytes(progress.total)}`,
+      : `Copying ${progress.software}s: ${formatBytes(progress.done)} of about ${formatBytes(progress.total)}`,
   viewChanges: 'View changes',
   titles: {
     certificates: 'Certificates in snapshot',

@@ -11,7 +11,7 @@ export interface PrerequisiteActions {
   refresh: Action<[]>;
   stopRefresh: Action<[]>;
   /** Bytes of images, once the refresh has started to copy them. */
-  progress: { done: number; total: number } | null;
+  progress: { software: string; done: number; total: number } | null;
   refreshed: RefreshResult | null;
 }
 

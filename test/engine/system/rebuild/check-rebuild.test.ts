@@ -30,7 +30,7 @@ const EMPTY_HOST = readFileSync(join(import.meta.dirname, 'empty-host.txt'), 'ut
 async function check(stdout: string, more: Partial<CheckRequest> = {}) {
   const result = await checkRebuild({
     ...{ store, snapshot, settings: SHOP_SETTINGS, works: { http: 'https://shop.example.com/' }, host: null },
-    ...{ addresses: '', wasEmpty: false, isQuick: false, signal: new AbortController().signal },
+    ...{ addresses: '', wasEmpty: false, isQuick: false, isLive: true, signal: new AbortController().signal },
     open: () => store.open(snapshot, SAMPLE_KEY),
     run: async () => ({ ok: true, isStarted: true, hostKey: undefined, stdout, stderr: '', error: '' }),
     ...more,
@@ -89,16 +89,45 @@ describe('the check of a target', () => {
     expect((await content())?.text).toBe(`The target already holds shop: files in ${disk}, ${file}.`);
   });
 
+  it('asks before a live rebuild mounts remote storage, whether it is declared or exists on the target', async () => {
+    const mounts = [{ kind: 'volume', source: 'pg', target: '/pg', is_read_only: false } as const];
+    const withVolume = (more: object) => ({
+      ...snapshot,
+      workloads: snapshot.workloads.map((workload) => ({ ...workload, mounts })),
+      runtime: { ...projectOf(snapshot), volumes: [{ key: 'pg', name: 'shop_pg', is_external: false, ...more }] },
+    });
+    const named = (kind: string) => ({
+      is_occupied: true,
+      findings: expect.arrayContaining([
+        expect.objectContaining({ text: expect.stringContaining(`shop_pg (${kind})`) }),
+      ]),
+    });
+    const declared = { snapshot: withVolume({ remote: 'nfs' }), open: null };
+    expect(await check(EMPTY_HOST, declared)).toMatchObject(named('nfs'));
+    expect(await check(EMPTY_HOST, { ...declared, isLive: false })).toMatchObject({ is_occupied: false });
+
+    const own = withVolume({});
+    const found = (answer: string) => {
+      const standInDocker = `docker() { case $1 in info) echo 27 / ;; volume) echo '${answer}' ;; esac; }`;
+      const input = `${standInDocker}\n${inspectionScript(own, inspectEngine(own))}`;
+      return check(execFileSync('sh', { input, encoding: 'utf8' }), { snapshot: own, open: null });
+    };
+    expect(await found('local cifs //nas/pg')).toMatchObject(named('cifs'));
+    expect(await found('rclone none /mnt/pg')).toMatchObject(named('rclone'));
+    expect(await found(`local none ${dataDir}`)).toMatchObject({ is_occupied: true });
+    expect(await found(`local none ${mkdtempSync(join(dataDir, 'empty'))}`)).toMatchObject({ is_occupied: false });
+  });
+
   it('fails on a full disk even if the target holds the system, unless this run filled it', async () => {
     const full = `container shop-web-1\n${EMPTY_HOST}`.replace(/^(disk \S+ \d+) \d+/gmu, '$1 100');
     expect((await check(full)).failed).toEqual(['disk']);
     expect((await check(full, { wasEmpty: true })).failed).toEqual([]);
   });
 
-  it('warns about a job that is not paused', async () => {
+  it('says that a job stays paused although the system file does not list it', async () => {
     const { findings } = await check(EMPTY_HOST, { settings: { ...SHOP_SETTINGS, paused: [] } });
     expect(findings).toContainEqual(
-      expect.objectContaining({ outcome: 'warn', text: expect.stringMatching(/^worker /u) }),
+      expect.objectContaining({ outcome: 'warn', text: expect.stringMatching(/^worker .* stays paused/u) }),
     );
   });
 

@@ -66,6 +66,13 @@ describe('the planned runbooks', () => {
       expect(lintDraft(parse(files, verb).draft ?? expect.fail(), new Date())).toEqual([]);
   });
 
+  it('speak of the program of a systemd service', () => {
+    const lists = { units: [], accounts: [], groups: [], packages: [], other_packages: [] };
+    const runtime = { kind: 'systemd' as const, version: '252', package_manager: null, ...lists };
+    const request = { deployment: { ...deployment, runtime }, host: 'server', restores: [], hasHealthCheck: true };
+    expect(planRebuild(request).stages[1]?.title).toBe('Install the program');
+  });
+
   it('have one target for each data item, which leads back to it', () => {
     const restores = deployment.data.map(({ id }) => ({ backup: 'all', item: id }));
     const existing = { server: { ssh: 'root@shop.example.com' } };

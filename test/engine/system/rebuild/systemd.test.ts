@@ -36,17 +36,18 @@ function install(
 }
 
 describe('a rebuild of systemd services', () => {
-  it('pauses every timer with its job, but not the application that a timer restarts', () => {
+  it('pauses every timer and job, but not the application that a timer restarts', () => {
     const units = [
       ...[unit('app.service', 'application'), unit('app-restart.timer', 'job', ['app.service'])],
       ...[unit('app-mail.timer', 'job', ['app-mail.service']), unit('app-mail.service', 'job')],
-      ...[unit('app-worker.service', 'job'), unit('app-queue.service', 'job')],
+      ...[unit('app-worker.service', 'job'), unit('app-queue.service', 'job'), unit('app-new.service', 'job')],
     ];
-    const settings = { systemd: ['app'], on: 'server', paused: ['app-worker'] };
+    const settings = { systemd: ['app'], on: 'server', paused: ['app-worker'], not_paused: ['app-queue'] };
     expect(pausedUnits(units, settings).map((one) => [one.unit.name, ...one.jobs])).toEqual([
       ['app-restart.timer'],
       ['app-mail.timer', 'app-mail.service'],
       ['app-worker.service'],
+      ['app-new.service'],
     ]);
     expect(releasedUnits(units, settings).map(({ name }) => name)).toEqual(['app.service', 'app-queue.service']);
   });

@@ -11,7 +11,7 @@ import type { ProposedHealthCheck } from '../../../system/plan/health-check/prop
 import { describeCertificates } from '../../../system/plan/health-check/site-address.ts';
 import type { TestedBackup } from '../../../system/plan/backup-contents.ts';
 import { offerBackups, type OfferedBackup, proposeCovers } from '../../../system/plan/offer-backups.ts';
-import { listRestores } from '../../../system/plan/plan-added.ts';
+import { listRestores, optionalJobs } from '../../../system/plan/plan-added.ts';
 import type { Reading } from '../../../system/snapshot/source.ts';
 import { isInside } from '../../../system/sources/host-files.ts';
 import type { Scan } from './scan-production.ts';
@@ -68,6 +68,7 @@ export function proposeSettings(scan: Scan, offers: Offers, health: Pick<AddSett
   const { reading, existing, source } = scan;
   const { snapshot, targets, title, master_key: key, not_needed: notNeeded } = existing?.definition ?? {};
   const jobs = reading.deployment.workloads.flatMap(({ name, role }) => (role === 'job' ? name : []));
+  const newJobs = optionalJobs(reading.deployment).filter((name) => snapshot?.not_paused?.includes(name) !== true);
   const exclude =
     snapshot === undefined
       ? { ...proposeExclusions(reading.deployment), ...source.settings.exclude }
@@ -79,7 +80,10 @@ export function proposeSettings(scan: Scan, offers: Offers, health: Pick<AddSett
   return {
     ...{ name: title ?? capitalize(scan.name), into: scan.into, url: health.url, text: health.text, covers },
     exclude: Object.fromEntries(Object.entries(exclude).filter(([id]) => !(id in covers))),
-    paused: snapshot === undefined ? (source.settings.paused ?? jobs) : (snapshot.paused ?? []),
+    paused:
+      snapshot === undefined
+        ? (source.settings.paused ?? jobs)
+        : [...new Set([...(snapshot.paused ?? []), ...newJobs])],
     master_key: key ?? proposeMasterKey(reading),
     no_tls: notNeeded?.tls ?? '',
     accepts_unverified_text: false,

@@ -81,6 +81,7 @@ async function check(
     open: key === null ? null : () => store.open(snapshot, key.bytes()),
     run: async (stdin = { bytes: new Uint8Array() }) =>
       toCommandResult(await runProgram(context, { ...request, stdin })),
+    isLive: true,
     host: hostAddressOf(system, values)?.host ?? null,
     addresses: values['addresses'] ?? '',
   });

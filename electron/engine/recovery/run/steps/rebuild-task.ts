@@ -47,6 +47,7 @@ export async function executeTaskAction(
   const task: TaskContext = {
     ...{ system, settings, store, snapshot, isLive, signal },
     ...{ values: names.values, clock: context.clock, runDir: context.runDir },
+    env: context.toolEnvironment(step.plan.scope),
     args: Object.fromEntries(Object.entries(args).map(([key, text]) => [key, fillWithVariables(text, names, 'text')])),
     hosts: isLive && old != null && now != null ? { old, now } : null,
     async open() {

@@ -1,6 +1,7 @@
 /** Target types for a Compose project, identified by its folder, and for its volumes. */
 import { posix } from 'node:path';
 import type { PlaceOf } from '../../../../contract/system.ts';
+import { parseAnonymousVolume } from '../../compose/anonymous-volumes.ts';
 import { asShellLine } from './command-words.ts';
 import type { PlaceBehaviour, PlaceSetting } from './place-kind.ts';
 
@@ -83,24 +84,43 @@ export function composeProject(place: Project): PlaceBehaviour {
   };
 }
 
+/** Returns a shell command that prints the ids of the containers of service `$2` in project `$1`. */
+export function serviceContainers(engine: string, which: 'all' | 'running'): string {
+  const labels = ['project=$1', 'service=$2', ...(engine === 'docker' ? ['oneoff=False'] : [])];
+  const filters = labels.map((label) => `--filter "label=com.docker.compose.${label}"`);
+  return [engine, 'ps', ...(which === 'all' ? ['--all'] : []), '--quiet', ...filters].join(' ');
+}
+
+/** Sets `$v` to the volume that the service mounts at `$3`. Without a container, it is `$0`, which a rebuild creates. */
+const findAnonymousVolume = (engine: string): string[] => [
+  `c=$(${serviceContainers(engine, 'all')}) || exit`,
+  'case $c in *[!0-9a-f]*) echo "Service $2 has several containers, each with its own volume at $3." >&2; exit 1 ;; esac',
+  `v=$0; [ -z "$c" ] || v=$(${engine} inspect --format '{{{{range .Mounts}}{{{{println .Name .Destination}}{{{{end}}' "$c" | while read -r n p; do [ "$p" != "$3" ] || echo "$n"; done)`,
+  '[ -n "$v" ] || { echo "Service $2 has no volume at $3." >&2; exit 1; }',
+  'shift 3',
+];
+
 /** Commands run in the volume's folder on the host, which only the engine knows. */
 export function volume(place: PlaceOf<'volume'>, { parent }: PlaceSetting): PlaceBehaviour {
   const project = typeof parent?.definition === 'object' && 'compose' in parent.definition ? parent.definition : null;
   const engine = place.engine ?? project?.engine ?? 'docker';
-  const prefix = project === null ? '' : `${project.project ?? projectName(posix.basename(project.compose))}_`;
-  const name = place.name ?? `${prefix}${place.volume}`;
+  const owner = project === null ? null : (project.project ?? projectName(posix.basename(project.compose)));
+  const anonymous = owner === null || place.name !== undefined ? null : parseAnonymousVolume(place.volume);
+  const name = place.name ?? `${owner === null ? '' : `${owner}_`}${anonymous?.key ?? place.volume}`;
+  const args = anonymous === null ? [name] : [name, owner ?? '', anonymous.service, anonymous.path];
   const inVolume = [
+    ...(anonymous === null ? ['v=$0'] : findAnonymousVolume(engine)),
     // A volume with a device is only mounted while a container uses it, so its mount point would hide the files.
-    `d=$(${engine} volume inspect --format '{{{{or (index .Options "device") .Mountpoint}}' -- "$0") || exit`,
+    `d=$(${engine} volume inspect --format '{{{{or (index .Options "device") .Mountpoint}}' -- "$v") || exit`,
     // Rootless Podman maps the owners of the files, so they are only right inside its user namespace.
     ...(engine === 'podman' ? ['[ "$(id -u)" = 0 ] || set -- podman unshare "$@"'] : []),
     'cd -- "${d:?}" && exec "$@"',
   ].join('; ');
   return {
-    title: `the volume ${name}`,
+    title: `the volume ${anonymous === null ? name : place.volume}`,
     fields: { path: '.', volume: name, owner: place.owner },
     takes: () => true,
-    enter: (command) => ({ ...command, argv: ['sh', '-c', inVolume, name, ...command.argv] }),
+    enter: (command) => ({ ...command, argv: ['sh', '-c', inVolume, ...args, ...command.argv] }),
     test: { run: ['echo', 'reached'], verify: [{ stdout: { contains: 'reached' } }] },
     temporary: (scratch) => ({
       spec: { kind: 'directory', temporary: true },

@@ -1,9 +1,10 @@
 /** Rebuilds a Compose project on Docker or Podman. Nothing is pulled or built. */
 import type { StepAction } from '../../../../contract/step.ts';
 import { asShellLine } from '../places/command-words.ts';
-import { composeProgram } from '../places/compose.ts';
+import { composeProgram, serviceContainers } from '../places/compose.ts';
 import { script } from '../restore/load-target.ts';
 import { installFiles, reinstallFiles } from './install-files.ts';
+import { MARK_PAUSED } from './paused-services.ts';
 import { forEachInput, type RebuildSite, type RebuildTarget, task, taskCaptures } from './rebuild-target.ts';
 
 type Engine = 'docker' | 'podman';
@@ -90,6 +91,22 @@ export function composeTarget(site: RebuildSite, engine: Engine): RebuildTarget 
           ),
         ),
       },
+      {
+        title: 'Mark the paused services',
+        run: there(['xargs', '-0', ...script(MARK_PAUSED)], true),
+        by_hand: 'The input is the project name, then each service that stays paused.',
+        ...task('compose-pause'),
+        ...taskCaptures({ compose_pause_folder: 'string' }),
+      },
+      {
+        title: 'Remove containers that have anonymous volumes, and keep the volumes',
+        run: there(
+          forEachInput(2, [`ids=$(${serviceContainers(engine, 'all')})`, `[ -z "$ids" ] || ${engine} rm $ids`]),
+          true,
+        ),
+        by_hand: 'The input is the project and the service of each anonymous volume in snapshot.json.',
+        ...task('compose-remove'),
+      },
       ...installFiles(site),
       {
         title: 'Create missing external networks',
@@ -111,12 +128,22 @@ export function composeTarget(site: RebuildSite, engine: Engine): RebuildTarget 
     startDatabase: () =>
       databases.length === 0
         ? []
-        : [reinstallFiles(site, 'database'), up('Start the database', asShellLine(databases))],
+        : [
+            reinstallFiles(site, 'database'),
+            {
+              title: 'Check that no wrapper can turn WAL archiving on',
+              run: there(['xargs', '-0', 'cat', '--'], true),
+              by_hand: 'If a wrapper script starts PostgreSQL, turn archive_mode off in it before the server starts.',
+              ...task('compose-archiving'),
+            },
+            up('Start the database', asShellLine(databases)),
+          ],
     start: () => [
       reinstallFiles(site, 'all'),
       {
         title: 'Select the services to start',
-        by_hand: 'Start the services that ran in production, except those under paused in the system file.',
+        by_hand:
+          'Start the services that ran in production, except those under paused in the system file, and jobs that are not under not_paused.',
         ...task('compose-services'),
         ...taskCaptures({ compose_started: 'string' }),
       },

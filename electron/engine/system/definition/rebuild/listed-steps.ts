@@ -8,7 +8,8 @@ type TitledStep = { title: string } & WrittenStep;
 const LIVE = 'is_live';
 export const CONFIRM_DATA = 'I logged in and opened data that existed before the incident.';
 const HEALTH_CHECK = 'Run the health check on the new host';
-const OVERWRITE = 'The target already holds this system. Stop it, and replace its configuration and data.';
+const OVERWRITE =
+  'The target, or remote storage that it mounts, already holds this system. Stop it, and replace its configuration and data.';
 
 const automated = (verb: RebuildVerb, title: string, more: { when?: string } = {}): TitledStep => ({
   ...{ title, id: verb, kind: 'rebuild', do: verb },

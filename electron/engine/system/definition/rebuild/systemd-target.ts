@@ -145,7 +145,7 @@ export function systemdTarget(site: RebuildSite): RebuildTarget {
         'Release the units that are not paused',
         'release',
         withInput(RELEASE),
-        'the units in snapshot.json, except timers and those in snapshot.paused',
+        'the units in snapshot.json, except timers, those in snapshot.paused, and jobs that are not in snapshot.not_paused',
       ),
       action(
         'Enable the units',

@@ -5,12 +5,12 @@ import { composeProgram } from '../../definition/places/compose.ts';
 import { upOptions } from '../../definition/rebuild/compose-target.ts';
 import { archivingCapture } from '../../definition/rebuild/database-actions.ts';
 import type { RebuildPlatform } from '../platform.ts';
-import { type RebuildTask, resultOf, type TaskContext } from '../task.ts';
+import { nulSeparated, type RebuildTask, resultOf, type TaskContext } from '../task.ts';
 import { isStoredImage, loadImages, serviceImages, verifyImages } from './images.ts';
 import { inspectEngine, judgeEngine } from './inspect-engine.ts';
-import { oneShotServices, withOverrideFiles } from './override-files.ts';
-import { composeOptions, pausedServices, projectOf } from './project.ts';
-import { createNetworks, createVolumes } from './resources.ts';
+import { archivingMark, oneShotServices, withOverrideFiles, wrappedServers } from './override-files.ts';
+import { composeOptions, NO_ARCHIVING_FILE, pausedServices, projectOf } from './project.ts';
+import { anonymousVolumes, createNetworks, createVolumes } from './resources.ts';
 
 const describeProject: RebuildTask = async ({ snapshot: get }) => {
   const snapshot = get();
@@ -40,6 +40,30 @@ const selectServices: RebuildTask = async (context) => {
     .filter((name) => running.includes(name) || (needed.includes(name) && !paused.includes(name)));
   context.print(`Starting: ${started.join(', ') || 'nothing'}. Paused: ${paused.join(', ') || 'nothing'}.`);
   return { captures: { compose_started: started.join(' ') } };
+};
+
+/** A server archives its first WAL segment within seconds, so asking it after it has started is too late. */
+const requireArchivingOff: RebuildTask = async ({ snapshot, isLive, open, run }) => {
+  const wrapped = isLive ? wrappedServers(snapshot(), (await open()).values) : [];
+  if (wrapped.length === 0) return {};
+  const file = `${projectOf(snapshot()).folder}/${NO_ARCHIVING_FILE}`;
+  const result = await run(nulSeparated([file]));
+  if (!result.ok) return resultOf(result);
+  const service = wrapped.find((name) => result.stdout.split('\n').includes(archivingMark(name)));
+  if (service === undefined) return {};
+  return {
+    problem: `${service} was not started, because it could write into the old WAL archive: a wrapper starts PostgreSQL, and may ignore archive_mode=off. On the target, turn archiving off in the wrapper, or set another command in ${file}. Then delete the line "${archivingMark(service)}" from that file, and retry.`,
+  };
+};
+
+const markPaused: RebuildTask = async ({ snapshot, settings, run }) => {
+  const result = await run(nulSeparated([projectOf(snapshot()).project, ...pausedServices(snapshot(), settings)]));
+  return result.ok ? { captures: { compose_pause_folder: result.stdout.trim() } } : resultOf(result);
+};
+
+const removeContainers: RebuildTask = async ({ snapshot, run }) => {
+  const words = anonymousVolumes(snapshot()).flatMap(({ service }) => [projectOf(snapshot()).project, service]);
+  return words.length === 0 ? {} : resultOf(await run(nulSeparated(words)));
 };
 
 /** Compose waits for a service to become healthy without any limit, and Podman only runs health checks under systemd. */
@@ -81,8 +105,13 @@ function listPaused({ snapshot: get, settings, system, values }: TaskContext): S
     const isPaused = values[archivingCapture(name)] === 'true';
     return isPaused && typeof parent === 'object' && 'container' in parent ? (parent.container ?? []) : [];
   });
+  const unmark = (name: string): string =>
+    `rm -f ${shellWord(`${values['compose_pause_folder'] ?? '.'}/${name}.paused`)}`;
   return [
-    ...pausedServices(snapshot, settings).map((name) => ({ name, release: start(name, false) })),
+    ...pausedServices(snapshot, settings).map((name) => ({
+      name,
+      release: `${start(name, false)} && ${unmark(name)}`,
+    })),
     ...archiving.map((name) => ({ name: `WAL archiving of ${name}`, release: start(shellWord(name), true) })),
   ];
 }
@@ -92,6 +121,9 @@ export const COMPOSE: RebuildPlatform = {
     'compose-project': describeProject,
     'compose-load': loadImages,
     'compose-loaded': verifyImages,
+    'compose-pause': markPaused,
+    'compose-remove': removeContainers,
+    'compose-archiving': requireArchivingOff,
     'compose-networks': createNetworks,
     'compose-volumes': createVolumes,
     'compose-services': selectServices,

@@ -7,7 +7,7 @@ import { failed, passed, warning } from '../findings.ts';
 import { ifFilled } from '../host-facts.ts';
 import type { Inspected, PlatformReport } from '../platform.ts';
 import { pausedServices, projectOf } from './project.ts';
-import { deviceOf } from './resources.ts';
+import { deviceOf, volumesOf } from './resources.ts';
 
 const INFO = {
   docker: '{{.ServerVersion}} {{.DockerRootDir}}',
@@ -25,19 +25,29 @@ const replacedFiles = (snapshot: Snapshot): string[] => [
 /** The folder of a bound volume can hold data before the volume exists, for example on a disk from the old host. */
 const boundFolders = ({ data }: Snapshot): string[] => data.map(deviceOf).filter((path) => path !== '');
 
+/** The mount point of a volume with a device is empty until a container uses it. */
+const inspectVolume = (engine: string): string => `volume() {
+  v=$(${engine} volume inspect --format '{{.Driver}} {{or (index .Options "type") "none"}} {{or (index .Options "device") .Mountpoint}}' -- "$2") || return
+  driver=\${v%% *}; v=\${v#* }
+  case "$driver $v" in
+    'local tmpfs '*) ;;
+    'local none '* | 'local bind '*) f=$(ls -A -- "\${v#* }") && [ -z "$f" ] || echo "volume $1" ;;
+    'local '*) echo "remote $1 \${v%% *}" ;;
+    *) echo "remote $1 $driver" ;;
+  esac
+}`;
+
 export function inspectEngine(snapshot: Snapshot): string[] {
-  const { engine, project, folder, volumes } = projectOf(snapshot);
+  const { engine, project, folder } = projectOf(snapshot);
   const compose = composeProgram({ engine }).join(' ');
   const ofProject = shellWord(`label=com.docker.compose.project=${project}`);
   return [
+    inspectVolume(engine),
     `command -v ${engine} >/dev/null && echo installed`,
     `if info=$(${engine} info --format '${INFO[engine]}') && [ -n "\${info%% *}" ]; then`,
     `  echo "engine \${info%% *}"; disk engine "\${info#* }"`,
     `  ${engine} ps --all --filter ${ofProject} --format 'container {{.Names}} {{.Ports}}'`,
-    ...volumes.map(
-      ({ name }, index) =>
-        `  d=$(${engine} volume inspect --format '{{.Mountpoint}}' -- ${shellWord(name)}) && { f=$(ls -A -- "$d") && [ -z "$f" ] || echo volume ${index}; }`,
-    ),
+    ...volumesOf(snapshot).map(({ name }, index) => `  volume ${index} ${shellWord(name)}`),
     'fi',
     // podman-compose 1.0.3, which Debian 12 has, does not know --short.
     `echo "compose $(${compose} version --short | grep . || ${compose} version | grep -o '[0-9][0-9.]*' | head -n 1)"`,
@@ -96,18 +106,27 @@ function judgeArguments({ snapshot, facts }: Inspected): RebuildFinding[] {
   ];
 }
 
-/** The system file only lists the jobs that production had when the system was added. */
 function judgeJobs({ snapshot, settings }: Inspected): RebuildFinding[] {
-  const paused = pausedServices(snapshot, settings);
-  return snapshot.workloads
-    .filter(({ name, role, is_running }) => role === 'job' && is_running && !paused.includes(name))
-    .map(({ name }) =>
+  return pausedServices(snapshot, settings)
+    .filter((name) => settings.paused?.includes(name) !== true)
+    .map((name) =>
       warning(
         'snapshot',
-        `${name} looks like a job, and the rebuild will start it.`,
-        'If it makes backups or sends mail, add it to snapshot.paused in the system file first.',
+        `${name} looks like a job and is not in the system file, so it stays paused.`,
+        'If the application needs it to start, add it to snapshot.not_paused first.',
       ),
     );
+}
+
+/** A volume that exists on the target is used as it is, whatever the Compose file says. */
+function listRemoteVolumes({ snapshot, facts }: Inspected): string[] {
+  const isWritten = (key: string): boolean =>
+    snapshot.workloads.some(({ mounts }) => mounts.some(({ source, is_read_only }) => source === key && !is_read_only));
+  return volumesOf(snapshot).flatMap(({ key, name, remote }, index) => {
+    const found = facts.all('remote').find(([one]) => one === String(index))?.[1];
+    const kind = found ?? (isWritten(key) ? remote : undefined);
+    return kind === undefined ? [] : [`volume ${name} (${kind})`];
+  });
 }
 
 /** The engine unpacks the archive next to its store before it imports the layers. */
@@ -119,7 +138,7 @@ function imageBytes({ snapshot, store }: Inspected): number {
 
 export function judgeEngine(inspected: Inspected): PlatformReport {
   const { snapshot, settings, facts } = inspected;
-  const { volumes } = projectOf(snapshot);
+  const volumes = volumesOf(snapshot);
   const [files, bound] = [replacedFiles(snapshot), boundFolders(snapshot)];
   const containers = facts.all('container');
   const dataBytes = snapshot.data
@@ -134,6 +153,7 @@ export function judgeEngine(inspected: Inspected): PlatformReport {
       ...facts.all('bound').map(([index]) => `files in ${bound[Number(index)]}`),
       ...facts.all('configured').map(([index]) => files[Number(index)] ?? ''),
     ],
+    remote: listRemoteVolumes(inspected),
     ownPorts: published.flatMap(([, first, last = first]) =>
       Array.from({ length: Number(last) - Number(first) + 1 }, (_, index) => Number(first) + index),
     ),

@@ -3,13 +3,13 @@ import { posix } from 'node:path';
 import { stringify } from 'yaml';
 import { shellWord } from '../../../../contract/quoting.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
-import { parseDocuments, valueAt } from '../../../base/files/foreign-yaml.ts';
+import { listAt, parseDocuments, textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
 import { ComposeModel, type ComposePart, dependenciesOf } from '../../compose/compose-model.ts';
 import type { ConfigFile, OpenedSnapshot } from '../../snapshot/source.ts';
 import type { TaskContext } from '../task.ts';
 import { serviceImages } from './images.ts';
 import { hasPostgres, IMAGES_FILE, isGenerated, NO_ARCHIVING_FILE, projectOf } from './project.ts';
-import { deviceOf } from './resources.ts';
+import { anonymousVolumes, deviceOf } from './resources.ts';
 
 /** Returns what each of the project's files says about a service. */
 function definitionsOf(snapshot: Snapshot, files: OpenedSnapshot['files']): (name: string) => ComposePart[] {
@@ -47,17 +47,51 @@ function withoutArchiving(command: readonly string[], mayBeAppended: boolean): s
   return [...earlier, ...ARCHIVING_OFF].map((word) => word.replaceAll('$', '$$$$'));
 }
 
+/** The operator deletes this line from the generated file after turning archiving off. */
+export const archivingMark = (service: string): string => `# WAL archiving may be on: ${service}`;
+
+/** Returns the PostgreSQL servers that may archive, and whose wrapper may not pass on an option that is appended. */
+export function wrappedServers(
+  { database_servers: servers }: Snapshot,
+  { workloads }: OpenedSnapshot['values'],
+): string[] {
+  const isDirect = (command: readonly string[]): boolean => {
+    const [first = 'postgres'] = command.slice(posix.basename(command[0] ?? '') === 'docker-entrypoint.sh' ? 1 : 0);
+    return posix.basename(first) === 'postgres' || first.startsWith('-');
+  };
+  return servers
+    .filter(
+      ({ id, engine, is_archiving }) =>
+        engine === 'postgres' && is_archiving !== false && !isDirect(workloads[id]?.command ?? []),
+    )
+    .map(({ id }) => id);
+}
+
 export function withOverrideFiles({ snapshot: get }: TaskContext, { files, values }: OpenedSnapshot): ConfigFile[] {
   const snapshot = get();
   const { folder, files: paths, engine: program } = projectOf(snapshot);
   const { uid = 0, gid = 0 } = files.find(({ path }) => path === paths[0]) ?? {};
-  const generate = (name: string, purpose: string, services: (readonly [string, object])[]): ConfigFile => {
-    const text = `# Written by Blackstart during a rebuild. ${purpose}\n${stringify({ services: Object.fromEntries(services) }, { defaultStringType: 'QUOTE_DOUBLE' })}`;
+  const generate = (name: string, purpose: string, services: (readonly [string, object])[], more = {}): ConfigFile => {
+    const text = `# Written by Blackstart during a rebuild. ${purpose}\n${stringify({ services: Object.fromEntries(services), ...more }, { defaultStringType: 'QUOTE_DOUBLE' })}`;
     return { path: `${folder}/${name}`, kind: 'file', uid, gid, mode: 0o600, content: Buffer.from(text) };
   };
-  const images = serviceImages(snapshot).map(
-    ({ service, name }) => [service, { image: name, pull_policy: 'never' }] as const,
-  );
+  const anonymous = anonymousVolumes(snapshot);
+  // podman-compose 1.0.3 would mount both the declared volume and its override.
+  const isNamedByEngine = (service: string, path: string): boolean =>
+    program === 'podman' &&
+    definitionsOf(
+      snapshot,
+      files,
+    )(service)
+      .flatMap(({ value }) => listAt(value, 'volumes'))
+      .some((mount) => (textAt(mount) ?? textAt(mount, 'target')) === path);
+  const images = serviceImages(snapshot).map(({ service, name }) => {
+    const volumes = anonymous
+      .filter((one) => one.service === service && !isNamedByEngine(service, one.path))
+      .map(({ key, path }) => ({ type: 'volume', source: key, target: path.replaceAll('$', '$$$$') }));
+    return [service, { image: name, pull_policy: 'never', ...(volumes.length === 0 ? {} : { volumes }) }] as const;
+  });
+  const named = anonymous.length === 0 ? {} : { volumes: Object.fromEntries(anonymous.map(({ key }) => [key, {}])) };
   const commands = snapshot.database_servers
     .filter(({ engine }) => engine === 'postgres')
     .map(({ id }) => {
@@ -85,7 +119,15 @@ export function withOverrideFiles({ snapshot: get }: TaskContext, { files, value
   return [
     ...devices,
     ...files.filter(({ path }) => !isGenerated(path)),
-    generate(IMAGES_FILE, 'It pins the images that were loaded from the snapshot.', images),
-    ...(hasPostgres(snapshot) ? [generate(NO_ARCHIVING_FILE, 'It keeps WAL archiving off.', commands)] : []),
+    generate(IMAGES_FILE, 'It pins the loaded images, and names anonymous volumes.', images, named),
+    ...(hasPostgres(snapshot)
+      ? [
+          generate(
+            NO_ARCHIVING_FILE,
+            ['It keeps WAL archiving off.', ...wrappedServers(snapshot, values).map(archivingMark)].join('\n'),
+            commands,
+          ),
+        ]
+      : []),
   ];
 }

@@ -43,6 +43,9 @@ export function composeOptions(snapshot: Snapshot, { isArchiving = false } = {})
     .join(' ');
 }
 
-export function pausedServices({ workloads }: Snapshot, { paused = [] }: SnapshotSettings): string[] {
-  return workloads.filter(({ name }) => paused.includes(name)).map(({ name }) => name);
+/** A job is paused even if the system file does not list it, because it may have been added since. */
+export function pausedServices({ workloads }: Snapshot, { paused = [], not_paused = [] }: SnapshotSettings): string[] {
+  return workloads
+    .filter(({ name, role }) => paused.includes(name) || (role === 'job' && !not_paused.includes(name)))
+    .map(({ name }) => name);
 }

@@ -175,6 +175,7 @@ export function judgeServices(inspected: Inspected): PlatformReport {
         ),
       ...facts.all('site').map((words) => `site ${words.join(' ')}`),
     ],
+    remote: [],
     ownPorts: [
       ...facts.all('held').map(([port = '']) => Number.parseInt(port, 16)),
       ...found.flatMap(({ name, isActive, ports }) =>

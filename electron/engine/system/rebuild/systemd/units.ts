@@ -19,20 +19,20 @@ export function unitsOf(snapshot: Pick<Snapshot, 'runtime' | 'workloads'>): Unit
 }
 
 /**
- * A timer is paused even if the system file does not list it, because it may have been added since.
+ * A timer or a job is paused even if the system file does not list it, because it may have been added since.
  * @returns Each paused unit with the jobs that it starts, which stay paused with it.
  */
 export function pausedUnits(
   units: readonly Unit[],
-  { paused = [] }: SnapshotSettings,
+  { paused = [], not_paused = [] }: SnapshotSettings,
 ): { unit: Unit; jobs: string[] }[] {
-  const isListed = ({ name }: Unit): boolean =>
-    paused.includes(name) || paused.includes(name.replace(/\.service$/u, ''));
+  const isListed = ({ name }: Unit, list: readonly string[]): boolean =>
+    list.includes(name) || list.includes(name.replace(/\.service$/u, ''));
+  const isJob = (unit: Unit): boolean =>
+    /\.(?:timer|path)$/u.test(unit.name) || (unit.role === 'job' && !isListed(unit, not_paused));
   const jobsOf = ({ triggers }: Unit): string[] =>
     units.flatMap(({ name, role }) => (role === 'job' && triggers.includes(name) ? [name] : []));
-  const all = units.filter(
-    (unit) => unit.role !== 'database' && (isListed(unit) || /\.(?:timer|path)$/u.test(unit.name)),
-  );
+  const all = units.filter((unit) => unit.role !== 'database' && (isListed(unit, paused) || isJob(unit)));
   return all
     .filter(({ name }) => !all.some((other) => jobsOf(other).includes(name)))
     .map((unit) => ({ unit, jobs: jobsOf(unit) }));

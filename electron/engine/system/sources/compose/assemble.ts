@@ -158,7 +158,11 @@ function runtimeOf({ settings, files, engine_version, profiles, subnets }: Proje
       subnets: subnets.get(network.name) ?? network.subnets,
     })),
     volumes: [...volumeKeys(files)]
-      .map(([name, key]) => ({ key, name, is_external: model.resourceOf('volumes', key, project).isExternal }))
+      .map(([name, key]) => {
+        const remote = model.remoteOf(key);
+        const { isExternal } = model.resourceOf('volumes', key, project);
+        return { key, name, is_external: isExternal, ...(remote === undefined ? {} : { remote }) };
+      })
       .sort((a, b) => compareCodeUnits(a.key, b.key)),
   };
 }

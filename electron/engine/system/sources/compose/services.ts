@@ -2,6 +2,7 @@
 import { posix } from 'node:path';
 import { compareCodeUnits } from '../../../../contract/compare-code-units.ts';
 import type { Workload } from '../../../../contract/snapshot.ts';
+import { hasGeneratedName } from '../../compose/anonymous-volumes.ts';
 import { type ComposePart, lastList, portsOf, settingsOf } from '../../compose/compose-model.ts';
 import { entriesAt, listAt, textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
 import { databaseFamily, isJob, isProxy, servedDatabase } from '../../cover/recognise.ts';
@@ -39,7 +40,9 @@ export function imageNameOf({ model, project }: ProjectFiles, service: string): 
 
 export function volumeKeys({ model, project }: ProjectFiles): Map<string, string> {
   const keys = model.files.flatMap(({ value }) => entriesAt(value, 'volumes').map(([key]) => key));
-  return new Map(keys.map((key) => [model.resourceOf('volumes', key, project).name, key]));
+  return new Map(
+    keys.filter((key) => !hasGeneratedName(key)).map((key) => [model.resourceOf('volumes', key, project).name, key]),
+  );
 }
 
 export function declaredService(files: ProjectFiles, config: ConfigFiles, name: string, image: Image | null): Service {
@@ -61,7 +64,8 @@ export function declaredService(files: ProjectFiles, config: ConfigFiles, name: 
       0,
       MOST_PORTS,
     ),
-    mounts: [...model.mountsOf(parts)].map(([target, { source, isNamed, isReadOnly }]) => {
+    mounts: [...model.mountsOf(parts)].map(([target, { source: written, isNamed, isReadOnly }]) => {
+      const source = isNamed && hasGeneratedName(written) ? '' : written;
       const isBind = !isNamed && source !== '';
       const path = isBind ? source : (model.deviceOf(source) ?? null);
       return { kind: isBind ? 'bind' : 'volume', source, target: normalise(target), is_read_only: isReadOnly, path };
@@ -101,7 +105,7 @@ export function runningService(files: ProjectFiles, declared: Service, container
     const common = { target: normalise(Destination), is_read_only: !RW };
     if (Type === 'bind') return [{ kind: 'bind', source: normalise(Source), ...common, path: normalise(Source) }];
     if (Type !== 'volume') return [{ kind: 'tmpfs', source: '', ...common, path: null }];
-    const source = keys.get(Name) ?? (/^[0-9a-f]{64}$/u.test(Name) ? '' : Name);
+    const source = keys.get(Name) ?? (/^[0-9a-f]{64}$/u.test(Name) || hasGeneratedName(Name) ? '' : Name);
     return [
       {
         kind: 'volume',

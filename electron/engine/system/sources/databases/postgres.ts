@@ -30,6 +30,7 @@ const Server = z.object({
   version: z.string(),
   user: z.string(),
   port: z.int().min(0),
+  archiving: z.boolean().optional(),
   available: rows(z.string()),
   roles: rows(Role),
   members: rows(z.object({ role: z.string(), member: z.string(), admin: z.boolean() })),
@@ -73,6 +74,7 @@ export function parsePostgres(id: string, output: string): DatabaseReading | nul
         return { name, owner, encoding, collation, extensions: contentOf(name)?.extensions ?? [] };
       }),
       accounts: server.roles.map(({ rolname }) => rolname),
+      ...(server.archiving === undefined ? {} : { is_archiving: server.archiving }),
     },
     accounts: {
       sql: `${[...server.roles.flatMap(createRole), ...grants(server), ...settings(server)].join(';\n')};\n`,

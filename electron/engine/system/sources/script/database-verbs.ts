@@ -41,7 +41,7 @@ if [ "$0" = tables ]; then
 fi
 {
   echo "select jsonb_build_object('version', current_setting('server_version'), 'user', current_user,
-    'port', current_setting('port')::int,
+    'port', current_setting('port')::int, 'archiving', current_setting('archive_mode') <> 'off',
     'available', (select jsonb_agg(name) from pg_available_extensions),
     'roles', (select jsonb_agg(to_jsonb(r) - 'oid') from pg_authid r where rolname !~ '^pg_'),
     'members', (select jsonb_agg(jsonb_build_object('role', pg_get_userbyid(roleid),
