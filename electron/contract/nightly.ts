@@ -57,7 +57,9 @@ export function alarmOf({
   const states = Object.values(prerequisites).map(({ state }) => state);
   if (verdict === 'not-ready' || states.includes('failed') || rehearsal?.outcome === 'fail') return 'fail';
   const isUnrehearsed = verdict === 'at-risk' && rehearsal?.outcome === 'unknown';
-  return isUnrehearsed || states.includes('warning') || refresh.error !== null || problems.length > 0 ? 'warn' : 'pass';
+  // A prerequisite that cannot be checked may be gone, such as a lost snapshot key.
+  const isInDoubt = states.includes('warning') || states.includes('not-checked');
+  return isUnrehearsed || isInDoubt || refresh.error !== null || problems.length > 0 ? 'warn' : 'pass';
 }
 
 export const NightlyResult = z.object({

@@ -219,7 +219,9 @@ export const Deployment = z.object({
 });
 export type Deployment = z.infer<typeof Deployment>;
 
-/** Sixteen bits of a keyed digest, to name what has changed without the key. Short values have none. */
+/** The hint of a short value, and of the files beyond the limit for hints. */
+export const NO_HINT = '0000';
+/** Sixteen bits of a slow, salted digest, to name what has changed without the key. */
 const Hint = z.string().regex(/^[0-9a-f]{4}$/u);
 
 /** The content of `snapshot.json`. */
@@ -232,6 +234,8 @@ export const SnapshotManifest = Deployment.extend({
   commands: many(z.object({ workload: Text, hint: Hint })),
   /** A slow digest of everything that is encrypted. */
   private_digest: Digest,
+  /** The same without certificates and database accounts, which change routinely. */
+  settings_digest: Digest,
   /** The public key that the encrypted files are for, and the digests of their ciphertext. */
   sealed: z.object({ recipient: Text, files: Digest, values: Digest }),
   /** The OCI manifest and the image config of each entry in `images`. */

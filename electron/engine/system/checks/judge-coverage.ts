@@ -9,31 +9,39 @@ import { failed, type Finding, notChecked, passed } from './finding.ts';
 
 type Data = Pick<Deployment, 'data' | 'database_servers'>;
 
-/** A target also restores what is inside it: the folders below a folder, or all databases of a server. */
-function restores(deployment: Data, target: RestoredTarget, item: DataItem): boolean {
+/** Says whether the backup of a target contains an item that is only inside that target. */
+export type Holds = (target: RestoredTarget, item: DataItem) => boolean;
+
+/** A target can also restore what is inside it: the folders below a folder, or all databases of a server. */
+function restores(deployment: Data, target: RestoredTarget, item: DataItem, holds: Holds): boolean {
   if (item.kind === 'database')
     return (
       serversOf(deployment, target).some(({ id }) => isOn(item, id)) &&
-      (target.all_databases ?? standsFor(target, item))
+      (target.all_databases === true ? holds(target, item) : standsFor(target, item))
     );
   const isBelow = target.kind === 'folder' && item.path?.startsWith(posix.join(target.name, '/')) === true;
-  return isBelow || standsFor(target, item);
+  return standsFor(target, item) || (isBelow && holds(target, item));
 }
 
-export const isRestored = (deployment: Data, targets: readonly RestoredTarget[], item: DataItem): boolean =>
-  targets.some((target) => restores(deployment, target, item));
+export const isRestored = (
+  deployment: Data,
+  targets: readonly RestoredTarget[],
+  item: DataItem,
+  holds: Holds = () => true,
+): boolean => targets.some((target) => restores(deployment, target, item, holds));
 
 /** The files of a server are not listed if its databases are, because their dumps replace the files. */
 export function findUncovered(
   deployment: Data,
   targets: readonly RestoredTarget[],
   excluded: readonly string[],
+  holds?: Holds,
 ): DataItem[] {
   const { data } = deployment;
-  const isKept = (item: DataItem): boolean => excluded.includes(item.id) || isRestored(deployment, targets, item);
+  const isKept = (item: DataItem): boolean => excluded.includes(item.id) || isRestored(deployment, targets, item, holds);
   const hasKeptFiles = (item: DataItem): boolean =>
     data.some(
-      (files) => files.files_of !== null && isOn(item, files.files_of) && isRestored(deployment, targets, files),
+      (files) => files.files_of !== null && isOn(item, files.files_of) && isRestored(deployment, targets, files, holds),
     );
   const hasDumps = ({ files_of: server }: DataItem): boolean =>
     server !== null &&

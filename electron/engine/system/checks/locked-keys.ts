@@ -1,14 +1,11 @@
 /** The result of the Keys check while the snapshot key is not available. */
 import { hash } from 'node:crypto';
-import { SNAPSHOT_CREDENTIAL, SNAPSHOT_KEY, type Snapshot } from '../../../contract/snapshot.ts';
+import { NO_HINT, SNAPSHOT_CREDENTIAL, SNAPSHOT_KEY, type Snapshot } from '../../../contract/snapshot.ts';
 import type { MasterKey } from '../../../contract/system.ts';
 import { iso } from '../../../contract/wording.ts';
 import type { ProbeContext } from '../../proof/readiness/probe.ts';
 import type { CheckNotes } from './check-notes.ts';
 import { type Finding, notChecked, summarize } from './finding.ts';
-
-/** The hint of a secret that is too short to have one. */
-const NO_HINT = '0000';
 
 function fingerprintOf({ secrets: named, files, sealed, private_digest }: Snapshot, masterKey: MasterKey | undefined) {
   // The digest also changes with each certificate renewal. A short secret is unchanged if its file is.

@@ -15,6 +15,7 @@ import { type DataHost, findFittingSnapshot, openSnapshot } from './data/judge-d
 import { verifyRestoredData } from './data/verify-restored.ts';
 import { failed, type Finding, needsRefresh, notChecked, passed, summarize } from './finding.ts';
 import { judgeConfig } from './judge-config.ts';
+import { judgeContents } from './judge-contents.ts';
 import { judgeCoverage } from './judge-coverage.ts';
 import { judgeFreshness } from './judge-freshness.ts';
 import { judgeImages } from './judge-images.ts';
@@ -80,7 +81,12 @@ export class SnapshotChecks implements SnapshotProber {
     const targets = (probe.restores ?? []).map(({ into }) => into);
     switch (probe.prerequisite) {
       case 'backups':
-        return [judgeCoverage(snapshot, targets, probe.excluded ?? [])];
+        return [
+          judgeCoverage(snapshot, targets, probe.excluded ?? []),
+          ...(await judgeContents(snapshot, probe, ({ check, backup }) =>
+            this.#samples.list({ system: probe.system, check, backup }, host.masterKey, host.context),
+          )),
+        ];
       case 'keys':
         return this.#judgeKeys(probe, snapshot, host);
       case 'tls':

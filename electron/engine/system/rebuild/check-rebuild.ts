@@ -60,7 +60,7 @@ export async function checkRebuild(request: CheckRequest): Promise<RebuildCheck>
   if (!answer.ok || !facts.isComplete) {
     const fix = answer.isStarted
       ? /\bsudo\b/u.test(answer.error)
-        ? 'Install sudo on the target and allow it without a password. For a root login, you can instead remove sudo: true from the system file.'
+        ? 'Install sudo on the target and allow it without a password, or log in as root.'
         : 'The login must be root, or the target needs sudo: true and sudo without a password.'
       : 'Check the address, and add your public key to authorized_keys on the target.';
     const login: RebuildFinding =

@@ -74,7 +74,7 @@ export async function trySnapshot(
     latest = store.latest(system);
     const source = await openSource();
     const reading = options.reading ?? (await source.read(signal));
-    const state = await describeReading(folder.dataDir, reading);
+    const state = await describeReading(folder.dataDir, reading, latest);
     changes = latest === null ? [] : compareSnapshots(latest, state).slice(0, SNAPSHOT_LIMITS.items);
     if (latest !== null && changes.length === 0 && (options.checkOnly === true || isIntact(store, latest)))
       return record(resultOf('unchanged', latest));

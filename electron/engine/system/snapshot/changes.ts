@@ -1,6 +1,6 @@
 /** Compares two states of production. No side effects. */
 import type { Prerequisite } from '../../../contract/prerequisites.ts';
-import type { SnapshotChange } from '../../../contract/snapshot.ts';
+import { NO_HINT, type SnapshotChange } from '../../../contract/snapshot.ts';
 import type { ProductionState } from './describe-reading.ts';
 
 /** `shown` is what people see of it. A difference in `hidden` alone is reported as "changed". */
@@ -8,7 +8,7 @@ type Fact = { name: string; shown: string; hidden?: unknown };
 interface Aspect {
   what: SnapshotChange['what'];
   prerequisite: Prerequisite;
-  factsOf: (state: ProductionState) => Fact[];
+  factsOf: (state: ProductionState, other: ProductionState) => Fact[];
 }
 
 const listed = (texts: readonly string[]): string => texts.toSorted().join(', ') || 'none';
@@ -100,7 +100,15 @@ const ASPECTS: readonly Aspect[] = [
   {
     what: 'file',
     prerequisite: 'config',
-    factsOf: ({ files }) => files.map(({ path, ...hidden }) => ({ name: path, shown: '', hidden })),
+    factsOf({ files }, other) {
+      // A file can lose its hint only because other files were added.
+      const hinted = new Set(other.files.filter(({ hint }) => hint !== NO_HINT).map(({ path }) => path));
+      return files.map(({ path, hint, ...file }) => ({
+        name: path,
+        shown: '',
+        hidden: [file, hinted.has(path) ? hint : NO_HINT],
+      }));
+    },
   },
 ];
 
@@ -113,7 +121,7 @@ function compareAspect(
   a: ProductionState,
   b: ProductionState,
 ): SnapshotChange[] {
-  const [before, after] = [a, b].map((state) => new Map(factsOf(state).map((fact) => [fact.name, fact])));
+  const [before, after] = [factsOf(a, b), factsOf(b, a)].map((facts) => new Map(facts.map((fact) => [fact.name, fact])));
   const names = new Set([...(before?.keys() ?? []), ...(after?.keys() ?? [])]);
   return [...names].flatMap((name) => {
     const [old, now] = [before?.get(name), after?.get(name)];
@@ -155,10 +163,10 @@ function findUnnamed(
   named: readonly SnapshotChange[],
 ): SnapshotChange[] {
   const unnamed = { before: '', after: '', what: 'settings' } as const;
-  // Files and database accounts are part of the digest.
+  // Certificate files and database accounts are only part of the private digest.
   const isExplained = named.some(({ what }) => what === 'file' || what === 'database');
-  if (before.private_digest !== after.private_digest && !isExplained)
-    return [{ ...unnamed, prerequisite: 'keys', name: 'A secret or an environment variable' }];
+  if (before.settings_digest !== after.settings_digest || (before.private_digest !== after.private_digest && !isExplained))
+    return [{ ...unnamed, prerequisite: 'keys', name: 'A secret, an environment variable or a file' }];
   // A gap often comes or goes with a named change.
   const [old, now] = [before, after].map(({ runtime, host, gaps, images, workloads }) =>
     JSON.stringify([runtime, host, named.length === 0 ? gaps : [], images, workloads]),

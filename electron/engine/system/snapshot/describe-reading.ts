@@ -1,13 +1,12 @@
 /** Validates what a source has read, and describes it without its secrets. */
-import { createHash, createHmac, randomBytes } from 'node:crypto';
+import { randomBytes } from 'node:crypto';
 import { join, posix } from 'node:path';
-import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { SNAPSHOT_LIMITS, SnapshotManifest } from '../../../contract/snapshot.ts';
 import { formatBytes } from '../../../contract/wording.ts';
 import { createPrivateFolder, withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
 import { tryReadText } from '../../base/files/file-access.ts';
-import { scryptKey } from '../../base/secrets/seal.ts';
+import { digestReading, sortedByPath } from './digest-reading.ts';
 import { snapshotsFolder } from './paths.ts';
 import type { ConfigFile, Reading } from './source.ts';
 
@@ -21,48 +20,18 @@ export const ProductionState = SnapshotManifest.omit({
 });
 export type ProductionState = Omit<SnapshotManifest, 'format' | 'system' | 'taken_at' | 'sealed' | 'stored_images'>;
 
-/** A value this short may be a password that a person chose. Even a hint would help to guess it. */
-const SHORTEST_HINTED = 20;
-const DIGEST_COST = { N: 2 ** 14, r: 8, p: 1, maxmem: 64 * 1024 * 1024 };
-
-export const sortedByPath = (files: readonly ConfigFile[]): ConfigFile[] =>
-  files.toSorted((a, b) => compareCodeUnits(a.path, b.path));
-
-const sortedEntries = <T>(record: Record<string, T>): [string, T][] =>
-  Object.entries(record).toSorted(([a], [b]) => compareCodeUnits(a, b));
-
-/** @throws EngineError `refused` if the reading exceeds a limit or could not be installed safely */
-export async function describeReading(dataDir: string, reading: Reading): Promise<ProductionState> {
-  const { deployment, values } = reading;
-  const files = sortedByPath(reading.files);
-  requireInstallable(files);
-  const salt = readSalt(dataDir);
-  const hintOf = (value: Uint8Array | string): string =>
-    value.length < SHORTEST_HINTED ? '0000' : createHmac('sha256', salt).update(value).digest('hex').slice(0, 4);
-  const workloads = sortedEntries(values.workloads);
-  const everything = createHash('sha256').update(
-    JSON.stringify([
-      sortedEntries(values.secrets),
-      workloads.map(([name, { command, environment }]) => [name, command, sortedEntries(environment)]),
-      sortedEntries(values.database_accounts).map(([id, { sql }]) => [id, sql]),
-      files.map(({ path, content }) => [path, content.length]),
-    ]),
-  );
-  for (const { content } of files) everything.update(content);
-  const parsed = ProductionState.safeParse({
-    ...deployment,
-    files: files.map(({ content, ...file }) => ({ ...file, size: content.length, hint: hintOf(content) })),
-    secrets: sortedEntries(values.secrets).map(([name, { value, found_in }]) => ({
-      name,
-      found_in,
-      hint: hintOf(value),
-    })),
-    commands: workloads.map(([workload, { command }]) => ({
-      workload,
-      hint: hintOf(JSON.stringify(command).padEnd(SHORTEST_HINTED)),
-    })),
-    private_digest: `sha256:${(await scryptKey(everything.digest(), salt, DIGEST_COST)).toString('hex')}`,
-  });
+/**
+ * @param latest Its digests are reused if the encrypted content has not changed.
+ * @throws EngineError `refused` if the reading exceeds a limit or could not be installed safely
+ */
+export async function describeReading(
+  dataDir: string,
+  reading: Reading,
+  latest: ProductionState | null = null,
+): Promise<ProductionState> {
+  requireInstallable(sortedByPath(reading.files));
+  const digests = await digestReading(reading, readSalt(dataDir), latest);
+  const parsed = ProductionState.safeParse({ ...reading.deployment, ...digests });
   if (parsed.success) return parsed.data;
   const [issue] = parsed.error.issues;
   throw refusal(`its ${issue?.path.slice(0, 3).join('.') ?? 'description'} is not valid (${issue?.message ?? ''})`);

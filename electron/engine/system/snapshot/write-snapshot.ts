@@ -10,7 +10,8 @@ import { type Snapshot, type SnapshotImage, SnapshotManifest, softwareOf } from 
 import { iso } from '../../../contract/wording.ts';
 import { createPrivateFolder, renameWithRetry, syncFolder } from '../../base/files/durable-file.ts';
 import { snapshotIdOf, timeOfSnapshotId } from './catalog.ts';
-import { type ProductionState, sortedByPath } from './describe-reading.ts';
+import type { ProductionState } from './describe-reading.ts';
+import { sortedByPath } from './digest-reading.ts';
 import { archiveOf } from './files-archive.ts';
 import { blobsOf, type StoredImage } from './images.ts';
 import { importImages, importProgram } from './import-images.ts';

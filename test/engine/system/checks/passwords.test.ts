@@ -88,6 +88,13 @@ describe('the database password in the config', () => {
         await judge({}, files(password).slice(2)),
       ]).toEqual(Array(6).fill(outcome));
     }
+    const stale = files('stale');
+    expect([
+      await judge({ GITEA__database__PASSWD: PASSWORD }, stale.slice(1, 2)),
+      await judge({ GITEA__database__PASSWD: 'wrong' }, files(PASSWORD).slice(1, 2)),
+      await judge({ GITEA__mailer__PASSWD: PASSWORD }, stale.slice(1, 2)),
+      await judge({ WORDPRESS_DB_PASSWORD: PASSWORD }, stale.slice(2)),
+    ]).toEqual(['pass', 'fail', 'fail', 'fail']);
     const others = {
       SMTP_USER: 'shop',
       SMTP_PASSWORD: 'wrong',

@@ -1,7 +1,7 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
-import type { RestoredTarget } from '../../../../electron/contract/check.ts';
+import { BackupToProve, type RestoredTarget } from '../../../../electron/contract/check.ts';
 import { EngineError } from '../../../../electron/contract/errors.ts';
 import type {
   DatabaseServer,
@@ -10,6 +10,7 @@ import type {
   SnapshotCertificate,
 } from '../../../../electron/contract/snapshot.ts';
 import { DAY_MS } from '../../../../electron/contract/wording.ts';
+import { judgeContents } from '../../../../electron/engine/system/checks/judge-contents.ts';
 import { findUncovered } from '../../../../electron/engine/system/checks/judge-coverage.ts';
 import { takeSnapshot } from '../../../../electron/engine/system/refresh/take-snapshot.ts';
 import { SEALED_FILES } from '../../../../electron/engine/system/snapshot/paths.ts';
@@ -67,6 +68,34 @@ describe('Backups', () => {
     });
     shop.define({ ...fields, snapshot: { exclude: { 'volume:invoices': 'Generated again' } } }, { media: 'media' });
     expect((await shop.check('backups')).outcome).toBe('pass');
+  });
+
+  it('looks for a new folder in the backup of its parent', async () => {
+    const places = { media: { folder: '/srv/shop/media', on: 'server' } };
+    shop.define({ places, backups: { media: { at: `${shop.backups}/media.tar` } } }, { media: 'media' });
+    await take({ data: [item('folder', '/srv/shop/media'), item('folder', '/srv/shop/media/scans', { size: 6 })] });
+    expect((await shop.check('backups')).outcome).toBe('unknown');
+    const checkWith = async (path: string) => {
+      const archive = await tarOf({ 'media/a.txt': 'Teapot', [path]: 'Kettle' });
+      shop.backUp('media.tar', hoursAgo(1), (file) => writeFileSync(file, archive));
+      return shop.check('backups');
+    };
+    expect(await checkWith('media/old/scans/b.txt')).toMatchObject({
+      outcome: 'warn',
+      summary: expect.stringContaining('does not contain the folder /srv/shop/media/scans'),
+    });
+    expect((await checkWith('media/scans/b.txt')).outcome).toBe('pass');
+  });
+
+  it('looks for a new database in the dump of its server', async () => {
+    const into = { kind: 'postgres', name: 'postgres', all_databases: true } as const;
+    const backup = BackupToProve.parse({ kind: 'backup', level: 'restored', at: 'all.sql' });
+    const judge = async (databases: string[]) => {
+      const probe = { restores: [{ into, check: 'backup-all', backup }] };
+      const deployment = { data: data.map((one) => ({ ...one, size: 1 })), database_servers: [server] };
+      return (await judgeContents(deployment, probe, async () => ({ databases, trees: [] }))).map((one) => one.outcome);
+    };
+    expect([await judge(['shop', 'stats']), await judge(['shop']), await judge([])]).toEqual([[], ['warn'], ['unknown']]);
   });
 
   it('names a newer backup that a recovery would offer, and warns if its name is new', async () => {

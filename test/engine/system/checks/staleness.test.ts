@@ -4,7 +4,7 @@ import { passed, summarize } from '../../../../electron/engine/system/checks/fin
 import { judgeFreshness } from '../../../../electron/engine/system/checks/judge-freshness.ts';
 import { compareSnapshots, isRoutine } from '../../../../electron/engine/system/snapshot/changes.ts';
 import { CheckedSystem } from '../../../support/checked-system.ts';
-import { sampleReading } from '../../../support/snapshots.ts';
+import { sampleFile, sampleReading } from '../../../support/snapshots.ts';
 
 const take = async (): Promise<Snapshot> => new CheckedSystem().snapshot(await sampleReading());
 
@@ -45,4 +45,23 @@ it('does not let a renewed certificate hide another change', async () => {
   expect(toReview({})).toEqual([]);
   expect(toReview({ private_digest: `sha256:${'0'.repeat(64)}` })).toEqual(['keys']);
   expect(toReview({ workloads: before.workloads.map((one) => ({ ...one, role: 'job' })) })).toEqual(['config']);
+});
+
+it('does not let a renewed certificate file hide a changed variable', async () => {
+  const shop = new CheckedSystem();
+  const path = '/srv/shop/site.crt';
+  const state = async (chain: string, mode: string) =>
+    shop.snapshot(
+      await sampleReading({
+        files: [sampleFile(path, chain)],
+        deployment: { certificates: [{ path, chain, key_path: null, key_matches: true, in_data: null }] },
+        values: { workloads: { web: { command: [], environment: { MODE: mode } } } },
+      }),
+    );
+  const before = await state('old', 'safe');
+  const toReview = (after: Snapshot) => compareSnapshots(before, after).filter((one) => !isRoutine(one, before));
+  expect(toReview(await state('renewed', 'safe'))).toEqual([]);
+  expect(toReview(await state('renewed', 'debug'))).toMatchObject([{ what: 'settings' }]);
+  const unhinted = { ...before, files: before.files.map((file) => ({ ...file, hint: '0000' })) };
+  expect(compareSnapshots(before, unhinted)).toEqual([]);
 });

@@ -3,12 +3,14 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { alarmOf } from '../../../../electron/contract/nightly.ts';
+import { forEachPrerequisite } from '../../../../electron/contract/prerequisites.ts';
 import { EngineError } from '../../../../electron/contract/errors.ts';
 import { describeChange, describeDrift } from '../../../../electron/contract/snapshot-changes.ts';
 import { DAY_MS, HOUR_MS } from '../../../../electron/contract/wording.ts';
 import type { DataFolder } from '../../../../electron/engine/console/data-folder/open-data-folder.ts';
 import { acceptSnapshot, pruneSnapshots } from '../../../../electron/engine/system/refresh/keep-snapshots.ts';
-import { takeSnapshot } from '../../../../electron/engine/system/refresh/take-snapshot.ts';
+import { takeSnapshot, trySnapshot } from '../../../../electron/engine/system/refresh/take-snapshot.ts';
 import { generateSnapshotKey, saveSnapshotRecipient } from '../../../../electron/engine/system/snapshot/key.ts';
 import { incomingFolder } from '../../../../electron/engine/system/snapshot/paths.ts';
 import type { SnapshotSource } from '../../../../electron/engine/system/snapshot/source.ts';
@@ -60,6 +62,19 @@ const sending = (reading: SampleReading, archive: Buffer): SnapshotSource => ({
   async *fetchImages() {
     yield archive;
   },
+});
+
+it('keeps the time of the last match and warns, after an unexpected error or an unchecked prerequisite', async () => {
+  const stored = await take(await sampleReading());
+  const options = { system: 'shop', by: null, signal: new AbortController().signal };
+  const { result } = await trySnapshot(folder, options, () => Promise.reject(new TypeError('Unexpected')));
+  expect(result).toMatchObject({ outcome: 'failed', snapshot: stored.snapshot });
+  const alarm = (refresh: typeof result, keys: 'ok' | 'not-checked') =>
+    alarmOf({
+      ...{ system: 'shop', verdict: 'data-only', because: '', refresh, rehearsal: null, problems: [] },
+      prerequisites: forEachPrerequisite((one) => ({ state: one === 'keys' ? keys : 'ok', summary: '' })),
+    });
+  expect([alarm(stored, 'ok'), alarm(result, 'ok'), alarm(stored, 'not-checked')]).toEqual(['pass', 'warn', 'warn']);
 });
 
 describe('a snapshot', () => {

@@ -4,6 +4,7 @@ import { describeError } from '../../../../contract/errors.ts';
 import type { ProbeResult } from '../../../../contract/readiness.ts';
 import type { MasterKey } from '../../../../contract/system.ts';
 import type { OpenedContent } from '../../../backup/core/context.ts';
+import { commonFolder } from '../../../backup/core/restored-files.ts';
 import { matchesPath } from '../../../backup/names/selection.ts';
 import { recogniseNamed, sourcesOf } from '../../../backup/recognise/recognise-named.ts';
 import type { ProbeContext } from '../../../proof/readiness/probe.ts';
@@ -17,7 +18,14 @@ export interface BackupTime {
   listed: number;
 }
 
+export interface BackupListing {
+  databases: string[];
+  /** One for each archive. `top` is the folder that all its files are in, and `paths` are its files and folders. */
+  trees: { top: string; paths: string[] }[];
+}
+
 interface Sampled {
+  listing: BackupListing;
   result: ProbeResult;
   samples: DatabaseSample[];
   time: BackupTime | null;
@@ -53,6 +61,16 @@ export class BackupSamples {
   }
 
   /** Only restores a backup whose check has not run. */
+  async #once(named: NamedBackup, masterKey: MasterKey | undefined, context: ProbeContext): Promise<Sampled> {
+    return (
+      this.#taken.get(`${named.system}/${named.check}`) ?? this.take(named, masterKey, { ...context, hidesData: true })
+    );
+  }
+
+  async list(named: NamedBackup, masterKey: MasterKey | undefined, context: ProbeContext): Promise<BackupListing> {
+    return (await this.#once(named, masterKey, context)).listing;
+  }
+
   async collect(
     { system, restores = [] }: ProbeOf<'snapshot'>,
     masterKey: MasterKey | undefined,
@@ -63,8 +81,7 @@ export class BackupSamples {
     const isSearching = ofDatabases.length === 0 && masterKey !== undefined && 'secret' in masterKey;
     const data: SampledData = { databases: [], times: [], problems: [] };
     for (const { into, check, backup } of isSearching ? restores : ofDatabases) {
-      const { result, samples, time, error } = await (this.#taken.get(`${system}/${check}`) ??
-        this.take({ system, check, backup }, masterKey, { ...context, hidesData: true }));
+      const { result, samples, time, error } = await this.#once({ system, check, backup }, masterKey, context);
       const selected = samples.filter(({ part }) => backup.only !== undefined && matchesPath(backup.only, part));
       const found = samplesFor(into, selected.length > 0 ? selected : samples);
       data.databases.push(...found);
@@ -86,9 +103,15 @@ async function restoreAndSample(
   masterKey: MasterKey | undefined,
   context: ProbeContext,
 ): Promise<Sampled> {
-  const sampled: Omit<Sampled, 'result'> = { samples: [], time: null, error: null };
+  const sampled: Omit<Sampled, 'result'> = { listing: { databases: [], trees: [] }, samples: [], time: null, error: null };
   const onOpened = async (content: OpenedContent): Promise<void> => {
     try {
+      const { databases = [], files } = content.restored ?? {};
+      sampled.listing.databases.push(...databases.map(({ name }) => name));
+      if (files !== undefined) {
+        const paths = [...files.folders(), ...files.list.map(({ name }) => name)];
+        sampled.listing.trees.push({ top: commonFolder(files.list), paths });
+      }
       sampled.samples.push(...(await sampleBackup(content, masterKey, context)));
       if (sampled.samples.length > 0) sampled.time ??= await dateBackup(backup, content, context);
     } catch (thrown) {

@@ -23,17 +23,46 @@ const LARGEST_FILE_BYTES = 256 * 1024;
 /** A database container's own variables are left out, because they only apply to an empty data folder. */
 export function findLogins(workloads: readonly Workload[], opened: OpenedSnapshot): Login[] {
   const small = opened.files.filter(({ kind, content }) => kind === 'file' && content.length <= LARGEST_FILE_BYTES);
+  const clients = workloads.filter(({ role }) => role !== 'database');
   return [
-    ...workloads.filter(({ role }) => role !== 'database').flatMap((workload) => loginsOfWorkload(workload, opened)),
-    ...small.flatMap((file) => loginsIn(settingsIn(file), file.path)),
+    ...clients.flatMap((workload) => loginsOfWorkload(workload, opened)),
+    ...small.flatMap((file) => loginsOfFile(file, clients, opened)),
   ];
 }
 
-export function loginsOfWorkload(workload: Workload, { files, values }: OpenedSnapshot): Login[] {
+export function loginsOfWorkload(workload: Workload, opened: OpenedSnapshot): Login[] {
+  return loginsIn(variablesOf(workload, opened), workload.name);
+}
+
+function variablesOf(workload: Workload, { files, values }: OpenedSnapshot): Settings {
   const variables = Object.entries(values.workloads[workload.name]?.environment ?? {}).map(
     ([name, value]) => [name, /_file$/iu.test(name) ? readMounted(workload, value, files) : value] as const,
   );
-  return loginsIn(new Map(variables), workload.name);
+  return new Map(variables);
+}
+
+/** A variable such as GITEA__database__PASSWD overrides its setting, but only for the workload that has it. */
+function loginsOfFile(file: ConfigFile, clients: readonly Workload[], opened: OpenedSnapshot): Login[] {
+  const settings = settingsIn(file);
+  if (settings.size === 0) return [];
+  const applications = clients.filter(({ role }) => role === 'application');
+  const mounting = applications.filter(({ mounts }) =>
+    mounts.some(({ source }) => `${file.path}/`.startsWith(`${source}/`)),
+  );
+  const readers = mounting.length > 0 ? mounting : applications;
+  if (readers.length === 0) return loginsIn(settings, file.path);
+  const plain = (name: string): string => `_${name.toLowerCase().replace(/[._]+/gu, '_').replace(/_file$/u, '')}`;
+  return readers.flatMap((reader) => {
+    const variables = [...variablesOf(reader, opened)];
+    // The constants in wp-config.php have no section, and ignore the environment.
+    const overrideOf = (name: string) =>
+      variables.find(([variable, value]) => name.includes('.') && value !== '' && plain(variable).endsWith(plain(name)));
+    const effective = new Map([...settings].map(([name, value]) => [name, overrideOf(name)?.[1] ?? value]));
+    return loginsIn(effective, file.path, (name) => {
+      const [variable] = overrideOf(name) ?? [];
+      return variable === undefined ? undefined : `${variable} of ${reader.name}`;
+    });
+  });
 }
 
 function readMounted({ mounts }: Workload, path: string, files: readonly ConfigFile[]): string {
@@ -63,12 +92,12 @@ function settingsIn({ path, content }: ConfigFile): Settings {
   return new Map(settings.filter(([, value]) => !/\$\{|\$__|\{\{|%\(/u.test(value)));
 }
 
-function loginsIn(settings: Settings, where: string): Login[] {
+function loginsIn(settings: Settings, where: string, originOf?: (name: string) => string | undefined): Login[] {
   const byLowerName = new Map(
     [...settings].map(([name, value]) => [name.toLowerCase().replace(/_{1,2}file$/u, ''), value]),
   );
   return [...settings].flatMap(([name, value]): Login[] => {
-    const foundIn = `${name} of ${where}`;
+    const foundIn = originOf?.(name) ?? `${name} of ${where}`;
     if (ADDRESS.test(value)) return loginOfAddress(value, foundIn);
     const prefix = PASSWORD.exec(name)?.[1]?.toLowerCase();
     if (prefix === undefined || !OF_DATABASE.test(prefix) || value === '') return [];

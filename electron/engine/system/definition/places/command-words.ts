@@ -69,6 +69,13 @@ export function asAccount(command: PlacedCommand, account: string, isRoot: boole
   return { ...inner, argv: [...words, ...inner.argv] };
 }
 
+/** Uses sudo only if the login is not root. */
+export function asRoot(command: PlacedCommand): PlacedCommand {
+  const inner = withPlainSettings(command);
+  const sudo = asAccount({ ...inner, argv: [] }, 'root', false).argv.join(' ');
+  return { ...inner, argv: ['sh', '-c', `[ "$(id -u)" = 0 ] || exec ${sudo} "$@"; exec "$@"`, 'sh', ...inner.argv] };
+}
+
 /** Quotes an argv for a POSIX shell, so the program receives exactly these arguments regardless of their values. */
 export function asShellLine(argv: readonly string[]): string {
   const isPlain = (word: string, index: number): boolean =>

@@ -3,6 +3,7 @@ import type { PlaceOf } from '../../../../contract/system.ts';
 import { PLACE_OPTION } from '../../../../contract/ssh-place.ts';
 import {
   asAccount,
+  asRoot,
   asShellLine,
   toArgv,
   refuseSecretFiles,
@@ -26,7 +27,9 @@ export function sshHost({ ssh, via, port, identity, sudo }: PlaceOf<'ssh'>, { na
     title: via === undefined ? ssh : `${ssh} via ${via}`,
     fields: { host: ssh },
     enter(command) {
-      const words = toArgv(sudo === true ? asAccount(command, 'root', false) : command);
+      // A rebuild's login is a parameter. It may be root, on a host without sudo.
+      const elevate = () => (/^\{\{\w+\}\}$/u.test(ssh) ? asRoot(command) : asAccount(command, 'root', false));
+      const words = toArgv(sudo === true ? elevate() : command);
       const argv = ['ssh', `${PLACE_OPTION}${name}`, ...options, '--', ssh, asShellLine(words)];
       return { argv, env: {}, readsInput: command.readsInput };
     },

@@ -1,0 +1,83 @@
+/**
+ * Digests the encrypted content of a snapshot, so that a refresh can compare it without the key. The digests and their
+ * salt are stored in clear. Each one must be slow, or it would be a cheap filter for guesses at a password.
+ */
+import { createHash, hash } from 'node:crypto';
+import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
+import { NO_HINT, type SnapshotManifest } from '../../../contract/snapshot.ts';
+import { scryptKey } from '../../base/secrets/seal.ts';
+import type { ConfigFile, Reading } from './source.ts';
+
+type Digests = Pick<SnapshotManifest, 'files' | 'secrets' | 'commands' | 'private_digest' | 'settings_digest'>;
+
+/** A value this short may be a password that a person chose. Even a hint would help to guess it. */
+const SHORTEST_HINTED = 20;
+/** Each hint takes tens of milliseconds. An edit of another file is still found, but only named if its size changes. */
+const MOST_HINTED_FILES = 100;
+const DIGEST_COST = { N: 2 ** 14, r: 8, p: 1, maxmem: 64 * 1024 * 1024 };
+
+export const sortedByPath = (files: readonly ConfigFile[]): ConfigFile[] =>
+  files.toSorted((a, b) => compareCodeUnits(a.path, b.path));
+
+const sortedEntries = <T>(record: Record<string, T>): [string, T][] =>
+  Object.entries(record).toSorted(([a], [b]) => compareCodeUnits(a, b));
+
+function hashOf(values: unknown, files: readonly ConfigFile[]): Buffer {
+  const all = createHash('sha256').update(
+    JSON.stringify([values, files.map(({ path, content }) => [path, content.length])]),
+  );
+  for (const { content } of files) all.update(content);
+  return all.digest();
+}
+
+/** @param latest If nothing has changed since then, only one slow digest is computed. */
+export async function digestReading(reading: Reading, salt: Buffer, latest: Digests | null): Promise<Digests> {
+  const { deployment, values } = reading;
+  const [files, secrets] = [sortedByPath(reading.files), sortedEntries(values.secrets)];
+  const workloads = sortedEntries(values.workloads);
+  const slowly = async (fast: Buffer): Promise<string> => (await scryptKey(fast, salt, DIGEST_COST)).toString('hex');
+  const ofTls = new Set(deployment.certificates.flatMap(({ path, key_path }) => [path, key_path]));
+  const settings = hashOf(
+    [secrets, workloads.map(([name, { command, environment }]) => [name, command, sortedEntries(environment)])],
+    files.filter(({ path }) => !ofTls.has(path)),
+  );
+  const everything = hashOf(
+    [settings.toString('hex'), sortedEntries(values.database_accounts).map(([id, { sql }]) => [id, sql])],
+    files.filter(({ path }) => ofTls.has(path)),
+  );
+  const privateDigest = `sha256:${await slowly(everything)}`;
+  const known = latest?.private_digest === privateDigest ? latest : null;
+  const hintOf = async (value: Uint8Array | string): Promise<string> =>
+    value.length < SHORTEST_HINTED ? NO_HINT : (await slowly(hash('sha256', value, 'buffer'))).slice(0, 4);
+  const rank = ({ path }: ConfigFile): number => (ofTls.has(path) ? 0 : path.split('/').length);
+  const hinted = new Set(
+    files
+      .filter(({ content }) => content.length >= SHORTEST_HINTED)
+      .toSorted((a, b) => rank(a) - rank(b))
+      .slice(0, MOST_HINTED_FILES),
+  );
+  const [ofFiles, ofSecrets, commands, settingsDigest] = await Promise.all([
+    Promise.all(
+      files.map(async (file, index) => {
+        const { content, ...described } = file;
+        const hint = known?.files[index]?.hint ?? (hinted.has(file) ? await hintOf(content) : NO_HINT);
+        return { ...described, size: content.length, hint };
+      }),
+    ),
+    Promise.all(
+      secrets.map(async ([name, { value, found_in }], index) => ({
+        name,
+        found_in,
+        hint: known?.secrets[index]?.hint ?? (await hintOf(value)),
+      })),
+    ),
+    Promise.all(
+      workloads.map(async ([workload, { command }], index) => ({
+        workload,
+        hint: known?.commands[index]?.hint ?? (await hintOf(JSON.stringify(command).padEnd(SHORTEST_HINTED))),
+      })),
+    ),
+    known === null ? slowly(settings).then((hex) => `sha256:${hex}`) : Promise.resolve(known.settings_digest),
+  ]);
+  return { files: ofFiles, secrets: ofSecrets, commands, private_digest: privateDigest, settings_digest: settingsDigest };
+}
