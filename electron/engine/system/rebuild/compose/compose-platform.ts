@@ -91,10 +91,8 @@ const verifyRunning: RebuildTask = async (context) => {
       ? []
       : [`${service} does not run the image in the snapshot. Remove its container, and retry.`];
   });
-  // A snapshot of a Compose file cannot know what ran, so all of its services count.
-  const isWanted = (name: string): boolean => (snapshot.host === null ? !paused.includes(name) : running.includes(name));
   // The services that have an image are started first, because they may be enough in an incident.
-  const imageless = snapshot.workloads.filter(({ name, image }) => image === null && isWanted(name));
+  const imageless = snapshot.workloads.filter(({ name, image }) => image === null && running.includes(name));
   for (const { name } of imageless)
     problems.push(
       `${name} was not started, because the snapshot has no image for it. Choose another snapshot, or start it manually and skip this step.`,

@@ -3,6 +3,7 @@ import { compareCodeUnits } from '../../../../contract/compare-code-units.ts';
 import type { ComposeProject, Deployment, SnapshotGap, Workload } from '../../../../contract/snapshot.ts';
 import type { SnapshotSettings } from '../../../../contract/system.ts';
 import { entriesAt, listAt, textAt } from '../../../base/files/foreign-yaml.ts';
+import { dependenciesOf } from '../../compose/compose-model.ts';
 import { databaseNameIn } from '../../cover/recognise.ts';
 import type { Reading } from '../../snapshot/source.ts';
 import { findCertificates } from '../certificates.ts';
@@ -114,7 +115,7 @@ export async function assembleReading(state: ProjectState): Promise<Reading> {
     deployment: {
       runtime: runtimeOf(state),
       host: state.host,
-      workloads: services.map(workloadOf),
+      workloads: services.map((service) => workloadOf(service, state)),
       images: [...byImage.values()].flatMap((users) => {
         const image = users[0]?.image ?? null;
         return image === null
@@ -177,11 +178,16 @@ function workloadOf({
   ports,
   mounts,
   privileges,
-}: RoledService): Workload {
+}: RoledService, { host, files }: ProjectState): Workload {
+  // Without a host, a service is taken to run unless another one waits for it to exit.
+  const isOneShot = (): boolean =>
+    dependenciesOf([...files.model.services.values()].flat()).some(
+      (one) => one.name === name && one.condition === 'service_completed_successfully',
+    );
   return {
     name,
     role,
-    is_running: container?.State.Running ?? false,
+    is_running: container?.State.Running ?? (host === null && !isOneShot()),
     image: image === null ? null : { id: image.Id, name: imageName },
     user,
     ports,
