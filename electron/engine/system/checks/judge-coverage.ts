@@ -38,7 +38,8 @@ export function findUncovered(
   holds?: Holds,
 ): DataItem[] {
   const { data } = deployment;
-  const isKept = (item: DataItem): boolean => excluded.includes(item.id) || isRestored(deployment, targets, item, holds);
+  const isKept = (item: DataItem): boolean =>
+    excluded.includes(item.id) || isRestored(deployment, targets, item, holds);
   const hasKeptFiles = (item: DataItem): boolean =>
     data.some(
       (files) => files.files_of !== null && isOn(item, files.files_of) && isRestored(deployment, targets, files, holds),

@@ -121,7 +121,9 @@ function compareAspect(
   a: ProductionState,
   b: ProductionState,
 ): SnapshotChange[] {
-  const [before, after] = [factsOf(a, b), factsOf(b, a)].map((facts) => new Map(facts.map((fact) => [fact.name, fact])));
+  const [before, after] = [factsOf(a, b), factsOf(b, a)].map(
+    (facts) => new Map(facts.map((fact) => [fact.name, fact])),
+  );
   const names = new Set([...(before?.keys() ?? []), ...(after?.keys() ?? [])]);
   return [...names].flatMap((name) => {
     const [old, now] = [before?.get(name), after?.get(name)];
@@ -165,7 +167,10 @@ function findUnnamed(
   const unnamed = { before: '', after: '', what: 'settings' } as const;
   // Certificate files and database accounts are only part of the private digest.
   const isExplained = named.some(({ what }) => what === 'file' || what === 'database');
-  if (before.settings_digest !== after.settings_digest || (before.private_digest !== after.private_digest && !isExplained))
+  if (
+    before.settings_digest !== after.settings_digest ||
+    (before.private_digest !== after.private_digest && !isExplained)
+  )
     return [{ ...unnamed, prerequisite: 'keys', name: 'A secret, an environment variable or a file' }];
   // A gap often comes or goes with a named change.
   const [old, now] = [before, after].map(({ runtime, host, gaps, images, workloads }) =>

@@ -79,5 +79,11 @@ export async function digestReading(reading: Reading, salt: Buffer, latest: Dige
     ),
     known === null ? slowly(settings).then((hex) => `sha256:${hex}`) : Promise.resolve(known.settings_digest),
   ]);
-  return { files: ofFiles, secrets: ofSecrets, commands, private_digest: privateDigest, settings_digest: settingsDigest };
+  return {
+    files: ofFiles,
+    secrets: ofSecrets,
+    commands,
+    private_digest: privateDigest,
+    settings_digest: settingsDigest,
+  };
 }

@@ -95,7 +95,11 @@ describe('Backups', () => {
       const deployment = { data: data.map((one) => ({ ...one, size: 1 })), database_servers: [server] };
       return (await judgeContents(deployment, probe, async () => ({ databases, trees: [] }))).map((one) => one.outcome);
     };
-    expect([await judge(['shop', 'stats']), await judge(['shop']), await judge([])]).toEqual([[], ['warn'], ['unknown']]);
+    expect([await judge(['shop', 'stats']), await judge(['shop']), await judge([])]).toEqual([
+      [],
+      ['warn'],
+      ['unknown'],
+    ]);
   });
 
   it('names a newer backup that a recovery would offer, and warns if its name is new', async () => {

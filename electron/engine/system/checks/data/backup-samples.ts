@@ -103,7 +103,12 @@ async function restoreAndSample(
   masterKey: MasterKey | undefined,
   context: ProbeContext,
 ): Promise<Sampled> {
-  const sampled: Omit<Sampled, 'result'> = { listing: { databases: [], trees: [] }, samples: [], time: null, error: null };
+  const sampled: Omit<Sampled, 'result'> = {
+    listing: { databases: [], trees: [] },
+    samples: [],
+    time: null,
+    error: null,
+  };
   const onOpened = async (content: OpenedContent): Promise<void> => {
     try {
       const { databases = [], files } = content.restored ?? {};

@@ -51,12 +51,18 @@ function loginsOfFile(file: ConfigFile, clients: readonly Workload[], opened: Op
   );
   const readers = mounting.length > 0 ? mounting : applications;
   if (readers.length === 0) return loginsIn(settings, file.path);
-  const plain = (name: string): string => `_${name.toLowerCase().replace(/[._]+/gu, '_').replace(/_file$/u, '')}`;
+  const plain = (name: string): string =>
+    `_${name
+      .toLowerCase()
+      .replace(/[._]+/gu, '_')
+      .replace(/_file$/u, '')}`;
   return readers.flatMap((reader) => {
     const variables = [...variablesOf(reader, opened)];
     // The constants in wp-config.php have no section, and ignore the environment.
     const overrideOf = (name: string) =>
-      variables.find(([variable, value]) => name.includes('.') && value !== '' && plain(variable).endsWith(plain(name)));
+      variables.find(
+        ([variable, value]) => name.includes('.') && value !== '' && plain(variable).endsWith(plain(name)),
+      );
     const effective = new Map([...settings].map(([name, value]) => [name, overrideOf(name)?.[1] ?? value]));
     return loginsIn(effective, file.path, (name) => {
       const [variable] = overrideOf(name) ?? [];

@@ -168,17 +168,10 @@ function runtimeOf({ settings, files, engine_version, profiles, subnets }: Proje
   };
 }
 
-function workloadOf({
-  name,
-  role,
-  container,
-  image,
-  imageName,
-  user,
-  ports,
-  mounts,
-  privileges,
-}: RoledService, { host, files }: ProjectState): Workload {
+function workloadOf(
+  { name, role, container, image, imageName, user, ports, mounts, privileges }: RoledService,
+  { host, files }: ProjectState,
+): Workload {
   // Without a host, a service is taken to run unless another one waits for it to exit.
   const isOneShot = (): boolean =>
     dependenciesOf([...files.model.services.values()].flat()).some(
