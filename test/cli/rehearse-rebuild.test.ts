@@ -84,7 +84,7 @@ describe('the rehearsal of a rebuild', { timeout: 300_000 }, () => {
 
   it('runs at night without a person', async () => {
     const said = await cli.run('prove', '--all', '--json', ...VAULT);
-    expect(said.stdout).toContain('The system was rebuilt from the latest snapshot');
+    expect(said.stdout).toContain('The system was rebuilt from snapshot ');
     expect(left()).toEqual([]);
   });
 
