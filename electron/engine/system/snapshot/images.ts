@@ -26,7 +26,7 @@ interface VerifyOptions {
    * `digests`, the default, hashes every blob. `changed` skips the blobs that were hashed in the last 24 hours and have
    * not been touched since. `sizes` reads no blob.
    */
-  depth?: 'sizes' | 'changed' | 'digests';
+  depth?: 'sizes' | 'changed' | 'digests' | undefined;
   signal?: AbortSignal;
   onProgress?: (image: SnapshotImage) => void;
 }
@@ -84,8 +84,10 @@ export class ImageStore {
       const content = this.#find(snapshot, image.id)?.content;
       const report = (what: string): number => problems.push({ image, text: `Image ${imageLabel(image)} ${what}.` });
       if (content === undefined) report('is not on this laptop');
+      // A container engine hashes what it loads, but tar does not.
+      const how = image.kind === 'program' && options.depth === 'changed' ? { ...options, depth: undefined } : options;
       for (const blob of content === undefined ? [] : blobsOf(content)) {
-        if (intact.has(blob.digest) || (await this.#isIntact(blob, verified, options))) intact.add(blob.digest);
+        if (intact.has(blob.digest) || (await this.#isIntact(blob, verified, how))) intact.add(blob.digest);
         else {
           const state = existsSync(this.blobPath(blob.digest)) ? 'corrupt' : 'missing';
           report(
