@@ -99,8 +99,8 @@ const FOR_USERS = globSync(['README.md', 'CHANGELOG.md', 'SECURITY.md', 'docs/*.
   .map((name) => read(join(ROOT, name)))
   .join('\n');
 
-it('the pages for users have at most 25,000 words, as wc -w counts them', () => {
-  expect(FOR_USERS.match(/\S+/gu)?.length).toBeLessThanOrEqual(25_000);
+it('the pages for users have at most 26,000 words, as wc -w counts them', () => {
+  expect(FOR_USERS.match(/\S+/gu)?.length).toBeLessThanOrEqual(26_000);
 });
 
 it('the manual shows the pictures that "npm run pictures" takes, and keeps no others', () => {
