@@ -63,7 +63,10 @@ firewall_driver = "iptables"
 /** Podman leaves health checks to systemd's timers. Without these, a container never becomes healthy. */
 const HEALTH_TIMER_STAND_IN = `while sleep 2; do
   podman ps --quiet --filter health=starting --filter health=unhealthy | xargs -rn1 podman healthcheck run; done`;
-const ENTER = `for group in $(cat "$0/cgroups"); do mkdir -p "$group/console"; echo $$ >"$group/console/cgroup.procs"; done; exec "$@"`;
+// While it boots, systemd removes empty control groups.
+const ENTER = `for group in $(cat "$0/cgroups"); do for try in 1 2 3; do
+  mkdir -p "$group/console" && echo $$ >"$group/console/cgroup.procs" && break
+done; done; exec "$@"`;
 
 export async function bootHost(network: Network, authorizedKey: string, options: HostOptions): Promise<Host> {
   const { name = 'host', engine, systemd = false, debian = 12, packages = [], diskMb } = options;
