@@ -41,6 +41,7 @@ export const NEEDS = {
   poppler: need('pdftotext', 'poppler-utils'),
   'qemu-img': need('qemu-img', 'qemu-utils'),
   rclone: need('rclone'),
+  registry: need('docker-registry skopeo'),
   restic: need('restic'),
   skopeo: need('skopeo'),
   ssh: need('ssh', 'openssh-client'),

@@ -86,8 +86,12 @@ export const SnapshotImage = z.object({
   repo_digests: many(Text),
   platform: Text,
   size: Count,
+  /** Set if it is copied from its registry instead of from production. Its id is then its digest there. */
+  from: z.literal('registry').optional(),
 });
 export type SnapshotImage = z.infer<typeof SnapshotImage>;
+
+export const isFromRegistry = ({ from }: SnapshotImage): boolean => from === 'registry';
 
 export const SnapshotFile = z.object({
   path: AbsolutePath,
@@ -224,6 +228,18 @@ export const NO_HINT = '0000';
 /** Sixteen bits of a slow, salted digest, to name what has changed without the key. */
 const Hint = z.string().regex(/^[0-9a-f]{4}$/u);
 
+const Blobs = many(z.object({ digest: Digest, size: Count }), 5_000);
+
+/** The OCI manifest and the image config of an entry in `images`. */
+export const StoredImage = z.object({
+  id: Digest,
+  manifest: Digest,
+  config: Digest,
+  /** For an image from a registry, everything that its digest refers to. */
+  original: z.object({ manifests: Blobs, blobs: Blobs }).optional(),
+});
+export type StoredImage = z.infer<typeof StoredImage>;
+
 /** The content of `snapshot.json`. */
 export const SnapshotManifest = Deployment.extend({
   format: z.literal(1),
@@ -238,8 +254,7 @@ export const SnapshotManifest = Deployment.extend({
   settings_digest: Digest,
   /** The public key that the encrypted files are for, and the digests of their ciphertext. */
   sealed: z.object({ recipient: Text, files: Digest, values: Digest }),
-  /** The OCI manifest and the image config of each entry in `images`. */
-  stored_images: many(z.object({ id: Digest, manifest: Digest, config: Digest }), SNAPSHOT_LIMITS.images),
+  stored_images: many(StoredImage, SNAPSHOT_LIMITS.images),
 });
 export type SnapshotManifest = z.infer<typeof SnapshotManifest>;
 export type Snapshot = SnapshotManifest & { id: string };

@@ -85,14 +85,14 @@ export interface TarFile {
 }
 
 /** Passes on the chunks of each file without copying them. The files belong to root. */
-export function* tarOfFiles(files: Iterable<TarFile>): Generator<Buffer> {
+export function* tarOfFiles(files: Iterable<TarFile>, { isEnded = true } = {}): Generator<Buffer> {
   const common = { uid: 0, gid: 0, mode: 0o644, flag: '0', mtime: 0, target: Buffer.alloc(0) };
   for (const { name, size, content } of files) {
     yield headers({ ...common, name: Buffer.from(name), size });
     yield* content;
     yield padding(size);
   }
-  yield END;
+  if (isEnded) yield END;
 }
 
 function describe(name: Buffer, state: Stats, packing: Packing): Entry {

@@ -174,7 +174,13 @@ function findUnnamed(
     return [{ ...unnamed, prerequisite: 'keys', name: 'A secret, an environment variable or a file' }];
   // A gap often comes or goes with a named change.
   const [old, now] = [before, after].map(({ runtime, host, gaps, images, workloads }) =>
-    JSON.stringify([runtime, host, named.length === 0 ? gaps : [], images, workloads]),
+    JSON.stringify([
+      runtime,
+      host,
+      named.length === 0 ? gaps : [],
+      images.map(({ size: _, ...image }) => image),
+      workloads,
+    ]),
   );
   return old === now ? [] : [{ ...unnamed, prerequisite: 'config', name: 'The host or the state of a service' }];
 }

@@ -3,17 +3,17 @@ import { hash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
-import type { Snapshot, SnapshotImage } from '../../../contract/snapshot.ts';
+import type { Snapshot, SnapshotImage, StoredImage } from '../../../contract/snapshot.ts';
 import { tarOfFiles } from '../../backup/restore/write-tar.ts';
 import { readChunks } from '../../base/files/file-access.ts';
 import { hashFile } from '../../base/files/hash-file.ts';
 import { attempt, parseJson } from '../../base/platform/attempt.ts';
+import type { Blob } from './incoming-blobs.ts';
 import { type BlobRef, blobName, indexFiles, MEDIA_TYPES, type NamedImage, OciManifest } from './oci.ts';
 import { hexOf, imagesFolder, snapshotsFolder, storedImageName } from './paths.ts';
 import { VerifiedBlobs } from './verified-blobs.ts';
 
-type HasImages = Pick<Snapshot, 'system' | 'images' | 'stored_images'>;
-export type StoredImage = Snapshot['stored_images'][number];
+export type HasImages = Pick<Snapshot, 'system' | 'images' | 'stored_images'>;
 
 export interface ImageProblem {
   image: SnapshotImage;
@@ -65,10 +65,10 @@ export class ImageStore {
   /** Compares sizes only, so it is fast. */
   isComplete(stored: StoredImage): boolean {
     const image = this.read(stored);
-    return image !== null && blobsOf(image.content).every((blob) => this.#isPresent(blob));
+    return image !== null && allBlobsOf(stored, image.content).every((blob) => this.#isPresent(blob));
   }
 
-  #isPresent({ digest, size }: BlobRef): boolean {
+  #isPresent({ digest, size }: Blob): boolean {
     return (
       statSync(this.blobPath(digest), { throwIfNoEntry: false })?.size === size &&
       !existsSync(this.corruptionMarker(digest))
@@ -81,12 +81,13 @@ export class ImageStore {
     const problems: ImageProblem[] = [];
     for (const image of snapshot.images) {
       options.onProgress?.(image);
-      const content = this.#find(snapshot, image.id)?.content;
+      const stored = snapshot.stored_images.find(({ id }) => id === image.id);
+      const content = stored && this.read(stored)?.content;
       const report = (what: string): number => problems.push({ image, text: `Image ${imageLabel(image)} ${what}.` });
       if (content === undefined) report('is not on this laptop');
       // A container engine hashes what it loads, but tar does not.
       const how = image.kind === 'program' && options.depth === 'changed' ? { ...options, depth: undefined } : options;
-      for (const blob of content === undefined ? [] : blobsOf(content)) {
+      for (const blob of stored && content ? allBlobsOf(stored, content) : []) {
         if (intact.has(blob.digest) || (await this.#isIntact(blob, verified, how))) intact.add(blob.digest);
         else {
           const state = existsSync(this.blobPath(blob.digest)) ? 'corrupt' : 'missing';
@@ -101,7 +102,7 @@ export class ImageStore {
     return problems;
   }
 
-  async #isIntact(blob: BlobRef, verified: VerifiedBlobs, { depth, signal }: VerifyOptions): Promise<boolean> {
+  async #isIntact(blob: Blob, verified: VerifiedBlobs, { depth, signal }: VerifyOptions): Promise<boolean> {
     if (!this.#isPresent(blob)) return false;
     const path = this.blobPath(blob.digest);
     if (depth === 'sizes' || (depth === 'changed' && verified.has(path))) return true;
@@ -162,6 +163,13 @@ export class ImageStore {
     return [...new Map(blobs.map(({ digest, size }) => [digest, size])).values()].reduce((sum, size) => sum + size, 0);
   }
 
+  /** @throws EngineError `bad` unless the image came from a registry and is complete */
+  originalOf(snapshot: HasImages, id: string): NonNullable<StoredImage['original']> {
+    const stored = snapshot.stored_images.find((one) => one.id === id);
+    if (stored?.original !== undefined && this.isComplete(stored)) return stored.original;
+    throw missingImage(snapshot, id);
+  }
+
   #find({ stored_images: all }: HasImages, id: string): Omit<NamedImage, 'names'> | null {
     const stored = all.find((one) => one.id === id);
     return stored === undefined ? null : this.read(stored);
@@ -170,11 +178,21 @@ export class ImageStore {
   #require(snapshot: HasImages, id: string): Omit<NamedImage, 'names'> {
     const found = this.#find(snapshot, id);
     if (found !== null && blobsOf(found.content).every((blob) => this.#isPresent(blob))) return found;
-    const label = imageLabel(snapshot.images.find((image) => image.id === id) ?? { id, names: [] });
-    throw new EngineError('bad', `Image ${label} is missing or incomplete on this laptop.`, {
-      hint: `Use another snapshot, or run: blackstart system refresh ${snapshot.system}`,
-    });
+    throw missingImage(snapshot, id);
   }
 }
 
-export const blobsOf = ({ config, layers }: OciManifest): BlobRef[] => [config, ...layers];
+function missingImage({ images, system }: HasImages, id: string): EngineError {
+  const label = imageLabel(images.find((image) => image.id === id) ?? { id, names: [] });
+  return new EngineError('bad', `Image ${label} is missing or incomplete on this laptop.`, {
+    hint: `Use another snapshot, or run: blackstart system refresh ${system}`,
+  });
+}
+
+const blobsOf = ({ config, layers }: OciManifest): BlobRef[] => [config, ...layers];
+
+/** Also lists what only the original form refers to, such as the layers for other processors. */
+export const allBlobsOf = ({ original }: StoredImage, content: OciManifest): Blob[] => [
+  ...blobsOf(content),
+  ...(original === undefined ? [] : [...original.manifests, ...original.blobs]),
+];

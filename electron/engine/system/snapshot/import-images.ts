@@ -6,16 +6,23 @@ import { createReadStream, openSync } from 'node:fs';
 import { posix } from 'node:path';
 import { z } from 'zod';
 import { EngineError } from '../../../contract/errors.ts';
-import { Digest, SNAPSHOT_LIMITS, type SnapshotImage } from '../../../contract/snapshot.ts';
+import {
+  Digest,
+  isFromRegistry,
+  SNAPSHOT_LIMITS,
+  type SnapshotImage,
+  type StoredImage,
+} from '../../../contract/snapshot.ts';
 import { TarFault } from '../../backup/formats/tar/tar-fault.ts';
 import { readMembers } from '../../backup/formats/tar/tar-members.ts';
 import { ByteSource } from '../../backup/layers/byte-source.ts';
 import { COMPRESSION_HEAD_BYTES, detectCompression } from '../../backup/layers/compression.ts';
 import { readAt, withFile } from '../../base/files/file-access.ts';
 import { contentDigest, ImageConfig, ImageFault } from '../../proof/readiness/image/image.ts';
-import { imageLabel, type StoredImage } from './images.ts';
+import { imageLabel } from './images.ts';
 import type { Blob, IncomingBlobs } from './incoming-blobs.ts';
 import { type BlobRef, MEDIA_TYPES, OciManifest } from './oci.ts';
+import { storeRegistryImage } from './registry-form.ts';
 
 const SavedImages = z
   .array(z.object({ Config: z.string(), Layers: z.array(z.string()).max(SNAPSHOT_LIMITS.layers).nullish() }))
@@ -38,6 +45,7 @@ export async function importImages(
   signal: AbortSignal,
 ): Promise<StoredImage[]> {
   const entryNamed = await unpack(archive, blobs);
+  if (wanted.every(isFromRegistry)) return wanted.map((image) => storeRegistryImage(image, blobs));
   const saved = SavedImages.safeParse(blobs.readJson(entryNamed('manifest.json')?.digest ?? '')).data;
   if (saved === undefined) throw incomplete('the archive has no valid manifest.json');
   const stored: StoredImage[] = [];

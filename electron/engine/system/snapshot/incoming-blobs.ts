@@ -96,6 +96,10 @@ export class IncomingBlobs {
     return this.finish();
   }
 
+  has(digest: string): boolean {
+    return this.#sizes.has(digest);
+  }
+
   sizeOf(digest: string): number {
     return this.#sizes.get(digest) ?? 0;
   }

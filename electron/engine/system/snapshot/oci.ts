@@ -1,6 +1,7 @@
 /** The parts of the OCI image format that the store reads and writes. */
 import { z } from 'zod';
 import { Digest, SNAPSHOT_LIMITS } from '../../../contract/snapshot.ts';
+import { qualifyImageName } from './image-name.ts';
 import { hexOf } from './paths.ts';
 
 export const MEDIA_TYPES = {
@@ -24,27 +25,20 @@ export interface NamedImage {
   content: OciManifest;
 }
 
-/** containerd only finds an image under its fully qualified name. */
-function qualified(name: string): string {
-  const [first = '', second] = name.split('/');
-  const hasRegistry = second !== undefined && (/[.:]/u.test(first) || first === 'localhost');
-  return hasRegistry ? name : `docker.io/${second === undefined ? 'library/' : ''}${name}`;
-}
-
 /** Docker's classic image store reads `manifest.json`. Other tools read the two files of the OCI layout. */
 export function indexFiles(images: readonly NamedImage[]): Record<string, string> {
   const manifests = images.flatMap(({ names, manifest }) =>
     names.map((name) => ({
       ...manifest,
       annotations: {
-        'io.containerd.image.name': qualified(name),
-        'org.opencontainers.image.ref.name': qualified(name),
+        'io.containerd.image.name': qualifyImageName(name),
+        'org.opencontainers.image.ref.name': qualifyImageName(name),
       },
     })),
   );
   const saved = images.map(({ names, content }) => ({
     Config: blobName(content.config.digest),
-    RepoTags: names.map(qualified),
+    RepoTags: names.map(qualifyImageName),
     Layers: content.layers.map(({ digest }) => blobName(digest)),
   }));
   return {

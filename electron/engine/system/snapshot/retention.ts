@@ -6,7 +6,7 @@ import { createPrivateFolder, renameWithRetry, syncFolder, writeFileDurably } fr
 import { namesInFolder } from '../../base/files/file-access.ts';
 import { createTemporaryFolder } from '../../base/tool/temporary-folder.ts';
 import { timeOfSnapshotId } from './catalog.ts';
-import { blobsOf } from './images.ts';
+import { allBlobsOf } from './images.ts';
 import { indexFiles } from './oci.ts';
 import { hexOf, incomingFolder, storedImageName, systemFolder } from './paths.ts';
 import type { SnapshotStore } from './store.ts';
@@ -36,14 +36,16 @@ export function removeSnapshots(store: SnapshotStore, system: string, ids: reado
 }
 
 function removeUnusedBlobs(store: SnapshotStore, snapshots: readonly Snapshot[]): void {
-  const images = snapshots.flatMap(({ stored_images }) => stored_images).map((image) => store.images.read(image));
+  const digests = snapshots
+    .flatMap(({ stored_images }) => stored_images)
+    .map((stored) => {
+      const image = store.images.read(stored);
+      return image && [image.manifest, ...allBlobsOf(stored, image.content)].map(({ digest }) => hexOf(digest));
+    });
   // What a corrupt manifest refers to is unknown, and may still be salvaged manually.
-  if (images.includes(null) || snapshots.length < store.systems().flatMap((system) => store.ids(system)).length) return;
-  const used = new Set(
-    images
-      .flatMap((image) => (image === null ? [] : [image.manifest, ...blobsOf(image.content)]))
-      .map(({ digest }) => hexOf(digest)),
-  );
+  if (digests.includes(null) || snapshots.length < store.systems().flatMap((system) => store.ids(system)).length)
+    return;
+  const used = new Set(digests.flat());
   const folder = join(store.images.folder, 'blobs', 'sha256');
   for (const name of namesInFolder(folder)) if (!used.has(name)) rmSync(join(folder, name), { force: true });
 }

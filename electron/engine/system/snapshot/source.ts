@@ -40,8 +40,9 @@ export interface SnapshotSource {
   /** @throws EngineError if production cannot be read. A part that cannot be read is a gap instead. */
   read(signal: AbortSignal): Promise<Reading>;
   /**
-   * Streams a tar archive: the output of `docker save` for images, or the files of one program at their absolute
-   * paths. Images and programs are never requested together. A chunk is only valid until the next one is read.
+   * Streams a tar archive: the output of `docker save`, the manifests and blobs of images from a registry, or the files
+   * of one program at their absolute paths. Images and programs are never requested together.
+   * A chunk is only valid until the next one is read.
    */
   fetchImages(images: readonly SnapshotImage[], signal: AbortSignal): AsyncIterable<Uint8Array>;
 }

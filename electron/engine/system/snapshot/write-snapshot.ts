@@ -6,14 +6,21 @@ import { hash } from 'node:crypto';
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
-import { type Snapshot, type SnapshotImage, SnapshotManifest, softwareOf } from '../../../contract/snapshot.ts';
+import {
+  isFromRegistry,
+  type Snapshot,
+  type SnapshotImage,
+  SnapshotManifest,
+  softwareOf,
+  type StoredImage,
+} from '../../../contract/snapshot.ts';
 import { iso } from '../../../contract/wording.ts';
 import { createPrivateFolder, renameWithRetry, syncFolder } from '../../base/files/durable-file.ts';
 import { snapshotIdOf, timeOfSnapshotId } from './catalog.ts';
 import type { ProductionState } from './describe-reading.ts';
 import { sortedByPath } from './digest-reading.ts';
 import { archiveOf } from './files-archive.ts';
-import { blobsOf, type StoredImage } from './images.ts';
+import { allBlobsOf } from './images.ts';
 import { importImages, importProgram } from './import-images.ts';
 import { IncomingBlobs, requireFreeSpace, requireWithinImageLimit } from './incoming-blobs.ts';
 import { encryptTo } from './key.ts';
@@ -67,6 +74,7 @@ export async function stageSnapshot(store: SnapshotStore, request: SnapshotReque
     system,
     taken_at: takenAt,
     ...state,
+    images: state.images.map((image) => withStoredSize(image, stored)),
     sealed,
     stored_images: stored,
   });
@@ -93,6 +101,12 @@ export async function stageSnapshot(store: SnapshotStore, request: SnapshotReque
       writeImageIndex(store, store.listAll());
     },
   };
+}
+
+/** A cluster does not report the size of its images. */
+function withStoredSize(image: SnapshotImage, stored: readonly StoredImage[]): SnapshotImage {
+  const blobs = isFromRegistry(image) ? stored.find(({ id }) => id === image.id)?.original?.blobs : undefined;
+  return blobs === undefined ? image : { ...image, size: blobs.reduce((sum, { size }) => sum + size, 0) };
 }
 
 interface FetchedBlob {
@@ -123,9 +137,9 @@ async function fetchMissingImages(
   } finally {
     blobs.close();
   }
-  const digests = imported.flatMap(({ manifest }) => [
-    manifest,
-    ...blobsOf(OciManifest.parse(blobs.readJson(manifest))).map(({ digest }) => digest),
+  const digests = imported.flatMap((stored) => [
+    stored.manifest,
+    ...allBlobsOf(stored, OciManifest.parse(blobs.readJson(stored.manifest))).map(({ digest }) => digest),
   ]);
   const fetched = [...new Set(digests)].map((digest) => ({
     digest,
@@ -139,7 +153,12 @@ async function fetchMissingImages(
 /** Also finds the images of other systems and of earlier snapshots. */
 function findStoredImages(store: SnapshotStore, wanted: readonly SnapshotImage[]): StoredImage[] {
   const known = store.listAll().flatMap(({ stored_images }) => stored_images);
-  return wanted.flatMap(({ id }) => known.findLast((one) => one.id === id && store.images.isComplete(one)) ?? []);
+  return wanted.flatMap((image) => {
+    // Docker's containerd store uses the same ids, but keeps only one platform.
+    const fits = (one: StoredImage): boolean =>
+      one.id === image.id && (one.original !== undefined || !isFromRegistry(image));
+    return known.findLast((one) => fits(one) && store.images.isComplete(one)) ?? [];
+  });
 }
 
 async function writeSealedFiles(folder: string, { reading, recipient }: SnapshotRequest): Promise<Snapshot['sealed']> {

@@ -92,9 +92,20 @@ export function parseImageJson<T extends z.ZodType>(bytes: Buffer, schema: T, wh
   return parsed.data;
 }
 
+/** Detects compression by magic bytes, because media types and file names are unreliable. */
+export async function unpackLayer(source: ByteSource): Promise<AsyncIterable<Buffer>> {
+  // Builders that support lazy pulling store their metadata in skippable frames.
+  await skipSkippableFrames(source);
+  const compression = detectCompression(await source.peek(COMPRESSION_HEAD_BYTES));
+  return compression === 'gzip'
+    ? unpackGzip(source)
+    : compression === 'zstd'
+      ? unpackZstd(source, () => {})
+      : source.rest();
+}
+
 /**
- * Returns the digest of a layer's decompressed content. Detects compression by magic bytes, because media types and
- * file names are unreliable.
+ * Returns the digest of a layer's decompressed content.
  * @throws ImageFault if the compressed data is corrupt.
  */
 export async function contentDigest(
@@ -105,16 +116,7 @@ export async function contentDigest(
   const hash = createHash(algorithm);
   const source = new ByteSource(chunks);
   try {
-    // Builders that support lazy pulling store their metadata in skippable frames.
-    await skipSkippableFrames(source);
-    const compression = detectCompression(await source.peek(COMPRESSION_HEAD_BYTES));
-    const content =
-      compression === 'gzip'
-        ? unpackGzip(source)
-        : compression === 'zstd'
-          ? unpackZstd(source, () => {})
-          : source.rest();
-    for await (const chunk of content) {
+    for await (const chunk of await unpackLayer(source)) {
       signal.throwIfAborted();
       hash.update(chunk);
     }

@@ -1,0 +1,160 @@
+/** Identifies the images of a namespace by their digest, and copies them from their registries. */
+import { readdirSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { compareCodeUnits } from '../../../../contract/compare-code-units.ts';
+import { EngineError } from '../../../../contract/errors.ts';
+import { Digest, type SnapshotGap, type SnapshotImage } from '../../../../contract/snapshot.ts';
+import { type TarFile, tarOfFiles } from '../../../backup/restore/write-tar.ts';
+import { readChunks } from '../../../base/files/file-access.ts';
+import { createTemporaryFolder, removeRestoredFolder } from '../../../base/tool/temporary-folder.ts';
+import { formatImageName, type ImageName, parseImageName } from '../../snapshot/image-name.ts';
+import { imageLabel } from '../../snapshot/images.ts';
+import { incomingFolder } from '../../snapshot/paths.ts';
+import { SnapshotStore } from '../../snapshot/store.ts';
+import { gap } from '../gaps.ts';
+import { type RegistryAccess, runSkopeo } from './skopeo.ts';
+
+export interface WantedImage {
+  /** As the pod template has it. */
+  name: string;
+  /** The `imageID` in the status of a pod, or null if no pod runs it. */
+  imageId: string | null;
+}
+
+export interface ResolvedImages {
+  /** Their size is 0 until they are stored. */
+  images: SnapshotImage[];
+  /** Returns null for an image that is reported as a gap. */
+  idOf(name: string, imageId: string | null): string | null;
+  gaps: SnapshotGap[];
+}
+
+type Located = ImageName & { digest: string };
+
+/** The registry has answered, so another attempt would not help. */
+const NOT_AVAILABLE =
+  /manifest unknown|name unknown|not found|denied|unauthorized|authentication required|\b40[134]\b/iu;
+const INSPECT_MS = 120_000;
+const COPY_MS = 4 * 3_600_000;
+
+const keyOf = (name: string, imageId: string | null): string => JSON.stringify([name, imageId]);
+
+/**
+ * The registry is not asked about a running image that is already stored.
+ * @throws EngineError `not-found` if a registry cannot be reached, so that the last snapshot stays the latest
+ */
+export async function resolveImages(
+  access: RegistryAccess,
+  wanted: readonly WantedImage[],
+  signal: AbortSignal,
+): Promise<ResolvedImages> {
+  const store = new SnapshotStore(access.dataDir);
+  const stored = store.listAll().flatMap(({ stored_images }) => stored_images);
+  const isStored = (digest: string): boolean =>
+    stored.some((one) => one.id === digest && one.original !== undefined && store.images.isComplete(one));
+  const found = new Map<string, { name: string; at: Located }>();
+  const gaps: SnapshotGap[] = [];
+  for (const { name, imageId } of new Map(wanted.map((one) => [keyOf(one.name, one.imageId), one])).values()) {
+    const written = parseImageName(name);
+    if (written === null) {
+      gaps.push(
+        gap('images', 'fail', `${JSON.stringify(name)} is not a valid image name. Fix the workload that uses it.`),
+      );
+      continue;
+    }
+    // The runtime may report another repository that has the same image.
+    const running = parseImageName(imageId?.replace(/^docker-pullable:\/\//u, '') ?? '')?.digest ?? null;
+    const image = { ...written, digest: written.digest ?? running };
+    const at = image.digest !== null && isStored(image.digest) ? image.digest : await askDigest(access, image, signal);
+    if (at === null) gaps.push(gap('images', 'fail', describeUnavailable(name, image)));
+    else found.set(keyOf(name, imageId), { name, at: { ...image, digest: at } });
+    if (at !== null && image.digest === null && imageId !== null)
+      gaps.push(
+        gap(
+          'images',
+          'warn',
+          `The running image ${name} was loaded onto its node, so it may differ from the registry's. Deploy it from the registry.`,
+        ),
+      );
+  }
+  const distinct = (texts: string[]): string[] => [...new Set(texts)].sort(compareCodeUnits);
+  const images = [...Map.groupBy(found.values(), ({ at }) => at.digest)].map(([id, uses]): SnapshotImage => ({
+    ...{ id, kind: 'image', platform: access.platform, size: 0, from: 'registry' },
+    names: distinct(uses.map(({ name }) => name)),
+    repo_digests: distinct(uses.map(({ at }) => formatImageName({ ...at, tag: null }))),
+  }));
+  return {
+    images: images.sort((a, b) => compareCodeUnits(`${imageLabel(a)} ${a.id}`, `${imageLabel(b)} ${b.id}`)),
+    idOf: (name, imageId) => found.get(keyOf(name, imageId))?.at.digest ?? null,
+    gaps,
+  };
+}
+
+const describeUnavailable = (name: string, { registry, digest }: ImageName): string =>
+  `${registry} does not provide ${name}${digest === null ? '' : ` (${digest.slice(0, 19)})`} to this laptop. Push the image, or run: skopeo login ${registry}`;
+
+/** Returns null if the registry does not have the image or refuses it. */
+async function askDigest(access: RegistryAccess, image: ImageName, signal: AbortSignal): Promise<string | null> {
+  const [os, processor] = access.platform.split('/');
+  const args = [
+    `--override-os=${os ?? ''}`,
+    `--override-arch=${processor ?? ''}`,
+    'inspect',
+    '--no-tags',
+    '--format={{.Digest}}',
+  ];
+  const { stdout, problem } = await runSkopeo(access, { args, image, timeoutMs: INSPECT_MS }, signal);
+  if (problem === null) return Digest.safeParse(stdout).data ?? null;
+  if (NOT_AVAILABLE.test(problem) || /no image found in/u.test(problem)) return null;
+  throw registryError(image, problem);
+}
+
+function registryError({ registry }: ImageName, problem: string): EngineError {
+  const cause = /msg="(.*)"/u.exec(problem)?.[1]?.replaceAll('\\"', '"') ?? problem;
+  const hint = /x509|certificate/u.test(problem)
+    ? `Copy the registry's CA certificate to ~/.config/containers/certs.d/${registry}/ca.crt.`
+    : /HTTP response to HTTPS/u.test(problem)
+      ? 'To allow plain HTTP, mark the registry as insecure in ~/.config/containers/registries.conf.'
+      : 'Check that this laptop can reach the registry.';
+  return new EngineError('not-found', `The registry ${registry} could not be read (${cause}).`, {
+    reason: 'unreachable',
+    hint,
+  });
+}
+
+/** Streams a tar archive of all manifests and blobs. Only one image is on disk twice at a time. */
+export async function* fetchRegistryImages(
+  access: RegistryAccess,
+  images: readonly SnapshotImage[],
+  signal: AbortSignal,
+): AsyncGenerator<Uint8Array> {
+  const parent = createTemporaryFolder(incomingFolder(access.dataDir));
+  try {
+    for (const {
+      repo_digests: [name = ''],
+    } of images) {
+      const image = parseImageName(name);
+      if (image === null) throw new Error(`not a repository digest: ${name}`);
+      const folder = join(parent, 'image');
+      const args = ['copy', '--quiet', '--all', '--preserve-digests', '--remove-signatures', '--retry-times=2'];
+      const { problem } = await runSkopeo(
+        access,
+        { args, image, after: [`dir:${folder}`], timeoutMs: COPY_MS },
+        signal,
+      );
+      if (problem !== null) throw registryError(image, problem);
+      yield* tarOfFiles(filesIn(folder), { isEnded: false });
+      await removeRestoredFolder(folder);
+    }
+    yield* tarOfFiles([]);
+  } finally {
+    await removeRestoredFolder(parent);
+  }
+}
+
+const filesIn = (folder: string): TarFile[] =>
+  readdirSync(folder).map((name) => ({
+    name,
+    size: statSync(join(folder, name)).size,
+    content: readChunks(join(folder, name)),
+  }));
