@@ -5,6 +5,7 @@ import { ErrorEnvelope } from './errors.ts';
 import { Fingerprint, HostKey } from './host-key.ts';
 import { none, Typed } from './method-shapes.ts';
 import { BackupSource, ProofProgress } from './prove.ts';
+import { SourceKind } from './system.ts';
 
 /** The window adds one system at a time. The engine holds its state, so that leaving the screen loses nothing. */
 export const AddView = z.object({
@@ -14,7 +15,7 @@ export const AddView = z.object({
   error: ErrorEnvelope.nullable(),
   /** What the last scan needs answered. */
   host_key: HostKey.nullable(),
-  candidates: z.array(z.object({ kind: z.enum(['compose', 'systemd']), name: z.string(), detail: z.string() })),
+  candidates: z.array(z.object({ kind: SourceKind, name: z.string(), detail: z.string() })),
   proposal: SystemProposal.nullable(),
   settings: AddSettings.nullable(),
   added: AddedSystem.nullable(),

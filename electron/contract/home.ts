@@ -6,6 +6,7 @@ import { DrillKind, ActionItemStatus, ProofLevel, ReadinessState } from './vocab
 import { RansomwareAlarm } from './comparison.ts';
 import { Fix, Prerequisites, Verdict } from './prerequisites.ts';
 import { RecoveryTime } from './recovery-time.ts';
+import { SourceKind } from './system.ts';
 
 const DrillResult = z.object({
   run: z.string().nullable(),
@@ -27,7 +28,7 @@ export const SystemRow = z.object({
   /** Title from the system file, or else the title of the system's first runbook. */
   title: z.string(),
   /** Where its snapshots come from, or null if it has none. */
-  source: z.enum(['compose', 'systemd']).nullable(),
+  source: SourceKind.nullable(),
   verdict: Verdict,
   prerequisites: Prerequisites,
   /** Null if the system is ready or down. */

@@ -22,6 +22,7 @@ export const SNAPSHOT_LIMITS = {
   fileBytes: 64 * 1024 ** 2,
   imageBytes: 200 * 1024 ** 3,
   secrets: 2_000,
+  objects: 5_000,
   items: 500,
 } as const;
 
@@ -46,7 +47,7 @@ export const isUnitName = (name: string): boolean => /^\w[\w:.@\\-]{0,250}$/u.te
 const owned = { uid: Count, gid: Count, mode: z.int().min(0).max(0o7777) };
 
 export const SnapshotHost = z.object({
-  /** The SSH destination that was read. */
+  /** The SSH destination that was read, or kubernetes://CONTEXT/NAMESPACE. */
   address: Text,
   name: Text,
   /** For example linux/amd64. */
@@ -54,20 +55,27 @@ export const SnapshotHost = z.object({
   os: Text,
   /** SHA256 fingerprints. They identify production, so that it is never used as a sandbox. */
   host_keys: many(Text),
+  /** For a cluster, the addresses of its load balancers. */
   ip_addresses: many(Text),
 });
 export type SnapshotHost = z.infer<typeof SnapshotHost>;
 
+const ImageUse = z.object({ id: Digest, name: Text });
+
 export const Workload = z.object({
-  /** A Compose service or a systemd unit. */
+  /** A Compose service, a systemd unit, or the id of a Kubernetes object, such as deployment/web. */
   name: Text,
   /** A job has side effects outside the system, such as a backup, a queue worker, a timer or an ACME client. */
   role: z.enum(['application', 'database', 'proxy', 'job']),
+  /** In a cluster: it is not scaled to zero or suspended. */
   is_running: z.boolean(),
   /** The id of an entry in `images`, and the name under which the configuration refers to it. */
-  image: z.object({ id: Digest, name: Text }).nullable(),
+  image: ImageUse.nullable(),
+  /** Those of a pod's init containers and sidecars. */
+  other_images: many(ImageUse.extend({ container: Text })).optional(),
   user: Text,
   ports: many(z.object({ address: Text, port: Count, protocol: z.enum(['tcp', 'udp']), inner_port: Count })),
+  /** In a cluster, the source of a `volume` is a claim. That of a `bind` is a host path, or the file of an object. */
   mounts: many(
     z.object({ kind: z.enum(['volume', 'bind', 'tmpfs']), source: Text, target: Text, is_read_only: z.boolean() }),
   ),
@@ -75,6 +83,9 @@ export const Workload = z.object({
   privileges: many(Text),
 });
 export type Workload = z.infer<typeof Workload>;
+
+export const imagesOf = ({ image, other_images: others = [] }: Workload): z.infer<typeof ImageUse>[] =>
+  image === null ? others : [image, ...others];
 
 export const SnapshotImage = z.object({
   /** The id that production reports. For a program, a digest of its files. */
@@ -102,7 +113,7 @@ export const SnapshotFile = z.object({
 export type SnapshotFile = z.infer<typeof SnapshotFile>;
 
 export const SnapshotCertificate = z.object({
-  /** The path on the host. */
+  /** The path on the host, or the file of a Secret. */
   path: Text,
   /** The certificate and its intermediates as PEM. */
   chain: z.string().max(65_536),
@@ -120,7 +131,7 @@ export const DataItem = z.object({
   /** Stable between snapshots, such as volume:uploads, folder:/srv/shop/media or database:db/shop. */
   id: Text,
   kind: z.enum(['volume', 'folder', 'database']),
-  /** The volume's name in the Compose file, the folder's path or the database's name. */
+  /** The volume's name in the Compose file, the claim's name, the folder's path or the database's name. */
   name: Text,
   /** For a volume or folder, its path on the host. */
   path: Text.nullable(),
@@ -133,8 +144,12 @@ export const DataItem = z.object({
 export type DataItem = z.infer<typeof DataItem>;
 
 export const DatabaseServer = z.object({
-  /** The workload that runs it. */
+  /** The workload that runs it, the host name of an outside server, or the id of an operator's object. */
   id: Text,
+  /** Missing if it is a workload. A rebuild cannot create the other kinds itself. */
+  placement: z.enum(['outside', 'operator']).optional(),
+  /** The host names that clients in a cluster use for it. */
+  hosts: many(Text).optional(),
   engine: z.enum(['postgres', 'mariadb', 'mysql']),
   /** Null if the server could not be asked. */
   version: Text.nullable(),
@@ -200,6 +215,64 @@ export const SystemdServices = z.object({
 });
 export type SystemdServices = z.infer<typeof SystemdServices>;
 
+export const HelmRelease = z.object({
+  name: Text,
+  chart: Text,
+  /** Of the chart. */
+  version: Text,
+  revision: Count,
+  /** Helm does not store the sources of subcharts, so only the rendered manifests are complete then. */
+  has_subcharts: z.boolean(),
+});
+export type HelmRelease = z.infer<typeof HelmRelease>;
+
+export const ObjectEntry = z.object({
+  /** As kubectl accepts it: deployment/web, or certificate.cert-manager.io/shop for a custom resource. */
+  id: Text,
+  api_version: Text,
+  kind: Text,
+  name: Text,
+  /** The namespace itself, and the cluster roles and bindings of its service accounts. */
+  is_cluster_wide: z.boolean(),
+  /** The Helm release that installed it. */
+  release: Text.nullable(),
+  /** Its entry in `files`. */
+  path: AbsolutePath,
+});
+export type ObjectEntry = z.infer<typeof ObjectEntry>;
+
+export const KubernetesNamespace = z.object({
+  kind: z.literal('kubernetes'),
+  context: Text,
+  namespace: Text,
+  /** The URL of the API server. */
+  server: Text,
+  /** The uid of kube-system, which identifies production. Null if it may not be read. */
+  cluster_id: Text.nullable(),
+  /** For example v1.34.1. */
+  version: Text,
+  /** Of the nodes that run its pods, such as linux/amd64. Empty if nodes may not be read. */
+  platforms: many(Text),
+  releases: many(HelmRelease),
+  objects: many(ObjectEntry, SNAPSHOT_LIMITS.objects),
+  /** What a new cluster must offer. */
+  needs: z.object({
+    /** As PLURAL.GROUP. Their operators are needed too. */
+    crds: many(Text),
+    storage_classes: many(Text),
+    ingress_classes: many(Text),
+    /** The ids of other objects outside the namespace, such as priorityclass/high. */
+    objects: many(Text),
+  }),
+  /** `addresses` are the IP addresses or host names that DNS points to. `object` is the id of an Ingress or a route. */
+  hosts: many(z.object({ name: Text, object: Text, has_tls: z.boolean(), addresses: many(Text) })),
+  /** Each `id` is in `objects`. Applied as stored, such an object creates an empty database. */
+  operator_databases: many(z.object({ id: Text, operator: Text })),
+  /** Controllers that would overwrite a rebuild. `id` is in `objects`, or null if the object is in another namespace. */
+  gitops: many(z.object({ tool: z.enum(['flux', 'argocd']), name: Text, id: Text.nullable() })),
+});
+export type KubernetesNamespace = z.infer<typeof KubernetesNamespace>;
+
 /** Something that the source could not read, or that would not come back in a rebuild. */
 export const SnapshotGap = z.object({
   prerequisite: Prerequisite,
@@ -211,7 +284,7 @@ export type SnapshotGap = z.infer<typeof SnapshotGap>;
 
 /** What a source reports about production. */
 export const Deployment = z.object({
-  runtime: z.discriminatedUnion('kind', [ComposeProject, SystemdServices]),
+  runtime: z.discriminatedUnion('kind', [ComposeProject, SystemdServices, KubernetesNamespace]),
   /** Null if a local file was read instead of production. */
   host: SnapshotHost.nullable(),
   workloads: many(Workload, SNAPSHOT_LIMITS.workloads),

@@ -141,18 +141,22 @@ export type Backup = z.infer<typeof Backup>;
 const Reason = z.string().trim().min(1).max(500);
 
 const snapshotOptions = {
-  /** The production host. It is also the default target of a rebuild. */
+  /** The production host or cluster. It is also the default target of a rebuild. */
   on: Id,
-  /** An SSH key that is only used to read production. */
+  /** An SSH key or a kubeconfig that is only used to read production. */
   identity: Text.optional(),
-  /** Additional files and folders to store, such as the configuration of a proxy on the host. */
-  include: z.array(Text).max(100).optional(),
   /** Services that do not belong to the system, and data that needs no backup, each with the reason. */
   exclude: z.record(Text, Reason).optional(),
   /** Services and timers that stay stopped after a rebuild until the operator releases them. */
   paused: z.array(Text).max(100).optional(),
   /** Jobs that a rebuild starts. Any other job is paused, even if it is not listed in `paused`. */
   not_paused: z.array(Text).max(100).optional(),
+};
+
+const hostOptions = {
+  ...snapshotOptions,
+  /** Additional files and folders to store, such as the configuration of a proxy on the host. */
+  include: z.array(Text).max(100).optional(),
 };
 
 /** Where the snapshots of a system come from. */
@@ -163,11 +167,25 @@ export const SnapshotSettings = z.union([
     /** A local Compose file to read instead of production. */
     file: Text.optional(),
     engine: Engine.optional(),
+    ...hostOptions,
+  }),
+  z.strictObject({ systemd: z.array(Text).min(1).max(30), ...hostOptions }),
+  z.strictObject({
+    /** The namespace. */
+    kubernetes: Text,
+    /** Additional images to store, such as those that an operator or a restore starts. */
+    images: z.array(Text).max(100).optional(),
     ...snapshotOptions,
   }),
-  z.strictObject({ systemd: z.array(Text).min(1).max(30), ...snapshotOptions }),
 ]);
 export type SnapshotSettings = z.infer<typeof SnapshotSettings>;
+export type KubernetesSettings = Extract<SnapshotSettings, { kubernetes: string }>;
+
+export const SourceKind = z.enum(['compose', 'systemd', 'kubernetes']);
+export type SourceKind = z.infer<typeof SourceKind>;
+
+export const sourceKindOf = (settings: SnapshotSettings): SourceKind =>
+  'compose' in settings ? 'compose' : 'systemd' in settings ? 'systemd' : 'kubernetes';
 
 /** The secret that the application encrypts its data with. */
 export const MasterKey = z.union([

@@ -27,6 +27,8 @@ export async function tarOf(files: Readonly<Record<string, string | Buffer>>): P
 export interface SampleImage extends SnapshotImage {
   config: Buffer;
   layers: Buffer[];
+  /** Only an image from a registry has one. */
+  manifest?: Buffer;
 }
 
 /** @param layers the files of each layer */
@@ -50,6 +52,7 @@ export function imageArchive(images: readonly SampleImage[]): Promise<Buffer> {
   return tarOf({
     ...Object.fromEntries(images.flatMap(({ layers }) => layers.map((layer) => [layerName(layer), layer]))),
     ...Object.fromEntries(images.map((image) => [configName(image), image.config])),
+    ...Object.fromEntries(images.flatMap(({ id, manifest }) => (manifest === undefined ? [] : [[id, manifest]]))),
     'manifest.json': JSON.stringify(
       images.map((image) => ({ Config: configName(image), Layers: image.layers.map(layerName) })),
     ),

@@ -54,6 +54,6 @@ function describeImages({ images, runtime }: Snapshot): string {
     images.length === 0
       ? `No ${noun}s to store.`
       : `${pluralize(images.length, noun, `${noun}s`)} verified (${size}, ${platforms}).`;
-  if (runtime.kind === 'compose' || runtime.packages.length === 0) return stored;
+  if (runtime.kind !== 'systemd' || runtime.packages.length === 0) return stored;
   return `${stored} A new host needs ${pluralize(runtime.packages.length, 'package that is', 'packages that are')} not stored.`;
 }

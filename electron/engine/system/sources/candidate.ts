@@ -1,13 +1,13 @@
 /** What discovery finds. */
 import type { EngineError } from '../../../contract/errors.ts';
-import type { SnapshotSettings } from '../../../contract/system.ts';
+import type { SnapshotSettings, SourceKind } from '../../../contract/system.ts';
 
 /** The name of the host target in every candidate's settings. */
 export const HOST_TARGET = 'server';
 
 export interface Candidate {
-  kind: 'compose' | 'systemd';
-  /** The project or unit. */
+  kind: SourceKind;
+  /** The project, unit or namespace. */
   name: string;
   /** The project's folder, or the service's description. */
   detail: string;

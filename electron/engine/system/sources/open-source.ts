@@ -23,6 +23,7 @@ export interface SourceRequest {
 /** @throws EngineError `refused` if `settings.on` is not a host. */
 export function openSource(folder: SourceFolder, request: SourceRequest): SnapshotSource {
   const { settings, measures = false } = request;
+  if ('kubernetes' in settings) throw new EngineError('refused', 'Reading a cluster is not supported.');
   if ('systemd' in settings) return systemdSource(accessTo(folder, request), settings, measures);
   if (settings.file === undefined) return composeSource(accessTo(folder, request), settings, measures);
   const [deployedAt = defaultFolder(settings.compose)] = Object.values(request.definition.places ?? {}).flatMap(

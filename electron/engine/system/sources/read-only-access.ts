@@ -43,7 +43,7 @@ export async function prepareReadOnlyAccess(
   const { system, snapshot: settings } = definition;
   const request = { definition, baseDir: dirname(path) };
   const access = settings === undefined || 'file' in settings ? null : accessTo(folder, { ...request, settings });
-  if (settings === undefined || access === null || access.place === 'laptop')
+  if (settings === undefined || 'kubernetes' in settings || access === null || access.place === 'laptop')
     throw new EngineError('refused', `System ${system} is not read from an SSH host, so it needs no key.`, {
       hint: `To read it from its host, run: blackstart system add ${system} --from ssh://USER@HOST`,
     });

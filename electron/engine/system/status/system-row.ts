@@ -20,6 +20,7 @@ import type { LaptopFacts } from './read-laptop-facts.ts';
 import { chooseRecoveryTime, listAttempts } from './rehearsals.ts';
 import { distinctChecks, summariseChecks, withoutRepeatedChecks } from './system-checks.ts';
 import { isRebuild } from '../../../contract/step.ts';
+import { sourceKindOf } from '../../../contract/system.ts';
 
 export interface SystemFacts extends LaptopFacts {
   /** Excludes the examples if they are hidden. */
@@ -109,7 +110,7 @@ function namesOf(
   const rebuilds = settings === undefined ? [] : runbooks.filter(isRebuild);
   return {
     title: inherited?.title ?? runbooks[0]?.front.title ?? system,
-    source: settings === undefined ? null : 'compose' in settings ? 'compose' : 'systemd',
+    source: settings === undefined ? null : sourceKindOf(settings),
     runbooks: idsByTitle(runbooks),
     main_runbook: idsByTitle(rebuilds.length > 0 ? rebuilds : runbooks)[0] ?? '',
   };

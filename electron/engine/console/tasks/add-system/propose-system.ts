@@ -142,7 +142,11 @@ export function describeScan(scan: Scan, offers: Offers, health: ProposedHealthC
   return {
     change: existing === null ? 'new' : existing.definition.snapshot === undefined ? 'upgrade' : 'extend',
     title:
-      'compose' in settings ? `Compose project ${settings.compose}` : `systemd service ${settings.systemd.join(', ')}`,
+      'compose' in settings
+        ? `Compose project ${settings.compose}`
+        : 'kubernetes' in settings
+          ? `Kubernetes namespace ${settings.kubernetes}`
+          : `systemd service ${settings.systemd.join(', ')}`,
     software: softwareOf(deployment),
     host: deployment.host?.address ?? null,
     services: deployment.workloads.map(({ name, role, image }) => {
