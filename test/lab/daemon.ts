@@ -7,6 +7,7 @@ import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, write
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { networkVariablesOf, proxyAddresses } from '../../electron/contract/network-environment.ts';
+import { KUBERNETES_PROGRAMS } from '../support/kubernetes-programs.ts';
 import { asLabAccount } from './lab-account.ts';
 
 export interface Daemon {
@@ -109,7 +110,7 @@ export function labEnv(env: Readonly<Record<string, string | undefined>> = proce
   return {
     ...network,
     ...(proxyAddresses(network).length === 0 ? {} : { NO_PROXY: direct, no_proxy: direct }),
-    PATH: env['PATH'] ?? '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
+    PATH: `${KUBERNETES_PROGRAMS}:${env['PATH'] ?? '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'}`,
     HOME: env['HOME'] ?? '/',
     LANG: 'C.UTF-8',
   };

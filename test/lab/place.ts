@@ -1,8 +1,12 @@
-/** Locations of the lab's state and build cache. */
+/** Locations of the lab's state, cache and programs. */
 import { mkdirSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { KUBERNETES_PROGRAMS } from '../support/kubernetes-programs.ts';
 import type { LabPlace } from './unit.ts';
+
+/** The PATH of a run. The machine's own kubectl may be too old for the lab cluster. */
+export const LAB_PATH = `${KUBERNETES_PROGRAMS}:/usr/local/bin:/usr/bin:/bin`;
 
 /**
  * State is kept under /var/tmp instead of $TMPDIR, because sockets need short paths and the lab account needs access.

@@ -11,7 +11,7 @@ import { blackstart, ROOT, RunAnswer, type CommandResult } from '../integration/
 import { approveAtTerminal } from './approve-at-terminal.ts';
 import { asLabAccount, giveToLab } from './lab-account.ts';
 import { bringUp, takeDown, type Started } from './lab.ts';
-import { labPlace, say, unitFolder } from './place.ts';
+import { LAB_PATH, labPlace, say, unitFolder } from './place.ts';
 import { allRehearsals, allUnits, inOrder } from './registry.ts';
 import { nameOf, type Prepared, type Rehearsal, type RehearsalPlace } from './rehearsal.ts';
 import { countSteps } from './step-fidelity.ts';
@@ -125,7 +125,7 @@ async function rehearse(rehearsal: Rehearsal, room: RehearsalPlace): Promise<Row
     (rehearsal.people ?? []).map(({ credentialEnv }) => [credentialEnv, randomBytes(12).toString('base64url')]),
   );
   const env = {
-    PATH: '/usr/local/bin:/usr/bin:/bin',
+    PATH: LAB_PATH,
     HOME: join(room.folder, 'home'),
     // Without this, skopeo looks for its credentials in a folder that only root can read once root has used podman.
     XDG_RUNTIME_DIR: join(room.folder, 'home'),

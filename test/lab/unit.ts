@@ -29,7 +29,7 @@ export interface LabUnit {
 export interface LabPlace {
   /** State folder of this lab, removed by `down`. Each unit uses a subfolder with its own name. */
   state: string;
-  /** Persistent build cache outside the checkout (~/.cache/blackstart-lab or BLACKSTART_LAB_CACHE). */
+  /** Persistent cache outside the checkout (~/.cache/blackstart-lab or BLACKSTART_LAB_CACHE). */
   cache: string;
 }
 

@@ -27,6 +27,11 @@ export function installPrograms(...packages: string[]): Promise<string> {
   });
 }
 
+/** @returns the folder in which `installPrograms` puts the programs of these packages */
+export function programFolder(...packages: string[]): string {
+  return join(CACHE, entryName(packages.join('+')), 'bin');
+}
+
 /**
  * @param server in `kit add` syntax, such as `postgres@18`
  * @returns a command folder whose data folder contains that server
@@ -44,8 +49,12 @@ export function folderWithServer(server: string): Promise<CommandFolder> {
   });
 }
 
+function entryName(key: string): string {
+  return key.replace(/[^\w.]/gu, '-');
+}
+
 function withCacheEntry<T>(key: string, work: (folder: string, isFilled: boolean) => Promise<T>): Promise<T> {
-  const name = key.replace(/[^\w.]/gu, '-');
+  const name = entryName(key);
   const [folder, stamp] = [join(CACHE, name), join(CACHE, `${name}.done`)];
   return withLock(name, async () => {
     mkdirSync(CACHE, { recursive: true });

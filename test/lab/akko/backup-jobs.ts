@@ -124,7 +124,7 @@ async function keep(akko: Akko, prefix: Job['prefix'], name: string): Promise<vo
 
 function cronJob(job: Job, host: string, akko: Akko): object {
   return {
-    apiVersion: 'batch/v1beta1',
+    apiVersion: 'batch/v1',
     kind: 'CronJob',
     metadata: { name: job.name, namespace: NAMESPACE },
     spec: { schedule: job.schedule, jobTemplate: { spec: work(job, host, akko) } },

@@ -137,7 +137,7 @@ function cronJob([name, schedule]: [string, string]): object {
     },
   };
   return {
-    apiVersion: 'batch/v1beta1',
+    apiVersion: 'batch/v1',
     kind: 'CronJob',
     metadata: { name, namespace: NAMESPACE },
     // Helm resumes a suspended job if the chart sets this field, and leaves it suspended otherwise. The lab covers both

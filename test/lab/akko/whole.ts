@@ -8,9 +8,9 @@ import { replaceWithImportedKit } from '../imported-kit.ts';
 import { applyObjects, deleteNamespace, kubeconfigOf, kubectl } from '../kubernetes/cluster.ts';
 import { namespaceOf } from '../kubernetes/pods.ts';
 import { giveToLab } from '../lab-account.ts';
+import { LAB_PATH } from '../place.ts';
 import type { RehearsalPlace } from '../rehearsal.ts';
 import { makeBucket, removeBucket, writeCredentials } from '../s3/client.ts';
-import { binFolder } from '../units/helm.ts';
 import { moveName, updateKey } from '../units/knot.ts';
 import { minioPrograms } from '../units/minio.ts';
 import { toolFolder } from '../units/stand-ins.ts';
@@ -28,8 +28,8 @@ const SCHEDULE = 'akko-velero-ns-akko';
 
 /** Returns the PATH for runs, and for the lab's own calls to the release scripts. */
 export function akkoEnv(place: RehearsalPlace): Record<string, string> {
-  const folders = [minioPrograms, toolFolder, veleroFolder, binFolder].map((folderOf) => folderOf(place));
-  return { PATH: `${folders.join(':')}:/usr/local/bin:/usr/bin:/bin` };
+  const folders = [minioPrograms, toolFolder, veleroFolder].map((folderOf) => folderOf(place));
+  return { PATH: `${folders.join(':')}:${LAB_PATH}` };
 }
 
 /** Starts AKKO, populates it and backs up everything. `lastGood` is the time up to which the backups are trusted. */

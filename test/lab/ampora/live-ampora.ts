@@ -11,6 +11,7 @@ import { kubectl } from '../kubernetes/cluster.ts';
 import { giveToLab } from '../lab-account.ts';
 import { ensurePackages } from '../packages.ts';
 import { serverIn, stopServer, type PostgresServer } from '../postgres-server.ts';
+import { LAB_PATH } from '../place.ts';
 import type { Rehearsal, RehearsalPlace } from '../rehearsal.ts';
 import { makeBucket, removeBucket, S3_ENDPOINT, S3_REGION, writeCredentials } from '../s3/client.ts';
 import { clearCluster, NAMESPACE, OVERLAY, prepareCluster, writeOverlay } from './ampora-cluster.ts';
@@ -53,7 +54,7 @@ export function liveAmpora(scope: Scope): Rehearsal {
           archive_config: join(lab.folder, 'archive.conf'),
         },
         answers: writeAnswers(place, answersOf(scope)),
-        env: { PATH: `${tools}:/usr/local/bin:/usr/bin:/bin`, KUBECONFIG: prepareCluster(place, data, lab.healthUrl) },
+        env: { PATH: `${tools}:${LAB_PATH}`, KUBECONFIG: prepareCluster(place, data, lab.healthUrl) },
         options: ['--acknowledge-unsigned', 'This is the lab.', '--proceed-not-ready', 'This is the lab.'],
       };
     },

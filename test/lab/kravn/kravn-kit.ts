@@ -9,7 +9,6 @@ import { basename, join } from 'node:path';
 import { sealValue } from '../../../electron/engine/console/demo/seal-value.ts';
 import { labEnv } from '../daemon.ts';
 import { giveToLab } from '../lab-account.ts';
-import { binFolder } from '../units/helm.ts';
 import { mariadb, mariadbDump, mariadbPassword, MARIADB_PORT, MARIADB_USER } from '../units/mariadb.ts';
 import { labPostgres } from '../units/postgres.ts';
 import type { LabPlace } from '../unit.ts';
@@ -47,7 +46,7 @@ export function makeKravnKit(place: LabPlace, folder: string, engine: Dialect, n
   writeSums(join(kit, 'SHA256SUMS'), [join(kit, 'values.yaml')]);
   const photo = join(kit, 'logged-in.png');
   writePhoto(photo);
-  const chart = packChart(place, kit);
+  const chart = packChart(kit);
   giveToLab(folder);
   return { kit, backup, secret, photo, chart };
 }
@@ -103,11 +102,10 @@ function writeSums(list: string, files: readonly string[]): void {
   );
 }
 
-function packChart(place: LabPlace, folder: string): string {
-  execFileSync(
-    join(binFolder(place), 'helm'),
-    ['package', join(import.meta.dirname, 'chart'), '--destination', folder],
-    { env: labEnv(), stdio: ['ignore', 'pipe', 'pipe'] },
-  );
+function packChart(folder: string): string {
+  execFileSync('helm', ['package', join(import.meta.dirname, 'chart'), '--destination', folder], {
+    env: labEnv(),
+    stdio: ['ignore', 'pipe', 'pipe'],
+  });
   return join(folder, `kravn-${VERSION}.tgz`);
 }

@@ -57,7 +57,7 @@ export function liveKravn(engine: 'mysql' | 'sqlite'): Rehearsal {
           helper_image: nameImage(place, BUSYBOX, 'drill.local/kravn', VERSION),
         },
         answers: writeAnswers(place, answersOf(engine, join(place.folder, 'kit', 'logged-in.png'))),
-        env: { ...prepared.env, KUBECONFIG: kubeconfig },
+        env: { KUBECONFIG: kubeconfig },
         options: LIVE,
       };
     },

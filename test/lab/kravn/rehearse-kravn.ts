@@ -10,7 +10,6 @@ import { aimKubectlAt } from '../kubernetes/no-cluster.ts';
 import { giveToLab } from '../lab-account.ts';
 import type { Rehearsal, RehearsalPlace } from '../rehearsal.ts';
 import { serve } from '../units/health.ts';
-import { binFolder } from '../units/helm.ts';
 import { mariadb, mariadbPassword, MARIADB_PORT, MARIADB_USER } from '../units/mariadb.ts';
 import { AUDIT_ENTRIES, USERS, type Dialect } from './kravn-data.ts';
 import { makeKravnKit, SOURCE, VERSION } from './kravn-kit.ts';
@@ -46,7 +45,7 @@ export function kravnRehearsal(engine: Dialect): Rehearsal {
   return {
     runbook: 'kravn-restore',
     variant: NAME_OF[engine],
-    units: [...UNIT_OF[engine], 'helm', 'health'],
+    units: [...UNIT_OF[engine], 'kube-programs', 'health'],
     programs: {
       createdb: 'real',
       psql: 'real',
@@ -80,7 +79,6 @@ export function kravnRehearsal(engine: Dialect): Rehearsal {
         },
         system: { name: 'kravn', fields: { values: LAB_VALUES } },
         answers: writeAnswers(place, engine, made.photo),
-        env: { PATH: `${binFolder(place)}:/usr/local/bin:/usr/bin:/bin` },
         outageAt: outageAt.toISOString(),
       };
     },

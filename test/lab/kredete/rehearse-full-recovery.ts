@@ -13,6 +13,7 @@ import { applyObjects, deleteNamespace, kubectl } from '../kubernetes/cluster.ts
 import { BUSYBOX } from '../kubernetes/images.ts';
 import { giveToLab } from '../lab-account.ts';
 import { passwordOf } from '../postgres-server.ts';
+import { LAB_PATH } from '../place.ts';
 import type { Rehearsal, RehearsalPlace } from '../rehearsal.ts';
 import { makeBucket, removeBucket, S3_ENDPOINT, S3_REGION, writeCredentials } from '../s3/client.ts';
 import { serve } from '../units/health.ts';
@@ -83,7 +84,7 @@ export function fullRecovery(source: 'snapshot' | 's3'): Rehearsal {
         answers: writeAnswers(place, answers(source)),
         params: { kit, applications_min: String(APPLICATIONS), dr_address: RESTORED_HOST },
         system: { name: 'kredete', fields: { rehearsal: sandboxes(place, kit, gateway) } },
-        env: { ...toolEnv(place, kit), PATH: `${veleroFolder(place)}:/usr/local/bin:/usr/bin:/bin` },
+        env: { ...toolEnv(place, kit), PATH: `${veleroFolder(place)}:${LAB_PATH}` },
       };
     },
     check: async (place) => [...secretsIn(place), ...afterwards(place)],
@@ -173,7 +174,7 @@ async function backUpApplications(place: RehearsalPlace): Promise<void> {
   const template = { spec: { restartPolicy: 'Never', containers: [{ name: 'backup', image: BUSYBOX }] } };
   const spec = { schedule: '0 2 1 1 *', jobTemplate: { spec: { template } } };
   applyObjects(place, [
-    { apiVersion: 'batch/v1beta1', kind: 'CronJob', metadata: { name: 'backup', namespace: NAMESPACE }, spec },
+    { apiVersion: 'batch/v1', kind: 'CronJob', metadata: { name: 'backup', namespace: NAMESPACE }, spec },
     ...Object.entries(WORKERS).map(([kind, name]) => worker(kind, name)),
   ]);
   deleteNamespace(place, OTHER_NAMESPACE);

@@ -59,7 +59,7 @@ function publish(): void {
 
 /**
  * Each watch starts with the full state, so a dropped connection loses nothing. The API server closes watches after a
- * few minutes.
+ * few minutes. Version 0 reads its cache at once; waiting for the latest version times out with Debian's etcd.
  */
 function watch(): void {
   const {
@@ -68,7 +68,7 @@ function watch(): void {
   } = Kubeconfig.parse(JSON.parse(readFileSync(kubeconfig, 'utf8')));
   const bytes = (text: string): Buffer => Buffer.from(text, 'base64');
   const call = request(
-    `${cluster.server}/api/v1/endpoints?watch=1`,
+    `${cluster.server}/api/v1/endpoints?watch=1&resourceVersion=0`,
     {
       ca: bytes(cluster['certificate-authority-data']),
       cert: bytes(user['client-certificate-data']),

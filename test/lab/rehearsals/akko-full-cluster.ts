@@ -23,7 +23,7 @@ const REPLAYS = ['keycloak', 'airflow', 'openmetadata', 'superset', 'mlflow', 'p
 
 export const rehearsal: Rehearsal = {
   runbook: 'akko-full-cluster',
-  units: ['cluster-dns', 's3', 'knot', 'helm', 'health', 'velero', 'minio', 'stand-ins'],
+  units: ['cluster-dns', 's3', 'knot', 'health', 'velero', 'minio', 'stand-ins'],
   programs: {
     kubectl: 'real',
     jq: 'real',

@@ -9,6 +9,7 @@ import { putRepositoryInKit } from '../akko/repository.ts';
 import { akkoSandbox } from '../akko/sandbox.ts';
 import { ticked, writeAnswers } from '../answers.ts';
 import { giveToLab } from '../lab-account.ts';
+import { LAB_PATH } from '../place.ts';
 import type { Rehearsal, RehearsalPlace } from '../rehearsal.ts';
 import { makeBucket, putObject, removeBucket } from '../s3/client.ts';
 import { removeVelero, veleroFolder } from '../units/velero.ts';
@@ -35,7 +36,7 @@ export const rehearsal: Rehearsal = {
       system: akkoSandbox(place),
       params: { quarter: quarter() },
       answers: answers(place),
-      env: { PATH: `${veleroFolder(place)}:/usr/local/bin:/usr/bin:/bin` },
+      env: { PATH: `${veleroFolder(place)}:${LAB_PATH}` },
     };
   },
   async finish(place) {

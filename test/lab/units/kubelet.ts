@@ -3,7 +3,6 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { daemonRuns, labEnv, lastLines, startDaemon, stopDaemon, until } from '../daemon.ts';
-import { kubernetesProgram } from '../kubernetes/build.ts';
 import { answers, clusterFolder, KUBELET_PORT, kubeconfigOf, kubectl, NODE } from '../kubernetes/cluster.ts';
 import { BUSYBOX, IMAGE_PACKAGES, imageArchives, POSTGRES } from '../kubernetes/images.ts';
 import { foreignKubelet, noteMarks, removeMarks, unmountBelow } from '../kubernetes/machine-marks.ts';
@@ -99,6 +98,7 @@ state = "${folder}/run"
   stream_server_address = "127.0.0.1"
   restrict_oom_score_adj = true
   disable_apparmor = true
+  disable_hugetlb_controller = true
   [plugins."io.containerd.grpc.v1.cri".cni]
     bin_dir = "/usr/lib/cni"
     conf_dir = "${folder}/cni"
@@ -120,7 +120,11 @@ async function startKubelet(place: LabPlace, folder: string): Promise<void> {
     healthzPort: KUBELET_PORT + 1,
     healthzBindAddress: '127.0.0.1',
     readOnlyPort: 0,
+    containerRuntimeEndpoint: `unix://${folder}/c.sock`,
     cgroupDriver: 'cgroupfs',
+    failCgroupV1: false,
+    makeIPTablesUtilChains: false,
+    podLogsDir: join(folder, 'pod-logs'),
     cgroupsPerQOS: true,
     enforceNodeAllocatable: [],
     failSwapOn: false,
@@ -147,14 +151,12 @@ async function startKubelet(place: LabPlace, folder: string): Promise<void> {
     folder,
     name: 'kubelet',
     argv: [
-      kubernetesProgram(place, 'kubelet'),
+      'kubelet',
       '--config=kubelet.json',
       `--kubeconfig=${kubeconfigOf(place, 'node')}`,
       `--hostname-override=${NODE}`,
       '--cloud-provider=external',
       `--root-dir=${folder}/kubelet`,
-      '--container-runtime=remote',
-      `--container-runtime-endpoint=unix://${folder}/c.sock`,
       '--runtime-cgroups=/',
       '--kubelet-cgroups=/',
       `--cert-dir=${folder}/pki`,
@@ -171,23 +173,16 @@ async function startKubelet(place: LabPlace, folder: string): Promise<void> {
 
 /** Sets the node address as a cloud provider would. Using 127.0.0.1 keeps exec, logs and cp on loopback. */
 function giveAddress(place: LabPlace): void {
-  const node: unknown = JSON.parse(kubectl(place, ['get', '--raw', `/api/v1/nodes/${NODE}`]));
-  if (typeof node !== 'object' || node === null || !('status' in node) || typeof node.status !== 'object')
-    throw new Error('the API server gave no node');
-  const changed = {
-    ...node,
-    status: {
-      ...node.status,
-      addresses: [
-        { type: 'InternalIP', address: '127.0.0.1' },
-        { type: 'Hostname', address: NODE },
-      ],
-    },
-  };
-  kubectl(place, ['replace', '--raw', `/api/v1/nodes/${NODE}/status`, '--filename=-'], JSON.stringify(changed));
+  const addresses = [
+    { type: 'InternalIP', address: '127.0.0.1' },
+    { type: 'Hostname', address: NODE },
+  ];
+  const patch = JSON.stringify({ status: { addresses } });
+  kubectl(place, ['patch', 'node', NODE, '--subresource=status', '--type=merge', `--patch=${patch}`]);
+  const taint = 'node.cloudprovider.kubernetes.io/uninitialized';
   // A node that was registered before no longer has the taint.
-  if (JSON.stringify(node).includes('node.cloudprovider.kubernetes.io/uninitialized'))
-    kubectl(place, ['taint', 'node', NODE, 'node.cloudprovider.kubernetes.io/uninitialized-']);
+  if (kubectl(place, ['get', 'node', NODE, '--output=jsonpath={.spec.taints}']).includes(taint))
+    kubectl(place, ['taint', 'node', NODE, `${taint}-`]);
 }
 
 /** Stops the kubelet first, or it would restart the containers. */

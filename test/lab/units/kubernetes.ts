@@ -1,13 +1,9 @@
-/**
- * A real Kubernetes 1.20 control plane on loopback: API server, controller manager and scheduler, backed by Debian's
- * etcd.
- */
+/** A real Kubernetes control plane on loopback: API server, controller manager and scheduler, on Debian's etcd. */
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { makeAuthority, makeLeaf } from '../../support/certificates.ts';
 import { lastLines, startDaemon, stopDaemon, until } from '../daemon.ts';
-import { BUILD_PACKAGES, isBuilt, kubernetesProgram } from '../kubernetes/build.ts';
 import {
   answers,
   API_PORT,
@@ -19,30 +15,18 @@ import {
   writeKubeconfig,
 } from '../kubernetes/cluster.ts';
 import { ensurePackages, packagesMissing } from '../packages.ts';
-import { labPlace } from '../place.ts';
 import type { LabPlace, LabUnit } from '../unit.ts';
 
 const PACKAGES = ['etcd-server', 'openssl'];
-const [ETCD_PORT, ETCD_PEER_PORT, CONTROLLER_PORT, SCHEDULER_PORT] = [
-  API_PORT + 1,
-  API_PORT + 2,
-  API_PORT + 3,
-  API_PORT + 4,
-];
+const [ETCD_PORT, ETCD_PEER_PORT] = [API_PORT + 1, API_PORT + 2];
 const DAEMONS = ['etcd', 'apiserver', 'controllers', 'scheduler'] as const;
 
 export const unit: LabUnit = {
   name: 'kubernetes',
   fidelity: 'real',
-  needs: [],
-  what: 'Kubernetes 1.20 control plane: API server, controllers, scheduler, etcd',
-  async missing() {
-    if (process.arch !== 'x64' && process.arch !== 'arm64')
-      return `it is built for x64 and arm64, this machine is ${process.arch}`;
-    if (!['/usr/bin/kubectl', '/usr/local/bin/kubectl'].some((path) => existsSync(path)))
-      return 'kubectl is not in /usr/bin or /usr/local/bin';
-    return packagesMissing([...PACKAGES, ...(isBuilt(labPlace()) ? [] : BUILD_PACKAGES)]);
-  },
+  needs: ['kube-programs'],
+  what: 'Kubernetes control plane: API server, controllers, scheduler, etcd',
+  missing: async () => packagesMissing(PACKAGES),
   async up(place) {
     ensurePackages(PACKAGES);
     const folder = clusterFolder(place);
@@ -113,18 +97,16 @@ async function startServers(place: LabPlace, folder: string): Promise<void> {
       '--unsafe-no-fsync',
     ],
   });
-  startDaemon({ folder, name: 'apiserver', argv: apiServer(place, folder, etcd) });
+  startDaemon({ folder, name: 'apiserver', argv: apiServer(folder, etcd) });
   await until('the API server is ready', () => answers(place), 90_000);
   startDaemon({ folder, name: 'controllers', argv: controllers(place, folder) });
   startDaemon({
     folder,
     name: 'scheduler',
     argv: [
-      kubernetesProgram(place, 'kube-scheduler'),
+      'kube-scheduler',
       `--kubeconfig=${kubeconfigOf(place, 'scheduler')}`,
-      '--bind-address=127.0.0.1',
-      `--secure-port=${SCHEDULER_PORT}`,
-      '--port=0',
+      '--secure-port=0',
       '--leader-elect=false',
     ],
   });
@@ -143,14 +125,13 @@ async function startServers(place: LabPlace, folder: string): Promise<void> {
   );
 }
 
-function apiServer(place: LabPlace, folder: string, etcd: string): string[] {
+function apiServer(folder: string, etcd: string): string[] {
   const file = (name: string): string => join(folder, 'certificates', name);
   return [
-    kubernetesProgram(place, 'kube-apiserver'),
+    'kube-apiserver',
     `--etcd-servers=${etcd}`,
     '--bind-address=127.0.0.1',
     `--secure-port=${API_PORT}`,
-    '--insecure-port=0',
     '--endpoint-reconciler-type=none',
     `--tls-cert-file=${file('apiserver.crt')}`,
     `--tls-private-key-file=${file('apiserver.key')}`,
@@ -171,11 +152,9 @@ function apiServer(place: LabPlace, folder: string, etcd: string): string[] {
 function controllers(place: LabPlace, folder: string): string[] {
   const file = (name: string): string => join(folder, 'certificates', name);
   return [
-    kubernetesProgram(place, 'kube-controller-manager'),
+    'kube-controller-manager',
     `--kubeconfig=${kubeconfigOf(place, 'controllers')}`,
-    '--bind-address=127.0.0.1',
-    `--secure-port=${CONTROLLER_PORT}`,
-    '--port=0',
+    '--secure-port=0',
     `--cluster-signing-cert-file=${file('ca.crt')}`,
     `--cluster-signing-key-file=${file('ca.key')}`,
     `--root-ca-file=${file('ca.crt')}`,

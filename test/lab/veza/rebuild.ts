@@ -6,6 +6,7 @@ import { kubectl } from '../kubernetes/cluster.ts';
 import { giveToLab } from '../lab-account.ts';
 import { ensurePackages } from '../packages.ts';
 import { labRun } from '../postgres-server.ts';
+import { LAB_PATH } from '../place.ts';
 import type { RehearsalPlace } from '../rehearsal.ts';
 import { DNS_PORT, moveNamesBack, resolve, updateKey } from '../units/knot.ts';
 import { askVault, VAULT_ADDR, vaultFolder } from '../units/vault.ts';
@@ -50,7 +51,7 @@ export async function loseEverything(place: RehearsalPlace): Promise<Lost> {
   const outageAt = await loseVeza(veza);
   addTraps(veza);
   const env = {
-    PATH: `${vaultFolder(place)}:/usr/local/bin:/usr/bin:/bin`,
+    PATH: `${vaultFolder(place)}:${LAB_PATH}`,
     VAULT_ADDR,
     VAULT_TOKEN: await fillVault(veza),
   };

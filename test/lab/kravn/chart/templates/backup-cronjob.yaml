@@ -1,5 +1,5 @@
 {{- if .Values.backup.enabled }}
-apiVersion: {{ ternary "batch/v1" "batch/v1beta1" (.Capabilities.APIVersions.Has "batch/v1/CronJob") }}
+apiVersion: batch/v1
 kind: CronJob
 metadata:
   name: {{ include "name" . }}-backup
