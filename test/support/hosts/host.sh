@@ -24,7 +24,7 @@ boot() {
   mkdir disk/{upper,work}
   mount -t overlay overlay -o "lowerdir=$lower,upperdir=disk/upper,workdir=disk/work,volatile" root; cd root
   # An overlay cannot be the upper layer of another overlay.
-  for store in docker containerd containers; do
+  for store in docker containerd containers kubelet; do
     mkdir -p "../disk/$store" "var/lib/$store"; mount --bind "../disk/$store" "var/lib/$store"
   done
   # systemd and dockerd change kernel settings. Only those of the network belong to this host alone.

@@ -19,6 +19,8 @@ export interface HostOptions {
   daemon?: Readonly<Record<string, unknown>>;
   /** Extra Debian packages. Each new combination is installed once, which takes a while. */
   packages?: readonly string[];
+  /** A folder whose files appear in the host's root. */
+  overlay?: string;
   /** Limits the free disk space. */
   diskMb?: number;
 }
@@ -69,9 +71,10 @@ const ENTER = `for group in $(cat "$0/cgroups"); do for try in 1 2 3; do
 done; done; exec "$@"`;
 
 export async function bootHost(network: Network, authorizedKey: string, options: HostOptions): Promise<Host> {
-  const { name = 'host', engine, systemd = false, debian = 12, packages = [], diskMb } = options;
+  const { name = 'host', engine, systemd = false, debian = 12, packages = [], overlay, diskMb } = options;
   const engines = engine === undefined ? [] : ENGINE_PACKAGES[engine][debian];
-  const lower = await debianRoot(debian, [...engines, ...(systemd ? SYSTEMD_PACKAGES : []), ...packages]);
+  const root = await debianRoot(debian, [...engines, ...(systemd ? SYSTEMD_PACKAGES : []), ...packages]);
+  const lower = overlay === undefined ? root : `${overlay}:${root}`;
   const folder = mkdtempSync(join(HOSTS_FOLDER, 'running-'));
   const settings = [folder, name, lower, systemd ? 'systemd' : 'tini', String(diskMb ?? '')];
   const holder = await startHolder(['bash', supportFile('host.sh'), ...settings]);

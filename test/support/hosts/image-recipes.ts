@@ -30,6 +30,7 @@ const POSTGRES = {
 
 export const IMAGES = {
   busybox: { tag: 'docker.io/library/busybox:1', layers: small('base'), config: { Cmd: ['sh'] } },
+  pause: { tag: 'localhost/pause:1', layers: small('base'), config: { Cmd: ['sleep', '2147483647'] } },
   postgres: {
     tag: 'docker.io/library/postgres:15',
     layers: small('base', 'postgres-client', 'postgres', 'postgres-contrib'),

@@ -1,38 +1,65 @@
-/** A registry on its own host, which other hosts use as their mirror of Docker Hub. */
+/** A registry on its own host. Other hosts use it by its address, or as their mirror of Docker Hub. */
+import { copyFileSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { buildOnce } from './cache.ts';
 import type { HostLab } from './host-lab.ts';
 import type { Host } from './host.ts';
 import { IMAGES, type ImageName } from './image-recipes.ts';
 import { imageArchive } from './images.ts';
-import { retried, runProgram } from './shell.ts';
+import { installCertificate } from './projects/project.ts';
+import { quote, retried, runProgram } from './shell.ts';
 
-const SETTINGS = 'version: 0.1\nstorage: { filesystem: { rootdirectory: /srv/registry } }\nhttp: { addr: ":5000" }\n';
+const FOLDER = '/etc/docker/registry';
 const COPY = ['skopeo', '--insecure-policy', 'copy', '--quiet'];
+const BCRYPT = String.raw`perl -e 'print "$ARGV[0]:", crypt($ARGV[1], q($2b$04$) . "e" x 22), "\n"'`;
 
-export interface Registry {
+export interface RegistryOptions {
+  /** Serves TLS with a certificate from the lab's CA, which the laptop's skopeo then trusts. */
+  tls?: boolean;
+  login?: { user: string; password: string };
+}
+
+export interface Registry extends RegistryOptions {
   host: Host;
-  /** @param tag a name under `docker.io/`. Pushing another image to an existing tag moves it. */
+  /** `HOST:PORT` */
+  address: string;
+  url: string;
+  /** @param tag its registry is replaced with this one. Pushing another image to an existing tag moves it. */
   push(name: ImageName, tag?: string): Promise<void>;
   /** Pushes the images, and makes the host pull them, so that they have registry digests there. */
   pullOn(host: Host, ...names: ImageName[]): Promise<void>;
 }
 
-export async function startRegistry(lab: HostLab): Promise<Registry> {
+export async function startRegistry(lab: HostLab, options: RegistryOptions = {}): Promise<Registry> {
+  const { tls = false, login } = options;
   const host = await lab.startHost({ name: 'registry', packages: ['docker-registry'] });
-  await host.write('/etc/docker/registry/config.yml', SETTINGS);
-  await host.startDaemon('registry', 'docker-registry serve /etc/docker/registry/config.yml');
-  await host.run(retried('curl -fsS http://127.0.0.1:5000/v2/'));
   const address = `${host.address}:5000`;
+  const url = `${tls ? 'https' : 'http'}://${address}`;
+  const settings = {
+    version: '0.1',
+    storage: { filesystem: { rootdirectory: '/srv/registry' } },
+    http: { addr: ':5000', ...(tls && { tls: { certificate: 'fullchain.pem', key: 'privkey.pem' } }) },
+    ...(login && { auth: { htpasswd: { realm: 'registry', path: 'htpasswd' } } }),
+  };
+  await host.write(`${FOLDER}/config.yml`, JSON.stringify(settings));
+  if (login) await host.run(`${BCRYPT} ${quote(login.user)} ${quote(login.password)} >${FOLDER}/htpasswd`);
+  if (tls) {
+    await installCertificate(lab, host, { hostName: host.address, folder: FOLDER });
+    const trusted = join(lab.env.HOME, '.config/containers/certs.d', address);
+    mkdirSync(trusted, { recursive: true });
+    copyFileSync(lab.authority, join(trusted, 'ca.crt'));
+  }
+  await host.startDaemon('registry', `env -C ${FOLDER} docker-registry serve config.yml`);
+  await host.run(retried(`curl -ksS ${url}/v2/`));
   const push: Registry['push'] = async (name, tag = IMAGES[name].tag) => {
     const compress = [...COPY, '--dest-compress', '--format=v2s2', `docker-archive:${await imageArchive(name)}`];
     const compressed = join(await buildOnce('compressed', compress, [...compress, 'dir:image']), 'image');
+    const access = ['--dest-tls-verify=false', ...(login ? [`--dest-creds=${login.user}:${login.password}`] : [])];
     const target = `docker://${address}${tag.slice(tag.indexOf('/'))}`;
-    await runProgram(['env', 'NO_PROXY=*', ...COPY, '--dest-tls-verify=false', `dir:${compressed}`, target]);
+    await runProgram(['env', 'NO_PROXY=*', ...COPY, ...access, `dir:${compressed}`, target]);
   };
   return {
-    host,
-    push,
+    ...{ ...options, host, address, url, push },
     async pullOn(client, ...names) {
       await useMirror(client, address);
       for (const name of names) {

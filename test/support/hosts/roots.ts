@@ -14,7 +14,7 @@ export async function debianRoot(version: DebianVersion, packages: readonly stri
   return layers.map((layer) => join(layer, 'files')).join(':');
 }
 
-export type CondaProgram = 'docker-compose' | 'gitea';
+export type CondaProgram = 'coredns' | 'docker-compose' | 'gitea' | 'traefik';
 
 /** Returns the path of a Go program from conda-forge. These need no library other than libc. */
 export async function condaProgram(name: CondaProgram): Promise<string> {

@@ -1,5 +1,6 @@
 /** What the test projects have in common. */
 import { mkdirSync, readFileSync } from 'node:fs';
+import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { makeLeaf } from '../../certificates.ts';
 import { supportFile } from '../cache.ts';
@@ -31,16 +32,22 @@ export async function copyProject(host: Host, name: string, folder: string): Pro
   await host.run(`mkdir -p ${folder}; base64 -d | tar -C ${folder} --no-overwrite-dir -x`, { input });
 }
 
-/** Issues a certificate from the lab's CA, and writes `fullchain.pem` and `privkey.pem` to a folder on the host. */
+/** Issues a certificate from the lab's CA for a host name or an IP address. */
+export function issueCertificate(lab: HostLab, hostName: string, days = 90): { chain: string; key: string } {
+  makeLeaf(lab.folder, hostName, { by: AUTHORITY, names: `${isIP(hostName) === 0 ? 'DNS' : 'IP'}:${hostName}`, days });
+  const read = (name: string): string => readFileSync(join(lab.folder, name), 'utf8');
+  return { chain: read(`${hostName}.crt`) + read(`${AUTHORITY}.crt`), key: read(`${hostName}.key`) };
+}
+
+/** Issues a certificate, and writes `fullchain.pem` and `privkey.pem` to a folder on the host. */
 export async function installCertificate(
   lab: HostLab,
   host: Host,
   { hostName, folder, days = 90 }: { hostName: string; folder: string; days?: number },
 ): Promise<void> {
-  makeLeaf(lab.folder, hostName, { by: AUTHORITY, names: `DNS:${hostName}`, days });
-  const read = (name: string): string => readFileSync(join(lab.folder, name), 'utf8');
-  await host.write(`${folder}/fullchain.pem`, read(`${hostName}.crt`) + read(`${AUTHORITY}.crt`));
-  await host.write(`${folder}/privkey.pem`, read(`${hostName}.key`), '600');
+  const { chain, key } = issueCertificate(lab, hostName, days);
+  await host.write(`${folder}/fullchain.pem`, chain);
+  await host.write(`${folder}/privkey.pem`, key, '600');
 }
 
 export function writeEnvFile(host: Host, path: string, variables: Record<string, string | number>): Promise<void> {
