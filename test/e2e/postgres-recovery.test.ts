@@ -12,7 +12,8 @@ import { startScratchPostgres } from '../../electron/engine/backup/contents/post
 import { CHOOSE, CHOSEN, KEEP, TABLES } from '../../renderer/src/screens/prove/texts.ts';
 import { NO_RETURN } from '../../renderer/src/screens/run/dialogs/texts.ts';
 import { WARNINGS } from '../../renderer/src/screens/start/texts.ts';
-import { DOWNLOAD_MS, folderWithServer } from '../support/conda-programs.ts';
+import { DOWNLOAD_MS } from '../support/conda-programs.ts';
+import { folderWithServer } from '../support/kit-server.ts';
 import { driveRun, enterUntil } from '../support/drive-console.ts';
 import { launchConsole } from '../support/electron.ts';
 import { enrol, write } from '../support/fill-in.ts';

@@ -4,17 +4,13 @@
  */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
-import { homedir, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { withLock } from '../../scripts/lock.mjs';
-import { commandFolder, type CommandFolder } from './command-folder.ts';
 
 export const DOWNLOAD_MS = 600_000;
 const CACHE = join(tmpdir(), 'bs-test-programs');
 const PATH = process.env['PATH'] ?? '';
-const NETWORK = Object.entries(process.env).flatMap(([name, value = '']) =>
-  /^(?:CONDA|MAMBA|SSL_)|_proxy$|CA_BUNDLE$/iu.test(name) ? [[name, value] as const] : [],
-);
 
 /**
  * @param packages package names with versions, such as `restic=0.18`
@@ -32,28 +28,11 @@ export function programFolder(...packages: string[]): string {
   return join(CACHE, entryName(packages.join('+')), 'bin');
 }
 
-/**
- * @param server in `kit add` syntax, such as `postgres@18`
- * @returns a command folder whose data folder contains that server
- */
-export function folderWithServer(server: string): Promise<CommandFolder> {
-  return withCacheEntry(server, async (packages, isFilled) => {
-    const place = commandFolder({ ...Object.fromEntries(NETWORK), HOME: homedir() });
-    const add = (option: string) => place.run('kit', 'add', server, option, packages);
-    // The cached packages may no longer match if the pinned versions have changed.
-    const cached = isFilled ? await add('--from') : null;
-    const added = cached?.status === 0 ? cached : await add('--save');
-    if (added.status === 0) return place;
-    place.remove();
-    throw new Error(`kit add ${server} failed: ${added.stderr}`);
-  });
-}
-
 function entryName(key: string): string {
   return key.replace(/[^\w.]/gu, '-');
 }
 
-function withCacheEntry<T>(key: string, work: (folder: string, isFilled: boolean) => Promise<T>): Promise<T> {
+export function withCacheEntry<T>(key: string, work: (folder: string, isFilled: boolean) => Promise<T>): Promise<T> {
   const name = entryName(key);
   const [folder, stamp] = [join(CACHE, name), join(CACHE, `${name}.done`)];
   return withLock(name, async () => {

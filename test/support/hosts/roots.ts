@@ -14,10 +14,11 @@ export async function debianRoot(version: DebianVersion, packages: readonly stri
   return layers.map((layer) => join(layer, 'files')).join(':');
 }
 
-export type CondaProgram = 'coredns' | 'docker-compose' | 'gitea' | 'traefik';
+export type CondaProgram = 'coredns' | 'docker-compose' | 'gitea' | 'minio' | 'traefik';
 
 /** Returns the path of a Go program from conda-forge. These need no library other than libc. */
 export async function condaProgram(name: CondaProgram): Promise<string> {
-  const script = 'micromamba create -qy -p "$PWD/env" -c conda-forge "$0"; cp -L "env/bin/$0" .; rm -rf env';
+  const suffix = name === 'minio' ? '-server' : '';
+  const script = `micromamba create -qy -p "$PWD/env" -c conda-forge "$0${suffix}"; cp -L "env/bin/$0" .; rm -rf env`;
   return join(await buildOnce(name, [script], ['sh', '-ec', script, name]), name);
 }

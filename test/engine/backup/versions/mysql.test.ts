@@ -11,7 +11,8 @@ import {
 import { listAddedServers } from '../../../../electron/engine/backup/servers/added-servers.ts';
 import { pinnedBuilds, seriesOf } from '../../../../electron/engine/backup/servers/pinned-builds.ts';
 import { commandFolder, type CommandFolder } from '../../../support/command-folder.ts';
-import { DOWNLOAD_MS, folderWithServer } from '../../../support/conda-programs.ts';
+import { DOWNLOAD_MS } from '../../../support/conda-programs.ts';
+import { folderWithServer } from '../../../support/kit-server.ts';
 import { type Bench, makeBench } from '../../../support/probe.ts';
 import { isLongRun } from '../../../support/property-seed.ts';
 import { proveIn } from '../../../support/prove.ts';

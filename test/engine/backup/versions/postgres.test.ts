@@ -13,7 +13,8 @@ import type { DumpItems } from '../../../../electron/engine/backup/formats/postg
 import { openDump, openOrFail } from '../../../../electron/engine/backup/formats/postgres-dump/open-dump.ts';
 import { pinnedBuilds } from '../../../../electron/engine/backup/servers/pinned-builds.ts';
 import { commandFolder, type CommandFolder } from '../../../support/command-folder.ts';
-import { DOWNLOAD_MS, folderWithServer } from '../../../support/conda-programs.ts';
+import { DOWNLOAD_MS } from '../../../support/conda-programs.ts';
+import { folderWithServer } from '../../../support/kit-server.ts';
 import { type Bench, makeBench } from '../../../support/probe.ts';
 import { isLongRun } from '../../../support/property-seed.ts';
 import { proveIn, rowsOf } from '../../../support/prove.ts';

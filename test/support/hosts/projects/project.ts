@@ -34,7 +34,9 @@ export async function copyProject(host: Host, name: string, folder: string): Pro
 
 /** Issues a certificate from the lab's CA for a host name or an IP address. */
 export function issueCertificate(lab: HostLab, hostName: string, days = 90): { chain: string; key: string } {
-  makeLeaf(lab.folder, hostName, { by: AUTHORITY, names: `${isIP(hostName) === 0 ? 'DNS' : 'IP'}:${hostName}`, days });
+  // pgBackRest looks for an IP address among the DNS names.
+  const names = `DNS:${hostName}${isIP(hostName) === 0 ? '' : `,IP:${hostName}`}`;
+  makeLeaf(lab.folder, hostName, { by: AUTHORITY, names, days });
   const read = (name: string): string => readFileSync(join(lab.folder, name), 'utf8');
   return { chain: read(`${hostName}.crt`) + read(`${AUTHORITY}.crt`), key: read(`${hostName}.key`) };
 }

@@ -1,0 +1,1 @@
+text: We ship on weekdays.
