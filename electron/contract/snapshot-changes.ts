@@ -2,17 +2,28 @@
 import type { RefreshResult, SnapshotChange } from './snapshot.ts';
 import { pluralize } from './wording.ts';
 
+const OBJECT_FILE = /^\/kubernetes\/objects\/(.+)\.json$/u;
+const RELEASE_FILE = /^\/kubernetes\/helm\/([^/]+)\/(\w+)\.\w+$/u;
+
+/** The files of a namespace exist only in its snapshot, so they are named by what they hold. */
+function describePath(path: string): string | null {
+  const [[, id], [, release, part]] = [OBJECT_FILE.exec(path) ?? [], RELEASE_FILE.exec(path) ?? []];
+  if (id !== undefined) return `Object ${id}`;
+  return release === undefined ? null : `The ${part === 'release' ? 'record' : part} of Helm release ${release}`;
+}
+
 const SUBJECTS: Readonly<Record<SnapshotChange['what'], (name: string) => string>> = {
-  workload: (name) => `Service ${name}`,
+  workload: (name) => `${name.includes('/') ? 'Workload' : 'Service'} ${name}`,
   image: (name) => `The image of ${name}`,
   package: (name) => `Package ${name}`,
+  release: (name) => `Helm release ${name}`,
   command: (name) => `The command of ${name}`,
   mounts: (name) => `The mounts of ${name}`,
   privileges: (name) => `The privileges of ${name}`,
   ports: (name) => `The ports of ${name}`,
-  file: (name) => `File ${name}`,
+  file: (name) => describePath(name) ?? `File ${name}`,
   secret: (name) => `Secret ${name}`,
-  certificate: (name) => `Certificate ${name}`,
+  certificate: (name) => `Certificate ${OBJECT_FILE.exec(name)?.[1] ?? name}`,
   data: (name) => `Data item ${name}`,
   database: (name) => `Database server ${name}`,
   settings: (name) => name,

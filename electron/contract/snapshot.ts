@@ -339,6 +339,7 @@ export const SnapshotChange = z.object({
     'workload',
     'image',
     'package',
+    'release',
     'command',
     'mounts',
     'privileges',

@@ -1,14 +1,15 @@
-import { prepareReadOnlyAccess } from '../../engine/system/sources/read-only-access.ts';
+import type { ReadOnlyRole } from '../../engine/system/sources/kubernetes/read-only-role.ts';
+import { prepareReadOnlyAccess, type ReadOnlyAccess } from '../../engine/system/sources/read-only-access.ts';
 import { CliCommand } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';
 import { requireOwnSystem } from '../system-argument.ts';
 
 export function accessCommand(): CliCommand {
   return new CliCommand('access')
-    .description('create an SSH key that can only read one system, for the nightly refresh')
+    .description('create an SSH key or a Kubernetes role that can only read one system, for the nightly refresh')
     .argument('<system>', 'system name')
     .note(
-      'Prints the forced command for the key to stdout, and the installation steps to stderr. Nothing is changed on the host.\nRun it again if the system mounts new paths, or if a refresh reports that the script is outdated.',
+      'Prints the forced command for the key, or the manifest of the role, to stdout, and the installation steps to stderr. Nothing is changed in production.\nFor a host, run it again if the system mounts new paths, or if a refresh reports that the script is outdated.',
     )
     .example('blackstart system access shop > blackstart-read-shop')
     .handle(async ({ terminal, reader, dataDir, io }, name: string) => {
@@ -18,20 +19,36 @@ export function accessCommand(): CliCommand {
         prepareReadOnlyAccess({ dataDir, journal, options: { env: io.env } }, file, signal),
       );
       terminal.document(access);
-      terminal.line(...access.script.trimEnd().split('\n'));
+      const isRole = 'manifest' in access;
+      terminal.line(...(isRole ? access.manifest : access.script).trimEnd().split('\n'));
       if (terminal.json) return;
+      const login = isRole ? 'kubeconfig' : 'key';
       terminal.progress(
         '',
-        `The key can read the settings of ${name}, including its secrets, images and data, and these paths:`,
-        ...access.paths.map((path) => `  ${path}`),
-        '',
-        `1. Install the script on the host as ${access.script_path}, owned by root and with mode 755.`,
-        `2. Add this line to ~/.ssh/authorized_keys of ${access.host}, unless it is already there:`,
-        `  ${access.authorized_keys}`,
+        ...(isRole ? stepsForRole(access) : stepsForKey(access, name)),
         ...(access.is_configured
-          ? [`3. ${file.path} already uses the key.`]
+          ? [`3. ${file.path} already uses the ${login}.`]
           : [`3. Add this field under "snapshot" in ${file.path}:`, `  identity: ${JSON.stringify(access.identity)}`]),
-        `4. To test the key, run: blackstart system refresh ${name}`,
+        `4. To test the ${login}, run: blackstart system refresh ${name}`,
       );
     });
 }
+
+const stepsForKey = (access: ReadOnlyAccess, name: string): string[] => [
+  `The key can read the settings of ${name}, including its secrets, images and data, and these paths:`,
+  ...access.paths.map((path) => `  ${path}`),
+  '',
+  `1. Install the script on the host as ${access.script_path}, owned by root and with mode 755.`,
+  `2. Add this line to ~/.ssh/authorized_keys of ${access.host}, unless it is already there:`,
+  `  ${access.authorized_keys}`,
+];
+
+const stepsForRole = ({ namespace, apply, create_kubeconfig }: ReadOnlyRole): string[] => [
+  `The role can list all objects of the namespace ${namespace}, including its Secrets, and the cluster's nodes and roles.`,
+  'It cannot change anything, or enter a pod.',
+  '',
+  '1. Save the manifest as blackstart-read.yaml, and apply it as an administrator of the cluster:',
+  `  ${apply}`,
+  '2. Create its kubeconfig:',
+  `  ${create_kubeconfig}`,
+];

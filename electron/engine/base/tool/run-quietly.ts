@@ -10,8 +10,8 @@ import type { ToolRequest } from './tool.ts';
  */
 export async function runQuietly(
   argv: readonly string[],
-  request: Pick<ToolRequest, 'cwd' | 'env' | 'signal' | 'marker' | 'timeoutMs'>,
-): Promise<{ stdout: string; problem: string | null }> {
+  request: Pick<ToolRequest, 'cwd' | 'env' | 'signal' | 'marker' | 'timeoutMs' | 'keepBytes'>,
+): Promise<{ stdout: string; stderr: string; isTruncated: boolean; problem: string | null }> {
   const outcome = await runTool({
     ...request,
     stages: [argv],
@@ -21,5 +21,11 @@ export async function runQuietly(
   });
   request.signal?.throwIfAborted();
   const lastWords = nonEmptyLines(outcome.stderr.text).slice(-3).join(' ').slice(0, 400);
-  return { stdout: outcome.stdout.text.trim(), problem: outcome.ok ? null : lastWords || outcome.reason };
+  const { stdout, stderr } = outcome;
+  return {
+    stdout: stdout.text.trim(),
+    stderr: stderr.text,
+    isTruncated: stdout.truncated,
+    problem: outcome.ok ? null : lastWords || outcome.reason,
+  };
 }

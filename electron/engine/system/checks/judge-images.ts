@@ -1,9 +1,11 @@
 /** Checks that every image and program of a snapshot is on this laptop, and can run where production does. */
-import { type Snapshot, type SnapshotImage, softwareOf } from '../../../contract/snapshot.ts';
+import type { RestoredTarget } from '../../../contract/check.ts';
+import { imagesOf, type Snapshot, type SnapshotImage, softwareOf } from '../../../contract/snapshot.ts';
 import { formatBytes, pluralize } from '../../../contract/wording.ts';
 import { formatPlatform, ImageConfig } from '../../proof/readiness/image/image.ts';
 import type { ProbeContext } from '../../proof/readiness/probe.ts';
 import { imageLabel, type ImageStore } from '../snapshot/images.ts';
+import { findToolImage } from '../snapshot/tool-image.ts';
 import { failed, type Finding, needsRefresh, passed } from './finding.ts';
 
 /** A 64-bit processor also runs the 32-bit programs of its family. */
@@ -24,9 +26,13 @@ export async function judgeImages(
     signal,
     onProgress: (image) => progress(`verifying ${imageLabel(image)}`),
   });
-  const absent = snapshot.workloads.filter(({ image, is_running: isRunning }) =>
-    image === null ? isRunning && runtime.kind === 'compose' : !images.some(({ id }) => id === image.id),
+  // A source that cannot find one of a pod's images reports a gap.
+  const absent = snapshot.workloads.filter(
+    (workload) =>
+      (workload.image === null && workload.is_running && runtime.kind === 'compose') ||
+      imagesOf(workload).some((used) => !images.some(({ id }) => id === used.id)),
   );
+  const ofNodes = runtime.kind === 'kubernetes' ? runtime.platforms : [];
   const platformOf = (image: SnapshotImage): string => {
     const config = image.kind === 'image' ? ImageConfig.safeParse(store.config(snapshot, image.id)).data : undefined;
     return config === undefined ? image.platform : formatPlatform(config);
@@ -37,13 +43,28 @@ export async function judgeImages(
     ...absent.map(({ name }) => needsRefresh('fail', `The snapshot has no image for ${name}.`)),
     ...intact.flatMap((image) => {
       const platform = platformOf(image);
-      if (host === null || runsOn(platform, host.platform)) return [];
+      if (host === null || [host.platform, ...ofNodes].some((one) => runsOn(platform, one))) return [];
       return failed(
         `Image ${imageLabel(image)} is for ${platform}, but production is ${host.platform}. Deploy an image for that processor, and refresh the snapshot.`,
       );
     }),
   ];
   return findings.length > 0 ? findings : [passed(describeImages(snapshot), { images: images.length })];
+}
+
+/** A claim is filled through a temporary pod, and a new cluster can only pull what the snapshot has. */
+export async function judgeToolImage(
+  store: ImageStore,
+  snapshot: Snapshot,
+  targets: readonly RestoredTarget[],
+): Promise<Finding[]> {
+  const isNeeded = snapshot.runtime.kind === 'kubernetes' && targets.some(({ kind }) => kind === 'volume');
+  if (!isNeeded || (await findToolImage(store, snapshot)) !== null) return [];
+  return [
+    failed(
+      'No stored image has sh and tar, so a rebuild cannot fill the volumes. Add an image such as busybox to snapshot.images, then refresh the snapshot.',
+    ),
+  ];
 }
 
 function describeImages({ images, runtime }: Snapshot): string {

@@ -20,7 +20,7 @@ const [FAIL_DAYS, WARN_DAYS] = [14, 30];
 const NOT_NEEDED = 'If TLS ends elsewhere, give the reason under not_needed.tls in the system file.';
 
 type Stored = SnapshotCertificate & { leaf: X509Certificate; all: X509Certificate[]; names: string[] };
-type Subject = Pick<Snapshot, 'certificates' | 'workloads' | 'data' | 'database_servers'>;
+type Subject = Pick<Snapshot, 'runtime' | 'certificates' | 'workloads' | 'data' | 'database_servers'>;
 
 interface Request {
   snapshot: Subject;
@@ -36,12 +36,20 @@ export async function judgeTls(request: Request, names: readonly string[]): Prom
   const judgeName = async (name: string): Promise<Finding> => {
     const valid = servers.filter(({ leaf }) => covers(leaf, name));
     if (valid.length > 0) return judgeLatest(valid, name, stored, request);
-    if (own.length === 0) return noCertificate(` for ${name}`);
+    if (own.length === 0) return noCertificate(` for ${name}`, request.snapshot);
     const others = listSome([...new Set(own.flatMap((one) => one.names))]);
     return failed(`No stored certificate is valid for ${name}, only for ${others}. ${NOT_NEEDED}`);
   };
-  if (names.length > 0) return Promise.all(names.map(judgeName));
-  if (own.length === 0) return [noCertificate('')];
+  // An Ingress says which hosts are served, so their certificates count as much as that of the health check.
+  const { runtime } = request.snapshot;
+  const served = (runtime.kind === 'kubernetes' ? runtime.hosts : [])
+    .filter(
+      ({ name, has_tls: hasTls }) =>
+        hasTls && /^[\w.-]+$/u.test(name) && servers.some(({ leaf }) => covers(leaf, name)),
+    )
+    .map(({ name }) => name);
+  if (names.length + served.length > 0) return Promise.all([...new Set([...names, ...served])].map(judgeName));
+  if (own.length === 0) return [noCertificate('', request.snapshot)];
   const findings: Finding[] = [];
   for (const name of new Set(own.map((one) => one.names[0] ?? '')))
     findings.push(
@@ -57,8 +65,11 @@ export async function judgeTls(request: Request, names: readonly string[]): Prom
   return findings.map((one) => (one.outcome === 'fail' ? { ...one, outcome: 'warn' } : one));
 }
 
-const noCertificate = (which: string): Finding =>
-  notChecked('no-proof', `The snapshot has no certificate${which}. Add its folder to snapshot.include. ${NOT_NEEDED}`);
+function noCertificate(which: string, { runtime }: Subject): Finding {
+  const fix =
+    runtime.kind === 'kubernetes' ? 'Keep it in a Secret of the namespace.' : 'Add its folder to snapshot.include.';
+  return notChecked('no-proof', `The snapshot has no certificate${which}. ${fix} ${NOT_NEEDED}`);
+}
 
 async function readStored({ certificates }: Subject): Promise<Stored[]> {
   const stored: Stored[] = [];
@@ -112,12 +123,12 @@ async function judgeCertificate(
   if (validity.left_s < FAIL_DAYS * DAY_S) return failed(expiry, evidence);
   if (keyPath === null)
     return failed(
-      `${what} has no private key in the snapshot. Add the key file to snapshot.include, then refresh the snapshot.`,
+      `${what} has no private key in the snapshot. ${snapshot.runtime.kind === 'kubernetes' ? 'Add the key to its Secret' : 'Add the key file to snapshot.include'}, then refresh the snapshot.`,
       evidence,
     );
   if (!keyMatches)
     return failed(
-      `The private key ${keyPath} does not match the certificate ${path}. Fix it in production, then refresh the snapshot.`,
+      `The private key ${keyPath === path ? 'in ' : ''}${keyPath} does not match ${keyPath === path ? 'its certificate' : `the certificate ${path}`}. Fix it in production, then refresh the snapshot.`,
       evidence,
     );
   const holder = snapshot.data.find(({ id }) => id === inData);

@@ -18,7 +18,7 @@ import { judgeConfig } from './judge-config.ts';
 import { judgeContents } from './judge-contents.ts';
 import { judgeCoverage } from './judge-coverage.ts';
 import { judgeFreshness } from './judge-freshness.ts';
-import { judgeImages } from './judge-images.ts';
+import { judgeImages, judgeToolImage } from './judge-images.ts';
 import { judgeTls } from './judge-tls.ts';
 import { judgeLockedKeys, rememberKeys } from './locked-keys.ts';
 
@@ -121,6 +121,10 @@ export class SnapshotChecks implements SnapshotProber {
 
   async #judgeImages(probe: SnapshotProbe, latest: Snapshot, host: DataHost): Promise<Finding[]> {
     const own = await judgeImages(this.#store.images, latest, host.context);
+    const targets = (probe.restores ?? []).map(({ into }) => into);
+    // A corrupt image would be taken for one without the programs.
+    if (own.every(({ outcome }) => outcome === 'pass'))
+      own.push(...(await judgeToolImage(this.#store.images, latest, targets)));
     const restores = (probe.restores ?? []).filter(({ into }) => into.kind === 'postgres' || into.kind === 'mysql');
     const data = await this.#samples.collect({ ...probe, restores }, host.masterKey, host.context);
     const { snapshot, servers } = await findFittingSnapshot(latest, data, host);

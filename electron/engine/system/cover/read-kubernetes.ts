@@ -2,7 +2,14 @@
 import { dirname, resolve } from 'node:path';
 import { entriesAt, listAt, textAt, valueAt } from '../../base/files/foreign-yaml.ts';
 import type { Asset, Inventory } from './inventory.ts';
-import { databaseFamily, databaseNamedBy, isDatabaseHelper, isDataFolder, isSecretVariable } from './recognise.ts';
+import {
+  databaseFamily,
+  databaseNamedBy,
+  isDatabaseHelper,
+  isDataFolder,
+  isSecretVariable,
+  operatorOf,
+} from './recognise.ts';
 
 export interface KubernetesObject {
   file: string;
@@ -18,12 +25,6 @@ interface Scope extends KubernetesObject {
   services: ReadonlySet<string>;
 }
 
-/** Custom resources of database operators, matched by kind and API group. */
-const OPERATED: readonly (readonly [RegExp, string])[] = [
-  [/^(?:Cluster postgresql\.cnpg\.io|postgresql acid\.zalan\.do|PostgresCluster |PerconaPGCluster )/u, 'PostgreSQL'],
-  [/^(?:MariaDB|InnoDBCluster|PerconaXtraDBCluster) /u, 'MySQL'],
-  [/^(?:MongoDBCommunity|PerconaServerMongoDB) /u, 'MongoDB'],
-];
 const VOLUMES_WITHOUT_DATA: ReadonlySet<string> = new Set([
   'name',
   'emptyDir',
@@ -79,7 +80,7 @@ function addObject(scope: Scope, resource: 'secrets' | 'configmaps', name: strin
 function readDefinition(scope: Scope): void {
   const { inventory, file, value, kind, name } = scope;
   inventory.addPath(file, undefined, { kind: 'file' });
-  const family = OPERATED.find(([pattern]) => pattern.test(`${kind} ${textAt(value, 'apiVersion') ?? ''}`))?.[1];
+  const family = operatorOf(textAt(value, 'apiVersion') ?? '', kind)?.family;
   if (family !== undefined) inventory.add({ kind: 'database', name: qualified(scope, name), database: { family } });
   if (kind === 'Secret')
     addObject(scope, 'secrets', name, {

@@ -3,6 +3,7 @@ import { hash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { describeFinding } from '../../../contract/rebuild.ts';
+import { imagesOf, type Snapshot, type Workload } from '../../../contract/snapshot.ts';
 import { describeChange } from '../../../contract/snapshot-changes.ts';
 import { formatUtcDateTime, pluralize } from '../../../contract/wording.ts';
 import { writeFileDurably } from '../../base/files/durable-file.ts';
@@ -22,6 +23,12 @@ function summarise(changes: readonly string[]): string {
   return asListItems(rest === 0 ? shown : [...shown, `${rest} more, which are listed in the output of the check.`]);
 }
 
+function describeSoftware(workload: Workload, { runtime }: Snapshot): string {
+  const images = [...new Set(imagesOf(workload).map(({ name }) => name))];
+  const without = runtime.kind === 'kubernetes' ? 'no stored image' : 'on the host';
+  return [...(images.length > 0 ? images : [without]), ...workload.privileges].join(', ');
+}
+
 export const chooseSnapshot: RebuildTask = async ({ args, store, system, isLive, findRestorePoint, print }) => {
   const chosen = args['snapshot'] ?? '';
   const madeAt = await findRestorePoint();
@@ -33,9 +40,7 @@ export const chooseSnapshot: RebuildTask = async ({ args, store, system, isLive,
   print(`Snapshot ${snapshot.id}, taken ${formatUtcDateTime(snapshot.taken_at)}. ${why}`.trim());
   const changes = changesSinceAccepted(store, snapshot)?.map(describeChange) ?? [
     'No person has accepted a snapshot of this system.',
-    ...snapshot.workloads.map(
-      ({ name, image, privileges }) => `${name} runs ${[image?.name ?? 'on the host', ...privileges].join(', ')}.`,
-    ),
+    ...snapshot.workloads.map((workload) => `${workload.name} runs ${describeSoftware(workload, snapshot)}.`),
   ];
   if (isLive && changes.length > 0) for (const line of ['Changes to review:', ...changes]) print(line);
   return {

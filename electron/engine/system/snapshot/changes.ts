@@ -1,7 +1,8 @@
 /** Compares two states of production. No side effects. */
 import type { Prerequisite } from '../../../contract/prerequisites.ts';
-import { NO_HINT, type SnapshotChange } from '../../../contract/snapshot.ts';
+import { imagesOf, NO_HINT, type SnapshotChange } from '../../../contract/snapshot.ts';
 import type { ProductionState } from './describe-reading.ts';
+import { releasePaths } from './kubernetes-files.ts';
 
 /** `shown` is what people see of it. A difference in `hidden` alone is reported as "changed". */
 type Fact = { name: string; shown: string; hidden?: unknown };
@@ -31,8 +32,11 @@ const ASPECTS: readonly Aspect[] = [
     prerequisite: 'images',
     factsOf: ({ workloads, images }) => [
       ...workloads.map(({ name, image }) => ({ name, shown: image?.name ?? 'no image', hidden: image?.id })),
+      ...workloads.flatMap(({ name, other_images: others = [] }) =>
+        others.map((image) => ({ name: `${image.container} in ${name}`, shown: image.name, hidden: image.id })),
+      ),
       ...images
-        .filter(({ id }) => !workloads.some(({ image }) => image?.id === id))
+        .filter(({ id }) => !workloads.flatMap(imagesOf).some((image) => image.id === id))
         .map(({ id, names }) => ({ name: names[0] ?? id, shown: names[0] ?? id, hidden: id })),
     ],
   },
@@ -41,6 +45,15 @@ const ASPECTS: readonly Aspect[] = [
     prerequisite: 'images',
     factsOf: ({ runtime }) =>
       (runtime.kind === 'systemd' ? runtime.packages : []).map(({ name, version }) => ({ name, shown: version })),
+  },
+  {
+    what: 'release',
+    prerequisite: 'config',
+    factsOf: ({ runtime }) =>
+      (runtime.kind === 'kubernetes' ? runtime.releases : []).map(({ name, chart, version, revision }) => ({
+        name,
+        shown: `${chart} ${version} (revision ${revision})`,
+      })),
   },
   {
     what: 'privileges',
@@ -110,6 +123,17 @@ const ASPECTS: readonly Aspect[] = [
       }));
     },
   },
+  {
+    what: 'settings',
+    prerequisite: 'config',
+    factsOf: ({ runtime }) =>
+      runtime.kind === 'kubernetes'
+        ? [
+            { name: 'The id of the cluster', shown: runtime.cluster_id ?? 'unknown' },
+            { name: 'The Kubernetes version', shown: runtime.version },
+          ]
+        : [],
+  },
 ];
 
 /** These facts belong to a workload. If it was added or removed, that one change covers them. */
@@ -143,7 +167,13 @@ function compareAspect(
 export function compareSnapshots(before: ProductionState, after: ProductionState): SnapshotChange[] {
   const all = ASPECTS.flatMap((aspect) => compareAspect(aspect, before, after));
   const whole = new Set(all.filter(({ what }) => what === 'workload').map(({ name }) => name));
-  const changes = all.filter(({ what, name }) => !(OF_WORKLOAD.has(what) && whole.has(name)));
+  // The line of a release that was added or removed covers its files.
+  const covered = all.flatMap(({ what, name, before: old, after: now }) =>
+    what === 'release' && (old === null || now === null) ? Object.values(releasePaths(name)) : [],
+  );
+  const changes = all.filter(
+    ({ what, name }) => !(OF_WORKLOAD.has(what) && whole.has(name)) && !covered.includes(name),
+  );
   // A routine change needs no review, so it must not hide a change that has no name.
   return changes.every((change) => isRoutine(change, before))
     ? [...changes, ...findUnnamed(before, after, changes)]
@@ -182,5 +212,9 @@ function findUnnamed(
       workloads,
     ]),
   );
-  return old === now ? [] : [{ ...unnamed, prerequisite: 'config', name: 'The host or the state of a service' }];
+  const name =
+    after.runtime.kind === 'kubernetes'
+      ? 'The cluster or the state of a workload'
+      : 'The host or the state of a service';
+  return old === now ? [] : [{ ...unnamed, prerequisite: 'config', name }];
 }

@@ -4,6 +4,8 @@ import type { SnapshotSettings, SourceKind } from '../../../contract/system.ts';
 
 /** The name of the host target in every candidate's settings. */
 export const HOST_TARGET = 'server';
+/** The same for a cluster. */
+export const CLUSTER_TARGET = 'cluster';
 
 export interface Candidate {
   kind: SourceKind;

@@ -14,6 +14,7 @@ import type { JournalReader } from '../../record/journal/journal.ts';
 
 /** The part of a data folder that reading production needs. */
 export interface SourceFolder {
+  dataDir: string;
   journal: Pick<JournalReader, 'events' | 'head'>;
   options: { env: Readonly<Record<string, string | undefined>> };
 }

@@ -7,6 +7,8 @@ import type { SnapshotSource } from '../snapshot/source.ts';
 import { composeSource, localComposeSource } from './compose/compose-source.ts';
 import { defaultFolder } from './compose/read-local-project.ts';
 import type { HostAccess, SourceFolder } from './host-access.ts';
+import type { ClusterAccess } from './kubernetes/kubectl.ts';
+import { kubernetesSource } from './kubernetes/kubernetes-source.ts';
 import { systemdSource } from './systemd/systemd-source.ts';
 
 export interface SourceRequest {
@@ -20,10 +22,10 @@ export interface SourceRequest {
   onRequest?: HostAccess['onRequest'];
 }
 
-/** @throws EngineError `refused` if `settings.on` is not a host. */
+/** @throws EngineError `refused` if `settings.on` is not the right kind of target. */
 export function openSource(folder: SourceFolder, request: SourceRequest): SnapshotSource {
   const { settings, measures = false } = request;
-  if ('kubernetes' in settings) throw new EngineError('refused', 'Reading a cluster is not supported.');
+  if ('kubernetes' in settings) return kubernetesSource(accessToCluster(folder, request), settings, folder.dataDir);
   if ('systemd' in settings) return systemdSource(accessTo(folder, request), settings, measures);
   if (settings.file === undefined) return composeSource(accessTo(folder, request), settings, measures);
   const [deployedAt = defaultFolder(settings.compose)] = Object.values(request.definition.places ?? {}).flatMap(
@@ -33,21 +35,44 @@ export function openSource(folder: SourceFolder, request: SourceRequest): Snapsh
   return localComposeSource(folder, { file: resolve(request.baseDir, settings.file), folder: deployedAt }, settings);
 }
 
-export function accessTo(
-  folder: SourceFolder,
-  { settings, definition, baseDir, onRequest }: SourceRequest,
-): HostAccess {
+/** Returns a function that substitutes the defaults of the system's parameters. */
+const fillerOf =
+  ({ definition, baseDir }: SourceRequest) =>
+  (text: string | number | undefined): string | undefined =>
+    text?.toString().replace(/\{\{\s*(\w+)\s*\}\}/gu, (whole, name: string) => {
+      const value = name === 'runbook_dir' ? baseDir : definition.values?.[name];
+      return String((typeof value === 'object' ? value.default : value) ?? whole);
+    });
+
+export function accessToCluster({ options: { env } }: SourceFolder, request: SourceRequest): ClusterAccess {
+  const { settings, definition, baseDir } = request;
+  const place = definition.places?.[settings.on];
+  if (
+    typeof place !== 'object' ||
+    !('kubernetes' in place) ||
+    (place.on !== undefined && definition.places?.[place.on] !== 'laptop')
+  )
+    throw new EngineError(
+      'refused',
+      `The snapshot is taken on "${settings.on}", which is not a cluster in this laptop's kubeconfig.`,
+      {
+        hint: 'In the system file, set the field "snapshot.on" to a Kubernetes target that has no "on" of its own.',
+      },
+    );
+  const fill = fillerOf(request);
+  const login = { kubernetes: fill(place.kubernetes) ?? '', kubeconfig: fill(place.kubeconfig) || undefined };
+  return { env, place: login, identity: fill(settings.identity), baseDir };
+}
+
+export function accessTo(folder: SourceFolder, request: SourceRequest): HostAccess {
+  const { settings, definition, baseDir, onRequest } = request;
   const place = definition.places?.[settings.on];
   if (place === 'laptop') return { folder, place };
   if (place === undefined || !('ssh' in place))
     throw new EngineError('refused', `The snapshot is taken on "${settings.on}", which is not a host.`, {
       hint: 'In the system file, set the field "snapshot.on" to an SSH target.',
     });
-  const fill = (text: string | number | undefined): string | undefined =>
-    text?.toString().replace(/\{\{\s*(\w+)\s*\}\}/gu, (whole, name: string) => {
-      const value = name === 'runbook_dir' ? baseDir : definition.values?.[name];
-      return String((typeof value === 'object' ? value.default : value) ?? whole);
-    });
+  const fill = fillerOf(request);
   const login = {
     ssh: fill(place.ssh) ?? '',
     via: fill(place.via),

@@ -1,4 +1,4 @@
-/** Prepares an SSH key that can only read one system, for scheduled refreshes. */
+/** Prepares an SSH key or a Kubernetes role that can only read one system, for scheduled refreshes. */
 import { existsSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
@@ -11,7 +11,8 @@ import { subjectOfProject } from './compose/compose-source.ts';
 import { STANDARD_FOLDER } from './config-files.ts';
 import { type HostRequest, keyPathOf, type SourceFolder } from './host-access.ts';
 import { isInside } from './host-files.ts';
-import { accessTo, openSource } from './open-source.ts';
+import { prepareReadOnlyRole, type ReadOnlyRole } from './kubernetes/read-only-role.ts';
+import { accessTo, accessToCluster, openSource } from './open-source.ts';
 import { PATH_VERBS, type ReadScope, readScript } from './script/read-script.ts';
 
 export interface ReadOnlyAccess {
@@ -32,21 +33,29 @@ export interface ReadOnlyAccess {
 const OF_ENGINE = /\/volumes\/[^/]+\/_data(?:\/|$)|\/overlay2?\/[0-9a-f]{64}\/diff$/u;
 
 /**
- * Reads production once with the target's own login, and limits the script to what that took.
+ * For a host, reads production once with the target's own login, and limits the script to what that took.
  * @throws EngineError `refused` if the system is not read over SSH, or an error of its source
  */
 export async function prepareReadOnlyAccess(
-  folder: SourceFolder & { dataDir: string },
+  folder: SourceFolder,
   { path, definition }: { path: string; definition: SystemFile },
   signal: AbortSignal,
-): Promise<ReadOnlyAccess> {
+): Promise<ReadOnlyAccess | ReadOnlyRole> {
   const { system, snapshot: settings } = definition;
   const request = { definition, baseDir: dirname(path) };
+  if (settings !== undefined && 'kubernetes' in settings) {
+    const subject = { system, namespace: settings.kubernetes, dataDir: folder.dataDir };
+    return prepareReadOnlyRole(accessToCluster(folder, { ...request, settings }), subject, signal);
+  }
   const access = settings === undefined || 'file' in settings ? null : accessTo(folder, { ...request, settings });
-  if (settings === undefined || 'kubernetes' in settings || access === null || access.place === 'laptop')
-    throw new EngineError('refused', `System ${system} is not read from an SSH host, so it needs no key.`, {
-      hint: `To read it from its host, run: blackstart system add ${system} --from ssh://USER@HOST`,
-    });
+  if (settings === undefined || access === null || access.place === 'laptop')
+    throw new EngineError(
+      'refused',
+      `System ${system} is not read from an SSH host or a cluster, so it needs no key.`,
+      {
+        hint: `To read it from its host, run: blackstart system add ${system} --from ssh://USER@HOST`,
+      },
+    );
   const requests: HostRequest[] = [];
   const onRequest = (one: HostRequest): void => void requests.push(one);
   const source = openSource(folder, { ...request, settings: { ...settings, identity: undefined }, onRequest });

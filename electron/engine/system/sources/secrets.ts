@@ -59,7 +59,7 @@ export function findSecrets({ environments, envFiles, secretFiles, files }: Secr
 }
 
 /** Of a URL, only the password is the secret. */
-function secretsAmong(variables: Iterable<readonly [string, string]>): { name: string; value: string }[] {
+export function secretsAmong(variables: Iterable<readonly [string, string]>): { name: string; value: string }[] {
   return [...variables].flatMap(([name, value]) => {
     if (/^(?:|true|false|yes|no|on|off|null)$/iu.test(value) || name.length > 200) return [];
     if (!isSecretVariable(name, value.slice(0, LONGEST_LINE))) return [];

@@ -23,9 +23,13 @@ export function selectCandidate(
     if (found !== undefined) return found;
     throw (
       problems[0] ??
-      new EngineError('not-found', `No Compose project or systemd service is named ${one}.`, {
-        hint: `Use one of: ${candidates.map(({ name }) => name).join(', ')}.`,
-      })
+      new EngineError(
+        'not-found',
+        `No ${candidates[0]?.kind === 'kubernetes' ? 'namespace with workloads' : 'Compose project or systemd service'} is named ${one}.`,
+        {
+          hint: `Use one of: ${candidates.map(({ name }) => name).join(', ')}.`,
+        },
+      )
     );
   });
   const [first = named(system)] = chosen;
@@ -37,8 +41,8 @@ export function selectCandidate(
 function mergeServices({ settings: { on } }: Candidate, all: readonly Candidate[]): Candidate['settings'] {
   const services = all.flatMap(({ settings }) => ('systemd' in settings ? [settings] : []));
   if (services.length < all.length)
-    throw new EngineError('usage', 'A system is either one Compose project or a set of systemd services.', {
-      hint: 'Add each project as a system of its own.',
+    throw new EngineError('usage', 'A system is one Compose project, one namespace or a set of systemd services.', {
+      hint: 'Add each project or namespace as a system of its own.',
     });
   const paused = [...new Set(services.flatMap((one) => one.paused ?? []))];
   return {

@@ -1,6 +1,6 @@
 /** Describes a system's latest snapshot for its page. It contains nothing from the encrypted part. */
 import { X509Certificate } from 'node:crypto';
-import type { SnapshotCertificate, SnapshotChange } from '../../../contract/snapshot.ts';
+import { imagesOf, type SnapshotCertificate, type SnapshotChange } from '../../../contract/snapshot.ts';
 import type { SnapshotView } from '../../../contract/system-view.ts';
 import type { SnapshotSettings } from '../../../contract/system.ts';
 import { iso } from '../../../contract/wording.ts';
@@ -23,7 +23,7 @@ export function viewSnapshot(dataDir: string, system: string, settings: Snapshot
     certificates: certificates.map(viewCertificate),
     images: images.map((image) => ({
       ...image,
-      workloads: workloads.filter((one) => one.image?.id === image.id).map(({ name }) => name),
+      workloads: workloads.filter((one) => imagesOf(one).some((used) => used.id === image.id)).map(({ name }) => name),
     })),
     files: files.filter(({ kind }) => kind !== 'folder').map(({ hint: _, ...file }) => file),
     data: data.map((item) => ({ ...item, excluded: settings.exclude?.[item.id] ?? null })),

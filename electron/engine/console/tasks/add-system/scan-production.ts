@@ -102,7 +102,7 @@ function isSameSource(
   if ('compose' in settings && selected.some((name) => name !== settings.compose)) return false;
   if ('file' in from) return 'compose' in settings && settings.file === from.file;
   const addressOf = (place: Place) => (typeof place === 'object' && 'ssh' in place ? [place.ssh, place.port] : place);
-  return isDeepStrictEqual(addressOf(from.host), addressOf(host));
+  return 'host' in from && isDeepStrictEqual(addressOf(from.host), addressOf(host));
 }
 
 function nameInUse(system: string): EngineError {

@@ -1,8 +1,8 @@
 /** Finds the database logins in the configuration of a snapshot. */
 import type { Workload } from '../../../../contract/snapshot.ts';
 import { parseSettings } from '../../../base/files/read-settings.ts';
-import { attempt } from '../../../base/platform/attempt.ts';
 import type { ConfigFile, OpenedSnapshot } from '../../snapshot/source.ts';
+import { type DatabaseAddress, parseDatabaseAddress } from './database-address.ts';
 
 export interface Login {
   user: string;
@@ -17,7 +17,6 @@ type Settings = ReadonlyMap<string, string>;
 
 const OF_DATABASE = /(?<![a-z])(?:db|pg)|database|datasource|postgres|mysql|mariadb/iu;
 const PASSWORD = /^(.*?)(?:password|passwd|pass|pwd)(?:_{1,2}file)?$/iu;
-const ADDRESS = /^(?:jdbc:)?(?:postgres(?:ql)?|pgsql|postgis|mysql2?|mariadb)(?:\+\w+)?:\/\//u;
 const LARGEST_FILE_BYTES = 256 * 1024;
 
 /** A database container's own variables are left out, because they only apply to an empty data folder. */
@@ -104,7 +103,8 @@ function loginsIn(settings: Settings, where: string, originOf?: (name: string) =
   );
   return [...settings].flatMap(([name, value]): Login[] => {
     const foundIn = originOf?.(name) ?? `${name} of ${where}`;
-    if (ADDRESS.test(value)) return loginOfAddress(value, foundIn);
+    const address = parseDatabaseAddress(value.trim());
+    if (address !== null) return loginOfAddress(address, foundIn);
     const prefix = PASSWORD.exec(name)?.[1]?.toLowerCase();
     if (prefix === undefined || !OF_DATABASE.test(prefix) || value === '') return [];
     const beside = (...words: string[]): string | undefined =>
@@ -115,11 +115,6 @@ function loginsIn(settings: Settings, where: string, originOf?: (name: string) =
   });
 }
 
-function loginOfAddress(address: string, foundIn: string): Login[] {
-  const url = URL.parse(address.replace(ADDRESS, 'db://'));
-  if (url === null) return [];
-  const decode = (text: string): string => attempt(() => decodeURIComponent(text)) ?? text;
-  const user = url.searchParams.get('user') ?? decode(url.username);
-  const password = url.searchParams.get('password') ?? decode(url.password);
-  return user === '' || password === '' ? [] : [{ user, password, host: url.hostname || null, foundIn }];
+function loginOfAddress({ user, password, host }: DatabaseAddress, foundIn: string): Login[] {
+  return user === '' || password === '' ? [] : [{ user, password, host, foundIn }];
 }

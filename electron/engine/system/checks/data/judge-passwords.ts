@@ -59,7 +59,7 @@ export async function judgePasswords(
 }
 
 /** An account of the same name on another server is no evidence. */
-function connectsTo({ host }: Login, { id }: DatabaseServer, snapshot: Snapshot): boolean {
+function connectsTo({ host }: Login, { id, hosts = [] }: DatabaseServer, snapshot: Snapshot): boolean {
   const { host: machine, runtime, workloads, database_servers: servers } = snapshot;
   // A snapshot does not list container names or aliases. With one server, a short name that no service has means it.
   const isAlias =
@@ -71,6 +71,7 @@ function connectsTo({ host }: Login, { id }: DatabaseServer, snapshot: Snapshot)
     isAlias ||
     host === null ||
     host === id ||
+    hosts.includes(host) ||
     LOCAL.test(host) ||
     host === machine?.name ||
     machine?.ip_addresses.includes(host) === true

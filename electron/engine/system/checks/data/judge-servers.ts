@@ -20,9 +20,22 @@ export async function judgeServers(
     // A server that is not part of the snapshot, such as a managed one, is not rebuilt either.
     const servers = serversOf(snapshot, needs.into);
     const server = servers.find((one) => one.databases.some(({ name }) => name === needs.into.name)) ?? servers[0];
-    if (server !== undefined) findings.push(await judgeServer(snapshot, server, needs, host));
+    if (server === undefined) continue;
+    findings.push(
+      server.placement === undefined ? await judgeServer(snapshot, server, needs, host) : describeNeeds(needs),
+    );
   }
   return findings;
+}
+
+/** A person provides such a server for the rebuild, so there is no software to compare. */
+function describeNeeds({ into, dumpedFrom, extensions }: Needs): Finding {
+  const wanted = [...new Set(extensions)].filter((name) => name !== 'plpgsql');
+  const needs =
+    dumpedFrom === undefined
+      ? ''
+      : ` It needs ${dumpedFrom} or later${wanted.length === 0 ? '' : `, with ${listSome(wanted)}`}.`;
+  return passed(`A rebuild does not create the server of ${into.name}.${needs}`);
 }
 
 /** Returns [16] for PostgreSQL 16.4, [9, 6] for 9.6.3, and [10, 11] for MariaDB 10.11.6. */

@@ -17,6 +17,8 @@ export interface ServerHost {
 const CONTROL_FILE = /(?:^|\/)extension\/([^/]+)\.control$/u;
 const ImageEnvironment = z.object({ config: z.object({ Env: z.array(z.string()) }) });
 const VERSION_VARIABLE = /^(?:PG_MAJOR|PG_VERSION|MARIADB_VERSION|MYSQL_VERSION)=(?:\d+:)?(.+)$/u;
+/** The tag of any other image may be the version of something else. */
+const VERSION_TAG = /(?:^|\/)(?:postgres(?:ql)?|mariadb|mysql):(\d+(?:\.\d+)*)(?:[-@]|$)/u;
 const SERVER_PACKAGES = {
   postgres: /^postgresql(?:-\d+|\d*-server)$/u,
   mariadb: /^mariadb-server/u,
@@ -25,7 +27,7 @@ const SERVER_PACKAGES = {
 const MOST_REMEMBERED = 20;
 
 const containerOf = ({ runtime, workloads }: Snapshot, { id }: DatabaseServer): Workload | undefined =>
-  runtime.kind === 'compose' ? workloads.find(({ name }) => name === id) : undefined;
+  runtime.kind === 'systemd' ? undefined : workloads.find(({ name }) => name === id);
 
 export function softwareOf(snapshot: Snapshot, server: DatabaseServer): string {
   const image = containerOf(snapshot, server)?.image?.name;
@@ -39,10 +41,12 @@ export function versionOf(snapshot: Snapshot, server: DatabaseServer, { store }:
     return runtime.packages
       .find(({ name }) => SERVER_PACKAGES[server.engine].test(name))
       ?.version.replace(/^\d+:/u, '');
-  const config = attempt(() => store.images.config(snapshot, containerOf(snapshot, server)?.image?.id ?? ''));
-  return ImageEnvironment.safeParse(config).data?.config.Env.flatMap(
-    (line) => VERSION_VARIABLE.exec(line)?.[1] ?? [],
-  )[0];
+  const image = containerOf(snapshot, server)?.image;
+  const config = attempt(() => store.images.config(snapshot, image?.id ?? ''));
+  const variables = ImageEnvironment.safeParse(config).data?.config.Env ?? [];
+  return (
+    variables.flatMap((line) => VERSION_VARIABLE.exec(line)?.[1] ?? [])[0] ?? VERSION_TAG.exec(image?.name ?? '')?.[1]
+  );
 }
 
 /**

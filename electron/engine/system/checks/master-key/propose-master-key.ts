@@ -5,7 +5,7 @@ import { SCHEMES } from './schemes.ts';
 
 /** Names that say that a secret encrypts data, most certain first. */
 const LIKELY_NAMES = [
-  /MASTER_?KEY$|(?:EN)?CRYPT(?:ION)?_?(?:KEY|SECRET)$/iu,
+  /MASTER[_.-]?KEY$|(?:EN)?CRYPT(?:ION)?[_.-]?(?:KEY|SECRET)$/iu,
   /(?<![A-Za-z\d])(?:APP|DATA)_?KEY$/iu,
   /SECRET_?KEY(?:_BASE)?$/iu,
 ];
@@ -23,7 +23,15 @@ const KEY_IN_DATA = [
 
 /** Returns null if nothing suggests an answer. */
 export function proposeMasterKey({ deployment, files, values }: Reading): MasterKey | null {
-  const names = Object.entries(values.secrets).flatMap(([name, { value }]) => (value === '' ? [] : name));
+  const secrets = Object.entries(values.secrets).filter(([, { value }]) => value !== '');
+  const variables = Object.values(values.workloads).flatMap(({ environment }) => Object.entries(environment));
+  // A pod's variable often has a more telling name than the entry of the Secret that fills it.
+  const names = [
+    ...secrets.map(([secret]) => ({ secret, name: secret })),
+    ...variables.flatMap(([name, value]) =>
+      secrets.filter(([, one]) => one.value === value).map(([secret]) => ({ secret, name })),
+    ),
+  ];
   const signs = [
     ...deployment.workloads.flatMap(({ image }) => image?.name ?? []),
     ...Object.values(values.workloads).flatMap(({ environment }) => Object.keys(environment)),
@@ -31,8 +39,8 @@ export function proposeMasterKey({ deployment, files, values }: Reading): Master
   ];
   const secretBy = (patterns: readonly RegExp[]): MasterKey | undefined =>
     patterns
-      .flatMap((pattern) => names.filter((name) => pattern.test(name) && !FOREIGN.test(name.replace(/^.*\//u, ''))))
-      .map((secret) => ({ secret }))[0];
+      .flatMap((pattern) => names.filter(({ name }) => pattern.test(name) && !FOREIGN.test(name.replace(/^.*\//u, ''))))
+      .map(({ secret }) => ({ secret }))[0];
   const reasonBy = (known: typeof KEY_IN_DATA): MasterKey | undefined =>
     known.filter(({ sign }) => signs.some((one) => sign.test(one))).map(({ none }) => ({ none }))[0];
   return (

@@ -100,6 +100,9 @@ function onlyIf(condition: string, statements: readonly string[]): string {
 const exists = (database: string | null): string =>
   database === null ? 'true' : `EXISTS (SELECT FROM pg_database WHERE datname = ${literal(database)})`;
 
+export const createRoleIfMissing = (name: string): string =>
+  onlyIf(`NOT EXISTS (SELECT FROM pg_roles WHERE rolname = ${literal(name)})`, [`CREATE ROLE ${sqlName(name)}`]);
+
 function createRole(role: z.infer<typeof Role>): string[] {
   const name = sqlName(role.rolname);
   const flags = Object.entries({
@@ -114,7 +117,7 @@ function createRole(role: z.infer<typeof Role>): string[] {
   const password = role.rolpassword === null ? '' : ` PASSWORD ${literal(role.rolpassword)}`;
   const until = role.rolvaliduntil === null ? '' : ` VALID UNTIL ${literal(role.rolvaliduntil)}`;
   return [
-    onlyIf(`NOT EXISTS (SELECT FROM pg_roles WHERE rolname = ${literal(role.rolname)})`, [`CREATE ROLE ${name}`]),
+    createRoleIfMissing(role.rolname),
     `ALTER ROLE ${name} WITH ${flags.join(' ')} CONNECTION LIMIT ${role.rolconnlimit}${password}${until}`,
   ];
 }

@@ -1,0 +1,54 @@
+/** Finds the databases that a container connects to, in its variables and in the files that it mounts. */
+import { type DatabaseAddress, parseDatabaseAddress } from '../../checks/data/database-address.ts';
+import { databaseNamedBy, familyOf } from '../../cover/recognise.ts';
+import type { Container } from './pod-settings.ts';
+
+export interface Connection extends DatabaseAddress {
+  /** The variable or file that names it. */
+  setting: string;
+}
+
+const HOST_VARIABLE = /^(.*?)(?:HOST(?:NAME)?)$/iu;
+const URL_IN_TEXT = /(?:jdbc:)?(?:postgres(?:ql)?|mysql2?|mariadb)(?:\+\w+)?:\/\/[^\s"'`]+/gu;
+const FAMILY_OF_PORT: Readonly<Record<string, string>> = { 5432: 'PostgreSQL', 6432: 'PostgreSQL', 3306: 'MySQL' };
+const LARGEST_FILE = 256 * 1024;
+const LONGEST_VALUE = 4096;
+
+/** Reads a group of variables with one prefix, such as DB_HOST, DB_PORT and DB_NAME. */
+function readGroup(name: string, value: string, environment: ReadonlyMap<string, string>): DatabaseAddress | null {
+  const named = databaseNamedBy(name, value);
+  if (named === null) return null;
+  // An address that could not be parsed may have a part of its password where the host should be.
+  if (value.includes('://'))
+    return { family: named.family, host: null, port: null, database: '', user: '', password: '' };
+  const prefix = HOST_VARIABLE.exec(name)?.[1]?.toLowerCase() ?? '';
+  const variables = new Map([...environment].map(([key, text]) => [key.toLowerCase(), text]));
+  const beside = (...words: string[]): string => words.map((word) => variables.get(prefix + word)).find(Boolean) ?? '';
+  const port = Number(/:(\d{1,5})$/u.exec(value)?.[1] ?? beside('port')) || null;
+  const type = /postgres|pg|mysql|mariadb/u.exec(
+    beside('connection', 'type', 'db_type', 'engine', 'driver', 'adapter'),
+  );
+  return {
+    family: named.family || (familyOf(type?.[0] ?? '') ?? FAMILY_OF_PORT[port ?? ''] ?? ''),
+    host: named.host.startsWith('/') ? 'localhost' : named.host,
+    port,
+    database: beside('database', 'name', 'db', 'dbname'),
+    user: beside('user', 'username'),
+    password: beside('password', 'passwd', 'pass', 'pwd'),
+  };
+}
+
+export function connectionsOf({ environment, files }: Container): Connection[] {
+  const ofVariables = [...environment].flatMap(([setting, text]) => {
+    const value = text.trim().slice(0, LONGEST_VALUE);
+    const address = parseDatabaseAddress(value) ?? readGroup(setting, value, environment);
+    return address === null ? [] : { ...address, setting };
+  });
+  const ofFiles = [...files].flatMap(([setting, text]) => {
+    const lines = text.length > LARGEST_FILE ? '' : text.replace(/^[ \t]*(?:#|;|\/\/).*$/gmu, '');
+    // A placeholder is filled in when the application starts.
+    const urls = (lines.match(URL_IN_TEXT) ?? []).filter((url) => !/\$[{(]|\{\{|<%|[:@/]\$\w/u.test(url));
+    return urls.flatMap((url) => parseDatabaseAddress(url) ?? []).map((address) => ({ ...address, setting }));
+  });
+  return [...ofVariables, ...ofFiles];
+}

@@ -1,0 +1,56 @@
+/** Recognises the databases that operators run. Created again from its object, such a database is empty. */
+import { entriesAt, listAt } from '../../../base/files/foreign-yaml.ts';
+import { operatorOf } from '../../cover/recognise.ts';
+import { groupOf } from '../../snapshot/kubernetes-files.ts';
+import type { LiveObject } from './kubectl.ts';
+import { idOf, isCustom, isKind, type LiveObjects, textsAt } from './live-objects.ts';
+import { readWorkload } from './workloads.ts';
+
+export interface OperatorDatabase {
+  id: string;
+  object: LiveObject;
+  operator: string;
+  family: string;
+  /** The databases that its object declares. */
+  databases: string[];
+  /** The names of the claims with its files. The operator must create them itself. */
+  claims: string[];
+}
+
+function declaredDatabases({ spec }: LiveObject): string[] {
+  const keysOf = (field: string): string[] => entriesAt(spec, field).map(([key]) => key);
+  return [
+    ...entriesAt(spec, 'bootstrap').flatMap(([, method]) => textsAt(method, 'database')),
+    ...keysOf('databases'),
+    ...keysOf('preparedDatabases'),
+    ...listAt(spec, 'users').flatMap((user) => textsAt(user, 'databases')),
+    ...textsAt(spec, 'database'),
+  ];
+}
+
+/** An operator that is not known here is recognised by the image of its pods. A cache is not a database. */
+function guessFamily(parts: readonly LiveObject[], live: LiveObjects): string | undefined {
+  const workloads = parts.filter((one) => isKind(one, 'StatefulSet', 'Deployment', 'Pod'));
+  return workloads
+    .flatMap((one) => readWorkload(one, live)?.family ?? [])
+    .find((family) => ['PostgreSQL', 'MySQL', 'MongoDB'].includes(family));
+}
+
+export function findOperatorDatabases(objects: readonly LiveObject[], live: LiveObjects): OperatorDatabase[] {
+  return objects.filter(isCustom).flatMap((object) => {
+    const parts = live.partsOf(object);
+    const known = operatorOf(object.apiVersion, object.kind);
+    const family = known?.family ?? guessFamily(parts, live);
+    if (family === undefined) return [];
+    const mounted = parts
+      .flatMap((part) => (isKind(part, 'StatefulSet', 'Pod') && readWorkload(part, live)) || [])
+      .flatMap(({ role, containers }) => (role === 'job' ? [] : containers))
+      .flatMap(({ mounts }) => mounts.flatMap(({ kind, source }) => (kind === 'volume' ? source : [])));
+    const owned = parts.filter((part) => isKind(part, 'PersistentVolumeClaim')).map(({ metadata }) => metadata.name);
+    return {
+      ...{ id: idOf(object), object, family, operator: known?.operator ?? groupOf(object.apiVersion) },
+      databases: declaredDatabases(object),
+      claims: [...new Set([...owned, ...mounted])],
+    };
+  });
+}

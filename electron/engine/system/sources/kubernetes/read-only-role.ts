@@ -1,0 +1,80 @@
+/** Writes the role with which scheduled refreshes read one namespace, and the commands that install it. */
+import { dirname, join } from 'node:path';
+import { stringify } from 'yaml';
+import { shellWord } from '../../../../contract/quoting.ts';
+import { type ClusterAccess, kubeconfigPath, Kubectl } from './kubectl.ts';
+import { requireNamespaceName } from './list-namespace.ts';
+import { READER } from './select-objects.ts';
+
+export interface ReadOnlyRole {
+  namespace: string;
+  /** YAML for `kubectl apply`. */
+  manifest: string;
+  /** Shell commands. The first applies the manifest from a file, and the second writes the kubeconfig. */
+  apply: string;
+  create_kubeconfig: string;
+  /** The kubeconfig on this laptop. */
+  identity: string;
+  /** True if `snapshot.identity` already names the kubeconfig. */
+  is_configured: boolean;
+}
+
+const RBAC = 'rbac.authorization.k8s.io';
+
+/** The role has no `get`, because that verb also permits exec and port-forward over WebSockets. */
+export function manifestOfRole(namespace: string): string {
+  const labels = { 'app.kubernetes.io/name': READER };
+  const [inside, outside] = [
+    { name: READER, namespace, labels },
+    { name: `${READER}-${namespace}`, labels },
+  ];
+  const grant = (kind: string, metadata: { name: string }, rules: object[]): object[] => [
+    { apiVersion: `${RBAC}/v1`, kind, metadata, rules },
+    {
+      ...{ apiVersion: `${RBAC}/v1`, kind: `${kind}Binding`, metadata },
+      roleRef: { apiGroup: RBAC, kind, name: metadata.name },
+      subjects: [{ kind: 'ServiceAccount', name: READER, namespace }],
+    },
+  ];
+  const token = { ...inside, annotations: { 'kubernetes.io/service-account.name': READER } };
+  const objects = [
+    { apiVersion: 'v1', kind: 'ServiceAccount', metadata: inside, automountServiceAccountToken: false },
+    { apiVersion: 'v1', kind: 'Secret', metadata: token, type: 'kubernetes.io/service-account-token' },
+    ...grant('Role', inside, [{ apiGroups: ['*'], resources: ['*'], verbs: ['list'] }]),
+    ...grant('ClusterRole', outside, [
+      { apiGroups: [''], resources: ['namespaces'], resourceNames: [namespace, 'kube-system'], verbs: ['get'] },
+      { apiGroups: [''], resources: ['nodes'], verbs: ['list'] },
+      { apiGroups: [RBAC], resources: ['clusterroles', 'clusterrolebindings'], verbs: ['list'] },
+    ]),
+  ];
+  // kubectl reads YAML 1.1, in which a namespace named "no" would be a boolean.
+  return objects.map((one) => stringify(one, { aliasDuplicateObjects: false, version: '1.1' })).join('---\n');
+}
+
+/** Only reads the kubeconfig. The token goes from kubectl straight into the new file, so it is in no argument. */
+export async function prepareReadOnlyRole(
+  access: ClusterAccess,
+  { system, namespace, dataDir }: { system: string; namespace: string; dataDir: string },
+  signal: AbortSignal,
+): Promise<ReadOnlyRole> {
+  requireNamespaceName(namespace);
+  const { context, server } = await Kubectl.open({ ...access, identity: undefined }, signal);
+  const own =
+    access.place.kubeconfig === undefined ? [] : [`--kubeconfig=${kubeconfigPath(access, access.place.kubeconfig)}`];
+  const kubectl = (...args: string[]): string =>
+    ['kubectl', ...own, `--context=${context}`, ...args].map(shellWord).join(' ');
+  const identity =
+    access.identity === undefined ? join(dataDir, 'kubeconfigs', system) : kubeconfigPath(access, access.identity);
+  const template = JSON.stringify({
+    ...{ apiVersion: 'v1', kind: 'Config', 'current-context': context },
+    clusters: [{ name: 'cluster', cluster: { server, 'certificate-authority-data': '{{index .data `ca.crt`}}' } }],
+    users: [{ name: READER, user: { token: '{{base64decode .data.token}}' } }],
+    contexts: [{ name: context, context: { cluster: 'cluster', user: READER, namespace } }],
+  });
+  const print = kubectl(`--namespace=${namespace}`, 'get', 'secret', READER, `--output=go-template=${template}`);
+  return {
+    ...{ namespace, identity, manifest: manifestOfRole(namespace), is_configured: access.identity !== undefined },
+    apply: kubectl('apply', `--filename=${READER}.yaml`),
+    create_kubeconfig: `(umask 077 && mkdir -p ${shellWord(dirname(identity))} && ${print} > ${shellWord(identity)})`,
+  };
+}
