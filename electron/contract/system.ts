@@ -130,6 +130,8 @@ export const Backup = z.strictObject({
   app_key: BackupToProve.shape.key,
   /** Check id. Defaults to backup-NAME. */
   check: Id.optional(),
+  /** Severity of the check. By default, it is only a blocker if a step restores the backup unconditionally. */
+  severity: z.enum(['blocker', 'warning']).optional(),
   /** Query that returns the timestamp of the latest row. */
   newest: z.string().optional(),
   max_age: BackupAge.optional(),

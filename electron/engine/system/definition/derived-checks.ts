@@ -22,6 +22,8 @@ interface Derived {
   steps: Step[];
   /** Whether the runbook references the check even though no step requires it. */
   isNamed?: boolean;
+  /** The severity that the system file specifies. */
+  severity?: CheckBlock['severity'] | undefined;
 }
 
 /**
@@ -46,11 +48,11 @@ export function deriveChecks(runbook: Unfinished, system: SystemFile, named: rea
       ({ block, steps: from, isNamed = false }) =>
         (from.length > 0 || isNamed) && !runbook.checks.some(({ id }) => id === block.id),
     )
-    .map(({ block, steps: from }) => ({
+    .map(({ block, steps: from, severity }) => ({
       id: block.id,
       line: 1,
       follows: from.map(({ id }) => id),
-      block: from.some(isNeeded) ? block : { ...block, severity: 'warning' },
+      block: { ...block, severity: severity ?? (from.some(isNeeded) ? block.severity : 'warning') },
     }));
 }
 
@@ -88,6 +90,7 @@ function backupChecks({ front, steps }: Unfinished, system: SystemFile, named: r
         block.kind === 'check' ? block.check === id : stageRequestOf(block)?.name === name,
       ),
       isNamed: [...named, ...ofComponents].includes(id),
+      severity: backup.severity,
     };
   });
 }

@@ -200,6 +200,9 @@ function isPinned(draft: RunbookDraft, file: string): boolean {
   });
 }
 
+/** The runbook's signature covers a script in its own folder. */
+const isSigned = (file: string): boolean => /^\{\{runbook_dir\}\}(?:\/\w[\w.-]*)+$/u.test(file);
+
 export const opaqueScript: CommandRule = ({ subject, command, used }) => {
   const word = used.argv[command.index] ?? command.program;
   const operand = positionalArguments(command.args)[0];
@@ -215,11 +218,15 @@ export const opaqueScript: CommandRule = ({ subject, command, used }) => {
         /^(?:\.{1,2}\/|\{\{runbook_dir\}\}|(?!\{\{)[\w.-]+\/)/u.test(word)
       ? word
       : undefined;
-  return file === undefined || PACKAGED.test(file) || command.inside.some(isShell) || isPinned(subject.draft, file)
+  return file === undefined ||
+    PACKAGED.test(file) ||
+    isSigned(file) ||
+    command.inside.some(isShell) ||
+    isPinned(subject.draft, file)
     ? null
     : {
         message: `The commands in ${file} are not visible in the runbook, in approvals or in the audit log.`,
-        fix: 'Convert the commands to steps. If you need the script, verify its SHA-256 hash first.',
+        fix: 'Convert the commands to steps. If you need the script, move it to the runbook folder or verify its SHA-256 hash first.',
       };
 };
 

@@ -110,7 +110,7 @@ export function listKeptNames({ files }: ExampleCopy, example: string): string[]
 function asOwn(text: string, author: Author): string {
   return withAuthor(text, author)
     .replace(/^(?:history|source):.*\n(?:[ -] .*\n)*/gmu, '')
-    .replace(/,\s*verified: [\d-]+/gu, '')
+    .replace(/(?:,\s*|\n +)verified: [\d-]+/gu, '')
     .replace(/^---\nblackstart: 1\n/u, '$&draft: true\n');
 }
 
