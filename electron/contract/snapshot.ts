@@ -221,7 +221,7 @@ export const HelmRelease = z.object({
   /** Of the chart. */
   version: Text,
   revision: Count,
-  /** Helm does not store the sources of subcharts, so only the rendered manifests are complete then. */
+  /** Helm stores only the names of subcharts, so such a chart cannot be rendered again. Its manifest is complete. */
   has_subcharts: z.boolean(),
 });
 export type HelmRelease = z.infer<typeof HelmRelease>;

@@ -14,13 +14,21 @@ const FAMILY_OF_PORT: Readonly<Record<string, string>> = { 5432: 'PostgreSQL', 6
 const LARGEST_FILE = 256 * 1024;
 const LONGEST_VALUE = 4096;
 
+/** Returns the family that a host name or a command mentions, or '' if it is not exactly one. */
+export function familyNamedIn(text: string): string {
+  const isPostgres = /postgres|(?<![a-z])(?:psql|pgsql|pg_\w+|PG[A-Z]{4,})/u.test(text);
+  return isPostgres === /mysql|mariadb/u.test(text) ? '' : isPostgres ? 'PostgreSQL' : 'MySQL';
+}
+
 /** Reads a group of variables with one prefix, such as DB_HOST, DB_PORT and DB_NAME. */
 function readGroup(name: string, value: string, environment: ReadonlyMap<string, string>): DatabaseAddress | null {
   const named = databaseNamedBy(name, value);
   if (named === null) return null;
-  // An address that could not be parsed may have a part of its password where the host should be.
-  if (value.includes('://'))
-    return { family: named.family, host: null, port: null, database: '', user: '', password: '' };
+  // If the URL of an SQL database could not be parsed, a part of its password may be where the host should be.
+  if (value.includes('://')) {
+    const host = named.family === 'MongoDB' ? named.host.replace(/,.*/u, '') : '';
+    return { family: named.family, host, port: null, database: '', user: '', password: '' };
+  }
   const prefix = HOST_VARIABLE.exec(name)?.[1]?.toLowerCase() ?? '';
   const variables = new Map([...environment].map(([key, text]) => [key.toLowerCase(), text]));
   const beside = (...words: string[]): string => words.map((word) => variables.get(prefix + word)).find(Boolean) ?? '';
@@ -29,7 +37,7 @@ function readGroup(name: string, value: string, environment: ReadonlyMap<string,
     beside('connection', 'type', 'db_type', 'engine', 'driver', 'adapter'),
   );
   return {
-    family: named.family || (familyOf(type?.[0] ?? '') ?? FAMILY_OF_PORT[port ?? ''] ?? ''),
+    family: named.family || (familyOf(type?.[0] ?? '') ?? FAMILY_OF_PORT[port ?? ''] ?? familyNamedIn(named.host)),
     host: named.host.startsWith('/') ? 'localhost' : named.host,
     port,
     database: beside('database', 'name', 'db', 'dbname'),

@@ -9,7 +9,7 @@ import { databaseItem, type DatabaseReading } from '../databases/database-readin
 import { type KnownAccount, sqlOfAccounts } from '../databases/known-accounts.ts';
 import { assumedDatabase } from '../databases/read-database.ts';
 import { gap } from '../gaps.ts';
-import { type Connection, connectionsOf } from './connections.ts';
+import { type Connection, connectionsOf, familyNamedIn } from './connections.ts';
 import type { LiveObject } from './kubectl.ts';
 import { isKind, type LiveObjects, textsAt } from './live-objects.ts';
 import type { OperatorDatabase } from './operator-databases.ts';
@@ -112,6 +112,12 @@ function connectClients(servers: Server[], scope: DatabaseScope): SnapshotGap[] 
     .filter(({ connection }) => !scope.isExcluded(`database:${connection.setting}`));
   // Only a connection that names its engine can add an outside server.
   for (const { connection } of clients) locate(connection, servers, scope);
+  // DB_HOST alone names none, but the commands of its clients may, as in a migration or a backup job.
+  for (const { id, connection } of clients.filter((one) => one.connection.family === '')) {
+    const containers = scope.workloads.find((one) => one.id === id)?.containers ?? [];
+    const family = familyNamedIn(containers.flatMap(({ image, command }) => [image, ...command]).join(' '));
+    locate({ ...connection, family }, servers, scope);
+  }
   return clients.flatMap(({ id, connection }) => {
     const { host, family, setting } = connection;
     const found = locate(connection, servers, scope);
@@ -124,7 +130,7 @@ function connectClients(servers: Server[], scope: DatabaseScope): SnapshotGap[] 
       return [];
     }
     // The host's name is not shown, because an unusual password can end up in it.
-    const text = `${setting} of ${id} points to a database that could not be identified. Add a backup for it, then add "database:${setting}" to "snapshot.exclude".`;
+    const text = `${setting} of ${id} points to a database that could not be identified. If it has a host variable, set the port beside it, such as DB_PORT. Otherwise add a backup for it, and add "database:${setting}" to "snapshot.exclude".`;
     return [gap('backups', 'unknown', text)];
   });
 }
