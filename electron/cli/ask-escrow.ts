@@ -38,6 +38,7 @@ export interface CreateOptions {
   endpoint?: string;
   region?: string;
   credentials?: string;
+  ca?: string;
   stanza?: string;
   by?: string;
 }
@@ -58,8 +59,8 @@ export async function askBackups(
   const typed = options.backups ?? (mayAsk ? await askLine(session, question) : '');
   if (typed === '') return null;
   const named = options.backups !== undefined || typed.includes('://') ? typed : session.typedPath(typed);
-  const { at, endpoint, region, credentials, stanza } = sourceOf(session, named, options);
-  return { at, endpoint, region, credentials, stanza };
+  const { at, endpoint, region, credentials, ca, stanza } = sourceOf(session, named, options);
+  return { at, endpoint, region, credentials, ca, stanza };
 }
 
 export async function askKeyId(session: Session, backups: BackupsPlace | null): Promise<string> {

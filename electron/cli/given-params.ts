@@ -4,7 +4,10 @@ import { builtInsOf } from '../engine/console/data-folder/run-readiness-checks.t
 import { resolveParams } from '../engine/runbooks/format/params.ts';
 import type { Session } from './session.ts';
 import { requireValidParams } from '../engine/runbooks/format/invalid-params.ts';
-import { withExposedParams } from '../engine/system/definition/open-values.ts';
+import { withParamsOfMode } from '../engine/system/definition/open-values.ts';
+import { parseRecoveryTimeOption } from './option-values.ts';
+import { RECOVERY_TIME } from '../contract/point-in-time.ts';
+import { takesNoTime } from '../engine/recovery/run/manager/start.ts';
 
 /**
  * Returns the `--param` values with paths made absolute. Only these are resolved against the working directory.
@@ -16,7 +19,7 @@ export function readGivenParams(
   mode: Mode,
   given: Readonly<Record<string, string>> = {},
 ): Record<string, string> {
-  const { questions } = resolveParams(mode === 'live' ? withExposedParams(runbook) : runbook, given, mode, {
+  const { questions } = resolveParams(withParamsOfMode(runbook, mode), given, mode, {
     builtIns: builtInsOf(writer(), runbook),
     base: io.cwd,
   });
@@ -24,4 +27,12 @@ export function readGivenParams(
   requireValidParams(named);
   const paths = named.filter(({ type }) => type === 'file' || type === 'directory');
   return { ...given, ...Object.fromEntries(paths.map(({ name, value }) => [name, value ?? ''])) };
+}
+
+/** Turns `--time` into its parameter. */
+export function readTimeParam(runbook: Runbook, mode: Mode, text: string | undefined): Record<string, string> {
+  const time = parseRecoveryTimeOption(text);
+  if (time === undefined) return {};
+  if (withParamsOfMode(runbook, mode).front.params?.[RECOVERY_TIME]?.type !== 'datetime') throw takesNoTime(runbook);
+  return { [RECOVERY_TIME]: time };
 }

@@ -3,9 +3,10 @@ import { existsSync } from 'node:fs';
 import type { z } from 'zod';
 import { EngineError } from '../contract/errors.ts';
 import { DAY_EXAMPLE, parseTypedDay, parseTypedTime, TIME_EXAMPLES } from '../contract/typed-time.ts';
-import { capitalize, toSentence } from '../contract/wording.ts';
+import { capitalize, toSentence, iso } from '../contract/wording.ts';
 import { isFolder } from '../engine/base/files/file-access.ts';
 import { hintForMissing } from '../engine/base/files/path-hint.ts';
+import { parseRecoveryTime, RECOVERY_TIME_EXAMPLES } from '../contract/point-in-time.ts';
 
 export const BY_OPTION = ['--by <name>', 'your name, recorded in the audit log (default: your username)'] as const;
 export const TRUST_OPTION = [
@@ -28,6 +29,19 @@ export function parseTimeOption(option: string, text: string): number {
   const read = parseTypedTime(text, Date.now());
   if ('at' in read) return read.at;
   throw new EngineError('usage', `${option}: ${read.problem}.`, { hint: TIME_EXAMPLES });
+}
+
+export const TIME_OPTION = [
+  '--time <time>',
+  'point in time to recover to, with a time zone; without a WAL archive, the latest backup before it is used',
+] as const;
+
+/** Parses `--time` to an RFC 3339 timestamp in UTC. Throws like `parseDayOption`. */
+export function parseRecoveryTimeOption(text: string | undefined): string | undefined {
+  if (text === undefined) return undefined;
+  const read = parseRecoveryTime(text, Date.now());
+  if ('at' in read) return iso(read.at);
+  throw new EngineError('usage', `--time: ${read.problem}.`, { hint: RECOVERY_TIME_EXAMPLES });
 }
 
 /** Returns a commander option parser for integers in the given range. */

@@ -68,6 +68,14 @@ const TIME = {
   age_s: Count,
   /** Age of the latest recoverable point, if there is a WAL archive. */
   newest_s: Count,
+  /** The target of a point-in-time recovery, and the timeline that it followed. */
+  target_time: Text,
+  timeline: Count,
+  /** Where recovery stopped instead, if the archive has no commit after `target_time`. */
+  target_lsn: Text,
+  /** The restored data has every transaction that committed up to this time. Only set with a WAL archive. */
+  recovered_to: Text,
+  last_commit_at: Text,
   schedule: Text,
   schedule_s: Count,
   keeps: Text,

@@ -106,6 +106,10 @@ export const OtherSource = z.strictObject({
   endpoint: z.string().optional(),
   region: z.string().optional(),
   credentials: z.string().optional(),
+  /** A PEM file with the private CA of the object store. */
+  ca: z.string().optional(),
+  /** The WAL archive of pg_basebackup backups: a folder or an `s3://` URL. */
+  wal: z.string().optional(),
 });
 
 const backupKind = defineKind('backup', {
@@ -126,6 +130,8 @@ const backupKind = defineKind('backup', {
   sha256: Sha256.optional(),
   cipher: BackupCipher.optional(),
   rpo: Duration.optional(),
+  /** Like `rpo`, but it only applies to a WAL archive. `max_age` then limits the age of the base backup. */
+  wal_rpo: Duration.optional(),
   max_age: BackupAge.optional(),
   /** Size of the production backup, if the tested backup is a smaller sample. Used to extrapolate the restore time. */
   full_size: Size.optional(),
@@ -134,7 +140,9 @@ const backupKind = defineKind('backup', {
   endpoint: z.string().optional(),
   region: z.string().optional(),
   credentials: z.string().optional(),
-  /** Restore options for pgBackRest and Barman, for example `{target: '{{restore_to}}'}`. */
+  ca: OtherSource.shape.ca,
+  wal: OtherSource.shape.wal,
+  /** Restore options for a backup with a WAL archive, for example `{target: '{{restore_to}}'}`. */
   restore: z
     .strictObject({ target: z.string().optional(), config: z.string().optional(), set: z.string().optional() })
     .optional(),
@@ -189,6 +197,7 @@ const [firstKind, ...otherKinds] = [
     endpoint: z.string().optional(),
     region: z.string().optional(),
     credentials: z.string().optional(),
+    ca: OtherSource.shape.ca,
     max_age: Duration.optional(),
     min_size: Size.optional(),
     lock: z.strictObject({ mode: z.enum(['COMPLIANCE', 'GOVERNANCE']), min_left: Period.optional() }).optional(),

@@ -40,6 +40,8 @@ export const CopySlot = z.object({
   called: z.string().optional(),
   /** The step only accepts restore points from before this time, so later ones are not listed. */
   before: z.string().optional(),
+  /** Says which times its WAL archive covers. */
+  covered: z.string().optional(),
   /** The id of the check for this backup. */
   check: z.string().nullable(),
   /** Latest first. */
@@ -111,6 +113,10 @@ export function holdCopies(held: HeldCopies, slots: readonly CopySlot[]): HeldCo
     }),
   );
 }
+
+/** Returns the time that selects the snapshot. With a WAL archive, the data is newer than the base backup. */
+export const timeOfData = ({ made_at, newest_at, has_wal_archive }: OfferedCopy): number =>
+  Date.parse(has_wal_archive === true ? (newest_at ?? made_at) : made_at);
 
 /** A backup taken after the incident started may contain the damage, even if its rows are recent. */
 export const isLateCopy = ({ made_at }: Pick<OfferedCopy, 'made_at'>, outage: number): boolean =>

@@ -22,6 +22,7 @@ export type ErrorCode = z.infer<typeof ErrorCode>;
 export const ErrorReason = z.enum([
   'not-signed', // the folder has no manifest
   'not-a-kit', // the manifest only covers runbooks
+  'time-not-covered', // the backup cannot be recovered to the requested point in time
   'unknown-signer', // signed by a key that this laptop does not know
   'password-needed', // the target server requires a password or rejected the one given
   'host-key', // the host's SSH key is new or has changed

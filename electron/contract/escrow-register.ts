@@ -137,6 +137,7 @@ export const BackupLocationOptions = z.object({
   endpoint: z.string().max(1000).optional(),
   region: z.string().max(100).optional(),
   credentials: z.string().max(1000).optional(),
+  ca: z.string().max(1000).optional(),
   stanza: z.string().max(1000).optional(),
   /** `RUNBOOK/CHECK` of a system's backup. As long as the system exists, the backup location is taken from it. */
   system: z.string().max(200).optional(),

@@ -2,6 +2,7 @@
  * Finds the changes from an incident that can be saved to the runbook: changed parameters and successful ad-hoc
  * commands.
  */
+import { RECOVERY_TIME } from './point-in-time.ts';
 import { REBUILD_PARAMS } from './rebuild.ts';
 import type { RunView } from './run.ts';
 import type { ChangedValue, UnplannedCommand } from './run/unplanned.ts';
@@ -17,8 +18,9 @@ export type KeepOffer = { id: string; runbook: string; words: string; cautions: 
  */
 export function lastingChanges({ changed_values, copies, rebuild }: RunView): ChangedValue[] {
   const isOfRebuild = (name: string): boolean => rebuild !== undefined && name in REBUILD_PARAMS;
+  const isRestorePoint = (name: string): boolean => name === RECOVERY_TIME || copies.some(({ slot }) => slot === name);
   return changed_values.filter(
-    ({ name }) => !/^copy_of_|\//u.test(name) && !isOfRebuild(name) && !copies.some(({ slot }) => slot === name),
+    ({ name }) => !/^copy_of_|\//u.test(name) && !isOfRebuild(name) && !isRestorePoint(name),
   );
 }
 

@@ -6,6 +6,7 @@ import { z } from 'zod';
 import { BackupEngine } from './check.ts';
 import { KnownAnswer } from './known-answer.ts';
 import { Evidence } from './readiness.ts';
+import { CoveredRange } from './point-in-time.ts';
 import { Timestamp } from './scalars.ts';
 import { ProofLevel } from './vocabulary.ts';
 import { ProofNode } from './proof-tree.ts';
@@ -25,6 +26,8 @@ export const BackupSource = z.object({
   endpoint: z.string().optional(),
   region: z.string().optional(),
   credentials: z.string().optional(),
+  ca: z.string().optional(),
+  wal: z.string().optional(),
   database: z.string().optional(),
   stanza: z.string().optional(),
   key_file: z.string().optional(),
@@ -32,6 +35,24 @@ export const BackupSource = z.object({
   passphrase_env: z.string().optional(),
 });
 export type BackupSource = z.infer<typeof BackupSource>;
+
+export type StoreSettings = Pick<BackupSource, 'endpoint' | 'region' | 'credentials' | 'ca'>;
+
+/** Returns the fields that are needed to connect to an object store. */
+export const storeSettingsOf = ({ endpoint, region, credentials, ca }: StoreSettings): StoreSettings => ({
+  endpoint,
+  region,
+  credentials,
+  ca,
+});
+
+/** Returns the fields that locate a backup series, without its key and database. */
+export const locationOf = (backup: BackupSource): StoreSettings & Pick<BackupSource, 'at' | 'wal' | 'stanza'> => ({
+  at: backup.at,
+  ...storeSettingsOf(backup),
+  wal: backup.wal,
+  stanza: backup.stanza,
+});
 
 /** A restore point: a file, a snapshot or a backup set. */
 export const DatedCopy = z.object({
@@ -76,6 +97,8 @@ export const RecognisedBackup = z.object({
   pattern: z.string(),
   /** Latest first. */
   copies: z.array(DatedCopy),
+  /** The times that its WAL archive covers. Only set if the archive has been read. */
+  coverage: z.array(CoveredRange).optional(),
   /** Patterns for the other backup series at the same location. */
   others: z.array(z.string()),
   /** The latest backups of those series, latest first, if the address is a pattern that matches them too. */
@@ -128,6 +151,8 @@ export const CopyChoice = z.object({
   /** The seed words that the auditor supplied. */
   words: z.string().optional(),
   among: Count,
+  /** The point in time that the user asked for. */
+  time: Timestamp.exactOptional(),
   /**
    * For an auditor's selection: the position in `list` (a blob of names, oldest first) and the attempt number for this
    * backup.
@@ -140,6 +165,7 @@ export const BackupProof = z.object({
   id: z.string(),
   backup: RecognisedBackup.omit({
     copies: true,
+    coverage: true,
     others: true,
     other_folders: true,
     other_stanzas: true,

@@ -9,6 +9,8 @@ export const BackupRestore = z.object({
   /** Backup name, such as "shop". */
   name: z.string(),
   copy: DatedCopy,
+  /** Set after a point-in-time recovery. */
+  recovered_to: z.string().exactOptional(),
   /** A folder, an SQLite file or a database URL. */
   to: z.string(),
   only: z.string().nullable(),

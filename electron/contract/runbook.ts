@@ -262,6 +262,7 @@ export type PinnedPlace = z.infer<typeof PinnedPlace>;
 const ExposedParam = z.union([
   z.object({ place: Id, field: z.string() }),
   z.object({ backup: Id }),
+  z.object({ is_time: z.literal(true) }),
   /** The health check URL, with the parameters that its host is derived from. */
   z.object({ follows: z.array(Name) }),
 ]);

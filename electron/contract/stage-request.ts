@@ -14,6 +14,7 @@ export const StageRequest = z.strictObject({
   /** If any of these services is down, the backup is fetched from `or_at`. */
   needs_alive: z.array(Id),
   secrets: z.array(Name),
+  time: z.string().optional(),
   before: z.string(),
   copy: z.string().optional(),
   /** If false, the target must be empty or must not exist. */
@@ -48,7 +49,7 @@ export const STAGE_FACTS = [
   'sha256', // empty for a folder or a snapshot
   'amount', // for example "3 tables with 1,204 rows"
   'newest_at',
-  'newest_of', // `row` or `copy`
+  'newest_of', // `row`, `wal` or `copy`
   'staged', // folder that contains `data`, plus `counts.sql` and `roles.sql` for a server
   'form', // `archive`, `sql` or `folder`; for files, `folder` or `files`
   'new', // name that the data is loaded under; the same for all attempts

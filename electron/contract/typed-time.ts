@@ -68,6 +68,13 @@ export function parseTypedTime(text: string, now: number | null): TypedTime {
   return start === null ? unknown(text) : { at: start + (clock ?? 0) - offset };
 }
 
+/** Returns false if `parseTypedTime` would assume UTC. */
+export function hasTimeZone(text: string): boolean {
+  const plain = normaliseInput(text);
+  if (/^(?:\d{9,10}(?:\.\d+)?|\d{13})$/u.test(plain) || readAgo(plain) !== null) return true;
+  return /\u0001 ?(?:z\b|utc|gmt|[+-]\d{1,2}(?::?\d{2})?(?![\d-]))|(?:utc|gmt|\dz)$/u.test(takeClock(plain)[1]);
+}
+
 /** `days` contains both interpretations of an ambiguous date such as 01/02/2026. */
 export type TypedDayRead = { day: string } | { problem: string; days?: readonly string[] };
 

@@ -83,7 +83,9 @@ export const WrittenStep = z.discriminatedUnion('kind', [
     kind: z.literal('restore'),
     on: Id,
     backup: Id,
-    /** Selects the latest backup that was taken before this time. */
+    /** Restores the data as of this time. Defaults to the run's parameter `recovery_time`. */
+    time: z.string().optional(),
+    /** Like `time`, but a WAL archive may also end earlier. */
     before: z.string().optional(),
     /** A path or snapshot to restore instead of the latest backup. */
     copy: z.string().optional(),

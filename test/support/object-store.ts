@@ -99,7 +99,7 @@ async function startOnce(folder: string): Promise<Started> {
       '-subj',
       '/CN=127.0.0.1',
       '-addext',
-      'subjectAltName=IP:127.0.0.1',
+      'subjectAltName=IP:127.0.0.1,DNS:127.0.0.1', // pgBackRest 2.45 ignores IP addresses.
     ],
     { cwd: folder, stdio: 'pipe' },
   );

@@ -133,6 +133,8 @@ export function accessOptionsOf(options: AddOptions): string[] {
     'endpoint',
     'region',
     'credentials',
+    'ca',
+    'wal',
   ] as const;
   const given = [...login, ...backups].flatMap((field) =>
     [options[field] ?? []].flat().flatMap((value) => [flagOf(field), value]),

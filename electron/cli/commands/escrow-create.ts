@@ -69,6 +69,7 @@ export function escrowCreateCommand(): CliCommand {
     .option('--organisation <name>', 'organisation name for the share sheet header')
     .option('--stanza <name>', 'pgBackRest stanza; restic host, tag or path; Borg series')
     .option('--endpoint <url>', 'object store endpoint, if not AWS')
+    .option('--ca <file>', 'certificate of the private CA of the object store')
     .option('--region <name>', 'object store region')
     .option('--credentials <source>', 'object store credentials, as for "prove"; not printed on the share sheets')
     .option(...BY_OPTION)

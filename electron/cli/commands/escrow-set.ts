@@ -54,8 +54,17 @@ async function define(session: Session, options: SetOptions): Promise<ExitStatus
     throw new EngineError('usage', '--backups and --samples cannot be used together.', { hint: 'Remove --samples.' });
   const answer = canary === undefined ? undefined : parseKnownAnswer(readText(canary), path(canary));
   const at = (named = ''): string | null => (named === '' ? null : sourceOf(session, named, options).at);
-  const { endpoint, region, credentials, stanza } = sourceOf(session, '.', options);
-  const place = { samples: at(samples), oldest: at(oldest), newest: at(latest), endpoint, region, credentials, stanza };
+  const { endpoint, region, credentials, ca, stanza } = sourceOf(session, '.', options);
+  const place = {
+    samples: at(samples),
+    oldest: at(oldest),
+    newest: at(latest),
+    endpoint,
+    region,
+    credentials,
+    ca,
+    stanza,
+  };
   const { host } = writer().escrow;
   const set = defineBackupSet(host, key, { id, title, answer, ...place }, actorName(by));
   const found = await findBackupsOfSet(host.backups, set, answer !== undefined);

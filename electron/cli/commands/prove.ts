@@ -34,9 +34,12 @@ import { ProvenSystem } from '../../engine/proof/prove/proven-system.ts';
 import { acceptChanges, compareInTerminal, type CompareOptions, withCompareOptions } from '../prove/compare.ts';
 import { hasSystemDumpName, mayBeEmpty } from '../../engine/backup/contents/system-dumps.ts';
 import { findAlarm } from '../../contract/comparison.ts';
+import { parseRecoveryTimeOption, TIME_OPTION } from '../option-values.ts';
+import { describeNearest } from '../../engine/backup/recognise/select-for-time.ts';
 
 interface Options extends SourceOptions, KeepOptions, KeepProvingOptions, CompareOptions {
   restorePoint?: string;
+  time?: string | undefined;
   fullSize?: string;
   report?: string;
   by?: string;
@@ -57,6 +60,7 @@ export function proveCommand(): CliCommand {
     .description('test a backup by restoring it on this laptop; no runbook required')
     .argument('[path...]', 'backup file, folder of dated backups, repository (such as restic) or s3:// URL')
     .option('--restore-point <name>', 'file, snapshot or backup set to test (default: the latest)')
+    .option(...TIME_OPTION)
     .option('--full-size <size>', 'size of the production backup when testing a sample, such as 300GB', parseSize)
     .option(
       '--report <file>',
@@ -83,7 +87,8 @@ export function proveCommand(): CliCommand {
         const named = { ...options, by: options.by ?? accountName() };
         if (options.all === true) return runNightlyTests(session, named, signal);
         if (options.bisect === true) return searchSinceWhen(session, paths[0] ?? '', named, signal);
-        if (options.compare === undefined) return provePaths(session, paths, options, signal);
+        if (options.compare === undefined)
+          return provePaths(session, paths, { ...options, time: parseRecoveryTimeOption(options.time) }, signal);
         const proofs = await compareInTerminal(session, backupPaths, named, signal);
         const pages = await writePages(session, proofs.slice(1), options.report);
         return printSummary(session, { proofs, runbooks: [], errors: [], unsaved: [] }, pages);
@@ -210,14 +215,26 @@ async function proveOne(
   signal: AbortSignal,
 ): Promise<BackupProof> {
   const { terminal } = session;
-  const { restorePoint: copy, fullSize, runbook, recordRows, by = accountName() } = options;
+  const { restorePoint: copy, time, fullSize, runbook, recordRows, by = accountName() } = options;
   terminal.line(`${terminal.paint('bold', opened.backup.name)}: ${opened.backup.summary}`);
   const words = readSampleSeed(session, options);
   const result = await withProgressLine(session, (onProgress) =>
-    proveBackup(session.writer(), { ...opened, by, copy, words, runbook, recordRows, fullSize, onProgress, signal }),
+    proveBackup(session.writer(), {
+      ...opened,
+      by,
+      copy,
+      time,
+      words,
+      runbook,
+      recordRows,
+      fullSize,
+      onProgress,
+      signal,
+    }),
   );
   const { proof } = result;
   if (words !== undefined) printPick(session, result, recordRows);
+  for (const note of time === undefined ? [] : describeNearest(opened.backup, proof.copy, time)) terminal.line(note);
   printProof(terminal, proof);
   const passedOver = describeSkippedFiles(opened.backup);
   if (passedOver !== null) terminal.line(`  ${passedOver}`);

@@ -14,6 +14,7 @@ import { withProgressLine } from '../prove/print-proof.ts';
 import { askSecret } from '../secret-input.ts';
 import type { Session } from '../session.ts';
 import { toPasteable } from '../own-command.ts';
+import { parseRecoveryTimeOption, TIME_OPTION } from '../option-values.ts';
 
 const PASSWORD_TRIES = 3;
 
@@ -21,6 +22,7 @@ interface Options extends SourceOptions {
   to: string;
   only?: string;
   restorePoint?: string;
+  time?: string;
   by?: string;
 }
 
@@ -34,6 +36,7 @@ export function restoreCommand(): CliCommand {
     )
     .option('--only <table-or-path>', 'restore only this table, or the files matching this path or pattern')
     .option('--restore-point <name>', 'file, snapshot or backup set to restore (default: the latest)')
+    .option(...TIME_OPTION)
     .option('--by <name>', 'your name, recorded in the audit log (default: your username)');
   return withSourceOptions(command)
     .example('blackstart restore /mnt/nas/backups --to postgres://postgres@localhost/shop --only orders')
@@ -43,6 +46,7 @@ export function restoreCommand(): CliCommand {
         throw new EngineError('usage', path === '' ? 'No backup specified.' : '--only must not be empty.', {
           hint: 'Check that the shell variables in your command are set.',
         });
+      const time = parseRecoveryTimeOption(options.time);
       const target = parseTarget(options.to, session.path);
       session.shareFolder();
       return interruptible(['SIGINT', 'SIGTERM', 'SIGHUP'], async (signal) => {
@@ -50,7 +54,7 @@ export function restoreCommand(): CliCommand {
         try {
           refuseSeveral(opened.backup, copy);
           session.terminal.line(`${session.terminal.paint('bold', opened.backup.name)}: ${opened.backup.summary}`);
-          const restore = await restoreWithPassword(session, { ...opened, target, only, copy, by, signal });
+          const restore = await restoreWithPassword(session, { ...opened, target, only, copy, time, by, signal });
           printRestore(session, restore);
           return isProven(restore.outcome) ? EXIT.good : EXIT.bad;
         } finally {

@@ -7,8 +7,8 @@ import { runInTerminal, isInteractiveSession, paceAtTerminal } from '../run-in-t
 import { askBeforeStart } from '../run-in-terminal/before-start.ts';
 import type { Session } from '../session.ts';
 import { CliCommand } from '../cli-command.ts';
-import { appendParam } from '../option-values.ts';
-import { readGivenParams } from '../given-params.ts';
+import { appendParam, TIME_OPTION } from '../option-values.ts';
+import { readGivenParams, readTimeParam } from '../given-params.ts';
 import { requireTabletopAnswers } from '../../engine/recovery/run/manager/answers.ts';
 import { isBlankYaml } from '../../engine/base/files/read-yaml.ts';
 import type { ExitStatus } from '../../contract/exit-codes.ts';
@@ -17,6 +17,7 @@ import { chooseRunbook, SYSTEM_OR_RUNBOOK } from '../system-argument.ts';
 
 export interface RunOptions extends RebuildOptions {
   param?: Record<string, string>;
+  time?: string;
   incidentStart?: string;
   declaredAt?: string;
   description?: string;
@@ -77,6 +78,7 @@ export function withRunOptions(command: CliCommand, modes: readonly Mode[]): Cli
     command.option('--to <address>', 'rebuild the system on this host: ssh://USER@HOST[:PORT]');
   if (modes.some((mode) => mode !== 'tabletop'))
     command
+      .option(...TIME_OPTION)
       .option('--snapshot <id>', 'rebuild from this snapshot, or "latest" (default: the one for the restore point)')
       .option('--verbose', 'show every command and its output');
   if (modes.some((mode) => mode !== 'live'))
@@ -112,6 +114,7 @@ export async function startRun(session: Session, name: string, mode: Mode, optio
     params: {
       ...param,
       ...readGivenParams(session, runbook, mode, paramsOfScope(param ?? {}, '')),
+      ...readTimeParam(runbook, mode, options.time),
       ...readRebuildParams(runbook, mode, options),
     },
     outage_at: options.incidentStart,

@@ -48,6 +48,8 @@ const SOURCE_FLAGS = [
   '--endpoint',
   '--region',
   '--credentials',
+  '--ca',
+  '--wal',
 ];
 const NIGHT_FLAGS = [
   '--older-every',
@@ -73,8 +75,8 @@ const COMPATIBLE_FLAGS = new Map<string, (other: string) => boolean>([
   ['--bisect', (other) => ['--by', '--cross-checks', '--runbook', ...SOURCE_FLAGS].includes(other)],
   ['--compare', (other) => ['--by', '--restore-point', '--report', ...SOURCE_FLAGS].includes(other)],
   ['--accept', (other) => other === '--by'],
-  ['--pick', (other) => !['--restore-point', '--save', '--pick-qr'].includes(other)],
-  ['--pick-qr', (other) => !['--restore-point', '--save'].includes(other)],
+  ['--pick', (other) => !['--restore-point', '--time', '--save', '--pick-qr'].includes(other)],
+  ['--pick-qr', (other) => !['--restore-point', '--time', '--save'].includes(other)],
 ]);
 
 export function withKeepProvingOptions(command: CliCommand): CliCommand {

@@ -8,6 +8,7 @@ import type { CliCommand } from '../cli-command.ts';
 import { askSecret, readNamedSecret } from '../secret-input.ts';
 import type { Session } from '../session.ts';
 import { quoteForShell } from '../own-command.ts';
+import { isS3Address } from '../../engine/backup/sources/s3/s3-address.ts';
 
 const TRIES = 3;
 const KEY_QUESTION = 'Key file path, or the key itself (input hidden): ';
@@ -21,6 +22,8 @@ export interface SourceOptions {
   endpoint?: string;
   region?: string;
   credentials?: string;
+  ca?: string;
+  wal?: string;
 }
 
 export interface OpenedBackup {
@@ -34,7 +37,8 @@ export function withSourceOptions(command: CliCommand): CliCommand {
     .option('--passphrase-file <file>', 'read the backup passphrase from a file')
     .option('--passphrase-env <variable>', 'read the backup passphrase from an environment variable')
     .option('--key-file <file>', 'age identity, OpenPGP private key or Borg key file')
-    .option('--database <name>', 'database to inspect if the backup contains several (default: the largest)');
+    .option('--database <name>', 'database to inspect if the backup contains several (default: the largest)')
+    .option('--wal <folder-or-url>', 'WAL archive of pg_basebackup backups: a folder or an s3:// URL');
   return withLocationOptions(command);
 }
 
@@ -42,6 +46,7 @@ export function withLocationOptions(command: CliCommand): CliCommand {
   return command
     .option('--stanza <name>', 'pgBackRest stanza; restic host, tag or path; Borg series')
     .option('--endpoint <url>', 'object store endpoint, if not AWS')
+    .option('--ca <file>', 'certificate of the private CA of the object store')
     .option('--region <name>', 'object store region (default: from your AWS settings, otherwise us-east-1)')
     .option(
       '--credentials <source>',
@@ -49,10 +54,15 @@ export function withLocationOptions(command: CliCommand): CliCommand {
     );
 }
 
-export function sourceOf({ path }: Session, named: string, options: SourceOptions): BackupSource {
-  const { passphraseFile, passphraseEnv, keyFile, database, stanza, endpoint, region, credentials } = options;
+export function sourceOf({ path, io }: Session, named: string, options: SourceOptions): BackupSource {
+  const { passphraseFile, passphraseEnv, keyFile, database, stanza, endpoint, region, credentials, wal } = options;
+  const locate = (at: string): string => (at.includes('://') ? at : path(at));
+  // The nightly run does not inherit this environment, so the variable is saved with the backup.
+  const ca = options.ca ?? ([named, wal ?? ''].some(isS3Address) ? io.env['AWS_CA_BUNDLE'] : undefined);
   return {
-    at: named.includes('://') ? named : path(named),
+    at: locate(named),
+    wal: wal === undefined ? undefined : locate(wal),
+    ca: ca === undefined || ca === '' ? undefined : path(ca),
     endpoint,
     region,
     credentials: credentials !== undefined && existsSync(path(credentials)) ? path(credentials) : credentials,

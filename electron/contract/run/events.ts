@@ -157,11 +157,11 @@ export const RunEventBody = z.discriminatedUnion('type', [
   defineEvent('inject.fired', { inject: Id, by: z.string(), h_ms: z.int().optional() }), // `by` is `schedule` for a timed inject; `h_ms` is exercise time
   ...EXERCISE_EVENTS,
   ...UNPLANNED_EVENTS,
-  /** For a `restore` step, `newest_of` tells whether the time is that of the latest row or only that of the backup. */
+  /** For a `restore` step, `newest_of` tells whether the time is from the latest row, the WAL or only the backup. */
   defineEvent('rpo.measured', {
     newest_at: z.string(),
     achieved_ms: z.int(),
-    newest_of: z.enum(['row', 'copy']).optional(),
+    newest_of: z.enum(['row', 'wal', 'copy']).optional(),
     ...step,
   }),
   defineEvent('backup.restored', RestoredCopy.shape),

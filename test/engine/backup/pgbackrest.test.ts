@@ -133,7 +133,7 @@ describe('a pgBackRest repository', () => {
       assert: counted({ equals: 1200 }),
       restore: { target },
     });
-    expect(found.summary).toMatch(/^The full backup \S+ is restorable, and its content is as expected\.$/u);
+    expect(found.summary).toMatch(/^The full backup \S+ is restorable, and its content is as expected\. Recovered to /u);
     expect(found).toMatchObject({ outcome: 'pass', evidence: { level: 'asserted', stanza: 'ampora', type: 'full' } });
   });
 
@@ -168,15 +168,15 @@ describe('a pgBackRest repository', () => {
     expect(proof.tables).toContainEqual(expect.objectContaining({ name: 'tenants', part: 'repo' }));
   });
 
-  it('fails when the wanted moment lies after its last log', async () => {
+  it('refuses a time after its last WAL record, without blaming the backup', async () => {
     const found = await bench.probe({
       ...probe,
       at: repository(),
       level: 'restored',
       restore: { target: '2030-01-01 00:00:00+00' },
     });
-    expect(found).toMatchObject({ outcome: 'fail', evidence: { level: 'intact' } });
-    expect(found.summary).toContain('recovery ended before configured recovery target was reached');
+    expect(found).toMatchObject({ outcome: 'unknown', evidence: { reason: 'time-not-covered' } });
+    expect(found.summary).toMatch(/after the last archived WAL record\. The WAL archive covers \d/u);
   });
 
   it('with one flipped byte is damaged', async () => {
@@ -250,6 +250,12 @@ describe('a pgBackRest repository', () => {
     const listed = { ...probe, at: repository(), level: 'listed' } as const;
     expect(await bench.probe({ ...listed, rpo: '1h' })).toMatchObject({ outcome: 'pass' });
     expect(await bench.probe({ ...listed, rpo: '1h' }, { clock: clockAhead(7200) })).toMatchObject({ outcome: 'fail' });
+  });
+
+  it('is too old by its archive, even if the base backup has a longer limit of its own', async () => {
+    const listed = { ...probe, at: repository(), level: 'listed', max_age: '8d', wal_rpo: '1h' } as const;
+    expect(await bench.probe(listed, { clock: clockAhead(1800) })).toMatchObject({ outcome: 'pass' });
+    expect(await bench.probe(listed, { clock: clockAhead(7200) })).toMatchObject({ evidence: { fault: 'too-old' } });
   });
 
   it.each([

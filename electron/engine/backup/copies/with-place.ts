@@ -1,7 +1,7 @@
 /** Resolves an address to its storage location: this laptop, an object store or an rclone remote. */
 import { resolve, sep } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
-import type { BackupSource } from '../../../contract/prove.ts';
+import { type BackupSource, storeSettingsOf } from '../../../contract/prove.ts';
 import type { BackupContext } from '../core/context.ts';
 import { isS3Address, readS3Address, writeS3Address } from '../sources/s3/s3-address.ts';
 import { NoSuchBucket } from '../sources/s3/s3-faults.ts';
@@ -33,9 +33,8 @@ export async function withPlace<T>(
   if (isRemoteAddress(source.at)) return work(new RemotePlace(source.credentials, context));
   if (!isS3Address(source.at)) return work(THIS_LAPTOP);
   const { bucket } = readS3Address(source.at);
-  const { endpoint, region, credentials } = source;
   return withStoredCredentials(specFor(source, 'tar'), context, async (withKeys) => {
-    const store = await openS3({ bucket, endpoint, region, credentials }, withKeys);
+    const store = await openS3({ bucket, ...storeSettingsOf(source) }, withKeys);
     try {
       return await work(placeInStore(store, context));
     } catch (thrown) {

@@ -1,6 +1,6 @@
 /** Specifies a backup to open: its location, its decryption secret and the verification level. */
 import type { BackupEngine, ProbeOf } from '../../../contract/check.ts';
-import type { BackupSource } from '../../../contract/prove.ts';
+import { type BackupSource, locationOf } from '../../../contract/prove.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 
 /** The fields of a `backup` check, with the format resolved. */
@@ -10,16 +10,15 @@ export type BackupSpec = ProbeOf<'backup'> & {
    * Set if `at` is a single backup selected from a listing. Its name in that listing is used to date it consistently.
    */
   listedAs?: string | undefined;
+  /** Makes a listing also read which times the WAL archive covers. */
+  wantsCoverage?: boolean;
 };
 
 /** Secret name of the backup's passphrase or key. */
 export const BACKUP_SECRET = 'backup_key';
 
-export function specFor(
-  { at, endpoint, region, credentials, database, stanza }: BackupSource,
-  engine: BackupEngine,
-): BackupSpec {
-  return { kind: 'backup', engine, level: 'listed', at, endpoint, region, credentials, database, stanza };
+export function specFor(source: BackupSource, engine: BackupEngine): BackupSpec {
+  return { kind: 'backup', engine, level: 'listed', ...locationOf(source), database: source.database };
 }
 
 /** Returns the evidence for a backup that was not found. */

@@ -9,14 +9,14 @@ export async function readTrustedAuthorities(env: Readonly<Record<string, string
   const tls = await import('node:tls');
   // The system store honours SSL_CERT_FILE and SSL_CERT_DIR as OpenSSL does.
   const system = tls.getCACertificates('system');
+  // A missing file is ignored, as other tools do.
   const named = [env['NODE_EXTRA_CA_CERTS'], env['SSL_CERT_FILE']].flatMap((path) =>
-    path === undefined ? [] : certificatesIn(path),
+    path === undefined ? [] : findCertificates(tryReadText(path) ?? ''),
   );
   return [...new Set([...tls.rootCertificates, ...system, ...named])];
 }
 
-/** A missing file is ignored, as other tools do. */
-function certificatesIn(path: string): string[] {
+export function findCertificates(pem: string): string[] {
   const block = /-----BEGIN (?:TRUSTED )?CERTIFICATE-----[^-]+-----END (?:TRUSTED )?CERTIFICATE-----/gu;
-  return tryReadText(path)?.match(block) ?? [];
+  return pem.match(block) ?? [];
 }

@@ -4,6 +4,7 @@ import { type LevelResult, levelFailed } from '../core/ladder.ts';
 import type { StatedBackupTime } from '../names/made-at.ts';
 import type { FoundFault } from '../core/fault.ts';
 import type { BackupSource, RecognisedBackup } from '../../../contract/prove.ts';
+import type { CoveredRange } from '../../../contract/point-in-time.ts';
 import type { Content } from '../contents/content.ts';
 import type { BackupLocation } from '../sources/place.ts';
 import type { FilePass } from '../core/file-pass.ts';
@@ -66,6 +67,11 @@ export interface BackupReader {
     source: ChainSource,
     context: BackupContext,
   ): Promise<Chain<BackupReader> | FoundFault | null>;
+  /**
+   * Replaces `inspect` and `restore` if the spec has a separate WAL archive. Returns a warning instead if the backup
+   * must be read without it.
+   */
+  readWithWal?(task: ReadTask, path: string): Promise<string | null>;
   inspect(path: string, context: BackupContext): Promise<BackupInspection>;
   /** For file backups that can be tested without extracting them. The pass returns the same result as `inspect`. */
   stream?(path: string): FilePass<BackupInspection>;
@@ -198,6 +204,8 @@ export interface RepositoryListing {
   copies: RepositoryCopy[];
   /** Version of the source server. */
   version?: string | undefined;
+  /** Only set on request, and only for a WAL archive that can be read. */
+  coverage?: CoveredRange[] | undefined;
 }
 
 /** A format that stores all backups in one repository, which its own tool lists and restores. */
@@ -211,6 +219,8 @@ export interface RepositoryFormat extends FormatDescriptor {
      * True if the tool can read through rclone. Other remote repositories are downloaded in full for a restore test.
      */
     readsRemotes?: boolean;
+    /** Returns true if the standard commands read this location directly, although Blackstart downloads it. */
+    isReadInPlace?(at: string, endpoint: string | undefined): boolean;
     /** Returns the files whose content `copies` reads. For all other files it needs only names and sizes. */
     indexOf?(paths: readonly string[]): string[];
     /** Returns the few marker paths that identify a local repository, which avoids listing millions of files. */

@@ -12,6 +12,7 @@ export function resticRestore({ at, source, keyFile, copy, folder }: Repository)
     '--no-lock',
     '--no-cache',
     ...(source.region === undefined ? [] : [`--option=s3.region=${source.region}`]),
+    ...(source.ca === undefined ? [] : [`--cacert=${source.ca}`]),
     ...['restore', copy, `--target=${folder}`, '--verify'],
   ];
 }

@@ -119,7 +119,7 @@ async function withRestic<T>(spec: BackupSpec, context: BackupContext, work: Wor
     const place = {
       repository: `s3:${store.endpoint ?? 'https://s3.amazonaws.com'}/${store.bucket}${prefix === '' ? '' : `/${prefix}`}`,
       env: storeEnv(store),
-      options: storeOptions(store, context),
+      options: storeOptions(store, spec, context),
       facts: { endpoint: store.endpoint, credentials: store.source },
     };
     return withStoreHeartbeat(askConfig, context, (watched) => withUnlocked(spec, watched, place, work));
@@ -185,8 +185,8 @@ function storeEnv({ access, region }: S3Store): Record<string, string> {
   };
 }
 
-function storeOptions({ endpoint }: S3Store, context: BackupContext): string[] {
-  const authority = (context.credentialsEnv ?? context.env)['AWS_CA_BUNDLE'];
+function storeOptions({ endpoint }: S3Store, { ca = '' }: BackupSpec, context: BackupContext): string[] {
+  const authority = ca === '' ? (context.credentialsEnv ?? context.env)['AWS_CA_BUNDLE'] : context.resolve(ca);
   return [
     ...(endpoint === null ? [] : ['-o', 's3.bucket-lookup=path']),
     ...(authority === undefined || authority === '' ? [] : ['--cacert', authority]),

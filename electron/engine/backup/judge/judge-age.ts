@@ -8,7 +8,7 @@ import type { BackupTiming } from '../core/reading.ts';
 import { judgeCopySchedule } from '../core/schedule.ts';
 import type { BackupSpec } from '../core/spec.ts';
 
-export interface AgeDemands extends Pick<BackupSpec, 'rpo' | 'max_age' | 'schedule' | 'keeps'> {
+export interface AgeDemands extends Pick<BackupSpec, 'rpo' | 'wal_rpo' | 'max_age' | 'schedule' | 'keeps'> {
   now: number;
   /** Incident start time. No data is written after that, so the RPO is measured back from it. */
   outageMs?: number | undefined;
@@ -32,18 +32,19 @@ export function withAge(verdict: Verdict, label: string, timing: BackupTiming | 
   return copies.warnings.length === 0 ? { ...verdict, summary, evidence } : warn(summary, evidence);
 }
 
-/** With an RPO and a WAL archive, the age is measured from the last commit, not from the base backup. */
+/** With an RPO and a WAL archive, the age is measured from the end of the archive, not from the base backup. */
 function findTooOld({ evidence }: Verdict, label: string, timing: BackupTiming, demands: AgeDemands): Verdict | null {
   const { rpo, max_age: maxAge, now, outageMs = now } = demands;
-  const wal = rpo === undefined ? undefined : timing.recoverable;
-  const [at, atLatest] = wal === undefined ? [timing.at, timing.atLatest] : [wal.at, wal.at];
-  const subject = wal === undefined || wal.at === timing.at ? label : `${label}, including its WAL archive,`;
+  const { recoverable } = timing;
   const limits = [
-    { limit: rpo, until: Math.min(now, Math.max(outageMs, atLatest)) },
-    { limit: maxAge, until: now },
+    { limit: rpo ?? (recoverable && demands.wal_rpo), wal: recoverable, since: outageMs },
+    { limit: maxAge, wal: rpo === undefined ? undefined : recoverable, since: now },
   ];
-  for (const { limit, until } of limits) {
+  for (const { limit, wal, since } of limits) {
     if (limit === undefined) continue;
+    const [at, atLatest] = wal === undefined ? [timing.at, timing.atLatest] : [wal.at, wal.at];
+    const subject = wal === undefined || wal.at === timing.at ? label : `${label}, including its WAL archive,`;
+    const until = Math.min(now, Math.max(since, atLatest));
     const age = judgeAge(subject, at, until, limit);
     if (age.ok) continue;
     if (age.reason === 'from-the-future') return unknown('clock', age.summary, evidence);
@@ -56,7 +57,9 @@ function findTooOld({ evidence }: Verdict, label: string, timing: BackupTiming, 
     if (judgeAge(subject, atLatest, until, limit).ok)
       return unknown('time-zone', describeMissingZone(label, timing, until, limit), evidence);
     const moment = until < now ? ' The age is measured at incident start.' : '';
-    return backupFailed('too-old', `${age.summary}${moment}`, evidence);
+    const advice =
+      wal === undefined ? '' : ' WAL archiving has stopped, or the database is idle. Check pg_stat_archiver.';
+    return backupFailed('too-old', `${age.summary}${moment}${advice}`, evidence);
   }
   return null;
 }

@@ -9,6 +9,7 @@ import { findBackups, type FoundBackup, type FoundBackups, viewBackup } from './
 import { tryKeyOnFile } from './try-file.ts';
 import { type CopyVerdict, tryKeyOnRepository } from './try-repository.ts';
 import { describeObstacle } from './try-spellings.ts';
+import { locationOf } from '../../../contract/prove.ts';
 
 export interface KeyTrial {
   positions: readonly CopyPosition[];
@@ -60,14 +61,14 @@ export function tryKeyAt(source: BackupPlace, trial: KeyTrial, context: BackupCo
 
 async function tryBackup(
   backup: FoundBackup,
-  { endpoint, region, credentials, stanza }: BackupPlace,
+  location: BackupPlace,
   place: BackupLocation,
   trial: KeyTrial,
   context: BackupContext,
 ): Promise<TriedCopy[]> {
   const { repository, newest, oldest } = backup;
   if (repository !== null) {
-    const source = { at: newest.at, endpoint, region, credentials, stanza };
+    const source = { ...locationOf(location), at: newest.at };
     const found = { ...repository, source, marks: newest.folder?.marks ?? [] };
     const verdicts = await tryKeyOnRepository(found, { ...trial, place, context });
     return verdicts.map((verdict) => toTriedCopy(verdict, repository.engine));

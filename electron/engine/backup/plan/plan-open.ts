@@ -26,10 +26,14 @@ export interface LastLevel {
 }
 
 /** Returns null for an empty path. */
-export function planOpen({ at, source, way, hasPassphrase }: OpenedPath): LastLevel | null {
+export function planOpen({ at, source: given, way, hasPassphrase }: OpenedPath): LastLevel | null {
+  // The endpoint may have come from the environment, which not every tool reads.
+  const source = { ...given, endpoint: given.endpoint ?? way[0]?.evidence.endpoint ?? undefined };
   const keyFile = source.key_file ?? source.passphrase_file ?? (hasPassphrase ? 'PASSPHRASE_FILE' : null);
   const [first] = way;
-  const isFetched = first !== undefined && repositoryOf(first.engine)?.readsRemotes !== true;
+  const repository = repositoryOf(first?.engine);
+  const isReadInPlace = repository?.readsRemotes ?? repository?.isReadInPlace?.(at, source.endpoint) ?? false;
+  const isFetched = first !== undefined && !isReadInPlace;
   const fetched = isFetched ? fetchCommands(at, first.isFolder, source) : { commands: [], file: at };
   const { commands } = fetched;
   let { file } = fetched;

@@ -108,7 +108,9 @@ async function readFetched(task: FileTask, fetched: FetchedBackup): Promise<void
   reading.begin('listed');
   const proof = sums ?? fetched.proof;
   const outside = proof?.ok === true || proof?.warning !== undefined ? proof : null;
-  await decrypt({ ...task, path: fetched.path, outside });
+  const hasArchive = spec.wal !== undefined && !task.found.location.isPart;
+  const chainWarning = hasArchive ? await task.reader.readWithWal?.(task, fetched.path) : undefined;
+  if (chainWarning !== null) await decrypt({ ...task, path: fetched.path, outside, chainWarning });
 }
 
 /** The plaintext is written to a private folder that is removed afterwards. */

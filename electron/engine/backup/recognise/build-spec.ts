@@ -10,15 +10,21 @@ import { repositoryOf } from '../formats/formats.ts';
 import { BACKUP_SECRET, specFor, type BackupSpec } from '../core/spec.ts';
 import { withPlace } from '../copies/with-place.ts';
 import type { Verdict } from '../core/outcome.ts';
+import { hasWalArchive } from '../../../contract/point-in-time.ts';
 
 export interface SpecRequest {
   backup: RecognisedBackup;
+  /** The point in time to which a WAL archive is replayed. Defaults to its end. */
+  time?: string | undefined;
   /** Its secret must be in the context's secrets. */
   key?: BackupSpec['key'];
   /** Additional fields from a runbook check. Paths must be absolute. */
   check?:
     | Partial<
-        Pick<BackupSpec, 'max_age' | 'rpo' | 'sums' | 'sha256' | 'restore' | 'cipher' | 'rows' | 'holds' | 'only'>
+        Pick<
+          BackupSpec,
+          'max_age' | 'rpo' | 'wal_rpo' | 'sums' | 'sha256' | 'restore' | 'cipher' | 'rows' | 'holds' | 'only'
+        >
       >
     | undefined;
   /** Size of the production backup if this one is a sample, in bytes or as a string such as "300GB". */
@@ -31,10 +37,13 @@ export async function buildSpec(
   copy: DatedCopy,
   context: BackupContext,
 ): Promise<BackupSpec | Verdict> {
-  const { backup, key, fullSize, check } = request;
+  const { backup, key, fullSize, check, time } = request;
+  const isReplayed = time !== undefined && hasWalArchive(backup.engine, backup.source.wal);
+  const restore = isReplayed ? { ...check?.restore, target: time } : check?.restore;
   const probeOf = (engine: BackupEngine, at: string, answer: RecognisedBackup['cipher']): BackupSpec => ({
     ...specFor({ ...backup.source, at }, engine),
     ...check,
+    restore,
     listedAs: copy.name,
     level: key === undefined ? 'restored' : 'key-proven',
     key,
@@ -46,7 +55,7 @@ export async function buildSpec(
         : { secret: context.passwordSecret ?? BACKUP_SECRET, answer }),
   });
   if (backup.engine !== null && repositoryOf(backup.engine) !== null)
-    return { ...probeOf(backup.engine, backup.pattern, backup.cipher), restore: { ...check?.restore, set: copy.name } };
+    return { ...probeOf(backup.engine, backup.pattern, backup.cipher), restore: { ...restore, set: copy.name } };
   const at = copy.at ?? backup.source.at;
   // A folder of plain files has no header to detect.
   const isKnown = check?.cipher !== undefined || backup.engine === 'folder';

@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import type { ProbeOf } from '../../../contract/check.ts';
 import { EngineError } from '../../../contract/errors.ts';
-import type { BackupSource, RecognisedBackup } from '../../../contract/prove.ts';
+import { type BackupSource, type RecognisedBackup, locationOf } from '../../../contract/prove.ts';
 import { toSentence } from '../../../contract/wording.ts';
 import { verdictFromError } from '../core/finding-of.ts';
 import type { BackupContext } from '../core/context.ts';
@@ -29,6 +29,8 @@ export function sourcesOf({ or_at: other, ...backup }: NamedBackup): NamedBackup
       endpoint: given(one.endpoint),
       region: given(one.region),
       credentials: given(one.credentials),
+      ca: given(one.ca),
+      wal: given(one.wal),
       database: given(one.database),
       stanza: given(one.stanza),
       only: given(one.only),
@@ -47,16 +49,23 @@ export function gaveNoCopy({ outcome, evidence }: Verdict): boolean {
 }
 
 const NOT_REACHED =
-  /^(?:unreachable|not-found|tls|clock|credentials(?:-missing)?|login|denied|no-permission|server-error|tool-missing|archived)$/u;
+  /^(?:unreachable|not-found|tls|clock|credentials(?:-missing)?|login|denied|no-permission|server-error|tool-missing|archived|time-not-covered)$/u;
 
 /**
  * @param context must have the decryption secret in `passwordSecret`
  * @returns a verdict if there is no backup that can be opened
  */
 export async function recogniseNamed(named: NamedBackup, context: BackupContext): Promise<RecognisedBackup | Verdict> {
-  const { endpoint, region, credentials, database, stanza, engine } = named;
-  const at = named.at.includes('://') ? named.at : context.resolve(named.at);
-  const source: BackupSource = { at, endpoint, region, credentials, database, stanza };
+  const { ca, wal, database, engine } = named;
+  const absolute = (path: string): string => (path.includes('://') ? path : context.resolve(path));
+  const at = absolute(named.at);
+  const source: BackupSource = {
+    ...locationOf(named),
+    at,
+    ca: ca && absolute(ca),
+    wal: wal && absolute(wal),
+    database,
+  };
   try {
     const backup = await recogniseBackup(source, context, engine);
     return whyClosed(backup, named, context) ?? whyAmbiguous(backup, named) ?? backup;

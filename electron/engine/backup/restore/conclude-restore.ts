@@ -7,6 +7,7 @@ import { FORMATS } from '../formats/formats.ts';
 import { partOf, type RestoreTarget } from '../plan/opened-path.ts';
 import type { LevelFinding } from './stage-backup.ts';
 import { programOfTarget, type BackupRestoreRequest, type Staged } from './staged.ts';
+import { describeRecovery } from '../contents/postgres-files/recovery-target.ts';
 
 export type RestoreResult = Omit<BackupRestore, 'id' | 'name' | 'copy' | 'to' | 'only' | 'commands'>;
 
@@ -62,6 +63,7 @@ export function concludeRestore(
       ? ['The restored tables are empty. Check that this is the right backup.']
       : []),
   ];
+  const recovered = staged.flatMap(({ way }) => describeRecovery(way.at(-1)?.evidence ?? {}));
   const done = `Restored ${amount} to ${target.at}.`;
   const sound = warnings.length > 0 ? 'warn' : 'pass';
   return {
@@ -74,7 +76,7 @@ export function concludeRestore(
     parts: staged.map(({ way }) => partOf(way)).filter((part) => part !== ''),
     files,
     tables: tables.map(({ name, rows }) => ({ name, rows })),
-    notes: [...new Set([...warnings, ...delivery.notes, ...staged.flatMap(notesOn)])],
+    notes: [...new Set([...warnings, ...delivery.notes, ...recovered, ...staged.flatMap(notesOn)])],
   };
 }
 

@@ -5,7 +5,7 @@
 import { posix } from 'node:path';
 import type { BackupEngine } from '../../../contract/check.ts';
 import type { NewKeyKind } from '../../../contract/escrow-sheets.ts';
-import type { BackupSource, RecognisedBackup } from '../../../contract/prove.ts';
+import { type BackupSource, type RecognisedBackup, locationOf } from '../../../contract/prove.ts';
 import { KEY_FILE, type RestoreInstructions } from '../../escrow/sheet/sheet-content.ts';
 import { ENGINES, repositoryOf } from '../formats/formats.ts';
 import { fetchCommands } from '../stock/fetch-commands.ts';
@@ -81,9 +81,9 @@ function lockedRepositoryAt(at: string): BackupEngine | undefined {
 
 type Way = Pick<RestoreInstructions, 'advice' | 'commands'>;
 
-function wayTo(at: string, { endpoint, region, stanza }: BackupSource, level: Level, isPrivateKey = false): string[] {
+function wayTo(at: string, given: BackupSource, level: Level, isPrivateKey = false): string[] {
   const key = isPrivateKey ? { key_file: KEY_FILE } : { passphrase_file: KEY_FILE };
-  const source = { at, endpoint, region, stanza, ...key };
+  const source = { ...locationOf(given), at, ...key };
   return printOpening({ at, source, hasPassphrase: true, way: [level] }, TARGET);
 }
 

@@ -2,34 +2,33 @@
  * Tests a PostgreSQL backup repository in an object store. Downloads the files that the requested level needs, and
  * treats them as a local repository.
  */
-import { chmodSync, chownSync, mkdirSync, readdirSync } from 'node:fs';
+import { chmodSync, chownSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, posix, sep } from 'node:path';
+import { join, sep } from 'node:path';
 import { copyFiles } from '../contents/copy-files.ts';
 import { serverAccount } from '../contents/postgres/account.ts';
 import type { BackupContext } from '../core/context.ts';
 import { readS3Address } from './s3/s3-address.ts';
 import { findArchived, describeArchived } from './s3/s3-archive.ts';
 import { listObjectsBelow, mirrorObjects } from './s3/s3-mirror.ts';
-import type { S3Store } from './s3/s3-store.ts';
+import type { S3Store, StoredObject } from './s3/s3-store.ts';
 import { withS3 } from './s3/with-s3.ts';
 import { createTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
 import { PROOF_LEVELS } from '../core/ladder.ts';
-import { SEGMENTS_SEARCHED } from '../contents/postgres-files/wal-archive.ts';
-import { segmentOf } from '../contents/postgres-files/wal-names.ts';
 import { withFreeSpace } from '../core/with-free-space.ts';
 import { backupFailed } from '../core/fault.ts';
 import { type BackupSpec, emptyBackupFacts } from '../core/spec.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import { mapTexts } from '../core/map-texts.ts';
 import type { Verdict } from '../core/outcome.ts';
+import { RestoreFailed } from '../core/restored.ts';
 import type { Reading } from '../core/reading.ts';
 
 type WorkHere<T> = (spec: BackupSpec, context: BackupContext) => Promise<T | Verdict>;
 
 interface Mirroring<T> {
   /**
-   * Matches the keys that must be downloaded for levels up to `listed`. For all other keys, only the names are needed.
+   * Matches the keys that must be downloaded for levels up to `listed`. All other keys get a placeholder, which `fetchFiles` replaces.
    */
   index: RegExp;
   /** Receives the transfer facts. Its messages refer to the original address, not the temporary directory. */
@@ -67,16 +66,7 @@ async function mirror<T>(
       { ...place, ...emptyBackupFacts(spec), level: 'seen', archive: found.archived.tier },
     );
   const shallow = PROOF_LEVELS.indexOf(spec.level) <= PROOF_LEVELS.indexOf('listed');
-  // `rpo` is measured from the last commit, which is in the latest WAL segment.
-  const segmentIn = (key: string): string => segmentOf(posix.basename(key)) ?? '';
-  const newestWal = [
-    ...Map.groupBy(
-      objects.map(({ key }) => key).filter((key) => spec.rpo !== undefined && segmentIn(key) !== ''),
-      (key) => posix.dirname(posix.dirname(key)),
-    ).values(),
-  ].flatMap((keys) => keys.toSorted().slice(-SEGMENTS_SEARCHED));
-  const choose = (key: string): 'fetch' | 'name' =>
-    !shallow || index.test(key) || newestWal.includes(key) ? 'fetch' : 'name';
+  const choose = (key: string): 'fetch' | 'name' => (!shallow || index.test(key) ? 'fetch' : 'name');
   const size = objects.reduce((sum, object) => sum + (choose(object.key) === 'fetch' ? object.size : 0), 0);
   const open = process.getuid?.() === 0;
   return withServersFolder(context, async (to) => {
@@ -98,11 +88,33 @@ async function mirror<T>(
         rungs: [{ level: 'intact', ok: false, by: proof.by, detail: proof.detail.slice(0, 300) }],
       });
     reading?.note({ ...place, ...fetched });
-    const result = await work({ ...spec, at: to }, context);
+    const placeholders = objects.filter(({ key }) => choose(key) === 'name');
+    const fetchFiles = fetchOnDemand(store, prefix, placeholders, { to, open }, context);
+    const result = await work({ ...spec, at: to }, { ...context, fetchFiles });
     const withAddress = (text: string): string => text.replaceAll(to, spec.at);
     if (reading !== undefined) reading.levels = mapTexts(reading.levels, withAddress);
     return mapTexts(result, withAddress);
   });
+}
+
+function fetchOnDemand(
+  store: S3Store,
+  prefix: string,
+  objects: readonly StoredObject[],
+  { to, open }: { to: string; open: boolean },
+  context: BackupContext,
+): BackupContext['fetchFiles'] {
+  const waiting = new Map(objects.map((object) => [join(to, object.key.slice(prefix.length)), object]));
+  return async (paths) => {
+    const wanted = paths.flatMap((path) => waiting.get(path) ?? []);
+    if (wanted.length === 0) return;
+    for (const path of paths) if (waiting.delete(path)) rmSync(path);
+    const size = wanted.reduce((sum, object) => sum + object.size, 0);
+    const proof = await withFreeSpace(context, size, (guarded) =>
+      mirrorObjects(store, prefix, wanted, to, guarded, { open, choose: () => 'fetch' }),
+    );
+    if (proof.ok === false) throw new RestoreFailed(proof.detail, proof.fault);
+  };
 }
 
 /**

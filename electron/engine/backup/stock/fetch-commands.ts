@@ -2,11 +2,12 @@
 import { posix } from 'node:path';
 import type { StockCommand, StockCommandInputs } from './stock-command.ts';
 
-export function awsCommand({ endpoint, region }: StockCommandInputs['source']): string[] {
+export function awsCommand({ endpoint, region, ca }: StockCommandInputs['source']): string[] {
   return [
     'aws',
     ...(endpoint === undefined ? [] : [`--endpoint-url=${endpoint}`]),
     ...(region === undefined ? [] : [`--region=${region}`]),
+    ...(ca === undefined ? [] : [`--ca-bundle=${ca}`]),
   ];
 }
 

@@ -31,7 +31,7 @@ export interface StockCommandInputs {
   database: string;
   /** The snapshot, archive or backup set in a repository. */
   copy: string;
-  source: Pick<BackupSource, 'endpoint' | 'region' | 'stanza'>;
+  source: Pick<BackupSource, 'endpoint' | 'region' | 'ca' | 'wal' | 'stanza'>;
   /** File with the passphrase or key, or null if none is needed. */
   keyFile: string | null;
   evidence: BackupFacts;

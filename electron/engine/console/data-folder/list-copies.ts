@@ -2,6 +2,7 @@
 import { isAbsolute, resolve } from 'node:path';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { type NamedBackup, recogniseNamed } from '../../backup/recognise/recognise-named.ts';
+import type { BackupContext } from '../../backup/core/context.ts';
 import { readOutageStatus } from '../../record/outage/outage.ts';
 import type { RunToRestore } from '../../recovery/copies/copy-uses.ts';
 import type { CopyAccess } from '../../recovery/run/manager/run-manager-deps.ts';
@@ -12,18 +13,19 @@ import type { BackupProofs } from '../../proof/prove/proofs.ts';
 import type { Journal } from '../../record/journal/journal.ts';
 import { builtInsOf, type CheckSources, withRunbookSecrets } from './run-readiness-checks.ts';
 import { unknown } from '../../backup/core/outcome.ts';
+import { withCoverage } from '../../backup/recognise/select-for-time.ts';
 
 /** An unresponsive store must not block a recovery. */
 const LIST_TIMEOUT_MS = 20_000;
 
 type CopySources = CheckSources & { readonly journal: Journal; readonly proofs: BackupProofs };
 
-/** @param held Secrets provided by the user. */
+/** `held` has the secrets that the user provided. */
 export function recogniseOwnBackup(
   folder: CopySources,
   backup: NamedBackup,
   runbook: Runbook,
-  held?: CopyAccess['secrets'],
+  { held, readsArchive = false }: { held?: CopyAccess['secrets']; readsArchive?: boolean } = {},
 ): ReturnType<typeof recogniseNamed> {
   return withRunbookSecrets(
     folder,
@@ -31,14 +33,17 @@ export function recogniseOwnBackup(
     async (secrets) => {
       for (const one of held?.all() ?? []) secrets.put(one.name, Buffer.from(one.bytes()), one.source);
       const signal = AbortSignal.timeout(LIST_TIMEOUT_MS);
-      const found = await folder.proofs.withContext({ at: backup.at }, { secrets, signal }, (context) =>
-        recogniseNamed(backup, {
-          ...context,
+      return folder.proofs.withContext({ at: backup.at }, { secrets, signal }, async (given) => {
+        const context: BackupContext = {
+          ...given,
           passwordSecret: backup.cipher?.secret,
           resolve: (path) => (isAbsolute(path) ? path : resolve(runbookFolder(runbook), path)),
-        }),
-      );
-      return signal.aborted ? unknown('unreachable', `Timed out waiting for ${backup.at}.`) : found;
+        };
+        const listed = await recogniseNamed(backup, context);
+        if (signal.aborted) return unknown('unreachable', `Timed out waiting for ${backup.at}.`);
+        // If the archive cannot be read in time, the restore step checks what it covers.
+        return 'outcome' in listed || !readsArchive ? listed : withCoverage(listed, context).catch(() => listed);
+      });
     },
   );
 }
@@ -49,7 +54,7 @@ export function listCopies(
   { secrets: held, listings = new Map() }: CopyAccess,
 ): Promise<CopyOffer[]> {
   return offerCopies(run, {
-    recognise: (backup, runbook) => recogniseOwnBackup(folder, backup, runbook, held),
+    recognise: (backup, runbook) => recogniseOwnBackup(folder, backup, runbook, { held, readsArchive: true }),
     listings,
     builtInsOf: (runbook) => builtInsOf(folder, runbook),
     marks: () => readProofMarks(folder.journal),

@@ -46,8 +46,9 @@ function backupsOfRunbook(folder: SystemSources, runbook: Runbook): PlacedSystem
   });
 }
 
-function placeOf({ at, endpoint, region, credentials, stanza }: NamedBackup, base: string): BackupPlace {
+function placeOf({ at, endpoint, region, credentials, ca, stanza }: NamedBackup, base: string): BackupPlace {
   const absolute = (path: string): string => (path.includes('://') ? path : resolve(base, path).replaceAll(sep, '/'));
   const isFile = credentials !== undefined && existsSync(absolute(credentials));
-  return { at: absolute(at), endpoint, region, stanza, credentials: isFile ? absolute(credentials) : credentials };
+  const files = { ca: ca && absolute(ca), credentials: isFile ? absolute(credentials) : credentials };
+  return { at: absolute(at), endpoint, region, stanza, ...files };
 }

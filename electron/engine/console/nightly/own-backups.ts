@@ -29,10 +29,12 @@ export function backupsOf(folder: DataFolder, runbook: Runbook | null): OwnBacku
   return runbook.checks.flatMap(({ block }) => {
     const check = nullIfRefused(() => fillCheck(block, valuesFor(folder, runbook))) ?? block;
     if (check.kind !== 'backup') return [];
-    const { at, sums, credentials, restore } = check;
+    const { at, sums, credentials, ca, wal, restore } = check;
     const paths = {
       at: absolute(at),
       sums: sums && absolute(sums),
+      ca: ca && absolute(ca),
+      wal: wal && absolute(wal),
       credentials: credentials !== undefined && existsSync(absolute(credentials)) ? absolute(credentials) : credentials,
       restore: restore && { ...restore, config: restore.config && absolute(restore.config) },
     };

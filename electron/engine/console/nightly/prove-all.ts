@@ -44,6 +44,7 @@ import {
 import { readNightlySystems, type SnapshotWork, withSystems } from './night-systems.ts';
 import { refreshSystem } from '../../system/refresh/refresh-system.ts';
 import { SnapshotChecks } from '../../system/checks/snapshot-checks.ts';
+import { locationOf } from '../../../contract/prove.ts';
 
 const OLDER_EVERY_DAYS = 7;
 export const NOTHING_TO_PROVE =
@@ -253,9 +254,9 @@ async function proveOlder(folder: DataFolder, own: OwnBackup, request: NightRequ
     .findLast(({ choice, backup, copy }) => choice.by === 'chance' && coversBackup(own, backup, copy));
   if (last !== undefined && isProven(last.outcome) && Date.parse(last.ended_at) > since) return null;
   return withRunbookSecrets(folder, own.runbook, async (secrets) => {
-    const { at, endpoint, region, credentials, database, stanza, cipher } = sourcesOf(own.check)[0] ?? own.check;
+    const { database, cipher, ...named } = sourcesOf(own.check)[0] ?? own.check;
     const access = { secrets, signal, passphrase: cipher && secrets.get(cipher.secret)?.bytes() };
-    const backup = await folder.proofs.recognise({ at, endpoint, region, credentials, database, stanza }, access);
+    const backup = await folder.proofs.recognise({ ...locationOf(named), database }, access);
     if (backup.copies.length === 0) return unknown('not-started', backup.summary);
     // A backup from a past attack must not trigger the alert again.
     const alarms = readProofMarks(folder.journal).filter(({ fault }) => fault === 'ransomware');

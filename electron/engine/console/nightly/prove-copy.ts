@@ -14,6 +14,7 @@ import { isRecognisedByContent, sourcesOf } from '../../backup/recognise/recogni
 import { FORMATS } from '../../backup/formats/formats.ts';
 import { isProven } from '../../../contract/nightly.ts';
 import { isFailedBackup } from '../../../contract/failed-backup.ts';
+import { hasWalArchive } from '../../../contract/point-in-time.ts';
 
 /** Kept short, because the test report truncates long check titles. */
 const LOWERED = ' (only 1 for older backups)';
@@ -25,6 +26,7 @@ const LOWERED = ' (only 1 for older backups)';
 export type CopiesRequest = Pick<
   ProofRequest,
   | 'backup'
+  | 'time'
   | 'passphrase'
   | 'by'
   | 'fullSize'
@@ -48,15 +50,18 @@ export async function proveWithKeptChecks(
   const { copies } = request.backup;
   const own = findOwnBackup(folder, request.backup, undefined);
   const copy = copies.find((one) => name === undefined || one.name === name);
-  if (own === null || copy === undefined) return folder.proofs.prove({ ...request, copy: name });
-  const { max_age, rpo, sha256 } = own.check;
+  const { time } = request;
+  const forTime = time === undefined ? undefined : { by: 'person' as const, among: copies.length, time };
+  if (own === null || copy === undefined) return folder.proofs.prove({ ...request, copy: name, choice: forTime });
+  const { max_age, rpo, wal_rpo, sha256 } = own.check;
   const isNewest = name === undefined && !isSingledOut(own, request.backup);
-  const check = isNewest ? { max_age, rpo, sha256 } : {};
-  const choice = { by: isNewest ? 'newest' : 'person', among: copies.length } as const;
+  const check = isNewest ? { max_age, rpo, wal_rpo, sha256 } : {};
+  const choice = forTime ?? ({ by: isNewest ? 'newest' : 'person', among: copies.length } as const);
   const proof = await withRunbookSecrets(folder, own.runbook, (secrets) =>
     proveCopy(folder, own, { ...request, copy, choice, check, secrets }, 'lowered'),
   );
-  if (copy === copies[0] && !isSingledOut(own, request.backup)) updateCheck(folder, own, proof, isNewest);
+  if (copy === copies[0] && time === undefined && !isSingledOut(own, request.backup))
+    updateCheck(folder, own, proof, isNewest);
   return proof;
 }
 
@@ -91,8 +96,9 @@ export function proveCopy(
   const { backup, copy, secrets } = request;
   const engine = own.check.engine ?? backup.engine;
   const { assert = [], key, cipher, sums, restore, database, full_size: fullSize } = own.check;
-  const isNewest = copy === backup.copies[0] && !isSingledOut(own, backup);
-  const dated = engine === null ? assert : assert.map((one) => withClockAt(one, engine, copy.made_at));
+  const time = hasWalArchive(engine, backup.source.wal) ? request.time : undefined;
+  const isNewest = copy === backup.copies[0] && time === undefined && !isSingledOut(own, backup);
+  const dated = engine === null ? assert : assert.map((one) => withClockAt(one, engine, time ?? copy.made_at));
   const isLowered = minimums === 'lowered' && !isNewest;
   const asked = isLowered ? dated.map(lowerMinimum) : dated;
   const secret = cipher && secrets?.get(cipher.secret);

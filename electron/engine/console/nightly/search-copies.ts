@@ -7,7 +7,7 @@ import { formatUtcDateTime, pluralize } from '../../../contract/wording.ts';
 const MOST_UNKNOWN = 8;
 const CROSS_CHECKS = 2;
 const REPLAYED =
-  'Each backup was recovered to the end of the archive, so the checks ran against the latest data. This shows which backups can be restored, not when data was lost. To check earlier data, set `restore.target` to a time in the runbook check.';
+  'Each backup was recovered to the end of the archive, so the checks ran against the latest data. This shows which backups can be restored, not when data was lost. To check earlier data, test the backup with --time.';
 
 export interface SearchRequest {
   /** Latest first. */

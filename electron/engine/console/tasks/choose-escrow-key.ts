@@ -193,7 +193,14 @@ function placeOfKey(key: RegisteredKey | null): BackupsPlace | null {
   const at = set?.samples ?? set?.newest ?? null;
   return at === null
     ? null
-    : { at, endpoint: set?.endpoint, region: set?.region, credentials: set?.credentials, stanza: set?.stanza };
+    : {
+        at,
+        endpoint: set?.endpoint,
+        region: set?.region,
+        credentials: set?.credentials,
+        ca: set?.ca,
+        stanza: set?.stanza,
+      };
 }
 
 /** A wrong location would be printed on every share sheet, so it is an error unless the key is unused. */

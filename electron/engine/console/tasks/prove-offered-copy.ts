@@ -1,6 +1,6 @@
 /** Tests a restore point at the start of a recovery, before the run depends on it. */
 import { EngineError } from '../../../contract/errors.ts';
-import type { BackupProof } from '../../../contract/prove.ts';
+import { type BackupProof, locationOf } from '../../../contract/prove.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { withRunbookSecrets } from '../data-folder/run-readiness-checks.ts';
 import { backupsOf } from '../nightly/own-backups.ts';
@@ -20,13 +20,10 @@ export async function proveOfferedCopy(
     throw new EngineError('refused', 'The runbook has no check for this backup.', {
       hint: 'Test the backup by its path instead.',
     });
-  const { at, endpoint, region, credentials, database, stanza, cipher } = own.check;
+  const { at, database, cipher } = own.check;
   return withRunbookSecrets(folder, runbook, async (secrets) => {
     const passphrase = secrets.get(cipher?.secret ?? '')?.bytes();
-    const series = await folder.proofs.recognise(
-      { at, endpoint, region, credentials, database, stanza },
-      { secrets, passphrase },
-    );
+    const series = await folder.proofs.recognise({ ...locationOf(own.check), database }, { secrets, passphrase });
     // The backups of other series come last, because none of them may count as the latest of this one.
     const backup = { ...series, copies: [...series.copies, ...(series.other_copies ?? [])] };
     const found = backup.copies.find(({ name }) => name === copy);

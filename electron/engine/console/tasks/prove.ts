@@ -11,6 +11,7 @@ import { proveAuditorPick, type AuditorPick, type PickRequest } from '../nightly
 import { findOwnBackup } from '../nightly/own-backups.ts';
 import { proveCopy, proveWithKeptChecks, type CopiesRequest } from '../nightly/prove-copy.ts';
 import { searchCopies, type SearchRequest } from '../nightly/search-copies.ts';
+import { hasWalArchive } from '../../../contract/point-in-time.ts';
 
 export interface ProveRequest extends Omit<PickRequest, 'words'> {
   /** The auditor's seed, which selects the restore point. If omitted, `copy` is used, and then the latest. */
@@ -22,7 +23,8 @@ export interface ProveRequest extends Omit<PickRequest, 'words'> {
 
 export async function proveBackup(folder: DataFolder, { system, ...request }: ProveRequest): Promise<AuditorPick> {
   // Older restore points of different backups may be from different days, so they cannot be evaluated together.
-  if (system === undefined || (request.words ?? request.copy) !== undefined) return proveChosenCopy(folder, request);
+  if (system === undefined || (request.words ?? request.copy ?? request.time) !== undefined)
+    return proveChosenCopy(folder, request);
   const taken: Inventory[] = [];
   const result = await proveChosenCopy(folder, {
     ...request,
@@ -35,7 +37,9 @@ export async function proveBackup(folder: DataFolder, { system, ...request }: Pr
 
 async function proveChosenCopy(folder: DataFolder, { words, copy, ...request }: ProveRequest): Promise<AuditorPick> {
   if (words !== undefined) return proveAuditorPick(folder, { ...request, words });
-  return { proof: await proveWithKeptChecks(folder, request, copy), rows: [], earlier: [] };
+  const { time } = request;
+  const name = time === undefined ? copy : (await folder.proofs.selectForTime({ ...request, copy }, time)).name;
+  return { proof: await proveWithKeptChecks(folder, request, name), rows: [], earlier: [] };
 }
 
 /**
@@ -98,7 +102,7 @@ export async function findSinceWhen(
   );
   const found = { ...search, runbook: own?.runbook.front.id ?? null };
   // A stalled backup job leaves only good backups, so check the age as well.
-  for (const limit of [own?.check.max_age, own?.check.rpo]) {
+  for (const limit of [own?.check.max_age, hasWalArchive(engine, source.wal) ? undefined : own?.check.rpo]) {
     const age = judgeAge(newest.name, Date.parse(newest.made_at), folder.options.clock.now(), limit);
     if (found.answer === 'not-broken' && !age.ok && age.reason === 'too-old')
       return {

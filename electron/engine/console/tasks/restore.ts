@@ -5,6 +5,8 @@ import { BackupRestore } from '../../../contract/restore.ts';
 import { chooseCopy } from '../../proof/prove/proofs.ts';
 import { checkTarget, type RestoreRequest, restoreToTarget } from '../../proof/prove/restore-to-target.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
+import { describeNearest } from '../../backup/recognise/select-for-time.ts';
+import { hasWalArchive } from '../../../contract/point-in-time.ts';
 
 /**
  * A corrupt backup, a server that rejects the data and a cancelled restore are returned as results.
@@ -12,15 +14,15 @@ import type { DataFolder } from '../data-folder/open-data-folder.ts';
  * required or a table does not exist.
  */
 export async function restoreBackup({ proofs, journal }: DataFolder, request: RestoreRequest): Promise<BackupRestore> {
-  const { backup, target, only = null, by } = request;
-  const copy = chooseCopy(request);
+  const { backup, target, only = null, by, time } = request;
+  const copy = time === undefined ? chooseCopy(request) : await proofs.selectForTime(request, time);
   const about = { id: randomBytes(6).toString('hex'), name: backup.name, to: target.at, only };
   const record = (type: 'restore.started' | 'restore.ended', data: Record<string, string>): void => {
     journal.append({ type, run: null, actor: 'engine', data: { ...about, copy: copy.name, ...data } });
   };
   return proofs.withContext(backup.source, request, async (context, env) => {
     const free = await checkTarget(request, env, context);
-    record('restore.started', { at: backup.pattern, by });
+    record('restore.started', { at: backup.pattern, by, ...(time === undefined ? {} : { time }) });
     const result = await restoreToTarget(request, copy, free, context).catch((thrown: unknown) => {
       record('restore.ended', { outcome: 'unknown', error: toEnvelope(thrown).code });
       throw thrown;
@@ -29,6 +31,16 @@ export async function restoreBackup({ proofs, journal }: DataFolder, request: Re
     const missing = copy === backup.copies[0] ? (backup.warnings ?? []) : [];
     const outcome = missing.length > 0 && result.outcome === 'pass' ? 'warn' : result.outcome;
     record('restore.ended', { outcome, written: result.written });
-    return BackupRestore.parse({ ...about, ...result, copy, outcome, notes: [...missing, ...result.notes] });
+    const notes = [...missing, ...(time === undefined ? [] : describeNearest(backup, copy, time)), ...result.notes];
+    const recovered =
+      time !== undefined && result.written !== 'nothing' && hasWalArchive(backup.engine, backup.source.wal);
+    return BackupRestore.parse({
+      ...about,
+      ...result,
+      copy,
+      outcome,
+      notes,
+      ...(recovered ? { recovered_to: time } : {}),
+    });
   });
 }

@@ -8,10 +8,10 @@ type SetPlace = Omit<RegisteredBackupSet, 'id' | 'title' | 'answer'>;
 
 /** Returns the locations to search for the oldest and latest backups of a set. */
 export function placesOfSet(set: SetPlace, isOneBackup: boolean): { place: BackupPlace; positions: CopyPosition[] }[] {
-  const { endpoint, region, credentials, stanza, system } = set;
+  const { endpoint, region, credentials, ca, stanza, system } = set;
   const byPlace = Map.groupBy(['oldest', 'newest'] as const, (which) => set[which] ?? set.samples);
   return [...byPlace].flatMap(([at, positions]) =>
-    at === null ? [] : [{ place: { at, endpoint, region, credentials, stanza, system, isOneBackup }, positions }],
+    at === null ? [] : [{ place: { at, endpoint, region, credentials, ca, stanza, system, isOneBackup }, positions }],
   );
 }
 

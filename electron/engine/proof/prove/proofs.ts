@@ -15,6 +15,8 @@ import { CountsStore } from '../../backup/comparison/kept-counts.ts';
 import { recordKeyUse } from '../../backup/key-trial/record-key-use.ts';
 import { BACKUP_SECRET } from '../../backup/core/spec.ts';
 import { CHANGES_ACCEPTED } from '../readiness/accepted-changes.ts';
+import { selectForTime, withCoverage } from '../../backup/recognise/select-for-time.ts';
+import { InconclusiveError } from '../../backup/core/outcome.ts';
 
 export type { ProofRequest } from './restore-copy.ts';
 
@@ -46,6 +48,29 @@ export class BackupProofs {
     return withProofContext(this.#deps, request.backup.source, request, (context) =>
       this.#record(request, copy, context),
     );
+  }
+
+  /**
+   * Returns the restore point for a point in time. Does not write to the audit log.
+   * @throws EngineError `refused` if the backup does not cover the time.
+   */
+  async selectForTime(request: BackupAccess & Pick<ProofRequest, 'backup' | 'copy'>, time: string): Promise<DatedCopy> {
+    const chosen = chooseCopy(request);
+    const backup = await this.withContext(request.backup.source, request, (context) =>
+      withCoverage(request.backup, context).catch((thrown: unknown) => {
+        if (!(thrown instanceof InconclusiveError)) throw thrown;
+        throw new EngineError('refused', context.redactor.text(thrown.message), {
+          hint: 'Fix the problem, then try again.',
+        });
+      }),
+    );
+    const named = request.copy === undefined ? backup.copies : [chosen];
+    const selection = selectForTime(backup, named, { at: Date.parse(time), isCutoff: false });
+    if ('copies' in selection) return selection.copies[0];
+    throw new EngineError('refused', selection.problem, {
+      hint: 'Specify another time with --time.',
+      reason: 'time-not-covered',
+    });
   }
 
   /** Records a restore test again under the same id if the cross-backup checks add to its result. */

@@ -73,10 +73,10 @@ export async function restoreCopy(
 }
 
 /**
- * A backup selected at random, by bisection or by an auditor is not adjacent to a verified one, so it is not compared
+ * A backup selected at random, by bisection, by an auditor or by a time is not adjacent to a verified one, so it is not compared
  * or used as a baseline.
  */
-function comparingOf({ backup, choice, against }: ProofRequest): VerifyRequest {
+function comparingOf({ backup, choice, against, time }: ProofRequest): VerifyRequest {
   const isDrawn = choice !== undefined && choice.by !== 'newest' && choice.by !== 'person';
-  return { pattern: backup.pattern, against: isDrawn ? 'nothing' : against };
+  return { pattern: backup.pattern, against: isDrawn || time !== undefined ? 'nothing' : against };
 }

@@ -42,10 +42,12 @@ import { verdictFromError } from '../../backup/core/finding-of.ts';
 import type { BackupContext } from '../../backup/core/context.ts';
 import { buildSpec } from '../../backup/recognise/build-spec.ts';
 import type { ProofRequest } from './restore-copy.ts';
+import { BY_FILE_TIME } from '../../backup/names/made-at.ts';
+import { formatUtcDateTime } from '../../../contract/wording.ts';
 
 export interface RestoreRequest extends Pick<
   ProofRequest,
-  'backup' | 'copy' | 'by' | 'passphrase' | 'secrets' | 'signal' | 'onProgress'
+  'backup' | 'copy' | 'time' | 'by' | 'passphrase' | 'secrets' | 'signal' | 'onProgress'
 > {
   target: RestoreTarget;
   /** A path, pattern or table name. */
@@ -131,6 +133,12 @@ export async function restoreToTarget(
     if (given.signal.aborted) return { ...nothingWritten('unknown', 'The restore was cancelled.'), commands: [] };
     if (staged.length === 0)
       return { ...explainNothingStaged(findings, order), commands: printPlan(planFor([level], null)) };
+    // A full read may reveal that the backup is more recent than its name suggests.
+    const { made_at: madeAt = '', dated_by: datedBy, target_time: reached } = level.evidence;
+    if (reached === undefined && datedBy !== BY_FILE_TIME && Date.parse(madeAt) >= Date.parse(request.time ?? '')) {
+      const why = `${copy.name} was created at ${formatUtcDateTime(madeAt)}, after the requested time. Select an older one with --restore-point.`;
+      return { ...nothingWritten('unknown', why), commands: [] };
+    }
     const found = target.kind === 'folder' ? staged.flatMap(({ folder }) => listFiles(folder)) : null;
     const files = found && { count: found.length, bytes: found.reduce((sum, { size }) => sum + size, 0) };
     const database = soleDatabase(staged);

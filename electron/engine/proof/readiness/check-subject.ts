@@ -20,9 +20,9 @@ export interface CheckSubject {
   ageless: string | null;
 }
 
-/** Check metadata and assertion titles, which are excluded from the digest. */
-const METADATA_FIELD = /^(?:id|title|severity|expires|remedy|suspects|covers|target)$/u;
-const PATH_FIELD = /^(?:at|path|sums|file|config|credentials|cert|key|ca|chain)$/u;
+/** Excluded from the digest, like assertion titles. `wal_rpo` is excluded so that stored results stay valid. */
+const METADATA_FIELD = /^(?:id|title|severity|expires|remedy|suspects|covers|target|wal_rpo)$/u;
+const PATH_FIELD = /^(?:at|path|sums|file|config|credentials|cert|key|ca|wal|chain)$/u;
 const COMMAND_FIELD = /^(?:run|version_run)$/u;
 
 const folderOf = ({ path }: Runbook): string => dirname(resolve(path));

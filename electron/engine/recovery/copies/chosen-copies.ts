@@ -7,8 +7,8 @@ import { blocksRecovery } from '../../record/outage/dependencies.ts';
 import type { CopyOffer } from './offer-copies.ts';
 import { toMark } from './proof-marks.ts';
 
-export function toSlot({ name, title, called, before, check, copies, chosen, problem }: CopyOffer): CopySlot {
-  return { name, title, called, before, check, copies, chosen, problem };
+export function toSlot({ name, title, called, before, covered, check, copies, chosen, problem }: CopyOffer): CopySlot {
+  return { name, title, called, before, covered, check, copies, chosen, problem };
 }
 
 export function asChosen({ name: slot, title, copies, chosen }: CopySlot): ChosenCopy | null {

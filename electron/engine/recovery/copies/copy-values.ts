@@ -1,6 +1,7 @@
 /** Pure functions that find the runbook parameters that select a restore point. */
 import type { CheckBlock } from '../../../contract/check.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
+import type { StageRequest } from '../../../contract/stage-request.ts';
 import { stageRequestOf } from '../../../contract/step.ts';
 import type { NamedBackup } from '../../backup/recognise/recognise-named.ts';
 import { checkIdOfBackup } from '../../system/definition/backups.ts';
@@ -14,7 +15,7 @@ export interface CopyValue {
   /** May contain templates. If null, the restore points are the files that match the parameter's glob. */
   backup: NamedBackup | null;
   /** Set for a `restore` step, which records the restored backup itself. */
-  step: { before: string; when: string | undefined; needs_alive: readonly string[] } | null;
+  step: (Pick<StageRequest, 'time' | 'before' | 'needs_alive'> & { when: string | undefined }) | null;
 }
 
 /** Returns the variable name if the text consists of a single `{{name}}` placeholder. */
@@ -35,8 +36,9 @@ function findInRestoreSteps({ steps, system }: Runbook, checks: readonly BackupC
     const backup = system?.definition.backups?.[order?.name ?? ''];
     if (order === undefined || name === undefined || backup === undefined) return [];
     const check = checks.find(({ id }) => id === checkIdOfBackup(order.name, backup));
-    const { before, needs_alive } = order;
-    return [{ name, title: order.name, check, backup: order.backup, step: { before, needs_alive, when: block.when } }];
+    const { time, before, needs_alive } = order;
+    const step = { time, before, needs_alive, when: block.when };
+    return [{ name, title: order.name, check, backup: order.backup, step }];
   });
 }
 

@@ -10,7 +10,6 @@ import { pathInScope } from '../../../contract/run/plan.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { addPeriod } from '../../../contract/scalars.ts';
 import { formatUtcDateTime, iso } from '../../../contract/wording.ts';
-import { parseCapturedValue } from '../../base/assertion/capture.ts';
 import { dateBackup, nameWithDate } from '../../backup/names/made-at.ts';
 import { type NamedBackup, sourcesOf } from '../../backup/recognise/recognise-named.ts';
 import { fillNestedTemplates } from '../../runbooks/format/nested-templates.ts';
@@ -18,7 +17,10 @@ import { resolveParams } from '../../runbooks/format/params.ts';
 import { fillTemplate, valuesFilledInto, variablesIn } from '../../runbooks/format/template.ts';
 import { type CopyUse, listCopyUses, type RunToRestore } from './copy-uses.ts';
 import { isFaulty, matchesRestorePoint, isProof, type ProofMark } from './proof-marks.ts';
-import { hasWalArchive } from './recoverable-at.ts';
+import { hasWalArchive, RECOVERY_TIME } from '../../../contract/point-in-time.ts';
+import { describeCoverage, describeUncovered } from '../../backup/contents/postgres-files/covered-ranges.ts';
+import { latestTimeOf, selectForTime, type TimeLimit } from '../../backup/recognise/select-for-time.ts';
+import { earliestLimit, readTimeLimit } from '../../backup/restore/for-step/time-limit.ts';
 
 type Found = RecognisedBackup | ProbeResult;
 
@@ -47,8 +49,9 @@ export interface CopyOffer extends CopySlot {
    * - `open`: a step selects it during the run, or it is named but cannot be looked up.
    * - `none-early`: no restore point predates the cutoff time.
    * - `too-late`: the named restore point does not predate the cutoff time.
+   * - `not-covered`: the backup cannot be recovered to the requested point in time.
    */
-  obstacle: 'open' | 'none-early' | 'too-late' | null;
+  obstacle: 'open' | 'none-early' | 'too-late' | 'not-covered' | null;
   isChosen(mark: ProofMark): boolean;
   mark: ProofMark | null;
 }
@@ -59,6 +62,8 @@ interface Listing {
   others?: DatedCopy[] | undefined;
   at: string;
   engine?: RecognisedBackup['engine'];
+  wal?: string | undefined;
+  coverage?: RecognisedBackup['coverage'];
 }
 
 const MOST_COPIES = 400;
@@ -84,40 +89,42 @@ async function offer(
   sources: CopySources,
 ): Promise<CopyOffer> {
   const { chooser, runbook, scope } = use;
-  const before = findBefore(all);
+  const limit = findLimit(all, sources.now);
   const about = {
     name: chooser.path,
     title: scope === '' ? use.title : `${use.title} (${runbook.front.title})`,
     ...(scope === '' ? {} : { called: runbook.front.id }),
-    ...(typeof before === 'number' && before < Infinity ? { before: iso(before) } : {}),
+    ...(limit === null || typeof limit === 'string' ? {} : { before: iso(limit.at) }),
     check: use.check?.id ?? null,
     checks: all.flatMap((one) => (one.check === undefined ? [] : [pathInScope(one.scope, one.check.id)])),
-    mayPin: before === Infinity && !chooser.isFixed,
+    mayPin: limit === null && !chooser.isFixed,
   };
-  if (typeof before === 'string') return { ...about, ...NO_COPY, problem: before, obstacle: 'open' };
+  if (typeof limit === 'string') return { ...about, ...NO_COPY, problem: limit, obstacle: 'open' };
   if (chooser.value === null) return { ...about, ...NO_COPY, problem: FOUND_IN_RUN, obstacle: 'open' };
   const listing = await list(use, sources);
   if (typeof listing === 'string')
     return { ...about, ...NO_COPY, problem: listing, obstacle: NEWEST.includes(chooser.value) ? null : 'open' };
-  return { ...about, ...judge(listing, { use, value: chooser.value, before, marks, now: sources.now }) };
+  const covered = listing.coverage && describeCoverage(listing.coverage);
+  return { ...about, covered, ...judge(listing, { use, value: chooser.value, limit, marks, now: sources.now }) };
 }
 
-/** Returns the earliest cutoff time, Infinity if there is none, or a message if one cannot be determined. */
-function findBefore(uses: readonly CopyUse[]): number | string {
-  let earliest = Infinity;
+/** Returns the earliest time limit, null if there is none, or a message if one cannot be determined. */
+function findLimit(uses: readonly CopyUse[], now: number): TimeLimit | string | null {
+  const limits: (TimeLimit | null)[] = [];
   for (const { step, values, runbook } of uses) {
-    const written = step?.before ?? '';
-    const text = nullIfRefused(() => fillTemplate(written, values, { in: 'text' }));
-    if (text === null) {
-      const isAsked = variablesIn(written).every((name) => runbook.front.params?.[name]?.required === true);
+    const written = [step?.time ?? '', step?.before ?? ''];
+    const [time, before] = written.map((text) => nullIfRefused(() => fillTemplate(text, values, { in: 'text' })));
+    if (time == null || before == null) {
+      const open = written.flatMap((text) => variablesIn(text)).filter((name) => !(name in values));
+      if (open.includes(RECOVERY_TIME)) return 'Enter a valid point in time to list its restore points.';
+      const isAsked = open.every((name) => runbook.front.params?.[name]?.required === true);
       return isAsked ? 'Enter the cutoff time to list the restore points that predate it.' : FOUND_IN_RUN;
     }
-    if (text === '') continue;
-    const read = parseCapturedValue(text, 'datetime');
-    if ('problem' in read) return `Field "before" is invalid: ${read.problem}`;
-    earliest = Math.min(earliest, Date.parse(read.text));
+    const limit = readTimeLimit({ time, before }, now);
+    if (typeof limit === 'string') return limit;
+    limits.push(limit);
   }
-  return earliest;
+  return earliestLimit(limits);
 }
 
 /** Returns a message if the restore points cannot be listed. */
@@ -141,7 +148,7 @@ async function list({ name, backup, step, runbook, values }: CopyUse, sources: C
       sources.listings.set(key, asked);
       const found = await asked;
       if (!('outcome' in found))
-        return { at: found.source.at, copies: found.copies, others: found.other_copies, engine: found.engine };
+        return { ...found, at: found.source.at, wal: found.source.wal, others: found.other_copies };
       problems.push(found.summary);
     }
     return problems.join(' ') || 'The backup location is marked as down.';
@@ -167,32 +174,42 @@ function describeFile(at: string): DatedCopy[] {
 interface Judging {
   use: CopyUse;
   value: string;
-  before: number;
+  limit: TimeLimit | null;
   marks: readonly ProofMark[];
   now: number;
 }
 
 function judge(
   listing: Listing,
-  { use, value, before, marks, now }: Judging,
+  { use, value, limit, marks, now }: Judging,
 ): Pick<CopyOffer, 'copies' | 'chosen' | 'problem' | 'obstacle' | 'mark' | 'isChosen'> {
   const place = { at: listing.at, check: use.check?.id ?? null };
   const { type } = use.runbook.front.params?.[use.name] ?? {};
   const markOf = (copy: DatedCopy): ProofMark | null =>
     marks.findLast((mark) => matchesRestorePoint(mark, copy, place)) ?? null;
+  const hasWal = hasWalArchive(listing.engine ?? use.check?.engine, listing.wal);
   // Like the restore step, check both the time in the name and the time found by reading the backup.
-  const isEarly = (copy: DatedCopy): boolean =>
-    before === Infinity || [copy.made_at, markOf(copy)?.made_at ?? copy.made_at].every((at) => Date.parse(at) < before);
+  const earlyOf = (copies: readonly DatedCopy[]): readonly DatedCopy[] => {
+    if (limit === null) return copies;
+    const selection = selectForTime(listing, copies, limit);
+    const isEarly = (copy: DatedCopy): boolean => Date.parse(markOf(copy)?.made_at ?? copy.made_at) < limit.at;
+    return 'problem' in selection ? [] : selection.copies.filter((copy) => hasWal || isEarly(copy));
+  };
+  const newestOf = (copy: DatedCopy): string | null => {
+    if (!hasWal || (listing.coverage ?? limit) === null) return markOf(copy)?.newest_at ?? null;
+    const latest = listing.coverage === undefined ? Infinity : latestTimeOf(listing, copy);
+    return iso(Math.min(latest, limit?.at ?? Infinity));
+  };
   const isMeant = ({ name, at }: DatedCopy): boolean =>
     [...NEWEST, name, at].includes(value) || (/^[\da-f]{8,64}$/u.test(value) && value.startsWith(name));
   const inList = listing.copies.filter(isMeant);
   const { others: matching = [] } = listing;
   const byPath = matching.filter(({ at }) => at === value);
   const named = [inList, byPath].find((found) => found.length > 0) ?? describeFile(value);
-  const meant = named.find(isEarly);
-  const early = listing.copies.filter(isEarly);
-  const newer = matching.filter(
-    (copy) => early[0] !== undefined && isEarly(copy) && Date.parse(copy.made_at) > Date.parse(early[0].made_at),
+  const [meant] = earlyOf(named);
+  const early = earlyOf(listing.copies);
+  const newer = earlyOf(matching).filter(
+    (copy) => early[0] !== undefined && Date.parse(copy.made_at) > Date.parse(early[0].made_at),
   );
   const others = use.chooser.isFixed ? [] : [...newer, ...early.slice(0, MOST_COPIES)];
   const shown = [...new Set([...others, ...(meant === undefined ? [] : [meant])])];
@@ -209,19 +226,18 @@ function judge(
       standing,
       note: (mark?.summary ?? compareSize(copy, shown.slice(index + 1, index + 6))).slice(0, 500),
       proven_at: standing === 'proven' || standing === 'outdated' ? (mark?.at ?? null) : null,
-      newest_at: mark?.newest_at ?? null,
-      ...(hasWalArchive(listing.engine ?? use.check?.engine) ? { has_wal_archive: true } : {}),
+      newest_at: newestOf(copy),
+      ...(hasWal ? { has_wal_archive: true } : {}),
       ...(matching.includes(copy) ? { is_other_series: true } : {}),
       files_bytes: mark?.files_bytes,
       database_bytes: mark?.database_bytes,
     };
   });
-  const isLate = meant === undefined && named.length > 0;
   return {
     copies,
     chosen: meant === undefined ? null : (copies[shown.indexOf(meant)] ?? null),
-    ...(isLate
-      ? describeLate(early.length === 0 ? null : value, before)
+    ...(meant === undefined && named.length > 0 && limit !== null
+      ? describeLate(listing, early.length === 0 ? null : value, limit)
       : { problem: copies.length === 0 ? 'No restore points found.' : null, obstacle: null }),
     mark: meant === undefined ? null : markOf(meant),
     isChosen: (mark) => meant !== undefined && matchesRestorePoint(mark, meant, place),
@@ -229,8 +245,17 @@ function judge(
 }
 
 /** @param named The requested restore point, or null if all restore points are too recent. */
-function describeLate(named: string | null, before: number): Pick<CopyOffer, 'problem' | 'obstacle'> {
-  const time = formatUtcDateTime(iso(before));
+function describeLate(
+  listing: Listing,
+  named: string | null,
+  limit: TimeLimit,
+): Pick<CopyOffer, 'problem' | 'obstacle'> {
+  const time = formatUtcDateTime(iso(limit.at));
+  const selection = selectForTime(listing, listing.copies, limit);
+  if ('problem' in selection && (!limit.isCutoff || listing.coverage !== undefined))
+    return { problem: selection.problem, obstacle: 'not-covered' };
+  if (named !== null && listing.coverage !== undefined)
+    return { problem: describeUncovered(listing.coverage, limit.at, named), obstacle: 'too-late' };
   return named === null
     ? { problem: `No restore point is older than ${time}.`, obstacle: 'none-early' }
     : { problem: `Restore point ${named} is not older than ${time}.`, obstacle: 'too-late' };

@@ -97,7 +97,8 @@ function ofCheck({ data, wall: at }: JournalEvent): ProofMark | null {
 }
 
 function ofProof(proof: BackupProof | undefined): ProofMark | null {
-  if (proof === undefined || proof.outcome === 'unknown') return null;
+  // A recovery to an earlier time says nothing about the latest data, or about the rest of the archive.
+  if (proof === undefined || proof.outcome === 'unknown' || 'target_time' in proof.evidence) return null;
   const { id, outcome, summary, evidence, copy, backup, comparison, runbook, ended_at: at } = proof;
   const newest = findNewestEntry(proof);
   return {

@@ -2,15 +2,9 @@
  * Computes the latest recoverable time. With a WAL archive, the time of the full backup does not determine the data
  * loss.
  */
-import type { BackupEngine } from '../../../contract/check.ts';
 import type { Evidence } from '../../../contract/readiness.ts';
 import { iso } from '../../../contract/wording.ts';
 import { isRestoredLevel } from '../../backup/core/ladder.ts';
-
-/** Litestream is omitted because a replica is dated by its latest segment, which is already the recoverable time. */
-const WITH_WAL_ARCHIVE: readonly (BackupEngine | null | undefined)[] = ['pgbackrest', 'barman'];
-
-export const hasWalArchive = (engine: BackupEngine | null | undefined): boolean => WITH_WAL_ARCHIVE.includes(engine);
 
 /**
  * Returns the latest recoverable time, or null if it is unknown or there is no WAL archive.

@@ -23,6 +23,7 @@ import { describeNodeOutcome, flattenTree, partDisplayName } from '../../../cont
 import { formatCompared } from '../../../contract/comparison.ts';
 import { factsOf } from '../../../contract/backup-facts.ts';
 import { describeLeftOut } from '../../../contract/comparison.ts';
+import { describeRecovery } from '../../backup/contents/postgres-files/recovery-target.ts';
 
 /** Maximum rows for checks and tables combined, so that the report fits on one page. */
 const MOST_ROWS = 10;
@@ -253,6 +254,10 @@ function backupSection({ id, backup, copy, choice, evidence, level, runbook, che
     [
       'Restore point',
       `${shorten(copy.name, 80)}, ${formatBytes(copy.size)}, created ${formatUtcDateTime(copy.made_at)}`,
+    ],
+    [
+      'Point in time',
+      choice.time && (describeRecovery(factsOf(evidence)).join(' ') || `Requested: ${formatUtcDateTime(choice.time)}`),
     ],
     ['Source', shorten(backup.source.at, 90)],
     ['SHA-256', typeof sha256 === 'string' ? sha256 : undefined],

@@ -24,6 +24,7 @@ import { fillTemplate, variablesIn } from './template.ts';
 import { withRenamedValues } from '../../system/definition/shared-values.ts';
 import { shownParams } from '../../../contract/shown-params.ts';
 import { defaultsOf, followHost } from '../../system/definition/works-address.ts';
+import { parseRecoveryTime, RECOVERY_TIME, RECOVERY_TIME_EXAMPLES } from '../../../contract/point-in-time.ts';
 
 export interface ParamContext {
   /** Values of `runbook_dir`, `data_dir` and `blackstart`, plus `run_dir` if it already exists. */
@@ -119,13 +120,14 @@ function resolveOne(
   const checked =
     text === undefined
       ? missing(param, candidates, mode)
-      : checkText(
+      : (findTimeProblem(name, param, text, context) ??
+        checkText(
           param,
           text,
           replaced !== undefined || (given === undefined && param.default !== undefined),
           mode,
           context,
-        );
+        ));
   const question = {
     name,
     type: param.type,
@@ -137,6 +139,12 @@ function resolveOne(
     problem: checked === null || checked.ok ? null : checked.problem,
   };
   return { question, confirm: param.confirm === true && replaced === undefined };
+}
+
+/** The point in time of a recovery is stricter than other times, which default to UTC. */
+function findTimeProblem(name: string, { type }: Param, text: string, { now }: Context): Checked | null {
+  const read = name === RECOVERY_TIME && type === 'datetime' && text !== '' ? parseRecoveryTime(text, now) : null;
+  return read === null || 'at' in read ? null : bad(`${read.problem}. ${RECOVERY_TIME_EXAMPLES.replace(/\.$/u, '')}`);
 }
 
 function defaultOf(param: Param, { kitRoot }: Context): string | undefined {
@@ -203,9 +211,9 @@ function checkText(param: Param, text: string, own: boolean, mode: Mode, context
   return problem === null ? checked : bad(problem);
 }
 
-/** A path or URL parameter is optional if its default is empty. */
+/** A path, URL or time parameter is optional if its default is empty. */
 function isLeftEmpty({ type, default: usual }: Param, text: string): boolean {
-  return text === '' && usual === '' && (type === 'file' || type === 'directory' || type === 'url');
+  return text === '' && usual === '' && ['file', 'directory', 'url', 'datetime'].includes(type);
 }
 
 function patternProblem(pattern: string, value: string): string | null {

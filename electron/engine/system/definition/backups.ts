@@ -2,16 +2,18 @@
 import { CheckBlock, type ProbeOf } from '../../../contract/check.ts';
 import type { FrontMatter } from '../../../contract/front-matter.ts';
 import type { Backup, SystemFile } from '../../../contract/system.ts';
+import { locationOf } from '../../../contract/prove.ts';
 
 export const checkIdOfBackup = (name: string, { check }: Backup): string => check ?? `backup-${name}`;
 
 /** Returns the backup's location, credentials, key and expected contents. */
 export function probeOfBackup(backup: Backup): ProbeOf<'backup'> {
-  const { at, or_at: other, endpoint, region, credentials, key, engine, only, database, stanza, holds } = backup;
+  const { or_at: other, key, engine, only, database, holds } = backup;
   return {
     kind: 'backup',
     level: 'restored',
-    ...{ at, endpoint, region, credentials, engine, only, database, stanza, holds },
+    ...locationOf(backup),
+    ...{ engine, only, database, holds },
     or_at: typeof other === 'string' ? { at: other } : other,
     cipher: key === undefined ? undefined : { secret: key },
     rows: Object.entries(backup.rows ?? {}).map(([table, min]) => ({ table, min })),
@@ -22,13 +24,15 @@ export function probeOfBackup(backup: Backup): ProbeOf<'backup'> {
 export function checkOfBackup(name: string, backup: Backup, system: SystemFile, front: FrontMatter): CheckBlock {
   const { max_age, schedule, keeps, covers = [], needs_alive, or_at, assert, app_key: key } = backup;
   const covered = covers.filter((id) => front.components?.some((component) => component.id === id));
+  const rpo = system.targets?.rpo ?? front.targets?.rpo;
   const block: CheckBlock = {
     ...probeOfBackup(backup),
     id: checkIdOfBackup(name, backup),
     level: key === undefined ? (assert === undefined ? 'restored' : 'asserted') : 'key-proven',
     title: `Restore test of backup ${name}`,
     ...{ assert, key, max_age, schedule, keeps },
-    rpo: max_age === undefined ? (system.targets?.rpo ?? front.targets?.rpo) : undefined,
+    // A backup's own age limit replaces the RPO, but must not hide a stopped WAL archive.
+    ...(max_age === undefined ? { rpo } : { wal_rpo: rpo }),
     covers: covered.length === 0 ? undefined : covered,
     needs_alive: or_at === undefined ? needs_alive : undefined,
     severity: 'blocker',

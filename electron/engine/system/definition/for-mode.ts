@@ -4,7 +4,7 @@ import { isRebuild } from '../../../contract/step.ts';
 import type { Mode } from '../../../contract/vocabulary.ts';
 import { isLeftOut, withoutOpenCondition } from './rehearsed-steps.ts';
 import { namesUsedIn } from './shared-values.ts';
-import { withExposedParams } from './open-values.ts';
+import { withParamsOfMode } from './open-values.ts';
 
 /**
  * For a rehearsal, removes all commands for live targets. Unused parameters are dropped, so they do not appear in the
@@ -12,7 +12,7 @@ import { withExposedParams } from './open-values.ts';
  * @param given Names of the parameters that the user provided.
  */
 export function runbookForMode(read: Runbook, mode: Mode, given: readonly string[]): Runbook {
-  const runbook = mode === 'live' ? withExposedParams(read) : read;
+  const runbook = withParamsOfMode(read, mode);
   const isRehearsal = mode === 'rehearsal';
   // Only a runbook that rebuilds the system can be rehearsed on an empty host.
   const isHosted = isRebuild(runbook);

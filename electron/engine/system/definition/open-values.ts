@@ -7,6 +7,7 @@ import type { Param } from '../../../contract/front-matter.ts';
 import type { Check, ExposedParam, Runbook, Step } from '../../../contract/runbook.ts';
 import { actionsOf, isRebuild, stageRequestOf, type StepBlock } from '../../../contract/step.ts';
 import type { Place, SystemFile } from '../../../contract/system.ts';
+import type { Mode } from '../../../contract/vocabulary.ts';
 import type { WrittenStep } from '../../../contract/written-step.ts';
 import { valuesFilledInto } from '../../runbooks/format/template.ts';
 import { deriveChecks, PLACE_CHECK_PREFIX } from './derived-checks.ts';
@@ -20,6 +21,8 @@ import {
   withAddress,
   WORKS_ADDRESS,
 } from './works-address.ts';
+import { RECOVERY_TIME } from '../../../contract/point-in-time.ts';
+import { withRecoveryTime } from './recovery-time-param.ts';
 
 interface OpenField {
   /** `field` is the target's field, and `word` is the suffix of the parameter name. */
@@ -164,13 +167,20 @@ export function withExposedParams(runbook: Runbook, only?: readonly string[]): R
     written === undefined ? step : { ...step, block: asBefore(compileStep(opener.step(written), scene), step.block) },
   );
   if (newHost !== undefined) dependOnRestorePoints(steps);
-  return {
+  const exposed = {
     ...runbook,
     steps,
     checks: recompileChecks({ ...runbook, steps }, definition),
     front: { ...front, params: { ...front.params, ...opener.params } },
     system: { ...system, definition, opened: opener.opened, pins: scene.pins() },
   };
+  return (only?.includes(RECOVERY_TIME) ?? true) ? withRecoveryTime(exposed) : exposed;
+}
+
+/** A rehearsal has its own targets, but can also recover to a point in time. */
+export function withParamsOfMode(runbook: Runbook, mode: Mode): Runbook {
+  if (mode === 'tabletop') return runbook;
+  return mode === 'live' ? withExposedParams(runbook) : withRecoveryTime(runbook);
 }
 
 /** The restore point selects the snapshot, so changing it must affect that step too. */

@@ -5,6 +5,7 @@ import { takesValue } from '../../../contract/shown-params.ts';
 import type { StepBlock } from '../../../contract/step.ts';
 import type { Mode } from '../../../contract/vocabulary.ts';
 import { withRenamedValues } from './shared-values.ts';
+import { RECOVERY_TIME } from '../../../contract/point-in-time.ts';
 
 export interface Call {
   caller: RunbookSnapshot;
@@ -17,7 +18,9 @@ export interface Call {
 export function sharedNames({ caller: { runbook: caller, open }, called, mode }: Call): string[] {
   // Another system may have a target with the same name.
   const opened = caller.front.system === called.front.system ? Object.keys(caller.system?.opened ?? {}) : [];
-  return [...(caller.system?.values ?? []), ...opened].filter(
+  // A recovery has one point in time, even across systems.
+  const time = [caller, called].every(({ front }) => front.params?.[RECOVERY_TIME]?.type === 'datetime');
+  return [...new Set([...(caller.system?.values ?? []), ...opened, ...(time ? [RECOVERY_TIME] : [])])].filter(
     (name) =>
       !open.includes(name) &&
       takesValue(called, name) &&

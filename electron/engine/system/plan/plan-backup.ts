@@ -1,7 +1,7 @@
 /** Builds the system file entry for a verified backup: its location, key and required contents. */
 import type { SecretSpec } from '../../../contract/front-matter.ts';
 import { isProven } from '../../../contract/nightly.ts';
-import { unitsOf } from '../../../contract/prove.ts';
+import { unitsOf, locationOf } from '../../../contract/prove.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { Backup } from '../../../contract/system.ts';
 import { FORMATS, repositoryOf } from '../../backup/formats/formats.ts';
@@ -96,13 +96,13 @@ export function addBackup(
   const wanted = nameInSystem(tried, system);
   const stored = plan.existing === null && hasSamePassphrase(tried, all) ? system : `${system}-${wanted}`;
   const { key, passphraseFor } = addKey(plan, tried, wanted, stored);
-  const { endpoint, region, credentials, stanza } = proof.backup.source;
   const secret =
     appKey && plan.share('secrets', APP_SECRET, inFile(appKey.file, 'Application key', appKey.variable), wanted);
   const { rows, assert } = demandsOf(tried);
   const texts = {
+    ...locationOf(proof.backup.source),
     at: proof.backup.pattern,
-    ...{ endpoint, region, credentials, stanza, key },
+    key,
     database: listIn(proof, 'databases')[0],
     ...{ max_age: questions.max_age, holds: questions.holds, rows, assert, check },
     app_key: questions.key && { ...questions.key, secret: secret ?? APP_SECRET },
@@ -118,8 +118,8 @@ export function backupOfDatabase(
   database: string | undefined,
 ): string {
   if (database === undefined || escapeTemplate(database) === entry.database) return name;
-  const { at, endpoint, region, credentials, stanza, key, max_age } = entry;
-  const other = { at, endpoint, region, credentials, stanza, key, database: escapeTemplate(database), max_age };
+  const { key, max_age } = entry;
+  const other = { ...locationOf(entry), key, database: escapeTemplate(database), max_age };
   return plan.add('backups', toId(database, name), other);
 }
 

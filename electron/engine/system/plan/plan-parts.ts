@@ -14,6 +14,7 @@ import { fillNestedTemplates } from '../../runbooks/format/nested-templates.ts';
 import { isDataFolder, listIn, offerParts } from './offer-parts.ts';
 import { backupOfDatabase, type PlannedBackup } from './plan-backup.ts';
 import type { SystemPlan } from './system-plan.ts';
+import { describePointInTime } from './describe-point-in-time.ts';
 
 export type ChosenPart = SystemPart & PartAnswer;
 
@@ -59,7 +60,7 @@ const START_SERVER = {
   id: 'start',
   title: 'Start PostgreSQL',
   prose:
-    'WAL replay is complete. Make the PostgreSQL user the owner of the data directory. Review postgresql.conf and pg_hba.conf, especially archive_command.',
+    'WAL replay is complete. Run `chown -R postgres: FOLDER` on the data directory, review postgresql.conf and pg_hba.conf, and start the service, or run `pg_ctl --pgdata=FOLDER start` as postgres. On Debian, the configuration is in /etc/postgresql and not in the backup.\n\nWAL archiving is off, so that this server cannot write to the old archive. Set up a new archive, run `ALTER SYSTEM RESET archive_mode`, restart the server and take a full backup.',
 };
 const LOAD_BY_HAND = {
   id: 'load',
@@ -121,7 +122,7 @@ export function addChosenPart(plan: SystemPlan, backup: PlannedBackup, part: Cho
   const replaces = part.kind !== 'mongodb';
   plan.addStep({
     title: `Restore ${wanted}`,
-    prose: `${asProse(part.title)}. ${replaces ? `${kept} is replaced, and the original is kept under a different name.` : neverReplaces(part)}`,
+    prose: `${asProse(part.title)}. ${replaces ? `${kept} is replaced, and the original is kept under a different name.` : neverReplaces(part)}${describePointInTime(backup.proof)}`,
     id: `restore-${wanted}`,
     kind: 'restore',
     backup: backupOfDatabase(plan, backup, part.database),
@@ -185,7 +186,7 @@ export function addWholeBackup(plan: SystemPlan, backup: PlannedBackup): void {
     const place = plan.add('places', wanted, newPlace(plan, backup, part, wanted));
     const step = {
       title: `Restore ${isAll ? 'all databases' : wanted}`,
-      prose: neverReplaces(part, isAll),
+      prose: `${neverReplaces(part, isAll)}${describePointInTime(proof)}`,
       id: 'restore',
       kind: 'restore',
       backup: backupOfDatabase(plan, backup, part.database),

@@ -11,6 +11,7 @@ import { FORMATS } from '../../backup/formats/formats.ts';
 import { isTransientTable } from '../../backup/names/transient-data.ts';
 import { withoutDates } from '../../backup/names/series.ts';
 import { isWritable } from './writable-text.ts';
+import { hasWalArchive } from '../../../contract/point-in-time.ts';
 
 const MOST_COUNTED = 3;
 const MOST_NOT_EMPTY = 4;
@@ -95,9 +96,10 @@ function proposeEntryAge(tables: readonly CountedTable[], madeMs: number): Propo
  * Assumes a nightly or weekly job. An older backup is not a good baseline, so the check is then offered but not
  * preselected.
  */
-function proposeCopyAge({ copy, ended_at }: BackupProof): ProposedCheck {
+function proposeCopyAge({ backup, copy, ended_at }: BackupProof): ProposedCheck {
   const found = Math.max(0, (Date.parse(ended_at) - Date.parse(copy.made_at)) / HOUR_MS);
-  const limit = (found <= 36 ? 2 : 8) * 24;
+  // With a WAL archive, base backups are usually weekly.
+  const limit = (found <= 36 && !hasWalArchive(backup.engine, backup.source.wal) ? 2 : 8) * 24;
   return { id: 'copy-age', kind: 'copy-age', table: null, unit: 'hour', limit, found, ticked: found < limit };
 }
 

@@ -17,6 +17,7 @@ import { QueryFailed } from '../../backup/core/restored.ts';
 import type { BackupSpec } from '../../backup/core/spec.ts';
 import { factsOf } from '../../../contract/backup-facts.ts';
 import { isWritable, toWritablePattern } from './writable-text.ts';
+import { hasWalArchive } from '../../../contract/point-in-time.ts';
 
 export interface BackupToKeep extends Pick<ProofRequest, 'passphrase'> {
   proof: BackupProof;
@@ -52,9 +53,11 @@ export async function tryChecks(
   const ticked = request.checks.filter((check) => check.ticked);
   const planted = plantedRow(first, knownSecret);
   const assert = [...toAssertions(first, ticked), ...planted];
-  const max_age = ageBelowRpo(ticked, system.rpo);
   const holds = system.holds.length === 0 ? undefined : system.holds;
   const { source, engine } = first.backup;
+  // With a WAL archive, the RPO applies to the archive, and the base backup may be much older.
+  const max_age =
+    hasWalArchive(engine, source.wal) && system.rpo !== null ? undefined : ageBelowRpo(ticked, system.rpo);
   const pattern = toWritablePattern(first.backup.pattern);
   // Passing a name would hide whether the dump creates its own database.
   const database =

@@ -7,9 +7,9 @@ import type { CountedCopy } from '../../backup/comparison/counts.ts';
 import { findRowsOfCopy } from '../../backup/comparison/rows-of-copy.ts';
 import { isFaulty, isProof, type ProofMark } from '../../recovery/copies/proof-marks.ts';
 import { checkIdOfBackup } from '../definition/backups.ts';
-import { hasWalArchive } from '../../recovery/copies/recoverable-at.ts';
 import { isRestoredLevel } from '../../backup/core/ladder.ts';
 import { factsOf } from '../../../contract/backup-facts.ts';
+import { hasWalArchive } from '../../../contract/point-in-time.ts';
 
 const NIGHTS = 30;
 /** Checks record the backup time with a precision of only one second. */
@@ -39,7 +39,7 @@ export function listSystemBackups(runbooks: readonly Runbook[], marks: readonly 
           title: name ?? block.title,
           at: block.at,
           isNeeded: block.severity === 'blocker',
-          hasWalArchive: hasWalArchive(block.engine),
+          hasWalArchive: hasWalArchive(block.engine, block.wal),
         },
       ];
     }),

@@ -38,6 +38,7 @@ export function AccessCard({ access: { backup, source, field, passphrase, wasTri
             <TextField mono {...ACCESS.endpoint} {...field('endpoint')} />
             <TextField mono {...ACCESS.credentials} {...field('credentials')} />
             <TextField mono {...ACCESS.region} {...field('region')} />
+            <TextField mono {...ACCESS.ca} {...field('ca')} />
           </div>
         )}
       </div>

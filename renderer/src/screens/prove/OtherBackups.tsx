@@ -7,6 +7,7 @@ import {
   countUncovered,
   describeSkippedFiles,
   type RecognisedBackup,
+  storeSettingsOf,
 } from '../../../../electron/contract/prove.ts';
 import { ScreenLink } from '../../components/Buttons.tsx';
 import { Card } from '../../components/Card.tsx';
@@ -17,13 +18,10 @@ type BackupLocation = Pick<RecognisedBackup, 'source'> &
   Partial<Pick<RecognisedBackup, 'others' | 'other_folders' | 'other_stanzas' | 'passed_over'>>;
 
 export function OtherBackups({ dropped = [], backup }: { dropped?: readonly string[]; backup: BackupLocation | null }) {
-  const { endpoint, region, credentials } = backup?.source ?? {};
   const sources: BackupSource[] = [
     ...[...new Set([...dropped, ...(backup?.others ?? []), ...(backup?.other_folders ?? [])])].map((at) => ({
       at,
-      endpoint,
-      region,
-      credentials,
+      ...storeSettingsOf(backup?.source ?? {}),
     })),
     ...(backup?.other_stanzas?.map((stanza) => ({ ...backup.source, stanza })) ?? []),
   ];

@@ -80,6 +80,7 @@ export const ACCESS = {
   enterAgain: 'Enter the backup passphrase again.',
   endpoint: { label: 'Endpoint', hint: 'For example, https://s3.example.com. Defaults to your AWS configuration.' },
   region: { label: 'Region', hint: 'Only if the object store requires one, such as garage.' },
+  ca: { label: 'CA certificate', hint: 'Path of a PEM file. Only if the object store uses a private CA.' },
   credentials: {
     label: 'Access keys',
     hint: 'A credentials file or an AWS profile. Defaults to the credentials on this laptop.',

@@ -20,6 +20,7 @@ export function useBackup(first: BackupSource, isWanted = true) {
     endpoint: first.endpoint ?? '',
     region: first.region ?? '',
     credentials: first.credentials ?? '',
+    ca: first.ca ?? '',
     database: first.database ?? '',
   });
   const typed = Object.fromEntries(Object.entries(form).map(([name, text]) => [name, emptyToNull(text) ?? undefined]));

@@ -24,6 +24,8 @@ import { type StartValuesState, useStartValues } from './use-start-values.ts';
 import type { RecoveryTime } from '../../../../electron/contract/recovery-time.ts';
 import { StartSnapshot } from './rebuild/StartSnapshot.tsx';
 import { SERVER } from './rebuild/texts.ts';
+import { RECOVERY_TIME } from '../../../../electron/contract/point-in-time.ts';
+import { PointInTime } from './PointInTime.tsx';
 
 interface StartFormProps {
   row: Pick<RunbookRow, 'id' | 'title' | 'system' | 'example'>;
@@ -73,6 +75,7 @@ function PreparedForm(props: PreparedProps) {
   const by = prepared.operators.find(({ id }) => id === operator.person)?.name ?? '';
   const outlook = mode === 'live' ? START.outlook(props.recoveryTime, prepared.copies, since ?? now) : undefined;
   const slots = prepared.copies.filter(({ copies, problem }) => copies.length > 0 || problem !== null);
+  const time = prepared.questions.find(({ name }) => name === RECOVERY_TIME);
   return (
     <>
       {props.head(START.title(mode, row), outlook)}
@@ -95,7 +98,7 @@ function PreparedForm(props: PreparedProps) {
             )}
           </StartQuestion>
         )}
-        {slots.length > 0 && (
+        {(slots.length > 0 || time !== undefined) && (
           <StartQuestion title={START.copy}>
             {slots.map((slot) => (
               <StartCopies
@@ -110,6 +113,15 @@ function PreparedForm(props: PreparedProps) {
                 onProven={values.reload}
               />
             ))}
+            {time !== undefined && (
+              <PointInTime
+                slots={slots}
+                value={values.typed[RECOVERY_TIME] ?? time.value ?? ''}
+                problem={time.problem}
+                onType={values.typeTime}
+                onSet={values.chooseTime}
+              />
+            )}
           </StartQuestion>
         )}
         {values.snapshots !== null && (

@@ -15,6 +15,7 @@ import { Preflight } from './rebuild/Preflight.tsx';
 import type { RecoveryPair } from './rebuild/recovery-pair.ts';
 import { SERVER } from './rebuild/texts.ts';
 import './rebuild/rebuild.css';
+import { RECOVERY_TIME } from '../../../../electron/contract/point-in-time.ts';
 
 export interface ServerChoice {
   pair: RecoveryPair;
@@ -52,7 +53,7 @@ export function StartTarget({
     'addresses' in values.typed ||
     check?.result?.findings.some(({ about, outcome }) => about === 'address' && outcome === 'fail') === true;
   const internal = prepared.rebuild === undefined ? [] : [host?.login, host?.port, ...Object.keys(REBUILD_PARAMS)];
-  const questions = prepared.questions.filter(({ name }) => !internal.includes(name));
+  const questions = prepared.questions.filter(({ name }) => name !== RECOVERY_TIME && !internal.includes(name));
   // The choice of server replaces the fields of the targets, which are then collapsed with the other parameters.
   const showsPlaces = isLive && host === null && servers?.pair.original !== runbook;
   const ofPlaces = questions.filter(({ name }) => showsPlaces && prepared.of_places.includes(name));

@@ -94,6 +94,17 @@ export const COPIES = {
   unlisted: (value: string) => (value === '' ? 'No restore point selected.' : `The run will use ${value}.`),
 };
 
+export const POINT_IN_TIME = {
+  summary: 'Point-in-time recovery',
+  field: { label: 'Recover to (optional)', placeholder: 'e.g. 2026-04-25 14:30 UTC' },
+  hint: (slots: readonly CopySlot[]) =>
+    [
+      'Include the time zone. Leave empty for the latest data.',
+      ...slots.flatMap(({ title, covered }) => (covered === undefined ? [] : [`Backup ${title}: ${covered}`])),
+      'Without a WAL archive, the latest backup before this time is used.',
+    ].join(' '),
+};
+
 export const PLACES = {
   testing: 'Checking targets…',
   again: 'Check again',

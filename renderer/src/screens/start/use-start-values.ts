@@ -7,6 +7,7 @@ import { type ParamValues, useParamValues, withValue } from './param-values.ts';
 import { usePreparedStart } from './use-prepared-start.ts';
 import { findFailure } from '../../../../electron/contract/place-tests.ts';
 import { useRebuildStart } from './rebuild/use-rebuild-start.ts';
+import { RECOVERY_TIME } from '../../../../electron/contract/point-in-time.ts';
 
 export function useStartValues(runbook: string, mode: Mode) {
   const [typed, setTyped, forget] = useParamValues(runbook, mode);
@@ -41,9 +42,15 @@ export function useStartValues(runbook: string, mode: Mode) {
     setTyped(withValue(typed, 'snapshot', id || undefined));
     setJudged(withValue(judged, 'snapshot', id || undefined));
   };
+  const typeTime = (time: string): void => setTyped(withValue(typed, RECOVERY_TIME, time || undefined));
+  const chooseTime = (time: string): void => {
+    typeTime(time);
+    setJudged(withValue(judged, RECOVERY_TIME, time || undefined));
+  };
   const ofPlaces = asked.result === null ? ('untested' as const) : findFailure(asked.result.tests);
   return {
     ...{ ...rebuild, error, reload, params, typed, setTyped, setJudged, chooseCopy, chooseSnapshot, forget },
+    ...{ typeTime, chooseTime },
     prepared: shown === null ? null : { ...shown, questions },
     tests: testsPlaces ? asked : null,
     failure: testsPlaces ? ofPlaces : rebuild.failure,

@@ -1,10 +1,14 @@
-/** Shared by all formats with a WAL archive: runs recovery and finds the last commit. */
+/** Shared by all formats with a WAL archive: runs recovery and finds how far the archive reaches. */
+import type { BackupFacts } from '../../../../contract/backup-facts.ts';
+import { iso } from '../../../../contract/wording.ts';
 import { ageSeconds, judgeAge } from '../../core/age.ts';
 import { faultCorrupt, prefixFault } from '../../core/fault.ts';
 import { levelVerified } from '../../core/ladder.ts';
 import { exactTiming, type ReadTask } from '../../core/reading.ts';
 import { RestoreFailed } from '../../core/restored.ts';
+import { describeRecovery, type RecoveryTarget } from './recovery-target.ts';
 import type { StartedDataFiles } from './start-data-files.ts';
+import type { ArchiveEnd } from './wal-reader.ts';
 
 interface Recovery {
   by: string;
@@ -13,12 +17,22 @@ interface Recovery {
    * Backup tools expire the WAL between older backups, so only the latest backup must replay to the end of the archive.
    */
   isNewest: boolean;
+  target: RecoveryTarget | undefined;
   start(): Promise<StartedDataFiles>;
 }
 
-/** Returns the time of the last replayed commit, or -Infinity if there was none. */
-export async function replayArchive(task: ReadTask, recovery: Recovery): Promise<number> {
+export interface Replay {
+  lastCommitMs: number | null;
+  /** False if recovery stopped before the end of the archive. */
+  isComplete: boolean;
+}
+
+/** Returns null if the restore failed or had a target time. */
+export async function replayArchive(task: ReadTask, recovery: Recovery): Promise<Replay | null> {
   const { context, reading } = task;
+  const { target } = recovery;
+  if (target !== undefined) reading.note({ target_time: iso(target.at) });
+  if (target?.range != null) reading.note({ timeline: target.range.timeline });
   const began = context.clock.uptime();
   reading.begin('restored');
   let restored: StartedDataFiles;
@@ -27,7 +41,7 @@ export async function replayArchive(task: ReadTask, recovery: Recovery): Promise
   } catch (thrown) {
     if (!(thrown instanceof RestoreFailed)) throw thrown;
     reading.fail('restored', recovery.by, prefixFault('the restore failed', thrown));
-    return -Infinity;
+    return null;
   }
   try {
     const { detail, warning, earlyEnd, lastCommitMs, isIsolated } = restored;
@@ -36,37 +50,42 @@ export async function replayArchive(task: ReadTask, recovery: Recovery): Promise
       reading.fail('restored', recovery.by, faultCorrupt(`${earlyEnd}. Take a new backup now`));
     else {
       reading.noteRestoreRate(began, recovery.size);
+      reading.note(factsOfReplay(restored, target));
+      reading.remarks.push(...describeRecovery(reading.facts));
       const warnings = [warning ?? [], earlyEnd ?? []].flat();
       reading.set('restored', { ...levelVerified(recovery.by, detail), warning: warnings.join('. ') || undefined });
       await task.use({ path: null, restored });
     }
-    return lastCommitMs ?? -Infinity;
+    return target === undefined ? { lastCommitMs, isComplete: earlyEnd === null } : null;
   } finally {
     await restored.stop();
   }
+}
+
+function factsOfReplay({ lastCommitMs, stoppedAtLsn }: StartedDataFiles, target?: RecoveryTarget): BackupFacts {
+  const commit = lastCommitMs === null ? {} : { last_commit_at: iso(lastCommitMs) };
+  if (target === undefined) return commit;
+  return { ...commit, recovered_to: iso(target.at), ...(stoppedAtLsn === null ? {} : { target_lsn: stoppedAtLsn }) };
 }
 
 interface ArchivedBackup {
   endedMs: number;
   /** End times of all backups, including this one. */
   copies: readonly number[];
-  /** Null if the archive was not replayed to its end. */
-  replayedMs: number | null;
-  /** Searches the latest WAL segments. Returns null if they contain no commit. */
-  findLastCommit(): Promise<number | null>;
+  replayed: Replay | null;
+  /** Reads the latest WAL segments. */
+  findEnd(): Promise<ArchiveEnd>;
 }
 
-/**
- * The RPO is measured against the last commit in the archive. File timestamps are never used, because copying resets
- * them.
- */
+/** The RPO is measured against the latest timestamp in the archive. */
 export async function noteRecoverableTime({ spec, context, reading }: ReadTask, backup: ArchivedBackup): Promise<void> {
-  const { endedMs, copies, replayedMs } = backup;
+  const { endedMs, copies, replayed } = backup;
   const now = context.clock.now();
-  const limits = spec.rpo === undefined ? [] : [spec.rpo, spec.max_age ?? []].flat();
+  const limits = spec.rpo === undefined ? [spec.wal_rpo] : [spec.rpo, spec.max_age];
   const isTooOld = limits.some((limit) => !judgeAge('', endedMs, now, limit).ok);
-  const commitMs = replayedMs ?? (isTooOld && !reading.isBroken ? await backup.findLastCommit() : null);
-  const at = Math.max(endedMs, commitMs ?? -Infinity);
-  reading.timing = { ...exactTiming(endedMs, copies), recoverable: { at, isFinal: commitMs !== null } };
-  reading.note({ newest_s: ageSeconds(at, now) });
+  const end = !reading.isBroken && (replayed?.isComplete ?? isTooOld) ? await backup.findEnd() : null;
+  const at = Math.max(endedMs, replayed?.lastCommitMs ?? -Infinity, end?.at ?? -Infinity);
+  const isFinal = replayed !== null || end?.isFinal === true;
+  reading.timing = { ...exactTiming(endedMs, copies), recoverable: { at, isFinal } };
+  reading.note({ newest_s: ageSeconds(at, now), ...(replayed === null ? {} : { recovered_to: iso(at) }) });
 }

@@ -14,17 +14,15 @@ import { type PostgresCluster, startPostgresServer } from '../postgres/server.ts
 import { readServerLog } from '../scratch-server.ts';
 import { checkPageChecksums, checkRelations } from './check-data-files.ts';
 import { runServerProgram, serverProgram, writePrivateFile } from './cluster-programs.ts';
-import { CREATES_TABLESPACE, findEarlyEnd, type WalArchive, writeRestoreCommand } from './wal-archive.ts';
+import { CREATES_TABLESPACE, findEarlyEnd, type WalArchive } from './wal-archive.ts';
 import { segmentOf } from './wal-names.ts';
 import { exportPostgres } from '../postgres/export-postgres.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import { type RestoredBackup, QueryFailed, RestoreFailed } from '../../core/restored.ts';
 import { listRestoredDatabases } from '../postgres/list-restored-databases.ts';
 import { copyDataFolder } from './copy-data-folder.ts';
+import { RESTART_MS, runRecovery } from './run-recovery.ts';
 
-/** Replaying a day of WAL can take hours on a laptop. */
-const RECOVERY_MS = 6 * 3_600_000;
-const RESTART_MS = 10 * 60_000;
 /** Configuration files, and state that belongs to the source server's processes and standbys. */
 const NOT_TAKEN_OVER = [
   ...['postgresql.auto.conf', 'recovery.conf', 'recovery.signal', 'standby.signal'],
@@ -46,7 +44,7 @@ const TAKE_OVER = [
 export const RECOVERED_FOLDER = {
   isRestoredFirst: true,
   noteOnFolder:
-    'This is a PostgreSQL data folder with its WAL already replayed. Change its owner to the PostgreSQL user. Before starting the server, review postgresql.conf and pg_hba.conf, especially archive_command. ALTER SYSTEM settings were not restored.',
+    'This is a PostgreSQL data folder with its WAL already replayed. Change its owner to the PostgreSQL user, review postgresql.conf and pg_hba.conf, and start it with pg_ctl. ALTER SYSTEM settings were not restored. WAL archiving is off in postgresql.auto.conf, so that the server cannot write to the old archive.',
 };
 
 interface StartOptions {
@@ -60,6 +58,8 @@ export interface StartedDataFiles extends RestoredBackup {
   lastCommitMs: number | null;
   /** Why recovery stopped before the end of the archive, without a trailing full stop. */
   earlyEnd: string | null;
+  /** Set if the archive has no commit after the target time. */
+  stoppedAtLsn: string | null;
 }
 
 /**
@@ -90,10 +90,8 @@ async function recoverAndCheck(
   const control = await readControlFile(context, cluster);
   const settings = replaceSettings(cluster, control);
   await refuseTablespaceInOwnWal(context, cluster, control);
-  if (archive !== undefined) askForRecovery(cluster, archive);
   context.progress('replaying the WAL');
-  const alone = archive?.needsNetwork !== true;
-  await (await startPostgresServer(context, cluster, { withinMs: RECOVERY_MS, settings, alone })).close(RESTART_MS);
+  const stoppedAtLsn = await runRecovery(context, cluster, settings, archive);
   const log = readServerLog(cluster.folder.log);
   const hasChecksums = await checkPageChecksums(context, cluster, control('Data page checksum version') !== '0');
   if (context.dataFolderTo !== undefined)
@@ -121,6 +119,7 @@ async function recoverAndCheck(
       detail: `to a temporary PostgreSQL ${cluster.programs.major} server, recovery finished; ${hasChecksums ? 'page checksums verified' : 'page checksums not verified (disabled, or PostgreSQL older than 12)'}; ${checked}`,
       ...(warning === null ? {} : { warning }),
       lastCommitMs: committed === undefined ? null : Date.parse(`${committed[1] ?? ''}T${committed[2] ?? ''}Z`),
+      stoppedAtLsn,
       earlyEnd:
         stoppedAt === null
           ? null
@@ -163,23 +162,6 @@ function replaceSettings(cluster: PostgresCluster, control: ControlFile): Record
     max_locks_per_transaction: atLeast('max_locks_per_xact setting', 64),
     max_replication_slots: '200', // Also limits a subscriber's replication origins.
   };
-}
-
-function askForRecovery(cluster: PostgresCluster, archive: WalArchive): void {
-  const { target } = archive;
-  const text = Object.entries({
-    restore_command: writeRestoreCommand(cluster, archive),
-    recovery_target_timeline: 'latest',
-    ...(target === undefined ? {} : { recovery_target_time: target, recovery_target_action: 'promote' }),
-  })
-    .map(([name, value]) => `${name} = '${value.replace(/['\\]/gu, '$&$&').replace(/\s/gu, ' ')}'\n`)
-    .join('');
-  const { dataDir } = cluster.folder;
-  if (cluster.programs.major < 12) writePrivateFile(cluster, 'recovery.conf', text, dataDir);
-  else {
-    writePrivateFile(cluster, 'postgresql.auto.conf', text, dataDir);
-    writePrivateFile(cluster, 'recovery.signal', '', dataDir);
-  }
 }
 
 /**

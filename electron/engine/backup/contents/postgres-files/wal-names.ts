@@ -14,9 +14,31 @@ export function segmentOf(fileName: string): string | null {
 /** Possible wraparound values of the lower half, for segment sizes from 1 GB down to 1 MB. */
 const SEGMENTS_PER_LOG = Array.from({ length: 11 }, (_, power) => 4 << power);
 
-const timelineOf = (segment: string): string => segment.slice(0, 8);
+export const timelineOf = (segment: string): number => Number.parseInt(segment.slice(0, 8), 16);
 
-function follows(before: string, after: string): boolean {
+/** Returns the part of the name that is the same on every timeline. */
+export const positionOf = (segment: string): string => segment.slice(8);
+
+const hex = (value: number): string => Math.floor(value).toString(16).toUpperCase();
+
+export const historyFileOf = (timeline: number): string => `${hex(timeline).padStart(8, '0')}.history`;
+
+export const positionOfLsn = (lsn: number, segmentSize: number): string =>
+  [lsn / 2 ** 32, (lsn % 2 ** 32) / segmentSize].map((half) => hex(half).padStart(8, '0')).join('');
+
+export const formatLsn = (lsn: number): string => `${hex(lsn / 2 ** 32)}/${hex(lsn % 2 ** 32)}`;
+
+export function parseLsn(text: string): number {
+  const [high = '', low = ''] = text.split('/');
+  return Number.parseInt(high, 16) * 2 ** 32 + Number.parseInt(low, 16);
+}
+
+/** Returns the name that PostgreSQL gave a segment, a timeline history or a backup history file. */
+export function walFileOf(fileName: string): string | null {
+  return segmentOf(fileName) ?? /^[0-9A-F]{8}\.history|^[0-9A-F]{24}\.[0-9A-F]{8}\.backup/u.exec(fileName)?.[0] ?? null;
+}
+
+export function follows(before: string, after: string): boolean {
   const half = (segment: string, at: number): number => Number.parseInt(segment.slice(at, at + 8), 16);
   const [logs, next] = [half(after, 8) - half(before, 8), half(before, 16) + 1];
   return logs === 0 ? half(after, 16) === next : logs === 1 && half(after, 16) === 0 && SEGMENTS_PER_LOG.includes(next);

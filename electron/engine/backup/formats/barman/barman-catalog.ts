@@ -1,6 +1,7 @@
 /** Reads a server directory in the layout of Barman and barman-cloud: backups in base/, WAL in wals/. */
-import { basename, join } from 'node:path';
-import { isFolder, listFiles, namesInFolder, tryReadText } from '../../../base/files/file-access.ts';
+import { join } from 'node:path';
+import { isFolder, namesInFolder, tryReadText } from '../../../base/files/file-access.ts';
+import { listWalFolder, type WalPaths } from '../../contents/postgres-files/wal-folder.ts';
 import { segmentOf } from '../../contents/postgres-files/wal-names.ts';
 import { type DataPiece, findTarPieces } from '../postgres-files/data-files.ts';
 
@@ -68,8 +69,7 @@ export function findPieces({ folder }: BarmanBackup): DataPiece[] {
 }
 
 export interface BarmanWal {
-  /** Paths of the WAL segments and timeline history files, keyed by the name that PostgreSQL requests. */
-  files: Map<string, string>;
+  files: WalPaths;
   segments: string[];
   /** The latest segment that exists on disk or is listed in xlog.db. */
   newest: string | null;
@@ -77,12 +77,7 @@ export interface BarmanWal {
 
 export function listWal(server: string): BarmanWal {
   const folder = join(server, 'wals');
-  const files = new Map(
-    (isFolder(folder) ? listFiles(folder) : []).flatMap(({ path }) => {
-      const name = segmentOf(basename(path)) ?? /^[0-9A-F]{8}\.history/u.exec(basename(path))?.[0];
-      return name === undefined ? [] : [[name, path] as const];
-    }),
-  );
+  const files = listWalFolder(folder);
   const segments = [...files.keys()].filter((name) => segmentOf(name) !== null).toSorted();
   const listed = tryReadText(join(folder, 'xlog.db'))?.match(/^[0-9A-F]{24}(?=\s)/gmu) ?? [];
   return { files, segments, newest: [...segments, ...listed].toSorted().at(-1) ?? null };

@@ -15,7 +15,7 @@ import { isS3Address } from '../../sources/s3/s3-address.ts';
 import { listPgBackRest, readPgBackRest } from './pgbackrest.ts';
 import { withLocalMirror, withReadableRepository } from '../../sources/with-local-mirror.ts';
 import { RECOVERED_FOLDER } from '../../contents/postgres-files/start-data-files.ts';
-import { pgBackRestCommands } from './pgbackrest-commands.ts';
+import { canReadBucket, pgBackRestCommands } from './pgbackrest-commands.ts';
 import type { Verdict } from '../../core/outcome.ts';
 import type { BackupSpec } from '../../core/spec.ts';
 
@@ -35,6 +35,7 @@ export const pgbackrest: RepositoryFormat = {
       namesInFolder(`${path}/backup`)
         .map((stanza) => `${path}/backup/${stanza}/backup.info`)
         .filter((index) => existsSync(index)),
+    isReadInPlace: canReadBucket,
     look: readStanzas,
     indexOf: (paths) => paths.filter((path) => INDEX.test(path)),
     copies: (spec, context) =>
@@ -43,7 +44,8 @@ export const pgbackrest: RepositoryFormat = {
         : withReadableRepository(spec, context, listPgBackRest),
     read(task) {
       const { spec, context, reading } = task;
-      const work = (local: BackupSpec): Promise<Verdict | null> => readPgBackRest({ ...task, spec: local });
+      const work = (local: BackupSpec, here: BackupContext): Promise<Verdict | null> =>
+        readPgBackRest({ ...task, spec: local, context: here });
       return isS3Address(spec.at)
         ? withLocalMirror(spec, context, { index: INDEX, reading, work })
         : withReadableRepository(spec, context, work);

@@ -1,6 +1,7 @@
 /** Parses the output of `pgbackrest info --output=json`. */
 import { z } from 'zod';
 import { parseJson } from '../../../base/platform/attempt.ts';
+import type { BaseBackup } from '../../contents/postgres-files/read-coverage.ts';
 import type { RepositoryCopy } from '../format.ts';
 import { faultCorrupt, faultEmpty, faultUnproven, type FoundFault } from '../../core/fault.ts';
 import type { BackupSpec } from '../../core/spec.ts';
@@ -15,6 +16,7 @@ const Backup = z.object({
   database: z.object({ id: z.int() }),
   archive: z.object({ start: z.string().nullish(), stop: z.string().nullish() }).optional(),
 });
+type Backup = z.infer<typeof Backup>;
 const Info = z.array(
   z.object({
     name: z.string(),
@@ -44,10 +46,15 @@ export interface RepositoryInfo {
   /** The WAL range required for consistency, or null for an offline backup. */
   wal: { first: string; last: string } | null;
   walMax: string | null;
+  /** The online backups, latest first. */
+  bases: (BaseBackup & { archiveId: string })[];
 }
 
 const UNREADABLE =
   'the repository index cannot be read: the passphrase is incorrect or missing, or the index is corrupt';
+
+const walOf = ({ archive }: Backup): RepositoryInfo['wal'] =>
+  archive?.start == null || archive.stop == null ? null : { first: archive.start, last: archive.stop };
 
 /** `restore.set` selects a backup by label and defaults to the latest. */
 export function parsePgBackRestInfo(
@@ -76,8 +83,8 @@ export function parsePgBackRestInfo(
   if (backup === undefined) return { fault: 'missing', detail: `backup ${set ?? ''} was not found in the repository` };
   if (backup.error === true) return faultCorrupt(`backup ${backup.label} was taken with page checksum errors`);
   const version = found.db.find((one) => one.id === backup.database.id)?.version ?? '';
-  const archive = found.archive.find((one) => one.database.id === backup.database.id);
-  const { start, stop } = backup.archive ?? {};
+  const archiveOf = ({ database }: Backup) => found.archive.find((one) => one.database.id === database.id);
+  const archive = archiveOf(backup);
   return {
     stanza: found.name,
     label: backup.label,
@@ -95,7 +102,11 @@ export function parsePgBackRestInfo(
     })),
     isNewest: backup === found.backup.at(-1),
     archiveId: archive?.id ?? '',
-    wal: start == null || stop == null ? null : { first: start, last: stop },
+    wal: walOf(backup),
     walMax: archive?.max ?? null,
+    bases: found.backup.toReversed().flatMap((one) => {
+      const [wal, archiveId] = [walOf(one), archiveOf(one)?.id ?? ''];
+      return wal === null ? [] : [{ name: one.label, endedMs: one.timestamp.stop * 1000, wal, archiveId }];
+    }),
   };
 }

@@ -1,7 +1,8 @@
 /** Verifies a local repository with pgBackRest and restores it into a temporary server. */
 import { pluralize } from '../../../../contract/wording.ts';
+import type { CoveredRange } from '../../../../contract/point-in-time.ts';
 import { basename, dirname, join, relative } from 'node:path';
-import { isFolder, listFiles } from '../../../base/files/file-access.ts';
+import { isFolder } from '../../../base/files/file-access.ts';
 import { ageSeconds } from '../../core/age.ts';
 import { postgresLaptopFault } from '../../core/laptop-faults.ts';
 import { runAsAccount, makeFolderFor } from '../../contents/postgres/account.ts';
@@ -9,13 +10,15 @@ import { restoreJobs } from '../../contents/postgres/scratch-postgres.ts';
 import { clientEnv } from '../../contents/postgres/server.ts';
 import {
   makeScratchWorkspace,
-  runServerProgram,
   type ScratchWorkspace,
   withPrograms,
   writePrivateFile,
 } from '../../contents/postgres-files/cluster-programs.ts';
 import { startDataFiles, type StartedDataFiles } from '../../contents/postgres-files/start-data-files.ts';
-import { findLastCommit } from '../../contents/postgres-files/wal-archive.ts';
+import { readCoverage } from '../../contents/postgres-files/read-coverage.ts';
+import { type RecoveryTarget, requireTarget, targetTimeOf } from '../../contents/postgres-files/recovery-target.ts';
+import { listWalFolder, type WalPaths } from '../../contents/postgres-files/wal-folder.ts';
+import { WalReader } from '../../contents/postgres-files/wal-reader.ts';
 import { findWalGap, segmentOf } from '../../contents/postgres-files/wal-names.ts';
 import { type BackupContext, requireSecret } from '../../core/context.ts';
 import type { RepositoryListing } from '../format.ts';
@@ -30,7 +33,7 @@ import { InconclusiveError, type Verdict } from '../../core/outcome.ts';
 import { RestoreFailed } from '../../core/restored.ts';
 import { type BackupSpec, emptyBackupFacts } from '../../core/spec.ts';
 import type { BackupFacts } from '../../../../contract/backup-facts.ts';
-import { replayArchive, noteRecoverableTime } from '../../contents/postgres-files/replay-archive.ts';
+import { type Replay, replayArchive, noteRecoverableTime } from '../../contents/postgres-files/replay-archive.ts';
 import type { ReadTask } from '../../core/reading.ts';
 
 /** The repository under test, with its pgBackRest command line and working directory. */
@@ -49,7 +52,10 @@ export const readPgBackRest = (task: ReadTask): Promise<Verdict | null> =>
 export const listPgBackRest = (spec: BackupSpec, context: BackupContext): Promise<RepositoryListing | Verdict> =>
   withRepository(spec, context, async (repository) => {
     const info = await askInfo(repository);
-    if (!('fault' in info)) return { copies: info.copies.toReversed(), version: info.version };
+    if (!('fault' in info)) {
+      const coverage = spec.wantsCoverage === true ? await findCoverage(repository, info) : undefined;
+      return { copies: info.copies.toReversed(), version: info.version, coverage };
+    }
     await requirePgBackRestVersion(repository.path, repository.call);
     return notListable(spec, info);
   });
@@ -72,11 +78,11 @@ async function withRepository<T>(
 }
 
 async function readRepository(repository: Repository, task: ReadTask): Promise<null> {
-  const { spec, context, path } = repository;
+  const { context, path } = repository;
   const { reading } = task;
   reading.label = `The repository ${basename(path)}`;
   reading.facts.path ??= path;
-  const info = await askInfo(repository);
+  const { info, target } = await selectBackup(repository);
   if ('fault' in info) {
     reading.set('seen', levelFailed('pgbackrest info', info));
     await requirePgBackRestVersion(path, repository.call);
@@ -90,15 +96,18 @@ async function readRepository(repository: Repository, task: ReadTask): Promise<n
   );
   const detail = `${info.type} backup ${info.label} of PostgreSQL ${info.version}, WAL up to ${info.walMax ?? 'none'}`;
   reading.set('listed', levelVerified('pgbackrest info', detail));
-  let replayedMs: number | null = null;
-  if (reading.wants('intact') && reading.set('intact', await verify(repository, info)) && reading.wants('restored')) {
-    replayedMs = await withFreeSpace(context, info.size, (guarded) => {
+  const isToTheEnd = info.isNewest && target === undefined;
+  const isIntact = reading.wants('intact') && reading.set('intact', await verify(repository, info, isToTheEnd));
+  let replayed: Replay | null = null;
+  if (isIntact && reading.wants('restored')) {
+    replayed = await withFreeSpace(context, info.size, (guarded) => {
       const inner = withProgram({ ...repository, context: guarded });
       return replayArchive(task, {
         by: 'pgbackrest restore',
         size: info.size,
         isNewest: info.isNewest,
-        start: () => restore(inner, info),
+        target,
+        start: () => restore(inner, info, target),
       });
     });
   }
@@ -106,48 +115,67 @@ async function readRepository(repository: Repository, task: ReadTask): Promise<n
   await noteRecoverableTime(task, {
     endedMs: info.stopMs,
     copies: info.copies.map(({ madeMs }) => madeMs),
-    replayedMs: spec.restore?.target === undefined ? replayedMs : null,
-    findLastCommit: () => searchNewestSegments(repository, info),
+    replayed,
+    findEnd: () =>
+      withWalReader(repository, info, (wal) =>
+        wal.findEnd(wal.segments.filter((one) => one >= (info.wal?.last ?? ''))),
+      ),
   });
   return null;
 }
 
-/** Returns the WAL file paths, keyed by segment name. */
-function listSegments({ path }: Repository, { stanza, archiveId }: RepositoryInfo): Map<string, string> {
-  const archive = join(path, 'archive', stanza, archiveId);
-  const files = isFolder(archive) ? listFiles(archive) : [];
-  return new Map(
-    files.flatMap((file) => {
-      const segment = segmentOf(basename(file.path));
-      return segment === null ? [] : [[segment, file.path] as const];
-    }),
-  );
+const listWal = ({ path }: Repository, stanza: string, archiveId: string): WalPaths =>
+  listWalFolder(join(path, 'archive', stanza, archiveId));
+
+/** Uses a new temporary directory, because a restore removes the repository's. */
+async function withWalReader<T>(
+  repository: Repository,
+  { stanza, archiveId }: Pick<RepositoryInfo, 'stanza' | 'archiveId'>,
+  work: (wal: WalReader) => Promise<T>,
+): Promise<T> {
+  const { context, path } = repository;
+  const { account, folder } = makeScratchWorkspace(context);
+  try {
+    const { program } = withProgram({ ...repository, account, folder });
+    const paths = listWal(repository, stanza, archiveId);
+    // `archive-get` requires a data directory. `repo-get` decrypts a file but does not decompress it.
+    const locate = async (name: string): Promise<string | null> => {
+      const [stored = '', decrypted] = [paths.get(name), join(folder.socketDir, 'decrypted')];
+      await context.fetchFiles?.([stored]);
+      const get = [...program, `--stanza=${stanza}`, 'repo-get', relative(path, stored)];
+      const argv = runAsAccount(account, ['/bin/sh', '-c', 'exec "$@" >"$0"', decrypted, ...get]);
+      return (await runProgram(context, { argv, cwd: folder.base, env: clientEnv(folder) })).ok ? decrypted : null;
+    };
+    return await work(new WalReader({ names: [...paths.keys()], locate }, context));
+  } finally {
+    folder.remove();
+  }
 }
 
-/** Uses a new temporary directory, because the restore has already removed the repository's. */
-async function searchNewestSegments(repository: Repository, info: RepositoryInfo): Promise<number | null> {
-  const { context } = repository;
-  const place = makeScratchWorkspace(context);
-  try {
-    const cluster = withPrograms(place, info.major, context);
-    const { program } = withProgram({ ...repository, ...place });
-    const files = listSegments(repository, info);
-    const segments = [...files.keys()].filter((segment) => segment >= (info.wal?.last ?? ''));
-    // `archive-get` requires a data directory. `repo-get` decrypts a file but does not decompress it.
-    return await findLastCommit(context, cluster, segments, async (segment) => {
-      const decrypted = join(place.folder.socketDir, 'decrypted');
-      const get = [
-        ...program,
-        `--stanza=${info.stanza}`,
-        'repo-get',
-        relative(repository.path, files.get(segment) ?? ''),
-      ];
-      const outcome = await runServerProgram(context, cluster, ['/bin/sh', '-c', 'exec "$@" >"$0"', decrypted, ...get]);
-      return outcome.ok ? decrypted : null;
-    });
-  } finally {
-    place.folder.remove();
-  }
+async function findCoverage(repository: Repository, { stanza, bases }: RepositoryInfo): Promise<CoveredRange[]> {
+  const ranges: CoveredRange[] = [];
+  for (const [archiveId, own] of Map.groupBy(bases, (base) => base.archiveId))
+    ranges.push(...(await withWalReader(repository, { stanza, archiveId }, (wal) => readCoverage(wal, own))));
+  return ranges;
+}
+
+/** If the check provides its own config, the repository may be at a different location. */
+const isElsewhere = (repository: Repository, { stanza, archiveId }: RepositoryInfo): boolean =>
+  repository.spec.restore?.config !== undefined && listWal(repository, stanza, archiveId).size === 0;
+
+/** Selects the backup for the target time, if there is one. */
+async function selectBackup(
+  repository: Repository,
+): Promise<{ info: RepositoryInfo | FoundFault; target?: RecoveryTarget }> {
+  const { spec } = repository;
+  const [at, info] = [targetTimeOf(spec), await askInfo(repository)];
+  if (at === undefined || 'fault' in info) return { info };
+  const target = isElsewhere(repository, info)
+    ? { at, range: null }
+    : requireTarget(await findCoverage(repository, info), at, spec.restore?.set);
+  const set = target.range?.copy ?? spec.restore?.set ?? info.bases.find(({ endedMs }) => endedMs < at)?.name;
+  if (set === undefined || set === info.label) return { info, target };
+  return { info: await askInfo({ ...repository, spec: { ...spec, restore: { ...spec.restore, set } } }), target };
 }
 
 /** Throws InconclusiveError if the account has no read access. */
@@ -165,14 +193,13 @@ async function askInfo({ call, spec, account }: Repository): Promise<RepositoryI
 }
 
 /** `pgbackrest verify` reports problems as text and exits with 0 either way. It ignores gaps in the WAL archive. */
-async function verify(repository: Repository, info: RepositoryInfo): Promise<LevelResult> {
-  const { call, context, spec } = repository;
+async function verify(repository: Repository, info: RepositoryInfo, isToTheEnd: boolean): Promise<LevelResult> {
+  const { call, context } = repository;
   context.tracker?.begin('intact');
-  const isToTheEnd = info.isNewest && spec.restore?.target === undefined;
-  const segments = listSegments(repository, info);
-  // If the check provides its own config, the repository may be at a different location.
-  const isElsewhere = spec.restore?.config !== undefined && segments.size === 0;
-  const gap = info.wal === null || isElsewhere ? null : findWalGap(segments.keys(), info.wal, isToTheEnd);
+  const segments = [...listWal(repository, info.stanza, info.archiveId).keys()].flatMap(
+    (name) => segmentOf(name) ?? [],
+  );
+  const gap = info.wal === null || isElsewhere(repository, info) ? null : findWalGap(segments, info.wal, isToTheEnd);
   if (gap !== null) return levelFailed('the names in the archive', gap);
   context.progress('verifying the repository files');
   const outcome = await call('verify', ['--output=text', '--verbose'], info.stanza);
@@ -195,10 +222,13 @@ async function verify(repository: Repository, info: RepositoryInfo): Promise<Lev
   );
 }
 
-async function restore(repository: Repository, info: RepositoryInfo): Promise<StartedDataFiles> {
+async function restore(
+  repository: Repository,
+  info: RepositoryInfo,
+  target?: RecoveryTarget,
+): Promise<StartedDataFiles> {
   const { spec, context, account, folder, program, call } = repository;
   const cluster = withPrograms(repository, info.major, context);
-  const target = spec.restore?.target;
   context.progress('restoring into a temporary server');
   const outcome = await call(
     'restore',
@@ -208,14 +238,16 @@ async function restore(repository: Repository, info: RepositoryInfo): Promise<St
       `--tablespace-map-all=${makeFolderFor(account, join(dirname(folder.dataDir), 'tablespaces'))}`,
       '--archive-mode=off',
       `--process-max=${restoreJobs()}`,
-      ...(spec.restore?.set === undefined ? [] : [`--set=${spec.restore.set}`]),
-      ...(target === undefined ? [] : ['--type=time', `--target=${target}`, '--target-action=promote']),
+      `--set=${info.label}`,
+      // The recovery settings are replaced later, but newer versions validate the timeline here.
+      ...(target?.range == null ? [] : [`--target-timeline=${target.range.timeline}`]),
     ],
     info.stanza,
   );
   if (!outcome.ok) throw postgresLaptopFault(outcome.stderr.text) ?? new RestoreFailed(lastErrorLine(outcome));
   const archive = {
     fetch: [...program, `--stanza=${info.stanza}`, `--pg1-path=${folder.dataDir}`, '--no-archive-async', 'archive-get'],
+    names: [...listWal(repository, info.stanza, info.archiveId).keys()],
     newest: info.walMax,
     target,
     needsNetwork: spec.restore?.config !== undefined,

@@ -35,6 +35,9 @@ export interface InspectedDataFiles extends DataFolderFacts {
   intact: LevelResult;
 }
 
+export const firstSegmentIn = (label: string): string | null =>
+  /START WAL LOCATION: \S+ \(file ([0-9A-F]{24})\)/u.exec(label)?.[1] ?? null;
+
 /** Captures the small metadata files of a data directory while all files are read. */
 export class MetadataFiles {
   readonly #chunks = new Map<string, Buffer[]>();
@@ -65,7 +68,7 @@ export class MetadataFiles {
         'unsupported',
         'This is an incremental PostgreSQL backup. Combine it with the earlier backups (pg_combinebackup), then test the result.',
       );
-    const firstSegment = /^START WAL LOCATION: \S+ \(file ([0-9A-F]{24})\)/u.exec(labelText)?.[1] ?? null;
+    const firstSegment = firstSegmentIn(labelText);
     if (firstSegment === null && this.#chunks.has('backup_label')) throw new FaultError('backup_label is corrupt');
     // The offsets of these pg_control fields have not changed since PostgreSQL 9.
     const [catalog, state, seconds] = [control.readUInt32LE(12), control.readUInt32LE(16), control.readUInt32LE(24)];

@@ -1,26 +1,61 @@
 /** Builds the standard commands that restore a PostgreSQL data directory. */
 import { existsSync } from 'node:fs';
-import { copyFolder, type StockCommand, type StockCommandInputs } from '../../stock/stock-command.ts';
+import { shellWord } from '../../../../contract/quoting.ts';
 import { namesInFolder } from '../../../base/files/file-access.ts';
+import { NO_ARCHIVING } from '../../contents/postgres-files/copy-data-folder.ts';
+import { startCommands, stopOf } from '../../contents/postgres-files/start-commands.ts';
+import { fetchCommands } from '../../stock/fetch-commands.ts';
+import { copyFolder, type StockCommand, type StockCommandInputs } from '../../stock/stock-command.ts';
 
-export function postgresFilesCommands({ input, folder }: StockCommandInputs): StockCommand[] {
-  const start = { run: ['pg_ctl', `--pgdata=${folder}`, 'start'] };
-  if (!namesInFolder(input.file).some((name) => name.startsWith('base.tar'))) {
+export function postgresFilesCommands(inputs: StockCommandInputs): StockCommand[] {
+  return [...unpackCommands(inputs), ...recoveryCommands(inputs), ...startCommands(inputs.folder)];
+}
+
+function unpackCommands({ input, folder, source }: StockCommandInputs): StockCommand[] {
+  const find = (start: string): string | undefined => namesInFolder(input.file).find((one) => one.startsWith(start));
+  if (find('base.tar') === undefined) {
     const advice = {
       comment: 'If the folder contains base.tar, extract it instead, and extract pg_wal.tar into pg_wal.',
     };
-    const copy = [copyFolder(input.file, folder), { run: ['chmod', '700', folder] }, start];
+    const copy = [copyFolder(input.file, folder), { run: ['chmod', '700', folder] }];
     // A directory inside an archive or on a remote host cannot be inspected here.
     return existsSync(input.file) ? copy : [advice, ...copy];
   }
-  const unpack = (name: string, into: string): StockCommand => {
-    const file = namesInFolder(input.file).find((one) => one.startsWith(name)) ?? name;
-    return { run: ['tar', '--extract', `--file=${input.file}/${file}`, `--directory=${into}`] };
-  };
+  const unpack = (name: string, into: string): StockCommand => ({
+    run: ['tar', '--extract', `--file=${input.file}/${find(name) ?? name}`, `--directory=${into}`],
+  });
   return [
     unpack('base.tar', folder),
-    unpack('pg_wal.tar', `${folder}/pg_wal`),
+    ...(source.wal !== undefined && find('pg_wal.tar') === undefined ? [] : [unpack('pg_wal.tar', `${folder}/pg_wal`)]),
     { comment: 'Extract any other tar files to the locations listed in tablespace_map.' },
-    start,
+  ];
+}
+
+function recoveryCommands({ folder, source, evidence }: StockCommandInputs): StockCommand[] {
+  const append = (lines: string[]): StockCommand => ({
+    pipe: [
+      ['printf', String.raw`%s\n`, ...lines],
+      ['tee', '-a', `${folder}/postgresql.auto.conf`],
+    ],
+  });
+  if (source.wal === undefined) return [append([NO_ARCHIVING])];
+  // PostgreSQL runs restore_command in the data folder.
+  const fetched = fetchCommands(source.wal, true, source);
+  const moved = fetched.commands.length === 0 ? [] : [{ run: ['mv', fetched.file, `${folder}/archived_wal`] }];
+  const archive = shellWord(moved.length === 0 ? source.wal : 'archived_wal').replaceAll('%', '%%');
+  const stop = stopOf(evidence);
+  const settings = {
+    restore_command: `cp ${archive}/%f %p`,
+    ...(stop === null ? {} : { [`recovery_target_${stop.type}`]: stop.value, recovery_target_action: 'promote' }),
+    ...(evidence.timeline === undefined ? {} : { recovery_target_timeline: String(evidence.timeline) }),
+  };
+  const lines = Object.entries(settings).map(([name, value]) => `${name} = '${value.replace(/['\\]/gu, '$&$&')}'`);
+  return [
+    ...fetched.commands,
+    ...moved,
+    ...(stop?.why ?? []),
+    { comment: 'If the WAL files are compressed, change restore_command to decompress them.' },
+    append([NO_ARCHIVING, ...lines]),
+    { run: ['touch', `${folder}/recovery.signal`] },
   ];
 }

@@ -1,23 +1,18 @@
 /**
  * The `postgres-files` format: a pg_basebackup backup (plain or tar) or a copied data directory. It includes its own
- * WAL.
+ * WAL, unless `wal` names an archive.
  */
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
-import { isFile, namesInFolder } from '../../../base/files/file-access.ts';
-import { pathBelow } from '../../../base/platform/paths.ts';
-import type { BackupContext } from '../../core/context.ts';
 import { POSTGRES_TABLES } from '../../contents/content.ts';
 import { makeScratchWorkspace, withPrograms } from '../../contents/postgres-files/cluster-programs.ts';
 import { startDataFiles, RECOVERED_FOLDER } from '../../contents/postgres-files/start-data-files.ts';
 import { FaultError, faultCorrupt } from '../../core/fault.ts';
 import { type BackupInspection, type FileFormat, notListed } from '../format.ts';
 import { levelVerified } from '../../core/ladder.ts';
-import { type DataPiece, findLinkedPieces, findTarPieces } from './data-files.ts';
+import { findPieces, manifestIn } from './backup-pieces.ts';
 import { inspectDataFiles } from './inspect-data-files.ts';
 import { restoreDataFiles } from './restore-data-files.ts';
 import { postgresFilesCommands } from './postgres-files-commands.ts';
-import { InconclusiveError } from '../../core/outcome.ts';
+import { readWithWal } from './read-with-wal.ts';
 
 /** There are several markers, so a backup that is missing one is still detected and then fails the test. */
 const MARK = /\/(?:global\/pg_(?:control|filenode\.map)|backup_manifest|pg_wal\.tar(?:\.\w+)*)$/u;
@@ -32,6 +27,7 @@ export const postgresFiles: FileFormat = {
   stockCommands: postgresFilesCommands,
   ...RECOVERED_FOLDER,
   mayHoldDatabases: true,
+  readWithWal,
 
   async inspect(path, context): Promise<BackupInspection> {
     try {
@@ -40,7 +36,7 @@ export const postgresFiles: FileFormat = {
       if (firstSegment !== null && !found.ownSegments.includes(firstSegment))
         return notListed(
           faultCorrupt(
-            `PostgreSQL cannot start from the backup: WAL segment ${firstSegment} is missing. If pg_wal.tar is next to the backup, specify the folder that contains both. Otherwise, run pg_basebackup with -X stream`,
+            `PostgreSQL cannot start from the backup: WAL segment ${firstSegment} is missing. If pg_wal.tar is next to the backup, specify the folder that contains both. Otherwise, specify the WAL archive with --wal, or run pg_basebackup with -X stream`,
           ),
         );
       return {
@@ -70,31 +66,3 @@ export const postgresFiles: FileFormat = {
     }
   },
 };
-
-function manifestIn(folder: string): string | null {
-  return isFile(join(folder, 'backup_manifest')) ? join(folder, 'backup_manifest') : null;
-}
-
-/** Throws FaultError if the main archive is missing. */
-function findPieces(folder: string, { scratchDir }: BackupContext): DataPiece[] {
-  if (isFile(folder))
-    throw new InconclusiveError(
-      'refused',
-      'PostgreSQL data files must be tested as a folder. Specify the folder that contains this file.',
-    );
-  if (['global', 'PG_VERSION'].some((name) => existsSync(join(folder, name)))) {
-    // Links extracted from an archive must not be followed to local files.
-    const mayFollow = manifestIn(folder) !== null && pathBelow(scratchDir, folder) === null;
-    return [{ path: folder, into: '', isTar: false }, ...findLinkedPieces(folder, mayFollow)];
-  }
-  const pieces = findTarPieces(folder);
-  if (pieces.some(({ into }) => into === '')) return pieces;
-  const renamed = namesInFolder(folder).find(
-    (name) => /\.t(?:ar|gz)\b/u.test(name) && !/^(?:pg_wal|\d+)\.tar/u.test(name),
-  );
-  if (renamed === undefined) throw new FaultError('the backup data is missing: base.tar was not found');
-  throw new InconclusiveError(
-    'unsupported',
-    `No base.tar was found next to ${renamed}. Keep the original pg_basebackup file names, and use one folder per backup.`,
-  );
-}

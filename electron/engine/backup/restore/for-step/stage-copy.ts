@@ -31,11 +31,13 @@ import { prepareFiles } from './prepare-files.ts';
 import type { PreparedInput } from '../prepared-input.ts';
 import { unknown, type Verdict } from '../../core/outcome.ts';
 import type { BackupSpec } from '../../core/spec.ts';
+import { describeRecovery } from '../../contents/postgres-files/recovery-target.ts';
 
 interface Choice {
   order: StageRequest;
   backup: RecognisedBackup;
   copy: DatedCopy;
+  time: string | undefined;
 }
 
 const CONTENTS = { postgres: POSTGRES_TABLES, mysql: MYSQL_TABLES, mongodb: MONGO_COLLECTIONS, sqlite: SQLITE_TABLES };
@@ -50,8 +52,8 @@ function targetOf({ into, all_databases: isAll, known_as: at }: StageRequest): B
 
 /** @throws EngineError if the requested data is missing from the backup or is ambiguous */
 export async function stageCopy(choice: Choice, context: BackupContext): Promise<PreparedInput | Verdict> {
-  const { order, backup, copy } = choice;
-  const spec = await buildSpec({ backup }, copy, context);
+  const { order, backup, copy, time } = choice;
+  const spec = await buildSpec({ backup, time }, copy, context);
   if ('outcome' in spec) return spec;
   const { only = '.', database, holds } = order.backup;
   const target = targetOf(order);
@@ -146,7 +148,8 @@ function describeInput(
   const { staged, findings, at } = reading;
   const evidence = staged.way[0]?.evidence ?? {};
   const madeAt = (evidence.dated_by === BY_FILE_TIME ? null : evidence.made_at) ?? copy.made_at;
-  const newest = newestOf(staged, order, now);
+  const { evidence: inner = {} } = staged.way.at(-1) ?? {};
+  const newest = newestOf(staged, order, now, inner.recovered_to !== undefined);
   const hasPassphrase = order.backup.cipher !== undefined;
   const way = printOpening({ at, source: backup.source, hasPassphrase, way: staged.way }, 'restored');
   const { noteOnFolder = [] } = FORMATS[staged.way.at(-1)?.engine ?? 'folder'];
@@ -158,8 +161,8 @@ function describeInput(
       made_at: madeAt,
       bytes: String(evidence.size ?? copy.size),
       sha256: evidence.sha256 ?? '',
-      newest_at: newest.at ?? madeAt,
-      newest_of: newest.at === null ? 'copy' : 'row',
+      newest_at: newest.at ?? inner.recovered_to ?? madeAt,
+      newest_of: newest.at === null ? (inner.recovered_to === undefined ? 'copy' : 'wal') : 'row',
     },
     notes: [
       ...(copy === backup.copies[0] ? (backup.warnings ?? []) : []),
@@ -169,6 +172,7 @@ function describeInput(
         : []),
       ...input.notes,
       ...(staged.kind === 'plain' ? [noteOnFolder].flat() : []),
+      ...describeRecovery(inner),
       ...newest.notes,
       ['To open this backup with standard tools:', ...way].join('\n  '),
     ],
@@ -179,8 +183,9 @@ function newestOf(
   staged: Staged,
   { newest: query }: StageRequest,
   now: number,
+  hasWal: boolean,
 ): { at: string | null; notes: string[] } {
-  const byCopy = 'Data loss is measured from the backup time';
+  const byCopy = `Data loss is measured from ${hasWal ? 'the time that recovery reached' : 'the backup time'}`;
   if (staged.kind !== 'database' || query.trim() === '') return { at: null, notes: [`${byCopy}.`] };
   const { newest = { problem: 'this laptop could not restore the dump to query it' } } = staged;
   if ('problem' in newest || Date.parse(newest.at) > now) {

@@ -7,7 +7,6 @@ import { EngineError } from '../../../../contract/errors.ts';
 import type { DatedCopy, RecognisedBackup } from '../../../../contract/prove.ts';
 import type { StageRequest } from '../../../../contract/stage-request.ts';
 import { formatUtcDateTime } from '../../../../contract/wording.ts';
-import { parseCapturedValue } from '../../../base/assertion/capture.ts';
 import { verdictFromError } from '../../core/finding-of.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { backupFailed } from '../../core/fault.ts';
@@ -15,6 +14,15 @@ import { gaveNoCopy, type NamedBackup, NO_SOURCE, recogniseNamed, sourcesOf } fr
 import type { PreparedInput } from '../prepared-input.ts';
 import { stageCopy } from './stage-copy.ts';
 import { unknown, type Verdict } from '../../core/outcome.ts';
+import { hasWalArchive } from '../../../../contract/point-in-time.ts';
+import {
+  describeNearest,
+  latestTimeOf,
+  selectForTime,
+  type TimeLimit,
+  withCoverage,
+} from '../../recognise/select-for-time.ts';
+import { readTimeLimit } from './time-limit.ts';
 
 /**
  * The files are staged in `context.scratchDir`, which the caller must remove.
@@ -29,12 +37,10 @@ export async function stageForStep(
 ): Promise<PreparedInput | Verdict> {
   const context = { ...given, hidesData: true, passwordSecret: asked.backup.cipher?.secret };
   const request = isFirstDown ? asked : await withNameForPath(asked, context);
-  const before = request.before === '' ? { text: null } : parseCapturedValue(request.before, 'datetime');
-  if ('problem' in before) return unknown('refused', `The field before is invalid: ${before.problem}`);
+  const limit = readTimeLimit(request, context.clock.now());
+  if (typeof limit === 'string') return unknown('refused', limit);
   const stageAt = (source: NamedBackup): Promise<PreparedInput | Verdict> =>
-    stageSource({ ...request, backup: source }, before.text, context).catch((thrown: unknown) =>
-      explain(thrown, context),
-    );
+    stageSource({ ...request, backup: source }, limit, context).catch((thrown: unknown) => explain(thrown, context));
   const [source, other] = sourcesOf(
     isPath(request.copy) ? { ...request.backup, at: request.copy ?? '', or_at: undefined } : request.backup,
   );
@@ -49,32 +55,32 @@ export async function stageForStep(
   return { ...second, notes: [`${first.summary} Using the backup at ${other.at} instead.`, ...second.notes] };
 }
 
-/** Returns when the backup that `stageForStep` would select was made, without reading it. */
+/** Returns the time of the data that `stageForStep` would restore, without reading the backup. */
 export async function findRestorePointTime(
   asked: StageRequest,
   isFirstDown: boolean,
   given: BackupContext,
 ): Promise<number | Verdict> {
   const context = { ...given, hidesData: true, passwordSecret: asked.backup.cipher?.secret };
-  const before = asked.before === '' ? { text: null } : parseCapturedValue(asked.before, 'datetime');
-  if ('problem' in before) return unknown('refused', `The field before is invalid: ${before.problem}`);
+  const limit = readTimeLimit(asked, context.clock.now());
+  if (typeof limit === 'string') return unknown('refused', limit);
   const sources = sourcesOf(
     isPath(asked.copy) ? { ...asked.backup, at: asked.copy ?? '', or_at: undefined } : asked.backup,
   );
   let verdict = NO_SOURCE;
   for (const source of sources.slice(isFirstDown && sources.length > 1 ? 1 : 0)) {
-    const backup = await recogniseNamed(source, context).catch((thrown: unknown) => explain(thrown, context));
-    const time = ('outcome' in backup ? [] : backup.copies)
-      .filter((copy) => isMeant(copy, asked))
-      .map(({ made_at }) => Date.parse(made_at))
-      .find((madeAt) => before.text === null || madeAt < Date.parse(before.text));
-    if (time !== undefined) return time;
-    verdict =
-      'outcome' in backup
-        ? backup
-        : unknown('refused', `There is no restore point ${asked.copy || `before ${asked.before}`}.`);
+    const found = await select({ ...asked, backup: source }, limit, context)
+      .then(async (one) => ('outcome' in one ? one : timeOfSelection(one, context)))
+      .catch((thrown: unknown) => explain(thrown, context));
+    if (typeof found === 'number') return found;
+    verdict = found;
   }
   return verdict;
+}
+
+async function timeOfSelection({ backup, copies: [copy], time }: Selection, context: BackupContext): Promise<number> {
+  if (time === undefined) return latestTimeOf(await withCoverage(backup, context), copy);
+  return Date.parse(hasWalArchive(backup.engine, backup.source.wal) ? time : copy.made_at);
 }
 
 /** A slash alone does not indicate a path, because the name of a backup in a dated folder also contains one. */
@@ -106,36 +112,58 @@ function explain(thrown: unknown, { signal }: BackupContext): Verdict {
   );
 }
 
-async function stageSource(
-  request: StageRequest,
-  before: string | null,
-  context: BackupContext,
-): Promise<PreparedInput | Verdict> {
-  const backup = await recogniseNamed(request.backup, context);
-  if ('outcome' in backup) return backup;
-  const isEarly = (time: string | undefined): boolean => before === null || Date.parse(time ?? '') < Date.parse(before);
-  const named = backup.copies.filter((copy) => isMeant(copy, request));
-  if (named.length === 0)
-    return unknown('refused', `The backup ${request.name} has no restore point ${request.copy ?? ''}.`);
-  for (const copy of named.filter(({ made_at }) => isEarly(made_at))) {
-    const input = await stageCopy({ order: demandsOn(copy, backup, request), backup, copy }, context);
-    // A full read may reveal that the backup is more recent than its name suggests.
-    if ('outcome' in input || isEarly(input.facts.made_at)) return input;
-  }
-  if (!['', 'latest'].includes(request.copy ?? ''))
-    return unknown(
-      'refused',
-      `The restore point ${request.copy ?? ''} was not created before ${formatUtcDateTime(before ?? '')}. Select another restore point.`,
-    );
-  const oldest = formatUtcDateTime(backup.copies.at(-1)?.made_at ?? '');
-  return backupFailed(
-    'missing',
-    `No restore point was created before ${formatUtcDateTime(before ?? '')}. The oldest is from ${oldest}.`,
-    {},
-  );
+interface Selection {
+  backup: RecognisedBackup;
+  /** Best first. */
+  copies: [DatedCopy, ...DatedCopy[]];
+  time: string | undefined;
 }
 
-/** `rows` and `holds` only apply to the latest backup. An older one may predate a table or file. */
-function demandsOn(copy: DatedCopy, { copies }: RecognisedBackup, request: StageRequest): StageRequest {
-  return copy === copies[0] ? request : { ...request, backup: { ...request.backup, rows: [], holds: [] } };
+async function select(
+  request: StageRequest,
+  limit: TimeLimit | null,
+  context: BackupContext,
+): Promise<Selection | Verdict> {
+  const backup = await recogniseNamed(request.backup, context);
+  if ('outcome' in backup) return backup;
+  const named = backup.copies.filter((copy) => isMeant(copy, request));
+  if (named[0] === undefined)
+    return unknown('refused', `The backup ${request.name} has no restore point ${request.copy ?? ''}.`);
+  if (limit === null) return { backup, copies: [named[0]], time: undefined };
+  const selection = selectForTime(await withCoverage(backup, context), named, limit);
+  return 'problem' in selection ? refuseTime(request, backup, selection.problem) : { backup, ...selection };
+}
+
+/** The other location may have an older dump, so that case counts as a missing backup. */
+function refuseTime({ copy = '' }: StageRequest, { engine, source }: RecognisedBackup, problem: string): Verdict {
+  if (!['', 'latest'].includes(copy)) return unknown('refused', problem);
+  return hasWalArchive(engine, source.wal)
+    ? unknown('time-not-covered', problem)
+    : backupFailed('missing', problem, {});
+}
+
+async function stageSource(
+  request: StageRequest,
+  limit: TimeLimit | null,
+  context: BackupContext,
+): Promise<PreparedInput | Verdict> {
+  const selection = await select(request, limit, context);
+  if ('outcome' in selection) return selection;
+  const { backup, copies, time } = selection;
+  const isReplayed = time !== undefined && hasWalArchive(backup.engine, backup.source.wal);
+  for (const copy of copies) {
+    const order = demandsOn(copy === backup.copies[0] && !isReplayed, request);
+    const input = await stageCopy({ order, backup, copy, time }, context);
+    if ('outcome' in input || time === undefined || isReplayed) return input;
+    // A full read may reveal that the backup is more recent than its name suggests.
+    if (Date.parse(input.facts.made_at ?? '') < Date.parse(time))
+      return { ...input, notes: [...describeNearest(backup, copy, time), ...input.notes] };
+  }
+  const problem = `The restore point ${copies[0].name} was not created before ${formatUtcDateTime(time ?? '')}. Select another restore point.`;
+  return refuseTime(request, backup, problem);
+}
+
+/** `rows` and `holds` only apply to the latest data. Older data may predate a table or file. */
+function demandsOn(isLatest: boolean, request: StageRequest): StageRequest {
+  return isLatest ? request : { ...request, backup: { ...request.backup, rows: [], holds: [] } };
 }

@@ -56,6 +56,14 @@ export function isBrokenConnection(thrown: unknown): boolean {
   );
 }
 
+function describeTlsFault(where: string, code: string, message: string): string {
+  // Node appends advice about its own command line, which does not apply to Blackstart.
+  const cause = message.replace(/;.*--use-system-ca.*$/su, '').trim();
+  return /SELF_SIGNED|UNABLE_TO|UNTRUSTED/u.test(code)
+    ? `${where} has a TLS certificate that this laptop does not trust (${cause}). If a private CA issued it, specify the CA certificate with --ca FILE, the field ca of the backup, or AWS_CA_BUNDLE.`
+    : `${where} could not be reached over TLS: ${cause}. Check the endpoint, and the host name and expiry date of its certificate.`;
+}
+
 /**
  * Rethrows an S3 error with a user-facing message.
  * @param where Display name of the store.
@@ -65,12 +73,7 @@ export function throwS3Fault(thrown: unknown, where: string, what: string): neve
   if (thrown instanceof InconclusiveError || thrown instanceof NoSuchBucket) throw thrown;
   const { name, status, code, message } = toS3Fault(thrown);
   if (name === 'NoSuchBucket') throw new NoSuchBucket(message);
-  if (UNTRUSTED.test(code))
-    throw new InconclusiveError(
-      'tls',
-      `${where} could not be reached over TLS: ${message}. If its certificate was issued by a private certificate authority, set AWS_CA_BUNDLE to that authority's certificate file.`,
-      { code },
-    );
+  if (UNTRUSTED.test(code)) throw new InconclusiveError('tls', describeTlsFault(where, code, message), { code });
   if (UNREACHABLE.test(code))
     throw new InconclusiveError('unreachable', `${where} is unreachable (${code}).`, { code });
   const fault = (reason: string, summary: string) => new InconclusiveError(reason, summary, { code: name });

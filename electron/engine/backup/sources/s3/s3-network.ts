@@ -5,21 +5,23 @@ import { networkVariablesOf } from '../../../../contract/network-environment.ts'
 import { readNamedFile } from '../../../base/files/read-text-file.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 import type { BackupContext } from '../../core/context.ts';
-import { readTrustedAuthorities } from '../../core/trusted-authorities.ts';
+import { findCertificates, readTrustedAuthorities } from '../../core/trusted-authorities.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 
 const CONNECT_MS = 10_000;
 /** This is an idle timeout. A timeout for the whole request would also abort long transfers. */
 const SILENT_MS = 30_000;
 
+/** @param ca Path of a private CA to trust in addition to the others. */
 export async function makeRequestHandler(
   context: Pick<BackupContext, 'env' | 'credentialsEnv'>,
   needsTls: boolean,
+  ca: string | undefined,
 ): Promise<NonNullable<S3ClientConfig['requestHandler']>> {
   const env = context.credentialsEnv ?? context.env;
   const [http, https] = await Promise.all([import('node:http'), import('node:https')]);
   const options = { keepAlive: true, proxyEnv: networkVariablesOf(env) };
-  const trusted = needsTls ? { ca: await readAuthorities(env) } : {};
+  const trusted = needsTls ? { ca: [await readAuthorities(env), readPrivateCa(ca)].flat() } : {};
   // Node's own error message would include the proxy URL with its password.
   const agents = attempt(() => ({
     httpAgent: new http.Agent(options),
@@ -31,6 +33,17 @@ export async function makeRequestHandler(
       'HTTP_PROXY or HTTPS_PROXY is not a valid URL. Use the form http://HOST:PORT.',
     );
   return { connectionTimeout: CONNECT_MS, socketTimeout: SILENT_MS, ...agents };
+}
+
+function readPrivateCa(path: string | undefined): string[] {
+  if (path === undefined) return [];
+  const text = attempt(() => readNamedFile(path, SIZE_LIMITS.text).toString());
+  const certificates = findCertificates(text ?? '');
+  if (certificates.length > 0) return certificates;
+  throw new InconclusiveError(
+    'tls',
+    `The CA file ${path} ${text === null ? 'cannot be read' : 'contains no PEM certificate'}. Correct --ca, or the field ca of the backup.`,
+  );
 }
 
 /** If AWS_CA_BUNDLE is set, it replaces all other certificate authorities, as in the AWS tools. */

@@ -8,6 +8,7 @@ import { type S3Access, findS3Access } from './s3-credentials.ts';
 import { toS3Fault, throwS3Fault } from './s3-faults.ts';
 import { logInToAws } from './s3-login.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
+import { type StoreSettings } from '../../../../contract/prove.ts';
 
 const ATTEMPTS = 3;
 const PAGE = 1_000;
@@ -55,11 +56,8 @@ export interface ObjectHead extends StoredObject {
   retrieved: string | null;
 }
 
-export interface S3Location {
+export interface S3Location extends StoreSettings {
   bucket: string;
-  endpoint: string | undefined;
-  region?: string | undefined;
-  credentials: string | undefined;
 }
 
 /** The parts of a check's context that are needed to connect to a store. */
@@ -93,7 +91,8 @@ export async function connectS3(
   const region = place.region ?? regionOf(url) ?? access.region ?? 'us-east-1';
   // Import the SDK lazily, because it is large and would slow down start-up.
   const sdk = await import('@aws-sdk/client-s3');
-  const client = new sdk.S3Client({ ...(await configuration(access, url, region, context)), ...more });
+  const ca = place.ca === undefined || place.ca === '' ? undefined : context.resolve(place.ca);
+  const client = new sdk.S3Client({ ...(await configuration(access, { url, region, ca }, context)), ...more });
   // Tools with their own S3 client, such as restic, get the same credentials.
   const credentials = access.login === undefined ? access.credentials : await client.config.credentials();
   return {
@@ -112,11 +111,10 @@ export async function connectS3(
 
 async function configuration(
   { credentials, login, addressing }: S3Access,
-  url: URL | null,
-  region: string,
+  { url, region, ca }: { url: URL | null; region: string; ca: string | undefined },
   context: S3Context,
 ): Promise<S3ClientConfig> {
-  const requestHandler = await makeRequestHandler(context, url?.protocol !== 'http:' || login !== undefined);
+  const requestHandler = await makeRequestHandler(context, url?.protocol !== 'http:' || login !== undefined, ca);
   const keys = credentials ?? (login === undefined ? null : await logInToAws(login, region, requestHandler));
   return {
     region,

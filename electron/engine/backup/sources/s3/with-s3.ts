@@ -1,5 +1,4 @@
 /** Opens an object store for the duration of a callback, and always closes it afterwards. */
-import type { ProbeOf } from '../../../../contract/check.ts';
 import type { BackupContext } from '../../core/context.ts';
 import type { S3Address } from './s3-address.ts';
 import { NoSuchBucket } from './s3-faults.ts';
@@ -7,21 +6,20 @@ import { type S3Store, openS3 } from './s3-store.ts';
 import { backupFailed } from '../../core/fault.ts';
 import { InconclusiveError, type Verdict } from '../../core/outcome.ts';
 import type { BackupFacts } from '../../../../contract/backup-facts.ts';
-
-type OpensStore = Pick<ProbeOf<'backup' | 's3-object'>, 'endpoint' | 'region' | 'credentials'>;
+import { type StoreSettings, storeSettingsOf } from '../../../../contract/prove.ts';
 
 /**
  * @param evidence Receives the endpoint and the credential source. On a store error, the facts collected so far are
  * kept.
  */
 export async function withS3<T>(
-  { endpoint, region, credentials }: OpensStore,
+  settings: StoreSettings,
   { bucket }: S3Address,
   context: BackupContext,
   evidence: BackupFacts,
   work: (store: S3Store) => Promise<T | Verdict>,
 ): Promise<T | Verdict> {
-  const store = await openS3({ bucket, endpoint, region, credentials }, context);
+  const store = await openS3({ bucket, ...storeSettingsOf(settings) }, context);
   Object.assign(evidence, { endpoint: store.endpoint, credentials: store.source });
   try {
     return await work(store);

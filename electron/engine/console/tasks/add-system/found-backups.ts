@@ -4,7 +4,13 @@ import { resolve } from 'node:path';
 import type { FoundBackup } from '../../../../contract/add-system.ts';
 import { describeError, EngineError } from '../../../../contract/errors.ts';
 import { isProven } from '../../../../contract/nightly.ts';
-import { type BackupSource, ownTables, type RecognisedBackup, unitsOf } from '../../../../contract/prove.ts';
+import {
+  type BackupSource,
+  ownTables,
+  type RecognisedBackup,
+  unitsOf,
+  locationOf,
+} from '../../../../contract/prove.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
 import { toSentence } from '../../../../contract/wording.ts';
 import type { OpenedContent } from '../../../backup/core/context.ts';
@@ -133,8 +139,7 @@ export class FoundBackups {
         if (passphrase !== undefined && key_file === undefined) this.#ownKeys.set(passphrase, secret);
         const check = fillCheck(block, valuesFor(this.#folder, runbook));
         if (check.kind !== 'backup') continue;
-        const { at, endpoint, region, credentials, stanza } = check;
-        await this.search({ at, endpoint, region, credentials, stanza, key_file }, { ...search, passphrase });
+        await this.search({ ...locationOf(check), key_file }, { ...search, passphrase });
       } catch (thrown) {
         if (!(thrown instanceof EngineError) || search.signal.aborted) throw thrown;
         const source = { at: entry.at };

@@ -1,5 +1,5 @@
 /** Checks the snapshot and the target of a rebuild before its run starts. Changes nothing. */
-import type { CopySlot } from '../../../../contract/copies.ts';
+import { type CopySlot, timeOfData } from '../../../../contract/copies.ts';
 import { EngineError } from '../../../../contract/errors.ts';
 import type { RebuildCheck } from '../../../../contract/rebuild.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
@@ -63,7 +63,7 @@ async function check(
   const store = new SnapshotStore(folder.dataDir);
   // The start form reports a backup that cannot be listed with its restore points.
   const leading = slots.find(({ name }) => leadingRestore(runbook.steps)?.copy === `{{${name}}}`)?.chosen;
-  const madeAt = leading == null ? null : Date.parse(leading.made_at);
+  const madeAt = leading == null ? null : timeOfData(leading);
   const snapshot = withRestoredSizes(
     selectSnapshot(store, system.system, values['snapshot'] ?? '', madeAt),
     runbook,

@@ -12,6 +12,7 @@ import { type Actor, decideCommand } from '../rules/decide-command.ts';
 import { listRunValues, type RunValue } from '../rules/run-values.ts';
 import { findFrozenRunbook } from '../rules/template-variables.ts';
 import type { LiveRun } from './live-run.ts';
+import { RECOVERY_TIME } from '../../../../contract/point-in-time.ts';
 
 type Change = Extract<RunCommand, { do: 'change' }>;
 
@@ -23,13 +24,15 @@ export async function decideChange(live: LiveRun, command: Change, actor: Actor)
   const now = checkValue(live, value, command.value);
   const isCopy = value.isCopy || runState.chosenCopies.has(value.path);
   const copy = isCopy && runState.mode === 'live' ? await findCopy(live, value, now) : null;
+  const chosenForTime =
+    value.name === RECOVERY_TIME && runState.mode === 'live' ? await findForTime(live, value, now) : [];
   const reason = live.redactor().text(command.reason).slice(0, 1000);
   const changed = changeValue(runState, { value, now, reason, step, repeat, by: actor.name }, (scope) =>
     live.templateVariables(scope),
   );
   const retried = step === null ? accept() : decideCommand(runState, { do: 'retry', step, reason }, actor);
   if (!changed.ok || !retried.ok) return changed.ok ? retried : changed;
-  const chosen: RunEventBody[] = copy === null ? [] : [{ type: 'copy.chosen', data: copy }];
+  const chosen = [copy ?? [], chosenForTime].flat().map((data): RunEventBody => ({ type: 'copy.chosen', data }));
   return accept(...changed.events, ...chosen, ...retried.events);
 }
 
@@ -61,6 +64,16 @@ function checkValue(live: LiveRun, { scope, name, param }: RunValue, text: strin
   if (question?.problem == null) return question?.value ?? '';
   throw new EngineError('usage', `Invalid value for ${name}: ${question.problem}.`, {
     hint: 'Enter a different value.',
+  });
+}
+
+/** The point in time selects the restore point of every backup. */
+async function findForTime(live: LiveRun, { path }: RunValue, now: string): Promise<ChosenCopy[]> {
+  const offers = await live.offerCopies({ [path]: now });
+  const refused = offers.find(({ obstacle }) => obstacle === 'not-covered' || obstacle === 'too-late');
+  if (refused === undefined) return offers.flatMap((offer) => asChosen(offer) ?? []);
+  throw new EngineError('usage', `Backup ${refused.title}: ${refused.problem ?? ''}`, {
+    hint: `Enter another time, or first clear the parameter ${refused.name}.`,
   });
 }
 

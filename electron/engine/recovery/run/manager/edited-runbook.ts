@@ -9,7 +9,7 @@ import type { RunState, StepState } from '../../../../contract/run/state.ts';
 import type { Phase, Runbook, Step } from '../../../../contract/runbook.ts';
 import { type FoundRunbook, type StartContext, refuseCircularCall, freezeRunbook } from './start.ts';
 import { isSettled } from '../../../../contract/run/final-status.ts';
-import { withExposedParams } from '../../../system/definition/open-values.ts';
+import { withParamsOfMode } from '../../../system/definition/open-values.ts';
 
 export interface RunbookEdit {
   view: EditedRunbook;
@@ -84,7 +84,7 @@ function freezeNewText(sources: StartContext, runState: RunState): NewText {
   const written = new Map<string, Step>();
   const calls: Record<string, RunbookSnapshot> = {};
   const freeze = (scope: string, read: Runbook, chain: readonly string[]): RunbookSnapshot => {
-    const text = runState.mode === 'live' ? withExposedParams(read) : read;
+    const text = withParamsOfMode(read, runState.mode);
     for (const step of text.steps) written.set(pathInScope(scope, step.id), step);
     const before = scope === '' ? snapshot.root : snapshot.calls[scope];
     const runbook = before === undefined ? text : keepPastSteps(runState, scope, before.runbook, text);

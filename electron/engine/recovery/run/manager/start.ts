@@ -19,12 +19,13 @@ import { refuseUnreviewed } from '../../../runbooks/format/unreviewed.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 import { runbookForMode } from '../../../system/definition/for-mode.ts';
 import { withRenamedValues, withValuesOfCalled } from '../../../system/definition/shared-values.ts';
-import { withExposedParams } from '../../../system/definition/open-values.ts';
+import { withParamsOfMode } from '../../../system/definition/open-values.ts';
 import { WORKS_ADDRESS } from '../../../system/definition/works-address.ts';
 import { parsePersonName } from '../../../record/people/person-name.ts';
 import type { HostParams } from '../../../../contract/host-address.ts';
-import { isRebuild } from '../../../../contract/step.ts';
+import { isRebuild, stageRequestOf } from '../../../../contract/step.ts';
 import { hostParamsOf } from '../../../system/definition/rebuild/host-params.ts';
+import { RECOVERY_TIME } from '../../../../contract/point-in-time.ts';
 
 export interface FoundRunbook {
   runbook: Runbook;
@@ -113,12 +114,12 @@ export function prepareStart(
 ): StartPreparation {
   const { runbook, signature } = sources.findRunbook(request.id);
   refuseUnreviewed(runbook);
-  const asking = withCalled(sources, request.mode === 'live' ? withExposedParams(runbook) : runbook);
+  const asking = withCalled(sources, withParamsOfMode(runbook, request.mode));
   const { questions: all, confirm } = resolveParams(asking, paramsOfScope(request.params, ''), request.mode, {
     builtIns: { ...sources.builtIns, runbook_dir: runbookFolder(runbook) },
     ...(sources.now === undefined ? {} : { now: sources.now() }),
   });
-  const used = valuesFilledInto(asking.steps);
+  const used = [...valuesFilledInto(asking.steps), ...(callsRestore(sources, runbook) ? [RECOVERY_TIME] : [])];
   const opened = asking.system?.opened ?? {};
   const isAsked = (name: string): boolean =>
     asking.system?.unasked[name] === undefined && (!(name in opened) || used.includes(name));
@@ -176,6 +177,13 @@ export function paramsOfScope(params: StartRequest['params'], scope: string): Re
       return pathInScope(scope, name) === path ? [[name, value]] : [];
     }),
   );
+}
+
+function callsRestore(sources: StartContext, { steps }: Runbook): boolean {
+  const called = steps.flatMap(({ block }) =>
+    block.kind === 'call' ? (attempt(() => sources.findRunbook(block.runbook).runbook.steps) ?? []) : [],
+  );
+  return called.some(({ block }) => stageRequestOf(block) !== undefined);
 }
 
 function withCalled(sources: StartContext, runbook: Runbook): Runbook {
@@ -244,7 +252,24 @@ export function createRunSnapshot(
   freezeCalls(root, '', [root.front.id]);
   const top = freezeRunbook(sources, root, { ...options, given: paramsOfScope(given, '') });
   if (options.complete === true) requireCopiesOfCalled(given, { root: top, calls: mode === 'live' ? calls : {} });
+  if (options.complete === true) requireUseOfTime(top, Object.values(calls));
   return { format: 1, root: top, calls, measured };
+}
+
+/** A point in time that no step uses would silently restore the latest data. */
+function requireUseOfTime({ runbook, params }: RunbookSnapshot, calls: readonly RunbookSnapshot[]): void {
+  if ((params[RECOVERY_TIME] ?? '') === '' || runbook.system?.opened?.[RECOVERY_TIME] === undefined) return;
+  const steps = [runbook, ...calls.map((call) => call.runbook)].flatMap((one) => one.steps);
+  if (!valuesFilledInto(steps.map(({ block }) => stageRequestOf(block)?.time)).includes(RECOVERY_TIME))
+    throw takesNoTime(runbook);
+}
+
+export function takesNoTime({ front }: Runbook): EngineError {
+  const [own] =
+    Object.entries(front.params ?? {}).find(([name, { type }]) => type === 'datetime' && name !== RECOVERY_TIME) ?? [];
+  return new EngineError('usage', `No step of ${front.id} takes the point in time of the run.`, {
+    hint: own === undefined ? 'Omit the time, or add a restore step.' : `Use its own parameter: --param ${own}=TIME`,
+  });
 }
 
 /** For a called runbook, only restore point parameters can be set at the start. */

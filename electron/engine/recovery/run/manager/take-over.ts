@@ -26,7 +26,7 @@ import { type StartContext, freezeRunbook } from './start.ts';
 import { readTakenOverEvents, serializeEvents } from './taken-over-events.ts';
 import { asEventData } from './live-run.ts';
 import { replayRun } from './run-index.ts';
-import { withExposedParams } from '../../../system/definition/open-values.ts';
+import { withParamsOfMode } from '../../../system/definition/open-values.ts';
 
 /** A run from another laptop whose bundle has just been verified. */
 export interface TakeOverSource {
@@ -157,7 +157,7 @@ function createLocalSnapshot(
   const freeze = (one: typeof main, given: Readonly<Record<string, string>>, complete: boolean): RunbookSnapshot =>
     freezeRunbook(
       sources,
-      { ...(there.mode === 'live' ? withExposedParams(one.runbook) : one.runbook), steps: one.frozen.runbook.steps },
+      { ...withParamsOfMode(one.runbook, there.mode), steps: one.frozen.runbook.steps },
       { given, mode: there.mode, runDir, complete },
     );
   const copiesOf = ({ params }: RunbookSnapshot, scope: string): Record<string, string> =>

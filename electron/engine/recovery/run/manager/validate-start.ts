@@ -89,6 +89,11 @@ function unsigned({ state, reason }: SignatureState): EngineError | null {
 
 /** This error cannot be overridden, because the restore step would reject the backup anyway. */
 function lateCopy(offers: readonly CopyOffer[]): EngineError | null {
+  const uncovered = offers.find(({ obstacle }) => obstacle === 'not-covered');
+  if (uncovered !== undefined)
+    return new EngineError('refused', `Backup ${uncovered.title}: ${uncovered.problem ?? ''} Nothing was changed.`, {
+      hint: 'Specify another point in time.',
+    });
   const late = offers.find(({ obstacle }) => obstacle === 'too-late');
   if (late === undefined) return null;
   return new EngineError('usage', late.problem ?? '', {

@@ -117,7 +117,7 @@ async function findMismatches(
 }
 
 /**
- * Returns when the backup that a later step will restore was made, or null if there is no such step.
+ * Returns the time of the data that a later step will restore, or null if there is no such step.
  * @throws EngineError `bad` if there is no restore point
  */
 export async function findRestorePointOfRun(
@@ -193,8 +193,6 @@ export function restoreEvents({ runState }: RunContext, { plan }: StepState): Ru
   };
   if (namesOwnRpo(runState, plan.scope)) return [restored];
   const loss = measureLoss(runState, Date.parse(fact('newest_at')));
-  return [
-    restored,
-    { type: 'rpo.measured', data: { step, ...loss, newest_of: fact('newest_of') === 'row' ? 'row' : 'copy' } },
-  ];
+  const source = (['row', 'wal'] as const).find((one) => one === fact('newest_of')) ?? 'copy';
+  return [restored, { type: 'rpo.measured', data: { step, ...loss, newest_of: source } }];
 }

@@ -60,6 +60,7 @@ export function compileRestore(
     backup: probeOfBackup({ ...backup, only: step.only ?? backup.only }),
     needs_alive: backup.needs_alive ?? [],
     secrets: secretsOf(backup).filter((name) => system?.secrets?.[name] !== undefined),
+    time: step.time,
     before: step.before ?? '',
     copy: step.copy,
     replace: mode === 'all-databases' ? false : step.replace,
@@ -129,11 +130,19 @@ function secretsOf({ key, credentials, or_at: other }: Backup): string[] {
   return names.flatMap((name) => name?.replace(/^secret:/u, '') ?? []);
 }
 
+export const describeTime = (time: string): string =>
+  `If a point in time is set (${time}), use the latest backup before it, and replay any WAL archive up to that time.`;
+
 function stageAction(stage: StageRequest, { named, fact }: LoadTarget): StepAction {
   const { name, backup, before, into, all_databases: isAll = false } = stage;
-  const { at, or_at: other, only, cipher } = backup;
+  const { at, or_at: other, only, cipher, endpoint, ca, wal } = backup;
   const sentences = [
     `Use the latest backup at ${at}${other === undefined ? '' : `, falling back to ${other.at}`}.`,
+    ...(endpoint === undefined
+      ? []
+      : [`The object store is ${endpoint}${ca === undefined ? '' : `, with the CA ${ca}`}.`]),
+    ...(wal === undefined ? [] : [`The WAL archive is at ${wal}.`]),
+    ...(stage.time === undefined ? [] : [describeTime(stage.time)]),
     ...(before === '' ? [] : [`If a cutoff is set (${before}), the backup must be older than that.`]),
     ...(stage.copy === undefined ? [] : ['If the run specifies a restore point, use that instead.']),
     `Fetch it${cipher === undefined ? '' : `, decrypt it with ${cipher.secret}`} and unpack it.`,

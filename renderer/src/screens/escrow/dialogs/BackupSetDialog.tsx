@@ -30,6 +30,7 @@ function toPlaceForm(set: BackupSetDefinition | null | undefined): PlaceForm {
     endpoint: text('endpoint'),
     region: text('region'),
     credentials: text('credentials'),
+    ca: text('ca'),
     stanza: text('stanza'),
     system: text('system'),
   };

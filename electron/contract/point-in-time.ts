@@ -1,0 +1,38 @@
+/** Point-in-time recovery: the time that a user asks for, and the times that a WAL archive covers. */
+import { z } from 'zod';
+import type { BackupEngine } from './check.ts';
+import { Timestamp } from './scalars.ts';
+import { hasTimeZone, parseTypedTime, type TypedTime } from './typed-time.ts';
+import { formatUtcDateTime, iso } from './wording.ts';
+
+/** The parameter of a run that applies to all of its `restore` steps. */
+export const RECOVERY_TIME = 'recovery_time';
+
+export const RECOVERY_TIME_EXAMPLES =
+  'Use a format such as "2026-04-25 14:30 UTC", "2026-04-25 16:30 +02:00" or "10 min ago".';
+
+/** The time zone is required, because an hour's difference restores the wrong data without any error. */
+export function parseRecoveryTime(text: string, now: number | null): TypedTime {
+  const read = parseTypedTime(text, now);
+  if ('problem' in read) return read;
+  if (!hasTimeZone(text)) return { problem: `"${text.trim()}" has no time zone` };
+  return now !== null && read.at > now ? { problem: `${formatUtcDateTime(iso(read.at))} is in the future` } : read;
+}
+
+/** Litestream is omitted because a replica is dated by its latest segment, which is already the recoverable time. */
+export function hasWalArchive(engine: BackupEngine | null | undefined, wal: string | undefined): boolean {
+  return engine === 'pgbackrest' || engine === 'barman' || (engine === 'postgres-files' && wal !== undefined);
+}
+
+/** The times to which one base backup can be recovered on one timeline. */
+export const CoveredRange = z.object({
+  copy: z.string(),
+  timeline: z.int(),
+  from: Timestamp,
+  to: Timestamp,
+  /** Position of the last WAL record in the range, or null if it could not be read. */
+  end_lsn: z.number().nullable(),
+  /** The archive continues after missing segments. */
+  ends_at_gap: z.boolean(),
+});
+export type CoveredRange = z.infer<typeof CoveredRange>;

@@ -1,0 +1,18 @@
+/** Standard commands that start PostgreSQL on a restored data folder. */
+import type { BackupFacts } from '../../../../contract/backup-facts.ts';
+import type { StockCommand } from '../../stock/stock-command.ts';
+import { asPostgresTime } from './recovery-target.ts';
+
+/** Returns where recovery must stop, or null for the end of the archive. */
+export function stopOf({ target_time: time, target_lsn: lsn }: BackupFacts) {
+  if (time === undefined) return null;
+  if (lsn === undefined) return { type: 'time', value: asPostgresTime(time), why: [] };
+  const comment = `PostgreSQL cannot stop at ${asPostgresTime(time)}, because no commit follows. This position has the same data.`;
+  return { type: 'lsn', value: lsn, why: [{ comment }] };
+}
+
+export const startCommands = (dataFolder: string): StockCommand[] => [
+  { comment: 'Start the server as the PostgreSQL user, who must own the folder. It replays the WAL and is ready when' },
+  { comment: 'SELECT pg_is_in_recovery() returns f. It does not archive WAL until you set up a new archive.' },
+  { run: ['pg_ctl', `--pgdata=${dataFolder}`, 'start'] },
+];

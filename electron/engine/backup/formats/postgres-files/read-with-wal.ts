@@ -1,0 +1,65 @@
+/** Reads a pg_basebackup backup together with its separate WAL archive. */
+import { iso } from '../../../../contract/wording.ts';
+import { readCoverage } from '../../contents/postgres-files/read-coverage.ts';
+import { requireTarget, targetTimeOf } from '../../contents/postgres-files/recovery-target.ts';
+import { noteRecoverableTime } from '../../contents/postgres-files/replay-archive.ts';
+import { neededWal, openWalFolder, verifyWal, type WalPaths } from '../../contents/postgres-files/wal-folder.ts';
+import { findWalGap } from '../../contents/postgres-files/wal-names.ts';
+import { ageSeconds } from '../../core/age.ts';
+import { FaultError } from '../../core/fault.ts';
+import { levelVerified } from '../../core/ladder.ts';
+import type { ReadTask } from '../../core/reading.ts';
+import { findPieces, manifestIn } from './backup-pieces.ts';
+import { inspectDataFiles } from './inspect-data-files.ts';
+import { recoverWithWal } from './recover-with-wal.ts';
+import { describeBaseBackup, withSeparateArchive } from './separate-archive.ts';
+
+const WITHOUT_ARCHIVE = 'the WAL archive does not reach back to this backup, so only its own WAL was replayed';
+
+/** Returns a warning if the backup must be read without the archive. */
+export async function readWithWal(task: ReadTask, path: string): Promise<string | null> {
+  const { spec, reading } = task;
+  try {
+    const read = await withSeparateArchive(spec, task.context, (paths, context) =>
+      readLevels({ ...task, context }, path, paths),
+    );
+    if (read === null || typeof read === 'string') return read;
+    throw new FaultError(read.summary, read.evidence.fault);
+  } catch (thrown) {
+    if (!(thrown instanceof FaultError) || reading.holds('restored')) throw thrown;
+    reading.fail('listed', 'reading to the end', thrown);
+    return null;
+  }
+}
+
+async function readLevels(task: ReadTask, path: string, paths: WalPaths): Promise<string | null> {
+  const { spec, context, reading } = task;
+  const pieces = findPieces(path, context);
+  const found = await inspectDataFiles(pieces, manifestIn(path), context);
+  const { firstSegment: first, major } = found;
+  const [wal, at] = [openWalFolder(paths, context), targetTimeOf(spec)];
+  const base = first === null ? null : await describeBaseBackup(wal, reading.label, first);
+  const target =
+    at === undefined ? undefined : requireTarget(await readCoverage(wal, base === null ? [] : [base]), at, undefined);
+  // Old segments are removed on purpose, but never from the middle of an archive.
+  if (first === null || first < (wal.segments[0] ?? '')) return WITHOUT_ARCHIVE;
+  const gap = findWalGap(wal.segments, base?.wal ?? { first, last: first }, target === undefined);
+  if (gap !== null || base === null)
+    throw new FaultError(gap?.detail ?? `WAL segment ${first} in the archive is corrupt or not readable`);
+  const { endedMs } = base;
+  const [needed, newest] = [neededWal(paths, first), wal.segments.at(-1) ?? null];
+  if (reading.wants('intact') && !reading.wants('restored')) await verifyWal(needed, context);
+  reading.note({ data_files: true, dumped_from: `PostgreSQL ${major}`, wal_max: newest });
+  reading.note({ made_at: iso(endedMs), age_s: ageSeconds(endedMs, context.clock.now()), dated_by: 'its WAL' });
+  reading.set('listed', levelVerified('reading the data files', `${found.detail}, WAL up to ${newest ?? 'none'}`));
+  if (reading.wants('intact')) reading.set('intact', found.intact);
+  await noteRecoverableTime(task, {
+    endedMs,
+    copies: [endedMs, ...(reading.timing?.copies.slice(1) ?? [])],
+    replayed: reading.wants('restored')
+      ? await recoverWithWal(task, { ...found, pieces, wal: needed, newest, isNewest: true, target })
+      : null,
+    findEnd: () => wal.findEnd(wal.segments.filter((segment) => segment >= base.wal.last)),
+  });
+  return null;
+}

@@ -1,0 +1,43 @@
+/** Recovers a base backup with the WAL in a folder. Used for Barman and pg_basebackup. */
+import { makeScratchWorkspace, withPrograms } from '../../contents/postgres-files/cluster-programs.ts';
+import type { RecoveryTarget } from '../../contents/postgres-files/recovery-target.ts';
+import { type Replay, replayArchive } from '../../contents/postgres-files/replay-archive.ts';
+import { startDataFiles, type StartedDataFiles } from '../../contents/postgres-files/start-data-files.ts';
+import { unpackWal, type WalPaths } from '../../contents/postgres-files/wal-folder.ts';
+import type { ReadTask } from '../../core/reading.ts';
+import { withFreeSpace } from '../../core/with-free-space.ts';
+import type { DataPiece } from './data-files.ts';
+import type { InspectedDataFiles } from './inspect-data-files.ts';
+import { restoreDataFiles } from './restore-data-files.ts';
+
+interface BackupWithWal extends Pick<InspectedDataFiles, 'size' | 'major'> {
+  pieces: readonly DataPiece[];
+  wal: WalPaths;
+  /** The last segment of the archive. */
+  newest: string | null;
+  isNewest: boolean;
+  target: RecoveryTarget | undefined;
+}
+
+export function recoverWithWal(task: ReadTask, backup: BackupWithWal): Promise<Replay | null> {
+  const { size, isNewest, target } = backup;
+  return withFreeSpace(task.context, size, (context) => {
+    const guarded = { ...task, context };
+    return replayArchive(guarded, { by: 'restore', size, isNewest, target, start: () => recover(guarded, backup) });
+  });
+}
+
+async function recover({ spec, context }: ReadTask, backup: BackupWithWal): Promise<StartedDataFiles> {
+  const { major, pieces, wal, newest, target } = backup;
+  const place = makeScratchWorkspace(context);
+  try {
+    const cluster = withPrograms(place, major, context);
+    await restoreDataFiles(pieces, place, context);
+    const fetch = await unpackWal(wal, place, context, target !== undefined);
+    const archive = { fetch, names: [...wal.keys()], newest, target };
+    return await startDataFiles(context, cluster, { archive, database: spec.database });
+  } catch (thrown) {
+    place.folder.remove();
+    throw thrown;
+  }
+}

@@ -1,0 +1,94 @@
+/** The WAL archive that `wal` names for a series of pg_basebackup backups. */
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import type { CoveredRange } from '../../../../contract/point-in-time.ts';
+import type { DatedCopy } from '../../../../contract/prove.ts';
+import { createTemporaryFolder, removeAfter } from '../../../base/tool/temporary-folder.ts';
+import { type BaseBackup, readCoverage } from '../../contents/postgres-files/read-coverage.ts';
+import { listWalFolder, openWalFolder, type WalPaths } from '../../contents/postgres-files/wal-folder.ts';
+import type { WalReader } from '../../contents/postgres-files/wal-reader.ts';
+import type { BackupContext } from '../../core/context.ts';
+import { backupFailed } from '../../core/fault.ts';
+import { InconclusiveError, type Verdict } from '../../core/outcome.ts';
+import type { BackupSpec } from '../../core/spec.ts';
+import { readCompressed } from '../../layers/read-compressed.ts';
+import type { BackupLocation } from '../../sources/place.ts';
+import { isS3Address } from '../../sources/s3/s3-address.ts';
+import { withStoredCredentials } from '../../sources/s3/stored-credentials.ts';
+import { withLocalMirror } from '../../sources/with-local-mirror.ts';
+import { firstSegmentIn } from './inspect-data-files.ts';
+
+/** backup_label is the first member of base.tar. */
+const LABEL_FILES = ['backup_label', ...['', '.gz', '.zst', '.lz4', '.bz2', '.xz'].map((end) => `base.tar${end}`)];
+/** Enough for one block of every compression. */
+const HEAD_BYTES = 5 * 2 ** 20;
+const LABEL_BYTES = 4096;
+
+/** Files in a bucket are only downloaded when they are read. */
+export async function withSeparateArchive<T>(
+  spec: BackupSpec,
+  context: BackupContext,
+  work: (paths: WalPaths, context: BackupContext) => Promise<T>,
+): Promise<T | Verdict> {
+  const archive: BackupSpec = { ...spec, at: spec.wal ?? '', level: 'listed' };
+  const open = async ({ at }: BackupSpec, here: BackupContext): Promise<T | Verdict> => {
+    const paths = listWalFolder(here.resolve(at));
+    return paths.size > 0 ? work(paths, here) : backupFailed('missing', `No WAL was found at ${archive.at}.`, {});
+  };
+  if (!archive.at.includes('://')) return open(archive, context);
+  if (!isS3Address(archive.at))
+    throw new InconclusiveError('unsupported', 'The WAL archive must be a folder or an s3:// URL. Mount it first.');
+  const mirror = (withKeys: BackupContext) => withLocalMirror(archive, withKeys, { index: /\.history/u, work: open });
+  return context.stored === undefined ? withStoredCredentials(archive, context, mirror) : mirror(context);
+}
+
+/**
+ * The archive's own record of a backup gives its last segment. Its times lack a UTC offset, so the end of the backup
+ * is the last timestamp in that segment.
+ */
+export async function describeBaseBackup(wal: WalReader, name: string, first: string): Promise<BaseBackup | null> {
+  const history = wal.files.names.find((one) => one.startsWith(first) && one.endsWith('.backup'));
+  const last = /^STOP WAL LOCATION: \S+ \(file ([0-9A-F]{24})\)/mu.exec(await wal.text(history ?? ''))?.[1] ?? first;
+  const { at } = await wal.findEnd(wal.segments.filter((segment) => first <= segment && segment <= last));
+  return at === -Infinity ? null : { name, endedMs: at, wal: { first, last } };
+}
+
+/** @param copies Latest first. */
+export function readSeriesCoverage(
+  spec: BackupSpec,
+  copies: readonly DatedCopy[],
+  place: BackupLocation,
+  context: BackupContext,
+): Promise<CoveredRange[] | Verdict> {
+  return withSeparateArchive(spec, context, async (paths, here) => {
+    const wal = openWalFolder(paths, here);
+    const backups: BaseBackup[] = [];
+    for (const { name, at = '' } of copies) {
+      const first = await readFirstSegment(at, place, context);
+      backups.push(...(first === null ? [] : [(await describeBaseBackup(wal, name, first)) ?? []].flat()));
+    }
+    return readCoverage(wal, backups);
+  });
+}
+
+/** Returns null for a copied data directory, or if the label is unreadable. */
+function readFirstSegment(at: string, place: BackupLocation, context: BackupContext): Promise<string | null> {
+  return removeAfter(createTemporaryFolder(context.scratchDir), async (folder) => {
+    const head = join(folder, 'head');
+    for (const name of LABEL_FILES) {
+      let text = '';
+      const take = (chunk: Buffer): void => {
+        text += chunk.toString('latin1', 0, LABEL_BYTES);
+        if (text.length >= LABEL_BYTES) throw new Error('The label has been read.');
+      };
+      // Only one of the files exists, and its beginning is a truncated archive, so errors are expected.
+      await place
+        .copyBeginning(`${at}/${name}`, HEAD_BYTES, head)
+        .then(() => readCompressed(head, { take }, context))
+        .catch(() => context.signal.throwIfAborted());
+      rmSync(head, { force: true });
+      if (text !== '') return firstSegmentIn(text);
+    }
+    return null;
+  });
+}

@@ -1,0 +1,39 @@
+/** Asks for the point in time that all backups are recovered to. */
+import { useState } from 'react';
+import type { CopySlot } from '../../../../electron/contract/copies.ts';
+import { parseRecoveryTime } from '../../../../electron/contract/point-in-time.ts';
+import { formatUtcDateTime, iso } from '../../../../electron/contract/wording.ts';
+import { TextField } from '../../components/Fields.tsx';
+import { useNow } from '../../use-now.ts';
+import { POINT_IN_TIME } from './texts.ts';
+
+interface PointInTimeProps {
+  slots: readonly CopySlot[];
+  value: string;
+  problem: string | null;
+  onType(value: string): void;
+  onSet(value: string): void;
+}
+
+export function PointInTime({ slots, value, problem, onType, onSet }: PointInTimeProps) {
+  const now = useNow();
+  const [isOpen] = useState(value !== '' || problem !== null || slots.some(({ covered }) => covered !== undefined));
+  // A relative time would move every time the form is checked.
+  const leave = (): void => {
+    const read = /\b(?:ago|now)\b/iu.test(value) ? parseRecoveryTime(value, now) : null;
+    onSet(read !== null && 'at' in read ? formatUtcDateTime(iso(read.at)) : value.trim());
+  };
+  return (
+    <details className="folded" open={isOpen}>
+      <summary>{POINT_IN_TIME.summary}</summary>
+      <TextField
+        {...POINT_IN_TIME.field}
+        hint={POINT_IN_TIME.hint(slots)}
+        value={value}
+        problem={problem}
+        onChange={onType}
+        onBlur={leave}
+      />
+    </details>
+  );
+}
