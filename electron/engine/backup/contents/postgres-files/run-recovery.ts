@@ -26,8 +26,9 @@ export async function runRecovery(
   settings: Settings,
   archive: WalArchive | undefined,
 ): Promise<string | null> {
+  const command = archive === undefined ? '' : writeRestoreCommand(cluster, archive);
   const replay = async (stop: Settings): Promise<void> => {
-    if (archive !== undefined) askForRecovery(cluster, archive, stop);
+    if (archive !== undefined) askForRecovery(cluster, archive, { restore_command: command, ...stop });
     const alone = archive?.needsNetwork !== true;
     await (await startPostgresServer(context, cluster, { withinMs: RECOVERY_MS, settings, alone })).close(RESTART_MS);
   };
@@ -64,15 +65,15 @@ function requireEndOfRange(log: string, target: RecoveryTarget): string {
   );
 }
 
-function askForRecovery(cluster: PostgresCluster, archive: WalArchive, stop: Settings): void {
+function askForRecovery(cluster: PostgresCluster, archive: WalArchive, settings: Settings): void {
   const { dataDir } = cluster.folder;
   const isOld = cluster.programs.major < 12;
   const timeline = timelineSetting(archive);
   const text = Object.entries({
-    restore_command: writeRestoreCommand(cluster, archive),
+    ...settings,
     // Before version 12, `current` is the default and cannot be written.
     ...(isOld && timeline === 'current' ? {} : { recovery_target_timeline: timeline }),
-    ...(archive.target === undefined ? {} : { ...stop, recovery_target_action: 'promote' }),
+    ...(archive.target === undefined ? {} : { recovery_target_action: 'promote' }),
   })
     .map(([name, value]) => `${name} = '${value.replace(/['\\]/gu, '$&$&').replace(/\s/gu, ' ')}'\n`)
     .join('');
