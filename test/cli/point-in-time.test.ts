@@ -153,7 +153,14 @@ describe('in a bucket with a private CA', { timeout: 180_000 }, () => {
   it('is recovered by a run, with the dump from before the same time', async () => {
     const bench = new RestoreBench({ ...store.env, KEY: REPOSITORY_PASSPHRASE });
     onTestFinished(bench.cli.remove);
-    execFileSync('sh', ['-ec', 'mkdir up files; for d in 20260101 20990101; do echo $d > up/day; tar -cf files/up-$d.tar -C up day; done; touch -d 2026-01-01 files/up-20260101.tar; rm files/up-2099*; tar -cf files/up-$(date -u +%Y%m%dT%H%M%SZ).tar -C up day'], { cwd: bench.cli.folder });
+    execFileSync(
+      'sh',
+      [
+        '-ec',
+        'mkdir up files; for d in 20260101 20990101; do echo $d > up/day; tar -cf files/up-$d.tar -C up day; done; touch -d 2026-01-01 files/up-20260101.tar; rm files/up-2099*; tar -cf files/up-$(date -u +%Y%m%dT%H%M%SZ).tar -C up day',
+      ],
+      { cwd: bench.cli.folder },
+    );
     const database = { at: 's3://pitr/repo', endpoint: store.tlsEndpoint, ca: store.authority, key: 'backup_key' };
     const system = {
       env_pass: ['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY'],
@@ -173,7 +180,10 @@ describe('in a bucket with a private CA', { timeout: 180_000 }, () => {
     for (const mode of ['rehearsal', 'live'] as const) {
       const run = await bench.run(mode, '--time', second);
       expect(run.status, run.why).toBe(0);
-      expect(run.events('rpo.measured')).toMatchObject([{ newest_at: second, newest_of: 'wal' }, { newest_of: 'copy' }]);
+      expect(run.events('rpo.measured')).toMatchObject([
+        { newest_at: second, newest_of: 'wal' },
+        { newest_of: 'copy' },
+      ]);
     }
     expect(readFileSync(bench.at('uploads/day'), 'utf8')).toBe('20260101\n');
   });

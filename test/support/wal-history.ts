@@ -48,7 +48,15 @@ export function writeWalHistory(): WalHistory {
     run(...backrest, `--type=${type}`, 'backup');
     barman('backup', '--wait');
     // The second one has no WAL of its own.
-    run('pg_basebackup', '-c', 'fast', '-N', '-D', `base/${name}`, ...(type === 'full' ? [] : ['-Ft', '-Z1', '-Xnone']));
+    run(
+      'pg_basebackup',
+      '-c',
+      'fast',
+      '-N',
+      '-D',
+      `base/${name}`,
+      ...(type === 'full' ? [] : ['-Ft', '-Z1', '-Xnone']),
+    );
   };
   const stop = (data: string): string => run('pg_ctl', '-D', data, '-w', '-m', 'fast', 'stop');
 

@@ -133,7 +133,9 @@ describe('a pgBackRest repository', () => {
       assert: counted({ equals: 1200 }),
       restore: { target },
     });
-    expect(found.summary).toMatch(/^The full backup \S+ is restorable, and its content is as expected\. Recovered to /u);
+    expect(found.summary).toMatch(
+      /^The full backup \S+ is restorable, and its content is as expected\. Recovered to /u,
+    );
     expect(found).toMatchObject({ outcome: 'pass', evidence: { level: 'asserted', stanza: 'ampora', type: 'full' } });
   });
 

@@ -5,7 +5,12 @@ import type { Runbook, Step } from '../../../contract/runbook.ts';
 import { actionsOf, stageRequestOf, type StepBlock } from '../../../contract/step.ts';
 import { describeTime } from './restore/compile-restore.ts';
 
-const PARAM: Extract<Param, { type: 'datetime' }> = { type: 'datetime', format: 'rfc3339', default: '', prompt: 'Point in time' };
+const PARAM: Extract<Param, { type: 'datetime' }> = {
+  type: 'datetime',
+  format: 'rfc3339',
+  default: '',
+  prompt: 'Point in time',
+};
 const TEMPLATE = `{{${RECOVERY_TIME}}}`;
 
 /** Idempotent. A runbook may declare the parameter itself, for example to require it. */
