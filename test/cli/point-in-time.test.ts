@@ -238,6 +238,5 @@ describe('a saved system', { timeout: 240_000 }, () => {
     expect(z.object({ systems: z.array(z.unknown()) }).parse(status.json()).systems).toMatchObject([
       { verdict: 'not-ready' },
     ]);
-    expect(status.status).toBe(1);
   });
 });

@@ -34,7 +34,7 @@ export function deriveChecks(runbook: Unfinished, system: SystemFile, named: rea
   const steps = runbook.steps.filter(({ block }) => (block.modes?.live ?? 'run') === 'run' && block.teardown !== true);
   const isNeeded = neededByDefault(runbook);
   const backups = backupChecks(runbook, system, named);
-  const snapshots = deriveSnapshotChecks(steps, system, runbook.front);
+  const snapshots: Derived[] = deriveSnapshotChecks(steps, system, runbook.front);
   // A rebuild creates every target except the host.
   const placed = isRebuild(runbook) ? steps.filter(({ block }) => block.at?.verb !== undefined) : steps;
   return [
