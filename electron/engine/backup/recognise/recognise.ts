@@ -25,6 +25,7 @@ import { isGrowing } from '../../base/files/unfinished.ts';
 import { identifyCopy } from '../copies/identify-copy.ts';
 import type { BackupLocation } from '../sources/place.ts';
 import { withPlace, normalizeAddress } from '../copies/with-place.ts';
+import { refuseCertificate } from './refuse-certificate.ts';
 import { recogniseRepository } from './recognise-repository.ts';
 import { backupName, isPattern } from '../names/series.ts';
 import { claimedType } from '../file-types/file-types.ts';
@@ -84,6 +85,7 @@ async function recogniseAt(
   context: BackupContext,
   engine: BackupEngine | undefined,
 ): Promise<RecognisedBackup> {
+  if (place.isLocal && engine === undefined) refuseCertificate(source.at);
   const listed = await findCopies(source.at, place, engine && { engine });
   const { plain, ...joined } =
     place.isLocal && engine === undefined ? joinPlainFolders(listed) : { ...listed, plain: [] };
