@@ -6,6 +6,7 @@ import { pluralize } from '../../contract/wording.ts';
 import { collectEvidence, type EvidenceHost } from '../../engine/system/cover/collect-evidence.ts';
 import { judgeCover } from '../../engine/system/cover/judge-cover.ts';
 import { readDeployment, type DeploymentOptions } from '../../engine/system/cover/read-deployment.ts';
+import { SnapshotCatalog } from '../../engine/system/snapshot/catalog.ts';
 import { parseYamlOrThrow } from '../../engine/base/files/read-yaml.ts';
 import { CliCommand } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';
@@ -36,7 +37,7 @@ interface Options extends DeploymentOptions {
 export function coverCommand(): CliCommand {
   return new CliCommand('cover')
     .description('check which parts of a deployment are covered by a backup or the kit')
-    .argument('<path...>', 'Compose files, Kubernetes manifests, crontabs, system files, or folders containing them')
+    .argument('<path...>', 'Compose files, manifests, Helm charts and values files, crontabs, system files, or folders')
     .option(
       '--cover-file <file>',
       `YAML file that maps items to backups (default: ${COVER_FILE} next to the first input file)`,
@@ -47,7 +48,9 @@ export function coverCommand(): CliCommand {
     .example('blackstart cover docker-compose.yml /etc/crontab')
     .handle(async (session, paths: string[], options: Options) => {
       const { terminal, path, readText } = session;
-      const inventory = readDeployment(paths.map(path), options);
+      const catalog = new SnapshotCatalog(session.folderOptions.dataDir);
+      const laptop = { env: session.io.env, latestSnapshot: (system: string) => catalog.latest(system) };
+      const inventory = readDeployment(paths.map(path), options, laptop);
       const file = options.coverFile ?? join(inventory.base, COVER_FILE);
       const said =
         options.coverFile !== undefined || existsSync(file) ? parseYamlOrThrow(CoverFile, readText(file), file) : {};

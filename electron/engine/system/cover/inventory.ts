@@ -2,6 +2,7 @@
 import { isAbsolute, relative, sep } from 'node:path';
 import type { CoverFile, CoverKind, Loss } from '../../../contract/cover.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
+import type { Snapshot } from '../../../contract/snapshot.ts';
 import { isFile, isFolder } from '../../base/files/file-access.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 
@@ -18,6 +19,8 @@ export interface Asset {
   dataOf?: string | undefined;
   /** The asset's path inside a Velero backup. */
   veleroMember?: string | undefined;
+  /** The Kubernetes object that it is or that defines it, with an id as in a snapshot. */
+  object?: { id: string; namespace: string | undefined };
   /** `containers` lists every name that a command can use to reach the database. */
   database?: { family: string; name?: string | undefined; containers?: string[] };
 }
@@ -38,6 +41,8 @@ export class Inventory {
   readonly jobs: CopyJob[] = [];
   /** The runbooks and coverage declarations from the system files that were read. */
   readonly runbooks: Runbook[] = [];
+  /** The latest snapshot of each of those systems. */
+  readonly snapshots: Snapshot[] = [];
   readonly statements: CoverFile = {};
   readonly unread = new Set<string>();
   readonly notes = new Set<string>();

@@ -2,12 +2,13 @@
 import { resolve } from 'node:path';
 import { CoverKind, Loss, type Coverage, type CoverFile, type CoverItem } from '../../../contract/cover.ts';
 import { capitalize } from '../../../contract/wording.ts';
+import { bySnapshot } from './by-snapshot.ts';
 import type { CoverEvidence } from './collect-evidence.ts';
 import { isWithin, type Inventory, type ListedAsset } from './inventory.ts';
 import { describeBackup, type KnownBackup } from './known-backups.ts';
 import { judgeLoss } from './judge-loss.ts';
 import { matchFiles } from './match-files.ts';
-import { familyOf } from './recognise.ts';
+import { familyOf, fullImageName } from './recognise.ts';
 import { withoutWrapping } from '../../backup/names/endings.ts';
 
 type Verdict = Pick<CoverItem, 'state' | 'reason'>;
@@ -22,7 +23,10 @@ const DATE = String.raw`(?:[\d_:.+TZh-]|(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun|Jan|Feb|M
 export function judgeCover(inventory: Inventory, evidence: CoverEvidence, said: CoverFile): Coverage {
   const assets = [...inventory.assets.values()];
   const judge = (asset: ListedAsset): Verdict => {
-    const found = byContent(asset, inventory, evidence) ?? byJobs(asset, inventory, evidence);
+    const inBackup = byContent(asset, inventory, evidence) ?? byJobs(asset, inventory, evidence);
+    const found = best(
+      [inBackup, bySnapshot(asset, inventory.snapshots, evidence.checks)].filter((one) => one !== null),
+    );
     if (found?.state === 'covered') return found;
     const statement =
       said[asset.id] ??
@@ -103,11 +107,6 @@ function byContent(
 
 function best(verdicts: readonly Verdict[]): Verdict | null {
   return verdicts.find(({ state }) => state === 'covered') ?? verdicts[0] ?? null;
-}
-
-function fullImageName(name: string): string {
-  const short = name.replace(/^(?:(?:index\.)?docker\.io\/)?(?:library\/)?/u, '');
-  return /:[^/]+$/u.test(short) ? short : `${short}:latest`;
 }
 
 /** A dump does not record its source server, so match it through the job that wrote it. */

@@ -30,7 +30,13 @@ export interface KnownBackup {
   proof?: BackupProof;
 }
 
-export type KnownCheck = CheckResult & { name: string; aliases: string[]; engine: string | null; isGood: boolean };
+export type KnownCheck = CheckResult & {
+  name: string;
+  system: string;
+  aliases: string[];
+  engine: string | null;
+  isGood: boolean;
+};
 
 /**
  * @param beside Runbooks from the system files that were read. They take precedence over added runbooks with the same
@@ -46,6 +52,7 @@ export function listKnownChecks(folder: DataFolderReader, beside: readonly Runbo
       .map((check) => ({
         ...check,
         name: `${runbook.front.id}/${check.id}`,
+        system: runbook.front.system,
         aliases: allIdsOfCheck(runbook, check.id).map((id) => `${runbook.front.id}/${id}`),
         engine:
           textAt(

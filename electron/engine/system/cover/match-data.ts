@@ -109,7 +109,7 @@ export function matchDatabase(
   const other = dump.name === null || dump.name === name ? '' : `is a dump of the database ${dump.name}`;
   if (tables === null || tables.length === 0) {
     const why = tables === null ? 'production was not asked for its tables' : 'it has no tables in production';
-    if (dump.name === name) return { isMatch: true, evidence: `is a dump of the database ${name} (${why})` };
+    if (dump.name === name) return { isMatch: true, evidence: `contains the database ${name} (${why})` };
     return { isMatch: false, evidence: other || `was not compared, because ${why}` };
   }
   const held = new Set(dump.tables);

@@ -2,6 +2,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
+import type { Snapshot } from '../../../contract/snapshot.ts';
 import { isFile, isFolder } from '../../base/files/file-access.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import {
@@ -25,11 +26,17 @@ import {
   isSystemFileName,
   readSystemFile,
 } from './read-system-file.ts';
+import { chartFolderOf, isChartFolder, isValuesFile, renderChart } from './render-chart.ts';
 
 export interface DeploymentOptions {
   /** The path on the server that corresponds to the first file's folder. */
   deployedAt?: string | undefined;
   namespace?: string | undefined;
+}
+
+interface Laptop {
+  env: Readonly<Record<string, string | undefined>>;
+  latestSnapshot(system: string): Snapshot | null;
 }
 
 interface SortedFiles {
@@ -38,10 +45,14 @@ interface SortedFiles {
   crontabs: { file: string; text: string }[];
 }
 
-const KINDS = 'a Compose file, a Kubernetes manifest, a crontab or a system file';
+const KINDS = 'a Compose file, a Kubernetes manifest, a Helm chart, a crontab or a system file';
 
 /** @throws EngineError `not-found` if a path does not exist, or `refused` if nothing can be read. */
-export function readDeployment(paths: readonly string[], { deployedAt, namespace }: DeploymentOptions): Inventory {
+export function readDeployment(
+  paths: readonly string[],
+  { deployedAt, namespace }: DeploymentOptions,
+  laptop: Laptop = { env: {}, latestSnapshot: () => null },
+): Inventory {
   const absent = paths.find((path) => !existsSync(path));
   if (absent !== undefined)
     throw new EngineError('not-found', `${absent} does not exist.`, {
@@ -60,7 +71,18 @@ export function readDeployment(paths: readonly string[], { deployedAt, namespace
   );
   for (const [file, fault] of faults) inventory.unread.add(`${inventory.nameOf(file)}: ${fault}.`);
   const sorted: SortedFiles = { compose: [], objects: [], crontabs: [] };
-  const given = named.flatMap((path) => (isFolder(path) ? filesIn(path, inventory) : withOverride(path)));
+  inventory.snapshots.push(...systems.flatMap(({ definition }) => laptop.latestSnapshot(definition.system) ?? []));
+  const found = named
+    .map(chartFolderOf)
+    .flatMap((path) => (isFolder(path) ? filesIn(path, inventory) : withOverride(path)));
+  const charts = new Set(found.filter(isChartFolder));
+  const values = charts.size === 0 ? [] : named.filter(isValuesFile);
+  const given = found.filter((path) => !charts.has(path) && !values.includes(path));
+  const releases = inventory.snapshots.flatMap(({ runtime }) =>
+    runtime.kind === 'kubernetes' ? runtime.releases : [],
+  );
+  for (const chart of charts)
+    sorted.objects.push(...renderChart(inventory, chart, { env: laptop.env, namespace, values, releases }));
   for (const file of new Set(
     [...given, ...composeFilesOf(projects, given, inventory)].filter((one) => !isSystemFileName(one)),
   )) {
@@ -78,6 +100,10 @@ export function readDeployment(paths: readonly string[], { deployedAt, namespace
   // Read crontabs last, because their jobs refer to containers defined in the other files.
   for (const { file, text } of sorted.crontabs) readCrontab(inventory, file, text);
   for (const system of systems) addSystem(inventory, system);
+  if (sorted.objects.length > 0 && !inventory.snapshots.some(({ runtime }) => runtime.kind === 'kubernetes'))
+    inventory.notes.add(
+      `A snapshot stores the Secrets, certificates and images of a namespace, and matches its data with the backups. To take one, run: blackstart system add ${systems[0]?.definition.system ?? 'NAME'} --from kubernetes://CONTEXT/${namespace ?? 'NAMESPACE'}`,
+    );
   if (inventory.assets.size === 0)
     throw new EngineError('refused', [...inventory.unread][0] ?? 'Nothing to back up was found in the given paths.', {
       hint: `Specify ${KINDS}, or a folder that contains them.`,
@@ -128,8 +154,9 @@ export function withOverride(file: string): string[] {
   ];
 }
 
-/** Sorts shorter names first, so that compose.yaml precedes its override files. */
+/** Sorts shorter names first, so that compose.yaml precedes its override files. A chart is listed as its folder. */
 function filesIn(folder: string, inventory: Inventory): string[] {
+  if (isChartFolder(folder)) return [folder];
   const entries = attempt(() => readdirSync(folder, { withFileTypes: true }));
   if (entries === null) inventory.unread.add(`${inventory.nameOf(folder)}: the folder cannot be read.`);
   return (entries ?? [])
@@ -158,7 +185,7 @@ function sortFile(file: string, sorted: SortedFiles, isNamed: boolean): string |
   }
   const { documents, fault } = parseDocuments(text);
   if (/^\s*(?:- )?(?:name|image): "?\{\{/mu.test(text) || (fault !== null && text.includes('{{')))
-    return 'the file is a template. Pass the rendered file, such as the output of "helm template"';
+    return 'the file is a template. Pass the rendered file, or the folder of its Helm chart';
   const compose = documents.filter(
     (value) =>
       entriesAt(value, 'services').length > 0 || (valueAt(value, 'include') !== undefined && /\.ya?ml$/u.test(file)),

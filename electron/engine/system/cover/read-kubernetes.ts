@@ -1,6 +1,7 @@
 /** Collects the assets that Kubernetes objects define or reference. Only the name and type of a Secret are used. */
 import { dirname, resolve } from 'node:path';
 import { entriesAt, listAt, textAt, valueAt } from '../../base/files/foreign-yaml.ts';
+import { objectIdOf } from '../snapshot/kubernetes-files.ts';
 import type { Asset, Inventory } from './inventory.ts';
 import {
   databaseFamily,
@@ -14,6 +15,8 @@ import {
 export interface KubernetesObject {
   file: string;
   value: unknown;
+  /** `file` is then the folder of a Helm chart. */
+  isRendered?: boolean;
 }
 
 interface Scope extends KubernetesObject {
@@ -47,11 +50,12 @@ export function readKubernetes(
         : [],
     ),
   );
-  const scopes = objects.map(({ file, value }): Scope => {
+  const scopes = objects.map((object): Scope => {
+    const { value } = object;
     const kind = textAt(value, 'kind') ?? 'Kustomization';
     const name = textAt(value, 'metadata', 'name') ?? textAt(value, 'metadata', 'generateName') ?? 'unnamed';
     const namespace = textAt(value, 'metadata', 'namespace') ?? defaultNamespace;
-    return { inventory, file, value, kind, name, namespace, user: `${kind}/${name}`, services };
+    return { ...object, inventory, kind, name, namespace, user: `${kind}/${name}`, services };
   });
   // Read definitions first, because they have more detail than references.
   for (const scope of scopes) readDefinition(scope);
@@ -71,8 +75,9 @@ function addObject(scope: Scope, resource: 'secrets' | 'configmaps', name: strin
   const kind = known?.kind ?? more.kind ?? (resource === 'secrets' ? 'secret' : 'file');
   const veleroMember =
     namespace === undefined ? undefined : `resources/${resource}/namespaces/${namespace}/${name}.json`;
+  const object = { id: objectIdOf('v1', resource === 'secrets' ? 'Secret' : 'ConfigMap', name), namespace };
   inventory.add(
-    { hint: 'Not defined in the given files.', ...more, kind, name: shown, veleroMember },
+    { hint: 'Not defined in the given files.', ...more, kind, name: shown, veleroMember, object },
     more.hint === undefined ? user : undefined,
   );
 }
@@ -108,7 +113,9 @@ function readDefinition(scope: Scope): void {
     );
 }
 
-function writtenIn({ inventory, file }: Scope): Partial<Asset> {
+/** A template can generate a value or take it from elsewhere, so a backup of the chart does not cover it. */
+function writtenIn({ inventory, file, isRendered }: Scope): Partial<Asset> {
+  if (isRendered === true) return { hint: 'Rendered from a Helm chart and its values.' };
   return { path: file, hint: `Defined in ${inventory.nameOf(file)}.` };
 }
 
@@ -171,13 +178,14 @@ function readPod(scope: Scope, pod: unknown): void {
 
 function readContainer(scope: Scope, container: unknown): void {
   const { inventory, user, services } = scope;
-  const image = textAt(container, 'image');
+  const id = objectIdOf(textAt(scope.value, 'apiVersion') ?? '', scope.kind, scope.name);
+  const [image, object] = [textAt(container, 'image'), { id, namespace: scope.namespace }];
   if (image !== undefined) inventory.add({ kind: 'image', name: image }, user);
   for (const variable of listAt(container, 'env')) {
     const [key, value] = [textAt(variable, 'name') ?? '', textAt(variable, 'value') ?? ''];
     const name = qualified(scope, `${scope.name}/${key}`);
     if (value !== '' && isSecretVariable(key, value))
-      inventory.add({ kind: 'secret', name, ...writtenIn(scope) }, user);
+      inventory.add({ kind: 'secret', name, object, ...writtenIn(scope) }, user);
     const named = databaseNamedBy(key, value);
     if (named !== null && !services.has(named.host.replace(/\.[\w-]+(?:\.svc(?:\.cluster\.local)?)?$/u, '')))
       inventory.add(

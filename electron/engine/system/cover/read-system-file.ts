@@ -144,14 +144,25 @@ function addPlace(
       'folder' in place ? { kind: 'volume' as const } : { kind: 'database' as const, database: { family: 'SQLite' } };
     return add({ ...own, name: inventory.nameOf(path), path }, known);
   }
+  const parent = parentOf(system, place);
+  if ('volume' in place && parent !== 'laptop' && 'kubernetes' in parent) {
+    const claim = fill(system, place.volume);
+    const names = [claim, `${fill(system, parent.namespace ?? '')}/${claim}`];
+    return add(
+      { kind: 'volume', name: claim },
+      assets.find((one) => one.kind === 'volume' && names.includes(one.name)),
+    );
+  }
   if (!('postgres' in place) && !('mysql' in place)) return null;
   const [family, written] = 'postgres' in place ? ['PostgreSQL', place.postgres] : ['MySQL', place.mysql];
   const database = { family, name: fill(system, written) };
   const host = place.host === undefined ? undefined : fill(system, place.host);
-  const known = findDatabase(assets, database, [
-    ...serverNamesOf(system, parentOf(system, place)),
-    ...(host === undefined ? [] : [host]),
-  ]);
+  const servers = [...serverNamesOf(system, parent), ...(host === undefined ? [] : [host])];
+  // A variable names the host of an outside database, which a system file may reach over SSH.
+  const overSsh = parent !== 'laptop' && 'ssh' in parent ? fill(system, parent.ssh).replace(/^.*@/u, '') : null;
+  const known =
+    findDatabase(assets, database, servers) ??
+    (overSsh === null ? undefined : findDatabase(assets, database, [overSsh]));
   const isTaken = known === undefined && inventory.assets.has(`database:${name}`);
   return add({ kind: 'database', name: isTaken ? `${system.definition.system}/${name}` : name, database }, known);
 }

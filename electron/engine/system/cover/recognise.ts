@@ -124,6 +124,11 @@ export function isJob(service: {
   return JOB_NAME.test(name) || JOB_NAME.test(imageName(image)) || JOB_COMMAND.test(line) || usesClient;
 }
 
+export function fullImageName(name: string): string {
+  const short = name.replace(/^(?:(?:index\.)?docker\.io\/)?(?:library\/)?/u, '');
+  return /:[^/]+$/u.test(short) ? short : `${short}:latest`;
+}
+
 export const isProxy = (image: string): boolean => PROXY_IMAGE.test(imageName(image));
 
 export function isDataFolder(family: string | null, mount: string): boolean {
