@@ -24,6 +24,11 @@ export const AddView = z.object({
 export type AddView = z.infer<typeof AddView>;
 
 export const ADD_SYSTEM_METHODS = {
+  /** Only reads the kubeconfig, which is the user's own if the path is empty. The current context comes first. */
+  'cluster.contexts': {
+    params: z.strictObject({ kubeconfig: z.string().max(1000) }),
+    result: z.object({ contexts: z.array(z.object({ name: z.string(), namespace: z.string() })) }),
+  },
   'add.view': { params: none, result: AddView },
   /** Scanning the same source again keeps the settings and the tested backups. */
   'add.scan': {

@@ -3,22 +3,23 @@ import { z } from 'zod';
 import { BackupSource, RecognisedBackup } from './prove.ts';
 import { Workload } from './snapshot.ts';
 import { answerProblem, parseLogin } from './system-answers.ts';
-import { MasterKey } from './system.ts';
-import { pluralize } from './wording.ts';
+import { MasterKey, SourceKind } from './system.ts';
+import { joinWithAnd, pluralize } from './wording.ts';
 
 const Text = z.string().trim().max(1000);
 
 export const ScanRequest = z.strictObject({
-  /** An SSH URL or the path of a Compose file. It can be empty for a system that already has snapshots. */
+  /** An ssh:// or kubernetes:// URL, or the path of a Compose file. It can be empty for a system that has snapshots. */
   from: Text,
   /** Empty to use the name of the project. The name of an existing system upgrades or extends it. */
   name: Text,
-  /** The Compose project or the systemd services, if the host has several. */
+  /** The Compose project, systemd services or namespace, if the source has several. */
   select: z.array(Text),
   into: Text,
   via: Text,
   identity: Text,
   sudo: z.boolean(),
+  kubeconfig: Text,
 });
 export type ScanRequest = z.infer<typeof ScanRequest>;
 
@@ -41,6 +42,9 @@ export const AddSettings = z.strictObject({
   accepts_unverified_text: z.boolean(),
   rto: Text,
   rpo: Text,
+  /** The context that rehearses the rebuild of a namespace, and the registry that it pulls from. Both can be empty. */
+  sandbox: Text,
+  sandbox_registry: Text,
 });
 export type AddSettings = z.infer<typeof AddSettings>;
 
@@ -77,17 +81,20 @@ export const FoundBackup = z.object({
   /** Why it cannot be used, or null if it is verified. */
   problem: z.string().nullable(),
   needs: RecognisedBackup.shape.needs,
+  /** What opened it and would be gone after this session, so it is saved in the credential store. */
+  credentials: z.array(z.enum(['passphrase', 'store-keys'])),
 });
 export type FoundBackup = z.infer<typeof FoundBackup>;
 
 export const SystemProposal = z.object({
   /** An `upgrade` gives snapshots to a system that has none. To `extend` is to add backups to one that has. */
   change: z.enum(['new', 'upgrade', 'extend']),
+  source: SourceKind,
   /** For example "Compose project shop". */
   title: z.string(),
   /** What the services run. A systemd service has programs, which are stored like images. */
   software: z.enum(['image', 'program']),
-  /** Null if a local file was read. */
+  /** An SSH address or a kubectl context. Null if a local file was read. */
   host: z.string().nullable(),
   services: z.array(
     z.object({
@@ -96,6 +103,8 @@ export const SystemProposal = z.object({
       image: z.object({ id: z.string(), name: z.string(), source: z.string(), size: z.number() }).nullable(),
     }),
   ),
+  /** The sizes of the images of init containers, sidecars and hooks. */
+  other_images: z.array(z.number()),
   data: z.array(ProposedData),
   backups: z.array(FoundBackup),
   /** Verified backups that match no data. `choices` has the ids under which one can still be selected. */
@@ -124,6 +133,8 @@ export const AddedSystem = z.object({
   files: z.array(z.object({ path: z.string(), text: z.string() })),
   /** The paths to pass to `runbook add` to sign the files. */
   sign_paths: z.array(z.string()),
+  /** The credentials that the nightly run needs, and that could not be saved. */
+  unsaved_credentials: z.array(z.string()),
   /** Null until a rehearsal was attempted. `problem` says why it did not start or succeed. */
   rehearsal: z.object({ run: z.string().nullable(), ok: z.boolean(), problem: z.string().nullable() }).nullable(),
 });
@@ -132,6 +143,27 @@ export type AddedSystem = z.infer<typeof AddedSystem>;
 export const SHARE_SNAPSHOT_KEY = ['keys', 'create', '--snapshot-key'];
 
 export const NOT_PART_OF_SYSTEM = 'Not part of this system';
+
+export const SOURCE_LABELS: Readonly<Record<SourceKind, string>> = {
+  compose: 'Compose project',
+  systemd: 'systemd service',
+  kubernetes: 'Kubernetes namespace',
+};
+
+export const WITHOUT_SANDBOX =
+  'Without a sandbox cluster, the data is restored on this laptop and the rest is checked offline. The system stays "Not rehearsed".';
+
+export const lacksSandbox = ({ source }: SystemProposal, { sandbox }: AddSettings): boolean =>
+  source === 'kubernetes' && sandbox === '';
+
+/** Returns what a system still needs for a full rehearsal, as arguments of `blackstart`. */
+export const addSandboxArgs = (system: string): string[] => [
+  ...['system', 'add', system],
+  ...['--sandbox', 'kubernetes://CONTEXT', '--sandbox-registry', 'HOST:PORT'],
+];
+
+export const nightlyAccessOf = ({ source }: Pick<SystemProposal, 'source'>): string =>
+  source === 'kubernetes' ? 'a read-only role' : 'a read-only SSH key';
 
 /** Data that only excluded services use is not part of the system. */
 export function neededData({ data }: SystemProposal, { exclude }: AddSettings): ProposedData[] {
@@ -179,7 +211,7 @@ export function withCover(settings: AddSettings, id: string, cover: { choice: st
 
 export function describeCopy(proposal: SystemProposal, { exclude }: AddSettings): { bytes: number; what: string } {
   const kept = proposal.services.flatMap(({ name, image }) => (Object.hasOwn(exclude, name) ? [] : (image ?? [])));
-  const sizes = [...new Map(kept.map(({ id, size }) => [id, size])).values()];
+  const sizes = [...new Map(kept.map(({ id, size }) => [id, size])).values(), ...proposal.other_images];
   const [images, files, secrets, certificates] = [
     pluralize(sizes.length, proposal.software, `${proposal.software}s`),
     pluralize(proposal.files, 'config file', 'config files'),
@@ -190,6 +222,29 @@ export function describeCopy(proposal: SystemProposal, { exclude }: AddSettings)
     bytes: sizes.reduce((sum, size) => sum + size, 0),
     what: `${images}, ${files}, ${secrets} and ${certificates}`,
   };
+}
+
+/** Returns null if no selected backup needs a credential to be saved. */
+export function describeSavedCredentials(proposal: SystemProposal, settings: AddSettings): string | null {
+  const used = neededData(proposal, settings).map((item) => choiceOf(item, settings)?.backup);
+  const kinds = proposal.backups.flatMap(({ source, credentials }) => (used.includes(source.at) ? credentials : []));
+  const names = [...new Set(kinds)].map((kind) => (kind === 'passphrase' ? 'passphrase' : 'S3 access keys'));
+  if (names.length === 0) return null;
+  return `The ${joinWithAnd(names)} of the backups will be saved in the credential store, for the nightly run.`;
+}
+
+export function registryProblem(registry: string): string | null {
+  return /^(?:https?:\/\/)?[a-z\d][a-z\d.-]*(?::\d{1,5})?(?:\/[a-z\d][\w.-]*)*$/iu.test(registry)
+    ? null
+    : 'Enter the registry that the sandbox pulls from, as HOST[:PORT][/PREFIX]. Start with http:// if it has no TLS.';
+}
+
+function sandboxProblem({ source, host }: SystemProposal, settings: AddSettings): string | null {
+  const { sandbox, sandbox_registry: registry } = settings;
+  if (sandbox === '' && registry === '') return null;
+  if (source !== 'kubernetes') return 'Only a Kubernetes namespace is rehearsed on a cluster. Remove the sandbox.';
+  if (sandbox === '') return 'Enter the context of the sandbox cluster, or remove the registry.';
+  return sandbox === host ? `The context ${sandbox} is production. Select another cluster.` : registryProblem(registry);
 }
 
 export function urlProblem(url: string): string | null {
@@ -214,6 +269,7 @@ export function settingsProblem(proposal: SystemProposal, settings: AddSettings)
       labelled('Health check', url === '' && text !== '' ? 'Enter the URL of the page.' : urlProblem(url)),
       labelled('RTO', answerProblem('rto', rto)),
       labelled('RPO', answerProblem('rpo', rpo)),
+      labelled('Sandbox', sandboxProblem(proposal, settings)),
     ].find((problem) => problem !== null) ?? null
   );
 }
@@ -225,9 +281,10 @@ export function describeFindings(
   settings: AddSettings,
 ): { headline: string; detail: string } {
   const { services, host, title } = proposal;
+  const isCluster = proposal.source === 'kubernetes';
   const open = uncoveredData(proposal, settings).length;
   const [found, uncovered] = [
-    pluralize(services.length, 'service', 'services'),
+    isCluster ? pluralize(services.length, 'workload', 'workloads') : pluralize(services.length, 'service', 'services'),
     pluralize(open, 'data item is', 'data items are'),
   ];
   return {
@@ -235,7 +292,9 @@ export function describeFindings(
     detail:
       host === null
         ? `Read the ${title} from its file. Production was not contacted, so drift is not checked.`
-        : `Read the ${title} on ${host}. Nothing on the server was changed.`,
+        : isCluster
+          ? `Read the ${title} in context ${host}. Nothing in the cluster was changed.`
+          : `Read the ${title} on ${host}. Nothing on the server was changed.`,
   };
 }
 

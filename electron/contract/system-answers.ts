@@ -233,8 +233,10 @@ export function proposeTarget(part: SystemPart, system: string, host: string, in
 export const mayNeedSudo = (host: string): boolean => host.trim() !== '' && !host.trim().startsWith('root@');
 
 export function proposeAnswers(proofs: readonly BackupProof[]): Omit<SystemAnswers, 'parts'> {
-  const ageHours =
-    Math.max(...proofs.map(({ copy, ended_at }) => Date.parse(ended_at) - Date.parse(copy.made_at))) / HOUR_MS;
+  // With a WAL archive, the age of the full backup does not determine the data loss.
+  const ageOf = ({ copy, ended_at, evidence: { newest_s: archived } }: BackupProof): number =>
+    typeof archived === 'number' ? archived * 1000 : Date.parse(ended_at) - Date.parse(copy.made_at);
+  const ageHours = Math.max(...proofs.map(ageOf)) / HOUR_MS;
   const rpo = ageHours < 24 ? '24h' : ageHours < 48 ? '2d' : '8d';
   const none = { host: '', via: '', service: '', works: '', works_text: '' };
   return { extends: false, rto: '4h', rpo, sudo: false, notify: 'The team', ...none };

@@ -30,10 +30,8 @@ export function useEngine(): { client: EngineClient; dialogs: ShellDialogs } {
 
 export function useEngineState(): ConnectionState {
   const { client } = useEngine();
-  return useSyncExternalStore(
-    (listener) => client.onChange(listener),
-    () => client.state,
-  );
+  const read = (): ConnectionState => client.state;
+  return useSyncExternalStore((listener) => client.onChange(listener), read, read);
 }
 
 export function useRefusedFrames(): number {

@@ -185,7 +185,7 @@ test('a proof stops counting when a check fails on a later copy', () => {
   });
   const [proven] = listKnownBackups(
     [SHOP_PROOF],
-    [{ ...check, name: 'shop/restores', engine: null, aliases: [], isGood: false }],
+    [{ ...check, name: 'shop/restores', system: 'shop', engine: null, aliases: [], isGood: false }],
     Date.parse(checked_at),
   );
   expect(proven?.fault).toBe('failed its last restore test');

@@ -5,6 +5,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { callCommand } from '../support/call-command.ts';
 import { commandFolder } from '../support/command-folder.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
 
@@ -24,6 +25,7 @@ function shop(backUp: string) {
   // DOCKER_HOST keeps the test away from any container engine on this machine.
   const cli = commandFolder({
     VAULT: 'a long passphrase of Kim',
+    PASSPHRASE,
     BLACKSTART_CREDENTIALS: 'vault',
     DOCKER_HOST: 'unix:///nonexistent',
   });
@@ -80,4 +82,17 @@ it.each([
   expect(secretsOf(cli.read('shop.system.yaml'))).toBe(secretsOf(before));
   expect(more).toMatch(/Backups\W+OK/u);
   expect(`${said}${more}${before}`).not.toContain(PASSPHRASE);
+});
+
+it('saves a passphrase from the shell, so that the nightly run can open the backup', async () => {
+  const cli = shop('tar -cz volumes | openssl enc -aes-256-cbc -pbkdf2 -pass file:passphrase >nas/files.tar.gz.enc');
+  const said = await cli.add(...FIRST, '--backups', 'nas', '--passphrase-env', 'PASSPHRASE', '--no-rehearse');
+  expect(said).toContain('The passphrase of the backups will be saved in the credential store');
+  const env = { PATH: process.env['PATH'] ?? '', DOCKER_HOST: 'unix:///nonexistent' };
+  const nightly = await callCommand(
+    { cwd: cli.folder, env },
+    ...['prove', '--all', '--dry-run', '--data-dir', cli.data],
+    ...['--vault-passphrase-file', cli.write('vault', 'a long passphrase of Kim')],
+  );
+  expect(nightly.status, `${nightly.stdout}${nightly.stderr}`).toBe(0);
 });

@@ -4,6 +4,7 @@ import {
   NOT_PART_OF_SYSTEM,
   neededData,
   type ProposedData,
+  registryProblem,
   uncoveredData,
   urlProblem,
   withCover,
@@ -12,9 +13,10 @@ import { answerProblem, SYSTEM_QUESTIONS } from '../../contract/system-answers.t
 import { untilAccepted } from '../ask-line.ts';
 import type { Dialog } from '../prove/dialog.ts';
 import { QuestionCancelled } from '../question-cancelled.ts';
+import { withStoreSettings } from './ask-store.ts';
 import type { Draft } from './draft.ts';
 import { readServices } from './options.ts';
-import { labelOfData, printProposal, SETTING_LABELS, type SettingLabel } from './print-proposal.ts';
+import { labelOfData, printProposal, settingLabelsOf, type SettingLabel } from './print-proposal.ts';
 
 const anything = (): null => null;
 
@@ -23,12 +25,15 @@ const locationOf = ({ session }: Dialog, typed: string): string =>
 
 export async function askBackups(dialog: Dialog, draft: Draft): Promise<void> {
   const known = draft.proposal.known_backups;
-  dialog.say('\nOne folder or repository is enough: every backup in it is tested and compared with production.');
+  dialog.say(
+    '\nOne folder, repository or s3:// URL is enough: every backup in it is tested and compared with production.',
+  );
   if (known.length > 0) dialog.say(`Press Enter to use the backups already tested here: ${known.join(', ')}`);
   await dialog.discardTypedLines();
   await untilAccepted(dialog.session, async () => {
     const typed = await dialog.ask('Where are the backups? ');
-    await draft.search(typed === '' ? [] : [locationOf(dialog, typed)]);
+    const at = typed === '' ? [] : [locationOf(dialog, typed)];
+    await withStoreSettings(dialog, draft, typed, () => draft.search(at));
   });
 }
 
@@ -60,7 +65,7 @@ function askCover(dialog: Dialog, draft: Draft, { id, choices }: ProposedData): 
     if (choice !== undefined) draft.settings = withCover(draft.settings, id, { choice: choice.id });
     // A mistyped file name must not become the reason for an exclusion.
     else if (/^\S*(?:\/\S*|\.\w+)$|^[/~]/u.test(typed) || existsSync(locationOf(dialog, typed)))
-      await draft.cover(id, locationOf(dialog, typed));
+      await withStoreSettings(dialog, draft, typed, () => draft.cover(id, locationOf(dialog, typed)));
     else draft.settings = withCover(draft.settings, id, { reason: typed });
   });
 }
@@ -137,6 +142,16 @@ const EDITORS: Record<SettingLabel, (dialog: Dialog, draft: Draft) => Promise<vo
     const typed = await dialog.askValue('Output folder', draft.settings.into, anything);
     draft.settings = { ...draft.settings, into: dialog.session.typedPath(typed) };
   },
+  async Sandbox(dialog, draft) {
+    dialog.say('A rehearsal rebuilds the namespace in another cluster, isolates it, and removes it afterwards.');
+    const { settings } = draft;
+    const typed = await dialog.askValue('Context of the sandbox ("-" for none)', settings.sandbox, anything);
+    draft.settings = { ...settings, sandbox: typed.replace(/^kubernetes:\/\//u, '') };
+    draft.addition.findSandbox();
+    const registry =
+      typed && (await dialog.askValue('Registry that it pulls from', settings.sandbox_registry, registryProblem));
+    draft.settings = { ...draft.settings, sandbox_registry: registry };
+  },
 };
 
 /** @throws QuestionCancelled if the user quits. */
@@ -150,7 +165,7 @@ export async function confirmSettings(dialog: Dialog, draft: Draft, isShown: boo
     );
     if (/^(?:y|yes|)$/iu.test(typed)) return;
     if (/^(?:q|quit|n|no)$/iu.test(typed)) throw new QuestionCancelled('declined');
-    const label = SETTING_LABELS[Number(typed) - 1];
+    const label = settingLabelsOf(draft.proposal)[Number(typed) - 1];
     isPrinted = label === undefined;
     if (label !== undefined) await untilAccepted(dialog.session, () => EDITORS[label](dialog, draft));
   }

@@ -1,5 +1,5 @@
 /** Scans production, and asks for the host key and the project where that is needed. */
-import type { ScanRequest } from '../../contract/add-system.ts';
+import { type ScanRequest, SOURCE_LABELS } from '../../contract/add-system.ts';
 import { EngineError } from '../../contract/errors.ts';
 import { describeHostKey, type HostKey, hostKeyAdvice } from '../../contract/host-key.ts';
 import { splitList } from '../../contract/system-answers.ts';
@@ -24,11 +24,12 @@ export interface AddContext {
 
 export async function scanSource(context: AddContext, name: string): Promise<Scan> {
   const { session, options, dialog, withProgress } = context;
-  const { from = '', project, unit, into = '.', via = '', identity = '', sudo = false } = options;
+  const { from = '', project, unit, into = '.', via = '', identity = '', sudo = false, kubeconfig = '' } = options;
   const request: ScanRequest = {
     ...{ name, via, sudo, select: [...(project === undefined ? [] : [project]), ...unit], into: session.path(into) },
     from: from === '' || from.includes('://') ? from : session.path(from),
     identity: identity && session.path(identity),
+    kubeconfig: kubeconfig && session.path(kubeconfig),
   };
   const trusted = readNamedKeys(options.acceptHostKey, options.by, {}).map(({ fingerprint }) => fingerprint);
   for (;;) {
@@ -60,17 +61,21 @@ async function askHostKey(dialog: Dialog | null, key: HostKey): Promise<void> {
 }
 
 async function askCandidates(dialog: Dialog | null, candidates: readonly Candidate[]): Promise<string[]> {
+  const isCluster = candidates.some(({ kind }) => kind === 'kubernetes');
+  if (dialog === null && isCluster)
+    throw new EngineError('usage', 'The cluster has several namespaces.', {
+      hint: `Use --from kubernetes://CONTEXT/NAMESPACE with one of: ${candidates.map(({ name }) => name).join(', ')}.`,
+    });
   if (dialog === null)
     throw new EngineError('usage', 'The host runs several projects or services.', {
       hint: `Add one of: ${candidates.map(({ kind, name }) => `${kind === 'compose' ? '--project' : '--unit'} ${name}`).join(', ')}.`,
     });
   for (const [index, { kind, name, detail, isRunning }] of candidates.entries())
-    dialog.say(
-      `  ${index + 1}  ${kind === 'compose' ? 'Compose project' : 'Service'} ${name}: ${detail}${isRunning ? '' : ' (stopped)'}`,
-    );
+    dialog.say(`  ${index + 1}  ${SOURCE_LABELS[kind]} ${name}: ${detail}${isRunning ? '' : ' (stopped)'}`);
   const read = (text: string) => splitList(text).map((word) => candidates[Number(word) - 1]);
   await dialog.discardTypedLines();
-  const typed = await dialog.askValue('Which is the system? Enter one project, or one or more services', '', (text) => {
+  const what = isCluster ? 'one namespace' : 'one project, or one or more services';
+  const typed = await dialog.askValue(`Which is the system? Enter ${what}`, '', (text) => {
     const chosen = read(text);
     const isValid =
       chosen.length > 0 && chosen.every((one) => one !== undefined && (chosen.length === 1 || one.kind === 'systemd'));

@@ -2,7 +2,7 @@
 import type { AddSettings, SystemProposal } from '../../contract/add-system.ts';
 import type { BackupSearch } from '../../engine/console/tasks/add-system/found-backups.ts';
 import type { SystemAddition } from '../../engine/console/tasks/add-system/system-addition.ts';
-import { sourceOf } from '../prove/open-backup.ts';
+import { sourceOf, type SourceOptions } from '../prove/open-backup.ts';
 import type { Session } from '../session.ts';
 import type { AddOptions } from './options.ts';
 
@@ -13,6 +13,8 @@ export class Draft {
   readonly addition: SystemAddition;
   readonly withProgress: WithProgress;
   readonly locations: string[] = [];
+  /** The settings of the object store that were entered at a prompt. */
+  readonly store: Pick<SourceOptions, 'endpoint' | 'credentials' | 'ca'> = {};
   readonly #session: Session;
   readonly #options: AddOptions;
 
@@ -21,6 +23,15 @@ export class Draft {
     this.#options = options;
     this.addition = addition;
     this.withProgress = withProgress;
+  }
+
+  /** The options, with the answers that replace them. */
+  get options(): AddOptions {
+    return { ...this.#options, ...this.store };
+  }
+
+  get givenEndpoint(): string | undefined {
+    return this.#options.endpoint;
   }
 
   get proposal(): SystemProposal {
@@ -37,13 +48,13 @@ export class Draft {
 
   /** @param paths If empty, the backups that were tested on this laptop before are used. */
   async search(paths: readonly string[]): Promise<void> {
-    const sources = paths.map((path) => sourceOf(this.#session, path, this.#options));
+    const sources = paths.map((path) => sourceOf(this.#session, path, this.options));
     await this.withProgress((search) => this.addition.addBackups(sources, search));
     this.locations.push(...sources.map(({ at }) => at));
   }
 
   async cover(id: string, path: string): Promise<void> {
-    const source = sourceOf(this.#session, path, this.#options);
+    const source = sourceOf(this.#session, path, this.options);
     await this.withProgress((search) => this.addition.cover(id, source, search));
     this.locations.push(source.at);
   }

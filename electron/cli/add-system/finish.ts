@@ -1,8 +1,13 @@
 /** Signs and rehearses a system that was added, and prints its status and what to do next. */
-import { type AddedSystem, SHARE_SNAPSHOT_KEY } from '../../contract/add-system.ts';
+import {
+  type AddedSystem,
+  addSandboxArgs,
+  lacksSandbox,
+  nightlyAccessOf,
+  SHARE_SNAPSHOT_KEY,
+} from '../../contract/add-system.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
 import { joinWithAnd } from '../../contract/wording.ts';
-import type { OwnSystemFile } from '../../engine/console/data-folder/own-system-files.ts';
 import { findExisting } from '../../engine/console/tasks/add-system/scan-production.ts';
 import { planSigning, signFiles } from '../../engine/system/plan/save-plan.ts';
 import { readHome } from '../../engine/system/status/read-home.ts';
@@ -16,14 +21,6 @@ async function sign({ session, options, dialog }: AddContext, added: AddedSystem
   const folder = await session.signing();
   await signFiles(folder, planSigning(folder, added.sign_paths), options.by);
   return true;
-}
-
-/** A passphrase that was typed is only used until the command ends. */
-function listUnstoredSecrets({ session }: AddContext, own: OwnSystemFile | null): string[] {
-  const stored = session.writer().credentials.list();
-  return Object.values(own?.definition.secrets ?? {})
-    .flatMap(({ sources: [first] }) => (typeof first === 'object' && 'keychain' in first ? first.keychain : []))
-    .filter((entry) => !stored.some(({ name }) => name === entry));
 }
 
 export async function finishSystem(
@@ -56,7 +53,9 @@ export async function finishSystem(
   const next = (what: string, ...words: string[]): void => terminal.line('', `${what}, run:`, `  ${command(words)}`);
   if (rehearsal?.ok === false && rehearsal.run !== null)
     next('To see why the rehearsal stopped', 'status', rehearsal.run);
-  if (rehearsal?.ok !== true) next('To rehearse the rebuild', 'rehearse', runbook);
+  if (lacksSandbox(draft.proposal, draft.settings))
+    next('To rehearse the whole rebuild on a sandbox cluster', ...addSandboxArgs(system));
+  else if (rehearsal?.ok !== true) next('To rehearse the rebuild', 'rehearse', runbook);
   if (!signed)
     terminal.line(
       '',
@@ -73,14 +72,14 @@ export async function finishSystem(
       'A live recovery requires an enrolled operator, and nobody is enrolled. To enroll yourself',
       ...['people', 'enroll', 'YOUR NAME', '--role', 'operator'],
     );
-  for (const name of listUnstoredSecrets(context, own))
+  for (const name of added.unsaved_credentials)
     next(
-      'The nightly run needs the passphrase of the backups, which was not saved. To store it',
+      `The nightly run needs ${name} to open the backups, but it was not saved or has another value. To store it`,
       ...['credentials', 'set', name, '--in', 'vault'],
     );
   if (draft.proposal.change !== 'extend') {
     if (draft.proposal.host !== null)
-      next('To refresh the snapshot every night with a read-only SSH key', 'system', 'access', system);
+      next(`To refresh the snapshot every night with ${nightlyAccessOf(draft.proposal)}`, 'system', 'access', system);
     next('Snapshots cannot be opened without their key. To print key shares of it', ...SHARE_SNAPSHOT_KEY);
   }
   return row?.verdict === 'not-ready' || (rehearsal?.ok === false && rehearsal.run !== null) ? EXIT.bad : EXIT.good;

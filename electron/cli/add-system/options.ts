@@ -12,6 +12,9 @@ export interface AddOptions extends SourceOptions {
   via?: string;
   identity?: string;
   sudo?: boolean;
+  kubeconfig?: string;
+  sandbox?: string;
+  sandboxRegistry?: string;
   acceptHostKey: string[];
   backups?: string[];
   backupFor: string[];
@@ -33,12 +36,16 @@ export interface AddOptions extends SourceOptions {
 
 export function withAddOptions(command: CliCommand): CliCommand {
   command
-    .option('--from <source>', 'ssh://[USER@]HOST[:PORT], or the path of a Compose file')
+    .option(
+      '--from <source>',
+      'ssh://[USER@]HOST[:PORT], kubernetes://CONTEXT/NAMESPACE, or the path of a Compose file',
+    )
     .option('--project <name>', 'Compose project, if the host has several (default: the one named like the system)')
     .repeatableOption('--unit <name>', 'systemd service that belongs to the system')
     .option('--via <host>', 'SSH jump host')
     .option('--identity <file>', 'SSH private key (default: your SSH agent and configuration)')
     .option('--sudo', 'use passwordless sudo on the host')
+    .option('--kubeconfig <file>', 'kubeconfig that defines the context (default: KUBECONFIG, or ~/.kube/config)')
     .repeatableOption('--accept-host-key <fingerprint>', 'trust the host key with this SHA256 fingerprint')
     .option('--backups <path...>', 'backup files, folders or repositories (default: those already tested here)')
     .repeatableOption('--backup-for <data=path>', 'the backup of one database, volume or folder')
@@ -51,6 +58,8 @@ export function withAddOptions(command: CliCommand): CliCommand {
     .option('--accept-unverified-text', 'continue if that text is missing or was not found in the backups')
     .option('--rto <duration>', 'recovery time objective (default: 4h)')
     .option('--rpo <duration>', 'recovery point objective (default: from the age of the backups)')
+    .option('--sandbox <cluster>', 'kubernetes://CONTEXT of a cluster for rehearsals; never production')
+    .option('--sandbox-registry <registry>', 'HOST[:PORT][/PREFIX] of a registry that the sandbox pulls from')
     .option('--into <folder>', 'folder for the system file and runbooks (default: the current folder)')
     .option('--by <name>', 'your name, recorded in the audit log (default: your username)')
     .option('--sign', 'sign the files without showing them')
@@ -93,6 +102,15 @@ export function readServices({ services }: SystemProposal, list: string): string
 }
 
 /** @throws EngineError `usage` */
+export function readSandbox(address: string): string {
+  const context = /^kubernetes:\/\/(.*?[^/])\/?$/su.exec(address)?.[1];
+  if (context !== undefined) return context;
+  throw new EngineError('usage', 'The value of --sandbox is not the address of a cluster.', {
+    hint: 'Use kubernetes://CONTEXT. Each rehearsal creates a namespace of its own there.',
+  });
+}
+
+/** @throws EngineError `usage` */
 export function withOptions(proposal: SystemProposal, proposed: AddSettings, options: AddOptions): AddSettings {
   const {
     healthCheck: url = proposed.url,
@@ -106,6 +124,8 @@ export function withOptions(proposal: SystemProposal, proposed: AddSettings, opt
     text,
     rto,
     rpo,
+    sandbox: options.sandbox === undefined ? proposed.sandbox : readSandbox(options.sandbox),
+    sandbox_registry: options.sandboxRegistry ?? proposed.sandbox_registry,
     accepts_unverified_text: options.acceptUnverifiedText === true,
   };
   if (options.paused !== undefined) settings.paused = readServices(proposal, options.paused);
@@ -123,7 +143,7 @@ export function withOptions(proposal: SystemProposal, proposed: AddSettings, opt
 
 /** Returns the given options that reach production and open the backups. None of them holds a secret. */
 export function accessOptionsOf(options: AddOptions): string[] {
-  const login = ['from', 'project', 'unit', 'via', 'identity'] as const;
+  const login = ['from', 'project', 'unit', 'via', 'identity', 'kubeconfig'] as const;
   const backups = [
     'passphraseFile',
     'passphraseEnv',
@@ -168,6 +188,8 @@ export function optionsOf({ settings: proposed, data }: SystemProposal, settings
     ...ifChanged('text', '--expect', settings.text),
     ...ifChanged('rto', '--rto', settings.rto),
     ...ifChanged('rpo', '--rpo', settings.rpo),
+    ...(settings.sandbox === '' ? [] : ifChanged('sandbox', '--sandbox', `kubernetes://${settings.sandbox}`)),
+    ...ifChanged('sandbox_registry', '--sandbox-registry', settings.sandbox_registry),
     ...ifChanged('into', '--into', settings.into),
   ];
 }

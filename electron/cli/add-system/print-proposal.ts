@@ -5,15 +5,17 @@ import {
   describeCertificate,
   describeCopy,
   describeFindings,
+  describeSavedCredentials,
   describeUnrestored,
   neededData,
   type ProposedData,
   type SystemProposal,
+  WITHOUT_SANDBOX,
 } from '../../contract/add-system.ts';
 import { formatBytes, formatUtcDateTime } from '../../contract/wording.ts';
 import type { Terminal } from '../terminal.ts';
 
-export const SETTING_LABELS = [
+const SETTING_LABELS = [
   'Services',
   'Data',
   'Master key',
@@ -22,8 +24,12 @@ export const SETTING_LABELS = [
   'Paused',
   'RTO and RPO',
   'Output folder',
+  'Sandbox',
 ] as const;
 export type SettingLabel = (typeof SETTING_LABELS)[number];
+
+export const settingLabelsOf = ({ source }: SystemProposal): SettingLabel[] =>
+  SETTING_LABELS.filter((label) => label !== 'Sandbox' || source === 'kubernetes');
 
 export const labelOfData = ({ type, name, size }: ProposedData): string =>
   `${type} ${name}${size === null ? '' : ` (${formatBytes(size)})`}`;
@@ -80,6 +86,10 @@ function describeSettings(
         : [`${settings.paused.join(', ')} (stopped after a rebuild until you release them)`],
     'RTO and RPO': [`${settings.rto} recovery time objective, ${settings.rpo} recovery point objective`],
     'Output folder': [settings.into],
+    Sandbox:
+      settings.sandbox === ''
+        ? [open('None'), WITHOUT_SANDBOX]
+        : [`Context ${settings.sandbox}, with the registry ${settings.sandbox_registry}`],
   };
 }
 
@@ -87,7 +97,7 @@ export function printProposal(terminal: Terminal, proposal: SystemProposal, sett
   const { headline, detail } = describeFindings(proposal, settings);
   terminal.line('', terminal.paint('bold', headline), detail, '');
   const described = describeSettings(terminal, proposal, settings);
-  for (const [index, label] of SETTING_LABELS.entries()) {
+  for (const [index, label] of settingLabelsOf(proposal).entries()) {
     const [first = 'None', ...rest] = described[label];
     terminal.line(`${index + 1}  ${label.padEnd(15)}${first}`, ...rest.map((line) => `${' '.repeat(18)}${line}`));
   }
@@ -101,5 +111,6 @@ export function printProposal(terminal: Terminal, proposal: SystemProposal, sett
     '',
     `Up to ${formatBytes(bytes)} will be copied to this laptop (${formatBytes(proposal.free_bytes)} free): ${what}.`,
     'Config files and secrets are encrypted. The backups stay where they are.',
+    ...[describeSavedCredentials(proposal, settings) ?? []].flat(),
   );
 }

@@ -21,6 +21,7 @@ import {
   findData,
   flagOf,
   optionsOf,
+  readSandbox,
   splitPair,
   withAddOptions,
   withOptions,
@@ -37,7 +38,7 @@ import type { Session } from '../session.ts';
 
 export function systemAddCommand(): CliCommand {
   return withAddOptions(new CliCommand('add'))
-    .description('add a system by reading its server or Compose file, or add a backup to one')
+    .description('add a system by reading its server, cluster or Compose file, or add a backup to one')
     .argument('<system>', 'name of a new system, or of one to upgrade or extend')
     .note(
       'Production is only read. Without a terminal and without --yes, the proposal is printed and nothing is added.',
@@ -50,6 +51,7 @@ export function systemAddCommand(): CliCommand {
         });
       for (const flag of ['exclude', 'backupFor', 'notNeeded'] as const)
         for (const pair of options[flag]) splitPair(flagOf(flag), pair);
+      if (options.sandbox !== undefined) readSandbox(options.sandbox);
       session.shareFolder();
       return interruptible(['SIGINT', 'SIGTERM', 'SIGHUP'], (signal) =>
         addSystem(contextOf(session, options, signal), name, signal),
@@ -85,8 +87,7 @@ async function addSystem(context: AddContext, name: string, signal: AbortSignal)
     return await finishSystem(context, draft, added, signal);
   } catch (thrown) {
     if (added !== undefined) throw thrown;
-    if (draft !== undefined && context.dialog !== null && options.yes !== true)
-      printAnswers(session, name, options, draft);
+    if (draft !== undefined && context.dialog !== null && options.yes !== true) printAnswers(session, name, draft);
     if (!signal.aborted && !(thrown instanceof QuestionCancelled)) throw thrown;
     throw new EngineError('waiting', 'The command was cancelled, and nothing was added.', {
       hint: 'Run it again to add the system.',
@@ -106,6 +107,7 @@ async function fillDraft({ options, dialog }: AddContext, draft: Draft): Promise
   const problem = settingsProblem(draft.proposal, { ...draft.settings, text: '' });
   if (problem !== null)
     throw new EngineError('usage', 'An option is invalid, so nothing was added.', { hint: problem });
+  draft.addition.findSandbox();
   if (options.backups !== undefined) await draft.search(options.backups);
   else if (pairs.length === 0 && uncoveredData(draft.proposal, draft.settings).length > 0)
     await (asker === null ? draft.search([]) : askBackups(asker, draft));
@@ -149,10 +151,10 @@ function withFlagHint(thrown: unknown): never {
   });
 }
 
-function printAnswers({ terminal, command }: Session, name: string, options: AddOptions, draft: Draft): void {
+function printAnswers({ terminal, command }: Session, name: string, draft: Draft): void {
   const backups = draft.locations.length === 0 ? [] : ['--backups', ...new Set(draft.locations)];
   const answers = [...optionsOf(draft.proposal, draft.settings), ...backups];
   if (answers.length === 0) return;
-  const line = command(['system', 'add', name, ...accessOptionsOf(options), ...answers]);
+  const line = command(['system', 'add', name, ...accessOptionsOf(draft.options), ...answers]);
   terminal.progress('', 'To continue later with the same answers, run:', `  ${line}`);
 }

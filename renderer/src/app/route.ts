@@ -10,7 +10,7 @@ export interface ScreenParams {
   'new-runbook': object;
   editor: { path: string }; // A runbook, or a page or script to import.
   system: { runbook: string }; // Shows the system that owns this runbook, and its checks.
-  'add-system': { source: 'ssh' | 'file' | 'own'; name?: string }; // `own` is the source that the named system has.
+  'add-system': { source: 'ssh' | 'kubernetes' | 'file' | 'own'; name?: string }; // `own`: that of the named system.
   prove: { at?: string[]; source?: BackupSource }; // Opens the first path, reusing the settings of `source`.
   proving: object;
   proof: { id: string };

@@ -9,6 +9,7 @@ import { accountName } from '../../base/platform/account-name.ts';
 import { acceptHostKey } from '../../record/journal/host-keys.ts';
 import { planSigning, signFiles } from '../../system/plan/save-plan.ts';
 import { HostKeyError } from '../../system/sources/host-access.ts';
+import { listContexts } from '../../system/sources/kubernetes/contexts.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import type { BackupSearch } from '../tasks/add-system/found-backups.ts';
 import type { SystemAddition } from '../tasks/add-system/system-addition.ts';
@@ -38,6 +39,10 @@ export class AddSystemHandlers {
   }
 
   readonly handlers = {
+    'cluster.contexts': ({ kubeconfig }) => {
+      const all = listContexts(this.#folder.options.env, kubeconfig.trim() && resolveTypedPath(kubeconfig));
+      return { contexts: all.map(({ name, namespace }) => ({ name, namespace })) };
+    },
     'add.view': () => ({ ...this.#view, settings: this.#view.proposal && (this.#addition?.settings ?? null) }),
     'add.scan': ({ request, by, trust }) => {
       const { host_key: key } = this.#view;
@@ -107,12 +112,13 @@ export class AddSystemHandlers {
     // Imported lazily, because the readers of production would slow down startup.
     const { scanProduction } = await import('../tasks/add-system/scan-production.ts');
     const { SystemAddition } = await import('../tasks/add-system/system-addition.ts');
-    const { from, into, identity } = typed;
+    const { from, into, identity, kubeconfig } = typed;
     const request = {
       ...typed,
       from: from === '' || from.includes('://') ? from : resolveTypedPath(from),
       into: into === '' ? join(homedir(), 'runbooks') : resolveTypedPath(into),
       identity: identity && resolveTypedPath(identity),
+      kubeconfig: kubeconfig && resolveTypedPath(kubeconfig),
     };
     const found = await scanProduction(this.#folder, request, search);
     if (Array.isArray(found)) return this.#update({ candidates: found });
@@ -123,7 +129,9 @@ export class AddSystemHandlers {
 
   #current(): SystemAddition {
     if (this.#addition !== undefined && this.#view.added === null) return this.#addition;
-    throw new EngineError('refused', 'No system is being added.', { hint: 'Scan a server or a Compose file first.' });
+    throw new EngineError('refused', 'No system is being added.', {
+      hint: 'Scan a server, a cluster or a Compose file first.',
+    });
   }
 
   #start(change: Partial<AddView>, task: (search: BackupSearch) => Promise<void>): Record<string, never> {

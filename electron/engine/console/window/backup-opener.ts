@@ -18,12 +18,13 @@ export function resolveTypedPath(typed: string): string {
   return /^\w{2,}:\/\//u.test(text) ? (attempt(() => fileURLToPath(text)) ?? text) : resolve(homedir(), text);
 }
 
-export function resolveSource({ at, key_file, credentials, ...rest }: BackupSource): BackupSource {
+export function resolveSource({ at, key_file, credentials, ca, ...rest }: BackupSource): BackupSource {
   if (at.trim() === '') throw new EngineError('usage', 'No backup was specified.', { hint: 'Enter a path or URL.' });
   return {
     ...rest,
     at: resolveTypedPath(at),
     key_file: key_file && resolveTypedPath(key_file),
+    ca: ca && resolveTypedPath(ca),
     credentials: credentials && parseTypedPath(credentials, homedir()),
   };
 }

@@ -74,8 +74,12 @@ function isVerified(nodes: readonly ProofNode[], part: string): boolean {
   });
 }
 
-/** A Compose file does not say where the engine stores a volume, but it does say how that path ends. */
+/**
+ * A Compose file does not say where the engine stores a volume, but it does say how that path ends. Of a claim, only
+ * the name is known, which suggests a folder but is never a match.
+ */
 function pathOf({ kind, name, path }: DataItem, { runtime }: Deployment): string | null {
+  if (runtime.kind === 'kubernetes') return `/${name}`;
   const volume = kind === 'volume' && runtime.kind === 'compose' && runtime.volumes.find(({ key }) => key === name);
   return path ?? (volume ? `/${volume.name}/_data` : null);
 }

@@ -6,7 +6,7 @@ import type { Works } from '../../../contract/application.ts';
 import { unitsOf } from '../../../contract/prove.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { Deployment } from '../../../contract/snapshot.ts';
-import type { Place, SnapshotSettings, SystemFile } from '../../../contract/system.ts';
+import type { Place, PlaceOf, SnapshotSettings, SystemFile } from '../../../contract/system.ts';
 import { type Author, escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
 import { RUNBOOK_SUFFIX } from '../../runbooks/format/library.ts';
 import type { OwnSystemFile } from '../../console/data-folder/own-system-files.ts';
@@ -33,10 +33,17 @@ export interface AddedSystemRequest {
   deployment: Deployment;
   settings: AddSettings;
   covers: readonly { item: string; offer: OfferedBackup }[];
+  /** The cluster that rehearses the rebuild of a namespace. */
+  sandbox: PlaceOf<'kubernetes'> | null;
   author: Author;
 }
 
 type Restores = RebuildRequest['restores'];
+
+interface Names {
+  title: string;
+  site: 'server' | 'cluster';
+}
 
 export const rebuildPathOf = (systemPath: string, system: string): string =>
   join(dirname(systemPath), `${system}-rebuild${RUNBOOK_SUFFIX}`);
@@ -70,7 +77,7 @@ export function planAddedSystem(request: AddedSystemRequest): {
 } {
   const { system, systemPath, existing, deployment, settings } = request;
   const plan = openRunbook(request, `${system}-rebuild`, rebuildPathOf(systemPath, system), findRebuild(existing));
-  const host = existing?.definition.snapshot?.on ?? shareHost(plan, request.host);
+  const host = existing?.definition.snapshot?.on ?? shareHost(plan, request.host, request.snapshot.on);
   const { backups, restores: added } = addBackups(plan, request.covers);
   setFields(plan, request, host);
   const earlier = listRestores(existing, deployment);
@@ -80,7 +87,8 @@ export function planAddedSystem(request: AddedSystemRequest): {
   const after = planWith([...earlier, ...added], { ...plan.existing, ...plan.settings });
   Object.assign(plan.entries.places, after.places);
   const title = existing?.definition.title ?? systemTitleOf(settings.name, system);
-  fillRebuild(plan, title, before, after);
+  const site = deployment.runtime.kind === 'kubernetes' ? 'cluster' : 'server';
+  fillRebuild(plan, { title, site }, before, after);
   // An upgrade keeps the system's own way to restore in place.
   const own = existing?.runbooks.find(({ front }) => front.id === `${system}-restore`);
   if (added.length === 0 || (existing !== null && existing.definition.snapshot === undefined))
@@ -93,7 +101,7 @@ export function planAddedSystem(request: AddedSystemRequest): {
   );
   for (const [file, text] of writePlan(plan).beside)
     for (const files of [inPlace.beside, inPlace.saved]) files.set(file, text);
-  fillInPlace(inPlace, title, before, after);
+  fillInPlace(inPlace, { title, site }, before, after);
   return { plans: [plan, inPlace], backups };
 }
 
@@ -163,8 +171,27 @@ export function optionalJobs({ workloads, runtime }: Deployment): string[] {
   return workloads.flatMap(({ name, role }) => (role === 'job' && !scheduled.includes(name) ? name : []));
 }
 
+export function sandboxOf({ snapshot, rehearsal }: Partial<SystemFile> = {}): PlaceOf<'kubernetes'> | null {
+  const place = rehearsal?.places?.[snapshot?.on ?? ''];
+  return typeof place === 'object' && 'kubernetes' in place ? place : null;
+}
+
+function withSandbox(existing: SystemFile | null, { sandbox, settings }: AddedSystemRequest, on: string) {
+  const { places, values } = existing?.rehearsal ?? {};
+  if (sandbox === null && sandboxOf({ ...existing }) === null) return undefined;
+  const without = <T>(all: Record<string, T> | undefined, name: string): Record<string, T> =>
+    Object.fromEntries(Object.entries(all ?? {}).filter(([key]) => key !== name));
+  const registry = settings.sandbox_registry;
+  return {
+    ...existing?.rehearsal,
+    places: sandbox === null ? without(places, on) : { ...places, [on]: sandbox },
+    values: sandbox === null ? without(values, 'registry') : { ...values, registry },
+  };
+}
+
 /** Leaves alone the fields that have not changed, so that they keep their comments. */
-function setFields(plan: SystemPlan, { system, settings, snapshot, deployment }: AddedSystemRequest, on: string): void {
+function setFields(plan: SystemPlan, request: AddedSystemRequest, on: string): void {
+  const { system, settings, snapshot, deployment } = request;
   const started = optionalJobs(deployment).filter(
     (name) => !settings.paused.includes(name) && !Object.hasOwn(settings.exclude, name),
   );
@@ -189,6 +216,7 @@ function setFields(plan: SystemPlan, { system, settings, snapshot, deployment }:
     master_key: key ?? undefined,
     not_needed: reason === '' ? undefined : { ...existing?.not_needed, tls: reason },
     works: works !== undefined && 'http' in works && isUnverified ? { ...works, unverified: true } : works,
+    rehearsal: withSandbox(existing, request, on),
   };
   const before = new Map<string, unknown>(Object.entries(existing ?? {}));
   for (const [field, value] of Object.entries(fields))
@@ -196,9 +224,9 @@ function setFields(plan: SystemPlan, { system, settings, snapshot, deployment }:
       Object.assign(plan.settings, { [field]: value });
 }
 
-function fillRebuild(plan: SystemPlan, title: string, before: RebuildPlan, after: RebuildPlan): void {
+function fillRebuild(plan: SystemPlan, { title, site }: Names, before: RebuildPlan, after: RebuildPlan): void {
   if (typeof plan.runbook !== 'string' || plan.replaces === null) {
-    const scenario = `The server of ${title} is lost. The backups and this laptop are available.`;
+    const scenario = `The ${site} of ${title} is lost. The backups and this laptop are available.`;
     plan.runbook = {
       front: { title: `Rebuild ${title}`, scenario, pace: 'lines', draft: undefined },
       body: [formatStages(after.stages)],
@@ -213,14 +241,14 @@ function fillRebuild(plan: SystemPlan, title: string, before: RebuildPlan, after
   }
 }
 
-function fillInPlace(plan: SystemPlan, title: string, before: RebuildPlan, { inPlace }: RebuildPlan): void {
+function fillInPlace(plan: SystemPlan, { title, site }: Names, before: RebuildPlan, { inPlace }: RebuildPlan): void {
   if (plan.replaces !== null) {
     const known = before.inPlace.map(({ id }) => id);
     for (const step of inPlace) if (step.kind === 'restore' && !known.includes(step.id)) plan.addStep(step);
     return;
   }
-  const scenario = `${title} has lost its data. Its server and the backups are still available.`;
-  const introduction = `This runbook only restores data. If the server was lost, use \`${plan.system}-rebuild\`.`;
+  const scenario = `${title} has lost its data. Its ${site} and the backups are still available.`;
+  const introduction = `This runbook only restores data. If the ${site} was lost, use \`${plan.system}-rebuild\`.`;
   plan.runbook = {
     front: { title: `Restore ${title}`, scenario, pace: 'lines', draft: undefined },
     body: [introduction, '## Restore', ...inPlace],

@@ -24,10 +24,12 @@ export interface PlannedBackup extends TriedBackup {
   passphraseFor: string | null;
 }
 
-const hasPassphrase = ({ passphrase, proof: { backup } }: TriedBackup): boolean =>
+type Opened = Pick<TriedBackup, 'proof' | 'passphrase'>;
+
+const hasPassphrase = ({ passphrase, proof: { backup } }: Opened): boolean =>
   (passphrase ?? backup.source.passphrase_file ?? backup.source.passphrase_env) !== undefined;
 
-function isEncrypted(tried: TriedBackup): boolean {
+export function isEncrypted(tried: Opened): boolean {
   const { backup } = tried.proof;
   if (repositoryOf(backup.engine)?.isAlwaysEncrypted === true || backup.cipher !== undefined) return true;
   const mayHavePassword = backup.engine !== null && FORMATS[backup.engine].mayHavePassword === true;

@@ -2,6 +2,7 @@
  * Plans everything around the restore steps: the host, stopping and starting the service, the health check and
  * notifications.
  */
+import { isDeepStrictEqual } from 'node:util';
 import { WORKS, type Works } from '../../../contract/application.ts';
 import type { Audience } from '../../../contract/runbook.ts';
 import {
@@ -34,14 +35,14 @@ export function addHost(
 }
 
 /** Reuses a target with the same login. It may also have a key file or sudo, but it must have those that are wanted. */
-export function shareHost(plan: SystemPlan, host: Place): string {
+export function shareHost(plan: SystemPlan, host: Place, name = 'server'): string {
   const fits = (place: Place): boolean =>
     typeof place === 'object' && typeof host === 'object' && 'ssh' in place && 'ssh' in host
       ? (['ssh', 'port', 'via'] as const).every((field) => place[field] === host[field]) &&
         (['identity', 'sudo'] as const).every((field) => host[field] === undefined || place[field] === host[field])
-      : place === host;
+      : isDeepStrictEqual(place, host);
   const [same] = Object.entries(plan.existing?.places ?? {}).find(([, place]) => fits(place)) ?? [];
-  return same ?? plan.add('places', 'server', host);
+  return same ?? plan.add('places', name, host);
 }
 
 function switchService(plan: SystemPlan, service: string, host: string | undefined): [PlannedStep, PlannedStep] {

@@ -1,6 +1,13 @@
 /** Shows a system that was just added: its verdict, its files for signing, and what to do next. */
 import type { AddView } from '../../../../electron/contract/add-system-methods.ts';
-import { type AddedSystem, SHARE_SNAPSHOT_KEY } from '../../../../electron/contract/add-system.ts';
+import {
+  type AddedSystem,
+  addSandboxArgs,
+  type AddSettings,
+  lacksSandbox,
+  SHARE_SNAPSHOT_KEY,
+  type SystemProposal,
+} from '../../../../electron/contract/add-system.ts';
 import type { SystemRow } from '../../../../electron/contract/home.ts';
 import { Prerequisite, PREREQUISITE_LABELS } from '../../../../electron/contract/prerequisites.ts';
 import { useNavigation } from '../../app/navigation.ts';
@@ -19,10 +26,11 @@ import { WorkLine } from './WorkLine.tsx';
 export function AddedPage({ view, added, row }: { view: AddView; added: AddedSystem; row: SystemRow | undefined }) {
   const { go } = useNavigation();
   const { system, runbook, rehearsal, files } = added;
-  const { work, proposal, by } = view;
+  const { work, proposal, settings, by } = view;
   const open = useCall('add.close', {}, () => go({ screen: 'system', runbook }));
   const sign = useCall('add.sign', {}, () => {});
   const name = systemName(system);
+  const steps = proposal === null || settings === null ? [] : listNextSteps(added, proposal, settings);
   const head =
     work !== null || row === undefined
       ? { title: ADDED.saved(name) }
@@ -79,11 +87,14 @@ export function AddedPage({ view, added, row }: { view: AddView; added: AddedSys
           )}
         </div>
       </Card>
-      {proposal?.change !== 'extend' && (
+      {steps.length > 0 && (
         <Card title={ADDED.next}>
           <div className="body stack s13">
-            {proposal?.host !== null && <NextStep text={ADDED.access} words={['system', 'access', system]} />}
-            <NextStep text={ADDED.shares} words={SHARE_SNAPSHOT_KEY} />
+            {steps.map(([text, args]) => (
+              <p key={args.join(' ')} className="t2">
+                {text} <code className="t1">{['blackstart', ...args].join(' ')}</code>
+              </p>
+            ))}
           </div>
         </Card>
       )}
@@ -91,10 +102,14 @@ export function AddedPage({ view, added, row }: { view: AddView; added: AddedSys
   );
 }
 
-function NextStep({ text, words }: { text: string; words: readonly string[] }) {
-  return (
-    <p className="t2">
-      {text} <code className="t1 nw">{['blackstart', ...words].join(' ')}</code>
-    </p>
-  );
+function listNextSteps(added: AddedSystem, proposal: SystemProposal, settings: AddSettings) {
+  const steps = added.unsaved_credentials.map((name): [text: string, args: string[]] => [
+    ADDED.unsaved,
+    ['credentials', 'set', name, '--in', 'vault'],
+  ]);
+  if (lacksSandbox(proposal, settings)) steps.push([ADDED.sandbox, addSandboxArgs(added.system)]);
+  if (proposal.change === 'extend') return steps;
+  if (proposal.host !== null) steps.push([ADDED.access(proposal), ['system', 'access', added.system]]);
+  steps.push([ADDED.shares, SHARE_SNAPSHOT_KEY]);
+  return steps;
 }

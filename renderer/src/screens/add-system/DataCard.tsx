@@ -10,14 +10,15 @@ import {
   uncoveredData,
 } from '../../../../electron/contract/add-system.ts';
 import { roundedDuration } from '../../../../electron/contract/outage-words.ts';
+import type { BackupSource } from '../../../../electron/contract/prove.ts';
 import { formatBytes } from '../../../../electron/contract/wording.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { Card } from '../../components/Card.tsx';
 import { Glyph } from '../../components/Glyph.tsx';
-import { PathField } from '../../components/PathField.tsx';
 import { Flag } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
 import { useNow } from '../../use-now.ts';
+import { BackupLocation, type BackupLocationState } from './BackupLocation.tsx';
 import { ExcludeDialog, SelectBackupDialog, UnlockDialog } from './DataDialogs.tsx';
 import type { FormProps } from './form-props.ts';
 import { DATA } from './texts.ts';
@@ -26,9 +27,9 @@ type Open = { select: ProposedData } | { exclude: ProposedData } | { unlock: Fou
 
 interface Props extends FormProps {
   /** The page's primary button searches this location. */
-  location: { value: string; onChange(value: string): void };
+  location: BackupLocationState;
   /** Null uses the backups that were tested before. */
-  find(at: string | null): unknown;
+  find(source: BackupSource | null): unknown;
   onStarted(): void;
 }
 
@@ -83,14 +84,13 @@ export function DataCard({ location, find, onStarted, ...form }: Props) {
       {uncovered.length > 0 && (
         <div className="body stack below">
           {isSearched && <p className="s13 t2">{DATA.willFail}</p>}
-          <div className="find-backups">
-            <PathField {...DATA.where} {...location} folder autoFocus={!isSearched} onPick={find} />
+          <BackupLocation location={location} autoFocus={!isSearched} onPick={(at) => find({ at })}>
             {!isSearched && proposal.known_backups.length > 0 && (
               <Button tall onPress={() => find(null)}>
                 {DATA.takeKnown(proposal.known_backups.length)}
               </Button>
             )}
-          </div>
+          </BackupLocation>
         </div>
       )}
       {proposal.backups

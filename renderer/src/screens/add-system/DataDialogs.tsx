@@ -7,6 +7,7 @@ import { PassphraseField, RadioField, TextField, usePassphrase } from '../../com
 import { firstMissing, FormDialog } from '../../components/FormDialog.tsx';
 import { PathField } from '../../components/PathField.tsx';
 import { useAction, useEngine } from '../../engine-context.ts';
+import { BackupLocation, useBackupLocation } from './BackupLocation.tsx';
 import type { FormProps } from './form-props.ts';
 import { DATA } from './texts.ts';
 
@@ -22,10 +23,10 @@ export function SelectBackupDialog(props: ItemProps) {
   const { item, settings, edit, onStarted, onClose } = props;
   const { client } = useEngine();
   const [choice, setChoice] = useState(choiceOf(item, settings)?.id ?? item.choices[0]?.id ?? OTHER);
-  const [at, setAt] = useState('');
+  const location = useBackupLocation();
   const [isExcluding, setExcluding] = useState(false);
   const submit = useAction(async () => {
-    if (choice === OTHER) await client.call('add.backups', { source: { at }, item: item.id });
+    if (choice === OTHER) await client.call('add.backups', { source: location.source, item: item.id });
     else edit(withCover(settings, item.id, { choice }));
     onStarted();
     onClose();
@@ -42,7 +43,7 @@ export function SelectBackupDialog(props: ItemProps) {
       wide
       title={DATA.selectTitle(item.name)}
       label={DATA.use}
-      missing={firstMissing([choice !== OTHER || at, DATA.needsPath])}
+      missing={firstMissing([choice !== OTHER || location.source.at, DATA.needsPath])}
       more={<Button onPress={() => setExcluding(true)}>{DATA.exclude}</Button>}
       submit={submit}
       onClose={onClose}
@@ -55,7 +56,7 @@ export function SelectBackupDialog(props: ItemProps) {
           options={[...options, { value: OTHER, label: DATA.other }]}
         />
       )}
-      {choice === OTHER && <PathField {...DATA.where} folder required value={at} onChange={setAt} />}
+      {choice === OTHER && <BackupLocation location={location} required />}
     </FormDialog>
   );
 }

@@ -5,12 +5,14 @@ import {
   type AddSettings,
   describeCopy,
   describeFindings,
+  describeSavedCredentials,
   hasSearched,
   NOT_PART_OF_SYSTEM,
   settingsProblem,
   type SystemProposal,
   uncoveredData,
 } from '../../../../electron/contract/add-system.ts';
+import type { BackupSource } from '../../../../electron/contract/prove.ts';
 import { formatBytes } from '../../../../electron/contract/wording.ts';
 import { useNavigation } from '../../app/navigation.ts';
 import { PageHead } from '../../app/Page.tsx';
@@ -22,6 +24,7 @@ import { firstMissing, FormDialog } from '../../components/FormDialog.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
 import { useAction, useCall, useEngine } from '../../engine-context.ts';
+import { useBackupLocation } from './BackupLocation.tsx';
 import { DataCard } from './DataCard.tsx';
 import type { FormProps } from './form-props.ts';
 import { SettingsCard } from './SettingsCard.tsx';
@@ -67,13 +70,20 @@ export function ProposalForm({ view, proposal, saved, onStarted }: Props) {
     if (request !== null) await client.call('add.scan', { request, by });
     started();
   });
-  const [location, setLocation] = useState('');
-  const find = useAction(async (at: string | null) => {
-    await client.call('add.backups', { source: at === null ? null : { at } });
-    setLocation('');
+  const location = useBackupLocation();
+  const { at } = location.source;
+  const [searched, setSearched] = useState<{ at: string; before: AddView } | null>(null);
+  const find = useAction(async (source: BackupSource | null) => {
+    await client.call('add.backups', { source });
+    setSearched({ at, before: view });
     started();
   });
-  const isFinding = uncoveredData(proposal, settings).length > 0 && (location.trim() !== '' || !hasSearched(proposal));
+  // The location stays until its search has succeeded, so that a wrong setting can be corrected.
+  if (searched !== null && searched.before !== view && work === null) {
+    setSearched(null);
+    if (view.error === null && searched.at === at) location.field('at').onChange('');
+  }
+  const isFinding = uncoveredData(proposal, settings).length > 0 && (at.trim() !== '' || !hasSearched(proposal));
   const close = useCall('add.close', {}, () => go({ screen: 'home' }));
   const { headline, detail } = describeFindings(proposal, settings);
   const doubt = view.error?.reason === 'unverified-text' ? view.error : null;
@@ -88,16 +98,11 @@ export function ProposalForm({ view, proposal, saved, onStarted }: Props) {
       <fieldset className="proposal" disabled={work !== null}>
         <div className="stack">
           <ServicesCard {...form} />
-          <DataCard
-            {...form}
-            location={{ value: location, onChange: setLocation }}
-            find={find.run}
-            onStarted={started}
-          />
-          <SecretsCard proposal={proposal} />
+          <DataCard {...form} location={location} find={find.run} onStarted={started} />
+          <SecretsCard proposal={proposal} settings={settings} />
           <Gaps gaps={proposal.gaps} />
         </div>
-        <SettingsCard {...form} />
+        <SettingsCard {...form} kubeconfig={request?.kubeconfig ?? ''} />
       </fieldset>
       <div className="add-foot">
         <ErrorMessage
@@ -117,9 +122,9 @@ export function ProposalForm({ view, proposal, saved, onStarted }: Props) {
               <PrimaryButton
                 id="find backups"
                 label={DATA.find}
-                missing={firstMissing([location, DATA.needsPath])}
+                missing={firstMissing([at, DATA.needsPath])}
                 busy={find.busy}
-                onPress={() => find.run(location)}
+                onPress={() => find.run(location.source)}
               />
             ) : (
               <PrimaryButton
@@ -179,15 +184,15 @@ function CopySummary({ proposal, settings }: FormProps) {
   );
 }
 
-function ServicesCard({ proposal: { services, software }, settings, edit }: FormProps) {
+function ServicesCard({ proposal, settings, edit }: FormProps) {
   const include = (name: string, isOn: boolean): void => {
     const others = Object.entries(settings.exclude).filter(([one]) => one !== name);
     edit({ ...settings, exclude: Object.fromEntries(isOn ? others : [...others, [name, NOT_PART_OF_SYSTEM]]) });
   };
   return (
-    <Card title={SERVICES.title}>
-      <Table columns={SERVICES.columns(software)}>
-        {services.map(({ name, image }) => {
+    <Card title={SERVICES.title(proposal)}>
+      <Table columns={SERVICES.columns(proposal)}>
+        {proposal.services.map(({ name, image }) => {
           const isPart = !(name in settings.exclude);
           const paused = memberOf(settings.paused, name, (all) => edit({ ...settings, paused: all }));
           return (
@@ -221,12 +226,13 @@ function ServicesCard({ proposal: { services, software }, settings, edit }: Form
   );
 }
 
-function SecretsCard({ proposal }: Pick<FormProps, 'proposal'>) {
+function SecretsCard({ proposal, settings }: Omit<FormProps, 'edit'>) {
   return (
     <section className="card" aria-label={SECRETS.title}>
       <div className="body stack s13">
         <p className="t2">
-          <b className="semi t1">{SECRETS.title}</b> {SECRETS.found(proposal)}
+          <b className="semi t1">{SECRETS.title}</b> {SECRETS.found(proposal)}{' '}
+          {describeSavedCredentials(proposal, settings)}
         </p>
         {proposal.secrets.length > 0 && (
           <details className="folded">

@@ -1,13 +1,16 @@
-import { type AddSettings, describeCertificate } from '../../../../electron/contract/add-system.ts';
+import { type AddSettings, describeCertificate, WITHOUT_SANDBOX } from '../../../../electron/contract/add-system.ts';
 import { SYSTEM_QUESTIONS } from '../../../../electron/contract/system-answers.ts';
 import { Card } from '../../components/Card.tsx';
 import { SelectField, TextField } from '../../components/Fields.tsx';
+import { useQuery } from '../../engine-context.ts';
 import type { FormProps } from './form-props.ts';
 import { SETTINGS } from './texts.ts';
 
 const [OPEN, NONE, SECRET] = ['open', 'none', 'secret '];
 
-export function SettingsCard({ proposal, settings, edit }: FormProps) {
+type Props = FormProps & { kubeconfig: string };
+
+export function SettingsCard({ proposal, settings, edit, kubeconfig }: Props) {
   const { certificates, change, health_note: note, settings: proposed } = proposal;
   const field = (name: 'name' | 'into' | 'no_tls' | 'url' | 'text' | 'rto' | 'rpo') => ({
     value: settings[name],
@@ -40,9 +43,38 @@ export function SettingsCard({ proposal, settings, edit }: FormProps) {
           </div>
           <span className="s12 t3">{SETTINGS.objectives}</span>
         </div>
+        {proposal.source === 'kubernetes' && <SandboxFields {...{ proposal, settings, edit, kubeconfig }} />}
         {change === 'new' && <TextField label={SETTINGS.into} mono {...field('into')} />}
       </div>
     </Card>
+  );
+}
+
+function SandboxFields({ proposal, settings, edit, kubeconfig }: Props) {
+  const { sandbox, sandbox_registry: registry } = settings;
+  const own = useQuery('cluster.contexts', { kubeconfig: '' });
+  const scanned = useQuery('cluster.contexts', kubeconfig === '' ? null : { kubeconfig });
+  const names = [own, scanned].flatMap(({ result }) => result?.contexts ?? []).map(({ name }) => name);
+  const others = [...new Set([...names, sandbox])].filter((name) => name !== '' && name !== proposal.host);
+  return (
+    <>
+      <SelectField
+        label={SETTINGS.sandbox}
+        hint={sandbox === '' ? WITHOUT_SANDBOX : SETTINGS.sandboxHint}
+        options={[{ value: '', label: SETTINGS.noSandbox }, ...others.map((name) => ({ value: name, label: name }))]}
+        value={sandbox}
+        onChange={(name) => edit({ ...settings, sandbox: name, sandbox_registry: name && registry })}
+      />
+      {sandbox !== '' && (
+        <TextField
+          {...SETTINGS.registry}
+          mono
+          required
+          value={registry}
+          onChange={(text) => edit({ ...settings, sandbox_registry: text.trim() })}
+        />
+      )}
+    </>
   );
 }
 

@@ -1,7 +1,7 @@
 /** Asks what to scan, and for the host key and the project where a scan needs them. */
 import { useState } from 'react';
 import type { AddView } from '../../../../electron/contract/add-system-methods.ts';
-import type { ScanRequest } from '../../../../electron/contract/add-system.ts';
+import { type ScanRequest, SOURCE_LABELS } from '../../../../electron/contract/add-system.ts';
 import { type HostKey, hostKeyAdvice } from '../../../../electron/contract/host-key.ts';
 import { PageHead } from '../../app/Page.tsx';
 import type { ScreenParams } from '../../app/route.ts';
@@ -14,6 +14,7 @@ import { PathField } from '../../components/PathField.tsx';
 import { useCall } from '../../engine-context.ts';
 import { systemName } from '../../wording.ts';
 import { HOST_KEY } from '../run/questions/texts.ts';
+import { ClusterFields } from './ClusterFields.tsx';
 import { SOURCE } from './texts.ts';
 import { WorkLine } from './WorkLine.tsx';
 
@@ -22,40 +23,43 @@ interface Props {
   onStarted(): void;
 }
 
+const EMPTY_REQUEST: ScanRequest = {
+  ...{ from: '', name: '', select: [], into: '' },
+  ...{ via: '', identity: '', sudo: false, kubeconfig: '' },
+};
+
 export function SourceForm({ route, view, onStarted }: Props & { route: ScreenParams['add-system'] }) {
-  const { from: earlier = '', via = '', identity = '', sudo = false } = view.request ?? {};
-  const wasSsh = earlier.startsWith('ssh://');
+  const { from: earlier = '', via = '', identity = '', sudo = false, kubeconfig = '' } = view.request ?? {};
+  const [, context = '', namespace = ''] = /^kubernetes:\/\/(.+)\/([^/]*)$/u.exec(earlier) ?? [];
   const { form, field } = useForm({
-    source: route.source === 'file' ? 'file' : 'ssh',
-    address: wasSsh ? earlier.slice('ssh://'.length) : '',
-    file: wasSsh ? '' : earlier,
-    ...{ via, identity, sudo },
+    source: route.source === 'own' ? 'ssh' : route.source,
+    address: /^ssh:\/\/(.*)/u.exec(earlier)?.[1] ?? '',
+    file: earlier.includes('://') ? '' : earlier,
+    ...{ via, identity, sudo, kubeconfig, context, namespace },
   });
   const [by, setBy] = useYourName(view.by);
-  const [isOwn, isSsh] = [route.source === 'own', form.source === 'ssh'];
-  const from = isOwn ? '' : isSsh ? `ssh://${form.address.trim().replace(/^ssh:\/\//u, '')}` : form.file;
-  const request = {
-    from,
-    name: route.name ?? '',
-    select: [],
-    into: '',
-    via: form.via,
-    identity: form.identity,
-    sudo: form.sudo,
+  const kind = route.source === 'own' ? null : form.source;
+  const ssh = `ssh://${form.address.trim().replace(/^ssh:\/\//u, '')}`;
+  const ofKind = {
+    ssh: { from: ssh, via: form.via, identity: form.identity, sudo: form.sudo },
+    kubernetes: { from: `kubernetes://${form.context}/${form.namespace.trim()}`, kubeconfig: form.kubeconfig },
+    file: { from: form.file },
   };
+  const request = { ...EMPTY_REQUEST, name: route.name ?? '', ...(kind !== null && ofKind[kind]) };
+  const required = { ssh: form.address, kubernetes: form.context, file: form.file };
   const scan = useCall('add.scan', { request, by }, onStarted);
-  const missing = firstMissing(
-    [isOwn || (isSsh ? form.address : form.file), SOURCE.missing[isSsh ? 'ssh' : 'file']],
-    [by, SOURCE.missing.by],
-  );
+  const missing = firstMissing([kind === null || required[kind], SOURCE.missing[form.source]], [by, SOURCE.missing.by]);
   return (
     <>
       <PageHead title={SOURCE.title(route.name && systemName(route.name))} detail={SOURCE.detail} />
       <div className="card source-form">
         <fieldset className="body stack loose" disabled={view.work !== null}>
-          {!isOwn && <RadioField legend={SOURCE.legend} options={SOURCE.kinds} {...field('source')} />}
-          {!isOwn && !isSsh && <PathField label={SOURCE.file} autoFocus required {...field('file')} />}
-          {!isOwn && isSsh && (
+          {kind !== null && <RadioField legend={SOURCE.legend} options={SOURCE.kinds} {...field('source')} />}
+          {kind === 'kubernetes' && (
+            <ClusterFields context={field('context')} namespace={field('namespace')} kubeconfig={field('kubeconfig')} />
+          )}
+          {kind === 'file' && <PathField label={SOURCE.file} autoFocus required {...field('file')} />}
+          {kind === 'ssh' && (
             <>
               <TextField {...SOURCE.address} mono autoFocus required {...field('address')} />
               <details className="folded">
@@ -128,20 +132,25 @@ function HostKeyDialog({ view: { by }, request, hostKey, onStarted, onClose }: D
 
 function CandidatesDialog({ view: { by, candidates }, request, onStarted, onClose }: DialogProps) {
   const [select, setSelect] = useState<string[]>([]);
-  const hasProject = candidates.some(({ kind, name }) => kind === 'compose' && select.includes(name));
+  const canMerge = candidates.every(({ kind, name }) => kind === 'systemd' || !select.includes(name));
+  const hint = candidates.some(({ kind }) => kind === 'kubernetes') ? SOURCE.namespaceHint : SOURCE.candidatesHint;
   return (
     <FormDialog
       id="select candidates"
       wide
       title={SOURCE.candidates}
       label={SOURCE.scan}
-      missing={select.length === 1 || (select.length > 1 && !hasProject) ? undefined : SOURCE.candidatesHint}
+      missing={select.length === 1 || (select.length > 1 && canMerge) ? undefined : hint}
       submit={useCall('add.scan', { request: { ...request, select }, by }, onStarted)}
       onClose={onClose}
     >
       <div className="ticks">
         {candidates.map(({ kind, name, detail }) => (
-          <CheckField key={name} label={SOURCE.candidate(kind, name, detail)} {...memberOf(select, name, setSelect)} />
+          <CheckField
+            key={name}
+            label={SOURCE.candidate(SOURCE_LABELS[kind], name, detail)}
+            {...memberOf(select, name, setSelect)}
+          />
         ))}
       </div>
     </FormDialog>

@@ -1,4 +1,4 @@
-import type { SystemProposal } from '../../../../electron/contract/add-system.ts';
+import { nightlyAccessOf, type SystemProposal } from '../../../../electron/contract/add-system.ts';
 import { formatBytes, joinWithAnd, pluralize } from '../../../../electron/contract/wording.ts';
 
 export const ADD_SYSTEM = {
@@ -21,6 +21,7 @@ export const SOURCE = {
   legend: 'Source',
   kinds: [
     { value: 'ssh', label: 'Server', detail: 'Compose projects and systemd services, over SSH' },
+    { value: 'kubernetes', label: 'Kubernetes', detail: 'The Helm releases and manifests of a namespace' },
     { value: 'file', label: 'Compose file', detail: 'No access to production, so drift is not checked' },
   ],
   address: {
@@ -28,23 +29,36 @@ export const SOURCE = {
     hint: 'Uses your SSH agent and configuration.',
     placeholder: 'root@shop.example.com',
   },
+  context: 'Context',
+  noContexts: 'No context was found in your kubeconfig. Choose a kubeconfig file.',
+  noContextsIn: 'The file is not a kubeconfig, or defines no context.',
+  namespace: { label: 'Namespace', hint: 'Leave empty to select one from a list.' },
+  kubeconfig: { label: 'Kubeconfig file', hint: 'Defaults to KUBECONFIG, or ~/.kube/config. Read access is enough.' },
   file: 'Compose file',
   more: 'SSH options',
   via: 'Jump host',
   identity: 'Private key file',
   sudo: 'Use passwordless sudo',
   scan: 'Scan',
-  missing: { ssh: 'Enter the SSH address', file: 'Choose the Compose file', by: 'Enter your name' },
+  missing: {
+    ssh: 'Enter the SSH address',
+    kubernetes: 'Select a context',
+    file: 'Choose the Compose file',
+    by: 'Enter your name',
+  },
   trust: 'Trust and scan',
   candidates: 'Select the system',
   candidatesHint: 'Select one Compose project, or one or more services.',
-  candidate: (kind: string, name: string, detail: string) =>
-    `${kind === 'compose' ? 'Compose project' : 'Service'} ${name}: ${detail}`,
+  namespaceHint: 'Select one namespace.',
+  candidate: (kind: string, name: string, detail: string) => `${kind} ${name}: ${detail}`,
 } as const;
 
 export const SERVICES = {
-  title: 'Services',
-  columns: (software: string) => ['Service', `Running ${software}`, 'Source', 'After a rebuild', { numeric: 'Size' }],
+  title: ({ source }: SystemProposal) => (source === 'kubernetes' ? 'Workloads' : 'Services'),
+  columns: ({ source, software }: SystemProposal) => [
+    source === 'kubernetes' ? 'Workload' : 'Service',
+    ...[`Running ${software}`, 'Source', 'After a rebuild', { numeric: 'Size' }],
+  ],
   paused: 'Paused',
   pause: (name: string) => `Keep ${name} paused after a rebuild`,
 };
@@ -53,7 +67,10 @@ export const DATA = {
   title: 'Databases and volumes',
   columns: ['Name', 'Type', 'Backup', { numeric: 'Size' }, { hidden: 'Actions' }],
   none: 'The services store no data.',
-  where: { label: 'Backup folder or repository', hint: 'Every backup in it is tested and compared with production.' },
+  where: {
+    label: 'Backup folder, repository or S3 URL',
+    hint: 'Every backup in it is tested and compared with production.',
+  },
   find: 'Find backups',
   takeKnown: (count: number) => `Use ${pluralize(count, 'tested backup', 'tested backups')}`,
   missing: 'Not backed up',
@@ -111,6 +128,10 @@ export const SETTINGS = {
   textHint: 'A text on that page that comes from the data.',
   objectives: 'RTO is the recovery time objective, and RPO the recovery point objective.',
   into: 'Output folder',
+  sandbox: 'Sandbox cluster',
+  noSandbox: 'None',
+  sandboxHint: 'A rehearsal rebuilds the namespace there, isolates it, and removes it afterwards.',
+  registry: { label: 'Sandbox registry', hint: 'The images are pushed there.', placeholder: 'registry.example.com' },
   unverified: 'The health check is not verified',
   useAnyway: 'Use it anyway',
   changeCheck: 'change it',
@@ -139,6 +160,9 @@ export const ADDED = {
   whySign: 'Read the files, then sign them. A live recovery warns about unsigned files.',
   signed: 'Signed',
   next: 'Next steps',
-  access: 'Refresh the snapshot every night with a read-only SSH key. To create one, run:',
+  access: (proposal: SystemProposal) =>
+    `Refresh the snapshot every night with ${nightlyAccessOf(proposal)}. To create one, run:`,
+  sandbox: 'To rehearse the whole rebuild on a sandbox cluster, run:',
+  unsaved: 'The nightly run needs a credential that was not saved, or has another value. To store it, run:',
   shares: 'Snapshots cannot be opened without their key. This command prints key shares of it:',
 };

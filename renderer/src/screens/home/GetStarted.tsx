@@ -1,5 +1,5 @@
 /** The ways from the first-launch page to a first system. */
-import { FilePen, FileText, Server } from 'lucide-react';
+import { Box, FilePen, FileText, Server } from 'lucide-react';
 import { ScreenLink } from '../../components/Buttons.tsx';
 import { DropZone } from '../prove/DropZone.tsx';
 import { GET_STARTED } from './texts.ts';
@@ -8,7 +8,7 @@ import { Tile } from './Tile.tsx';
 const ICON = { size: 20, strokeWidth: 1.5, 'aria-hidden': true };
 
 export function GetStarted() {
-  const { title, detail, server, file, add, drop } = GET_STARTED;
+  const { title, detail, server, cluster, file, add, drop } = GET_STARTED;
   return (
     <div className="get-started">
       <section>
@@ -18,6 +18,7 @@ export function GetStarted() {
         </div>
         <ul className="tiles">
           <Tile to={{ screen: 'add-system', source: 'ssh' }} icon={<Server {...ICON} />} {...server} />
+          <Tile to={{ screen: 'add-system', source: 'kubernetes' }} icon={<Box {...ICON} />} {...cluster} />
           <Tile to={{ screen: 'add-system', source: 'file' }} icon={<FileText {...ICON} />} {...file} />
           <Tile to={{ screen: 'runbooks' }} icon={<FilePen {...ICON} />} {...add} />
         </ul>

@@ -1,3 +1,4 @@
+import type { StoreSettings } from '../../../../electron/contract/prove.ts';
 import { Card } from '../../components/Card.tsx';
 import { PassphraseField, TextField } from '../../components/Fields.tsx';
 import { PathField } from '../../components/PathField.tsx';
@@ -5,6 +6,19 @@ import { ACCESS, CHOOSE } from './texts.ts';
 import type { BackupAccess } from './use-backup.ts';
 
 export const isInStore = (at: string): boolean => /^\W*s3:/iu.test(at);
+
+type StoreField = (name: keyof StoreSettings) => { value: string; onChange(value: string): void };
+
+export function StoreFields({ field }: { field: StoreField }) {
+  return (
+    <div className="field-columns">
+      <TextField mono {...ACCESS.endpoint} {...field('endpoint')} />
+      <TextField mono {...ACCESS.credentials} {...field('credentials')} />
+      <TextField mono {...ACCESS.region} {...field('region')} />
+      <TextField mono {...ACCESS.ca} {...field('ca')} />
+    </div>
+  );
+}
 
 /** Prompts only for the credentials or settings that are still missing. */
 export function AccessCard({ access: { backup, source, field, passphrase, wasTried } }: { access: BackupAccess }) {
@@ -33,14 +47,7 @@ export function AccessCard({ access: { backup, source, field, passphrase, wasTri
     <Card title={ACCESS.where}>
       <div className="body stack loose">
         <PathField label={CHOOSE.address} {...field('at')} />
-        {isInStore(source.at) && (
-          <div className="field-columns">
-            <TextField mono {...ACCESS.endpoint} {...field('endpoint')} />
-            <TextField mono {...ACCESS.credentials} {...field('credentials')} />
-            <TextField mono {...ACCESS.region} {...field('region')} />
-            <TextField mono {...ACCESS.ca} {...field('ca')} />
-          </div>
-        )}
+        {isInStore(source.at) && <StoreFields field={field} />}
       </div>
     </Card>
   );

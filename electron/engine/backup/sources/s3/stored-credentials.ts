@@ -18,6 +18,8 @@ import type { StoredCredentials } from '../../core/credential-lookup.ts';
 const SERVICE = 'blackstart-s3';
 const ANY_BUCKET = 'default';
 
+export const entryOfBucket = (bucket: string): string => `${SERVICE}/${bucket}`;
+
 /** Parses `keychain:SERVICE/ACCOUNT` or its alias `keyring:`. Returns null for anything else. */
 export function parseKeychainEntry(credentials: string | undefined): string | null {
   return /^(?:keychain|keyring):(.+)$/u.exec(credentials ?? '')?.[1] ?? null;
@@ -63,7 +65,7 @@ function entriesFor(spec: Probe, context: AsksKeyring): string[] {
   const env = context.credentialsEnv ?? context.env;
   if ((env['AWS_ACCESS_KEY_ID'] ?? '') !== '' && (env['AWS_SECRET_ACCESS_KEY'] ?? '') !== '') return [];
   // An invalid address is reported by the check itself.
-  return attempt(() => [`${SERVICE}/${readS3Address(address).bucket}`, `${SERVICE}/${ANY_BUCKET}`]) ?? [];
+  return attempt(() => [readS3Address(address).bucket, ANY_BUCKET].map(entryOfBucket)) ?? [];
 }
 
 async function ask(entry: string, keychain: NonNullable<BackupContext['keychain']>): Promise<KeychainResult> {

@@ -33,6 +33,7 @@ import type { DataFolder } from '../../data-folder/open-data-folder.ts';
 import type { OwnSystemFile } from '../../data-folder/own-system-files.ts';
 import { fillCheck, valuesFor, withRunbookSecrets } from '../../data-folder/run-readiness-checks.ts';
 import { otherSources, proveBackup } from '../prove.ts';
+import { listSessionCredentials, withShellSettings } from './nightly-access.ts';
 import { report, type Scan, type Work } from './scan-production.ts';
 
 /** Recognises a backup, and may prompt for its key. It receives a passphrase that is worth trying first. */
@@ -60,7 +61,7 @@ const namesKey = ({ key_file, passphrase_file, passphrase_env }: BackupSource): 
 
 export class FoundBackups {
   readonly #folder: DataFolder;
-  readonly #found = new Map<string, FoundBackup & { tested?: TestedBackup }>();
+  readonly #found = new Map<string, Omit<FoundBackup, 'credentials'> & { tested?: TestedBackup }>();
   readonly #passphrases: Uint8Array[] = [];
   /** The names of those that are secrets of the existing system. */
   readonly #ownKeys = new Map<Uint8Array | undefined, string>();
@@ -70,7 +71,10 @@ export class FoundBackups {
   }
 
   list(): FoundBackup[] {
-    return [...this.#found.values()].map(({ name, source, problem, needs }) => ({ name, source, problem, needs }));
+    return [...this.#found.values()].map(({ tested, ...found }) => ({
+      ...found,
+      credentials: tested === undefined ? [] : listSessionCredentials(tested, this.#folder.options.env),
+    }));
   }
 
   verified(): TestedBackup[] {
@@ -82,7 +86,10 @@ export class FoundBackups {
    * @returns The patterns of the backups at the location.
    * @throws EngineError if the location has no backup.
    */
-  async search(given: BackupSource, search: BackupSearch): Promise<string[]> {
+  async search(asked: BackupSource, search: BackupSearch): Promise<string[]> {
+    const given = withShellSettings(asked, this.#folder.options.env);
+    // A location that could not be listed is known under its own address, and its backups under theirs.
+    if (this.#found.get(keyOf(given))?.needs === 'store-keys') this.#found.delete(keyOf(given));
     const {
       signal,
       unlock = async (source, passphrase, onRecognised) => {
@@ -136,7 +143,7 @@ export class FoundBackups {
           const bytes = secrets.get(secret)?.bytes();
           return bytes && Uint8Array.from(bytes);
         });
-        if (passphrase !== undefined && key_file === undefined) this.#ownKeys.set(passphrase, secret);
+        if (passphrase !== undefined) this.#ownKeys.set(passphrase, secret);
         const check = fillCheck(block, valuesFor(this.#folder, runbook));
         if (check.kind !== 'backup') continue;
         await this.search({ ...locationOf(check), key_file }, { ...search, passphrase });

@@ -1,8 +1,9 @@
 /** Builds the proposal from the scan and the tested backups. */
 import { posix } from 'node:path';
-import type { AddSettings, SystemProposal } from '../../../../contract/add-system.ts';
+import { type AddSettings, SOURCE_LABELS, type SystemProposal } from '../../../../contract/add-system.ts';
 import { type DataItem, type Deployment, type SnapshotImage, softwareOf } from '../../../../contract/snapshot.ts';
 import { proposeAnswers } from '../../../../contract/system-answers.ts';
+import { type SnapshotSettings, sourceKindOf } from '../../../../contract/system.ts';
 import { capitalize } from '../../../../contract/wording.ts';
 import { findUncovered } from '../../../system/checks/judge-coverage.ts';
 import { proposeMasterKey } from '../../../system/checks/master-key/propose-master-key.ts';
@@ -11,7 +12,7 @@ import type { ProposedHealthCheck } from '../../../system/plan/health-check/prop
 import { describeCertificates } from '../../../system/plan/health-check/site-address.ts';
 import type { TestedBackup } from '../../../system/plan/backup-contents.ts';
 import { offerBackups, type OfferedBackup, proposeCovers } from '../../../system/plan/offer-backups.ts';
-import { listRestores, optionalJobs } from '../../../system/plan/plan-added.ts';
+import { listRestores, optionalJobs, sandboxOf } from '../../../system/plan/plan-added.ts';
 import type { Reading } from '../../../system/snapshot/source.ts';
 import { isInside } from '../../../system/sources/host-files.ts';
 import type { Scan } from './scan-production.ts';
@@ -22,6 +23,7 @@ export type Offers = ReadonlyMap<string, readonly OfferedBackup[]>;
 /** Message brokers and databases call their data a log too. */
 const LOGS = /^\/var\/log\/|(?:^|[-_/])(?<!(?:kafka|kraft|combined|commit|bin|wal|txn?|raft|audit)[-_/])logs?$/u;
 const SERVER_NAMES = { postgres: 'PostgreSQL', mariadb: 'MariaDB', mysql: 'MySQL' };
+const PLACEMENTS = { outside: 'External', operator: 'Operator-managed' };
 
 /** Dumps replace the files of a database server, so those are not listed. */
 export const listData = (deployment: Deployment): DataItem[] =>
@@ -37,7 +39,8 @@ function typeOf(deployment: Deployment, item: DataItem): string {
   const server = serverOf(deployment, item);
   if (server === undefined) return capitalize(item.kind);
   const series = (server.engine === 'postgres' ? /^\d+/u : /^\d+\.\d+/u).exec(server.version ?? '') ?? [];
-  return [SERVER_NAMES[server.engine], ...series, 'database'].join(' ');
+  const placement = server.placement === undefined ? [] : [PLACEMENTS[server.placement]];
+  return [...placement, SERVER_NAMES[server.engine], ...series, 'database'].join(' ');
 }
 
 function originOf({ kind, repo_digests: [digest] }: SnapshotImage, name: string): string {
@@ -48,7 +51,7 @@ function originOf({ kind, repo_digests: [digest] }: SnapshotImage, name: string)
 
 /** A job's own backup folder is where the backups go, so restoring it would write over them. */
 function proposeExclusions({ data, workloads, runtime }: Deployment): Record<string, string> {
-  if (runtime.kind !== 'compose') return {};
+  if (runtime.kind === 'systemd') return {};
   const isJob = (name: string): boolean => workloads.some((one) => one.name === name && one.role === 'job');
   const logs = data.filter(({ kind, name }) => kind !== 'database' && LOGS.test(name));
   const outputs = data.filter(
@@ -66,7 +69,7 @@ function proposeExclusions({ data, workloads, runtime }: Deployment): Record<str
 
 export function proposeSettings(scan: Scan, offers: Offers, health: Pick<AddSettings, 'url' | 'text'>): AddSettings {
   const { reading, existing, source } = scan;
-  const { snapshot, targets, title, master_key: key, not_needed: notNeeded } = existing?.definition ?? {};
+  const { snapshot, targets, title, master_key: key, not_needed: notNeeded, rehearsal } = existing?.definition ?? {};
   const jobs = reading.deployment.workloads.flatMap(({ name, role }) => (role === 'job' ? name : []));
   const newJobs = optionalJobs(reading.deployment).filter((name) => snapshot?.not_paused?.includes(name) !== true);
   const exclude =
@@ -76,6 +79,7 @@ export function proposeSettings(scan: Scan, offers: Offers, health: Pick<AddSett
   const covers = Object.fromEntries(
     Object.entries(proposeCovers(offers)).filter(([id]) => snapshot !== undefined || !(id in exclude)),
   );
+  const sandbox = sandboxOf(existing?.definition);
   const usual = proposeAnswers(chosenOffers(offers, covers).map(({ offer }) => offer.tested.proof));
   return {
     ...{ name: title ?? capitalize(scan.name), into: scan.into, url: health.url, text: health.text, covers },
@@ -89,6 +93,8 @@ export function proposeSettings(scan: Scan, offers: Offers, health: Pick<AddSett
     accepts_unverified_text: false,
     rto: targets?.rto ?? usual.rto,
     rpo: targets?.rpo ?? usual.rpo,
+    sandbox: sandbox?.kubernetes ?? '',
+    sandbox_registry: sandbox === null ? '' : String(rehearsal?.values?.['registry'] ?? ''),
   };
 }
 
@@ -132,6 +138,16 @@ function listConfigFolders({ deployment: { workloads, data }, files }: Reading):
   return [...new Set(paths)].filter((path) => stored.get(path)?.kind === 'folder' && !isData(path)).sort();
 }
 
+function titleOf(settings: SnapshotSettings): string {
+  const name =
+    'compose' in settings
+      ? settings.compose
+      : 'systemd' in settings
+        ? settings.systemd.join(', ')
+        : settings.kubernetes;
+  return `${SOURCE_LABELS[sourceKindOf(settings)]} ${name}`;
+}
+
 export function describeScan(scan: Scan, offers: Offers, health: ProposedHealthCheck) {
   const {
     reading: { deployment, values, files },
@@ -141,14 +157,10 @@ export function describeScan(scan: Scan, offers: Offers, health: ProposedHealthC
   const restores = listRestores(existing, deployment);
   return {
     change: existing === null ? 'new' : existing.definition.snapshot === undefined ? 'upgrade' : 'extend',
-    title:
-      'compose' in settings
-        ? `Compose project ${settings.compose}`
-        : 'kubernetes' in settings
-          ? `Kubernetes namespace ${settings.kubernetes}`
-          : `systemd service ${settings.systemd.join(', ')}`,
+    source: sourceKindOf(settings),
+    title: titleOf(settings),
     software: softwareOf(deployment),
-    host: deployment.host?.address ?? null,
+    host: deployment.runtime.kind === 'kubernetes' ? deployment.runtime.context : (deployment.host?.address ?? null),
     services: deployment.workloads.map(({ name, role, image }) => {
       const stored = deployment.images.find(({ id }) => id === image?.id);
       return {
@@ -157,6 +169,9 @@ export function describeScan(scan: Scan, offers: Offers, health: ProposedHealthC
         image: image && stored ? { ...image, source: originOf(stored, image.name), size: stored.size } : null,
       };
     }),
+    other_images: deployment.images
+      .filter(({ id }) => !deployment.workloads.some(({ image }) => image?.id === id))
+      .map(({ size }) => size),
     data: listData(deployment).map((item) => ({
       ...{ id: item.id, name: item.name, type: typeOf(deployment, item), size: item.size, services: item.workloads },
       restored_from: restores.find((one) => one.item === item.id)?.backup ?? null,

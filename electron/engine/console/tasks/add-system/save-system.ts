@@ -22,16 +22,17 @@ import { openSource } from '../../../system/sources/open-source.ts';
 import type { DataFolder } from '../../data-folder/open-data-folder.ts';
 import { runReadinessChecks } from '../../data-folder/run-readiness-checks.ts';
 import type { BackupSearch } from './found-backups.ts';
+import { saveSessionCredentials } from './nightly-access.ts';
 import { findExisting, placeAddedSystem, report, type Scan } from './scan-production.ts';
 
-interface Confirmed extends Pick<AddedSystemRequest, 'covers'> {
+interface Confirmed extends Pick<AddedSystemRequest, 'covers' | 'sandbox'> {
   scan: Scan;
   settings: AddSettings;
 }
 
 /** @returns `typed` has the passphrases that the user entered, keyed by their names in the system file. */
-export async function saveSystem(folder: DataFolder, { scan, settings, covers }: Confirmed, work: BackupSearch) {
-  const { by, signal } = work;
+export async function saveSystem(folder: DataFolder, confirmed: Confirmed, work: BackupSearch) {
+  const [{ scan, settings, covers, sandbox }, { by, signal }] = [confirmed, work];
   const system = scan.existing?.definition.system ?? systemIdOf(settings.name);
   const source = openSource(folder, {
     ...scan.source,
@@ -44,7 +45,7 @@ export async function saveSystem(folder: DataFolder, { scan, settings, covers }:
     const systemPath = placeAddedSystem(folder, existing === null ? settings.name : system, settings.into, existing);
     const author = { owner: by, now: new Date(folder.options.clock.now()) };
     const about = { host: scan.host, snapshot: scan.source.settings, deployment: reading.deployment };
-    const planned = planAddedSystem({ system, systemPath, existing, settings, covers, author, ...about });
+    const planned = planAddedSystem({ system, systemPath, existing, settings, covers, sandbox, author, ...about });
     planned.plans.forEach(requireValidPlan);
     return { ...planned, systemPath };
   };
@@ -58,21 +59,24 @@ export async function saveSystem(folder: DataFolder, { scan, settings, covers }:
     report(work, `Copying the ${softwareOf(reading.deployment)}s`, bytes);
   const { outcome, snapshot } = await takeSnapshot(folder, { system, source, reading, by, signal, onProgress });
   const id = snapshot?.id ?? '';
-  return folder.exclusively(async () => {
+  const { backups, ...saved } = await folder.exclusively(async () => {
     const isFirst = scan.existing?.definition.snapshot === undefined;
     try {
       signal.throwIfAborted();
-      const { plans, backups, systemPath } = plan();
+      const { plans, systemPath, ...planned } = plan();
       await saveAndLink(folder, systemPath, plans);
       // The proposal does not show what changed since an earlier snapshot, so only a first one counts as reviewed.
       if (isFirst) acceptSnapshot(folder, system, id, by);
-      const added = describeAdded(folder, plans[0], systemPath, id);
-      return { added, typed: typedPassphrases(backups), gaps: reading.deployment.gaps };
+      return { ...planned, ...describeAdded(folder, plans[0], systemPath, id) };
     } catch (thrown) {
       if (isFirst && outcome === 'stored') attempt(() => discardSnapshot(folder, system, id));
       throw thrown;
     }
   });
+  const definition = findExisting(folder, system)?.definition ?? {};
+  const unsaved = await folder.exclusively(() => saveSessionCredentials(folder, definition, backups, by));
+  const added: AddedSystem = { ...saved, unsaved_credentials: unsaved, rehearsal: null };
+  return { added, typed: typedPassphrases(backups), gaps: reading.deployment.gaps };
 }
 
 /** The scan left out the mounts inside a data folder, because the backup of that folder would have restored them. */
@@ -116,11 +120,11 @@ function describeAdded(
   { system, id }: SystemPlan,
   systemPath: string,
   snapshot: string,
-): AddedSystem {
+): Omit<AddedSystem, 'unsaved_credentials' | 'rehearsal'> {
   const paths = findExisting(folder, system)?.runbooks.map(({ path }) => path) ?? [];
   const files = [systemPath, ...paths].map((path) => ({ path, text: readFileSync(path, 'utf8') }));
   const signed = new Set(paths.map((path) => signPathOf(folder, path)));
-  return { system, runbook: id, snapshot, files, sign_paths: [...signed], rehearsal: null };
+  return { system, runbook: id, snapshot, files, sign_paths: [...signed] };
 }
 
 export async function checkSystem(

@@ -18,6 +18,7 @@ import { type DataSamples, sampleData } from '../../../system/sources/sample-dat
 import { selectCandidate } from '../../../system/sources/select-candidate.ts';
 import type { DataFolder } from '../../data-folder/open-data-folder.ts';
 import { listOwnSystemFiles, type OwnSystemFile } from '../../data-folder/own-system-files.ts';
+import { targetOfContext } from './cluster-targets.ts';
 
 export interface Work {
   signal: AbortSignal;
@@ -30,8 +31,10 @@ export interface Scan {
   into: string;
   existing: OwnSystemFile | null;
   host: Place;
+  /** The one that was asked for, or empty. */
+  kubeconfig: string;
   source: SourceRequest;
-  /** Null if a local file was read. */
+  /** Null if a local file or a cluster was read. */
   access: HostAccess | null;
   reading: Reading;
   samples: DataSamples;
@@ -52,41 +55,58 @@ export async function scanProduction(
   request: ScanRequest,
   work: Work,
 ): Promise<Scan | Candidate[]> {
-  const { name, from: typed } = request;
+  const { name, from: typed, kubeconfig } = request;
   const existing = name === '' ? null : findExisting(folder, systemIdOf(name));
   const into = existing === null ? request.into : dirname(existing.path);
   if (name !== '') placeAddedSystem(folder, name, into, existing);
-  const from = typed === '' ? null : withLogin(parseFrom(typed, into), request);
+  const from = typed === '' ? null : withLogin(folder, parseFrom(typed, into), request);
   const { definition } = existing ?? {};
   if (definition?.snapshot !== undefined) {
     const source = { settings: definition.snapshot, definition, baseDir: into };
     const host = definition.places?.[source.settings.on] ?? 'laptop';
     if (from !== null && !isSameSource(from, request.select, host, source.settings)) throw nameInUse(definition.system);
-    return read(folder, { name, into, existing, host, source }, work);
+    return read(folder, { name, into, existing, host, kubeconfig, source }, work);
   }
   if (from === null)
-    throw new EngineError('usage', 'No server or Compose file was specified.', {
-      hint: 'Add --from ssh://USER@HOST, or --from with the path of a Compose file.',
+    throw new EngineError('usage', 'No server, cluster or Compose file was specified.', {
+      hint: 'Add --from with ssh://USER@HOST, kubernetes://CONTEXT/NAMESPACE or the path of a Compose file.',
     });
   report(work, `Scanning ${typed}`);
   const found = await discover(folder, from, work.signal);
   const selected = selectCandidate(found, request.select, systemIdOf(name));
   if (selected === null) return found.candidates;
   const { settings } = selected;
-  const host = 'host' in from ? from.host : 'laptop';
+  const host = targetOf(from, settings);
   const source = { settings, definition: { places: { [settings.on]: host } }, baseDir: into };
-  return read(folder, { name: name || selected.name, into, existing, host, source }, work);
+  return read(folder, { name: name || selected.name, into, existing, host, kubeconfig, source }, work);
 }
 
 async function read(folder: DataFolder, scan: Omit<Scan, 'access' | 'reading' | 'samples'>, work: Work): Promise<Scan> {
   report(work, 'Reading the services and their data');
   const reading = await openSource(folder, { ...scan.source, measures: true }).read(work.signal);
   // The read-only key of the nightly refresh cannot compare data, so the host's own login is used.
-  const access = reading.deployment.host === null ? null : { ...accessTo(folder, scan.source), identity: undefined };
+  const isHost = reading.deployment.host !== null && reading.deployment.runtime.kind !== 'kubernetes';
+  const access = isHost ? { ...accessTo(folder, scan.source), identity: undefined } : null;
   return { ...scan, access, reading, samples: await sampleData(access, reading.deployment, work.signal) };
 }
 
-function withLogin(from: DiscoverFrom, { via, sudo, identity }: ScanRequest): DiscoverFrom {
+function targetOf(from: DiscoverFrom, settings: SnapshotSettings): Place {
+  if ('cluster' in from && 'kubernetes' in settings) {
+    const { kubernetes, kubeconfig } = from.cluster;
+    return { kubernetes, namespace: settings.kubernetes, ...(kubeconfig && { kubeconfig }) };
+  }
+  return 'host' in from ? from.host : 'laptop';
+}
+
+function withLogin({ options: { env } }: DataFolder, from: DiscoverFrom, request: ScanRequest): DiscoverFrom {
+  const { via, sudo, identity, kubeconfig } = request;
+  if ('cluster' in from) {
+    if (via === '' && identity === '' && !sudo)
+      return { cluster: { ...from.cluster, ...targetOfContext(env, from.cluster.kubernetes, [kubeconfig]) } };
+    throw new EngineError('usage', 'A cluster is read with kubectl, so SSH options do not apply.', {
+      hint: 'Remove --via, --identity and --sudo. To log in as another user, add --kubeconfig FILE.',
+    });
+  }
   if (!('host' in from) || from.host === 'laptop') return from;
   const problem = answerProblem('via', via);
   if (problem !== null) throw new EngineError('usage', 'The jump host is not a valid SSH address.', { hint: problem });
@@ -101,6 +121,11 @@ function isSameSource(
 ): boolean {
   if ('compose' in settings && selected.some((name) => name !== settings.compose)) return false;
   if ('file' in from) return 'compose' in settings && settings.file === from.file;
+  if ('cluster' in from) {
+    const { kubernetes: context, namespace = selected[0] } = from.cluster;
+    const isSameContext = typeof host === 'object' && 'kubernetes' in host && host.kubernetes === context;
+    return isSameContext && 'kubernetes' in settings && (namespace ?? settings.kubernetes) === settings.kubernetes;
+  }
   const addressOf = (place: Place) => (typeof place === 'object' && 'ssh' in place ? [place.ssh, place.port] : place);
   return 'host' in from && isDeepStrictEqual(addressOf(from.host), addressOf(host));
 }

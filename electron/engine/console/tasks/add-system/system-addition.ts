@@ -2,13 +2,16 @@
 import {
   type AddedSystem,
   type AddSettings,
+  lacksSandbox,
   neededData,
   settingsProblem,
   type SystemProposal,
+  WITHOUT_SANDBOX,
   withCover,
 } from '../../../../contract/add-system.ts';
 import { EngineError } from '../../../../contract/errors.ts';
 import type { BackupSource } from '../../../../contract/prove.ts';
+import type { PlaceOf } from '../../../../contract/system.ts';
 import { freeBytes } from '../../../base/files/file-access.ts';
 import { isEchoed } from '../../../system/definition/works.ts';
 import {
@@ -19,10 +22,11 @@ import {
 } from '../../../system/plan/health-check/propose-health-check.ts';
 import { configText, proposeOrigins } from '../../../system/plan/health-check/site-address.ts';
 import { isInside, offerBackups, type OfferedBackup, proposeCovers } from '../../../system/plan/offer-backups.ts';
-import { healthSettingsOf, listRestores } from '../../../system/plan/plan-added.ts';
+import { healthSettingsOf, listRestores, sandboxOf } from '../../../system/plan/plan-added.ts';
 import { rehearseSaved } from '../../../system/plan/rehearse-saved.ts';
-import { withLiveSite } from '../../../system/sources/live-site.ts';
+import { type LiveSite, type ReadPage, withLiveSite } from '../../../system/sources/live-site.ts';
 import type { DataFolder } from '../../data-folder/open-data-folder.ts';
+import { targetOfContext } from './cluster-targets.ts';
 import { type BackupSearch, FoundBackups, listLikelyBackups } from './found-backups.ts';
 import {
   chosenOffers,
@@ -133,7 +137,7 @@ export class SystemAddition {
   }
 
   async #proposeHealthCheck(search: BackupSearch): Promise<ProposedHealthCheck> {
-    const { reading, access, existing } = this.#scan;
+    const { reading, existing } = this.#scan;
     const own = healthSettingsOf(existing?.definition.works);
     if (own !== null) return { ...own, note: 'The system already has this health check.' };
     const covers = proposeCovers(this.#offers);
@@ -142,9 +146,21 @@ export class SystemAddition {
     );
     const evidence = { origins: proposeOrigins(reading), config: configText(reading), ...textsOf(used) };
     report(search, 'Looking for a health check');
-    return withLiveSite(used.length === 0 ? null : access, reading.deployment, search.signal, (readPage) =>
-      proposeHealthCheck({ ...evidence, readPage }),
-    );
+    const propose = (readPage: ReadPage | null) => proposeHealthCheck({ ...evidence, readPage });
+    return used.length === 0 ? propose(null) : withLiveSite(this.#site(), search.signal, propose);
+  }
+
+  #site(): LiveSite {
+    return { access: this.#scan.access, deployment: this.#scan.reading.deployment, env: this.#folder.options.env };
+  }
+
+  /** @throws EngineError `not-found` if no kubeconfig has the context of the sandbox. */
+  findSandbox(): PlaceOf<'kubernetes'> | null {
+    const [{ host, existing }, { sandbox }] = [this.#scan, this.settings];
+    if (sandbox === '' || typeof host !== 'object' || !('kubernetes' in host)) return null;
+    const own = sandboxOf(existing?.definition);
+    if (own?.kubernetes === sandbox) return own;
+    return targetOfContext(this.#folder.options.env, sandbox, [this.#scan.kubeconfig, host.kubeconfig ?? '', '']);
   }
 
   /** Returns why the health check would not show that the restored data works, or null if it would. */
@@ -156,7 +172,7 @@ export class SystemAddition {
   async #findDoubt(search: BackupSearch): Promise<string | null> {
     const { settings } = this;
     const { url, text } = settings;
-    const { access, reading, existing } = this.#scan;
+    const { reading, existing } = this.#scan;
     const own = healthSettingsOf(existing?.definition.works);
     if (own?.url === url && own.text === text && (url === '' || existing?.definition.snapshot !== undefined))
       return null;
@@ -171,7 +187,7 @@ export class SystemAddition {
     if (configText(reading).includes(text))
       return `The text "${text}" is also in the config, so the page may show it without any data.`;
     report(search, 'Verifying the health check');
-    const live = await withLiveSite(access, reading.deployment, search.signal, async (readPage) => {
+    const live = await withLiveSite(this.#site(), search.signal, async (readPage) => {
       const page = (await readPage?.(url)) ?? null;
       if (readPage === null || page === null) return null;
       if (page.url !== new URL(url).href) return `The page ${url} redirects. Use ${page.url} instead.`;
@@ -195,6 +211,7 @@ export class SystemAddition {
     const problem = settingsProblem(proposal, settings);
     if (problem !== null)
       throw new EngineError('usage', 'A setting is invalid, so nothing was added.', { hint: problem });
+    const sandbox = this.findSandbox();
     const doubt = await this.healthProblem(search);
     if (doubt !== null && !settings.accepts_unverified_text)
       throw new EngineError('refused', doubt, {
@@ -206,7 +223,7 @@ export class SystemAddition {
     const saved = { ...settings, accepts_unverified_text: doubt !== null };
     const { added, typed, gaps } = await saveSystem(
       this.#folder,
-      { scan: this.#scan, settings: saved, covers },
+      { scan: this.#scan, settings: saved, covers, sandbox },
       search,
     );
     this.#typed = typed;
@@ -221,10 +238,13 @@ export class SystemAddition {
       const problem = `The rebuild was not rehearsed. ${this.#missingImage}`;
       return { ...added, rehearsal: { run: null, ok: false, problem } };
     }
-    report(search, 'Rehearsing the rebuild on this laptop');
+    const isDataOnly = lacksSandbox(this.proposal(), this.settings);
+    const where = this.settings.sandbox === '' ? 'on this laptop' : `in context ${this.settings.sandbox}`;
+    report(search, `${isDataOnly ? 'Restoring the data' : 'Rehearsing the rebuild'} ${where}`);
     const request = { path: added.runbook, by: search.by, typed: this.#typed, signal: search.signal };
     const { rehearsal, untried } = await this.#folder.exclusively(() => rehearseSaved(this.#folder, request));
-    return { ...added, rehearsal: { run: rehearsal?.run ?? null, ok: rehearsal?.ok ?? false, problem: untried } };
+    const { run = null, ok = false } = rehearsal ?? {};
+    return { ...added, rehearsal: { run, ok, problem: ok && isDataOnly ? WITHOUT_SANDBOX : untried } };
   }
 
   forget(): void {

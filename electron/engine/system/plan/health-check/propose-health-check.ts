@@ -56,7 +56,7 @@ export async function proposeHealthCheck(evidence: HealthEvidence): Promise<Prop
   }
   const [[origin], [known]] = [origins, pages];
   if (reached !== null) return { url: reached, text: '', note: 'No text from the backup was found on the live site.' };
-  if (origin === undefined) return { url: '', text: '', note: 'No service publishes a port.' };
+  if (origin === undefined) return { url: '', text: '', note: 'No published port or Ingress host was found.' };
   if (known === undefined) return { url: `${origin}/`, text: '', note: 'The live site was not read.' };
   const url = new URL(known.path, origin).href;
   return { url, text: known.text, note: 'The text is in the backup. The live site was not read.' };

@@ -1,7 +1,7 @@
 /** Works out the URL under which users reach the system. */
 import { X509Certificate } from 'node:crypto';
 import type { SystemProposal } from '../../../../contract/add-system.ts';
-import { type Deployment, TLS_PORTS } from '../../../../contract/snapshot.ts';
+import { type Deployment, type KubernetesNamespace, TLS_PORTS } from '../../../../contract/snapshot.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 import type { Reading } from '../../snapshot/source.ts';
 
@@ -29,9 +29,18 @@ export function configText({ files, values }: Reading): string {
   return [...settings, ...files.map(({ content }) => Buffer.from(content).toString('utf8'))].join('\n');
 }
 
+function originsOfRoutes({ hosts }: KubernetesNamespace): string[] {
+  const origins = hosts
+    .filter(({ name }) => /^[a-z\d][a-z\d.-]*$/iu.test(name))
+    .toSorted((a, b) => Number(b.has_tls) - Number(a.has_tls))
+    .map(({ name, has_tls }) => `${has_tls ? 'https' : 'http'}://${name}`);
+  return [...new Set(origins)];
+}
+
 /** Returns origins such as https://shop.example.com, the likeliest first. */
 export function proposeOrigins(reading: Reading): string[] {
   const { deployment } = reading;
+  if (deployment.runtime.kind === 'kubernetes') return originsOfRoutes(deployment.runtime);
   const certified = describeCertificates(deployment).flatMap(({ names }) => names);
   const configured = [...configText(reading).matchAll(NAMED)].map(([, name = '']) => name.toLowerCase());
   const isCertified = (name: string): boolean =>

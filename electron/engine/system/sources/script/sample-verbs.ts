@@ -2,7 +2,12 @@
 import { sh } from './sh.ts';
 
 export const SAMPLE_BYTES = 200_000;
-const PAGE_BYTES = 1_000_000;
+export const PAGE_BYTES = 1_000_000;
+/** The certificate has a check of its own, and no credential is sent. */
+export const PAGE_OPTIONS = [
+  ...['--disable', '--silent', '--include', '--insecure', '--globoff'],
+  ...['--proto', '=http,https', '--connect-timeout', '5', '--max-time', '30'],
+];
 
 export const SAMPLE_VERBS = sh`
 do_sample() {
@@ -19,6 +24,5 @@ do_tables() {
   esac
 }
 do_page() {
-  curl --disable --silent --include --insecure --globoff --noproxy '*' --proto =http,https --connect-timeout 5 --max-time 30 \
-    --connect-to "::$2:" --url "$1" | head -c ${PAGE_BYTES}
+  curl ${PAGE_OPTIONS.join(' ')} --noproxy '*' --connect-to "::$2:" --url "$1" | head -c ${PAGE_BYTES}
 }`;

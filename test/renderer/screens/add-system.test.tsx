@@ -1,0 +1,45 @@
+import { expect, it } from 'vitest';
+import {
+  type AddSettings,
+  describeCopy,
+  describeFindings,
+  describeSavedCredentials,
+  WITHOUT_SANDBOX,
+} from '../../../electron/contract/add-system.ts';
+import { BackupLocation } from '../../../renderer/src/screens/add-system/BackupLocation.tsx';
+import { SettingsCard } from '../../../renderer/src/screens/add-system/SettingsCard.tsx';
+import { SETTINGS } from '../../../renderer/src/screens/add-system/texts.ts';
+import { ACCESS } from '../../../renderer/src/screens/prove/texts.ts';
+import { sampleProposal } from '../../support/sample-proposal.ts';
+import { textOf } from '../../support/static-screen.tsx';
+
+const nothing = (): undefined => undefined;
+const proposal = sampleProposal();
+
+it('promises no rehearsal of a namespace without a sandbox, and offers one only for a namespace', () => {
+  const shown = (changed: Partial<AddSettings>, source = proposal.source): string => {
+    const props = { proposal: { ...proposal, source }, settings: { ...proposal.settings, ...changed } };
+    return textOf(<SettingsCard {...props} edit={nothing} kubeconfig="" />);
+  };
+  expect(shown({})).toContain(WITHOUT_SANDBOX);
+  expect(shown({})).not.toContain(SETTINGS.registry.label);
+  expect(shown({ sandbox: 'test' })).toContain(`test ${SETTINGS.sandboxHint} ${SETTINGS.registry.label}`);
+  expect(shown({}, 'compose')).not.toContain(SETTINGS.sandbox);
+});
+
+it('asks for the settings of an object store as soon as the location is an S3 URL', () => {
+  const shown = (at: string): string =>
+    textOf(<BackupLocation location={{ source: { at }, field: () => ({ value: '', onChange: nothing }) }} />);
+  for (const { label } of [ACCESS.endpoint, ACCESS.credentials, ACCESS.ca]) {
+    expect(shown('s3://backups')).toContain(label);
+    expect(shown('/mnt/nas')).not.toContain(label);
+  }
+});
+
+it('says what is read, copied and saved', () => {
+  const { settings } = proposal;
+  expect(describeFindings(proposal, settings).detail).toContain('in context prod. Nothing in the cluster');
+  expect(describeCopy(proposal, settings)).toMatchObject({ bytes: 3e6, what: expect.stringMatching(/^2 images/u) });
+  expect(describeSavedCredentials(proposal, settings)).toContain('passphrase and S3 access keys');
+  expect(describeSavedCredentials(proposal, { ...settings, covers: {} })).toBeNull();
+});

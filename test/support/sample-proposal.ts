@@ -1,0 +1,35 @@
+import type { SystemProposal } from '../../electron/contract/add-system.ts';
+
+const [REPOSITORY, DATABASE] = ['s3://backups/pgbackrest', 'database:db.example.com/shop'];
+
+/** What `system add` proposes for a namespace whose database has an encrypted backup in S3. */
+export function sampleProposal(): SystemProposal {
+  const image = { id: 'web', name: 'registry.example.com/shop/web:1.4.1', source: 'registry.example.com', size: 2e6 };
+  const choice = { id: 'repository', backup: REPOSITORY, title: 'pgbackrest', made_at: '2026-09-23T02:00:00Z' };
+  const backup = { name: 'pgbackrest', source: { at: REPOSITORY }, problem: null, needs: null };
+  return {
+    ...{ change: 'new', source: 'kubernetes', title: 'Kubernetes namespace shop', software: 'image', host: 'prod' },
+    services: [
+      { name: 'deployment/web', role: 'application', image },
+      { name: 'cronjob/report', role: 'job', image },
+    ],
+    other_images: [1e6],
+    data: [
+      {
+        ...{ id: DATABASE, name: 'shop', type: 'External PostgreSQL database', size: null, services: [] },
+        restored_from: null,
+        choices: [{ ...choice, evidence: 'contains the database shop', is_match: true }],
+      },
+    ],
+    backups: [{ ...backup, credentials: ['passphrase', 'store-keys'] }],
+    secrets: [{ name: 'shop-secrets/MASTER_KEY', found_in: 'secret/shop-secrets' }],
+    ...{ unmatched_backups: [], config_folders: [], known_backups: [], certificates: [], gaps: [] },
+    ...{ files: 9, free_bytes: 1e11, health_note: '' },
+    settings: {
+      ...{ name: 'Shop', into: '/home/kim/runbooks', covers: { [DATABASE]: choice.id }, exclude: {} },
+      ...{ paused: ['cronjob/report'], master_key: { secret: 'shop-secrets/MASTER_KEY' }, no_tls: '' },
+      ...{ url: 'https://shop.example.com/tenants', text: 'Teapot', accepts_unverified_text: false },
+      ...{ rto: '4h', rpo: '24h', sandbox: '', sandbox_registry: '' },
+    },
+  };
+}
