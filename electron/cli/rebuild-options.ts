@@ -1,14 +1,17 @@
-/** Turns `--to` and `--snapshot` into a choice of runbook and its parameters. */
+/** Turns `--to`, `--snapshot` and the options of a cluster into a choice of runbook and its parameters. */
+import { resolve } from 'node:path';
 import { EngineError } from '../contract/errors.ts';
 import type { Runbook } from '../contract/runbook.ts';
 import { isRebuild } from '../contract/step.ts';
 import type { Mode } from '../contract/vocabulary.ts';
 import { withExposedParams } from '../engine/system/definition/open-values.ts';
-import { paramsOfAddress } from '../engine/system/definition/rebuild/host-params.ts';
+import { paramsOfAddress, siteParamsOf } from '../engine/system/definition/rebuild/host-params.ts';
 
 export interface RebuildOptions {
   to?: string;
   snapshot?: string;
+  registry?: string;
+  kubeconfig?: string;
 }
 
 /** A live recovery only rebuilds if it is told where. An exercise covers as much as it can. */
@@ -20,8 +23,13 @@ export function prefersRebuild(mode: Mode, { to, snapshot }: RebuildOptions): bo
 export function readRebuildParams(
   runbook: Runbook,
   mode: Mode,
-  { to, snapshot }: RebuildOptions,
+  { to, snapshot, registry, kubeconfig }: RebuildOptions,
 ): Record<string, string> {
+  const isOfCluster = (registry ?? kubeconfig) !== undefined;
+  if (isOfCluster && !/^kubernetes:/iu.test(to ?? ''))
+    throw new EngineError('usage', '--registry and --kubeconfig are only for a rebuild on a cluster.', {
+      hint: 'Add --to kubernetes://CONTEXT/NAMESPACE.',
+    });
   if (to === undefined && snapshot === undefined) return {};
   const { id, system } = runbook.front;
   const option = to === undefined ? '--snapshot' : '--to';
@@ -37,8 +45,12 @@ export function readRebuildParams(
     throw new EngineError('usage', '--to is only for a live recovery.', {
       hint: 'An exercise uses a sandbox. Remove --to.',
     });
+  const exposed = to === undefined ? runbook : withExposedParams(runbook);
+  const { cluster } = siteParamsOf(exposed);
   return {
-    ...(to === undefined ? {} : paramsOfAddress(withExposedParams(runbook), to)),
+    ...(to === undefined ? {} : paramsOfAddress(exposed, to)),
+    ...(registry === undefined ? {} : { registry }),
+    ...(kubeconfig === undefined || cluster === undefined ? {} : { [cluster.kubeconfig]: resolve(kubeconfig) }),
     ...(snapshot === undefined ? {} : { snapshot }),
   };
 }

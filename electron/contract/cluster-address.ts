@@ -1,6 +1,8 @@
 /** The address of a namespace: kubernetes://CONTEXT/NAMESPACE. */
+import { z } from 'zod';
 
-export const isNamespaceName = (name: string): boolean => /^[a-z\d](?:[a-z\d-]{0,61}[a-z\d])?$/u.test(name);
+export const NAMESPACE_NAME = /^[a-z\d](?:[a-z\d-]{0,61}[a-z\d])?$/u;
+export const isNamespaceName = (name: string): boolean => NAMESPACE_NAME.test(name);
 
 /** The context of an EKS cluster has a slash of its own. */
 const EKS_CONTEXT = /^arn:[^/]+:cluster\/[^/]+$/u;
@@ -14,3 +16,15 @@ export function parseClusterAddress(text: string): { context: string; namespace:
 
 export const formatClusterAddress = (context: string, namespace: string): string =>
   `kubernetes://${context}/${namespace}`;
+
+/** The names of the parameters that hold the address in a live rebuild. */
+export const ClusterParams = z.object({ context: z.string(), namespace: z.string(), kubeconfig: z.string() });
+export type ClusterParams = z.infer<typeof ClusterParams>;
+
+/** The namespace defaults to the original one. Returns null if the address is invalid. */
+export function paramsOfCluster(names: ClusterParams, address: string): Record<string, string> | null {
+  const parsed = parseClusterAddress(address);
+  if (parsed === null) return null;
+  const { context, namespace } = parsed;
+  return { [names.context]: context, ...(namespace === '' ? {} : { [names.namespace]: namespace }) };
+}

@@ -7,6 +7,10 @@ import { Id } from './scalars.ts';
 export const StandardStep = z.enum([
   ...RebuildVerb.options,
   'install-programs',
+  'push-first-images',
+  'push-images',
+  'prepare-database',
+  'operator-database',
   'review',
   'fence',
   'overwrite',

@@ -5,7 +5,7 @@ import { RebuildFinding } from './rebuild.ts';
 import { formatBytes } from './wording.ts';
 
 export const PlaceFinding = z.object({
-  about: z.enum(['version', 'room', ...RebuildFinding.shape.about.options]),
+  about: z.enum(['room', ...RebuildFinding.shape.about.options]),
   outcome: z.enum(['pass', 'warn', 'fail', 'unknown']),
   words: z.string(),
 });

@@ -1,4 +1,4 @@
-/** A rebuild brings a system back on an empty host, from a snapshot and the backups. */
+/** A rebuild brings a system back on an empty host or cluster, from a snapshot and the backups. */
 import { z } from 'zod';
 import { HostKey } from './host-key.ts';
 import { SnapshotChange, SnapshotId } from './snapshot.ts';
@@ -19,10 +19,18 @@ export const RebuildVerb = z.enum([
 ]);
 export type RebuildVerb = z.infer<typeof RebuildVerb>;
 
-/** Parameters that every system with snapshots has without declaring them. */
+/** Only a system that runs in a cluster has these parameters. */
+export const CLUSTER_PARAMS = {
+  registry: 'Registry for the images (HOST[:PORT][/PREFIX], or http://… for plain HTTP)',
+  storage_classes: 'Replacements for storage classes (OLD=NEW, separated by commas)',
+  ingress_classes: 'Replacements for ingress classes (OLD=NEW, separated by commas)',
+} as const;
+
+/** Parameters that a system with snapshots has without declaring them. */
 export const REBUILD_PARAMS = {
   snapshot: 'Snapshot (empty: the one that belongs to the restore point)',
-  addresses: 'Replacements for IP addresses of the old host (OLD=NEW, separated by commas)',
+  addresses: 'Replacements for addresses of the old site (OLD=NEW, separated by commas)',
+  ...CLUSTER_PARAMS,
 } as const;
 
 /** What `check-target` captures about the snapshot and the target, for later steps and their conditions. */
@@ -39,6 +47,8 @@ export const TARGET_CAPTURES = {
   target_address: 'string',
   /** Resolved OLD=NEW pairs, separated by commas. */
   address_map: 'string',
+  storage_class_map: 'string',
+  ingress_class_map: 'string',
 } as const;
 
 /** These are known before `check-target` has run, so a rehearsal never announces a step that it will leave out. */
@@ -65,7 +75,21 @@ export const SnapshotTask = z.strictObject({ name: z.string(), args: z.record(z.
 export type SnapshotTask = z.infer<typeof SnapshotTask>;
 
 export const RebuildFinding = z.object({
-  about: z.enum(['snapshot', 'key', 'images', 'login', 'processor', 'software', 'disk', 'ports', 'address', 'content']),
+  about: z.enum([
+    ...([
+      'snapshot',
+      'key',
+      'images',
+      'login',
+      'processor',
+      'software',
+      'disk',
+      'ports',
+      'address',
+      'content',
+    ] as const),
+    ...(['permissions', 'version', 'apis', 'classes', 'registry', 'database'] as const),
+  ]),
   outcome: z.enum(['pass', 'warn', 'fail', 'unknown']),
   text: z.string(),
   fix: z.string().nullable(),
@@ -75,6 +99,13 @@ export const RebuildFinding = z.object({
 export type RebuildFinding = z.infer<typeof RebuildFinding>;
 
 export const describeFinding = ({ text, fix }: RebuildFinding): string => (fix === null ? text : `${text} ${fix}`);
+
+/** Stands for the class of a claim or an Ingress that names none. */
+export const NO_CLASS = 'none';
+
+/** `new` is null if the operator has to choose. `options` are the classes that the cluster has. */
+export const ClassChoice = z.object({ old: z.string(), new: z.string().nullable(), options: z.array(z.string()) });
+export type ClassChoice = z.infer<typeof ClassChoice>;
 
 /** The result of checking the laptop and the target before a rebuild. Nothing is changed to obtain it. */
 export const RebuildCheck = z.object({
@@ -88,8 +119,16 @@ export const RebuildCheck = z.object({
   /** The target already holds the system, so overwriting it needs a confirmation. */
   is_occupied: z.boolean(),
   target_address: z.string().nullable(),
-  /** IP addresses of the old host that the configuration contains, and their replacements. */
+  /** Addresses of the old site that the configuration contains, and their replacements. */
   addresses: z.record(z.string(), z.string()),
+  /** Only for a cluster. `database_hosts` are the servers outside it, which `addresses` can replace. */
+  cluster: z
+    .object({
+      storage_classes: z.array(ClassChoice),
+      ingress_classes: z.array(ClassChoice),
+      database_hosts: z.array(z.string()),
+    })
+    .optional(),
 });
 export type RebuildCheck = z.infer<typeof RebuildCheck>;
 
@@ -106,8 +145,8 @@ export type SnapshotChoice = z.infer<typeof SnapshotChoice>;
 /** What remains to be done when the new site has passed its health check. */
 export const SiteHandover = z.object({
   /** `old` is empty if the old address is not known, and `new` if it must be removed. */
-  dns: z.array(z.object({ name: z.string(), type: z.enum(['A', 'AAAA']), old: z.string(), new: z.string() })),
-  /** `release` is a shell command for the new host. */
+  dns: z.array(z.object({ name: z.string(), type: z.enum(['A', 'AAAA', 'CNAME']), old: z.string(), new: z.string() })),
+  /** `release` is a shell command for the new host, or for this laptop if the site is a cluster. */
   paused: z.array(z.object({ name: z.string(), release: z.string() })),
   action_items: z.array(z.string()),
 });
@@ -115,7 +154,7 @@ export type SiteHandover = z.infer<typeof SiteHandover>;
 
 /** Part of the view of a rebuild's run. Each field is null until the step that determines it has run. */
 export const RebuildProgress = z.object({
-  /** The SSH address of the new server. Null unless the run is live. */
+  /** The SSH address of the new server, or kubernetes://CONTEXT/NAMESPACE. Null unless the run is live. */
   server: z.string().nullable(),
   snapshot: z.string().nullable(),
   handover: SiteHandover.nullable(),
@@ -137,7 +176,7 @@ export function describeHandover({ dns, paused, action_items }: SiteHandover): s
   return [
     ...section('DNS records to change:', records),
     ...section(
-      'Paused until you release them. On the new host, run:',
+      'Paused until you release them. On the new host, or with access to the new cluster, run:',
       paused.map(({ name, release }) => `${name}: ${release}`),
     ),
     ...section('Action items:', action_items),

@@ -14,6 +14,7 @@ import { CopySlot } from './copies.ts';
 import { ClosingAnswers } from './closing.ts';
 import { PlaceTest } from './place-tests.ts';
 import { ExercisePaper } from './tabletop/papers.ts';
+import { ClusterParams } from './cluster-address.ts';
 import { HostParams } from './host-address.ts';
 import { HostKey } from './host-key.ts';
 import { RebuildCheck, SnapshotChoice } from './rebuild.ts';
@@ -63,8 +64,8 @@ export const RUN_METHODS = {
       questions: z.array(ParamQuestion),
       of_places: z.array(z.string()),
       of_tests: z.array(z.string()), // parameters that `run.test-places` depends on
-      /** Only for a rebuild. `host` is null unless the run can be given another SSH address. */
-      rebuild: z.object({ host: HostParams.nullable() }).optional(),
+      /** Only for a rebuild. `host` is null unless the run can be given another SSH address. `cluster` is its counterpart. */
+      rebuild: z.object({ host: HostParams.nullable(), cluster: ClusterParams.optional() }).optional(),
       confirm: z.array(z.string()).optional(), // parameters that the runbook asks the user to confirm
       fixed: z.array(z.string()).optional(), // parameters that the mode sets, overriding any input
       signature: SignatureState,

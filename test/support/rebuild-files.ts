@@ -26,8 +26,10 @@ export function rebuildFiles(
     return [plan.path, writePlan(plan).runbook];
   };
   const places = { ...existing, ...rebuild.places };
+  const all = { ...rebuild.secrets, ...fields.secrets };
+  const secrets = Object.keys(all).length === 0 ? undefined : all;
   return Object.fromEntries([
-    ['system.yaml', `${formatYaml({ blackstart: 1, title: system, ...fields, places })}\n`],
+    ['system.yaml', `${formatYaml({ blackstart: 1, title: system, ...fields, places, secrets })}\n`],
     runbook('rebuild', [formatStages(rebuild.stages)]),
     runbook('restore', ['## Restore', ...rebuild.inPlace]),
   ]);

@@ -75,7 +75,10 @@ export function withRunOptions(command: CliCommand, modes: readonly Mode[]): Cli
     .option('--declared-at <time>', 'time the disaster was declared')
     .option('--operator <name>', 'operator name; must be enrolled for a live run');
   if (modes.includes('live'))
-    command.option('--to <address>', 'rebuild the system on this host: ssh://USER@HOST[:PORT]');
+    command
+      .option('--to <address>', 'rebuild the system on ssh://USER@HOST[:PORT] or kubernetes://CONTEXT/NAMESPACE')
+      .option('--registry <address>', "push a cluster's images to HOST[:PORT][/PREFIX], or http://… for plain HTTP")
+      .option('--kubeconfig <file>', 'kubeconfig of the new cluster (default: the one in the system file)');
   if (modes.some((mode) => mode !== 'tabletop'))
     command
       .option(...TIME_OPTION)

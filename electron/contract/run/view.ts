@@ -23,6 +23,7 @@ import { type RunViewSources, toSpan, viewStep, fillAtRoot } from './view-step.t
 import { describeCreatedRole, isRoleFixed } from './created-roles.ts';
 import { summariseTabletop } from '../tabletop/summarise-tabletop.ts';
 import { measureCoverage } from './coverage.ts';
+import { formatClusterAddress } from '../cluster-address.ts';
 import { formatHostAddress } from '../host-address.ts';
 
 export function runStatusOf(run: RunState, isOwned: boolean): RunStatus {
@@ -126,8 +127,11 @@ function viewRebuild(run: RunState, sources: RunViewSources): Pick<RunView, 'reb
   const { snapshot, places } = run.plan.snapshot.root.runbook.system?.definition ?? {};
   const host = places?.[snapshot?.on ?? ''];
   const fill = fillAtRoot(run, sources);
-  const isSsh = run.mode === 'live' && typeof host === 'object' && 'ssh' in host;
-  const server = isSsh ? formatHostAddress(fill(host.ssh), fill(String(host.port ?? ''))) : null;
+  const site = run.mode === 'live' && typeof host === 'object' ? host : null;
+  let server: string | null = null;
+  if (site !== null && 'ssh' in site) server = formatHostAddress(fill(site.ssh), fill(String(site.port ?? '')));
+  if (site !== null && 'kubernetes' in site)
+    server = formatClusterAddress(fill(site.kubernetes) || 'current', fill(site.namespace ?? ''));
   return { rebuild: { server, snapshot: captured('snapshot_id'), handover } };
 }
 

@@ -10,7 +10,7 @@ import type { ToolRequest } from './tool.ts';
  */
 export async function runQuietly(
   argv: readonly string[],
-  request: Pick<ToolRequest, 'cwd' | 'env' | 'signal' | 'marker' | 'timeoutMs' | 'keepBytes'>,
+  request: Pick<ToolRequest, 'cwd' | 'env' | 'signal' | 'marker' | 'timeoutMs' | 'keepBytes' | 'stdin'>,
 ): Promise<{ stdout: string; stderr: string; isTruncated: boolean; problem: string | null }> {
   const outcome = await runTool({
     ...request,

@@ -1,17 +1,16 @@
-/** Records the consequences of a live rebuild outside its run: action items, and the host in the system file. */
+/** Records the consequences of a live rebuild outside its run: action items, and the new site in the system file. */
 import { parseDocument } from 'yaml';
-import type { RebuildRecords } from '../../system/rebuild/task.ts';
-import type { HostAddress } from '../../system/definition/rebuild/host-params.ts';
+import type { RebuildRecords, SiteMove } from '../../system/rebuild/task.ts';
 import { withField, withMap } from '../../runbooks/authoring/extend-text.ts';
 import type { ActionItems } from '../../record/action-items/action-items.ts';
 import { type EditableFolder, RunbookFileEditor } from './edit-own-files.ts';
 
-/** The read-only key in `snapshot.identity` is only authorised on the old host, so a refresh would fail with it. */
-export function withNewHost(text: string, on: string, { destination, port }: HostAddress): string {
-  const [path, document] = [['places', on], parseDocument(text)];
-  const named = withField(text, [...path, 'ssh'], destination);
-  const hasPort = port !== '' || document.hasIn([...path, 'port']);
-  const moved = hasPort ? withField(named, [...path, 'port'], Number(port || 22)) : named;
+/** The read-only key in `snapshot.identity` is only authorised on the old site, so a refresh would fail with it. */
+export function withNewSite(text: string, fields: SiteMove['fields']): string {
+  const document = parseDocument(text);
+  const moved = fields
+    .filter(({ path, isDefault }) => isDefault !== true || document.hasIn(path))
+    .reduce((edited, { path, value }) => withField(edited, path, value), text);
   if (!document.hasIn(['snapshot', 'identity'])) return moved;
   return withMap(moved, 'snapshot', ({ identity: _, ...others }) => others);
 }
@@ -27,10 +26,10 @@ export function createRebuildRecords(
       for (const title of titles.filter((one) => !raised.some((item) => item.title === one)))
         folder.actionItems.raise({ title, severity: 'high', run, by, owner: by });
     },
-    async moveHost(address) {
+    async moveSite(fields) {
       const files = new RunbookFileEditor(folder, folder.library.find(runbook));
-      const { file = '', definition } = files.runbook.system ?? {};
-      files.edit(file, (text) => withNewHost(text, definition?.snapshot?.on ?? '', address));
+      const { file = '' } = files.runbook.system ?? {};
+      files.edit(file, (text) => withNewSite(text, fields));
       return { file, isSigned: await files.save(by) };
     },
   };

@@ -7,6 +7,7 @@ import { commandLinesOf } from '../../runbooks/format/commands.ts';
 import { evaluateExpression, valueTypes } from '../../runbooks/format/expression.ts';
 import { neededPrograms } from '../../runbooks/format/needed-programs.ts';
 import { checkIdOfBackup, checkOfBackup } from './backups.ts';
+import { isClaim } from './places/claim.ts';
 import { toArgv } from './places/command-words.ts';
 import type { ResolvedPlace } from './places/place-kind.ts';
 import { describePlace, machineOf, wrapForTarget, ResolvedTargets } from './resolved-targets.ts';
@@ -151,6 +152,7 @@ export function testedPlace(place: ResolvedPlace): ResolvedPlace | null {
   const { definition } = place;
   const isPath = typeof definition === 'object' && ('folder' in definition || 'sqlite' in definition);
   const tested = isPath ? machineOf(place) : place;
+  if (tested !== null && isClaim(tested)) return tested.parent;
   return tested?.definition === 'laptop' ? null : tested;
 }
 

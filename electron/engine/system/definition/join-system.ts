@@ -121,7 +121,7 @@ export class SystemJoiner {
 
   /** Adds the `hosted` variant of each step, and returns the sandbox resources that these use. */
   #rehearseOnHost(steps: readonly Step[]): ResolvedTargets['scratch'] {
-    if (!isRebuild({ steps })) return {};
+    if (!isRebuild({ steps }) || 'kubernetes' in (this.#live.system?.snapshot ?? {})) return {};
     const scene = new ResolvedTargets(this.#live.system, 'hosted');
     const before: Step[] = [];
     for (const step of steps) {

@@ -3,6 +3,7 @@
  * exposes target addresses and restore points as parameters, which can be set at the start or changed later. Their
  * defaults come from the system file.
  */
+import { NAMESPACE_NAME } from '../../../contract/cluster-address.ts';
 import type { Param } from '../../../contract/front-matter.ts';
 import type { Check, ExposedParam, Runbook, Step } from '../../../contract/runbook.ts';
 import { actionsOf, isRebuild, stageRequestOf, type StepBlock } from '../../../contract/step.ts';
@@ -11,6 +12,7 @@ import type { Mode } from '../../../contract/vocabulary.ts';
 import type { WrittenStep } from '../../../contract/written-step.ts';
 import { valuesFilledInto } from '../../runbooks/format/template.ts';
 import { deriveChecks, PLACE_CHECK_PREFIX } from './derived-checks.ts';
+import { addressCapture, listOutsideDatabases } from './rebuild/outside-databases.ts';
 import { ResolvedTargets } from './resolved-targets.ts';
 import { compileCheck, compileStep } from './compile.ts';
 import {
@@ -38,6 +40,9 @@ const PATTERNS: Readonly<Record<string, string>> = {
   login: String.raw`^(?:\w[\w.+-]*@)*[\w:[][\w.:\[\]-]*$`,
   port: String.raw`^\d{0,5}$`,
   path: '^/',
+  context: '^.*$',
+  namespace: NAMESPACE_NAME.source,
+  kubeconfig: '^.*$',
   /** Credentials in the address would end up in process arguments and in the journal. */
   address: '^[^@]+$',
 };
@@ -77,11 +82,27 @@ function openFieldsOf(place: Place): OpenField[] {
 
 /** A rebuild takes everything else from the snapshot. The new host may have another login and port. */
 function openFieldsOfNewHost(place: Place): OpenField[] {
-  if (place === 'laptop' || !('ssh' in place)) return [];
+  if (place === 'laptop') return [];
+  if ('kubernetes' in place)
+    return [
+      { field: 'kubernetes', word: 'context', value: place.kubernetes === 'current' ? '' : place.kubernetes },
+      { field: 'namespace', word: 'namespace', value: place.namespace ?? '' },
+      { field: 'kubeconfig', word: 'kubeconfig', value: place.kubeconfig ?? '' },
+    ];
+  if (!('ssh' in place)) return [];
   return [
     { field: 'ssh', word: 'login', value: place.ssh },
     { field: 'port', word: 'port', value: String(place.port ?? '') },
   ];
+}
+
+/** The host of a database outside a cluster follows the parameter `addresses`, so that it is only entered once. */
+function openFieldsOfDatabaseHost(name: string, place: Place): OpenField[] {
+  const followed = `{{${addressCapture(name)}}}`;
+  return openFieldsOf(place).flatMap((one): OpenField[] => {
+    if (one.word === 'host') return [{ ...one, around: () => one.around?.(followed) ?? followed }];
+    return one.word === (typeof place === 'object' && 'ssh' in place ? 'port' : 'user') ? [one] : [];
+  });
 }
 
 const asName = (...words: string[]): string => words.join('_').replaceAll('-', '_');
@@ -154,7 +175,10 @@ export function withExposedParams(runbook: Runbook, only?: readonly string[]): R
   const { snapshot } = system.definition;
   const newHost = isRebuild(runbook) ? snapshot?.on : undefined;
   const isFromFile = snapshot !== undefined && 'file' in snapshot && snapshot.file !== undefined;
+  const outside = newHost === undefined ? [] : listOutsideDatabases(system.definition);
   const places = Object.entries(system.definition.places ?? {}).map(([name, place]) => {
+    if (outside.some(({ holder }) => holder === name))
+      return [name, opener.place(name, place, openFieldsOfDatabaseHost(name, place))] as const;
     if (name === newHost && place === 'laptop' && isFromFile) return [name, opener.unknownHost(name)] as const;
     const open = newHost === undefined ? openFieldsOf(place) : name === newHost ? openFieldsOfNewHost(place) : [];
     return [name, opener.place(name, place, open)] as const;

@@ -1,7 +1,7 @@
 /** Finds and reads a runbook's system file and the accompanying file of former names. */
 import type { z } from 'zod';
 import type { Param } from '../../../contract/front-matter.ts';
-import { REBUILD_PARAMS } from '../../../contract/rebuild.ts';
+import { CLUSTER_PARAMS, REBUILD_PARAMS } from '../../../contract/rebuild.ts';
 import { FormerFile, type LintFinding } from '../../../contract/runbook.ts';
 import { Id } from '../../../contract/scalars.ts';
 import { SystemFile } from '../../../contract/system.ts';
@@ -106,9 +106,9 @@ function readYaml<S extends z.ZodType>(
 }
 
 function paramsOf({ values: own, rehearsal, snapshot }: SystemFile): Record<string, Param> {
-  const implicit = Object.entries(snapshot === undefined ? {} : REBUILD_PARAMS).map(
-    ([name, prompt]): [string, Param] => [name, { type: 'string', default: '', prompt }],
-  );
+  const implicit = Object.entries(REBUILD_PARAMS)
+    .filter(([name]) => snapshot !== undefined && ('kubernetes' in snapshot || !(name in CLUSTER_PARAMS)))
+    .map(([name, prompt]): [string, Param] => [name, { type: 'string', default: '', prompt }]);
   const values: NonNullable<SystemFile['values']> = { ...Object.fromEntries(implicit), ...own };
   return Object.fromEntries(
     Object.entries(values).map(([name, value]) => {

@@ -4,6 +4,7 @@ import type { FormerIds, Runbook } from '../../../contract/runbook.ts';
 import { SNAPSHOT_CREDENTIAL, SNAPSHOT_ESCROW, SNAPSHOT_KEY } from '../../../contract/snapshot.ts';
 import { SharedFront } from '../../../contract/system.ts';
 import { isRecord } from '../../base/files/plain-data.ts';
+import { CLUSTER_VARIABLES } from './rebuild/cluster-variables.ts';
 import type { System } from './system.ts';
 import { takesValue } from '../../../contract/shown-params.ts';
 import { valuesFilledInto } from '../../runbooks/format/template.ts';
@@ -27,7 +28,10 @@ export function withSharedFront(own: Record<string, unknown>, { definition, valu
     ];
     return isRecord(theirs) && isRecord(ours) ? [[field, { ...theirs, ...ours }] as const] : [];
   });
-  return { ...shared, ...own, ...Object.fromEntries(joined) };
+  const front = { ...shared, ...own, ...Object.fromEntries(joined) };
+  if (definition.snapshot !== undefined && 'kubernetes' in definition.snapshot)
+    front['env_pass'] = [...new Set([front['env_pass'] ?? [], CLUSTER_VARIABLES].flat())];
+  return front;
 }
 
 /** A runbook's own default must not point a rehearsal outside the system's sandbox. */

@@ -6,7 +6,7 @@ import { kindOf } from './places/behaviour-of.ts';
 import { asShellLine } from './places/command-words.ts';
 import { composeCommand, composeProject, runningContainers } from './places/compose.ts';
 import { TargetError } from './places/place-kind.ts';
-import { pauseGuards, unlessUnitPaused } from './rebuild/paused-services.ts';
+import { PAUSED_SIZE, pauseGuards, REPLICAS_ANNOTATION, unlessUnitPaused } from './rebuild/paused-services.ts';
 import { NoSandbox, THIS_LAPTOP } from './resolved-targets.ts';
 import type { StepPlacer } from './step-placer.ts';
 
@@ -23,8 +23,8 @@ interface ServiceRequest {
   mayBeRebuilt: boolean;
 }
 
-/** The replica count is stored in the cluster, so it survives an aborted run or a laptop failure. */
-const REPLICAS_ANNOTATION = 'blackstart-size';
+/** Marks a CronJob that a `stop` step has suspended. One that was suspended before stays so. */
+const STOPPED_ANNOTATION = 'blackstart-stopped';
 
 export function compileStopOrStart(step: StopOrStartStep, placer: StepPlacer): CompiledActions {
   const place = placer.place();
@@ -41,7 +41,7 @@ export function compileStopOrStart(step: StopOrStartStep, placer: StepPlacer): C
   const kind = kindOf(definition);
   if (kind !== 'kubernetes' && step.kind === 'start' && step.size !== undefined)
     throw new TargetError('The size field only applies to Kubernetes workloads.', 'Remove size.', ['size']);
-  if (kind === 'kubernetes') return step.kind === 'stop' ? stopWorkloads(request) : startWorkloads(request, step.size);
+  if (kind === 'kubernetes') return switchWorkloads(request);
   if (typeof definition === 'object' && 'compose' in definition) return switchServices(request, definition);
   if (kind === 'ssh' || kind === 'laptop') return switchUnits(request);
   throw new TargetError(
@@ -50,16 +50,57 @@ export function compileStopOrStart(step: StopOrStartStep, placer: StepPlacer): C
   );
 }
 
-/** Reads the current replica count, falling back to the saved count for a stopped workload, and then to 1. */
-function readSize({ step, there }: ServiceRequest, name: string, index: number): { action: StepAction; size: string } {
+function switchWorkloads(request: ServiceRequest): CompiledActions {
+  const { step, names } = request;
+  const isCronJob = (name: string): boolean => name.startsWith('cronjob/');
+  const ofCronJobs = names.filter(isCronJob).flatMap((name, index) => switchCronJob(request, name, index));
+  const scaled = { ...request, names: names.filter((name) => !isCronJob(name)) };
+  if (step.kind === 'start') return { actions: [...startWorkloads(scaled, step.size).actions, ...ofCronJobs] };
+  const stopped = stopWorkloads(scaled);
+  return ofCronJobs.length === 0 ? stopped : { actions: [...ofCronJobs, ...stopped.actions] };
+}
+
+function switchCronJob({ step, there }: ServiceRequest, name: string, index: number): StepAction[] {
+  const isStop = step.kind === 'stop';
+  const state = `${step.id.replaceAll('-', '_').slice(0, 50)}_state_${index + 1}`;
+  const field = isStop ? '.spec.suspend' : `.metadata.annotations.${STOPPED_ANNOTATION}`;
+  const patch = {
+    metadata: { annotations: { [STOPPED_ANNOTATION]: isStop ? 'true' : null } },
+    spec: { suspend: isStop },
+  };
+  return [
+    {
+      title: `Read the state of ${name}`,
+      run: there('kubectl', 'get', name, `--output=jsonpath=state:{${field}}`),
+      capture: { [state]: { regex: String.raw`^state:\w*$`, type: 'string' } },
+    },
+    {
+      title: isStop ? `Suspend ${name} (if it is active)` : `Resume ${name} (if it was active)`,
+      only_if: { name: state, is: `state:${!isStop}` },
+      run: there('kubectl', 'patch', name, `--patch=${JSON.stringify(patch)}`),
+    },
+  ];
+}
+
+/**
+ * Reads the current replica count, falling back to the saved count for a stopped workload, and then to 1. A workload
+ * that a rebuild has paused stays at 0.
+ */
+function readSize(
+  { step, there, mayBeRebuilt }: ServiceRequest,
+  name: string,
+  index: number,
+): { action: StepAction; size: string } {
   const size = `${step.id.replaceAll('-', '_').slice(0, 50)}_size${index === 0 ? '' : `_${index + 1}`}`;
+  const ifPaused = mayBeRebuilt ? ` {.metadata.annotations.${PAUSED_SIZE.annotation}}` : '';
   const run = there(
     'kubectl',
     'get',
     name,
-    `--output=jsonpath={.spec.replicas} {.metadata.annotations.${REPLICAS_ANNOTATION}} 1`,
+    `--output=jsonpath={.spec.replicas} {.metadata.annotations.${REPLICAS_ANNOTATION}}${ifPaused} 1`,
   );
-  const capture = { [size]: { regex: String.raw`\b([1-9]\d*)`, type: 'int' } } as const;
+  const regex = mayBeRebuilt ? String.raw`\b([1-9]\d*|${PAUSED_SIZE.value})` : String.raw`\b([1-9]\d*)`;
+  const capture = { [size]: { regex, type: 'int' } } as const;
   return { action: { title: `Read the replica count of ${name}`, run, capture }, size: `{{${size}}}` };
 }
 

@@ -8,6 +8,7 @@ const COMMENTS: Readonly<Partial<Record<StandardStep, string>>> = {
   review: 'you confirm unreviewed changes in the snapshot, if any',
   fence: 'you confirm that the old site is stopped or fenced',
   overwrite: 'you confirm, if the target or its remote storage already holds this system',
+  'operator-database': 'you create the database through its operator, as the run instructs',
   'confirm-data': 'you log in and open data from before the incident',
   cutover: 'you confirm that users reach the new site',
 };

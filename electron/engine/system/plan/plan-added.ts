@@ -86,6 +86,8 @@ export function planAddedSystem(request: AddedSystemRequest): {
   const before = planWith(earlier, { ...plan.existing });
   const after = planWith([...earlier, ...added], { ...plan.existing, ...plan.settings });
   Object.assign(plan.entries.places, after.places);
+  for (const [name, spec] of Object.entries(after.secrets))
+    if (plan.existing?.secrets?.[name] === undefined) plan.entries.secrets[name] = spec;
   const title = existing?.definition.title ?? systemTitleOf(settings.name, system);
   const site = deployment.runtime.kind === 'kubernetes' ? 'cluster' : 'server';
   fillRebuild(plan, { title, site }, before, after);

@@ -1,17 +1,18 @@
 /** Plans the targets and the two runbooks of a system with snapshots: the rebuild, and the restore in place. */
 import { WORKS } from '../../../contract/application.ts';
+import type { SecretSpec } from '../../../contract/front-matter.ts';
 import type { ListedStep, StandardStep } from '../../../contract/listed-step.ts';
 import type { DataItem, Deployment } from '../../../contract/snapshot.ts';
 import type { Place } from '../../../contract/system.ts';
 import { escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
-import { contains, holdsDatabaseFiles, isOn } from '../definition/rebuild/data-of-place.ts';
+import { contains, holdsDatabaseFiles, isOn, serverOf } from '../definition/rebuild/data-of-place.ts';
 import { CONFIRM_DATA } from '../definition/rebuild/listed-steps.ts';
 import { RebuildPlaces } from './rebuild-places.ts';
 import type { PlannedStep } from './system-plan.ts';
 
 export interface RebuildRequest {
   deployment: Deployment;
-  /** The name of the host target, as in `snapshot.on`. */
+  /** The name of the host or cluster target, as in `snapshot.on`. */
   host: string;
   /** Which backup covers which data item. `only` selects a path inside the backup. */
   restores: readonly { backup: string; item: string; only?: string | undefined }[];
@@ -28,6 +29,8 @@ export interface PlannedStage {
 export interface RebuildPlan {
   /** The targets to add to the system file. */
   places: Record<string, Place>;
+  /** The secrets that those targets name. */
+  secrets: Record<string, SecretSpec>;
   /** The target of each restored data item, keyed by the item's id. */
   placeOfItem: Record<string, string>;
   /** The runbook SYSTEM-rebuild. */
@@ -55,6 +58,8 @@ export function planRebuild(request: RebuildRequest): RebuildPlan {
     const step: Restore = { title: titleOf(item), id: `restore-${on}`, kind: 'restore', backup, on, only };
     return [{ item, step }];
   });
+  // An operator's database needs a target even without a restore, because the rebuild verifies that it has data.
+  for (const item of deployment.data) if (serverOf(deployment, item)?.placement === 'operator') places.ofItem(item);
   // A restore replaces the folders inside its own, so those are restored after it.
   const depthOf = ({ path }: DataItem): number =>
     planned.filter(({ item }) => item.path !== path && contains(item, path)).length;
@@ -67,6 +72,7 @@ export function planRebuild(request: RebuildRequest): RebuildPlan {
   const inPlace = planInPlace(request, places.application, restores, order);
   return {
     places: places.added,
+    secrets: places.secrets,
     placeOfItem: Object.fromEntries(restores.map(({ item, step }) => [item.id, step.on])),
     stages: [
       { title: 'Check target', steps: ['check-target', 'review', 'fence', 'check-old-site', 'overwrite'] },
@@ -82,18 +88,55 @@ function titleOf({ kind, name }: DataItem): string {
   return `Restore the ${kind} ${name.replace(/[^\w ./@-]/gu, '_').slice(0, 100)}`;
 }
 
+interface Preparation {
+  title: string;
+  /** Loads what the database needs, and then the rest beside the restores. */
+  steps: StandardStep[];
+  install: ListedStep[];
+  start: StandardStep;
+  /** The ids of the steps that the database and the verification wait for. */
+  beforeDatabase: string[];
+  beforeVerifying: string[];
+}
+
+function prepare({ runtime, images, database_servers: servers }: Deployment, hasDatabase: boolean): Preparation {
+  switch (runtime.kind) {
+    case 'compose': {
+      const first: StandardStep[] = hasDatabase ? ['load-database-images'] : [];
+      const rest: StandardStep[] = images.length > 0 ? ['load-images'] : [];
+      const install: ListedStep[] = [{ do: 'install', needs: ['overwrite'] }];
+      const waits = { beforeDatabase: first, beforeVerifying: rest };
+      return { title: 'Load images', steps: [...first, ...rest], install, start: 'start-database', ...waits };
+    }
+    case 'systemd':
+      // The files of a service belong to its accounts, so they cannot be installed before those exist.
+      return {
+        ...{ title: 'Install the program', steps: ['install-programs'], install: ['install'] },
+        ...{ start: 'start-database', beforeDatabase: [], beforeVerifying: [] },
+      };
+    case 'kubernetes': {
+      const manual: StandardStep[] = runtime.operator_databases.length > 0 ? ['operator-database'] : [];
+      return {
+        ...{ title: 'Load images', steps: ['push-first-images', 'push-images'] },
+        // The installation tests with the first images under which names the cluster can pull.
+        install: [
+          { do: 'install', needs: ['load-database-images'] },
+          ...manual.map((name) => ({ do: name, needs: ['install', 'load-images'] })),
+        ],
+        start: servers.some(({ placement }) => placement === undefined) ? 'start-database' : 'prepare-database',
+        ...{ beforeDatabase: manual, beforeVerifying: ['load-images', ...manual] },
+      };
+    }
+  }
+}
+
 /** A step without `needs` follows the step before it. */
-function buildStages(
-  { runtime, images }: Deployment,
-  { databases, files, isFilesFirst }: RestoreOrder,
-): PlannedStage[] {
-  const isCompose = runtime.kind === 'compose';
+function buildStages(deployment: Deployment, { databases, files, isFilesFirst }: RestoreOrder): PlannedStage[] {
   const hasDatabase = databases.length > 0;
-  const first: StandardStep[] = isCompose && hasDatabase ? ['load-database-images'] : [];
-  const ofCompose: StandardStep[] = images.length > 0 ? ['load-images'] : [];
+  const { title, steps: loads, install, beforeDatabase, beforeVerifying, ...more } = prepare(deployment, hasDatabase);
   const ids = (steps: readonly Restore[]): string[] => steps.map(({ id }) => id);
   const start: ListedStep[] = hasDatabase
-    ? [{ do: 'start-database', needs: [...(isFilesFirst ? ids(files.slice(-1)) : ['install']), ...first] }]
+    ? [{ do: more.start, needs: [...(isFilesFirst ? ids(files.slice(-1)) : ['install']), ...beforeDatabase] }]
     : [];
   const listed = (steps: Restore[], needs: string[] | undefined): ListedStep[] =>
     steps.map(({ title, backup, on, only }, index) => ({
@@ -107,14 +150,11 @@ function buildStages(
   const [ofDatabases, ofFiles] = [[...start, ...listed(databases, undefined)], listed(files, ['install'])];
   const verify: ListedStep = {
     do: 'verify-data',
-    needs: [...(ends.length === 0 ? ['install'] : ends), ...(isCompose ? ofCompose : [])],
+    needs: [...(ends.length === 0 ? ['install'] : ends), ...beforeVerifying],
   };
   const stages: PlannedStage[] = [
-    isCompose
-      ? { title: 'Load images', steps: [...first, ...ofCompose] }
-      : { title: 'Install the program', steps: ['install-programs'] },
-    // The files of a systemd service belong to its accounts, so they cannot be installed before those exist.
-    { title: 'Install config and secrets', steps: [isCompose ? { do: 'install', needs: ['overwrite'] } : 'install'] },
+    { title, steps: loads },
+    { title: 'Install config and secrets', steps: install },
     {
       title: 'Restore data',
       steps: [...(isFilesFirst ? [...ofFiles, ...ofDatabases] : [...ofDatabases, ...ofFiles]), verify],
@@ -130,8 +170,12 @@ function planInPlace(
   restores: readonly { item: DataItem; step: Restore }[],
   { databases, files, isFilesFirst }: RestoreOrder,
 ): PlannedStep[] {
-  const needed = deployment.database_servers.filter(({ id }) => restores.some(({ item }) => isOn(item, id)));
+  const needed = deployment.database_servers.filter(
+    ({ id, placement }) => placement === undefined && restores.some(({ item }) => isOn(item, id)),
+  );
+  const canStop = deployment.runtime.kind === 'kubernetes' ? /^(?:deployment|statefulset|cronjob)\//u : /^/u;
   const what = deployment.workloads
+    .filter(({ name }) => canStop.test(name))
     .filter(({ name, is_running }) => is_running && !needed.some(({ id }) => id === name))
     .map(({ name }) => escapeTemplate(name));
   const around = (kind: 'stop' | 'start', title: string): PlannedStep[] =>
@@ -142,14 +186,15 @@ function planInPlace(
   });
   const final = (steps: readonly Restore[]): PlannedStep[] =>
     steps.map((step) => ({ ...step, point_of_no_return: true }));
-  const restore = isFilesFirst
-    ? [
-        ofServers('stop', 'Stop the database'),
-        ...final(files),
-        ofServers('start', 'Start the database'),
-        ...final(databases),
-      ]
-    : final(restores.map(({ step }) => step));
+  const restore =
+    isFilesFirst && needed.length > 0
+      ? [
+          ofServers('stop', 'Stop the database'),
+          ...final(files),
+          ofServers('start', 'Start the database'),
+          ...final(databases),
+        ]
+      : final(restores.map(({ step }) => step));
   const check = { title: 'Run the health check', id: WORKS, restores_service: true };
   return [
     ...around('stop', 'Stop the application'),

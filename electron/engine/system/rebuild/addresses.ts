@@ -1,4 +1,4 @@
-/** Replaces the old host's IP addresses in port bindings and configuration files. */
+/** Replaces the old site's addresses in port bindings and configuration files. */
 import { BlockList, isIP } from 'node:net';
 import type { RebuildFinding } from '../../../contract/rebuild.ts';
 import type { Snapshot } from '../../../contract/snapshot.ts';
@@ -17,24 +17,37 @@ export const formatAddressMap = (map: AddressMap): string =>
     .map((pair) => pair.join('='))
     .join(',');
 
-/** Returns null unless every entry is a pair of IP addresses. */
-export function parseAddressMap(text: string): AddressMap | null {
+/** Parses OLD=NEW pairs. Returns null unless both sides of each are valid. */
+export function parsePairs(text: string, isValid: (side: string) => boolean): Record<string, string> | null {
   const pairs = text
     .split(/[\s,]+/u)
     .filter((pair) => pair !== '')
     .map((pair) => pair.split('='));
-  if (!pairs.every((pair) => pair.length === 2 && pair.every((address) => isIP(address) !== 0))) return null;
+  if (!pairs.every((pair) => pair.length === 2 && pair.every(isValid))) return null;
   return Object.fromEntries(pairs.map(([old = '', now = '']) => [old, now]));
 }
 
+export const parseAddressMap = (text: string): AddressMap | null => parsePairs(text, (side) => isIP(side) !== 0);
+
+/** Also accepts host names. */
+export const parseHostMap = (text: string): AddressMap | null =>
+  parsePairs(text, (side) => isIP(side) !== 0 || /^\w[\w.-]{0,252}$/u.test(side));
+
 /** Matches whole addresses only, so 192.0.2.1 is not found in 192.0.2.10. */
 function patternOf(addresses: readonly string[]): RegExp {
-  const each = addresses.map((address) =>
-    isIP(address) === 4
-      ? String.raw`(?<![\d.])${address.replaceAll('.', '\\.')}(?!\.?\d)`
-      : String.raw`(?<![\w:])${address.replaceAll('.', '\\.')}(?![\w:])`,
-  );
+  const each = addresses.map((address) => {
+    const literal = address.replaceAll('.', '\\.');
+    if (isIP(address) === 4) return String.raw`(?<![\d.])${literal}(?!\.?\d)`;
+    return isIP(address) === 6
+      ? String.raw`(?<![\w:])${literal}(?![\w:])`
+      : String.raw`(?<![\w.-])${literal}(?!\.?[\w-])`;
+  });
   return new RegExp(each.join('|'), 'gu');
+}
+
+export function replaceAddresses(text: string, map: AddressMap): string {
+  const old = Object.keys(map);
+  return old.length === 0 ? text : text.replace(patternOf(old), (one) => map[one] ?? one);
 }
 
 /** Latin-1 maps each byte to one character, so a file in any encoding keeps its other bytes. */
@@ -44,7 +57,7 @@ const textOf = ({ kind, content }: ConfigFile): string | null =>
 export function withNewAddresses(file: ConfigFile, map: AddressMap): ConfigFile {
   const text = Object.keys(map).length === 0 ? null : textOf(file);
   if (text === null) return file;
-  const replaced = text.replace(patternOf(Object.keys(map)), (old) => map[old] ?? old);
+  const replaced = replaceAddresses(text, map);
   return replaced === text ? file : { ...file, content: Buffer.from(replaced, 'latin1') };
 }
 

@@ -2,11 +2,14 @@
 import { hash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { describeFinding } from '../../../contract/rebuild.ts';
+import { z } from 'zod';
+import { type ClassChoice, describeFinding } from '../../../contract/rebuild.ts';
 import { imagesOf, type Snapshot, type Workload } from '../../../contract/snapshot.ts';
 import { describeChange } from '../../../contract/snapshot-changes.ts';
 import { formatUtcDateTime, pluralize } from '../../../contract/wording.ts';
 import { writeFileDurably } from '../../base/files/durable-file.ts';
+import { parseJson } from '../../base/platform/attempt.ts';
+import { addressCapture, listOutsideDatabases, stateCapture } from '../definition/rebuild/outside-databases.ts';
 import { formatAddressMap } from './addresses.ts';
 import { checkRebuild } from './check-rebuild.ts';
 import { changesSinceAccepted, selectSnapshot } from './select-snapshot.ts';
@@ -53,13 +56,24 @@ export const chooseSnapshot: RebuildTask = async ({ args, store, system, isLive,
   };
 };
 
+const ServerState = z.object({ ok: z.boolean(), stdout: z.string(), error: z.string() });
+
+const formatClassMap = (choices: readonly ClassChoice[] = []): string =>
+  choices.flatMap((one) => (one.new === null ? [] : `${one.old}=${one.new}`)).join(',');
+
 export const checkTarget: RebuildTask = async (context) => {
-  const { store, settings, system, hosts, open, run, signal, args, print } = context;
+  const { store, settings, system, hosts, open, run, signal, args, values, env, print } = context;
+  const databases = listOutsideDatabases({ ...system, snapshot: settings });
+  const target = [hosts?.now, args['kubeconfigs'], args['namespace'], databases.map(({ holder }) => values[addressCapture(holder)])];
   // The note stays on this laptop, so after a takeover the operator is asked before anything is overwritten.
-  const note = join(context.runDir, `was-empty-${hash('sha256', JSON.stringify(hosts?.now ?? '')).slice(0, 16)}`);
+  const note = join(context.runDir, `was-empty-${hash('sha256', JSON.stringify(target)).slice(0, 16)}`);
   const check = await checkRebuild({
-    ...{ store, settings, open, run, signal, works: system.works, snapshot: await context.measure() },
-    ...{ host: hosts?.now.host ?? null, addresses: args['addresses'] ?? '' },
+    ...{ store, settings, open, run, signal, system, args, values, env, snapshot: await context.measure() },
+    host: hosts?.now.host ?? null,
+    async askServer({ place }) {
+      const state = ServerState.safeParse(parseJson(values[stateCapture(place)] ?? '')).data;
+      return state === undefined ? null : { ...state, hostKey: undefined };
+    },
     ...{ wasEmpty: existsSync(note), isQuick: false, isLive: context.isLive },
   });
   for (const finding of check.findings) print(`${LABELS[finding.outcome]}: ${describeFinding(finding)}`);
@@ -71,6 +85,8 @@ export const checkTarget: RebuildTask = async (context) => {
     target_occupied: String(context.isLive && check.is_occupied),
     target_address: check.target_address ?? '',
     address_map: formatAddressMap(check.addresses),
+    storage_class_map: formatClassMap(check.cluster?.storage_classes),
+    ingress_class_map: formatClassMap(check.cluster?.ingress_classes),
   };
   if (problems.length === 0) return { captures };
   const count = pluralize(problems.length, 'problem', 'problems');

@@ -1,16 +1,14 @@
 /** The tasks of `start-database` that all platforms share. */
 import { sqlText } from '../../../contract/quoting.ts';
 import type { DatabaseServer } from '../../../contract/snapshot.ts';
+import { findServer } from '../definition/rebuild/data-of-place.ts';
+import { archivingCapture } from '../definition/rebuild/database-actions.ts';
 import { type CommandResult, type RebuildTask, type TaskContext, waitUntil } from './task.ts';
 
 const START_SECONDS = 300;
 
-function serverOf({ args, snapshot }: TaskContext): DatabaseServer | undefined {
-  return snapshot().database_servers.find(
-    ({ id, engine }) =>
-      (engine === 'postgres') === (args['engine'] === 'postgres') && ['', id].includes(args['server'] ?? ''),
-  );
-}
+export const serverOfTask = ({ args, snapshot, system }: TaskContext): DatabaseServer | undefined =>
+  findServer(snapshot(), system, args['place'] ?? '');
 
 export const waitForDatabase: RebuildTask = async (context) => {
   let state: string[] = [];
@@ -21,12 +19,20 @@ export const waitForDatabase: RebuildTask = async (context) => {
   });
   if (reason !== null) return { problem: `The server did not start within ${START_SECONDS / 60} minutes. ${reason}` };
   const [, archiveMode = 'off', hasArchiveCommand] = state;
-  if (archiveMode !== 'off')
+  const name = context.args['place'] ?? '';
+  const place = context.system.places?.[name];
+  // An operator or a cloud provider does not let anyone turn archiving off.
+  const isManaged =
+    serverOfTask(context)?.placement === 'operator' ||
+    ('kubernetes' in context.settings && typeof place === 'object' && 'host' in place);
+  if (archiveMode !== 'off' && isManaged)
+    context.print('Warning: WAL archiving is on. Make sure that this server does not write into the old backups.');
+  else if (archiveMode !== 'off')
     return {
       problem:
         'WAL archiving is on, so this server can write into the old backups. Set archive_mode=off on the target, restart the server and retry.',
     };
-  return { captures: { [context.args['capture'] ?? '']: String(hasArchiveCommand === 't') } };
+  return { captures: { [archivingCapture(name)]: String(hasArchiveCommand === 't') } };
 };
 
 /** A restore keeps the encoding and collation of a database that exists, and a dump does not contain the collation. */
@@ -44,7 +50,7 @@ export function describeAccountsError({ stderr, error }: Pick<CommandResult, 'st
 }
 
 export const createAccounts: RebuildTask = async (context) => {
-  const server = serverOf(context);
+  const server = serverOfTask(context);
   if (server === undefined)
     return { problem: 'The snapshot does not contain this database server. Choose another snapshot.' };
   const accounts = (await context.open()).values.database_accounts[server.id];

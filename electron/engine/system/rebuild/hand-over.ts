@@ -1,64 +1,46 @@
 /** Lists what remains to be done when the new site has passed its health check. */
-import { X509Certificate } from 'node:crypto';
-import { isIP } from 'node:net';
 import { describeHandover, SITE_HANDOVER, type SiteHandover } from '../../../contract/rebuild.ts';
-import { attempt } from '../../base/platform/attempt.ts';
-import { isPrivate, ownAddresses } from './addresses.ts';
 import { platformOf } from './platforms.ts';
-import type { RebuildTask, TaskContext } from './task.ts';
+import type { RebuildTask } from './task.ts';
 
-const MOST_NAMES = 12;
+/** A capture has to fit into one event of the audit log. */
+const CAPTURE_BYTES = 7_500;
 
-function hostNames({ system: { works }, snapshot, values }: TaskContext): string[] {
-  const checked = works !== undefined && 'http' in works ? URL.parse(values['health_url'] ?? '')?.hostname : undefined;
-  const certified = snapshot()
-    .certificates.filter(({ key_path }) => key_path !== null)
-    .flatMap(({ chain }) => attempt(() => new X509Certificate(chain).subjectAltName)?.split(', ') ?? [])
-    .flatMap((entry) => /^DNS:(.+)/u.exec(entry)?.[1] ?? []);
-  return [...new Set([checked ?? '', ...certified])]
-    .filter((name) => /^[\w*.-]{1,253}$/u.test(name) && name.includes('.') && isIP(name) === 0)
-    .slice(0, MOST_NAMES);
-}
-
-function listDnsRecords(context: TaskContext): SiteHandover['dns'] {
-  const now = context.values['target_address'] ?? '';
-  const known = [context.hosts?.old.host ?? '', ...ownAddresses(context.snapshot())].filter((one) => isIP(one) !== 0);
-  const old = known.find((one) => isIP(one) === isIP(now) && isPrivate(one) === isPrivate(now)) ?? '';
-  const type = isIP(now) === 6 ? 'AAAA' : 'A';
-  // A forgotten AAAA record keeps sending IPv6 clients to the old host.
-  const stale = type === 'A' ? known.find((one) => isIP(one) === 6 && !isPrivate(one)) : undefined;
-  return (old === now ? [] : hostNames(context)).flatMap((name): SiteHandover['dns'] => [
-    { name, type, old, new: now },
-    ...(stale === undefined ? [] : [{ name, type: 'AAAA' as const, old: stale, new: '' }]),
-  ]);
+function shorten(all: SiteHandover, items: readonly string[]): SiteHandover {
+  for (let count = Math.max(all.paused.length, all.dns.length); ; count -= 1) {
+    const [dns, paused] = [all.dns.slice(0, count), all.paused.slice(0, count)];
+    const rest = all.paused.length - paused.length + all.dns.length - dns.length;
+    const action_items = [
+      ...items,
+      ...paused.map(({ name }) => `Release ${name} on the new site`),
+      ...(rest === 0 ? [] : [`Work through ${rest} more entries in the output of the hand-over step`]),
+    ];
+    const handover = { dns, paused, action_items };
+    if (count <= 0 || Buffer.byteLength(JSON.stringify(JSON.stringify(handover))) <= CAPTURE_BYTES) return handover;
+  }
 }
 
 export const handOver: RebuildTask = async (context) => {
-  const paused = platformOf(context.snapshot()).paused(context);
-  const action_items = [
-    'Backups of the new site are not running yet',
-    ...paused.map(({ name }) => `Release ${name} on the new site`),
-  ];
-  const handover: SiteHandover = { dns: listDnsRecords(context), paused, action_items };
-  for (const line of describeHandover(handover)) context.print(line);
-  context.records?.raiseActionItems(action_items);
+  const all = await platformOf(context.snapshot()).handOver(context);
+  const handover = shorten(all, ['Backups of the new site are not running yet', ...all.action_items]);
+  for (const line of describeHandover({ ...all, action_items: handover.action_items })) context.print(line);
+  context.records?.raiseActionItems(handover.action_items);
   return { captures: { [SITE_HANDOVER]: JSON.stringify(handover) } };
 };
 
-export const moveHost: RebuildTask = async ({ hosts, records, system, settings, print }) => {
-  if (hosts === null || records === null || JSON.stringify(hosts.old) === JSON.stringify(hosts.now)) {
-    print('The address is unchanged.');
+export const moveSite: RebuildTask = async (context) => {
+  const { records, system, settings, print } = context;
+  if (records === null) return {};
+  const move = await platformOf(context.snapshot()).move(context);
+  if (typeof move === 'string') {
+    print(move);
     return {};
   }
-  if (hosts.old.host === '') {
-    print('The system file has no host address to update. Enter the new host under "places".');
-    return {};
-  }
-  const { file, isSigned } = await records.moveHost(hosts.now);
-  print(`${file} now points at ${hosts.now.destination}.${isSigned ? '' : ' It is not signed.'}`);
+  const { file, isSigned } = await records.moveSite(move.fields);
+  print(`${file} now points at ${move.address}.${isSigned ? '' : ' It is not signed.'}`);
   if (settings.identity !== undefined) {
     const fix = `blackstart system access ${system.system}`;
-    print(`snapshot.identity was removed, because the new host does not know that key. To set it up, run: ${fix}`);
+    print(`snapshot.identity was removed, because the new site does not know that key. To set it up, run: ${fix}`);
     records.raiseActionItems([`Set up read-only access to the new site: ${fix}`]);
   }
   return {};

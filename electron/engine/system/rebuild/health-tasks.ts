@@ -70,6 +70,6 @@ export const requestPage: RebuildTask = async (context) => {
     ...(url.startsWith('https:') ? ['a verified certificate'] : []),
     ...(contains === '' ? [] : ['the expected text']),
   ];
-  context.print(`${url} answered at ${endpoint} on the new host, with ${facts.join(', ')}.`);
+  context.print(`${url} answered at ${endpoint} on the new site, with ${facts.join(', ')}.`);
   return {};
 };

@@ -1,17 +1,25 @@
-/** The tasks of `install`. Decrypted files only exist in memory and in the pipe to the host. */
+/** The tasks of `install` on a host. Decrypted files only exist in memory and in the pipe to the host. */
 import { pluralize } from '../../../contract/wording.ts';
 import { contains, holdsDatabaseFiles } from '../definition/rebuild/data-of-place.ts';
 import { archiveOf } from '../snapshot/files-archive.ts';
 import type { ConfigFile } from '../snapshot/source.ts';
 import { parseAddressMap, withNewAddresses } from './addresses.ts';
 import { dataFolders } from './host-facts.ts';
-import { platformOf } from './platforms.ts';
+import type { HostPlatform } from './platform.ts';
 import { nulSeparated, type RebuildTask, resultOf, type TaskContext, type TaskResult } from './task.ts';
 
-const filesToInstall = async (context: TaskContext): Promise<ConfigFile[]> =>
-  platformOf(context.snapshot()).files(context, await context.open());
+type ListFiles = (context: TaskContext) => Promise<ConfigFile[]>;
 
-export const createFolders: RebuildTask = async (context) => {
+export function installTasks(platform: HostPlatform): Record<string, RebuildTask> {
+  const files: ListFiles = async (context) => platform.files(context, await context.open());
+  return {
+    folders: (context) => createFolders(context, files),
+    files: async (context) => extract(context, await files(context)),
+    'files-in-data': (context) => extractFilesInData(context, files),
+  };
+}
+
+async function createFolders(context: TaskContext, filesToInstall: ListFiles): Promise<TaskResult> {
   const ofData = dataFolders(context.snapshot()).flatMap(({ name: path, owner }) =>
     owner === null ? [] : [{ path, ...owner }],
   );
@@ -20,7 +28,7 @@ export const createFolders: RebuildTask = async (context) => {
   const folders = [...ofFiles, ...ofData].toSorted((a, b) => a.path.length - b.path.length);
   const words = folders.flatMap(({ uid, gid, mode, path }) => [`${uid}:${gid}`, mode.toString(8), path]);
   return words.length === 0 ? {} : resultOf(await context.run(nulSeparated(words)));
-};
+}
 
 async function extract(context: TaskContext, wanted: readonly ConfigFile[]): Promise<TaskResult> {
   const addresses = parseAddressMap(context.values['address_map'] ?? '') ?? {};
@@ -35,9 +43,7 @@ async function extract(context: TaskContext, wanted: readonly ConfigFile[]): Pro
   return resultOf(result);
 }
 
-export const extractFiles: RebuildTask = async (context) => extract(context, await filesToInstall(context));
-
-export const extractFilesInData: RebuildTask = async (context) => {
+async function extractFilesInData(context: TaskContext, filesToInstall: ListFiles): Promise<TaskResult> {
   const snapshot = context.snapshot();
   const folders = snapshot.data.filter(
     (item) => context.args['folders'] === 'all' || holdsDatabaseFiles(snapshot, item),
@@ -45,4 +51,4 @@ export const extractFilesInData: RebuildTask = async (context) => {
   const isInData = ({ kind, path }: Pick<ConfigFile, 'kind' | 'path'>): boolean =>
     kind !== 'folder' && folders.some((folder) => contains(folder, path));
   return snapshot.files.some(isInData) ? extract(context, (await filesToInstall(context)).filter(isInData)) : {};
-};
+}

@@ -18,7 +18,7 @@ const MOST_ADDRESSES = 4;
 const UNTOLD = ['ENOTFOUND', 'EAI_AGAIN', 'ENETUNREACH'];
 
 /** Returns null if this laptop cannot tell. */
-function answers(host: string, port: number, signal: AbortSignal): Promise<boolean | null> {
+export function answers(host: string, port: number, signal: AbortSignal): Promise<boolean | null> {
   return new Promise((resolve) => {
     const socket = connect({ host, port, signal: AbortSignal.any([signal, AbortSignal.timeout(PATIENCE_MS)]) });
     socket.once('error', (error) => resolve(UNTOLD.includes(errorCode(error)) ? null : false));

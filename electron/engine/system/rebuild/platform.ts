@@ -1,11 +1,50 @@
 /** The half of a `RebuildTarget` that runs once the snapshot is known. */
-import type { RebuildFinding, SiteHandover } from '../../../contract/rebuild.ts';
+import type { RebuildCheck, RebuildFinding, SiteHandover } from '../../../contract/rebuild.ts';
 import type { Snapshot } from '../../../contract/snapshot.ts';
 import type { SnapshotSettings } from '../../../contract/system.ts';
+import type { OutsideDatabase } from '../definition/rebuild/outside-databases.ts';
 import type { ConfigFile, OpenedSnapshot } from '../snapshot/source.ts';
 import type { SnapshotStore } from '../snapshot/store.ts';
 import type { HostFacts } from './host-facts.ts';
-import type { RebuildTask, TaskContext } from './task.ts';
+import type { CommandResult, RebuildTask, SiteMove, TaskContext } from './task.ts';
+
+/** `run` runs `sh -s` on a host. `args` are those of the task `check-target`. */
+export interface CheckRequest extends Pick<
+  TaskContext,
+  'store' | 'settings' | 'system' | 'run' | 'args' | 'values' | 'env' | 'isLive' | 'signal'
+> {
+  snapshot: Snapshot;
+  /** Null if the snapshot key is not available. */
+  open: (() => Promise<OpenedSnapshot>) | null;
+  /** The target's SSH host name. Null in a sandbox and for a cluster. */
+  host: string | null;
+  /** Returns the result of `inspectServer`, or null if a secret for it is not available yet. */
+  askServer(database: OutsideDatabase): Promise<Pick<CommandResult, 'ok' | 'stdout' | 'error' | 'hostKey'> | null>;
+  /** The same run found the target empty before, so what is there now is its own work. */
+  wasEmpty: boolean;
+  /** Compares only the sizes of the layers. */
+  isQuick: boolean;
+}
+
+/** Null if the snapshot cannot be decrypted. */
+export type SnapshotFiles = Promise<OpenedSnapshot['files'] | null>;
+
+export interface TargetReport extends Omit<RebuildCheck, 'snapshot' | 'changes' | 'is_occupied'> {
+  /** Null if it could not be inspected. */
+  content: Pick<PlatformReport, 'present' | 'remote'> | null;
+}
+
+export interface RebuildPlatform {
+  /** Keyed by the names that the platform's actions use. */
+  tasks: Readonly<Record<string, RebuildTask>>;
+  /** Changes nothing. */
+  inspect(request: CheckRequest, files: SnapshotFiles): Promise<TargetReport>;
+  checkOldSite: RebuildTask;
+  /** `action_items` are in addition to those for the backups and the paused services. */
+  handOver(context: TaskContext): Promise<SiteHandover>;
+  /** Returns how the system file must change, or why it stays as it is. */
+  move(context: TaskContext): Promise<SiteMove | string>;
+}
 
 export interface Inspected {
   snapshot: Snapshot;
@@ -27,9 +66,8 @@ export interface PlatformReport {
   diskNeeds: Record<string, number>;
 }
 
-export interface RebuildPlatform {
-  /** Keyed by the names that the platform's actions use. */
-  tasks: Readonly<Record<string, RebuildTask>>;
+/** A platform that runs on one host. `onHost` supplies the rest of a `RebuildPlatform`. */
+export interface HostPlatform extends Pick<RebuildPlatform, 'tasks'> {
   /**
    * Read-only shell lines that print `KEY VALUE` lines for `HostFacts`. `disk LABEL PATH` reports the free space for a
    * path that does not have to exist.

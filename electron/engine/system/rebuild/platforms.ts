@@ -1,16 +1,15 @@
 /** The table of platforms that can be rebuilt. */
 import type { Snapshot } from '../../../contract/snapshot.ts';
 import { COMPOSE } from './compose/compose-platform.ts';
+import { KUBERNETES } from './kubernetes/kubernetes-platform.ts';
+import { onHost } from './on-host.ts';
 import type { RebuildPlatform } from './platform.ts';
 import { SYSTEMD } from './systemd/systemd-platform.ts';
 
-const PLATFORMS: Readonly<Partial<Record<Snapshot['runtime']['kind'], RebuildPlatform>>> = {
-  compose: COMPOSE,
-  systemd: SYSTEMD,
+const PLATFORMS: Readonly<Record<Snapshot['runtime']['kind'], RebuildPlatform>> = {
+  compose: onHost(COMPOSE),
+  systemd: onHost(SYSTEMD),
+  kubernetes: KUBERNETES,
 };
 
-export function platformOf({ runtime }: Snapshot): RebuildPlatform {
-  const platform = PLATFORMS[runtime.kind];
-  if (platform === undefined) throw new Error(`no rebuild platform for ${runtime.kind}`);
-  return platform;
-}
+export const platformOf = ({ runtime }: Snapshot): RebuildPlatform => PLATFORMS[runtime.kind];

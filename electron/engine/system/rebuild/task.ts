@@ -28,6 +28,8 @@ export interface TaskContext {
   args: Readonly<Record<string, string>>;
   /** The run's parameters and captures. */
   values: Readonly<Record<string, string>>;
+  /** The values that the parameters have in the system file. */
+  defaults: Readonly<Record<string, string>>;
   isLive: boolean;
   system: Pick<SystemFile, 'system' | 'works' | 'places'>;
   settings: SnapshotSettings;
@@ -56,8 +58,14 @@ export interface TaskContext {
 
 export interface RebuildRecords {
   raiseActionItems(titles: readonly string[]): void;
-  /** Saves the address in the system file, and removes the read-only key of the old host. */
-  moveHost(address: HostAddress): Promise<{ file: string; isSigned: boolean }>;
+  /** Saves the fields in the system file, and removes the read-only key of the old site. */
+  moveSite(fields: SiteMove['fields']): Promise<{ file: string; isSigned: boolean }>;
+}
+
+export interface SiteMove {
+  address: string;
+  /** A default value is only written if the field exists. */
+  fields: readonly { path: string[]; value: string | number; isDefault?: boolean }[];
 }
 
 export interface TaskResult {

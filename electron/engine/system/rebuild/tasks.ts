@@ -2,26 +2,21 @@
 import { EngineError } from '../../../contract/errors.ts';
 import { checkTarget, chooseSnapshot } from './check-tasks.ts';
 import { createAccounts, waitForDatabase } from './database-tasks.ts';
-import { handOver, moveHost } from './hand-over.ts';
-import { findEndpoint, requestPage } from './health-tasks.ts';
-import { createFolders, extractFiles, extractFilesInData } from './install-tasks.ts';
-import { checkOldSite } from './old-site.ts';
+import { handOver, moveSite } from './hand-over.ts';
+import { mountClaim } from './kubernetes/claim-pod.ts';
 import { platformOf } from './platforms.ts';
 import type { RebuildTask, TaskContext, TaskResult } from './task.ts';
 
 const COMMON: Readonly<Record<string, RebuildTask>> = {
   'select-snapshot': chooseSnapshot,
   'check-target': checkTarget,
-  'old-site': checkOldSite,
-  folders: createFolders,
-  files: extractFiles,
-  'files-in-data': extractFilesInData,
+  'old-site': (context) => platformOf(context.snapshot()).checkOldSite(context),
   'database-up': waitForDatabase,
   'database-accounts': createAccounts,
-  'health-endpoint': findEndpoint,
-  'health-request': requestPage,
   'hand-over': handOver,
-  'move-host': moveHost,
+  'move-site': moveSite,
+  // A restore in place needs this too, and selects no snapshot.
+  'claim-pod': mountClaim,
 };
 
 export async function runTask(name: string, context: TaskContext): Promise<TaskResult> {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { planAddresses, withNewAddresses } from '../../../../electron/engine/system/rebuild/addresses.ts';
-import { checkRebuild, type CheckRequest } from '../../../../electron/engine/system/rebuild/check-rebuild.ts';
+import { checkRebuild } from '../../../../electron/engine/system/rebuild/check-rebuild.ts';
 import { serviceImages } from '../../../../electron/engine/system/rebuild/compose/images.ts';
 import { inspectEngine } from '../../../../electron/engine/system/rebuild/compose/inspect-engine.ts';
 import { projectOf } from '../../../../electron/engine/system/rebuild/compose/project.ts';
@@ -12,6 +12,7 @@ import { describeAccountsError } from '../../../../electron/engine/system/rebuil
 import { findFault } from '../../../../electron/engine/system/rebuild/health-tasks.ts';
 import { HostFacts, inspectionScript } from '../../../../electron/engine/system/rebuild/host-facts.ts';
 import { isInstallerPage } from '../../../../electron/engine/system/rebuild/installer-pages.ts';
+import type { CheckRequest } from '../../../../electron/engine/system/rebuild/platform.ts';
 import { changesSinceAccepted, selectSnapshot } from '../../../../electron/engine/system/rebuild/select-snapshot.ts';
 import { SnapshotStore } from '../../../../electron/engine/system/snapshot/store.ts';
 import { SAMPLE_KEY, sampleFile, sampleImage, sampleWorkload, storeSnapshot } from '../../../support/snapshots.ts';
@@ -29,8 +30,10 @@ const EMPTY_HOST = readFileSync(join(import.meta.dirname, 'empty-host.txt'), 'ut
 
 async function check(stdout: string, more: Partial<CheckRequest> = {}) {
   const result = await checkRebuild({
-    ...{ store, snapshot, settings: SHOP_SETTINGS, works: { http: 'https://shop.example.com/' }, host: null },
-    ...{ addresses: '', wasEmpty: false, isQuick: false, isLive: true, signal: new AbortController().signal },
+    ...{ store, snapshot, settings: SHOP_SETTINGS, host: null, args: {}, values: {}, env: {} },
+    system: { system: 'shop', works: { http: 'https://shop.example.com/' } },
+    askServer: async () => null,
+    ...{ wasEmpty: false, isQuick: false, isLive: true, signal: new AbortController().signal },
     open: () => store.open(snapshot, SAMPLE_KEY),
     run: async () => ({ ok: true, isStarted: true, hostKey: undefined, stdout, stderr: '', error: '' }),
     ...more,

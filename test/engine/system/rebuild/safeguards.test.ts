@@ -8,7 +8,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import type { Snapshot } from '../../../../electron/contract/snapshot.ts';
 import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
-import { withNewHost } from '../../../../electron/engine/console/data-folder/conclude-rebuild.ts';
+import { withNewSite } from '../../../../electron/engine/console/data-folder/conclude-rebuild.ts';
 import { ComposeModel } from '../../../../electron/engine/system/compose/compose-model.ts';
 import { MARK_PAUSED, pauseGuards } from '../../../../electron/engine/system/definition/rebuild/paused-services.ts';
 import { script } from '../../../../electron/engine/system/definition/restore/load-target.ts';
@@ -34,6 +34,7 @@ const contextOf = (snapshot: Snapshot, more: Partial<TaskContext> = {}): TaskCon
   ...{
     args: {},
     values: {},
+    defaults: {},
     isLive: true,
     system: { system: 'shop' },
     settings,
@@ -153,7 +154,11 @@ it('mounts an anonymous volume under a name', () => {
 
 it("drops the old host's read-only key from the system file", () => {
   const text = 'places:\n  server: { ssh: root@old }\nsnapshot:\n  compose: shop\n  identity: ssh/shop\n  on: server\n';
-  expect(parse(withNewHost(text, 'server', { destination: 'root@new', host: 'new', port: '' }))).toEqual({
+  const fields = [
+    { path: ['places', 'server', 'ssh'], value: 'root@new' },
+    { path: ['places', 'server', 'port'], value: 22, isDefault: true },
+  ];
+  expect(parse(withNewSite(text, fields))).toEqual({
     places: { server: { ssh: 'root@new' } },
     snapshot: settings,
   });

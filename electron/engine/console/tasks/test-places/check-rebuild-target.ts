@@ -4,25 +4,31 @@ import { EngineError } from '../../../../contract/errors.ts';
 import type { RebuildCheck } from '../../../../contract/rebuild.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
 import { SNAPSHOT_KEY } from '../../../../contract/snapshot.ts';
+import { actionsOf } from '../../../../contract/step.ts';
+import type { SystemFile } from '../../../../contract/system.ts';
 import type { BackupContext } from '../../../backup/core/context.ts';
 import { runProgram } from '../../../backup/core/run-program.ts';
 import { toolEnvironment } from '../../../base/tool/environment.ts';
 import { withToolbox } from '../../../proof/readiness/readiness.ts';
+import { runWithSecrets } from '../../../proof/readiness/run-with-secrets.ts';
 import { paramsOfScope, runbookFolder } from '../../../recovery/run/manager/start.ts';
 import { fillTemplate } from '../../../runbooks/format/template.ts';
 import { withExposedParams } from '../../../system/definition/open-values.ts';
 import { toArgv } from '../../../system/definition/places/command-words.ts';
 import { requireSnapshots } from '../../../system/definition/rebuild/compile-rebuild.ts';
 import { hostAddressOf } from '../../../system/definition/rebuild/host-params.ts';
+import { inspectServer } from '../../../system/definition/rebuild/outside-databases.ts';
 import { ResolvedTargets, wrapForTarget } from '../../../system/definition/resolved-targets.ts';
 import { checkRebuild } from '../../../system/rebuild/check-rebuild.ts';
 import { toCommandResult } from '../../../system/rebuild/command-result.ts';
 import { failed } from '../../../system/rebuild/findings.ts';
+import { findDatabaseHosts } from '../../../system/rebuild/kubernetes/outside-servers.ts';
 import { withRestoredSizes } from '../../../system/rebuild/restored-sizes.ts';
 import { leadingRestore, selectSnapshot } from '../../../system/rebuild/select-snapshot.ts';
 import { SnapshotStore } from '../../../system/snapshot/store.ts';
 import type { DataFolder } from '../../data-folder/open-data-folder.ts';
 import { valuesFor, withRunbookSecrets } from '../../data-folder/run-readiness-checks.ts';
+import { fillCommand, nullIfInconclusive } from './place-access.ts';
 
 type Values = Readonly<Record<string, string>>;
 
@@ -59,7 +65,6 @@ async function check(
   context: BackupContext,
 ): Promise<RebuildCheck> {
   const { system, settings } = requireSnapshots(runbook.system?.definition ?? null);
-  const fill = (text: string): string => fillTemplate(text, values, { in: 'text' });
   const store = new SnapshotStore(folder.dataDir);
   // The start form reports a backup that cannot be listed with its restore points.
   const leading = slots.find(({ name }) => leadingRestore(runbook.steps)?.copy === `{{${name}}}`)?.chosen;
@@ -70,21 +75,44 @@ async function check(
     slots,
   );
   const key = context.secrets.get(SNAPSHOT_KEY);
-  const host = new ResolvedTargets(system, 'check').place(settings.on);
-  const request = {
-    argv: toArgv(wrapForTarget(host, { argv: ['sh', '-s'], env: {}, readsInput: true })).map(fill),
-    env: withToolbox(toolEnvironment(folder.options.env, runbook.front.env_pass ?? []), folder.dataDir),
-    ...{ cwd: runbookFolder(runbook), timeoutMs: PATIENCE_MS },
-  };
+  const scene = new ResolvedTargets(system, 'check');
+  const env = withToolbox(toolEnvironment(folder.options.env, runbook.front.env_pass ?? []), folder.dataDir);
+  const request = { env, cwd: runbookFolder(runbook), timeoutMs: PATIENCE_MS };
+  // A run pins its cluster and captures the hosts of its databases first.
+  const known = { ...values, ...pinsOf(system, values, env), ...findDatabaseHosts(snapshot, system, values) };
+  const commandOn = (name: string, argv: string[], readsInput = false): string[] =>
+    fillCommand(toArgv(wrapForTarget(scene.place(name), { argv, env: {}, readsInput })), known) ?? [];
+  const { args = {} } =
+    runbook.steps.flatMap(({ block }) => actionsOf(block)).find(({ task }) => task?.name === 'check-target')?.task ??
+    {};
   return checkRebuild({
-    ...{ store, snapshot, settings, works: system.works, signal: context.signal, wasEmpty: false, isQuick: true },
+    ...{ store, snapshot, settings, system, env, values: known, signal: context.signal },
+    ...{ isLive: true, wasEmpty: false, isQuick: true },
+    args: Object.fromEntries(
+      Object.entries(args).map(([name, text]) => [name, fillTemplate(text, known, { in: 'text' })]),
+    ),
     open: key === null ? null : () => store.open(snapshot, key.bytes()),
     run: async (stdin = { bytes: new Uint8Array() }) =>
-      toCommandResult(await runProgram(context, { ...request, stdin })),
-    isLive: true,
+      toCommandResult(
+        await runProgram(context, { ...request, argv: commandOn(settings.on, ['sh', '-s'], true), stdin }),
+      ),
+    async askServer(database) {
+      const argv = commandOn(database.place, inspectServer(scene.place(database.place), database));
+      const outcome = await runWithSecrets(context, { ...request, argv }).catch(nullIfInconclusive);
+      return outcome && toCommandResult(outcome);
+    },
     host: hostAddressOf(system, values)?.host ?? null,
-    addresses: values['addresses'] ?? '',
   });
+}
+
+function pinsOf({ snapshot, places }: SystemFile, values: Values, env: Values): Values {
+  const place = places?.[snapshot?.on ?? ''];
+  if (typeof place !== 'object' || !('kubernetes' in place)) return {};
+  const fill = (text = ''): string => fillTemplate(text, values, { in: 'text' });
+  return {
+    [`place.${snapshot?.on}.context`]: fill(place.kubernetes),
+    [`place.${snapshot?.on}.kubeconfig`]: fill(place.kubeconfig) || (env['KUBECONFIG'] ?? ''),
+  };
 }
 
 function asCheck(thrown: unknown): RebuildCheck {

@@ -52,12 +52,12 @@ export function withPlaceAccess<T>(
   );
 }
 
-function fillCommand(argv: readonly string[], values: Values): string[] | null {
+export function fillCommand(argv: readonly string[], values: Values): string[] | null {
   const fill = (text: string): string => fillTemplate(text, values, { in: 'text' });
   return nullIfRefused(() => withoutEmptyOptions(argv, values).map((word) => fillAroundSecretFiles(word, fill)));
 }
 
-function nullIfInconclusive(thrown: unknown): null {
+export function nullIfInconclusive(thrown: unknown): null {
   if (thrown instanceof InconclusiveError) return null;
   throw thrown;
 }

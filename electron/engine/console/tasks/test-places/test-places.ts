@@ -72,7 +72,7 @@ export async function testPlaces(folder: DataFolder, id: string, params: Values,
 }
 
 const asPlaceTest = ({ snapshot, findings }: RebuildCheck): PlaceTest => ({
-  title: snapshot === null ? 'the snapshot' : `snapshot ${snapshot.id} and the new host`,
+  title: snapshot === null ? 'the snapshot' : `snapshot ${snapshot.id} and the new site`,
   findings: findings.map((one) => ({ about: one.about, outcome: one.outcome, words: describeFinding(one) })),
 });
 

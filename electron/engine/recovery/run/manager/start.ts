@@ -24,7 +24,8 @@ import { WORKS_ADDRESS } from '../../../system/definition/works-address.ts';
 import { parsePersonName } from '../../../record/people/person-name.ts';
 import type { HostParams } from '../../../../contract/host-address.ts';
 import { isRebuild, stageRequestOf } from '../../../../contract/step.ts';
-import { hostParamsOf } from '../../../system/definition/rebuild/host-params.ts';
+import type { ClusterParams } from '../../../../contract/cluster-address.ts';
+import { siteParamsOf } from '../../../system/definition/rebuild/host-params.ts';
 import { RECOVERY_TIME } from '../../../../contract/point-in-time.ts';
 
 export interface FoundRunbook {
@@ -66,7 +67,7 @@ export interface StartPreparation {
   of_places: string[];
   /** All parameters that a target test depends on: `of_places` plus those that locate secrets. */
   of_tests: string[];
-  rebuild?: { host: HostParams | null };
+  rebuild?: { host: HostParams | null; cluster?: ClusterParams };
   signature: SignatureState;
   readiness: ReadinessState;
   operators: Person[];
@@ -143,7 +144,7 @@ export function prepareStart(
     fixed,
     of_places: valuesOfPlaces(asking),
     of_tests: valuesOfPlaceTests(asking),
-    ...(isRebuild(runbook) ? { rebuild: { host: live ? hostParamsOf(asking) : null } } : {}),
+    ...(isRebuild(runbook) ? { rebuild: live ? siteParamsOf(asking) : { host: null } } : {}),
     signature,
     readiness,
     short_of,

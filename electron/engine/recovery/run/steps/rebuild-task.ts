@@ -37,7 +37,8 @@ export async function executeTaskAction(
   const names = context.templateVariables(step.plan.scope);
   const store = new SnapshotStore(context.dataDir);
   const isLive = context.runState.mode === 'live';
-  const [old, now] = [defaultsOf(runbook.front), names.values].map((values) => hostAddressOf(system, values));
+  const defaults = defaultsOf(runbook.front);
+  const [old, now] = [defaults, names.values].map((values) => hostAddressOf(system, values));
   let secrets: string[] = [];
   const mask = (text: string): string =>
     context.redactor().text(secrets.reduce((masked, secret) => masked.replaceAll(secret, '‹secret›'), text));
@@ -46,7 +47,7 @@ export async function executeTaskAction(
     (selected ??= store.get(system.system, fillWithVariables('{{snapshot_id}}', names, 'text')));
   const task: TaskContext = {
     ...{ system, settings, store, snapshot, isLive, signal },
-    ...{ values: names.values, clock: context.clock, runDir: context.runDir },
+    ...{ values: names.values, defaults, clock: context.clock, runDir: context.runDir },
     env: context.toolEnvironment(step.plan.scope),
     args: Object.fromEntries(Object.entries(args).map(([key, text]) => [key, fillWithVariables(text, names, 'text')])),
     hosts: isLive && old != null && now != null ? { old, now } : null,

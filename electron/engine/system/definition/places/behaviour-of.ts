@@ -1,6 +1,7 @@
 /** Registry of target types. */
 import { type Place, PLACE_KINDS, type PlaceKindName } from '../../../../contract/system.ts';
 import { awsRegion } from './aws.ts';
+import { claim, isClaim } from './claim.ts';
 import { composeProject, volume } from './compose.ts';
 import { mongodb, mysql, postgres } from './databases.ts';
 import { folder, sqlite } from './files.ts';
@@ -19,7 +20,7 @@ export const ALLOWED_PARENTS: Readonly<Record<PlaceWord, readonly PlaceWord[]>> 
   kubernetes: ['laptop', 'ssh'],
   pod: ['kubernetes'],
   compose: ['laptop', 'ssh'],
-  volume: ['laptop', 'ssh', 'compose'],
+  volume: ['laptop', 'ssh', 'compose', 'kubernetes'],
   container: ['laptop', 'ssh', 'compose'],
   postgres: MACHINES,
   mysql: MACHINES,
@@ -47,7 +48,7 @@ export function behaviourOf(place: Place, setting: PlaceSetting): PlaceBehaviour
   if ('kubernetes' in place) return cluster(place, setting);
   if ('pod' in place) return pod(place);
   if ('compose' in place) return composeProject(place);
-  if ('volume' in place) return volume(place, setting);
+  if ('volume' in place) return isClaim({ definition: place, ...setting }) ? claim(place) : volume(place, setting);
   if ('container' in place) return container(place, setting);
   if ('postgres' in place) return postgres(place, setting);
   if ('mysql' in place) return mysql(place);

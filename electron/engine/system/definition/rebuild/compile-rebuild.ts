@@ -1,13 +1,15 @@
-/** Compiles a `rebuild` step to actions on the system's host. */
-import { type RebuildVerb, SITE_HANDOVER, SNAPSHOT_CAPTURES, TARGET_CAPTURES } from '../../../../contract/rebuild.ts';
+/** Compiles a `rebuild` step to actions on the system's host or cluster. */
+import { type RebuildVerb, SITE_HANDOVER, SNAPSHOT_CAPTURES } from '../../../../contract/rebuild.ts';
 import type { StepAction } from '../../../../contract/step.ts';
 import type { SnapshotSettings, SystemFile } from '../../../../contract/system.ts';
 import { TargetError } from '../places/place-kind.ts';
 import type { StepPlacer } from '../step-placer.ts';
+import { clusterActions, clusterTarget } from './cluster-target.ts';
 import { composeTarget } from './compose-target.ts';
 import { databaseActions, listDatabaseServers } from './database-actions.ts';
 import { healthActions } from './health-actions.ts';
-import { type RebuildSite, type RebuildTarget, task, taskCaptures } from './rebuild-target.ts';
+import { hostActions } from './host-actions.ts';
+import { type RebuildSite, type RebuildTarget, type SiteActions, task, taskCaptures } from './rebuild-target.ts';
 import { systemdTarget } from './systemd-target.ts';
 
 export const REBUILD_BUDGETS: Readonly<Record<RebuildVerb, string>> = {
@@ -34,9 +36,10 @@ export function requireSnapshots(system: SystemFile | null): { system: SystemFil
   );
 }
 
-function targetOf(site: RebuildSite, settings: SnapshotSettings): RebuildTarget {
-  if ('compose' in settings) return composeTarget(site, settings.engine ?? engineOfPlaces(site.system));
-  return systemdTarget(site);
+function targetOf(site: RebuildSite, settings: SnapshotSettings): RebuildTarget & SiteActions {
+  if ('kubernetes' in settings) return { ...clusterActions(site), ...clusterTarget(site) };
+  if ('systemd' in settings) return { ...hostActions(site), ...systemdTarget(site) };
+  return { ...hostActions(site), ...composeTarget(site, settings.engine ?? engineOfPlaces(site.system)) };
 }
 
 const engineOfPlaces = ({ places = {} }: SystemFile): 'docker' | 'podman' =>
@@ -60,17 +63,17 @@ export function compileRebuild(verb: CommandVerb, placer: StepPlacer): StepActio
   throw new TargetError(`This system has nothing to do for ${verb}.`, 'Remove the step.', ['do']);
 }
 
-function actionsOfVerb(verb: CommandVerb, site: RebuildSite, target: RebuildTarget): StepAction[] {
+function actionsOfVerb(verb: CommandVerb, site: RebuildSite, target: RebuildTarget & SiteActions): StepAction[] {
   const databases = site.databases.map((place) => databaseActions(site, place));
   switch (verb) {
     case 'check-target':
-      return [SELECT_SNAPSHOT, ...target.describe(), inspectTarget(site)];
+      return [SELECT_SNAPSHOT, ...target.describe(), ...target.inspect()];
     case 'check-old-site':
       return [
         {
-          title: "Connect to the old site's ports",
-          by_hand: 'For each published port of the old host, run: nc -z HOST PORT. None may accept a connection.',
-          ...task('old-site'),
+          title: 'Connect to the old site',
+          by_hand: target.oldSiteByHand,
+          ...task('old-site', target.args),
         },
       ];
     case 'load-database-images':
@@ -85,17 +88,17 @@ function actionsOfVerb(verb: CommandVerb, site: RebuildSite, target: RebuildTarg
       // A grant on a table only takes effect once the table has been restored.
       return [...databases.map(({ accounts }) => accounts), ...target.start()];
     case 'health-check':
-      return healthActions(site);
+      return healthActions(site, target);
     case 'hand-over':
       return [
         {
           title: 'List the DNS records, the paused services and the remaining work',
-          ...task('hand-over'),
+          ...task('hand-over', target.args),
           ...taskCaptures({ [SITE_HANDOVER]: 'string' }),
         },
       ];
     case 'update-system-file':
-      return [{ title: `Save the new address of target ${site.host.name}`, ...task('move-host') }];
+      return [{ title: `Save the new address of target ${site.host.name}`, ...task('move-site', target.args) }];
   }
 }
 
@@ -105,14 +108,3 @@ const SELECT_SNAPSHOT: StepAction = {
   ...task('select-snapshot', { snapshot: '{{snapshot}}' }),
   ...taskCaptures(SNAPSHOT_CAPTURES),
 };
-
-function inspectTarget({ there }: RebuildSite): StepAction {
-  return {
-    title: 'Verify the snapshot and inspect the target',
-    run: there(['sh', '-s'], true),
-    by_hand:
-      'The input is a read-only script. It runs uname, id, df and ip, reads the listening ports from /proc/net, and asks the container engine or systemd what is installed. Compare the answers with snapshot.json.',
-    ...task('check-target', { addresses: '{{addresses}}' }),
-    ...taskCaptures(TARGET_CAPTURES),
-  };
-}

@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import type { RestoredTarget } from '../../../../contract/check.ts';
 import type { DatabaseServer, DataItem, Deployment } from '../../../../contract/snapshot.ts';
-import type { SystemFile } from '../../../../contract/system.ts';
+import type { Place, SystemFile } from '../../../../contract/system.ts';
 import { parentNameOf } from '../resolved-targets.ts';
 
 type Places = Pick<SystemFile, 'places'>;
@@ -13,11 +13,19 @@ export function restoredTargetOf(system: Places, name: string): RestoredTarget |
   if (typeof place !== 'object') return null;
   if ('volume' in place) return { kind: 'volume', name: place.volume };
   const parent = system.places?.[parentNameOf(place) ?? ''];
-  const server = typeof parent === 'object' && 'container' in parent ? { server: parent.container } : {};
+  const workload = workloadOf(parent);
+  const server = workload === undefined ? {} : { server: workload };
   if ('postgres' in place) return { kind: 'postgres', name: place.postgres, ...server };
   if ('mysql' in place) return { kind: 'mysql', name: place.mysql, ...server };
   const path = pathOnHost(system, name);
   return path === null ? null : { kind: 'sqlite' in place ? 'sqlite' : 'folder', name: path };
+}
+
+/** A pod's name or a Service does not say which workload it belongs to. */
+function workloadOf(place: Place | undefined): string | undefined {
+  if (typeof place !== 'object') return undefined;
+  if ('pod' in place) return /^(?:statefulset|deployment|daemonset|pod)\//u.test(place.pod) ? place.pod : undefined;
+  return 'container' in place ? place.container : undefined;
 }
 
 export const serversOf = (
@@ -34,6 +42,23 @@ export function standsFor({ kind, name, server }: RestoredTarget, item: DataItem
 }
 
 export const isOn = ({ id, name }: DataItem, server: string): boolean => id === `database:${server}/${name}`;
+
+/** Returns the server that a database target stands for. */
+export function findServer(
+  deployment: Pick<Deployment, 'database_servers'>,
+  system: Places,
+  name: string,
+): DatabaseServer | undefined {
+  const [place, target] = [system.places?.[name], restoredTargetOf(system, name)];
+  if (place === undefined || target === null) return undefined;
+  const parent = system.places?.[parentNameOf(place) ?? ''];
+  const service = typeof parent === 'object' && 'pod' in parent ? parent.pod.replace(/^service\//u, '') : null;
+  const rank = ({ databases, hosts = [], placement }: DatabaseServer): number =>
+    4 * Number(hosts.some((host) => host.split('.')[0] === service)) +
+    2 * Number(databases.some((one) => one.name === target.name)) +
+    Number((placement === 'outside') === (service === null));
+  return serversOf(deployment, target).toSorted((a, b) => rank(b) - rank(a))[0];
+}
 
 export const serverOf = ({ database_servers: all }: Deployment, item: DataItem): DatabaseServer | undefined =>
   all.find(({ id }) => isOn(item, id));
@@ -61,7 +86,7 @@ export function holdsDatabaseFiles(
       .flatMap(({ name, mounts }) => (name === id ? mounts : []))
       .flatMap(({ kind, source }) => (kind === 'bind' && source !== item.path ? source : [])),
   ]);
-  return needed.some((path) => contains(item, path));
+  return item.files_of !== null || needed.some((path) => contains(item, path));
 }
 
 function pathOnHost(system: Places, name: string, depth = 0): string | null {

@@ -4,24 +4,30 @@ import { kindOf } from '../places/behaviour-of.ts';
 import type { ResolvedPlace } from '../places/place-kind.ts';
 import { parentNameOf, type ResolvedTargets } from '../resolved-targets.ts';
 import { PSQL } from '../restore/clients.ts';
+import { listOutsideDatabases } from './outside-databases.ts';
 import { type RebuildSite, snapshotFolder, task } from './rebuild-target.ts';
 
-/** Returns the names of the PostgreSQL, MariaDB and MySQL targets on the host. */
+/** Returns the names of the PostgreSQL, MariaDB and MySQL targets on the host or cluster, or beside the cluster. */
 export function listDatabases(scene: ResolvedTargets, host: string): string[] {
   const places = scene.system?.places ?? {};
   const isOnHost = (name: string | undefined, depth = 0): boolean => {
     const place = places[name ?? ''];
     return name === host || (place !== undefined && depth < 8 && isOnHost(parentNameOf(place), depth + 1));
   };
-  return Object.entries(places)
+  const inside = Object.entries(places)
     .filter(([name, place]) => ['postgres', 'mysql'].includes(kindOf(place)) && isOnHost(name))
     .map(([name]) => name);
+  return [...inside, ...listOutsideDatabases(scene.system ?? {}).map(({ place }) => place)];
 }
 
 /** Returns one target for each server. */
 export function listDatabaseServers(scene: ResolvedTargets, host: string): ResolvedPlace[] {
-  const found = listDatabases(scene, host).map((name) => scene.place(name));
-  return [...new Map(found.map((place) => [`${kindOf(place.definition)} ${place.parent?.name}`, place])).values()];
+  const found = listDatabases(scene, host)
+    .map((name) => scene.place(name))
+    .filter(({ isTemporary }) => !isTemporary);
+  const serverOf = ({ name, definition, parent }: ResolvedPlace): string =>
+    `${kindOf(definition)} ${parent?.name ?? name}`;
+  return [...new Map(found.map((place) => [serverOf(place), place])).values()];
 }
 
 /** On first start, the official images initialise the data folder with a temporary server that has no TCP listener. */
@@ -34,18 +40,14 @@ const STATE = {
 export const archivingCapture = (place: string): string => `${place.replaceAll('-', '_').slice(0, 50)}_archiving`;
 
 export function databaseActions(site: RebuildSite, place: ResolvedPlace): Record<'wait' | 'accounts', StepAction> {
-  const { definition, name, parent } = place;
+  const { definition, name } = place;
   const isPostgres = kindOf(definition) === 'postgres';
   const program =
     (typeof definition === 'object' && 'mysql' in definition ? definition.client : undefined) ?? 'mariadb';
   const client = isPostgres
     ? [...PSQL, '-At', '--dbname=postgres']
     : [program, '--batch', '--skip-column-names', '--database=information_schema'];
-  const args = {
-    engine: isPostgres ? 'postgres' : 'mysql',
-    server: parent?.behaviour.fields['container'] ?? '',
-    capture: archivingCapture(name),
-  };
+  const args = { place: name };
   return {
     wait: {
       title: `Wait for the server of ${name}`,

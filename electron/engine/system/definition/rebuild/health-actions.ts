@@ -1,42 +1,44 @@
-/** The health check of a rebuild. It runs on the new host, so the old server can never answer it. */
+/** The health check of a rebuild. It connects to the new site, so the old server can never answer it. */
 import { WORKS, type Works } from '../../../../contract/application.ts';
+import type { SnapshotTask } from '../../../../contract/rebuild.ts';
 import type { StepAction } from '../../../../contract/step.ts';
 import { TargetError, type ResolvedPlace } from '../places/place-kind.ts';
 import { script } from '../restore/load-target.ts';
 import { DEFAULT_HEALTH_CHECK_TIMEOUT, healthCheckPoll } from '../works.ts';
-import { type RebuildSite, task, taskCaptures } from './rebuild-target.ts';
+import { type RebuildSite, type SiteActions, task } from './rebuild-target.ts';
 
 /** curl may read its CA file twice, so the certificates cannot stay in a pipe. */
 const WITH_CA_FILE = ['f=$(mktemp)', `trap 'rm -f "$f"' EXIT`, 'cat > "$f"', '"$@" --cacert "$f"'];
 
-export function healthActions(site: RebuildSite): StepAction[] {
+export const ENDPOINT_CAPTURES = { health_endpoint: 'string', health_scheme: 'string', health_url: 'string' } as const;
+
+export function healthActions(site: RebuildSite, actions: SiteActions): StepAction[] {
   const { works } = site.system;
   if (works === undefined)
     throw new TargetError('The system file does not define a health check.', `Add ${WORKS}: { http: URL }.`, ['do']);
-  return 'http' in works ? requestUrl(site, works) : [runCommand(site, works)];
+  return 'http' in works ? actions.requestUrl(works) : [runCommand(site, works)];
 }
 
-function requestUrl({ there }: RebuildSite, works: Extract<Works, { http: string }>): StepAction[] {
-  const { http: url, status = 200, contains = '', within = DEFAULT_HEALTH_CHECK_TIMEOUT } = works;
+/**
+ * Requests the page from the endpoint that the action before it has captured.
+ * @param from Wraps the command for the machine that sends the request.
+ */
+export function requestAction(
+  { status = 200, contains = '', within = DEFAULT_HEALTH_CHECK_TIMEOUT }: Extract<Works, { http: string }>,
+  from: (argv: string[]) => string[],
+  { name, args }: SnapshotTask,
+): StepAction {
   const curl = [
     ...['curl', '--disable', '--silent', '--show-error', '--globoff', '--noproxy', '*', '--max-time', '20'],
     ...['--connect-to', '::{{health_endpoint}}', '--header', 'X-Forwarded-Proto: {{health_scheme}}'],
     ...['--write-out', '%{stderr}HTTP %{http_code}', '--url', '{{health_url}}'],
   ];
-  return [
-    {
-      title: 'Find the port on the new host',
-      by_hand: `Look up the published port that serves ${url} in snapshot.json.`,
-      ...task('health-endpoint', { url }),
-      ...taskCaptures({ health_endpoint: 'string', health_scheme: 'string', health_url: 'string' }),
-    },
-    {
-      title: 'Request the page from the new host',
-      run: there(script(WITH_CA_FILE, ...curl), true),
-      by_hand: `The input is the public root certificates and the chains in snapshot.json. Repeat until the status is ${status}${contains === '' ? '' : ` and the page contains ${contains}`}.`,
-      ...task('health-request', { status: String(status), contains, within }),
-    },
-  ];
+  return {
+    title: 'Request the page from the new site',
+    run: from(script(WITH_CA_FILE, ...curl)),
+    by_hand: `The input is the public root certificates and the chains in snapshot.json. Repeat until the status is ${status}${contains === '' ? '' : ` and the page contains ${contains}`}.`,
+    ...task(name, { ...args, status: String(status), contains, within }),
+  };
 }
 
 const isOn = (place: ResolvedPlace | null, host: ResolvedPlace): boolean =>
@@ -55,7 +57,7 @@ function runCommand({ placer, host }: RebuildSite, works: Extract<Works, { run: 
       ['do'],
     );
   return {
-    title: 'Run the health check on the new host',
+    title: 'Run the health check on the new site',
     wait_until: { ...healthCheckPoll(works), run: placer.at(place, works.run) },
     run: placer.at(host, ['true']),
   };

@@ -1,4 +1,5 @@
-/** Translates between the SSH address of a rebuild's host and the parameters of a live run. */
+/** Translates between the address of a rebuild's host or cluster and the parameters of a live run. */
+import { type ClusterParams, paramsOfCluster, parseClusterAddress } from '../../../../contract/cluster-address.ts';
 import { EngineError } from '../../../../contract/errors.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
 import type { SystemFile } from '../../../../contract/system.ts';
@@ -28,34 +29,47 @@ export function hostAddressOf(
 }
 
 /**
- * Returns null if the host is not an SSH target, or if its address uses the system's own parameters.
+ * `host` is null and `cluster` is missing if the target is of the other kind, or uses the system's own parameters.
  * @param runbook A rebuild runbook with its parameters exposed.
  */
-export function hostParamsOf({ system, front }: Runbook): HostParams | null {
+export function siteParamsOf({ system, front }: Runbook): { host: HostParams | null; cluster?: ClusterParams } {
   const on = system?.definition.snapshot?.on;
-  const [login, port = null] = ['ssh', 'port'].map(
+  const [login, port = null, context, namespace, kubeconfig] = [
+    'ssh',
+    'port',
+    'kubernetes',
+    'namespace',
+    'kubeconfig',
+  ].map(
     (field) =>
       Object.entries(system?.opened ?? {}).find(
         ([, opened]) => 'place' in opened && opened.place === on && opened.field === field,
       )?.[0],
   );
-  return login === undefined ? null : { login, port, original: String(front.params?.[login]?.default ?? '') };
+  if (login !== undefined) return { host: { login, port, original: String(front.params?.[login]?.default ?? '') } };
+  if (context === undefined || namespace === undefined || kubeconfig === undefined) return { host: null };
+  return { host: null, cluster: { context, namespace, kubeconfig } };
 }
 
 /**
- * @param address For example ssh://root@new.example.com:2222.
+ * @param address For example ssh://root@new.example.com:2222 or kubernetes://dr/shop.
  * @throws EngineError `usage`
  */
 export function paramsOfAddress(runbook: Runbook, address: string): Record<string, string> {
-  if (!/^ssh:/iu.test(address) || parseHostAddress(address) === null)
+  const settings = runbook.system?.definition.snapshot;
+  const isCluster = settings !== undefined && 'kubernetes' in settings;
+  if (
+    isCluster ? parseClusterAddress(address) === null : !/^ssh:/iu.test(address) || parseHostAddress(address) === null
+  )
     throw new EngineError('usage', `${JSON.stringify(address)} is not a valid target address.`, {
-      hint: 'Use ssh://USER@HOST or ssh://USER@HOST:PORT.',
+      hint: isCluster
+        ? 'This system runs in a cluster. Use kubernetes://CONTEXT/NAMESPACE.'
+        : 'Use ssh://USER@HOST or ssh://USER@HOST:PORT.',
     });
-  const names = hostParamsOf(runbook);
-  const params = names === null ? null : paramsOfHost(names, address);
+  const { host, cluster } = siteParamsOf(runbook);
+  const params = cluster === undefined ? host && paramsOfHost(host, address) : paramsOfCluster(cluster, address);
   if (params !== null) return params;
-  const on = runbook.system?.definition.snapshot?.on;
-  throw new EngineError('usage', `The address of target ${on} cannot be replaced.`, {
-    hint: 'It is not an SSH target, or it uses parameters. Set those with --param.',
+  throw new EngineError('usage', `The address of target ${settings?.on} cannot be replaced.`, {
+    hint: `It is not ${isCluster ? 'a cluster with a namespace' : 'an SSH target'}, or it uses parameters. Set those with --param.`,
   });
 }

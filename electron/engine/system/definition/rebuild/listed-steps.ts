@@ -7,9 +7,11 @@ type TitledStep = { title: string } & WrittenStep;
 
 const LIVE = 'is_live';
 export const CONFIRM_DATA = 'I logged in and opened data that existed before the incident.';
-const HEALTH_CHECK = 'Run the health check on the new host';
+const HEALTH_CHECK = 'Run the health check on the new site';
 const OVERWRITE =
   'The target, or remote storage that it mounts, already holds this system. Stop it, and replace its configuration and data.';
+
+const OPERATOR = 'These databases run, and were created through their operators: {{operator_instructions}}';
 
 const automated = (verb: RebuildVerb, title: string, more: { when?: string } = {}): TitledStep => ({
   ...{ title, id: verb, kind: 'rebuild', do: verb },
@@ -28,8 +30,15 @@ const STANDARD_STEPS: Readonly<Record<StandardStep, TitledStep>> = {
   'load-database-images': automated('load-database-images', 'Load the database image'),
   'load-images': automated('load-images', 'Load the images'),
   'install-programs': automated('load-images', 'Create the accounts and install the programs'),
+  'push-first-images': automated('load-database-images', 'Push the images that the restore needs'),
+  'push-images': automated('load-images', 'Push the other images'),
   install: automated('install', 'Install the config, secrets and certificates'),
   'start-database': automated('start-database', 'Start only the database'),
+  'prepare-database': automated('start-database', 'Prepare the database server'),
+  'operator-database': {
+    ...manual('operator-database', "Create the operator's database", OPERATOR, LIVE),
+    budget: '30m',
+  },
   'verify-data': automated('verify-data', 'Verify the data against the software'),
   start: automated('start', 'Start the application'),
   'health-check': automated('health-check', HEALTH_CHECK),

@@ -47,3 +47,9 @@ export const unlessUnitPaused: Guard = (unit, command) =>
     unit,
     ...command,
   );
+
+/** A `stop` step stores the replica count in the cluster, so it survives an aborted run or a laptop failure. */
+export const REPLICAS_ANNOTATION = 'blackstart-size';
+
+/** Marks a paused workload in a cluster. The value is a replica count that differs from the 0 of a stopped workload. */
+export const PAUSED_SIZE = { annotation: 'blackstart-paused-size', value: '00' };

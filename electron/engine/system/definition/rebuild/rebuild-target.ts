@@ -1,8 +1,9 @@
 /**
- * The interface that every platform implements to be rebuilt. It only places commands on the system's host, so the same
- * steps run over SSH and in a sandbox. The snapshot is selected at run time, so whatever depends on it is a task; see
+ * The interface that every platform implements to be rebuilt. It only places commands on the system's host or cluster, so
+ * the same steps run live and in a sandbox. The snapshot is selected at run time, so whatever depends on it is a task; see
  * `system/rebuild/`.
  */
+import type { Works } from '../../../../contract/application.ts';
 import type { StepAction } from '../../../../contract/step.ts';
 import type { SystemFile } from '../../../../contract/system.ts';
 import type { ResolvedPlace } from '../places/place-kind.ts';
@@ -21,11 +22,23 @@ export interface RebuildTarget {
   start(): StepAction[];
 }
 
+/** What differs between a host and a cluster. */
+export interface SiteActions {
+  /** Tell the tasks that all platforms share how to reach the site. */
+  args: Record<string, string>;
+  /** Changes nothing. The last action runs the task `check-target`. */
+  inspect(): StepAction[];
+  /** How to verify manually that the old site is down. */
+  oldSiteByHand: string;
+  /** The request goes to the new site, whatever DNS says. */
+  requestUrl(works: Extract<Works, { http: string }>): StepAction[];
+}
+
 export interface RebuildSite {
   system: SystemFile;
   placer: StepPlacer;
   host: ResolvedPlace;
-  /** One target for each database server on the host. */
+  /** One target for each database server of the site. */
   databases: readonly ResolvedPlace[];
   /** Wraps a command for the host. */
   there: (argv: readonly string[], readsInput?: boolean) => string[];

@@ -10,6 +10,7 @@ import { probeOfBackup } from '../backups.ts';
 import { kindOf } from '../places/behaviour-of.ts';
 import { withQuotedValues } from '../places/command-words.ts';
 import { TargetError, type ResolvedPlace } from '../places/place-kind.ts';
+import { withClaimPod } from '../rebuild/claim-actions.ts';
 import { GROUP_MAP, USER_MAP } from '../rebuild/systemd-target.ts';
 import { ResolvedTargets } from '../resolved-targets.ts';
 import type { StepPlacer } from '../step-placer.ts';
@@ -79,7 +80,7 @@ export function compileRestore(
   };
   const needed = [...(step.needs_alive ?? []), ...(backup.or_at === undefined ? stage.needs_alive : [])];
   return {
-    actions: [stageAction(stage, loadTarget), ...planLoad(loadTarget)],
+    actions: [stageAction(stage, loadTarget), ...withClaimPod(placer, place, planLoad(loadTarget))],
     needs_alive: needed.length === 0 ? undefined : [...new Set(needed)],
   };
 }

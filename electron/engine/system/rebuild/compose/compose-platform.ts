@@ -4,12 +4,13 @@ import type { SiteHandover } from '../../../../contract/rebuild.ts';
 import { composeProgram } from '../../definition/places/compose.ts';
 import { upOptions } from '../../definition/rebuild/compose-target.ts';
 import { archivingCapture } from '../../definition/rebuild/database-actions.ts';
-import type { RebuildPlatform } from '../platform.ts';
+import { pausedServices } from '../paused-workloads.ts';
+import type { HostPlatform } from '../platform.ts';
 import { nulSeparated, type RebuildTask, resultOf, type TaskContext } from '../task.ts';
 import { isStoredImage, loadImages, serviceImages, verifyImages } from './images.ts';
 import { inspectEngine, judgeEngine } from './inspect-engine.ts';
 import { archivingMark, oneShotServices, withOverrideFiles, wrappedServers } from './override-files.ts';
-import { composeOptions, NO_ARCHIVING_FILE, pausedServices, projectOf } from './project.ts';
+import { composeOptions, NO_ARCHIVING_FILE, projectOf } from './project.ts';
 import { anonymousVolumes, createNetworks, createVolumes } from './resources.ts';
 
 const describeProject: RebuildTask = async ({ snapshot: get }) => {
@@ -124,7 +125,7 @@ function listPaused({ snapshot: get, settings, system, values }: TaskContext): S
   ];
 }
 
-export const COMPOSE: RebuildPlatform = {
+export const COMPOSE: HostPlatform = {
   tasks: {
     'compose-project': describeProject,
     'compose-load': loadImages,

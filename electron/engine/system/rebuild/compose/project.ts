@@ -3,7 +3,6 @@ import { posix } from 'node:path';
 import { EngineError } from '../../../../contract/errors.ts';
 import { shellWord } from '../../../../contract/quoting.ts';
 import type { ComposeProject, Snapshot } from '../../../../contract/snapshot.ts';
-import type { SnapshotSettings } from '../../../../contract/system.ts';
 
 /** Pins the images. It is merged after the project's own files. */
 export const IMAGES_FILE = 'compose.blackstart.yaml';
@@ -41,11 +40,4 @@ export function composeOptions(snapshot: Snapshot, { isArchiving = false } = {})
   ]
     .map(shellWord)
     .join(' ');
-}
-
-/** A job is paused even if the system file does not list it, because it may have been added since. */
-export function pausedServices({ workloads }: Snapshot, { paused = [], not_paused = [] }: SnapshotSettings): string[] {
-  return workloads
-    .filter(({ name, role }) => paused.includes(name) || (role === 'job' && !not_paused.includes(name)))
-    .map(({ name }) => name);
 }

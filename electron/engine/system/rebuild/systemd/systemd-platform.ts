@@ -11,7 +11,7 @@ import { archiveOf } from '../../snapshot/files-archive.ts';
 import { postgresConfigOf } from '../../snapshot/packages.ts';
 import { parseAddressMap, withNewAddresses } from '../addresses.ts';
 import { dataFolders } from '../host-facts.ts';
-import type { RebuildPlatform } from '../platform.ts';
+import type { HostPlatform } from '../platform.ts';
 import { type CommandResult, nulSeparated, type RebuildTask, resultOf, type TaskContext } from '../task.ts';
 import { createAccounts, createGroups, withNewOwners } from './accounts.ts';
 import { withDatabaseSettings } from './database-settings.ts';
@@ -21,7 +21,7 @@ import { withProgress } from '../transfer.ts';
 
 const namesOf = (units: readonly Unit[]): string[] => units.map(({ name }) => name);
 const released = ({ snapshot, settings }: TaskContext): Unit[] => releasedUnits(unitsOf(snapshot()), settings);
-const filesOf: RebuildPlatform['files'] = (context, { files }) =>
+const filesOf: HostPlatform['files'] = (context, { files }) =>
   withNewOwners(context, withDatabaseSettings(context.snapshot(), files));
 
 /** Passes the words to the action's command, and skips the command if there are none. */
@@ -128,7 +128,7 @@ function listPaused({ snapshot: get, settings, system, values }: TaskContext): S
   return [...units, ...archiving];
 }
 
-export const SYSTEMD: RebuildPlatform = {
+export const SYSTEMD: HostPlatform = {
   tasks: {
     'systemd-pause': withWords(({ snapshot }) =>
       namesOf(unitsOf(snapshot()).filter(({ role }) => role !== 'database')),

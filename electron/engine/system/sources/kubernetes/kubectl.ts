@@ -13,6 +13,7 @@ import { findProgramPath } from '../../../base/tool/find-program.ts';
 import { lastWords } from '../../../base/tool/last-words.ts';
 import { runQuietly } from '../../../base/tool/run-quietly.ts';
 import { ASK_CLUSTER } from '../../definition/places/kubernetes.ts';
+import { KUBECTL_VARIABLES } from '../../definition/rebuild/cluster-variables.ts';
 
 export interface ClusterAccess {
   env: Readonly<Record<string, string | undefined>>;
@@ -23,12 +24,6 @@ export interface ClusterAccess {
   baseDir?: string | undefined;
 }
 
-/** kubectl and the credential plugins of the large clouds find their settings through these. */
-const VARIABLES = [
-  ...['KUBECONFIG', 'XDG_CONFIG_HOME', 'XDG_CACHE_HOME', 'AZURE_CONFIG_DIR', 'CLOUDSDK_CONFIG'],
-  ...['GOOGLE_APPLICATION_CREDENTIALS', 'AWS_PROFILE', 'AWS_REGION', 'AWS_CONFIG_FILE', 'AWS_SHARED_CREDENTIALS_FILE'],
-  ...['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY', 'AWS_SESSION_TOKEN'],
-];
 const LARGEST_ANSWER = 256 * 1024 ** 2;
 const TIMEOUT_MS = 10 * 60_000;
 const FORBIDDEN = /^Error from server \(Forbidden\).* cannot \w+ resource "([^"]+)" in API group "([^"]*)"/u;
@@ -80,7 +75,7 @@ export class Kubectl {
    */
   static async open(access: ClusterAccess, signal: AbortSignal): Promise<Kubectl> {
     const { place, identity } = access;
-    const env = toolEnvironment(access.env, VARIABLES);
+    const env = toolEnvironment(access.env, KUBECTL_VARIABLES);
     const program = findProgramPath('kubectl', env);
     if (program === null)
       throw new EngineError('not-found', 'kubectl is not installed. It is needed to read a cluster.', {

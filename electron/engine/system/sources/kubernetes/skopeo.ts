@@ -8,6 +8,7 @@ import { toolEnvironment } from '../../../base/tool/environment.ts';
 import { findProgramPath } from '../../../base/tool/find-program.ts';
 import { runQuietly } from '../../../base/tool/run-quietly.ts';
 import { createPrivateTemporaryFolder, removeAfter } from '../../../base/tool/temporary-folder.ts';
+import { SKOPEO_VARIABLES } from '../../definition/rebuild/cluster-variables.ts';
 import { formatImageName, type ImageName } from '../../snapshot/image-name.ts';
 import { incomingFolder } from '../../snapshot/paths.ts';
 
@@ -19,12 +20,6 @@ export interface RegistryAccess {
   /** Of the nodes, such as linux/amd64. */
   platform: string;
 }
-
-/** skopeo and its credential helpers find their settings through these. */
-export const SKOPEO_VARIABLES = [
-  ...['REGISTRY_AUTH_FILE', 'DOCKER_CONFIG', 'XDG_RUNTIME_DIR', 'XDG_CONFIG_HOME', 'CONTAINERS_REGISTRIES_CONF'],
-  ...['AWS_PROFILE', 'AWS_REGION', 'AWS_CONFIG_FILE', 'AWS_SHARED_CREDENTIALS_FILE', 'DBUS_SESSION_BUS_ADDRESS'],
-];
 
 /** Only logins are taken from production. A `credHelpers` entry would name a program to run on this laptop. */
 const PullSecret = z.object({

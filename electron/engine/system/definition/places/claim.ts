@@ -1,0 +1,27 @@
+/** Target type for a PersistentVolumeClaim. Its commands run in a temporary pod, which a `restore` step creates. */
+import type { PlaceOf } from '../../../../contract/system.ts';
+import { pod } from './machines.ts';
+import type { PlaceBehaviour, ResolvedPlace } from './place-kind.ts';
+
+/** The claim is the working directory of this container. */
+export const CLAIM_CONTAINER = 'restore';
+
+export const claimPodName = (claim: string): string => `blackstart-claim-${claim}`;
+
+export const isClaim = ({ definition, parent }: Pick<ResolvedPlace, 'definition' | 'parent'>): boolean =>
+  typeof definition === 'object' &&
+  'volume' in definition &&
+  typeof parent?.definition === 'object' &&
+  'kubernetes' in parent.definition;
+
+export function claim({ volume, name = volume, owner, on = '' }: PlaceOf<'volume'>): PlaceBehaviour {
+  return {
+    ...pod({ pod: `pod/${claimPodName(name)}`, container: CLAIM_CONTAINER, on }),
+    title: `the claim ${name}`,
+    fields: { path: '.', volume: name, owner },
+    temporary: (scratch) => ({
+      spec: { kind: 'directory', temporary: true },
+      place: { folder: `{{${scratch}.path}}/files` },
+    }),
+  };
+}

@@ -1,0 +1,30 @@
+/** The actions that all rebuilds on a host share. */
+import { TARGET_CAPTURES } from '../../../../contract/rebuild.ts';
+import { ENDPOINT_CAPTURES, requestAction } from './health-actions.ts';
+import { type RebuildSite, type SiteActions, task, taskCaptures } from './rebuild-target.ts';
+
+export function hostActions({ there }: RebuildSite): SiteActions {
+  return {
+    args: {},
+    inspect: () => [
+      {
+        title: 'Verify the snapshot and inspect the target',
+        run: there(['sh', '-s'], true),
+        by_hand:
+          'The input is a read-only script. It runs uname, id, df and ip, reads the listening ports from /proc/net, and asks the container engine or systemd what is installed. Compare the answers with snapshot.json.',
+        ...task('check-target', { addresses: '{{addresses}}' }),
+        ...taskCaptures(TARGET_CAPTURES),
+      },
+    ],
+    oldSiteByHand: 'For each published port of the old host, run: nc -z HOST PORT. None may accept a connection.',
+    requestUrl: (works) => [
+      {
+        title: 'Find the port on the new host',
+        by_hand: `Look up the published port that serves ${works.http} in snapshot.json.`,
+        ...task('health-endpoint', { url: works.http }),
+        ...taskCaptures(ENDPOINT_CAPTURES),
+      },
+      requestAction(works, (argv) => there(argv, true), { name: 'health-request', args: {} }),
+    ],
+  };
+}

@@ -1,0 +1,108 @@
+/**
+ * A database that an operator manages is never applied as it was stored. Its object says how the database was first
+ * created, so it would come back empty, and it would write into the old backups.
+ */
+import { asListItems } from '../../../../contract/run/confirm-statement.ts';
+import { textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
+import { findServer } from '../../definition/rebuild/data-of-place.ts';
+import { serverOfTask } from '../database-tasks.ts';
+import { type RebuildTask, resultOf, type TaskContext } from '../task.ts';
+import { Cluster, namespaceOf } from './cluster.ts';
+import { type Fields, fieldsAt, nameOf, recordsAt, removeFields } from './objects.ts';
+import { applyHeld, heldSecret, printHeld } from './paused.ts';
+import { classMapOf, inPhase, type PlannedObject } from './planned-objects.ts';
+
+const BARMAN_PLUGIN = 'barman-cloud.cloudnative-pg.io';
+
+const isCloudNativePg = ({ id }: PlannedObject): boolean => id.startsWith('cluster.postgresql.cnpg.io/');
+
+/** Neither version has a backup section. `recovery` is missing if the cluster had no object store. */
+export function cloudNativePgVersions(
+  stored: Fields,
+  storageClasses: ReadonlyMap<string, string>,
+): { empty: Fields[]; recovery?: Fields[] } {
+  const empty = structuredClone(stored);
+  const spec = fieldsAt(empty, 'spec');
+  const [store] = recordsAt(spec, 'backup', 'barmanObjectStore');
+  const plugins = recordsAt(spec, 'plugins');
+  const plugin = plugins.find(({ name }) => name === BARMAN_PLUGIN);
+  const [first] = ['initdb', 'recovery', 'pg_basebackup'].flatMap((method) => recordsAt(spec, 'bootstrap', method));
+  const application = { database: first?.['database'], owner: first?.['owner'], secret: first?.['secret'] };
+  removeFields(spec, 'backup', 'replica', 'externalClusters');
+  if (plugin !== undefined) spec['plugins'] = plugins.filter((one) => one !== plugin);
+  for (const storage of ['storage', 'walStorage'].flatMap((field) => recordsAt(spec, field)))
+    storage['storageClass'] = storageClasses.get(textAt(storage, 'storageClass') ?? '') ?? storage['storageClass'];
+  spec['bootstrap'] = { initdb: application };
+  const serverName = textAt(store, 'serverName') ?? textAt(plugin, 'parameters', 'serverName') ?? nameOf(stored);
+  const ofPlugin = plugin && {
+    plugin: {
+      name: BARMAN_PLUGIN,
+      parameters: { barmanObjectName: valueAt(plugin, 'parameters', 'barmanObjectName'), serverName },
+    },
+  };
+  const source = store === undefined ? ofPlugin : { barmanObjectStore: { ...store, serverName } };
+  if (source === undefined) return { empty: [empty] };
+  const recovery = {
+    bootstrap: { recovery: { source: 'origin', ...application } },
+    externalClusters: [{ name: 'origin', ...source }],
+  };
+  return { empty: [empty], recovery: [{ ...empty, spec: { ...spec, ...recovery } }] };
+}
+
+export function prepareOperatorDatabases(
+  context: TaskContext,
+  planned: readonly PlannedObject[],
+): { secrets: Fields[]; instructions: string } {
+  const cluster = new Cluster(context);
+  const prepared = inPhase(planned, 'database').map((object) => {
+    const { id, content } = object;
+    const operator = namespaceOf(context.snapshot()).operator_databases.find((one) => one.id === id)?.operator;
+    if (!isCloudNativePg(object)) {
+      const lines = [
+        `${id} (${operator}): save its definition with: ${printHeld(cluster, id, 'original')} > database.json`,
+        `Remove its backup settings. Unless this runbook has a restore step for it, set it to restore from its backups, as the manual of ${operator} describes. Then run: ${cluster.commandLine} apply --filename=database.json`,
+      ];
+      return { secret: heldSecret(id, { original: [content] }), lines };
+    }
+    const versions = cloudNativePgVersions(content, classMapOf(context, 'storage'));
+    const lines = [
+      versions.recovery === undefined
+        ? `${id} had no object store. To recover it from another source, edit the bootstrap section of: ${printHeld(cluster, id, 'empty')}`
+        : `To recover ${id} from its WAL archive, run: ${applyHeld(cluster, id, 'recovery')}`,
+      `Only if this runbook has a restore step for it, create it empty instead: ${applyHeld(cluster, id, 'empty')}`,
+      `Then run: ${cluster.commandLine} wait --for=condition=Ready --timeout=1h ${id}`,
+    ];
+    return { secret: heldSecret(id, { original: [content], ...versions }), lines };
+  });
+  return {
+    secrets: prepared.map(({ secret }) => secret),
+    instructions: asListItems(prepared.flatMap(({ lines }) => lines)),
+  };
+}
+
+export const requireOperatorDatabases: RebuildTask = async (context) => {
+  const [snapshot, { system, settings, values }] = [context.snapshot(), context];
+  const examined = Object.keys(system.places ?? {}).map((name) => findServer(snapshot, system, name)?.id);
+  for (const { id } of namespaceOf(snapshot).operator_databases) {
+    if (Object.hasOwn(settings.exclude ?? {}, id)) continue;
+    if ((await new Cluster(context).tryGet([id]))?.length !== 1)
+      return {
+        problem: `${id} does not exist in the new cluster. Create it, then retry. ${values['operator_instructions'] ?? ''}`,
+      };
+    if (snapshot.database_servers.some((one) => one.id === id) && !examined.includes(id))
+      return {
+        problem: `The system file has no target for ${id}, so it may be empty. Add a target for its database, or list it under snapshot.exclude.`,
+      };
+  }
+  return {};
+};
+
+export const requireData: RebuildTask = async (context) => {
+  const server = serverOfTask(context);
+  if (server?.placement !== 'operator') return {};
+  const result = await context.run();
+  if (!result.ok || Number(result.stdout.trim()) > 0) return resultOf(result);
+  return {
+    problem: `The database on ${server.id} is empty, so it has not been recovered. Delete ${server.id}, create it from its backups, then retry.`,
+  };
+};

@@ -1,0 +1,73 @@
+/** Decides when a rebuild applies each object. */
+import type { ObjectEntry, Snapshot } from '../../../../contract/snapshot.ts';
+import type { SnapshotSettings } from '../../../../contract/system.ts';
+import { groupOf, isBuiltInGroup } from '../../snapshot/kubernetes-files.ts';
+import { pausedServices } from '../paused-workloads.ts';
+import { namespaceOf } from './cluster.ts';
+
+/**
+ * - `config`, `claim` and `workload` are applied before the restore, and the workloads are stopped then.
+ * - `custom` is applied after the restore, and `expose` when the pods are ready.
+ * - `held` and `database` are left to the operator.
+ */
+export type Phase = 'config' | 'claim' | 'workload' | 'custom' | 'expose' | 'held' | 'database' | 'never';
+
+export type Entry = Omit<ObjectEntry, 'path'>;
+
+export interface Rules {
+  snapshot: Snapshot;
+  settings: SnapshotSettings;
+  isLive: boolean;
+}
+
+const WORKLOADS = [
+  'Deployment',
+  'StatefulSet',
+  'ReplicaSet',
+  'ReplicationController',
+  'DaemonSet',
+  'CronJob',
+  'Job',
+  'Pod',
+];
+/** A quota would refuse the temporary pods, and a webhook everything while its server is down. */
+const LAST =
+  /^(?:Ingress|HorizontalPodAutoscaler|PodDisruptionBudget|ResourceQuota|APIService|\w+WebhookConfiguration)$/u;
+/** The pods of a restore may refer to these. */
+const EARLY_CUSTOM = /^(?:objectstore\.barmancloud\.cnpg\.io|secretproviderclass\.secrets-store\.csi\.x-k8s\.io)\//u;
+/** These would sync from Git, start workers, request certificates or replace the restored Secrets. */
+const HELD_GROUPS =
+  /(?:^|\.)(?:fluxcd\.io|keda\.sh|cert-manager\.io|external-secrets\.io|bitnami\.com|velero\.io|k8up\.io)$/u;
+const HELD_KINDS = /Backup|Restore|Schedule|Workflow|Job$|Run$|^Application(?:Set)?$/u;
+
+export const isWorkloadKind = ({ api_version, kind }: Pick<Entry, 'api_version' | 'kind'>): boolean =>
+  WORKLOADS.includes(kind) && isBuiltInGroup(groupOf(api_version));
+
+function livePhaseOf(entry: Entry, { snapshot, settings }: Rules): Phase {
+  const { id, kind, name } = entry;
+  const { operator_databases: databases, gitops } = namespaceOf(snapshot);
+  const group = groupOf(entry.api_version);
+  if (databases.some((one) => one.id === id)) return 'database';
+  if (!isBuiltInGroup(group)) {
+    const isHeld = gitops.some((one) => one.id === id) || HELD_GROUPS.test(group) || HELD_KINDS.test(kind);
+    if (isHeld || pausedServices(snapshot, settings).includes(id)) return 'held';
+    return EARLY_CUSTOM.test(id) ? 'config' : 'custom';
+  }
+  // A volume of the old cluster may still hold the old site's data, and an operator creates its own claims.
+  if (kind === 'PersistentVolume') return 'never';
+  if (kind === 'PersistentVolumeClaim') {
+    const owner = snapshot.data.find((item) => item.id === `volume:${name}`)?.files_of;
+    return databases.some((one) => one.id === owner) ? 'never' : 'claim';
+  }
+  if (kind === 'Pod' && pausedServices(snapshot, settings).includes(id)) return 'held';
+  return isWorkloadKind(entry) ? 'workload' : LAST.test(kind) ? 'expose' : 'config';
+}
+
+export function phaseOf(entry: Entry, rules: Rules): Phase {
+  if (Object.hasOwn(rules.settings.exclude ?? {}, entry.id)) return 'never';
+  const phase = livePhaseOf(entry, rules);
+  if (rules.isLive) return phase;
+  // In a sandbox, these could open the network, move DNS records or make an operator act outside the namespace.
+  const reachesOut = entry.is_cluster_wide || ['NetworkPolicy', 'Ingress'].includes(entry.kind);
+  return reachesOut || phase === 'held' || !isBuiltInGroup(groupOf(entry.api_version)) ? 'never' : phase;
+}

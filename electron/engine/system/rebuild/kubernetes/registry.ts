@@ -1,0 +1,117 @@
+/** The registry that the operator names for a rebuild, and the names of the images in it. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { z } from 'zod';
+import type { RebuildFinding } from '../../../../contract/rebuild.ts';
+import type { Snapshot } from '../../../../contract/snapshot.ts';
+import { attempt, parseJson } from '../../../base/platform/attempt.ts';
+import { type ImageName, parseImageName } from '../../snapshot/image-name.ts';
+import { hexOf } from '../../snapshot/paths.ts';
+import { failed, passed } from '../findings.ts';
+import { askLocally, type Laptop } from './cluster.ts';
+
+export interface Registry {
+  /** HOST[:PORT] */
+  host: string;
+  /** HOST[:PORT][/PREFIX] */
+  address: string;
+  isPlain: boolean;
+}
+
+/** skopeo has no error codes. These are the codes of the registry API, and its wording of their HTTP statuses. */
+const IS_MISSING = /manifest unknown|name unknown|not found|\b404\b/iu;
+const IS_DENIED = /denied|unauthorized|authentication required|invalid username|\b40[13]\b/iu;
+
+export function parseRegistry(text: string): Registry | null {
+  const address = text.trim().replace(/^https?:\/\/|\/+$/giu, '');
+  const [host = ''] = address.split('/');
+  const isValid = /^(?:localhost|.*[.:].*)$/u.test(host) && parseImageName(`${address}/a/b`) !== null;
+  return isValid ? { host, address, isPlain: /^http:/iu.test(text.trim()) } : null;
+}
+
+/** The path stays, so that the registry can serve as a mirror. */
+export function repositoryOf({ address }: Registry, { registry, path }: ImageName): string {
+  return `${registry}/${path}`.startsWith(`${address}/`) ? `${registry}/${path}` : `${address}/${path}`;
+}
+
+export const shortId = (id: string): string => hexOf(id).slice(0, 12);
+
+/** No registry of the old site has this tag, because that site is older than the snapshot. */
+export const ownTag = (snapshot: Snapshot, id: string): string =>
+  `blackstart-${snapshot.id.slice(0, 16)}-${shortId(id)}`;
+
+export const tlsOption = ({ isPlain }: Registry, name = '--tls-verify'): string[] => (isPlain ? [`${name}=false`] : []);
+
+/** Returns the digest that a tag has, or null if the registry does not have the tag. */
+export async function askDigest(
+  laptop: Laptop,
+  registry: Registry,
+  name: string,
+  platform: string,
+): Promise<{ digest: string | null; problem: string | null }> {
+  const [os = 'linux', processor = 'amd64'] = platform.split('/');
+  const inspect = [
+    `--override-os=${os}`,
+    `--override-arch=${processor}`,
+    'inspect',
+    '--no-tags',
+    '--format={{.Digest}}',
+  ];
+  const { stdout, problem } = await askLocally(laptop, [
+    'skopeo',
+    ...inspect,
+    ...tlsOption(registry),
+    `docker://${name}`,
+  ]);
+  if (problem === null) return { digest: stdout, problem };
+  return {
+    digest: null,
+    problem: IS_MISSING.test(problem) ? null : (/msg="(.*)"/u.exec(problem)?.[1]?.replaceAll('\\"', '"') ?? problem),
+  };
+}
+
+/** Whether the login may push is only known after a push, which would be a change. */
+export async function checkRegistry(laptop: Laptop, text: string): Promise<RebuildFinding> {
+  const registry = parseRegistry(text);
+  if (registry === null)
+    return failed(
+      'registry',
+      text === '' ? 'No registry is set for the images.' : 'The parameter registry is invalid.',
+      'Set --registry or the parameter registry to HOST[:PORT][/PREFIX]. This laptop and the nodes must reach it.',
+    );
+  const { host, address } = registry;
+  const { problem } = await askDigest(laptop, registry, `${address}/blackstart/check:missing`, 'linux/amd64');
+  // Some registries deny access to a repository that does not exist.
+  const login = ['skopeo', 'login', ...tlsOption(registry), host];
+  const isDenied = problem !== null && IS_DENIED.test(problem);
+  if (problem === null || (isDenied && (await askLocally(laptop, login)).problem === null))
+    return passed('registry', `The registry ${host} accepts this laptop.`, address);
+  if (isDenied) return failed('registry', `The registry ${host} requires a valid login.`, `Run: ${login.join(' ')}`);
+  const fix = /x509|certificate/u.test(problem)
+    ? `Copy its CA certificate to ~/.config/containers/certs.d/${host}/ca.crt.`
+    : /HTTP response to HTTPS/u.test(problem)
+      ? `For plain HTTP, set the registry to http://${address}.`
+      : 'Check the address, and that the registry runs.';
+  return failed('registry', `The registry ${host} could not be read (${problem.slice(0, 300)}).`, fix);
+}
+
+const AuthFile = z.object({ auths: z.record(z.string(), z.object({ auth: z.string().optional() })) });
+
+/** Returns this laptop's login as a `.dockerconfigjson`. Returns null if there is none, or a credential helper has it. */
+export function findLogin({ env }: Laptop, { host, address }: Registry): string | null {
+  const home = env['HOME'] ?? '/';
+  const files = [
+    env['REGISTRY_AUTH_FILE'],
+    env['XDG_RUNTIME_DIR'] === undefined
+      ? `/run/containers/${process.getuid?.()}/auth.json`
+      : join(env['XDG_RUNTIME_DIR'], 'containers/auth.json'),
+    join(env['XDG_CONFIG_HOME'] ?? join(home, '.config'), 'containers/auth.json'),
+    join(env['DOCKER_CONFIG'] ?? join(home, '.docker'), 'config.json'),
+  ];
+  const [auth] = files.flatMap((file) => {
+    const { auths = {} } =
+      AuthFile.safeParse(parseJson(attempt(() => readFileSync(file ?? '', 'utf8')) ?? '')).data ?? {};
+    return [address, host, `https://${host}`].flatMap((key) => auths[key]?.auth || []);
+  });
+  return auth === undefined ? null : JSON.stringify({ auths: { [host]: { auth } } });
+}
