@@ -40,7 +40,7 @@ export class RebuildPlaces {
     const name = escapeTemplate(item.name);
     if (item.kind === 'database') return this.#database(item);
     if (runtime.kind === 'kubernetes')
-      return this.#add(item.name, { volume: name, owner: ownerOf(item, runtime), on: this.#host });
+      return this.#add(item.name, { volume: name, owner: userOf(item, this.#deployment), on: this.#host });
     if (item.kind === 'folder' || runtime.kind !== 'compose')
       return this.#add(posix.basename(item.name), { folder: name, owner: ownerOf(item, runtime), on: this.#host });
     const own = runtime.volumes.find(({ key }) => key === item.name)?.name;
@@ -123,9 +123,14 @@ export class RebuildPlaces {
   }
 }
 
+/** Returns the uid that all users of a claim run as. Otherwise the files keep the owners in the backup. */
+function userOf(item: DataItem, { workloads }: Deployment): string | undefined {
+  const [user = '', other] = new Set(workloads.flatMap(({ name, user: own }) => (item.workloads.includes(name) ? own : [])));
+  return other === undefined && /^[1-9]\d*$/u.test(user) ? user : undefined;
+}
+
 /** A name stays right when the account has another id on a rebuilt host. */
 function ownerOf({ owner }: DataItem, runtime: Deployment['runtime']): string | undefined {
-  if (runtime.kind === 'kubernetes') return owner === null || owner.uid === 0 ? undefined : `${owner.uid}:${owner.gid}`;
   if (runtime.kind !== 'systemd') return undefined;
   const account = runtime.accounts.find(({ uid }) => uid === owner?.uid);
   const group = runtime.groups.find(({ gid }) => gid === owner?.gid);

@@ -64,7 +64,12 @@ const formatClassMap = (choices: readonly ClassChoice[] = []): string =>
 export const checkTarget: RebuildTask = async (context) => {
   const { store, settings, system, hosts, open, run, signal, args, values, env, print } = context;
   const databases = listOutsideDatabases({ ...system, snapshot: settings });
-  const target = [hosts?.now, args['kubeconfigs'], args['namespace'], databases.map(({ holder }) => values[addressCapture(holder)])];
+  const target = [
+    hosts?.now,
+    args['kubeconfigs'],
+    args['namespace'],
+    databases.map(({ holder }) => values[addressCapture(holder)]),
+  ];
   // The note stays on this laptop, so after a takeover the operator is asked before anything is overwritten.
   const note = join(context.runDir, `was-empty-${hash('sha256', JSON.stringify(target)).slice(0, 16)}`);
   const check = await checkRebuild({

@@ -5,8 +5,9 @@ import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { composeProgram } from '../../definition/places/compose.ts';
 import { failed, passed, warning } from '../findings.ts';
 import { ifFilled } from '../host-facts.ts';
+import { pausedServices } from '../paused-workloads.ts';
 import type { Inspected, PlatformReport } from '../platform.ts';
-import { pausedServices, projectOf } from './project.ts';
+import { projectOf } from './project.ts';
 import { deviceOf, volumesOf } from './resources.ts';
 
 const INFO = {
