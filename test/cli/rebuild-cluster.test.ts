@@ -108,13 +108,19 @@ describe('a rebuild on a cluster', { timeout: FIRST_START_MS }, () => {
       { backup: 'files', item: 'volume:uploads' },
     ];
     mkdirSync(books(folder));
-    for (const [name, text] of Object.entries(rebuildFiles(snapshot, fields, restores))) cli.write(join(folder, name), text);
+    for (const [name, text] of Object.entries(rebuildFiles(snapshot, fields, restores)))
+      cli.write(join(folder, name), text);
   }
 
   beforeAll(async () => {
     lab = await startHostLab();
     prod = await startCluster(lab, { context: 'prod', storageClass: 'fast', ingressClass: 'nginx' });
-    env = { ...prod.env, KEY: SAMPLE_KEY, PASSWORD: "it's a secret", REGISTRY_AUTH_FILE: join(lab.folder, 'auth.json') };
+    env = {
+      ...prod.env,
+      KEY: SAMPLE_KEY,
+      PASSWORD: "it's a secret",
+      REGISTRY_AUTH_FILE: join(lab.folder, 'auth.json'),
+    };
     cli = commandFolder(env);
     shop = await installHelmShop(lab, prod);
     await shop.changeChart(MORE);
@@ -151,14 +157,19 @@ describe('a rebuild on a cluster', { timeout: FIRST_START_MS }, () => {
     const unfit = await check({ cluster_context: 'dr', storage_classes: 'fast=ssd' });
     expect(unfit).toMatchObject({ failed: ['classes', 'registry'], is_occupied: false });
     expect(unfit.cluster?.ingress_classes).toEqual([{ old: 'nginx', new: 'traefik', options: ['traefik'] }]);
-    expect(await check({ cluster_context: 'nobody' })).toMatchObject({ failed: ['permissions', 'registry'], is_occupied: true });
+    expect(await check({ cluster_context: 'nobody' })).toMatchObject({
+      failed: ['permissions', 'registry'],
+      is_occupied: true,
+    });
     expect(await check({})).toMatchObject({ failed: ['registry'], is_occupied: true });
     await folder.close();
     expect(await dr.kubectl(['get', 'namespaces'])).not.toContain('shop');
   });
 
   it('waits for the old site to stop, resumes after a kill, and serves the data', async () => {
-    await inShell(`echo ${LOGIN.password} | skopeo login --username ${LOGIN.user} --password-stdin ${registry.address}`);
+    await inShell(
+      `echo ${LOGIN.password} | skopeo login --username ${LOGIN.user} --password-stdin ${registry.address}`,
+    );
     const refused = await carry(recover('shop'));
     expect(stepOf(refused, 'check-target')?.state, JSON.stringify(refused.steps[0])).toBe('succeeded');
     expect(stepOf(refused, 'check-old-site')?.reason).toContain('The old site still runs cronjob/reminders');
@@ -183,14 +194,22 @@ describe('a rebuild on a cluster', { timeout: FIRST_START_MS }, () => {
     expectSuccess(run);
     expect(stepOf(run, 'restore-uploads')?.attempts).toBe(2);
     const browse = openBrowser(lab, SHOP.hostName, dr.host.address);
-    expect([await browse('/card'), await browse('/notices')].join()).toMatch(new RegExp(`${SHOP.card}.*${NOTICE}`, 'su'));
+    expect([await browse('/card'), await browse('/notices')].join()).toMatch(
+      new RegExp(`${SHOP.card}.*${NOTICE}`, 'su'),
+    );
     const inWeb = (line: string): Promise<string> => inShop('exec', 'deployment/web', '--', 'sh', '-c', line);
-    expect(await inWeb('cd /app/uploads; stat -c "%u %a" invoice.txt; ls -A; cat *')).toBe(`1000 600\ninvoice.txt\n${ATTACHMENT}`);
-    const archiveMode = (): Promise<string> => inShop('exec', 'db-0', '--', 'psql', '-U', 'shop', '-Atc', 'SHOW archive_mode');
+    expect(await inWeb('cd /app/uploads; stat -c "%u %a" invoice.txt; ls -A; cat *')).toBe(
+      `1000 600\ninvoice.txt\n${ATTACHMENT}`,
+    );
+    const archiveMode = (): Promise<string> =>
+      inShop('exec', 'db-0', '--', 'psql', '-U', 'shop', '-Atc', 'SHOW archive_mode');
     expect(await archiveMode()).toBe('off\n');
-    expect(await inShop('get', 'pods,jobs,hpa', '--output=name')).toMatch(/^pod\/db-0\npod\/notices\S+\npod\/web\S+\n$/u);
+    expect(await inShop('get', 'pods,jobs,hpa', '--output=name')).toMatch(
+      /^pod\/db-0\npod\/notices\S+\npod\/web\S+\n$/u,
+    );
     expect(await inShop('get', 'secrets', '--output=json')).not.toContain('last-applied');
-    for (const secret of [SHOP.databasePassword, SHOP.appKey, LOGIN.password]) expect(filesWith(cli.data, secret)).toEqual([]);
+    for (const secret of [SHOP.databasePassword, SHOP.appKey, LOGIN.password])
+      expect(filesWith(cli.data, secret)).toEqual([]);
 
     const { dns, paused = [], action_items } = run.rebuild?.handover ?? {};
     expect(dns).toEqual([{ name: SHOP.hostName, type: 'A', old: prod.host.address, new: dr.host.address }]);
@@ -199,7 +218,10 @@ describe('a rebuild on a cluster', { timeout: FIRST_START_MS }, () => {
       'WAL archiving and backup sidecars of statefulset/db',
     ]);
     expect(action_items?.join('\n')).toMatch(/were renamed to .*registry login.*fast → disk, nginx → traefik/su);
-    expect(parse(readFileSync(join(books(), 'system.yaml'), 'utf8')).places.cluster).toEqual({ kubernetes: 'dr', namespace: 'shop' });
+    expect(parse(readFileSync(join(books(), 'system.yaml'), 'utf8')).places.cluster).toEqual({
+      kubernetes: 'dr',
+      namespace: 'shop',
+    });
 
     await inWeb('rm /app/uploads/invoice.txt');
     const inPlace = { point_of_no_return: { 'restore-db': 'restore-db', 'restore-uploads': 'restore-uploads' } };
@@ -213,7 +235,9 @@ describe('a rebuild on a cluster', { timeout: FIRST_START_MS }, () => {
 
     for (const { release } of paused) await inShell(release);
     await inShop('rollout', 'status', 'deployment/worker', '--timeout=60s');
-    expect(await inShop('get', 'hpa,cronjobs', '--output=jsonpath={.items[*].spec.maxReplicas} {..suspend}')).toBe('2 false');
+    expect(await inShop('get', 'hpa,cronjobs', '--output=jsonpath={.items[*].spec.maxReplicas} {..suspend}')).toBe(
+      '2 false',
+    );
     await vi.waitFor(async () => expect(await archiveMode()).toBe('on\n'), { timeout: 90_000, interval: 1000 });
 
     const helm = (...args: string[]): Promise<string> => dr.helm([...args, '--namespace=shop']);
@@ -232,7 +256,13 @@ describe('a rebuild on a cluster', { timeout: FIRST_START_MS }, () => {
     registry = await startRegistry(lab, { tls: true });
     await dr.useRegistry(registry, [shop.registry.address]);
     expectSuccess(await carry(recover('shop-2'), {}, books('mirrored')));
-    const image = await dr.kubectl(['get', 'deployment/web', '-n', 'shop-2', '--output=jsonpath={..containers[0].image}']);
+    const image = await dr.kubectl([
+      'get',
+      'deployment/web',
+      '-n',
+      'shop-2',
+      '--output=jsonpath={..containers[0].image}',
+    ]);
     expect(image).toBe(`${shop.registry.address}/shop/web:1.4.1`);
     expect(await dr.helm(['list', '--namespace=shop-2'])).toMatch(/shop\s+shop-2\s+2\s.*deployed/u);
   });

@@ -125,7 +125,9 @@ export class RebuildPlaces {
 
 /** Returns the uid that all users of a claim run as. Otherwise the files keep the owners in the backup. */
 function userOf(item: DataItem, { workloads }: Deployment): string | undefined {
-  const [user = '', other] = new Set(workloads.flatMap(({ name, user: own }) => (item.workloads.includes(name) ? own : [])));
+  const [user = '', other] = new Set(
+    workloads.flatMap(({ name, user: own }) => (item.workloads.includes(name) ? own : [])),
+  );
   return other === undefined && /^[1-9]\d*$/u.test(user) ? user : undefined;
 }
 

@@ -24,7 +24,9 @@ function withServer(id: string, placement: DatabaseServer['placement'], hosts = 
     runtime: runtime.kind === 'kubernetes' ? { ...runtime, operator_databases } : runtime,
     workloads: workloads.filter(({ role }) => role !== 'database'),
     database_servers: servers.map((one) => ({ ...one, id, placement, hosts })),
-    data: data.flatMap((item) => (item.kind === 'database' ? { ...item, id: `database:${id}/shop` } : item.files_of ? [] : item)),
+    data: data.flatMap((item) =>
+      item.kind === 'database' ? { ...item, id: `database:${id}/shop` } : item.files_of ? [] : item,
+    ),
   };
 }
 
@@ -35,7 +37,8 @@ const VARIANTS = {
   operator: withServer(OPERATED, 'operator', ['pg-r', 'pg-rw']),
 };
 
-const restoresOf = ({ data }: Deployment) => data.flatMap(({ id, kind, files_of }) => (files_of === null ? { backup: kind, item: id } : []));
+const restoresOf = ({ data }: Deployment) =>
+  data.flatMap(({ id, kind, files_of }) => (files_of === null ? { backup: kind, item: id } : []));
 
 function parse(deployment: Deployment, verb = 'rebuild', restores = restoresOf(deployment)) {
   const fields = {
@@ -56,7 +59,8 @@ function live(...args: Parameters<typeof parse>): Runbook {
 }
 
 const stepOf = ({ steps }: Runbook, id: string) => steps.find((step) => step.id === id) ?? expect.fail(`no ${id}`);
-const commandsOf = (runbook: Runbook, id: string): string[] => actionsOf(stepOf(runbook, id).block).flatMap(({ run }) => run?.join(' ') ?? []);
+const commandsOf = (runbook: Runbook, id: string): string[] =>
+  actionsOf(stepOf(runbook, id).block).flatMap(({ run }) => run?.join(' ') ?? []);
 
 describe.each(Object.entries(VARIANTS))('the plan for a cluster with a database as %s', (_, deployment) => {
   it('has no lint findings', () => {
@@ -78,18 +82,29 @@ describe.each(Object.entries(VARIANTS))('the plan for a cluster with a database 
     const runbook = live(deployment);
     const before = (id: string): string[] => [...ancestorsOf(runbook.steps, stepOf(runbook, id))];
     for (const id of ['load-database-images', 'install']) expect(before(id)).toContain('overwrite');
-    expect(before('start')).toEqual(expect.arrayContaining(['restore-db', 'restore-uploads', 'verify-data', 'load-images']));
+    expect(before('start')).toEqual(
+      expect.arrayContaining(['restore-db', 'restore-uploads', 'verify-data', 'load-images']),
+    );
   });
 });
 
 describe('a live rebuild on a cluster', () => {
   it('takes the new address once, and names it in every command', () => {
     const runbook = live(inside);
-    expect(paramsOfAddress(runbook, 'kubernetes://dr/new')).toEqual({ cluster_context: 'dr', cluster_namespace: 'new' });
+    expect(paramsOfAddress(runbook, 'kubernetes://dr/new')).toEqual({
+      cluster_context: 'dr',
+      cluster_namespace: 'new',
+    });
     for (const bad of ['ssh://root@new', 'kubernetes://', 'kubernetes://dr/Shop'])
       expect(() => paramsOfAddress(runbook, bad)).toThrow('is not a valid target address');
-    const commands = runbook.steps.flatMap(({ id }) => commandsOf(runbook, id)).filter((line) => line.includes('kubectl'));
-    expect(commands.filter((line) => !/--context=\{\{place\.cluster\.context.* --namespace=\{\{cluster_namespace/u.test(line))).toEqual([]);
+    const commands = runbook.steps
+      .flatMap(({ id }) => commandsOf(runbook, id))
+      .filter((line) => line.includes('kubectl'));
+    expect(
+      commands.filter(
+        (line) => !/--context=\{\{place\.cluster\.context.* --namespace=\{\{cluster_namespace/u.test(line),
+      ),
+    ).toEqual([]);
   });
 
   it.each(['server', 'managed'] as const)('never restores to the old address of a %s database', (name) => {
@@ -100,7 +115,9 @@ describe('a live rebuild on a cluster', () => {
   it("keeps a person's login for an outside database", () => {
     const existing = { cluster, mine: { postgres: 'shop', host: 'db2.example.com', user: 'admin' } };
     const request = { deployment: VARIANTS.server, host: 'cluster', hasHealthCheck: true, existing };
-    expect(Object.values(planRebuild({ ...request, restores: restoresOf(VARIANTS.server) }).placeOfItem)).toContain('mine');
+    expect(Object.values(planRebuild({ ...request, restores: restoresOf(VARIANTS.server) }).placeOfItem)).toContain(
+      'mine',
+    );
   });
 
   it("waits for an operator's database and looks for its data, even without a restore", () => {

@@ -6,7 +6,8 @@ import { type LintSubject, hasOption, optionValue, type SubjectAdvice, mainProgr
 /** `kubectl apply`, `scale`, `set` and `rollout restart|undo` return before any pod has been updated. */
 export function* rolloutCheck(subject: LintSubject): SubjectAdvice {
   const { step, draft } = subject;
-  if (step === null) return;
+  // A rebuild waits for the pods itself.
+  if (step === null || step.block.at?.verb !== undefined) return;
   const changed = mainPrograms(subject)
     .map(({ program, args }) => (program === 'kubectl' || program === 'oc' ? rollsOut(args) : null))
     .find((found) => found !== null);

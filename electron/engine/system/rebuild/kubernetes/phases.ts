@@ -44,7 +44,7 @@ export const isWorkloadKind = ({ api_version, kind }: Pick<Entry, 'api_version' 
   WORKLOADS.includes(kind) && isBuiltInGroup(groupOf(api_version));
 
 function livePhaseOf(entry: Entry, { snapshot, settings }: Rules): Phase {
-  const { id, kind, name } = entry;
+  const { id, kind } = entry;
   const { operator_databases: databases, gitops } = namespaceOf(snapshot);
   const group = groupOf(entry.api_version);
   if (databases.some((one) => one.id === id)) return 'database';
@@ -53,12 +53,9 @@ function livePhaseOf(entry: Entry, { snapshot, settings }: Rules): Phase {
     if (isHeld || pausedServices(snapshot, settings).includes(id)) return 'held';
     return EARLY_CUSTOM.test(id) ? 'config' : 'custom';
   }
-  // A volume of the old cluster may still hold the old site's data, and an operator creates its own claims.
+  // A volume of the old cluster may still hold the old site's data.
   if (kind === 'PersistentVolume') return 'never';
-  if (kind === 'PersistentVolumeClaim') {
-    const owner = snapshot.data.find((item) => item.id === `volume:${name}`)?.files_of;
-    return databases.some((one) => one.id === owner) ? 'never' : 'claim';
-  }
+  if (kind === 'PersistentVolumeClaim') return 'claim';
   if (kind === 'Pod' && pausedServices(snapshot, settings).includes(id)) return 'held';
   return isWorkloadKind(entry) ? 'workload' : LAST.test(kind) ? 'expose' : 'config';
 }
