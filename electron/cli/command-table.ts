@@ -21,7 +21,7 @@ export const COMMANDS: readonly CommandRow[] = [
   {
     name: 'demo',
     group: 'Getting started:',
-    summary: 'recover a sample web shop in about 3 minutes',
+    summary: 'recover a sample system in about 3 minutes',
     load: async () => (await import('./commands/demo.ts')).demoCommand(),
   },
   {

@@ -31,6 +31,8 @@ import { toJsonLine, toOneLine } from './printable.ts';
 
 interface RunInTerminalOptions {
   answers?: string;
+  /** Answers to use if there is no answers file. */
+  scripted?: Answers;
   jsonLines?: boolean;
   /** Name of the user who retries previously failed steps. See `AnsweringOptions`. */
   retry?: string | undefined;
@@ -70,7 +72,7 @@ export async function runInTerminal(
   const { io, terminal } = session;
   const file = options.answers;
   const text = file === undefined ? '' : session.readText(file);
-  const answers = file === undefined ? {} : parseAnswers(text, file);
+  const answers = file === undefined ? (options.scripted ?? {}) : parseAnswers(text, file);
   const stop = new AbortController();
   const interrupt = (signal: NodeJS.Signals): void => {
     // Only Ctrl-C means that a user is waiting for feedback.

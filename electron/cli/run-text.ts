@@ -25,14 +25,20 @@ const MARK: Readonly<Record<StepStatus, readonly [string, Colour]>> = {
 };
 
 /** Formats a step as its mark, ID, state, duration and budget. Failure details follow on separate lines. */
-export function formatStepLines(terminal: Terminal, step: RunStepDocument, elapsedSeconds?: number): string[] {
+export function formatStepLines(
+  terminal: Terminal,
+  step: RunStepDocument & { simulated?: boolean },
+  elapsedSeconds?: number,
+): string[] {
+  const clock = elapsedSeconds === undefined ? '' : `${formatClock(elapsedSeconds)}  `;
+  if (step.simulated === true && step.state === 'succeeded')
+    return [`${clock}${terminal.paint('amber', '~')} ${step.id.padEnd(28)} ${terminal.paint('amber', 'simulated')}`];
   const [mark, colour] = MARK[step.state];
   const time =
     step.started_at !== null && step.finished_at !== null
       ? formatDuration((Date.parse(step.finished_at) - Date.parse(step.started_at)) / 1000)
       : '';
   const budget = step.budget_s === null ? '' : ` of ${formatDuration(step.budget_s)}`;
-  const clock = elapsedSeconds === undefined ? '' : `${formatClock(elapsedSeconds)}  `;
   const late = describeDeadline(step);
   const head = `${clock}${terminal.paint(colour, mark)} ${step.id.padEnd(28)} ${terminal.paint(colour, step.state.replace('_', ' ').padEnd(12))} ${[time === '' ? '' : `${time}${budget}`, late].filter((part) => part !== '').join(', ')}`;
   const why = step.reason === undefined ? [] : [`      ${step.reason}`];

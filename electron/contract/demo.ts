@@ -1,7 +1,27 @@
-/** The demo's id, its users, its planned failure and its opening card, shared by the window and the terminal. */
+/** The ids, users and texts of the demos, shared by the window and the terminal. */
+import { z } from 'zod';
+import { Prerequisite, Prerequisites } from './prerequisites.ts';
 
 /** The id of the demo runbook, which is also the name of the demo's data folder. */
 export const DEMO_ID = 'first-drill';
+
+/** The examples that have a demo, starting with the simplest. */
+export const Example = z.enum(['kravn', 'akko', 'kredete', 'ampora', 'veza']);
+export type Example = z.infer<typeof Example>;
+
+/** The id differs from that of the example's runbook, so that no result of a demo counts for the runbook. */
+export function demoIdOf(example: Example): string {
+  return `blackstart-demo-${example}`;
+}
+
+export function exampleOfDemo(id: string): Example | undefined {
+  return Example.options.find((example) => demoIdOf(example) === id);
+}
+
+/** Returns true for every runbook that runs in the demo's data folder. */
+export function isDemoId(id: string): boolean {
+  return id === DEMO_ID || exampleOfDemo(id) !== undefined;
+}
 
 /** The interactive demo starts with this wrong value to teach the user how to change a parameter. */
 export const DEMO_MISTAKE = { backup_folder: 'old-disk' } as const;
@@ -37,4 +57,34 @@ export const DEMO_CARD = {
       text: 'The demo runs offline on sample data. It touches nothing outside its own folder.',
     },
   ],
+} as const;
+
+/** What breaking each prerequisite does to the sample data. */
+export const BREAKS: Readonly<Record<Prerequisite, string>> = {
+  backups: 'Truncate the backup',
+  keys: 'Rotate the master key',
+  tls: 'Expire the certificate',
+  images: 'Corrupt an image layer',
+  config: 'Edit a manifest',
+};
+
+export const ExampleDemo = z.object({
+  /** The title and the scenario of the runbook that the demo walks through. */
+  title: z.string(),
+  scenario: z.string(),
+  /** What the sample data is, and what runs on this laptop. */
+  facts: z.array(z.object({ label: z.string(), text: z.string() })),
+  prerequisites: Prerequisites,
+  broken: z.array(Prerequisite),
+});
+export type ExampleDemo = z.infer<typeof ExampleDemo>;
+
+export const DEMO_METHODS = {
+  /** Creates or repairs the sample data, and checks all prerequisites. */
+  'demo.open': { params: z.strictObject({ example: Example }), result: ExampleDemo },
+  /** Breaks or repairs one prerequisite, and checks it again. */
+  'demo.break': {
+    params: z.strictObject({ example: Example, prerequisite: Prerequisite, is_broken: z.boolean() }),
+    result: ExampleDemo,
+  },
 } as const;

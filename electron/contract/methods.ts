@@ -19,6 +19,7 @@ import { StepOrTerminal } from './run/unplanned.ts';
 import { LintReport, Runbook, SignatureState } from './runbook.ts';
 import { Greeting, HomeView } from './home.ts';
 import { Typed, none, id, held } from './method-shapes.ts';
+import { DEMO_METHODS } from './demo.ts';
 import { ESCROW_METHODS } from './escrow-methods.ts';
 import { SHEET_METHODS } from './sheet-methods.ts';
 import { ADD_SYSTEM_METHODS } from './add-system-methods.ts';
@@ -53,7 +54,6 @@ const givenValues = z.record(z.string(), z.string()).optional();
 export const METHODS = {
   'app.echo': { params: z.object({ text: z.string() }), result: z.object({ text: z.string() }) },
   'home.view': { params: none, result: HomeView },
-  'examples.set': { params: z.strictObject({ hidden: z.boolean() }), result: none },
   'drill.calendar': { params: none, result: DrillCalendar },
   'finding.plan': { params: none, result: ImprovementPlan },
   'finding.raise': { params: NewActionItem, result: ActionItem },
@@ -216,6 +216,7 @@ export const METHODS = {
   'people.revoke': { params: z.strictObject({ id: z.string() }), result: none },
   ...ADDED_RUNBOOK_METHODS,
   ...AUTHORING_METHODS,
+  ...DEMO_METHODS,
   ...ESCROW_METHODS,
   ...SHEET_METHODS,
   ...PROVE_METHODS,

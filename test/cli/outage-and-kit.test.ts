@@ -32,6 +32,8 @@ async function shown(): Promise<OutageView> {
 }
 
 describe('the outage switchboard', () => {
+  beforeEach(async () => void (await here.run('examples', 'show')));
+
   it('begins with everything alive', async () => {
     const view = await shown();
     expect(view.marked).toBeNull();
@@ -126,6 +128,7 @@ describe('a drill on the command line', () => {
 
 describe('the kit', () => {
   it('is not good while nothing was ever proven, and says so with status 1', async () => {
+    await here.run('examples', 'show');
     const status = await here.run('kit', 'status', '--json');
     expect(status.status).toBe(1);
     const { kit } = z.object({ kit: KitOverview }).parse(status.json());

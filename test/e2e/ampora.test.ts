@@ -59,7 +59,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', { r
     });
     page = opened.page;
     await page.getByRole('heading', { name: TEXTS.nothingSetUp }).waitFor();
-    await showExamples(page);
+    await showExamples(page, dataDir);
   }, 480_000); // May have to wait for the unit test to release the lab.
   afterAll(async () => {
     await opened.close();

@@ -15,8 +15,6 @@ import { KEYS } from '../../renderer/src/screens/record/texts.ts';
 import { REPORTS } from '../../renderer/src/screens/reports/texts.ts';
 import { goTo, goToRunbooks } from '../support/go-to.ts';
 import { primaryLabel } from '../support/drive-console.ts';
-import { showExamples } from '../support/start-run.ts';
-import { areExamplesHidden } from '../../electron/engine/runbooks/format/examples.ts';
 
 const dataDir = mkdtempSync(join(tmpdir(), 'blackstart-console-'));
 let opened: LaunchedConsole;
@@ -41,7 +39,7 @@ it('describes the five examples, and lists the runbooks of one on its page', asy
   const tiles = page.locator('.example-section .tile');
   expect(await tiles.locator('h3').allTextContents()).toEqual(['Kravn', 'AKKO', 'Kredete', 'Ampora', 'Veza']);
   for (const text of await tiles.locator('h3 + p').allTextContents()) expect(text).toMatch(/\w\.$/u);
-  await page.getByRole('button', { name: 'AKKO' }).press('Enter');
+  await page.getByRole('button', { name: 'AKKO', exact: true }).press('Enter');
   await page.getByRole('heading', { level: 1, name: 'AKKO', exact: true }).waitFor();
   await page
     .getByRole('region', { name: 'Runbooks' })
@@ -68,13 +66,4 @@ it.each([
   await expectAccessible(page, name);
   await takePictures(opened, join(ROOT, 'screenshots'), `first-start-${name.toLowerCase().replace(' ', '-')}`);
   expect(await page.locator('main').textContent()).not.toMatch(/akko|ampora|kravn|kredete|veza/iu);
-});
-
-it('stores "Show examples" as the setting that the command line reads', async () => {
-  const { page } = opened;
-  await goTo(page, 'Systems');
-  expect(areExamplesHidden(dataDir)).toBe(true);
-  await showExamples(page);
-  expect(areExamplesHidden(dataDir)).toBe(false);
-  expect(await page.getByLabel('Show examples').isChecked()).toBe(true);
 });

@@ -78,7 +78,6 @@ beforeAll(async () => {
     cli.write(join('shop', name), text);
   const added = await cli.run('runbook', 'add', 'shop', '--link', '--sign', '--by', 'Kim', ...VAULT);
   expect(added.status, added.stdout + added.stderr).toBe(0);
-  await cli.run('examples', 'hide');
 }, FIRST_START_MS);
 
 afterAll(async () => {

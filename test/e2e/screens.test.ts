@@ -70,7 +70,7 @@ async function readQr(code: Locator): Promise<string> {
 describe('the quiet screens', () => {
   it('shows the systems, and the examples when asked', async () => {
     await look('home');
-    await showExamples(page);
+    await showExamples(page, dataDir);
     await look('home-examples');
   });
 

@@ -59,7 +59,6 @@ places:
   site: { folder: ${cli.folder}/site }
 `,
   );
-  await cli.run('examples', 'hide');
   const added = await cli.run('runbook', 'add', join(cli.folder, 'wiki'), '--link', '--sign', '--by', 'Nina Vogt');
   expect(added.status, added.stdout + added.stderr).toBe(0);
 }

@@ -1,8 +1,8 @@
 /** Starts a run from Home by keyboard. Every e2e test that needs a run uses this. */
 import type { Locator, Page } from 'playwright';
-import { expect } from 'vitest';
 import type { Mode } from '../../electron/contract/vocabulary.ts';
 import { PRACTISE } from '../../renderer/src/screens/drills/texts.ts';
+import { setExamplesHidden } from '../../electron/engine/runbooks/format/examples.ts';
 import { EXAMPLES } from '../../renderer/src/screens/home/texts.ts';
 import { MODES, OUTAGE, PICKER, VALUES } from '../../renderer/src/screens/start/texts.ts';
 import { enterUntil, goAnywhere, tabTo } from './drive-console.ts';
@@ -83,11 +83,9 @@ export async function startDemo(page: Page): Promise<void> {
   await confirmDemoCard(page);
 }
 
-/** Turns on the examples from Home on a fresh installation, where they are hidden by default. */
-export async function showExamples(page: Page): Promise<void> {
-  const show = page.getByLabel(EXAMPLES.show);
-  expect(await show.isChecked()).toBe(false);
-  await tabTo(page, show);
-  await page.keyboard.press('Space');
+/** Includes the examples, as `examples show` does, and waits for their rows on Home. */
+export async function showExamples(page: Page, dataDir: string): Promise<void> {
+  setExamplesHidden(dataDir, false);
+  await page.reload();
   await page.getByRole('region', { name: EXAMPLES.systems }).waitFor();
 }

@@ -1,25 +1,38 @@
 import { join } from 'node:path';
-import { DEMO_CARD, DEMO_MISTAKE, DEMO_OPERATOR, DEMO_ID } from '../../contract/demo.ts';
+import { DEMO_CARD, DEMO_MISTAKE, DEMO_OPERATOR, DEMO_ID, demoIdOf, Example } from '../../contract/demo.ts';
 import { EngineError } from '../../contract/errors.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
-import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
+import { Prerequisite } from '../../contract/prerequisites.ts';
+import { type DataFolder, openDataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
 import { runReadinessChecks } from '../../engine/console/data-folder/run-readiness-checks.ts';
-import { DEMO_ENVIRONMENT, enrollReleasedApprover, openDemo } from '../../engine/console/demo/open-demo.ts';
+import { scriptAnswers } from '../../engine/console/demo/examples/example-demo.ts';
+import {
+  DEMO_ENVIRONMENT,
+  demoFolderOptions,
+  enrollReleasedApprover,
+  prepareDemo,
+} from '../../engine/console/demo/open-demo.ts';
 import { exportReport } from '../../engine/console/tasks/export-report.ts';
+import { type Answers, parseAnswers } from '../../engine/recovery/run/manager/answers.ts';
 import { CliCommand } from '../cli-command.ts';
 import { printCommand } from '../how-to-resume.ts';
+import { parseChoice } from '../option-values.ts';
 import { isInteractiveSession, runInTerminal } from '../run-in-terminal.ts';
 import { Questions, requireAnswer } from '../run-in-terminal/questions.ts';
 import type { Session } from '../session.ts';
+import { introduceExample } from './demo-example.ts';
 import { demoPrepareCommand } from './demo-prepare.ts';
 
 interface Options {
   fresh?: boolean;
   jsonLines?: boolean;
   verbose?: boolean;
+  break?: Prerequisite;
 }
 
 interface DemoRequest extends Options {
+  /** Without an example, the demo is the web shop's. */
+  example?: Example | undefined;
   isInteractive: boolean;
   /** Set for an unattended `drill first`, which existing scripts depend on. */
   isReleased?: boolean;
@@ -27,12 +40,25 @@ interface DemoRequest extends Options {
 
 export function demoCommand(): CliCommand {
   return withDemoOptions(new CliCommand('demo'))
-    .description('recover a sample web shop in about 3 minutes')
+    .description('recover a sample web shop in about 3 minutes, or try an example on sample data')
+    .argument('[example]', `example to try: ${Example.options.join(', ')}`)
+    .choiceOption(
+      '--break <what>',
+      'first break this prerequisite of the example, show the failure and repair it',
+      Prerequisite.options,
+    )
     .addCommand(demoPrepareCommand({ isReleased: false }))
-    .example('blackstart demo')
-    .handle(async (session, options: Options) =>
-      runDemo(session, { ...options, isInteractive: isInteractiveSession(session) && options.jsonLines !== true }),
-    );
+    .example('blackstart demo kravn --break keys')
+    .handle(async (session, name: string | undefined, options: Options) => {
+      const example =
+        name === undefined ? undefined : parseChoice(Example, name.toLowerCase(), `Unknown example "${name}".`);
+      if (example === undefined && options.break !== undefined)
+        throw new EngineError('usage', '--break requires the name of an example.', {
+          hint: `For example, run: blackstart demo kravn --break ${options.break}`,
+        });
+      const isInteractive = isInteractiveSession(session) && options.jsonLines !== true;
+      return runDemo(session, { ...options, example, isInteractive });
+    });
 }
 
 /** `drill first`, the released name of `demo`. */
@@ -60,37 +86,43 @@ function withDemoOptions(command: CliCommand): CliCommand {
 
 async function runDemo(session: Session, request: DemoRequest): Promise<ExitStatus> {
   const { terminal } = session;
-  const { isInteractive, isReleased = false, jsonLines = false, verbose: isVerbose = false } = request;
+  const { example, isInteractive, isReleased = false, jsonLines = false, verbose: isVerbose = false } = request;
   const isBrief = !isVerbose && !isReleased;
-  if (isInteractive) await showOpeningCard(session);
-  else terminal.progress('Running the demo unattended. The answers are scripted, and no step fails on purpose.');
+  if (!isInteractive)
+    terminal.progress('Running the demo unattended. The answers are scripted, and no step fails on purpose.');
+  else if (example === undefined) await showOpeningCard(session);
   terminal.progress('Preparing the sample data…');
-  const { folder } = await openDemo(session.folderOptions, request.fresh);
+  const folder = openDataFolder(demoFolderOptions(session.folderOptions));
   try {
-    if (isReleased) await enrollReleasedApprover(folder);
-    await checkPrerequisites(session, folder, isBrief);
+    if (example === undefined) await prepareShop(session, folder, { ...request, isBrief });
+    else await introduceExample(session, folder, { ...request, example });
+    const id = example === undefined ? DEMO_ID : demoIdOf(example);
     const status = await runInTerminal(
       { ...session, io: { ...session.io, env: { ...session.io.env, ...DEMO_ENVIRONMENT } } },
       folder,
       {
-        startAgain: [...(isReleased ? ['drill', 'first'] : ['demo']), '--fresh'],
+        startAgain: [
+          ...(isReleased ? ['drill', 'first'] : ['demo']),
+          ...(example === undefined ? [] : [example]),
+          '--fresh',
+        ],
         jsonLines,
         isBrief,
         verbose: isVerbose,
-        ...(isInteractive ? {} : { answers: join(session.installation.runbooks, DEMO_ID, 'answers.yaml') }),
+        ...(isInteractive ? {} : { scripted: scriptedAnswers(session, folder, id) }),
       },
       async () =>
         folder.runs.start(
           {
-            id: DEMO_ID,
+            id,
             mode: 'rehearsal',
-            params: isInteractive ? DEMO_MISTAKE : {},
+            params: isInteractive && id === DEMO_ID ? DEMO_MISTAKE : {},
             operator: DEMO_OPERATOR.id,
           },
           isInteractive ? 'step' : 'auto',
         ),
     );
-    const report = join(folder.dataDir, 'first-drill-report.html');
+    const report = join(folder.dataDir, `${example ?? DEMO_ID}-report.html`);
     await exportReport(folder, { run: 'last', format: 'html', path: report });
     terminal.progress(`Report: ${report}`);
     if (status === EXIT.good && !terminal.json && !jsonLines) printNextSteps(session);
@@ -109,7 +141,19 @@ async function showOpeningCard({ io, terminal }: Session): Promise<void> {
   await requireAnswer(questions.line('Press Enter to start the demo (Ctrl-C to cancel): '));
 }
 
-async function checkPrerequisites({ terminal }: Session, folder: DataFolder, isBrief: boolean): Promise<void> {
+function scriptedAnswers(session: Session, { library }: DataFolder, id: string): Answers {
+  if (id !== DEMO_ID) return scriptAnswers(library.find(id).runbook);
+  const file = join(session.installation.runbooks, DEMO_ID, 'answers.yaml');
+  return parseAnswers(session.readText(file), file);
+}
+
+async function prepareShop(
+  { terminal }: Session,
+  folder: DataFolder,
+  { fresh, isReleased = false, isBrief }: DemoRequest & { isBrief: boolean },
+): Promise<void> {
+  await prepareDemo(folder, fresh);
+  if (isReleased) await enrollReleasedApprover(folder);
   const { checks, state } = await runReadinessChecks(folder, folder.library.find(DEMO_ID).runbook);
   for (const { outcome, title, summary } of checks)
     if (!isBrief || outcome !== 'pass') terminal.progress(`  ${outcome === 'pass' ? '✓' : '✕'} ${title}: ${summary}`);
@@ -121,5 +165,5 @@ function printNextSteps(session: Session): void {
     'prove',
     'PATH',
   ]);
-  printCommand(session, 'Or explore the examples in the window:', ['window']);
+  printCommand(session, `Or try an example (${Example.options.join(', ')}):`, ['demo', 'kravn']);
 }

@@ -20,7 +20,6 @@ import { updateProgram } from '../../engine/console/installation/change-program.
 import { findImportedProgram } from '../../engine/console/installation/find-kit-program.ts';
 import { addCommand } from '../../engine/console/installation/first-install.ts';
 import { SIGNER_FILE } from '../../engine/console/installation/pack-kit.ts';
-import { setExamplesHidden } from '../../engine/runbooks/format/examples.ts';
 import { listAddedServers } from '../../engine/backup/servers/added-servers.ts';
 import { listBuildsIn, SERVER_NAMES, SERVERS } from '../../engine/backup/servers/pinned-builds.ts';
 import { CliCommand } from '../cli-command.ts';
@@ -55,8 +54,6 @@ export function kitSetupCommand(): CliCommand {
       const folder = requireFolder(session.path(named));
       const by = options.by ?? accountName();
       if (options.trust.length === 0) await confirmSigner(session, folder);
-      // Hide the examples, as the window does when it creates a data folder.
-      if (!existsSync(join(session.dataDir, 'journal.sqlite'))) setExamplesHidden(session.dataDir, true);
       const kit = await importKitFolder(session, folder, { trust: options.trust, by });
       printImported(session, kit);
       const people = enrolPeople(session, kit.sheet.root);

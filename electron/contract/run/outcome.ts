@@ -1,5 +1,6 @@
 /** Judges how a finished run went. A run is only a plain success if nothing deviated from the runbook. */
 import { LATE_COPY } from '../copies.ts';
+import { exampleOfDemo } from '../demo.ts';
 import type { RunView, StepView } from '../run.ts';
 import { formatDuration, pluralize, systemName, toSentence } from '../wording.ts';
 import { formatRecoveryTime, recoveryTimeOf } from '../recovery-time.ts';
@@ -111,6 +112,10 @@ export function judgeRun(view: RunView): RunOutcome | null {
   }
   if (view.left_behind !== undefined)
     return { result: 'failure', title: `${noun} failed`, summary: 'The sandbox was not fully removed.', warnings };
+  if (exampleOfDemo(view.runbook.id) !== undefined) {
+    const summary = `This was a demo on sample data. It does not show that ${name} or any of your systems can be recovered.`;
+    return { result: 'warning', title: 'Demo complete', summary, warnings };
+  }
   if (!isRecovered) {
     const summary = `The run finished without verifying that ${name} ${isLive ? 'is recovered' : 'works'}.`;
     return { result: 'warning', title: isLive ? 'Recovery not verified' : 'Rehearsal incomplete', summary, warnings };

@@ -79,7 +79,7 @@ interface StepSources {
  * The step fields needed for a progress line. Unlike the full view, they need no forecast and therefore no other steps.
  */
 export type StepProgress = RunStepDocument &
-  Pick<StepView, 'title' | 'waiting_for' | 'commands' | 'rows' | 'place' | 'off_path' | 'looked'>;
+  Pick<StepView, 'title' | 'waiting_for' | 'commands' | 'rows' | 'place' | 'off_path' | 'looked' | 'simulated'>;
 
 export function viewStepProgress(run: RunState, step: StepState, given: Omit<StepSources, 'forecast'>): StepProgress {
   const { sources } = given;
@@ -87,6 +87,7 @@ export function viewStepProgress(run: RunState, step: StepState, given: Omit<Ste
     ...stepDocument(run, step, given),
     title: fillForStep(run, step, sources)(step.plan.title),
     waiting_for: waitedFor(step),
+    simulated: step.simulated,
     ...whatRuns(step, sources),
     ...placeInRun(run, step, sources),
     ...(step.looked === null ? {} : { looked: step.looked }),

@@ -1,3 +1,4 @@
+import type { Example } from '../../../electron/contract/demo.ts';
 import type { HomeView } from '../../../electron/contract/home.ts';
 import type { BackupSource } from '../../../electron/contract/prove.ts';
 import type { Mode } from '../../../electron/contract/vocabulary.ts';
@@ -5,6 +6,7 @@ import type { Mode } from '../../../electron/contract/vocabulary.ts';
 /** Route parameters of every screen. The rest of each screen's definition is in `screens.tsx`. */
 export interface ScreenParams {
   home: object;
+  demo: { example: Example };
   runbooks: { add?: string[] }; // Opens the add dialog for these files or folders.
   runbook: { id: string };
   'new-runbook': object;

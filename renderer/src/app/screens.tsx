@@ -16,6 +16,10 @@ export const SCREENS: { readonly [S in ScreenName]: Screen<S> } = {
     component: HomeScreen,
     entry: 'systems',
   },
+  demo: {
+    component: lazyScreen(async () => (await import('../screens/demo/DemoScreen.tsx')).DemoScreen),
+    entry: 'systems',
+  },
   system: {
     component: lazyScreen(async () => (await import('../screens/system/SystemScreen.tsx')).SystemScreen),
     entry: 'systems',

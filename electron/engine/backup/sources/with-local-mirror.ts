@@ -118,8 +118,8 @@ function fetchOnDemand(
 }
 
 /**
- * Under root, the PostgreSQL tools run as another account that cannot access Blackstart's temporary directories. A
- * repository in such a directory is copied for that account.
+ * Under root, the PostgreSQL tools run as another account that cannot access Blackstart's temporary directories or its
+ * data folder. A repository in such a directory is copied for that account.
  */
 export function withReadableRepository<T>(
   spec: BackupSpec,
@@ -127,7 +127,8 @@ export function withReadableRepository<T>(
   work: WorkHere<T>,
 ): Promise<T | Verdict> {
   const path = context.resolve(spec.at);
-  const account = path.startsWith(join(context.scratchDir, sep)) ? serverAccount() : null;
+  const isPrivate = [context.scratchDir, context.dataDir].some((folder) => path.startsWith(join(folder, sep)));
+  const account = isPrivate ? serverAccount() : null;
   if (account === null) return work(spec, context);
   return withServersFolder(context, async (to) => {
     await copyFiles(path, to, context.signal);

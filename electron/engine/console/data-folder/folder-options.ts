@@ -2,8 +2,10 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CheckProgress, ReadinessReport } from '../../../contract/readiness.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
 import type { Clock } from '../../base/platform/clock.ts';
 import type { CredentialsOptions } from '../../record/credentials/credentials.ts';
+import type { LibraryEntry } from '../../runbooks/format/library.ts';
 
 export interface DataFolderOptions {
   dataDir: string;
@@ -15,6 +17,8 @@ export interface DataFolderOptions {
   env: Readonly<Record<string, string | undefined>>;
   /** Whether to include added runbooks and those from an imported kit. Defaults to true. */
   withKit?: boolean;
+  /** Finds a runbook that has no file of its own. Returns null for any other id. */
+  findGenerated?: (id: string) => (LibraryEntry & { runbook: Runbook }) | null;
   /** Base folder for relative paths. */
   base?: string;
   /** Opens the folder for writing without holding its lock. See `DataFolder.exclusively`. */

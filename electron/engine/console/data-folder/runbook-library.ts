@@ -45,14 +45,17 @@ export function openLibrary(
     };
   };
   const list = (): LibraryEntry[] => listRunbooks(runbookDirs, options());
-  const listInUse = (): LibraryEntry[] => withoutHiddenExamples(dataDir, list());
+  // A user who names the folders has asked for every runbook in them.
+  const listInUse = (): LibraryEntry[] => (withKit ? withoutHiddenExamples(dataDir, list()) : list());
   return {
     list,
     inUse: { list: listInUse, runbooks: () => listInUse().flatMap(({ runbook }) => runbook ?? []) },
     runbooks: () => list().flatMap(({ runbook }) => runbook ?? []),
     calledBy: (runbook) =>
       runbook.steps.some(({ block }) => block.kind === 'call') ? findCalled(runbook, list()) : [],
-    find: (wanted) => findRunbook(wanted, runbookDirs, { ...options(), ...(base === undefined ? {} : { base }) }),
+    find: (wanted) =>
+      folder.findGenerated?.(wanted) ??
+      findRunbook(wanted, runbookDirs, { ...options(), ...(base === undefined ? {} : { base }) }),
   };
 }
 

@@ -6,7 +6,8 @@ import { mkdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { parseArgs } from 'node:util';
 import { EngineError, messageOf } from '../../../contract/errors.ts';
-import { makeDatabase, installDatabase, queryDatabase } from './shop-database.ts';
+import { shopScript } from './shop-data.ts';
+import { createDatabase, installDatabase, queryDatabase } from './shop-database.ts';
 import { unpackImage } from './oci-layout.ts';
 import { RELEASED_NAME_OPTION } from './released.ts';
 import { openValue } from './seal-value.ts';
@@ -125,7 +126,7 @@ async function makeDatabaseFile(option: Options, print: (text: string) => void):
     throw new EngineError('usage', `Invalid time for --until: ${option('until')}.`, {
       hint: 'Use the format 2026-04-25T14:30:00Z.',
     });
-  await makeDatabase({ file: option('file'), until, masterKey: readKey(option('master-key-file')) });
+  await createDatabase(option('file'), shopScript(until, readKey(option('master-key-file'))));
   print(json({ file: option('file') }));
 }
 

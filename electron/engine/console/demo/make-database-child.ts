@@ -1,8 +1,7 @@
-/** Child process that creates the demo database. `node:sqlite` never runs in the engine process. */
+/** Child process that creates a sample database. `node:sqlite` never runs in the engine process. */
 import { readFileSync } from 'node:fs';
 import { z } from 'zod';
-import { makeDatabase } from './shop-database.ts';
-import { removeFinalNewline } from '../../base/files/final-newline.ts';
+import { createDatabase } from './shop-database.ts';
 
-const [file, until, masterKeyFile] = z.tuple([z.string(), z.coerce.number(), z.string()]).parse(process.argv.slice(2));
-await makeDatabase({ file, until, masterKey: removeFinalNewline(readFileSync(masterKeyFile)) });
+const [file, script] = z.tuple([z.string(), z.string()]).parse(process.argv.slice(2));
+await createDatabase(file, readFileSync(script, 'utf8'));

@@ -1,16 +1,18 @@
 /** Prepares the demo: generates its sample data, enrolls its users and opens its data folder. */
+import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { EngineError } from '../../../contract/errors.ts';
 import type { DataFolderOptions } from '../data-folder/folder-options.ts';
 import { openDataFolder, type DataFolder } from '../data-folder/open-data-folder.ts';
 import { enrollDemoKey } from './enroll-demo-key.ts';
 import { RELEASED_APPROVER } from './released.ts';
 import { demoDataDir, prepareSampleData, sampleDataDir } from './sample-data.ts';
 import { DEMO_APPROVER, DEMO_OPERATOR, DEMO_PASSPHRASE, DEMO_ID } from '../../../contract/demo.ts';
-import { toSentence } from '../../../contract/wording.ts';
-import { runQuietly } from '../../base/tool/run-quietly.ts';
+import { removeFinalNewline } from '../../base/files/final-newline.ts';
 import { toolEnvironment } from '../../base/tool/environment.ts';
+import { withToolbox } from '../../proof/readiness/readiness.ts';
+import { findDemoRunbook } from './examples/demo-runbook.ts';
+import { shopScript } from './shop-data.ts';
+import { writeSqlite } from './write-sqlite.ts';
 
 interface OpenedDemo {
   folder: DataFolder;
@@ -18,11 +20,19 @@ interface OpenedDemo {
   made: boolean;
 }
 
-/** @param real Options for the real data folder. The demo uses a subfolder, so its people and keys stay separate. */
+/** All demos share a subfolder of the real data folder, so their people, keys and results stay separate. */
+export function demoFolderOptions(real: DataFolderOptions): DataFolderOptions {
+  // A server that was added with `kit add` is stored in the real data folder.
+  const { PATH } = withToolbox(toolEnvironment(real.env, []), real.dataDir);
+  const options = { ...real, dataDir: demoDataDir(real.dataDir), env: { ...real.env, PATH } };
+  return { ...options, findGenerated: (id) => findDemoRunbook(options, id) };
+}
+
+/** @param real Options for the real data folder. */
 export async function openDemo(real: DataFolderOptions, fresh = false): Promise<OpenedDemo> {
-  const folder = openDataFolder({ ...real, dataDir: demoDataDir(real.dataDir) });
+  const folder = openDataFolder(demoFolderOptions(real));
   try {
-    return { folder, made: await prepareDemo(folder, real, fresh) };
+    return { folder, made: await prepareDemo(folder, fresh) };
   } catch (thrown) {
     await folder.close();
     throw thrown;
@@ -33,40 +43,22 @@ export async function openDemo(real: DataFolderOptions, fresh = false): Promise<
  * The caller must hold the folder's lock.
  * @returns Whether the sample data was generated.
  */
-export async function prepareDemo(
-  folder: DataFolder,
-  { clock, nodePath }: DataFolderOptions,
-  fresh = false,
-): Promise<boolean> {
-  const { dataDir } = folder;
+export async function prepareDemo(folder: DataFolder, fresh = false): Promise<boolean> {
+  const { dataDir, clock, nodePath } = folder.options;
   const made = await prepareSampleData({
     dataDir,
     runbookDir: dirname(folder.library.find(DEMO_ID).path),
     now: clock.now(),
-    makeDatabase: async (request) => makeDatabase(nodePath, request),
+    makeDatabase: ({ file, until, masterKeyFile }) =>
+      writeSqlite(nodePath, file, shopScript(until, removeFinalNewline(readFileSync(masterKeyFile)))),
     fresh,
   });
-  await enrollPeople(folder);
+  await enrollDemoUsers(folder);
   await enrollDemoKey(folder.escrow.host, sampleDataDir(dataDir));
   return made;
 }
 
-const CHILD = fileURLToPath(new URL('./make-database-child.ts', import.meta.url));
-
-async function makeDatabase(
-  node: string,
-  { file, until, masterKeyFile }: { file: string; until: number; masterKeyFile: string },
-): Promise<void> {
-  const argv = [node, '--no-warnings', CHILD, file, String(until), masterKeyFile];
-  const { problem } = await runQuietly(argv, {
-    cwd: process.cwd(),
-    env: toolEnvironment(process.env, []),
-    marker: 'demo/database',
-  });
-  if (problem !== null) throw new EngineError('internal', `Failed to create the demo database: ${toSentence(problem)}`);
-}
-
-async function enrollPeople({ people }: DataFolder): Promise<void> {
+export async function enrollDemoUsers({ people }: DataFolder): Promise<void> {
   for (const { id, name, roles } of [DEMO_OPERATOR, DEMO_APPROVER]) {
     if (people.find(id) === null) await people.enroll({ name, roles, passphrase: DEMO_PASSPHRASE });
   }

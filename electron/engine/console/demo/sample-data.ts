@@ -2,15 +2,14 @@
  * The demo is a small web shop with a real encrypted backup, key, certificates and container image. It has its
  * own data folder, which keeps it separate from the real audit log, people and keys.
  */
-import { createHash, randomBytes } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { randomBytes } from 'node:crypto';
+import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { DEMO_ID } from '../../../contract/demo.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { writeOciLayout } from './oci-layout.ts';
 import { sealValue } from './seal-value.ts';
-import { renameWithRetry, syncFile, syncFolder } from '../../base/files/durable-file.ts';
-import { toSlashes } from '../../base/platform/paths.ts';
+import { removeLeftovers, replaceSampleFolder, sumsOf, writeCertificates, writeSecret } from './sample-folder.ts';
 import { DAY_MS } from '../../../contract/wording.ts';
 
 /** Returns the demo's data folder, a subfolder of the real one with its own journal, device key and people. */
@@ -20,7 +19,6 @@ export function demoDataDir(dataDir: string): string {
 
 /** Intact sample data is regenerated after this age, because a real shop would have newer orders by then. */
 const KEEP_MS = 12 * 3_600_000;
-const CERTIFICATE_DAYS = 365;
 const FOLDER = 'shop';
 
 /** The fictional custodians of the master key. */
@@ -44,7 +42,7 @@ export interface SampleDataOptions {
   runbookDir: string;
   /** Unix time in milliseconds. */
   now: number;
-  /** Creates the SQLite database in a separate process. See `shop-database.ts`. */
+  /** Creates the SQLite database in a separate process. See `write-sqlite.ts`. */
   makeDatabase: (request: { file: string; until: number; masterKeyFile: string }) => Promise<void>;
   /** Regenerates everything, even if it already exists. */
   fresh?: boolean;
@@ -68,26 +66,11 @@ export function needsSampleData(demoDir: string, now: number): boolean {
  * @returns Whether anything was generated.
  */
 export async function prepareSampleData(host: SampleDataOptions): Promise<boolean> {
-  mkdirSync(host.dataDir, { recursive: true, mode: 0o700 });
   const folder = sampleDataDir(host.dataDir);
-  removeLeftovers(host.dataDir);
+  removeLeftovers(folder);
   if (host.fresh !== true && !needsSampleData(host.dataDir, host.now)) return false;
-  const temporary = join(host.dataDir, `${FOLDER}.new-${randomBytes(6).toString('hex')}`);
-  await makeMaterial(temporary, host);
-  syncTree(temporary);
-  if (existsSync(folder))
-    renameWithRetry(folder, join(host.dataDir, `${FOLDER}.old-${randomBytes(6).toString('hex')}`));
-  renameWithRetry(temporary, folder);
-  syncFolder(host.dataDir);
-  removeLeftovers(host.dataDir);
+  await replaceSampleFolder(folder, (temporary) => makeMaterial(temporary, host));
   return true;
-}
-
-function removeLeftovers(dataDir: string): void {
-  for (const name of readdirSync(dataDir)) {
-    if (name.startsWith(`${FOLDER}.new-`) || name.startsWith(`${FOLDER}.old-`))
-      rmSync(join(dataDir, name), { recursive: true, force: true });
-  }
 }
 
 function isIntactButStale(folder: string, now: number): boolean {
@@ -121,7 +104,11 @@ async function makeMaterial(folder: string, host: SampleDataOptions): Promise<vo
   rmSync(keyFile);
   await writeShares(join(folder, SHARES_FOLDER), masterKey);
   writeFileSync(join(folder, 'kit', MATERIAL_ID_FILE), `${randomBytes(8).toString('hex')}\n`);
-  await makeCertificates(join(folder, 'tls'), host.now);
+  await writeCertificates(join(folder, 'tls'), {
+    names: ['shop.example', 'localhost'],
+    addresses: ['127.0.0.1'],
+    now: host.now,
+  });
   await makeImage(join(folder, 'image'), host.runbookDir);
   makeManifests(join(folder, 'manifests'));
   writeFileSync(join(folder, 'SHA256SUMS'), sumsOf(folder, []));
@@ -137,10 +124,6 @@ async function writeShares(folder: string, masterKey: string): Promise<void> {
 /** Returns a name such as `2-security-officer.share`. */
 function shareFile(index: number): string {
   return `${index + 1}-${(CUSTODIANS[index]?.name ?? '').toLowerCase().replaceAll(' ', '-')}.share`;
-}
-
-function writeSecret(path: string, text: string): void {
-  writeFileSync(path, `${text}\n`, { mode: 0o600 });
 }
 
 async function makeBackup(
@@ -159,19 +142,6 @@ async function makeBackup(
     await encrypter.encrypt(new Uint8Array(readFileSync(plain))),
   );
   rmSync(plain);
-}
-
-async function makeCertificates(folder: string, now: number): Promise<void> {
-  const { makeServerCertificate } = await import('./certificates.ts');
-  const made = await makeServerCertificate({
-    names: ['shop.example', 'localhost'],
-    addresses: ['127.0.0.1'],
-    days: CERTIFICATE_DAYS,
-    now,
-  });
-  writeFileSync(join(folder, 'ca.crt'), made.ca);
-  writeFileSync(join(folder, 'server.crt'), made.certificate);
-  writeFileSync(join(folder, 'server.key'), made.key, { mode: 0o600 });
 }
 
 async function makeImage(folder: string, runbookDir: string): Promise<void> {
@@ -194,30 +164,4 @@ function makeManifests(folder: string): void {
   );
   writeFileSync(join(folder, 'database.yaml'), 'name: shop\nengine: sqlite\nfile: shop.sqlite\nopen: read-only\n');
   writeFileSync(join(folder, 'SHA256SUMS'), sumsOf(folder, []));
-}
-
-function filesBelow(folder: string): string[] {
-  return readdirSync(folder, { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isFile())
-    .map((entry) => toSlashes(join(entry.parentPath, entry.name).slice(folder.length + 1)))
-    .sort();
-}
-
-/** Returns `sha256sum` output for all files under a folder, excluding those in `except`. */
-function sumsOf(folder: string, except: readonly string[]): string {
-  const digest = (name: string) =>
-    createHash('sha256')
-      .update(readFileSync(join(folder, name)))
-      .digest('hex');
-  return filesBelow(folder)
-    .filter((name) => !except.includes(name))
-    .map((name) => `${digest(name)}  ${name}\n`)
-    .join('');
-}
-
-function syncTree(folder: string): void {
-  for (const name of filesBelow(folder)) syncFile(join(folder, name));
-  for (const entry of readdirSync(folder, { recursive: true, withFileTypes: true }))
-    if (entry.isDirectory()) syncFolder(join(entry.parentPath, entry.name));
-  syncFolder(folder);
 }

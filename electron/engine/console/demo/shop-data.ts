@@ -1,5 +1,6 @@
 /** Sample data for the demo's web shop. */
 import { randomBytes } from 'node:crypto';
+import { insertStatement } from './insert-statement.ts';
 import { sealValue } from './seal-value.ts';
 
 const PRODUCTS = ['T-shirt', 'Hoodie', 'Cap', 'Socks', 'Mug', 'Water bottle', 'Notebook', 'Backpack'] as const;
@@ -8,16 +9,16 @@ const CUSTOMERS = 120;
 const ORDERS = 500;
 const ORDER_EVERY_MS = 5 * 60_000;
 
-export interface ShopRows {
+type ShopRows = {
   products: { id: number; name: string; price_cents: number }[];
   customers: { id: number; email: string }[];
   /** `placed_at` is RFC 3339 UTC with milliseconds. The latest order is two minutes before `until`. */
   orders: { id: number; customer: number; product: number; quantity: number; placed_at: string }[];
   /** `secret` is encrypted with the master key. */
   credentials: { id: number; name: string; secret: string }[];
-}
+};
 
-export const SHOP_SCHEMA = `
+const SHOP_SCHEMA = `
 CREATE TABLE products(id INTEGER PRIMARY KEY, name TEXT NOT NULL, price_cents INTEGER NOT NULL) STRICT;
 CREATE TABLE customers(id INTEGER PRIMARY KEY, email TEXT NOT NULL) STRICT;
 CREATE TABLE orders(id INTEGER PRIMARY KEY, customer INTEGER NOT NULL REFERENCES customers(id), product INTEGER NOT NULL REFERENCES products(id), quantity INTEGER NOT NULL, placed_at TEXT NOT NULL) STRICT;
@@ -25,8 +26,13 @@ CREATE INDEX orders_placed_at ON orders(placed_at);
 CREATE TABLE credentials(id INTEGER PRIMARY KEY, name TEXT NOT NULL, secret TEXT NOT NULL) STRICT;
 `;
 
-/** Returns the rows as of `until` (Unix time in milliseconds). */
-export function createShopRows(until: number, masterKey: Uint8Array): ShopRows {
+/** Returns the SQL script for the database as of `until` (Unix time in milliseconds). */
+export function shopScript(until: number, masterKey: Uint8Array): string {
+  const tables = Object.entries(createShopRows(until, masterKey));
+  return SHOP_SCHEMA + tables.map(([table, rows]) => insertStatement(table, rows)).join('');
+}
+
+function createShopRows(until: number, masterKey: Uint8Array): ShopRows {
   const latest = until - 2 * 60_000;
   return {
     products: PRODUCTS.map((name, index) => ({ id: index + 1, name, price_cents: 900 + ((index * 1300) % 4000) })),

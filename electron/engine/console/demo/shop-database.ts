@@ -5,7 +5,6 @@
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import type * as sqliteModule from 'node:sqlite';
 import { EngineError, messageOf } from '../../../contract/errors.ts';
-import { createShopRows, SHOP_SCHEMA } from './shop-data.ts';
 import { renameWithRetry, syncFile } from '../../base/files/durable-file.ts';
 
 type Sqlite = typeof sqliteModule;
@@ -15,23 +14,12 @@ async function sqlite(): Promise<Sqlite> {
   return import('node:sqlite');
 }
 
-/** Writes the shop's database as of `until` (Unix time in milliseconds). The file must not exist yet. */
-export async function makeDatabase(request: { file: string; until: number; masterKey: Uint8Array }): Promise<void> {
+/** Creates a database from an SQL script. The file must not exist yet. */
+export async function createDatabase(file: string, sql: string): Promise<void> {
   const { DatabaseSync } = await sqlite();
-  const database = new DatabaseSync(request.file);
+  const database = new DatabaseSync(file);
   try {
-    database.exec('PRAGMA journal_mode=DELETE; PRAGMA synchronous=FULL; BEGIN');
-    database.exec(SHOP_SCHEMA);
-    const rows = createShopRows(request.until, request.masterKey);
-    const insert = (sql: string, all: readonly Record<string, string | number>[]): void => {
-      const statement = database.prepare(sql);
-      for (const row of all) statement.run(row);
-    };
-    insert('INSERT INTO products VALUES (:id, :name, :price_cents)', rows.products);
-    insert('INSERT INTO customers VALUES (:id, :email)', rows.customers);
-    insert('INSERT INTO orders VALUES (:id, :customer, :product, :quantity, :placed_at)', rows.orders);
-    insert('INSERT INTO credentials VALUES (:id, :name, :secret)', rows.credentials);
-    database.exec('COMMIT');
+    database.exec(`PRAGMA journal_mode=DELETE; PRAGMA synchronous=FULL; BEGIN; ${sql} COMMIT`);
   } finally {
     database.close();
   }

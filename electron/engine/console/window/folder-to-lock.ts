@@ -2,7 +2,7 @@
  * Decides which IPC calls need the data folder lock. The window only holds the lock during these calls and while a run
  * is active.
  */
-import { DEMO_ID } from '../../../contract/demo.ts';
+import { isDemoId } from '../../../contract/demo.ts';
 import type { MethodName } from '../../../contract/methods.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import type { RealAndDemoFolders } from './real-and-demo-folders.ts';
@@ -12,7 +12,8 @@ import type { RealAndDemoFolders } from './real-and-demo-folders.ts';
  * on earlier ones.
  */
 const WITHOUT_LOCK: ReadonlySet<MethodName> = new Set<MethodName>([
-  ...(['app.echo', 'home.view', 'examples.set', 'drill.calendar'] as const),
+  ...(['app.echo', 'home.view', 'drill.calendar'] as const),
+  ...(['demo.open', 'demo.break'] as const), // These lock the demo's folder themselves.
   ...(['runbook.list', 'runbook.get', 'runbook.lint', 'runbook.added', 'runbook.look', 'runbook.compose'] as const),
   ...(['runbook.identify', 'runbook.open', 'runbook.check', 'runbook.review', 'runbook.save'] as const),
   ...(['readiness.view', 'readiness.start', 'readiness.cancel'] as const),
@@ -51,5 +52,7 @@ export async function findFolderToLock(
 ): Promise<DataFolder | null> {
   if (WITHOUT_LOCK.has(method)) return null;
   if ('run' in params && typeof params.run === 'string') return folders.findRun(params.run) ?? folders.real;
-  return 'id' in params && params.id === DEMO_ID ? folders.openForWrite(DEMO_ID) : folders.real;
+  return 'id' in params && typeof params.id === 'string' && isDemoId(params.id)
+    ? folders.openForWrite(params.id)
+    : folders.real;
 }

@@ -1,7 +1,7 @@
 /** IPC handlers for incidents and for taking over a run from another laptop. Both use the main audit log. */
 import { EngineError } from '../../../contract/errors.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
-import { DEMO_ID } from '../../../contract/demo.ts';
+import { isDemoId } from '../../../contract/demo.ts';
 import type { Handlers } from './serve-page.ts';
 import { incidentReportText, writeIncidentReport } from '../tasks/export-report.ts';
 import { closeOutage } from '../tasks/close-outage.ts';
@@ -40,7 +40,7 @@ export function incidentHandlers(folder: DataFolder, changed: () => void) {
 }
 
 function refuseDrill(runbooks: readonly string[]): void {
-  if (runbooks.includes(DEMO_ID))
+  if (runbooks.some(isDemoId))
     throw new EngineError('refused', 'The demo cannot be part of an incident because it uses a separate data folder.', {
       hint: 'Select runbooks for your own systems.',
     });

@@ -30,6 +30,7 @@ import { addedRunbookHandlers, authoringHandlers } from './authoring-handlers.ts
 import { commsHandlers } from './comms-handlers.ts';
 import { actionItemHandlers, createCombinedPlan } from './action-item-handlers.ts';
 import { credentialHandlers } from './credential-handlers.ts';
+import { demoHandlers } from './demo-handlers.ts';
 import { incidentHandlers } from './incident-handlers.ts';
 import { kitHandlers } from './kit-handlers.ts';
 import { proveHandlers } from './prove-handlers.ts';
@@ -47,12 +48,7 @@ import { watchClock } from './watch-clock.ts';
 import { watchOthers } from './watch-others.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { watchSurvivors } from './watch-survivors.ts';
-import {
-  areExamplesHidden,
-  isExample,
-  setExamplesHidden,
-  withoutHiddenExamples,
-} from '../../runbooks/format/examples.ts';
+import { areExamplesHidden, isExample, withoutHiddenExamples } from '../../runbooks/format/examples.ts';
 import { markOutage, viewOutage } from '../tasks/outage.ts';
 import { summariseRunbook } from '../tasks/runbooks.ts';
 import { readProofMarks } from '../../recovery/copies/proof-marks.ts';
@@ -194,6 +190,7 @@ export class ConsoleEngine implements PageEngine {
       ...timerHandlers(this.#options),
       ...addedRunbookHandlers(real, () => this.#publisher.emitWithHomeChange({ event: 'runbooks.changed' })),
       ...runHandlers(folders, runbookDirs),
+      ...demoHandlers(folders),
       ...scenarioHandlers(real),
       ...refreshHandlers(real, this.#publisher, this.#closing.signal),
       ...peopleHandlers(folders, changedHome),
@@ -256,11 +253,6 @@ export class ConsoleEngine implements PageEngine {
       'app.echo': ({ text }) => ({ text }),
       'drill.calendar': () =>
         createDrillCalendar(real.library.inUse.runbooks(), this.#folders.listRunSummaries(), this.#options.clock.now()),
-      'examples.set': ({ hidden }) => {
-        setExamplesHidden(real.dataDir, hidden);
-        this.#publisher.emit({ event: 'home.changed' });
-        return {};
-      },
       'home.view': async () => this.#home(),
       'runbook.list': () => {
         const hidesExamples = areExamplesHidden(real.dataDir);

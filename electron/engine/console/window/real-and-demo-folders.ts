@@ -11,8 +11,8 @@ import type { RunSummary } from '../../../contract/run/summary.ts';
 import type { DataFolderOptions } from '../data-folder/folder-options.ts';
 import { openDataFolder, type DataFolder } from '../data-folder/open-data-folder.ts';
 import { demoDataDir, needsSampleData, sampleDataDir } from '../demo/sample-data.ts';
-import { DEMO_ID } from '../../../contract/demo.ts';
-import { prepareDemo } from '../demo/open-demo.ts';
+import { DEMO_ID, exampleOfDemo, isDemoId } from '../../../contract/demo.ts';
+import { demoFolderOptions, prepareDemo } from '../demo/open-demo.ts';
 import type { LiveRun } from '../../recovery/run/manager/live-run.ts';
 import type { LibraryEntry } from '../../runbooks/format/library.ts';
 
@@ -32,13 +32,17 @@ export class RealAndDemoFolders {
   constructor(options: DataFolderOptions, opened: (folder: DataFolder) => void) {
     this.#options = options;
     this.#opened = opened;
-    this.real = this.#open(options.dataDir);
+    this.real = this.#open(options);
   }
 
   all(): DataFolder[] {
-    const dataDir = demoDataDir(this.#options.dataDir);
-    if (existsSync(join(dataDir, 'journal.sqlite'))) this.#demo ??= this.#open(dataDir);
+    if (existsSync(join(demoDataDir(this.#options.dataDir), 'journal.sqlite'))) this.openDemoFolder();
     return this.#demo === null ? [this.real] : [this.real, this.#demo];
+  }
+
+  /** Creates the demo's folder if it does not exist, but no sample data. */
+  openDemoFolder(): DataFolder {
+    return (this.#demo ??= this.#open(demoFolderOptions(this.#options)));
   }
 
   /** Reads the entries that other processes have appended. */
@@ -48,12 +52,12 @@ export class RealAndDemoFolders {
 
   /** Returns the folder to read from. Falls back to the main folder if the demo has never been opened. */
   ofRunbook(id: string): DataFolder {
-    return id === DEMO_ID ? (this.all()[1] ?? this.real) : this.real;
+    return isDemoId(id) ? (this.all()[1] ?? this.real) : this.real;
   }
 
   /** Returns the folder to write to. Prepares the demo if needed, exactly once even with concurrent calls. */
   async openForWrite(id: string): Promise<DataFolder> {
-    if (id !== DEMO_ID) return this.real;
+    if (id !== DEMO_ID) return isDemoId(id) ? this.openDemoFolder() : this.real;
     const opened = this.all()[1];
     if (opened !== undefined && this.#openingDemo === null && !this.#needsPreparing(opened)) return opened;
     this.#openingDemo ??= this.#prepareDemo().finally(() => (this.#openingDemo = null));
@@ -74,7 +78,7 @@ export class RealAndDemoFolders {
 
   /** @throws EngineError `not-found` or `refused` */
   findRunbook(id: string): LibraryEntry & { runbook: Runbook } {
-    return this.real.library.find(id);
+    return (exampleOfDemo(id) === undefined ? this.real : this.ofRunbook(id)).library.find(id);
   }
 
   listRunbooks(): Runbook[] {
@@ -106,8 +110,8 @@ export class RealAndDemoFolders {
     await this.real.close();
   }
 
-  #open(dataDir: string): DataFolder {
-    const folder = openDataFolder({ ...this.#options, dataDir });
+  #open(options: DataFolderOptions): DataFolder {
+    const folder = openDataFolder(options);
     folder.journal.subscribeToOthers((events) => (this.entriesOfOthers += events.length));
     this.#opened(folder);
     return folder;
@@ -120,8 +124,8 @@ export class RealAndDemoFolders {
   }
 
   async #prepareDemo(): Promise<DataFolder> {
-    const folder = (this.#demo ??= this.#open(demoDataDir(this.#options.dataDir)));
-    await folder.exclusively(() => prepareDemo(folder, this.#options));
+    const folder = this.openDemoFolder();
+    await folder.exclusively(() => prepareDemo(folder));
     return folder;
   }
 }

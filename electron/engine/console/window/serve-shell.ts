@@ -1,6 +1,4 @@
 /** Opens the data folder and serves renderers until the shell requests a shutdown. */
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import { toEnvelope } from '../../../contract/errors.ts';
 import { EngineProcessOptions } from '../../../contract/shell-engine-messages.ts';
 import { systemClock } from '../../base/platform/clock.ts';
@@ -10,14 +8,11 @@ import { findInstallation } from '../../base/tool/installation.ts';
 import { openConsoleEngine, type ConsoleEngine } from './page-engine.ts';
 import { servePage } from './serve-page.ts';
 import { serveParticipants } from './serve-participants.ts';
-import { setExamplesHidden } from '../../runbooks/format/examples.ts';
 import { defaultRunbookDirs } from '../data-folder/folder-options.ts';
 
 function open(channel: ShellChannel, { dataDir, node }: EngineProcessOptions): ConsoleEngine {
   const installation = findInstallation(node);
   const awake = new Set<string>();
-  // Hide the examples only on a new installation. An existing data folder keeps its setting.
-  if (!existsSync(join(dataDir, 'journal.sqlite'))) setExamplesHidden(dataDir, true);
   return openConsoleEngine({
     dataDir,
     clock: systemClock(),

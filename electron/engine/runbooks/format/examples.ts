@@ -1,6 +1,6 @@
 /**
- * The built-in example runbooks, and the setting that excludes them from outstanding work. Hidden examples can still be
- * run.
+ * The built-in example runbooks, and the setting that includes them in outstanding work. They are hidden by default,
+ * and can still be read and run.
  */
 import { existsSync, rmSync } from 'node:fs';
 import { join, sep } from 'node:path';
@@ -9,10 +9,13 @@ import { createPrivateFolder, withDiskErrors, writeFileDurably } from '../../bas
 import { findInstallation } from '../../base/tool/installation.ts';
 import type { LibraryEntry } from './library.ts';
 
+/** Describes an example's demo. It is not part of a copy of the example. */
+export const DEMO_FILE = 'demo.yaml';
+
 /** Listed by name, so a user's system in the same folder is never hidden. */
 const EXAMPLE_SYSTEMS: ReadonlySet<string> = new Set(['akko', 'ampora', 'demo-shop', 'kravn', 'kredete', 'veza']);
 /** Stored as a file rather than a journal entry, so the CLI can set it while the window has the data folder locked. */
-const SWITCH_FILE = 'hide-examples';
+const SWITCH_FILE = 'show-examples';
 
 /** A copy of an example in a kit or another folder counts as the user's own runbook. */
 export function isExample({ path, runbook }: Pick<LibraryEntry, 'path' | 'runbook'>): boolean {
@@ -25,15 +28,15 @@ export function ownRunbooksIn(entries: readonly LibraryEntry[]): Runbook[] {
 }
 
 export function areExamplesHidden(dataDir: string): boolean {
-  return existsSync(join(dataDir, SWITCH_FILE));
+  return !existsSync(join(dataDir, SWITCH_FILE));
 }
 
 /** @throws EngineError `disk` */
 export function setExamplesHidden(dataDir: string, hidden: boolean): void {
   withDiskErrors('saving the setting', () => {
     createPrivateFolder(dataDir);
-    if (hidden) writeFileDurably(join(dataDir, SWITCH_FILE), 'To undo this, run: blackstart examples show\n');
-    else rmSync(join(dataDir, SWITCH_FILE), { force: true });
+    if (hidden) rmSync(join(dataDir, SWITCH_FILE), { force: true });
+    else writeFileDurably(join(dataDir, SWITCH_FILE), 'To undo this, run: blackstart examples hide\n');
   });
 }
 

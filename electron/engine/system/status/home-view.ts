@@ -5,7 +5,7 @@
 import { isKnownGap, type ActionItem } from '../../../contract/after-action.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import { describeLastClean, RANSOMWARE } from '../../../contract/comparison.ts';
-import { DEMO_ID } from '../../../contract/demo.ts';
+import { DEMO_ID, isDemoId } from '../../../contract/demo.ts';
 import { mostUrgentWork, type HomeView, type SystemRow } from '../../../contract/home.ts';
 import type { IncidentView } from '../../../contract/incident-view.ts';
 import { Verdict } from '../../../contract/prerequisites.ts';
@@ -36,7 +36,7 @@ export function createHomeView(facts: HomeFacts): HomeView {
   const tested = facts.marks.findLast(({ runbook }) => own.some(({ front }) => front.id === runbook));
   const samples = examples.runbooks.filter(({ front }) => front.id !== DEMO_ID);
   const exampleRows = examples.hidden ? [] : systemRows({ ...facts, runbooks: samples });
-  const hasOwnRun = facts.runs.some(({ runbook }) => runbook.id !== DEMO_ID);
+  const hasOwnRun = facts.runs.some(({ runbook }) => !isDemoId(runbook.id));
   const isFresh = !hasOwnRun && facts.people.length === 0 && !facts.hasProvenBackup;
   const open = liveFirst(facts.runs.filter(({ state }) => state !== 'succeeded' && state !== 'aborted'));
   const incidents = liveFirst((facts.incidents ?? []).filter(({ state }) => state === 'open'));

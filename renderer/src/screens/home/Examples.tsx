@@ -1,74 +1,60 @@
-/** The built-in example systems, and the setting that includes them on the other screens. */
+/** The built-in examples, each with its demo and a link to its runbooks. */
+import { ArrowRight } from 'lucide-react';
+import { Example } from '../../../../electron/contract/demo.ts';
 import type { HomeView } from '../../../../electron/contract/home.ts';
-import { useNavigation } from '../../app/navigation.ts';
-import { Button } from '../../components/Buttons.tsx';
-import { ErrorMessage } from '../../components/ErrorMessage.tsx';
-import { CheckField } from '../../components/Fields.tsx';
-import { useAction, useEngine } from '../../engine-context.ts';
+import { Button, ScreenLink } from '../../components/Buttons.tsx';
 import { systemName } from '../../wording.ts';
-import { startDemo } from './first-steps.ts';
 import { Systems } from './Systems.tsx';
-import { DEMO, EXAMPLES } from './texts.ts';
-import { Tile } from './Tile.tsx';
+import { EXAMPLES } from './texts.ts';
 
-type Props = Pick<HomeView, 'examples'>;
+interface CardProps {
+  example: Example;
+  runbooks: readonly string[];
+  isCompact: boolean;
+}
 
-export function ExampleSection({ examples: { hidden, all, systems } }: Props) {
-  const { client } = useEngine();
-  const show = useAction(async (isShown: boolean) => {
-    await client.call('examples.set', { hidden: !isShown });
-  });
-  if (all.length === 0) return null;
-  const rank = ({ system }: { system: string }): number => EXAMPLES.order.indexOf(system);
+function ExampleCard({ example, runbooks, isCompact }: CardProps) {
+  const name = systemName(example);
+  return (
+    <li className={isCompact ? '' : 'card tile'}>
+      <h3>
+        <ScreenLink className="name" title={EXAMPLES.open(name)} to={{ screen: 'system', runbook: runbooks[0] ?? '' }}>
+          {name}
+        </ScreenLink>
+      </h3>
+      <p className="s13 t2">{isCompact ? EXAMPLES.demos[example] : EXAMPLES.about(example)}</p>
+      {!isCompact && <span className="s12 t3">{EXAMPLES.runbooks(runbooks.length)}</span>}
+      <Button look={isCompact ? 'quiet' : 'plain'} label={EXAMPLES.tryNamed(name)} to={{ screen: 'demo', example }}>
+        {EXAMPLES.try}
+        {isCompact && <ArrowRight size={14} aria-hidden="true" />}
+      </Button>
+    </li>
+  );
+}
+
+/** @param isCompact Set once the user has a system, which then gets the space. */
+export function ExampleSection({
+  examples: { all, systems },
+  isCompact,
+}: Pick<HomeView, 'examples'> & { isCompact: boolean }) {
+  const cards = Example.options.flatMap((example) =>
+    all.flatMap(({ system, runbooks }) => (system === example ? [{ example, runbooks }] : [])),
+  );
+  if (cards.length === 0) return null;
   return (
     <div className="example-section">
       <div className="section-head">
-        <h2>{EXAMPLES.title}</h2>
-        <p className="grow">{EXAMPLES.detail}</p>
-        <CheckField
-          label={
-            <>
-              {EXAMPLES.show} <span className="t3">{EXAMPLES.where}</span>
-            </>
-          }
-          value={!hidden}
-          onChange={(isShown) => void show.run(isShown)}
-        />
+        <h2>{isCompact ? EXAMPLES.compactTitle : EXAMPLES.title}</h2>
+        <p>{EXAMPLES.detail}</p>
       </div>
       <div className="stack">
-        <ErrorMessage error={show.error} />
-        <ul className="tiles">
-          {all
-            .toSorted((a, b) => rank(a) - rank(b))
-            .map(({ system, runbooks }) => (
-              <Tile
-                key={system}
-                to={{ screen: 'system', runbook: runbooks[0] ?? '' }}
-                title={systemName(system)}
-                detail={EXAMPLES.about(system)}
-                note={EXAMPLES.runbooks(runbooks.length)}
-              />
-            ))}
+        <ul className={isCompact ? 'card example-strip' : 'tiles'}>
+          {cards.map((card) => (
+            <ExampleCard key={card.example} {...card} isCompact={isCompact} />
+          ))}
         </ul>
         {systems.length > 0 && <Systems label={EXAMPLES.systems} systems={systems} />}
       </div>
     </div>
-  );
-}
-
-/** Once the user has a system, the examples are collapsed below it. */
-export function FoldedExamples({ examples }: Props) {
-  const navigation = useNavigation();
-  if (examples.all.length === 0) return null;
-  return (
-    <details className="folded home-examples">
-      <summary>{EXAMPLES.summary(examples.all.length, examples.hidden)}</summary>
-      <div className="stack">
-        <ExampleSection examples={examples} />
-        <div className="row">
-          <Button onPress={() => startDemo(navigation)}>{DEMO.run}</Button>
-        </div>
-      </div>
-    </details>
   );
 }

@@ -13,7 +13,7 @@ import './home.css';
 import { mostUrgentWork, type HomeView } from '../../../../electron/contract/home.ts';
 import { describeLongPause } from '../../../../electron/contract/long-pause.ts';
 import { DemoCard } from './DemoCard.tsx';
-import { ExampleSection, FoldedExamples } from './Examples.tsx';
+import { ExampleSection } from './Examples.tsx';
 import { GetStarted } from './GetStarted.tsx';
 import {
   findUrgentFix,
@@ -81,7 +81,7 @@ export function HomeScreen({ home: view }: ScreenProps<'home'>) {
         {runs.length > 0 && <OpenRuns runs={runs} />}
         {below && <ActivityLine />}
         <GetStarted />
-        <ExampleSection examples={view.examples} />
+        <ExampleSection examples={view.examples} isCompact={false} />
         {runs.length + view.examples.systems.length > 0 && <p className="s12 t3">{SYSTEMS.objectives}</p>}
       </Page>
     );
@@ -113,7 +113,7 @@ export function HomeScreen({ home: view }: ScreenProps<'home'>) {
       </div>
       <DropZone />
       {hasStepsLeft && <FirstSteps steps={steps} next={next} />}
-      {below && <FoldedExamples examples={view.examples} />}
+      {below && <ExampleSection examples={view.examples} isCompact />}
     </Page>
   );
 }

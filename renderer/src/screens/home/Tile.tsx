@@ -7,11 +7,10 @@ interface TileProps {
   title: string;
   detail: string;
   icon?: ReactNode;
-  note?: string;
 }
 
 /** A card that opens a screen. The title is the only control, and the style sheet stretches it over the card. */
-export function Tile({ to, title, detail, icon, note }: TileProps) {
+export function Tile({ to, title, detail, icon }: TileProps) {
   return (
     <li className="card tile">
       {icon}
@@ -19,7 +18,6 @@ export function Tile({ to, title, detail, icon, note }: TileProps) {
         <ScreenLink to={to}>{title}</ScreenLink>
       </h3>
       <p className="s13 t2">{detail}</p>
-      {note !== undefined && <p className="s12 t3 tile-note">{note}</p>}
     </li>
   );
 }

@@ -1,4 +1,5 @@
 /** UI strings for the home screen. The headline comes from the engine. */
+import type { Example } from '../../../../electron/contract/demo.ts';
 import type { SystemRow } from '../../../../electron/contract/home.ts';
 import {
   PREREQUISITE_LABELS,
@@ -96,7 +97,6 @@ export const GET_STARTED = {
   drop: { title: 'Test a backup', detail: 'Run a one-off restore test', typed: 'Enter a path or URL' },
 };
 
-/** In display order, starting with the simplest. */
 const ABOUT_EXAMPLES: ReadonlyMap<string, string> = new Map([
   ['kravn', 'Restore a database and its encryption key.'],
   ['akko', 'Restore a single database or an entire cluster.'],
@@ -107,14 +107,20 @@ const ABOUT_EXAMPLES: ReadonlyMap<string, string> = new Map([
 
 export const EXAMPLES = {
   title: 'Explore an example',
-  detail: 'Built-in runbooks to read and adapt',
-  summary: (count: number, hidden: boolean) =>
-    `Examples (${pluralize(count, 'system', 'systems')}${hidden ? '' : ', included in sidebar warnings'})`,
-  order: [...ABOUT_EXAMPLES.keys()],
+  compactTitle: 'Examples',
+  detail: 'Built-in runbooks with sample data',
+  demos: {
+    kravn: 'Database and key restore',
+    akko: 'Single database restore',
+    kredete: 'Recovery in the DR region',
+    ampora: 'Rebuild after total loss',
+    veza: 'Full database restore',
+  } satisfies Record<Example, string>,
   about: (system: string) => ABOUT_EXAMPLES.get(system) ?? '',
   runbooks: (count: number) => pluralize(count, 'runbook', 'runbooks'),
-  show: 'Show examples',
-  where: 'on all screens',
+  open: (name: string) => `View the runbooks of ${name}`,
+  try: 'Try it',
+  tryNamed: (name: string) => `Try it: ${name}`,
   systems: 'Example systems',
 };
 

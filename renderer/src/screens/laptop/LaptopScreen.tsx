@@ -1,6 +1,6 @@
 /** The settings screen: audit log integrity, the device key, audit log copies and credentials. */
 import { useState } from 'react';
-import { DEMO_ID } from '../../../../electron/contract/demo.ts';
+import { isDemoId } from '../../../../electron/contract/demo.ts';
 import type { RecordVerification } from '../../../../electron/contract/record.ts';
 import { Page, PageHead } from '../../app/Page.tsx';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
@@ -96,7 +96,7 @@ export function LaptopScreen({ home }: ScreenProps<'laptop'>) {
             <VerificationResult result={record} />
           </div>
         )}
-        {runs.some(({ runbook }) => runbook.id === DEMO_ID) && <p className="s13 t2">{VERIFICATION.withoutDemo}</p>}
+        {runs.some(({ runbook }) => isDemoId(runbook.id)) && <p className="s13 t2">{VERIFICATION.withoutDemo}</p>}
         <KeyProtection />
         <Replications />
         <Condition rows={home?.kit ?? []} />

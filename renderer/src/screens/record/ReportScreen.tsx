@@ -2,7 +2,7 @@
  * Shows a run report as it is printed, with scripts disabled. Saving a signed report writes the exact file that was
  * signed.
  */
-import { DEMO_ID } from '../../../../electron/contract/demo.ts';
+import { isDemoId } from '../../../../electron/contract/demo.ts';
 import { ReportPage } from '../../app/ReportPage.tsx';
 import type { ScreenProps } from '../../app/route.ts';
 import { useRef, useState } from 'react';
@@ -135,7 +135,7 @@ function SignButton({
 }
 
 function isDemoRun(summary: RunSummary | null): boolean {
-  return summary?.runbook.id === DEMO_ID;
+  return summary !== null && isDemoId(summary.runbook.id);
 }
 
 interface OpenDialogProps {

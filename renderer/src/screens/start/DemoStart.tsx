@@ -1,29 +1,19 @@
 /** The demo's opening card. The run is only created, and its clock only starts, when the user presses Enter. */
-import { Fragment, useEffect, useState } from 'react';
-import { DEMO_CARD, DEMO_MISTAKE, DEMO_OPERATOR, DEMO_ID } from '../../../../electron/contract/demo.ts';
+import { Fragment } from 'react';
+import { DEMO_CARD, DEMO_MISTAKE, DEMO_ID } from '../../../../electron/contract/demo.ts';
 import { useNavigation } from '../../app/navigation.ts';
 import { Page } from '../../app/Page.tsx';
 import type { Route } from '../../app/route.ts';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
-import { useCall } from '../../engine-context.ts';
 import { useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
+import { useDemoStart } from '../demo/use-demo-start.ts';
 import { DEMO, START } from './texts.ts';
 
 export function DemoStart({ from }: { from: Route }) {
   const { go } = useNavigation();
-  const [run, setRun] = useState<string | null>(null);
-  const start = useCall(
-    'run.start',
-    { id: DEMO_ID, mode: 'rehearsal', params: DEMO_MISTAKE, operator: DEMO_OPERATOR.id },
-    (started) => setRun(started.run),
-  );
-  const isStarting = start.busy || run !== null;
+  const { isStarting, ...start } = useDemoStart(DEMO_ID, DEMO_MISTAKE);
   useShortcuts(isStarting ? [] : [{ key: 'Escape', label: START.cancel, run: () => go(from) }]);
-  // Navigate from an effect, so that a user who has already left this page is not redirected.
-  useEffect(() => {
-    if (run !== null) go({ screen: 'run', run });
-  }, [go, run]);
   return (
     <Page>
       <section className="card demo-opening">

@@ -6,9 +6,8 @@ import { NavigationContext } from '../../app/navigation.ts';
 import type { Navigation } from '../../app/route.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { type MoreItem, MoreMenu } from '../../components/MoreMenu.tsx';
-import { Flag, StatusWord } from '../../components/StatusLabels.tsx';
-import { PREREQUISITE_LOOKS } from '../home/texts.ts';
 import type { Editing } from './EditDialog.tsx';
+import { PrerequisiteRow } from './PrerequisiteRow.tsx';
 import type { SnapshotPart } from './SnapshotDialog.tsx';
 import { PREREQUISITES } from './texts.ts';
 
@@ -56,31 +55,20 @@ function listActions(
 }
 
 function Row({ prerequisite, ...props }: PrerequisitesProps & { prerequisite: Prerequisite }) {
-  const { state, summary, caution } = props.view.row.prerequisites[prerequisite];
+  const result = props.view.row.prerequisites[prerequisite];
+  const { caution } = result;
   const [first, ...others] = listActions(prerequisite, props, useContext(NavigationContext));
   const label = PREREQUISITE_LABELS[prerequisite];
   const warnings = (prerequisite === 'keys' ? props.keyWarnings : null) ?? (caution === undefined ? [] : [caution]);
   return (
-    <li className={`is-${state}`}>
-      <h2>{label}</h2>
-      <StatusWord state={PREREQUISITE_LOOKS[state]} />
-      <div>
-        <p>{summary}</p>
-        {warnings.map((warning) => (
-          <Flag key={warning} tone="amber">
-            {warning}
-          </Flag>
-        ))}
-      </div>
-      <div className="row">
-        {first !== undefined && (
-          <Button label={`${first.label} (${label})`} onPress={first.run}>
-            {first.label}
-          </Button>
-        )}
-        <MoreMenu below items={others} />
-      </div>
-    </li>
+    <PrerequisiteRow {...{ prerequisite, result, warnings }}>
+      {first !== undefined && (
+        <Button label={`${first.label} (${label})`} onPress={first.run}>
+          {first.label}
+        </Button>
+      )}
+      <MoreMenu below items={others} />
+    </PrerequisiteRow>
   );
 }
 

@@ -1,4 +1,4 @@
-/** Tests Home and the examples toggle, with one user runbook alongside the built-in ones. */
+/** Tests Home and the examples setting, with one user runbook alongside the built-in ones. */
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import type { MethodName, MethodParams } from '../../../../electron/contract/methods.ts';
 import type { Mode } from '../../../../electron/contract/vocabulary.ts';
@@ -51,17 +51,19 @@ async function placesWithExamples(): Promise<string[]> {
   );
 }
 
-it('counts the examples until the one switch is set, from either side', async () => {
+it('counts the examples only while they are asked for', async () => {
+  expect(await placesWithExamples()).toEqual(['runbook list']);
+  await here.run('examples', 'show');
+  expect((await here.run('examples', 'status', '--json')).json()).toEqual({ hidden: false });
   expect(await placesWithExamples()).toHaveLength(12);
   await here.run('examples', 'hide');
   expect(await placesWithExamples()).toEqual(['runbook list']);
   const { run } = await call('run.start', { id: 'first-drill', mode: 'tabletop', params: {} });
   expect((await call('home.view', {})).open_runs.map(({ id }) => id)).toEqual([run]);
-  await call('examples.set', { hidden: false });
-  expect((await here.run('examples', 'status', '--json')).json()).toEqual({ hidden: false });
 });
 
 it('tells own systems from examples, and open action items from gaps that runbooks name', async () => {
+  await here.run('examples', 'show');
   await call('finding.raise', { runbook: 'wiki-restore', title: 'The key came late', severity: 'low', by: 'Kim Lee' });
   const { systems, findings } = await call('home.view', {});
   expect(systems.map(({ system }) => system)).toEqual(['wiki']);
@@ -70,10 +72,11 @@ it('tells own systems from examples, and open action items from gaps that runboo
 
 it('lists the runbooks of a hidden example in title order, and does not list the demo as a system', async () => {
   const five = ['akko', 'ampora', 'kravn', 'kredete', 'veza'];
+  await here.run('examples', 'show');
   const shown = await call('home.view', {});
   expect(shown.examples.systems.map(({ system }) => system).sort()).toEqual(five);
   expect(shown.demo.stages.length).toBeGreaterThan(2);
-  await call('examples.set', { hidden: true });
+  await here.run('examples', 'hide');
   const { all } = (await call('home.view', {})).examples;
   expect(all.map(({ system }) => system)).toEqual(five);
   const { runbooks } = await call('system.view', { system: 'akko' });

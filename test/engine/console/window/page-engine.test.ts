@@ -39,7 +39,7 @@ const call = <M extends MethodName>(method: M, params: MethodParams<M>): Promise
 describe('a page that has just connected', () => {
   it('is greeted with what Home says', async () => {
     const { home } = await engine.greeting();
-    expect(home?.examples.systems.map(({ system }) => system)).toContain('ampora');
+    expect(home?.examples.all.map(({ system }) => system)).toContain('ampora');
     expect(home).toEqual(await call('home.view', {}));
   });
 });

@@ -78,6 +78,8 @@ export interface ScratchOptions {
   sandbox?: Sandbox | undefined;
   /** Container image to use instead of a local server. */
   image?: PostgresImage | undefined;
+  /** Server settings that override the defaults. */
+  settings?: Readonly<Record<string, string>>;
 }
 
 /** Throws EngineError `not-found` if PostgreSQL is not installed, or `bad` if the server fails to start. */
@@ -105,6 +107,7 @@ export async function startScratchPostgres(host: ScratchHost, options: ScratchOp
       log_min_error_statement: 'panic', // A logged statement can contain a gigabyte of rows.
       ...(programs.major >= 13 ? BULK_LOAD_SETTINGS : {}),
       ...(image?.extensions.includes('timescaledb') === true ? TIMESCALE_SETTINGS : {}),
+      ...options.settings,
     };
     const server = await startPostgresServer(host, cluster, { withinMs: START_MS, alone, sandbox, settings });
     const database = options.database ?? 'scratch';

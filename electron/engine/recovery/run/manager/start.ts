@@ -2,6 +2,7 @@
  * Prepares a run: snapshots the runbooks, resolves the required input and finds the risks that the user must accept.
  */
 import { dirname, resolve } from 'node:path';
+import { exampleOfDemo } from '../../../../contract/demo.ts';
 import { EngineError } from '../../../../contract/errors.ts';
 import type { ParamQuestion } from '../../../../contract/run-methods.ts';
 import type { Person } from '../../../../contract/record.ts';
@@ -303,6 +304,10 @@ export function freezeRunbook(sources: StartContext, written: Runbook, options: 
   // This check covers every runbook in a run: the root runbook, called runbooks and edited versions.
   refuseUnreviewed(written);
   const { mode, runDir, complete = false } = options;
+  if (mode !== 'rehearsal' && exampleOfDemo(written.front.id) !== undefined)
+    throw new EngineError('refused', 'The demo of an example can only run as a rehearsal.', {
+      hint: 'To recover a real system, use its own runbook.',
+    });
   const given = withRenamedValues(written, options.given ?? {});
   const folder = runbookFolder(written);
   const runbook = runbookForMode(withTemplates(withCalled(sources, written), folder), mode, Object.keys(given));

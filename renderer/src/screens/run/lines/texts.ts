@@ -30,7 +30,7 @@ export const LINES = {
   from: (time: string) => `starts ~${time}`,
   earlier: (count: number) => pluralize(count, 'earlier step', 'earlier steps'),
   later: (count: number) => pluralize(count, 'more step', 'more steps'),
-  stepsLeftOut: (count: number) => `${count} skipped`,
+  stepsLeftOut: (count: number) => `${count} not run`,
   target: (time: string) => `planned ${time}`,
   confirmed: 'Signed off',
   inParallel: 'In parallel',

@@ -1,0 +1,39 @@
+# The sample data and answers for "blackstart demo ampora". This file is not part of a copy of the example.
+runbook: ampora-total-loss
+hostname: ampora.acme.example
+backup:
+  format: pgbackrest
+  database: ampora
+restore:
+  step: restore-database
+  target: db
+local_steps: [prove-key]
+decisions:
+  scope: [total]
+  restore_way: [pgbackrest]
+params:
+  repository: '{{sample_backup}}'
+  restore_to: '{{sample_time}}'
+  hostname: ampora.acme.example
+  health_url: https://ampora.acme.example
+  pg_host: newdb.acme.example
+  tenants_min: 8
+  newest_query: SELECT max(created_at) FROM audit_events
+  sample_query: SELECT secret FROM credentials LIMIT 1
+tables:
+  audit_events:
+    rows: 300
+    columns:
+      id: number
+      action: rollout
+      created_at: time
+  tenants:
+    rows: 8
+    columns:
+      id: number
+      name: 'Tenant #'
+  credentials:
+    rows: 8
+    columns:
+      id: number
+      secret: encrypted

@@ -1,0 +1,29 @@
+# The sample data and answers for "blackstart demo veza". This file is not part of a copy of the example.
+runbook: veza-database-restore
+hostname: veza.example
+backup:
+  format: postgres-custom
+  database: veza_db
+restore:
+  step: start-restore
+  target: db
+decisions:
+  which_dump: [newest]
+params:
+  api_server: https://kubernetes.veza.example
+  health_url: https://veza.example/health
+  damaged_since: '{{sample_time}}'
+  users_min: 250
+  dump: veza_db.dump
+tables:
+  users:
+    rows: 250
+    columns:
+      id: number
+      email: 'user#@example.com'
+      created_at: time
+  api_keys:
+    rows: 10
+    columns:
+      id: number
+      secret: encrypted
