@@ -32,7 +32,7 @@ export interface DemoSteps {
 }
 
 const NEEDS_SYSTEM = 'The real system, with its cluster, cloud account and people. A demo never uses them.';
-const ON_SAMPLE = 'In the demo, this step uses the sample data.';
+const ON_SAMPLE = 'In the demo, this step runs on this laptop, on the sample data.';
 const ADDED_RESTORE = { id: 'restore-sample', title: 'Restore the sample backup on this laptop' };
 
 export function planDemoSteps(source: Runbook, demo: DemoFile, backup: Backup, laptop: DemoLaptop): DemoSteps {
@@ -110,7 +110,9 @@ class StepPlanner {
   #localBlock({ id, block, written }: Step): StepBlock | null {
     if (block.kind === 'decide') return this.#decision(block);
     if (this.#demo.local_steps.includes(id)) {
-      const local = this.#hasGap ? null : this.#asWritten(block);
+      const local = this.#hasGap
+        ? null
+        : this.#asWritten(written === undefined ? block : this.#onSample(written, block));
       if (local !== null) return local;
       this.#hasGap = true;
     }
@@ -128,6 +130,11 @@ class StepPlanner {
     const fitting = this.#demo.decisions[as] ?? Object.keys(block.options);
     const options = fitting.flatMap((id) => Object.entries(block.options).filter(([option]) => option === id));
     return { kind: 'decide', ...flowOf(block), question, as, options: Object.fromEntries(options) };
+  }
+
+  /** Compiles a step that names a target. The scene knows only the temporary database, and throws for any other. */
+  #onSample(written: WrittenStep, live: StepBlock): StepBlock {
+    return { ...compileStep(written, this.scene), ...flowOf(live) };
   }
 
   #asWritten(block: StepBlock): StepBlock | null {
