@@ -112,6 +112,14 @@ export const ScratchSpec = z.discriminatedUnion('kind', [
     /** The SSH command that starts a shell on the sandbox server. By default, the host is created on this laptop. */
     on: z.array(z.string()).optional(),
   }),
+  /** An empty namespace on a sandbox cluster. Blackstart derives it from the system's `rehearsal.places`. */
+  z.strictObject({
+    kind: z.literal('namespace'),
+    system: Id,
+    context: z.string(),
+    kubeconfig: z.string().optional(),
+    namespace: z.string(),
+  }),
 ]);
 export type ScratchSpec = z.infer<typeof ScratchSpec>;
 

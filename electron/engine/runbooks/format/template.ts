@@ -19,6 +19,7 @@ export const SCRATCH_FIELDS = {
   mariadb: ['options'],
   directory: ['path'],
   host: ['path'],
+  namespace: ['namespace'],
 } as const;
 
 /** The context in which a template is used, which determines the allowed content. */

@@ -9,7 +9,7 @@ import { entryOf, RUNBOOK_SUFFIX } from '../../runbooks/format/library.ts';
 import { NOT_SIGNED } from '../../runbooks/format/manifest.ts';
 import { findSystem, SYSTEM_FILE } from '../definition/read-system.ts';
 import type { System } from '../definition/system.ts';
-import { parentNameOf } from '../definition/resolved-targets.ts';
+import { parentNameOf } from '../definition/places/parent-name.ts';
 import { parseDocuments, readDeploymentFile, textAt } from '../../base/files/foreign-yaml.ts';
 import type { Inventory, ListedAsset } from './inventory.ts';
 

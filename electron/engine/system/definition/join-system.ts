@@ -79,7 +79,8 @@ export class SystemJoiner {
     if (this.#system === null) return { checks: runbook.checks };
     const { file, definition, values } = this.#system;
     const formerly = Object.values(this.#system.former.runbooks?.[runbook.front.id]?.checks ?? {});
-    const scratch = { ...scene.scratch, ...this.#rehearseOnHost(runbook.steps) };
+    const hosted = this.#rehearseOnHost(runbook.steps);
+    const scratch = { ...scene.scratch, ...hosted?.scratch };
     // Mutate the check, because the linter looks up its line by object identity.
     for (const check of runbook.checks) {
       const written = this.#checks.find((one) => one.id === check.id && namesPlace(one));
@@ -114,15 +115,15 @@ export class SystemJoiner {
         pins: this.#live.pins(),
         nightly: definition.application?.nightly,
         ...(works === undefined ? {} : { procedure: digestProcedure(definition, steps, defaultsOf(runbook.front)) }),
-        rehearsal: { pins: scene.pins(), scratch },
+        rehearsal: { pins: (hosted ?? scene).pins(), scratch },
       },
     };
   }
 
-  /** Adds the `hosted` variant of each step, and returns the sandbox resources that these use. */
-  #rehearseOnHost(steps: readonly Step[]): ResolvedTargets['scratch'] {
-    if (!isRebuild({ steps }) || 'kubernetes' in (this.#live.system?.snapshot ?? {})) return {};
+  /** Adds the `hosted` variant of each step, and returns the targets that these use. */
+  #rehearseOnHost(steps: readonly Step[]): ResolvedTargets | null {
     const scene = new ResolvedTargets(this.#live.system, 'hosted');
+    if (!isRebuild({ steps }) || scene.hosted === undefined) return null;
     const before: Step[] = [];
     for (const step of steps) {
       const read = this.#steps.get(step.block);
@@ -134,7 +135,7 @@ export class SystemJoiner {
       if (JSON.stringify(copy.rehearsed) !== JSON.stringify(step.rehearsed)) step.hosted = copy.rehearsed ?? step.block;
       before.push(copy);
     }
-    return scene.scratch;
+    return scene;
   }
 
   #trying<T>(locate: FieldLocator, spell: () => T): T | null {

@@ -57,10 +57,7 @@ function inSandbox(
     if (thrown instanceof NoHealthCheckTarget) return notProven(live, thrown.message);
     // Interactive steps still run, unless they have assertions that would query the live target.
     if (['decide', 'approve', 'notify'].includes(live.kind) && live.verify === undefined) return live;
-    return notProven(
-      live,
-      `A sandbox for target ${thrown.message}, defined under "rehearsal.places" in the system file.`,
-    );
+    return notProven(live, thrown.requires);
   }
 }
 

@@ -7,8 +7,11 @@ import { closestWord } from '../../base/files/lint-finding.ts';
 import { behaviourOf, kindOf } from './places/behaviour-of.ts';
 import { toArgv } from './places/command-words.ts';
 import { ASK_CLUSTER, PINNED_FIELDS } from './places/kubernetes.ts';
+import { parentNameOf } from './places/parent-name.ts';
 import { THROWAWAY_LOGIN, throwawayHost } from './places/throwaway-host.ts';
 import { type PlacedCommand, TargetError, type ResolvedPlace } from './places/place-kind.ts';
+import { listOutsideDatabases } from './rebuild/outside-databases.ts';
+import { DATABASE_PODS, inDatabasePod, isOnCluster, sandboxClusterOf } from './rebuild/sandbox-cluster.ts';
 
 /** This target always exists. Its steps run locally in every mode. */
 export const THIS_LAPTOP = 'laptop';
@@ -16,17 +19,21 @@ export const THIS_LAPTOP = 'laptop';
 /** Thrown when a target has no replacement in a rehearsal. */
 export class NoSandbox extends Error {
   override readonly name = 'NoSandbox';
-}
+  /** What a rehearsal of the step requires. */
+  readonly requires: string;
 
-export const parentNameOf = (place: Place): string | undefined =>
-  typeof place === 'object' && 'on' in place ? place.on : undefined;
+  constructor(target: string, requires?: string) {
+    super(target);
+    this.requires = requires ?? `A sandbox for target ${target}, defined under "rehearsal.places" in the system file.`;
+  }
+}
 
 const scratchName = (place: string): string => `place_${place.replaceAll('-', '_')}`;
 
 export class ResolvedTargets {
   readonly system: SystemFile | null;
   readonly isRehearsal: boolean;
-  /** The target that a throwaway host replaces in this rehearsal, if any. */
+  /** The target that a throwaway host or namespace replaces in this rehearsal, if any. */
   readonly hosted: string | undefined;
   /** Sandbox resources required by the temporary targets resolved so far. */
   readonly scratch: Record<string, ScratchSpec> = {};
@@ -36,7 +43,8 @@ export class ResolvedTargets {
   constructor(system: SystemFile | null, use: 'live' | 'rehearsal' | 'hosted' | 'check', isPinned = use !== 'check') {
     this.system = system;
     this.isRehearsal = use === 'rehearsal' || use === 'hosted';
-    this.hosted = use === 'hosted' ? system?.snapshot?.on : undefined;
+    const isPossible = system !== null && (!isOnCluster(system) || typeof sandboxClusterOf(system) !== 'string');
+    this.hosted = use === 'hosted' && isPossible ? system.snapshot?.on : undefined;
     this.#isPinned = isPinned;
   }
 
@@ -48,6 +56,8 @@ export class ResolvedTargets {
     if (name === THIS_LAPTOP) return this.#resolved(name, 'laptop', null);
     const live = this.system?.places?.[name];
     const sandbox = this.isRehearsal ? this.system?.rehearsal?.places?.[name] : undefined;
+    const inCluster = this.isRehearsal && live !== undefined ? this.#inSandboxCluster(name, live) : null;
+    if (inCluster !== null) return inCluster;
     if (name === this.hosted && sandbox !== 'none') return this.#throwaway(name, sandbox);
     if (live !== undefined && sandbox !== 'none' && this.isOnThrowawayHost(name)) return this.#onItsParent(name, live);
     if (typeof sandbox === 'object') return this.#onItsParent(name, sandbox);
@@ -77,6 +87,26 @@ export class ResolvedTargets {
     };
     const behaviour = throwawayHost(`{{scratch.${scratchName(name)}.path}}`, server);
     return { name, definition: { ssh: THROWAWAY_LOGIN }, behaviour, parent: null, isTemporary: false };
+  }
+
+  /** Only a rebuild uses the sandbox cluster, because only its steps isolate the namespace. */
+  #inSandboxCluster(name: string, live: Place): ResolvedPlace | null {
+    const { system, hosted } = this;
+    if (system === null || !isOnCluster(system)) return null;
+    if (name === system.snapshot?.on) {
+      const sandbox = sandboxClusterOf(system);
+      if (typeof sandbox === 'string') throw new NoSandbox(name, sandbox);
+      if (hosted === undefined) throw new NoSandbox(name, 'A rehearsal of the rebuild.');
+      const { kubernetes, kubeconfig, namespace = `rehearsal-${system.system}`.slice(0, 63) } = sandbox;
+      const context = kubernetes === 'current' ? '' : kubernetes;
+      this.scratch[scratchName(name)] = { kind: 'namespace', system: system.system, context, kubeconfig, namespace };
+      return this.#resolved(name, { ...sandbox, namespace: `{{scratch.${scratchName(name)}.namespace}}` }, null);
+    }
+    const outside = listOutsideDatabases(system).find(({ place }) => place === name);
+    if (hosted === undefined || outside === undefined || live === 'laptop' || !('postgres' in live || 'mysql' in live))
+      return null;
+    const pod = this.#resolved(`${name}-pod`, { pod: DATABASE_PODS[outside.engine].name, on: hosted }, this.place(hosted));
+    return this.#resolved(name, inDatabasePod(system, live), pod);
   }
 
   #resolved(name: string, definition: Place, parent: ResolvedPlace | null, isTemporary = false): ResolvedPlace {
@@ -136,7 +166,7 @@ export class ResolvedTargets {
 
   /** Returns the clusters to pin in this mode. */
   pins(): PinnedPlace[] {
-    const unpinned = new ResolvedTargets(this.system, this.isRehearsal ? 'rehearsal' : 'live', false);
+    const unpinned = new ResolvedTargets(this.system, this.isRehearsal ? this.#rehearsedAs() : 'live', false);
     const names = Object.keys({ ...this.system?.places, ...(this.isRehearsal ? this.system?.rehearsal?.places : {}) });
     return names.flatMap((name) => {
       const definition =
@@ -144,10 +174,17 @@ export class ResolvedTargets {
         this.system?.places?.[name];
       if (typeof definition !== 'object' || !('kubernetes' in definition) || !this.#has(name)) return [];
       const ask = (scene: ResolvedTargets): string[] =>
-        toArgv(wrapForTarget(scene.place(name), { argv: ASK_CLUSTER, env: {} }));
+        toArgv(wrapForTarget(scene.place(name), { argv: ASK_CLUSTER, env: {} })).filter(
+          // The sandbox's namespace is created later, and the answer does not depend on it.
+          (word) => !word.startsWith('--namespace={{scratch.'),
+        );
       const { kubeconfig = '', new: isNew = false } = definition;
       return [{ name, ask: ask(unpinned), ask_again: ask(this), kubeconfig, is_new: isNew }];
     });
+  }
+
+  #rehearsedAs(): 'hosted' | 'rehearsal' {
+    return this.hosted === undefined ? 'rehearsal' : 'hosted';
   }
 
   #has(name: string): boolean {

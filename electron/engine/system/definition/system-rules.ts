@@ -9,7 +9,8 @@ import { BUILT_IN_VARIABLES, parseTemplate, valuesFilledInto } from '../../runbo
 import { checkIdOfBackup } from './backups.ts';
 import { kindOf, ALLOWED_PARENTS } from './places/behaviour-of.ts';
 import type { SystemFault } from './system.ts';
-import { parentNameOf, THIS_LAPTOP } from './resolved-targets.ts';
+import { parentNameOf } from './places/parent-name.ts';
+import { THIS_LAPTOP } from './resolved-targets.ts';
 import { checkWorks } from './works-rules.ts';
 
 type Values = Readonly<Record<string, Param>>;

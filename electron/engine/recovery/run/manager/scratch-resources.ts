@@ -19,6 +19,7 @@ import {
   removeRestoredFolder,
 } from '../../../base/tool/temporary-folder.ts';
 import { withToolbox } from '../../../proof/readiness/readiness.ts';
+import { fillWithVariables } from '../rules/template-variables.ts';
 import type { RunContext } from '../steps/run-context.ts';
 import { discardOutput } from '../steps/run-helper.ts';
 import { startSystemHost } from './throwaway-hosts.ts';
@@ -137,6 +138,7 @@ async function startOne(context: RunContext, name: string, spec: ScratchSpec): P
     const host = await startSystemHost(spec, context, context.templateVariables(''));
     return { values: { path: host.path }, stop: host.stop, left: () => null };
   }
+  if (spec.kind === 'namespace') return startNamespace(context, spec);
   const host: ScratchHost = {
     clock: context.clock,
     runTool: (request) => context.runTool({ ...request, output: discardOutput() }),
@@ -153,6 +155,18 @@ async function startOne(context: RunContext, name: string, spec: ScratchSpec): P
     await removeRestoredFolder(marker);
     throw thrown;
   }
+}
+
+async function startNamespace(context: RunContext, spec: Extract<ScratchSpec, { kind: 'namespace' }>): Promise<Resource> {
+  const { startSandboxNamespace } = await import('../../../system/rebuild/kubernetes/sandbox-namespace.ts');
+  const fill = (text: string, as: 'text' | 'path' = 'text'): string =>
+    fillWithVariables(text, context.templateVariables(''), as);
+  const namespace = fill(spec.namespace);
+  const sandbox = await startSandboxNamespace(
+    { ...spec, namespace, context: fill(spec.context), kubeconfig: fill(spec.kubeconfig ?? '', 'path') },
+    { dataDir: context.dataDir, env: context.toolEnvironment('') },
+  );
+  return { values: { namespace }, stop: () => sandbox.stop(), left: () => null };
 }
 
 const serverLeft = (folder: string) => () => (existsSync(folder) ? `server folder ${folder} still exists` : null);

@@ -26,7 +26,7 @@ export function withClaimPod(placer: StepPlacer, place: ResolvedPlace, actions: 
       title: 'Mount the claim in a temporary pod',
       run: placer.at(cluster, ['kubectl', 'create', '--filename=-'], { readsInput: true }),
       by_hand: `The input is a pod named ${claimPodName(claim)} that only sleeps. Its image has sh and tar, and its working directory is the claim.`,
-      ...task('claim-pod', { ...clusterArgs(cluster, placer.scene), claim }),
+      ...task('claim-pod', { ...clusterArgs(cluster), claim }),
     },
     ...actions,
     { title: 'Remove the temporary pod', run: remove() },

@@ -1,6 +1,5 @@
 /** How the actions of a rebuild reach its cluster. */
 import { TargetError, type ResolvedPlace } from '../places/place-kind.ts';
-import { NoSandbox, type ResolvedTargets } from '../resolved-targets.ts';
 
 /** The label of the pods that a rebuild creates for itself. Its value says what for. */
 export const TEMPORARY_LABEL = 'blackstart/temporary';
@@ -18,11 +17,10 @@ export const APPLY = [
 /**
  * Returns the arguments with which a task reads the cluster. `kubeconfigs` is a value for KUBECONFIG, and `kubeconfig`
  * the file that the operator named, if any.
- * @throws TargetError, or NoSandbox in a rehearsal.
+ * @throws TargetError
  */
 export function clusterArgs(
   { name, definition, parent }: ResolvedPlace,
-  scene: ResolvedTargets,
 ): Record<string, string> {
   if (typeof definition !== 'object' || !('kubernetes' in definition) || (parent?.definition ?? 'laptop') !== 'laptop')
     throw new TargetError(
@@ -31,9 +29,7 @@ export function clusterArgs(
     );
   const { kubernetes, namespace, kubeconfig = '' } = definition;
   if (namespace === undefined)
-    throw scene.isRehearsal
-      ? new NoSandbox(name)
-      : new TargetError(`Target ${name} has no namespace.`, 'Add namespace to it in the system file.');
+    throw new TargetError(`Target ${name} has no namespace.`, 'Add namespace to it in the system file.');
   const [context, kubeconfigs] = [`{{place.${name}.context}}`, `{{place.${name}.kubeconfig}}`];
   // Commands only name the pinned context. `requested` makes the step depend on the parameter that selects it.
   return { context, namespace, kubeconfig, kubeconfigs, requested: kubernetes };

@@ -29,7 +29,7 @@ const outsideOf = ({ system, placer }: RebuildSite) => (placer.scene.isRehearsal
 
 export function clusterActions(site: RebuildSite): SiteActions {
   const { placer, host } = site;
-  const args = clusterArgs(host, placer.scene);
+  const args = clusterArgs(host);
   const params = Object.fromEntries(['addresses', ...Object.keys(CLUSTER_PARAMS)].map((name) => [name, `{{${name}}}`]));
   return {
     args,
@@ -67,7 +67,7 @@ export function clusterActions(site: RebuildSite): SiteActions {
 
 export function clusterTarget(site: RebuildSite): RebuildTarget {
   const { system, placer, host, there } = site;
-  const args = clusterArgs(host, placer.scene);
+  const args = clusterArgs(host);
   const objects = `the objects in: age --decrypt --identity KEY ${snapshotFolder(site)}/files.tar.age`;
   const servers = site.databases.flatMap(({ name }) => restoredTargetOf(system, name)?.server ?? []).join(' ');
   const own = (name: string): Pick<StepAction, 'task'> => task(`cluster-${name}`, { ...args, servers });
@@ -87,10 +87,22 @@ export function clusterTarget(site: RebuildSite): RebuildTarget {
         by_hand:
           'For each image, the input is its folder as dir:FOLDER, and docker://{{registry}}/PATH:TAG. The folder has the original manifests and blobs from {{data_dir}}/snapshots/images.',
         ...task('cluster-push', { which, servers, registry: '{{registry}}' }),
-        ...taskCaptures({ [`pinned_${which}`]: 'string', ...(which === 'database' ? { tool_image: 'string' } : {}) }),
+        ...taskCaptures({
+          [`pinned_${which}`]: 'string',
+          ...(which === 'database' ? { tool_image: 'string', probe_image: 'string' } : {}),
+        }),
       },
     ],
     install: () => [
+      ...(placer.scene.isRehearsal
+        ? [
+            apply(
+              'Cut the namespace off from the network, and test that',
+              'isolate',
+              'The input is a NetworkPolicy, and pods that try to connect to the API server before and after it.',
+            ),
+          ]
+        : []),
       apply(
         'Create the namespace, and apply its accounts, Secrets, ConfigMaps and Services',
         'config',

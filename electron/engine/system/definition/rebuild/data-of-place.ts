@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import type { RestoredTarget } from '../../../../contract/check.ts';
 import type { DatabaseServer, DataItem, Deployment } from '../../../../contract/snapshot.ts';
 import type { Place, SystemFile } from '../../../../contract/system.ts';
-import { parentNameOf } from '../resolved-targets.ts';
+import { parentNameOf } from '../places/parent-name.ts';
 
 type Places = Pick<SystemFile, 'places'>;
 

@@ -2,7 +2,8 @@
 import type { StepAction } from '../../../../contract/step.ts';
 import { kindOf } from '../places/behaviour-of.ts';
 import type { ResolvedPlace } from '../places/place-kind.ts';
-import { parentNameOf, type ResolvedTargets } from '../resolved-targets.ts';
+import { parentNameOf } from '../places/parent-name.ts';
+import type { ResolvedTargets } from '../resolved-targets.ts';
 import { PSQL } from '../restore/clients.ts';
 import { listOutsideDatabases } from './outside-databases.ts';
 import { type RebuildSite, snapshotFolder, task } from './rebuild-target.ts';

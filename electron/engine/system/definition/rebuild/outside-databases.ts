@@ -2,7 +2,7 @@
 import type { Place, SystemFile } from '../../../../contract/system.ts';
 import { quoteTemplate } from '../../../../contract/quoting.ts';
 import type { ResolvedPlace } from '../places/place-kind.ts';
-import { parentNameOf } from '../resolved-targets.ts';
+import { parentNameOf } from '../places/parent-name.ts';
 
 /** All texts are templates. */
 export interface OutsideDatabase {

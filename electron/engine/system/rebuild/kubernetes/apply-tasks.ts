@@ -6,12 +6,13 @@ import type { RebuildTask, TaskContext, TaskResult } from '../task.ts';
 import { apply } from './apply.ts';
 import { quietDatabases } from './archiving.ts';
 import { Cluster } from './cluster.ts';
+import { databasePodObjects, listDatabasePods } from './database-pods.ts';
 import { findLaterRevisions, releaseSecrets } from './helm-records.ts';
-import { isStoredImage } from './images.ts';
+import { isStoredImage, nameInCluster } from './images.ts';
 import { type Fields, fieldsAt, idOf, nameOf, statusesOf } from './objects.ts';
 import { prepareOperatorDatabases } from './operator-databases.ts';
 import { asStopped, heldSecrets, withoutAcme } from './paused.ts';
-import { inPhase, planObjects, type PlannedObject } from './planned-objects.ts';
+import { inPhase, LOGIN_SECRET, planObjects, type PlannedObject } from './planned-objects.ts';
 import { podsOf, waitForPods, waitUntilGone } from './wait-for-pods.ts';
 
 const asResult = (problem: string | null): TaskResult => (problem === null ? {} : { problem });
@@ -103,20 +104,18 @@ export const applyStopped: RebuildTask = async (context) => {
 export const startDatabase: RebuildTask = async (context) => {
   const ids = (context.args['servers'] ?? '').split(' ');
   const servers = inPhase(await planQuietly(context), 'workload').filter(({ id }) => ids.includes(id));
-  if (servers.length === 0) return {};
   // The restore must reach the primary, which is the first pod.
   for (const { kind, content } of servers)
     if (['StatefulSet', 'Deployment'].includes(kind)) fieldsAt(content, 'spec')['replicas'] = 1;
-  await apply(context, contentsOf(servers));
-  return asResult(
-    (
-      await waitForPods(
-        context,
-        servers.map(({ id }) => id),
-        'running',
-      )
-    ).problem,
+  const pods = listDatabasePods(context);
+  const spec = { imagePullSecrets: context.values['pulls_with_login'] === 'true' ? [{ name: LOGIN_SECRET }] : [] };
+  const ofSandbox = pods.flatMap((pod) =>
+    databasePodObjects(pod, context, nameInCluster(context, pod.image.names[0] ?? '', pod.image.id), spec),
   );
+  const started = [...servers.map(({ id }) => id), ...pods.map(({ name }) => `pod/${name}`)];
+  if (started.length === 0) return {};
+  await apply(context, [...contentsOf(servers), ...ofSandbox]);
+  return asResult((await waitForPods(context, started, 'running')).problem);
 };
 
 export const startWorkloads: RebuildTask = async (context) => {

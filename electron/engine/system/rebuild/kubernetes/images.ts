@@ -13,11 +13,14 @@ import { writeSkopeoFolder } from '../../snapshot/registry-form.ts';
 import type { SnapshotStore } from '../../snapshot/store.ts';
 import { findToolImage } from '../../snapshot/tool-image.ts';
 import { nulSeparated, type RebuildTask, type TaskContext } from '../task.ts';
+import { listDatabasePods } from './database-pods.ts';
 import type { Fields } from './objects.ts';
 import { askDigest, ownTag, parseRegistry, type Registry, repositoryOf, shortId, tlsOption } from './registry.ts';
 
 /** What a restore into a claim runs. */
 export const CLAIM_PROGRAMS = ['sh', 'tar', 'find', 'stat', 'sleep'];
+/** What the test of a sandbox's isolation runs. */
+const PROBE_PROGRAMS = ['sh', 'curl|nc|bash'];
 export const NO_TOOL_IMAGE = {
   text: `No image in the snapshot has ${CLAIM_PROGRAMS.join(', ')}, which a restore into a claim needs.`,
   fix: 'Add an image such as busybox to snapshot.images in the system file, and refresh the snapshot.',
@@ -55,7 +58,9 @@ export const pushImages: RebuildTask = async (context) => {
   const tool = isFirst && hasClaims(system) ? (await findClaimImage(store, snapshot))?.id : values['tool_image'];
   const servers = (args['servers'] ?? '').split(' ');
   const ofServers = snapshot.workloads.filter(({ name }) => servers.includes(name)).flatMap(imagesOf);
-  const first = [tool, ...[...ofServers, ...samplesOf(snapshot)].map(({ id }) => id)];
+  const probe = isFirst && !context.isLive ? (await findToolImage(store.images, snapshot, PROBE_PROGRAMS))?.id : values['probe_image'];
+  const ofSandbox = listDatabasePods(context).map(({ image }) => image);
+  const first = [tool, probe, ...[...ofServers, ...ofSandbox, ...samplesOf(snapshot)].map(({ id }) => id)];
   const pinned: string[] = [];
   for (const image of snapshot.images.filter(({ id }) => first.includes(id) === isFirst)) {
     const { targets, taken } = await findTargets(context, registry, image);
@@ -70,7 +75,7 @@ export const pushImages: RebuildTask = async (context) => {
       };
   }
   return {
-    captures: { [`pinned_${args['which']}`]: pinned.join(' '), ...(isFirst ? { tool_image: tool ?? '' } : {}) },
+    captures: { [`pinned_${args['which']}`]: pinned.join(' '), ...(isFirst ? { tool_image: tool ?? '', probe_image: probe ?? '' } : {}) },
   };
 };
 

@@ -13,6 +13,7 @@ import { handOverCluster, moveCluster } from './hand-over.ts';
 import { findClusterEndpoint, requestClusterPage } from './health-tasks.ts';
 import { pushImages } from './images.ts';
 import { inspectCluster } from './inspect-cluster.ts';
+import { isolateNamespace } from './isolate.ts';
 import { checkOldCluster } from './old-cluster.ts';
 import { requireData, requireOperatorDatabases } from './operator-databases.ts';
 import { captureDatabaseHosts, captureServerState } from './outside-servers.ts';
@@ -23,6 +24,7 @@ export const KUBERNETES: RebuildPlatform = {
     'cluster-database-hosts': captureDatabaseHosts,
     'cluster-database': captureServerState,
     'cluster-push': pushImages,
+    'cluster-isolate': isolateNamespace,
     'cluster-config': applyConfig,
     'cluster-remove': removeObstacles,
     'cluster-pull': testPulls,

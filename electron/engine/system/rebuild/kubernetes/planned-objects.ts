@@ -14,6 +14,7 @@ import { pausedServices } from '../paused-workloads.ts';
 import type { TaskContext } from '../task.ts';
 import { claimSpecsOf, INGRESS_CLASS, ingressClassOf } from './classes.ts';
 import { Cluster, findResource, namespaceOf } from './cluster.ts';
+import { databasePodAddresses, withoutRequiredTls } from './database-pods.ts';
 import { imageIdOf, nameInCluster } from './images.ts';
 import {
   containersOf,
@@ -78,15 +79,17 @@ export async function planObjects(context: TaskContext): Promise<PlannedObject[]
 }
 
 /** Returns a function that replaces the old site's addresses, and its namespace in the DNS names of its Services. */
-export function localiser({ snapshot, values, args }: TaskContext): (text: string) => string {
+export function localiser(context: TaskContext): (text: string) => string {
+  const { snapshot, values, args } = context;
   const { namespace: old, objects } = namespaceOf(snapshot());
   const now = args['namespace'] ?? old;
   const services = objects.flatMap(({ kind, name }) => (kind === 'Service' && now !== old ? name : []));
-  const map = parseHostMap(values['address_map'] ?? '') ?? {};
+  const ofSandbox = databasePodAddresses(context);
+  const map = { ...parseHostMap(values['address_map'] ?? ''), ...ofSandbox };
   const rename = (whole: string, service: string, namespace: string): string =>
     namespace === old && services.includes(service) ? `${service}.${now}` : whole;
   return (text) => {
-    const replaced = replaceAddresses(text, map);
+    const replaced = replaceAddresses(Object.keys(ofSandbox).length === 0 ? text : withoutRequiredTls(text), map);
     return services.length === 0
       ? replaced
       : replaced.replace(/(?<![\w-])([\w-]+)\.([\w-]+)(?=\.svc\b|[^\w.-]|$)/gu, rename);

@@ -21,14 +21,14 @@ interface Attempt {
   image: string;
 }
 
-/** The command does not exist, so nothing of the image runs. */
-function testPod(name: string, image: string, spec: Fields): Fields {
+/** The default command does not exist, so nothing of the image runs. */
+export function testPod(name: string, image: string, spec: Fields, command = ['/blackstart-pull-test']): Fields {
   const securityContext = { ...RESTRICTED, runAsUser: 65_534 };
   const container = {
     name: 'pull',
     image,
     imagePullPolicy: 'Always',
-    command: ['/blackstart-pull-test'],
+    command,
     securityContext,
   };
   return {
@@ -43,11 +43,18 @@ function testPod(name: string, image: string, spec: Fields): Fields {
   };
 }
 
-function outcomeOf(pod: Fields | undefined): 'pulled' | 'failed' | 'pending' {
+export function outcomeOf(pod: Fields | undefined): 'pulled' | 'failed' | 'pending' {
   const [status] = pod === undefined ? [] : statusesOf(pod);
   const reason = textAt(status, 'state', 'waiting', 'reason');
   if (status === undefined || reason === 'ContainerCreating') return 'pending';
   return PULL_ERRORS.test(reason ?? '') ? 'failed' : 'pulled';
+}
+
+/** A new namespace admits no pod until its default service account exists. */
+export async function waitForServiceAccount(context: TaskContext): Promise<void> {
+  await waitUntil(context, 30, async () =>
+    (await new Cluster(context).get(['serviceaccount/default'])).length > 0 ? null : 'The namespace has no service account yet.',
+  );
 }
 
 /** Returns why each attempt failed, or null for one that succeeded. */
@@ -60,10 +67,7 @@ async function tryPulls(
   const cluster = new Cluster(context);
   const names = attempts.map((_, index) => `blackstart-pull-${round}-${index + 1}`);
   const pods = attempts.map(({ image }, index) => testPod(names[index] ?? '', image, spec));
-  // A new namespace admits no pod until its default service account exists.
-  await waitUntil(context, 30, async () =>
-    (await cluster.get(['serviceaccount/default'])).length > 0 ? null : 'The namespace has no service account yet.',
-  );
+  await waitForServiceAccount(context);
   await apply(context, pods);
   let found: (Fields | undefined)[] = [];
   await waitUntil(context, PULL_SECONDS, async () => {
@@ -122,7 +126,7 @@ export const testPulls: RebuildTask = async (context) => {
   return { captures: { renamed_registries: renamed.join(' '), pulls_with_login: String(needsLogin) } };
 };
 
-const loginSecret = (login: string): Fields => ({
+export const loginSecret = (login: string): Fields => ({
   ...{ apiVersion: 'v1', kind: 'Secret', type: 'kubernetes.io/dockerconfigjson', metadata: { name: LOGIN_SECRET } },
   data: { '.dockerconfigjson': Buffer.from(login).toString('base64') },
 });
