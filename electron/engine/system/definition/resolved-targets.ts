@@ -105,7 +105,11 @@ export class ResolvedTargets {
     const outside = listOutsideDatabases(system).find(({ place }) => place === name);
     if (hosted === undefined || outside === undefined || live === 'laptop' || !('postgres' in live || 'mysql' in live))
       return null;
-    const pod = this.#resolved(`${name}-pod`, { pod: DATABASE_PODS[outside.engine].name, on: hosted }, this.place(hosted));
+    const pod = this.#resolved(
+      `${name}-pod`,
+      { pod: DATABASE_PODS[outside.engine].name, on: hosted },
+      this.place(hosted),
+    );
     return this.#resolved(name, inDatabasePod(system, live), pod);
   }
 

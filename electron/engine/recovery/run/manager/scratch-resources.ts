@@ -157,7 +157,10 @@ async function startOne(context: RunContext, name: string, spec: ScratchSpec): P
   }
 }
 
-async function startNamespace(context: RunContext, spec: Extract<ScratchSpec, { kind: 'namespace' }>): Promise<Resource> {
+async function startNamespace(
+  context: RunContext,
+  spec: Extract<ScratchSpec, { kind: 'namespace' }>,
+): Promise<Resource> {
   const { startSandboxNamespace } = await import('../../../system/rebuild/kubernetes/sandbox-namespace.ts');
   const fill = (text: string, as: 'text' | 'path' = 'text'): string =>
     fillWithVariables(text, context.templateVariables(''), as);

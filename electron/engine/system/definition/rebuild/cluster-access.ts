@@ -19,9 +19,7 @@ export const APPLY = [
  * the file that the operator named, if any.
  * @throws TargetError
  */
-export function clusterArgs(
-  { name, definition, parent }: ResolvedPlace,
-): Record<string, string> {
+export function clusterArgs({ name, definition, parent }: ResolvedPlace): Record<string, string> {
   if (typeof definition !== 'object' || !('kubernetes' in definition) || (parent?.definition ?? 'laptop') !== 'laptop')
     throw new TargetError(
       `Target ${name} is not a cluster that this laptop reaches directly.`,

@@ -15,7 +15,8 @@ export const DATABASE_PODS = {
   mysql: { name: 'blackstart-mysql', images: /(?:mariadb|mysql|percona)[\w-]*(?:[:@]|$)/u, example: 'mariadb:11' },
 } as const;
 
-export const isOnCluster = ({ snapshot }: Partial<System>): boolean => snapshot !== undefined && 'kubernetes' in snapshot;
+export const isOnCluster = ({ snapshot }: Partial<System>): boolean =>
+  snapshot !== undefined && 'kubernetes' in snapshot;
 
 export const databaseImageOf = ({ snapshot }: Pick<System, 'snapshot'>, engine: Engine): string | undefined =>
   snapshot !== undefined && 'kubernetes' in snapshot

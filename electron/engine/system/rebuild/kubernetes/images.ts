@@ -58,7 +58,10 @@ export const pushImages: RebuildTask = async (context) => {
   const tool = isFirst && hasClaims(system) ? (await findClaimImage(store, snapshot))?.id : values['tool_image'];
   const servers = (args['servers'] ?? '').split(' ');
   const ofServers = snapshot.workloads.filter(({ name }) => servers.includes(name)).flatMap(imagesOf);
-  const probe = isFirst && !context.isLive ? (await findToolImage(store.images, snapshot, PROBE_PROGRAMS))?.id : values['probe_image'];
+  const probe =
+    isFirst && !context.isLive
+      ? (await findToolImage(store.images, snapshot, PROBE_PROGRAMS))?.id
+      : values['probe_image'];
   const ofSandbox = listDatabasePods(context).map(({ image }) => image);
   const first = [tool, probe, ...[...ofServers, ...ofSandbox, ...samplesOf(snapshot)].map(({ id }) => id)];
   const pinned: string[] = [];
@@ -75,7 +78,10 @@ export const pushImages: RebuildTask = async (context) => {
       };
   }
   return {
-    captures: { [`pinned_${args['which']}`]: pinned.join(' '), ...(isFirst ? { tool_image: tool ?? '', probe_image: probe ?? '' } : {}) },
+    captures: {
+      [`pinned_${args['which']}`]: pinned.join(' '),
+      ...(isFirst ? { tool_image: tool ?? '', probe_image: probe ?? '' } : {}),
+    },
   };
 };
 

@@ -53,7 +53,9 @@ export function outcomeOf(pod: Fields | undefined): 'pulled' | 'failed' | 'pendi
 /** A new namespace admits no pod until its default service account exists. */
 export async function waitForServiceAccount(context: TaskContext): Promise<void> {
   await waitUntil(context, 30, async () =>
-    (await new Cluster(context).get(['serviceaccount/default'])).length > 0 ? null : 'The namespace has no service account yet.',
+    (await new Cluster(context).get(['serviceaccount/default'])).length > 0
+      ? null
+      : 'The namespace has no service account yet.',
   );
 }
 
