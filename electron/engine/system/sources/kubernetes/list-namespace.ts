@@ -41,7 +41,8 @@ const NOT_LISTED = new RegExp(
   ].join('|')})$`,
   'u',
 );
-const NO_DISCOVERY = /unable to retrieve the complete list of server APIs: (.*)/u;
+const NO_DISCOVERY = /unable to retrieve the complete list of server APIs/u;
+const Groups = z.object({ groups: z.array(z.object({ name: z.string() })) });
 const Version = z.object({ gitVersion: z.string(), platform: z.string() });
 
 /** The column with the short names can be empty. */
@@ -51,6 +52,21 @@ function parseResources(table: string): Resource[] {
     if (plural === undefined) return [];
     return { name: [plural, groupOf(apiVersion)].filter(Boolean).join('.'), apiVersion, kind };
   });
+}
+
+async function discoverResources(kubectl: Kubectl, args: readonly string[]): Promise<string> {
+  return (await kubectl.ask(['api-resources', ...args], (line) => NO_DISCOVERY.test(line))).stdout;
+}
+
+/** kubectl leaves out an API group whose own server is down, and does not always say so. */
+async function findSilentGroups(kubectl: Kubectl): Promise<string[]> {
+  const [registered, names] = await Promise.all([
+    kubectl.ask(['get', '--raw=/apis']),
+    discoverResources(kubectl, ['--cached', '--output=name']),
+  ]);
+  const answering = new Set(nonEmptyLines(names).map((name) => name.slice(name.indexOf('.') + 1)));
+  const groups = Groups.safeParse(parseJson(registered.stdout)).data?.groups ?? [];
+  return groups.map(({ name }) => name).filter((name) => !answering.has(name));
 }
 
 export function requireNamespaceName(namespace: string): void {
@@ -70,11 +86,9 @@ export async function listNamespace(kubectl: Kubectl, settings: KubernetesSettin
       hint: `Check the server of the context ${kubectl.context}.`,
     });
   const isWanted = (name: string): boolean => !NOT_LISTED.test(name) && !Object.hasOwn(exclude, name);
-  const discovery = await kubectl.ask(['api-resources', '--namespaced', '--verbs=list', '--no-headers'], (line) =>
-    NO_DISCOVERY.test(line),
-  );
-  const resources = parseResources(discovery.stdout).filter(({ name }) => isWanted(name));
-  const silent = [...discovery.errors.join('\n').matchAll(/[:,] ([\w.-]+)\/v\w+: /gu)].map(([, group = '']) => group);
+  const table = await discoverResources(kubectl, ['--namespaced', '--verbs=list', '--no-headers']);
+  const resources = parseResources(table).filter(({ name }) => isWanted(name));
+  const silent = await findSilentGroups(kubectl);
   const listings = await Promise.all([
     kubectl.list([`--namespace=${namespace}`, '--show-managed-fields', resources.map(({ name }) => name).join(',')]),
     kubectl.list(['namespaces', ...new Set([namespace, 'kube-system'])]),

@@ -110,7 +110,8 @@ it('reads the same with the read-only role, and reports each change', SLOW, asyn
     expect(changes).toContain(`${text} changed.`);
   await blackstart('prove', '--all', '--prometheus', 'night.prom');
   const metrics = readFileSync(join(cli.folder, 'night.prom'), 'utf8');
-  for (const state of ['prerequisite="tls",state="failed"', 'prerequisite="images",state="ok"'])
+  // The runbook has no rebuild step, so a failed check is only a warning.
+  for (const state of ['prerequisite="tls",state="warning"', 'prerequisite="images",state="ok"'])
     expect(metrics).toContain(`${state}} 1`);
 });
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { judgePasswords } from '../../../../../electron/engine/system/checks/data/judge-passwords.ts';
 import { passwordFits } from '../../../../../electron/engine/system/checks/data/password-hashes.ts';
 import { findUncovered } from '../../../../../electron/engine/system/checks/judge-coverage.ts';
-import type { LiveObject } from '../../../../../electron/engine/system/sources/kubernetes/kubectl.ts';
+import { LiveObject } from '../../../../../electron/engine/system/sources/kubernetes/kubectl.ts';
 import { sampleKubernetesReading } from '../../../../support/kubernetes-snapshots.ts';
 import { CheckedSystem } from '../../../../support/checked-system.ts';
 import {
@@ -49,6 +49,12 @@ describe('outside the cluster', () => {
   ])('finds it in %j', async (all, more) =>
     expect(await dataOf(client(all, more))).toEqual(['database:pg.example.com/orders']),
   );
+
+  it('takes the engine from the command of an init container', async () => {
+    const text = JSON.stringify(CAPTURED.items).replace('"DB_HOST":"db"', '"DB_HOST":"192.0.2.7"');
+    const { database_servers: servers, gaps } = await readCaptured({ items: LiveObject.array().parse(JSON.parse(text)) });
+    expect([servers.at(-1), gaps]).toMatchObject([{ id: '192.0.2.7', engine: 'postgres', accounts: ['shop'] }, []]);
+  });
 
   it('finds it in a mounted Secret, and behind a Service without a selector', async () => {
     const mounted = liveDeployment(
