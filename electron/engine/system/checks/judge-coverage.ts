@@ -31,13 +31,20 @@ export const isRestored = (
 ): boolean => targets.some((target) => restores(deployment, target, item, holds));
 
 /** The target of an outside or an operator's database names no server, so one backup would pass for several. */
-function lacksOwnTarget(deployment: Data, targets: readonly RestoredTarget[], excluded: readonly string[], item: DataItem): boolean {
+function lacksOwnTarget(
+  deployment: Data,
+  targets: readonly RestoredTarget[],
+  excluded: readonly string[],
+  item: DataItem,
+): boolean {
   const serverOf = (one: DataItem) => deployment.database_servers.find(({ id }) => isOn(one, id));
   if (serverOf(item)?.placement === undefined) return false;
   const namesakes = deployment.data.filter(
     (one) => one.name === item.name && serverOf(one)?.engine === serverOf(item)?.engine && !excluded.includes(one.id),
   );
-  return targets.filter((target) => namesakes.some((one) => isRestored(deployment, [target], one))).length < namesakes.length;
+  return (
+    targets.filter((target) => namesakes.some((one) => isRestored(deployment, [target], one))).length < namesakes.length
+  );
 }
 
 /** The files of a server are not listed if its databases are, because their dumps replace the files. */
@@ -49,7 +56,8 @@ export function findUncovered(
 ): DataItem[] {
   const { data } = deployment;
   const isKept = (item: DataItem): boolean =>
-    excluded.includes(item.id) || (isRestored(deployment, targets, item, holds) && !lacksOwnTarget(deployment, targets, excluded, item));
+    excluded.includes(item.id) ||
+    (isRestored(deployment, targets, item, holds) && !lacksOwnTarget(deployment, targets, excluded, item));
   const hasKeptFiles = (item: DataItem): boolean =>
     data.some(
       (files) => files.files_of !== null && isOn(item, files.files_of) && isRestored(deployment, targets, files, holds),

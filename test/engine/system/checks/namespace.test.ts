@@ -27,7 +27,10 @@ it('checks the objects, the images and the certificates of a namespace', async (
     summary: expect.stringContaining('1 Helm release (shop 0.3.0) and 9 objects are intact.'),
   });
   expect((await shop.check('images')).outcome).toBe('pass');
-  expect(await shop.check('tls')).toMatchObject({ outcome: 'unknown', summary: expect.stringContaining('in a Secret') });
+  expect(await shop.check('tls')).toMatchObject({
+    outcome: 'unknown',
+    summary: expect.stringContaining('in a Secret'),
+  });
   expect(snapshot.database_servers.map((server) => versionOf(snapshot, server, shop))).toEqual(['16']);
 });
 
@@ -50,7 +53,11 @@ it('needs an image with sh and tar only if a claim is to be filled', async () =>
 
 it('names a new tag, an upgraded release, a rotated key and another cluster', async () => {
   const before = await take();
-  const releases = KubernetesNamespace.parse(before.runtime).releases.map((one) => ({ ...one, version: '0.4.0', revision: 2 }));
+  const releases = KubernetesNamespace.parse(before.runtime).releases.map((one) => ({
+    ...one,
+    version: '0.4.0',
+    revision: 2,
+  }));
   const after = await take({
     ...{ web: 'registry.example.com/shop/web:1.5.0', masterKey: 'another-master-key-of-the-shop' },
     runtime: { releases, cluster_id: null },

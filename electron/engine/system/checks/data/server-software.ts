@@ -34,7 +34,11 @@ export function softwareOf(snapshot: Snapshot, server: DatabaseServer): string {
   return image === undefined ? `the server ${server.id}` : `the image ${image}`;
 }
 
-export function versionOf(snapshot: Snapshot, server: DatabaseServer, { store }: Pick<ServerHost, 'store'>): string | undefined {
+export function versionOf(
+  snapshot: Snapshot,
+  server: DatabaseServer,
+  { store }: Pick<ServerHost, 'store'>,
+): string | undefined {
   if (server.version !== null) return server.version;
   const { runtime } = snapshot;
   if (runtime.kind === 'systemd')

@@ -12,7 +12,15 @@ const MAY_HOLD_DATA = /^(?:persistentvolumeclaims|secrets|configmaps|services)$|
 
 export function describeRefused(refused: readonly string[]): SnapshotGap[] {
   const gapOf = (prerequisite: SnapshotGap['prerequisite'], names: readonly string[], effect: string): SnapshotGap[] =>
-    names.length === 0 ? [] : [gap(prerequisite, 'unknown', `Could not read ${listSome(names)}, so ${effect}. Check that the cluster serves them. ${FIX}`)];
+    names.length === 0
+      ? []
+      : [
+          gap(
+            prerequisite,
+            'unknown',
+            `Could not read ${listSome(names)}, so ${effect}. Check that the cluster serves them. ${FIX}`,
+          ),
+        ];
   const secrets = `Secrets may not be read, so the snapshot has no keys, passwords, certificates or Helm releases. ${FIX}`;
   const others = refused.filter((name) => name !== 'secrets');
   return [

@@ -69,7 +69,9 @@ it('fails with the role "view", which cannot read Secrets', SLOW, async () => {
   const { deployment } = await read('viewer');
   expect(deployment.runtime).toMatchObject({ cluster_id: null, releases: [] });
   expect(deployment.workloads).toHaveLength(4);
-  const failed = deployment.gaps.filter(({ severity, text }) => severity === 'fail' && text.startsWith('Secrets may not'));
+  const failed = deployment.gaps.filter(
+    ({ severity, text }) => severity === 'fail' && text.startsWith('Secrets may not'),
+  );
   expect(failed.map(({ prerequisite }) => prerequisite).sort()).toEqual(['config', 'keys', 'tls']);
 });
 
@@ -95,10 +97,16 @@ it('reads the same with the read-only role, and reports each change', SLOW, asyn
   defineSystem({ identity: role.identity });
   expect((await blackstart('system', 'refresh', 'shop', ...UNLOCK)).stdout).toContain('stored a new snapshot');
   const page = (await blackstart('status', 'shop')).stdout;
-  for (const text of ['shop.example.com: valid until', '3 images verified', '1 Helm release (shop 1.0.0)', 'No backup covers'])
+  for (const text of [
+    'shop.example.com: valid until',
+    '3 images verified',
+    '1 Helm release (shop 1.0.0)',
+    'No backup covers',
+  ])
     expect(page).toContain(text);
 
-  const drift = async (): Promise<string> => (await blackstart('system', 'refresh', 'shop', '--check', '--skip-checks')).stdout;
+  const drift = async (): Promise<string> =>
+    (await blackstart('system', 'refresh', 'shop', '--check', '--skip-checks')).stdout;
   expect(await drift()).toContain('production has not changed');
   await shop.renewCertificate(10);
   await shop.setMasterKey('base64:YW5vdGhlciBtYWRlLXVwIGtleSBvZiAzMiBieXRlcyE=');
@@ -125,6 +133,10 @@ it('reports an API group that does not answer, and an expired login', SLOW, asyn
   await expect.poll(texts, { timeout: 20_000, interval: 2_000 }).toContain('widgets.example.com');
   await cluster.kubectl(['delete', 'serviceaccount', 'viewer', '--namespace=default']);
   // The API server caches a valid token for ten seconds.
-  const failure = (): Promise<unknown> => read('viewer').then(() => null, (thrown: unknown) => thrown);
+  const failure = (): Promise<unknown> =>
+    read('viewer').then(
+      () => null,
+      (thrown: unknown) => thrown,
+    );
   await expect.poll(failure, { timeout: 30_000, interval: 2_000 }).toMatchObject({ reason: 'login-refused' });
 });

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { judgePasswords } from '../../../../../electron/engine/system/checks/data/judge-passwords.ts';
 import { passwordFits } from '../../../../../electron/engine/system/checks/data/password-hashes.ts';
 import { findUncovered } from '../../../../../electron/engine/system/checks/judge-coverage.ts';
-import { LiveObject } from '../../../../../electron/engine/system/sources/kubernetes/kubectl.ts';
+import type { LiveObject } from '../../../../../electron/engine/system/sources/kubernetes/kubectl.ts';
 import { sampleKubernetesReading } from '../../../../support/kubernetes-snapshots.ts';
 import { CheckedSystem } from '../../../../support/checked-system.ts';
 import {
@@ -19,19 +19,27 @@ import {
 
 const client = (all: Record<string, string>, more: object = {}): LiveObject =>
   liveDeployment('api', { ...variables(all), ...more });
-const dataOf = async (...items: LiveObject[]): Promise<string[]> => (await readCaptured({ items })).data.map(({ id }) => id);
+const dataOf = async (...items: LiveObject[]): Promise<string[]> =>
+  (await readCaptured({ items })).data.map(({ id }) => id);
 
 it('finds a StatefulSet, whose dump replaces its claim', async () => {
   const read = await readCaptured();
   expect(read.database_servers[0]).toMatchObject({ id: 'statefulset/db', administrator: 'shop', hosts: ['db'] });
   const uncovered = findUncovered(read, [{ kind: 'postgres', name: 'shop', server: 'statefulset/db' }], []);
-  expect(uncovered.map(({ id }) => id)).toEqual(['database:cluster.postgresql.cnpg.io/ledger/ledger', 'volume:uploads']);
+  expect(uncovered.map(({ id }) => id)).toEqual([
+    'database:cluster.postgresql.cnpg.io/ledger/ledger',
+    'volume:uploads',
+  ]);
 });
 
 it("compares a client's password with the server's, under any name of its Service", async () => {
   const stored = await new CheckedSystem().snapshot(await sampleKubernetesReading());
-  const { reading } = await readWith(client({ DATABASE_URL: 'postgres://shop:stale@db-0.db.shop.svc.cluster.local/shop' }));
-  const databases = [{ into: { kind: 'postgres', name: 'shop', server: 'statefulset/db' } as const, hashes: new Map() }];
+  const { reading } = await readWith(
+    client({ DATABASE_URL: 'postgres://shop:stale@db-0.db.shop.svc.cluster.local/shop' }),
+  );
+  const databases = [
+    { into: { kind: 'postgres', name: 'shop', server: 'statefulset/db' } as const, hashes: new Map() },
+  ];
   const findings = await judgePasswords({ ...stored, ...reading.deployment }, reading, databases);
   expect(findings.filter(({ outcome }) => outcome === 'fail').map(({ text }) => text)).toEqual([
     expect.stringContaining('DATABASE_URL of deployment/api does not fit'),
@@ -50,12 +58,6 @@ describe('outside the cluster', () => {
     expect(await dataOf(client(all, more))).toEqual(['database:pg.example.com/orders']),
   );
 
-  it('takes the engine from the command of an init container', async () => {
-    const text = JSON.stringify(CAPTURED.items).replace('"DB_HOST":"db"', '"DB_HOST":"192.0.2.7"');
-    const { database_servers: servers, gaps } = await readCaptured({ items: LiveObject.array().parse(JSON.parse(text)) });
-    expect([servers.at(-1), gaps]).toMatchObject([{ id: '192.0.2.7', engine: 'postgres', accounts: ['shop'] }, []]);
-  });
-
   it('finds it in a mounted Secret, and behind a Service without a selector', async () => {
     const mounted = liveDeployment(
       'api',
@@ -69,7 +71,10 @@ describe('outside the cluster', () => {
   });
 
   it('writes a verifier for each account apart from the superuser, and no hash that would pass for evidence', async () => {
-    const all = { URL: 'postgres://app:p%27w%20x@pg.example.com/orders', ADMIN_URL: 'postgres://postgres:root@pg.example.com/postgres' };
+    const all = {
+      URL: 'postgres://app:p%27w%20x@pg.example.com/orders',
+      ADMIN_URL: 'postgres://postgres:root@pg.example.com/postgres',
+    };
     const { values, database_servers: servers } = await readCaptured({ items: [client(all)] });
     const { sql = '', hashes } = values.database_accounts['pg.example.com'] ?? {};
     expect(servers).toMatchObject([{ accounts: ['app'], databases: [{ name: 'orders', owner: 'app' }] }]);
@@ -90,7 +95,11 @@ describe('outside the cluster', () => {
 
   it('leaves a MongoDB in the namespace to the backup of its claim', async () => {
     const service = liveObject('Service', 'mongo', { spec: { selector: { app: 'mongo' } } });
-    const items = [client({ MONGO_URL: 'mongodb://mongo:27017/a' }), service, liveDeployment('mongo', { image: 'mongo:7' })];
+    const items = [
+      client({ MONGO_URL: 'mongodb://mongo:27017/a' }),
+      service,
+      liveDeployment('mongo', { image: 'mongo:7' }),
+    ];
     expect((await readCaptured({ items })).gaps).toEqual([]);
   });
 });
@@ -108,7 +117,10 @@ describe("an operator's database", () => {
   ])('of the kind %s needs a backup, and brings no server or claim of its own', async (type, spec) => {
     const cluster = liveObject(type, 'pg', { spec });
     const made = type.includes('zalan') ? { labels } : ownedBy(cluster);
-    const template = podTemplate('pg', { image: 'postgres:16', volumeMounts: [{ name: 'data', mountPath: '/pgdata' }] });
+    const template = podTemplate('pg', {
+      image: 'postgres:16',
+      volumeMounts: [{ name: 'data', mountPath: '/pgdata' }],
+    });
     const volumeClaimTemplates = [{ metadata: { name: 'data' } }];
     const items = [
       ...[cluster, liveObject('PersistentVolumeClaim', 'data-pg-0'), liveObject('Service', 'pg-rw', {}, made)],

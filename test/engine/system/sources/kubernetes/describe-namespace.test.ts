@@ -24,7 +24,10 @@ const without = (name: string) => CAPTURED.items.filter(({ metadata }) => metada
 it.each([
   ['kubernetes://prod/shop', { context: 'prod', namespace: 'shop' }],
   ['kubernetes://prod', { context: 'prod', namespace: '' }],
-  ['kubernetes://arn:aws:eks:eu-west-1:1:cluster/a/shop', { context: 'arn:aws:eks:eu-west-1:1:cluster/a', namespace: 'shop' }],
+  [
+    'kubernetes://arn:aws:eks:eu-west-1:1:cluster/a/shop',
+    { context: 'arn:aws:eks:eu-west-1:1:cluster/a', namespace: 'shop' },
+  ],
   ['kubernetes://arn:aws:eks:eu-west-1:1:cluster/a', { context: 'arn:aws:eks:eu-west-1:1:cluster/a', namespace: '' }],
   ['kubernetes://prod/--all', null],
   ['kubernetes:///shop', null],
@@ -47,7 +50,11 @@ describe('objects', () => {
     expect(JSON.stringify(object('service/direct')).match(/"nodePort":\d+|clusterIP/gu)).toEqual(['"nodePort":30080']);
     expect(runtime).toMatchObject({
       platforms: ['linux/amd64'],
-      needs: { crds: ['clusters.postgresql.cnpg.io'], storage_classes: ['prod-disk'], ingress_classes: ['prod-ingress'] },
+      needs: {
+        crds: ['clusters.postgresql.cnpg.io'],
+        storage_classes: ['prod-disk'],
+        ingress_classes: ['prod-ingress'],
+      },
       hosts: [{ name: 'shop.example.com', has_tls: true, addresses: [new URL(CAPTURED.server).hostname] }],
     });
   });
@@ -58,7 +65,9 @@ describe('objects', () => {
   });
 
   it("keeps an operator's Secret and schedule, but not what would run again", async () => {
-    const issuer = liveObject('Certificate cert-manager.io/v1', 'api', { spec: { issuerRef: { kind: 'ClusterIssuer', name: 'acme' } } });
+    const issuer = liveObject('Certificate cert-manager.io/v1', 'api', {
+      spec: { issuerRef: { kind: 'ClusterIssuer', name: 'acme' } },
+    });
     const job = { spec: { selector: {}, template: podTemplate('once', {}, { restartPolicy: 'Never' }) } };
     const { ids, workloads, runtime, object } = await readWith(
       ...[issuer, liveSecret('made', { password: 'only-copy' }, ownedBy(issuer))],
@@ -78,7 +87,8 @@ describe('objects', () => {
   });
 
   it('keeps the cluster roles of its own service accounts only', async () => {
-    const rbac = (kind: string, name: string, body?: object) => liveObject(`${kind} rbac.authorization.k8s.io/v1`, name, body);
+    const rbac = (kind: string, name: string, body?: object) =>
+      liveObject(`${kind} rbac.authorization.k8s.io/v1`, name, body);
     const subjects = ['shop', 'other'].map((namespace) => ({ kind: 'ServiceAccount', name: 'app', namespace }));
     const binding = rbac('ClusterRoleBinding', 'app', { roleRef: { kind: 'ClusterRole', name: 'app' }, subjects });
     const outside = [...CAPTURED.outside, binding, rbac('ClusterRole', 'app'), rbac('ClusterRole', 'unused')];
@@ -119,7 +129,10 @@ describe('Helm', () => {
   it('takes the deployed revision, and reports a failed upgrade and a corrupt record', async () => {
     const { releases, gaps } = await readWith(revision('shop', 'failed', '{}'), revision('other', 'deployed', '{'));
     expect(releases.map((one) => one.revision)).toEqual([1]);
-    expect(gaps).toEqual([expect.stringMatching(/^config fail.*other is corrupt/u), expect.stringMatching(/^config warn.*is failed/u)]);
+    expect(gaps).toEqual([
+      expect.stringMatching(/^config fail.*other is corrupt/u),
+      expect.stringMatching(/^config warn.*is failed/u),
+    ]);
   });
 
   it('stores the images of hooks and of snapshot.images, but not those of chart tests', async () => {
@@ -127,7 +140,12 @@ describe('Helm', () => {
       const template = podTemplate('hook', { image: `${event}:1` });
       return { name: event, events: [event], manifest: JSON.stringify({ kind: 'Job', spec: { template } }) };
     };
-    const record = { name: 'b', version: 2, chart: { metadata: { name: 'b', version: '1' } }, hooks: ['pre-install', 'test'].map(hook) };
+    const record = {
+      name: 'b',
+      version: 2,
+      chart: { metadata: { name: 'b', version: '1' } },
+      hooks: ['pre-install', 'test'].map(hook),
+    };
     const items = [...CAPTURED.items, revision('b', 'deployed', JSON.stringify(record))];
     const names = (await readCaptured({ items }, { images: ['extra:1'] })).images.flatMap((one) => one.names);
     expect(names.filter((name) => !name.includes('/')).sort()).toEqual(['extra:1', 'pre-install:1']);
@@ -148,7 +166,9 @@ describe('images', () => {
     const { id, name = '' } = workloads.find((one) => one.name === 'deployment/notices')?.image ?? {};
     expect([name.slice(-9), id]).toEqual(['busybox:2', digestOfTag(name)]);
     expect(images.filter(({ names }) => names[0]?.endsWith('busybox:1'))).toHaveLength(1);
-    expect(gaps).toEqual([expect.stringMatching(/^images warn: The rollout of deployment\/notices .*busybox:1 instead of/u)]);
+    expect(gaps).toEqual([
+      expect.stringMatching(/^images warn: The rollout of deployment\/notices .*busybox:1 instead of/u),
+    ]);
   });
 });
 
@@ -156,13 +176,17 @@ describe('secrets', () => {
   it('names the entries of Secrets, and keeps their values out of the clear part', async () => {
     const entries = { key: 'k'.repeat(32), host: 'queue.internal.example.com', username: 'shop' };
     const env = [{ name: 'MASTER_KEY', valueFrom: { secretKeyRef: { name: 'crypto', key: 'key' } } }];
-    const items = [liveSecret('crypto', entries), liveDeployment('api', { env: [...env, { name: 'API_TOKEN', value: 'written-out' }] })];
+    const items = [
+      liveSecret('crypto', entries),
+      liveDeployment('api', { env: [...env, { name: 'API_TOKEN', value: 'written-out' }] }),
+    ];
     const { values, reading } = await readCaptured({ items });
     expect(Object.keys(values.secrets)).toEqual(['API_TOKEN', 'crypto/key']);
     expect(proposeMasterKey(reading)).toEqual({ secret: 'crypto/key' });
     const shop = await readCaptured();
     expect(proposeMasterKey(shop.reading)).toEqual({ secret: 'shop-secrets/APP_KEY' });
-    for (const { value } of Object.values(shop.values.secrets)) expect(JSON.stringify(shop.reading.deployment)).not.toContain(value);
+    for (const { value } of Object.values(shop.values.secrets))
+      expect(JSON.stringify(shop.reading.deployment)).not.toContain(value);
   });
 
   it('judges the certificate that the Ingress serves, and not a better one beside it', async () => {
@@ -182,7 +206,9 @@ describe('gaps', () => {
   it('fails without Secrets, and leaves unchecked what depends on another refused kind', async () => {
     const items = CAPTURED.items.filter(({ kind }) => kind !== 'Secret');
     const outcomesOf = async (...refused: string[]) =>
-      (await readCaptured(refused[0] === 'secrets' ? { items, refused } : { refused })).gaps.map((one) => one.split(':')[0]).sort();
+      (await readCaptured(refused[0] === 'secrets' ? { items, refused } : { refused })).gaps
+        .map((one) => one.split(':')[0])
+        .sort();
     expect(await outcomesOf('secrets')).toEqual(['backups unknown', 'config fail', 'keys fail', 'tls fail']);
     expect(await outcomesOf('clusters.postgresql.cnpg.io')).toEqual(['backups unknown', 'config unknown']);
     expect(await outcomesOf('roles.rbac.authorization.k8s.io')).toEqual(['config unknown']);
@@ -201,7 +227,10 @@ describe('gaps', () => {
       { name: 'zone', hostPath: { path: '/etc/localtime' } },
     ];
     const items = [liveDeployment('api', variables({}), { volumes })];
-    expect((await readCaptured({ items })).gaps.map((one) => one.split(':')[0])).toEqual(['backups fail', 'keys unknown']);
+    expect((await readCaptured({ items })).gaps.map((one) => one.split(':')[0])).toEqual([
+      'backups fail',
+      'keys unknown',
+    ]);
     const exclude = { 'volume:deployment/api/media': 'On the NAS', 'secrets:deployment/api': 'In Vault' };
     expect((await readCaptured({ items }, { exclude })).gaps).toEqual([]);
   });
