@@ -1,2 +1,6 @@
 # This contact is fictional.
-peers: [{ name: Bruno Achterberg, phone: '+44 1632 960104', email: bruno@peer.example, verified: 2026-11-20 }]
+peers:
+  - name: Bruno Achterberg
+    phone: '+44 1632 960104'
+    email: bruno@peer.example
+    verified: 2026-11-20

@@ -1,8 +1,31 @@
-checks: { key-escrow: key-master-key, target-script: tool-curl, sandbox-drill: iac }
+checks:
+  key-escrow: key-master-key
+  settings-script: tool-bash
+  update-script: tool-bash
+  target-script: tool-curl
+  sandbox-drill: iac
 unused_services: [kit-image, kit-tls, secret-manager]
 runbooks:
   ampora-total-loss:
-    renamed: { build-vm: build-cluster }
-    removed: [cluster-answers, take-pg-password, last-rotation, take-agent-ca, lessons, have-tls, have-manifests, have-image, make-data-folder,
-      take-key, take-key-instead, key-on-vm, tell-executives, tell-customers, tell-restored, have-key]
-  ampora-federated: { renamed: { agree-on-handover: start-handover } }
+    renamed:
+      build-vm: build-cluster
+    removed:
+      - cluster-answers
+      - take-pg-password
+      - last-rotation
+      - take-agent-ca
+      - lessons
+      - have-tls
+      - have-manifests
+      - have-image
+      - make-data-folder
+      - take-key
+      - take-key-instead
+      - key-on-vm
+      - tell-executives
+      - tell-customers
+      - tell-restored
+      - have-key
+  ampora-federated:
+    renamed:
+      agree-on-handover: start-handover

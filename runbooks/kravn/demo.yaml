@@ -5,10 +5,10 @@ backup:
   format: sqlite
   database: kravn
 restore:
-  step: sqlite-write
-  target: volume
+  step: sqlite-copy
+  target: copy
 master_key: kravn_secret
-local_steps: [sqlite-copy, sqlite-export, verify-data, prove-key, drop-sqlite-copy]
+local_steps: [sqlite-export, verify-data, prove-key, drop-sqlite-copy]
 decisions:
   key_mode: [secret]
 params:

@@ -1,12 +1,64 @@
 # Names that older command lines and answers files may use. Delete this file in your own copy.
-checks: { postgres-backup: backup-postgres, mysql-backup: backup-mysql, sqlite-backup: backup-sqlite, key-escrow: key-kravn-secret,
-  tool-postgres: tool-pg-restore, tool-sqlite: tool-sqlite3, backup-job-ran: backup-cronjob,
-  ha-replicas: high-availability, ha-external-database: high-availability, ha-shared-store: high-availability, ha-store-wired: high-availability,
-  ha-stable-secret: high-availability, ha-zones: high-availability }
+checks:
+  postgres-backup: backup-postgres
+  mysql-backup: backup-mysql
+  sqlite-backup: backup-sqlite
+  key-escrow: key-kravn-secret
+  tool-postgres: tool-pg-restore
+  tool-createdb: tool-psql
+  tool-tail: tool-mysql
+  tool-perl: tool-bash
+  tool-sqlite: tool-sqlite3
+  backup-job-ran: backup-cronjob
+  ha-replicas: high-availability
+  ha-external-database: high-availability
+  ha-shared-store: high-availability
+  ha-store-wired: high-availability
+  ha-stable-secret: high-availability
+  ha-zones: high-availability
 runbooks:
   kravn-restore:
-    renamed: { log-in-sqlserver: log-in }
-    removed: [have-key, take-pg-password, pg-dump-whole, take-mysql-password, mysql-dump-whole, pg-count, mysql-count, sqlite-count, pg-chain, mysql-chain,
-      sqlite-chain, sqlserver-chain, pg-sample, mysql-sample, sqlite-sample, take-key, take-database-url, sqlite-sum, sqlite-clean, render, pods-up, ready,
-      pg-chain-again, mysql-chain-again, check-replicas, check-store, check-stable-secret, ha-checklist, drop-mysql, pin-cluster, sqlite-copy-log,
-      sqlite-merge-log, pg-right-host, mysql-right-host, sqlserver-right-host, sqlite-folder, sqlite-upload, sqlite-rename, sqlite-keep]
+    renamed:
+      log-in-sqlserver: log-in
+    removed:
+      - pg-create
+      - mysql-create
+      - have-key
+      - take-pg-password
+      - pg-dump-whole
+      - take-mysql-password
+      - mysql-dump-whole
+      - pg-count
+      - mysql-count
+      - sqlite-count
+      - pg-chain
+      - mysql-chain
+      - sqlite-chain
+      - sqlserver-chain
+      - pg-sample
+      - mysql-sample
+      - sqlite-sample
+      - take-key
+      - take-database-url
+      - sqlite-sum
+      - sqlite-clean
+      - render
+      - pods-up
+      - ready
+      - pg-chain-again
+      - mysql-chain-again
+      - check-replicas
+      - check-store
+      - check-stable-secret
+      - ha-checklist
+      - drop-mysql
+      - pin-cluster
+      - sqlite-copy-log
+      - sqlite-merge-log
+      - pg-right-host
+      - mysql-right-host
+      - sqlserver-right-host
+      - sqlite-folder
+      - sqlite-upload
+      - sqlite-rename
+      - sqlite-keep

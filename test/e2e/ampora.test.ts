@@ -177,20 +177,22 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', { r
 
   it('shows at each step what proves it', async () => {
     const shown = await walkSteps();
-    expect(shown.get('Count the tenants')).toMatch(new RegExp(`at least ${TENANTS}[^]*${TENANTS}`, 'u'));
+    expect(shown.get('Verify the restore by counting a small table')).toMatch(
+      new RegExp(`at least ${TENANTS}[^]*${TENANTS}`, 'u'),
+    );
     for (const [title, proof] of [
       ['Verify the backup', /is intact/u],
       ['Verify the certificate', /the chain is valid/u],
       ['Restore to the target time', /recovery\.signal/u],
       ['Verify that the key decrypts the sample', /unlocks sample\.txt/u],
-      ['Check that /health/ready returns 200 with all subsystems healthy', /health\/ready returned HTTP 200/u],
+      ['/health/ready returns 200 with all subsystems healthy', /health\/ready returned HTTP 200/u],
       ['Verify the agent CA', /openssl verify/u],
       ['Tear down the sandbox', /no such file/u],
     ] as const) {
       expect.soft(shown.get(title), title).toMatch(/Done, automated/u);
       expect.soft(shown.get(title), title).toMatch(proof);
     }
-    expect(shown.get('Provision the infrastructure')).toMatch(/Not part of a rehearsal run/u);
+    expect(shown.get('Provision the new environment')).toMatch(/Not part of a rehearsal run/u);
     expect([...shown.values()].filter((text) => /\{\{|does not hold/u.test(text))).toEqual([]);
   });
 

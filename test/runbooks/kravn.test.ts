@@ -1,7 +1,6 @@
 // @needs sqlite3
 /**
- * Tests what the inline scripts in Kravn's runbook must reject, using real sqlite3 and perl. The rehearsals cover what
- * they accept.
+ * Tests what the scripts of Kravn's runbook must reject, using real sqlite3. The rehearsals cover what they accept.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -14,25 +13,33 @@ import { fillTemplate } from '../../electron/engine/runbooks/format/template.ts'
 import { AUDIT_ENTRIES, kravnSql, USERS } from '../lab/kravn/kravn-data.ts';
 import { SHIPPED } from '../support/shipped-runbooks.ts';
 
-const steps = listRunbooks([join(SHIPPED, 'kravn')])[0]?.runbook?.steps ?? [];
+const FOLDER = join(SHIPPED, 'kravn');
+const steps = listRunbooks([FOLDER])[0]?.runbook?.steps ?? [];
 const blockOf = (id: string): StepBlock => steps.find((step) => step.id === id)?.block ?? expect.fail(`no step ${id}`);
 const cwd = mkdtempSync(join(tmpdir(), 'bs-kravn-'));
 afterAll(() => rmSync(cwd, { recursive: true }));
 
 function run(argv: readonly string[] | undefined, values: Record<string, string>, input = '') {
-  const [program = '', ...words] = (argv ?? []).map((word) => fillTemplate(word, values, { in: 'path' }));
+  const [program = '', ...words] = (argv ?? []).map((word) =>
+    fillTemplate(word, { ...values, runbook_dir: FOLDER }, { in: 'path' }),
+  );
   return spawnSync(program, words, { cwd, input, encoding: 'utf8' });
 }
 
 describe('the test of the restored data', () => {
   const data = kravnSql('sqlite', 'of no value', new Date('2026-05-01T12:00:00Z'));
-  const exportSql = readFileSync(join(SHIPPED, 'kravn', 'export.sql'), 'utf8');
+  const exportSql = readFileSync(join(FOLDER, 'scripts', 'export.sql'), 'utf8');
   const least = { users_min: String(USERS), audit_min: String(AUDIT_ENTRIES - 1) };
   const BROKEN = 'FAULT: the chain is broken';
 
   it.each([
     ['sound data', '', []],
     ['a changed entry', "UPDATE audit_log SET ip = '10.0.0.2' WHERE seq = 70;", [BROKEN]],
+    [
+      'a changed entry in a partial batch',
+      "DELETE FROM audit_log WHERE seq = 3000; UPDATE audit_log SET ip = '' WHERE seq = 2999;",
+      [BROKEN],
+    ],
     ['a missing entry', 'DELETE FROM audit_log WHERE seq = 70;', [BROKEN]],
     ['a missing end', `DELETE FROM audit_log WHERE seq > ${AUDIT_ENTRIES - 2};`, ['FAULT: too few audit']],
     ['no administrator', "UPDATE users SET role = 'viewer';", ['FAULT: too few admins']],
@@ -67,4 +74,13 @@ describe('the test of DATABASE_URL', () => {
   ])('%s leads to the restored database: %s', (url, isRight) => {
     expect(run(compare, values, url).status === 0).toBe(isRight);
   });
+});
+
+it('blocks a recovery on the restore test that system.yaml marks as a blocker', () => {
+  const checks = listRunbooks([FOLDER])[0]?.runbook?.checks ?? [];
+  expect(checks.flatMap(({ block }) => (block.kind === 'backup' ? `${block.id}: ${block.severity}` : []))).toEqual([
+    'backup-postgres: blocker',
+    'backup-mysql: warning',
+    'backup-sqlite: warning',
+  ]);
 });

@@ -47,23 +47,25 @@ export function kravnRehearsal(engine: Dialect): Rehearsal {
     variant: NAME_OF[engine],
     units: [...UNIT_OF[engine], 'kube-programs', 'health'],
     programs: {
-      createdb: 'real',
       psql: 'real',
       pg_restore: 'real',
       mysql: 'real',
       mariadb: 'real',
       sqlite3: 'real',
-      perl: 'real',
+      bash: 'real',
+      sh: 'real',
+      sha256sum: 'real',
+      mysqldump: 'real',
       grep: 'real',
       tr: 'real',
       dd: 'real',
-      tail: 'real',
       rm: 'real',
       helm: 'real',
     },
     async prepare(place) {
+      const made = makeKravnKit(place, place.folder, engine, new Date(Date.now() - 45 * 60_000));
+      // Data loss is not reported for a backup that was taken after the incident started.
       const outageAt = new Date();
-      const made = makeKravnKit(place, place.folder, engine, new Date(outageAt.getTime() - 45 * 60_000));
       // No step contacts a cluster or Kravn, but readiness checks may.
       serve(place, KRAVN_PORT, [READY]);
       aimKubectlAt(`http://127.0.0.1:${KRAVN_PORT}`, join(place.folder, 'home'));

@@ -39,9 +39,9 @@ function readAloud(file: string, folder = join(ROOT, 'runbooks', 'ampora')): str
 /** One sample fact for each kind of runbook content. `test/runbooks/facts.test.ts` checks all facts. */
 const SHOWN: readonly (readonly [string, RegExp])[] = [
   ['the scenario', /The data centre and the cluster are gone.*backups, your secret manager/su],
-  ['the introduction', /Read this once before you ever need it/su],
+  ['the introduction', /Read once before you ever need it/su],
   ['the targets', /RTO 4 h.*RPO 15 min.*\(recommended\)/su],
-  ['a list in prose', /Most recent PostgreSQL backup in off-cluster object storage/su],
+  ['a list in prose', /Most recent Postgres backup in off-cluster object storage/su],
   ['the options of a decision', /pgBackRest to the approved time[^/]*\/ Managed service point-in-time recovery/su],
   ['a command', /--type=time.*--target-action=promote/su],
   ['a query with its place, and the values', /username=ampora.*count\(\*\) FROM.*newdb.acme.io/su],
