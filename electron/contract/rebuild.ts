@@ -64,6 +64,9 @@ export const WHY_NOT_NEEDED: ReadonlyMap<string, string> = new Map([
   ['target_occupied', 'Not needed: the target does not hold this system'],
 ]);
 
+/** Captured once a rehearsal's namespace is cut off from the network. */
+export const IS_ISOLATED = 'is_isolated';
+
 /** Captured by `hand-over`: a `SiteHandover` as JSON. */
 export const SITE_HANDOVER = 'site_handover';
 

@@ -9,6 +9,8 @@ export const RunCoverage = z.object({
   untested_steps: z.int(),
   /** The runbook installs the system from a snapshot. */
   is_rebuild: z.boolean(),
+  /** Set for a rehearsal on a sandbox server or cluster. */
+  is_remote: z.literal(true).exactOptional(),
   snapshot: z.string().nullable(),
   /** The health check passed, and it expects content instead of only a status. */
   is_content_verified: z.boolean(),
@@ -42,12 +44,13 @@ export function isWithinRto(time: RecoveryTime): boolean | null {
   return time.seconds > time.rto_s ? false : isComplete(time) || null;
 }
 
-export function describeCoverage({ scope, untested_steps: untested, is_rebuild }: RunCoverage): string {
+export function describeCoverage({ scope, untested_steps: untested, is_rebuild, is_remote }: RunCoverage): string {
   const skipped = untested === 0 ? '' : `; ${pluralize(untested, 'step', 'steps')} not run as written`;
   if (scope === 'live')
     return is_rebuild
       ? `live rebuild, from the incident start to the cutover${skipped}`
       : 'live recovery, from the incident start';
+  if (scope === 'full' && is_remote === true) return 'full rehearsal in a sandbox';
   if (scope === 'full') return is_rebuild ? 'full rehearsal on this laptop' : 'full rehearsal';
   const what = scope === 'data' ? 'data restore only' : 'partial rehearsal';
   return untested === 0 ? what : `${what}; ${pluralize(untested, 'step', 'steps')} not tested`;

@@ -1,8 +1,9 @@
 /** Determines how much of a real recovery a run carried out. */
+import { IS_ISOLATED } from '../rebuild.ts';
 import type { RunCoverage } from '../recovery-time.ts';
 import { runbookOf } from './plan.ts';
 import { type RunState, stepAndCallers, type StepState } from './state.ts';
-import { isRebuild as rebuilds, stageRequestOf } from '../step.ts';
+import { actionsOf, isRebuild as rebuilds, stageRequestOf } from '../step.ts';
 
 /** A call is represented by its steps. The others take no machine time. */
 const NO_WORK: ReadonlySet<string> = new Set(['call', 'approve', 'decide', 'notify']);
@@ -33,7 +34,12 @@ type StepEnd = Pick<StepState, 'state' | 'attempts' | 'missing' | 'stopped' | 'c
  */
 export function showsSystemFault({ state, attempts, missing, stopped, captures, plan: { block } }: StepEnd): boolean {
   const stage = stageRequestOf(block);
-  const hasBegun = block.at?.verb !== 'check-target' && (stage === undefined || `${stage.prefix}_copy` in captures);
+  const tasks = actionsOf(block).map(({ task }) => task?.name);
+  const isOfTarget =
+    block.at?.verb === 'check-target' ||
+    tasks.includes('cluster-push') ||
+    (tasks.includes('cluster-isolate') && !(IS_ISOLATED in captures));
+  const hasBegun = !isOfTarget && (stage === undefined || `${stage.prefix}_copy` in captures);
   return (state === 'failed' || state === 'overridden') && attempts > 0 && missing.length === 0 && !stopped && hasBegun;
 }
 
@@ -44,10 +50,14 @@ export function measureCoverage(run: RunState): RunCoverage {
   const untested = counted.filter((step) => !(isRebuild ? hasRunAsWritten : hasRun)(step)).length;
   const isHealthy = healthCheck !== undefined && hasRunAsWritten(healthCheck);
   const procedure = run.plan.snapshot.root.runbook.system?.procedure;
+  const isRemote = Object.values(run.plan.snapshot.root.runbook.front.scratch ?? {}).some(
+    (spec) => spec.kind === 'namespace' || (spec.kind === 'host' && spec.on !== undefined),
+  );
   return {
     scope: run.mode === 'live' ? 'live' : scopeOfRehearsal(run, counted, { untested, isHealthy, isRebuild }),
     untested_steps: untested,
     is_rebuild: isRebuild,
+    ...(isRemote ? { is_remote: true } : {}),
     snapshot: run.order.findLast(({ captures }) => 'snapshot_id' in captures)?.captures['snapshot_id'] ?? null,
     is_content_verified: isHealthy && healthCheckOf(run, healthCheck) === 'content',
     failed_step: counted.find(showsSystemFault)?.plan.title ?? null,

@@ -40,12 +40,13 @@ const VARIANTS = {
 const restoresOf = ({ data }: Deployment) =>
   data.flatMap(({ id, kind, files_of }) => (files_of === null ? { backup: kind, item: id } : []));
 
-function parse(deployment: Deployment, verb = 'rebuild', restores = restoresOf(deployment)) {
+function parse(deployment: Deployment, verb = 'rebuild', restores = restoresOf(deployment), more = {}) {
   const fields = {
     ...{ system: 'shop', targets: { rto: '4h', rpo: '24h' }, places: { cluster } },
     backups: Object.fromEntries(restores.map(({ backup }) => [backup, { at: `/mnt/nas/${backup}-*` }])),
     snapshot: { kubernetes: 'shop', on: 'cluster' },
     works: { http: 'https://shop.example.com/products', contains: 'Teapot' },
+    ...more,
   };
   const files = rebuildFiles(deployment, fields, restores);
   const read = (file: string): Buffer | null => (files[file] === undefined ? null : Buffer.from(files[file]));
@@ -124,5 +125,43 @@ describe('a live rebuild on a cluster', () => {
     const runbook = live(VARIANTS.operator, 'rebuild', []);
     expect([...ancestorsOf(runbook.steps, stepOf(runbook, 'start'))]).toContain('operator-database');
     expect(commandsOf(runbook, 'start').join('\n')).toMatch(/exec service\/pg-rw .*pg_relation_size/u);
+  });
+});
+
+describe('the rehearsal of a namespace', () => {
+  const rehearsal = { places: { cluster: { kubernetes: 'staging' } }, values: { registry: 'registry.test' } };
+  const snapshot = { kubernetes: 'shop', on: 'cluster', images: ['postgres:17'] };
+  function rehearsed(deployment: Deployment, more: object, verb = 'rebuild'): Runbook {
+    const { runbook, findings } = parse(deployment, verb, restoresOf(deployment), more);
+    return runbookForMode(runbook ?? expect.fail(JSON.stringify(findings)), 'rehearsal', []);
+  }
+  const commandsThatRun = (runbook: Runbook): string[] =>
+    runbook.steps.flatMap(({ id, block }) => (block.modes?.rehearsal === undefined ? commandsOf(runbook, id) : []));
+
+  it.each(['StatefulSet', 'server'] as const)('with a %s isolates its own namespace first, and stays in it', (name) => {
+    const runbook = rehearsed(VARIANTS[name], { rehearsal, snapshot });
+    expect(actionsOf(stepOf(runbook, 'install').block)[0]?.task?.name).toBe('cluster-isolate');
+    expect(Object.values(runbook.front.scratch ?? {})).toEqual([
+      { kind: 'namespace', system: 'shop', context: 'staging', namespace: 'rehearsal-shop' },
+    ]);
+    expect(commandsOf(runbook, 'restore-db').join('\n')).toContain('kubectl');
+    const isOutside = (line: string): boolean =>
+      /\bssh\b|example\.com'? /u.test(line) || (line.includes('kubectl') && !line.includes('--namespace={{scratch.'));
+    expect(commandsThatRun(runbook).filter(isOutside)).toEqual([]);
+  });
+
+  it.each([
+    ['no sandbox', inside, {}, 'A sandbox cluster.'],
+    ['no image for an outside database', VARIANTS.server, { rehearsal }, 'snapshot.images'],
+  ])('with %s only restores the data, and says what it requires', (_, deployment, more, requires) => {
+    const runbook = rehearsed(deployment, more);
+    expect(stepOf(runbook, 'install').block.proven_by).toContain(requires);
+    expect(stepOf(runbook, 'restore-db').block.modes?.rehearsal).toBeUndefined();
+    expect(commandsThatRun(runbook).filter((line) => line.includes('kubectl'))).toEqual([]);
+  });
+
+  it('never uses the sandbox for a restore in place, which would not isolate it', () => {
+    const commands = commandsThatRun(rehearsed(inside, { rehearsal }, 'restore'));
+    expect(commands.filter((line) => line.includes('kubectl'))).toEqual([]);
   });
 });

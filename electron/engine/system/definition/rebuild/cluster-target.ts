@@ -1,5 +1,5 @@
 /** Rebuilds a namespace. The images come from this laptop, through a registry that the operator names. */
-import { CLUSTER_PARAMS, TARGET_CAPTURES } from '../../../../contract/rebuild.ts';
+import { CLUSTER_PARAMS, IS_ISOLATED, TARGET_CAPTURES } from '../../../../contract/rebuild.ts';
 import type { StepAction } from '../../../../contract/step.ts';
 import type { ResolvedPlace } from '../places/place-kind.ts';
 import { APPLY, clusterArgs, TEMPORARY_LABEL } from './cluster-access.ts';
@@ -96,11 +96,14 @@ export function clusterTarget(site: RebuildSite): RebuildTarget {
     install: () => [
       ...(placer.scene.isRehearsal
         ? [
-            apply(
-              'Cut the namespace off from the network, and test that',
-              'isolate',
-              'The input is a NetworkPolicy, and pods that try to connect to the API server before and after it.',
-            ),
+            {
+              ...apply(
+                'Isolate the namespace',
+                'isolate',
+                'The input is a NetworkPolicy, and pods that try to connect to the API server before and after it.',
+              ),
+              ...taskCaptures({ [IS_ISOLATED]: 'bool' }),
+            },
           ]
         : []),
       apply(

@@ -4,6 +4,7 @@
  */
 import { randomBytes } from 'node:crypto';
 import { EngineError } from '../../../../contract/errors.ts';
+import { IS_ISOLATED } from '../../../../contract/rebuild.ts';
 import { textAt } from '../../../base/files/foreign-yaml.ts';
 import { parseImageName } from '../../snapshot/image-name.ts';
 import { type RebuildTask, type TaskContext, waitUntil } from '../task.ts';
@@ -73,7 +74,7 @@ export const isolateNamespace: RebuildTask = async (context) => {
   for (let attempt = 1; attempt <= ATTEMPTS; attempt += 1)
     if (!(await connects())) {
       context.print(`The namespace ${cluster.namespace} is isolated: a test pod can no longer connect out of it.`);
-      return {};
+      return { captures: { [IS_ISOLATED]: 'true' } };
     }
   throw refuseSandbox(
     'It does not enforce NetworkPolicy, so the application could reach production. No secret was copied.',
