@@ -55,6 +55,16 @@ export const Descriptor = z.looseObject({
   annotations: z.record(z.string(), z.string()).nullish(),
 });
 export type Descriptor = z.infer<typeof Descriptor>;
+
+/** The top-level manifests of the stored images, and every file that is named by its digest. */
+export interface ImageFiles {
+  manifests: readonly Descriptor[];
+  files: readonly { digest: string; path: string }[];
+}
+
+/** Size limit in bytes. Manifests are small, and a malicious one must not exhaust memory. */
+export const LARGEST_JSON = 16 * 1024 * 1024;
+
 /** For an image without layers, the list is empty or missing. */
 export const ImageConfig = z.looseObject({
   os: z.string(),

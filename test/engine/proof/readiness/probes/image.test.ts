@@ -13,7 +13,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync, zstdCompressSync } from 'node:zlib';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { writeOciLayout } from '../../../../../electron/engine/console/demo/oci-layout.ts';
 import { makeBench, type Bench } from '../../../../support/probe.ts';
 import { TEXTS } from '../../../../support/texts.ts';
@@ -57,6 +57,39 @@ beforeAll(async () => {
   makeDockerArchive('web.tar');
 });
 afterAll(() => bench.remove());
+
+describe('folders that skopeo wrote', () => {
+  const probe = { kind: 'image', at: 'synced', format: 'oci' } as const;
+  beforeAll(() => {
+    mkdirSync(at('written', 'shop'), { recursive: true });
+    for (const name of ['web:v1', 'worker:v2'])
+      execFileSync('skopeo', ['--insecure-policy', 'copy', `oci:${at('oci')}`, `dir:${at('written', 'shop', name)}`]);
+  });
+  beforeEach(() => {
+    rmSync(at('synced'), { recursive: true, force: true });
+    cpSync(at('written'), at('synced'), { recursive: true });
+  });
+
+  it('pass, and can be selected by tag', async () => {
+    expect(await bench.probe({ ...probe, digest })).toMatchObject({
+      outcome: 'pass',
+      evidence: { images: 2, tags: ['shop/web:v1', 'shop/worker:v2'] },
+    });
+    expect(await bench.probe({ ...probe, tag: 'v2' })).toMatchObject({ outcome: 'pass', evidence: { images: 1 } });
+    expect((await bench.probe({ ...probe, tag: 'v3' })).summary).toContain('no image with tag v3');
+  });
+
+  it.each([
+    ['corrupt', (path: string) => appendFileSync(path, 'X')],
+    ['missing', (path: string) => rmSync(path)],
+  ])('fail if a file is %s, although another image has the same one', async (_name, harm) => {
+    for (const file of readdirSync(at('synced', 'shop', 'web:v1')).filter((name) => name !== 'version')) {
+      harm(at('synced', 'shop', 'web:v1', file));
+      expect(await bench.probe(probe), file).toMatchObject({ outcome: 'fail' });
+      cpSync(at('written'), at('synced'), { recursive: true });
+    }
+  });
+});
 
 describe('an OCI layout', () => {
   it('is whole when every blob has its digest and every layer its content', async () => {
