@@ -1,3 +1,5 @@
+import { compareCodeUnits } from '../../contract/compare-code-units.ts';
+import { compareTitles } from '../../contract/compare-titles.ts';
 import type { LintReport } from '../../contract/runbook.ts';
 import { pluralize } from '../../contract/wording.ts';
 import { lintPaths } from '../../engine/runbooks/format/lint.ts';
@@ -31,6 +33,11 @@ export function runbookCommand(): CliCommand {
     .addCommand(verifyCommand());
 }
 
+type Row = ReturnType<typeof summariseRunbook>;
+
+const bySystemAndTitle = (a: Row, b: Row): number =>
+  compareCodeUnits(a.system ?? '', b.system ?? '') || compareTitles({ title: a.title ?? '' }, { title: b.title ?? '' });
+
 function listCommand(): CliCommand {
   return new CliCommand('list')
     .description('list available runbooks')
@@ -38,7 +45,7 @@ function listCommand(): CliCommand {
     .handle(({ terminal, reader }) => {
       const runbooks = reader().library.list().map(summariseRunbook);
       terminal.document({ runbooks });
-      for (const row of runbooks) {
+      for (const row of runbooks.toSorted(bySystemAndTitle)) {
         const title = `${row.title ?? ''}${row.draft === true ? ' (draft)' : ''}`;
         terminal.line(
           `${(row.id ?? '?').padEnd(24)} ${row.signature.state.padEnd(10)} ${row.error === null ? title : terminal.paint('red', `invalid: ${row.error}`)}`,
