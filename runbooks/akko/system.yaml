@@ -6,24 +6,48 @@ reviewed: 2026-11-20
 review_every: 90d
 pace: lines
 compliance: [DORA Art. 11 (financial workloads)]
-source: { document: AKKO's Disaster Recovery playbook, system_version: AKKO 2026.04 }
+source:
+  document: AKKO's Disaster Recovery playbook
+  system_version: AKKO 2026.04
 targets:
   classes:
-    - { id: critical-data, title: PostgreSQL Data or Iceberg warehouse corruption, rto: 2h, rpo: 1h }
-    - { id: control-plane, title: 'Keycloak, OPA or catalog-manager outage', rto: 4h, rpo: 4h }
-    - { id: observability, title: VictoriaMetrics or logs layer pod crash, rto: 12h, rpo: 24h }
-    - { id: full-rebuild, title: Entire Kubernetes cluster lost, rto: 24h, rpo: 4h }
+    - id: critical-data
+      title: PostgreSQL Data or Iceberg warehouse corruption
+      rto: 2h
+      rpo: 1h
+    - id: control-plane
+      title: 'Keycloak, OPA or catalog-manager outage'
+      rto: 4h
+      rpo: 4h
+    - id: observability
+      title: VictoriaMetrics or logs layer pod crash
+      rto: 12h
+      rpo: 24h
+    - id: full-rebuild
+      title: Entire Kubernetes cluster lost
+      rto: 24h
+      rpo: 4h
 roles:
-  operator: { min: 1 }
-  dba: { approves: true }
-  incident-lead: { approves: true }
-  platform-lead: { approves: true }
-  security-lead: { approves: true }
-  compliance-officer: { approves: true, signs: true }
+  operator:
+    min: 1
+  dba:
+    approves: true
+  incident-lead:
+    approves: true
+  platform-lead:
+    approves: true
+  security-lead:
+    approves: true
+  compliance-officer:
+    approves: true
+    signs: true
 env_pass: [GOOGLE_APPLICATION_CREDENTIALS, AWS_CONFIG_FILE, AZURE_CONFIG_DIR, XDG_RUNTIME_DIR]
 
 values:
-  last_good: { type: datetime, required: true, prompt: Last known good time (later backups are ignored) }
+  last_good:
+    type: datetime
+    required: true
+    prompt: Last known good time (later backups are ignored)
   suspect: '' # After a compromise, the identity that must stay suspended
   announce: true
   # Recovery kit
@@ -38,7 +62,9 @@ values:
   validate_program: /media/kit/akko/repository/tests/post-deploy/run-all.sh
   # From the playbook
   version: '2026.04'
-  domain: { type: host, default: akko.customer.example }
+  domain:
+    type: host
+    default: akko.customer.example
   k8s_namespace: akko
   release: akko # Helm release name, and the prefix of the pods and services below
   pod: akko-postgresql-0
@@ -56,7 +82,9 @@ values:
   newest_query: SELECT max(dttm) FROM public.logs
   keep_damaged: true
   measure_loss: true
-  s3_endpoint: { type: url, default: https://s3.amazonaws.com }
+  s3_endpoint:
+    type: url
+    default: https://s3.amazonaws.com
   s3_region: us-east-1
   replica_bucket: akko-warehouse-replica
   mirror_source: cold/akko-warehouse-replica # The replica bucket as an mc path
@@ -76,9 +104,13 @@ values:
   polaris_database: polaris
   aden_database: aden
   keycloak: statefulset/akko-keycloak
-  keycloak_url: { type: url, default: https://keycloak.akko.customer.example }
+  keycloak_url:
+    type: url
+    default: https://keycloak.akko.customer.example
   realm: akko
-  logs_url: { type: url, default: https://logs.akko.customer.example }
+  logs_url:
+    type: url
+    default: https://logs.akko.customer.example
   logs_pod: akko-logs-0
   logs_path: /storage
   receipts_pod: akko-aden-0
@@ -90,62 +122,182 @@ values:
   cluster_name: akko
   cloud_region: eu-north-1
   resource_group: akko
-  harbor_url: { type: url, default: https://harbor.customer.example }
+  harbor_url:
+    type: url
+    default: https://harbor.customer.example
   spare_registry: spare-registry.customer.example/akko
   velero_plugin: velero/velero-plugin-for-aws:v1.10.1
   volume_snapshots: false # Set to true only in the region that stores the snapshots
   ingress: ingress-nginx-controller
   ingress_namespace: ingress-nginx
-  front_url: { type: url, default: https://akko.customer.example }
-  dns_server: { type: host, default: ns1.customer.example }
+  front_url:
+    type: url
+    default: https://akko.customer.example
+  dns_server:
+    type: host
+    default: ns1.customer.example
   dns_port: 53
-  zone: { type: host, default: customer.example }
-  record_type: { type: enum, values: [A, AAAA, CNAME], default: A }
+  zone:
+    type: host
+    default: customer.example
+  record_type:
+    type: enum
+    values: [A, AAAA, CNAME]
+    default: A
 
 backups:
-  damaged: { at: 's3://{{bucket}}/{{prefix}}{{database}}_20*.sql.gz', or_at: '{{kit}}/dumps/*/{{database}}_20*.sql.gz', max_age: 1d,
-    endpoint: '{{s3_endpoint}}', region: '{{s3_region}}', credentials: '{{s3_credentials}}', needs_alive: [object-storage],
-    rows: { '{{lost_table}}': '{{rows_min}}' }, newest: 'SELECT ({{newest_query}}) WHERE {{measure_loss}}' }
-  data: { at: 's3://{{bucket}}/pg-data/{{data_database}}_20*.sql.gz', or_at: '{{kit}}/dumps/*/{{data_database}}_20*.sql.gz', max_age: 1d,
-    endpoint: '{{s3_endpoint}}', region: '{{s3_region}}', credentials: '{{s3_credentials}}', needs_alive: [object-storage],
-    rows: { '{{data_table}}': 1 }, newest: '{{data_newest_query}}', schedule: 0 */2 * * *, keeps: { for: 180d } }
-  aden: { at: 's3://{{bucket}}/pg-data/{{aden_database}}_20*.sql.gz', or_at: '{{kit}}/dumps/*/{{aden_database}}_20*.sql.gz', max_age: 1d,
-    endpoint: '{{s3_endpoint}}', region: '{{s3_region}}', credentials: '{{s3_credentials}}', needs_alive: [object-storage] }
-  keycloak: { at: 's3://{{bucket}}/pg/{{keycloak_database}}_20*.sql.gz', or_at: '{{kit}}/dumps/*/{{keycloak_database}}_20*.sql.gz', max_age: 1d,
-    endpoint: '{{s3_endpoint}}', region: '{{s3_region}}', credentials: '{{s3_credentials}}', needs_alive: [object-storage],
-    rows: { realm: 2 }, schedule: 0 */4 * * *, keeps: { for: 90d } }
-  polaris: { at: 's3://{{bucket}}/pg/{{polaris_database}}_20*.sql.gz', or_at: '{{kit}}/dumps/*/{{polaris_database}}_20*.sql.gz', max_age: 1d,
-    endpoint: '{{s3_endpoint}}', region: '{{s3_region}}', credentials: '{{s3_credentials}}', needs_alive: [object-storage] }
-  airflow: { at: 's3://{{bucket}}/pg/{{airflow_database}}_20*.sql.gz', or_at: '{{kit}}/dumps/*/{{airflow_database}}_20*.sql.gz', max_age: 1d,
-    endpoint: '{{s3_endpoint}}', region: '{{s3_region}}', credentials: '{{s3_credentials}}', needs_alive: [object-storage] }
-  openmetadata: { at: 's3://{{bucket}}/pg/{{openmetadata_database}}_20*.sql.gz', or_at: '{{kit}}/dumps/*/{{openmetadata_database}}_20*.sql.gz', max_age: 1d,
-    endpoint: '{{s3_endpoint}}', region: '{{s3_region}}', credentials: '{{s3_credentials}}', needs_alive: [object-storage] }
-  superset: { at: 's3://{{bucket}}/pg/{{superset_database}}_20*.sql.gz', or_at: '{{kit}}/dumps/*/{{superset_database}}_20*.sql.gz', max_age: 1d,
-    endpoint: '{{s3_endpoint}}', region: '{{s3_region}}', credentials: '{{s3_credentials}}', needs_alive: [object-storage] }
-  mlflow: { at: 's3://{{bucket}}/pg/{{mlflow_database}}_20*.sql.gz', or_at: '{{kit}}/dumps/*/{{mlflow_database}}_20*.sql.gz', max_age: 1d,
-    endpoint: '{{s3_endpoint}}', region: '{{s3_region}}', credentials: '{{s3_credentials}}', needs_alive: [object-storage] }
+  damaged:
+    at: 's3://{{bucket}}/{{prefix}}{{database}}_20*.sql.gz'
+    or_at: '{{kit}}/dumps/*/{{database}}_20*.sql.gz'
+    max_age: 1d
+    endpoint: '{{s3_endpoint}}'
+    region: '{{s3_region}}'
+    credentials: '{{s3_credentials}}'
+    needs_alive: [object-storage]
+    rows:
+      '{{lost_table}}': '{{rows_min}}'
+    newest: 'SELECT ({{newest_query}}) WHERE {{measure_loss}}'
+  data:
+    at: 's3://{{bucket}}/pg-data/{{data_database}}_20*.sql.gz'
+    or_at: '{{kit}}/dumps/*/{{data_database}}_20*.sql.gz'
+    max_age: 1d
+    endpoint: '{{s3_endpoint}}'
+    region: '{{s3_region}}'
+    credentials: '{{s3_credentials}}'
+    needs_alive: [object-storage]
+    rows:
+      '{{data_table}}': 1
+    newest: '{{data_newest_query}}'
+    schedule: 0 */2 * * *
+    keeps:
+      for: 180d
+  aden:
+    at: 's3://{{bucket}}/pg-data/{{aden_database}}_20*.sql.gz'
+    or_at: '{{kit}}/dumps/*/{{aden_database}}_20*.sql.gz'
+    max_age: 1d
+    endpoint: '{{s3_endpoint}}'
+    region: '{{s3_region}}'
+    credentials: '{{s3_credentials}}'
+    needs_alive: [object-storage]
+  keycloak:
+    at: 's3://{{bucket}}/pg/{{keycloak_database}}_20*.sql.gz'
+    or_at: '{{kit}}/dumps/*/{{keycloak_database}}_20*.sql.gz'
+    max_age: 1d
+    endpoint: '{{s3_endpoint}}'
+    region: '{{s3_region}}'
+    credentials: '{{s3_credentials}}'
+    needs_alive: [object-storage]
+    rows:
+      realm: 2
+    schedule: 0 */4 * * *
+    keeps:
+      for: 90d
+  polaris:
+    at: 's3://{{bucket}}/pg/{{polaris_database}}_20*.sql.gz'
+    or_at: '{{kit}}/dumps/*/{{polaris_database}}_20*.sql.gz'
+    max_age: 1d
+    endpoint: '{{s3_endpoint}}'
+    region: '{{s3_region}}'
+    credentials: '{{s3_credentials}}'
+    needs_alive: [object-storage]
+  airflow:
+    at: 's3://{{bucket}}/pg/{{airflow_database}}_20*.sql.gz'
+    or_at: '{{kit}}/dumps/*/{{airflow_database}}_20*.sql.gz'
+    max_age: 1d
+    endpoint: '{{s3_endpoint}}'
+    region: '{{s3_region}}'
+    credentials: '{{s3_credentials}}'
+    needs_alive: [object-storage]
+  openmetadata:
+    at: 's3://{{bucket}}/pg/{{openmetadata_database}}_20*.sql.gz'
+    or_at: '{{kit}}/dumps/*/{{openmetadata_database}}_20*.sql.gz'
+    max_age: 1d
+    endpoint: '{{s3_endpoint}}'
+    region: '{{s3_region}}'
+    credentials: '{{s3_credentials}}'
+    needs_alive: [object-storage]
+  superset:
+    at: 's3://{{bucket}}/pg/{{superset_database}}_20*.sql.gz'
+    or_at: '{{kit}}/dumps/*/{{superset_database}}_20*.sql.gz'
+    max_age: 1d
+    endpoint: '{{s3_endpoint}}'
+    region: '{{s3_region}}'
+    credentials: '{{s3_credentials}}'
+    needs_alive: [object-storage]
+  mlflow:
+    at: 's3://{{bucket}}/pg/{{mlflow_database}}_20*.sql.gz'
+    or_at: '{{kit}}/dumps/*/{{mlflow_database}}_20*.sql.gz'
+    max_age: 1d
+    endpoint: '{{s3_endpoint}}'
+    region: '{{s3_region}}'
+    credentials: '{{s3_credentials}}'
+    needs_alive: [object-storage]
 
 places:
-  cluster: { kubernetes: current, kubeconfig: '{{kubeconfig}}', namespace: '{{k8s_namespace}}' }
-  server: { pod: '{{pod}}', on: cluster }
-  damaged-db: { postgres: '{{database}}', user: '{{pg_user}}', on: server }
-  new-cluster: { kubernetes: current, kubeconfig: '{{new_kubeconfig}}', namespace: '{{k8s_namespace}}', new: true }
-  new-server: { pod: '{{pod}}', on: new-cluster }
-  new-data-server: { pod: '{{data_pod}}', on: new-cluster }
-  data-db: { postgres: '{{data_database}}', user: '{{pg_user}}', on: new-data-server }
-  aden-db: { postgres: '{{aden_database}}', user: '{{pg_user}}', on: new-data-server }
-  keycloak-db: { postgres: '{{keycloak_database}}', user: '{{pg_user}}', on: new-server }
-  polaris-db: { postgres: '{{polaris_database}}', user: '{{pg_user}}', on: new-server }
-  airflow-db: { postgres: '{{airflow_database}}', user: '{{pg_user}}', on: new-server }
-  openmetadata-db: { postgres: '{{openmetadata_database}}', user: '{{pg_user}}', on: new-server }
-  superset-db: { postgres: '{{superset_database}}', user: '{{pg_user}}', on: new-server }
-  mlflow-db: { postgres: '{{mlflow_database}}', user: '{{pg_user}}', on: new-server }
+  cluster:
+    kubernetes: current
+    kubeconfig: '{{kubeconfig}}'
+    namespace: '{{k8s_namespace}}'
+  server:
+    pod: '{{pod}}'
+    on: cluster
+  damaged-db:
+    postgres: '{{database}}'
+    user: '{{pg_user}}'
+    on: server
+  new-cluster:
+    kubernetes: current
+    kubeconfig: '{{new_kubeconfig}}'
+    namespace: '{{k8s_namespace}}'
+    new: true
+  new-server:
+    pod: '{{pod}}'
+    on: new-cluster
+  new-data-server:
+    pod: '{{data_pod}}'
+    on: new-cluster
+  data-db:
+    postgres: '{{data_database}}'
+    user: '{{pg_user}}'
+    on: new-data-server
+  aden-db:
+    postgres: '{{aden_database}}'
+    user: '{{pg_user}}'
+    on: new-data-server
+  keycloak-db:
+    postgres: '{{keycloak_database}}'
+    user: '{{pg_user}}'
+    on: new-server
+  polaris-db:
+    postgres: '{{polaris_database}}'
+    user: '{{pg_user}}'
+    on: new-server
+  airflow-db:
+    postgres: '{{airflow_database}}'
+    user: '{{pg_user}}'
+    on: new-server
+  openmetadata-db:
+    postgres: '{{openmetadata_database}}'
+    user: '{{pg_user}}'
+    on: new-server
+  superset-db:
+    postgres: '{{superset_database}}'
+    user: '{{pg_user}}'
+    on: new-server
+  mlflow-db:
+    postgres: '{{mlflow_database}}'
+    user: '{{pg_user}}'
+    on: new-server
 
 rehearsal:
   places:
     # For Drills 1 and 3, add your sandbox cluster here and set its Keycloak and logs layer URLs below:
     # cluster: { kubernetes: staging, namespace: akko }
-    new-cluster: { kubernetes: k3d-akko-drill, kubeconfig: '{{new_kubeconfig}}', namespace: '{{k8s_namespace}}', new: true }
+    new-cluster:
+      kubernetes: k3d-akko-drill
+      kubeconfig: '{{new_kubeconfig}}'
+      namespace: '{{k8s_namespace}}'
+      new: true
   values:
     keycloak_url: http://keycloak.akko.localhost
     logs_url: http://logs.akko.localhost
