@@ -5,14 +5,40 @@ owner: platform-operations
 reviewed: 2026-11-20
 review_every: 90d
 pace: lines
-source: { document: Kredete Disaster Recovery }
-targets: { rto: 4h, rpo: 1h, rpo_from: newest_row, availability: 99.99 % (currently 99.995 %) }
-roles: { operator: { min: 1 }, dba: { min: 1 }, incident-lead: {}, vp-engineering: { approves: true }, compliance: { signs: true } }
+source:
+  document: Kredete Disaster Recovery
+targets:
+  rto: 4h
+  rpo: 1h
+  rpo_from: newest_row
+  availability: 99.99 % (currently 99.995 %)
+roles:
+  operator:
+    min: 1
+  dba:
+    min: 1
+  incident-lead: {}
+  vp-engineering:
+    approves: true
+  compliance:
+    signs: true
 env_pass: [KUBECONFIG, AWS_CONFIG_FILE, AWS_SHARED_CREDENTIALS_FILE, AWS_CA_BUNDLE]
 secrets:
-  db_password: { sources: [{ file: '{{kit}}/db-password' }, { keychain: blackstart/kredete-dba }, prompt] }
-  redis_password: { sources: [{ file: '{{kit}}/redis-password' }, { keychain: blackstart/kredete-redis }, prompt] }
-  dr_cluster_password: { sources: [{ file: '{{kit}}/dr-cluster-password.json' }, prompt], prompt: 'db_password as {"MasterUserPassword": "…"}' }
+  db_password:
+    sources:
+      - file: '{{kit}}/db-password'
+      - keychain: blackstart/kredete-dba
+      - prompt
+  redis_password:
+    sources:
+      - file: '{{kit}}/redis-password'
+      - keychain: blackstart/kredete-redis
+      - prompt
+  dr_cluster_password:
+    sources:
+      - file: '{{kit}}/dr-cluster-password.json'
+      - prompt
+    prompt: 'db_password as {"MasterUserPassword": "…"}'
 values:
   # These values come from the source document.
   primary_region: af-south-1
@@ -31,16 +57,38 @@ values:
   kit: /media/kit/kredete
   aws_profile: kredete-break-glass
   # Leave a URL empty to use the default AWS endpoint.
-  primary_rds_url: { type: url, default: '' }
-  primary_ssm_url: { type: url, default: '' }
-  standby_rds_url: { type: url, default: '' }
-  standby_ssm_url: { type: url, default: '' }
-  s3_url: { type: url, default: '' }
-  dynamodb_url: { type: url, default: '' }
-  eks_url: { type: url, default: '' }
-  route53_url: { type: url, default: '' }
-  primary_host: { type: host, required: true, prompt: Primary endpoint }
-  standby_host: { type: host, required: true, prompt: Standby endpoint (…eu-west-1.rds.amazonaws.com) }
+  primary_rds_url:
+    type: url
+    default: ''
+  primary_ssm_url:
+    type: url
+    default: ''
+  standby_rds_url:
+    type: url
+    default: ''
+  standby_ssm_url:
+    type: url
+    default: ''
+  s3_url:
+    type: url
+    default: ''
+  dynamodb_url:
+    type: url
+    default: ''
+  eks_url:
+    type: url
+    default: ''
+  route53_url:
+    type: url
+    default: ''
+  primary_host:
+    type: host
+    required: true
+    prompt: Primary endpoint
+  standby_host:
+    type: host
+    required: true
+    prompt: Standby endpoint (…eu-west-1.rds.amazonaws.com)
   primary_port: 5432
   standby_port: 5432
   db_port: 5432
@@ -63,7 +111,10 @@ values:
   k8s_namespace: kredete
   platform_namespaces: vault,mongodb,redis,kafka,cert-manager,ingress-nginx # Do not list GitOps, external-dns or application namespaces.
   start_list: api-platform credit-origination partner-integrations customer-portal admin-dashboard # Do not list payment workers.
-  replicas: { type: int, min: 1, default: 3 }
+  replicas:
+    type: int
+    min: 1
+    default: 3
   velero_schedule: daily
   velero_plugin: velero/velero-plugin-for-aws:v1.10.1
   velero_location: region=eu-west-1
@@ -78,31 +129,103 @@ values:
   tfstate_table: kredete-terraform-locks
   health_word: Failure # Route 53 health checkers report this status for the failed region.
   smoke_says: All smoke tests passed
-  zone_name: { type: host, default: kredete.com }
-  public_name: { type: host, default: api.kredete.com }
-  dns_server: { type: host, default: 1.1.1.1 }
+  zone_name:
+    type: host
+    default: kredete.com
+  public_name:
+    type: host
+    default: api.kredete.com
+  dns_server:
+    type: host
+    default: 1.1.1.1
   dns_port: 53
-  redis_host: { type: host, default: redis.eu-west-1.kredete.internal }
+  redis_host:
+    type: host
+    default: redis.eu-west-1.kredete.internal
   redis_port: 6379
-  public_url: { type: url, default: 'https://api.kredete.com/health' }
-  api_url: { type: url, default: 'https://api.dr.kredete.com/health' }
-  origination_url: { type: url, default: 'https://origination.dr.kredete.com/health' }
-  partner_url: { type: url, default: 'https://partners.dr.kredete.com/health' }
-  portal_url: { type: url, default: 'https://portal.dr.kredete.com/health' }
-  admin_url: { type: url, default: 'https://admin.dr.kredete.com/health' }
+  public_url:
+    type: url
+    default: 'https://api.kredete.com/health'
+  api_url:
+    type: url
+    default: 'https://api.dr.kredete.com/health'
+  origination_url:
+    type: url
+    default: 'https://origination.dr.kredete.com/health'
+  partner_url:
+    type: url
+    default: 'https://partners.dr.kredete.com/health'
+  portal_url:
+    type: url
+    default: 'https://portal.dr.kredete.com/health'
+  admin_url:
+    type: url
+    default: 'https://admin.dr.kredete.com/health'
+backups:
+  full:
+    at: 's3://{{full_bucket}}/'
+    endpoint: '{{s3_url}}'
+    region: '{{standby_region}}'
+    credentials: '{{aws_profile}}'
+    needs_alive: [s3-eu-west-1]
+    rows:
+      '{{table}}': 1
+    newest: '{{newest_query}}'
+    max_age: 26h
+    check: pg-restores
 places:
-  primary: { aws: '{{primary_region}}', profile: '{{aws_profile}}', endpoints: { rds: '{{primary_rds_url}}', ssm: '{{primary_ssm_url}}' } }
-  standby: { aws: '{{standby_region}}', profile: '{{aws_profile}}', endpoints: { rds: '{{standby_rds_url}}', ssm: '{{standby_ssm_url}}',
-    s3: '{{s3_url}}', dynamodb: '{{dynamodb_url}}', eks: '{{eks_url}}', route53: '{{route53_url}}' } }
-  primary-k8s: { kubernetes: '{{primary_context}}', namespace: '{{k8s_namespace}}' }
-  standby-k8s: { kubernetes: '{{standby_context}}', namespace: '{{k8s_namespace}}' }
-  dr-k8s: { kubernetes: '{{dr_context}}', namespace: '{{k8s_namespace}}', new: true }
-  primary-db: { postgres: '{{db_name}}', host: '{{primary_host}}', port: '{{primary_port}}', user: '{{db_user}}', password: db_password }
-  standby-db: { postgres: '{{db_name}}', host: '{{standby_host}}', port: '{{standby_port}}', user: '{{db_user}}', password: db_password }
-  dr-db: { postgres: '{{db_name}}', host: '{{db_host}}', port: '{{db_port}}', user: '{{db_user}}', password: db_password, new: true }
+  primary:
+    aws: '{{primary_region}}'
+    profile: '{{aws_profile}}'
+    endpoints:
+      rds: '{{primary_rds_url}}'
+      ssm: '{{primary_ssm_url}}'
+  standby:
+    aws: '{{standby_region}}'
+    profile: '{{aws_profile}}'
+    endpoints:
+      rds: '{{standby_rds_url}}'
+      ssm: '{{standby_ssm_url}}'
+      s3: '{{s3_url}}'
+      dynamodb: '{{dynamodb_url}}'
+      eks: '{{eks_url}}'
+      route53: '{{route53_url}}'
+  primary-k8s:
+    kubernetes: '{{primary_context}}'
+    namespace: '{{k8s_namespace}}'
+  standby-k8s:
+    kubernetes: '{{standby_context}}'
+    namespace: '{{k8s_namespace}}'
+  dr-k8s:
+    kubernetes: '{{dr_context}}'
+    namespace: '{{k8s_namespace}}'
+    new: true
+  primary-db:
+    postgres: '{{db_name}}'
+    host: '{{primary_host}}'
+    port: '{{primary_port}}'
+    user: '{{db_user}}'
+    password: db_password
+  standby-db:
+    postgres: '{{db_name}}'
+    host: '{{standby_host}}'
+    port: '{{standby_port}}'
+    user: '{{db_user}}'
+    password: db_password
+  dr-db:
+    postgres: '{{db_name}}'
+    host: '{{db_host}}'
+    port: '{{db_port}}'
+    user: '{{db_user}}'
+    password: db_password
+    new: true
 rehearsal:
   # Define a sandbox and its endpoints for each target. Steps on a target without a sandbox are not verified.
-  places: { primary-db: none, standby-db: none, dr-db: none }
+  # To read the full backup from the sandbox too, set s3_url under values.
+  places:
+    primary-db: none
+    standby-db: none
+    dr-db: none
   values:
     aws_profile: drill
     velero_schedule: drill # Use backups of test applications, because production backups contain production secrets.

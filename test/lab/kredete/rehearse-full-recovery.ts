@@ -111,6 +111,7 @@ function sandboxes(place: RehearsalPlace, kit: string, gateway: AwsGateway): obj
       ...{ zone_name: ZONE, public_name: NAME, dns_server: '127.0.0.1', dns_port: DNS_PORT },
       ...{ change_batch: join(kit, 'dns-failover.json'), db_class: 'db.r5.large', db_subnets: 'default' },
       ...{ platform_namespaces: OTHER_NAMESPACE, start_list: 'api-platform credit-origination', replicas: 1 },
+      s3_url: gateway.url,
       velero_location: `region=${S3_REGION},s3ForcePathStyle=true,s3Url=${S3_ENDPOINT}`,
       velero_credentials: join(place.dataDir, 'rehearsal', 'kredete', 'velero-credentials'),
     },
@@ -286,7 +287,7 @@ function backUpDatabase(place: RehearsalPlace, source: 'snapshot' | 's3', newest
     '--db-cluster-identifier=kredete-cluster',
     '--db-cluster-snapshot-identifier=kredete-cluster-copy',
   );
-  if (source === 's3') postgres.sql('DROP TABLE credit_applications', DATABASE);
+  if (source === 's3') dropDatabase(place);
 }
 
 function dropDatabase(place: RehearsalPlace): void {
