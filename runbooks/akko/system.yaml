@@ -292,7 +292,9 @@ places:
 rehearsal:
   places:
     # For Drills 1 and 3, add your sandbox cluster here and set its Keycloak and logs layer URLs below:
-    # cluster: { kubernetes: staging, namespace: akko }
+    # cluster:
+    #   kubernetes: staging
+    #   namespace: akko
     new-cluster:
       kubernetes: k3d-akko-drill
       kubeconfig: '{{new_kubeconfig}}'
