@@ -65,13 +65,12 @@ export function fullRecovery(source: 'snapshot' | 's3'): Rehearsal {
     },
     people: [APPROVER],
     async prepare(place) {
-      const outage = new Date();
       const { server } = labPostgres(place);
       const kit = makeKit(place, passwordOf(server));
       await putRepositoryInKit(place, kit);
       await fillAccount(place);
       await backUpApplications(place);
-      backUpDatabase(place, source, new Date(outage.getTime() - 20 * 60_000));
+      backUpDatabase(place, source, new Date(Date.now() - 20 * 60_000));
       loseEverything(place);
       serveComponents(place);
       moveName(place, NAME, LOST_HOST);
@@ -80,7 +79,7 @@ export function fullRecovery(source: 'snapshot' | 's3'): Rehearsal {
         moveName: (address) => moveName(place, NAME, address),
       });
       return {
-        outageAt: outage.toISOString(),
+        outageAt: new Date().toISOString(),
         answers: writeAnswers(place, answers(source)),
         params: { kit, applications_min: String(APPLICATIONS), dr_address: RESTORED_HOST },
         system: { name: 'kredete', fields: { rehearsal: sandboxes(place, kit, gateway) } },
