@@ -1,11 +1,14 @@
 // @needs jq
 /** Tests aspects of Veza's runbooks that the lab cannot cover with its single cluster and password. */
 import { execFileSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { commandLinesOf } from '../../electron/engine/runbooks/format/commands.ts';
 import { SHIPPED, shippedRunbooks } from '../support/shipped-runbooks.ts';
 
+const scriptOf = (name: string): string => join(SHIPPED, 'veza', 'scripts', name);
 const blocks = shippedRunbooks()
   .filter(({ front }) => front.system === 'veza')
   .flatMap(({ steps }) => steps.map(({ block }) => block));
@@ -27,7 +30,7 @@ it.each([
   ['postgresql://veza_user:secret@db/veza_db_test', false],
 ])('knows whether %s leads to the database: %s', (input, leads) => {
   const names = Object.entries({ host: 'db', ns: 'veza', db: 'veza_db' }).flatMap((pair) => ['--arg', ...pair]);
-  const words = ['-Rs', ...names, '-f', join(SHIPPED, 'veza/leads-to.jq')];
+  const words = ['-Rs', ...names, '-f', scriptOf('match-database-url.jq')];
   expect(execFileSync('jq', words, { input, encoding: 'utf8' })).toBe(`${leads}\n`);
 });
 
@@ -38,9 +41,34 @@ it.each([
   ['host=db password=a%40b dbname=veza_db', 'a%40b'],
   ["host=db password='two words' dbname=veza_db", 'two words'],
 ])('the helper pod makes a password file of %s', (input, password) => {
-  const block = blocks.find(({ id }) => id === 'start-reader');
-  const manifest = block?.kind === 'run' && block.stdin !== undefined && 'text' in block.stdin ? block.stdin.text : '';
-  const program = /awk '([^']+)'/u.exec(manifest)?.[1] ?? expect.fail('the helper pod runs no awk');
-  const env = { PATH: process.env['PATH'], LC_ALL: 'C' };
-  expect(execFileSync('awk', [program], { input, env, encoding: 'utf8' })).toBe(`*:*:*:*:${password}\n`);
+  const folder = mkdtempSync(join(tmpdir(), 'bs-veza-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const env = { PATH: process.env['PATH'], LC_ALL: 'C', URL: input, PGPASSFILE: join(folder, 'pgpass') };
+  execFileSync('awk', ['-f', scriptOf('write-pgpass.awk')], { env });
+  expect(readFileSync(env.PGPASSFILE, 'utf8')).toBe(`*:*:*:*:${password}\n`);
+  expect(statSync(env.PGPASSFILE).mode & 0o777).toBe(0o600);
+});
+
+it.each([
+  [[{ kind: 'StatefulSet', name: 'postgres' }], 'statefulset/postgres', 'same owner'],
+  [[{ kind: 'ReplicaSet', name: 'postgres-5d8f7' }], 'deployment/postgres', 'same owner'],
+  [[{ kind: 'ReplicaSet', name: 'postgres-standby-5d8f7' }], 'deployment/postgres', 'deployment/postgres-standby'],
+  [undefined, 'statefulset/postgres', 'pod/standby'],
+])('compares the owner %j of the standby with %s', (ownerReferences, primary, printed) => {
+  const input = JSON.stringify({ metadata: { name: 'standby', ownerReferences } });
+  const args = ['-r', '--arg', 'primary', primary, '-f', scriptOf('name-pod-owner.jq')];
+  expect(execFileSync('jq', args, { input, encoding: 'utf8' })).toBe(`${printed}\n`);
+});
+
+it.each([
+  [{ kind: 'ServiceAccount', name: 'api' }, true],
+  [{ kind: 'User', name: 'system:serviceaccount:veza:api' }, true],
+  [{ kind: 'Group', name: 'system:serviceaccounts:veza' }, true],
+  [{ kind: 'ServiceAccount', name: 'api', namespace: 'other' }, false],
+  [{ kind: 'User', name: 'api' }, false],
+])('lists a binding of %j: %s', (subject, isListed) => {
+  const binding = { kind: 'RoleBinding', metadata: { name: 'extra', namespace: 'veza' } };
+  const input = JSON.stringify({ items: [binding, { ...binding, subjects: [subject] }] });
+  const args = ['-r', '--arg', 'ns', 'veza', '--arg', 'account', 'api', '-f', scriptOf('list-account-bindings.jq')];
+  expect(execFileSync('jq', args, { input, encoding: 'utf8' })).toBe(isListed ? 'RoleBinding/extra\n' : '');
 });

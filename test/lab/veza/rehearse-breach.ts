@@ -112,7 +112,7 @@ export const breachOfOnlySuperuser: Rehearsal = {
         decisions: { 'need-restore': 'no', 'need-deploy': 'no', 'longer-than-an-hour': 'yes' },
         confirmations: confirmations(writeEvidence(veza)),
         point_of_no_return: typed('isolate', 'lock-role', 'take-rights', 'end-isolation'),
-        failures: { 'no-unknown-logins': override, 'take-rights': override, 'password-is-new': override },
+        failures: { 'no-unknown-logins': override, 'no-other-bindings': override, 'password-is-new': override },
       }),
     };
   },
