@@ -103,8 +103,7 @@ async function readImages(
   await checkBlobs(files, context);
   const blobs = new Map(files.map(({ digest, path }) => [digest, path]));
   const images: FoundImage[] = [];
-  for (const chosen of chooseManifests(blobs, manifests, wanted))
-    images.push(await judgeImage(blobs, chosen, context));
+  for (const chosen of chooseManifests(blobs, manifests, wanted)) images.push(await judgeImage(blobs, chosen, context));
   const fitting = images.filter(({ platform }) => matchesPlatform(platform, wanted.platform));
   if (fitting.length === 0)
     throw new ImageFault(`expected platform ${wanted.platform ?? ''} but found ${images[0]?.platform ?? ''}`);
