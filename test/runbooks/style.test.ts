@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { ROOT } from '../../scripts/places.mjs';
 import { SHIPPED } from '../support/shipped-runbooks.ts';
 
-const SYSTEMS = ['ampora', 'kravn'];
+const SYSTEMS = ['akko', 'ampora', 'kravn', 'kredete', 'veza'];
 const Printed = z.array(z.object({ id: z.string(), printed: z.string() }));
 /** Matches a program that is passed to its interpreter as an argument. */
 const INLINE_PROGRAM = /(?:^| )(?:perl |(?:(?:ba)?sh|python3?) -\w*c |node -e |awk (?!(?:-v \S+ )*-f ))/u;
