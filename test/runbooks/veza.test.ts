@@ -72,3 +72,10 @@ it.each([
   const args = ['-r', '--arg', 'ns', 'veza', '--arg', 'account', 'api', '-f', scriptOf('list-account-bindings.jq')];
   expect(execFileSync('jq', args, { input, encoding: 'utf8' })).toBe(isListed ? 'RoleBinding/extra\n' : '');
 });
+
+it('finds the node of the backup claim when another pod is listed first', () => {
+  const volumes = [{ persistentVolumeClaim: { claimName: 'backups' } }];
+  const input = JSON.stringify({ items: [{ spec: { nodeName: 'a' } }, { spec: { nodeName: 'b', volumes } }] });
+  const args = ['-c', '--arg', 'claim', 'backups', '-f', scriptOf('find-claim-node.jq')];
+  expect(execFileSync('jq', args, { input, encoding: 'utf8' })).toBe('["b",""]\n');
+});
