@@ -26,8 +26,9 @@ export async function introduceExample(session: Session, folder: DataFolder, req
     printPrerequisites({ ...terminal, line: terminal.progress }, prerequisites);
   };
   const opened = await openExample(folder, example, request.fresh);
-  terminal.progress('', terminal.paint('bold', `${systemName(example)}: ${opened.title}`), opened.scenario);
-  for (const { label, text } of opened.facts) terminal.progress(`  ${terminal.paint('bold', `${label}:`)} ${text}`);
+  terminal.progress('', terminal.paint('bold', `${systemName(example)}: ${opened.title}`));
+  const facts = [{ label: 'Scenario', text: opened.scenario }, ...opened.facts];
+  for (const { label, text } of facts) terminal.progress(`  ${terminal.paint('bold', `${label}:`)} ${text}`);
   show('Prerequisites:', opened);
   const askNext = async (): Promise<Prerequisite | undefined> =>
     isInteractive ? askWhatToBreak(questions) : undefined;
