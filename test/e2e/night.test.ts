@@ -16,7 +16,7 @@ import {
   STEP_PARAMS,
   TOOLS,
 } from '../../renderer/src/screens/run/unplanned/texts.ts';
-import { COPIES, OUTAGE, PICKER, START, WARNINGS } from '../../renderer/src/screens/start/texts.ts';
+import { COPIES, OUTAGE, PICKER, POINT_IN_TIME, START, WARNINGS } from '../../renderer/src/screens/start/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { spawnInTerminal } from '../support/at-terminal.ts';
 import { copyOfDay, KIM, prepareDatedCopies } from '../support/dated-copies.ts';
@@ -251,6 +251,23 @@ it.runIf(isLongRun)(
     await submitStart(page);
   },
 );
+
+it('takes a point in time with a time zone, and offers the backups before it', async () => {
+  mkdirSync(pictures, { recursive: true });
+  const opened = await launchConsole({ dataDir: (await prepareDatedCopies()).data });
+  onTestFinished(() => opened.close());
+  const { page } = opened;
+  await page.getByRole('navigation', { name: 'Main' }).waitFor();
+  const screen = await answerStart(page, { runbook: 'restore-files', mode: 'live', outage: '2026-03-04 00:00' });
+  await press(page, screen.getByRole('button', { name: POINT_IN_TIME.open }));
+  await page.keyboard.type('2026-03-02 12:00');
+  await page.keyboard.press('Tab');
+  await screen.getByText('has no time zone').first().waitFor();
+  await screen.getByLabel(POINT_IN_TIME.field.label).fill('2026-03-02 12:00 UTC');
+  await page.keyboard.press('Tab');
+  await screen.locator(`.copies .radio.on[title$="${copyOfDay(2)}"]`).waitFor();
+  await look(opened, 'start-point-in-time');
+});
 
 it.runIf(isLongRun)('warns of a copy from after the outage began, until an older one is chosen', async () => {
   mkdirSync(pictures, { recursive: true });

@@ -95,8 +95,8 @@ export const COPIES = {
 };
 
 export const POINT_IN_TIME = {
-  summary: 'Point-in-time recovery',
-  field: { label: 'Recover to (optional)', placeholder: 'e.g. 2026-04-25 14:30 UTC' },
+  open: 'Recover to a point in time…',
+  field: { label: 'Point in time (optional)', placeholder: 'e.g. 2026-04-25 14:30 UTC' },
   hint: (slots: readonly CopySlot[]) =>
     [
       'Include the time zone. Leave empty for the latest data.',

@@ -2,7 +2,7 @@
  * Reads the timestamps in a WAL segment. pg_waldump does not print those of checkpoints and restore points, which are
  * the only evidence of how far the archive of an idle database reaches. See xlogrecord.h in the PostgreSQL source.
  */
-import { Crc32c } from '../../sources/s3/s3-crc.ts';
+import { Crc32c } from '../../core/crc.ts';
 
 export interface WalSegment {
   size: number;

@@ -3,7 +3,7 @@
  * segments of documents, each with a header and a terminator. The last header of a collection contains the CRC-64 of
  * its documents. See "The Mongodump archive format specification" in mongo-tools.
  */
-import { Crc64, CRC64_XZ_POLYNOMIAL } from '../../sources/s3/s3-crc.ts';
+import { Crc64, CRC64_XZ_POLYNOMIAL } from '../../core/crc.ts';
 import { dataFileNames, parseMongoMetadata } from './mongo-metadata.ts';
 import { BsonFault, DocumentStream, readDocument, type BsonValue } from './bson.ts';
 

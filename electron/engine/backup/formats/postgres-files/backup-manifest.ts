@@ -8,7 +8,7 @@ import { z } from 'zod';
 import { parseJson } from '../../../base/platform/attempt.ts';
 import { toDisplayName } from '../../contents/count-tables.ts';
 import { FaultError } from '../../core/fault.ts';
-import { Crc32c } from '../../sources/s3/s3-crc.ts';
+import { Crc32c } from '../../core/crc.ts';
 import type { DataFileReader } from './data-files.ts';
 
 const Entry = z.object({

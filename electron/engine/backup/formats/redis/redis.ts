@@ -10,7 +10,7 @@ import { keyContent, queryKeyCounts } from '../../contents/keys.ts';
 import { faultTruncated, faultCorrupt } from '../../core/fault.ts';
 import { type FileFormat, notListed, originBy } from '../format.ts';
 import { levelFailed, levelVerified, levelUnverified, type LevelResult } from '../../core/ladder.ts';
-import { Crc64 } from '../../sources/s3/s3-crc.ts';
+import { Crc64 } from '../../core/crc.ts';
 import { loadIntoRedis } from './load-into-redis.ts';
 import { writePlain } from '../../stock/stock-command.ts';
 import { InconclusiveError } from '../../core/outcome.ts';

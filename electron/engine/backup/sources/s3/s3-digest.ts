@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { crc32 } from 'node:zlib';
 import { readChunks } from '../../../base/files/file-access.ts';
-import { checksumToBase64, Crc32c, Crc64, CRC64_NVME_POLYNOMIAL } from './s3-crc.ts';
+import { checksumToBase64, Crc32c, Crc64, CRC64_NVME_POLYNOMIAL } from '../../core/crc.ts';
 import type { DigestRequest, Digests } from './s3-digest-protocol.ts';
 
 const TELL_BYTES = 64 * 1024 * 1024;
