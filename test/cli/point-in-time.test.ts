@@ -81,7 +81,7 @@ describe.each(Object.entries(SOURCES))('%s', { timeout: 180_000 }, (name, source
   it('is recovered on the timeline that production was on, from a base backup on that timeline', async () => {
     const cli = laptop();
     const { first, second, newTimeline } = history.times;
-    const found = [];
+    const found: { rows: number | undefined; timeline: number | undefined; copy: string }[] = [];
     for (const time of [first, second, newTimeline]) {
       const { proof } = await proveIn(cli, ...source(history.home), '--time', time);
       expect(proof, proof.summary).toMatchObject({ outcome: 'pass', evidence: { recovered_to: time } });
@@ -211,7 +211,7 @@ describe('a saved system', { timeout: 240_000 }, () => {
     });
     const none = { host: '', via: '', sudo: false, service: '', works: '', works_text: '', notify: '' };
     const parts = [{ id: offerParts(proof)[0]?.id ?? '', to: join(cli.folder, 'pgdata'), owner: '' }];
-    const outcomes = [];
+    const outcomes: string[][] = [];
     try {
       const kept = await saveProofsAsSystem(folder, {
         ...{ backups: [{ proof, checks: [] }], name: 'shop', into: join(cli.folder, 'shop'), rehearse: false },

@@ -27,7 +27,8 @@ describe('a typed point in time', () => {
 });
 
 describe('a WAL segment', () => {
-  const read = (): Buffer => gunzipSync(readFileSync(join(import.meta.dirname, '../../../fixtures/wal/postgres-15.gz')));
+  const read = (): Buffer =>
+    gunzipSync(readFileSync(join(import.meta.dirname, '../../../fixtures/wal/postgres-15.gz')));
 
   // The expected values are from pg_waldump, pg_control_checkpoint() and clock_timestamp().
   it('has the times of its commit, checkpoint and restore point', () => {
@@ -59,7 +60,11 @@ describe('the restore point for a time', () => {
     ...{ end_lsn: 1, ends_at_gap: false },
   });
   // Timeline 2 was recovered from the early backup, and promoted at 14:00.
-  const coverage = [range('late', 1, '12:00', '13:00'), range('early', 1, '10:00', '13:00'), range('early', 2, '14:00', '15:00')];
+  const coverage = [
+    range('late', 1, '12:00', '13:00'),
+    range('early', 1, '10:00', '13:00'),
+    range('early', 2, '14:00', '15:00'),
+  ];
   const select = (time: string, isCutoff = false) =>
     selectForTime({ copies, coverage }, copies, { at: Date.parse(at(time)), isCutoff });
 
