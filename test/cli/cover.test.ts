@@ -4,11 +4,14 @@ import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { Coverage } from '../../electron/contract/cover.ts';
 import { CheckResult } from '../../electron/contract/readiness.ts';
+import { bySnapshot } from '../../electron/engine/system/cover/by-snapshot.ts';
 import { judgeCover } from '../../electron/engine/system/cover/judge-cover.ts';
 import { listKnownBackups } from '../../electron/engine/system/cover/known-backups.ts';
 import { readDeployment } from '../../electron/engine/system/cover/read-deployment.ts';
 import { SHOP_PROOF } from '../engine/reports/signed-pages/shop-proof.ts';
-import { commandFolder } from '../support/command-folder.ts';
+import { commandFolder, errorOf } from '../support/command-folder.ts';
+import { sampleKubernetesReading } from '../support/kubernetes-snapshots.ts';
+import { storeSnapshot } from '../support/snapshots.ts';
 import { systemText } from '../support/system-folder.ts';
 
 const COMPOSE = `name: shop
@@ -246,4 +249,50 @@ test('the places of a system file are items, each once, and what is not covered 
     /lost permanently.*\.\/media.*keys.*APP_KEY.*delays recovery.*\.\/cache/su,
   );
   expect((await cover('system.yaml')).unread).toEqual([expect.stringContaining('/srv/blog is not on this laptop')]);
+});
+
+test('a system file joins the manifests to its database target and to its snapshot', async () => {
+  const places = {
+    cluster: { kubernetes: 'prod', namespace: 'shop' },
+    'db-server': { ssh: 'root@db.invalid' },
+    db: { postgres: 'shop', on: 'db-server' },
+    uploads: { volume: 'uploads', on: 'cluster' },
+  };
+  const { folder, data, cover } = deployment({
+    'system.yaml': systemText({ places, snapshot: { kubernetes: 'shop', on: 'cluster' } }),
+    'web.yaml': `apiVersion: v1
+kind: Pod
+metadata: { name: web }
+spec:
+  volumes: [{ name: files, persistentVolumeClaim: { claimName: uploads } }]
+  containers:
+    - image: registry.example.com/shop/web:1.4.1
+      env: [{ name: DATABASE_URL, value: 'postgres://db.invalid/shop' }]
+      envFrom: [{ secretRef: { name: shop-secrets } }, { secretRef: { name: newer } }]`,
+  });
+  expect((await cover('web.yaml')).notes.join()).toContain('blackstart system add shop --from kubernetes://');
+  const snapshot = await storeSnapshot(data, await sampleKubernetesReading());
+  const { states, items } = await cover('web.yaml');
+  expect(items.filter(({ used_by }) => used_by.includes('system shop')).map(({ id }) => id)).toEqual([
+    'database:web/DATABASE_URL',
+    'volume:uploads',
+  ]);
+  expect(states).toMatchObject({ 'secret:shop-secrets': 'unproven', 'secret:newer': 'missing' });
+
+  const inventory = readDeployment([folder], {}, { env: {}, latestSnapshot: () => snapshot });
+  const passed = { system: 'shop', id: 'snapshot-keys', isGood: true };
+  const stateOf = (id: string) => bySnapshot(inventory.assets.get(id) ?? expect.fail(id), [snapshot], [passed])?.state;
+  expect(stateOf('secret:shop-secrets')).toBe('covered');
+  expect(stateOf('image:registry.example.com/shop/web:1.4.1')).toBe('unproven');
+});
+
+test('a certificate is no backup, and leaves no restore test behind', async () => {
+  const { folder, run } = deployment({});
+  const request =
+    '-x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=shop -keyout tls.key -out tls.crt';
+  const names = ['-addext', 'subjectAltName=DNS:shop.example.com'];
+  execFileSync('openssl', ['req', ...request.split(' '), ...names], { cwd: folder, stdio: 'ignore' });
+  expect(errorOf(await run('prove', 'tls.crt', '--json')).message).toContain('TLS certificate for shop.example.com');
+  expect(errorOf(await run('prove', 'tls.key', '--json')).message).toContain('a private key');
+  expect(JSON.parse((await run('prove', '--list', '--json')).stdout)).toMatchObject({ proofs: [] });
 });
