@@ -1,4 +1,5 @@
 /** Prints the state of all systems, as on the start page, or of one system. */
+import { addSandboxArgs } from '../contract/add-system.ts';
 import type { HomeView, SystemRow } from '../contract/home.ts';
 import { describeLongPause } from '../contract/long-pause.ts';
 import { roundedDuration } from '../contract/outage-words.ts';
@@ -76,6 +77,7 @@ function printFix({ terminal, command }: Output, { system, fix, main_runbook: ru
     rehearse: ['rehearse', runbook],
     add: ['system', 'add', system, '--from', 'ssh://USER@HOST'],
     'add-backup': ['system', 'add', system, '--backups', 'PATH'],
+    'add-sandbox': addSandboxArgs(system),
   };
   if (fix !== null && fix.action !== 'open') terminal.line(`\n${fix.title}:`, `  ${command(commands[fix.action])}`);
 }

@@ -4,9 +4,11 @@ import { BackupSource, RecognisedBackup } from './prove.ts';
 import { Workload } from './snapshot.ts';
 import { answerProblem, parseLogin } from './system-answers.ts';
 import { MasterKey, SourceKind } from './system.ts';
-import { joinWithAnd, pluralize } from './wording.ts';
+import { formatBytes, joinWithAnd, pluralize } from './wording.ts';
 
 const Text = z.string().trim().max(1000);
+/** In bytes, or null if it is unknown. */
+const Size = z.number().nullable();
 
 export const ScanRequest = z.strictObject({
   /** An ssh:// or kubernetes:// URL, or the path of a Compose file. It can be empty for a system that has snapshots. */
@@ -66,7 +68,7 @@ export const ProposedData = z.object({
   name: z.string(),
   /** For example "Volume" or "PostgreSQL 16 database". */
   type: z.string(),
-  size: z.number().nullable(),
+  size: Size,
   services: z.array(z.string()),
   /** The name of the backup that the system's runbook already restores it from. */
   restored_from: z.string().nullable(),
@@ -100,11 +102,11 @@ export const SystemProposal = z.object({
     z.object({
       name: z.string(),
       role: Workload.shape.role,
-      image: z.object({ id: z.string(), name: z.string(), source: z.string(), size: z.number() }).nullable(),
+      image: z.object({ id: z.string(), name: z.string(), source: z.string(), size: Size }).nullable(),
     }),
   ),
   /** The sizes of the images of init containers, sidecars and hooks. */
-  other_images: z.array(z.number()),
+  other_images: z.array(Size),
   data: z.array(ProposedData),
   backups: z.array(FoundBackup),
   /** Verified backups that match no data. `choices` has the ids under which one can still be selected. */
@@ -209,7 +211,8 @@ export function withCover(settings: AddSettings, id: string, cover: { choice: st
     : { ...settings, covers, exclude: { ...exclude, [id]: cover.reason } };
 }
 
-export function describeCopy(proposal: SystemProposal, { exclude }: AddSettings): { bytes: number; what: string } {
+/** `amount` is the subject of "… will be copied to this laptop". */
+export function describeCopy(proposal: SystemProposal, { exclude }: AddSettings): { amount: string; what: string } {
   const kept = proposal.services.flatMap(({ name, image }) => (Object.hasOwn(exclude, name) ? [] : (image ?? [])));
   const sizes = [...new Map(kept.map(({ id, size }) => [id, size])).values(), ...proposal.other_images];
   const [images, files, secrets, certificates] = [
@@ -218,8 +221,9 @@ export function describeCopy(proposal: SystemProposal, { exclude }: AddSettings)
     pluralize(proposal.secrets.length, 'secret', 'secrets'),
     pluralize(proposal.certificates.length, 'certificate', 'certificates'),
   ];
+  const bytes = sizes.reduce((sum: number, size) => sum + (size ?? 0), 0);
   return {
-    bytes: sizes.reduce((sum, size) => sum + size, 0),
+    amount: sizes.includes(null) ? 'A snapshot' : `Up to ${formatBytes(bytes)}`,
     what: `${images}, ${files}, ${secrets} and ${certificates}`,
   };
 }

@@ -65,6 +65,6 @@ export const VERDICT_LABELS: Readonly<Record<Verdict, string>> = {
 /** The most useful next step for a system. `open` means that a person must look at its page. */
 export const Fix = z.object({
   title: z.string(),
-  action: z.enum(['open', 'check', 'refresh', 'rehearse', 'add', 'add-backup']),
+  action: z.enum(['open', 'check', 'refresh', 'rehearse', 'add', 'add-backup', 'add-sandbox']),
 });
 export type Fix = z.infer<typeof Fix>;

@@ -155,8 +155,13 @@ export const SiteHandover = z.object({
 });
 export type SiteHandover = z.infer<typeof SiteHandover>;
 
+/** What a system is rebuilt on. */
+export const Site = z.enum(['server', 'cluster']);
+export type Site = z.infer<typeof Site>;
+
 /** Part of the view of a rebuild's run. Each field is null until the step that determines it has run. */
 export const RebuildProgress = z.object({
+  site: Site,
   /** The SSH address of the new server, or kubernetes://CONTEXT/NAMESPACE. Null unless the run is live. */
   server: z.string().nullable(),
   snapshot: z.string().nullable(),

@@ -60,7 +60,7 @@ describe('the first page of an outage', () => {
 
   it('lists the action items of a rebuild once, although the operator reported none', () => {
     const handover = { dns: [], paused: [], action_items: ['Backups of the new site are not running yet'] };
-    const run = runView({ mode: 'live', rebuild: { server: null, snapshot: null, handover } });
+    const run = runView({ mode: 'live', rebuild: { site: 'server', server: null, snapshot: null, handover } });
     const closing = { ...NOTHING_SAID, unkept: [], by: 'Kim', at: '2026-03-04T04:10:00Z', unattended: false };
     const { sections } = describeOutage(summariseOutage([run, { ...run, id: 'second' }], closing));
     expect(sections.flatMap(({ paragraphs }) => paragraphs).filter((text) => text.startsWith('Backups of'))).toEqual([

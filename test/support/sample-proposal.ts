@@ -4,7 +4,7 @@ const [REPOSITORY, DATABASE] = ['s3://backups/pgbackrest', 'database:db.example.
 
 /** What `system add` proposes for a namespace whose database has an encrypted backup in S3. */
 export function sampleProposal(): SystemProposal {
-  const image = { id: 'web', name: 'registry.example.com/shop/web:1.4.1', source: 'registry.example.com', size: 2e6 };
+  const image = { id: 'web', name: 'registry.example.com/shop/web:1.4.1', source: 'registry.example.com', size: null };
   const choice = { id: 'repository', backup: REPOSITORY, title: 'pgbackrest', made_at: '2026-09-23T02:00:00Z' };
   const backup = { name: 'pgbackrest', source: { at: REPOSITORY }, problem: null, needs: null };
   return {
@@ -13,7 +13,7 @@ export function sampleProposal(): SystemProposal {
       { name: 'deployment/web', role: 'application', image },
       { name: 'cronjob/report', role: 'job', image },
     ],
-    other_images: [1e6],
+    other_images: [null],
     data: [
       {
         ...{ id: DATABASE, name: 'shop', type: 'External PostgreSQL database', size: null, services: [] },

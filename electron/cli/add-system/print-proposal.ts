@@ -59,7 +59,8 @@ function describeSettings(
   const open = (words: string): string => terminal.paint('amber', words);
   return {
     Services: services.map(({ name, role, image }) => {
-      const about = image === null ? role : `${image.name} (${image.source}, ${formatBytes(image.size)})`;
+      const facts = image?.size == null ? '' : ` (${image.source}, ${formatBytes(image.size)})`;
+      const about = image === null ? role : `${image.name}${facts}`;
       return `${name.padEnd(width)}  ${name in exclude ? 'excluded' : about}`;
     }),
     Data: neededData(proposal, settings).flatMap((item) => describeData(terminal, item, settings)),
@@ -99,17 +100,18 @@ export function printProposal(terminal: Terminal, proposal: SystemProposal, sett
   const described = describeSettings(terminal, proposal, settings);
   for (const [index, label] of settingLabelsOf(proposal).entries()) {
     const [first = 'None', ...rest] = described[label];
-    terminal.line(`${index + 1}  ${label.padEnd(15)}${first}`, ...rest.map((line) => `${' '.repeat(18)}${line}`));
+    const shown = label === 'Services' && proposal.source === 'kubernetes' ? 'Workloads' : label;
+    terminal.line(`${index + 1}  ${shown.padEnd(15)}${first}`, ...rest.map((line) => `${' '.repeat(18)}${line}`));
   }
   const problems = proposal.backups.flatMap(({ name, problem }) =>
     problem === null ? [] : `Backup ${name} cannot be used. ${problem}`,
   );
   for (const problem of [...problems, ...describeUnrestored(proposal, settings), ...proposal.gaps])
     terminal.line('', terminal.paint('amber', problem));
-  const { bytes, what } = describeCopy(proposal, settings);
+  const { amount, what } = describeCopy(proposal, settings);
   terminal.line(
     '',
-    `Up to ${formatBytes(bytes)} will be copied to this laptop (${formatBytes(proposal.free_bytes)} free): ${what}.`,
+    `${amount} will be copied to this laptop (${formatBytes(proposal.free_bytes)} free): ${what}.`,
     'Config files and secrets are encrypted. The backups stay where they are.',
     ...[describeSavedCredentials(proposal, settings) ?? []].flat(),
   );

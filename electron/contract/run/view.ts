@@ -132,7 +132,8 @@ function viewRebuild(run: RunState, sources: RunViewSources): Pick<RunView, 'reb
   if (site !== null && 'ssh' in site) server = formatHostAddress(fill(site.ssh), fill(String(site.port ?? '')));
   if (site !== null && 'kubernetes' in site)
     server = formatClusterAddress(fill(site.kubernetes) || 'current', fill(site.namespace ?? ''));
-  return { rebuild: { server, snapshot: captured('snapshot_id'), handover } };
+  const isCluster = snapshot !== undefined && 'kubernetes' in snapshot;
+  return { rebuild: { site: isCluster ? 'cluster' : 'server', server, snapshot: captured('snapshot_id'), handover } };
 }
 
 function lineStart({ lineStarts }: RunState, phase: string): { started_at?: string } {

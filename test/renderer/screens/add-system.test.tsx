@@ -39,7 +39,10 @@ it('asks for the settings of an object store as soon as the location is an S3 UR
 it('says what is read, copied and saved', () => {
   const { settings } = proposal;
   expect(describeFindings(proposal, settings).detail).toContain('in context prod. Nothing in the cluster');
-  expect(describeCopy(proposal, settings)).toMatchObject({ bytes: 3e6, what: expect.stringMatching(/^2 images/u) });
+  expect(describeCopy(proposal, settings)).toMatchObject({
+    amount: 'A snapshot',
+    what: expect.stringMatching(/^2 images/u),
+  });
   expect(describeSavedCredentials(proposal, settings)).toContain('passphrase and S3 access keys');
   expect(describeSavedCredentials(proposal, { ...settings, covers: {} })).toBeNull();
 });

@@ -1,19 +1,21 @@
-/** Renders the section about a rebuild: the new server, the snapshot, the DNS records and what is paused. */
-import { DNS_TEXTS, type SiteHandover } from '../../../contract/rebuild.ts';
+/** Renders the section about a rebuild: the new server or cluster, the snapshot, the DNS records and what is paused. */
+import { DNS_TEXTS, type Site, type SiteHandover } from '../../../contract/rebuild.ts';
 import type { Report } from '../../../contract/report.ts';
 import { pairs, type ReportBlock, type ReportPart } from '../../base/document/block.ts';
 
 export function rebuildParts({ rebuild, identity }: Report): ReportPart[] {
   if (rebuild === undefined || identity.type === 'tabletop') return [];
-  const { server, snapshot, handover } = rebuild;
+  const { site, server, snapshot, handover } = rebuild;
   const facts = pairs([
-    ...(server === null ? [] : [['New server', server] as const]),
+    ...(server === null ? [] : [[`New ${site}`, server] as const]),
     ['Snapshot', snapshot ?? 'none was selected'],
   ]);
-  return [{ id: 'rebuild', title: 'Rebuild', blocks: [facts, ...(handover === null ? [] : handoverBlocks(handover))] }];
+  return [
+    { id: 'rebuild', title: 'Rebuild', blocks: [facts, ...(handover === null ? [] : handoverBlocks(handover, site))] },
+  ];
 }
 
-function handoverBlocks({ dns, paused }: SiteHandover): ReportBlock[] {
+function handoverBlocks({ dns, paused }: SiteHandover, site: Site): ReportBlock[] {
   return [
     { kind: 'title', text: 'DNS records' },
     {
@@ -25,7 +27,7 @@ function handoverBlocks({ dns, paused }: SiteHandover): ReportBlock[] {
     { kind: 'title', text: 'Paused at the handover' },
     {
       kind: 'table',
-      head: ['Name', 'Command that releases it on the new server'],
+      head: ['Name', `Command that releases it${site === 'server' ? ' on the new server' : ''}`],
       rows: paused.map(({ name, release }) => [name, release]),
       none: 'Nothing was paused.',
     },

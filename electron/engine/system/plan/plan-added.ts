@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { AddSettings } from '../../../contract/add-system.ts';
 import type { Works } from '../../../contract/application.ts';
 import { unitsOf } from '../../../contract/prove.ts';
+import type { Site } from '../../../contract/rebuild.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { Deployment } from '../../../contract/snapshot.ts';
 import type { Place, PlaceOf, SnapshotSettings, SystemFile } from '../../../contract/system.ts';
@@ -19,6 +20,7 @@ import { planRebuild, type RebuildPlan, type RebuildRequest } from './plan-rebui
 import { shareHost, targetsOf } from './plan-service.ts';
 import { proposeChecks } from './propose-checks.ts';
 import { refusePinnedSnapshot } from './refuse-pinned.ts';
+import { withSandbox } from './sandbox-target.ts';
 import type { SystemPlan } from './system-plan.ts';
 import type { TriedBackup } from './try-checks.ts';
 import { toWritablePattern } from './writable-text.ts';
@@ -42,7 +44,7 @@ type Restores = RebuildRequest['restores'];
 
 interface Names {
   title: string;
-  site: 'server' | 'cluster';
+  site: Site;
 }
 
 export const rebuildPathOf = (systemPath: string, system: string): string =>
@@ -173,24 +175,6 @@ export function optionalJobs({ workloads, runtime }: Deployment): string[] {
   return workloads.flatMap(({ name, role }) => (role === 'job' && !scheduled.includes(name) ? name : []));
 }
 
-export function sandboxOf({ snapshot, rehearsal }: Partial<SystemFile> = {}): PlaceOf<'kubernetes'> | null {
-  const place = rehearsal?.places?.[snapshot?.on ?? ''];
-  return typeof place === 'object' && 'kubernetes' in place ? place : null;
-}
-
-function withSandbox(existing: SystemFile | null, { sandbox, settings }: AddedSystemRequest, on: string) {
-  const { places, values } = existing?.rehearsal ?? {};
-  if (sandbox === null && sandboxOf({ ...existing }) === null) return undefined;
-  const without = <T>(all: Record<string, T> | undefined, name: string): Record<string, T> =>
-    Object.fromEntries(Object.entries(all ?? {}).filter(([key]) => key !== name));
-  const registry = settings.sandbox_registry;
-  return {
-    ...existing?.rehearsal,
-    places: sandbox === null ? without(places, on) : { ...places, [on]: sandbox },
-    values: sandbox === null ? without(values, 'registry') : { ...values, registry },
-  };
-}
-
 /** Leaves alone the fields that have not changed, so that they keep their comments. */
 function setFields(plan: SystemPlan, request: AddedSystemRequest, on: string): void {
   const { system, settings, snapshot, deployment } = request;
@@ -218,7 +202,7 @@ function setFields(plan: SystemPlan, request: AddedSystemRequest, on: string): v
     master_key: key ?? undefined,
     not_needed: reason === '' ? undefined : { ...existing?.not_needed, tls: reason },
     works: works !== undefined && 'http' in works && isUnverified ? { ...works, unverified: true } : works,
-    rehearsal: withSandbox(existing, request, on),
+    rehearsal: withSandbox({ ...existing }, on, request.sandbox, settings.sandbox_registry),
   };
   const before = new Map<string, unknown>(Object.entries(existing ?? {}));
   for (const [field, value] of Object.entries(fields))

@@ -33,6 +33,8 @@ export interface VerdictFacts extends PrerequisiteFacts {
   /** Undefined if the system has no snapshots. */
   snapshot: SnapshotFacts | undefined;
   isFromLocalFile: boolean;
+  /** It runs in a cluster and names no other one, so a rehearsal can only restore its data. */
+  lacksSandbox: boolean;
   /** Latest first. */
   attempts: readonly Attempt[];
   recoveryTime: RecoveryTime | null;
@@ -189,8 +191,15 @@ export function isCurrent({ at }: Attempt, now: number): boolean {
   return age > -AHEAD_MS && age <= REHEARSAL_VALID_DAYS * DAY_MS;
 }
 
-function judgeRehearsals({ system, attempts, snapshot, isFromLocalFile, now }: VerdictFacts): Finding {
+function judgeRehearsals(facts: VerdictFacts): Finding {
+  const { system, attempts, snapshot, isFromLocalFile, now } = facts;
   const passed = attempts.find((one) => one.result === 'passed' && isCurrent(one, now));
+  if (passed === undefined && facts.lacksSandbox)
+    return {
+      verdict: 'not-rehearsed',
+      because: 'A full rehearsal needs a sandbox cluster. Without one, only the data is restored.',
+      fix: { title: `Add a sandbox cluster for ${systemName(system)}`, action: 'add-sandbox' },
+    };
   if (passed === undefined) {
     const fix: Fix = { title: `Rehearse the recovery of ${systemName(system)}`, action: 'rehearse' };
     return { verdict: 'not-rehearsed', because: whyNotRehearsed(attempts[0], now), fix };

@@ -16,6 +16,7 @@ import { listSystemBackups } from './backup-history.ts';
 import { findDowntime } from './downtime.ts';
 import { judgeBackupTests } from './judge-backup-tests.ts';
 import { judgeSystem } from './judge-system.ts';
+import { sandboxOf } from '../plan/sandbox-target.ts';
 import type { LaptopFacts } from './read-laptop-facts.ts';
 import { chooseRecoveryTime, listAttempts } from './rehearsals.ts';
 import { distinctChecks, summariseChecks, withoutRepeatedChecks } from './system-checks.ts';
@@ -77,6 +78,7 @@ export function systemRow(system: string, facts: SystemFacts): SystemRow {
     notNeeded: inherited?.definition.not_needed ?? {},
     snapshot: settings === undefined ? undefined : facts.snapshotOf(system),
     isFromLocalFile: settings !== undefined && 'compose' in settings && settings.file !== undefined,
+    lacksSandbox: settings !== undefined && 'kubernetes' in settings && sandboxOf(inherited?.definition) === null,
     laptopOnlySecrets: facts.laptopOnlySecrets(runbooks),
     recoveryTime: time,
   });

@@ -11,6 +11,7 @@ import { readProofMarks } from '../../recovery/copies/proof-marks.ts';
 import { runbookFolder, valuesOfPlaces } from '../../recovery/run/manager/start.ts';
 import { fillForDisplay } from '../../recovery/run/rules/template-variables.ts';
 import { withExposedParams } from '../definition/open-values.ts';
+import { addressCapture, hostParam } from '../definition/rebuild/outside-databases.ts';
 import { describePlace, ResolvedTargets } from '../definition/resolved-targets.ts';
 import { valuesFilledInto } from '../../runbooks/format/template.ts';
 import { entriesOfSystem, whyReadOnly } from '../../console/data-folder/edit-own-files.ts';
@@ -99,6 +100,14 @@ function listPlaces(folder: DataFolder, runbooks: readonly Runbook[]): SystemPla
   if (read === undefined) return [];
   const runbook = withExposedParams(read);
   const { known } = valuesFor(folder, runbook);
+  // A rebuild captures the address of an outside database. Until then, it is the host in the system file.
+  const hosts = new Map(
+    Object.keys(runbook.system?.definition.places ?? {}).map((name) => [addressCapture(name), hostParam(name)]),
+  );
+  const captured = [...hosts].flatMap(([capture, param]) =>
+    param in known ? [[capture, known[param] ?? ''] as const] : [],
+  );
+  const values = { ...Object.fromEntries(captured), ...known };
   const fields = (names: readonly string[]): SystemPlace['fields'] =>
     [...new Set(names)].flatMap((name) => {
       const param = runbook.front.params?.[name];
@@ -114,8 +123,8 @@ function listPlaces(folder: DataFolder, runbooks: readonly Runbook[]): SystemPla
     } = checks.find(({ id, checked_at }) => id === `${PLACE_CHECK_PREFIX}${name}` && checked_at !== null) ?? {};
     return {
       name,
-      title: fillForDisplay(describePlace(scene.place(name)), { values: known, captures: new Set() }),
-      fields: fields(valuesFilledInto(place)),
+      title: fillForDisplay(describePlace(scene.place(name)), { values, captures: new Set() }),
+      fields: fields(valuesFilledInto(place).map((one) => (one in known ? one : (hosts.get(one) ?? one)))),
       tested: outcome === undefined || at === null ? null : { outcome, at, summary },
     };
   });

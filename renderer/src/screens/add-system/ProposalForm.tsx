@@ -172,11 +172,11 @@ function Gaps({ gaps }: { gaps: readonly string[] }) {
 }
 
 function CopySummary({ proposal, settings }: FormProps) {
-  const { bytes, what } = describeCopy(proposal, settings);
+  const { amount, what } = describeCopy(proposal, settings);
   return (
     <div className="grow">
       <p>
-        <b className="semi">{ADD_SYSTEM.copied(bytes)}</b> {ADD_SYSTEM.copiedTo}{' '}
+        <b className="semi">{amount}</b> {ADD_SYSTEM.copiedTo}{' '}
         <span className="t3">{ADD_SYSTEM.free(proposal.free_bytes)}</span>
       </p>
       <p className="s13 t3">{ADD_SYSTEM.copies(what)}</p>
@@ -185,6 +185,8 @@ function CopySummary({ proposal, settings }: FormProps) {
 }
 
 function ServicesCard({ proposal, settings, edit }: FormProps) {
+  // In a cluster, the name of an image includes its source, and its size is not known yet.
+  const isOnHost = proposal.source !== 'kubernetes';
   const include = (name: string, isOn: boolean): void => {
     const others = Object.entries(settings.exclude).filter(([one]) => one !== name);
     edit({ ...settings, exclude: Object.fromEntries(isOn ? others : [...others, [name, NOT_PART_OF_SYSTEM]]) });
@@ -204,7 +206,7 @@ function ServicesCard({ proposal, settings, edit }: FormProps) {
                 </label>
               </td>
               <td className="mono s12 anywhere">{image?.name}</td>
-              <td className="t3">{image?.source}</td>
+              {isOnHost && <td className="t3">{image?.source}</td>}
               <td>
                 <label className="tick t2">
                   <input
@@ -217,7 +219,7 @@ function ServicesCard({ proposal, settings, edit }: FormProps) {
                   {SERVICES.paused}
                 </label>
               </td>
-              <td className="num nw">{image && formatBytes(image.size)}</td>
+              {isOnHost && <td className="num nw">{image?.size != null && formatBytes(image.size)}</td>}
             </tr>
           );
         })}

@@ -7,7 +7,6 @@ export const ADD_SYSTEM = {
   cancel: 'Cancel',
   rescan: 'Rescan',
   submit: (change: SystemProposal['change']) => (change === 'new' ? 'Add system' : 'Update system'),
-  copied: (bytes: number) => `Up to ${formatBytes(bytes)}`,
   copiedTo: 'will be copied to this laptop',
   free: (bytes: number) => `(${formatBytes(bytes)} free)`,
   copies: (what: string) => `${what}. The backups stay where they are.`,
@@ -33,7 +32,7 @@ export const SOURCE = {
   noContexts: 'No context was found in your kubeconfig. Choose a kubeconfig file.',
   noContextsIn: 'The file is not a kubeconfig, or defines no context.',
   namespace: { label: 'Namespace', hint: 'Leave empty to select one from a list.' },
-  kubeconfig: { label: 'Kubeconfig file', hint: 'Defaults to KUBECONFIG, or ~/.kube/config. Read access is enough.' },
+  kubeconfig: { label: 'Kubeconfig file', placeholder: 'KUBECONFIG, or ~/.kube/config' },
   file: 'Compose file',
   more: 'SSH options',
   via: 'Jump host',
@@ -55,10 +54,10 @@ export const SOURCE = {
 
 export const SERVICES = {
   title: ({ source }: SystemProposal) => (source === 'kubernetes' ? 'Workloads' : 'Services'),
-  columns: ({ source, software }: SystemProposal) => [
-    source === 'kubernetes' ? 'Workload' : 'Service',
-    ...[`Running ${software}`, 'Source', 'After a rebuild', { numeric: 'Size' }],
-  ],
+  columns: ({ source, software }: SystemProposal) =>
+    source === 'kubernetes'
+      ? ['Workload', 'Running image', 'After a rebuild']
+      : ['Service', `Running ${software}`, 'Source', 'After a rebuild', { numeric: 'Size' }],
   paused: 'Paused',
   pause: (name: string) => `Keep ${name} paused after a rebuild`,
 };

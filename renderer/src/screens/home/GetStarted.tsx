@@ -1,5 +1,5 @@
 /** The ways from the first-launch page to a first system. */
-import { Box, FilePen, FileText, Server } from 'lucide-react';
+import { Box, FileText, Server } from 'lucide-react';
 import { ScreenLink } from '../../components/Buttons.tsx';
 import { DropZone } from '../prove/DropZone.tsx';
 import { GET_STARTED } from './texts.ts';
@@ -14,13 +14,15 @@ export function GetStarted() {
       <section>
         <div className="section-head">
           <h2>{title}</h2>
-          <p>{detail}</p>
+          <p className="grow">{detail}</p>
+          <ScreenLink className="link" to={{ screen: 'runbooks' }} title={add.detail}>
+            {add.title}
+          </ScreenLink>
         </div>
         <ul className="tiles">
           <Tile to={{ screen: 'add-system', source: 'ssh' }} icon={<Server {...ICON} />} {...server} />
           <Tile to={{ screen: 'add-system', source: 'kubernetes' }} icon={<Box {...ICON} />} {...cluster} />
           <Tile to={{ screen: 'add-system', source: 'file' }} icon={<FileText {...ICON} />} {...file} />
-          <Tile to={{ screen: 'runbooks' }} icon={<FilePen {...ICON} />} {...add} />
         </ul>
       </section>
       <div>

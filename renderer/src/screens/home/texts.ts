@@ -93,7 +93,7 @@ export const GET_STARTED = {
   server: { title: 'From a server', detail: 'Find Compose or systemd services over SSH.' },
   cluster: { title: 'From Kubernetes', detail: 'Read Helm releases and manifests from a cluster.' },
   file: { title: 'From a Compose file', detail: 'Use a local file. No access to production needed.' },
-  add: { title: 'From a runbook', detail: 'Write one, or import a wiki page or script.' },
+  add: { title: 'Start from a runbook', detail: 'Write one, or import a wiki page or script.' },
   drop: { title: 'Test a backup', detail: 'Run a one-off restore test', typed: 'Enter a path or URL' },
 };
 

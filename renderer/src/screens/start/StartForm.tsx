@@ -23,7 +23,7 @@ import { MISSING, MODES, OUTAGE, PICKER, START } from './texts.ts';
 import { type StartValuesState, useStartValues } from './use-start-values.ts';
 import type { RecoveryTime } from '../../../../electron/contract/recovery-time.ts';
 import { StartSnapshot } from './rebuild/StartSnapshot.tsx';
-import { SERVER } from './rebuild/texts.ts';
+import { CLUSTER, SERVER } from './rebuild/texts.ts';
 import { RECOVERY_TIME } from '../../../../electron/contract/point-in-time.ts';
 import { PointInTime } from './PointInTime.tsx';
 
@@ -70,7 +70,9 @@ function PreparedForm(props: PreparedProps) {
     outage === null || (outage === '' && mode === 'live')
       ? MISSING.outage
       : values.needsAddress
-        ? SERVER.needAddress
+        ? prepared.rebuild?.cluster === undefined
+          ? SERVER.needAddress
+          : CLUSTER.needContext
         : (missingToStart(prepared, draft, operator, mode) ?? missingToJoin(part, draft, operator.person !== ''));
   const by = prepared.operators.find(({ id }) => id === operator.person)?.name ?? '';
   const outlook = mode === 'live' ? START.outlook(props.recoveryTime, prepared.copies, since ?? now) : undefined;

@@ -71,6 +71,8 @@ function Questions({ route, home }: Pick<ScreenProps<'start'>, 'route' | 'home'>
     change({ confirmed: false, notReady: '' });
   };
   const systems = [...(home?.systems ?? []), ...(home?.examples.systems ?? [])];
+  const own = systems.find(({ system }) => system === row?.system);
+  const site = own?.source === 'kubernetes' ? 'cluster' : 'server';
   const head = (title: string, outlook = '') => (
     <PageHead title={title} detail={`${outlook} ${MODES[mode].detail}`.trim()}>
       <Button look="quiet" letter="Esc" to={route.from}>
@@ -84,8 +86,8 @@ function Questions({ route, home }: Pick<ScreenProps<'start'>, 'route' | 'home'>
         <StartForm
           key={`${row.id} ${mode}`}
           {...{ row, mode, draft, head }}
-          servers={pair === null ? null : { pair, hasSwitched, onChoose: switchServer }}
-          recoveryTime={systems.find(({ system }) => system === row.system)?.recovery_time ?? null}
+          servers={pair === null ? null : { pair, hasSwitched, site, onChoose: switchServer }}
+          recoveryTime={own?.recovery_time ?? null}
           offered={findIncidentMembership(incidents.result?.incidents ?? [], runbook, mode)}
           onChange={change}
           onOtherRunbook={() => setRunbook(null)}

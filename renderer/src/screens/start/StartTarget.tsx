@@ -9,7 +9,8 @@ import { StartQuestion } from './StartQuestion.tsx';
 import { StartValues } from './StartValues.tsx';
 import { START, VALUES } from './texts.ts';
 import type { StartValuesState } from './use-start-values.ts';
-import { REBUILD_PARAMS } from '../../../../electron/contract/rebuild.ts';
+import { REBUILD_PARAMS, type Site } from '../../../../electron/contract/rebuild.ts';
+import { NewCluster, Replacements } from './rebuild/NewCluster.tsx';
 import { NewServer } from './rebuild/NewServer.tsx';
 import { Preflight } from './rebuild/Preflight.tsx';
 import type { RecoveryPair } from './rebuild/recovery-pair.ts';
@@ -19,6 +20,7 @@ import { RECOVERY_TIME } from '../../../../electron/contract/point-in-time.ts';
 
 export interface ServerChoice {
   pair: RecoveryPair;
+  site: Site;
   /** Switching replaces the form, and the focus must stay on the choice. */
   hasSwitched: boolean;
   onChoose(runbook: string): void;
@@ -49,13 +51,15 @@ export function StartTarget({
   const isLive = mode === 'live';
   const { tests, check } = values;
   const host = prepared.rebuild?.host ?? null;
+  const cluster = prepared.rebuild?.cluster ?? null;
   const isAddressAsked =
-    'addresses' in values.typed ||
+    (cluster === null && 'addresses' in values.typed) ||
     check?.result?.findings.some(({ about, outcome }) => about === 'address' && outcome === 'fail') === true;
-  const internal = prepared.rebuild === undefined ? [] : [host?.login, host?.port, ...Object.keys(REBUILD_PARAMS)];
+  const ofSite = [host?.login, host?.port, ...Object.values(cluster ?? {})];
+  const internal = prepared.rebuild === undefined ? [] : [...ofSite, ...Object.keys(REBUILD_PARAMS)];
   const questions = prepared.questions.filter(({ name }) => name !== RECOVERY_TIME && !internal.includes(name));
   // The choice of server replaces the fields of the targets, which are then collapsed with the other parameters.
-  const showsPlaces = isLive && host === null && servers?.pair.original !== runbook;
+  const showsPlaces = isLive && (host ?? cluster) === null && servers?.pair.original !== runbook;
   const ofPlaces = questions.filter(({ name }) => showsPlaces && prepared.of_places.includes(name));
   const isCopy = (name: string): boolean =>
     prepared.copies.some((one) => one.name === name && (one.copies.length > 0 || one.before !== undefined));
@@ -78,10 +82,10 @@ export function StartTarget({
           {servers !== null && (
             <RadioField
               hideLegend
-              legend={SERVER.legend}
+              legend={SERVER.legend(servers.site)}
               autoFocus={servers.hasSwitched}
               value={servers.pair.new === runbook ? 'new' : 'original'}
-              options={SERVER.options}
+              options={SERVER.options(servers.site)}
               onChange={(server) => servers.onChoose(servers.pair[server])}
             />
           )}
@@ -89,9 +93,13 @@ export function StartTarget({
           {servers?.pair.original === runbook && <p className="s13 t2">{SERVER.inPlace}</p>}
         </div>
       )}
+      {cluster !== null && <NewCluster names={cluster} values={values} questions={prepared.questions} />}
+      {cluster !== null && <Replacements values={values} choices={check?.result?.cluster} />}
       <ParamFields legend={START.where} isCompact questions={ofPlaces} {...fields} />
       {tests !== null && hasPlaces && <PlaceTests query={tests} slots={prepared.copies} />}
-      {isLiveRebuild && <Preflight query={check} by={by} onKeyAccepted={values.reload} />}
+      {isLiveRebuild && (
+        <Preflight site={cluster === null ? 'server' : 'cluster'} query={check} by={by} onKeyAccepted={values.reload} />
+      )}
       {isAddressAsked && (
         <ParamFields isCompact questions={prepared.questions.filter(({ name }) => name === 'addresses')} {...fields} />
       )}

@@ -102,6 +102,9 @@ function System({ system, first, runbooks, row }: SystemProps) {
         {row !== undefined && <MarkUpButton row={row} />}
         {row?.source != null && fix !== 'rehearse' && <Button onPress={rehearse}>{CARDS.rehearse}</Button>}
         <AddSnapshotButton view={view} />
+        {row?.fix?.action === 'add-sandbox' && view?.fixed === null && (
+          <Button to={{ screen: 'add-system', source: 'own', name: system }}>{SYSTEM.addSandbox}</Button>
+        )}
         {row !== undefined && <RecoverButton row={row} runbooks={runbooks} />}
         {report !== null && <CheckAllButton readiness={readiness} report={report} isPrimary={fix === null} />}
         {fix === 'rehearse' && <PrimaryButton id={`rehearse ${system}`} label={CARDS.rehearse} onPress={rehearse} />}

@@ -47,6 +47,7 @@ export const SYSTEM = {
   example: (about: string) => `Built-in example. ${about}`,
   seeFailure: 'View failure',
   recover: 'Start recovery…',
+  addSandbox: 'Add sandbox…',
   headline: (name: string, { verdict, answer, ransomware }: SystemRow): string => {
     if (verdict === 'down') return `${name} is ${answer.replace('Down', 'down')}`;
     if (ransomware !== undefined) return `${RANSOMWARE} in the backups of ${name}`;
@@ -92,7 +93,7 @@ export const SNAPSHOT = {
   },
   columns: {
     certificates: ['File', 'Names', 'Issuer', 'Expires', 'Private key'],
-    images: ['Service', 'Name', 'ID', 'Platform', 'Size'],
+    images: ['Used by', 'Name', 'ID', 'Platform', 'Size'],
     files: ['Path', 'Owner', 'Mode', 'Size'],
     data: ['Item', 'Used by', 'Size', 'Reason for exclusion'],
   },
@@ -175,7 +176,7 @@ export const CARDS = {
   addContact: 'Add contact…',
   changeNamed: (name: string) => `Edit contact ${name}`,
   places: 'Recovery targets',
-  noPlace: 'The runbook does not define a target server.',
+  noPlace: 'The runbook does not define a target.',
   changePlace: (name: string) => `Edit ${name}…`,
   keys: 'Keys and passwords',
   noKey: 'The runbook does not require any keys or passwords.',

@@ -12,6 +12,7 @@ import { targetOfContext } from '../../../../electron/engine/console/tasks/add-s
 import { withShellSettings } from '../../../../electron/engine/console/tasks/add-system/nightly-access.ts';
 import { proposeOrigins } from '../../../../electron/engine/system/plan/health-check/site-address.ts';
 import { planAddedSystem } from '../../../../electron/engine/system/plan/plan-added.ts';
+import { sandboxOf, withSandbox } from '../../../../electron/engine/system/plan/sandbox-target.ts';
 import { requireValidPlan } from '../../../../electron/engine/system/plan/save-plan.ts';
 import { writePlan } from '../../../../electron/engine/system/plan/write-plan.ts';
 import { listContexts } from '../../../../electron/engine/system/sources/kubernetes/contexts.ts';
@@ -59,7 +60,7 @@ it('writes the S3 settings of the shell into the system file, and lets options w
   const kept = { endpoint: 'https://s3.invalid', ca: '/etc/ca.pem', credentials: 'backup' };
   expect(withShellSettings({ at: 's3://backups' }, env)).toEqual({ at: 's3://backups', ...kept });
   expect(withShellSettings({ at: 's3://backups', ca: '/own.pem' }, env).ca).toBe('/own.pem');
-  expect(withShellSettings({ at: '/mnt/nas' }, env)).toEqual({ at: '/mnt/nas' });
+  expect(withShellSettings({ at: '/mnt/nas', ...kept }, env)).toEqual({ at: '/mnt/nas' });
 });
 
 it('reads the live site at the address of its Ingress, under its own host name', async () => {
@@ -92,6 +93,13 @@ it.each<[Partial<AddSettings>, RegExp]>([
 ])('checks the sandbox %j', (changed, problem) => {
   const proposal = sampleProposal();
   expect(settingsProblem(proposal, { ...proposal.settings, ...changed }) ?? '').toMatch(problem);
+});
+
+it('sets and removes the sandbox, and keeps the other settings of a rehearsal', () => {
+  const system = { snapshot: { kubernetes: 'shop', on: 'cluster' }, rehearsal: { values: { region: 'north' } } };
+  const added = { ...system, rehearsal: withSandbox(system, 'cluster', { kubernetes: 'test' }, 'registry.invalid') };
+  expect([sandboxOf(system), sandboxOf(added)]).toEqual([null, { kubernetes: 'test' }]);
+  expect(withSandbox(added, 'cluster', null, '')).toEqual({ places: {}, values: { region: 'north' } });
 });
 
 it('plans a valid system file with the cluster and its sandbox', async () => {

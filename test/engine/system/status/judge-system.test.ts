@@ -46,6 +46,7 @@ function judge(checks: CheckResult[], runs: RunSummary[] = [], more: Partial<Ver
   return judgeSystem({
     ...{ system: 'shop', checks, state: readinessStateOf(checks), why: 'Disk: full.', now: NOW, down: null },
     ...{ notNeeded: {}, laptopOnlySecrets: [], isFromLocalFile: false, recoveryTime: chooseRecoveryTime(runs, []) },
+    lacksSandbox: false,
     backups: { lostSeconds: 60, latest: 'It is a minute old.', problem: null },
     snapshot: hasSnapshots ? { latest: OLD, isBehind: false } : undefined,
     attempts: listAttempts(runs, [], hasSnapshots, []),
@@ -149,6 +150,11 @@ describe('the verdict', () => {
     [{ outcome: 'fail' }, 'open'],
   ])('offers the fix of a check: %j', (backups, action) => {
     expect(judge(five({ backups })).fix?.action).toBe(action);
+  });
+
+  it('proposes no rehearsal of a namespace that has no sandbox', () => {
+    const found = judge(five(), [], { lacksSandbox: true });
+    expect(found).toMatchObject({ verdict: 'not-rehearsed', fix: { action: 'add-sandbox' } });
   });
 
   it('says that a local file shows no drift', () => {

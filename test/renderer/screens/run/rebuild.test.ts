@@ -75,6 +75,13 @@ it('a rehearsal claims only what its steps did', () => {
   expect(listVerifiedFacts(runView({ steps }))).toEqual([REHEARSAL.fact('install')]);
 });
 
+it('speaks of a cluster where the system runs in one', () => {
+  const rebuild = { site: 'cluster', server: null, snapshot: null, handover: null } as const;
+  const steps = [stepView({ id: 'install', number: 1, verb: 'install' }), health()];
+  expect(readHealth(runView({ mode: 'live', steps, rebuild }))?.note).toContain('on the new cluster');
+  expect(listVerifiedFacts(runView({ steps, rebuild }))[0]).toContain('empty namespace');
+});
+
 it('copies DNS records in zone file syntax, without publishing a stale one', () => {
   const name = 'shop.example.com';
   expect(
@@ -83,4 +90,7 @@ it('copies DNS records in zone file syntax, without publishing a stale one', () 
       { name, type: 'AAAA', old: '2001:db8::1', new: '' },
     ]),
   ).toBe('shop.example.com. IN A 192.0.2.2\n; remove: shop.example.com. IN AAAA 2001:db8::1\n');
+  expect(formatDnsRecords([{ name, type: 'CNAME', old: '', new: 'lb.example.net' }])).toBe(
+    'shop.example.com. IN CNAME lb.example.net.\n',
+  );
 });

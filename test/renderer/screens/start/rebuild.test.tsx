@@ -1,17 +1,14 @@
-import type { ReactNode } from 'react';
-import { renderToStaticMarkup } from 'react-dom/server';
 import { describe, expect, it } from 'vitest';
 import { formatHostAddress, paramsOfHost } from '../../../../electron/contract/host-address.ts';
 import type { RebuildFinding, SnapshotChoice } from '../../../../electron/contract/rebuild.ts';
+import { NewCluster, Replacements } from '../../../../renderer/src/screens/start/rebuild/NewCluster.tsx';
 import { PreflightResult } from '../../../../renderer/src/screens/start/rebuild/Preflight.tsx';
 import { findRecoveryPair, withPairsMerged } from '../../../../renderer/src/screens/start/rebuild/recovery-pair.ts';
+import { withReplacement } from '../../../../renderer/src/screens/start/rebuild/replacements.ts';
 import { StartSnapshot } from '../../../../renderer/src/screens/start/rebuild/StartSnapshot.tsx';
-import { PREFLIGHT, SNAPSHOT } from '../../../../renderer/src/screens/start/rebuild/texts.ts';
+import { CLUSTER, PREFLIGHT, SNAPSHOT } from '../../../../renderer/src/screens/start/rebuild/texts.ts';
+import { markupOf, textOf } from '../../../support/static-screen.tsx';
 
-const textOf = (node: ReactNode): string =>
-  renderToStaticMarkup(node)
-    .replace(/<[^>]+>/gu, ' ')
-    .replace(/\s+/gu, ' ');
 const nothing = (): undefined => undefined;
 
 describe('the address of the new server', () => {
@@ -29,6 +26,36 @@ describe('the address of the new server', () => {
 
   it.each(['', 'root@', '-oProxyCommand=x', 'root@a b', 'https://new', 'new:70000'])('refuses %j', (typed) => {
     expect(paramsOfHost(names, typed)).toBeNull();
+  });
+});
+
+describe('the new cluster', () => {
+  const values = (typed: Record<string, string>) => ({ typed, setTyped: nothing, setJudged: nothing });
+  const selected = (markup: string) => [...markup.matchAll(/selected="">([^<]*)/gu)].map(([, text]) => text);
+
+  it('has no context until the operator selects one', () => {
+    const names = { context: 'context', namespace: 'namespace', kubeconfig: 'kubeconfig' };
+    const shown = (typed: Record<string, string>) =>
+      selected(markupOf(<NewCluster names={names} values={values(typed)} questions={[]} />));
+    expect([shown({}), shown({ context: 'dr' })]).toEqual([[CLUSTER.select], ['dr']]);
+  });
+
+  it('shows the proposed classes, the chosen ones and the new database server', () => {
+    const options = ['disk', 'ssd'];
+    const choices = {
+      storage_classes: ['fast', 'slow'].map((old) => ({ old, new: null, options })),
+      ingress_classes: [{ old: 'nginx', new: 'traefik', options: ['traefik'] }],
+      database_hosts: ['db.example.com'],
+    };
+    const typed = { storage_classes: 'fast=ssd', addresses: 'db.example.com=db2.example.com' };
+    const markup = markupOf(<Replacements values={values(typed)} choices={choices} />);
+    expect(selected(markup)).toEqual(['ssd', CLUSTER.select, 'traefik']);
+    expect(markup).toContain('value="db2.example.com"');
+  });
+
+  it('changes one replacement and keeps the others', () => {
+    expect(withReplacement('fast=ssd,faster=nvme', 'fast', 'disk')).toBe('faster=nvme,fast=disk');
+    expect(withReplacement('fast=ssd', 'fast', '')).toBeUndefined();
   });
 });
 
@@ -50,6 +77,7 @@ describe('the pre-flight', () => {
   const shown = (...findings: RebuildFinding[]): string =>
     textOf(
       <PreflightResult
+        site="server"
         check={{ snapshot: null, changes: null, findings, is_occupied: false, target_address: null, addresses: {} }}
         onAgain={nothing}
       />,
@@ -71,7 +99,7 @@ describe('the pre-flight', () => {
 
   it('counts no passed checks for a server that does not answer', () => {
     const text = shown({ ...login, about: 'images' }, { ...login, outcome: 'fail', text: 'No route to host.' });
-    expect(text).toContain(PREFLIGHT.unreached);
+    expect(text).toContain(PREFLIGHT.unreached('server'));
     expect(text).not.toContain('passed');
   });
 });

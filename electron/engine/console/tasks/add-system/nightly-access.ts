@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import type { FoundBackup } from '../../../../contract/add-system.ts';
 import { EngineError } from '../../../../contract/errors.ts';
-import type { BackupSource } from '../../../../contract/prove.ts';
+import { type BackupSource, storeSettingsOf } from '../../../../contract/prove.ts';
 import type { SystemFile } from '../../../../contract/system.ts';
 import { isS3Address, readS3Address } from '../../../backup/sources/s3/s3-address.ts';
 import { entryOfBucket } from '../../../backup/sources/s3/stored-credentials.ts';
@@ -12,8 +12,12 @@ import type { DataFolder } from '../../data-folder/open-data-folder.ts';
 type Env = Readonly<Record<string, string | undefined>>;
 type Opened = Pick<PlannedBackup, 'proof' | 'passphrase' | 'ownKey'>;
 
-/** Makes the S3 settings from the shell explicit, so that they are written to the system file. */
+/**
+ * Makes the S3 settings from the shell explicit, so that they are written to the system file. The options apply to
+ * all locations, so a local backup drops them.
+ */
 export function withShellSettings(source: BackupSource, env: Env): BackupSource {
+  if (!`${source.at} ${source.wal ?? ''}`.includes('://')) return { ...source, ...storeSettingsOf({}) };
   if (!isS3Address(source.at)) return source;
   const bundle = env['AWS_CA_BUNDLE'];
   return {

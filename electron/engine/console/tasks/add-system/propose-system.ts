@@ -1,7 +1,13 @@
 /** Builds the proposal from the scan and the tested backups. */
 import { posix } from 'node:path';
 import { type AddSettings, SOURCE_LABELS, type SystemProposal } from '../../../../contract/add-system.ts';
-import { type DataItem, type Deployment, type SnapshotImage, softwareOf } from '../../../../contract/snapshot.ts';
+import {
+  type DataItem,
+  type Deployment,
+  isFromRegistry,
+  type SnapshotImage,
+  softwareOf,
+} from '../../../../contract/snapshot.ts';
 import { proposeAnswers } from '../../../../contract/system-answers.ts';
 import { type SnapshotSettings, sourceKindOf } from '../../../../contract/system.ts';
 import { capitalize } from '../../../../contract/wording.ts';
@@ -12,7 +18,8 @@ import type { ProposedHealthCheck } from '../../../system/plan/health-check/prop
 import { describeCertificates } from '../../../system/plan/health-check/site-address.ts';
 import type { TestedBackup } from '../../../system/plan/backup-contents.ts';
 import { offerBackups, type OfferedBackup, proposeCovers } from '../../../system/plan/offer-backups.ts';
-import { listRestores, optionalJobs, sandboxOf } from '../../../system/plan/plan-added.ts';
+import { listRestores, optionalJobs } from '../../../system/plan/plan-added.ts';
+import { sandboxOf } from '../../../system/plan/sandbox-target.ts';
 import type { Reading } from '../../../system/snapshot/source.ts';
 import { isInside } from '../../../system/sources/host-files.ts';
 import type { Scan } from './scan-production.ts';
@@ -48,6 +55,9 @@ function originOf({ kind, repo_digests: [digest] }: SnapshotImage, name: string)
   if (digest === undefined) return 'Only on the server';
   return /^(?!docker\.io\/)([^/]*[.:][^/]*)\//u.exec(name)?.[1] ?? 'Docker Hub';
 }
+
+/** An image in a registry is only measured when it is copied. */
+const sizeOf = (image: SnapshotImage): number | null => (isFromRegistry(image) ? null : image.size);
 
 /** A job's own backup folder is where the backups go, so restoring it would write over them. */
 function proposeExclusions({ data, workloads, runtime }: Deployment): Record<string, string> {
@@ -166,12 +176,12 @@ export function describeScan(scan: Scan, offers: Offers, health: ProposedHealthC
       return {
         name,
         role,
-        image: image && stored ? { ...image, source: originOf(stored, image.name), size: stored.size } : null,
+        image: image && stored ? { ...image, source: originOf(stored, image.name), size: sizeOf(stored) } : null,
       };
     }),
     other_images: deployment.images
       .filter(({ id }) => !deployment.workloads.some(({ image }) => image?.id === id))
-      .map(({ size }) => size),
+      .map(sizeOf),
     data: listData(deployment).map((item) => ({
       ...{ id: item.id, name: item.name, type: typeOf(deployment, item), size: item.size, services: item.workloads },
       restored_from: restores.find((one) => one.item === item.id)?.backup ?? null,

@@ -22,8 +22,9 @@ import {
 } from '../../../system/plan/health-check/propose-health-check.ts';
 import { configText, proposeOrigins } from '../../../system/plan/health-check/site-address.ts';
 import { isInside, offerBackups, type OfferedBackup, proposeCovers } from '../../../system/plan/offer-backups.ts';
-import { healthSettingsOf, listRestores, sandboxOf } from '../../../system/plan/plan-added.ts';
+import { healthSettingsOf, listRestores } from '../../../system/plan/plan-added.ts';
 import { rehearseSaved } from '../../../system/plan/rehearse-saved.ts';
+import { sandboxOf } from '../../../system/plan/sandbox-target.ts';
 import { type LiveSite, type ReadPage, withLiveSite } from '../../../system/sources/live-site.ts';
 import type { DataFolder } from '../../data-folder/open-data-folder.ts';
 import { targetOfContext } from './cluster-targets.ts';

@@ -1,7 +1,7 @@
 /** The DNS records and the paused services of a new site. */
 import { useState } from 'react';
 import { escapeInvisible } from '../../../../../electron/contract/escape-invisible.ts';
-import { DNS_TEXTS, type SiteHandover } from '../../../../../electron/contract/rebuild.ts';
+import { DNS_TEXTS, type Site, type SiteHandover } from '../../../../../electron/contract/rebuild.ts';
 import { Card } from '../../../components/Card.tsx';
 import { CopyButton } from '../../../components/CopyButton.tsx';
 import { Table } from '../../../components/Table.tsx';
@@ -36,11 +36,15 @@ export function DnsRecords({ dns, isPending }: { dns: SiteHandover['dns']; isPen
   );
 }
 
-export function PausedServices({ paused }: Pick<SiteHandover, 'paused'>) {
+export function PausedServices({ paused, site }: Pick<SiteHandover, 'paused'> & { site: Site }) {
   const [copied, setCopied] = useState('');
   if (paused.length === 0) return null;
   return (
-    <Card className="paused" title={HANDOVER.paused} action={<span className="s13 t2">{HANDOVER.howToRelease}</span>}>
+    <Card
+      className="paused"
+      title={HANDOVER.paused}
+      action={<span className="s13 t2">{HANDOVER.howToRelease[site]}</span>}
+    >
       <ul>
         {paused.map(({ name, release }) => (
           <li key={name}>

@@ -61,7 +61,7 @@ function Facts({ title, facts, isVerified }: { title: string; facts: readonly st
 }
 
 export function RebuildSummary({ view }: { view: RunView }) {
-  const { handover = null, snapshot = null } = view.rebuild ?? {};
+  const { handover = null, snapshot = null, site = 'server' } = view.rebuild ?? {};
   const verified = view.mode === 'live' ? [] : listVerifiedFacts(view);
   if (handover === null && verified.length === 0) return null;
   return (
@@ -69,13 +69,13 @@ export function RebuildSummary({ view }: { view: RunView }) {
       {handover === null ? (
         <>
           <Facts isVerified title={REHEARSAL.verified} facts={verified} />
-          <Facts isVerified={false} title={REHEARSAL.liveOnly} facts={REHEARSAL.untested} />
+          <Facts isVerified={false} title={REHEARSAL.liveOnly} facts={REHEARSAL.untested(site)} />
         </>
       ) : (
         <>
           <DnsRecords dns={handover.dns} isPending={!isServiceRecovered(view)} />
           <OpenActionItems run={view.id} />
-          <PausedServices paused={handover.paused} />
+          <PausedServices paused={handover.paused} site={site} />
         </>
       )}
       {snapshot !== null && <p className="s13 t2">{HANDOVER.snapshot(snapshot)}</p>}

@@ -7,12 +7,15 @@ import { HEALTH, REHEARSAL } from './texts.ts';
 const ranAsWritten = (step: StepView): boolean => step.state === 'succeeded' && deviationOf(step) === null;
 
 /** Returns null if the runbook has no automated health check. */
-export function readHealth({ steps, mode, coverage }: RunView) {
+export function readHealth({ steps, mode, coverage, rebuild }: RunView) {
   const step = steps.findLast(({ verb }) => verb === 'health-check');
   if (step === undefined) return null;
   const url = step.captures['health_url'];
   if (ranAsWritten(step)) {
-    const where = HEALTH.checked(mode === 'live', url?.startsWith('https:') ?? null);
+    const where = HEALTH.checked(
+      mode === 'live' ? (rebuild?.site ?? 'server') : null,
+      url?.startsWith('https:') ?? null,
+    );
     const note = coverage?.is_content_verified === true ? where : `${where}. ${HEALTH.statusOnly}`;
     return { value: HEALTH.passed, note, met: true };
   }
@@ -26,11 +29,11 @@ export function readHealth({ steps, mode, coverage }: RunView) {
   } as const;
 }
 
-export function listVerifiedFacts({ steps, restored, coverage }: RunView): string[] {
+export function listVerifiedFacts({ steps, restored, coverage, rebuild }: RunView): string[] {
   return steps.filter(ranAsWritten).flatMap(({ id, verb, captures }) => {
     if (verb === 'health-check')
       return REHEARSAL.health(captures['health_url'], coverage?.is_content_verified === true);
-    if (verb !== undefined) return REHEARSAL.fact(verb) ?? [];
+    if (verb !== undefined) return REHEARSAL.fact(verb, rebuild?.site) ?? [];
     return restored.filter(({ step }) => step === id).map(({ backup, amount }) => REHEARSAL.restored(backup, amount));
   });
 }
@@ -38,8 +41,10 @@ export function listVerifiedFacts({ steps, restored, coverage }: RunView): strin
 /** Zone file syntax. A record that must be removed is a comment. */
 export function formatDnsRecords(dns: SiteHandover['dns']): string {
   return dns
-    .map(({ name, type, old, new: now }) =>
-      now === '' ? `; remove: ${name}. IN ${type} ${old}\n` : `${name}. IN ${type} ${now}\n`,
-    )
+    .map(({ name, type, old, new: now }) => {
+      // Without the final dot, a name server would append the zone's name.
+      const value = type === 'CNAME' ? (now || old).replace(/(?<=[^.])$/u, '.') : now || old;
+      return `${now === '' ? '; remove: ' : ''}${name}. IN ${type} ${value}\n`;
+    })
     .join('');
 }

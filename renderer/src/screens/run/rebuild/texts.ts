@@ -1,5 +1,5 @@
 /** UI strings for the handover and the result of a rebuild. */
-import type { RebuildVerb } from '../../../../../electron/contract/rebuild.ts';
+import type { RebuildVerb, Site } from '../../../../../electron/contract/rebuild.ts';
 
 export const HANDOVER = {
   dns: 'DNS records',
@@ -9,7 +9,10 @@ export const HANDOVER = {
   copyCommand: (name: string) => `Copy the command that releases ${name}`,
   copied: 'Copied',
   paused: 'Paused at the handover',
-  howToRelease: 'To release one, run its command on the new server.',
+  howToRelease: {
+    server: 'To release one, run its command on the new server.',
+    cluster: 'To release one, run its command on this laptop.',
+  },
   actionItems: 'Open action items',
   itemColumns: ['Action', 'Owner', 'Due'],
   noItems: 'This run has no open action items.',
@@ -23,8 +26,8 @@ export const HEALTH = {
   manual: 'Confirmed manually',
   failed: 'Failed',
   notRun: 'Not run',
-  checked: (isLive: boolean, isTls: boolean | null) =>
-    `Checked ${isLive ? 'on the new server' : 'in the sandbox'}${isTls === null ? '' : isTls ? ', over TLS' : ', without TLS'}`,
+  checked: (site: Site | null, isTls: boolean | null) =>
+    `Checked ${site === null ? 'in the sandbox' : `on the new ${site}`}${isTls === null ? '' : isTls ? ', over TLS' : ', without TLS'}`,
   statusOnly: 'No content was checked',
 };
 
@@ -37,15 +40,24 @@ const FACTS: Readonly<Partial<Record<RebuildVerb, string>>> = {
   start: 'The application starts without network access.',
 };
 
+const FACTS_OF_CLUSTER: typeof FACTS = {
+  ...FACTS,
+  'load-images': 'The images are pushed from this laptop to the registry of the sandbox.',
+  install: 'The config, Secrets and certificates install in an empty namespace.',
+  start: 'The application starts in an isolated namespace.',
+};
+
 export const REHEARSAL = {
   verified: 'Verified by this rehearsal',
-  fact: (verb: RebuildVerb) => FACTS[verb],
+  fact: (verb: RebuildVerb, site: Site = 'server') => (site === 'server' ? FACTS : FACTS_OF_CLUSTER)[verb],
   restored: (backup: string, amount: string) => `Backup “${backup}” restores: ${amount}.`,
   health: (url: string | undefined, hasContent: boolean) =>
     `${url ?? 'The health check'} answers${hasContent ? ' with the expected content' : '. Its content was not checked'}.`,
   liveOnly: 'Only a live recovery tests',
-  untested: [
-    'A real server: its login, disk space and the transfer time over the network.',
+  untested: (site: Site) => [
+    site === 'server'
+      ? 'A real server: its login, disk space and the transfer time over the network.'
+      : 'The real cluster: its Ingress and TLS, operators, cluster-wide objects and any database server outside it.',
     'Fencing the old site, the DNS cutover and the paused services.',
   ],
 };

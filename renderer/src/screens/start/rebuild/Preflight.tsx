@@ -1,7 +1,7 @@
-/** Shows the check of a rebuild's server: four facts, and every problem with its fix. */
+/** Shows the check of a rebuild's server or cluster: four facts, and every problem with its fix. */
 import { useEffect, useRef, useState } from 'react';
 import type { HostKey } from '../../../../../electron/contract/host-key.ts';
-import type { RebuildCheck, RebuildFinding } from '../../../../../electron/contract/rebuild.ts';
+import type { RebuildCheck, RebuildFinding, Site } from '../../../../../electron/contract/rebuild.ts';
 import { Button } from '../../../components/Buttons.tsx';
 import { ErrorMessage } from '../../../components/ErrorMessage.tsx';
 import { CheckField } from '../../../components/Fields.tsx';
@@ -44,13 +44,14 @@ function CheckStatus({ text, onAgain }: { text: string; onAgain(): void }) {
 }
 
 interface PreflightResultProps {
+  site: Site;
   check: RebuildCheck;
   /** The check is being repeated. */
   isOutdated?: boolean;
   onAgain(): void;
 }
 
-export function PreflightResult({ check, isOutdated = false, onAgain }: PreflightResultProps) {
+export function PreflightResult({ site, check, isOutdated = false, onAgain }: PreflightResultProps) {
   const { findings, host_key: key } = check;
   const isReached = findings.some(({ about, outcome }) => about === 'login' && outcome === 'pass');
   // A replaced address changes the config, so it is listed although it is no problem.
@@ -58,13 +59,13 @@ export function PreflightResult({ check, isOutdated = false, onAgain }: Prefligh
     about === 'login' && key !== undefined ? false : outcome !== 'pass' || about === 'address',
   );
   const passed = findings.filter(({ outcome }) => outcome === 'pass').length;
-  const summary = isReached ? PREFLIGHT.count(passed, findings.length) : PREFLIGHT.unreached;
+  const summary = isReached ? PREFLIGHT.count(passed, findings.length) : PREFLIGHT.unreached(site);
   return (
     <>
-      <CheckStatus text={isOutdated ? PREFLIGHT.checking : summary} onAgain={onAgain} />
+      <CheckStatus text={isOutdated ? PREFLIGHT.checking(site) : summary} onAgain={onAgain} />
       {isReached && (
         <dl className="server-facts">
-          {Object.entries(PREFLIGHT.columns).map(([about, title]) => (
+          {Object.entries(PREFLIGHT.columns[site]).map(([about, title]) => (
             <Fact key={about} title={title} findings={findings.filter((one) => one.about === about)} />
           ))}
         </dl>
@@ -105,13 +106,14 @@ function AcceptHostKey({ hostKey: key, by, onAccepted }: { hostKey: HostKey; by:
 }
 
 interface PreflightProps {
+  site: Site;
   /** Null until an address has been entered. */
   query: Query<RebuildCheck> | null;
   by: string;
   onKeyAccepted(): void;
 }
 
-export function Preflight({ query, by, onKeyAccepted }: PreflightProps) {
+export function Preflight({ site, query, by, onKeyAccepted }: PreflightProps) {
   const { result = null, error = null } = query ?? {};
   const answer = error ?? result;
   const [outdated, setOutdated] = useState<typeof answer>(null);
@@ -122,7 +124,7 @@ export function Preflight({ query, by, onKeyAccepted }: PreflightProps) {
     const isWorkingAbove = focus === Node.DOCUMENT_POSITION_PRECEDING;
     if (answer !== null && !isWorkingAbove) place.current?.scrollIntoView({ block: 'nearest' });
   }, [answer]);
-  if (query === null) return <p className="s13 t2">{PREFLIGHT.waiting}</p>;
+  if (query === null) return <p className="s13 t2">{PREFLIGHT.waiting[site]}</p>;
   const isOutdated = answer === outdated;
   const again = (): void => {
     setOutdated(answer);
@@ -136,11 +138,11 @@ export function Preflight({ query, by, onKeyAccepted }: PreflightProps) {
   return (
     <div ref={place} className="preflight" role="status">
       {error !== null ? (
-        <CheckStatus text={isOutdated ? PREFLIGHT.checking : PREFLIGHT.unreached} onAgain={again} />
+        <CheckStatus text={isOutdated ? PREFLIGHT.checking(site) : PREFLIGHT.unreached(site)} onAgain={again} />
       ) : result === null ? (
-        <p className="t2">{PREFLIGHT.checking}</p>
+        <p className="t2">{PREFLIGHT.checking(site)}</p>
       ) : (
-        <PreflightResult check={result} isOutdated={isOutdated} onAgain={again} />
+        <PreflightResult site={site} check={result} isOutdated={isOutdated} onAgain={again} />
       )}
       <ErrorMessage error={error} />
       {key !== undefined && <AcceptHostKey key={key.fingerprint} hostKey={key} by={by} onAccepted={accepted} />}

@@ -1,13 +1,15 @@
 /** UI strings for starting a rebuild. */
-import { formatUtcDateTime, pluralize } from '../../../../../electron/contract/wording.ts';
+import { NO_CLASS, type Site } from '../../../../../electron/contract/rebuild.ts';
+import { capitalize, formatUtcDateTime, pluralize } from '../../../../../electron/contract/wording.ts';
 
 export const SERVER = {
-  pairTitle: 'Recover on a new server or on the original one',
-  legend: 'Server',
-  options: [
-    { value: 'new', label: 'New server' },
-    { value: 'original', label: 'Original server' },
-  ] as const,
+  pairTitle: 'Rebuild the system, or restore only its data',
+  legend: (site: Site) => capitalize(site),
+  options: (site: Site) =>
+    [
+      { value: 'new', label: `New ${site}` },
+      { value: 'original', label: `Original ${site}` },
+    ] as const,
   inPlace: 'Restores only the data. The software and its config must still be intact.',
   address: 'SSH address of the new server',
   placeholder: 'root@new.example.com',
@@ -15,12 +17,35 @@ export const SERVER = {
   needAddress: 'Enter the SSH address of the new server.',
 };
 
+export const CLUSTER = {
+  context: 'Context',
+  select: 'Select',
+  needContext: 'Select the context of the new cluster.',
+  noContexts: 'The kubeconfig defines no context.',
+  namespace: 'Namespace',
+  registry: 'Registry for the images',
+  registryExample: 'registry.example.com',
+  kubeconfig: 'Kubeconfig file',
+  defaultKubeconfig: '~/.kube/config',
+  replace: (kind: 'storage_classes' | 'ingress_classes', old: string) => {
+    const what = kind === 'storage_classes' ? 'Storage class' : 'Ingress class';
+    return old === NO_CLASS ? `${what} instead of the default` : `${what} instead of ${old}`;
+  },
+  database: (old: string) => `Database server instead of ${old}`,
+};
+
 export const PREFLIGHT = {
-  waiting: 'The server is checked when you leave the address field. The check changes nothing.',
-  checking: 'Checking the server…',
+  waiting: {
+    server: 'The server is checked when you leave the address field. The check changes nothing.',
+    cluster: 'The cluster is checked when you select its context. The check changes nothing.',
+  },
+  checking: (site: Site) => `Checking the ${site}…`,
   count: (passed: number, all: number) => `${passed} of ${all} pre-flight checks passed`,
-  unreached: 'The server could not be checked',
-  columns: { processor: 'Architecture', disk: 'Disk space', software: 'Runtime', ports: 'Ports' },
+  unreached: (site: Site) => `The ${site} could not be checked`,
+  columns: {
+    server: { processor: 'Architecture', disk: 'Disk space', software: 'Runtime', ports: 'Ports' },
+    cluster: { version: 'Version', processor: 'Architecture', permissions: 'Permissions', registry: 'Registry' },
+  },
   outcomes: { pass: 'OK', warn: 'Warning', fail: 'Failed', unknown: 'Not checked' },
   findings: 'Findings',
   acceptKey: 'Accept host key',

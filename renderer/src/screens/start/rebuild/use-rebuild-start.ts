@@ -1,4 +1,4 @@
-/** Queries the snapshots of a rebuild and the check of its new server. Does nothing for any other runbook. */
+/** Queries the snapshots of a rebuild and the check of its new server or cluster. Does nothing for any other runbook. */
 import type { MethodResult } from '../../../../../electron/contract/methods.ts';
 import { findFailure } from '../../../../../electron/contract/place-tests.ts';
 import type { RebuildCheck } from '../../../../../electron/contract/rebuild.ts';
@@ -25,8 +25,9 @@ export function useRebuildStart(
   rebuild: MethodResult<'run.prepare'>['rebuild'],
   { runbook: id, mode, canTest, copies, judged, typed }: StartInput,
 ) {
-  // The default address is the old server, which a rebuild must never take for the new one.
-  const hasAddress = (values: ParamValues): boolean => rebuild?.host == null || rebuild.host.login in values;
+  // The default address is the old site, which a rebuild must never take for the new one.
+  const address = rebuild?.host?.login ?? rebuild?.cluster?.context;
+  const hasAddress = (values: ParamValues): boolean => address === undefined || address in values;
   const canCheck = canTest && rebuild !== undefined && hasAddress(judged);
   const check = useQuery('run.check-target', canCheck ? { id, params: { ...copies, ...judged } } : null);
   const hasSnapshots = rebuild !== undefined && mode !== 'tabletop';

@@ -1,0 +1,26 @@
+/** Reads and sets the cluster that rehearses the rebuild of a namespace. */
+import type { PlaceOf, SystemFile } from '../../../contract/system.ts';
+
+type System = Pick<SystemFile, 'snapshot' | 'rehearsal'>;
+
+export function sandboxOf({ snapshot, rehearsal }: System = {}): PlaceOf<'kubernetes'> | null {
+  const place = rehearsal?.places?.[snapshot?.on ?? ''];
+  return typeof place === 'object' && 'kubernetes' in place ? place : null;
+}
+
+const without = <T>(all: Readonly<Record<string, T>> | undefined, name: string): Record<string, T> =>
+  Object.fromEntries(Object.entries(all ?? {}).filter(([key]) => key !== name));
+
+/** @param on The name of the production cluster's target. */
+export function withSandbox(
+  system: System,
+  on: string,
+  sandbox: PlaceOf<'kubernetes'> | null,
+  registry: string,
+): SystemFile['rehearsal'] {
+  const { rehearsal } = system;
+  const { places, values } = rehearsal ?? {};
+  if (sandbox !== null) return { ...rehearsal, places: { ...places, [on]: sandbox }, values: { ...values, registry } };
+  if (sandboxOf(system) === null) return rehearsal;
+  return { ...rehearsal, places: without(places, on), values: without(values, 'registry') };
+}
