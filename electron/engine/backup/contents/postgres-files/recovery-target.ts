@@ -1,11 +1,12 @@
 /** The target of a point-in-time recovery, and what a recovery reports about it. */
 import type { BackupFacts } from '../../../../contract/backup-facts.ts';
 import type { CoveredRange } from '../../../../contract/point-in-time.ts';
-import { parseTypedTime, TIME_EXAMPLES } from '../../../../contract/typed-time.ts';
+import { TIME_EXAMPLES } from '../../../../contract/typed-time.ts';
 import { formatUtcDateTime } from '../../../../contract/wording.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import type { BackupSpec } from '../../core/spec.ts';
 import { describeUncovered, rangesAt } from './covered-ranges.ts';
+import { parsePostgresTime } from './postgres-time.ts';
 
 export interface RecoveryTarget {
   at: number;
@@ -18,7 +19,7 @@ export const notCovered = (message: string): InconclusiveError => new Inconclusi
 /** @throws InconclusiveError `refused` */
 export function targetTimeOf({ restore }: BackupSpec): number | undefined {
   if (restore?.target === undefined || restore.target === '') return undefined;
-  const read = parseTypedTime(restore.target, null);
+  const read = parsePostgresTime(restore.target);
   if ('at' in read) return read.at;
   throw new InconclusiveError('refused', `The field restore.target is invalid: ${read.problem}. ${TIME_EXAMPLES}`);
 }
