@@ -92,6 +92,7 @@ async function checkDatabase(server: ScratchPostgres, database: string, findings
   );
   for (const gid of lines(prepared)) await server.query(`ROLLBACK PREPARED ${String(JSON.parse(gid))}`, database);
   await query("UPDATE pg_event_trigger SET evtenabled = 'D'");
+  const hadAmcheck = (await query("SELECT 1 FROM pg_extension WHERE extname = 'amcheck'")) !== '';
   const amcheck = await installAmcheck(query);
   const relations = lines(await query(listRelations(server.programs.major))).map((line) => line.split('\t'));
   const checks = relations.flatMap(([kind, oid = '', json = '', file, isWhole]) => {
@@ -107,6 +108,8 @@ async function checkDatabase(server: ScratchPostgres, database: string, findings
   });
   findings.checked += checks.length;
   await findDamage(query, checks, findings);
+  // Otherwise it would count as an extension that the backup needs, and be loaded into the target.
+  if (amcheck && !hadAmcheck) await query('DROP EXTENSION amcheck');
 }
 
 /** Installs amcheck into pg_catalog, replacing the backup's version, which may not be available on this laptop. */
