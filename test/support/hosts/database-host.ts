@@ -5,6 +5,7 @@ import type { HostLab } from './host-lab.ts';
 import type { Host } from './host.ts';
 
 export const PGBACKREST = { url: `s3://${BUCKET}/pgbackrest`, passphrase: 'made-up-repository-passphrase-4Tz' };
+export const ARCHIVE_COMMAND = 'pgbackrest --stanza=main archive-push %p';
 
 export interface DatabaseHost extends Host {
   /** Runs SQL as the superuser. */
@@ -54,7 +55,7 @@ pg1-path=/var/lib/postgresql/15/main
   await host.write('/etc/example-ca.crt', readFileSync(lab.authority));
   await host.write('/etc/pgbackrest.conf', settings);
   await host.sql(`ALTER SYSTEM SET archive_mode = on;
-    ALTER SYSTEM SET archive_command = 'pgbackrest --stanza=main archive-push %p'`);
+    ALTER SYSTEM SET archive_command = '${ARCHIVE_COMMAND}'`);
   await host.run('pg_ctlcluster 15 main restart </dev/null >/dev/null');
   await pgbackrest(host, 'stanza-create');
 }

@@ -8,24 +8,28 @@ import { RunDocument } from '../../../electron/contract/run.ts';
 import type { CommandResult } from '../../integration/command-line.ts';
 import { type CommandFolder, commandFolder } from '../command-folder.ts';
 import type { HostLab } from './host-lab.ts';
-import type { Host } from './host.ts';
 import { ENROLL, OPERATOR_ENV, RECOVERY_ANSWERS, UNLOCK } from './operator.ts';
+
+/** A host, or a namespace as `kubernetes://CONTEXT/NAMESPACE`. */
+interface Site {
+  url: string;
+}
 
 export interface Laptop extends CommandFolder {
   /** The folder for backups. */
   nas: string;
   /** Adds and signs the system, accepting everything that is proposed. */
-  add(host: Host, ...options: string[]): Promise<CommandResult>;
+  add(production: Site, ...options: string[]): Promise<CommandResult>;
   status(): Promise<SystemRow>;
   /** Refreshes the snapshot and runs the checks, as the nightly run does before it rehearses. */
   refreshAndCheck(): Promise<SystemRow>;
-  rebuildOn(host: Host, ...options: string[]): Promise<RunDocument>;
+  rebuildOn(target: Site, ...options: string[]): Promise<RunDocument>;
   /** Returns the digest of each backup, keyed by name. */
   backupDigests(): Record<string, string>;
 }
 
-export function laptopFor(lab: HostLab, system: string): Laptop {
-  const cli = commandFolder({ ...lab.env, ...OPERATOR_ENV });
+export function laptopFor(lab: HostLab, system: string, env: Readonly<Record<string, string>> = {}): Laptop {
+  const cli = commandFolder({ ...lab.env, ...OPERATOR_ENV, ...env });
   const nas = join(cli.folder, 'nas');
   const run: CommandFolder['run'] = (...words) => cli.run(...words, ...UNLOCK);
   const status = async (): Promise<SystemRow> =>
