@@ -107,7 +107,7 @@ describe('a rebuild on a cluster', { timeout: FIRST_START_MS }, () => {
       { backup: 'database', item: 'database:statefulset/db/shop' },
       { backup: 'files', item: 'volume:uploads' },
     ];
-    mkdirSync(books(folder));
+    mkdirSync(books(folder), { recursive: true });
     for (const [name, text] of Object.entries(rebuildFiles(snapshot, fields, restores)))
       cli.write(join(folder, name), text);
   }
@@ -128,6 +128,7 @@ describe('a rebuild on a cluster', { timeout: FIRST_START_MS }, () => {
     await shop.kubectl(['rollout', 'status', 'statefulset/db']);
     await shop.backUp(join(cli.folder, 'nas'));
     await cli.run('people', 'enroll', 'Kim', '--role', 'operator', '--passphrase-env', 'PASSWORD');
+    mkdirSync(books());
     saveSnapshotRecipient(cli.data, SAMPLE_RECIPIENT);
     const folder = openFolder();
     const source = openSource(folder, { settings, definition: { places }, baseDir: books() });
@@ -235,7 +236,7 @@ describe('a rebuild on a cluster', { timeout: FIRST_START_MS }, () => {
 
     for (const { release } of paused) await inShell(release);
     await inShop('rollout', 'status', 'deployment/worker', '--timeout=60s');
-    expect(await inShop('get', 'hpa,cronjobs', '--output=jsonpath={.items[*].spec.maxReplicas} {..suspend}')).toBe(
+    expect(await inShop('get', 'hpa,cronjobs', '--output=jsonpath={.items[*].spec.maxReplicas} {.items[*].spec.suspend}')).toBe(
       '2 false',
     );
     await vi.waitFor(async () => expect(await archiveMode()).toBe('on\n'), { timeout: 90_000, interval: 1000 });

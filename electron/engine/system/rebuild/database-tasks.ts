@@ -53,6 +53,8 @@ export const createAccounts: RebuildTask = async (context) => {
   const server = serverOfTask(context);
   if (server === undefined)
     return { problem: 'The snapshot does not contain this database server. Choose another snapshot.' };
+  // An operator creates the accounts from its own Secrets.
+  if (server.placement === 'operator') return {};
   const accounts = (await context.open()).values.database_accounts[server.id];
   // A missing locale must not stop the rebuild, because the restore can still create the database.
   const databases = createDatabases(server);

@@ -43,15 +43,15 @@ export const checkOldCluster: RebuildTask = async (context) => {
     print('The target is the old namespace, so the target check applies.');
     return {};
   }
+  const isTarget = oldServer === newServer && old?.namespace === now.namespace;
+  const found = old === null || oldServer === '' || isTarget ? null : await old.tryGet(['pods,cronjobs'], ['--request-timeout=5s']);
+  const active = listActive(context, found ?? []);
+  if (active.length > 0)
+    return {
+      problem: `The old site still runs ${listSome(active)}. Scale its workloads to zero and suspend its CronJobs, then retry, ${OVERRIDE}`,
+    };
   // The old context may have been pointed at the new cluster.
-  const isReadable = old !== null && oldServer !== '' && (wasProduction || oldServer !== newServer);
-  const found = isReadable ? await old.tryGet(['pods,cronjobs'], ['--request-timeout=5s']) : null;
-  if (found !== null) {
-    const active = listActive(context, found);
-    if (active.length > 0)
-      return {
-        problem: `The old site still runs ${listSome(active)}. Scale its workloads to zero and suspend its CronJobs, then retry, ${OVERRIDE}`,
-      };
+  if (found !== null && (wasProduction || oldServer !== newServer)) {
     print('No workload of the system runs in the old namespace.');
     return {};
   }

@@ -1,0 +1,182 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it } from 'vitest';
+import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
+import { listOutsideDatabases } from '../../../../electron/engine/system/definition/rebuild/outside-databases.ts';
+import { quietDatabases } from '../../../../electron/engine/system/rebuild/kubernetes/archiving.ts';
+import { chooseClasses } from '../../../../electron/engine/system/rebuild/kubernetes/classes.ts';
+import { judgeApis, judgeNodes } from '../../../../electron/engine/system/rebuild/kubernetes/judge-cluster.ts';
+import { containersOf } from '../../../../electron/engine/system/rebuild/kubernetes/objects.ts';
+import { cloudNativePgVersions } from '../../../../electron/engine/system/rebuild/kubernetes/operator-databases.ts';
+import { checkServer } from '../../../../electron/engine/system/rebuild/kubernetes/outside-servers.ts';
+import { listPaused } from '../../../../electron/engine/system/rebuild/kubernetes/paused.ts';
+import { planObjects } from '../../../../electron/engine/system/rebuild/kubernetes/planned-objects.ts';
+import { parseRegistry } from '../../../../electron/engine/system/rebuild/kubernetes/registry.ts';
+import type { TaskContext } from '../../../../electron/engine/system/rebuild/task.ts';
+import { runTask } from '../../../../electron/engine/system/rebuild/tasks.ts';
+import { SnapshotStore } from '../../../../electron/engine/system/snapshot/store.ts';
+import { sampleKubernetesReading, sampleObject } from '../../../support/kubernetes-snapshots.ts';
+import { SAMPLE_KEY, storeSnapshot } from '../../../support/snapshots.ts';
+
+const OPERATED = 'cluster.postgresql.cnpg.io/pg';
+const store = { destinationPath: 's3://backups/pg' };
+const operated = sampleObject('postgresql.cnpg.io/v1', 'Cluster', 'pg', {
+  spec: { bootstrap: { initdb: { database: 'shop', owner: 'shop' } }, backup: { barmanObjectStore: store } },
+});
+const TEXT = 'postgres://a@db.example.com/shop mydb.example.com db.example.com.au web.shop.svc web.shop.example.com';
+const objects = [
+  operated,
+  sampleObject('v1', 'Secret', 'links', { data: { ALL: btoa(TEXT) } }),
+  sampleObject('v1', 'Service', 'legacy', { spec: { type: 'ExternalName', externalName: 'db.example.com' } }),
+  sampleObject('v1', 'Service', 'edge', { spec: { type: 'LoadBalancer', ports: [{ port: 443, nodePort: 30_443 }] } }),
+  sampleObject('networking.k8s.io/v1', 'NetworkPolicy', 'open'),
+  sampleObject('helm.toolkit.fluxcd.io/v2', 'HelmRelease', 'shop'),
+  sampleObject('cert-manager.io/v1', 'Certificate', 'shop'),
+  sampleObject('traefik.io/v1alpha1', 'Middleware', 'compress'),
+];
+
+const home = mkdtempSync(join(tmpdir(), 'cluster-objects-'));
+afterAll(() => rmSync(home, { recursive: true }));
+const snapshots = new SnapshotStore(home);
+const runtime = { operator_databases: [{ id: OPERATED, operator: 'CloudNativePG' }] };
+const snapshot = await storeSnapshot(home, await sampleKubernetesReading({ objects, runtime }));
+const opened = await snapshots.open(snapshot, SAMPLE_KEY);
+const settings = { kubernetes: 'shop', on: 'cluster' };
+const answer = (stdout: string) => ({ ok: true, isStarted: true, hostKey: undefined, stdout, stderr: '', error: '' });
+
+const contextOf = (more: Partial<TaskContext> = {}): TaskContext => ({
+  ...{ args: { context: 'dr', namespace: 'shop' }, values: {}, defaults: {}, isLive: true, system: { system: 'shop' } },
+  ...{ settings, hosts: null, store: snapshots, records: null, env: {}, runDir: home, clock: systemClock() },
+  ...{ signal: new AbortController().signal, print: () => undefined, findRestorePoint: async () => null },
+  ...{ snapshot: () => snapshot, measure: async () => snapshot, open: async () => opened, run: async () => answer('') },
+  ...more,
+});
+
+const plan = async (more?: Partial<TaskContext>) =>
+  Object.fromEntries((await planObjects(contextOf(more))).map((one) => [one.id, one]));
+
+describe('the objects of a rebuild', () => {
+  it('follow a new database host and a new namespace, and nothing that only resembles them', async () => {
+    const planned = await plan({ args: { namespace: 'dr' }, values: { address_map: 'db.example.com=db2.example.net' } });
+    const text = 'postgres://a@db2.example.net/shop mydb.example.com db.example.com.au web.dr.svc web.shop.example.com';
+    expect(planned['secret/links']?.content).toMatchObject({ data: { ALL: btoa(text) } });
+    expect(planned['service/legacy']?.content).toMatchObject({ spec: { externalName: 'db2.example.net' } });
+  });
+
+  it('only get other image names if the cluster cannot pull the old ones, or the tag is taken', async () => {
+    const [db, web] = snapshot.images.map(({ id }) => id);
+    const names = async (values: TaskContext['values']) => {
+      const planned = await plan({ values: { registry: 'new.example.com/dr', ...values } });
+      return ['statefulset/db', 'cronjob/report'].map((id) => containersOf(planned[id]?.content ?? {})[0]?.['image']);
+    };
+    expect(await names({})).toEqual(['postgres:16', 'registry.example.com/shop/web:1.4.1']);
+    expect(await names({ renamed_registries: 'docker.io', pinned_others: web?.slice(7, 19) ?? '' })).toEqual([
+      `new.example.com/dr/library/postgres@${db}`,
+      `registry.example.com/shop/web:1.4.1@${web}`,
+    ]);
+  });
+
+  it("keep back GitOps, ACME and an operator's database", async () => {
+    const planned = await planObjects(contextOf());
+    expect(planned.find(({ id }) => id === OPERATED)?.phase).toBe('database');
+    expect(listPaused(contextOf(), planned, []).map(({ name }) => name)).toEqual([
+      ...['cronjob/report', 'helmrelease.helm.toolkit.fluxcd.io/shop', 'certificate.cert-manager.io/shop'],
+    ]);
+  });
+
+  it('reach nothing outside the namespace in a rehearsal', async () => {
+    const planned = Object.values(await plan({ isLive: false }));
+    expect(planned.flatMap(({ kind, phase }) => (phase === 'never' ? kind : [])).toSorted()).toEqual([
+      ...['Certificate', 'Cluster', 'HelmRelease', 'Ingress', 'Middleware', 'Namespace', 'NetworkPolicy'],
+    ]);
+    expect(planned.find(({ name }) => name === 'edge')?.content['spec']).toEqual({ type: 'ClusterIP', ports: [{ port: 443 }] });
+  });
+
+  it('turn WAL archiving off behind a wrapper, and drop a backup sidecar', async () => {
+    const { 'statefulset/db': db = expect.fail(), 'secret/links': other = expect.fail() } = await plan();
+    const containers = [
+      { name: 'db', command: ['sh', '-c', 'postgres -c archive_mode=on'] },
+      { name: 'pgbackrest', image: 'tools:1' },
+    ];
+    const spec = { containers, volumes: [{ configMap: { name: 'conf' } }] };
+    const conf = { kind: 'ConfigMap', data: { 'postgresql.conf': "archive_mode = 'always'" } };
+    const [quiet] = quietDatabases(contextOf(), [
+      { ...db, content: { spec: { template: { spec } } } },
+      { ...other, id: 'configmap/conf', kind: 'ConfigMap', name: 'conf', content: conf },
+    ]);
+    expect(quiet?.wasArchiving).toBe(true);
+    expect(JSON.stringify([...(quiet?.replacements ?? [])]).match(/archive_mode[ =']+\w+|pgbackrest/gu)).toEqual([
+      ...['archive_mode=off', "archive_mode = 'off"],
+    ]);
+  });
+});
+
+describe("an operator's database", () => {
+  it('is offered as a recovery from the old archive, which it does not write to', () => {
+    expect(cloudNativePgVersions(operated, new Map()).recovery?.[0]?.['spec']).toEqual({
+      bootstrap: { recovery: { source: 'origin', database: 'shop', owner: 'shop' } },
+      externalClusters: [{ name: 'origin', barmanObjectStore: { ...store, serverName: 'pg' } }],
+    });
+  });
+
+  it('does not count as recovered while it is empty', async () => {
+    const database_servers = snapshot.database_servers.map((one) => ({ ...one, id: OPERATED, placement: 'operator' as const }));
+    const places = { primary: { pod: 'service/pg-rw', on: 'cluster' }, db: { postgres: 'shop', on: 'primary' } };
+    const count = (tables: string) =>
+      runTask(
+        'cluster-filled',
+        contextOf({
+          ...{ args: { place: 'db' }, system: { system: 'shop', places }, run: async () => answer(tables) },
+          snapshot: () => ({ ...snapshot, database_servers }),
+        }),
+      );
+    for (const tables of ['0\n', '']) expect((await count(tables)).problem).toContain('is empty');
+    expect(await count('3\n')).toEqual({});
+  });
+});
+
+describe('the check of a cluster', () => {
+  const named = (...names: string[]) => names.map((name) => ({ metadata: { name } }));
+  const preferred = { metadata: { name: 'gp3', annotations: { 'storageclass.kubernetes.io/is-default-class': 'true' } } };
+
+  it.each([
+    [named('fast', 'slow'), '', 'fast', 'pass'],
+    [named('disk'), '', 'disk', 'pass'],
+    [[...named('gp2'), preferred], '', 'gp3', 'pass'],
+    [named('a', 'b'), '', null, 'fail'],
+    [named('a', 'b'), 'fast=b', 'b', 'pass'],
+    [named('a'), 'fast=b', 'b', 'fail'],
+    [null, '', 'fast', 'unknown'],
+  ])('only proposes an obvious class: %j with "%s"', (offered, given, chosen, outcome) => {
+    expect(chooseClasses('storage', ['fast'], offered, given)).toMatchObject({ choices: [{ new: chosen }], findings: [{ outcome }] });
+  });
+
+  it('refuses other processors and missing APIs, and does not pass what it may not read', () => {
+    const node = (architecture: string) => ({ status: { nodeInfo: { architecture }, conditions: [{ type: 'Ready', status: 'True' }] } });
+    const outcomes = [[node('amd64')], [node('arm64')], [], null].map((nodes) => judgeNodes(snapshot, nodes).outcome);
+    expect(outcomes).toEqual(['pass', 'fail', 'fail', 'unknown']);
+    const entry = { id: OPERATED, api_version: 'postgresql.cnpg.io/v1', kind: 'Cluster', name: 'pg', release: null };
+    expect(judgeApis([{ ...entry, is_cluster_wide: false, phase: 'database' }], [], ['v1'])).toMatchObject([{ outcome: 'fail' }]);
+  });
+
+  it('refuses a database server that the application would not use, and asks before it replaces a database', async () => {
+    const places = { db: { postgres: 'shop', host: 'db2.example.com' } };
+    const [database = expect.fail()] = listOutsideDatabases({ places, snapshot: settings });
+    const database_servers = snapshot.database_servers.map((one) => ({ ...one, id: 'db.example.com', placement: 'outside' as const }));
+    const check = async (stdout: string, map: Record<string, string>) => {
+      const request = { ...contextOf(), snapshot: { ...snapshot, database_servers }, host: null, wasEmpty: false, isQuick: true };
+      const { findings, present } = await checkServer({ ...request, askServer: async () => answer(stdout) }, database, map);
+      return [findings.some(({ outcome }) => outcome === 'fail'), present];
+    };
+    const map = { 'db.example.com': 'db2.example.com' };
+    expect(await check('15.4\n0\n*\n', map)).toEqual([false, []]);
+    expect(await check('15.4\n0\n*\n', {})).toEqual([true, []]);
+    expect(await check('15.4\n1\nlocalhost\n', map)).toEqual([true, ['the database shop on db2.example.com']]);
+  });
+
+  it('accepts a registry only with a host name', () => {
+    expect(parseRegistry('http://192.0.2.7:5000/dr/')).toEqual({ host: '192.0.2.7:5000', address: '192.0.2.7:5000/dr', isPlain: true });
+    expect(['', 'shop', '--help', 'a.example.com/Shop', 'a.example.com; ls'].map(parseRegistry).filter(Boolean)).toEqual([]);
+  });
+});
