@@ -236,9 +236,9 @@ describe('a rebuild on a cluster', { timeout: FIRST_START_MS }, () => {
 
     for (const { release } of paused) await inShell(release);
     await inShop('rollout', 'status', 'deployment/worker', '--timeout=60s');
-    expect(await inShop('get', 'hpa,cronjobs', '--output=jsonpath={.items[*].spec.maxReplicas} {.items[*].spec.suspend}')).toBe(
-      '2 false',
-    );
+    expect(
+      await inShop('get', 'hpa,cronjobs', '--output=jsonpath={.items[*].spec.maxReplicas} {.items[*].spec.suspend}'),
+    ).toBe('2 false');
     await vi.waitFor(async () => expect(await archiveMode()).toBe('on\n'), { timeout: 90_000, interval: 1000 });
 
     const helm = (...args: string[]): Promise<string> => dr.helm([...args, '--namespace=shop']);

@@ -58,7 +58,10 @@ const plan = async (more?: Partial<TaskContext>) =>
 
 describe('the objects of a rebuild', () => {
   it('follow a new database host and a new namespace, and nothing that only resembles them', async () => {
-    const planned = await plan({ args: { namespace: 'dr' }, values: { address_map: 'db.example.com=db2.example.net' } });
+    const planned = await plan({
+      args: { namespace: 'dr' },
+      values: { address_map: 'db.example.com=db2.example.net' },
+    });
     const text = 'postgres://a@db2.example.net/shop mydb.example.com db.example.com.au web.dr.svc web.shop.example.com';
     expect(planned['secret/links']?.content).toMatchObject({ data: { ALL: btoa(text) } });
     expect(planned['service/legacy']?.content).toMatchObject({ spec: { externalName: 'db2.example.net' } });
@@ -90,7 +93,10 @@ describe('the objects of a rebuild', () => {
     expect(planned.flatMap(({ kind, phase }) => (phase === 'never' ? kind : [])).toSorted()).toEqual([
       ...['Certificate', 'Cluster', 'HelmRelease', 'Ingress', 'Middleware', 'Namespace', 'NetworkPolicy'],
     ]);
-    expect(planned.find(({ name }) => name === 'edge')?.content['spec']).toEqual({ type: 'ClusterIP', ports: [{ port: 443 }] });
+    expect(planned.find(({ name }) => name === 'edge')?.content['spec']).toEqual({
+      type: 'ClusterIP',
+      ports: [{ port: 443 }],
+    });
   });
 
   it('turn WAL archiving off behind a wrapper, and drop a backup sidecar', async () => {
@@ -121,7 +127,11 @@ describe("an operator's database", () => {
   });
 
   it('does not count as recovered while it is empty', async () => {
-    const database_servers = snapshot.database_servers.map((one) => ({ ...one, id: OPERATED, placement: 'operator' as const }));
+    const database_servers = snapshot.database_servers.map((one) => ({
+      ...one,
+      id: OPERATED,
+      placement: 'operator' as const,
+    }));
     const places = { primary: { pod: 'service/pg-rw', on: 'cluster' }, db: { postgres: 'shop', on: 'primary' } };
     const count = (tables: string) =>
       runTask(
@@ -138,7 +148,9 @@ describe("an operator's database", () => {
 
 describe('the check of a cluster', () => {
   const named = (...names: string[]) => names.map((name) => ({ metadata: { name } }));
-  const preferred = { metadata: { name: 'gp3', annotations: { 'storageclass.kubernetes.io/is-default-class': 'true' } } };
+  const preferred = {
+    metadata: { name: 'gp3', annotations: { 'storageclass.kubernetes.io/is-default-class': 'true' } },
+  };
 
   it.each([
     [named('fast', 'slow'), '', 'fast', 'pass'],
@@ -149,24 +161,45 @@ describe('the check of a cluster', () => {
     [named('a'), 'fast=b', 'b', 'fail'],
     [null, '', 'fast', 'unknown'],
   ])('only proposes an obvious class: %j with "%s"', (offered, given, chosen, outcome) => {
-    expect(chooseClasses('storage', ['fast'], offered, given)).toMatchObject({ choices: [{ new: chosen }], findings: [{ outcome }] });
+    expect(chooseClasses('storage', ['fast'], offered, given)).toMatchObject({
+      choices: [{ new: chosen }],
+      findings: [{ outcome }],
+    });
   });
 
   it('refuses other processors and missing APIs, and does not pass what it may not read', () => {
-    const node = (architecture: string) => ({ status: { nodeInfo: { architecture }, conditions: [{ type: 'Ready', status: 'True' }] } });
+    const node = (architecture: string) => ({
+      status: { nodeInfo: { architecture }, conditions: [{ type: 'Ready', status: 'True' }] },
+    });
     const outcomes = [[node('amd64')], [node('arm64')], [], null].map((nodes) => judgeNodes(snapshot, nodes).outcome);
     expect(outcomes).toEqual(['pass', 'fail', 'fail', 'unknown']);
     const entry = { id: OPERATED, api_version: 'postgresql.cnpg.io/v1', kind: 'Cluster', name: 'pg', release: null };
-    expect(judgeApis([{ ...entry, is_cluster_wide: false, phase: 'database' }], [], ['v1'])).toMatchObject([{ outcome: 'fail' }]);
+    expect(judgeApis([{ ...entry, is_cluster_wide: false, phase: 'database' }], [], ['v1'])).toMatchObject([
+      { outcome: 'fail' },
+    ]);
   });
 
   it('refuses a database server that the application would not use, and asks before it replaces a database', async () => {
     const places = { db: { postgres: 'shop', host: 'db2.example.com' } };
     const [database = expect.fail()] = listOutsideDatabases({ places, snapshot: settings });
-    const database_servers = snapshot.database_servers.map((one) => ({ ...one, id: 'db.example.com', placement: 'outside' as const }));
+    const database_servers = snapshot.database_servers.map((one) => ({
+      ...one,
+      id: 'db.example.com',
+      placement: 'outside' as const,
+    }));
     const check = async (stdout: string, map: Record<string, string>) => {
-      const request = { ...contextOf(), snapshot: { ...snapshot, database_servers }, host: null, wasEmpty: false, isQuick: true };
-      const { findings, present } = await checkServer({ ...request, askServer: async () => answer(stdout) }, database, map);
+      const request = {
+        ...contextOf(),
+        snapshot: { ...snapshot, database_servers },
+        host: null,
+        wasEmpty: false,
+        isQuick: true,
+      };
+      const { findings, present } = await checkServer(
+        { ...request, askServer: async () => answer(stdout) },
+        database,
+        map,
+      );
       return [findings.some(({ outcome }) => outcome === 'fail'), present];
     };
     const map = { 'db.example.com': 'db2.example.com' };
@@ -176,7 +209,13 @@ describe('the check of a cluster', () => {
   });
 
   it('accepts a registry only with a host name', () => {
-    expect(parseRegistry('http://192.0.2.7:5000/dr/')).toEqual({ host: '192.0.2.7:5000', address: '192.0.2.7:5000/dr', isPlain: true });
-    expect(['', 'shop', '--help', 'a.example.com/Shop', 'a.example.com; ls'].map(parseRegistry).filter(Boolean)).toEqual([]);
+    expect(parseRegistry('http://192.0.2.7:5000/dr/')).toEqual({
+      host: '192.0.2.7:5000',
+      address: '192.0.2.7:5000/dr',
+      isPlain: true,
+    });
+    expect(
+      ['', 'shop', '--help', 'a.example.com/Shop', 'a.example.com; ls'].map(parseRegistry).filter(Boolean),
+    ).toEqual([]);
   });
 });

@@ -44,7 +44,8 @@ export const checkOldCluster: RebuildTask = async (context) => {
     return {};
   }
   const isTarget = oldServer === newServer && old?.namespace === now.namespace;
-  const found = old === null || oldServer === '' || isTarget ? null : await old.tryGet(['pods,cronjobs'], ['--request-timeout=5s']);
+  const found =
+    old === null || oldServer === '' || isTarget ? null : await old.tryGet(['pods,cronjobs'], ['--request-timeout=5s']);
   const active = listActive(context, found ?? []);
   if (active.length > 0)
     return {
