@@ -56,6 +56,7 @@ export function kravnRehearsal(engine: Dialect): Rehearsal {
       sh: 'real',
       sha256sum: 'real',
       mysqldump: 'real',
+      'mariadb-dump': 'real',
       grep: 'real',
       tr: 'real',
       dd: 'real',
