@@ -31,7 +31,8 @@ const SUBJECTS: Readonly<Record<SnapshotChange['what'], (name: string) => string
 
 export function describeChange({ what, name, before, after }: SnapshotChange): string {
   const subject = SUBJECTS[what](name);
-  if (before === null) return `${subject} was added${after === null || ['', name].includes(after) ? '' : ` (${after})`}.`;
+  if (before === null)
+    return `${subject} was added${after === null || ['', name].includes(after) ? '' : ` (${after})`}.`;
   if (after === null) return `${subject} was removed.`;
   return before === after ? `${subject} changed.` : `${subject} changed from ${before} to ${after}.`;
 }
