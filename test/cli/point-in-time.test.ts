@@ -227,7 +227,7 @@ describe('a saved system', { timeout: 240_000 }, () => {
         outcomes.push(NightlyResult.parse(night).backups.map(({ brief }) => brief));
       }
     } finally {
-      folder.close();
+      await folder.close();
     }
     expect(outcomes).toEqual([['verified'], ['FAILED (too old)']]);
     expect((await cli.run('runbook', 'lint', 'shop/shop.runbook.md')).stdout).toContain('0 errors, 0 warnings');

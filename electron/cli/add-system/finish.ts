@@ -30,7 +30,7 @@ export async function finishSystem(
   signal: AbortSignal,
 ): Promise<ExitStatus> {
   const { session, options, withProgress } = context;
-  const { terminal, command } = session;
+  const { terminal } = session;
   terminal.line(
     '',
     `Stored snapshot ${saved.snapshot}, and saved ${joinWithAnd(saved.files.map(({ path }) => path))}.`,
@@ -38,7 +38,7 @@ export async function finishSystem(
   const signed = !signal.aborted && (await sign(context, saved));
   const mayRehearse = options.rehearse && !signal.aborted;
   const added = mayRehearse ? await withProgress((search) => draft.addition.rehearse(saved, search)) : saved;
-  const { system, runbook, rehearsal } = added;
+  const { system, rehearsal } = added;
   const own = findExisting(session.writer(), system);
   const [row] = readHome(session.reader(), Date.now(), own?.runbooks ?? []).systems;
   terminal.document({
@@ -50,6 +50,13 @@ export async function finishSystem(
   if (rehearsal?.problem != null) terminal.line('', terminal.paint('amber', rehearsal.problem));
   terminal.line('');
   if (row !== undefined) printRow(terminal, row);
+  printNextSteps(context, draft, added, signed);
+  return row?.verdict === 'not-ready' || (rehearsal?.ok === false && rehearsal.run !== null) ? EXIT.bad : EXIT.good;
+}
+
+function printNextSteps({ session }: AddContext, draft: Draft, added: AddedSystem, signed: boolean): void {
+  const { terminal, command } = session;
+  const { system, runbook, rehearsal } = added;
   const next = (what: string, ...words: string[]): void => terminal.line('', `${what}, run:`, `  ${command(words)}`);
   if (rehearsal?.ok === false && rehearsal.run !== null)
     next('To see why the rehearsal stopped', 'status', rehearsal.run);
@@ -82,5 +89,4 @@ export async function finishSystem(
       next(`To refresh the snapshot every night with ${nightlyAccessOf(draft.proposal)}`, 'system', 'access', system);
     next('Snapshots cannot be opened without their key. To print key shares of it', ...SHARE_SNAPSHOT_KEY);
   }
-  return row?.verdict === 'not-ready' || (rehearsal?.ok === false && rehearsal.run !== null) ? EXIT.bad : EXIT.good;
 }

@@ -6,7 +6,7 @@ import { formatAgo, formatBytes, formatUtcDateTime, pluralize } from '../../cont
 import { listOwnSystemFiles } from '../../engine/console/data-folder/own-system-files.ts';
 import { readSystems } from '../../engine/console/data-folder/systems-reader.ts';
 import { acceptSnapshot } from '../../engine/system/refresh/keep-snapshots.ts';
-import { recheckSnapshot } from '../../engine/system/refresh/recheck-snapshot.ts';
+import { recheckSnapshot } from '../../engine/system/status/recheck-snapshot.ts';
 import { refreshSystem } from '../../engine/system/refresh/refresh-system.ts';
 import { SnapshotCatalog } from '../../engine/system/snapshot/catalog.ts';
 import { compareSnapshots } from '../../engine/system/snapshot/changes.ts';

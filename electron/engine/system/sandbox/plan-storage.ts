@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import type { Snapshot } from '../../../contract/snapshot.ts';
 import { contains } from '../definition/rebuild/data-of-place.ts';
-import { deviceOf } from '../rebuild/compose/resources.ts';
+import { deviceOf } from '../compose/bound-volumes.ts';
 import { ON_DISK } from './scripts/build.ts';
 import type { HostMount } from './throwaway-host.ts';
 

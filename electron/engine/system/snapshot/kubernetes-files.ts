@@ -53,7 +53,7 @@ export const releasePaths = (name: string) => ({
   chart: `/kubernetes/helm/${name}/chart.json`,
   values: `/kubernetes/helm/${name}/values.json`,
   manifest: `/kubernetes/helm/${name}/manifest.yaml`,
-  /** The rest of the record, with the hooks. */
+  /** Everything else that Helm stored, including the hooks. */
   release: `/kubernetes/helm/${name}/release.json`,
 });
 

@@ -56,13 +56,21 @@ export function StartForm(props: StartFormProps) {
   );
 }
 
+type Prepared = PreparedProps['prepared'];
+
+const missingAddress = ({ rebuild }: Prepared): string =>
+  rebuild?.cluster === undefined ? SERVER.needAddress : CLUSTER.needContext;
+
+const keptStartOf = (part: IncidentMembership | null, { outage }: Prepared): string | null =>
+  part?.incident.outage_at ?? (outage?.is_own === true ? outage.outage_at : null);
+
 function PreparedForm(props: PreparedProps) {
   const { row, mode, offered, draft, values, prepared, onChange } = props;
   const place = useAnswerFocus(props.servers?.hasSwitched !== true);
   const now = useNow();
   const operator = useOperatorChoice(prepared.operators);
   const part = draft.joins ? offered : null;
-  const kept = part?.incident.outage_at ?? (prepared.outage?.is_own === true ? prepared.outage.outage_at : null);
+  const kept = keptStartOf(part, prepared);
   const outage = kept ?? (draft.outage === '' ? (prepared.outage?.outage_at ?? '') : draft.outage);
   const since = parseMillis(outage);
   const begin = useBegin(props, { ...draft, outage }, part, operator);
@@ -70,9 +78,7 @@ function PreparedForm(props: PreparedProps) {
     outage === null || (outage === '' && mode === 'live')
       ? MISSING.outage
       : values.needsAddress
-        ? prepared.rebuild?.cluster === undefined
-          ? SERVER.needAddress
-          : CLUSTER.needContext
+        ? missingAddress(prepared)
         : (missingToStart(prepared, draft, operator, mode) ?? missingToJoin(part, draft, operator.person !== ''));
   const by = prepared.operators.find(({ id }) => id === operator.person)?.name ?? '';
   const outlook = mode === 'live' ? START.outlook(props.recoveryTime, prepared.copies, since ?? now) : undefined;

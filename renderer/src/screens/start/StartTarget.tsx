@@ -38,6 +38,26 @@ interface StartTargetProps {
   onConfirm(isConfirmed: boolean): void;
 }
 
+/** Decides in which part of the form each parameter is asked. */
+function sortQuestions(props: Pick<StartTargetProps, 'runbook' | 'servers' | 'mode' | 'prepared' | 'values'>) {
+  const { runbook, servers, mode, prepared, values } = props;
+  const host = prepared.rebuild?.host ?? null;
+  const cluster = prepared.rebuild?.cluster ?? null;
+  const isAddressAsked =
+    (cluster === null && 'addresses' in values.typed) ||
+    values.check?.result?.findings.some(({ about, outcome }) => about === 'address' && outcome === 'fail') === true;
+  const ofSite = [host?.login, host?.port, ...Object.values(cluster ?? {})];
+  const internal = prepared.rebuild === undefined ? [] : [...ofSite, ...Object.keys(REBUILD_PARAMS)];
+  const questions = prepared.questions.filter(({ name }) => name !== RECOVERY_TIME && !internal.includes(name));
+  // The choice of server replaces the fields of the targets, which are then collapsed with the other parameters.
+  const showsPlaces = mode === 'live' && (host ?? cluster) === null && servers?.pair.original !== runbook;
+  const ofPlaces = questions.filter(({ name }) => showsPlaces && prepared.of_places.includes(name));
+  const isCopy = (name: string): boolean =>
+    prepared.copies.some((one) => one.name === name && (one.copies.length > 0 || one.before !== undefined));
+  const others = questions.filter((one) => !ofPlaces.includes(one) && !isCopy(one.name));
+  return { host, cluster, isAddressAsked, ofPlaces, others };
+}
+
 export function StartTarget({
   runbook,
   servers,
@@ -50,20 +70,13 @@ export function StartTarget({
 }: StartTargetProps) {
   const isLive = mode === 'live';
   const { tests, check } = values;
-  const host = prepared.rebuild?.host ?? null;
-  const cluster = prepared.rebuild?.cluster ?? null;
-  const isAddressAsked =
-    (cluster === null && 'addresses' in values.typed) ||
-    check?.result?.findings.some(({ about, outcome }) => about === 'address' && outcome === 'fail') === true;
-  const ofSite = [host?.login, host?.port, ...Object.values(cluster ?? {})];
-  const internal = prepared.rebuild === undefined ? [] : [...ofSite, ...Object.keys(REBUILD_PARAMS)];
-  const questions = prepared.questions.filter(({ name }) => name !== RECOVERY_TIME && !internal.includes(name));
-  // The choice of server replaces the fields of the targets, which are then collapsed with the other parameters.
-  const showsPlaces = isLive && (host ?? cluster) === null && servers?.pair.original !== runbook;
-  const ofPlaces = questions.filter(({ name }) => showsPlaces && prepared.of_places.includes(name));
-  const isCopy = (name: string): boolean =>
-    prepared.copies.some((one) => one.name === name && (one.copies.length > 0 || one.before !== undefined));
-  const others = questions.filter((one) => !ofPlaces.includes(one) && !isCopy(one.name));
+  const { host, cluster, isAddressAsked, ofPlaces, others } = sortQuestions({
+    runbook,
+    servers,
+    mode,
+    prepared,
+    values,
+  });
   const fields = {
     values: values.typed,
     onChange: values.setJudged,

@@ -84,7 +84,8 @@ function System({ system, first, runbooks, row }: SystemProps) {
   const name = systemName(system);
   const { start } = useNavigation();
   const rehearse = (): void => start({ runbook: row?.main_runbook ?? runbook, mode: 'rehearsal' });
-  const fix = row?.fix?.action === 'rehearse' || row?.fix?.action === 'refresh' ? row.fix.action : null;
+  const action = row?.fix?.action;
+  const fix = action === 'rehearse' || action === 'refresh' ? action : null;
   const acceptId = row?.ransomware?.accept_id;
   const reload = (): void => {
     query.reload();
@@ -102,7 +103,7 @@ function System({ system, first, runbooks, row }: SystemProps) {
         {row !== undefined && <MarkUpButton row={row} />}
         {row?.source != null && fix !== 'rehearse' && <Button onPress={rehearse}>{CARDS.rehearse}</Button>}
         <AddSnapshotButton view={view} />
-        {row?.fix?.action === 'add-sandbox' && view?.fixed === null && (
+        {action === 'add-sandbox' && view?.fixed === null && (
           <Button to={{ screen: 'add-system', source: 'own', name: system }}>{SYSTEM.addSandbox}</Button>
         )}
         {row !== undefined && <RecoverButton row={row} runbooks={runbooks} />}

@@ -1,7 +1,7 @@
 /** Target types for a Compose project, identified by its folder, and for its volumes. */
 import { posix } from 'node:path';
 import type { PlaceOf } from '../../../../contract/system.ts';
-import { parseAnonymousVolume } from '../../compose/anonymous-volumes.ts';
+import { parseAnonymousVolume } from './anonymous-volumes.ts';
 import { asShellLine } from './command-words.ts';
 import type { PlaceBehaviour, PlaceSetting } from './place-kind.ts';
 

@@ -8,7 +8,8 @@ import { ifFilled } from '../host-facts.ts';
 import { pausedServices } from '../paused-workloads.ts';
 import type { Inspected, PlatformReport } from '../platform.ts';
 import { projectOf } from './project.ts';
-import { deviceOf, volumesOf } from './resources.ts';
+import { deviceOf } from '../../compose/bound-volumes.ts';
+import { volumesOf } from './resources.ts';
 
 const INFO = {
   docker: '{{.ServerVersion}} {{.DockerRootDir}}',

@@ -9,7 +9,8 @@ import type { ConfigFile, OpenedSnapshot } from '../../snapshot/source.ts';
 import type { TaskContext } from '../task.ts';
 import { serviceImages } from './images.ts';
 import { hasPostgres, IMAGES_FILE, isGenerated, NO_ARCHIVING_FILE, projectOf } from './project.ts';
-import { anonymousVolumes, deviceOf } from './resources.ts';
+import { deviceOf } from '../../compose/bound-volumes.ts';
+import { anonymousVolumes } from './resources.ts';
 
 /** Returns what each of the project's files says about a service. */
 function definitionsOf(snapshot: Snapshot, files: OpenedSnapshot['files']): (name: string) => ComposePart[] {

@@ -1,13 +1,9 @@
 /** Creates the networks and volumes that must exist before Compose runs. */
-import type { ComposeProject, DataItem, Snapshot } from '../../../../contract/snapshot.ts';
-import { type AnonymousVolume, parseAnonymousVolume } from '../../compose/anonymous-volumes.ts';
+import type { ComposeProject, Snapshot } from '../../../../contract/snapshot.ts';
+import { type AnonymousVolume, parseAnonymousVolume } from '../../definition/places/anonymous-volumes.ts';
+import { deviceOf } from '../../compose/bound-volumes.ts';
 import { nulSeparated, type RebuildTask, resultOf } from '../task.ts';
 import { projectOf } from './project.ts';
-
-/** Returns the host folder that a volume is bound to with driver options, or an empty string. */
-export function deviceOf({ kind, path }: DataItem): string {
-  return kind === 'volume' && path !== null && /^\/(?!dev\/)/u.test(path) && !path.endsWith('/_data') ? path : '';
-}
 
 export function anonymousVolumes({ data, workloads }: Snapshot): AnonymousVolume[] {
   return data

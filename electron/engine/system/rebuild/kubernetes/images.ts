@@ -94,8 +94,8 @@ async function findTargets(context: TaskContext, registry: Registry, image: Snap
     const repository = repositoryOf(registry, name);
     const tagged = `${repository}:${name.tag ?? 'latest'}`;
     if (name.digest === null) {
-      const { digest, problem } = await askDigest(context, registry, tagged, image.platform);
-      (problem === null && (digest ?? image.id) === image.id ? targets : taken).add(tagged);
+      const { digest, fault } = await askDigest(context, registry, tagged, image.platform);
+      (fault === null && (digest ?? image.id) === image.id ? targets : taken).add(tagged);
     }
     // A registry may remove an image that has no tag.
     if (isSample || !targets.has(tagged)) targets.add(`${repository}:${ownTag(snapshot, image.id)}`);

@@ -7,6 +7,7 @@ import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { attempt, parseJson } from '../../../base/platform/attempt.ts';
 import { type ImageName, parseImageName } from '../../snapshot/image-name.ts';
 import { hexOf } from '../../snapshot/paths.ts';
+import { digestArgs, faultOf, type RegistryFault } from '../../snapshot/skopeo-answers.ts';
 import { failed, passed } from '../findings.ts';
 import { askLocally, type Laptop } from './cluster.ts';
 
@@ -19,8 +20,6 @@ export interface Registry {
 }
 
 /** skopeo has no error codes. These are the codes of the registry API, and its wording of their HTTP statuses. */
-const IS_MISSING = /manifest unknown|name unknown|not found|\b404\b/iu;
-const IS_DENIED = /denied|unauthorized|authentication required|invalid username|\b40[13]\b/iu;
 
 export function parseRegistry(text: string): Registry | null {
   const address = text.trim().replace(/^https?:\/\/|\/+$/giu, '');
@@ -48,26 +47,15 @@ export async function askDigest(
   registry: Registry,
   name: string,
   platform: string,
-): Promise<{ digest: string | null; problem: string | null }> {
-  const [os = 'linux', processor = 'amd64'] = platform.split('/');
-  const inspect = [
-    `--override-os=${os}`,
-    `--override-arch=${processor}`,
-    'inspect',
-    '--no-tags',
-    '--format={{.Digest}}',
-  ];
-  const { stdout, problem } = await askLocally(laptop, [
+): Promise<{ digest: string | null; fault: RegistryFault | null }> {
+  const answer = await askLocally(laptop, [
     'skopeo',
-    ...inspect,
+    ...digestArgs(platform),
     ...tlsOption(registry),
     `docker://${name}`,
   ]);
-  if (problem === null) return { digest: stdout, problem };
-  return {
-    digest: null,
-    problem: IS_MISSING.test(problem) ? null : (/msg="(.*)"/u.exec(problem)?.[1]?.replaceAll('\\"', '"') ?? problem),
-  };
+  const fault = faultOf(answer);
+  return { digest: fault === null ? answer.stdout : null, fault: fault?.code === 'missing' ? null : fault };
 }
 
 /** Whether the login may push is only known after a push, which would be a change. */
@@ -80,19 +68,20 @@ export async function checkRegistry(laptop: Laptop, text: string): Promise<Rebui
       'Set --registry or the parameter registry to HOST[:PORT][/PREFIX]. This laptop and the nodes must reach it.',
     );
   const { host, address } = registry;
-  const { problem } = await askDigest(laptop, registry, `${address}/blackstart/check:missing`, 'linux/amd64');
+  const { fault } = await askDigest(laptop, registry, `${address}/blackstart/check:missing`, 'linux/amd64');
   // Some registries deny access to a repository that does not exist.
   const login = ['skopeo', 'login', ...tlsOption(registry), host];
-  const isDenied = problem !== null && IS_DENIED.test(problem);
-  if (problem === null || (isDenied && (await askLocally(laptop, login)).problem === null))
+  const isDenied = fault?.code === 'denied';
+  if (fault === null || (isDenied && (await askLocally(laptop, login)).problem === null))
     return passed('registry', `The registry ${host} accepts this laptop.`, address);
   if (isDenied) return failed('registry', `The registry ${host} requires a valid login.`, `Run: ${login.join(' ')}`);
-  const fix = /x509|certificate/u.test(problem)
-    ? `Copy its CA certificate to ~/.config/containers/certs.d/${host}/ca.crt.`
-    : /HTTP response to HTTPS/u.test(problem)
-      ? `For plain HTTP, set the registry to http://${address}.`
-      : 'Check the address, and that the registry runs.';
-  return failed('registry', `The registry ${host} could not be read (${problem.slice(0, 300)}).`, fix);
+  const fix =
+    fault.code === 'untrusted'
+      ? `Copy its CA certificate to ~/.config/containers/certs.d/${host}/ca.crt.`
+      : fault.code === 'plain-http'
+        ? `For plain HTTP, set the registry to http://${address}.`
+        : 'Check the address, and that the registry runs.';
+  return failed('registry', `The registry ${host} could not be read (${fault.cause}).`, fix);
 }
 
 const AuthFile = z.object({ auths: z.record(z.string(), z.object({ auth: z.string().optional() })) });

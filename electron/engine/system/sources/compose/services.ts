@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import { compareCodeUnits } from '../../../../contract/compare-code-units.ts';
 import type { Workload } from '../../../../contract/snapshot.ts';
-import { hasGeneratedName } from '../../compose/anonymous-volumes.ts';
+import { hasGeneratedName } from '../../definition/places/anonymous-volumes.ts';
 import { type ComposePart, lastList, portsOf, settingsOf } from '../../compose/compose-model.ts';
 import { entriesAt, listAt, textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
 import { databaseFamily, isJob, isProxy, servedDatabase } from '../../cover/recognise.ts';

@@ -10,6 +10,7 @@ import { createTemporaryFolder, removeRestoredFolder } from '../../../base/tool/
 import { formatImageName, type ImageName, parseImageName } from '../../snapshot/image-name.ts';
 import { imageLabel } from '../../snapshot/images.ts';
 import { incomingFolder } from '../../snapshot/paths.ts';
+import { digestArgs, faultOf, type RegistryFault } from '../../snapshot/skopeo-answers.ts';
 import { SnapshotStore } from '../../snapshot/store.ts';
 import { gap } from '../gaps.ts';
 import { type RegistryAccess, runSkopeo } from './skopeo.ts';
@@ -31,9 +32,6 @@ export interface ResolvedImages {
 
 type Located = ImageName & { digest: string };
 
-/** The registry has answered, so another attempt would not help. */
-const NOT_AVAILABLE =
-  /manifest unknown|name unknown|not found|denied|unauthorized|authentication required|\b40[134]\b/iu;
 const INSPECT_MS = 120_000;
 const COPY_MS = 4 * 3_600_000;
 
@@ -95,27 +93,21 @@ const describeUnavailable = (name: string, { registry, digest }: ImageName): str
 
 /** Returns null if the registry does not have the image or refuses it. */
 async function askDigest(access: RegistryAccess, image: ImageName, signal: AbortSignal): Promise<string | null> {
-  const [os, processor] = access.platform.split('/');
-  const args = [
-    `--override-os=${os ?? ''}`,
-    `--override-arch=${processor ?? ''}`,
-    'inspect',
-    '--no-tags',
-    '--format={{.Digest}}',
-  ];
-  const { stdout, problem } = await runSkopeo(access, { args, image, timeoutMs: INSPECT_MS }, signal);
-  if (problem === null) return Digest.safeParse(stdout).data ?? null;
-  if (NOT_AVAILABLE.test(problem) || /no image found in/u.test(problem)) return null;
-  throw registryError(image, problem);
+  const request = { args: digestArgs(access.platform), image, timeoutMs: INSPECT_MS };
+  const answer = await runSkopeo(access, request, signal);
+  const fault = faultOf(answer);
+  if (fault === null) return Digest.safeParse(answer.stdout).data ?? null;
+  if (fault.code === 'missing' || fault.code === 'denied') return null;
+  throw registryError(image, fault);
 }
 
-function registryError({ registry }: ImageName, problem: string): EngineError {
-  const cause = /msg="(.*)"/u.exec(problem)?.[1]?.replaceAll('\\"', '"') ?? problem;
-  const hint = /x509|certificate/u.test(problem)
-    ? `Copy the registry's CA certificate to ~/.config/containers/certs.d/${registry}/ca.crt.`
-    : /HTTP response to HTTPS/u.test(problem)
-      ? 'To allow plain HTTP, mark the registry as insecure in ~/.config/containers/registries.conf.'
-      : 'Check that this laptop can reach the registry.';
+function registryError({ registry }: ImageName, { code, cause }: RegistryFault): EngineError {
+  const hint =
+    code === 'untrusted'
+      ? `Copy the registry's CA certificate to ~/.config/containers/certs.d/${registry}/ca.crt.`
+      : code === 'plain-http'
+        ? 'To allow plain HTTP, mark the registry as insecure in ~/.config/containers/registries.conf.'
+        : 'Check that this laptop can reach the registry.';
   return new EngineError('not-found', `The registry ${registry} could not be read (${cause}).`, {
     reason: 'unreachable',
     hint,
@@ -137,12 +129,9 @@ export async function* fetchRegistryImages(
       if (image === null) throw new Error(`not a repository digest: ${name}`);
       const folder = join(parent, 'image');
       const args = ['copy', '--quiet', '--all', '--preserve-digests', '--remove-signatures', '--retry-times=2'];
-      const { problem } = await runSkopeo(
-        access,
-        { args, image, after: [`dir:${folder}`], timeoutMs: COPY_MS },
-        signal,
-      );
-      if (problem !== null) throw registryError(image, problem);
+      const request = { args, image, after: [`dir:${folder}`], timeoutMs: COPY_MS };
+      const fault = faultOf(await runSkopeo(access, request, signal));
+      if (fault !== null) throw registryError(image, fault);
       yield* tarOfFiles(filesIn(folder), { isEnded: false });
       await removeRestoredFolder(folder);
     }

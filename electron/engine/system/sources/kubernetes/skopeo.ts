@@ -51,7 +51,7 @@ export async function runSkopeo(
   access: RegistryAccess,
   { args, image, after = [], timeoutMs }: { args: string[]; image: ImageName; after?: string[]; timeoutMs: number },
   signal: AbortSignal,
-): Promise<{ stdout: string; problem: string | null }> {
+): Promise<Awaited<ReturnType<typeof runQuietly>>> {
   const env = toolEnvironment(access.env, SKOPEO_VARIABLES);
   if (findProgramPath('skopeo', env) === null)
     throw new EngineError('not-found', "skopeo is not installed. It copies a cluster's images from their registries.", {

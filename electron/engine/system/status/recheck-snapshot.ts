@@ -1,7 +1,7 @@
 /** Renews the results that a refresh has outdated. */
 import type { Runbook } from '../../../contract/runbook.ts';
 import { type CheckSources, runReadinessChecks } from '../../console/data-folder/run-readiness-checks.ts';
-import { listChecksToRun } from '../status/prerequisite-checks.ts';
+import { listChecksToRun } from './prerequisite-checks.ts';
 
 /** Only snapshot checks without a current result run, so a refresh that finds no change stays fast. */
 export async function recheckSnapshot(

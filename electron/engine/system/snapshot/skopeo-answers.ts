@@ -1,0 +1,28 @@
+/** Asks a registry for a digest with skopeo, and classifies its errors. */
+import { nonEmptyLines } from '../../base/files/characters.ts';
+
+export interface RegistryFault {
+  code: 'missing' | 'denied' | 'untrusted' | 'plain-http' | 'other';
+  cause: string;
+}
+
+const CODES = [
+  ['missing', /manifest unknown|name unknown|not found|no image found in|\b404\b/iu],
+  ['denied', /denied|unauthorized|authentication required|invalid username|\b40[13]\b/iu],
+  ['untrusted', /x509|certificate/u],
+  ['plain-http', /HTTP response to HTTPS/u],
+] as const;
+
+/** The arguments that print the digest of a manifest or index. */
+export function digestArgs(platform: string): string[] {
+  const [os = '', processor = ''] = platform.split('/');
+  return [`--override-os=${os}`, `--override-arch=${processor}`, 'inspect', '--no-tags', '--format={{.Digest}}'];
+}
+
+/** Returns null if skopeo succeeded. */
+export function faultOf({ stderr, problem }: { stderr: string; problem: string | null }): RegistryFault | null {
+  if (problem === null) return null;
+  const line = nonEmptyLines(stderr).at(-1) ?? '';
+  const cause = (/msg="(.*)"/u.exec(line)?.[1]?.replaceAll('\\"', '"') ?? problem).slice(0, 400);
+  return { code: CODES.find(([, pattern]) => pattern.test(line))?.[0] ?? 'other', cause };
+}
