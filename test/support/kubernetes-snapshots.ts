@@ -9,6 +9,7 @@ import {
   storeObject,
 } from '../../electron/engine/system/snapshot/kubernetes-files.ts';
 import { MEDIA_TYPES } from '../../electron/engine/system/snapshot/oci.ts';
+import { CLAIM_PROGRAMS } from '../../electron/engine/system/snapshot/tool-image.ts';
 import { assumedDatabase } from '../../electron/engine/system/sources/databases/read-database.ts';
 import { SAMPLE_APP_KEY, type SampleImage, sampleImage, type SampleReading, sampleWorkload } from './snapshots.ts';
 
@@ -33,6 +34,8 @@ interface Options {
   /** The name of the application's image. */
   web?: string;
   masterKey?: string;
+  /** The programs in the database's image. */
+  programs?: readonly string[];
   /** Objects that no release has installed, in addition to the namespace and the Secret. */
   objects?: readonly KubernetesObject[];
   runtime?: Partial<KubernetesNamespace>;
@@ -89,7 +92,8 @@ function releasedObjects(web: string, db: string): KubernetesObject[] {
 export async function sampleKubernetesReading(options: Options = {}): Promise<SampleReading> {
   const { web: webName = 'registry.example.com/shop/web:1.4.1', masterKey = SAMPLE_APP_KEY } = options;
   const web = await sampleRegistryImage(webName);
-  const db = await sampleRegistryImage('postgres:16', [{ 'bin/sh': 'sh', 'bin/tar': 'tar' }], ['PG_MAJOR=16']);
+  const programs = Object.fromEntries((options.programs ?? CLAIM_PROGRAMS).map((name) => [`bin/${name}`, name]));
+  const db = await sampleRegistryImage('postgres:16', [programs], ['PG_MAJOR=16']);
   const secrets = { DATABASE_URL, MASTER_KEY: masterKey, POSTGRES_PASSWORD: 'sample-db-password' };
   const environment = { ...secrets, POSTGRES_DB: 'shop', POSTGRES_USER: 'shop' };
   const data = Object.fromEntries(Object.entries(environment).map(([key, value]) => [key, btoa(value)]));

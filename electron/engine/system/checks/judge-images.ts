@@ -5,7 +5,7 @@ import { formatBytes, pluralize } from '../../../contract/wording.ts';
 import { formatPlatform, ImageConfig } from '../../proof/readiness/image/image.ts';
 import type { ProbeContext } from '../../proof/readiness/probe.ts';
 import { imageLabel, type ImageStore } from '../snapshot/images.ts';
-import { findToolImage } from '../snapshot/tool-image.ts';
+import { CLAIM_PROGRAMS, findToolImage } from '../snapshot/tool-image.ts';
 import { failed, type Finding, needsRefresh, passed } from './finding.ts';
 
 /** A 64-bit processor also runs the 32-bit programs of its family. */
@@ -59,10 +59,10 @@ export async function judgeToolImage(
   targets: readonly RestoredTarget[],
 ): Promise<Finding[]> {
   const isNeeded = snapshot.runtime.kind === 'kubernetes' && targets.some(({ kind }) => kind === 'volume');
-  if (!isNeeded || (await findToolImage(store, snapshot)) !== null) return [];
+  if (!isNeeded || (await findToolImage(store, snapshot, CLAIM_PROGRAMS)) !== null) return [];
   return [
     failed(
-      'No stored image has sh and tar, so a rebuild cannot fill the volumes. Add an image such as busybox to snapshot.images, then refresh the snapshot.',
+      `No stored image has ${CLAIM_PROGRAMS.join(', ')}, so a rebuild cannot fill the volumes. Add an image such as busybox to snapshot.images, then refresh the snapshot.`,
     ),
   ];
 }

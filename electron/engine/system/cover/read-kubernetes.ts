@@ -1,16 +1,10 @@
 /** Collects the assets that Kubernetes objects define or reference. Only the name and type of a Secret are used. */
 import { dirname, resolve } from 'node:path';
 import { entriesAt, listAt, textAt, valueAt } from '../../base/files/foreign-yaml.ts';
+import { operatorOf } from '../snapshot/database-operators.ts';
 import { objectIdOf } from '../snapshot/kubernetes-files.ts';
 import type { Asset, Inventory } from './inventory.ts';
-import {
-  databaseFamily,
-  databaseNamedBy,
-  isDatabaseHelper,
-  isDataFolder,
-  isSecretVariable,
-  operatorOf,
-} from './recognise.ts';
+import { databaseFamily, databaseNamedBy, isDatabaseHelper, isDataFolder, isSecretVariable } from './recognise.ts';
 
 export interface KubernetesObject {
   file: string;

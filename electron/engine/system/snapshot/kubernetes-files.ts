@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { EngineError } from '../../../contract/errors.ts';
 import type { HelmRelease, KubernetesNamespace, ObjectEntry } from '../../../contract/snapshot.ts';
+import { entriesAt } from '../../base/files/foreign-yaml.ts';
 import { parseJson } from '../../base/platform/attempt.ts';
 import type { ConfigFile, OpenedSnapshot } from './source.ts';
 
@@ -45,6 +46,12 @@ export function objectIdOf(apiVersion: string, kind: string, name: string): stri
   const group = groupOf(apiVersion);
   return `${kind.toLowerCase()}${isBuiltInGroup(group) ? '' : `.${group}`}/${name}`;
 }
+
+const OWN_VOLUME = /^(?:name|emptyDir|secret|configMap|projected|downwardAPI|ephemeral|image|persistentVolumeClaim)$/u;
+
+/** Returns the type of a pod's volume, such as nfs, if its storage is outside the namespace. */
+export const outsideTypeOf = (volume: unknown): string | undefined =>
+  entriesAt(volume).find(([field]) => !OWN_VOLUME.test(field))?.[0];
 
 export const objectPath = (id: string): string => `/kubernetes/objects/${id}.json`;
 

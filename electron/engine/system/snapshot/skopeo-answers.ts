@@ -6,6 +6,7 @@ export interface RegistryFault {
   cause: string;
 }
 
+/** skopeo has no error codes. These are the codes of the registry API, and its wording of their HTTP statuses. */
 const CODES = [
   ['missing', /manifest unknown|name unknown|not found|no image found in|\b404\b/iu],
   ['denied', /denied|unauthorized|authentication required|invalid username|\b40[13]\b/iu],

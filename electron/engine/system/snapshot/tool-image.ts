@@ -6,6 +6,9 @@ import { ByteSource } from '../../backup/layers/byte-source.ts';
 import { unpackLayer } from '../../proof/readiness/image/image.ts';
 import type { HasImages, ImageStore } from './images.ts';
 
+/** What a restore into a claim runs. */
+export const CLAIM_PROGRAMS = ['sh', 'tar', 'find', 'stat', 'sleep'];
+
 const PROGRAM = /^\.?\/?(?:usr\/(?:local\/)?)?s?bin\/(\.wh\.)?([^/]+)$/u;
 
 /**
@@ -15,7 +18,7 @@ const PROGRAM = /^\.?\/?(?:usr\/(?:local\/)?)?s?bin\/(\.wh\.)?([^/]+)$/u;
 export async function findToolImage(
   images: ImageStore,
   snapshot: HasImages,
-  programs: readonly string[] = ['sh', 'tar'],
+  programs: readonly string[],
 ): Promise<SnapshotImage | null> {
   for (const image of snapshot.images.toSorted((a, b) => a.size - b.size)) {
     const found = await listPrograms(images, snapshot, image.id).catch(() => new Set());

@@ -42,13 +42,15 @@ it('fails for an object without its file, and for a sidecar without its image', 
   expect([(await shop.check('config')).outcome, (await shop.check('images')).outcome]).toEqual(['fail', 'fail']);
 });
 
-it('needs an image with sh and tar only if a claim is to be filled', async () => {
+it('needs an image with the programs of a restore only if a claim is to be filled', async () => {
   const snapshot = await take();
   const bare = { ...snapshot, images: snapshot.images.slice(1) };
   const claims = [{ kind: 'volume', name: 'uploads' } as const];
   expect(await judgeToolImage(shop.store.images, snapshot, claims)).toEqual([]);
   expect(await judgeToolImage(shop.store.images, bare, [])).toEqual([]);
   expect(await judgeToolImage(shop.store.images, bare, claims)).toMatchObject([{ outcome: 'fail' }]);
+  const minimal = await shop.snapshot(await sampleKubernetesReading({ programs: ['sh', 'tar'] }));
+  expect(await judgeToolImage(shop.store.images, minimal, claims)).toMatchObject([{ outcome: 'fail' }]);
 });
 
 it('names a new tag, an upgraded release, a rotated key and another cluster', async () => {

@@ -2,16 +2,21 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
+import { textAt } from '../../../../electron/engine/base/files/foreign-yaml.ts';
 import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
 import { listOutsideDatabases } from '../../../../electron/engine/system/definition/rebuild/outside-databases.ts';
 import { quietDatabases } from '../../../../electron/engine/system/rebuild/kubernetes/archiving.ts';
 import { chooseClasses } from '../../../../electron/engine/system/rebuild/kubernetes/classes.ts';
 import { judgeApis, judgeNodes } from '../../../../electron/engine/system/rebuild/kubernetes/judge-cluster.ts';
-import { containersOf } from '../../../../electron/engine/system/rebuild/kubernetes/objects.ts';
-import { cloudNativePgVersions } from '../../../../electron/engine/system/rebuild/kubernetes/operator-databases.ts';
+import { containersOf, isPodOf, podSpecOf } from '../../../../electron/engine/system/rebuild/kubernetes/objects.ts';
+import {
+  cloudNativePgVersions,
+  prepareOperatorDatabases,
+} from '../../../../electron/engine/system/rebuild/kubernetes/operator-databases.ts';
 import { checkServer } from '../../../../electron/engine/system/rebuild/kubernetes/outside-servers.ts';
 import { listPaused } from '../../../../electron/engine/system/rebuild/kubernetes/paused.ts';
-import { planObjects } from '../../../../electron/engine/system/rebuild/kubernetes/planned-objects.ts';
+import { phaseOf } from '../../../../electron/engine/system/rebuild/kubernetes/phases.ts';
+import { localiser, planObjects } from '../../../../electron/engine/system/rebuild/kubernetes/planned-objects.ts';
 import { parseRegistry } from '../../../../electron/engine/system/rebuild/kubernetes/registry.ts';
 import type { TaskContext } from '../../../../electron/engine/system/rebuild/task.ts';
 import { runTask } from '../../../../electron/engine/system/rebuild/tasks.ts';
@@ -25,7 +30,12 @@ const operated = sampleObject('postgresql.cnpg.io/v1', 'Cluster', 'pg', {
   spec: { bootstrap: { initdb: { database: 'shop', owner: 'shop' } }, backup: { barmanObjectStore: store } },
 });
 const TEXT = 'postgres://a@db.example.com/shop mydb.example.com db.example.com.au web.shop.svc web.shop.example.com';
+const volumes = [
+  { name: 'media', nfs: { server: 'nas.example.com', path: '/media' } },
+  { name: 'uploads', persistentVolumeClaim: { claimName: 'uploads' } },
+];
 const objects = [
+  sampleObject('apps/v1', 'Deployment', 'media', { spec: { template: { spec: { containers: [], volumes } } } }),
   operated,
   sampleObject('v1', 'Secret', 'links', { data: { ALL: btoa(TEXT) } }),
   sampleObject('v1', 'Service', 'legacy', { spec: { type: 'ExternalName', externalName: 'db.example.com' } }),
@@ -99,6 +109,36 @@ describe('the objects of a rebuild', () => {
     });
   });
 
+  it("do not mount production's storage in a rehearsal", async () => {
+    const mounted = async (isLive: boolean) =>
+      podSpecOf((await plan({ isLive }))['deployment/media']?.content ?? {})['volumes'];
+    expect(await mounted(false)).toEqual([{ name: 'media', emptyDir: {} }, volumes[1]]);
+    expect(await mounted(true)).toEqual(volumes);
+  });
+
+  it.each([
+    ['volsync.backube/v1alpha1', 'ReplicationSource', 'held'],
+    ['elbv2.k8s.aws/v1beta1', 'TargetGroupBinding', 'held'],
+    ['rds.services.k8s.aws/v1alpha1', 'DBInstance', 'held'],
+    ['external-secrets.io/v1', 'ExternalSecret', 'held'],
+    ['postgresql.cnpg.io/v1', 'Cluster', 'database'],
+    ['monitoring.coreos.com/v1', 'ServiceMonitor', 'custom'],
+  ])('put %s %s in the phase %s, also if only a Helm manifest has it', (api_version, kind, phase) => {
+    const entry = { id: 'unread/one', api_version, kind, name: 'one', release: 'shop', is_cluster_wide: false };
+    expect(phaseOf(entry, { snapshot, settings, isLive: true })).toBe(phase);
+  });
+
+  it("drop an application's backup sidecar, and leave its settings alone", async () => {
+    const { 'deployment/web': web = expect.fail() } = await plan();
+    const main = { name: 'web', args: ['--archive-mode=on'] };
+    const quiet = (...containers: object[]) =>
+      quietDatabases(contextOf(), [{ ...web, content: { spec: { template: { spec: { containers } } } } }]);
+    expect(quiet(main, { name: 'proxy', image: 'envoy:1' })).toEqual([]);
+    const [found] = quiet(main, { name: 'replicate', image: 'litestream/litestream:0.3' });
+    expect(found?.wasArchiving).toBe(true);
+    expect(containersOf(found?.replacements.get(web.id) ?? {})).toEqual([main]);
+  });
+
   it('turn WAL archiving off behind a wrapper, and drop a backup sidecar', async () => {
     const { 'statefulset/db': db = expect.fail(), 'secret/links': other = expect.fail() } = await plan();
     const containers = [
@@ -126,6 +166,25 @@ describe("an operator's database", () => {
     });
   });
 
+  it("is recovered to the run's point in time", async () => {
+    const context = contextOf({ values: { recovery_time: '2026-12-01T16:05:00+02:00' } });
+    const { secrets, instructions } = prepareOperatorDatabases(context, await planObjects(context));
+    expect(atob(textAt(secrets[0], 'data', 'recovery') ?? '')).toContain('"targetTime": "2026-12-01 14:05:00.000+00"');
+    expect(instructions).toContain('2026-12-01 14:05');
+  });
+
+  it('is not reached in the old namespace after a rebuild in another one', () => {
+    const database_servers = snapshot.database_servers.map((one) => ({
+      ...one,
+      placement: 'operator' as const,
+      hosts: ['pg-rw'],
+    }));
+    const localise = localiser(
+      contextOf({ args: { namespace: 'dr' }, snapshot: () => ({ ...snapshot, database_servers }) }),
+    );
+    expect(localise('postgres://pg-rw.shop:5432/shop')).toBe('postgres://pg-rw.dr:5432/shop');
+  });
+
   it('does not count as recovered while it is empty', async () => {
     const database_servers = snapshot.database_servers.map((one) => ({
       ...one,
@@ -144,6 +203,11 @@ describe("an operator's database", () => {
     for (const tables of ['0\n', '']) expect((await count(tables)).problem).toContain('is empty');
     expect(await count('3\n')).toEqual({});
   });
+});
+
+it('finds the pods of an Argo Rollout, which must not run on the old site', () => {
+  const pod = { metadata: { ownerReferences: [{ kind: 'ReplicaSet', name: 'web-6d4f8' }] } };
+  expect(['web', 'api'].map((name) => isPodOf(pod, `rollout.argoproj.io/${name}`))).toEqual([true, false]);
 });
 
 describe('the check of a cluster', () => {

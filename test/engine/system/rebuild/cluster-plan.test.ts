@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import type { Runbook } from '../../../../electron/contract/runbook.ts';
 import type { DatabaseServer, Deployment } from '../../../../electron/contract/snapshot.ts';
@@ -119,6 +120,20 @@ describe('a live rebuild on a cluster', () => {
     expect(Object.values(planRebuild({ ...request, restores: restoresOf(VARIANTS.server) }).placeOfItem)).toContain(
       'mine',
     );
+  });
+
+  it("logs in to Bitnami's chart with the superuser's password, and not the application's", () => {
+    const database_servers = inside.database_servers.map((one) => ({ ...one, administrator: 'postgres' }));
+    const { block } = stepOf(live({ ...inside, database_servers }), 'start-database');
+    const words = actionsOf(block).flatMap(({ run }) => run ?? []);
+    const line = words.find((word) => word.includes('export PGPASSWORD')) ?? expect.fail('no login');
+    const passwordWith = (env: Record<string, string>): string =>
+      execFileSync('/bin/sh', ['-c', line, 'sh', '/bin/sh', '-c', 'printf %s "$PGPASSWORD"'], {
+        env,
+        encoding: 'utf8',
+      });
+    expect(passwordWith({ POSTGRES_PASSWORD: 'app', POSTGRES_POSTGRES_PASSWORD: 'admin' })).toBe('admin');
+    expect(passwordWith({ POSTGRES_PASSWORD: 'only' })).toBe('only');
   });
 
   it("waits for an operator's database and looks for its data, even without a restore", () => {

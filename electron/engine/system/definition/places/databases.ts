@@ -38,6 +38,9 @@ export function postgres(place: PlaceOf<'postgres'>, { parent }: PlaceSetting): 
   // By default, a server installed from a package only accepts its own OS user.
   const isOwnAccount = (machine !== null || parent?.definition === 'laptop') && (host ?? user) === undefined;
   const account = place.as ?? (isOwnAccount ? 'postgres' : undefined);
+  // In Bitnami's chart, POSTGRES_PASSWORD belongs to the application's account if there is one.
+  const isInPod = typeof parent?.definition === 'object' && 'pod' in parent.definition;
+  const ofSuperuser = isInPod && user === 'postgres' ? ['POSTGRES_POSTGRES_PASSWORD'] : [];
   const ask = (statements: readonly string[]): string[] => [
     ...['psql', '--no-psqlrc', '--no-align', '--tuples-only', '--set=ON_ERROR_STOP=1'],
     ...statements.map((sql) => `--command=${withQuotedValues(sql, { "'": 'sql', '"': 'sqlname' })}`),
@@ -62,7 +65,7 @@ export function postgres(place: PlaceOf<'postgres'>, { parent }: PlaceSetting): 
       ]);
       const inner = { ...command, argv, env: { ...secret, ...command.env } };
       if (place.password_from_env === true)
-        return withPasswordFromEnv(inner, 'PGPASSWORD', ['POSTGRES_PASSWORD', 'POSTGRESQL_PASSWORD']);
+        return withPasswordFromEnv(inner, 'PGPASSWORD', [...ofSuperuser, 'POSTGRES_PASSWORD', 'POSTGRESQL_PASSWORD']);
       if (account === undefined) return inner;
       return asAccount(inner, account, machine?.sudo === true || machine?.ssh.startsWith('root@') === true);
     },

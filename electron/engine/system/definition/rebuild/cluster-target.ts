@@ -19,8 +19,9 @@ import {
 /** A signature policy decides what may run. Here images are only copied, by their digest. */
 const PUSH = ['skopeo', '--insecure-policy', 'copy', '--quiet', '--all', '--preserve-digests', '--retry-times=2'];
 
-const COUNT_TABLES_WITH_DATA = {
-  postgres: `SELECT count(*) FROM pg_class WHERE oid >= 16384 AND relkind = 'r' AND pg_relation_size(oid) > 0`,
+/** An extension such as PostGIS fills its own tables in an empty database. */
+export const COUNT_TABLES_WITH_DATA = {
+  postgres: `SELECT count(*) FROM pg_class WHERE oid >= 16384 AND relkind = 'r' AND pg_relation_size(oid) > 0 AND oid NOT IN (SELECT objid FROM pg_depend WHERE classid = 'pg_class'::regclass AND deptype = 'e')`,
   mysql: 'SELECT count(*) FROM information_schema.tables WHERE table_schema = database() AND table_rows > 0',
 };
 

@@ -1,13 +1,14 @@
-/** Keeps a database in the new cluster from writing into the old backups. */
+/** Keeps the databases and backup sidecars in the new cluster from writing into the old backups. */
 import { posix } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { listAt, textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
+import { pausedServices } from '../paused-workloads.ts';
 import type { TaskContext } from '../task.ts';
 import { type Fields, fieldsAt, podSpecOf, podTemplateOf, recordsAt, withTexts } from './objects.ts';
 import type { PlannedObject } from './planned-objects.ts';
 
-const BACKUP_SIDECAR = /backrest|wal-?[ge]\b|barman|backup/iu;
+const BACKUP_SIDECAR = /backrest|wal-?[ge]\b|barman|backup|litestream|restic|kopia|borg/iu;
 const ARCHIVING_ON = /(archive[_-]mode(?:\s*=\s*|\s+(?:to\s+)?)['"]?)(?:on|always|true|yes|1)\b/giu;
 
 export interface QuietDatabase {
@@ -39,13 +40,22 @@ function argsWithoutArchiving(container: Fields, image: unknown): string[] | nul
   return args.at(-1) === 'archive_mode=off' ? args : [...args, '-c', 'archive_mode=off'];
 }
 
-/** Turns archiving off in the workload and in the configuration that it names, and removes its backup sidecars. */
+/**
+ * Turns archiving off in each database server and in the configuration that it names. Removes the backup sidecars of
+ * every workload that starts, because an application may have its own, such as Litestream.
+ */
 export function quietDatabases(context: TaskContext, planned: readonly PlannedObject[]): QuietDatabase[] {
   const snapshot = context.snapshot();
-  const turnOff = (object: Fields): Fields => withTexts(object, (text) => text.replace(ARCHIVING_ON, '$1off'));
-  return snapshot.database_servers.flatMap(({ id, engine }) => {
-    const workload = planned.find((one) => one.id === id && one.phase === 'workload');
-    if (workload === undefined) return [];
+  const paused = pausedServices(snapshot, context.settings);
+  const services = snapshot.workloads.flatMap(({ name, role }) =>
+    role === 'job' || paused.includes(name) ? [] : name,
+  );
+  return planned.flatMap((workload) => {
+    const { id, phase } = workload;
+    const engine = snapshot.database_servers.find((one) => one.id === id)?.engine;
+    if (phase !== 'workload' || (engine === undefined && !services.includes(id))) return [];
+    const turnOff = (object: Fields): Fields =>
+      withTexts(object, (text) => (engine === undefined ? text : text.replace(ARCHIVING_ON, '$1off')));
     const template = JSON.stringify(podSpecOf(workload.content));
     const config = planned.filter(
       ({ kind, name }) => ['ConfigMap', 'Secret'].includes(kind) && template.includes(`ame":${JSON.stringify(name)}`),
@@ -63,6 +73,7 @@ export function quietDatabases(context: TaskContext, planned: readonly PlannedOb
       .map((one) => [one.id, turnOff(one.content), one.content] as const)
       .filter(([, now, old]) => !isDeepStrictEqual(now, old));
     const wasArchiving = changed.length > 0 || !isDeepStrictEqual(content, workload.content);
+    if (engine === undefined && !wasArchiving) return [];
     const image = attempt(() =>
       context.store.images.config(snapshot, workload.images.get(textAt(main, 'name') ?? '') ?? ''),
     );

@@ -10,6 +10,7 @@ import { quietDatabases } from './archiving.ts';
 import { Cluster, namespaceOf } from './cluster.ts';
 import { findEntrance, findLoadBalancer, matchesHost } from './entrances.ts';
 import { registryOf, renamedRegistries } from './images.ts';
+import { canVerifyData } from './operator-databases.ts';
 import { outsideDatabasesOf } from './outside-servers.ts';
 import { listPaused } from './paused.ts';
 import { classMapOf, inPhase, LOGIN_SECRET, planObjects, type PlannedObject } from './planned-objects.ts';
@@ -77,6 +78,9 @@ function listActionItems(context: TaskContext, planned: readonly PlannedObject[]
       ? []
       : ['Review what is paused before the next helm upgrade, which runs the hooks and can release it']),
     ...gitops.filter(({ id }) => id === null).map(({ name }) => `Point ${name} at the new cluster, and resume it last`),
+    ...inPhase(planned, 'database')
+      .filter(({ id }) => !canVerifyData(context.snapshot(), id))
+      .map(({ id }) => `Verify the data of ${id}: the rebuild only saw that it exists`),
     ...inPhase(planned, 'database').map(({ id }) => `Turn on backups of ${id}, with a new server name or location`),
   ].map((title) => title.slice(0, 200));
 }

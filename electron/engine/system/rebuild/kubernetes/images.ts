@@ -11,14 +11,12 @@ import { imageLabel } from '../../snapshot/images.ts';
 import { incomingFolder } from '../../snapshot/paths.ts';
 import { writeSkopeoFolder } from '../../snapshot/registry-form.ts';
 import type { SnapshotStore } from '../../snapshot/store.ts';
-import { findToolImage } from '../../snapshot/tool-image.ts';
+import { CLAIM_PROGRAMS, findToolImage } from '../../snapshot/tool-image.ts';
 import { nulSeparated, type RebuildTask, type TaskContext } from '../task.ts';
 import { listDatabasePods } from './database-pods.ts';
 import type { Fields } from './objects.ts';
 import { askDigest, ownTag, parseRegistry, type Registry, repositoryOf, shortId, tlsOption } from './registry.ts';
 
-/** What a restore into a claim runs. */
-export const CLAIM_PROGRAMS = ['sh', 'tar', 'find', 'stat', 'sleep'];
 /** What the test of a sandbox's isolation runs. */
 const PROBE_PROGRAMS = ['sh', 'curl|nc|bash'];
 export const NO_TOOL_IMAGE = {

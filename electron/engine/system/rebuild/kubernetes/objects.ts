@@ -46,7 +46,8 @@ export function isPodOf(pod: Fields, workload: string): boolean {
   const [kind, name] = [textAt(owner, 'kind')?.toLowerCase(), textAt(owner, 'name') ?? ''];
   if (workload === `${kind}/${name}`) return true;
   if (kind === 'job') return workload === `cronjob/${/^(.+)-\d+$/u.exec(name)?.[1]}`;
-  return kind === 'replicaset' && workload === `deployment/${name.replace(/-[^-]+$/u, '')}`;
+  const stem = name.replace(/-[^-]+$/u, '');
+  return kind === 'replicaset' && [`deployment/${stem}`, `rollout.argoproj.io/${stem}`].includes(workload);
 }
 
 export const hasEnded = (pod: Fields): boolean =>

@@ -2,24 +2,37 @@
  * A database that an operator manages is never applied as it was stored. Its object says how the database was first
  * created, so it would come back empty, and it would write into the old backups.
  */
+import { RECOVERY_TIME } from '../../../../contract/point-in-time.ts';
 import { asListItems } from '../../../../contract/run/confirm-statement.ts';
+import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
 import { findServer } from '../../definition/rebuild/data-of-place.ts';
+import { operatorOf } from '../../snapshot/database-operators.ts';
 import { serverOfTask } from '../database-tasks.ts';
 import { type RebuildTask, resultOf, type TaskContext } from '../task.ts';
 import { Cluster, namespaceOf } from './cluster.ts';
 import { type Fields, fieldsAt, nameOf, recordsAt, removeFields } from './objects.ts';
 import { applyHeld, heldSecret, printHeld } from './paused.ts';
-import { classMapOf, inPhase, type PlannedObject } from './planned-objects.ts';
+import { classMapOf, inPhase, planObjects, type PlannedObject } from './planned-objects.ts';
 
 const BARMAN_PLUGIN = 'barman-cloud.cloudnative-pg.io';
 
 const isCloudNativePg = ({ id }: PlannedObject): boolean => id.startsWith('cluster.postgresql.cnpg.io/');
 
-/** Neither version has a backup section. `recovery` is missing if the cluster had no object store. */
+/** Returns the run's point in time, or an empty string. PostgreSQL's configuration does not accept the suffix Z. */
+function targetTimeOf({ values }: TaskContext): string {
+  const at = Date.parse(values[RECOVERY_TIME] ?? '');
+  return Number.isNaN(at) ? '' : new Date(at).toISOString().replace('T', ' ').replace('Z', '+00');
+}
+
+/**
+ * Neither version has a backup section. `recovery` is missing if the cluster had no object store.
+ * @param targetTime If empty, the whole archive is replayed.
+ */
 export function cloudNativePgVersions(
   stored: Fields,
   storageClasses: ReadonlyMap<string, string>,
+  targetTime = '',
 ): { empty: Fields[]; recovery?: Fields[] } {
   const empty = structuredClone(stored);
   const spec = fieldsAt(empty, 'spec');
@@ -42,8 +55,9 @@ export function cloudNativePgVersions(
   };
   const source = store === undefined ? ofPlugin : { barmanObjectStore: { ...store, serverName } };
   if (source === undefined) return { empty: [empty] };
+  const target = targetTime === '' ? {} : { recoveryTarget: { targetTime } };
   const recovery = {
-    bootstrap: { recovery: { source: 'origin', ...application } },
+    bootstrap: { recovery: { source: 'origin', ...application, ...target } },
     externalClusters: [{ name: 'origin', ...source }],
   };
   return { empty: [empty], recovery: [{ ...empty, spec: { ...spec, ...recovery } }] };
@@ -54,21 +68,24 @@ export function prepareOperatorDatabases(
   planned: readonly PlannedObject[],
 ): { secrets: Fields[]; instructions: string } {
   const cluster = new Cluster(context);
+  const time = targetTimeOf(context);
+  const until = time === '' ? '' : ` to ${time}`;
   const prepared = inPhase(planned, 'database').map((object) => {
     const { id, content } = object;
-    const operator = namespaceOf(context.snapshot()).operator_databases.find((one) => one.id === id)?.operator;
+    const { operator } = namespaceOf(context.snapshot()).operator_databases.find((one) => one.id === id) ??
+      operatorOf(object.api_version, object.kind) ?? { operator: 'its operator' };
     if (!isCloudNativePg(object)) {
       const lines = [
         `${id} (${operator}): save its definition with: ${printHeld(cluster, id, 'original')} > database.json`,
-        `Remove its backup settings. Unless this runbook has a restore step for it, set it to restore from its backups, as the manual of ${operator} describes. Then run: ${cluster.commandLine} apply --filename=database.json`,
+        `Remove its backup settings. Unless this runbook has a restore step for it, set it to restore from its backups${until}, as the manual of ${operator} describes. Then run: ${cluster.commandLine} apply --filename=database.json`,
       ];
       return { secret: heldSecret(id, { original: [content] }), lines };
     }
-    const versions = cloudNativePgVersions(content, classMapOf(context, 'storage'));
+    const versions = cloudNativePgVersions(content, classMapOf(context, 'storage'), time);
     const lines = [
       versions.recovery === undefined
         ? `${id} had no object store. To recover it from another source, edit the bootstrap section of: ${printHeld(cluster, id, 'empty')}`
-        : `To recover ${id} from its WAL archive, run: ${applyHeld(cluster, id, 'recovery')}`,
+        : `To recover ${id} from its WAL archive${until}, run: ${applyHeld(cluster, id, 'recovery')}`,
       `Only if this runbook has a restore step for it, create it empty instead: ${applyHeld(cluster, id, 'empty')}`,
       `Then run: ${cluster.commandLine} wait --for=condition=Ready --timeout=1h ${id}`,
     ];
@@ -80,16 +97,23 @@ export function prepareOperatorDatabases(
   };
 }
 
+/** Only PostgreSQL, MySQL and MariaDB servers that were read from production have a target to query. */
+export const canVerifyData = ({ database_servers: servers }: Snapshot, id: string): boolean =>
+  servers.some((one) => one.id === id);
+
 export const requireOperatorDatabases: RebuildTask = async (context) => {
   const [snapshot, { system, settings, values }] = [context.snapshot(), context];
   const examined = Object.keys(system.places ?? {}).map((name) => findServer(snapshot, system, name)?.id);
-  for (const { id } of namespaceOf(snapshot).operator_databases) {
+  const all = [...namespaceOf(snapshot).operator_databases, ...inPhase(await planObjects(context), 'database')];
+  for (const id of new Set(all.map((one) => one.id))) {
     if (Object.hasOwn(settings.exclude ?? {}, id)) continue;
     if ((await new Cluster(context).tryGet([id]))?.length !== 1)
       return {
         problem: `${id} does not exist in the new cluster. Create it, then retry. ${values['operator_instructions'] ?? ''}`,
       };
-    if (snapshot.database_servers.some((one) => one.id === id) && !examined.includes(id))
+    if (!canVerifyData(snapshot, id))
+      context.print(`Warning: the data of ${id} cannot be verified. Check that it is not empty.`);
+    else if (!examined.includes(id))
       return {
         problem: `The system file has no target for ${id}, so it may be empty. Add a target for its database, or list it under snapshot.exclude.`,
       };

@@ -1,6 +1,7 @@
 /** Decides when a rebuild applies each object. */
 import type { ObjectEntry, Snapshot } from '../../../../contract/snapshot.ts';
 import type { SnapshotSettings } from '../../../../contract/system.ts';
+import { operatorOf } from '../../snapshot/database-operators.ts';
 import { groupOf, isBuiltInGroup } from '../../snapshot/kubernetes-files.ts';
 import { pausedServices } from '../paused-workloads.ts';
 import { namespaceOf } from './cluster.ts';
@@ -35,9 +36,21 @@ const LAST =
   /^(?:Ingress|HorizontalPodAutoscaler|PodDisruptionBudget|ResourceQuota|APIService|\w+WebhookConfiguration)$/u;
 /** The pods of a restore may refer to these. */
 const EARLY_CUSTOM = /^(?:objectstore\.barmancloud\.cnpg\.io|secretproviderclass\.secrets-store\.csi\.x-k8s\.io)\//u;
-/** These would sync from Git, start workers, request certificates or replace the restored Secrets. */
-const HELD_GROUPS =
-  /(?:^|\.)(?:fluxcd\.io|keda\.sh|cert-manager\.io|external-secrets\.io|bitnami\.com|velero\.io|k8up\.io)$/u;
+const HELD_GROUPS = [
+  // These would sync from Git, start workers, request certificates or replace the restored Secrets.
+  ...['fluxcd.io', 'keda.sh', 'cert-manager.io', 'external-secrets.io', 'bitnami.com'],
+  // These would write into the old backups.
+  ...['velero.io', 'k8up.io', 'volsync.backube', 'stash.appscode.com', 'kasten.io'],
+  // These would take over the DNS records, load balancers and cloud resources of the old site.
+  ...[
+    'externaldns.k8s.io',
+    'elbv2.k8s.aws',
+    'services.k8s.aws',
+    'cnrm.cloud.google.com',
+    'crossplane.io',
+    'upbound.io',
+  ],
+];
 const HELD_KINDS = /Backup|Restore|Schedule|Workflow|Job$|Run$|^Application(?:Set)?$/u;
 
 export const isWorkloadKind = ({ api_version, kind }: Pick<Entry, 'api_version' | 'kind'>): boolean =>
@@ -47,9 +60,11 @@ function livePhaseOf(entry: Entry, { snapshot, settings }: Rules): Phase {
   const { id, kind } = entry;
   const { operator_databases: databases, gitops } = namespaceOf(snapshot);
   const group = groupOf(entry.api_version);
-  if (databases.some((one) => one.id === id)) return 'database';
+  // A database that the role could not read is still in the manifest of its Helm release.
+  if (databases.some((one) => one.id === id) || operatorOf(entry.api_version, kind) !== null) return 'database';
   if (!isBuiltInGroup(group)) {
-    const isHeld = gitops.some((one) => one.id === id) || HELD_GROUPS.test(group) || HELD_KINDS.test(kind);
+    const isOfHeldGroup = HELD_GROUPS.some((one) => `.${group}`.endsWith(`.${one}`));
+    const isHeld = gitops.some((one) => one.id === id) || isOfHeldGroup || HELD_KINDS.test(kind);
     if (isHeld || pausedServices(snapshot, settings).includes(id)) return 'held';
     return EARLY_CUSTOM.test(id) ? 'config' : 'custom';
   }

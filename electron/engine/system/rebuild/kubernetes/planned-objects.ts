@@ -5,6 +5,7 @@ import { TEMPORARY_LABEL } from '../../definition/rebuild/cluster-access.ts';
 import { PAUSED_SIZE, REPLICAS_ANNOTATION } from '../../definition/rebuild/paused-services.ts';
 import {
   KubernetesObject,
+  outsideTypeOf,
   readNamespace,
   type StoredObject,
   type StoredRelease,
@@ -83,7 +84,12 @@ export function localiser(context: TaskContext): (text: string) => string {
   const { snapshot, values, args } = context;
   const { namespace: old, objects } = namespaceOf(snapshot());
   const now = args['namespace'] ?? old;
-  const services = objects.flatMap(({ kind, name }) => (kind === 'Service' && now !== old ? name : []));
+  // An operator creates the Services of its database, so they are not among the objects.
+  const operated = snapshot().database_servers.flatMap(({ placement, hosts = [] }) =>
+    placement === 'operator' ? hosts : [],
+  );
+  const stored = objects.flatMap(({ kind, name }) => (kind === 'Service' ? name : []));
+  const services = now === old ? [] : [...stored, ...operated];
   const ofSandbox = databasePodAddresses(context);
   const map = { ...parseHostMap(values['address_map'] ?? ''), ...ofSandbox };
   const rename = (whole: string, service: string, namespace: string): string =>
@@ -168,6 +174,15 @@ function adaptStorage({ content }: PlannedObject, context: TaskContext): void {
     removeFields(spec, 'volumeName', 'dataSource', 'dataSourceRef');
     const now = classMapOf(context, 'storage').get(textAt(spec, 'storageClassName') || NO_CLASS);
     if (now !== undefined) spec['storageClassName'] = now;
+  }
+  if (context.isLive) return;
+  // The node mounts such a volume, so no NetworkPolicy keeps the pod from production's storage.
+  for (const volume of recordsAt(podSpecOf(content), 'volumes')) {
+    const type = outsideTypeOf(volume);
+    // The sandbox's Pod Security Standard refuses a hostPath.
+    if (type === undefined || type === 'hostPath') continue;
+    removeFields(volume, type);
+    volume['emptyDir'] = {};
   }
 }
 

@@ -19,8 +19,6 @@ export interface Registry {
   isPlain: boolean;
 }
 
-/** skopeo has no error codes. These are the codes of the registry API, and its wording of their HTTP statuses. */
-
 export function parseRegistry(text: string): Registry | null {
   const address = text.trim().replace(/^https?:\/\/|\/+$/giu, '');
   const [host = ''] = address.split('/');

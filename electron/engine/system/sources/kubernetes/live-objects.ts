@@ -1,6 +1,6 @@
 /** Answers questions about the objects of a namespace, as the API server lists them. */
 import { entriesAt, listAt, textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
-import { operatorOf } from '../../cover/recognise.ts';
+import { operatorOf } from '../../snapshot/database-operators.ts';
 import { groupOf, isBuiltInGroup, objectIdOf } from '../../snapshot/kubernetes-files.ts';
 import type { LiveObject } from './kubectl.ts';
 

@@ -1,6 +1,6 @@
 /** Recognises the databases that operators run. Created again from its object, such a database is empty. */
 import { entriesAt, listAt } from '../../../base/files/foreign-yaml.ts';
-import { operatorOf } from '../../cover/recognise.ts';
+import { operatorOf } from '../../snapshot/database-operators.ts';
 import { groupOf } from '../../snapshot/kubernetes-files.ts';
 import type { LiveObject } from './kubectl.ts';
 import { idOf, isCustom, isKind, type LiveObjects, textsAt } from './live-objects.ts';

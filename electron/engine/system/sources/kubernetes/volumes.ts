@@ -1,7 +1,8 @@
 /** Finds the data of a namespace that is in files. */
 import type { DataItem, SnapshotGap } from '../../../../contract/snapshot.ts';
-import { entriesAt, textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
+import { textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
 import { isDataFolder } from '../../cover/recognise.ts';
+import { outsideTypeOf } from '../../snapshot/kubernetes-files.ts';
 import { gap } from '../gaps.ts';
 import { isInside } from '../host-files.ts';
 import { isReplica } from './databases.ts';
@@ -9,8 +10,6 @@ import type { LiveObject } from './kubectl.ts';
 import { volumesOf } from './pod-settings.ts';
 import type { LiveWorkload } from './workloads.ts';
 
-const WITHOUT_DATA =
-  /^(?:name|emptyDir|secret|configMap|projected|downwardAPI|ephemeral|image|persistentVolumeClaim)$/u;
 const NODE_FILES =
   /^\/(?:dev|proc|sys|run|etc|lib|usr|tmp|var\/(?:run|log|lib\/(?:docker|kubelet|containerd)))(?:\/|$)/u;
 
@@ -54,7 +53,7 @@ export function findOutsideMounts(workload: LiveWorkload, isExcluded: (id: strin
     return isExcluded(`secrets:${id}`) ? [] : [gap('keys', 'unknown', text)];
   };
   const ofVolumes = volumesOf(object).flatMap((volume) => {
-    const [type] = entriesAt(volume).find(([field]) => !WITHOUT_DATA.test(field)) ?? [];
+    const type = outsideTypeOf(volume);
     if (textAt(volume, 'csi', 'driver') === 'secrets-store.csi.k8s.io') return secrets('a Secrets Store CSI volume');
     const [path, own] = [textAt(volume, 'hostPath', 'path'), `volume:${id}/${textAt(volume, 'name') ?? ''}`];
     if (type === undefined || valueAt(volume, type, 'readOnly') === true || isExcluded(own)) return [];

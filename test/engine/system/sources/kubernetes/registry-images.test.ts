@@ -119,8 +119,8 @@ it('keeps the running digest of a moved tag, and pushes it unchanged after the r
   const snapshot = await take([ofWeb, { name: job, imageId: null }]);
   expect(snapshot.images.map(({ id }) => id)).toEqual([running, ofJob]);
   expect(store.images.config(snapshot, running)).toMatchObject({ architecture: 'amd64' });
-  expect((await findToolImage(store.images, snapshot))?.id).toBe(ofJob);
-  expect(await findToolImage(store.images, first)).toBeNull();
+  expect((await findToolImage(store.images, snapshot, ['sh', 'tar']))?.id).toBe(ofJob);
+  expect(await findToolImage(store.images, first, ['sh', 'tar'])).toBeNull();
 
   await old.stop();
   expect(compareSnapshots(first, await describeReading(access.dataDir, await read([ofWeb])))).toEqual([]);
