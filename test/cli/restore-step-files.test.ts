@@ -170,6 +170,18 @@ it.runIf(isRoot)('replaces an SQLite file, and keeps the old one with its log', 
 describe('the check of a backup', () => {
   const place = { folder: '/srv/uploads' };
 
+  it('applies the RPO if the parameter in max_age is empty', async () => {
+    sh("tar -czf backups/up.tgz old; touch -d '3 hours ago' backups/*");
+    const judge = async (age: string) => {
+      write({ max_age: '{{age}}' }, place, {}, { values: { age }, targets: { rpo: '1h' } });
+      const { outcome = '', summary = '' } = (await bench.check('backup-files')) ?? {};
+      return `${outcome}: ${summary}`;
+    };
+    expect(await judge('1d')).toMatch(/^pass/u);
+    expect(await judge('')).toMatch(/^fail.* old; the limit is 1 h/u);
+    expect(await judge('soon')).toMatch(/^unknown.* max_age of a backup is not a duration/u);
+  });
+
   it.runIf(isLongRun)(
     'fails for a file that is missing, a copy that is older than the RPO, and a wrong key',
     async () => {

@@ -8,6 +8,7 @@ import type { Runbook } from '../../../contract/runbook.ts';
 import type { DataFolderOptions } from './folder-options.ts';
 import type { Credentials } from '../../record/credentials/credentials.ts';
 import type { EscrowAccess } from '../../record/credentials/escrow-access.ts';
+import { withoutEmptyLimits } from '../../runbooks/format/empty-limits.ts';
 import { fillNestedTemplates } from '../../runbooks/format/nested-templates.ts';
 import { resolveParams } from '../../runbooks/format/params.ts';
 import {
@@ -130,7 +131,9 @@ export function fillCheck(block: CheckBlock, { known, questions }: Values): Chec
     block.kind === 'command'
       ? { ...block, title: withoutEmptyAddress(block.title, known), run: withoutEmptyOptions(block.run, known) }
       : block;
-  return CheckBlock.parse(fillNestedTemplates(trimmed, (written) => fillAroundSecretFiles(written, text)));
+  return CheckBlock.parse(
+    withoutEmptyLimits(fillNestedTemplates(trimmed, (written) => fillAroundSecretFiles(written, text))),
+  );
 }
 
 /** Loads secrets from the runbook's sources, in order. A missing secret is reported by the checks that need it. */

@@ -55,6 +55,9 @@ function fillKnown(text: string, values: ValuesByName): string {
 export function subjectOf(block: CheckBlock, runbook: Runbook, values: ValuesByName): CheckSubject {
   const { system, secrets = {}, env_pass: passed = [] } = runbook.front;
   const probe = Object.fromEntries(Object.entries(block).filter(([field]) => !METADATA_FIELD.test(field)));
+  // With an empty age limit the RPO applies, so a result must not outlive a change of the RPO.
+  if (block.kind === 'backup' && block.max_age !== undefined && fillKnown(block.max_age, values) === '')
+    probe['rpo'] = block.rpo ?? block.wal_rpo;
   const sources = secretNamesIn(probe).flatMap((name) => {
     const spec = Object.hasOwn(secrets, name) ? secrets[name] : undefined;
     return spec === undefined ? [] : [{ name, ...spec, prompt: null }];

@@ -97,6 +97,8 @@ function holdsAtAge(result: Result | undefined, block: CheckBlock): boolean {
   // With a WAL archive, the RPO is measured from the latest recoverable point.
   const age = block.rpo === undefined ? age_s : newest_s;
   if (result.outcome === 'fail') return fault !== 'too-old';
+  // A limit that is a parameter is only known through the exact subject.
+  if (block.max_age?.startsWith('{{') === true) return false;
   const { newest_s: archived } = factsOf(result.evidence);
   if (block.wal_rpo !== undefined && archived !== undefined && archived > durationSeconds(block.wal_rpo)) return false;
   return [block.rpo, block.max_age].every(

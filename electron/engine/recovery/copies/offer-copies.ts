@@ -12,6 +12,7 @@ import { addPeriod } from '../../../contract/scalars.ts';
 import { formatUtcDateTime, iso } from '../../../contract/wording.ts';
 import { dateBackup, nameWithDate } from '../../backup/names/made-at.ts';
 import { type NamedBackup, sourcesOf } from '../../backup/recognise/recognise-named.ts';
+import { withoutEmptyLimits } from '../../runbooks/format/empty-limits.ts';
 import { fillNestedTemplates } from '../../runbooks/format/nested-templates.ts';
 import { resolveParams } from '../../runbooks/format/params.ts';
 import { fillTemplate, valuesFilledInto, variablesIn } from '../../runbooks/format/template.ts';
@@ -138,7 +139,7 @@ async function list({ name, backup, step, runbook, values }: CopyUse, sources: C
     return 'Restore points cannot be listed yet: the backup location depends on a parameter that has no value.';
   try {
     const filled = BackupToProve.strip().parse(
-      fillNestedTemplates(backup, (text) => fillTemplate(text, values, { in: 'text' })),
+      withoutEmptyLimits(fillNestedTemplates(backup, (text) => fillTemplate(text, values, { in: 'text' }))),
     );
     const isFirstDown = step?.needs_alive.some((service) => sources.dead.includes(service)) === true;
     const problems: string[] = [];

@@ -14,6 +14,7 @@ import { viewEscrowKey } from '../../../escrow/register/register.ts';
 import { readPinnedTools } from '../../../runbooks/kit/pins.ts';
 import { pickStoreVariables } from '../../../proof/readiness/readiness.ts';
 import { probeOf, runProbe } from '../../../proof/readiness/run-probe.ts';
+import { withoutEmptyLimits } from '../../../runbooks/format/empty-limits.ts';
 import { fillAroundSecretFiles, secretFilesIn } from '../../../runbooks/format/template.ts';
 import { SnapshotChecks } from '../../../system/checks/snapshot-checks.ts';
 import { type StepExecution, type RunContext, processMarker } from './run-context.ts';
@@ -96,8 +97,10 @@ function filledProbe(context: RunContext, step: StepState): Probe {
   if (block.kind !== 'check') throw new Error(`${path} is not a check`);
   const names = context.templateVariables(scope);
   return Probe.parse(
-    fillNestedTemplates(namedProbe(context, step), (written) =>
-      fillAroundSecretFiles(written, (text) => fillWithVariables(text, names, 'text')),
+    withoutEmptyLimits(
+      fillNestedTemplates(namedProbe(context, step), (written) =>
+        fillAroundSecretFiles(written, (text) => fillWithVariables(text, names, 'text')),
+      ),
     ),
   );
 }
