@@ -71,8 +71,9 @@ const TIME = {
   /** The target of a point-in-time recovery, and the timeline that it followed. */
   target_time: Text,
   timeline: Count,
-  /** Where recovery stopped instead, if the archive has no commit after `target_time`. */
+  /** Where recovery stopped instead, if the archive has no commit after `target_time`, or a database is dropped next. */
   target_lsn: Text,
+  stopped_before_drop: z.boolean(),
   /** The restored data has every transaction that committed up to this time. Only set with a WAL archive. */
   recovered_to: Text,
   last_commit_at: Text,

@@ -3,6 +3,7 @@ import type { BackupEngine } from '../../../contract/check.ts';
 import { ByteSource } from '../layers/byte-source.ts';
 import { openContent } from '../layers/open-content.ts';
 import { detectEngine, FORMATS } from '../formats/formats.ts';
+import { isBaseTar } from '../formats/postgres-files/backup-label.ts';
 import { detectOtherContent } from './detect-other-content.ts';
 import { readOrDescribeFault } from '../layers/read-compressed.ts';
 import type { BackupContext } from '../core/context.ts';
@@ -31,6 +32,8 @@ export interface DetectedContent {
   /** Advice for a format that is recognised but not supported. */
   advice?: string;
   isDatabase?: boolean;
+  /** True for the main archive of a pg_basebackup backup. */
+  isBaseTar?: true;
   needs?: 'passphrase' | 'key';
 }
 
@@ -99,7 +102,14 @@ async function detectByHead(path: string, context: BackupContext, keepsArchive: 
   }
   const { server, madeMs } = (await FORMATS[engine].origin?.(head)) ?? { server: '' };
   const version = /^\d+(?:\.\d+)*/u.exec(server)?.[0] ?? null;
-  return { engine, version, layers, madeMs, title: backupTitle(engine, server) };
+  const found = { engine, version, layers, madeMs, title: backupTitle(engine, server) };
+  return engine === 'tar' && isBaseTar(head.toString('latin1', 0, 100)) ? { ...found, isBaseTar: true } : found;
+}
+
+/** With a WAL archive, base.tar is the backup itself, not an archive that contains a data folder. */
+export function withWalArchive<T extends DetectedContent>(found: T, wal: string | undefined): T {
+  if (found.isBaseTar !== true || wal === undefined) return found;
+  return { ...found, engine: 'postgres-files', title: backupTitle('postgres-files') };
 }
 
 export function faultyContent(fault: FoundFault): DetectedContent {

@@ -108,9 +108,7 @@ async function readFetched(task: FileTask, fetched: FetchedBackup): Promise<void
   reading.begin('listed');
   const proof = sums ?? fetched.proof;
   const outside = proof?.ok === true || proof?.warning !== undefined ? proof : null;
-  const hasArchive = spec.wal !== undefined && !task.found.location.isPart;
-  const chainWarning = hasArchive ? await task.reader.readWithWal?.(task, fetched.path) : undefined;
-  if (chainWarning !== null) await decrypt({ ...task, path: fetched.path, outside, chainWarning });
+  await decrypt({ ...task, path: fetched.path, outside });
 }
 
 /** The plaintext is written to a private folder that is removed afterwards. */
@@ -118,13 +116,19 @@ async function decrypt(task: LocalTask): Promise<void> {
   const { spec, context, reading, found } = task;
   const { cipher } = spec;
   const hasOwnPassword = cipher?.answer === undefined && task.reader.tryPassword !== undefined;
-  if (cipher === undefined || hasOwnPassword) return unpack(task);
+  if (cipher === undefined || hasOwnPassword) return addWal(task);
   return removeAfter(createPrivateTemporaryFolder(context.scratchDir, found.size), async (folder) => {
     const path = join(folder, 'backup');
     const opened = await decryptSealedBackup(cipher, task.path, path, context);
     if (opened.ok === false) return reading.fail('listed', opened.by, opened);
-    await unpack({ ...task, path, outside: task.outside ?? intactByEncryption(cipher) });
+    await addWal({ ...task, path, outside: task.outside ?? intactByEncryption(cipher) });
   });
+}
+
+async function addWal(task: LocalTask): Promise<void> {
+  const hasArchive = task.spec.wal !== undefined && !task.found.location.isPart;
+  const chainWarning = hasArchive ? await task.reader.readWithWal?.(task, task.path) : undefined;
+  if (chainWarning !== null) await unpack({ ...task, chainWarning });
 }
 
 /** Readers that need to seek get a decompressed file. All others decompress on the fly. */

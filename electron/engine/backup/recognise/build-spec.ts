@@ -3,13 +3,14 @@ import type { BackupEngine } from '../../../contract/check.ts';
 import type { DatedCopy, RecognisedBackup } from '../../../contract/prove.ts';
 import type { BackupContext } from '../core/context.ts';
 import { checkUnopened } from '../copies/check-unopened.ts';
+import { withWalArchive } from '../copies/detect-content.ts';
 import { findCopies } from '../copies/find-copies.ts';
 import { identifyCopy, resultOfUnopened } from '../copies/identify-copy.ts';
 import { backupFailed } from '../core/fault.ts';
 import { repositoryOf } from '../formats/formats.ts';
 import { BACKUP_SECRET, specFor, type BackupSpec } from '../core/spec.ts';
 import { withPlace } from '../copies/with-place.ts';
-import type { Verdict } from '../core/outcome.ts';
+import { unknown, type Verdict } from '../core/outcome.ts';
 import { hasWalArchive } from '../../../contract/point-in-time.ts';
 
 export interface SpecRequest {
@@ -63,12 +64,15 @@ export async function buildSpec(
   const kind = await withPlace(backup.source, context, async (place) => {
     const [found] = (await findCopies(at, place)).copies;
     if (found === undefined) return null;
-    const identified = await identifyCopy(found, place, context);
+    const identified = withWalArchive(await identifyCopy(found, place, context), backup.source.wal);
     return identified.engine === null
       ? checkUnopened(identified, found, { place, context, isPart: false })
       : identified;
   });
   if (kind === null) return backupFailed('missing', `No backup found at ${at}.`, { path: at, level: null });
+  // Otherwise an older backup in another format would be reported as recovered to the time.
+  if (isReplayed && kind.engine !== null && kind.engine !== backup.engine)
+    return unknown('refused', `${copy.name} is not a base backup, so the WAL cannot be replayed on it.`);
   if (kind.engine !== null) return probeOf(kind.engine, at, kind.cipher);
   return resultOfUnopened(kind, { ...copy, at }, backup.engine !== null);
 }

@@ -22,7 +22,8 @@ import {
   warnOfUnprovenBackups,
 } from '../copies/passed-over.ts';
 import { isGrowing } from '../../base/files/unfinished.ts';
-import { identifyCopy } from '../copies/identify-copy.ts';
+import { withWalArchive } from '../copies/detect-content.ts';
+import { type IdentifiedCopy, identifyCopy } from '../copies/identify-copy.ts';
 import type { BackupLocation } from '../sources/place.ts';
 import { withPlace, normalizeAddress } from '../copies/with-place.ts';
 import { refuseCertificate } from './refuse-certificate.ts';
@@ -242,11 +243,13 @@ async function recogniseSeries(
   context: BackupContext,
 ): Promise<Omit<RecognisedBackup, 'others'>> {
   const { newest, pattern } = series;
-  const own = await identifyCopy(newest, place, context);
+  const identify = async (copy: FoundCopy): Promise<IdentifiedCopy> =>
+    withWalArchive(await identifyCopy(copy, place, context), source.wal);
+  const own = await identify(newest);
   // A corrupt latest backup is still the latest. An older backup is only used to determine the expected format.
   let kind = own;
   for (const older of new Set([...series.copies.slice(1, 2), ...series.copies.slice(1).slice(-1)]))
-    if (kind.engine === null && kind.needs === undefined) kind = await identifyCopy(older, place, context);
+    if (kind.engine === null && kind.needs === undefined) kind = await identify(older);
   const stated = own.madeMs === undefined ? undefined : { at: own.madeMs, by: 'the dump', local: true };
   const newestMs =
     stated === undefined ? newest.madeMs : dateBackup({ name: newest.name, fileMs: newest.mtimeMs, stated }).at;

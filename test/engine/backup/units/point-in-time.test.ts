@@ -35,6 +35,9 @@ describe('a WAL segment', () => {
     expect(parseWalSegment(read())).toEqual({
       size: 2 ** 20,
       lastLsn: 0x7065b0,
+      previousLsn: 0x601898,
+      lastDropLsn: null,
+      transactions: [{ lsn: 0x706470, at: Date.parse('2026-12-29T07:22:43.452Z') }],
       times: [
         { lsn: 0x706470, at: Date.parse('2026-12-29T07:22:43.452Z') },
         { lsn: 0x7064d0, at: Date.parse('2026-12-29T07:22:44Z') },

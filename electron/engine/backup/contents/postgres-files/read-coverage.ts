@@ -50,6 +50,11 @@ export async function readCoverage(wal: WalReader, backups: readonly BaseBackup[
   return ranges;
 }
 
+/** Returns the segments that a recovery to this timeline reads, in order. */
+export async function listSegmentsOfTimeline(wal: WalReader, timeline: number): Promise<string[]> {
+  return segmentsOnPath(wal, timeline, await readBranches(wal, timeline));
+}
+
 async function readBranches(wal: WalReader, timeline: number): Promise<Branch[]> {
   const lines = [...(await wal.text(historyFileOf(timeline))).matchAll(/^(\d{1,9})\s+([0-9A-F]+\/[0-9A-F]+)\s/gmu)];
   if (lines.length === 0) return [];

@@ -2,7 +2,7 @@
 import type { BackupFacts } from '../../../../contract/backup-facts.ts';
 import type { CoveredRange } from '../../../../contract/point-in-time.ts';
 import { TIME_EXAMPLES } from '../../../../contract/typed-time.ts';
-import { formatUtcDateTime } from '../../../../contract/wording.ts';
+import { formatUtcDateTime, iso } from '../../../../contract/wording.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import type { BackupSpec } from '../../core/spec.ts';
 import { describeUncovered, rangesAt } from './covered-ranges.ts';
@@ -12,9 +12,13 @@ export interface RecoveryTarget {
   at: number;
   /** Null if the archive cannot be read without a server. Recovery then follows the latest timeline. */
   range: CoveredRange | null;
+  /** The last record to replay, if recovery by time would drop a database. */
+  stopLsn?: number;
 }
 
 export const notCovered = (message: string): InconclusiveError => new InconclusiveError('time-not-covered', message);
+
+export const cannotReach = ({ at }: RecoveryTarget): string => `Cannot recover to ${formatUtcDateTime(iso(at))}`;
 
 /** @throws InconclusiveError `refused` */
 export function targetTimeOf({ restore }: BackupSpec): number | undefined {
@@ -46,11 +50,15 @@ export function describeRecovery(facts: BackupFacts): string[] {
   const { recovered_to: reached, target_time: target, target_lsn: lsn, last_commit_at: commit, timeline = 1 } = facts;
   if (reached === undefined) return [];
   if (target === undefined) return [`The WAL was replayed up to ${formatUtcDateTime(reached)}.`];
+  const why =
+    facts.stopped_before_drop === true
+      ? 'Recovery stopped before a later DROP DATABASE.'
+      : 'The archive reaches past that time but has no later commit.';
   return [
     `Recovered to ${formatUtcDateTime(reached)}${timeline === 1 ? '' : ` on timeline ${timeline}`}.`,
     commit === undefined
       ? 'No transaction committed between the base backup and that time.'
       : `The last restored transaction is from ${formatUtcDateTime(commit)}.`,
-    ...(lsn === undefined ? [] : ['The archive reaches past that time but has no later commit.']),
+    ...(lsn === undefined ? [] : [why]),
   ];
 }

@@ -65,7 +65,12 @@ export async function replayArchive(task: ReadTask, recovery: Recovery): Promise
 function factsOfReplay({ lastCommitMs, stoppedAtLsn }: StartedDataFiles, target?: RecoveryTarget): BackupFacts {
   const commit = lastCommitMs === null ? {} : { last_commit_at: iso(lastCommitMs) };
   if (target === undefined) return commit;
-  return { ...commit, recovered_to: iso(target.at), ...(stoppedAtLsn === null ? {} : { target_lsn: stoppedAtLsn }) };
+  return {
+    ...commit,
+    recovered_to: iso(target.at),
+    ...(stoppedAtLsn === null ? {} : { target_lsn: stoppedAtLsn }),
+    ...(target.stopLsn === undefined ? {} : { stopped_before_drop: true }),
+  };
 }
 
 interface ArchivedBackup {

@@ -1,14 +1,14 @@
 /** Replays the WAL on a temporary copy of the data files, to the end of the archive or to a point in time. */
 import { EngineError } from '../../../../contract/errors.ts';
-import { formatUtcDateTime, iso } from '../../../../contract/wording.ts';
+import { iso } from '../../../../contract/wording.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { RestoreFailed } from '../../core/restored.ts';
 import { type PostgresCluster, startPostgresServer } from '../postgres/server.ts';
 import { readServerLog } from '../scratch-server.ts';
 import { writePrivateFile } from './cluster-programs.ts';
-import { asPostgresTime, notCovered, type RecoveryTarget } from './recovery-target.ts';
+import { asPostgresTime, cannotReach, notCovered, type RecoveryTarget } from './recovery-target.ts';
 import { type WalArchive, writeRestoreCommand } from './wal-archive.ts';
-import { historyFileOf, parseLsn } from './wal-names.ts';
+import { formatLsn, historyFileOf, parseLsn } from './wal-names.ts';
 
 /** Replaying a day of WAL can take hours on a laptop. */
 const RECOVERY_MS = 6 * 3_600_000;
@@ -18,7 +18,7 @@ type Settings = Readonly<Record<string, string>>;
 
 /**
  * Leaves the server shut down.
- * @returns the position at which recovery was stopped, if the archive has no commit after the target time
+ * @returns the position at which recovery was stopped, if it could not be stopped by time
  */
 export async function runRecovery(
   context: BackupContext,
@@ -27,14 +27,17 @@ export async function runRecovery(
   archive: WalArchive | undefined,
 ): Promise<string | null> {
   const command = archive === undefined ? '' : writeRestoreCommand(cluster, archive);
-  const replay = async (stop: Settings): Promise<void> => {
-    if (archive !== undefined) askForRecovery(cluster, archive, { restore_command: command, ...stop });
+  const replay = async (until: Settings): Promise<void> => {
+    if (archive !== undefined) askForRecovery(cluster, archive, { restore_command: command, ...until });
     const alone = archive?.needsNetwork !== true;
     await (await startPostgresServer(context, cluster, { withinMs: RECOVERY_MS, settings, alone })).close(RESTART_MS);
   };
   const target = archive?.target;
   if (target === undefined) return replay({}).then(() => null);
-  const hasStarted = await replay({ recovery_target_time: asPostgresTime(iso(target.at)) }).then(
+  const stopLsn = target.stopLsn === undefined ? null : formatLsn(target.stopLsn);
+  const stop: Settings =
+    stopLsn === null ? { recovery_target_time: asPostgresTime(iso(target.at)) } : { recovery_target_lsn: stopLsn };
+  const hasStarted = await replay(stop).then(
     () => true,
     (thrown: unknown) => {
       const log = thrown instanceof EngineError ? readServerLog(cluster.folder.log) : '';
@@ -44,14 +47,12 @@ export async function runRecovery(
     },
   );
   const log = readServerLog(cluster.folder.log);
-  if (/recovery stopping before (?:commit|abort)/u.test(log)) return null;
+  if (/recovery stopping (?:before (?:commit|abort)|after WAL (?:location|position))/u.test(log)) return stopLsn;
   // PostgreSQL only stops at a later commit. Without one it fails, or before version 13 ignores the target.
   const lsn = requireEndOfRange(log, target);
   if (!hasStarted) await replay({ recovery_target_lsn: lsn });
   return lsn;
 }
-
-const cannotReach = ({ at }: RecoveryTarget): string => `Cannot recover to ${formatUtcDateTime(iso(at))}`;
 
 /** The data is only that of the target time if recovery got as far as the record that proves a later time. */
 function requireEndOfRange(log: string, target: RecoveryTarget): string {

@@ -4,10 +4,13 @@ import type { StockCommand } from '../../stock/stock-command.ts';
 import { asPostgresTime } from './recovery-target.ts';
 
 /** Returns where recovery must stop, or null for the end of the archive. */
-export function stopOf({ target_time: time, target_lsn: lsn }: BackupFacts) {
+export function stopOf({ target_time: time, target_lsn: lsn, stopped_before_drop: isBeforeDrop }: BackupFacts) {
   if (time === undefined) return null;
   if (lsn === undefined) return { type: 'time', value: asPostgresTime(time), why: [] };
-  const comment = `PostgreSQL cannot stop at ${asPostgresTime(time)}, because no commit follows. This position has the same data.`;
+  const comment =
+    isBeforeDrop === true
+      ? `Recovery to ${asPostgresTime(time)} would replay part of a later DROP DATABASE. This position has the data of that time.`
+      : `PostgreSQL cannot stop at ${asPostgresTime(time)}, because no commit follows. This position has the same data.`;
   return { type: 'lsn', value: lsn, why: [{ comment }] };
 }
 

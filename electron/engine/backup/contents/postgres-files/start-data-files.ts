@@ -21,6 +21,7 @@ import { InconclusiveError } from '../../core/outcome.ts';
 import { type RestoredBackup, QueryFailed, RestoreFailed } from '../../core/restored.ts';
 import { listRestoredDatabases } from '../postgres/list-restored-databases.ts';
 import { copyDataFolder } from './copy-data-folder.ts';
+import { requireStateAtTarget } from './require-state-at-target.ts';
 import { RESTART_MS, runRecovery } from './run-recovery.ts';
 
 /** Configuration files, and state that belongs to the source server's processes and standbys. */
@@ -58,7 +59,7 @@ export interface StartedDataFiles extends RestoredBackup {
   lastCommitMs: number | null;
   /** Why recovery stopped before the end of the archive, without a trailing full stop. */
   earlyEnd: string | null;
-  /** Set if the archive has no commit after the target time. */
+  /** Set if recovery could not be stopped by time. */
   stoppedAtLsn: string | null;
 }
 
@@ -105,11 +106,14 @@ async function recoverAndCheck(
   const connect = (name: string): ScratchPostgres =>
     connectScratchPostgres(context, { ...cluster, server, database: name });
   try {
+    const committed = [...log.matchAll(/last completed transaction was at log time (\S+) ([\d:.]+)\+00/gu)].at(-1);
+    const lastCommitMs = committed === undefined ? null : Date.parse(`${committed[1] ?? ''}T${committed[2] ?? ''}Z`);
+    if (archive?.target !== undefined)
+      await requireStateAtTarget(context, connect('postgres'), archive.target, lastCommitMs);
     const { checked, warning } = await checkRelations(context, connect('postgres'));
     const listed = await listRestoredDatabases(connect('postgres'), database);
     const restored = connect(listed.database);
     const stoppedAt = archive === undefined ? null : findEarlyEnd(log, archive);
-    const committed = [...log.matchAll(/last completed transaction was at log time (\S+) ([\d:.]+)\+00/gu)].at(-1);
     return {
       query: restored.query,
       databases: listed.databases,
@@ -118,7 +122,7 @@ async function recoverAndCheck(
       exported: exportPostgres(restored, context, { database: restored.database, isNamed: true }),
       detail: `to a temporary PostgreSQL ${cluster.programs.major} server, recovery finished; ${hasChecksums ? 'page checksums verified' : 'page checksums not verified (disabled, or PostgreSQL older than 12)'}; ${checked}`,
       ...(warning === null ? {} : { warning }),
-      lastCommitMs: committed === undefined ? null : Date.parse(`${committed[1] ?? ''}T${committed[2] ?? ''}Z`),
+      lastCommitMs,
       stoppedAtLsn,
       earlyEnd:
         stoppedAt === null

@@ -8,11 +8,19 @@ export interface WalSegment {
   size: number;
   /** Position of the last complete record, or null if no record starts in this segment. */
   lastLsn: number | null;
+  /** Position of the last record that starts in an earlier segment. */
+  previousLsn: number | null;
   times: { lsn: number; at: number }[];
+  /** The times of commits and aborts. */
+  transactions: { lsn: number; at: number }[];
+  /** Position of the last record that removes the files of a database. */
+  lastDropLsn: number | null;
 }
 
 const [LONG_PAGE_HEADER, PAGE_HEADER, RECORD_HEADER] = [40, 24, 24];
-const [XLOG, TRANSACTION] = [0, 1];
+const [XLOG, TRANSACTION, DATABASE] = [0, 1, 4];
+/** The record that drops a database got a new number in PostgreSQL 15, whose WAL has this magic number. */
+const MAGIC_OF_15 = 0xd110;
 const CHECKPOINTS = [0x00, 0x10];
 const RESTORE_POINT_AND_PROMOTION = [0x70, 0x90];
 const COMMITS_AND_ABORTS = [0x00, 0x20, 0x30, 0x40];
@@ -36,7 +44,15 @@ export function parseWalSegment(bytes: Buffer): WalSegment | null {
     const shifted = offset + LONG_PAGE_HEADER - PAGE_HEADER;
     return start + shifted + PAGE_HEADER * (1 + Math.floor(shifted / (page - PAGE_HEADER)));
   };
-  const segment: WalSegment = { size, lastLsn: null, times: [] };
+  const segment: WalSegment = {
+    size,
+    lastLsn: null,
+    previousLsn: null,
+    times: [],
+    transactions: [],
+    lastDropLsn: null,
+  };
+  const drop = bytes.readUInt16LE(0) < MAGIC_OF_15 ? 0x10 : 0x20;
   // The segment may start with the rest of a record from the previous one.
   for (let offset = aligned(bytes.readUInt32LE(16)); offset + RECORD_HEADER <= stream.length;) {
     const length = stream.readUInt32LE(offset);
@@ -46,7 +62,10 @@ export function parseWalSegment(bytes: Buffer): WalSegment | null {
     const at = timeOf(record);
     if (at !== null && !matchesChecksum(record)) break;
     segment.lastLsn = lsnOf(offset);
+    segment.previousLsn ??= lsnAt(record, 8);
     if (at !== null) segment.times.push({ lsn: segment.lastLsn, at });
+    if (at !== null && record[17] === TRANSACTION) segment.transactions.push({ lsn: segment.lastLsn, at });
+    if (record[17] === DATABASE && (record.readUInt8(16) & 0xf0) === drop) segment.lastDropLsn = segment.lastLsn;
     offset += aligned(length);
   }
   return segment;

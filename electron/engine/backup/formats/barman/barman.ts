@@ -11,6 +11,7 @@ import { ageSeconds } from '../../core/age.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { POSTGRES_TABLES } from '../../contents/content.ts';
 import { readCoverage } from '../../contents/postgres-files/read-coverage.ts';
+import { withStopBeforeDrop } from '../../contents/postgres-files/stop-before-drop.ts';
 import { type RecoveryTarget, requireTarget, targetTimeOf } from '../../contents/postgres-files/recovery-target.ts';
 import { startCommands, stopOf } from '../../contents/postgres-files/start-commands.ts';
 import { RECOVERED_FOLDER } from '../../contents/postgres-files/start-data-files.ts';
@@ -129,7 +130,9 @@ async function readServer(given: ReadTask): Promise<Verdict | null> {
   const wal = listWal(path);
   const [reader, at] = [openWalFolder(wal.files, context), targetTimeOf(spec)];
   const target =
-    at === undefined ? undefined : requireTarget(await findCoverage(reader, backups), at, spec.restore?.set);
+    at === undefined
+      ? undefined
+      : await withStopBeforeDrop(reader, requireTarget(await findCoverage(reader, backups), at, spec.restore?.set));
   const backup = backups.find(({ id }) => id === target?.range.copy) ?? named;
   const unfinished = all.filter(({ id, status }) => id > backup.id && UNDER_WAY.has(status)).map(({ id }) => id);
   reading.label = `The backup ${backup.id}`;

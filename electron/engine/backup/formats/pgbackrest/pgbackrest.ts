@@ -16,6 +16,7 @@ import {
 } from '../../contents/postgres-files/cluster-programs.ts';
 import { startDataFiles, type StartedDataFiles } from '../../contents/postgres-files/start-data-files.ts';
 import { readCoverage } from '../../contents/postgres-files/read-coverage.ts';
+import { withStopBeforeDrop } from '../../contents/postgres-files/stop-before-drop.ts';
 import { type RecoveryTarget, requireTarget, targetTimeOf } from '../../contents/postgres-files/recovery-target.ts';
 import { listWalFolder, type WalPaths } from '../../contents/postgres-files/wal-folder.ts';
 import { WalReader } from '../../contents/postgres-files/wal-reader.ts';
@@ -159,6 +160,12 @@ async function findCoverage(repository: Repository, { stanza, bases }: Repositor
   return ranges;
 }
 
+async function findTarget(repository: Repository, info: RepositoryInfo, at: number): Promise<RecoveryTarget> {
+  const target = requireTarget(await findCoverage(repository, info), at, repository.spec.restore?.set);
+  const { archiveId } = info.bases.find(({ name }) => name === target.range.copy) ?? info;
+  return withWalReader(repository, { stanza: info.stanza, archiveId }, (wal) => withStopBeforeDrop(wal, target));
+}
+
 /** If the check provides its own config, the repository may be at a different location. */
 const isElsewhere = (repository: Repository, { stanza, archiveId }: RepositoryInfo): boolean =>
   repository.spec.restore?.config !== undefined && listWal(repository, stanza, archiveId).size === 0;
@@ -170,9 +177,7 @@ async function selectBackup(
   const { spec } = repository;
   const [at, info] = [targetTimeOf(spec), await askInfo(repository)];
   if (at === undefined || 'fault' in info) return { info };
-  const target = isElsewhere(repository, info)
-    ? { at, range: null }
-    : requireTarget(await findCoverage(repository, info), at, spec.restore?.set);
+  const target = isElsewhere(repository, info) ? { at, range: null } : await findTarget(repository, info, at);
   const set = target.range?.copy ?? spec.restore?.set ?? info.bases.find(({ endedMs }) => endedMs < at)?.name;
   if (set === undefined || set === info.label) return { info, target };
   return { info: await askInfo({ ...repository, spec: { ...spec, restore: { ...spec.restore, set } } }), target };

@@ -1,24 +1,33 @@
 /** Finds the parts of a pg_basebackup backup or a copied data directory. */
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
-import { isFile, namesInFolder } from '../../../base/files/file-access.ts';
+import { basename, dirname, join } from 'node:path';
+import { isFile, isFolder, namesInFolder } from '../../../base/files/file-access.ts';
 import { pathBelow } from '../../../base/platform/paths.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { FaultError } from '../../core/fault.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
+import { isBaseTar, readLabelText } from './backup-label.ts';
 import { type DataPiece, findLinkedPieces, findTarPieces } from './data-files.ts';
 
+const OTHER_PIECE = /^(?:pg_wal|\d+)\.tar/u;
+
 export function manifestIn(folder: string): string | null {
-  return isFile(join(folder, 'backup_manifest')) ? join(folder, 'backup_manifest') : null;
+  return isFolder(folder) && isFile(join(folder, 'backup_manifest')) ? join(folder, 'backup_manifest') : null;
 }
 
 /** Throws FaultError if the main archive is missing. */
-export function findPieces(folder: string, { scratchDir }: BackupContext): DataPiece[] {
-  if (isFile(folder))
-    throw new InconclusiveError(
-      'refused',
-      'PostgreSQL data files must be tested as a folder. Specify the folder that contains this file.',
-    );
+export async function findPieces(path: string, context: BackupContext): Promise<DataPiece[]> {
+  if (!isFile(path)) return findPiecesInFolder(path, context);
+  const isOneOfSeveral =
+    basename(path).startsWith('base.tar') && namesInFolder(dirname(path)).some((name) => OTHER_PIECE.test(name));
+  if (!isOneOfSeveral && isBaseTar(await readLabelText(path, context))) return [{ path, into: '', isTar: true }];
+  throw new InconclusiveError(
+    'refused',
+    'PostgreSQL data files must be tested as a folder. Specify the folder that contains this file.',
+  );
+}
+
+function findPiecesInFolder(folder: string, { scratchDir }: BackupContext): DataPiece[] {
   if (['global', 'PG_VERSION'].some((name) => existsSync(join(folder, name)))) {
     // Links extracted from an archive must not be followed to local files.
     const mayFollow = manifestIn(folder) !== null && pathBelow(scratchDir, folder) === null;
@@ -26,9 +35,7 @@ export function findPieces(folder: string, { scratchDir }: BackupContext): DataP
   }
   const pieces = findTarPieces(folder);
   if (pieces.some(({ into }) => into === '')) return pieces;
-  const renamed = namesInFolder(folder).find(
-    (name) => /\.t(?:ar|gz)\b/u.test(name) && !/^(?:pg_wal|\d+)\.tar/u.test(name),
-  );
+  const renamed = namesInFolder(folder).find((name) => /\.t(?:ar|gz)\b/u.test(name) && !OTHER_PIECE.test(name));
   if (renamed === undefined) throw new FaultError('the backup data is missing: base.tar was not found');
   throw new InconclusiveError(
     'unsupported',

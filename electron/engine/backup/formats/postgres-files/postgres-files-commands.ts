@@ -5,13 +5,16 @@ import { namesInFolder } from '../../../base/files/file-access.ts';
 import { NO_ARCHIVING } from '../../contents/postgres-files/copy-data-folder.ts';
 import { startCommands, stopOf } from '../../contents/postgres-files/start-commands.ts';
 import { fetchCommands } from '../../stock/fetch-commands.ts';
-import { copyFolder, type StockCommand, type StockCommandInputs } from '../../stock/stock-command.ts';
+import { copyFolder, feed, type StockCommand, type StockCommandInputs } from '../../stock/stock-command.ts';
 
 export function postgresFilesCommands(inputs: StockCommandInputs): StockCommand[] {
   return [...unpackCommands(inputs), ...recoveryCommands(inputs), ...startCommands(inputs.folder)];
 }
 
-function unpackCommands({ input, folder, source }: StockCommandInputs): StockCommand[] {
+function unpackCommands({ input, isFolder, folder, source }: StockCommandInputs): StockCommand[] {
+  // `isFolder` is not set if the restore stopped early.
+  if (!isFolder && namesInFolder(input.file).length === 0)
+    return [feed(input, ['tar', '--extract', '--file=-', `--directory=${folder}`]), { run: ['chmod', '700', folder] }];
   const find = (start: string): string | undefined => namesInFolder(input.file).find((one) => one.startsWith(start));
   if (find('base.tar') === undefined) {
     const advice = {

@@ -31,7 +31,7 @@ export const postgresFiles: FileFormat = {
 
   async inspect(path, context): Promise<BackupInspection> {
     try {
-      const found = await inspectDataFiles(findPieces(path, context), manifestIn(path), context);
+      const found = await inspectDataFiles(await findPieces(path, context), manifestIn(path), context);
       const { firstSegment, madeMs } = found;
       if (firstSegment !== null && !found.ownSegments.includes(firstSegment))
         return notListed(
@@ -57,7 +57,7 @@ export const postgresFiles: FileFormat = {
     const place = makeScratchWorkspace(context);
     try {
       const cluster = withPrograms(place, Number(dumpedFrom?.series), context);
-      const { isUnannounced } = await restoreDataFiles(findPieces(path, context), place, context);
+      const { isUnannounced } = await restoreDataFiles(await findPieces(path, context), place, context);
       const started = await startDataFiles(context, cluster, { database });
       return isUnannounced ? { ...started, warning: started.warning ?? LIVE_COPY_WARNING } : started;
     } catch (thrown) {

@@ -3,6 +3,7 @@ import { iso } from '../../../../contract/wording.ts';
 import { readCoverage } from '../../contents/postgres-files/read-coverage.ts';
 import { requireTarget, targetTimeOf } from '../../contents/postgres-files/recovery-target.ts';
 import { noteRecoverableTime } from '../../contents/postgres-files/replay-archive.ts';
+import { withStopBeforeDrop } from '../../contents/postgres-files/stop-before-drop.ts';
 import { neededWal, openWalFolder, verifyWal, type WalPaths } from '../../contents/postgres-files/wal-folder.ts';
 import { findWalGap } from '../../contents/postgres-files/wal-names.ts';
 import { ageSeconds } from '../../core/age.ts';
@@ -21,7 +22,7 @@ export async function readWithWal(task: ReadTask, path: string): Promise<string 
   const { spec, reading } = task;
   try {
     const read = await withSeparateArchive(spec, task.context, (paths, context) =>
-      readLevels({ ...task, context }, path, paths),
+      readLevels({ ...task, context, use: (copy) => task.use({ ...copy, path }) }, path, paths),
     );
     if (read === null || typeof read === 'string') return read;
     throw new FaultError(read.summary, read.evidence.fault);
@@ -34,13 +35,16 @@ export async function readWithWal(task: ReadTask, path: string): Promise<string 
 
 async function readLevels(task: ReadTask, path: string, paths: WalPaths): Promise<string | null> {
   const { spec, context, reading } = task;
-  const pieces = findPieces(path, context);
+  const pieces = await findPieces(path, context);
   const found = await inspectDataFiles(pieces, manifestIn(path), context);
   const { firstSegment: first, major } = found;
   const [wal, at] = [openWalFolder(paths, context), targetTimeOf(spec)];
   const base = first === null ? null : await describeBaseBackup(wal, reading.label, first);
+  const bases = base === null ? [] : [base];
   const target =
-    at === undefined ? undefined : requireTarget(await readCoverage(wal, base === null ? [] : [base]), at, undefined);
+    at === undefined
+      ? undefined
+      : await withStopBeforeDrop(wal, requireTarget(await readCoverage(wal, bases), at, undefined));
   // Old segments are removed on purpose, but never from the middle of an archive.
   if (first === null || first < (wal.segments[0] ?? '')) return WITHOUT_ARCHIVE;
   const gap = findWalGap(wal.segments, base?.wal ?? { first, last: first }, target === undefined);

@@ -11,18 +11,16 @@ import type { BackupContext } from '../../core/context.ts';
 import { backupFailed } from '../../core/fault.ts';
 import { InconclusiveError, type Verdict } from '../../core/outcome.ts';
 import type { BackupSpec } from '../../core/spec.ts';
-import { readCompressed } from '../../layers/read-compressed.ts';
 import type { BackupLocation } from '../../sources/place.ts';
 import { isS3Address } from '../../sources/s3/s3-address.ts';
 import { withStoredCredentials } from '../../sources/s3/stored-credentials.ts';
 import { withLocalMirror } from '../../sources/with-local-mirror.ts';
+import { readLabelText } from './backup-label.ts';
 import { firstSegmentIn } from './inspect-data-files.ts';
 
-/** backup_label is the first member of base.tar. */
 const LABEL_FILES = ['backup_label', ...['', '.gz', '.zst', '.lz4', '.bz2', '.xz'].map((end) => `base.tar${end}`)];
 /** Enough for one block of every compression. */
 const HEAD_BYTES = 5 * 2 ** 20;
-const LABEL_BYTES = 4096;
 
 /** Files in a bucket are only downloaded when they are read. */
 export async function withSeparateArchive<T>(
@@ -75,17 +73,13 @@ export function readSeriesCoverage(
 function readFirstSegment(at: string, place: BackupLocation, context: BackupContext): Promise<string | null> {
   return removeAfter(createTemporaryFolder(context.scratchDir), async (folder) => {
     const head = join(folder, 'head');
-    for (const name of LABEL_FILES) {
-      let text = '';
-      const take = (chunk: Buffer): void => {
-        text += chunk.toString('latin1', 0, LABEL_BYTES);
-        if (text.length >= LABEL_BYTES) throw new Error('The label has been read.');
-      };
-      // Only one of the files exists, and its beginning is a truncated archive, so errors are expected.
-      await place
-        .copyBeginning(`${at}/${name}`, HEAD_BYTES, head)
-        .then(() => readCompressed(head, { take }, context))
-        .catch(() => context.signal.throwIfAborted());
+    for (const file of [...LABEL_FILES.map((name) => `${at}/${name}`), at]) {
+      // Only one of the files exists, so errors are expected.
+      const text = await place.copyBeginning(file, HEAD_BYTES, head).then(
+        () => readLabelText(head, context),
+        () => '',
+      );
+      context.signal.throwIfAborted();
       rmSync(head, { force: true });
       if (text !== '') return firstSegmentIn(text);
     }
