@@ -29,6 +29,12 @@ export function sandboxClusterOf(system: System): PlaceOf<'kubernetes'> | string
   const sandbox = system.rehearsal?.places?.[on];
   if (typeof sandbox !== 'object' || !('kubernetes' in sandbox))
     return `A sandbox cluster. Run: blackstart system add ${system.system} --sandbox kubernetes://CONTEXT`;
+  // Only an operator's database is reached through a Service.
+  const [operated] = Object.values(system.places ?? {}).flatMap((place) =>
+    typeof place === 'object' && 'pod' in place && place.pod.startsWith('service/') ? place.pod : [],
+  );
+  if (operated !== undefined)
+    return `A live rebuild. An operator manages ${operated}, and would act outside the sandbox.`;
   const lacking = listOutsideDatabases(system).find(({ engine }) => databaseImageOf(system, engine) === undefined);
   if (lacking === undefined) return sandbox;
   const { example } = DATABASE_PODS[lacking.engine];

@@ -72,7 +72,8 @@ export const isolateNamespace: RebuildTask = async (context) => {
     );
   await apply(context, [POLICY]);
   for (let attempt = 1; attempt <= ATTEMPTS; attempt += 1)
-    if (!(await connects())) {
+    // One failed connection could be a timeout.
+    if (!(await connects()) && !(await connects())) {
       context.print(`The namespace ${cluster.namespace} is isolated: a test pod can no longer connect out of it.`);
       return { captures: { [IS_ISOLATED]: 'true' } };
     }
