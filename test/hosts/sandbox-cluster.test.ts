@@ -22,12 +22,12 @@ it('is only rehearsed on a cluster that is not production and isolates it', { ti
   onTestFinished(laptop.remove);
   await shop.backUp(laptop.nas);
   await prod.kubectl(['config', 'set-context', 'alias', '--cluster=prod', '--user=prod']);
+  await laptop.add({ url: 'kubernetes://prod/shop' }, '--backup-for', `uploads=${laptop.nas}`, '--no-rehearse');
   const rehearseOn = async (context: string): Promise<string> => {
     const sandbox = ['--sandbox', `kubernetes://${context}`, '--sandbox-registry', registry.address];
-    const { stdout, stderr } = await laptop.add(
-      { url: 'kubernetes://prod/shop' },
-      ...['--backup-for', `uploads=${laptop.nas}`, ...sandbox],
-    );
+    const added = await laptop.run('system', 'add', 'shop', ...sandbox, '--yes', '--sign', '--no-rehearse');
+    expect(added.status, added.stdout + added.stderr).toBe(0);
+    const { stdout, stderr } = await laptop.run('rehearse', 'shop', '--answers', laptop.write('none.yaml', '{}'));
     return stdout + stderr;
   };
 
