@@ -6,10 +6,16 @@ import { Severity } from '../../contract/report-facts.ts';
 import { formatUtcDateTime } from '../../contract/wording.ts';
 import { ActionItemStatus, ACTION_ITEM_STATUS_LABELS } from '../../contract/vocabulary.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
+import type { Session } from '../session.ts';
 import type { Terminal } from '../terminal.ts';
 import { parseDayOption } from '../option-values.ts';
 import { CliCommand } from '../cli-command.ts';
-import { findActionItem, readActionItems } from '../../engine/record/action-items/action-items.ts';
+import {
+  createImprovementPlan,
+  findActionItem,
+  readActionItems,
+} from '../../engine/record/action-items/action-items.ts';
+import { hasUserHiddenExamples } from '../../engine/runbooks/format/examples.ts';
 
 export function actionItemsCommand(): CliCommand {
   return new CliCommand('action-items')
@@ -26,10 +32,11 @@ function listCommand(): CliCommand {
     .option('--runbook <id>', 'only list action items for this runbook')
     .option('--all', 'include closed action items')
     .example('blackstart action-items list --json')
-    .handle(({ terminal, reader }, { runbook, all = false }: { runbook?: string; all?: boolean }) => {
-      const findings = reader()
-        .improvementPlan()
-        .findings.filter((one) => (all || !one.closed) && (runbook === undefined || one.runbook === runbook));
+    .handle((session, { runbook, all = false }: { runbook?: string; all?: boolean }) => {
+      const { terminal } = session;
+      const findings = listActionItems(session).filter(
+        (one) => (all || !one.closed) && (runbook === undefined || one.runbook === runbook),
+      );
       terminal.document({ findings });
       for (const finding of findings) terminal.line(lineOf(terminal, finding));
       if (findings.length === 0)
@@ -40,6 +47,14 @@ function listCommand(): CliCommand {
         );
       return findings.some(({ overdue_days }) => overdue_days > 0) ? EXIT.bad : EXIT.good;
     });
+}
+
+/** Scripts that run the released `finding list --json` still get the examples' items, unless the user has hidden them. */
+function listActionItems({ terminal, reader, io, folderOptions }: Session): ActionItem[] {
+  const folder = reader();
+  const isReleased = terminal.json && !io.argv.includes('action-items');
+  if (!isReleased || hasUserHiddenExamples(folderOptions.dataDir)) return folder.improvementPlan().findings;
+  return createImprovementPlan(readActionItems(folder.journal), folder.library.runbooks(), Date.now()).findings;
 }
 
 function lineOf(terminal: Terminal, finding: ActionItem): string {

@@ -42,7 +42,7 @@ async function placesWithExamples(): Promise<string[]> {
     choosers: (await call('runbook.list', {})).runbooks.filter(({ hidden }) => hidden !== true),
     'service-status show': (await here.run('outage', 'show', '--json')).stdout,
     'exercises due': (await here.run('drill', 'due')).stdout,
-    'action-items list': (await here.run('finding', 'list', '--json')).stdout,
+    'action-items list': (await here.run('action-items', 'list', '--json')).stdout,
     'kit status': (await here.run('kit', 'status', '--json')).stdout,
     'runbook list': (await here.run('runbook', 'list')).stdout,
   };
