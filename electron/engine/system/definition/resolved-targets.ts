@@ -28,6 +28,8 @@ export class NoSandbox extends Error {
   }
 }
 
+type TargetUse = 'live' | 'rehearsal' | 'hosted' | 'check';
+
 const scratchName = (place: string): string => `place_${place.replaceAll('-', '_')}`;
 
 export class ResolvedTargets {
@@ -37,14 +39,16 @@ export class ResolvedTargets {
   readonly hosted: string | undefined;
   /** Sandbox resources required by the temporary targets resolved so far. */
   readonly scratch: Record<string, ScratchSpec> = {};
+  readonly #use: TargetUse;
   readonly #isPinned: boolean;
 
   /** @param system Null for a runbook without a system file. */
-  constructor(system: SystemFile | null, use: 'live' | 'rehearsal' | 'hosted' | 'check', isPinned = use !== 'check') {
+  constructor(system: SystemFile | null, use: TargetUse, isPinned = use !== 'check') {
     this.system = system;
     this.isRehearsal = use === 'rehearsal' || use === 'hosted';
     const isPossible = system !== null && (!isOnCluster(system) || typeof sandboxClusterOf(system) !== 'string');
     this.hosted = use === 'hosted' && isPossible ? system.snapshot?.on : undefined;
+    this.#use = use;
     this.#isPinned = isPinned;
   }
 
@@ -170,7 +174,7 @@ export class ResolvedTargets {
 
   /** Returns the clusters to pin in this mode. */
   pins(): PinnedPlace[] {
-    const unpinned = new ResolvedTargets(this.system, this.isRehearsal ? this.#rehearsedAs() : 'live', false);
+    const unpinned = new ResolvedTargets(this.system, this.#use, false);
     const names = Object.keys({ ...this.system?.places, ...(this.isRehearsal ? this.system?.rehearsal?.places : {}) });
     return names.flatMap((name) => {
       const definition =
@@ -185,10 +189,6 @@ export class ResolvedTargets {
       const { kubeconfig = '', new: isNew = false } = definition;
       return [{ name, ask: ask(unpinned), ask_again: ask(this), kubeconfig, is_new: isNew }];
     });
-  }
-
-  #rehearsedAs(): 'hosted' | 'rehearsal' {
-    return this.hosted === undefined ? 'rehearsal' : 'hosted';
   }
 
   #has(name: string): boolean {
