@@ -43,9 +43,24 @@ export function findSurvivors(trace: StepTrace): Survivor[] {
   }
   addDescendants(found, living);
   found.delete(process.pid);
-  return living
-    .filter((entry) => found.has(entry.pid))
-    .map((entry) => ({ pid: entry.pid, startTime: entry.startTime, marker: markers.get(entry.pid) ?? null }));
+  return parentsFirst(living.filter((entry) => found.has(entry.pid))).map(({ pid, startTime }) => ({
+    pid,
+    startTime,
+    marker: markers.get(pid) ?? null,
+  }));
+}
+
+/**
+ * A shell whose child is killed first can run its next command, or exit with 0, before its own signal arrives. PID order
+ * does not prevent this, because PIDs wrap around.
+ */
+export function parentsFirst<Entry extends Pick<ProcessEntry, 'pid' | 'parent'>>(entries: readonly Entry[]): Entry[] {
+  const children = Map.groupBy(entries, ({ parent }) => parent);
+  const pids = new Set(entries.map(({ pid }) => pid));
+  const ordered = new Set(entries.filter(({ parent }) => !pids.has(parent)));
+  for (const { pid } of ordered) for (const child of children.get(pid) ?? []) ordered.add(child);
+  // PID reuse during a scan can produce a cycle, which has no root.
+  return [...new Set([...ordered, ...entries])];
 }
 
 /**

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { spawn } from 'node:child_process';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { findSurvivors, killSurvivors } from '../../../../electron/engine/base/tool/find-survivors.ts';
+import { findSurvivors, killSurvivors, parentsFirst } from '../../../../electron/engine/base/tool/find-survivors.ts';
 import { readProcess, startTimeOf } from '../../../../electron/engine/base/tool/process-table.ts';
 import { createRunTool, type RunToolOptions } from '../../../../electron/engine/base/tool/run-tool.ts';
 import type { ToolProcess, ToolRequest } from '../../../../electron/engine/base/tool/tool.ts';
@@ -157,5 +157,24 @@ describe('survivors of a crash', () => {
     );
     expect(told.map((process) => process.stage)).toEqual([0, 1]);
     expect(told.every((process) => process.pid > 0 && /^\d+$/u.test(process.startTime ?? ''))).toBe(true);
+  });
+});
+
+describe('the order of signals', () => {
+  it('reaches a shell before its children, also after PIDs have wrapped around', () => {
+    const tree = [
+      { pid: 300, parent: 301 },
+      { pid: 301, parent: 32_767 },
+      { pid: 32_767, parent: 1 },
+    ];
+    expect(parentsFirst(tree).map(({ pid }) => pid)).toEqual([32_767, 301, 300]);
+  });
+
+  it('loses no process to a cycle', () => {
+    const cycle = [
+      { pid: 7, parent: 8 },
+      { pid: 8, parent: 7 },
+    ];
+    expect(parentsFirst(cycle)).toEqual(cycle);
   });
 });
