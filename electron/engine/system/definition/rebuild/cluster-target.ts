@@ -19,10 +19,17 @@ import {
 /** A signature policy decides what may run. Here images are only copied, by their digest. */
 const PUSH = ['skopeo', '--insecure-policy', 'copy', '--quiet', '--all', '--preserve-digests', '--retry-times=2'];
 
-/** An extension such as PostGIS fills its own tables in an empty database. */
-export const COUNT_TABLES_WITH_DATA = {
+/** Each query returns 0 if no table has data. */
+export const FIND_DATA = {
+  // An extension such as PostGIS fills its own tables in an empty database.
   postgres: `SELECT count(*) FROM pg_class WHERE oid >= 16384 AND relkind = 'r' AND pg_relation_size(oid) > 0 AND oid NOT IN (SELECT objid FROM pg_depend WHERE classid = 'pg_class'::regclass AND deptype = 'e')`,
-  mysql: 'SELECT count(*) FROM information_schema.tables WHERE table_schema = database() AND table_rows > 0',
+  // The column table_rows is a cached estimate, so the tables themselves are read.
+  mysql: [
+    'SET SESSION group_concat_max_len = 16777216',
+    "SELECT concat('SELECT ', coalesce(group_concat('EXISTS (SELECT 1 FROM `', replace(table_name, '`', '``'), '`)' SEPARATOR ' OR '), '0')) INTO @query FROM information_schema.tables WHERE table_schema = database() AND table_type IN ('BASE TABLE', 'SYSTEM VERSIONED')",
+    'PREPARE find_data FROM @query',
+    'EXECUTE find_data',
+  ].join('; '),
 };
 
 /** A rehearsal never connects to the servers that the system file names. */
@@ -194,7 +201,7 @@ function requireData({ system, placer, host }: RebuildSite): StepAction[] {
     if (server !== undefined || (kind !== 'postgres' && kind !== 'mysql') || !isInPod(placer.place(name))) return [];
     return {
       title: `Verify that ${name} is not empty`,
-      run: placer.sql(COUNT_TABLES_WITH_DATA[kind], name),
+      run: placer.sql(FIND_DATA[kind], name),
       by_hand: 'The result must not be 0.',
       ...task('cluster-filled', { place: name }),
     };
