@@ -182,6 +182,14 @@ describe('the check of a backup', () => {
     expect(await judge('soon')).toMatch(/^unknown.* max_age of a backup is not a duration/u);
   });
 
+  it('names the field rows if its parameter is empty', async () => {
+    write({ rows: { orders: '{{least}}' } }, place, {}, { values: { least: '' } });
+    expect(await bench.check('backup-files')).toMatchObject({
+      outcome: 'unknown',
+      summary: expect.stringContaining('The field rows of a backup needs an integer for the table "orders"'),
+    });
+  });
+
   it.runIf(isLongRun)(
     'fails for a file that is missing, a copy that is older than the RPO, and a wrong key',
     async () => {

@@ -132,12 +132,18 @@ it('adds a system, refuses its name for another, and takes a further backup late
   expect(errorOf(await cli.add('--from', 'project/other.yaml', '--yes')).code).toBe('refused');
 
   cli.write('shop.system.yaml', `# Ask Kim.\n${cli.read('shop.system.yaml')}`);
-  const more = await cli.add('--backup-for', 'exports=nas/exports.tar.gz', '--yes');
+  const other = errorOf(await cli.add('--backup-for', 'uploads=nas/exports.tar.gz', '--yes'));
+  expect(other.message).toMatch(/^The backup uploads at \S+uploads\.tar\.gz already covers volume:uploads/u);
+  const more = await cli.add(...UPLOADS, '--backup-for', 'exports=nas/exports.tar.gz', '--yes');
   expect(AddedSystem.parse(JSON.parse(more.stdout)).system, more.stderr).toBe('shop');
   expect(await coverage()).toContain('Backups cover 2 volumes');
   expect(cli.read('shop.system.yaml')).toMatch(/^# Ask Kim/u);
   expect(cli.read('shop.runbook.md')).toContain('id: restore-exports');
   expect(cli.read('shop-rebuild.runbook.md')).toContain('- {title: Restore the volume exports, backup: exports,');
+  const system = cli.read('shop.system.yaml');
+  const again = await cli.add(...UPLOADS, '--yes');
+  expect(AddedSystem.parse(JSON.parse(again.stdout)).system, again.stderr).toBe('shop');
+  expect(cli.read('shop.system.yaml')).toBe(system);
 });
 
 it('upgrades a system that only has data, and keeps its backup and its runbook', async () => {

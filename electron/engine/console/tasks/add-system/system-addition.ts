@@ -12,7 +12,9 @@ import {
 import { EngineError } from '../../../../contract/errors.ts';
 import type { BackupSource } from '../../../../contract/prove.ts';
 import type { PlaceOf } from '../../../../contract/system.ts';
+import { seriesPattern } from '../../../backup/names/series.ts';
 import { freeBytes } from '../../../base/files/file-access.ts';
+import { toSlashes } from '../../../base/platform/paths.ts';
 import { isEchoed } from '../../../system/definition/works.ts';
 import {
   isInSample,
@@ -101,8 +103,12 @@ export class SystemAddition {
     return patterns;
   }
 
-  /** @throws EngineError `refused` if no verified backup at the location can hold the item. */
+  /** @throws EngineError `refused` if no verified backup at the location can hold the item, or another backup covers it. */
   async cover(id: string, source: BackupSource, search: BackupSearch): Promise<void> {
+    const { existing, reading } = this.#scan;
+    const covering = listRestores(existing, reading.deployment).find(({ item }) => item === id)?.backup;
+    if (covering !== undefined)
+      return requireSameBackup(id, covering, existing?.definition.backups?.[covering]?.at ?? '', source);
     const found = await this.addBackups([source], search);
     const offer = this.#offers.get(id)?.find(({ backup }) => found.includes(backup));
     if (offer !== undefined) return void (this.settings = withCover(this.settings, id, { choice: offer.id }));
@@ -252,6 +258,16 @@ export class SystemAddition {
     this.#backups.forget();
     this.#typed = {};
   }
+}
+
+/** Repeating the backup that an item already has changes nothing. It may be named by its folder or by a restore point. */
+function requireSameBackup(id: string, name: string, own: string, { at }: BackupSource): void {
+  const given = toSlashes(at).replace(/\/+$/u, '');
+  const series = given.replace(/[^/]+$/u, (file) => seriesPattern(file));
+  if ([given, series].includes(own) || own.startsWith(`${given}/`)) return;
+  throw new EngineError('refused', `The backup ${name} at ${own} already covers ${id}, so nothing was added.`, {
+    hint: `To use ${at} instead, change the field at of that backup in the system file.`,
+  });
 }
 
 function textsOf(offers: readonly OfferedBackup[]) {
