@@ -99,6 +99,8 @@ export const RecognisedBackup = z.object({
   copies: z.array(DatedCopy),
   /** The times that its WAL archive covers. Only set if the archive has been read. */
   coverage: z.array(CoveredRange).optional(),
+  /** The WAL archive that was named for a backup that is not a base backup. It is not saved with the backup. */
+  unused_wal: z.string().optional(),
   /** Patterns for the other backup series at the same location. */
   others: z.array(z.string()),
   /** The latest backups of those series, latest first, if the address is a pattern that matches them too. */
@@ -166,6 +168,7 @@ export const BackupProof = z.object({
   backup: RecognisedBackup.omit({
     copies: true,
     coverage: true,
+    unused_wal: true,
     others: true,
     other_folders: true,
     other_stanzas: true,

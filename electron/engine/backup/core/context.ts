@@ -53,8 +53,12 @@ export interface BackupContext {
   lfsStore?: { isPart: boolean; list(): Promise<readonly { name: string; size: number }[]> } | undefined;
   /** A recovered PostgreSQL data folder is copied to this path before the temporary server changes it. */
   dataFolderTo?: string | undefined;
+  /** The WAL archive that was named for the outermost backup, if that is not a base backup. */
+  unusedWal?: string | undefined;
   /** In the local mirror of a bucket, replaces these placeholders with the files. */
   fetchFiles?: ((paths: readonly string[]) => Promise<void>) | undefined;
+  /** In the local mirror of a bucket, the real size of each placeholder, by its path. */
+  placeholderSizes?: ReadonlyMap<string, number> | undefined;
   /** Called for the backup and for each nested backup that is opened. */
   onOpened?: ((content: OpenedContent) => Promise<void>) | undefined;
   /** Complete environment for external tools. PATH already starts with the kit's toolbox. */

@@ -14,6 +14,7 @@ import type { RestoredFiles } from '../core/restored-files.ts';
 import type { RestoredContent } from '../core/restored.ts';
 import type { BackupSpec } from '../core/spec.ts';
 import { FORMATS } from '../formats/formats.ts';
+import { withUnusedArchive } from '../formats/postgres-files/unused-archive.ts';
 import { judgeParts } from '../judge/judge-parts.ts';
 import { judgeNode } from '../judge/judge-node.ts';
 import type { WantedPaths } from '../judge/judge-demands.ts';
@@ -91,7 +92,7 @@ export async function openBackup(
   request: OpenRequest = {},
   nesting: Nesting = { depth: 1, opened: { count: 0 }, above: '' },
 ): Promise<OpenedBackup> {
-  const context = { ...given, passwordSecret: spec.cipher?.secret ?? given.passwordSecret };
+  const context = { ...withUnusedArchive(spec, given), passwordSecret: spec.cipher?.secret ?? given.passwordSecret };
   const assertions = request.assert ?? (isAtLeast(spec.level, 'asserted') ? spec.assert : undefined) ?? [];
   const taker = new InventoryTaker(request.name ?? spec.at, request.isOneOfSeveral !== true);
   let content: NodeContent | null = null;

@@ -1,5 +1,6 @@
 /** Reads a backup from any location and in any format. This is the entry point for both restore tests and restores. */
 import { basename } from 'node:path';
+import { hasWalArchive } from '../../../contract/point-in-time.ts';
 import { toSlashes } from '../../base/platform/paths.ts';
 import { findCopies } from '../copies/find-copies.ts';
 import { THIS_LAPTOP } from '../copies/this-laptop.ts';
@@ -9,6 +10,7 @@ import { unknown, type Verdict, withBlame } from '../core/outcome.ts';
 import { Reading, type ReadTask, type OpenCopy } from '../core/reading.ts';
 import type { BackupSpec } from '../core/spec.ts';
 import { FORMATS } from '../formats/formats.ts';
+import { refuseUnusedArchive } from '../formats/postgres-files/unused-archive.ts';
 import { isRemoteAddress } from '../sources/remote/remote-address.ts';
 import { isS3Address } from '../sources/s3/s3-address.ts';
 import { type BackupNode, closedNode } from '../tree/node.ts';
@@ -32,7 +34,11 @@ export async function readCopy({ isPart, ...request }: ReadRequest): Promise<Bac
   let interruption: Verdict | null = null;
   try {
     context.signal.throwIfAborted();
-    const task: ReadTask = { ...request, reading, use: (copy) => request.use(copy, reading) };
+    const use = async (copy: OpenCopy): Promise<void> => {
+      refuseUnusedArchive(copy, context);
+      await request.use(copy, reading);
+    };
+    const task: ReadTask = { ...request, reading, use };
     const refusal = findRefusal(spec) ?? (await readByLocation(task, isPart));
     if (refusal !== null)
       return masked(closedNode({ ...refusal, evidence: { ...reading.facts, ...refusal.evidence } }));
@@ -61,8 +67,13 @@ async function readByLocation(task: ReadTask, isPart: boolean): Promise<Verdict 
   return null;
 }
 
-/** Rejects a level that has nothing to verify, because it would pass trivially. */
-function findRefusal({ at, level, assert, key }: BackupSpec): Verdict | null {
+/** Rejects a request that cannot be verified, because it would pass trivially. */
+function findRefusal({ at, level, assert, key, engine, wal, restore }: BackupSpec): Verdict | null {
+  if ((restore?.target ?? '') !== '' && !hasWalArchive(engine, wal))
+    return unknown(
+      'refused',
+      'The field restore.target requires a WAL archive, and this backup has none. Remove the field, or set the field wal for a base backup.',
+    );
   if (level === 'asserted' && assert === undefined)
     return unknown('refused', 'The check requests the verification level "asserted" but has no queries. Add `assert`.');
   if (level === 'key-proven' && key === undefined)

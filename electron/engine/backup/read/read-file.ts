@@ -126,8 +126,7 @@ async function decrypt(task: LocalTask): Promise<void> {
 }
 
 async function addWal(task: LocalTask): Promise<void> {
-  const hasArchive = task.spec.wal !== undefined && !task.found.location.isPart;
-  const chainWarning = hasArchive ? await task.reader.readWithWal?.(task, task.path) : undefined;
+  const chainWarning = task.spec.wal === undefined ? undefined : await task.reader.readWithWal?.(task, task.path);
   if (chainWarning !== null) await unpack({ ...task, chainWarning });
 }
 

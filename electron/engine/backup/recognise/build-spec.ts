@@ -44,6 +44,7 @@ export async function buildSpec(
   const probeOf = (engine: BackupEngine, at: string, answer: RecognisedBackup['cipher']): BackupSpec => ({
     ...specFor({ ...backup.source, at }, engine),
     ...check,
+    wal: backup.source.wal ?? backup.unused_wal,
     restore,
     listedAs: copy.name,
     level: key === undefined ? 'restored' : 'key-proven',

@@ -51,7 +51,7 @@ export async function recogniseBackup(
     const backup = await withPlace(source, context, (place) => recogniseAt(source, place, context, engine));
     // One command can name several backups, and a separate WAL archive only belongs to base backups.
     const isOfOther = source.wal !== undefined && backup.engine !== 'postgres-files';
-    return isOfOther ? { ...backup, source: { ...backup.source, wal: undefined } } : backup;
+    return isOfOther ? { ...backup, source: { ...backup.source, wal: undefined }, unused_wal: source.wal } : backup;
   } catch (cause) {
     if (['EACCES', 'EPERM'].includes(errorCode(cause)))
       throw new EngineError('refused', `Permission denied reading the backup (${errorMessage(cause)}).`, {

@@ -19,6 +19,10 @@ export interface Delivery extends Pick<BackupRestore, 'written' | 'notes'> {
 export const describeFinding = ({ part, summary }: LevelFinding): string =>
   part === '' ? summary : `In ${part}: ${summary}`;
 
+/** Describes a finding about data that is restored anyway. */
+export const describeCaveat = (finding: LevelFinding): string =>
+  `${finding.outcome === 'unknown' ? 'Not verified: ' : ''}${describeFinding(finding)}`;
+
 export function nothingWritten(outcome: 'fail' | 'unknown', why: string, notes: string[] = []): RestoreResult {
   const summary = `${why} Nothing was written.`;
   return { outcome, written: 'nothing', summary, parts: [], files: null, tables: [], notes };
@@ -58,7 +62,7 @@ export function concludeRestore(
       : `${countOf(files.count, 'file', 'files')} (${formatBytes(files.bytes)})`;
   const damaged = findings.filter(({ outcome }) => outcome === 'fail').map(describeFinding);
   const warnings = [
-    ...findings.filter(({ outcome }) => outcome === 'warn' || outcome === 'unknown').map(describeFinding),
+    ...findings.filter(({ outcome }) => outcome === 'warn' || outcome === 'unknown').map(describeCaveat),
     ...(tables.length > 0 && counted.isEmpty
       ? ['The restored tables are empty. Check that this is the right backup.']
       : []),

@@ -12,6 +12,7 @@ import { FILES } from '../contents/content.ts';
 import { moveTree } from '../contents/copy-tree.ts';
 import { toDisplayName } from '../contents/count-tables.ts';
 import { FORMATS } from '../formats/formats.ts';
+import { withUnusedArchive } from '../formats/postgres-files/unused-archive.ts';
 import { chooseParts, contentOf, type InnerBackup, isWholePart, listParts } from './choose-parts.ts';
 import { matchesPath, tableAskedOf } from '../names/selection.ts';
 import { stageDatabase } from './stage-database.ts';
@@ -19,7 +20,7 @@ import { type Level, partOf, plainName } from '../plan/opened-path.ts';
 import type { BackupRestoreRequest, Staged, StagedContent } from './staged.ts';
 import { writePlainCopy } from './write-plain.ts';
 import type { BackupSpec } from '../core/spec.ts';
-import type { Verdict } from '../core/outcome.ts';
+import { isNotTheBackupsFault, type Verdict } from '../core/outcome.ts';
 import type { OpenCopy } from '../core/reading.ts';
 import { judgeNode } from '../judge/judge-node.ts';
 import { openForRestore } from '../open/open-for-restore.ts';
@@ -77,7 +78,7 @@ export async function stageBackup(
   given: BackupContext,
 ): Promise<Staging> {
   const passwordSecret = spec.cipher?.secret ?? given.passwordSecret;
-  const context = { ...given, passwordSecret, keepsFiles: order.target.kind === 'folder' };
+  const context = { ...withUnusedArchive(spec, given), passwordSecret, keepsFiles: order.target.kind === 'folder' };
   const work: Work = { order, context, staged: [], nodes: [], archivesLeft: 0, refusal: null };
   await stageLevel(work, spec, [level], level);
   if (work.refusal !== null) throw work.refusal;
@@ -105,12 +106,20 @@ async function stageLevel(work: Work, spec: BackupSpec, way: readonly Level[], l
     else if (isCopied) await stagePlain(inWork, level, copy);
     else if (format.content !== FILES) await keepRefusal(work, stageDump(inWork, level, copy));
   });
-  if (dataFolderTo !== undefined && isFolder(dataFolderTo) && format.isRestoredFirst === true)
+  const found = judge(node);
+  if (dataFolderTo !== undefined && isFolder(dataFolderTo) && mayDeliverDataFolder(found, spec))
     keep({ kind: 'plain', file: null }, dataFolderTo);
   work.nodes.push({ part: partOf(way), node });
-  const found = judge(node);
   level.evidence = found.evidence;
   if (found.outcome === 'fail' || context.signal.aborted) work.staged.length = before;
+}
+
+/**
+ * A data folder is copied before it is checked. Like a dump, it is still delivered if this laptop cannot run the checks,
+ * unless they had to confirm a point in time.
+ */
+function mayDeliverDataFolder({ outcome, evidence }: Verdict, { restore }: BackupSpec): boolean {
+  return outcome !== 'unknown' || (restore?.target === undefined && isNotTheBackupsFault('backup', evidence));
 }
 
 /**

@@ -1,6 +1,4 @@
 /** Verifies that a recovery to a point in time replayed nothing that belongs to a later transaction. */
-import { rmSync } from 'node:fs';
-import type { BackupContext } from '../../core/context.ts';
 import { toDisplayName } from '../count-tables.ts';
 import type { ScratchPostgres } from '../postgres/scratch-postgres.ts';
 import { cannotReach, notCovered, type RecoveryTarget } from './recovery-target.ts';
@@ -10,15 +8,12 @@ const HALF_DROPPED = 'SELECT datname FROM pg_database WHERE datconnlimit = -2 OR
 
 /** @throws InconclusiveError `time-not-covered` */
 export async function requireStateAtTarget(
-  { dataFolderTo }: BackupContext,
   server: ScratchPostgres,
   target: RecoveryTarget,
   lastCommitMs: number | null,
 ): Promise<void> {
   const dropped = await server.query(HALF_DROPPED);
   if (dropped === '' && (lastCommitMs ?? -Infinity) <= target.at) return;
-  // A restore delivers a data folder that was already copied, unless the backup failed.
-  if (dataFolderTo !== undefined) rmSync(dataFolderTo, { recursive: true, force: true });
   const why =
     dropped === ''
       ? 'recovery replayed a later transaction'

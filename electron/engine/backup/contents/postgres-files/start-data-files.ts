@@ -108,8 +108,7 @@ async function recoverAndCheck(
   try {
     const committed = [...log.matchAll(/last completed transaction was at log time (\S+) ([\d:.]+)\+00/gu)].at(-1);
     const lastCommitMs = committed === undefined ? null : Date.parse(`${committed[1] ?? ''}T${committed[2] ?? ''}Z`);
-    if (archive?.target !== undefined)
-      await requireStateAtTarget(context, connect('postgres'), archive.target, lastCommitMs);
+    if (archive?.target !== undefined) await requireStateAtTarget(connect('postgres'), archive.target, lastCommitMs);
     const { checked, warning } = await checkRelations(context, connect('postgres'));
     const listed = await listRestoredDatabases(connect('postgres'), database);
     const restored = connect(listed.database);

@@ -17,7 +17,13 @@ import {
 import { startDataFiles, type StartedDataFiles } from '../../contents/postgres-files/start-data-files.ts';
 import { readCoverage } from '../../contents/postgres-files/read-coverage.ts';
 import { withStopBeforeDrop } from '../../contents/postgres-files/stop-before-drop.ts';
-import { type RecoveryTarget, requireTarget, targetTimeOf } from '../../contents/postgres-files/recovery-target.ts';
+import {
+  cannotReach,
+  notCovered,
+  type RecoveryTarget,
+  requireTarget,
+  targetTimeOf,
+} from '../../contents/postgres-files/recovery-target.ts';
 import { listWalFolder, type WalPaths } from '../../contents/postgres-files/wal-folder.ts';
 import { WalReader } from '../../contents/postgres-files/wal-reader.ts';
 import { findWalGap, segmentOf } from '../../contents/postgres-files/wal-names.ts';
@@ -250,6 +256,10 @@ async function restore(
     info.stanza,
   );
   if (!outcome.ok) throw postgresLaptopFault(outcome.stderr.text) ?? new RestoreFailed(lastErrorLine(outcome));
+  if (target !== undefined && info.wal === null)
+    throw notCovered(
+      `${cannotReach(target)}: the backup ${info.label} was taken offline and has no WAL. Omit the time.`,
+    );
   const archive = {
     fetch: [...program, `--stanza=${info.stanza}`, `--pg1-path=${folder.dataDir}`, '--no-archive-async', 'archive-get'],
     names: [...listWal(repository, info.stanza, info.archiveId).keys()],

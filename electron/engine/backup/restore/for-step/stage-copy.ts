@@ -21,7 +21,7 @@ import { describeFewRows, WantedPaths } from '../../judge/judge-demands.ts';
 import { buildSpec } from '../../recognise/build-spec.ts';
 import { withStoredCredentials } from '../../sources/s3/stored-credentials.ts';
 import { severalDatabases } from '../choose-parts.ts';
-import { describeFinding, explainNothingStaged } from '../conclude-restore.ts';
+import { describeCaveat, describeFinding, explainNothingStaged } from '../conclude-restore.ts';
 import { partOf } from '../../plan/opened-path.ts';
 import { printOpening } from '../../plan/plan.ts';
 import { judgeStaging, type LevelFinding, stageBackup } from '../stage-backup.ts';
@@ -166,7 +166,7 @@ function describeInput(
     },
     notes: [
       ...(copy === backup.copies[0] ? (backup.warnings ?? []) : []),
-      ...findings.filter(({ outcome }) => outcome !== 'pass').map(describeFinding),
+      ...findings.filter(({ outcome }) => outcome !== 'pass').map(describeCaveat),
       ...(staged.kind === 'files' || (staged.kind === 'database' && staged.owned === undefined)
         ? [staged.way.at(-1)?.evidence.note ?? []].flat()
         : []),
