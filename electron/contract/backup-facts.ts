@@ -152,6 +152,7 @@ const OF_FORMATS = {
   type: Text,
   backups: Count,
   wal_max: Text.nullable(),
+  barman_cloud: z.boolean(),
   postgres: z.union([Text, Count]),
   data_files: z.boolean(),
   drops_first: z.boolean(),

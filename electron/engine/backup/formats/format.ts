@@ -220,7 +220,7 @@ export interface RepositoryFormat extends FormatDescriptor {
      */
     readsRemotes?: boolean;
     /** Returns true if the standard commands read this location directly, although Blackstart downloads it. */
-    isReadInPlace?(at: string, endpoint: string | undefined): boolean;
+    isReadInPlace?(at: string, endpoint: string | undefined, evidence: BackupFacts): boolean;
     /** Returns the files whose content `copies` reads. For all other files it needs only names and sizes. */
     indexOf?(paths: readonly string[]): string[];
     /** Returns the few marker paths that identify a local repository, which avoids listing millions of files. */

@@ -32,7 +32,8 @@ export function planOpen({ at, source: given, way, hasPassphrase }: OpenedPath):
   const keyFile = source.key_file ?? source.passphrase_file ?? (hasPassphrase ? 'PASSPHRASE_FILE' : null);
   const [first] = way;
   const repository = repositoryOf(first?.engine);
-  const isReadInPlace = repository?.readsRemotes ?? repository?.isReadInPlace?.(at, source.endpoint) ?? false;
+  const isReadInPlace =
+    repository?.readsRemotes ?? repository?.isReadInPlace?.(at, source.endpoint, first?.evidence ?? {}) ?? false;
   const isFetched = first !== undefined && !isReadInPlace;
   const fetched = isFetched ? fetchCommands(at, first.isFolder, source) : { commands: [], file: at };
   const { commands } = fetched;

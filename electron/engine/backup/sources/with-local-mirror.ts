@@ -90,7 +90,8 @@ async function mirror<T>(
     reading?.note({ ...place, ...fetched });
     const placeholders = objects.filter(({ key }) => choose(key) === 'name');
     const fetchFiles = fetchOnDemand(store, prefix, placeholders, { to, open }, context);
-    const result = await work({ ...spec, at: to }, { ...context, fetchFiles });
+    const placeholderSizes = new Map(placeholders.map((one) => [join(to, one.key.slice(prefix.length)), one.size]));
+    const result = await work({ ...spec, at: to }, { ...context, fetchFiles, placeholderSizes });
     const withAddress = (text: string): string => text.replaceAll(to, spec.at);
     if (reading !== undefined) reading.levels = mapTexts(reading.levels, withAddress);
     return mapTexts(result, withAddress);

@@ -1,8 +1,9 @@
 /** Reads a server directory in the layout of Barman and barman-cloud: backups in base/, WAL in wals/. */
 import { join } from 'node:path';
-import { isFolder, namesInFolder, tryReadText } from '../../../base/files/file-access.ts';
+import { isFolder, listFiles, namesInFolder, tryReadText } from '../../../base/files/file-access.ts';
 import { listWalFolder, type WalPaths } from '../../contents/postgres-files/wal-folder.ts';
 import { segmentOf } from '../../contents/postgres-files/wal-names.ts';
+import type { BackupContext } from '../../core/context.ts';
 import { type DataPiece, findTarPieces } from '../postgres-files/data-files.ts';
 
 export interface BarmanBackup {
@@ -29,8 +30,16 @@ export const listBackupIds = (server: string): string[] =>
     .filter((name) => ID.test(name))
     .toSorted();
 
+type Sizes = BackupContext['placeholderSizes'];
+
+/** barman-cloud records no size in backup.info. */
+const storedSize = (folder: string, sizes: Sizes): number =>
+  (isFolder(folder) ? listFiles(folder) : [])
+    .filter(({ path }) => !path.endsWith('backup.info'))
+    .reduce((sum, { path, size }) => sum + (sizes?.get(path) ?? size), 0);
+
 /** Returns the backups, latest first. */
-export function listBackups(server: string): BarmanBackup[] {
+export function listBackups(server: string, sizes?: Sizes): BarmanBackup[] {
   return listBackupIds(server)
     .toReversed()
     .map((id) => {
@@ -45,7 +54,7 @@ export function listBackups(server: string): BarmanBackup[] {
         folder,
         status: value('status'),
         endedMs: Date.parse(value('end_time')) || Date.parse(id.replace(ID, '$1-$2-$3T$4:$5:$6')),
-        size: count('size'),
+        size: count('size') || storedSize(folder, sizes),
         major: Math.floor(count('version') / 10_000) || null,
         wal: { first: value('begin_wal'), last: value('end_wal') },
       };
@@ -56,9 +65,12 @@ export function listBackups(server: string): BarmanBackup[] {
  * barman-cloud stores tar archives directly in the backup directory. Barman uses data/ (plain files or archives) and
  * one directory per tablespace.
  */
-export function findPieces({ folder }: BarmanBackup): DataPiece[] {
+export const isCloudLayout = ({ folder }: BarmanBackup): boolean => !isFolder(join(folder, 'data'));
+
+export function findPieces(backup: BarmanBackup): DataPiece[] {
+  const { folder } = backup;
+  if (isCloudLayout(backup)) return findTarPieces(folder);
   const data = join(folder, 'data');
-  if (!isFolder(data)) return findTarPieces(folder);
   const archives = findTarPieces(data);
   if (archives.length > 0) return archives;
   const tablespaces = namesInFolder(folder).filter((name) => /^\d+$/u.test(name));

@@ -13,12 +13,10 @@ import { POSTGRES_TABLES } from '../../contents/content.ts';
 import { readCoverage } from '../../contents/postgres-files/read-coverage.ts';
 import { withStopBeforeDrop } from '../../contents/postgres-files/stop-before-drop.ts';
 import { type RecoveryTarget, requireTarget, targetTimeOf } from '../../contents/postgres-files/recovery-target.ts';
-import { startCommands, stopOf } from '../../contents/postgres-files/start-commands.ts';
 import { RECOVERED_FOLDER } from '../../contents/postgres-files/start-data-files.ts';
 import { neededWal, openWalFolder, verifyWal } from '../../contents/postgres-files/wal-folder.ts';
 import { findWalGap, segmentOf } from '../../contents/postgres-files/wal-names.ts';
 import type { WalReader } from '../../contents/postgres-files/wal-reader.ts';
-import type { StockCommand, StockCommandInputs } from '../../stock/stock-command.ts';
 import { backupFailed, FaultError, faultCorrupt, type FoundFault } from '../../core/fault.ts';
 import type { RepositoryFormat, RepositoryListing } from '../format.ts';
 import { levelVerified } from '../../core/ladder.ts';
@@ -31,10 +29,12 @@ import {
   type BarmanWal,
   findPieces,
   infoFilesOf,
+  isCloudLayout,
   listBackupIds,
   listBackups,
   listWal,
 } from './barman-catalog.ts';
+import { barmanCommands, isCloudBucket } from './barman-commands.ts';
 import type { Verdict } from '../../core/outcome.ts';
 import { type BackupSpec, emptyBackupFacts } from '../../core/spec.ts';
 import { noteRecoverableTime, type Replay } from '../../contents/postgres-files/replay-archive.ts';
@@ -56,6 +56,7 @@ export const barman: RepositoryFormat = {
       listBackupIds(path)
         .flatMap((id) => infoFilesOf(path, id))
         .filter((file) => existsSync(file)),
+    isReadInPlace: (at, _endpoint, evidence) => isCloudBucket(at, evidence),
     indexOf: (paths) => paths.filter((path) => INDEX.test(path)),
     copies: (spec, context) =>
       isS3Address(spec.at)
@@ -71,20 +72,6 @@ export const barman: RepositoryFormat = {
     },
   },
 };
-
-function barmanCommands({ input, copy, folder, evidence }: StockCommandInputs): StockCommand[] {
-  const stop = stopOf(evidence);
-  const options = [
-    ...(stop === null ? [] : [`--target-${stop.type}=${stop.value}`, '--target-action=promote']),
-    ...(evidence.timeline === undefined ? [] : [`--target-tli=${evidence.timeline}`]),
-  ];
-  return [
-    { comment: 'Run this on a host where Barman is configured for the repository.' },
-    ...(stop?.why ?? []),
-    { run: ['barman', 'recover', ...options, input.file.replace(/^.*\//su, ''), copy, folder] },
-    ...startCommands(folder),
-  ];
-}
 
 /** Statuses of a backup that is still in progress. */
 const UNDER_WAY = new Set(['EMPTY', 'STARTED', 'SYNCING']);
@@ -106,7 +93,7 @@ function findCoverage(wal: WalReader, backups: readonly BarmanBackup[]): Promise
 
 async function listServer(spec: BackupSpec, context: BackupContext): Promise<RepositoryListing> {
   const path = context.resolve(spec.at);
-  const backups = listBackups(path).filter(({ status }) => !UNDER_WAY.has(status));
+  const backups = listBackups(path, context.placeholderSizes).filter(({ status }) => !UNDER_WAY.has(status));
   const wal = spec.wantsCoverage === true ? openWalFolder(listWal(path).files, context) : undefined;
   return {
     coverage: wal && (await findCoverage(wal, backups)),
@@ -118,7 +105,7 @@ async function listServer(spec: BackupSpec, context: BackupContext): Promise<Rep
 async function readServer(given: ReadTask): Promise<Verdict | null> {
   const { spec, context, reading } = given;
   const path = context.resolve(spec.at);
-  const all = listBackups(path);
+  const all = listBackups(path, context.placeholderSizes);
   const backups = all.filter(({ status }) => !UNDER_WAY.has(status));
   const named = backups.find(({ id }) => [undefined, id].includes(spec.restore?.set));
   if (named === undefined)
@@ -143,6 +130,7 @@ async function readServer(given: ReadTask): Promise<Verdict | null> {
     backups: backups.length,
     age_s: ageSeconds(backup.endedMs, context.clock.now()),
     wal_max: wal.newest,
+    ...(isCloudLayout(backup) ? { barman_cloud: true } : {}),
     ...(backup.major === null ? {} : { postgres: String(backup.major), dumped_from: `PostgreSQL ${backup.major}` }),
     ...(unfinished.length === 0 ? {} : { unfinished }),
   });

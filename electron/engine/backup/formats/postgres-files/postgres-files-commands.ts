@@ -2,8 +2,7 @@
 import { existsSync } from 'node:fs';
 import { shellWord } from '../../../../contract/quoting.ts';
 import { namesInFolder } from '../../../base/files/file-access.ts';
-import { NO_ARCHIVING } from '../../contents/postgres-files/copy-data-folder.ts';
-import { startCommands, stopOf } from '../../contents/postgres-files/start-commands.ts';
+import { appendSettings, configureRecovery, startCommands } from '../../contents/postgres-files/start-commands.ts';
 import { fetchCommands } from '../../stock/fetch-commands.ts';
 import { copyFolder, feed, type StockCommand, type StockCommandInputs } from '../../stock/stock-command.ts';
 
@@ -35,30 +34,15 @@ function unpackCommands({ input, isFolder, folder, source }: StockCommandInputs)
 }
 
 function recoveryCommands({ folder, source, evidence }: StockCommandInputs): StockCommand[] {
-  const append = (lines: string[]): StockCommand => ({
-    pipe: [
-      ['printf', String.raw`%s\n`, ...lines],
-      ['tee', '-a', `${folder}/postgresql.auto.conf`],
-    ],
-  });
-  if (source.wal === undefined) return [append([NO_ARCHIVING])];
+  if (source.wal === undefined) return [appendSettings(folder)];
   // PostgreSQL runs restore_command in the data folder.
   const fetched = fetchCommands(source.wal, true, source);
   const moved = fetched.commands.length === 0 ? [] : [{ run: ['mv', fetched.file, `${folder}/archived_wal`] }];
   const archive = shellWord(moved.length === 0 ? source.wal : 'archived_wal').replaceAll('%', '%%');
-  const stop = stopOf(evidence);
-  const settings = {
-    restore_command: `cp ${archive}/%f %p`,
-    ...(stop === null ? {} : { [`recovery_target_${stop.type}`]: stop.value, recovery_target_action: 'promote' }),
-    ...(evidence.timeline === undefined ? {} : { recovery_target_timeline: String(evidence.timeline) }),
-  };
-  const lines = Object.entries(settings).map(([name, value]) => `${name} = '${value.replace(/['\\]/gu, '$&$&')}'`);
   return [
     ...fetched.commands,
     ...moved,
-    ...(stop?.why ?? []),
     { comment: 'If the WAL files are compressed, change restore_command to decompress them.' },
-    append([NO_ARCHIVING, ...lines]),
-    { run: ['touch', `${folder}/recovery.signal`] },
+    ...configureRecovery(folder, `cp ${archive}/%f %p`, evidence),
   ];
 }
