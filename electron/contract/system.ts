@@ -183,6 +183,9 @@ export const SnapshotSettings = z.union([
 export type SnapshotSettings = z.infer<typeof SnapshotSettings>;
 export type KubernetesSettings = Extract<SnapshotSettings, { kubernetes: string }>;
 
+export const isOnCluster = (settings: SnapshotSettings | undefined): settings is KubernetesSettings =>
+  settings !== undefined && 'kubernetes' in settings;
+
 export const SourceKind = z.enum(['compose', 'systemd', 'kubernetes']);
 export type SourceKind = z.infer<typeof SourceKind>;
 

@@ -6,6 +6,7 @@ import type { RunDocument, RunView } from '../run.ts';
 import { SITE_HANDOVER, SiteHandover } from '../rebuild.ts';
 import { isRebuild } from '../step.ts';
 import { durationSeconds } from '../scalars.ts';
+import { isOnCluster } from '../system.ts';
 import { iso, formatUtcTime } from '../wording.ts';
 import { stepTimeWindow } from './step-time-window.ts';
 import { measureRpo, measureRto, runClockMs, wholeSeconds } from './clocks.ts';
@@ -132,7 +133,7 @@ function viewRebuild(run: RunState, sources: RunViewSources): Pick<RunView, 'reb
   if (site !== null && 'ssh' in site) server = formatHostAddress(fill(site.ssh), fill(String(site.port ?? '')));
   if (site !== null && 'kubernetes' in site)
     server = formatClusterAddress(fill(site.kubernetes) || 'current', fill(site.namespace ?? ''));
-  const isCluster = snapshot !== undefined && 'kubernetes' in snapshot;
+  const isCluster = isOnCluster(snapshot);
   return { rebuild: { site: isCluster ? 'cluster' : 'server', server, snapshot: captured('snapshot_id'), handover } };
 }
 

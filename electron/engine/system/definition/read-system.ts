@@ -4,7 +4,7 @@ import type { Param } from '../../../contract/front-matter.ts';
 import { CLUSTER_PARAMS, REBUILD_PARAMS } from '../../../contract/rebuild.ts';
 import { FormerFile, type LintFinding } from '../../../contract/runbook.ts';
 import { Id } from '../../../contract/scalars.ts';
-import { SystemFile } from '../../../contract/system.ts';
+import { isOnCluster, SystemFile } from '../../../contract/system.ts';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
 import { decodeText } from '../../base/files/decode-text.ts';
 import { errorAt } from '../../base/files/lint-finding.ts';
@@ -107,7 +107,7 @@ function readYaml<S extends z.ZodType>(
 
 function paramsOf({ values: own, rehearsal, snapshot }: SystemFile): Record<string, Param> {
   const implicit = Object.entries(REBUILD_PARAMS)
-    .filter(([name]) => snapshot !== undefined && ('kubernetes' in snapshot || !(name in CLUSTER_PARAMS)))
+    .filter(([name]) => snapshot !== undefined && (isOnCluster(snapshot) || !(name in CLUSTER_PARAMS)))
     .map(([name, prompt]): [string, Param] => [name, { type: 'string', default: '', prompt }]);
   const values: NonNullable<SystemFile['values']> = { ...Object.fromEntries(implicit), ...own };
   return Object.fromEntries(

@@ -2,7 +2,7 @@
 import type { ScratchSpec } from '../../../contract/front-matter.ts';
 import { quoteTemplate } from '../../../contract/quoting.ts';
 import type { PinnedPlace } from '../../../contract/runbook.ts';
-import type { Place, SystemFile } from '../../../contract/system.ts';
+import { isOnCluster, type Place, type SystemFile } from '../../../contract/system.ts';
 import { closestWord } from '../../base/files/lint-finding.ts';
 import { behaviourOf, kindOf } from './places/behaviour-of.ts';
 import { toArgv } from './places/command-words.ts';
@@ -11,7 +11,7 @@ import { parentNameOf } from './places/parent-name.ts';
 import { THROWAWAY_LOGIN, throwawayHost } from './places/throwaway-host.ts';
 import { type PlacedCommand, TargetError, type ResolvedPlace } from './places/place-kind.ts';
 import { listOutsideDatabases } from './rebuild/outside-databases.ts';
-import { DATABASE_PODS, inDatabasePod, isOnCluster, sandboxClusterOf } from './rebuild/sandbox-cluster.ts';
+import { DATABASE_PODS, inDatabasePod, sandboxClusterOf } from './rebuild/sandbox-cluster.ts';
 
 /** This target always exists. Its steps run locally in every mode. */
 export const THIS_LAPTOP = 'laptop';
@@ -46,7 +46,7 @@ export class ResolvedTargets {
   constructor(system: SystemFile | null, use: TargetUse, isPinned = use !== 'check') {
     this.system = system;
     this.isRehearsal = use === 'rehearsal' || use === 'hosted';
-    const isPossible = system !== null && (!isOnCluster(system) || typeof sandboxClusterOf(system) !== 'string');
+    const isPossible = system !== null && (!isOnCluster(system.snapshot) || typeof sandboxClusterOf(system) !== 'string');
     this.hosted = use === 'hosted' && isPossible ? system.snapshot?.on : undefined;
     this.#use = use;
     this.#isPinned = isPinned;
@@ -96,7 +96,7 @@ export class ResolvedTargets {
   /** Only a rebuild uses the sandbox cluster, because only its steps isolate the namespace. */
   #inSandboxCluster(name: string, live: Place): ResolvedPlace | null {
     const { system, hosted } = this;
-    if (system === null || !isOnCluster(system)) return null;
+    if (system === null || !isOnCluster(system.snapshot)) return null;
     if (name === system.snapshot?.on) {
       const sandbox = sandboxClusterOf(system);
       if (typeof sandbox === 'string') throw new NoSandbox(name, sandbox);

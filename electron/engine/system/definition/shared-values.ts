@@ -2,7 +2,7 @@
 import type { Param, SecretSpec } from '../../../contract/front-matter.ts';
 import type { FormerIds, Runbook } from '../../../contract/runbook.ts';
 import { SNAPSHOT_CREDENTIAL, SNAPSHOT_ESCROW, SNAPSHOT_KEY } from '../../../contract/snapshot.ts';
-import { SharedFront } from '../../../contract/system.ts';
+import { isOnCluster, SharedFront } from '../../../contract/system.ts';
 import { isRecord } from '../../base/files/plain-data.ts';
 import { CLUSTER_VARIABLES } from './rebuild/cluster-variables.ts';
 import type { System } from './system.ts';
@@ -29,7 +29,7 @@ export function withSharedFront(own: Record<string, unknown>, { definition, valu
     return isRecord(theirs) && isRecord(ours) ? [[field, { ...theirs, ...ours }] as const] : [];
   });
   const front = { ...shared, ...own, ...Object.fromEntries(joined) };
-  if (definition.snapshot !== undefined && 'kubernetes' in definition.snapshot)
+  if (isOnCluster(definition.snapshot))
     front['env_pass'] = [...new Set([front['env_pass'] ?? [], CLUSTER_VARIABLES].flat())];
   return front;
 }

@@ -1,6 +1,7 @@
 /** The tasks of `start-database` that all platforms share. */
 import { sqlText } from '../../../contract/quoting.ts';
 import type { DatabaseServer } from '../../../contract/snapshot.ts';
+import { isOnCluster } from '../../../contract/system.ts';
 import { findServer } from '../definition/rebuild/data-of-place.ts';
 import { archivingCapture } from '../definition/rebuild/database-actions.ts';
 import { type CommandResult, type RebuildTask, type TaskContext, waitUntil } from './task.ts';
@@ -24,7 +25,7 @@ export const waitForDatabase: RebuildTask = async (context) => {
   // An operator or a cloud provider does not let anyone turn archiving off.
   const isManaged =
     serverOfTask(context)?.placement === 'operator' ||
-    ('kubernetes' in context.settings && typeof place === 'object' && 'host' in place);
+    (isOnCluster(context.settings) && typeof place === 'object' && 'host' in place);
   if (archiveMode !== 'off' && isManaged)
     context.print('Warning: WAL archiving is on. Make sure that this server does not write into the old backups.');
   else if (archiveMode !== 'off')

@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { AbsolutePath } from '../../../contract/snapshot.ts';
-import type { SnapshotSettings, SystemFile } from '../../../contract/system.ts';
+import { isOnCluster, type SnapshotSettings, type SystemFile } from '../../../contract/system.ts';
 import type { SnapshotSource } from '../snapshot/source.ts';
 import { composeSource, localComposeSource } from './compose/compose-source.ts';
 import { defaultFolder } from './compose/read-local-project.ts';
@@ -25,7 +25,7 @@ export interface SourceRequest {
 /** @throws EngineError `refused` if `settings.on` is not the right kind of target. */
 export function openSource(folder: SourceFolder, request: SourceRequest): SnapshotSource {
   const { settings, measures = false } = request;
-  if ('kubernetes' in settings) return kubernetesSource(accessToCluster(folder, request), settings, folder.dataDir);
+  if (isOnCluster(settings)) return kubernetesSource(accessToCluster(folder, request), settings, folder.dataDir);
   if ('systemd' in settings) return systemdSource(accessTo(folder, request), settings, measures);
   if (settings.file === undefined) return composeSource(accessTo(folder, request), settings, measures);
   const [deployedAt = defaultFolder(settings.compose)] = Object.values(request.definition.places ?? {}).flatMap(

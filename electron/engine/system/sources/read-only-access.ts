@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
-import type { SystemFile } from '../../../contract/system.ts';
+import { isOnCluster, type SystemFile } from '../../../contract/system.ts';
 import { createPrivateFolder, withDiskErrors } from '../../base/files/durable-file.ts';
 import { toolEnvironment } from '../../base/tool/environment.ts';
 import { runQuietly } from '../../base/tool/run-quietly.ts';
@@ -43,7 +43,7 @@ export async function prepareReadOnlyAccess(
 ): Promise<ReadOnlyAccess | ReadOnlyRole> {
   const { system, snapshot: settings } = definition;
   const request = { definition, baseDir: dirname(path) };
-  if (settings !== undefined && 'kubernetes' in settings) {
+  if (isOnCluster(settings)) {
     const subject = { system, namespace: settings.kubernetes, dataDir: folder.dataDir };
     return prepareReadOnlyRole(accessToCluster(folder, { ...request, settings }), subject, signal);
   }

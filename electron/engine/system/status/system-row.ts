@@ -21,7 +21,7 @@ import type { LaptopFacts } from './read-laptop-facts.ts';
 import { chooseRecoveryTime, listAttempts } from './rehearsals.ts';
 import { distinctChecks, summariseChecks, withoutRepeatedChecks } from './system-checks.ts';
 import { isRebuild } from '../../../contract/step.ts';
-import { sourceKindOf } from '../../../contract/system.ts';
+import { isOnCluster, sourceKindOf } from '../../../contract/system.ts';
 
 export interface SystemFacts extends LaptopFacts {
   /** Excludes the examples if they are hidden. */
@@ -78,7 +78,7 @@ export function systemRow(system: string, facts: SystemFacts): SystemRow {
     notNeeded: inherited?.definition.not_needed ?? {},
     snapshot: settings === undefined ? undefined : facts.snapshotOf(system),
     isFromLocalFile: settings !== undefined && 'compose' in settings && settings.file !== undefined,
-    lacksSandbox: settings !== undefined && 'kubernetes' in settings && sandboxOf(inherited?.definition) === null,
+    lacksSandbox: isOnCluster(settings) && sandboxOf(inherited?.definition) === null,
     laptopOnlySecrets: facts.laptopOnlySecrets(runbooks),
     recoveryTime: time,
   });

@@ -5,7 +5,7 @@ import type { ScanRequest } from '../../../../contract/add-system.ts';
 import { EngineError } from '../../../../contract/errors.ts';
 import type { ProofProgress } from '../../../../contract/prove.ts';
 import { answerProblem } from '../../../../contract/system-answers.ts';
-import type { Place, SnapshotSettings } from '../../../../contract/system.ts';
+import { isOnCluster, type Place, type SnapshotSettings } from '../../../../contract/system.ts';
 import { isExample } from '../../../runbooks/format/examples.ts';
 import { placeSystem, requireFreeRunbook, systemIdOf } from '../../../system/plan/own-systems.ts';
 import { rebuildPathOf } from '../../../system/plan/plan-added.ts';
@@ -91,7 +91,7 @@ async function read(folder: DataFolder, scan: Omit<Scan, 'access' | 'reading' | 
 }
 
 function targetOf(from: DiscoverFrom, settings: SnapshotSettings): Place {
-  if ('cluster' in from && 'kubernetes' in settings) {
+  if ('cluster' in from && isOnCluster(settings)) {
     const { kubernetes, kubeconfig } = from.cluster;
     return { kubernetes, namespace: settings.kubernetes, ...(kubeconfig && { kubeconfig }) };
   }
@@ -124,7 +124,7 @@ function isSameSource(
   if ('cluster' in from) {
     const { kubernetes: context, namespace = selected[0] } = from.cluster;
     const isSameContext = typeof host === 'object' && 'kubernetes' in host && host.kubernetes === context;
-    return isSameContext && 'kubernetes' in settings && (namespace ?? settings.kubernetes) === settings.kubernetes;
+    return isSameContext && isOnCluster(settings) && (namespace ?? settings.kubernetes) === settings.kubernetes;
   }
   const addressOf = (place: Place) => (typeof place === 'object' && 'ssh' in place ? [place.ssh, place.port] : place);
   return 'host' in from && isDeepStrictEqual(addressOf(from.host), addressOf(host));

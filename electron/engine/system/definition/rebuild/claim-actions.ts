@@ -1,5 +1,6 @@
 /** Mounts a PersistentVolumeClaim in a temporary pod while it is restored. */
 import type { StepAction } from '../../../../contract/step.ts';
+import { isOnCluster } from '../../../../contract/system.ts';
 import { claimPodName, isClaim } from '../places/claim.ts';
 import { type ResolvedPlace, TargetError } from '../places/place-kind.ts';
 import { machineOf } from '../resolved-targets.ts';
@@ -12,7 +13,7 @@ export function withClaimPod(placer: StepPlacer, place: ResolvedPlace, actions: 
   const volume = machineOf(place);
   const cluster = volume !== null && isClaim(volume) ? volume.parent : null;
   if (cluster === null) return actions;
-  if (!('kubernetes' in (placer.scene.system?.snapshot ?? {})))
+  if (!isOnCluster(placer.scene.system?.snapshot))
     throw new TargetError(
       'A restore into a claim requires a snapshot, which has the image for a temporary pod.',
       'Run: blackstart system add NAME --from kubernetes://CONTEXT/NAMESPACE',

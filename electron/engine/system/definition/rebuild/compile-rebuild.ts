@@ -1,7 +1,7 @@
 /** Compiles a `rebuild` step to actions on the system's host or cluster. */
 import { type RebuildVerb, SITE_HANDOVER, SNAPSHOT_CAPTURES } from '../../../../contract/rebuild.ts';
 import type { StepAction } from '../../../../contract/step.ts';
-import type { SnapshotSettings, SystemFile } from '../../../../contract/system.ts';
+import { isOnCluster, type SnapshotSettings, type SystemFile } from '../../../../contract/system.ts';
 import { TargetError } from '../places/place-kind.ts';
 import type { StepPlacer } from '../step-placer.ts';
 import { clusterActions, clusterTarget } from './cluster-target.ts';
@@ -37,7 +37,7 @@ export function requireSnapshots(system: SystemFile | null): { system: SystemFil
 }
 
 function targetOf(site: RebuildSite, settings: SnapshotSettings): RebuildTarget & SiteActions {
-  if ('kubernetes' in settings) return { ...clusterActions(site), ...clusterTarget(site) };
+  if (isOnCluster(settings)) return { ...clusterActions(site), ...clusterTarget(site) };
   if ('systemd' in settings) return { ...hostActions(site), ...systemdTarget(site) };
   return { ...hostActions(site), ...composeTarget(site, settings.engine ?? engineOfPlaces(site.system)) };
 }

@@ -2,7 +2,7 @@
 import { type ClusterParams, paramsOfCluster, parseClusterAddress } from '../../../../contract/cluster-address.ts';
 import { EngineError } from '../../../../contract/errors.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
-import type { SystemFile } from '../../../../contract/system.ts';
+import { isOnCluster, type SystemFile } from '../../../../contract/system.ts';
 import { type HostParams, paramsOfHost, parseHostAddress } from '../../../../contract/host-address.ts';
 
 type Values = Readonly<Record<string, string>>;
@@ -57,7 +57,7 @@ export function siteParamsOf({ system, front }: Runbook): { host: HostParams | n
  */
 export function paramsOfAddress(runbook: Runbook, address: string): Record<string, string> {
   const settings = runbook.system?.definition.snapshot;
-  const isCluster = settings !== undefined && 'kubernetes' in settings;
+  const isCluster = isOnCluster(settings);
   if (
     isCluster ? parseClusterAddress(address) === null : !/^ssh:/iu.test(address) || parseHostAddress(address) === null
   )

@@ -1,5 +1,5 @@
 /** Finds the targets of a cluster's databases that run outside it. */
-import type { Place, SystemFile } from '../../../../contract/system.ts';
+import { isOnCluster, type Place, type SystemFile } from '../../../../contract/system.ts';
 import { quoteTemplate } from '../../../../contract/quoting.ts';
 import type { ResolvedPlace } from '../places/place-kind.ts';
 import { parentNameOf } from '../places/parent-name.ts';
@@ -28,7 +28,7 @@ export const stateCapture = (place: string): string => `${asName(place)}_server_
 type System = Pick<SystemFile, 'places' | 'snapshot'>;
 
 export function listOutsideDatabases({ places = {}, snapshot }: System): OutsideDatabase[] {
-  if (snapshot === undefined || !('kubernetes' in snapshot)) return [];
+  if (!isOnCluster(snapshot)) return [];
   const chainOf = (name: string | undefined, depth = 0): [string, Place][] => {
     const place = places[name ?? ''];
     return place === undefined || depth > 8 ? [] : [[name ?? '', place], ...chainOf(parentNameOf(place), depth + 1)];

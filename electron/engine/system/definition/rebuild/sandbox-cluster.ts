@@ -1,5 +1,5 @@
 /** Decides how a namespace is rehearsed on the sandbox cluster that its system file names. */
-import type { PlaceOf, SystemFile } from '../../../../contract/system.ts';
+import { isOnCluster, type PlaceOf, type SystemFile } from '../../../../contract/system.ts';
 import { listOutsideDatabases, type OutsideDatabase } from './outside-databases.ts';
 
 type System = Pick<SystemFile, 'system' | 'places' | 'snapshot' | 'rehearsal'>;
@@ -15,11 +15,8 @@ export const DATABASE_PODS = {
   mysql: { name: 'blackstart-mysql', images: /(?:mariadb|mysql|percona)[\w-]*(?:[:@]|$)/u, example: 'mariadb:11' },
 } as const;
 
-export const isOnCluster = ({ snapshot }: Partial<System>): boolean =>
-  snapshot !== undefined && 'kubernetes' in snapshot;
-
 export const databaseImageOf = ({ snapshot }: Pick<System, 'snapshot'>, engine: Engine): string | undefined =>
-  snapshot !== undefined && 'kubernetes' in snapshot
+  isOnCluster(snapshot)
     ? snapshot.images?.find((name) => DATABASE_PODS[engine].images.test(name))
     : undefined;
 
