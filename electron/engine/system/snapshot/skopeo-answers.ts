@@ -27,3 +27,20 @@ export function faultOf({ stderr, problem }: { stderr: string; problem: string |
   const cause = (/msg="(.*)"/u.exec(line)?.[1]?.replaceAll('\\"', '"') ?? problem).slice(0, 400);
   return { code: CODES.find(([, pattern]) => pattern.test(line))?.[0] ?? 'other', cause };
 }
+
+/** @param allowPlainHttp What to do for a registry without TLS, which differs between a snapshot and a rebuild. */
+export function describeFault(
+  host: string,
+  { code, cause }: RegistryFault,
+  allowPlainHttp: string,
+): { text: string; fix: string } {
+  const fixes: Partial<Record<RegistryFault['code'], string>> = {
+    untrusted: `Copy the registry's CA certificate to ~/.config/containers/certs.d/${host}/ca.crt.`,
+    'plain-http': `To allow plain HTTP, ${allowPlainHttp}.`,
+    denied: `Run: skopeo login ${host}`,
+  };
+  return {
+    text: `The registry ${host} could not be read (${cause}).`,
+    fix: fixes[code] ?? 'Check the address, and that this laptop can reach the registry.',
+  };
+}

@@ -12,7 +12,7 @@ import { isStoredImage, nameInCluster } from './images.ts';
 import { type Fields, fieldsAt, idOf, nameOf, statusesOf } from './objects.ts';
 import { prepareOperatorDatabases } from './operator-databases.ts';
 import { asStopped, heldSecrets, withoutAcme } from './paused.ts';
-import { inPhase, LOGIN_SECRET, planObjects, type PlannedObject } from './planned-objects.ts';
+import { inPhase, LOGIN_SECRET, type PlannedObject, planObjects, pullsWithLogin } from './planned-objects.ts';
 import { podsOf, waitForPods, waitUntilGone } from './wait-for-pods.ts';
 
 const asResult = (problem: string | null): TaskResult => (problem === null ? {} : { problem });
@@ -108,7 +108,7 @@ export const startDatabase: RebuildTask = async (context) => {
   for (const { kind, content } of servers)
     if (['StatefulSet', 'Deployment'].includes(kind)) fieldsAt(content, 'spec')['replicas'] = 1;
   const pods = listDatabasePods(context);
-  const spec = { imagePullSecrets: context.values['pulls_with_login'] === 'true' ? [{ name: LOGIN_SECRET }] : [] };
+  const spec = { imagePullSecrets: pullsWithLogin(context) ? [{ name: LOGIN_SECRET }] : [] };
   const ofSandbox = pods.flatMap((pod) =>
     databasePodObjects(pod, context, nameInCluster(context, pod.image.names[0] ?? '', pod.image.id), spec),
   );

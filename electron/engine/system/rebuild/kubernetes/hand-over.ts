@@ -13,7 +13,7 @@ import { registryOf, renamedRegistries } from './images.ts';
 import { canVerifyData } from './operator-databases.ts';
 import { outsideDatabasesOf } from './outside-servers.ts';
 import { listPaused } from './paused.ts';
-import { classMapOf, inPhase, LOGIN_SECRET, planObjects, type PlannedObject } from './planned-objects.ts';
+import { classMapOf, inPhase, LOGIN_SECRET, type PlannedObject, planObjects, pullsWithLogin } from './planned-objects.ts';
 
 const typeOf = (address: string): SiteHandover['dns'][number]['type'] =>
   isIP(address) === 6 ? 'AAAA' : address === '' || isIP(address) === 4 ? 'A' : 'CNAME';
@@ -68,7 +68,7 @@ function listActionItems(context: TaskContext, planned: readonly PlannedObject[]
       : [
           `Point the next ${next} at the new registry: images from ${listSome(renamedRegistries(context))} were renamed to ${registryOf(context).address}/PATH@DIGEST`,
         ]),
-    ...(values['pulls_with_login'] === 'true'
+    ...(pullsWithLogin(context)
       ? [`Replace this laptop's registry login in the Secret ${LOGIN_SECRET} with a read-only one`]
       : []),
     ...(replaced.length === 0

@@ -4,12 +4,13 @@ import { listSome } from '../../../backup/contents/list-some.ts';
 import { textAt } from '../../../base/files/foreign-yaml.ts';
 import { parseJson } from '../../../base/platform/attempt.ts';
 import { findProgramPath } from '../../../base/tool/find-program.ts';
-import { readNamespace } from '../../snapshot/kubernetes-files.ts';
+import type { ApiResource } from '../../snapshot/kubectl.ts';
+import { groupOf, readNamespace } from '../../snapshot/kubernetes-files.ts';
 import { parseHostMap } from '../addresses.ts';
 import { failed, orPassed, passed, warning } from '../findings.ts';
 import type { CheckRequest, SnapshotFiles, TargetReport } from '../platform.ts';
 import { chooseClasses, claimSpecsOf, ingressClassOf } from './classes.ts';
-import { type ApiResource, Cluster, findResource, namespaceOf } from './cluster.ts';
+import { Cluster, findResource, namespaceOf } from './cluster.ts';
 import { findClaimImage, hasClaims, NO_TOOL_IMAGE } from './images.ts';
 import { judgeApis, judgeMissingObject, judgeNodes, judgeVersion, type PhasedEntry } from './judge-cluster.ts';
 import { type Fields, listOf } from './objects.ts';
@@ -182,8 +183,8 @@ async function checkPermissions(
     verbs.map((verb) => ({ namespace, group: '', resource, verb, subresource: '' }));
   const all = [
     ...(needsNamespace ? [{ namespace: '', group: '', resource: 'namespaces', verb: 'create', subresource: '' }] : []),
-    ...[...kinds].flatMap(({ group, plural }) =>
-      core(plural, 'create', 'patch', 'list').map((one) => ({ ...one, group })),
+    ...[...kinds].flatMap(({ apiVersion, plural }) =>
+      core(plural, 'create', 'patch', 'list').map((one) => ({ ...one, group: groupOf(apiVersion) })),
     ),
     ...core('secrets', 'create', 'patch', 'list'),
     ...core('pods', 'create', 'patch', 'list', 'delete'),

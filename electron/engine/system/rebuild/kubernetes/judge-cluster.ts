@@ -3,9 +3,10 @@ import type { RebuildFinding } from '../../../../contract/rebuild.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { listSome } from '../../../backup/contents/list-some.ts';
 import { textAt } from '../../../base/files/foreign-yaml.ts';
+import type { ApiResource } from '../../snapshot/kubectl.ts';
 import { processorOfPlatform } from '../../snapshot/processors.ts';
 import { failed, orPassed, passed, warning } from '../findings.ts';
-import { type ApiResource, findResource, namespaceOf } from './cluster.ts';
+import { findResource, namespaceOf } from './cluster.ts';
 import { type Fields, recordsAt } from './objects.ts';
 import type { Entry, Phase } from './phases.ts';
 

@@ -41,6 +41,8 @@ export interface PlannedObject extends Entry {
 /** Has this laptop's login, if the nodes cannot pull without one. */
 export const LOGIN_SECRET = 'blackstart-registry';
 
+export const pullsWithLogin = ({ values }: Pick<TaskContext, 'values'>): boolean => values['pulls_with_login'] === 'true';
+
 const RELEASE_NAMESPACE = 'meta.helm.sh/release-namespace';
 /** An object needs those before it. */
 const FIRST_KINDS = [
@@ -211,5 +213,5 @@ function adaptImages({ content, images }: PlannedObject, context: TaskContext): 
   }
   const spec = podSpecOf(content);
   const others = recordsAt(spec, 'imagePullSecrets').filter(({ name }) => name !== LOGIN_SECRET);
-  if (context.values['pulls_with_login'] === 'true') spec['imagePullSecrets'] = [...others, { name: LOGIN_SECRET }];
+  if (pullsWithLogin(context)) spec['imagePullSecrets'] = [...others, { name: LOGIN_SECRET }];
 }

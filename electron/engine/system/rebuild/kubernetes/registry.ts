@@ -6,10 +6,10 @@ import type { RebuildFinding } from '../../../../contract/rebuild.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { attempt, parseJson } from '../../../base/platform/attempt.ts';
 import { type ImageName, parseImageName } from '../../snapshot/image-name.ts';
+import { askLocally, type Laptop } from '../../snapshot/kubectl.ts';
 import { hexOf } from '../../snapshot/paths.ts';
-import { digestArgs, faultOf, type RegistryFault } from '../../snapshot/skopeo-answers.ts';
+import { describeFault, digestArgs, faultOf, type RegistryFault } from '../../snapshot/skopeo-answers.ts';
 import { failed, passed } from '../findings.ts';
-import { askLocally, type Laptop } from './cluster.ts';
 
 export interface Registry {
   /** HOST[:PORT] */
@@ -73,13 +73,8 @@ export async function checkRegistry(laptop: Laptop, text: string): Promise<Rebui
   if (fault === null || (isDenied && (await askLocally(laptop, login)).problem === null))
     return passed('registry', `The registry ${host} accepts this laptop.`, address);
   if (isDenied) return failed('registry', `The registry ${host} requires a valid login.`, `Run: ${login.join(' ')}`);
-  const fix =
-    fault.code === 'untrusted'
-      ? `Copy its CA certificate to ~/.config/containers/certs.d/${host}/ca.crt.`
-      : fault.code === 'plain-http'
-        ? `For plain HTTP, set the registry to http://${address}.`
-        : 'Check the address, and that the registry runs.';
-  return failed('registry', `The registry ${host} could not be read (${fault.cause}).`, fix);
+  const described = describeFault(host, fault, `set the registry to http://${address}`);
+  return failed('registry', described.text, described.fix);
 }
 
 const AuthFile = z.object({ auths: z.record(z.string(), z.object({ auth: z.string().optional() })) });

@@ -5,7 +5,8 @@ import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { textAt } from '../../../base/files/foreign-yaml.ts';
 import { startHeld } from '../../../base/tool/start-attached.ts';
 import { SnapshotCatalog } from '../../snapshot/catalog.ts';
-import { askLocally, Cluster, type Laptop } from './cluster.ts';
+import { askLocally, type Laptop } from '../../snapshot/kubectl.ts';
+import { Cluster } from './cluster.ts';
 import { nameOf } from './objects.ts';
 
 export type NamespaceSpec = Extract<ScratchSpec, { kind: 'namespace' }>;

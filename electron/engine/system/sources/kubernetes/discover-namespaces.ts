@@ -4,7 +4,7 @@ import { EngineError } from '../../../../contract/errors.ts';
 import { pluralize } from '../../../../contract/wording.ts';
 import { textAt } from '../../../base/files/foreign-yaml.ts';
 import { type Candidate, CLUSTER_TARGET } from '../candidate.ts';
-import { type ClusterAccess, Kubectl } from './kubectl.ts';
+import { type ClusterAccess, ProductionCluster } from './kubectl.ts';
 import { controllerOf, idOf, isKind } from './live-objects.ts';
 
 const WORKLOADS = 'deployments.apps,statefulsets.apps,daemonsets.apps,cronjobs.batch,pods';
@@ -18,7 +18,7 @@ export async function discoverNamespaces(
   namespace: string | undefined,
   signal: AbortSignal,
 ): Promise<Candidate[]> {
-  const kubectl = await Kubectl.open(access, signal);
+  const kubectl = await ProductionCluster.open(access, signal);
   const scope = namespace === undefined ? '--all-namespaces' : `--namespace=${namespace}`;
   const { items, refused } = await kubectl.list([scope, WORKLOADS]);
   const candidates = [...Map.groupBy(items, (one) => textAt(one, 'metadata', 'namespace') ?? '')]

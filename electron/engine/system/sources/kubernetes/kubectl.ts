@@ -1,19 +1,18 @@
-/** Runs kubectl against one context. Only reading verbs are used. */
+/** Reads production's cluster. Only reading verbs are used. */
 import { homedir } from 'node:os';
-import { dirname, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { z } from 'zod';
 import { EngineError } from '../../../../contract/errors.ts';
 import type { PlaceOf } from '../../../../contract/system.ts';
 import { formatBytes } from '../../../../contract/wording.ts';
 import { nonEmptyLines } from '../../../base/files/characters.ts';
 import { parseTypedPath } from '../../../base/files/typed-path.ts';
-import { parseJson } from '../../../base/platform/attempt.ts';
 import { toolEnvironment } from '../../../base/tool/environment.ts';
 import { findProgramPath } from '../../../base/tool/find-program.ts';
 import { lastWords } from '../../../base/tool/last-words.ts';
-import { runQuietly } from '../../../base/tool/run-quietly.ts';
 import { ASK_CLUSTER } from '../../definition/places/kubernetes.ts';
 import { KUBECTL_VARIABLES } from '../../definition/rebuild/cluster-variables.ts';
+import { askLocally, GET_OBJECTS, Kubectl, type Laptop, LARGEST_ANSWER, parseObjects } from '../../snapshot/kubectl.ts';
 
 export interface ClusterAccess {
   env: Readonly<Record<string, string | undefined>>;
@@ -24,7 +23,6 @@ export interface ClusterAccess {
   baseDir?: string | undefined;
 }
 
-const LARGEST_ANSWER = 256 * 1024 ** 2;
 const TIMEOUT_MS = 10 * 60_000;
 const FORBIDDEN = /^Error from server \(Forbidden\).* cannot \w+ resource "([^"]+)" in API group "([^"]*)"/u;
 /** Warnings and log lines say nothing about the result. */
@@ -55,41 +53,32 @@ export interface Listing {
 export const kubeconfigPath = ({ env, baseDir = '.' }: ClusterAccess, path: string): string =>
   resolve(baseDir, parseTypedPath(path, env['HOME'] ?? homedir()));
 
-type Answer = Awaited<ReturnType<typeof runQuietly>>;
-
-export class Kubectl {
+export class ProductionCluster extends Kubectl {
   readonly context: string;
   /** The URL of the API server. */
   readonly server: string;
-  readonly #run: (args: readonly string[]) => Promise<Answer>;
 
-  private constructor(context: string, server: string, run: (args: readonly string[]) => Promise<Answer>) {
+  private constructor(laptop: Laptop, config: readonly string[], context: string, server: string) {
+    super(laptop, [...config, `--context=${context}`], TIMEOUT_MS);
     this.context = context;
     this.server = server;
-    this.#run = run;
   }
 
   /**
    * Only reads the kubeconfig. Without a valid context, kubectl would connect to localhost.
    * @throws EngineError `not-found` if kubectl or the context is missing
    */
-  static async open(access: ClusterAccess, signal: AbortSignal): Promise<Kubectl> {
+  static async open(access: ClusterAccess, signal: AbortSignal): Promise<ProductionCluster> {
     const { place, identity } = access;
     const env = toolEnvironment(access.env, KUBECTL_VARIABLES);
-    const program = findProgramPath('kubectl', env);
-    if (program === null)
+    if (findProgramPath('kubectl', env) === null)
       throw new EngineError('not-found', 'kubectl is not installed. It is needed to read a cluster.', {
         hint: 'Install kubectl, then try again.',
       });
     const file = identity ?? place.kubeconfig;
     const config = file === undefined ? [] : [`--kubeconfig=${kubeconfigPath(access, file)}`];
-    const run = (args: readonly string[]): Promise<Answer> =>
-      runQuietly([program, ...config, ...args], {
-        ...{ cwd: dirname(program), env, signal, timeoutMs: TIMEOUT_MS, keepBytes: LARGEST_ANSWER },
-        marker: `kubectl/${crypto.randomUUID()}`,
-      });
     const named = identity !== undefined || place.kubernetes === 'current' ? [] : [`--context=${place.kubernetes}`];
-    const { stdout, stderr } = await run([...named, ...ASK_CLUSTER.slice(1)]);
+    const { stdout, stderr } = await askLocally({ env, signal }, [...ASK_CLUSTER, ...config, ...named]);
     const [context = '', server = ''] = nonEmptyLines(stdout);
     if (server === '')
       throw new EngineError('not-found', `The context ${place.kubernetes} cannot be used (${lastWords(stderr)}).`, {
@@ -98,15 +87,15 @@ export class Kubectl {
             ? 'To list the contexts, run: kubectl config get-contexts'
             : 'Check snapshot.identity. To create its kubeconfig, run: blackstart system access NAME',
       });
-    return new Kubectl(context, server, (args) => run([`--context=${context}`, '--request-timeout=30s', ...args]));
+    return new ProductionCluster({ env, signal }, config, context, server);
   }
 
   /** @throws EngineError unless kubectl succeeds, or `isTolerated` accepts every error line. */
-  async ask(
+  async read(
     args: readonly string[],
     isTolerated: (line: string) => boolean = () => false,
   ): Promise<{ stdout: string; errors: string[] }> {
-    const { stdout, stderr, problem, isTruncated } = await this.#run(args);
+    const { stdout, stderr, problem, isTruncated } = await this.ask(args);
     if (isTruncated)
       throw new EngineError('refused', `The answer of ${this.context} exceeds ${formatBytes(LARGEST_ANSWER)}.`, {
         hint: 'Add the resources that are not needed, as PLURAL.GROUP, to snapshot.exclude.',
@@ -120,12 +109,8 @@ export class Kubectl {
 
   /** kubectl prints what it may read, and one error line for each resource that it may not. */
   async list(args: readonly string[]): Promise<Listing> {
-    const { stdout, errors } = await this.ask(['get', '--output=json', '--ignore-not-found', ...args], (line) =>
-      FORBIDDEN.test(line),
-    );
-    const json = stdout === '' ? { items: [] } : parseJson(stdout);
-    const items = z.object({ items: z.array(LiveObject) }).safeParse(json).data?.items;
-    const all = items ?? z.array(LiveObject).safeParse([json]).data;
+    const { stdout, errors } = await this.read([...GET_OBJECTS, ...args], (line) => FORBIDDEN.test(line));
+    const all = z.array(LiveObject).safeParse(parseObjects(stdout)).data;
     if (all === undefined) throw this.#failure('its answer is not a list of objects');
     const refused = errors.map((line) => (FORBIDDEN.exec(line) ?? []).slice(1).filter(Boolean).join('.'));
     return { items: all, refused };

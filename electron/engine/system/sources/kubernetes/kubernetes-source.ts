@@ -2,7 +2,7 @@
 import type { KubernetesSettings } from '../../../../contract/system.ts';
 import type { SnapshotSource } from '../../snapshot/source.ts';
 import { describeNamespace } from './describe-namespace.ts';
-import { type ClusterAccess, Kubectl } from './kubectl.ts';
+import { type ClusterAccess, ProductionCluster } from './kubectl.ts';
 import { listNamespace } from './list-namespace.ts';
 import { fetchRegistryImages, resolveImages } from './registry-images.ts';
 import type { RegistryAccess } from './skopeo.ts';
@@ -10,7 +10,7 @@ import type { RegistryAccess } from './skopeo.ts';
 export function kubernetesSource(access: ClusterAccess, settings: KubernetesSettings, dataDir: string): SnapshotSource {
   let registries: RegistryAccess | null = null;
   const read: SnapshotSource['read'] = async (signal) => {
-    const listing = await listNamespace(await Kubectl.open(access, signal), settings);
+    const listing = await listNamespace(await ProductionCluster.open(access, signal), settings);
     // The name of the context must not depend on which kubeconfig was used.
     const context = access.place.kubernetes === 'current' ? listing.context : access.place.kubernetes;
     return describeNamespace({ ...listing, context }, settings, (wanted, ofNamespace) => {

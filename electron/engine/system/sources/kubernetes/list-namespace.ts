@@ -5,8 +5,9 @@ import { EngineError } from '../../../../contract/errors.ts';
 import type { KubernetesSettings } from '../../../../contract/system.ts';
 import { nonEmptyLines } from '../../../base/files/characters.ts';
 import { parseJson } from '../../../base/platform/attempt.ts';
+import { parseResources } from '../../snapshot/kubectl.ts';
 import { groupOf } from '../../snapshot/kubernetes-files.ts';
-import type { Kubectl, LiveObject } from './kubectl.ts';
+import type { LiveObject, ProductionCluster } from './kubectl.ts';
 
 export interface Resource {
   /** PLURAL, or PLURAL.GROUP. */
@@ -45,23 +46,19 @@ const NO_DISCOVERY = /unable to retrieve the complete list of server APIs/u;
 const Groups = z.object({ groups: z.array(z.object({ name: z.string() })) });
 const Version = z.object({ gitVersion: z.string(), platform: z.string() });
 
-/** The column with the short names can be empty. */
-function parseResources(table: string): Resource[] {
-  return nonEmptyLines(table).flatMap((line) => {
-    const [, plural, apiVersion = '', kind = ''] = /^(\w[\w-]*)\s(?:.*\s)?([\w./-]+)\s+true\s+(\S+)$/u.exec(line) ?? [];
-    if (plural === undefined) return [];
-    return { name: [plural, groupOf(apiVersion)].filter(Boolean).join('.'), apiVersion, kind };
-  });
-}
+const namespacedIn = (table: string): Resource[] =>
+  parseResources(table).flatMap(({ plural, apiVersion, kind, isNamespaced }) =>
+    isNamespaced ? { name: [plural, groupOf(apiVersion)].filter(Boolean).join('.'), apiVersion, kind } : [],
+  );
 
-async function discoverResources(kubectl: Kubectl, args: readonly string[]): Promise<string> {
-  return (await kubectl.ask(['api-resources', ...args], (line) => NO_DISCOVERY.test(line))).stdout;
+async function discoverResources(kubectl: ProductionCluster, args: readonly string[]): Promise<string> {
+  return (await kubectl.read(['api-resources', ...args], (line) => NO_DISCOVERY.test(line))).stdout;
 }
 
 /** kubectl leaves out an API group whose own server is down, and does not always say so. */
-async function findSilentGroups(kubectl: Kubectl): Promise<string[]> {
+async function findSilentGroups(kubectl: ProductionCluster): Promise<string[]> {
   const [registered, names] = await Promise.all([
-    kubectl.ask(['get', '--raw=/apis']),
+    kubectl.read(['get', '--raw=/apis']),
     discoverResources(kubectl, ['--cached', '--output=name']),
   ]);
   const answering = new Set(nonEmptyLines(names).map((name) => name.slice(name.indexOf('.') + 1)));
@@ -77,17 +74,17 @@ export function requireNamespaceName(namespace: string): void {
 }
 
 /** @throws EngineError if the cluster cannot be read. What may not be read is listed as `refused` instead. */
-export async function listNamespace(kubectl: Kubectl, settings: KubernetesSettings): Promise<NamespaceListing> {
+export async function listNamespace(kubectl: ProductionCluster, settings: KubernetesSettings): Promise<NamespaceListing> {
   const { kubernetes: namespace, exclude = {} } = settings;
   requireNamespaceName(namespace);
-  const version = Version.safeParse(parseJson((await kubectl.ask(['get', '--raw=/version'])).stdout)).data;
+  const version = Version.safeParse(parseJson((await kubectl.read(['get', '--raw=/version'])).stdout)).data;
   if (version === undefined)
     throw new EngineError('not-found', `${kubectl.server} is not a Kubernetes API server.`, {
       hint: `Check the server of the context ${kubectl.context}.`,
     });
   const isWanted = (name: string): boolean => !NOT_LISTED.test(name) && !Object.hasOwn(exclude, name);
   const table = await discoverResources(kubectl, ['--namespaced', '--verbs=list', '--no-headers']);
-  const resources = parseResources(table).filter(({ name }) => isWanted(name));
+  const resources = namespacedIn(table).filter(({ name }) => isWanted(name));
   const silent = await findSilentGroups(kubectl);
   const listings = await Promise.all([
     kubectl.list([`--namespace=${namespace}`, '--show-managed-fields', resources.map(({ name }) => name).join(',')]),

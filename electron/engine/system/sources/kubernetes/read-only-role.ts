@@ -2,7 +2,7 @@
 import { dirname, join } from 'node:path';
 import { stringify } from 'yaml';
 import { shellWord } from '../../../../contract/quoting.ts';
-import { type ClusterAccess, kubeconfigPath, Kubectl } from './kubectl.ts';
+import { type ClusterAccess, kubeconfigPath, ProductionCluster } from './kubectl.ts';
 import { requireNamespaceName } from './list-namespace.ts';
 import { READER } from './select-objects.ts';
 
@@ -58,7 +58,7 @@ export async function prepareReadOnlyRole(
   signal: AbortSignal,
 ): Promise<ReadOnlyRole> {
   requireNamespaceName(namespace);
-  const { context, server } = await Kubectl.open({ ...access, identity: undefined }, signal);
+  const { context, server } = await ProductionCluster.open({ ...access, identity: undefined }, signal);
   const own =
     access.place.kubeconfig === undefined ? [] : [`--kubeconfig=${kubeconfigPath(access, access.place.kubeconfig)}`];
   const kubectl = (...args: string[]): string =>

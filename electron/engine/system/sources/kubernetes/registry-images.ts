@@ -10,7 +10,7 @@ import { createTemporaryFolder, removeRestoredFolder } from '../../../base/tool/
 import { formatImageName, type ImageName, parseImageName } from '../../snapshot/image-name.ts';
 import { imageLabel } from '../../snapshot/images.ts';
 import { incomingFolder } from '../../snapshot/paths.ts';
-import { digestArgs, faultOf, type RegistryFault } from '../../snapshot/skopeo-answers.ts';
+import { describeFault, digestArgs, faultOf, type RegistryFault } from '../../snapshot/skopeo-answers.ts';
 import { SnapshotStore } from '../../snapshot/store.ts';
 import { gap } from '../gaps.ts';
 import { type RegistryAccess, runSkopeo } from './skopeo.ts';
@@ -101,17 +101,10 @@ async function askDigest(access: RegistryAccess, image: ImageName, signal: Abort
   throw registryError(image, fault);
 }
 
-function registryError({ registry }: ImageName, { code, cause }: RegistryFault): EngineError {
-  const hint =
-    code === 'untrusted'
-      ? `Copy the registry's CA certificate to ~/.config/containers/certs.d/${registry}/ca.crt.`
-      : code === 'plain-http'
-        ? 'To allow plain HTTP, mark the registry as insecure in ~/.config/containers/registries.conf.'
-        : 'Check that this laptop can reach the registry.';
-  return new EngineError('not-found', `The registry ${registry} could not be read (${cause}).`, {
-    reason: 'unreachable',
-    hint,
-  });
+function registryError({ registry }: ImageName, fault: RegistryFault): EngineError {
+  const allowPlainHttp = 'mark the registry as insecure in ~/.config/containers/registries.conf';
+  const { text, fix } = describeFault(registry, fault, allowPlainHttp);
+  return new EngineError('not-found', text, { reason: 'unreachable', hint: fix });
 }
 
 /** Streams a tar archive of all manifests and blobs. Only one image is on disk twice at a time. */
