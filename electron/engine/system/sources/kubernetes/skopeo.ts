@@ -10,12 +10,14 @@ import { runQuietly } from '../../../base/tool/run-quietly.ts';
 import { createPrivateTemporaryFolder, removeAfter } from '../../../base/tool/temporary-folder.ts';
 import { SKOPEO_VARIABLES } from '../../definition/rebuild/cluster-variables.ts';
 import { formatImageName, type ImageName } from '../../snapshot/image-name.ts';
+import type { Answer } from '../../snapshot/kubectl.ts';
 import { incomingFolder } from '../../snapshot/paths.ts';
+import { faultOf } from '../../snapshot/skopeo-answers.ts';
 
 export interface RegistryAccess {
   dataDir: string;
   env: Readonly<Record<string, string | undefined>>;
-  /** The `.dockerconfigjson` of each pull secret. Any other registry gets this laptop's own login. */
+  /** The `.dockerconfigjson` of each pull secret. This laptop's own login is tried last. */
   pullSecrets: readonly string[];
   /** Of the nodes, such as linux/amd64. */
   platform: string;
@@ -29,43 +31,58 @@ const PullSecret = z.object({
   ),
 });
 
-function loginFor({ pullSecrets }: RegistryAccess, { registry, path }: ImageName): string | undefined {
+/** Returns the logins that apply to the image, most specific first. */
+function loginsFor({ pullSecrets }: RegistryAccess, { registry, path }: ImageName): string[] {
   const entries = pullSecrets.flatMap((text) =>
     Object.entries(PullSecret.safeParse(parseJson(text)).data?.auths ?? {}),
   );
   const scopeOf = (key: string): string =>
     key.replace(/^https?:\/\/|\/(?:v[12]\/?)?$/gu, '').replace(/^(?:index|registry-1)\.docker\.io/u, 'docker.io');
-  const [, login] =
-    entries
-      .filter(([key]) => `${registry}/${path}/`.startsWith(`${scopeOf(key)}/`))
-      .toSorted(([a], [b]) => scopeOf(b).length - scopeOf(a).length)[0] ?? [];
-  if (login === undefined) return undefined;
-  return login.auth || Buffer.from(`${login.username ?? ''}:${login.password ?? ''}`).toString('base64');
+  const logins = entries
+    .filter(([key]) => `${registry}/${path}/`.startsWith(`${scopeOf(key)}/`))
+    .toSorted(([a], [b]) => scopeOf(b).length - scopeOf(a).length)
+    .map(
+      ([, { auth, username = '', password = '' }]) => auth || Buffer.from(`${username}:${password}`).toString('base64'),
+    );
+  return [...new Set(logins)];
 }
 
 /**
- * Runs `skopeo ARGS docker://IMAGE AFTER`.
+ * Runs `skopeo ARGS docker://IMAGE AFTER` with each login in turn, because a pull secret may have expired.
  * @throws EngineError `not-found` if skopeo is not installed
  */
 export async function runSkopeo(
   access: RegistryAccess,
   { args, image, after = [], timeoutMs }: { args: string[]; image: ImageName; after?: string[]; timeoutMs: number },
   signal: AbortSignal,
-): Promise<Awaited<ReturnType<typeof runQuietly>>> {
+): Promise<Answer> {
   const env = toolEnvironment(access.env, SKOPEO_VARIABLES);
   if (findProgramPath('skopeo', env) === null)
     throw new EngineError('not-found', "skopeo is not installed. It copies a cluster's images from their registries.", {
       hint: 'Install the package skopeo, then try again.',
     });
-  const auth = loginFor(access, image);
   // skopeo refuses a name that has both a tag and a digest.
   const source = `docker://${formatImageName(image.digest === null ? image : { ...image, tag: null })}`;
-  return removeAfter(createPrivateTemporaryFolder(incomingFolder(access.dataDir), 4096), (cwd) => {
-    const file = join(cwd, 'auth.json');
-    if (auth !== undefined)
-      writeFileSync(file, JSON.stringify({ auths: { [image.registry]: { auth } } }), { mode: 0o600 });
-    // A signature policy decides what may run. Here images are only stored, by their digest.
-    const argv = ['skopeo', '--insecure-policy', ...args, ...(auth === undefined ? [] : [`--authfile=${file}`])];
-    return runQuietly([...argv, source, ...after], { cwd, env, signal, timeoutMs, marker: `skopeo/${cwd.slice(-12)}` });
-  });
+  const runWith = (auth?: string): Promise<Answer> =>
+    removeAfter(createPrivateTemporaryFolder(incomingFolder(access.dataDir), 4096), (cwd) => {
+      const file = join(cwd, 'auth.json');
+      if (auth !== undefined)
+        writeFileSync(file, JSON.stringify({ auths: { [image.registry]: { auth } } }), { mode: 0o600 });
+      // A signature policy decides what may run. Here images are only stored, by their digest.
+      const argv = ['skopeo', '--insecure-policy', ...args, ...(auth === undefined ? [] : [`--authfile=${file}`])];
+      return runQuietly([...argv, source, ...after], {
+        cwd,
+        env,
+        signal,
+        timeoutMs,
+        marker: `skopeo/${cwd.slice(-12)}`,
+      });
+    });
+  for (const auth of loginsFor(access, image)) {
+    const answer = await runWith(auth);
+    const code = faultOf(answer)?.code;
+    // Some registries report a private image as missing.
+    if (code !== 'denied' && code !== 'missing') return answer;
+  }
+  return runWith();
 }

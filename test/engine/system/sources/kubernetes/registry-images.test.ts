@@ -148,6 +148,25 @@ it('reports an image that the registry lacks or refuses as a gap', async () => {
     expect(gaps).toMatchObject([{ prerequisite: 'images', severity: 'fail' }]);
 });
 
+it("tries the other pull secrets and this laptop's login after one that has expired", async () => {
+  const { address } = await startRegistry();
+  const [name, { access }] = [`${address}/web:1`, laptopFor(address)];
+  const digest = await pushImage(name, { web: 'web' });
+  const loginWith = (auth: string): string => JSON.stringify({ auths: { [address]: { auth } } });
+  const stale = loginWith(btoa('puller:expired'));
+  const REGISTRY_AUTH_FILE = join(access.env.HOME, 'auth.json');
+  const resolve = (pullSecrets: string[]) => {
+    const own = { ...access, env: { ...access.env, REGISTRY_AUTH_FILE }, pullSecrets };
+    return resolveImages(own, [{ name, imageId: null }], signal).then(({ images }) => ({ own, images }));
+  };
+  expect((await resolve([stale])).images).toEqual([]);
+  expect((await resolve([stale, loginWith(LOGIN)])).images).toMatchObject([{ id: digest }]);
+  writeFileSync(REGISTRY_AUTH_FILE, loginWith(LOGIN));
+  const { own, images } = await resolve([stale]);
+  const chunks = await Array.fromAsync(fetchRegistryImages(own, images, signal));
+  expect(Buffer.concat(chunks).includes('manifest.json')).toBe(true);
+});
+
 it.each([
   ['postgres', { registry: 'docker.io', path: 'library/postgres', tag: null }],
   ['bitnami/redis:7.4', { registry: 'docker.io', path: 'bitnami/redis', tag: '7.4' }],
