@@ -31,11 +31,25 @@ export function listDatabaseServers(scene: ResolvedTargets, host: string): Resol
   return [...new Map(found.map((place) => [serverOf(place), place])).values()];
 }
 
-/** On first start, the official images initialise the data folder with a temporary server that has no TCP listener. */
-const STATE = {
-  postgres: `SELECT current_setting('listen_addresses') <> '', current_setting('archive_mode'), (SELECT reset_val <> '' FROM pg_settings WHERE name = 'archive_command')`,
-  mysql: "SELECT if(@@skip_networking, 'f', 't')",
+const BITNAMI_MYSQL = "OR (@@basedir LIKE '%/bitnami/%' AND @@bind_address = '127.0.0.1')";
+
+/** These clauses detect the temporary server of Bitnami's images, which listens on the loopback address. */
+const OF_BITNAMI = {
+  postgres: ` AND NOT (current_setting('listen_addresses') IN ('localhost', '127.0.0.1') AND EXISTS (SELECT FROM pg_settings WHERE name = 'config_file' AND setting LIKE '%/bitnami/%'))`,
+  // Older servers have no variable bind_address, so MySQL and MariaDB each get a versioned comment.
+  mysql: ` /*!50700 ${BITNAMI_MYSQL} */ /*M!100303 ${BITNAMI_MYSQL} */`,
 };
+
+/**
+ * On first start, an image initialises the data folder with a temporary server, and then stops it. That of the official
+ * images has no TCP listener. Outside a container, a server on the loopback address is the real one.
+ */
+export function stateQuery(engine: 'postgres' | 'mysql', isInContainer: boolean): string {
+  const more = isInContainer ? OF_BITNAMI[engine] : '';
+  return engine === 'postgres'
+    ? `SELECT current_setting('listen_addresses') <> ''${more}, current_setting('archive_mode'), (SELECT reset_val <> '' FROM pg_settings WHERE name = 'archive_command')`
+    : `SELECT if(@@skip_networking${more}, 'f', 't')`;
+}
 
 /** Captured as `true` if production archives WAL, which stays off on the new host. */
 export const archivingCapture = (place: string): string => `${place.replaceAll('-', '_').slice(0, 50)}_archiving`;
@@ -49,10 +63,12 @@ export function databaseActions(site: RebuildSite, place: ResolvedPlace): Record
     ? [...PSQL, '-At', '--dbname=postgres']
     : [program, '--batch', '--skip-column-names', '--database=information_schema'];
   const args = { place: name };
+  const isInContainer = place.parent !== null && ['pod', 'container'].includes(kindOf(place.parent.definition));
+  const state = stateQuery(isPostgres ? 'postgres' : 'mysql', isInContainer);
   return {
     wait: {
       title: `Wait for the server of ${name}`,
-      run: site.placer.at(place, [...client, isPostgres ? `--command=${STATE.postgres}` : `--execute=${STATE.mysql}`]),
+      run: site.placer.at(place, [...client, `${isPostgres ? '--command' : '--execute'}=${state}`]),
       by_hand: `Repeat until the first value is t.${isPostgres ? ' The second must be off.' : ''}`,
       ...task('database-up', args),
     },
