@@ -17,18 +17,27 @@ import {
   findEntrance,
   findLoadBalancer,
   hasPort,
-  matchesHost,
+  selectRoutes,
   type ServicePort,
 } from './entrances.ts';
-import { nameOf, recordsAt } from './objects.ts';
-import { planObjects } from './planned-objects.ts';
+import { type Fields, nameOf, recordsAt } from './objects.ts';
+import { type PlannedObject, planObjects } from './planned-objects.ts';
 
-const ADDRESS_SECONDS = 90;
+/** A cloud takes minutes to create a load balancer and publish its name. Without one, an address comes at once or never. */
+const ADDRESS_SECONDS = { withBalancer: 600, without: 90 };
 const FORWARD_MS = 30_000;
 /** Ends the program when stdin closes, which also happens if this process is killed. */
 const UNTIL_INPUT_ENDS = 'exec 3<&0; "$@" & p=$!; { cat <&3 >/dev/null; kill $p; } >/dev/null 2>&1 & wait $p';
 
 const Forward = z.object({ namespace: z.string(), name: z.string(), port: z.string() });
+
+interface Routing {
+  planned: PlannedObject[];
+  /** The objects that serve the URL. */
+  routes: PlannedObject[];
+  /** The Service of their ingress controller, if it runs in the cluster. */
+  controller: Fields | null;
+}
 
 async function findFreePort(): Promise<number> {
   const server = createServer().listen(0, '127.0.0.1');
@@ -38,35 +47,56 @@ async function findFreePort(): Promise<number> {
   return typeof address === 'object' && address !== null ? address.port : 0;
 }
 
-async function waitForAddress(context: TaskContext, id: string | undefined, port: number): Promise<Entrance | null> {
+/** Returns the first address that answers, or null. */
+async function waitForAddress(
+  context: TaskContext,
+  { routes, controller }: Routing,
+  port: number,
+): Promise<string | null> {
   const cluster = new Cluster(context);
-  const look = (): Promise<Entrance | null> =>
-    id === undefined ? findLoadBalancer(cluster, port) : findEntrance(cluster, id);
-  let found = await look();
-  await waitUntil(context, ADDRESS_SECONDS, async () => {
-    if (found?.address === null) found = await look();
-    if (found === null) return null;
-    if (found.address === null) return `${nameOf(found.object)} has no address yet.`;
-    return (await answers(found.address, port, context.signal)) === true
-      ? null
-      : `${found.address} does not answer on port ${port}.`;
+  const look = (): Promise<(Entrance | null)[]> =>
+    Promise.all(
+      routes.length === 0 ? [findLoadBalancer(cluster, port)] : routes.map(({ id }) => findEntrance(cluster, id)),
+    );
+  const mayGetBalancer = controller === null || textAt(controller, 'spec', 'type') === 'LoadBalancer';
+  let answering: string | null = null;
+  await waitUntil(context, ADDRESS_SECONDS[mayGetBalancer ? 'withBalancer' : 'without'], async () => {
+    const reasons: string[] = [];
+    for (const { object, address } of (await look()).filter((one) => one !== null)) {
+      if (address !== null && (await answers(address, port, context.signal)) === true) {
+        answering = address;
+        return null;
+      }
+      reasons.push(
+        address === null ? `${nameOf(object)} has no address yet.` : `${address} does not answer on port ${port}.`,
+      );
+    }
+    return reasons[0] ?? null;
   });
-  return found;
+  return answering;
+}
+
+async function findRouting(context: TaskContext, url: URL, port: number): Promise<Routing> {
+  const planned = await planObjects(context);
+  const routes = selectRoutes(namespaceOf(context.snapshot()).hosts, planned, url);
+  const ingress = context.isLive ? routes.find(({ kind }) => kind === 'Ingress') : undefined;
+  const controller = ingress === undefined ? null : await findController(new Cluster(context), ingress.content, port);
+  return { planned, routes, controller };
 }
 
 /** `isProxy` is true if the Service takes the place of the URL's own port, with its TLS. */
-async function findService(
+function findService(
   context: TaskContext,
   url: URL,
   port: number,
-  id: string | undefined,
-): Promise<(ServicePort & { isProxy: boolean }) | null> {
+  { planned, routes, controller }: Routing,
+): (ServicePort & { isProxy: boolean }) | null {
   const cluster = new Cluster(context);
-  const planned = await planObjects(context);
-  const route = planned.find((one) => one.id === id && one.kind !== 'Service');
-  const controller =
-    route?.kind === 'Ingress' && context.isLive ? await findController(cluster, route.content, port) : null;
-  if (controller !== null) return { ...controller, isProxy: true };
+  if (controller !== null) {
+    const namespace = textAt(controller, 'metadata', 'namespace') ?? '';
+    return { namespace, name: nameOf(controller), port: String(port), isProxy: true };
+  }
+  const route = routes.find(({ kind }) => kind !== 'Service');
   const backend = route === undefined ? null : findBackend(route.content, url, cluster.namespace);
   if (backend !== null) return { ...backend, isProxy: false };
   const servers = context.snapshot().database_servers.flatMap((one) => one.port);
@@ -90,13 +120,13 @@ export const findClusterEndpoint: RebuildTask = async (context) => {
   if (url === null) return { problem: 'The address of the health check is not a URL. Correct it in the system file.' };
   const health_scheme = url.protocol.slice(0, -1);
   const port = Number(url.port || (health_scheme === 'https' ? 443 : 80));
-  const id = namespaceOf(context.snapshot()).hosts.find(({ name }) => matchesHost(name, url.hostname))?.object;
-  const { address = null } = (context.isLive ? await waitForAddress(context, id, port) : null) ?? {};
-  if (address !== null && (await answers(address, port, context.signal)) === true) {
+  const routing = await findRouting(context, url, port);
+  const address = context.isLive ? await waitForAddress(context, routing, port) : null;
+  if (address !== null) {
     const health_endpoint = `${isIP(address) === 6 ? `[${address}]` : address}:${port}`;
     return { captures: { health_endpoint, health_scheme, health_url: url.href, health_forward: '' } };
   }
-  const service = await findService(context, url, port, id);
+  const service = findService(context, url, port, routing);
   if (service === null)
     return {
       problem: `No Ingress or Service of the namespace serves ${url.hostname}. Correct the health check in the system file.`,
