@@ -268,6 +268,8 @@ export const KubernetesNamespace = z.object({
   hosts: many(z.object({ name: Text, object: Text, has_tls: z.boolean(), addresses: many(Text) })),
   /** Each `id` is in `objects`. Applied as stored, such an object creates an empty database. */
   operator_databases: many(z.object({ id: Text, operator: Text })),
+  /** The claims in which any other operator keeps a data store, such as Redis. `id` is the operator's object. */
+  operator_claims: many(z.object({ id: Text, claim: Text })).optional(),
   /** Controllers that would overwrite a rebuild. `id` is in `objects`, or null if the object is in another namespace. */
   gitops: many(z.object({ tool: z.enum(['flux', 'argocd']), name: Text, id: Text.nullable() })),
 });

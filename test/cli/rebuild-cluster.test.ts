@@ -21,6 +21,14 @@ import { type CommandFolder, commandFolder } from '../support/command-folder.ts'
 import { supportFile } from '../support/hosts/cache.ts';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';
 import { type Cluster, startCluster } from '../support/hosts/kubernetes/cluster.ts';
+import {
+  addOperatorDatabases,
+  installOperatorDefinitions,
+  LEDGER,
+  MONGODB,
+  reconcileAsOperatorStandIn,
+} from '../support/hosts/kubernetes/operator-database.ts';
+import { troubleOf } from '../support/hosts/laptop.ts';
 import { type HelmShop, installHelmShop, NOTICE } from '../support/hosts/projects/helm-shop.ts';
 import { ATTACHMENT, openBrowser } from '../support/hosts/projects/project.ts';
 import { SHOP } from '../support/hosts/projects/shop.ts';
@@ -34,7 +42,7 @@ const ANYWAY = ['--incident-start', 'now', '--acknowledge-unsigned', 'A test', '
 const ANSWERS = { confirmations: { fence: {}, cutover: {} }, secrets: { snapshot_key: { env: 'KEY' } } };
 const LOGIN = { user: 'operator', password: 'made-up-push-password-8Zq' };
 const settings = { kubernetes: 'shop', on: 'cluster' };
-const places = { cluster: { kubernetes: 'prod', namespace: 'shop' } };
+const placesOf = (namespace: string) => ({ cluster: { kubernetes: 'prod', namespace } });
 
 /** A worker with an autoscaler, a Helm hook, a finished Job, and WAL archiving. */
 const MORE = String.raw`pod() { echo "{ imagePullSecrets: [{ name: registry }], terminationGracePeriodSeconds: 1, restartPolicy: $1,
@@ -80,8 +88,8 @@ describe('a rebuild on a cluster', { timeout: FIRST_START_MS }, () => {
     ...[...words, '--operator', 'Kim', '--runbooks', folder],
     ...['--answers', cli.write('answers.yaml', stringify({ ...ANSWERS, ...answers }))],
   ];
-  const recover = (namespace: string): string[] => [
-    ...['recover', 'shop', '--to', `kubernetes://dr/${namespace}`, '--registry', registry.address, ...ANYWAY],
+  const recover = (namespace: string, system = 'shop'): string[] => [
+    ...['recover', system, '--to', `kubernetes://dr/${namespace}`, '--registry', registry.address, ...ANYWAY],
   ];
   async function carry(...args: Parameters<typeof withAnswers>): Promise<RunDocument> {
     const said = await cli.run(...withAnswers(...args), '--json');
@@ -99,7 +107,12 @@ describe('a rebuild on a cluster', { timeout: FIRST_START_MS }, () => {
     const snapshot = new SnapshotStore(cli.data).latest('shop') ?? expect.fail('no snapshot');
     const at = (name: string) => ({ at: join(cli.folder, 'nas', `shop-${name}-*`) });
     const fields = {
-      ...{ system: 'shop', places, snapshot: settings, master_key: { secret: 'shop-secrets/APP_KEY' } },
+      ...{
+        system: 'shop',
+        places: placesOf('shop'),
+        snapshot: settings,
+        master_key: { secret: 'shop-secrets/APP_KEY' },
+      },
       backups: { database: at('db'), files: at('files') },
       works: { http: `https://${SHOP.hostName}/`, contains: 'Storm lantern', within: '30s' },
     };
@@ -110,6 +123,16 @@ describe('a rebuild on a cluster', { timeout: FIRST_START_MS }, () => {
     mkdirSync(books(folder), { recursive: true });
     for (const [name, text] of Object.entries(rebuildFiles(snapshot, fields, restores)))
       cli.write(join(folder, name), text);
+  }
+
+  async function takeAccepted(system: string): Promise<void> {
+    const folder = openFolder();
+    const request = { settings: { ...settings, kubernetes: system }, definition: { places: placesOf(system) } };
+    const source = openSource(folder, { ...request, baseDir: books() });
+    await takeSnapshot(folder, { system, source, by: 'Kim', signal: AbortSignal.timeout(200_000) });
+    await folder.close();
+    const store = new SnapshotStore(cli.data);
+    store.recordAccepted(system, store.latest(system)?.id ?? '');
   }
 
   beforeAll(async () => {
@@ -130,12 +153,9 @@ describe('a rebuild on a cluster', { timeout: FIRST_START_MS }, () => {
     await cli.run('people', 'enroll', 'Kim', '--role', 'operator', '--passphrase-env', 'PASSWORD');
     mkdirSync(books());
     saveSnapshotRecipient(cli.data, SAMPLE_RECIPIENT);
-    const folder = openFolder();
-    const source = openSource(folder, { settings, definition: { places }, baseDir: books() });
-    await takeSnapshot(folder, { system: 'shop', source, by: 'Kim', signal: AbortSignal.timeout(200_000) });
-    await folder.close();
-    const store = new SnapshotStore(cli.data);
-    store.recordAccepted('shop', store.latest('shop')?.id ?? '');
+    await addOperatorDatabases(prod, shop.registry);
+    await takeAccepted('shop');
+    await takeAccepted(LEDGER);
     for (const name of ['shop', 'mirrored']) writeFiles(name);
     [dr, registry] = await Promise.all([
       startCluster(lab, { context: 'dr', storageClass: 'disk', ingressClass: 'traefik' }),
@@ -212,10 +232,13 @@ describe('a rebuild on a cluster', { timeout: FIRST_START_MS }, () => {
     for (const secret of [SHOP.databasePassword, SHOP.appKey, LOGIN.password])
       expect(filesWith(cli.data, secret)).toEqual([]);
 
+    const production = await dr.kubectl(['get', 'namespace/kube-system', '--output=jsonpath={.metadata.uid}']);
+    expect(new SnapshotStore(cli.data).productionClusters('shop')).toContain(production);
     const { dns, paused = [], action_items } = run.rebuild?.handover ?? {};
     expect(dns).toEqual([{ name: SHOP.hostName, type: 'A', old: prod.host.address, new: dr.host.address }]);
     expect(paused.map(({ name }) => name)).toEqual([
       ...['cronjob/reminders', 'deployment/worker', 'horizontalpodautoscaler/worker'],
+      'external-dns for ingress/shop',
       'WAL archiving and backup sidecars of statefulset/db',
     ]);
     expect(action_items?.join('\n')).toMatch(/were renamed to .*registry login.*fast → disk, nginx → traefik/su);
@@ -234,7 +257,11 @@ describe('a rebuild on a cluster', { timeout: FIRST_START_MS }, () => {
     expect(await inShop('get', 'pods,jobs')).not.toMatch(/worker|reminders|blackstart/u);
     expect(lab.mail.messages).toHaveLength(mails);
 
+    expect(await inShop('get', 'ingress/shop', '--output=json')).toContain(
+      'external-dns.alpha.kubernetes.io/controller',
+    );
     for (const { release } of paused) await inShell(release);
+    expect(await inShop('get', 'ingress/shop', '--output=json')).not.toContain('external-dns');
     await inShop('rollout', 'status', 'deployment/worker', '--timeout=60s');
     expect(
       await inShop('get', 'hpa,cronjobs', '--output=jsonpath={.items[*].spec.maxReplicas} {.items[*].spec.suspend}'),
@@ -266,5 +293,40 @@ describe('a rebuild on a cluster', { timeout: FIRST_START_MS }, () => {
     ]);
     expect(image).toBe(`${shop.registry.address}/shop/web:1.4.1`);
     expect(await dr.helm(['list', '--namespace=shop-2'])).toMatch(/shop\s+shop-2\s+2\s.*deployed/u);
+  });
+
+  it("does not count an operator's database as recovered until it has data", async () => {
+    registry = await startRegistry(lab, { tls: true });
+    await installOperatorDefinitions(dr);
+    const snapshot = new SnapshotStore(cli.data).latest(LEDGER) ?? expect.fail('no snapshot');
+    const fields = { system: LEDGER, places: placesOf(LEDGER), snapshot: { ...settings, kubernetes: LEDGER } };
+    mkdirSync(books(LEDGER));
+    for (const [name, text] of Object.entries(rebuildFiles(snapshot, fields, []))) cli.write(join(LEDGER, name), text);
+    const waiting = await carry(recover(LEDGER, LEDGER), {}, books(LEDGER));
+    expect(stepOf(waiting, 'operator-database')?.state, troubleOf(waiting)).toBe('waiting');
+    const { stdout, stderr } = await cli.run(...withAnswers(['resume', waiting.id], {}, books(LEDGER)));
+    const output = stdout + stderr;
+    const confirmations = { ...ANSWERS.confirmations, 'operator-database': {}, 'health-check': {} };
+    const resume = (): Promise<RunDocument> =>
+      carry(['resume', waiting.id, '--retry'], { confirmations }, books(LEDGER));
+    const whyStopped = async (): Promise<string> => {
+      const run = await resume();
+      return stepOf(run, 'start')?.reason ?? troubleOf(run);
+    };
+    expect(await whyStopped()).toContain('does not exist in the new cluster');
+
+    const commandAfter = (words: string): string =>
+      new RegExp(`${words}: (kubectl .*?(?:--filename=-|=COUNT))`, 'u').exec(output.replace(/\s+/gu, ' '))?.[1] ??
+      expect.fail(output);
+    await inShell(commandAfter('create it empty instead'));
+    await reconcileAsOperatorStandIn(dr, `${registry.address}/library/postgres:15`);
+    await dr.apply(MONGODB);
+    expect(await whyStopped()).toContain('mongodbcommunity.mongodb.com/events may be empty');
+    await inShell(commandAfter('own client, then run').replace('COUNT', '42'));
+    expect(await whyStopped()).toContain('cluster.postgresql.cnpg.io/ledger is empty');
+
+    const sql = 'CREATE TABLE entries AS SELECT 1 AS amount';
+    await dr.kubectl(['exec', '-n', LEDGER, 'ledger-1', '--', 'psql', '-U', 'postgres', LEDGER, '-c', sql]);
+    expectSuccess(await resume());
   });
 });

@@ -46,7 +46,8 @@ export class ResolvedTargets {
   constructor(system: SystemFile | null, use: TargetUse, isPinned = use !== 'check') {
     this.system = system;
     this.isRehearsal = use === 'rehearsal' || use === 'hosted';
-    const isPossible = system !== null && (!isOnCluster(system.snapshot) || typeof sandboxClusterOf(system) !== 'string');
+    const isPossible =
+      system !== null && (!isOnCluster(system.snapshot) || typeof sandboxClusterOf(system) !== 'string');
     this.hosted = use === 'hosted' && isPossible ? system.snapshot?.on : undefined;
     this.#use = use;
     this.#isPinned = isPinned;

@@ -95,7 +95,10 @@ function inFiles(item: DataItem, { deployment, samples }: Production, { proof, f
 }
 
 function inDumps(item: DataItem, { deployment, samples }: Production, { proof, databases }: TestedBackup): Found[] {
-  const wanted = serverOf(deployment, item)?.engine === 'postgres' ? 'postgres' : 'mysql';
+  const engine = serverOf(deployment, item)?.engine;
+  // An operator's database without SQL has no server that a dump could be loaded into.
+  if (engine === undefined) return [];
+  const wanted = engine === 'postgres' ? 'postgres' : 'mysql';
   const tables = samples.tables.get(item.id)?.map(plainTable) ?? null;
   return databases.flatMap(({ part, kind, isOneOfSeveral, texts, pages, ...dump }) => {
     const recorded = dump.name ?? (part === '' ? proof.backup.source.database : undefined) ?? null;

@@ -14,6 +14,7 @@ const NOTES = {
   refresh: z.object({ last: RefreshResult, confirmed: z.record(SnapshotId, z.iso.datetime()) }),
   accepted: z.object({ id: SnapshotId }),
   fits: z.array(z.object({ made_at: z.number(), id: SnapshotId })),
+  rebuilt: z.object({ at: z.number(), cluster_id: z.string().nullable() }),
 };
 const MOST_FITS = 1_000;
 
@@ -142,6 +143,26 @@ export class SnapshotCatalog {
 
   recordAccepted(system: string, id: string): void {
     this.#write(system, 'accepted', { id });
+  }
+
+  /** Records the cluster of a live rebuild, which no snapshot has yet. The id is null if it could not be read. */
+  recordRebuilt(system: string, at: number, clusterId: string | null): void {
+    this.#write(system, 'rebuilt', { at, cluster_id: clusterId });
+  }
+
+  /** Returns the ids of the clusters that are or were production, or null if the current one is unknown. */
+  productionClusters(system: string): string[] | null {
+    const { confirmed } = this.history(system);
+    const seen = this.list(system).flatMap(({ id, runtime, taken_at }) =>
+      runtime.kind === 'kubernetes' && runtime.cluster_id !== null
+        ? { cluster: runtime.cluster_id, at: Date.parse(confirmed[id] ?? taken_at) }
+        : [],
+    );
+    const ids = seen.map(({ cluster }) => cluster);
+    const rebuilt = NOTES.rebuilt.safeParse(this.#read(system, 'rebuilt')).data;
+    // A later refresh shows where production really is, also if the rebuild was abandoned.
+    if (rebuilt === undefined || seen.some(({ at }) => at > rebuilt.at)) return ids.length === 0 ? null : ids;
+    return rebuilt.cluster_id === null ? null : [...ids, rebuilt.cluster_id];
   }
 
   #fits(system: string): z.infer<typeof NOTES.fits> {

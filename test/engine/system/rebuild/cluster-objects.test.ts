@@ -95,6 +95,7 @@ describe('the objects of a rebuild', () => {
     expect(planned.find(({ id }) => id === OPERATED)?.phase).toBe('database');
     expect(listPaused(contextOf(), planned, []).map(({ name }) => name)).toEqual([
       ...['cronjob/report', 'helmrelease.helm.toolkit.fluxcd.io/shop', 'certificate.cert-manager.io/shop'],
+      ...['external-dns for service/edge', 'external-dns for ingress/shop'],
     ]);
   });
 

@@ -4,6 +4,9 @@ import { TargetError, type ResolvedPlace } from '../places/place-kind.ts';
 /** The label of the pods that a rebuild creates for itself. Its value says what for. */
 export const TEMPORARY_LABEL = 'blackstart/temporary';
 
+/** The annotation in which a person states how many records an operator's database has, if no target can query it. */
+export const RECORD_COUNT = 'blackstart/restored-records';
+
 /** Server-side apply stores no copy of a Secret in an annotation. */
 export const APPLY = [
   'kubectl',

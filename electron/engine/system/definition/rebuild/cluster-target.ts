@@ -2,7 +2,7 @@
 import { CLUSTER_PARAMS, IS_ISOLATED, TARGET_CAPTURES } from '../../../../contract/rebuild.ts';
 import type { StepAction } from '../../../../contract/step.ts';
 import type { ResolvedPlace } from '../places/place-kind.ts';
-import { APPLY, clusterArgs, TEMPORARY_LABEL } from './cluster-access.ts';
+import { APPLY, clusterArgs, RECORD_COUNT, TEMPORARY_LABEL } from './cluster-access.ts';
 import { restoredTargetOf } from './data-of-place.ts';
 import { listDatabases } from './database-actions.ts';
 import { ENDPOINT_CAPTURES, requestAction } from './health-actions.ts';
@@ -154,9 +154,9 @@ export function clusterTarget(site: RebuildSite): RebuildTarget {
     ],
     start: () => [
       look(
-        "Verify that the operators' databases exist",
+        "Verify that the operators' databases were created",
         'operators',
-        'Run kubectl get for each of operator_databases in snapshot.json.',
+        `Run kubectl get for each of operator_databases in snapshot.json. One without SQL needs a count above 0 in its annotation ${RECORD_COUNT}.`,
       ),
       ...requireData(site),
       { title: 'Remove the temporary pods', run: removePods('claim') },

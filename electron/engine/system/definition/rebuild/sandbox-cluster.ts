@@ -16,9 +16,7 @@ export const DATABASE_PODS = {
 } as const;
 
 export const databaseImageOf = ({ snapshot }: Pick<System, 'snapshot'>, engine: Engine): string | undefined =>
-  isOnCluster(snapshot)
-    ? snapshot.images?.find((name) => DATABASE_PODS[engine].images.test(name))
-    : undefined;
+  isOnCluster(snapshot) ? snapshot.images?.find((name) => DATABASE_PODS[engine].images.test(name)) : undefined;
 
 /** @returns The sandbox, or what a rehearsal requires. */
 export function sandboxClusterOf(system: System): PlaceOf<'kubernetes'> | string {

@@ -7,9 +7,10 @@ import { apply } from './apply.ts';
 import { quietDatabases } from './archiving.ts';
 import { Cluster } from './cluster.ts';
 import { databasePodObjects, listDatabasePods } from './database-pods.ts';
+import { withoutDns } from './external-dns.ts';
 import { findLaterRevisions, releaseSecrets } from './helm-records.ts';
 import { isStoredImage, nameInCluster } from './images.ts';
-import { type Fields, fieldsAt, idOf, nameOf, statusesOf } from './objects.ts';
+import { type Fields, fieldsAt, idOf, nameOf, podTemplateOf, statusesOf } from './objects.ts';
 import { prepareOperatorDatabases } from './operator-databases.ts';
 import { asStopped, heldSecrets, withoutAcme } from './paused.ts';
 import { inPhase, LOGIN_SECRET, type PlannedObject, planObjects, pullsWithLogin } from './planned-objects.ts';
@@ -38,7 +39,7 @@ async function withoutExisting(context: TaskContext, objects: readonly PlannedOb
 }
 
 async function applyAndList(context: TaskContext, objects: readonly Fields[]): Promise<void> {
-  await apply(context, objects);
+  await apply(context, objects.map(withoutDns));
   const kinds = [...Map.groupBy(objects, (one) => textAt(one, 'kind'))].map(
     ([kind, { length }]) => `${kind}: ${length}`,
   );
@@ -137,9 +138,15 @@ export const startWorkloads: RebuildTask = async (context) => {
 export const verifyRunning: RebuildTask = async (context) => {
   const snapshot = context.snapshot();
   const paused = pausedServices(snapshot, context.settings);
-  const started = inPhase(await planObjects(context), 'workload').filter(
-    ({ id, kind }) => !paused.includes(id) && !kind.endsWith('Job'),
+  const planned = await planObjects(context);
+  // A Rollout may take its pod template from a Deployment.
+  const services = planned.filter(
+    ({ id, kind, content }) =>
+      !paused.includes(id) && !kind.endsWith('Job') && (podTemplateOf(content) !== null || kind === 'Rollout'),
   );
+  const started = inPhase(services, 'workload', 'custom');
+  for (const { id } of inPhase(services, 'never', 'held'))
+    context.print(`Warning: ${id} was not started, so it is not verified.`);
   const { problem, found } = await waitForPods(
     context,
     started.map(({ id }) => id),

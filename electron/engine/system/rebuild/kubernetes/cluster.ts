@@ -2,7 +2,14 @@
 import { EngineError } from '../../../../contract/errors.ts';
 import { shellWord } from '../../../../contract/quoting.ts';
 import type { KubernetesNamespace, Snapshot } from '../../../../contract/snapshot.ts';
-import { type ApiResource, GET_OBJECTS, Kubectl, type Laptop, parseObjects, parseResources } from '../../snapshot/kubectl.ts';
+import {
+  type ApiResource,
+  GET_OBJECTS,
+  Kubectl,
+  type Laptop,
+  parseObjects,
+  parseResources,
+} from '../../snapshot/kubectl.ts';
 import { groupOf } from '../../snapshot/kubernetes-files.ts';
 import type { TaskContext } from '../task.ts';
 import type { Fields } from './objects.ts';

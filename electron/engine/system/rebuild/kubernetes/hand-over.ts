@@ -10,10 +10,16 @@ import { quietDatabases } from './archiving.ts';
 import { Cluster, namespaceOf } from './cluster.ts';
 import { findEntrance, findLoadBalancer, matchesHost } from './entrances.ts';
 import { registryOf, renamedRegistries } from './images.ts';
-import { canVerifyData } from './operator-databases.ts';
 import { outsideDatabasesOf } from './outside-servers.ts';
 import { listPaused } from './paused.ts';
-import { classMapOf, inPhase, LOGIN_SECRET, type PlannedObject, planObjects, pullsWithLogin } from './planned-objects.ts';
+import {
+  classMapOf,
+  inPhase,
+  LOGIN_SECRET,
+  type PlannedObject,
+  planObjects,
+  pullsWithLogin,
+} from './planned-objects.ts';
 
 const typeOf = (address: string): SiteHandover['dns'][number]['type'] =>
   isIP(address) === 6 ? 'AAAA' : address === '' || isIP(address) === 4 ? 'A' : 'CNAME';
@@ -37,7 +43,9 @@ async function listDnsRecords(context: TaskContext): Promise<SiteHandover['dns']
       now: balancer?.address ?? '',
     });
   }
-  return [...new Map(all.map((one) => [one.name, one])).values()]
+  // Several objects can have the same host name, and the last one in a map wins.
+  const assignedLast = all.toSorted((a, b) => Number(a.now !== '') - Number(b.now !== ''));
+  return [...new Map(assignedLast.map((one) => [one.name, one])).values()]
     .filter(({ addresses, now }) => !addresses.includes(now))
     .flatMap(({ name, addresses, now }) => {
       const type = typeOf(now || (addresses[0] ?? ''));
@@ -78,14 +86,14 @@ function listActionItems(context: TaskContext, planned: readonly PlannedObject[]
       ? []
       : ['Review what is paused before the next helm upgrade, which runs the hooks and can release it']),
     ...gitops.filter(({ id }) => id === null).map(({ name }) => `Point ${name} at the new cluster, and resume it last`),
-    ...inPhase(planned, 'database')
-      .filter(({ id }) => !canVerifyData(context.snapshot(), id))
-      .map(({ id }) => `Verify the data of ${id}: the rebuild only saw that it exists`),
     ...inPhase(planned, 'database').map(({ id }) => `Turn on backups of ${id}, with a new server name or location`),
   ].map((title) => title.slice(0, 200));
 }
 
 export async function handOverCluster(context: TaskContext): Promise<SiteHandover> {
+  const { store, system, clock } = context;
+  // The cutover comes next, and the run may end before it updates the system file.
+  if (context.isLive) store.recordRebuilt(system.system, clock.now(), await new Cluster(context).id());
   const planned = await planObjects(context);
   const paused = listPaused(context, planned, quietDatabases(context, planned));
   return { dns: await listDnsRecords(context), paused, action_items: listActionItems(context, planned) };

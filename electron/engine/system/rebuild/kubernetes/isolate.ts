@@ -51,7 +51,7 @@ const POLICY = {
 export const isolateNamespace: RebuildTask = async (context) => {
   const [cluster, snapshot, registry] = [new Cluster(context), context.snapshot(), registryOf(context)];
   // The kubeconfig may have changed since the namespace was created.
-  await refuseProduction(cluster, context.store.list(snapshot.system));
+  await refuseProduction(cluster, context.store, snapshot.system);
   const probe = snapshot.images.find(({ id }) => id === context.values['probe_image']);
   const name = parseImageName(probe?.names[0] ?? '');
   if (probe === undefined || name === null)

@@ -44,7 +44,7 @@ export function isPodOf(pod: Fields, workload: string): boolean {
   const [owner] = recordsAt(pod, 'metadata', 'ownerReferences');
   if (owner === undefined) return workload === `pod/${nameOf(pod)}`;
   const [kind, name] = [textAt(owner, 'kind')?.toLowerCase(), textAt(owner, 'name') ?? ''];
-  if (workload === `${kind}/${name}`) return true;
+  if (workload === objectIdOf(textAt(owner, 'apiVersion') ?? '', kind ?? '', name)) return true;
   if (kind === 'job') return workload === `cronjob/${/^(.+)-\d+$/u.exec(name)?.[1]}`;
   const stem = name.replace(/-[^-]+$/u, '');
   return kind === 'replicaset' && [`deployment/${stem}`, `rollout.argoproj.io/${stem}`].includes(workload);

@@ -5,7 +5,10 @@
 import { RECOVERY_TIME } from '../../../../contract/point-in-time.ts';
 import { asListItems } from '../../../../contract/run/confirm-statement.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
+import { pluralize } from '../../../../contract/wording.ts';
 import { textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
+import { parentNameOf } from '../../definition/places/parent-name.ts';
+import { RECORD_COUNT } from '../../definition/rebuild/cluster-access.ts';
 import { findServer } from '../../definition/rebuild/data-of-place.ts';
 import { operatorOf } from '../../snapshot/database-operators.ts';
 import { serverOfTask } from '../database-tasks.ts';
@@ -63,6 +66,13 @@ export function cloudNativePgVersions(
   return { empty: [empty], recovery: [{ ...empty, spec: { ...spec, ...recovery } }] };
 }
 
+/** Only PostgreSQL, MySQL and MariaDB servers that were read from production have a target to query. */
+const canVerifyData = ({ database_servers: servers }: Snapshot, id: string): boolean =>
+  servers.some((one) => one.id === id);
+
+const askForCount = ({ commandLine }: Cluster, id: string): string =>
+  `Blackstart cannot query ${id}. Count its restored records with its own client, then run: ${commandLine} annotate --overwrite ${id} ${RECORD_COUNT}=COUNT`;
+
 export function prepareOperatorDatabases(
   context: TaskContext,
   planned: readonly PlannedObject[],
@@ -78,6 +88,7 @@ export function prepareOperatorDatabases(
       const lines = [
         `${id} (${operator}): save its definition with: ${printHeld(cluster, id, 'original')} > database.json`,
         `Remove its backup settings. Unless this runbook has a restore step for it, set it to restore from its backups${until}, as the manual of ${operator} describes. Then run: ${cluster.commandLine} apply --filename=database.json`,
+        ...(canVerifyData(context.snapshot(), id) ? [] : [askForCount(cluster, id)]),
       ];
       return { secret: heldSecret(id, { original: [content] }), lines };
     }
@@ -88,6 +99,7 @@ export function prepareOperatorDatabases(
         : `To recover ${id} from its WAL archive${until}, run: ${applyHeld(cluster, id, 'recovery')}`,
       `Only if this runbook has a restore step for it, create it empty instead: ${applyHeld(cluster, id, 'empty')}`,
       `Then run: ${cluster.commandLine} wait --for=condition=Ready --timeout=1h ${id}`,
+      ...(canVerifyData(context.snapshot(), id) ? [] : [askForCount(cluster, id)]),
     ];
     return { secret: heldSecret(id, { original: [content], ...versions }), lines };
   });
@@ -97,28 +109,61 @@ export function prepareOperatorDatabases(
   };
 }
 
-/** Only PostgreSQL, MySQL and MariaDB servers that were read from production have a target to query. */
-export const canVerifyData = ({ database_servers: servers }: Snapshot, id: string): boolean =>
-  servers.some((one) => one.id === id);
+/** `requireData` only queries the targets that are reached through a pod. */
+function listQueried({ snapshot, system }: TaskContext): (string | undefined)[] {
+  const { places = {} } = system;
+  return Object.entries(places).flatMap(([name, place]) => {
+    const parent = places[parentNameOf(place) ?? ''];
+    return typeof parent === 'object' && 'pod' in parent ? findServer(snapshot(), system, name)?.id : [];
+  });
+}
+
+/** Returns the problem, or null. The count is on the object, so a database that is created again has none. */
+function judgeCount(context: TaskContext, id: string, object: Fields): string | null {
+  const count = textAt(object, 'metadata', 'annotations', RECORD_COUNT) ?? '';
+  if (!/^\d+$/u.test(count)) return `${id} may be empty. ${askForCount(new Cluster(context), id)}`;
+  if (Number(count) === 0) return describeEmpty(id);
+  context.print(`${id}: ${pluralize(Number(count), 'record', 'records')}, counted manually.`);
+  return null;
+}
+
+const describeEmpty = (id: string): string =>
+  `The database on ${id} is empty, so it has not been recovered. Delete ${id}, create it from its backups, then retry.`;
+
+async function judgeDatabase(context: TaskContext, id: string): Promise<string | null> {
+  if (!context.isLive) return `An operator manages ${id}, so a sandbox cannot run it. Test it with a live rebuild.`;
+  const [object] = (await new Cluster(context).tryGet([id])) ?? [];
+  if (object === undefined)
+    return `${id} does not exist in the new cluster. Create it, then retry. ${context.values['operator_instructions'] ?? ''}`;
+  if (!canVerifyData(context.snapshot(), id)) return judgeCount(context, id, object);
+  return listQueried(context).includes(id)
+    ? null
+    : `The system file has no target for ${id}, so it may be empty. Add a target for its database, or list it under snapshot.exclude.`;
+}
+
+/** Returns the problem, or null. The operator would start its data store on the empty claim, and report it as healthy. */
+function judgeClaims({ snapshot, system, settings }: TaskContext): string | null {
+  const restored = Object.values(system.places ?? {}).flatMap((place) =>
+    typeof place === 'object' && 'volume' in place ? place.volume : [],
+  );
+  const empty = namespaceOf(snapshot()).operator_claims?.find(
+    ({ id, claim }) =>
+      !restored.includes(claim) && ![id, `volume:${claim}`].some((one) => Object.hasOwn(settings.exclude ?? {}, one)),
+  );
+  return empty === undefined
+    ? null
+    : `${empty.id} would start empty, because its claim ${empty.claim} is not restored. Add a backup for it. If it is only a cache, list volume:${empty.claim} under snapshot.exclude.`;
+}
 
 export const requireOperatorDatabases: RebuildTask = async (context) => {
-  const [snapshot, { system, settings, values }] = [context.snapshot(), context];
-  const examined = Object.keys(system.places ?? {}).map((name) => findServer(snapshot, system, name)?.id);
-  const all = [...namespaceOf(snapshot).operator_databases, ...inPhase(await planObjects(context), 'database')];
+  const stored = namespaceOf(context.snapshot()).operator_databases;
+  const all = [...stored, ...inPhase(await planObjects(context), 'database')];
   for (const id of new Set(all.map((one) => one.id))) {
-    if (Object.hasOwn(settings.exclude ?? {}, id)) continue;
-    if ((await new Cluster(context).tryGet([id]))?.length !== 1)
-      return {
-        problem: `${id} does not exist in the new cluster. Create it, then retry. ${values['operator_instructions'] ?? ''}`,
-      };
-    if (!canVerifyData(snapshot, id))
-      context.print(`Warning: the data of ${id} cannot be verified. Check that it is not empty.`);
-    else if (!examined.includes(id))
-      return {
-        problem: `The system file has no target for ${id}, so it may be empty. Add a target for its database, or list it under snapshot.exclude.`,
-      };
+    const problem = Object.hasOwn(context.settings.exclude ?? {}, id) ? null : await judgeDatabase(context, id);
+    if (problem !== null) return { problem };
   }
-  return {};
+  const problem = context.isLive ? judgeClaims(context) : null;
+  return problem === null ? {} : { problem };
 };
 
 export const requireData: RebuildTask = async (context) => {
@@ -126,7 +171,5 @@ export const requireData: RebuildTask = async (context) => {
   if (server?.placement !== 'operator') return {};
   const result = await context.run();
   if (!result.ok || Number(result.stdout.trim()) > 0) return resultOf(result);
-  return {
-    problem: `The database on ${server.id} is empty, so it has not been recovered. Delete ${server.id}, create it from its backups, then retry.`,
-  };
+  return { problem: describeEmpty(server.id) };
 };

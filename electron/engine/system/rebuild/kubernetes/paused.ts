@@ -11,6 +11,7 @@ import { pausedServices } from '../paused-workloads.ts';
 import type { TaskContext } from '../task.ts';
 import type { QuietDatabase } from './archiving.ts';
 import { Cluster } from './cluster.ts';
+import { releaseDns } from './external-dns.ts';
 import { type Fields, fieldsAt, listOf, podSpecOf, removeFields, replicasOf } from './objects.ts';
 import { inPhase, type PlannedObject } from './planned-objects.ts';
 
@@ -108,6 +109,12 @@ export function listPaused(
       return words.length === 0
         ? []
         : { name: `Certificate renewal of ${one.id}`, release: kubectl('annotate', one.id, ...words) };
+    }),
+    ...inPhase(planned, 'config', 'workload', 'custom', 'expose').flatMap(({ id, content }) => {
+      const words = releaseDns(content);
+      return words.length === 0
+        ? []
+        : { name: `external-dns for ${id}`, release: kubectl('annotate', '--overwrite', id, ...words) };
     }),
     ...databases
       .filter(({ id, wasArchiving }) => wasArchiving || hasArchiveCommand(id))

@@ -1,7 +1,7 @@
 /** Derives the objects for the new cluster from the snapshot. */
 import { NO_CLASS } from '../../../../contract/rebuild.ts';
 import { parseDocuments, textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
-import { TEMPORARY_LABEL } from '../../definition/rebuild/cluster-access.ts';
+import { RECORD_COUNT, TEMPORARY_LABEL } from '../../definition/rebuild/cluster-access.ts';
 import { PAUSED_SIZE, REPLICAS_ANNOTATION } from '../../definition/rebuild/paused-services.ts';
 import {
   KubernetesObject,
@@ -41,7 +41,8 @@ export interface PlannedObject extends Entry {
 /** Has this laptop's login, if the nodes cannot pull without one. */
 export const LOGIN_SECRET = 'blackstart-registry';
 
-export const pullsWithLogin = ({ values }: Pick<TaskContext, 'values'>): boolean => values['pulls_with_login'] === 'true';
+export const pullsWithLogin = ({ values }: Pick<TaskContext, 'values'>): boolean =>
+  values['pulls_with_login'] === 'true';
 
 const RELEASE_NAMESPACE = 'meta.helm.sh/release-namespace';
 /** An object needs those before it. */
@@ -156,6 +157,8 @@ function adaptNamespace({ content, kind }: PlannedObject, { snapshot, args }: Ta
     'kubectl.kubernetes.io/last-applied-configuration',
     REPLICAS_ANNOTATION,
     PAUSED_SIZE.annotation,
+    // A count from an earlier rebuild says nothing about this one.
+    RECORD_COUNT,
   );
   if (textAt(metadata, 'annotations', RELEASE_NAMESPACE) === old)
     fieldsAt(metadata, 'annotations')[RELEASE_NAMESPACE] = now;
@@ -195,14 +198,12 @@ function adaptNetwork({ content, kind }: PlannedObject, context: TaskContext): v
     fieldsAt(content, 'spec')['ingressClassName'] = now;
   }
   if (kind !== 'Service' || context.isLive) return;
-  // A sandbox must not be reachable from outside, or make a controller publish DNS records.
+  // A sandbox must not be reachable from outside.
   const spec = fieldsAt(content, 'spec');
   if (spec['type'] !== 'ExternalName') spec['type'] = 'ClusterIP';
   const external = Object.keys(spec).filter((key) => /loadBalancer|^external(?:IPs|Traffic)|NodePort/iu.test(key));
   removeFields(spec, ...external);
   for (const port of recordsAt(spec, 'ports')) removeFields(port, 'nodePort');
-  const annotations = fieldsAt(content, 'metadata', 'annotations');
-  removeFields(annotations, ...Object.keys(annotations).filter((key) => key.startsWith('external-dns.')));
 }
 
 function adaptImages({ content, images }: PlannedObject, context: TaskContext): void {

@@ -1,7 +1,6 @@
 /** Creates the namespace of a rehearsal on a cluster that is not production, and removes it afterwards. */
 import { EngineError } from '../../../../contract/errors.ts';
 import type { ScratchSpec } from '../../../../contract/front-matter.ts';
-import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { textAt } from '../../../base/files/foreign-yaml.ts';
 import { startHeld } from '../../../base/tool/start-attached.ts';
 import { SnapshotCatalog } from '../../snapshot/catalog.ts';
@@ -25,9 +24,9 @@ export const refuseSandbox = (why: string, hint: string): EngineError =>
   new EngineError('refused', `The cluster cannot be used as a sandbox. ${why}`, { hint });
 
 /** @throws EngineError `refused` unless the cluster's id shows that it is not production */
-export async function refuseProduction(cluster: Cluster, snapshots: readonly Snapshot[]): Promise<void> {
-  const known = snapshots.flatMap(({ runtime }) => (runtime.kind === 'kubernetes' && runtime.cluster_id) || []);
-  if (known.length === 0)
+export async function refuseProduction(cluster: Cluster, catalog: SnapshotCatalog, system: string): Promise<void> {
+  const known = catalog.productionClusters(system);
+  if (known === null)
     throw refuseSandbox(
       "No snapshot has the id of production's cluster, so it may be the same.",
       'Let the role in production get the namespace kube-system, and refresh the snapshot.',
@@ -50,7 +49,7 @@ export async function startSandboxNamespace(
   const args = { context, namespace, kubeconfig, kubeconfigs: kubeconfig };
   // The removal must also run after the rehearsal was aborted.
   const cluster = new Cluster({ args, env, signal: new AbortController().signal });
-  await refuseProduction(cluster, new SnapshotCatalog(dataDir).list(system));
+  await refuseProduction(cluster, new SnapshotCatalog(dataDir), system);
   const id = `namespace/${namespace}`;
   const selector = [`--selector=${REHEARSAL_LABEL}=${system}`, `--field-selector=metadata.name=${namespace}`];
   const remove = cluster.argv(['delete', 'namespaces', ...selector, '--timeout=10m']);

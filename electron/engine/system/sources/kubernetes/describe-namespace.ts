@@ -16,7 +16,7 @@ import type { LiveObject } from './kubectl.ts';
 import type { NamespaceListing } from './list-namespace.ts';
 import { dataOf, idOf, isCustom, isKind, LiveObjects } from './live-objects.ts';
 import { listCertificates, listSecrets } from './namespace-secrets.ts';
-import { findOperatorDatabases } from './operator-databases.ts';
+import { findOperatorClaims, findOperatorDatabases } from './operator-databases.ts';
 import { addressesOf, distinct, findGitOps, findHosts, findNeeds } from './references.ts';
 import type { ResolvedImages, WantedImage } from './registry-images.ts';
 import { findRunningImages } from './running-images.ts';
@@ -55,6 +55,11 @@ export async function describeNamespace(
   const managing = objects.filter((one) => isCustom(one) && !workloads.some(({ object }) => object === one));
   if (workloads.length === 0 && managing.length === 0) throw nothingDeployed(listing, namespace);
 
+  const stores = findOperatorClaims(
+    managing.filter((one) => !isOperated(one)),
+    live,
+  ).filter(({ claim }) => !isExcluded(`persistentvolumeclaim/${claim}`));
+
   const helm = readReleases(live.all, namespace, isExcluded);
   const platforms = platformsOf(listing, live);
   const [platform = listing.platform] = platforms;
@@ -90,6 +95,7 @@ export async function describeNamespace(
         needs: findNeeds(objects, listing.resources),
         hosts: findHosts(objects),
         operator_databases: operated.map(({ id, operator }) => ({ id, operator })),
+        ...(stores.length === 0 ? {} : { operator_claims: stores }),
         gitops: findGitOps(objects, namespace),
       },
       host: {

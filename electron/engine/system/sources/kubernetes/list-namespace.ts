@@ -74,7 +74,10 @@ export function requireNamespaceName(namespace: string): void {
 }
 
 /** @throws EngineError if the cluster cannot be read. What may not be read is listed as `refused` instead. */
-export async function listNamespace(kubectl: ProductionCluster, settings: KubernetesSettings): Promise<NamespaceListing> {
+export async function listNamespace(
+  kubectl: ProductionCluster,
+  settings: KubernetesSettings,
+): Promise<NamespaceListing> {
   const { kubernetes: namespace, exclude = {} } = settings;
   requireNamespaceName(namespace);
   const version = Version.safeParse(parseJson((await kubectl.read(['get', '--raw=/version'])).stdout)).data;

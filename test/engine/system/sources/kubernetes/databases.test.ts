@@ -135,6 +135,20 @@ describe("an operator's database", () => {
     expect(servers).toMatchObject([{ id, placement: 'operator', hosts: ['pg-rw'] }]);
   });
 
+  it('without SQL is restored from its claim if it is Redis, and is otherwise left to its operator', async () => {
+    const read = (image: string) => {
+      const owner = liveObject('Store unknown.example.com/v1', 'kv');
+      const template = podTemplate('kv', { image, volumeMounts: [{ name: 'data', mountPath: '/data' }] });
+      const spec = { template, volumeClaimTemplates: [{ metadata: { name: 'data' } }] };
+      const server = liveObject('StatefulSet apps/v1', 'kv', { spec }, ownedBy(owner));
+      return readCaptured({ items: [owner, server, liveObject('PersistentVolumeClaim', 'data-kv-0')] });
+    };
+    const [id, redis, mongo] = ['store.unknown.example.com/kv', await read('redis:7'), await read('mongo:7')];
+    expect(redis.runtime).toMatchObject({ operator_databases: [], operator_claims: [{ id, claim: 'data-kv-0' }] });
+    expect(redis.data.map((one) => one.id)).toEqual(['volume:data-kv-0']);
+    expect([mongo.runtime.operator_databases[0]?.id, mongo.runtime.operator_claims]).toEqual([id, undefined]);
+  });
+
   it('is not covered by the backup of another database with the same name', async () => {
     const cluster = CAPTURED.items.filter(({ kind }) => kind === 'Cluster');
     const read = await readCaptured({ items: [...cluster, client({ URL: 'postgres://pg.example.com/ledger' })] });
