@@ -6,6 +6,7 @@ import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { text as readText } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { gzipSync } from 'node:zlib';
 import { expect, it, onTestFinished } from 'vitest';
@@ -163,8 +164,7 @@ it("tries the other pull secrets and this laptop's login after one that has expi
   expect((await resolve([stale, loginWith(LOGIN)])).images).toMatchObject([{ id: digest }]);
   writeFileSync(REGISTRY_AUTH_FILE, loginWith(LOGIN));
   const { own, images } = await resolve([stale]);
-  const chunks = await Array.fromAsync(fetchRegistryImages(own, images, signal));
-  expect(Buffer.concat(chunks).includes('manifest.json')).toBe(true);
+  expect(await readText(fetchRegistryImages(own, images, signal))).toContain('manifest.json');
 });
 
 it.each([
