@@ -46,7 +46,7 @@ export function formatOwnCommand({ env, cwd }: CallerContext, launcher: string, 
  */
 export function rewriteCommandHints(text: string, place: CallerContext): string {
   return text.replace(
-    /(?<![\w/\\-]|Usage: )blackstart (?=[a-z]|--\w)/gu,
+    /(?<![\w/\\-]|Usage: |--[\w-]+=)blackstart (?=[a-z]|--\w)/gu,
     () => `${formatOwnCommand(place, findInstallation().launcher, [])} `,
   );
 }
