@@ -29,6 +29,8 @@ export const SystemRow = z.object({
   title: z.string(),
   /** Where its snapshots come from, or null if it has none. */
   source: SourceKind.nullable(),
+  /** The systems that must be running before it is recovered, as its system file lists them. */
+  depends_on: z.array(z.string()),
   verdict: Verdict,
   prerequisites: Prerequisites,
   /** Null if the system is ready or down. */

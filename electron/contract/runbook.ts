@@ -283,6 +283,7 @@ const InheritedSystem = z.object({
     snapshot: true,
     master_key: true,
     not_needed: true,
+    depends_on: true,
     works: true,
   }),
   /** In a live run, the target fields and restore points that are exposed as parameters in its commands. */

@@ -5,6 +5,7 @@ import { BackupAge, BackupEngine, BackupToProve, keeping, OtherSource, RowCount 
 import { WrittenFrontMatter, Param } from './front-matter.ts';
 import { KnownAnswer } from './known-answer.ts';
 import { Prerequisite } from './prerequisites.ts';
+import { DependsOn } from './recovery-order.ts';
 import { Id, Name } from './scalars.ts';
 
 const Text = z.string().max(1024);
@@ -227,6 +228,8 @@ export const SystemFile = z.strictObject({
   system: Id,
   title: z.string().min(1).max(200),
   ...SharedFront.shape,
+  /** The systems that must be running before this one is recovered. */
+  depends_on: DependsOn.optional(),
   values: z.record(Name, z.union([Scalar, Param])).optional(),
   backups: z.record(Id, Backup).optional(),
   places: z.record(Id, Place).optional(),

@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { EngineError } from '../../../contract/errors.ts';
 import type { IncidentEvent } from '../../../contract/incident.ts';
+import { findCycle, refuseCycle } from '../../../contract/recovery-order.ts';
 import type { RunView } from '../../../contract/run.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { durationSeconds } from '../../../contract/scalars.ts';
@@ -106,7 +107,7 @@ export function addToIncident(journal: Journal, id: string, joining: readonly Ne
       },
     };
   });
-  rejectDependencyCycle(
+  const cycle = findCycle(
     new Map([
       ...known.map(({ id: one, after }): [string, readonly string[]] => [one, after]),
       ...events.flatMap((event): [string, readonly string[]][] =>
@@ -114,6 +115,7 @@ export function addToIncident(journal: Journal, id: string, joining: readonly Ne
       ),
     ]),
   );
+  refuseCycle(cycle, 'runbooks');
   for (const event of events) append(journal, event);
 }
 
@@ -140,19 +142,6 @@ function membersCalled(name: string, self: string, known: readonly { id: string;
   throw new EngineError('not-found', `${name} is not part of this incident, so it cannot be a dependency.`, {
     hint: meant === null || meant === self ? 'Add it to the incident first.' : `Did you mean ${meant}?`,
   });
-}
-
-function rejectDependencyCycle(after: ReadonlyMap<string, readonly string[]>): void {
-  const walk = (id: string, way: readonly string[]): void => {
-    if (way.includes(id))
-      throw new EngineError(
-        'usage',
-        `These runbooks have a circular dependency: ${[...way.slice(way.indexOf(id)), id].join(' → ')}.`,
-        { hint: 'Remove one of the dependencies.' },
-      );
-    for (const next of after.get(id) ?? []) walk(next, [...way, id]);
-  };
-  for (const id of after.keys()) walk(id, []);
 }
 
 /** @throws EngineError `not-found`, or `refused` if a run of the runbook has started. */

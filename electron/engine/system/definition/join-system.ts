@@ -87,7 +87,7 @@ export class SystemJoiner {
       if (written !== undefined) check.written = written;
     }
     const { blackstart, system, title, targets, secrets, backups, places, works } = definition;
-    const { snapshot, master_key, not_needed } = definition;
+    const { snapshot, master_key, not_needed, depends_on } = definition;
     const steps = runbook.steps.flatMap(({ block }) => this.#steps.get(block)?.written ?? []);
     return {
       checks: [...runbook.checks, ...deriveChecks(runbook, definition, [...named, ...formerly])],
@@ -106,6 +106,7 @@ export class SystemJoiner {
           snapshot,
           master_key,
           not_needed,
+          depends_on,
         },
         values: Object.keys(values),
         own: [],

@@ -19,7 +19,7 @@ const LOOPBACK = /^(?:localhost|127\.[\d.]+|::1|\/.*)$/u;
 const wordsOf = (works: Works): string[] => ('http' in works ? [works.http] : works.run);
 const normalize = (host: string): string => host.toLowerCase().replace(/^\[|\]$|\.$/gu, '');
 const hostOf = (address: string): string => normalize(URL.parse(address)?.hostname || address);
-const fill = (text: string, values: Values): string =>
+export const fillValues = (text: string, values: Values): string =>
   text.replace(/\{\{(\w+)\}\}/gu, (whole, name: string) => values[name] ?? whole);
 const asToken = (text: string): RegExp =>
   new RegExp(String.raw`(?<![\w.-])(?<![^/]/)${text.replace(/[$()*+.?[\\\]^{|}]/gu, '\\$&')}(?![\w.@-])`, 'giu');
@@ -47,7 +47,7 @@ function listServers({ places = {} }: Pick<SystemFile, 'places'>): { host: strin
 export function findAddress(system: SystemFile, defaults: Values): string | undefined {
   const text = system.works === undefined ? '' : wordsOf(system.works).join(' ');
   const [url] = URL_IN_TEXT.exec(text) ?? [];
-  const hosts = listServers(system).map(({ host }) => fill(host, defaults));
+  const hosts = listServers(system).map(({ host }) => fillValues(host, defaults));
   return [...(url === undefined ? [] : [url]), ...hosts].find(
     (one) => new RegExp(ADDRESS_PATTERN, 'u').test(one) && !one.includes('{{') && asToken(one).test(text),
   );
@@ -64,7 +64,7 @@ export function findFollowedHosts(system: SystemFile, address: string, defaults:
   // A loopback address requested on a server always refers to that server, regardless of its name.
   if (isLocal && (system.works?.on ?? THIS_LAPTOP) !== THIS_LAPTOP) return [];
   const same = listServers(system).filter(
-    ({ host, isSsh }) => (isSsh || !isLocal) && normalize(fill(host, defaults)) === hostOf(address),
+    ({ host, isSsh }) => (isSsh || !isLocal) && normalize(fillValues(host, defaults)) === hostOf(address),
   );
   return same
     .filter(({ isSsh }) => isSsh === same[0]?.isSsh)
@@ -99,15 +99,15 @@ export function describeHostMismatch(
   const { works, places } = runbook.system?.definition ?? {};
   // The health check of a rebuild connects to the new host, whatever its address says.
   if (works === undefined || isRebuild(runbook)) return null;
-  const text = fill(wordsOf(works).join(' '), values);
+  const text = fillValues(wordsOf(works).join(' '), values);
   const address = URL_IN_TEXT.exec(text)?.[0] ?? values[WORKS_ADDRESS];
   if (address === undefined) return null;
   const asked = hostOf(address);
   const defaults = defaultsOf(runbook.front);
   const servers = listServers({ places }).map(({ host, isSsh }) => ({
     isSsh,
-    was: normalize(fill(host, defaults)),
-    now: normalize(fill(host, values)),
+    was: normalize(fillValues(host, defaults)),
+    now: normalize(fillValues(host, values)),
   }));
   const moved = servers.find(({ was, now, isSsh }) => was !== now && (isSsh || was === asked));
   if (moved === undefined || servers.some(({ now, isSsh }) => now === asked && (isSsh || !moved.isSsh))) return null;

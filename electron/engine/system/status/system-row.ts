@@ -107,12 +107,13 @@ function namesOf(
   system: string,
   inherited: Runbook['system'],
   runbooks: readonly Runbook[],
-): Pick<SystemRow, 'title' | 'source' | 'runbooks' | 'main_runbook'> {
+): Pick<SystemRow, 'title' | 'source' | 'depends_on' | 'runbooks' | 'main_runbook'> {
   const settings = inherited?.definition.snapshot;
   const rebuilds = settings === undefined ? [] : runbooks.filter(isRebuild);
   return {
     title: inherited?.title ?? runbooks[0]?.front.title ?? system,
     source: settings === undefined ? null : sourceKindOf(settings),
+    depends_on: [...new Set(inherited?.definition.depends_on)],
     runbooks: idsByTitle(runbooks),
     main_runbook: idsByTitle(rebuilds.length > 0 ? rebuilds : runbooks)[0] ?? '',
   };
