@@ -1,5 +1,6 @@
 /** View of an incident: its systems, total recovery time and critical path. */
 import { z } from 'zod';
+import { ErrorCode } from './errors.ts';
 import { Id } from './scalars.ts';
 import { RunStatus, WaitingFor } from './vocabulary.ts';
 import { OutageCorrection } from './outage-correction.ts';
@@ -29,6 +30,26 @@ export const IncidentRun = z.object({
 });
 export type IncidentRun = z.infer<typeof IncidentRun>;
 
+/** Why a system cannot go on without a person. */
+export const OperatorNeed = z.object({
+  /** `failed-start` and `ended-run` are answered with `incident.start-system`, and the others in the run. */
+  kind: z.enum([...WaitingFor.options, 'failed-start', 'ended-run']),
+  run: z.string().nullable(), // null if the run could not be created
+  step: z.string().nullable(),
+  text: z.string(), // the step's title, or the error with its fix
+  /** Only for `failed-start`. With `waiting`, a reason lets the run start. */
+  code: ErrorCode.optional(),
+});
+export type OperatorNeed = z.infer<typeof OperatorNeed>;
+
+/** What the restore tests had found when the recovery started. */
+export const Tampering = z.object({
+  first_sign_at: z.string(),
+  signs: z.array(z.string()),
+  last_clean: z.string().nullable(),
+});
+export type Tampering = z.infer<typeof Tampering>;
+
 export const IncidentMember = z.object({
   runbook: Id,
   title: z.string(),
@@ -46,6 +67,12 @@ export const IncidentMember = z.object({
   run: IncidentRun.nullable(), // the run that recovered the system, or else the latest run
   earlier: z.array(z.string()), // its other runs
   despite: z.object({ by: z.string(), reason: z.string(), lacking: z.array(Id) }).nullable(),
+  /** The production host or cluster, and the address that replaces it. `target` is omitted for a restore in place. */
+  site: z.string().optional(),
+  target: z.string().optional(),
+  /** Dependencies that are not part of the incident, and are assumed to be up. */
+  assumed_up: z.array(z.string()).optional(),
+  needs_operator: OperatorNeed.optional(),
 });
 export type IncidentMember = z.infer<typeof IncidentMember>;
 
@@ -71,6 +98,15 @@ export const IncidentView = z.object({
   declared_at: z.string(),
   opened: z.object({ by: z.string(), at: z.string() }),
   closed: z.object({ by: z.string(), at: z.string(), reason: z.string().nullable() }).nullable(),
+  what: z.string().optional(),
+  is_attack: z.boolean().optional(),
+  tampering: Tampering.optional(),
+  /** The time to which all systems are restored. Omitted if each run took its own default. */
+  restore_point: z.string().optional(),
+  /** The person in whose name the remaining systems start. */
+  operator: z.object({ id: z.string(), name: z.string() }).optional(),
+  /** Work remains that no process is doing, as after a crash. `incident.resume` continues it. */
+  needs_resume: z.boolean().optional(),
   members: z.array(IncidentMember), // in recovery order
   /** Systems that were down when the incident was closed and have not been marked as up. Omitted if there are none. */
   left_down: z.array(z.string()).optional(),

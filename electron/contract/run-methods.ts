@@ -49,6 +49,22 @@ export const StartOutlook = z.object({
 });
 export type StartOutlook = z.infer<typeof StartOutlook>;
 
+export const RunPreparation = StartOutlook.extend({
+  questions: z.array(ParamQuestion),
+  of_places: z.array(z.string()),
+  of_tests: z.array(z.string()), // parameters that `run.test-places` depends on
+  /** Only for a rebuild. `host` is null unless the run can be given another SSH address. `cluster` is its counterpart. */
+  rebuild: z.object({ host: HostParams.nullable(), cluster: ClusterParams.optional() }).optional(),
+  confirm: z.array(z.string()).optional(), // parameters that the runbook asks the user to confirm
+  fixed: z.array(z.string()).optional(), // parameters that the mode sets, overriding any input
+  signature: SignatureState,
+  readiness: ReadinessState,
+  operators: z.array(Person),
+  short_of: z.array(z.object({ role: z.string(), wanted: z.int(), enrolled: z.int() })).optional(),
+  needs: z.array(z.enum(['operator', 'unsigned', 'not-ready', 'params', 'outage'])),
+});
+export type RunPreparation = z.infer<typeof RunPreparation>;
+
 const Values = z.record(z.string(), z.string());
 
 export const RUN_METHODS = {
@@ -60,20 +76,7 @@ export const RUN_METHODS = {
   },
   'run.prepare': {
     params: z.strictObject({ id: z.string(), mode: Mode, params: z.record(z.string(), z.string()) }),
-    result: StartOutlook.extend({
-      questions: z.array(ParamQuestion),
-      of_places: z.array(z.string()),
-      of_tests: z.array(z.string()), // parameters that `run.test-places` depends on
-      /** Only for a rebuild. `host` is null unless the run can be given another SSH address. `cluster` is its counterpart. */
-      rebuild: z.object({ host: HostParams.nullable(), cluster: ClusterParams.optional() }).optional(),
-      confirm: z.array(z.string()).optional(), // parameters that the runbook asks the user to confirm
-      fixed: z.array(z.string()).optional(), // parameters that the mode sets, overriding any input
-      signature: SignatureState,
-      readiness: ReadinessState,
-      operators: z.array(Person),
-      short_of: z.array(z.object({ role: z.string(), wanted: z.int(), enrolled: z.int() })).optional(),
-      needs: z.array(z.enum(['operator', 'unsigned', 'not-ready', 'params', 'outage'])),
-    }),
+    result: RunPreparation,
   },
   /**
    * Tests the targets that a live run would use with these parameters. With `run`, they override that run's parameters.

@@ -1,0 +1,76 @@
+/** The pre-flight check of all systems of an incident, and the one rule that may call it ready. */
+import { z } from 'zod';
+import { HostKey } from './host-key.ts';
+import { PlaceFinding } from './place-tests.ts';
+import { RebuildCheck } from './rebuild.ts';
+
+export const SystemCheck = z.object({
+  system: z.string(),
+  /** The findings for each target, with free space already evaluated. A rebuild has one target. */
+  targets: z.array(z.object({ title: z.string(), findings: z.array(PlaceFinding) })),
+  /** The details of a rebuild's check, such as `brief` for table cells. Null for a data restore. */
+  rebuild: RebuildCheck.nullable(),
+});
+export type SystemCheck = z.infer<typeof SystemCheck>;
+
+/** Systems that each fit on their new host, but not together. */
+export const TargetConflict = z.object({
+  about: z.enum(['ports', 'disk', 'names']),
+  outcome: z.enum(['warn', 'fail']),
+  target: z.string(),
+  systems: z.array(z.string()),
+  text: z.string(),
+  fix: z.string(),
+});
+export type TargetConflict = z.infer<typeof TargetConflict>;
+
+/** Unless the site is `silent`, its rebuilds need a reason in `old_site_reasons`. */
+export const OldSiteCheck = z.object({
+  site: z.string(),
+  state: z.enum(['silent', 'answers', 'unknown']),
+  text: z.string(),
+});
+export type OldSiteCheck = z.infer<typeof OldSiteCheck>;
+
+export const IncidentCheck = z.object({
+  systems: z.array(SystemCheck),
+  conflicts: z.array(TargetConflict),
+  /** Each key that must be accepted before its host can be checked. */
+  host_keys: z.array(HostKey),
+  /** Only the old hosts of rebuilds. */
+  old_sites: z.array(OldSiteCheck),
+});
+export type IncidentCheck = z.infer<typeof IncidentCheck>;
+
+/**
+ * `unchecked`: there is no result, or a system has no target that can be tested. `unanswered`: a login did not
+ * succeed. Only `ready` may be shown as ready.
+ */
+export type PreflightState = 'unchecked' | 'unanswered' | 'failed' | 'warnings' | 'ready';
+
+export interface PreflightVerdict {
+  state: PreflightState;
+  passed: number;
+  of: number;
+}
+
+/** @param check Null while the check for the current request has not finished. */
+export function judgePreflight(check: IncidentCheck | null): PreflightVerdict {
+  if (check === null) return { state: 'unchecked', passed: 0, of: 0 };
+  const findings = check.systems.flatMap(({ targets }) => targets.flatMap((target) => target.findings));
+  const outcomes = [
+    ...[...findings, ...check.conflicts].map(({ outcome }) => outcome),
+    ...check.old_sites.map(({ state }) => (state === 'silent' ? 'pass' : 'warn')),
+  ];
+  const passed = outcomes.filter((outcome) => outcome === 'pass').length;
+  const states: [PreflightState, boolean][] = [
+    [
+      'unanswered',
+      check.host_keys.length > 0 || findings.some(({ about, outcome }) => about === 'login' && outcome !== 'pass'),
+    ],
+    ['failed', outcomes.includes('fail')],
+    ['unchecked', check.systems.length === 0 || check.systems.some(({ targets }) => targets.length === 0)],
+    ['warnings', passed < outcomes.length],
+  ];
+  return { state: states.find(([, applies]) => applies)?.[0] ?? 'ready', passed, of: outcomes.length };
+}
