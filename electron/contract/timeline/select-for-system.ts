@@ -1,0 +1,117 @@
+/** Turns the picked backups of one system into its run parameters, data loss and warnings. */
+import { isLateCopy, secondsLostWith } from '../copies.ts';
+import { RECOVERY_TIME } from '../point-in-time.ts';
+import { pairSnapshots } from '../snapshot-pairing.ts';
+import { describeSuspicion, findSuspicion } from '../suspicion.ts';
+import { formatRoughDuration, formatUtcDateTime, HOUR_MS, iso, systemName } from '../wording.ts';
+import { pickBackups, type PickedBackup, type SystemPick } from './pick-backups.ts';
+import { RestoreWarning, type SystemSelection, type TimelineSystem } from './schemas.ts';
+
+const FAR_APART_MS = HOUR_MS;
+
+type Warning = [code: RestoreWarning['code'], text: string];
+
+export const worstWarningsFirst = (warnings: readonly RestoreWarning[]): RestoreWarning[] =>
+  warnings.toSorted(
+    (a, b) => RestoreWarning.shape.code.options.indexOf(a.code) - RestoreWarning.shape.code.options.indexOf(b.code),
+  );
+
+export function selectForSystem(system: TimelineSystem, at: number, outage: number): SystemSelection {
+  const pick = pickBackups(system, at);
+  const { backups, walTarget } = pick;
+  const snapshot = pickSnapshot(system, backups, at);
+  const losses = backups.map((one) => secondsLost(one, walTarget, outage));
+  const isKnown = backups.length > 0 && backups.length === system.tracks.length && !losses.includes(null);
+  const lost = isKnown ? Math.max(...losses.map((seconds) => seconds ?? 0)) : null;
+  const warnings = [
+    ...backups.flatMap((one) => warnOfBackup(system, one, outage)),
+    ...warnOfSystem(system, pick, snapshot),
+  ];
+  return {
+    system: system.system,
+    runbook: system.runbook,
+    backups: backups.map(({ track, point, status, dataAt }) => ({
+      title: track.title,
+      point,
+      status,
+      data_at: iso(dataAt),
+    })),
+    wal_target: iso(walTarget),
+    snapshot,
+    lost_s: lost,
+    rpo_s: system.rpo_s,
+    meets_rpo: lost === null || system.rpo_s === null ? null : lost <= system.rpo_s,
+    params: {
+      ...Object.fromEntries(
+        backups.flatMap(({ track, point }) => (track.param === null ? [] : [[track.param, point.value] as const])),
+      ),
+      ...(walTarget === null ? {} : { [RECOVERY_TIME]: iso(walTarget) }),
+      ...(snapshot === null ? {} : { snapshot: snapshot.id }),
+    },
+    warnings: worstWarningsFirst(warnings.map(([code, text]) => ({ code, system: system.system, text }))),
+  };
+}
+
+function pickSnapshot(
+  { snapshots, suspicions }: TimelineSystem,
+  backups: readonly PickedBackup[],
+  at: number,
+): SystemSelection['snapshot'] {
+  const leading = backups.find(({ track }) => track.is_leading);
+  const [best] = pairSnapshots(snapshots, leading?.dataAt ?? at, suspicions);
+  if (best === undefined) return null;
+  const { id, taken_at } = best;
+  return { id, taken_at, is_suspect: findSuspicion(suspicions, Date.parse(taken_at)) !== undefined };
+}
+
+function secondsLost({ track, point, dataAt }: PickedBackup, walTarget: number | null, outage: number): number | null {
+  const isReplayKnown = track.wal !== null && (walTarget ?? track.wal.coverage) !== null;
+  return secondsLostWith(isReplayKnown ? { ...point, newest_at: iso(dataAt) } : point, outage);
+}
+
+function warnOfBackup({ system, suspicions }: TimelineSystem, picked: PickedBackup, outage: number): Warning[] {
+  const { track, point, status, dataAt, isSuspect, isTooLate } = picked;
+  const subject = `Backup “${track.title}” of ${systemName(system)} from ${formatUtcDateTime(iso(dataAt))}`;
+  const suspicion = findSuspicion(suspicions, dataAt) ?? findSuspicion(suspicions, Infinity);
+  const why = suspicion === undefined ? '' : describeSuspicion(suspicion);
+  const all: [applies: boolean, ...Warning][] = [
+    [status === 'tampered', 'tampered', `${subject} shows signs of tampering. ${point.note}`],
+    [isSuspect && status !== 'tampered', 'suspect', `${subject} is suspect. ${why}`],
+    [status === 'failed', 'failed', `${subject} failed its restore test. ${point.note}`],
+    [isTooLate, 'none-early', `${subject} is later than the restore point, but no earlier one exists.`],
+    [isLateCopy(point, outage), 'late', `${subject} was taken after the incident started and may contain the damage.`],
+    [status === 'untested', 'untested', `${subject} is not verified.`],
+  ];
+  return all.flatMap(([applies, code, text]): Warning[] => (applies ? [[code, text.trim()]] : []));
+}
+
+function warnOfSystem(
+  { system, tracks }: TimelineSystem,
+  { backups, walTarget, hasWalGap }: SystemPick,
+  snapshot: SystemSelection['snapshot'],
+): Warning[] {
+  const name = systemName(system);
+  const warnings = tracks
+    .filter(({ points }) => points.length === 0)
+    .map(({ title, problem }): Warning => [
+      'unlisted',
+      `Backup “${title}” of ${name}: ${problem ?? 'No restore points found.'}`,
+    ]);
+  if (snapshot?.is_suspect === true)
+    warnings.push([
+      'suspect-snapshot',
+      `Snapshot ${snapshot.id} of ${name} was taken after the last clean backup of its host, and no earlier one exists. Review its images and commands.`,
+    ]);
+  if (hasWalGap && walTarget !== null)
+    warnings.push([
+      'wal-gap',
+      `The WAL archive of ${name} does not cover the restore point. It is replayed to ${formatUtcDateTime(iso(walTarget))}.`,
+    ]);
+  const byAge = backups.toSorted((a, b) => a.dataAt - b.dataAt);
+  const [oldest, latest] = [byAge[0], byAge.at(-1)];
+  if (oldest !== undefined && latest !== undefined && latest.dataAt - oldest.dataAt > FAR_APART_MS) {
+    const gap = formatRoughDuration((latest.dataAt - oldest.dataAt) / 1000);
+    warnings.push(['far-apart', `In ${name}, “${oldest.track.title}” is ${gap} older than “${latest.track.title}”.`]);
+  }
+  return warnings;
+}
