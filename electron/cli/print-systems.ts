@@ -84,7 +84,7 @@ function printFix({ terminal, command }: Output, { system, fix, main_runbook: ru
 
 function printNextSteps({ terminal, command }: Output, systems: readonly SystemRow[]): void {
   for (const id of systems.flatMap(({ ransomware }) => ransomware?.accept_id ?? []))
-    terminal.line('\nIf the file changes are expected, run:', `  ${command(['prove', '--accept', id])}`);
+    terminal.line('\nIf the changes are expected, run:', `  ${command(['prove', '--accept', id])}`);
   for (const { system } of systems.filter(({ is_left_down }) => is_left_down))
     terminal.line(
       `\nIf ${systemName(system)} is working again, run:`,

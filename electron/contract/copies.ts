@@ -2,6 +2,8 @@
 import { z } from 'zod';
 import { StepPath } from './run/step-path.ts';
 import { Id } from './scalars.ts';
+import { CoveredRange } from './point-in-time.ts';
+import { Suspicion } from './suspicion.ts';
 
 /** `outdated`: verified, but longer ago than its check allows. `none`: this restore point has never been tested. */
 export const CopyTestStatus = z.enum(['proven', 'outdated', 'failed', 'none']);
@@ -25,6 +27,10 @@ export const OfferedCopy = z.object({
   has_wal_archive: z.literal(true).exactOptional(),
   /** It matches the backup's pattern, but is named unlike the series. It may hold other data, so it is never a default. */
   is_other_series: z.literal(true).exactOptional(),
+  /** The warning that it may hold an attacker's changes. `standing` remains the result of its own test. */
+  suspect: z.string().exactOptional(),
+  /** Its own test found signs of ransomware. */
+  is_tampered: z.literal(true).exactOptional(),
   /** Disk usage of the restored files or database, if the restore test measured it. */
   files_bytes: z.int().optional(),
   database_bytes: z.int().optional(),
@@ -42,6 +48,11 @@ export const CopySlot = z.object({
   before: z.string().optional(),
   /** Says which times its WAL archive covers. */
   covered: z.string().optional(),
+  coverage: z.array(CoveredRange).optional(),
+  /** A call sets the restore point, so the operator cannot choose it. */
+  is_fixed: z.boolean().optional(),
+  /** The periods in which the backups and snapshots of its system are suspect. */
+  suspicions: z.array(Suspicion).optional(),
   /** The id of the check for this backup. */
   check: z.string().nullable(),
   /** Latest first. */
@@ -61,6 +72,8 @@ export const ChosenCopy = OfferedCopy.omit({ value: true, files_bytes: true, dat
   /** How many of the newer restore points had failed their test, and how many were verified. */
   newer_failed: z.int().default(0),
   newer_proven: z.int().default(0),
+  /** How many of the newer restore points were suspect or tampered. */
+  newer_suspect: z.int().exactOptional(),
   /** The warning about a newer backup that matches the pattern, but is not part of the series. */
   newer_match: z.string().exactOptional(),
 });
@@ -79,12 +92,16 @@ export const RestoredCopy = z.object({
   kept: z.string().nullable(),
 });
 
-/** Returns the latest verified restore point, or else the latest one that has not failed. */
+/** Returns the latest verified restore point, or else the latest one that has not failed. A suspect one comes last. */
 export function recommendCopy({ copies }: Pick<CopySlot, 'copies'>): OfferedCopy | undefined {
   const own = copies.filter(({ is_other_series }) => is_other_series !== true);
-  const first = (...standings: CopyTestStatus[]) => own.find(({ standing }) => standings.includes(standing));
-  return first('proven') ?? first('outdated', 'none') ?? own[0];
+  const bestOf = (some: readonly OfferedCopy[]): OfferedCopy | undefined =>
+    some.find(({ standing }) => standing === 'proven') ?? some.find(({ standing }) => standing !== 'failed');
+  return bestOf(own.filter(({ suspect }) => suspect === undefined)) ?? bestOf(own) ?? own[0];
 }
+
+export const suspicionsOf = (slots: readonly CopySlot[]): Suspicion[] =>
+  slots.flatMap(({ suspicions = [] }) => suspicions);
 
 /** Returns a warning if a newer backup matches the pattern, but is not part of the series. */
 export function warnOfNewerMatch(
@@ -154,3 +171,10 @@ export const COPY_STATUS_LABELS: Readonly<Record<CopyTestStatus, string>> = {
   failed: 'Failed',
   none: 'Not verified',
 };
+
+export const TAMPERING_LABELS = { tampered: 'Signs of tampering', suspect: 'Suspect' } as const;
+
+export function describeCopyStatus({ standing, suspect, is_tampered }: OfferedCopy): string {
+  if (is_tampered === true) return TAMPERING_LABELS.tampered;
+  return suspect === undefined || standing === 'failed' ? COPY_STATUS_LABELS[standing] : TAMPERING_LABELS.suspect;
+}

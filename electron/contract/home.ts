@@ -7,6 +7,7 @@ import { RansomwareAlarm } from './comparison.ts';
 import { Fix, Prerequisites, Verdict } from './prerequisites.ts';
 import { RecoveryTime } from './recovery-time.ts';
 import { SourceKind } from './system.ts';
+import { Suspicion } from './suspicion.ts';
 
 const DrillResult = z.object({
   run: z.string().nullable(),
@@ -43,6 +44,8 @@ export const SystemRow = z.object({
   is_left_down: z.literal(true).optional(),
   /** The latest test of one of its backups found signs of ransomware. */
   ransomware: RansomwareAlarm.optional(),
+  /** Set for every system on a host whose backups show signs of ransomware, until it is recovered. */
+  suspicion: Suspicion.optional(),
   /** The recovery time that every screen shows. `takes_s` is its duration. */
   recovery_time: RecoveryTime.nullable(),
   takes_s: z.number().nullable(),

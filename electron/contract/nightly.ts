@@ -27,6 +27,8 @@ export const NightlyItem = z.object({
   /** Latest recoverable point, if there is a WAL archive. */
   recoverable_at: Timestamp.optional(),
   ransomware: RansomwareAlarm.optional(),
+  /** It passed its test, but is later than the last clean backup of its host. */
+  is_suspect: z.literal(true).optional(),
   duration_ms: z.int().nullable(),
 });
 export type NightlyItem = z.infer<typeof NightlyItem>;

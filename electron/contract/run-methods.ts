@@ -18,6 +18,7 @@ import { ClusterParams } from './cluster-address.ts';
 import { HostParams } from './host-address.ts';
 import { HostKey } from './host-key.ts';
 import { RebuildCheck, SnapshotChoice } from './rebuild.ts';
+import { RestoreTimeline, TimelineRequest } from './restore-timeline.ts';
 
 /** A parameter prompt on the Start screen. */
 export const ParamQuestion = z.object({
@@ -132,6 +133,7 @@ export const RUN_METHODS = {
     }),
     result: z.object({ run: z.string() }),
   },
+  'incident.timeline': { params: TimelineRequest, result: RestoreTimeline },
   'incident.list': { params: none, result: z.object({ incidents: z.array(IncidentView) }) }, // open incidents first
   /** `id` can also be a unique prefix or `last`. */
   'incident.view': { params: id, result: IncidentView },

@@ -19,11 +19,11 @@ export type DatedSnapshot = z.infer<typeof DatedSnapshot>;
  * returned if no clean one can stand in for it.
  * @param snapshots Oldest first.
  */
-export function pairSnapshots(
-  snapshots: readonly DatedSnapshot[],
+export function pairSnapshots<T extends DatedSnapshot>(
+  snapshots: readonly T[],
   madeAt: number,
   suspicions: readonly Suspicion[] = [],
-): DatedSnapshot[] {
+): T[] {
   const isEarlier = ({ taken_at }: DatedSnapshot): boolean => Date.parse(taken_at) <= madeAt;
   const isClean = ({ taken_at }: DatedSnapshot): boolean =>
     findSuspicion(suspicions, Date.parse(taken_at)) === undefined;
@@ -39,7 +39,7 @@ export function pairSnapshots(
   return lastClean === undefined ? [...new Set(likely)] : [lastClean];
 }
 
-function byLikelihood(madeAt: number, before?: DatedSnapshot, after?: DatedSnapshot): (DatedSnapshot | undefined)[] {
+function byLikelihood<T extends DatedSnapshot>(madeAt: number, before?: T, after?: T): (T | undefined)[] {
   if (before === undefined || after === undefined) return [before ?? after];
   const lastSeen = Date.parse(before.confirmed_at);
   if (madeAt <= lastSeen) return [before];

@@ -16,7 +16,7 @@ import {
 } from './snapshot.ts';
 
 /** `no-copy` means that the check found no backup, or none that was recent enough. */
-export const NightState = z.enum(['proven', 'failed', 'no-copy', 'untried']);
+export const NightState = z.enum(['proven', 'suspect', 'failed', 'no-copy', 'untried']);
 export type NightState = z.infer<typeof NightState>;
 
 export const BackupHistory = z.object({

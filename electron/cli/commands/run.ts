@@ -139,8 +139,8 @@ export async function startRun(session: Session, name: string, mode: Mode, optio
     if (mode === 'tabletop' && options.answers !== undefined && options.answers !== devNull && isBlankYaml(text))
       requireTabletopAnswers(answers, options.answers);
     const live = await folder.runs.start(complete, paceAtTerminal(session, mode, runbook.front, options), answers);
-    for (const { newer_match: warning } of live.runState.chosenCopies.values())
-      if (warning !== undefined) session.terminal.progress(warning);
+    for (const { newer_match, suspect } of live.runState.chosenCopies.values())
+      for (const warning of [suspect, newer_match]) if (warning !== undefined) session.terminal.progress(warning);
     return live;
   });
 }

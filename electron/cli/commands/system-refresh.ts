@@ -19,6 +19,8 @@ import { BY_OPTION } from '../option-values.ts';
 import type { Session } from '../session.ts';
 import { requireOwnSystem } from '../system-argument.ts';
 import type { Terminal } from '../terminal.ts';
+import { describeSuspicion, findSuspicion } from '../../contract/suspicion.ts';
+import { readSuspicions } from '../../engine/console/data-folder/read-suspicions.ts';
 
 const MOST_CHANGES_SHOWN = 20;
 const PROGRESS_MS = 5_000;
@@ -84,6 +86,8 @@ export function snapshotsCommand(): CliCommand {
         });
       if (options.accept === true) acceptSnapshot(session.writer(), system, latest.id, actorName(options.by));
       const { accepted, confirmed } = catalog.history(system);
+      const suspicions = readSuspicions(session.reader()).get(system) ?? [];
+      const suspicionOf = (takenAt: string) => findSuspicion(suspicions, Date.parse(takenAt));
       const snapshots = all.map((snapshot, index) => ({
         ...{ id: snapshot.id, taken_at: snapshot.taken_at, confirmed_at: confirmed[snapshot.id] ?? snapshot.taken_at },
         ...{
@@ -91,13 +95,17 @@ export function snapshotsCommand(): CliCommand {
           folder: catalog.folderOf(snapshot),
           contents: contentsOf(snapshot),
         },
+        ...(suspicionOf(snapshot.taken_at) === undefined ? {} : { is_suspect: true }),
         changes: compareSnapshots(all[index - 1] ?? snapshot, snapshot),
       }));
       const corrupt = catalog.ids(system).filter((id) => !all.some((one) => one.id === id));
       terminal.document({ system, snapshots, corrupt });
-      for (const { id, confirmed_at, is_accepted, contents, changes } of snapshots) {
+      for (const { id, taken_at, confirmed_at, is_accepted, contents, changes } of snapshots) {
         const seen = `last matched production ${formatUtcDateTime(confirmed_at)}`;
         terminal.line(`${terminal.paint('bold', id)}  ${contents}; ${seen}${is_accepted ? '; accepted' : ''}`);
+        const suspicion = suspicionOf(taken_at);
+        if (suspicion !== undefined)
+          terminal.line(terminal.paint('amber', `  This snapshot is suspect. ${describeSuspicion(suspicion)}`));
         printChanges(terminal, changes);
       }
       for (const id of corrupt) terminal.line(terminal.paint('red', `${id}  corrupt`));

@@ -20,7 +20,7 @@ import {
   secondsLostWith,
   warnOfNewerMatch,
   whyLossUnknown,
-  COPY_STATUS_LABELS,
+  describeCopyStatus,
 } from '../../contract/copies.ts';
 import { roundedDuration } from '../../contract/outage-words.ts';
 import { findFailure } from '../../contract/place-tests.ts';
@@ -111,7 +111,10 @@ async function askCopies(
     };
     const warning = warnOfNewerMatch(slot, slot.chosen);
     if (warning !== null) questions.say(joinLines(warning));
-    const isSound = warning === null && slot.chosen.standing === 'proven' && !isLateCopy(slot.chosen, outage);
+    const isSound =
+      (warning ?? slot.chosen.suspect) === undefined &&
+      slot.chosen.standing === 'proven' &&
+      !isLateCopy(slot.chosen, outage);
     const isClear = isSound || slot.copies.length === 1;
     const copy = isClear ? slot.chosen : await chooseCopy(questions, slot, outage, prove);
     if (copy === null) continue;
@@ -119,7 +122,7 @@ async function askCopies(
     const lost = secondsLostWith(copy, outage);
     const loss =
       lost === null ? whyLossUnknown(copy, outage).warning : `Estimated data loss: ${roundedDuration(lost)}.`;
-    questions.say(`Restore point for ${slot.title}: ${copy.name}. ${COPY_STATUS_LABELS[copy.standing]}. ${loss}`);
+    questions.say(`Restore point for ${slot.title}: ${copy.name}. ${describeCopyStatus(copy)}. ${loss}`);
   }
 }
 

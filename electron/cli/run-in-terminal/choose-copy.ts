@@ -5,7 +5,7 @@ import {
   recommendCopy,
   secondsLostWith,
   whyLossUnknown,
-  COPY_STATUS_LABELS,
+  describeCopyStatus,
 } from '../../contract/copies.ts';
 import { roundedDuration } from '../../contract/outage-words.ts';
 import { formatBytes, formatUtcDateTime } from '../../contract/wording.ts';
@@ -39,9 +39,11 @@ export async function chooseCopy(
       lost === null ? whyLossUnknown(copy, outage).short : `data loss ${roundedDuration(lost)}`,
     ];
     questions.say(
-      `  ${String(index + 1).padStart(3)}  ${joinLines(`${copy.name}: ${facts.join(', ')}. ${COPY_STATUS_LABELS[copy.standing]}${doubt}`)}`,
+      `  ${String(index + 1).padStart(3)}  ${joinLines(`${copy.name}: ${facts.join(', ')}. ${describeCopyStatus(copy)}${doubt}`)}`,
     );
   }
+  const suspect = slot.copies.find((copy) => copy.suspect !== undefined)?.suspect;
+  if (suspect !== undefined) questions.say(joinLines(suspect));
   const proving = prove === undefined ? '' : '; p and a number to test one first';
   for (;;) {
     const said = (

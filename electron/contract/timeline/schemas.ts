@@ -1,10 +1,11 @@
 /** The data of the restore point timeline, and of a selection from it. */
 import { z } from 'zod';
-import { OfferedCopy } from '../copies.ts';
+import { OfferedCopy, TAMPERING_LABELS } from '../copies.ts';
 import { CoveredRange } from '../point-in-time.ts';
 import { Timestamp } from '../scalars.ts';
 import { DatedSnapshot } from '../snapshot-pairing.ts';
 import { Suspicion } from '../suspicion.ts';
+import { Mode } from '../vocabulary.ts';
 
 /**
  * Worst first.
@@ -16,9 +17,8 @@ export const PointStatus = z.enum(['tampered', 'failed', 'suspect', 'untested', 
 export type PointStatus = z.infer<typeof PointStatus>;
 
 export const POINT_STATUS_LABELS: Readonly<Record<PointStatus, string>> = {
-  tampered: 'Signs of tampering',
+  ...TAMPERING_LABELS,
   failed: 'Restore failed',
-  suspect: 'Suspect',
   untested: 'Not verified',
   verified: 'Verified',
 };
@@ -62,7 +62,7 @@ export const TimelineSystem = z.object({
   rpo_s: z.number().nullable(),
   tracks: z.array(TimelineTrack),
   /** Oldest first. Empty unless the runbook rebuilds the system. */
-  snapshots: z.array(DatedSnapshot),
+  snapshots: z.array(DatedSnapshot.extend({ is_corrupt: z.boolean().optional() })),
   /** The periods in which its backups and snapshots are suspect, including those that have ended. */
   suspicions: z.array(Suspicion),
 });
@@ -77,6 +77,15 @@ export const RestoreTimeline = z.object({
   last_clean: Timestamp.nullable(),
 });
 export type RestoreTimeline = z.infer<typeof RestoreTimeline>;
+
+export const TimelineRequest = z.strictObject({
+  /** In recovery order. */
+  runbooks: z.array(z.string()),
+  mode: Mode,
+  /** The parameters of each runbook, for backup locations that depend on them. */
+  params: z.record(z.string(), z.record(z.string(), z.string())),
+});
+export type TimelineRequest = z.infer<typeof TimelineRequest>;
 
 /** A selectable time. The backups that one job made minutes apart are one restore point. */
 export interface RestorePoint {

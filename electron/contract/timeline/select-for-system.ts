@@ -58,7 +58,7 @@ function pickSnapshot(
   at: number,
 ): SystemSelection['snapshot'] {
   const leading = backups.find(({ track }) => track.is_leading);
-  const [best] = pairSnapshots(snapshots, leading?.dataAt ?? at, suspicions);
+  const best = pairSnapshots(snapshots, leading?.dataAt ?? at, suspicions).find((one) => one.is_corrupt !== true);
   if (best === undefined) return null;
   const { id, taken_at } = best;
   return { id, taken_at, is_suspect: findSuspicion(suspicions, Date.parse(taken_at)) !== undefined };

@@ -14,6 +14,7 @@ import type { Journal } from '../../record/journal/journal.ts';
 import { builtInsOf, type CheckSources, withRunbookSecrets } from './run-readiness-checks.ts';
 import { unknown } from '../../backup/core/outcome.ts';
 import { withCoverage } from '../../backup/recognise/select-for-time.ts';
+import type { Suspicions } from '../../recovery/copies/spread-suspicion.ts';
 
 /** An unresponsive store must not block a recovery. */
 const LIST_TIMEOUT_MS = 20_000;
@@ -49,7 +50,7 @@ export function recogniseOwnBackup(
 }
 
 export function listCopies(
-  folder: CopySources,
+  folder: CopySources & { suspicions(): Suspicions },
   run: RunToRestore,
   { secrets: held, listings = new Map() }: CopyAccess,
 ): Promise<CopyOffer[]> {
@@ -58,6 +59,7 @@ export function listCopies(
     listings,
     builtInsOf: (runbook) => builtInsOf(folder, runbook),
     marks: () => readProofMarks(folder.journal),
+    suspicions: () => folder.suspicions(),
     dead: readOutageStatus(folder.journal).dead,
     now: folder.options.clock.now(),
   });

@@ -49,6 +49,8 @@ import type { CheckPlan } from '../../proof/readiness/plan-checks.ts';
 import { createRebuildRecords } from './conclude-rebuild.ts';
 import { listCopies } from './list-copies.ts';
 import { createBackupAccess } from './backup-access.ts';
+import { readSuspicions } from './read-suspicions.ts';
+import type { Suspicions } from '../../recovery/copies/spread-suspicion.ts';
 
 export interface DataFolder {
   readonly dataDir: string;
@@ -69,6 +71,7 @@ export interface DataFolder {
   readonly actionItems: ActionItems;
   readonly record: RecordKeeper;
   readonly imported: WritableImportedRuns;
+  suspicions(): Suspicions;
   /**
    * Holds the lock while `work` runs. In a shared folder, everything except restore tests, checks and reads needs the
    * lock. If `work` starts a run, the lock is held until that run ends.
@@ -188,6 +191,7 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
     actionItems: findings,
     record: createRecordKeeper(options, { journal, people, runs, reports: reportReader, credentials }),
     imported: openImportedRuns(journal, source, runs),
+    suspicions: () => readSuspicions(folder),
     exclusively: async (work) => {
       const release = await journal.lock.holdWhenFree('moment');
       try {

@@ -153,8 +153,8 @@ export function formatMetrics({ outcome, ended_at, backups, systems = [] }: Nigh
     [
       'backup_recoverable_timestamp_seconds',
       'Latest recoverable point as Unix time. Use this for RPO alerts.',
-      each(({ outcome: result, made_at: made, recoverable_at: at = made }) =>
-        at === null || !isProven(result) ? null : seconds(at),
+      each(({ outcome: result, is_suspect, made_at: made, recoverable_at: at = made }) =>
+        at === null || !isProven(result) || is_suspect === true ? null : seconds(at),
       ),
     ],
     [

@@ -45,6 +45,7 @@ import { readNightlySystems, type SnapshotWork, withSystems } from './night-syst
 import { refreshSystem } from '../../system/refresh/refresh-system.ts';
 import { SnapshotChecks } from '../../system/checks/snapshot-checks.ts';
 import { locationOf } from '../../../contract/prove.ts';
+import { describeSuspicion, findSuspicion } from '../../../contract/suspicion.ts';
 
 const OLDER_EVERY_DAYS = 7;
 export const NOTHING_TO_PROVE =
@@ -101,7 +102,10 @@ export async function proveAll(folder: DataFolder, given: NightRequest): Promise
     .list()
     .filter(({ backup, copy }) => !known.some((own) => coversBackup(own, backup, copy)))
     .map(({ backup }) => `${backup.pattern} (not checked by any runbook)`);
-  const result = { ...summarize(folder.options.clock, items), not_included: [...skipped, ...new Set(loose)] };
+  const result = {
+    ...summarize(folder.options.clock, markSuspect(folder, items)),
+    not_included: [...skipped, ...new Set(loose)],
+  };
   return withSystems(result, readNightlySystems(folder, work));
 }
 
@@ -146,13 +150,31 @@ export function emptyNightlyResult(clock: Clock, why: string): NightlyResult {
   };
 }
 
+/** This runs last, because the signs may be found in a backup that is tested after the others of its host. */
+function markSuspect(folder: DataFolder, items: readonly NightlyItem[]): NightlyItem[] {
+  const suspicions = folder.suspicions();
+  const systems = new Map(folder.library.runbooks().map(({ front }) => [front.id, front.system]));
+  return items.map((item) => {
+    const at = Date.parse(item.recoverable_at ?? item.made_at ?? '');
+    const suspicion = findSuspicion(suspicions.get(systems.get(item.runbook) ?? '') ?? [], at);
+    if (suspicion === undefined || item.copy !== 'newest' || !isProven(item.outcome)) return item;
+    return {
+      ...item,
+      outcome: 'warn',
+      is_suspect: true,
+      summary: `This backup is suspect. ${describeSuspicion(suspicion)} ${item.summary}`,
+      brief: `SUSPECT (${RANSOMWARE.toLowerCase()} in another backup of its host; ${describeLastClean(suspicion)})`,
+    };
+  });
+}
+
 function summarize(clock: Clock, backups: NightlyItem[]): NightlyResult {
   const empty = emptyNightlyResult(clock, NOTHING_TO_PROVE);
   const worst = WORST_FIRST.find((one) => backups.some(({ outcome }) => outcome === one));
   if (worst === undefined) return empty;
   const count = (kind: NightlyItem['copy'] | 'application', one: string, many: string): string[] => {
     const all = backups.filter((item) => (item.is_application === true ? 'application' : item.copy) === kind);
-    const good = all.filter(({ outcome }) => isProven(outcome));
+    const good = all.filter(({ outcome, is_suspect }) => isProven(outcome) && is_suspect !== true);
     return all.length === 0 ? [] : [`${good.length} of ${pluralize(all.length, one, many)}`];
   };
   const counts = [
@@ -163,7 +185,10 @@ function summarize(clock: Clock, backups: NightlyItem[]): NightlyResult {
   const alarms = backups.flatMap(({ runbook, ransomware }) =>
     ransomware === undefined ? [] : [describeAlarm(`a backup of ${runbook}`, ransomware)],
   );
-  const summary = [...new Set(alarms), `${counts.join(' and ')} verified.`].join(' ');
+  const suspect = backups.filter(({ is_suspect }) => is_suspect).length;
+  const spread =
+    suspect === 0 ? [] : [`${pluralize(suspect, 'backup restores, but is', 'backups restore, but are')} suspect.`];
+  const summary = [...new Set(alarms), ...spread, `${counts.join(' and ')} verified.`].join(' ');
   return { ...empty, outcome: worst, summary, backups };
 }
 

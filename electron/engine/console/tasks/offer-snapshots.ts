@@ -5,7 +5,7 @@ import { withExposedParams } from '../../system/definition/open-values.ts';
 import { changesSinceAccepted, leadingRestore } from '../../system/rebuild/select-snapshot.ts';
 import { SnapshotCatalog } from '../../system/snapshot/catalog.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
-import { timeOfData } from '../../../contract/copies.ts';
+import { suspicionsOf, timeOfData } from '../../../contract/copies.ts';
 
 export async function offerSnapshots(
   folder: DataFolder,
@@ -18,7 +18,8 @@ export async function offerSnapshots(
   const copy = mode === 'live' ? slot?.chosen : slot?.copies[0];
   const catalog = new SnapshotCatalog(folder.dataDir);
   const { system } = front;
-  const belongs = copy == null ? catalog.latest(system) : catalog.forBackup(system, timeOfData(copy))[0];
+  const belongs =
+    copy == null ? catalog.latest(system) : catalog.forBackup(system, timeOfData(copy), suspicionsOf(slots))[0];
   const { accepted } = catalog.history(system);
   return {
     belongs: belongs?.id ?? null,

@@ -7,13 +7,17 @@ import { checkTarget, type RestoreRequest, restoreToTarget } from '../../proof/p
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { describeNearest } from '../../backup/recognise/select-for-time.ts';
 import { hasWalArchive } from '../../../contract/point-in-time.ts';
+import type { DatedCopy } from '../../../contract/prove.ts';
+import { describeSuspicion, findSuspicion } from '../../../contract/suspicion.ts';
+import { findOwnBackup } from '../nightly/own-backups.ts';
 
 /**
  * A corrupt backup, a server that rejects the data and a cancelled restore are returned as results.
  * @throws EngineError if the request is rejected before anything is written: the target is in use, a password is
  * required or a table does not exist.
  */
-export async function restoreBackup({ proofs, journal }: DataFolder, request: RestoreRequest): Promise<BackupRestore> {
+export async function restoreBackup(folder: DataFolder, request: RestoreRequest): Promise<BackupRestore> {
+  const { proofs, journal } = folder;
   const { backup, target, only = null, by, time } = request;
   const copy = time === undefined ? chooseCopy(request) : await proofs.selectForTime(request, time);
   const about = { id: randomBytes(6).toString('hex'), name: backup.name, to: target.at, only };
@@ -29,9 +33,10 @@ export async function restoreBackup({ proofs, journal }: DataFolder, request: Re
     });
     // A missing newer backup matters for a restore just as it does for a restore test.
     const missing = copy === backup.copies[0] ? (backup.warnings ?? []) : [];
-    const outcome = missing.length > 0 && result.outcome === 'pass' ? 'warn' : result.outcome;
+    const warnings = [...warnOfSuspicion(folder, request, copy), ...missing];
+    const outcome = warnings.length > 0 && result.outcome === 'pass' ? 'warn' : result.outcome;
     record('restore.ended', { outcome, written: result.written });
-    const notes = [...missing, ...(time === undefined ? [] : describeNearest(backup, copy, time)), ...result.notes];
+    const notes = [...warnings, ...(time === undefined ? [] : describeNearest(backup, copy, time)), ...result.notes];
     const recovered =
       time !== undefined && result.written !== 'nothing' && hasWalArchive(backup.engine, backup.source.wal);
     return BackupRestore.parse({
@@ -43,4 +48,14 @@ export async function restoreBackup({ proofs, journal }: DataFolder, request: Re
       ...(recovered ? { recovered_to: time } : {}),
     });
   });
+}
+
+/** Only the backups of a saved system have a known host. */
+function warnOfSuspicion(folder: DataFolder, { backup, time }: RestoreRequest, copy: DatedCopy): string[] {
+  const suspicions = folder.suspicions();
+  const system = suspicions.size === 0 ? undefined : findOwnBackup(folder, backup, undefined)?.runbook.front.system;
+  const replayedTo = time === undefined ? Infinity : Date.parse(time);
+  const at = hasWalArchive(backup.engine, backup.source.wal) ? replayedTo : Date.parse(copy.made_at);
+  const suspicion = findSuspicion(suspicions.get(system ?? '') ?? [], at);
+  return suspicion === undefined ? [] : [`Backup ${copy.name} is suspect. ${describeSuspicion(suspicion)}`];
 }

@@ -338,6 +338,7 @@ export class ConsoleEngine implements PageEngine {
       hasProvenBackup: hasProvenBackup(journal),
       hasTimer: readTimer({ dataDir }) !== null,
       marks: readProofMarks(journal),
+      suspicions: folders.real.suspicions(),
       now: this.#options.clock.now(),
       dead: readOutageStatus(journal).dead,
       incidents: incidents.list(),

@@ -11,6 +11,7 @@ import { paperSourceOf, renderExercisePaper } from '../../recovery/tabletop/exer
 import { acceptHostKey } from '../../record/journal/host-keys.ts';
 import { offerSnapshots } from '../tasks/offer-snapshots.ts';
 import { checkRebuildTarget } from '../tasks/test-places/check-rebuild-target.ts';
+import { readRestoreTimeline } from '../tasks/restore-timeline.ts';
 
 export function runHandlers(folders: RealAndDemoFolders, runbookDirs: readonly string[]) {
   return {
@@ -23,6 +24,7 @@ export function runHandlers(folders: RealAndDemoFolders, runbookDirs: readonly s
     }),
     'run.check-target': ({ id, params }) => checkRebuildTarget(folders.ofRunbook(id), id, params),
     'run.snapshots': (request) => offerSnapshots(folders.ofRunbook(request.id), request),
+    'incident.timeline': (request) => readRestoreTimeline(folders.ofRunbook(request.runbooks[0] ?? ''), request),
     'run.accept-host-key': ({ key, by }) => {
       acceptHostKey(folders.real.journal, key, { by, unattended: false });
       return {};

@@ -7,6 +7,7 @@ import type { EventData, JournalEvent } from '../../record/journal/journal.ts';
 import type { PlannedCheck } from './plan-checks.ts';
 import { afterAccepting, CHANGES_ACCEPTED } from './accepted-changes.ts';
 import { factsOf } from '../../../contract/backup-facts.ts';
+import { siteOfSystem } from '../../system/definition/site-of.ts';
 
 export const READINESS_EVENTS = ['check.result', 'readiness.override', CHANGES_ACCEPTED] as const;
 
@@ -22,6 +23,8 @@ export const CheckRecorded = OfCheck.extend({
   summary: z.string(),
   evidence: Evidence,
   duration_ms: z.int(),
+  /** For a backup check, the host or cluster that the system ran on at the time. */
+  site: z.string().optional(),
 });
 const OverrideRecorded = OfCheck.extend({ by: z.string(), reason: z.string() });
 
@@ -45,7 +48,11 @@ export function nameInRecord({
   openSubject,
 }: PlannedCheck): EventData & z.infer<typeof OfCheck> {
   const subjects = [subject, openSubject].flatMap(({ exact, ageless }) => [exact, ageless ?? []].flat());
-  return { runbook: runbook.front.id, sha256: runbook.sha256, check: block.id, subjects: [...new Set(subjects)] };
+  const site = block.kind === 'backup' ? siteOfSystem([runbook]) : null;
+  return {
+    ...{ runbook: runbook.front.id, sha256: runbook.sha256, check: block.id, subjects: [...new Set(subjects)] },
+    ...(site === null ? {} : { site }),
+  };
 }
 
 /** Ignores other event types, so the entire journal can be passed in. */

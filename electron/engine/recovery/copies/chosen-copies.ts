@@ -6,9 +6,12 @@ import { readinessStateOf } from '../../proof/readiness/build-readiness-report.t
 import { blocksRecovery } from '../../record/outage/dependencies.ts';
 import type { CopyOffer } from './offer-copies.ts';
 import { toMark } from './proof-marks.ts';
+import { isReadyToRun } from '../../../contract/vocabulary.ts';
 
-export function toSlot({ name, title, called, before, covered, check, copies, chosen, problem }: CopyOffer): CopySlot {
-  return { name, title, called, before, covered, check, copies, chosen, problem };
+export function toSlot(offer: CopyOffer): CopySlot {
+  const { name, title, called, before, covered, coverage, is_fixed, suspicions, check, copies, chosen, problem } =
+    offer;
+  return { name, title, called, before, covered, coverage, is_fixed, suspicions, check, copies, chosen, problem };
 }
 
 export function asChosen({ name: slot, title, copies, chosen }: CopySlot): ChosenCopy | null {
@@ -17,7 +20,11 @@ export function asChosen({ name: slot, title, copies, chosen }: CopySlot): Chose
   const newer = copies.filter(({ made_at }) => Date.parse(made_at) > Date.parse(copy.made_at));
   const failed = newer.filter(({ standing }) => standing === 'failed');
   const proven = newer.filter(({ proven_at }) => proven_at !== null);
-  const counts = { newer: newer.length, newer_failed: failed.length, newer_proven: proven.length };
+  const suspect = newer.filter((one) => one.suspect !== undefined);
+  const counts = {
+    ...{ newer: newer.length, newer_failed: failed.length, newer_proven: proven.length },
+    ...(suspect.length === 0 ? {} : { newer_suspect: suspect.length }),
+  };
   const warning = warnOfNewerMatch({ title, copies }, chosen);
   return { ...copy, slot, title, ...counts, ...(warning === null ? {} : { newer_match: warning }) };
 }
@@ -53,7 +60,10 @@ export function judgeByCopies(
     return results.toSorted((a, b) => rankOf(a) - rankOf(b))[0] ?? check;
   });
   const isBlocked = report.missing_runbooks !== undefined || report.dependencies.some(blocksRecovery);
-  return { ...report, checks, state: isBlocked ? 'NOT_READY' : readinessStateOf(checks) };
+  const state = isBlocked ? 'NOT_READY' : readinessStateOf(checks);
+  // A suspect backup needs a reason even if its check is optional or overridden.
+  const isSuspect = offers.some(({ chosen }) => chosen?.suspect !== undefined);
+  return { ...report, checks, state: isSuspect && isReadyToRun(state) ? 'NEEDS_VERIFICATION' : state };
 }
 
 function ofChosenCopy(check: CheckResult, { chosen, mark, isChosen, obstacle, problem }: CopyOffer): CheckResult {
@@ -62,6 +72,8 @@ function ofChosenCopy(check: CheckResult, { chosen, mark, isChosen, obstacle, pr
     const outcome = obstacle === 'open' ? 'unknown' : 'fail';
     return { ...check, outcome, summary: problem ?? '', evidence: {}, expired: false, remedy: null };
   }
+  if (chosen?.suspect !== undefined && chosen.standing !== 'failed')
+    return { ...check, outcome: 'unknown', summary: chosen.suspect, evidence: {}, expired: false, remedy: null };
   if (chosen === null || at === null) return check;
   const own = toMark(evidence, { at, outcome: 'pass', summary, check: id });
   if (isChosen(own) && (mark === null || Date.parse(mark.at) <= Date.parse(at))) return check;

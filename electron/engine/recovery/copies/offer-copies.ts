@@ -17,11 +17,13 @@ import { fillNestedTemplates } from '../../runbooks/format/nested-templates.ts';
 import { resolveParams } from '../../runbooks/format/params.ts';
 import { fillTemplate, valuesFilledInto, variablesIn } from '../../runbooks/format/template.ts';
 import { type CopyUse, listCopyUses, type RunToRestore } from './copy-uses.ts';
-import { isFaulty, matchesRestorePoint, isProof, type ProofMark } from './proof-marks.ts';
+import { indexMarks, isFaulty, matchesRestorePoint, isProof, type ProofMark, timeOfMark } from './proof-marks.ts';
 import { hasWalArchive, RECOVERY_TIME } from '../../../contract/point-in-time.ts';
 import { describeCoverage, describeUncovered } from '../../backup/contents/postgres-files/covered-ranges.ts';
 import { latestTimeOf, selectForTime, type TimeLimit } from '../../backup/recognise/select-for-time.ts';
 import { earliestLimit, readTimeLimit } from '../../backup/restore/for-step/time-limit.ts';
+import { describeSuspicion, findSuspicion, type Suspicion } from '../../../contract/suspicion.ts';
+import type { Suspicions } from './spread-suspicion.ts';
 
 type Found = RecognisedBackup | ProbeResult;
 
@@ -31,6 +33,7 @@ export type CopyListings = Map<string, Promise<Found>>;
 export interface CopySources {
   recognise(backup: NamedBackup, runbook: Runbook): Promise<Found>;
   marks(): readonly ProofMark[];
+  suspicions(): Suspicions;
   builtInsOf(runbook: Runbook): Readonly<Record<string, string>>;
   listings: CopyListings;
   dead: readonly string[];
@@ -75,10 +78,12 @@ const NO_COPY = { copies: [], chosen: null, mark: null, isChosen: () => false };
 
 export async function offerCopies(run: RunToRestore, sources: CopySources): Promise<CopyOffer[]> {
   const uses = listCopyUses(run, (runbook) => sources.builtInsOf(runbook));
-  const marks = uses.length === 0 ? [] : sources.marks().filter(({ check, proof }) => check === null || proof == null);
+  if (uses.length === 0) return [];
+  const marks = sources.marks().filter(({ check, proof }) => check === null || proof == null);
+  const known = { marks, suspicions: sources.suspicions() };
   const byValue = [...Map.groupBy(uses, ({ chooser }) => chooser.path).values()];
   return Promise.all(
-    byValue.flatMap(([use, ...more]) => (use === undefined ? [] : [offer(use, [use, ...more], marks, sources)])),
+    byValue.flatMap(([use, ...more]) => (use === undefined ? [] : [offer(use, [use, ...more], known, sources)])),
   );
 }
 
@@ -86,16 +91,19 @@ export async function offerCopies(run: RunToRestore, sources: CopySources): Prom
 async function offer(
   use: CopyUse,
   all: readonly CopyUse[],
-  marks: readonly ProofMark[],
+  known: { marks: readonly ProofMark[]; suspicions: Suspicions },
   sources: CopySources,
 ): Promise<CopyOffer> {
   const { chooser, runbook, scope } = use;
   const limit = findLimit(all, sources.now);
+  const suspicions = [...(known.suspicions.get(runbook.front.system) ?? [])];
   const about = {
     name: chooser.path,
     title: scope === '' ? use.title : `${use.title} (${runbook.front.title})`,
     ...(scope === '' ? {} : { called: runbook.front.id }),
     ...(limit === null || typeof limit === 'string' ? {} : { before: iso(limit.at) }),
+    ...(chooser.isFixed ? { is_fixed: true } : {}),
+    ...(suspicions.length === 0 ? {} : { suspicions }),
     check: use.check?.id ?? null,
     checks: all.flatMap((one) => (one.check === undefined ? [] : [pathInScope(one.scope, one.check.id)])),
     mayPin: limit === null && !chooser.isFixed,
@@ -105,8 +113,9 @@ async function offer(
   const listing = await list(use, sources);
   if (typeof listing === 'string')
     return { ...about, ...NO_COPY, problem: listing, obstacle: NEWEST.includes(chooser.value) ? null : 'open' };
-  const covered = listing.coverage && describeCoverage(listing.coverage);
-  return { ...about, covered, ...judge(listing, { use, value: chooser.value, limit, marks, now: sources.now }) };
+  const { coverage } = listing;
+  const judging = { use, value: chooser.value, limit, marks: known.marks, suspicions, now: sources.now };
+  return { ...about, coverage, covered: coverage && describeCoverage(coverage), ...judge(listing, judging) };
 }
 
 /** Returns the earliest time limit, null if there is none, or a message if one cannot be determined. */
@@ -177,18 +186,22 @@ interface Judging {
   value: string;
   limit: TimeLimit | null;
   marks: readonly ProofMark[];
+  suspicions: readonly Suspicion[];
   now: number;
 }
 
 function judge(
   listing: Listing,
-  { use, value, limit, marks, now }: Judging,
+  { use, value, limit, marks, suspicions, now }: Judging,
 ): Pick<CopyOffer, 'copies' | 'chosen' | 'problem' | 'obstacle' | 'mark' | 'isChosen'> {
   const place = { at: listing.at, check: use.check?.id ?? null };
   const { type } = use.runbook.front.params?.[use.name] ?? {};
-  const markOf = (copy: DatedCopy): ProofMark | null =>
-    marks.findLast((mark) => matchesRestorePoint(mark, copy, place)) ?? null;
   const hasWal = hasWalArchive(listing.engine ?? use.check?.engine, listing.wal);
+  const marksOf = indexMarks(marks, place);
+  // Signs of ransomware at the end of a WAL archive do not count against a recovery that stops before them.
+  const applies = (mark: ProofMark): boolean =>
+    !hasWal || mark.fault !== 'ransomware' || timeOfMark(mark) <= (limit?.at ?? Infinity);
+  const markOf = (copy: DatedCopy): ProofMark | null => marksOf(copy).findLast(applies) ?? null;
   // Like the restore step, check both the time in the name and the time found by reading the backup.
   const earlyOf = (copies: readonly DatedCopy[]): readonly DatedCopy[] => {
     if (limit === null) return copies;
@@ -218,18 +231,22 @@ function judge(
     const mark = markOf(copy);
     const standing = standingOf(mark, use.check?.expires ?? '7d', now);
     const isPath = type === 'file' || type === 'directory' || !listing.copies.includes(copy);
+    const madeAt = mark?.made_at ?? copy.made_at;
+    // An archive of unknown length is replayed up to the present.
+    const replayedTo = (listing.coverage ?? limit) === null ? Infinity : Date.parse(newestOf(copy) ?? madeAt);
     return {
       name: copy.name,
       value: isPath ? (copy.at ?? copy.name) : copy.name,
       source: copy.at ?? listing.at,
       size: copy.size,
-      made_at: mark?.made_at ?? copy.made_at,
+      made_at: madeAt,
       standing,
       note: (mark?.summary ?? compareSize(copy, shown.slice(index + 1, index + 6))).slice(0, 500),
       proven_at: standing === 'proven' || standing === 'outdated' ? (mark?.at ?? null) : null,
       newest_at: newestOf(copy),
       ...(hasWal ? { has_wal_archive: true } : {}),
       ...(matching.includes(copy) ? { is_other_series: true } : {}),
+      ...warnOfTampering(copy, mark, findSuspicion(suspicions, hasWal ? replayedTo : Date.parse(madeAt))),
       files_bytes: mark?.files_bytes,
       database_bytes: mark?.database_bytes,
     };
@@ -243,6 +260,17 @@ function judge(
     mark: meant === undefined ? null : markOf(meant),
     isChosen: (mark) => meant !== undefined && matchesRestorePoint(mark, meant, place),
   };
+}
+
+function warnOfTampering(
+  { name }: DatedCopy,
+  mark: ProofMark | null,
+  suspicion: Suspicion | undefined,
+): Pick<OfferedCopy, 'suspect' | 'is_tampered'> {
+  const why = suspicion === undefined ? '' : ` ${describeSuspicion(suspicion)}`;
+  if (mark?.fault === 'ransomware')
+    return { suspect: `Backup ${name} shows signs of tampering.${why}`, is_tampered: true };
+  return suspicion === undefined ? {} : { suspect: `Backup ${name} is suspect.${why}` };
 }
 
 /** @param named The requested restore point, or null if all restore points are too recent. */

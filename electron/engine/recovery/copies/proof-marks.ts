@@ -42,6 +42,10 @@ export interface ProofMark extends z.infer<typeof Looked> {
   newest_at: string | null;
   /** True if so much data has disappeared since the previous backup that a user must accept the change. */
   isDoubted: boolean;
+  /** It showed signs of ransomware, which a user has accepted as intended. */
+  isAccepted: boolean;
+  /** Where the system ran when a check recorded this result. */
+  site: string | null;
 }
 
 export function toMark(evidence: Evidence, about: Pick<ProofMark, 'at' | 'outcome' | 'summary' | 'check'>): ProofMark {
@@ -52,6 +56,8 @@ export function toMark(evidence: Evidence, about: Pick<ProofMark, 'at' | 'outcom
     runbook: null,
     newest_at: findRecoverableAt(evidence, about.at),
     isDoubted: false,
+    isAccepted: false,
+    site: null,
   };
 }
 
@@ -84,16 +90,27 @@ function acceptMarks(marks: Map<string, ProofMark>, event: JournalEvent): void {
     const { outcome, summary, evidence } = accepted;
     const { fault } = Looked.safeParse(evidence).data ?? {};
     if (outcome === 'unknown') marks.delete(key);
-    else marks.set(key, { ...mark, outcome, summary, evidence, fault, isDoubted: false });
+    else
+      marks.set(key, {
+        ...mark,
+        outcome,
+        summary,
+        evidence,
+        fault,
+        isDoubted: false,
+        isAccepted: mark.fault === 'ransomware',
+      });
   }
 }
 
 function ofCheck({ data, wall: at }: JournalEvent): ProofMark | null {
   if (!isRecord(data['evidence']) || !('level' in data['evidence'] || 'fault' in data['evidence'])) return null;
-  const { outcome, summary, evidence, check, runbook } = CheckRecorded.parse(data);
+  const { outcome, summary, evidence, check, runbook, site = null } = CheckRecorded.parse(data);
   // The evidence includes `changes` only until a user accepts them.
   const isDoubted = factsOf(evidence).changes !== undefined;
-  return outcome === 'unknown' ? null : { ...toMark(evidence, { at, outcome, summary, check }), runbook, isDoubted };
+  return outcome === 'unknown'
+    ? null
+    : { ...toMark(evidence, { at, outcome, summary, check }), runbook, isDoubted, site };
 }
 
 function ofProof(proof: BackupProof | undefined): ProofMark | null {
@@ -120,7 +137,34 @@ function ofProof(proof: BackupProof | undefined): ProofMark | null {
 export const isFaulty = ({ outcome, fault }: ProofMark): boolean => outcome === 'fail' && fault !== 'too-old';
 export const isProof = (mark: ProofMark): boolean => !isFaulty(mark) && isRestoredLevel(mark.level) && !mark.isDoubted;
 
+/** Checks record the backup time with a precision of only one second. */
+export const SAME_TIME_MS = 2000;
+
+/** Returns when the tested backup was made, or NaN if that is unknown. */
+export const madeAtOfMark = ({ made_at, age_s, at }: ProofMark): number =>
+  made_at == null ? Date.parse(at) - (age_s ?? Number.NaN) * 1000 : Date.parse(made_at);
+
+/** Returns the time of the tested data. With a WAL archive, that is later than the base backup. */
+export function timeOfMark(mark: ProofMark): number {
+  const replayedTo = findRecoverableAt(mark.evidence, mark.at);
+  return replayedTo === null ? madeAtOfMark(mark) : Date.parse(replayedTo);
+}
+
 const withoutSlash = (path: string | null | undefined): string => (path ?? '').replace(/\/+$/u, '');
+
+/** Returns a function that lists the results of a restore point, oldest first, without searching all of them each time. */
+export function indexMarks(
+  marks: readonly ProofMark[],
+  place: Parameters<typeof matchesRestorePoint>[2],
+): (copy: DatedCopy) => ProofMark[] {
+  const byPath = Map.groupBy(marks, ({ path }) => withoutSlash(path));
+  const nameOf = (name: string): string => name.slice(0, 8);
+  const byName = Map.groupBy(marks, ({ snapshot, label }) => nameOf(snapshot ?? label ?? ''));
+  return (copy) =>
+    (copy.at === undefined ? byName.get(nameOf(copy.name)) : byPath.get(withoutSlash(copy.at)))?.filter((mark) =>
+      matchesRestorePoint(mark, copy, place),
+    ) ?? [];
+}
 
 /**
  * A file that was overwritten under the same name counts as a different backup.

@@ -15,6 +15,7 @@ import { checkRebuild } from './check-rebuild.ts';
 import { changesSinceAccepted, selectSnapshot } from './select-snapshot.ts';
 import type { RebuildTask } from './task.ts';
 import { asListItems } from '../../../contract/run/confirm-statement.ts';
+import { describeSuspicion, findSuspicion } from '../../../contract/suspicion.ts';
 
 const SUMMARY_BYTES = 4_000;
 const LABELS = { pass: 'OK', warn: 'Warning', fail: 'Failed', unknown: 'Not checked' } as const;
@@ -32,10 +33,12 @@ function describeSoftware(workload: Workload, { runtime }: Snapshot): string {
   return [...(images.length > 0 ? images : [without]), ...workload.privileges].join(', ');
 }
 
-export const chooseSnapshot: RebuildTask = async ({ args, store, system, isLive, findRestorePoint, print }) => {
+export const chooseSnapshot: RebuildTask = async (context) => {
+  const { args, store, system, isLive, findRestorePoint, findSuspicions, print } = context;
   const chosen = args['snapshot'] ?? '';
   const madeAt = await findRestorePoint();
-  const snapshot = selectSnapshot(store, system.system, chosen, madeAt);
+  const suspicions = (await findSuspicions?.()) ?? [];
+  const snapshot = selectSnapshot(store, system.system, chosen, madeAt, suspicions);
   const why =
     chosen === '' && madeAt !== null
       ? `It belongs to the restore point from ${formatUtcDateTime(new Date(madeAt).toISOString())}.`
@@ -45,6 +48,8 @@ export const chooseSnapshot: RebuildTask = async ({ args, store, system, isLive,
     'No person has accepted a snapshot of this system.',
     ...snapshot.workloads.map((workload) => `${workload.name} runs ${describeSoftware(workload, snapshot)}.`),
   ];
+  const suspicion = findSuspicion(suspicions, Date.parse(snapshot.taken_at));
+  if (suspicion !== undefined) changes.unshift(`This snapshot is suspect. ${describeSuspicion(suspicion)}`);
   if (isLive && changes.length > 0) for (const line of ['Changes to review:', ...changes]) print(line);
   return {
     captures: {

@@ -5,6 +5,7 @@ import type { StageRequest } from '../../../contract/stage-request.ts';
 import { stageRequestOf, type StepBlock } from '../../../contract/step.ts';
 import type { SnapshotCatalog } from '../snapshot/catalog.ts';
 import { compareSnapshots, isRoutine } from '../snapshot/changes.ts';
+import type { Suspicion } from '../../../contract/suspicion.ts';
 
 /** A database is the part of a system that depends most on the software, so its backup selects the snapshot. */
 export function leadingRestore(steps: readonly { block: StepBlock }[]): StageRequest | undefined {
@@ -22,6 +23,7 @@ export function selectSnapshot(
   system: string,
   chosen: string,
   madeAt: number | null,
+  suspicions: readonly Suspicion[] = [],
 ): Snapshot {
   if (chosen !== '' && chosen !== 'latest') {
     const [only = chosen, ...others] = store.ids(system).filter((id) => id.includes(chosen));
@@ -30,7 +32,8 @@ export function selectSnapshot(
       hint: `Use the full id. To list the snapshots, run: blackstart system snapshots ${system}`,
     });
   }
-  const snapshot = chosen === '' && madeAt !== null ? store.forBackup(system, madeAt)[0] : store.latest(system);
+  const snapshot =
+    chosen === '' && madeAt !== null ? store.forBackup(system, madeAt, suspicions)[0] : store.latest(system);
   if (snapshot !== undefined && snapshot !== null) return snapshot;
   throw new EngineError('not-found', `This laptop has no intact snapshot of ${system} for this restore point.`, {
     hint: `To list the snapshots, run: blackstart system snapshots ${system}`,

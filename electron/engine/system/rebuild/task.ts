@@ -7,6 +7,7 @@ import type { ToolInput } from '../../base/tool/tool.ts';
 import type { HostAddress } from '../definition/rebuild/host-params.ts';
 import type { OpenedSnapshot } from '../snapshot/source.ts';
 import type { SnapshotStore } from '../snapshot/store.ts';
+import type { Suspicion } from '../../../contract/suspicion.ts';
 
 export interface CommandResult {
   ok: boolean;
@@ -43,6 +44,8 @@ export interface TaskContext {
   run: RunCommand;
   /** Returns when the backup that the run will restore was made, or null if it restores none. */
   findRestorePoint: () => Promise<number | null>;
+  /** Returns the periods in which the system's snapshots are suspect. Absent unless the run is live. */
+  findSuspicions?: () => Promise<Suspicion[]>;
   /** Returns the selected snapshot, with the sizes that its data will have when it is restored. */
   measure: () => Promise<Snapshot>;
   /** Null unless the run is live. */

@@ -8,6 +8,9 @@ import { createPrivateFolder, withDiskErrors, writeFileDurably } from '../../bas
 import { namesInFolder, tryReadText } from '../../base/files/file-access.ts';
 import { parseJson } from '../../base/platform/attempt.ts';
 import { MANIFEST_FILE, systemFolder, systemsFolder } from './paths.ts';
+import { type DatedSnapshot, pairSnapshots } from '../../../contract/snapshot-pairing.ts';
+import type { Suspicion } from '../../../contract/suspicion.ts';
+import { iso } from '../../../contract/wording.ts';
 
 /** Each note has its own file, because different processes write them without a lock. */
 const NOTES = {
@@ -91,25 +94,26 @@ export class SnapshotCatalog {
     return null;
   }
 
-  /**
-   * Returns the snapshots that may describe production when a backup was made, most likely first. There are two if
-   * production changed at an unknown time between two refreshes, and the backup is from that period.
-   */
-  forBackup(system: string, madeAt: number): Snapshot[] {
-    const ids = this.ids(system);
-    const before = ids.findLast((id) => timeOfSnapshotId(id) <= madeAt);
-    const after = ids.find((id) => timeOfSnapshotId(id) > madeAt);
-    const fit = this.#fits(system).findLast((one) => one.made_at === madeAt)?.id;
-    const candidates = [fit, ...this.#byLikelihood(system, madeAt, before, after)];
-    return [...new Set(candidates)].flatMap((id) => (id === undefined ? [] : (this.find(system, id) ?? [])));
+  /** Returns the snapshots that may describe production when a backup was made, most likely first. */
+  forBackup(system: string, madeAt: number, suspicions: readonly Suspicion[] = []): Snapshot[] {
+    return pairSnapshots(this.dated(system), madeAt, suspicions).flatMap(({ id }) => this.find(system, id) ?? []);
   }
 
-  #byLikelihood(system: string, madeAt: number, before?: string, after?: string): (string | undefined)[] {
-    if (before === undefined || after === undefined) return [before ?? after];
-    const confirmed = this.history(system).confirmed[before];
-    const lastSeen = confirmed === undefined ? timeOfSnapshotId(before) : Date.parse(confirmed);
-    if (madeAt <= lastSeen) return [before];
-    return madeAt - lastSeen < timeOfSnapshotId(after) - madeAt ? [before, after] : [after, before];
+  /** Oldest first, including corrupt snapshots. It reads no manifest. */
+  dated(system: string): DatedSnapshot[] {
+    const { confirmed } = this.history(system);
+    const fits = Map.groupBy(this.#fits(system), ({ id }) => id);
+    return this.ids(system).map((id) => {
+      const taken = iso(timeOfSnapshotId(id));
+      const times = fits.get(id)?.map(({ made_at }) => made_at) ?? [];
+      return { id, taken_at: taken, confirmed_at: confirmed[id] ?? taken, fits: times };
+    });
+  }
+
+  /** Only compares the manifest with the digest in the id, which is much faster than parsing it. */
+  isIntact(system: string, id: string): boolean {
+    const text = tryReadText(join(this.folderOf({ system, id }), MANIFEST_FILE)) ?? '';
+    return snapshotIdOf(iso(timeOfSnapshotId(id)), text) === id;
   }
 
   /** Records that a check has verified this snapshot against the backup's data. */

@@ -1,68 +1,31 @@
 /** Lists a system's backups with their recent daily test results. No side effects. */
-import { posix } from 'node:path';
-import type { Runbook } from '../../../contract/runbook.ts';
+import { factsOf } from '../../../contract/backup-facts.ts';
+import { findSuspicion, type Suspicion } from '../../../contract/suspicion.ts';
 import type { BackupHistory, NightState } from '../../../contract/system-view.ts';
 import { DAY_MS, iso } from '../../../contract/wording.ts';
 import type { CountedCopy } from '../../backup/comparison/counts.ts';
 import { findRowsOfCopy } from '../../backup/comparison/rows-of-copy.ts';
-import { isFaulty, isProof, type ProofMark } from '../../recovery/copies/proof-marks.ts';
-import { checkIdOfBackup } from '../definition/backups.ts';
 import { isRestoredLevel } from '../../backup/core/ladder.ts';
-import { factsOf } from '../../../contract/backup-facts.ts';
-import { hasWalArchive } from '../../../contract/point-in-time.ts';
+import type { SystemBackup } from '../../recovery/copies/backup-series.ts';
+import {
+  isFaulty,
+  isProof,
+  madeAtOfMark as madeAt,
+  type ProofMark,
+  SAME_TIME_MS,
+  timeOfMark,
+} from '../../recovery/copies/proof-marks.ts';
 
 const NIGHTS = 30;
-/** Checks record the backup time with a precision of only one second. */
-const SAME_TIME_MS = 2000;
 
-export interface SystemBackup extends Omit<BackupHistory, 'nights' | 'proven_copy_at' | 'has_wal_archive'> {
-  isNeeded: boolean;
-  hasWalArchive: boolean;
-  /** Oldest first. */
-  marks: ProofMark[];
-}
+const isSuspect = (mark: ProofMark, suspicions: readonly Suspicion[]): boolean =>
+  isProof(mark) && findSuspicion(suspicions, timeOfMark(mark)) !== undefined;
 
-/** A backup that is checked by several runbooks is listed once. */
-export function listSystemBackups(runbooks: readonly Runbook[], marks: readonly ProofMark[]): SystemBackup[] {
-  const ids = new Set(runbooks.map(({ front }) => front.id));
-  const own = marks.filter(({ runbook }) => runbook !== null && ids.has(runbook));
-  const all = runbooks.flatMap(({ front, checks, system }) =>
-    checks.flatMap(({ id, block }) => {
-      if (block.kind !== 'backup') return [];
-      const [name] =
-        Object.entries(system?.definition.backups ?? {}).find(([one, backup]) => checkIdOfBackup(one, backup) === id) ??
-        [];
-      return [
-        {
-          runbook: front.id,
-          check: id,
-          title: name ?? block.title,
-          at: block.at,
-          isNeeded: block.severity === 'blocker',
-          hasWalArchive: hasWalArchive(block.engine, block.wal),
-        },
-      ];
-    }),
-  );
-  const distinct = [...Map.groupBy(all, ({ check, at }) => `${check} ${at}`).values()];
-  return distinct.flatMap((same) => {
-    const [first] = same;
-    if (first === undefined) return [];
-    const isOwn = ({ check, runbook, path }: ProofMark): boolean =>
-      check === null
-        ? distinct.length === 1 || matchesLocation(path ?? '', first.at)
-        : check === first.check && same.some((one) => one.runbook === runbook);
-    const tests = own.filter(isOwn);
-    const isArchived = first.hasWalArchive || tests.some(({ evidence }) => factsOf(evidence).newest_s !== undefined);
-    return [{ ...first, isNeeded: same.some(({ isNeeded }) => isNeeded), hasWalArchive: isArchived, marks: tests }];
-  });
-}
-
-const matchesLocation = (path: string, at: string): boolean =>
-  [path, posix.dirname(path)].includes(at.replace(/\/$/u, '')) || posix.matchesGlob(path, at);
-
-const madeAt = ({ made_at, age_s, at }: ProofMark): number =>
-  made_at == null ? Date.parse(at) - (age_s ?? Number.NaN) * 1000 : Date.parse(made_at);
+/** A test that passed on suspect data does not show that a clean backup exists, so it counts for no figure. */
+export const withoutSuspect = (backup: SystemBackup, suspicions: readonly Suspicion[]): SystemBackup => ({
+  ...backup,
+  marks: backup.marks.filter((mark) => !isSuspect(mark, suspicions)),
+});
 
 /** Excludes backups that passed once but failed a later test. */
 function listProofs({ marks }: SystemBackup): ProofMark[] {
@@ -112,14 +75,20 @@ function supersedes(mark: ProofMark, earlier: ProofMark): boolean {
   return earlier.fault !== 'ransomware' || mark.fault === 'ransomware' || isRestoredLevel(mark.level);
 }
 
-function stateOf(mark: ProofMark | undefined): NightState {
+function stateOf(mark: ProofMark | undefined, suspicions: readonly Suspicion[]): NightState {
   if (mark === undefined) return 'untried';
+  if (isSuspect(mark, suspicions)) return 'suspect';
   if (mark.fault === 'missing' || mark.fault === 'too-old') return 'no-copy';
   if (isFaulty(mark) || mark.isDoubted) return 'failed';
   return isProof(mark) ? 'proven' : 'untried';
 }
 
-export function toHistory(backup: SystemBackup, counted: readonly CountedCopy[], now: number): BackupHistory {
+export function toHistory(
+  backup: SystemBackup,
+  counted: readonly CountedCopy[],
+  suspicions: readonly Suspicion[],
+  now: number,
+): BackupHistory {
   const { runbook, check, title, at, marks } = backup;
   const byDay = Map.groupBy(marks, (mark) => mark.at.slice(0, 10));
   const nights = Array.from({ length: NIGHTS }, (_, index) => {
@@ -130,7 +99,7 @@ export function toHistory(backup: SystemBackup, counted: readonly CountedCopy[],
       .at(-1);
     return {
       day,
-      state: stateOf(mark),
+      state: stateOf(mark, suspicions),
       size: mark?.size ?? null,
       rows: mark === undefined ? null : findRowsOfCopy(counted, mark.evidence),
       summary: mark?.summary ?? '',
@@ -142,7 +111,7 @@ export function toHistory(backup: SystemBackup, counted: readonly CountedCopy[],
     check,
     title,
     at,
-    proven_copy_at: iso(newestProvenCopy(backup)),
+    proven_copy_at: iso(newestProvenCopy(withoutSuspect(backup, suspicions))),
     has_wal_archive: backup.hasWalArchive,
     nights,
   };

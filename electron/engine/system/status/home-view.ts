@@ -12,7 +12,7 @@ import { Verdict } from '../../../contract/prerequisites.ts';
 import { linesOfRunbook } from '../../../contract/run/lines.ts';
 import type { RunSummary } from '../../../contract/run/summary.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
-import { joinWithAnd, systemName, pluralize, formatDuration } from '../../../contract/wording.ts';
+import { joinWithAnd, systemName, pluralize, formatDuration, formatUtcDateTime } from '../../../contract/wording.ts';
 import { idsByTitle, lastDrill, runbooksOf, type SystemFacts, systemRow } from './system-row.ts';
 
 export interface HomeFacts extends SystemFacts {
@@ -101,6 +101,7 @@ function systemRows(facts: HomeFacts): SystemRow[] {
     .sort(
       (a, b) =>
         Number(b.ransomware !== undefined) - Number(a.ransomware !== undefined) ||
+        Number(b.suspicion !== undefined) - Number(a.suspicion !== undefined) ||
         Verdict.options.indexOf(a.verdict) - Verdict.options.indexOf(b.verdict) ||
         compareCodeUnits(a.system.toLowerCase(), b.system.toLowerCase()),
     );
@@ -179,9 +180,17 @@ function headline(systems: readonly SystemRow[], open: readonly RunSummary[], is
 }
 
 function describeCleanBackups(systems: readonly SystemRow[]): string {
-  return systems
-    .flatMap(({ system, ransomware }) =>
-      ransomware === undefined ? [] : [`For ${systemName(system)}, ${describeLastClean(ransomware)}.`],
-    )
-    .join(' ');
+  const times = systems.flatMap(({ system, ransomware, suspicion }) => {
+    if (ransomware === undefined) return [];
+    const first =
+      suspicion === undefined
+        ? ''
+        : ` The first signs are in a backup from ${formatUtcDateTime(suspicion.first_sign_at)}.`;
+    return [`For ${systemName(system)}, ${describeLastClean(suspicion ?? ransomware)}.${first}`];
+  });
+  const others = systems.flatMap(({ system, ransomware, suspicion }) =>
+    ransomware === undefined && suspicion !== undefined ? [systemName(system)] : [],
+  );
+  const spread = others.length === 0 ? [] : [`Later backups of ${joinWithAnd(others)}, on the same host, are suspect.`];
+  return [...times, ...spread].join(' ');
 }

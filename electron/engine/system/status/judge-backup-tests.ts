@@ -1,16 +1,21 @@
 /** Evaluates the restore tests of a system's backups, and computes the expected data loss. No side effects. */
 import { describeAlarm, findAlarm, type RansomwareAlarm } from '../../../contract/comparison.ts';
 import type { PrerequisiteResult } from '../../../contract/prerequisites.ts';
-import { formatAgo, formatDuration, iso } from '../../../contract/wording.ts';
-import { findFailure, findRecoverablePoint, newestProvenCopy, type SystemBackup } from './backup-history.ts';
+import { formatAgo, formatDuration, iso, systemName } from '../../../contract/wording.ts';
+import { describeSuspicion, findSuspicion, type Suspicion } from '../../../contract/suspicion.ts';
+import type { SystemBackup } from '../../recovery/copies/backup-series.ts';
+import { findFailure, findRecoverablePoint, newestProvenCopy, withoutSuspect } from './backup-history.ts';
 
 export interface BackupTests {
   lostSeconds: number | null;
   /** A sentence about the latest verified restore point. Empty if there is none. */
   latest: string;
   /** What the tests found that the check results may not show, such as the failure of a later manual test. */
-  problem: (PrerequisiteResult & { code: 'failed' | 'optional-failed' | 'unverified' | 'not-restored' }) | null;
+  problem:
+    (PrerequisiteResult & { code: 'failed' | 'optional-failed' | 'unverified' | 'not-restored' | 'suspect' }) | null;
   ransomware?: RansomwareAlarm;
+  /** Why its current backups are suspect. */
+  suspicion?: Suspicion;
 }
 
 /** @param downSince The incident start, if the system is down. */
@@ -19,8 +24,9 @@ export function judgeBackupTests(
   rpoSeconds: number | null,
   downSince: number | null,
   now: number,
+  { system, suspicions }: { system: string; suspicions: readonly Suspicion[] } = { system: '', suspicions: [] },
 ): BackupTests {
-  const needed = backups.filter(({ isNeeded }) => isNeeded);
+  const needed = backups.filter(({ isNeeded }) => isNeeded).map((backup) => withoutSuspect(backup, suspicions));
   const copies = needed.map(newestProvenCopy);
   const oldest = copies.length === 0 || copies.includes(null) ? null : Math.min(...copies.map((made) => made ?? 0));
   const hasLateCopy = downSince !== null && copies.some((made) => made !== null && made > downSince);
@@ -28,14 +34,42 @@ export function judgeBackupTests(
   const lostSeconds = hasLateCopy ? null : loss.seconds;
   const latest =
     loss.words ?? (oldest === null ? '' : `The latest verified backup was created ${formatAgo(iso(oldest), now)}.`);
-  for (const backup of backups) {
-    const ransomware = findAlarm(findFailure(backup)?.evidence ?? {});
-    if (ransomware === undefined) continue;
-    const summary = describeAlarm(`backup “${backup.title}”`, ransomware);
-    return { lostSeconds, latest, ransomware, problem: { code: 'failed', state: 'failed', summary } };
-  }
-  const isTooOld = (lostSeconds ?? 0) > (rpoSeconds ?? Infinity);
-  return { lostSeconds, latest, problem: findProblem(backups, latest, isTooOld) };
+  const suspicion = findSuspicion(suspicions, Infinity);
+  const figures = { lostSeconds, latest, ...(suspicion === undefined ? {} : { suspicion }) };
+  const alarm = findOwnAlarm(
+    backups,
+    findSuspicion(
+      suspicions.filter((one) => one.system === system),
+      Infinity,
+    ),
+  );
+  if (alarm !== null)
+    return {
+      ...figures,
+      ransomware: alarm.ransomware,
+      problem: { code: 'failed', state: 'failed', summary: alarm.summary },
+    };
+  const problem = findProblem(backups, latest, (lostSeconds ?? 0) > (rpoSeconds ?? Infinity));
+  if (suspicion === undefined || problem?.code === 'failed') return { ...figures, problem };
+  const summary = `Its latest backups are suspect, because it shares a host with ${systemName(suspicion.system)}. ${describeSuspicion(suspicion)}`;
+  return { ...figures, problem: { code: 'suspect', state: 'warning', summary } };
+}
+
+/** After a recovery, the failed test remains the latest result until a new backup has been tested. */
+function findOwnAlarm(
+  backups: readonly SystemBackup[],
+  open: Suspicion | undefined,
+): { ransomware: RansomwareAlarm; summary: string } | null {
+  const [found] = [
+    ...(open === undefined ? [] : [{ title: open.backup, alarm: open }]),
+    ...backups.flatMap((backup) => {
+      const alarm = findAlarm(findFailure(backup)?.evidence ?? {});
+      return alarm === undefined ? [] : [{ title: backup.title, alarm }];
+    }),
+  ];
+  if (found === undefined) return null;
+  const { last_clean_at, accept_id } = found.alarm;
+  return { ransomware: { last_clean_at, accept_id }, summary: describeAlarm(`backup “${found.title}”`, found.alarm) };
 }
 
 /** With several backups, uses the one with the greatest data loss. */

@@ -43,12 +43,12 @@ export function judgePrerequisites(facts: PrerequisiteFacts): Prerequisites {
 
 function judgeOne(prerequisite: Prerequisite, { checks, backups, notNeeded }: PrerequisiteFacts): PrerequisiteResult {
   const own = checks.filter((check) => prerequisiteOf(check) === prerequisite);
-  const { problem, ransomware, latest } = backups;
+  const { problem, ransomware, suspicion, latest } = backups;
   const ofTests =
     prerequisite === 'backups' && problem !== null ? [{ state: problem.state, summary: problem.summary }] : [];
   const ofChecks = own.map(judgeCheck);
   // A check names the cause, so it comes first among equals. Only an alert about ransomware is more important.
-  const found = ransomware === undefined ? [...ofChecks, ...ofTests] : [...ofTests, ...ofChecks];
+  const found = (ransomware ?? suspicion) === undefined ? [...ofChecks, ...ofTests] : [...ofTests, ...ofChecks];
   const [worst] = found.toSorted((a, b) => rank(a) - rank(b));
   const reason = notNeeded[prerequisite];
   if (reason !== undefined && worst?.state !== 'failed') return { state: 'not-needed', summary: toSentence(reason) };

@@ -56,7 +56,7 @@ const NOUNS: Readonly<Record<Prerequisite, string>> = {
 export function judgeSystem(facts: VerdictFacts): Judgement {
   const prerequisites = judgePrerequisites(facts);
   const { down, backups } = facts;
-  const alarm = backups.ransomware === undefined ? '' : prerequisites.backups.summary;
+  const alarm = (backups.ransomware ?? backups.suspicion) === undefined ? '' : prerequisites.backups.summary;
   const found: Finding =
     down === null
       ? (findFailure(facts, prerequisites) ??
@@ -65,7 +65,7 @@ export function judgeSystem(facts: VerdictFacts): Judgement {
         findUnchecked(facts, prerequisites) ??
         judgeRehearsals(facts))
       : { verdict: 'down', because: `${down.because} ${alarm}`.trim(), fix: null };
-  const answer = down?.answer ?? (alarm === '' ? VERDICT_LABELS[found.verdict] : RANSOMWARE);
+  const answer = down?.answer ?? (backups.ransomware === undefined ? VERDICT_LABELS[found.verdict] : RANSOMWARE);
   return { ...found, prerequisites, answer, recoverable: toRecoverable(found.verdict, facts) };
 }
 
@@ -233,5 +233,5 @@ function toRecoverable(
   if (verdict === 'not-ready') return 'no';
   if (state === 'NEEDS_VERIFICATION' || problem?.code === 'unverified') return 'unknown';
   const isInTime = time !== null && time.seconds <= (time.rto_s ?? Infinity);
-  return state === 'READY' && isInTime && problem?.code !== 'optional-failed' ? 'yes' : 'probably';
+  return state === 'READY' && isInTime && problem?.state !== 'warning' ? 'yes' : 'probably';
 }

@@ -8,6 +8,7 @@ import { listDueDrills } from '../../console/drill/due-drills.ts';
 import { readTimer } from '../../console/data-folder/read-timer.ts';
 import { createHomeView } from './home-view.ts';
 import { readLaptopFacts } from './read-laptop-facts.ts';
+import { readSuspicions } from '../../console/data-folder/read-suspicions.ts';
 
 /** @param runbooks Defaults to all runbooks except the built-in examples. */
 export function readHome(
@@ -32,5 +33,6 @@ export function readHome(
     incidents: folder.incidents.list(),
     findings: folder.improvementPlan().findings,
     marks: readProofMarks(folder.journal),
+    suspicions: readSuspicions(folder),
   });
 }

@@ -12,9 +12,10 @@ import type { Runbook } from '../../../contract/runbook.ts';
 import { optionalSeconds } from '../../../contract/scalars.ts';
 import { isReadyToRun, type ProofLevel, type ReadinessState } from '../../../contract/vocabulary.ts';
 import type { ProofMark } from '../../recovery/copies/proof-marks.ts';
-import { listSystemBackups } from './backup-history.ts';
+import { listSystemBackups } from '../../recovery/copies/backup-series.ts';
+import type { Suspicions } from '../../recovery/copies/spread-suspicion.ts';
 import { findDowntime } from './downtime.ts';
-import { judgeBackupTests } from './judge-backup-tests.ts';
+import { type BackupTests, judgeBackupTests } from './judge-backup-tests.ts';
 import { judgeSystem } from './judge-system.ts';
 import { sandboxOf } from '../plan/sandbox-target.ts';
 import type { LaptopFacts } from './read-laptop-facts.ts';
@@ -34,6 +35,8 @@ export interface SystemFacts extends LaptopFacts {
   /** Open incidents first, then latest first within each group. */
   incidents?: readonly IncidentView[];
   marks: readonly ProofMark[];
+  /** Derived from all systems, also if `runbooks` has only those of one. */
+  suspicions?: Suspicions;
   /** Unix time in milliseconds. */
   now: number;
 }
@@ -71,7 +74,10 @@ export function systemRow(system: string, facts: SystemFacts): SystemRow {
   const measured = chooseRecoveryTime(runs, settings === undefined ? [] : attempts);
   const time = measured === null ? null : { ...measured, rto_s: objectives.rto_s };
   const down = findDowntime(system, incidents, now);
-  const backups = judgeBackupTests(listSystemBackups(runbooks, marks), objectives.rpo_s, down?.since ?? null, now);
+  const backups = judgeBackupTests(listSystemBackups(runbooks, marks), objectives.rpo_s, down?.since ?? null, now, {
+    system,
+    suspicions: facts.suspicions?.get(system) ?? [],
+  });
   const judged = judgeSystem({
     ...{ system, state, why, backups, attempts, down, now },
     checks: distinctChecks(reports),
@@ -97,10 +103,14 @@ export function systemRow(system: string, facts: SystemFacts): SystemRow {
     takes_s: time?.seconds ?? null,
     lost_s: backups.lostSeconds,
     ...objectives,
-    ...(backups.ransomware === undefined ? {} : { ransomware: backups.ransomware }),
+    ...alarmsOf(backups),
     ...(down?.isLeftDown === true ? { is_left_down: true } : {}),
     ...judged,
   };
+}
+
+function alarmsOf({ ransomware, suspicion }: BackupTests): Pick<SystemRow, 'ransomware' | 'suspicion'> {
+  return { ...(ransomware === undefined ? {} : { ransomware }), ...(suspicion === undefined ? {} : { suspicion }) };
 }
 
 function namesOf(

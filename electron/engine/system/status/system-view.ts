@@ -18,7 +18,8 @@ import { entriesOfSystem, whyReadOnly } from '../../console/data-folder/edit-own
 import type { DataFolder } from '../../console/data-folder/open-data-folder.ts';
 import { valuesFor } from '../../console/data-folder/run-readiness-checks.ts';
 import { findPlannedRehearsal } from '../../console/drill/due-drills.ts';
-import { listSystemBackups, toHistory } from './backup-history.ts';
+import { listSystemBackups } from '../../recovery/copies/backup-series.ts';
+import { toHistory } from './backup-history.ts';
 import { PLACE_CHECK_PREFIX } from '../definition/derived-checks.ts';
 import { WORKS_ADDRESS } from '../definition/works-address.ts';
 import { compareTitles } from '../../../contract/compare-titles.ts';
@@ -38,6 +39,7 @@ export function viewSystem(folder: DataFolder, row: SystemRow): SystemView {
   const secrets = [...new Map(runbooks.flatMap(({ front }) => Object.entries(front.secrets ?? {})))];
   const names = { values: valuesFor(folder, first.runbook).known, captures: new Set<string>() };
   const counted = new CountsStore(folder.dataDir).list().map(({ copy }) => copy);
+  const suspicions = folder.suspicions().get(row.system) ?? [];
   const every = findPlannedRehearsal(entries)?.every;
   const definition = runbooks.find(({ system }) => system !== undefined)?.system?.definition;
   const { snapshot: settings, master_key: masterKey, not_needed = {} } = definition ?? {};
@@ -53,7 +55,7 @@ export function viewSystem(folder: DataFolder, row: SystemRow): SystemView {
     no_master_key: masterKey !== undefined && 'none' in masterKey ? masterKey.none : null,
     drill_every: every === undefined ? null : describePeriod(every),
     backups: listSystemBackups(runbooks, readProofMarks(folder.journal)).map((backup) =>
-      toHistory(backup, counted, now),
+      toHistory(backup, counted, suspicions, now),
     ),
     places: listPlaces(folder, runbooks),
     contacts: createContactBooks(

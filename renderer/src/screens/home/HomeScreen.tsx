@@ -86,7 +86,9 @@ export function HomeScreen({ home: view }: ScreenProps<'home'>) {
       </Page>
     );
   const steps = listFirstSteps(view);
-  const hasAlarm = systems.some(({ ransomware, verdict }) => ransomware !== undefined || verdict === 'down');
+  const hasAlarm = systems.some(
+    ({ ransomware, suspicion, verdict }) => (ransomware ?? suspicion) !== undefined || verdict === 'down',
+  );
   const isCalm = !hasAlarm && incidents.length + runs.length === 0;
   const fix = isCalm ? findUrgentFix(systems) : undefined;
   const next = isCalm && fix === undefined ? nextFirstStep(steps) : undefined;

@@ -32,7 +32,8 @@ export function CopyChoice({ slot, value, since, onChoose, action }: CopyChoiceP
   const now = useNow();
   const [showsAll, setShowsAll] = useState(false);
   const best = recommendCopy(slot);
-  const newerMatch = warnOfNewerMatch(slot, slot.copies.find((copy) => copy.value === value) ?? null);
+  const selected = slot.copies.find((copy) => copy.value === value) ?? null;
+  const newerMatch = warnOfNewerMatch(slot, selected);
   const shown = slot.copies.filter((copy, index) => showsAll || index < FEW || copy === best || copy.value === value);
   return (
     <fieldset className="copies">
@@ -47,7 +48,9 @@ export function CopyChoice({ slot, value, since, onChoose, action }: CopyChoiceP
             <span className="tn t2">{formatBytes(copy.size)}</span>
             <span className="tn">{COPIES.lost(copy, since ?? now)}</span>
             <span>
-              <Flag tone={TONES[copy.standing]}>{COPIES.standing(copy)}</Flag>{' '}
+              <Flag tone={copy.suspect !== undefined && copy.standing !== 'failed' ? 'amber' : TONES[copy.standing]}>
+                {COPIES.standing(copy)}
+              </Flag>{' '}
               <span className="s13 t2">{copy.note}</span>
             </span>
           </label>
@@ -59,6 +62,7 @@ export function CopyChoice({ slot, value, since, onChoose, action }: CopyChoiceP
           {COPIES.older(slot.copies.length - shown.length)}
         </Button>
       )}
+      {selected?.suspect !== undefined && <Notice tone="red">{selected.suspect}</Notice>}
       {shown.some((copy) => copy.value === value && isLateCopy(copy, since ?? now)) && (
         <Notice tone="amber">{COPIES.late}</Notice>
       )}

@@ -6,7 +6,7 @@ import {
   LATE_COPY,
   secondsLostWith,
   whyLossUnknown,
-  COPY_STATUS_LABELS,
+  describeCopyStatus,
 } from '../../../../electron/contract/copies.ts';
 import { roundedDuration } from '../../../../electron/contract/outage-words.ts';
 import type { RunbookRow } from '../../../../electron/contract/methods.ts';
@@ -85,7 +85,7 @@ export const COPIES = {
     return lost === null ? whyLossUnknown(copy, since).short : `${atLeast([copy])}${roundedDuration(lost)} data loss`;
   },
   late: `${LATE_COPY.warning} ${LATE_COPY.advice}`,
-  standing: ({ standing }: OfferedCopy) => COPY_STATUS_LABELS[standing],
+  standing: describeCopyStatus,
   older: (count: number) => `Show ${pluralize(count, 'more restore point', 'more restore points')}`,
   prove: 'Test first',
   proveNamed: (name: string) => `Test first: ${name}`,

@@ -113,6 +113,7 @@ export const SNAPSHOT = {
 const STATES: Readonly<Record<NightState, string>> = {
   proven: 'verified',
   failed: 'failed',
+  suspect: 'suspect',
   'no-copy': 'no backup',
   untried: 'not tested',
 };

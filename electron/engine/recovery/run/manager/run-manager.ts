@@ -123,9 +123,10 @@ export class RunManager {
       copies: offers.map(toSlot),
       ...(startsUnisolatedServer(this.#deps, this.#sources(), runbook, request) ? { is_unisolated: true } : {}),
       doubt:
-        doubt === undefined
+        offers.flatMap(({ chosen }) => chosen?.suspect ?? [])[0] ??
+        (doubt === undefined
           ? null
-          : `“${doubt.title}” ${doubt.expired ? 'has expired.' : `${doubt.outcome === 'fail' ? 'failed' : 'has no result'}: ${doubt.summary}`}`,
+          : `“${doubt.title}” ${doubt.expired ? 'has expired.' : `${doubt.outcome === 'fail' ? 'failed' : 'has no result'}: ${doubt.summary}`}`),
       outage:
         outage === undefined
           ? null

@@ -18,6 +18,8 @@ import {
 } from './start.ts';
 import { type CopySlot, recommendCopy } from '../../../../contract/copies.ts';
 import type { CopyOffer } from '../../copies/offer-copies.ts';
+import { RECOVERY_TIME } from '../../../../contract/point-in-time.ts';
+import { findSuspicion } from '../../../../contract/suspicion.ts';
 
 export const WHY_NOT_READY: Readonly<Record<ReadinessState, string>> = {
   READY: '',
@@ -55,7 +57,10 @@ export function validateStart(
     isGiven(request.acknowledge_unsigned) ? null : unsigned(signature),
     isGiven(request.proceed_not_ready)
       ? null
-      : (unprovenCopy(readiness, offers) ?? notReady(readiness, request.id) ?? understaffed(tooFew[0])),
+      : (suspectCopy(offers) ??
+        unprovenCopy(readiness, offers) ??
+        notReady(readiness, request.id) ??
+        understaffed(tooFew[0])),
     named === undefined || person?.revoked_at === null ? null : notEnrolled(named, person),
   ].filter((obstacle) => obstacle !== null);
   const [first] = obstacles;
@@ -99,6 +104,24 @@ function lateCopy(offers: readonly CopyOffer[]): EngineError | null {
   return new EngineError('usage', late.problem ?? '', {
     hint: `Set ${late.name} to an earlier restore point, or omit the parameter.`,
   });
+}
+
+function suspectCopy(offers: readonly CopySlot[]): EngineError | null {
+  const suspect = offers.filter(({ chosen }) => chosen?.suspect !== undefined);
+  const warning = suspect[0]?.chosen?.suspect;
+  if (warning === undefined) return null;
+  const flags = suspect.map(flagForCleanCopy);
+  const clean = flags.includes(null) ? '' : `To use clean data, add ${[...new Set(flags)].join(' ')}. `;
+  return new EngineError('waiting', warning, {
+    hint: `${clean}To keep the current selection, add --proceed-not-ready REASON.`,
+  });
+}
+
+function flagForCleanCopy(slot: CopySlot): string | null {
+  const lastClean = findSuspicion(slot.suspicions ?? [], Infinity)?.last_clean_at;
+  if (slot.chosen?.has_wal_archive === true && lastClean != null) return `--param ${RECOVERY_TIME}=${lastClean}`;
+  const best = recommendCopy(slot);
+  return best === undefined || best.suspect !== undefined ? null : `--param ${slot.name}=${best.value}`;
 }
 
 function unprovenCopy(readiness: ReadinessState, offers: readonly CopySlot[]): EngineError | null {

@@ -17,6 +17,7 @@ import { findRestorePointOfRun } from './restore-step.ts';
 import type { RunContext, StepExecution } from './run-context.ts';
 import { discardOutput } from './run-helper.ts';
 import { ConnectionLost, HostKeyNeeded, throwSshProblem } from './ssh-problems.ts';
+import { suspicionsOf } from '../../../../contract/copies.ts';
 
 /** Captures and reasons are stored in events, whose size is limited. */
 const CAPTURE_BYTES = 8_000;
@@ -71,6 +72,7 @@ export async function executeTaskAction(
       return toCommandResult(outcome, mask);
     },
     findRestorePoint: () => findRestorePointOfRun(context, execution, attempt.number),
+    ...(isLive ? { findSuspicions: async () => suspicionsOf(await context.offerCopies()) } : {}),
     measure: async () => withRestoredSizes(snapshot(), runbook, isLive ? await context.offerCopies() : []),
     records: isLive ? context.rebuildRecords(runbook.front.id) : null,
     print: (line) => print(`${mask(line)}\n`),

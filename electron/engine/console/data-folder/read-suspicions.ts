@@ -1,0 +1,38 @@
+/** Collects what the rule for suspect backups needs from a data folder. It reads no backup and uses no network. */
+import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
+import { isMeasuredRecovery, type RunSummary } from '../../../contract/run/summary.ts';
+import type { JournalReader } from '../../record/journal/journal.ts';
+import { listSystemBackups } from '../../recovery/copies/backup-series.ts';
+import { readProofMarks } from '../../recovery/copies/proof-marks.ts';
+import { spreadSuspicion, type Suspicions } from '../../recovery/copies/spread-suspicion.ts';
+import { ownRunbooksIn } from '../../runbooks/format/examples.ts';
+import { siteOfSystem } from '../../system/definition/site-of.ts';
+import type { RunbookLibrary } from './runbook-library.ts';
+
+export interface SuspicionSources {
+  readonly journal: Pick<JournalReader, 'events' | 'blobs'>;
+  readonly library: Pick<RunbookLibrary, 'list'>;
+  readonly runs: { summaries(): RunSummary[] };
+}
+
+export function readSuspicions({ journal, library, runs }: SuspicionSources): Suspicions {
+  const marks = readProofMarks(journal);
+  if (!marks.some(({ fault }) => fault === 'ransomware')) return new Map();
+  const ofRunbook = Map.groupBy(marks, ({ runbook }) => runbook);
+  const recoveries = runs.summaries().filter((run) => run.mode === 'live' && isMeasuredRecovery(run));
+  const systems = Map.groupBy(ownRunbooksIn(library.list()), ({ front }) => front.system);
+  return spreadSuspicion(
+    [...systems].map(([system, runbooks]) => {
+      const own = runbooks
+        .flatMap(({ front }) => ofRunbook.get(front.id) ?? [])
+        .sort((a, b) => compareCodeUnits(a.at, b.at));
+      return {
+        system,
+        site: siteOfSystem(runbooks),
+        seenAt: own.flatMap(({ at, site }) => (site === null ? [] : [{ at: Date.parse(at), site }])),
+        backups: own.some(({ fault }) => fault === 'ransomware') ? listSystemBackups(runbooks, own) : [],
+        recoveries: recoveries.flatMap((run) => (run.system === system ? Date.parse(run.finished_at ?? '') : [])),
+      };
+    }),
+  );
+}
