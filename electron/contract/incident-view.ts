@@ -107,6 +107,8 @@ export const IncidentView = z.object({
   operator: z.object({ id: z.string(), name: z.string() }).optional(),
   /** Work remains that no process is doing, as after a crash. `incident.resume` continues it. */
   needs_resume: z.boolean().optional(),
+  /** The run that started last. Its report is the incident's report. Omitted if there is no run. */
+  report_run: z.string().optional(),
   members: z.array(IncidentMember), // in recovery order
   /** Systems that were down when the incident was closed and have not been marked as up. Omitted if there are none. */
   left_down: z.array(z.string()).optional(),

@@ -7,6 +7,7 @@ import { defineEvent } from './run/define-event.ts';
 import { Id, Sha256, Timestamp } from './scalars.ts';
 import { IncidentMode, IncidentView } from './incident-view.ts';
 import { OutageTimeChange } from './outage-correction.ts';
+import { OutageSummary } from './outage-summary.ts';
 import { WorksAnswer } from './closing.ts';
 
 const of = { incident: z.string(), by: z.string() };
@@ -55,7 +56,7 @@ export const IncidentEvent = z.discriminatedUnion('type', [
 ]);
 export type IncidentEvent = z.infer<typeof IncidentEvent>;
 
-/** The incident report: a snapshot of the incident view, and who generated it. */
+/** The JSON of `incident report`: the incident view, the summary on the report's first page, and who generated it. */
 export const IncidentReport = z.object({
   blackstart_incident: z.literal(1),
   generated_at: z.string(),
@@ -63,5 +64,6 @@ export const IncidentReport = z.object({
   laptop: z.string(),
   headline: z.string(), // one sentence
   incident: IncidentView,
+  summary: OutageSummary.optional(), // absent in files from earlier versions
 });
 export type IncidentReport = z.infer<typeof IncidentReport>;

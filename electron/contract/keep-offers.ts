@@ -50,8 +50,11 @@ export function describeUnkept(all: readonly KeepOffer[], keep: readonly string[
 
 /** @param runs oldest first */
 export function listKeepOffers(runs: readonly RunView[]): KeepOffer[] {
-  const worked = runs.flatMap(({ commands }) => commands).filter(({ state }) => state === 'succeeded');
   const offers = runs.flatMap((view): KeepOffer[] => {
+    const worked = runs
+      .filter(({ system }) => system === view.system)
+      .flatMap(({ commands }) => commands)
+      .filter(({ state }) => state === 'succeeded');
     const {
       id: run,
       runbook: { id: runbook },

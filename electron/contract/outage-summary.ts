@@ -2,8 +2,10 @@
 import { z } from 'zod';
 import { Closing, WorksAnswer } from './closing.ts';
 import { compareCodeUnits } from './compare-code-units.ts';
-import { ChosenCopy } from './copies.ts';
-import type { RunView, StepView } from './run.ts';
+import { ChosenCopy, RestoredCopy } from './copies.ts';
+import { IncidentFacts } from './incident-facts.ts';
+import { SiteHandover } from './rebuild.ts';
+import { NoteView, type RunView, SiteChange, StepStatus, type StepView } from './run.ts';
 import { CreatedRole, isRoleFixed } from './run/created-roles.ts';
 import { ChangedValue, UnplannedCommand } from './run/unplanned.ts';
 import { RunStatus } from './vocabulary.ts';
@@ -28,6 +30,10 @@ const OutageSystem = z.object({
   /** A restored backup was taken after the incident started. */
   has_late_copy: z.literal(true).optional(),
   copies: z.array(ChosenCopy),
+  /** Omitted until data is restored or the system is recovered. */
+  site: SiteChange.optional(),
+  /** It has no run, so its RPO is not known. */
+  is_unstarted: z.literal(true).optional(),
 });
 export type OutageSystem = z.infer<typeof OutageSystem>;
 
@@ -48,6 +54,28 @@ const Attempt = z.object({
   changed_values: z.array(ChangedValue),
   commands: z.array(UnplannedCommand),
   open_warnings: z.array(z.string()).optional(),
+  /** The following fields are absent in reports from earlier versions. */
+  site: SiteChange.optional(),
+  steps: z
+    .array(
+      z.object({
+        number: z.int(),
+        title: z.string(),
+        state: StepStatus,
+        started_at: z.string().nullable(),
+        finished_at: z.string().nullable(),
+        reason: z.string().optional(),
+      }),
+    )
+    .optional(),
+  warnings: z.array(z.string()).optional(),
+  notes: z.array(NoteView).optional(),
+  restored: z.array(RestoredCopy).optional(),
+  /** Only in a rehearsal. */
+  untested_steps: z.int().optional(),
+  /** What a rebuild left to be done. */
+  dns: SiteHandover.shape.dns.optional(),
+  action_items: z.array(z.string()).optional(),
 });
 export type Attempt = z.infer<typeof Attempt>;
 
@@ -59,45 +87,47 @@ export const OutageSummary = z.object({
   attempts: z.array(Attempt),
   closing: Closing.nullable(),
   /** Roles that a restore created in any attempt. Omitted if there are none. */
-  roles_to_mend: z.array(CreatedRole).optional(),
-  /** The action items that a rebuild raised. Omitted if there are none. */
-  action_items: z.array(z.string()).optional(),
+  roles_to_mend: z.array(CreatedRole.extend({ system: z.string().optional() })).optional(),
   /** Where the restores preserved the data that they replaced. Omitted if nothing was replaced. */
   replaced: z.array(z.string()).optional(),
+  /** Absent in the report of an imported run, and in reports from earlier versions. */
+  incident: IncidentFacts.optional(),
 });
 export type OutageSummary = z.infer<typeof OutageSummary>;
 
-/**
- * @param runs all runs of one incident
- * @param unstarted the incident's systems that have no run
- */
+/** Sorts the runs of an incident, oldest first. The last one carries the incident's report. */
+export function orderAttempts(runs: readonly RunView[]): RunView[] {
+  return runs.toSorted((a, b) => compareCodeUnits(a.begun_at ?? '', b.begun_at ?? '') || compareCodeUnits(a.id, b.id));
+}
+
+/** @param runs all runs of one incident */
 export function summariseOutage(
   runs: readonly RunView[],
   closing: Closing | null,
-  unstarted: readonly string[] = [],
+  incident?: IncidentFacts,
 ): OutageSummary {
-  const ordered = runs.toSorted(
-    (a, b) => compareCodeUnits(a.begun_at ?? '', b.begun_at ?? '') || compareCodeUnits(a.id, b.id),
-  );
-  const since = ordered[0]?.outage_at ?? ordered[0]?.begun_at ?? '';
-  const systems = [...new Set([...ordered.map(({ system }) => system), ...unstarted])];
-  const [roles, replaced, items] = [listRolesToFix(ordered), listReplaced(ordered), listRebuildItems(ordered)];
+  const ordered = orderAttempts(runs);
+  const since = ordered[0]?.outage_at ?? ordered[0]?.begun_at ?? incident?.outage_at ?? '';
+  const members = incident?.members ?? [];
+  const systems = [...new Set([...members, ...ordered].map(({ system }) => system))];
+  const runsOf = (system: string): RunView[] => ordered.filter((run) => run.system === system);
+  const roles = systems.flatMap((system) => listRolesToFix(runsOf(system)).map((role) => ({ ...role, system })));
+  const replaced = listReplaced(ordered);
+  const descriptions = [closing?.what, incident?.what, ...ordered.map(({ what }) => what)];
   return {
     since,
-    what: [closing?.what, ...ordered.map(({ what }) => what)].find((text) => (text ?? '') !== '') ?? '',
-    systems: systems.map((system) =>
-      summariseSystem(
-        system,
-        ordered.filter((run) => run.system === system),
-        since,
-        closing,
-      ),
-    ),
+    what: descriptions.find((text) => (text ?? '') !== '') ?? '',
+    systems: systems.map((system) => ({
+      ...summariseSystem(system, runsOf(system), since, closing),
+      ...(runsOf(system).length > 0
+        ? {}
+        : { is_unstarted: true, rto_s: members.find((member) => member.system === system)?.rto_s ?? null }),
+    })),
     attempts: ordered.map((run) => toAttempt(run, since)),
     closing,
     ...(roles.length === 0 ? {} : { roles_to_mend: roles }),
-    ...(items.length === 0 ? {} : { action_items: items }),
     ...(replaced.length === 0 ? {} : { replaced }),
+    ...(incident === undefined ? {} : { incident }),
   };
 }
 
@@ -130,7 +160,10 @@ function summariseSystem(
   const last = counted.at(-1);
   const isDone =
     last !== undefined && counted.every(({ state, restored_at }) => state === 'succeeded' || restored_at !== null);
-  const byStep = isDone ? last.restored_at : null;
+  // Nobody confirms the result of a rehearsal, so its end counts if no step stops the clock.
+  const byStep = isDone ? (last.restored_at ?? (last.mode === 'live' ? null : last.finished_at)) : null;
+  const holding = listHoldingData(runs, counted);
+  const target = runs.findLast((run) => run.restored.length > 0 || (run === last && isDone))?.site;
   const { state, said, back_at } = evaluateRecoveryState(system, closing, byStep, isDone);
   const byClock = back_at === null ? null : Math.max(0, (Date.parse(back_at) - Date.parse(since)) / 1000);
   return {
@@ -148,11 +181,26 @@ function summariseSystem(
       byClock === null ? null : Math.round(Math.max(byClock, back_at === byStep ? (last?.rto.achieved_s ?? 0) : 0)),
     rto_s: last?.rto.target_s ?? null,
     rpo_s: last?.rpo.target_s ?? null,
-    ...worstLoss(counted),
-    copies: counted.flatMap(({ copies, restored }) =>
+    ...worstLoss(holding),
+    copies: holding.flatMap(({ copies, restored }) =>
       copies.filter(({ name }) => restored.some(({ copy }) => copy === name)),
     ),
+    // A rebuild updates the system file, so only the first attempt knows the old site.
+    ...(target === undefined ? {} : { site: { old: runs[0]?.site?.old ?? target.old, new: target.new } }),
   };
+}
+
+/** Returns the runs whose data is on the server. That includes an aborted run, until its backups are restored again. */
+function listHoldingData(runs: readonly RunView[], counted: readonly RunView[]): RunView[] {
+  return runs.filter((run, index) => {
+    const later = runs.slice(index + 1);
+    const isRepeated = later.some(({ runbook, state }) => runbook.id === run.runbook.id && state === 'succeeded');
+    const isRestoredAgain = (backup: string): boolean =>
+      later.some(({ restored }) => restored.some((copy) => copy.backup === backup));
+    const isOverwritten = run.restored.length > 0 && run.restored.every(({ backup }) => isRestoredAgain(backup));
+    const isOnLastSite = run.site?.new === runs.at(-1)?.site?.new;
+    return !isRepeated && !isOverwritten && (counted.includes(run) || (run.restored.length > 0 && isOnLastSite));
+  });
 }
 
 /**
@@ -222,6 +270,28 @@ function toAttempt(run: RunView, since: string): Attempt {
     changed_values: run.changed_values,
     ...(run.open_warnings === undefined ? {} : { open_warnings: run.open_warnings }),
     commands: run.commands.map(({ output: _, ...command }) => command),
+    ...toAttemptDetails(run),
+  };
+}
+
+type AttemptDetails = Pick<
+  Attempt,
+  'site' | 'steps' | 'warnings' | 'notes' | 'restored' | 'untested_steps' | 'dns' | 'action_items'
+>;
+
+function toAttemptDetails({ site, steps, lookout, notes, restored, mode, coverage, rebuild }: RunView): AttemptDetails {
+  const { dns, action_items } = rebuild?.handover ?? {};
+  return {
+    ...(site === undefined ? {} : { site }),
+    steps: steps
+      .filter(({ off_path, not_needed }) => off_path !== true && not_needed !== true)
+      .map(({ number, title, state, started_at, finished_at, reason }) => ({
+        ...{ number, title, state, started_at, finished_at },
+        ...(reason === undefined ? {} : { reason }),
+      })),
+    ...{ warnings: lookout, notes, restored },
+    ...(mode === 'rehearsal' ? { untested_steps: coverage?.untested_steps ?? 0 } : {}),
+    ...(mode === 'live' && dns !== undefined ? { dns, action_items } : {}),
   };
 }
 

@@ -1,10 +1,13 @@
 /** Builds the incident summary for readers who were not involved. The report and the closing screen both show it. */
 import { type ChosenCopy, LATE_COPY } from './copies.ts';
+import type { IncidentFacts } from './incident-facts.ts';
+import { areNewerBackupsSuspect, hasSuspectCopy, listOpenItems, mergeNotes, nameSystems } from './outage-open-items.ts';
 import { type Attempt, metRpo, metRto, type OutageSummary, type OutageSystem } from './outage-summary.ts';
-import { describeCreatedRole } from './run/created-roles.ts';
 import {
+  capitalize,
   joinWithAnd,
   formatDuration,
+  formatMeasured,
   formatUtcDateTime,
   pluralize,
   SPELLED_OUT,
@@ -19,9 +22,24 @@ export interface OutageFigure {
   met: boolean | null;
 }
 
+export interface OutageRow {
+  name: string;
+  status: string;
+  isBack: boolean;
+  downtime: OutageFigure;
+  loss: OutageFigure;
+  /** The time of the restored data. */
+  restoredTo: string;
+}
+
+export const OUTAGE_COLUMNS = ['System', 'Status', 'Downtime', 'RTO', 'Restored to', 'Data loss', 'RPO'];
+
 export interface OutagePage {
   headline: string;
+  /** The downtime and the data loss of the whole incident. */
   figures: OutageFigure[];
+  /** Empty if the incident has only one system. */
+  systems: OutageRow[];
   sections: { title: string; paragraphs: string[]; isList?: true }[];
 }
 
@@ -32,7 +50,7 @@ export function timeInOutage(instant: string, since: string): string {
 }
 
 /**
- * Rounds to minutes for the summary. Durations under two days keep their minutes, because a nightly backup loses about
+ * Rounds to minutes. Durations under two days keep their minutes, because a nightly backup loses about
  * a day.
  */
 export function roundedDuration(seconds: number): string {
@@ -42,18 +60,34 @@ export function roundedDuration(seconds: number): string {
   return `${Math.floor(minutes / 60)} h${minutes % 60 === 0 ? '' : ` ${minutes % 60} min`}`;
 }
 
+/** Cuts off the seconds as the annex and the clocks do, unless that hides a missed objective. */
+function measuredDuration(seconds: number, target: number | null = null): string {
+  if (target !== null && seconds > target && seconds < target + 60) return formatMeasured(seconds, target);
+  return roundedDuration(seconds < 90 ? seconds : seconds - (seconds % 60));
+}
+
+/** Page one lists this many entries of a kind. The annex has all of them. */
+const MOST = { signs: 2, attempts: 3, replaced: 3, kept: 3, open: 10 };
+
+function withRest(texts: readonly string[], most: number, one: string, many: string): string[] {
+  if (texts.length <= most) return [...texts];
+  return [...texts.slice(0, most), `The annex lists ${pluralize(texts.length - most, `more ${one}`, `more ${many}`)}.`];
+}
+
 export function describeOutage(outage: OutageSummary): OutagePage {
   const { systems, closing, since } = outage;
-  const kept = closing?.kept ?? [];
+  const only = systems.length === 1 ? systems[0] : undefined;
+  const kept = withRest(closing?.kept ?? [], MOST.kept, 'change', 'changes');
   return {
-    headline: systems.map(headlineOf).join(' '),
-    figures: systems.flatMap((system, index) => figuresOf(system, since, systems.length > 1, index === 0)),
+    headline: headlineOf(outage),
+    figures: only === undefined ? totalsOf(outage) : figuresOf(only, since),
+    systems: only === undefined ? systems.map((system) => rowOf(system, since)) : [],
     sections: [
       { title: 'What happened', paragraphs: whatHappened(outage) },
       {
         title: 'Data loss',
         paragraphs: [
-          ...systems.map((system) => whatIsLost(system, since, systems.length > 1)),
+          ...(only === undefined ? describeLosses(outage) : [whatIsLost(only, outage)]),
           ...describeReplaced(outage.replaced),
         ],
       },
@@ -63,81 +97,256 @@ export function describeOutage(outage: OutageSummary): OutagePage {
   };
 }
 
+/** Returns the figures and the table as lines of text. */
+export function describeFigures({ figures, systems }: Pick<OutagePage, 'figures' | 'systems'>): string[] {
+  return [
+    ...figures.map(({ label, value, judgement }) => `${label}: ${value}, ${judgement}`),
+    ...systems.map(
+      ({ name, status, downtime, loss, restoredTo }) =>
+        `${name}: ${status}. Downtime: ${downtime.value} (RTO ${downtime.judgement}). Restored to: ${restoredTo}. Data loss: ${loss.value} (RPO ${loss.judgement}).`,
+    ),
+  ];
+}
+
 function describeReplaced(names: readonly string[] = []): string[] {
+  if (names.length > MOST.replaced) return ['The data that the restores replaced is preserved. The annex says where.'];
   return names.length === 0 ? [] : [`The data that the restore replaced is preserved as ${joinWithAnd(names)}.`];
 }
 
-function headlineOf({ system, state, down_s, said }: OutageSystem): string {
+function headlineOf({ systems, incident }: OutageSummary): string {
+  const [first] = systems;
+  if (first === undefined) return 'This incident has no systems.';
+  const text = systems.length === 1 ? headlineOfOne(first) : headlineOfMany(systems);
+  if (incident?.is_rehearsal === true) return `In a rehearsal, ${text}`;
+  if (incident?.is_attack === true) return `After an attack, ${text}`;
+  return text.startsWith(systemName(first.system)) ? text : capitalize(text);
+}
+
+function headlineOfOne({ system, state, down_s, rto_s, said }: OutageSystem): string {
   const name = systemName(system);
-  const down = `${name} was down for ${roundedDuration(down_s ?? 0)}.`;
+  const down = `${name} was down for ${measuredDuration(down_s ?? 0, rto_s)}.`;
   switch (state) {
     case 'back':
       return said === 'yes' ? `${down} Service is restored.` : down;
     case 'partly':
       return `${down} Service is partially restored.`;
     case 'restored':
-      return `The recovery of ${name} has finished, but the service is not confirmed to be working.`;
+      return `the recovery of ${name} has finished, but the service is not confirmed to be working.`;
     case 'down':
       return `${name} is still down.`;
   }
 }
 
-function figuresOf(one: OutageSystem, since: string, isNamed: boolean, isFirst: boolean): OutageFigure[] {
-  const label = (text: string): string =>
-    isNamed ? `${systemName(one.system)}: ${text.charAt(0).toLowerCase()}${text.slice(1)}` : text;
-  const judge = (met: boolean | null, target: number | null, objective: 'RTO' | 'RPO'): string => {
-    const word = isFirst ? SPELLED_OUT[objective] : objective;
-    return target === null
+const STATUS = { back: 'recovered', partly: 'partially working', restored: 'not confirmed', down: 'still down' };
+
+const longestDowntime = (systems: readonly OutageSystem[]): number =>
+  Math.max(...systems.map((one) => one.down_s ?? 0));
+
+function headlineOfMany(systems: readonly OutageSystem[]): string {
+  const back = systems.filter(({ state }) => state === 'back').length;
+  if (back === systems.length)
+    return `all ${back} systems were recovered in ${measuredDuration(longestDowntime(systems))}.`;
+  const others = (['down', 'partly', 'restored'] as const).flatMap((state) => {
+    const names = systems.filter((one) => one.state === state).map(({ system }) => system);
+    const status = state === 'restored' ? 'not confirmed to be working' : STATUS[state];
+    return names.length === 0 ? [] : `${nameSystems(names)} ${names.length === 1 ? 'is' : 'are'} ${status}.`;
+  });
+  return [`${back} of ${systems.length} systems ${back === 1 ? 'was' : 'were'} recovered.`, ...others].join(' ');
+}
+
+function downtimeLabel(since: string, until: string | null): string {
+  const from = timeInOutage(since, since);
+  return until === null ? `Down since ${from} UTC` : `Downtime, ${from} to ${timeInOutage(until, since)} UTC`;
+}
+
+function figuresOf(one: OutageSystem, since: string): [OutageFigure, OutageFigure] {
+  const judge = (met: boolean | null, target: number | null, word: string): string =>
+    target === null
       ? `no ${word} set`
       : `${met === null ? 'not evaluated against' : met ? 'within' : 'exceeds'} the ${formatDuration(target)} ${word}`;
-  };
-  const from = timeInOutage(since, since);
+  const { down_s, rto_s, lost_s, rpo_s, state } = one;
   return [
     {
-      label: label(
-        one.back_at === null
-          ? `Down since ${from} UTC`
-          : `Downtime, ${from} to ${timeInOutage(one.back_at, since)} UTC`,
-      ),
-      value: one.down_s === null ? (one.state === 'restored' ? 'Unknown' : 'Ongoing') : roundedDuration(one.down_s),
+      label: downtimeLabel(since, one.back_at),
+      value: down_s === null ? (state === 'restored' ? 'Unknown' : 'Ongoing') : measuredDuration(down_s, rto_s),
       met: metRto(one),
-      judgement: judge(metRto(one), one.rto_s, 'RTO'),
+      judgement: judge(metRto(one), rto_s, SPELLED_OUT.RTO),
     },
     {
-      label: label('Data loss'),
-      value: one.lost_s === null ? 'Unknown' : roundedDuration(one.lost_s),
+      label: 'Data loss',
+      value: lost_s === null ? 'Unknown' : measuredDuration(lost_s, rpo_s),
       met: metRpo(one),
-      judgement: judge(metRpo(one), one.rpo_s, 'RPO'),
+      judgement: one.is_unstarted ? 'not evaluated' : judge(metRpo(one), rpo_s, SPELLED_OUT.RPO),
     },
   ];
 }
 
-function whatHappened({ since, what, attempts, systems, closing }: OutageSummary): string[] {
-  const began = `The incident started on ${formatUtcDateTime(since).slice(0, 16).replace(' ', ' at ')} UTC.`;
-  const ends = systems.flatMap(({ system, back_at, back_by, said }) => {
-    const name = systemName(system);
-    const byStep =
-      back_at === null || back_by === null
-        ? []
-        : [`${name} was marked as restored at ${timeInOutage(back_at, since)} by the step “${back_by}”.`];
-    if (said === null || closing === null) return byStep;
-    return [
-      ...byStep,
-      `${closing.by} reported that ${name} ${{ yes: 'is working', partly: 'is partially working', no: 'is not working' }[said]}.`,
-    ];
-  });
-  const note = closing === null || closing.note === '' ? [] : [`“${closing.note}”`];
+/** The column says which objective it is, so a row gives only the target and the result. */
+function rowOf(one: OutageSystem, since: string): OutageRow {
+  const [downtime, loss] = figuresOf(one, since);
+  const judge = (met: boolean | null, target: number | null): string =>
+    target === null ? 'not set' : `${formatDuration(target)}${met === null ? '' : met ? ' met' : ' missed'}`;
+  return {
+    name: systemName(one.system),
+    status: one.is_unstarted && one.state === 'down' ? 'not started' : STATUS[one.state],
+    isBack: one.state === 'back',
+    downtime: { ...downtime, judgement: judge(downtime.met, one.rto_s) },
+    loss: { ...loss, judgement: one.is_unstarted ? 'unknown' : judge(loss.met, one.rpo_s) },
+    restoredTo: one.newest_at === null ? '–' : timeInOutage(one.newest_at, since),
+  };
+}
+
+/** An objective is met only if every system has met it. */
+function judgeAll(results: readonly (boolean | null)[], word: string): Pick<OutageFigure, 'met' | 'judgement'> {
+  const count = (result: boolean | null): number => results.filter((one) => one === result).length;
+  if (count(false) > 0) return { met: false, judgement: `${word} missed by ${count(false)} of ${results.length}` };
+  if (count(null) === 0) return { met: true, judgement: `${word} met by all` };
+  return { met: null, judgement: `${word} not evaluated for ${count(null)} of ${results.length}` };
+}
+
+function totalsOf({ systems, since }: OutageSummary): OutageFigure[] {
+  if (systems.length === 0) return [];
+  const isOver = systems.every(({ back_at }) => back_at !== null);
+  const last = isOver ? systems.find(({ down_s }) => down_s === longestDowntime(systems)) : undefined;
+  const unfinished = systems.some(({ state }) => state === 'down') ? 'Ongoing' : 'Unknown';
+  const losses = systems.flatMap(({ lost_s }) => lost_s ?? []);
+  const loss = losses.length === 0 ? 'Unknown' : measuredDuration(Math.max(...losses));
+  const isPartial = losses.length > 0 && losses.length < systems.length;
   return [
-    what === '' ? began : `${began} ${toSentence(what)}`,
-    ...attempts.map((attempt, index) =>
-      describeAttempt(
-        attempt,
-        since,
-        attempts.slice(0, index).some(({ system }) => system === attempt.system),
-      ),
-    ),
-    [...ends, ...note].join(' '),
+    {
+      label: downtimeLabel(since, last?.back_at ?? null),
+      value: last === undefined ? unfinished : measuredDuration(longestDowntime(systems)),
+      ...judgeAll(systems.map(metRto), SPELLED_OUT.RTO),
+    },
+    {
+      label: 'Largest data loss',
+      value: isPartial ? `At least ${loss}` : loss,
+      ...judgeAll(systems.map(metRpo), SPELLED_OUT.RPO),
+    },
+  ];
+}
+
+function whatHappened(outage: OutageSummary): string[] {
+  const { since, what, incident, closing } = outage;
+  // An incident that was opened before its runs has only a title.
+  const description = what || (outage.systems.length === 1 ? '' : (incident?.title ?? ''));
+  const began = [
+    `The incident started on ${formatUtcDateTime(since).slice(0, 16).replace(' ', ' at ')} UTC.`,
+    ...(description === '' ? [] : [toSentence(description)]),
+    ...(incident === undefined ? [] : describeSigns(incident, since)),
+  ];
+  return [
+    began.join(' '),
+    [...(incident === undefined ? [] : describeRestorePoint(incident, since)), ...describeSites(outage)].join(' '),
+    ...describeAttempts(outage),
+    [...describeEnds(outage), ...(closing === null || closing.note === '' ? [] : [`“${closing.note}”`])].join(' '),
   ].filter((text) => text !== '');
+}
+
+function describeSigns({ is_attack, tampering }: IncidentFacts, since: string): string[] {
+  const attack = is_attack ? ['It was handled as an attack.'] : [];
+  if (tampering === null) return is_attack ? [...attack, 'No restore test had found a sign of tampering.'] : [];
+  return [
+    ...attack,
+    `The first backup with signs of tampering is from ${timeInOutage(tampering.first_sign_at, since)}.`,
+    ...withRest(tampering.signs.map(toSentence), MOST.signs, 'sign', 'signs'),
+  ];
+}
+
+function describeRestorePoint({ restore_point: point, tampering }: IncidentFacts, since: string): string[] {
+  if (point === null) return [];
+  const selected = `The selected restore point was ${timeInOutage(point, since)}`;
+  if (tampering === null) return [`${selected}.`];
+  const { last_clean } = tampering;
+  if (last_clean === null) return [`${selected}. No restore point was known to be clean.`];
+  const offset = Date.parse(point) - Date.parse(last_clean);
+  const clean = `the last clean one (${timeInOutage(last_clean, since)})`;
+  if (offset === 0) return [`${selected}, the last clean one before the tampering.`];
+  return [
+    offset < 0
+      ? `${selected}, earlier than ${clean}.`
+      : `${selected}, later than ${clean}, so it may contain the damage.`,
+  ];
+}
+
+function describeSites({ systems, incident }: OutageSummary): string[] {
+  const placed = systems.flatMap(({ system, site }) => {
+    if (site === undefined || (site.old === site.new && incident?.is_attack !== true)) return [];
+    const from = site.old === null ? '' : `, instead of ${site.old}`;
+    return {
+      system,
+      where:
+        site.old === site.new ? `in place, on ${site.new}` : `on the new ${kindOfSite(site.new)} ${site.new}${from}`,
+    };
+  });
+  const moves = [...Map.groupBy(placed, ({ where }) => where)].map(
+    ([where, same]) =>
+      `${nameSystems(same.map(({ system }) => system))} ${same.length === 1 ? 'was' : 'were'} restored ${where}.`,
+  );
+  return withRest(moves, MOST.attempts, 'target', 'targets');
+}
+
+const kindOfSite = (site: string): string => (site.startsWith('kubernetes://') ? 'cluster' : 'server');
+
+/** With several systems, only the attempts that did not go as planned are described. */
+function describeAttempts({ attempts, systems, since }: OutageSummary): string[] {
+  const [first] = attempts;
+  const start = ({ operators, begun_at }: Attempt, what: string): string =>
+    `${operators[0] ?? 'Blackstart'} started ${what} at ${timeInOutage(begun_at, since)}.`;
+  if (first === undefined) return ['No recovery was started.'];
+  if (systems.length === 1)
+    return attempts.map((attempt, index) =>
+      [
+        start(attempt, index > 0 ? 'another attempt' : `the recovery of ${systemName(attempt.system)}`),
+        ...describeTakeovers([attempt]),
+        ...describeInterruptions([attempt]),
+        ...describeDeviations(attempt, since),
+      ].join(' '),
+    );
+  const notes = attempts.map((attempt) => ({
+    system: attempt.system,
+    text: describeDeviations(attempt, since).join(' '),
+  }));
+  const deviations = mergeNotes(
+    notes.filter(({ text }) => text !== ''),
+    systems,
+  );
+  return [
+    [start(first, 'the recovery'), ...describeTakeovers(attempts), ...describeInterruptions(attempts)].join(' '),
+    ...withRest(deviations, MOST.attempts, 'deviation', 'deviations'),
+  ];
+}
+
+function describeTakeovers(attempts: readonly Attempt[]): string[] {
+  const [, ...later] = new Set(attempts.flatMap(({ operators }) => operators));
+  return later.length === 0 ? [] : [`${joinWithAnd(later)} took over.`];
+}
+
+/** One crash interrupts all runs that are in progress. */
+function describeInterruptions(attempts: readonly Attempt[]): string[] {
+  const count = Math.max(...attempts.map(({ interruptions }) => interruptions));
+  return count === 0 ? [] : [`Blackstart was interrupted ${count === 1 ? 'once' : `${count} times`}.`];
+}
+
+const ANSWERS = [
+  ['yes', 'working'],
+  ['partly', 'partially working'],
+  ['no', 'not working'],
+] as const;
+
+function describeEnds({ systems, closing, since }: OutageSummary): string[] {
+  const byStep = systems.flatMap(({ system, back_at, back_by }) =>
+    systems.length > 1 || back_at === null || back_by === null
+      ? []
+      : `${systemName(system)} was marked as restored at ${timeInOutage(back_at, since)} by the step “${back_by}”.`,
+  );
+  const answers = ANSWERS.flatMap(([answer, words]) => {
+    const names = systems.filter(({ said }) => said === answer).map(({ system }) => system);
+    return names.length === 0 || closing === null
+      ? []
+      : `${closing.by} reported that ${nameSystems(names)} ${names.length === 1 ? 'is' : 'are'} ${words}.`;
+  });
+  return [...byStep, ...answers];
 }
 
 const STEP_PROBLEM_LABELS = {
@@ -159,14 +368,11 @@ function describeTroubles(troubles: Attempt['troubles']): string[] {
   ];
 }
 
-function describeAttempt(attempt: Attempt, since: string, isAgain: boolean): string {
-  const { operators, troubles, changed_values: changes, commands, interruptions, aborted, finished_at } = attempt;
-  const [first = 'Blackstart', ...later] = operators;
+function describeDeviations(attempt: Attempt, since: string): string[] {
+  const { troubles, changed_values: changes, commands, aborted, finished_at } = attempt;
   const terminals = commands.filter(({ terminal }) => terminal === true).length;
   const early = commands.filter(({ open_approvals }) => open_approvals.length > 0).length;
   return [
-    `${first} started ${isAgain ? 'another attempt' : `the recovery of ${systemName(attempt.system)}`} at ${timeInOutage(attempt.begun_at, since)}.`,
-    ...later.map((name) => `${name} took over.`),
     ...describeTroubles(troubles.slice(0, MAX_LISTED_PROBLEMS)),
     troubles.length > MAX_LISTED_PROBLEMS &&
       `${pluralize(troubles.length - MAX_LISTED_PROBLEMS, 'more step', 'more steps')} did not go as planned.`,
@@ -175,21 +381,54 @@ function describeAttempt(attempt: Attempt, since: string, isAgain: boolean): str
       `${pluralize(commands.length - terminals, 'ad-hoc command was', 'ad-hoc commands were')} run.`,
     terminals > 0 && `${pluralize(terminals, 'terminal was', 'terminals were')} opened for manual work.`,
     early > 0 && `${early} of these ran while an approval was pending.`,
-    interruptions > 0 && `Blackstart was interrupted ${interruptions === 1 ? 'once' : `${interruptions} times`}.`,
     aborted !== null &&
       `This attempt was aborted${finished_at === null ? '' : ` at ${timeInOutage(finished_at, since)}`}: ${toSentence(aborted)}`,
-  ]
-    .filter((sentence) => sentence !== false)
-    .join(' ');
+  ].filter((sentence) => sentence !== false);
 }
 
-function whatIsLost(one: OutageSystem, since: string, isNamed: boolean): string {
-  const { system, copies, has_late_copy } = one;
+const SUSPECT_COPY = 'A restored backup is suspect and may contain the attacker’s changes.';
+const NEWER_SUSPECT = 'Newer backups were not used, because they may contain the attacker’s changes.';
+
+function listWarnings(one: OutageSystem, outage: OutageSummary): string[] {
   return [
-    `${isNamed ? `${systemName(system)}: ` : ''}${describeLoss(one, since)}`,
-    ...(has_late_copy ? [LATE_COPY.warning] : []),
-    ...copies.map((copy) => describeCopy(copy, since, copies.length > 1)),
+    ...(one.has_late_copy ? [LATE_COPY.warning] : []),
+    ...(hasSuspectCopy(one) ? [SUSPECT_COPY] : []),
+    ...(areNewerBackupsSuspect(outage, one) && one.copies.some(({ newer }) => newer > 0) ? [NEWER_SUSPECT] : []),
+  ];
+}
+
+function whatIsLost(one: OutageSystem, outage: OutageSummary): string {
+  const { copies } = one;
+  const isSuspect = areNewerBackupsSuspect(outage, one);
+  return [
+    describeLoss(one, outage.since),
+    ...copies.map((copy) =>
+      describeCopy(isSuspect ? { ...copy, newer: 0, newer_failed: 0 } : copy, outage.since, copies.length > 1),
+    ),
+    ...listWarnings(one, outage),
   ].join(' ');
+}
+
+/** The table has each system's figures, so the text adds only their meaning and the exceptions. */
+function describeLosses(outage: OutageSummary): string[] {
+  const { systems, since } = outage;
+  const isLost = ({ lost_s, newest_at }: OutageSystem): boolean => (lost_s ?? 0) > 0 && newest_at !== null;
+  const lost = systems.filter(isLost);
+  const [from, ...others] = new Set(lost.map(({ newest_at }) => timeInOutage(newest_at ?? since, since)));
+  const start = others.length === 0 ? from : 'the time under “Restored to”';
+  const loss = `Data written between ${start ?? ''} and ${timeInOutage(since, lost[0]?.newest_at ?? since)} UTC was lost.`;
+  const notes = systems.flatMap((one) =>
+    [
+      isLost(one) ? loss : describeLoss(one, since),
+      ...new Set(
+        one.copies
+          .filter(({ standing }) => standing !== 'proven')
+          .map(({ standing }) => `A restored backup ${TEST_RESULTS[standing]}.`),
+      ),
+      ...listWarnings(one, outage),
+    ].map((text) => ({ system: one.system, text })),
+  );
+  return mergeNotes(notes, systems);
 }
 
 function describeLoss({ lost_s, newest_at, is_by_copy, has_late_copy, state }: OutageSystem, since: string): string {
@@ -204,17 +443,18 @@ function describeLoss({ lost_s, newest_at, is_by_copy, has_late_copy, state }: O
   return `Data written between ${from} and ${timeInOutage(since, newest_at)} UTC was lost. ${is_by_copy ? 'This is based on the backup time.' : `The latest restored entry is from ${from}.`}`;
 }
 
+const TEST_RESULTS = {
+  proven: 'had been verified',
+  outdated: 'had been verified, but the result was outdated',
+  none: 'had not been verified',
+  failed: 'had failed its restore test',
+};
+
 function describeCopy(
   { title, made_at, standing, newer, newer_failed, newer_proven }: ChosenCopy,
   since: string,
   isNamed: boolean,
 ): string {
-  const proof = {
-    proven: 'had been verified',
-    outdated: 'had been verified, but the result was outdated',
-    none: 'had not been verified',
-    failed: 'had failed its restore test',
-  };
   const others =
     newer === 0
       ? ''
@@ -225,62 +465,15 @@ function describeCopy(
       : newer > 0 && newer_proven === 0
         ? ` ${newer === 1 ? 'It had not' : 'None of them had'} been verified.`
         : '';
-  return `${isNamed ? `For ${title}, the` : 'The'} backup from ${timeInOutage(made_at, since)} was restored. It ${proof[standing]}.${others}${why}`;
+  return `${isNamed ? `For ${title}, the` : 'The'} backup from ${timeInOutage(made_at, since)} was restored. It ${TEST_RESULTS[standing]}.${others}${why}`;
 }
 
-function whatIsOpen({
-  systems,
-  attempts,
-  closing,
-  roles_to_mend = [],
-  action_items = [],
-}: OutageSummary): OutagePage['sections'][number] {
+function whatIsOpen(outage: OutageSummary): OutagePage['sections'][number] {
+  const { closing, incident } = outage;
   const title = 'Open items';
-  const lastOfEach = systems.flatMap(({ system }) => attempts.findLast((one) => one.system === system) ?? []);
-  const items = [
-    ...systems
-      .filter(({ state }) => state !== 'back')
-      .map(
-        ({ system, state }) =>
-          `${state === 'restored' ? 'Confirm that' : 'Ensure that'} ${systemName(system)} is working.`,
-      ),
-    ...lastOfEach.flatMap(({ open_warnings = [] }) => open_warnings),
-    ...lastOfEach.flatMap(({ troubles }) =>
-      troubles
-        .filter(({ end }) => end === 'left' || end === 'failed')
-        .map((step) => `Step ${step.number}, “${step.title}”, was not completed.`),
-    ),
-    ...systems
-      .filter(({ has_late_copy }) => has_late_copy)
-      .map(({ system }) => `Check that the restored ${systemName(system)} data does not contain the damage.`),
-    ...systems
-      .filter(({ copies }) => copies.some(({ newer_failed }) => newer_failed > 0))
-      .map(({ system }) => `Investigate why a newer backup of ${systemName(system)} failed its restore test.`),
-    ...systems
-      .filter(({ copies }) =>
-        copies.some(({ newer, newer_failed, newer_proven }) => newer > 0 && newer_failed + newer_proven === 0),
-      )
-      .map(
-        ({ system }) =>
-          `Test the newer backup of ${systemName(system)}. It may contain the lost data or reveal a problem with the backups.`,
-      ),
-    ...(closing?.unkept ?? []).map(
-      (words) => `This correction has not been saved to the runbook yet. ${toSentence(words)}`,
-    ),
-    ...roles_to_mend.map(describeCreatedRole),
-    ...action_items.filter((item) => closing?.open.some((one) => one.title === item) !== true).map(toSentence),
-    ...(closing?.open ?? []).map(({ title: what, owner, due }) => {
-      const who = [owner, due === null ? '' : `due ${due}`].filter((part) => part !== '').join(', ');
-      return who === '' ? what : `${what} (${who})`;
-    }),
-  ];
-  if (closing === null || closing.unattended)
-    items.push(
-      closing === null
-        ? 'The incident is not closed yet, so this list may be incomplete.'
-        : 'The incident was closed unattended, so open items were not reviewed.',
-    );
-  return items.length === 0
-    ? { title, paragraphs: [`${closing?.by ?? ''} reported no open items.`] }
-    : { title, paragraphs: items, isList: true };
+  const items = withRest(listOpenItems(outage), MOST.open, 'open item', 'open items');
+  if (closing === null && incident?.closed == null)
+    items.push('The incident is not closed yet, so this list may be incomplete.');
+  if (closing?.unattended === true) items.push('The incident was closed unattended, so open items were not reviewed.');
+  return items.length === 0 ? { title, paragraphs: ['Nothing is open.'] } : { title, paragraphs: items, isList: true };
 }

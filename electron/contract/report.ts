@@ -278,7 +278,10 @@ export const Report = z.object({
   blackstart_report: z.literal(1),
   generated_at: z.string(),
   generated_with: z.string(), // Blackstart version; other versions may render the same report differently
-  /** For a live run, the whole incident, including other attempts. Absent in reports from earlier versions. */
+  /**
+   * The whole incident, for a live run and for the last run of a rehearsal of several systems. Absent in reports from
+   * earlier versions.
+   */
   outage: OutageSummary.optional(),
   identity: Identity,
   scope: Scope,

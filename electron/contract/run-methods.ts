@@ -9,6 +9,7 @@ import { IncidentMode, IncidentView } from './incident-view.ts';
 import { RunSummary } from './run/summary.ts';
 import { Mode, ReadinessState } from './vocabulary.ts';
 import { none, id } from './method-shapes.ts';
+import { OutageSummary } from './outage-summary.ts';
 import { OutageCorrectionRequest } from './outage-correction.ts';
 import { CopySlot } from './copies.ts';
 import { ClosingAnswers } from './closing.ts';
@@ -180,11 +181,8 @@ export const RUN_METHODS = {
   },
   /** Lists runs, oldest first. Without `id`, lists the runs of all incidents. */
   'incident.runs': { params: id.partial(), result: z.object({ runs: z.array(RunView) }) },
-  'incident.report': { params: id, result: z.object({ html: z.string() }) },
-  'incident.write': {
-    params: z.strictObject({ id: z.string(), format: z.enum(['html', 'json']), path: z.string() }),
-    result: z.object({ path: z.string() }),
-  },
+  /** The content of the first page of the incident's report, with its open action items and the secrets to rotate. */
+  'incident.summary': { params: id, result: OutageSummary },
   'run.correct-outage': { params: OutageCorrectionRequest, result: RunView },
   'run.list': { params: none, result: z.object({ runs: z.array(RunSummary) }) },
   'run.view': { params: z.strictObject({ run: z.string() }), result: RunView },

@@ -289,6 +289,9 @@ export const EditedRunbook = z.object({
 });
 export type EditedRunbook = z.infer<typeof EditedRunbook>;
 
+/** The host or cluster in the system file, and the one that a run restores to. They are equal if it restores in place. */
+export const SiteChange = z.object({ old: z.string().nullable(), new: z.string() });
+
 export const NoteView = z.object({ at: z.string(), by: z.string(), text: z.string(), step: StepPath.nullable() });
 
 /** Whether Enter starts a whole stage (`lines`) or a single step. */
@@ -317,6 +320,7 @@ export const RunView = RunDocument.extend({
   restored: z.array(RestoredCopy).default([]),
   rebuild: RebuildProgress.optional(),
   created_roles: z.array(CreatedRole).optional(),
+  site: SiteChange.optional(), // only in a live run whose target is known
   what: z.string().optional(),
   aborted: z.string().optional(), // the abort reason
   interruptions: z.int().default(0), // number of crashes

@@ -111,7 +111,7 @@ describe('blackstart incident', () => {
     expect(shown.stdout).toMatch(/2 systems recovered in \d+ d.*; not all RTOs were met\./u);
     expect(viewOf(await run('incident', 'show', '--json')).total).toMatchObject({ met: false, recovered: 2, of: 2 });
     expect((await run('incident', 'report', 'last', '-o', 'incident.html')).status).toBe(0);
-    expect(readFileSync(join(here.folder, 'incident.html'), 'utf8')).toContain('× missed');
+    expect(readFileSync(join(here.folder, 'incident.html'), 'utf8')).toContain('× 1 h missed');
     expect((await run('incident', 'report', 'last', '--format', 'json', '-o', 'incident.json')).status).toBe(0);
     expect(
       IncidentReport.parse(JSON.parse(readFileSync(join(here.folder, 'incident.json'), 'utf8'))).incident.members.map(

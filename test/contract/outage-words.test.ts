@@ -79,7 +79,8 @@ describe('the first page of an outage', () => {
       'No data written before the incident was lost',
     );
     const late = firstPage({}, [], { lost_s: null, newest_at: null, has_late_copy: true });
-    expect(late).toContain(`The data loss is unknown. ${LATE_COPY.warning}`);
+    expect(late).toContain('The data loss is unknown.');
+    expect(late).toContain(LATE_COPY.warning);
     expect(late).toContain('does not contain the damage');
   });
 

@@ -176,12 +176,12 @@ describe('an incident', () => {
       .toMatch(/Total recovery time 2\d min.*3 of 3 every RTO \(recovery time objective\) met.*Booking Portal/u);
     await more('Report');
     const sheet = page.frameLocator('iframe.sheet');
-    await sheet.getByText('Recovery time by system').waitFor();
+    await sheet.getByText('Annex: the incident').waitFor();
     expect((await sheet.locator('body').innerText()).replace(/\s+/gu, ' ')).toMatch(
-      /REHEARSAL.*MET ?All 3 systems were recovered 2\d min.*name-service.*✓ met.*Started before the recovery of harbour-ledger/u,
+      /REHEARSAL.*all 3 systems were recovered in 2\d min.*Name Service.*✓ .* met.*Started before harbour-ledger/u,
     );
     await look('report', { iframes: false });
-    await enterUntil(page, () => page.locator('.members').isVisible());
+    await backToIncident();
   }, 180_000);
 
   it('is closed with a reason while a run goes on, and stays to be read', async () => {

@@ -2,8 +2,8 @@
 import { type ClosingAnswers, NOTHING_SAID, type WorksAnswer } from '../../contract/closing.ts';
 import { describeError, EngineError } from '../../contract/errors.ts';
 import { listKeepOffers } from '../../contract/keep-offers.ts';
-import { listRebuildItems, listRolesToFix, summariseOutage } from '../../contract/outage-summary.ts';
-import { describeOutage } from '../../contract/outage-words.ts';
+import { listRebuildItems, listRolesToFix } from '../../contract/outage-summary.ts';
+import { describeFigures, describeOutage } from '../../contract/outage-words.ts';
 import { describeCreatedRole } from '../../contract/run/created-roles.ts';
 import { systemName } from '../../contract/wording.ts';
 import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
@@ -82,12 +82,11 @@ async function ask(questions: Questions, folder: DataFolder, id: string, by: str
 }
 
 function printFirstPage({ terminal, command }: Session, folder: DataFolder, id: string): void {
-  const runs = folder.incidents.runs(id);
-  const last = runs.at(-1);
-  if (last === undefined) return terminal.line('Incident closed.');
-  const { headline, figures, sections } = describeOutage(summariseOutage(runs, last.closing ?? null));
+  const summary = folder.reports.summaryOfIncident(id);
+  if (summary.attempts.length === 0) return terminal.line('Incident closed.');
+  const { headline, sections, ...figures } = describeOutage(summary);
   terminal.line(`\n${terminal.paint('bold', headline)}`);
-  for (const { label, value, judgement } of figures) terminal.line(`${label}: ${value}, ${judgement}`);
+  for (const line of describeFigures(figures)) terminal.line(line);
   for (const { title, paragraphs } of sections) terminal.line(`\n${terminal.paint('bold', title)}`, ...paragraphs);
   terminal.line('\nTo export the full report, run:', `  ${command(['incident', 'report', id, '-o', 'incident.html'])}`);
 }

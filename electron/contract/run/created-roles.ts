@@ -22,6 +22,9 @@ function readEntries(captured: string): { how: string; name: string }[] {
   }));
 }
 
+/** Includes the roles that got their login back from the backup. */
+export const readCreatedNames = (captured: string): string[] => readEntries(captured).map(({ name }) => name);
+
 export function readCreatedRoles(captured: string): CreatedRole[] {
   return readEntries(captured).flatMap((entry) => CreatedRole.safeParse(entry).data ?? []);
 }

@@ -1,7 +1,13 @@
 /** Tracks the roles that a `restore` step has created and adds a warning for each. */
 import { stageRequestOf } from '../step.ts';
-import { CREATED, describeCreatedRole, readCreatedRoles } from './created-roles.ts';
+import { CREATED, describeCreatedRole, readCreatedNames, readCreatedRoles } from './created-roles.ts';
 import type { RunState, StepState } from './state.ts';
+
+/** Returns the accounts that the last attempt of a `restore` step has created. */
+export function listCreatedAccounts({ plan, captures }: StepState): string[] {
+  const order = stageRequestOf(plan.block);
+  return order === undefined ? [] : readCreatedNames(captures[`${order.prefix}_${CREATED}`] ?? '');
+}
 
 /** Rehearsals produce no warning, because a temporary server never has the roles. */
 export function noteCreatedRoles(

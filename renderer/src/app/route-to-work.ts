@@ -31,8 +31,7 @@ export function openingRoute(home: HomeView): Route {
   return only === undefined ? { screen: 'home' } : { screen: 'run', run: only.id };
 }
 
-/** A single-system incident uses the report of its last attempt, which covers all attempts. */
-export function routeToReport({ id, members }: Pick<IncidentView, 'id' | 'members'>): Route {
-  const run = members.length === 1 ? members[0]?.run : null;
-  return run == null ? { screen: 'incident-report', id } : { screen: 'report', run: run.id };
+/** An incident has no report until a run has started. */
+export function routeToReport({ id, report_run: run }: Pick<IncidentView, 'id' | 'report_run'>): Route {
+  return run === undefined ? { screen: 'incident', id } : { screen: 'report', run };
 }

@@ -19,7 +19,6 @@ export interface ScreenParams {
   'proof-page': { id: string };
   services: object;
   incident: { id: string | null }; // Null shows the form for a new multi-system incident.
-  'incident-report': { id: string };
   drills: object;
   findings: object;
   escrow: { id: string | null };

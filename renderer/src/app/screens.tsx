@@ -100,12 +100,6 @@ export const SCREENS: { readonly [S in ScreenName]: Screen<S> } = {
     component: lazyScreen(async () => (await import('../screens/record/ReportScreen.tsx')).ReportScreen),
     entry: 'reports',
   },
-  'incident-report': {
-    component: lazyScreen(
-      async () => (await import('../screens/incident/IncidentReportScreen.tsx')).IncidentReportScreen,
-    ),
-    entry: 'reports',
-  },
   findings: {
     component: lazyScreen(async () => (await import('../screens/findings/ActionItemsScreen.tsx')).ActionItemsScreen),
     entry: 'reports',

@@ -3,6 +3,8 @@ import { parseDocument } from 'yaml';
 import type { RebuildRecords, SiteMove } from '../../system/rebuild/task.ts';
 import { withField, withMap } from '../../runbooks/authoring/extend-text.ts';
 import type { ActionItems } from '../../record/action-items/action-items.ts';
+import type { Incidents } from '../../recovery/incident/create-incidents.ts';
+import type { RunManager } from '../../recovery/run/manager/run-manager.ts';
 import { type EditableFolder, RunbookFileEditor } from './edit-own-files.ts';
 
 /** The read-only key in `snapshot.identity` is only authorised on the old site, so a refresh would fail with it. */
@@ -17,12 +19,22 @@ export function withNewSite(text: string, fields: SiteMove['fields']): string {
 
 /** Both operations can be repeated. */
 export function createRebuildRecords(
-  folder: EditableFolder & { readonly actionItems: ActionItems },
+  folder: EditableFolder & {
+    readonly actionItems: ActionItems;
+    readonly incidents: Incidents;
+    readonly runs: RunManager;
+  },
   { run, runbook, by }: { run: string; runbook: string; by: string },
 ): RebuildRecords {
   return {
     raiseActionItems(titles) {
-      const raised = folder.actionItems.plan().findings.filter((item) => item.run === run);
+      // An earlier attempt may have raised them. An item that was closed since then was about another server.
+      const attempts = folder.incidents.runs(folder.runs.view(run).incident?.id).map(({ id }) => id);
+      const raised = folder.actionItems
+        .plan()
+        .findings.filter(
+          (item) => item.run === run || (item.runbook === runbook && !item.closed && attempts.includes(item.run ?? '')),
+        );
       for (const title of titles.filter((one) => !raised.some((item) => item.title === one)))
         folder.actionItems.raise({ title, severity: 'high', run, by, owner: by });
     },

@@ -47,6 +47,7 @@ import { currentResultsIn } from '../../system/checks/current-results.ts';
 import { forReadiness } from '../../system/definition/open-values.ts';
 import type { CheckPlan } from '../../proof/readiness/plan-checks.ts';
 import { createRebuildRecords } from './conclude-rebuild.ts';
+import { raiseRotationWhenRestored } from './raise-rotation.ts';
 import { listCopies } from './list-copies.ts';
 import { createBackupAccess } from './backup-access.ts';
 import { readSuspicions } from './read-suspicions.ts';
@@ -210,6 +211,7 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
       }
     },
   };
+  raiseRotationWhenRestored(folder);
   return folder;
 }
 

@@ -1,10 +1,12 @@
 /** Reads run reports by run name, and verifies report files against local data. */
+import type { OutageSummary } from '../../../contract/outage-summary.ts';
 import type { Report } from '../../../contract/report.ts';
 import type { ReportStatus, ReportVerification } from '../../../contract/report-signature.ts';
 import type { RunView } from '../../../contract/run.ts';
 import { readPeople } from '../../record/people/people.ts';
 import { readReportHistory, type ReportRevision } from '../../reports/run-report/report-history.ts';
 import { readTrustedKeys } from './trusted-keys.ts';
+import { readIncidentSummary } from '../../reports/run-report/read-incident.ts';
 import { readReport, withSignatures, type ReportRecord } from '../../reports/run-report/read-report.ts';
 import type { ReportFormat } from '../../reports/run-report/render-report.ts';
 import { readReportFile, type ReportFile } from '../../reports/run-report/report-files.ts';
@@ -19,6 +21,8 @@ export interface ReportReader {
   ofRun(run: string, revision?: number): Report;
   /** Like `ofRun`, but renders the report as a file. */
   fileOfRun(run: string, format: ReportFormat, revision?: number): ReportFile;
+  /** Returns the current content of the first page of an incident's report. */
+  summaryOfIncident(incident: string): OutageSummary;
   /** Returns who has signed, who can sign, and which details are still missing. */
   statusOfRun(run: string): ReportStatus;
   /**
@@ -32,6 +36,7 @@ export function createReportReader(record: ReportRecord, view: (run: string) => 
   return {
     ofRun: (run, revision) => readReport(record, view(run), revision),
     fileOfRun: (run, format, revision) => readReportFile(record, view(run), format, revision),
+    summaryOfIncident: (incident) => readIncidentSummary(record, incident, view),
     statusOfRun: (run) => readReportStatus(record, view(run), readPeople(record.reader)),
     verify: (bytes, trust = []) => verifyReport(bytes, knownHere(record, trust, view)),
   };

@@ -4,6 +4,7 @@ import type { ClosingAnswers } from '../../../contract/closing.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import type { IncidentView } from '../../../contract/incident-view.ts';
 import { describeKept, describeUnkept, type KeepOffer, listKeepOffers } from '../../../contract/keep-offers.ts';
+import { orderAttempts } from '../../../contract/outage-summary.ts';
 import type { RunView } from '../../../contract/run.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { UnplannedCommand } from '../../../contract/run/unplanned.ts';
@@ -15,12 +16,13 @@ import { escapeMarkdown, escapeTemplate, formatBlock, shorten } from '../../runb
 import { THIS_LAPTOP } from '../../system/definition/resolved-targets.ts';
 import { RunbookFileEditor } from '../data-folder/edit-own-files.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
+import { raiseRotation } from '../data-folder/raise-rotation.ts';
 import { setParameterDefault } from './edit-system.ts';
 
 export interface OutageClosing {
   id: string;
   by: string;
-  /** If set, the user also signs the report, provided they were an operator of the last run. */
+  /** If set, the user also signs the report, provided they were an operator in the incident. */
   passphrase?: string | undefined;
   reason?: string | undefined;
   answers?: Omit<ClosingAnswers, 'kept' | 'unkept'> | undefined;
@@ -33,9 +35,11 @@ export async function closeOutage(
   { id, by, passphrase, reason, answers, keep = [] }: OutageClosing,
 ): Promise<IncidentView> {
   const { incidents, people, reports, actionItems, journal, options } = folder;
-  if (answers === undefined) return incidents.close(id, { by, reason });
   const { outage_at } = requireOpenIncident(journal, id);
-  const runs = incidents.runs(id);
+  const runs = orderAttempts(incidents.runs(id));
+  // A crash or a full disk may have prevented this when the data was restored.
+  for (const run of runs) raiseRotation(folder, run.id);
+  if (answers === undefined) return incidents.close(id, { by, reason });
   const open = runs.find(({ finished_at }) => finished_at === null);
   if (open !== undefined && reason === undefined)
     throw new EngineError('waiting', `Recovery “${open.title}” is still in progress.`, {

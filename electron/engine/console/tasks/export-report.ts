@@ -5,7 +5,7 @@ import { writeReport } from '../../reports/run-report/write-report.ts';
 import type { DataFolderReader } from '../data-folder/read-data-folder.ts';
 import { readOwnOrImported } from './own-or-imported.ts';
 import { IncidentReport } from '../../../contract/incident.ts';
-import { renderIncidentReport } from '../../recovery/incident/incident-report.ts';
+import { unstartedIncidentHtml } from '../../reports/run-report/html.ts';
 
 interface ExportRequest {
   run: string;
@@ -29,15 +29,15 @@ export async function exportReport(
 
 type Reports = Pick<DataFolderReader, 'reports' | 'incidents'>;
 
-/**
- * A live incident uses the report of its last run, which covers all runs. The short report is used for other incidents
- * and for JSON output.
- */
+/** An incident's report is that of its last run, which covers all runs. */
 export function incidentReportText({ incidents, reports }: Reports, name: string, format: 'html' | 'json'): string {
   const report = incidents.report(name);
-  if (format === 'json') return `${JSON.stringify(IncidentReport.parse(report), null, 2)}\n`;
-  const last = report.incident.mode === 'live' ? incidents.runs(name).at(-1) : undefined;
-  return last === undefined ? renderIncidentReport(report) : reports.fileOfRun(last.id, 'html').text;
+  const { id, report_run: run } = report.incident;
+  if (format === 'html')
+    return run === undefined
+      ? unstartedIncidentHtml(reports.summaryOfIncident(id))
+      : reports.fileOfRun(run, 'html').text;
+  return `${JSON.stringify(IncidentReport.parse({ ...report, summary: reports.summaryOfIncident(id) }), null, 2)}\n`;
 }
 
 export function writeIncidentReport(folder: Reports, name: string, format: 'html' | 'json', path: string): void {

@@ -3,7 +3,6 @@ import { EngineError } from '../../../contract/errors.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { isDemoId } from '../../../contract/demo.ts';
 import type { Handlers } from './serve-page.ts';
-import { incidentReportText, writeIncidentReport } from '../tasks/export-report.ts';
 import { closeOutage } from '../tasks/close-outage.ts';
 
 /** @param changed Called after every incident update. */
@@ -28,11 +27,7 @@ export function incidentHandlers(folder: DataFolder, changed: () => void) {
     'incident.close': async (closing) => said(await closeOutage(folder, closing)),
     'incident.mark-up': ({ system, by }) => said(incidents.markUp(system, by)),
     'incident.runs': ({ id }) => ({ runs: incidents.runs(id) }),
-    'incident.report': ({ id }) => ({ html: incidentReportText(folder, id, 'html') }),
-    'incident.write': ({ id, format, path }) => {
-      writeIncidentReport(folder, id, format, path);
-      return { path };
-    },
+    'incident.summary': ({ id }) => folder.reports.summaryOfIncident(id),
     'run.takeover': async ({ run, ...request }) => ({
       run: (await imported.takeOver(run, { ...request, pace: 'step' })).id,
     }),

@@ -8,7 +8,7 @@ const BY_TOPIC = {
   clock: ['jump', 'rollback'],
   report: ['completed', 'issued', 'signed'],
   page: ['signed'],
-  finding: ['raised', 'changed'],
+  finding: ['raised', 'changed', 'secrets-listed'],
   replication: ['started', 'done', 'failed'],
   incident: ['opened', 'added', 'removed', 'closed', 'marked-up', 'outage-corrected'],
   outage: ['marked'],

@@ -1,4 +1,4 @@
-/** Builds the data of the incident summary report. */
+/** Builds the JSON that `incident report` exports. */
 import type { IncidentReport } from '../../../contract/incident.ts';
 import { pluralize, formatDuration } from '../../../contract/wording.ts';
 import type { IncidentView } from '../../../contract/incident-view.ts';

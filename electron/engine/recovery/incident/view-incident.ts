@@ -5,6 +5,7 @@ import type { IncidentMember, IncidentRun, IncidentView, MemberState } from '../
 import { findCriticalPath, scheduleNodes, type NodeTimes, type PathNode } from './critical-path.ts';
 import type { IncidentRecord, MemberRecord } from './read-incidents.ts';
 import { isFinalRunStatus, isFinalStepStatus } from '../../../contract/run/final-status.ts';
+import { orderAttempts } from '../../../contract/outage-summary.ts';
 import { iso } from '../../../contract/wording.ts';
 import { listLeftDown } from './left-down.ts';
 
@@ -40,6 +41,7 @@ export function viewIncident(record: IncidentRecord, runs: readonly RunView[], n
   const placed = scheduleNodes(stretches, now);
   const outage = Date.parse(record.outage_at);
   const members = carried.map((one) => viewMember(one, carried, placed.get(one.member.runbook.id), outage));
+  const reported = orderAttempts(runs).at(-1);
   const down = listLeftDown(record, members, runs);
   return {
     id: record.id,
@@ -51,6 +53,7 @@ export function viewIncident(record: IncidentRecord, runs: readonly RunView[], n
     declared_at: record.declared_at,
     opened: record.opened,
     closed: record.closed,
+    ...(reported === undefined ? {} : { report_run: reported.id }),
     members,
     ...(down.length === 0 ? {} : { left_down: down }),
     total: totalOf(members, [...placed.values()], outage, record.closed !== null),

@@ -3,6 +3,7 @@
  * log.
  */
 import { toReportActionItem, type ActionItem, type RecordedHotWash } from '../../../contract/after-action.ts';
+import type { IncidentFacts } from '../../../contract/incident-facts.ts';
 import { NOT_ISOLATED } from '../../../contract/isolation.ts';
 import type { CheckResult, ReadinessReport } from '../../../contract/readiness.ts';
 import type { Person } from '../../../contract/record.ts';
@@ -53,8 +54,8 @@ export interface ReportSources {
   /** The independently tracked action items from this run, and the known gaps of its runbook. */
   live?: readonly ActionItem[];
   hotWash?: RecordedHotWash | null;
-  /** The other runs in the incident, and its systems for which no run was started. */
-  outage?: { runs: readonly RunView[]; unstarted: readonly string[] };
+  /** The incident, with all its runs. */
+  outage?: { runs: readonly RunView[]; incident: IncidentFacts };
   version: string;
   now: Date;
 }
@@ -74,14 +75,8 @@ export function buildReport(sources: ReportSources): Report {
     blackstart_report: 1,
     generated_at: sources.now.toISOString(),
     generated_with: sources.version,
-    ...(view.mode === 'live'
-      ? {
-          outage: summariseOutage(
-            [view, ...(sources.outage?.runs ?? [])],
-            view.closing ?? null,
-            sources.outage?.unstarted,
-          ),
-        }
+    ...(view.mode === 'live' || sources.outage !== undefined
+      ? { outage: summariseOutage(sources.outage?.runs ?? [view], view.closing ?? null, sources.outage?.incident) }
       : {}),
     identity: identity(sources, facts, history),
     scope: scope(view, runbook, execution, facts, history),

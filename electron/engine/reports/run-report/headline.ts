@@ -10,7 +10,7 @@ import { assessRto } from './results-part.ts';
 export function headlineOf({ results, identity, outage }: Report): ReportSheet['verdict'] {
   const { met, rpo, verdict: sentence } = results;
   if (met !== true || identity.type === 'escrow verification') return { met, sentence };
-  const system = outage?.systems.find((one) => one.system === identity.system);
+  const system = identity.type === 'live' ? outage?.systems.find((one) => one.system === identity.system) : undefined;
   if (system?.said === 'no')
     return { met: false, sentence: 'The runbook completed, but the system is not operational.' };
   if (system?.state === 'restored')

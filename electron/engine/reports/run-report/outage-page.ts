@@ -1,20 +1,45 @@
-/** Renders page one of a live recovery report: a plain-language summary of the incident. */
+/** Renders page one of an incident's report: a plain-language summary of the incident. */
 import type { Element } from 'hast';
 import { h } from 'hastscript';
 import type { OutageSummary } from '../../../contract/outage-summary.ts';
-import { describeOutage } from '../../../contract/outage-words.ts';
-import type { Report } from '../../../contract/report.ts';
+import {
+  describeFigures,
+  describeOutage,
+  OUTAGE_COLUMNS,
+  type OutageFigure,
+  type OutageRow,
+} from '../../../contract/outage-words.ts';
+import type { ReportSignature } from '../../../contract/report-signature.ts';
 import { formatUtcDateTime } from '../../../contract/wording.ts';
-import { statusMark } from '../../base/document/block.ts';
+import { type ReportCell, statusMark, type StatusMark } from '../../base/document/block.ts';
 import { escapeMarkdown } from '../../base/document/markdown.ts';
-import { renderStatus } from '../../base/document/render-part.ts';
+import { renderStatus, renderTable } from '../../base/document/render-part.ts';
 
-const signedBy = ({ approval: { signatures } }: Report): string =>
+const REHEARSAL = 'REHEARSAL: no production system was changed. Downtime and data loss are simulated.';
+
+const signedBy = (signatures: readonly ReportSignature[]): string =>
   signatures.length === 0 ? 'Not signed yet.' : `Signed by ${signatures.map(({ name }) => name).join(', ')}.`;
 
-export function outagePage(report: Report, outage: OutageSummary): Element {
-  const { headline, figures, sections } = describeOutage(outage);
-  return h('div', { class: 'sheet outage' }, [
+const markOf = ({ met, judgement }: OutageFigure): StatusMark =>
+  statusMark(met === null ? 'quiet' : met ? 'good' : 'bad', judgement);
+
+function cellsOf({ name, status, isBack, downtime, restoredTo, loss }: OutageRow): ReportCell[] {
+  return [
+    name,
+    statusMark(isBack ? 'good' : 'care', status),
+    downtime.value,
+    markOf(downtime),
+    restoredTo,
+    loss.value,
+    markOf(loss),
+  ];
+}
+
+export function outagePage(outage: OutageSummary, signatures: readonly ReportSignature[]): Element {
+  const { headline, figures, systems, sections } = describeOutage(outage);
+  const isDense = systems.length > 0 || outage.incident?.is_attack === true;
+  return h('div', { class: ['sheet', 'outage', ...(isDense ? ['dense'] : [])] }, [
+    ...(outage.incident?.is_rehearsal === true ? [h('p', { class: 'exercise' }, REHEARSAL)] : []),
     h('header', [
       h('p', { class: 'sub' }, `Incident report, ${formatUtcDateTime(outage.since).slice(0, 10)}`),
       h('p', { class: 'brand' }, 'Blackstart'),
@@ -23,14 +48,15 @@ export function outagePage(report: Report, outage: OutageSummary): Element {
     h(
       'div',
       { class: 'figures' },
-      figures.map(({ label, value, judgement, met }) =>
+      figures.map((figure) =>
         h('div', [
-          h('div', { class: 'label' }, label),
-          h('div', { class: 'value' }, value),
-          renderStatus(statusMark(met === null ? 'quiet' : met ? 'good' : 'bad', judgement)),
+          h('div', { class: 'label' }, figure.label),
+          h('div', { class: 'value' }, figure.value),
+          renderStatus(markOf(figure)),
         ]),
       ),
     ),
+    ...(systems.length === 0 ? [] : [renderTable(OUTAGE_COLUMNS, systems.map(cellsOf))]),
     ...sections.map(({ title, paragraphs, isList }, index) =>
       h(
         'section',
@@ -48,17 +74,18 @@ export function outagePage(report: Report, outage: OutageSummary): Element {
     h(
       'p',
       { class: 'foot quiet' },
-      `${signedBy(report)} All times are UTC. The following annex lists every attempt, command and notification.`,
+      `${signedBy(signatures)} All times are UTC. The annex lists every attempt with its steps, warnings and ad-hoc commands.`,
     ),
   ]);
 }
 
-export function outageMarkdown(report: Report, outage: OutageSummary): string[] {
-  const { headline, figures, sections } = describeOutage(outage);
+export function outageMarkdown(outage: OutageSummary, signatures: readonly ReportSignature[]): string[] {
+  const { headline, figures, systems, sections } = describeOutage(outage);
   return [
     `# ${escapeMarkdown(headline)}`,
     '',
-    ...figures.map(({ label, value, judgement }) => `- ${escapeMarkdown(`${label}: ${value}, ${judgement}`)}`),
+    ...(outage.incident?.is_rehearsal === true ? [REHEARSAL, ''] : []),
+    ...describeFigures({ figures, systems }).map((line) => `- ${escapeMarkdown(line)}`),
     ...sections.flatMap(({ title, paragraphs, isList }) => [
       '',
       `## ${title}`,
@@ -68,7 +95,7 @@ export function outageMarkdown(report: Report, outage: OutageSummary): string[] 
         .join(isList === true ? '\n' : '\n\n'),
     ]),
     '',
-    escapeMarkdown(signedBy(report)),
+    escapeMarkdown(signedBy(signatures)),
     '',
   ];
 }

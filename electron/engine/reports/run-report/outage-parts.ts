@@ -1,20 +1,20 @@
-/**
- * Builds the annex sections that cover the whole incident: all recovery attempts and any actions outside the runbook.
- */
-import type { Attempt } from '../../../contract/outage-summary.ts';
-import type { Report } from '../../../contract/report.ts';
-import { formatBytes, toSentence } from '../../../contract/wording.ts';
+/** Builds the annex of an incident's report: the incident as a whole, then every attempt of every system. */
+import type { Attempt, OutageSummary } from '../../../contract/outage-summary.ts';
+import { DNS_TEXTS } from '../../../contract/rebuild.ts';
+import { formatBytes, systemName, toSentence } from '../../../contract/wording.ts';
 import {
   formatReportDateTime,
   formatReportTime,
   pairs,
   type ReportBlock,
+  type ReportCell,
   type ReportPart,
   statusMark,
 } from '../../base/document/block.ts';
+import { incidentParts } from './incident-parts.ts';
 
-export function outageParts({ outage, identity }: Report): ReportPart[] {
-  if (outage === undefined) return [];
+/** @param detailed The run that the numbered parts of the report are about. */
+export function outageParts(outage: OutageSummary, detailed: string | null): ReportPart[] {
   const { attempts } = outage;
   const rows = attempts.map(({ run, title, state, begun_at, finished_at, operators, aborted }, index) => [
     index + 1,
@@ -23,43 +23,91 @@ export function outageParts({ outage, identity }: Report): ReportPart[] {
     formatReportTime(finished_at),
     aborted === null ? state : `aborted: ${aborted}`,
     operators.join(', '),
-    run === identity.run ? `${run} (see parts 1 to 14)` : run,
+    run === detailed ? `${run} (see parts 1 to 14)` : run,
   ]);
   const table: ReportBlock = {
     kind: 'table',
     head: ['', 'Runbook', 'Started', 'Ended', 'Result', 'Operator', 'Run'],
     rows,
-    none: '',
+    none: 'No recovery was started.',
   };
-  const unplanned = attempts.flatMap((attempt, index) =>
-    unplannedBlocks(attempt, attempts.length > 1 ? `, attempt ${index + 1}` : ''),
-  );
   return [
+    ...incidentParts(outage),
     { id: 'attempts', title: 'Recovery attempts', blocks: [table] },
-    ...(unplanned.length === 0 ? [] : [{ id: 'unplanned', title: 'Actions outside the runbook', blocks: unplanned }]),
+    ...attempts.map((attempt, index) => ({
+      id: `attempt-${index + 1}`,
+      title: `Attempt ${index + 1}: ${systemName(attempt.system)}`,
+      blocks: [...attemptBlocks(attempt), ...unplannedBlocks(attempt)],
+    })),
   ];
 }
 
-function unplannedBlocks({ changed_values: changes, commands }: Attempt, where: string): ReportBlock[] {
-  const changed: ReportBlock = {
-    kind: 'table',
-    head: ['Time', 'Parameter', 'Old value', 'New value', 'Person and reason'],
-    rows: changes.map(({ at, name, was, now, by, reason }) => [
-      formatReportTime(at),
-      name,
-      was || '–',
-      now || '–',
-      `${by}: “${reason}”`,
-    ]),
-    none: '',
-  };
+function titledTable(text: string, head: readonly string[], rows: readonly ReportCell[][]): ReportBlock[] {
+  return rows.length === 0
+    ? []
+    : [
+        { kind: 'title', text },
+        { kind: 'table', head, rows, none: '' },
+      ];
+}
+
+function attemptBlocks({
+  run,
+  site,
+  steps = [],
+  restored = [],
+  warnings = [],
+  notes = [],
+  dns = [],
+}: Attempt): ReportBlock[] {
   return [
-    ...(changes.length === 0 ? [] : [{ kind: 'title', text: `Changed parameters${where}` } as const, changed]),
-    ...commands.flatMap((command) => commandBlocks(command, where)),
+    pairs([['Run', run], ...(site === undefined ? [] : [['Target', site.new] as const])]),
+    ...titledTable(
+      'Steps',
+      ['', 'Step', 'Started', 'Ended', 'Result'],
+      steps.map(({ number, title, state, started_at, finished_at, reason }) => [
+        ...[number, title, formatReportTime(started_at), formatReportTime(finished_at)],
+        `${state.replace('_', ' ')}${reason === undefined ? '' : `: ${reason}`}`,
+      ]),
+    ),
+    ...titledTable(
+      'Restored backups',
+      ['Backup', 'Restore point', 'Created', 'Replaced data'],
+      restored.map(({ backup, copy, made_at, kept }) => [backup, copy, formatReportDateTime(made_at), kept ?? '–']),
+    ),
+    ...titledTable(
+      'DNS records to change',
+      DNS_TEXTS.columns,
+      dns.map(({ name, type, old, new: now }) => [name, type, old || DNS_TEXTS.noOld, now || DNS_TEXTS.noNew]),
+    ),
+    ...(warnings.length === 0 ? [] : [{ kind: 'title', text: 'Warnings' } as const]),
+    ...warnings.map((text): ReportBlock => ({ kind: 'text', text })),
+    ...titledTable(
+      'Notes',
+      ['Time', 'Person', 'Note'],
+      notes.map(({ at, by, text }) => [formatReportTime(at), by, text]),
+    ),
   ];
 }
 
-function commandBlocks(command: Attempt['commands'][number], where: string): ReportBlock[] {
+function unplannedBlocks({ changed_values: changes, commands }: Attempt): ReportBlock[] {
+  return [
+    ...titledTable(
+      'Changed parameters',
+      ['Time', 'Parameter', 'Old value', 'New value', 'Person and reason'],
+      changes.map(({ at, name, was, now, by, reason }) => [
+        formatReportTime(at),
+        name,
+        was || '–',
+        now || '–',
+        `${by}: “${reason}”`,
+      ]),
+    ),
+    ...commands.flatMap(commandBlocks),
+  ];
+}
+
+function commandBlocks(command: Attempt['commands'][number]): ReportBlock[] {
   const { number, text, target, by, at, end, kept, open_approvals: open } = command;
   const isTerminal = command.terminal === true;
   const endedWell = isTerminal
@@ -72,7 +120,7 @@ function commandBlocks(command: Attempt['commands'][number], where: string): Rep
         ? endedWell
         : toSentence(end.problem);
   return [
-    { kind: 'title', text: `Ad-hoc ${isTerminal ? 'terminal' : 'command'} ${number}${where}` },
+    { kind: 'title', text: `Ad-hoc ${isTerminal ? 'terminal' : 'command'} ${number}` },
     ...(isTerminal ? [] : [{ kind: 'code', text, label: 'Command' } as const]),
     pairs([
       ['Run by', `${by}, at ${formatReportTime(at)} UTC`],

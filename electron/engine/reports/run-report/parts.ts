@@ -21,7 +21,6 @@ import { approvalPart, integrityPart } from './trust-parts.ts';
 import { people } from './people-part.ts';
 import { results } from './results-part.ts';
 import { outageCorrectionRows } from '../../../contract/outage-correction.ts';
-import { outageParts } from './outage-parts.ts';
 import { rebuildParts } from './rebuild-part.ts';
 
 export const REPORT_TYPE_TITLES: Readonly<Record<Report['identity']['type'], string>> = {
@@ -39,7 +38,6 @@ export function reportParts(report: Report): ReportPart[] {
   return [
     ...summaryParts(report),
     ...rebuildParts(report),
-    ...outageParts(report),
     part(1, 'Identity', identity(report)),
     part(2, 'Scope', scope(report)),
     part(3, 'Objectives', objectives(report)),
@@ -204,7 +202,7 @@ function readiness({ readiness: { state, at, checks } }: Report): ReportBlock[] 
   ];
 }
 
-function data({ data: d, said, outage }: Report): ReportBlock[] {
+function data({ data: d, said, outage, identity }: Report): ReportBlock[] {
   const size = (value: number | null): string | null => (value === null ? null : formatBytes(value));
   return [
     ...(d.backups.length === 0 ? [{ kind: 'text' as const, text: 'No backups were checked.' }] : []),
@@ -212,7 +210,7 @@ function data({ data: d, said, outage }: Report): ReportBlock[] {
       { kind: 'title', text: `Backup ${b.id}` },
       pairs([
         ...(b.restored_by === undefined
-          ? outage === undefined
+          ? outage === undefined || identity.type !== 'live'
             ? []
             : [['Restored', 'no restore recorded in the audit log; this backup was only checked'] as const]
           : [['Restored', `by step ${b.restored_by}`] as const]),

@@ -33,12 +33,14 @@ import type { PlannedTimes } from './build-execution.ts';
 import type { RecordFacts } from './build-integrity.ts';
 import type { StepBlocks } from './build-not-proven.ts';
 import { buildReport, type ReportSources } from './build-report.ts';
-import { readReportHistory, type ReportHistory } from './report-history.ts';
+import { outdatesRevision, readReportHistory, type ReportHistory } from './report-history.ts';
+import { readRunFacts } from './run-facts.ts';
 import { readActionItems } from '../../record/action-items/action-items.ts';
 import { readBlobText } from '../../record/journal/blob-text.ts';
 import { ReadinessReport } from '../../../contract/readiness.ts';
 import { planChecks } from '../../proof/readiness/plan-checks.ts';
-import { readIncidents } from '../../recovery/incident/read-incidents.ts';
+import { orderAttempts } from '../../../contract/outage-summary.ts';
+import { listRunsOfIncident, readIncidentFacts } from './read-incident.ts';
 import { readIncidentRunViews } from '../../recovery/run/manager/read-runs.ts';
 
 export interface ReportRecord {
@@ -57,7 +59,11 @@ export interface ReportedRun {
   runbook: Runbook; // From the run's snapshot.
   events: readonly JournalEvent[];
   history: ReportHistory;
+  /** Everyone who operated a run of its incident, including this one. They are all operators of the report. */
+  operators: readonly string[];
 }
+
+const OPERATOR_EVENTS = ['run.created', 'run.resumed', 'run.handed-over'];
 
 export function readReportedRun({ reader }: ReportRecord, view: RunView): ReportedRun {
   const events = [...reader.events({ run: view.id })];
@@ -65,7 +71,17 @@ export function readReportedRun({ reader }: ReportRecord, view: RunView): Report
   const { runbook } = RunSnapshot.parse(
     JSON.parse(readBlobText(reader.blobs, created.data.snapshot.sha256) ?? 'null'),
   ).root;
-  return { view, runbook, events, history: readReportHistory(events, (sha256) => readBlobText(reader.blobs, sha256)) };
+  const history = readReportHistory(events, (sha256) => readBlobText(reader.blobs, sha256));
+  const otherRuns =
+    view.incident === undefined ? [] : listRunsOfIncident(reader, view.incident.id).filter((id) => id !== view.id);
+  const latest = history.revisions.at(-1);
+  const after = events.findLast(({ type }) => type === 'report.issued')?.seq ?? 0;
+  // Systems are recovered in parallel, so the run that carries the report may not be the last to end.
+  if (latest?.current === true && otherRuns.some((run) => [...reader.events({ run, after })].some(outdatesRevision)))
+    latest.current = readFrozen(reader, latest.sha256)?.outage?.incident === undefined;
+  const ofOthers = otherRuns.flatMap((run) => [...reader.events({ run, types: OPERATOR_EVENTS })]);
+  const { operators } = readRunFacts([...events, ...ofOthers], () => null);
+  return { view, runbook, events, history, operators };
 }
 
 /**
@@ -146,17 +162,22 @@ export function draftReport(record: ReportRecord, { view, runbook, events }: Rep
   });
 }
 
-/** A bundle contains only one run, so it has no data on the rest of the incident. */
-function outageOf(
-  { reader, clock, dataDir, checkpoint }: ReportRecord,
-  { id, incident, mode }: RunView,
-): Pick<ReportSources, 'outage'> {
-  if (incident === undefined || mode !== 'live' || checkpoint !== undefined) return {};
-  const runs = readIncidentRunViews(reader, clock, dataDir).filter(
-    (run) => run.incident?.id === incident.id && run.id !== id,
+/**
+ * A bundle contains only one run, so it has no data on the rest of the incident. A rehearsal reports on its incident
+ * only if that has several systems, and only in its last run.
+ */
+function outageOf(record: ReportRecord, view: RunView): Pick<ReportSources, 'outage'> {
+  const { reader, clock, dataDir, checkpoint } = record;
+  const id = view.incident?.id;
+  if (id === undefined || checkpoint !== undefined) return {};
+  const others = readIncidentRunViews(reader, clock, dataDir).filter(
+    (run) => run.incident?.id === id && run.id !== view.id,
   );
-  const members = readIncidents(reader).find((one) => one.id === incident.id)?.members ?? [];
-  return { outage: { runs, unstarted: members.map(({ system }) => system) } };
+  const runs = orderAttempts([view, ...others]);
+  const incident = readIncidentFacts(record, id, runs);
+  return view.mode === 'live' || (runs.at(-1) === view && incident.members.length > 1)
+    ? { outage: { runs, incident } }
+    : {};
 }
 
 /**

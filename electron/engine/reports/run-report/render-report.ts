@@ -6,6 +6,7 @@ import { escapeMarkdown, partMarkdown } from '../../base/document/markdown.ts';
 import { reportParts, REPORT_TYPE_TITLES } from './parts.ts';
 import { verdictText } from '../../base/document/sheet.ts';
 import { headlineOf } from './headline.ts';
+import { outageParts } from './outage-parts.ts';
 import { outageMarkdown } from './outage-page.ts';
 import { afterActionMarkdown } from './after-action/parts.ts';
 import { isTabletopReport } from './after-action/tabletop-report.ts';
@@ -30,7 +31,8 @@ function reportMarkdown(report: Report): string {
   const { identity, outage } = report;
   const headline = headlineOf(report);
   const lines = [
-    ...(outage === undefined ? [] : outageMarkdown(report, outage)),
+    ...(outage === undefined ? [] : outageMarkdown(outage, report.approval.signatures)),
+    ...(outage === undefined ? [] : outageParts(outage, identity.run).flatMap(partMarkdown)),
     `# ${outage === undefined ? '' : 'Annex: '}${escapeMarkdown(identity.title)}`,
     '',
     `**${verdictText(headline)}. ${escapeMarkdown(headline.sentence)}**`,

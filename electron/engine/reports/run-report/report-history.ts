@@ -39,6 +39,8 @@ const NON_INVALIDATING_EVENTS: ReadonlySet<string> = new Set([
   'run.key-ended',
 ]);
 
+export const outdatesRevision = ({ type }: JournalEvent): boolean => !NON_INVALIDATING_EVENTS.has(type);
+
 export interface ReportRevision extends RevisionSignatures {
   /** True if nothing has been recorded for the run since the revision was frozen. */
   current: boolean;
@@ -65,7 +67,7 @@ export function readReportHistory(
     if (event.type === 'report.completed') complete(history, event, readText);
     if (event.type === 'report.issued') issue(history, event);
     if (event.type === 'report.signed') sign(history, event, readText);
-    if (!NON_INVALIDATING_EVENTS.has(event.type)) for (const revision of history.revisions) revision.current = false;
+    if (outdatesRevision(event)) for (const revision of history.revisions) revision.current = false;
   }
   return history;
 }

@@ -161,8 +161,7 @@ export class ReportManager {
 }
 
 /** The operator of a run can never be recorded as its witness. */
-function refuseSameWitness({ people = [] }: ReportFacts, { events }: ReportedRun, enrolled: People): void {
-  const operators = readRunFacts(events, () => null).operators;
+function refuseSameWitness({ people = [] }: ReportFacts, { operators }: ReportedRun, enrolled: People): void {
   const both = people.find(
     ({ name, part }) =>
       part === 'witness' &&
@@ -204,11 +203,11 @@ function signRefusal(run: ReportedRun, person: EnrolledPerson | null, role: stri
 }
 
 function roleRefusal(
-  { events, view }: ReportedRun,
+  { events, view, operators }: ReportedRun,
   { id, name, roles }: EnrolledPerson,
   role: string,
 ): EngineError | null {
-  const { operators, executors } = readRunFacts(events, () => null);
+  const { executors } = readRunFacts(events, () => null);
   // A rehearsal can start without a named operator. In that case, any enrolled operator can claim the role by signing.
   if (role === 'operator' && operators.length === 0)
     return roles.includes('operator')

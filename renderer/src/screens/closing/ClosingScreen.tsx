@@ -7,7 +7,7 @@ import {
   type KeepOffer,
   listKeepOffers,
 } from '../../../../electron/contract/keep-offers.ts';
-import { summariseOutage } from '../../../../electron/contract/outage-summary.ts';
+import { type OutageSummary, summariseOutage } from '../../../../electron/contract/outage-summary.ts';
 import { describeOutage } from '../../../../electron/contract/outage-words.ts';
 import type { RunView } from '../../../../electron/contract/run.ts';
 import { LoadingPage, Page, PageHead } from '../../app/Page.tsx';
@@ -38,6 +38,7 @@ import './closing.css';
 interface Outage {
   incident: IncidentView;
   runs: readonly RunView[];
+  summary: OutageSummary;
 }
 
 const systemsOf = ({ members }: IncidentView): string[] => [...new Set(members.map(({ system }) => system))];
@@ -45,26 +46,27 @@ const systemsOf = ({ members }: IncidentView): string[] => [...new Set(members.m
 export function ClosingScreen({ route: { id } }: ScreenProps<'closing'>) {
   const view = useQuery('incident.view', { id });
   const all = useQuery('incident.runs', { id });
-  if (view.result === null || all.result === null)
-    return <LoadingPage texts={CLOSING} error={view.error ?? all.error} />;
-  const outage = { incident: view.result, runs: all.result.runs };
+  const summary = useQuery('incident.summary', { id });
+  if (view.result === null || all.result === null || summary.result === null)
+    return <LoadingPage texts={CLOSING} error={view.error ?? all.error ?? summary.error} />;
+  const outage = { incident: view.result, runs: all.result.runs, summary: summary.result };
   const reload = (): void => {
+    summary.reload();
     all.reload();
     view.reload();
   };
   return outage.incident.state === 'open' ? <ClosingForm {...outage} onClosed={reload} /> : <Closed {...outage} />;
 }
 
-function Closed({ incident, runs }: Outage) {
-  const last = runs.at(-1);
+function Closed({ incident, summary }: Outage) {
   return (
     <Page className="closing">
       <PageHead title={CLOSING.closed}>
-        <PrimaryButton id={`closed ${incident.id}`} label={CLOSING.report} to={routeToReport(incident)} />
+        {incident.report_run !== undefined && (
+          <PrimaryButton id={`closed ${incident.id}`} label={CLOSING.report} to={routeToReport(incident)} />
+        )}
       </PageHead>
-      {last !== undefined && (
-        <SummaryPagePreview page={describeOutage(summariseOutage(runs, last.closing ?? null, systemsOf(incident)))} />
-      )}
+      <SummaryPagePreview page={describeOutage(summary)} />
     </Page>
   );
 }
@@ -78,10 +80,10 @@ function OfferLabel({ words, cautions }: KeepOffer) {
   );
 }
 
-function ClosingForm({ incident, runs, onClosed }: Outage & { onClosed(): void }) {
+function ClosingForm({ incident, runs, summary, onClosed }: Outage & { onClosed(): void }) {
   const { client } = useEngine();
   const now = useNow();
-  const { form, field, put } = useForm<ClosingDraft>(() => emptyClosingDraft(runs));
+  const { form, field, put } = useForm<ClosingDraft>(() => emptyClosingDraft(runs, summary.what));
   const passphrase = usePassphrase();
   const maySign = usePeopleNames().includes(form.by.trim());
   const systems = systemsOf(incident);
@@ -168,7 +170,9 @@ function ClosingForm({ incident, runs, onClosed }: Outage & { onClosed(): void }
             </Button>
           </div>
         </div>
-        {runs.length > 0 && <SummaryPagePreview page={describeOutage(summariseOutage(runs, closing, systems))} />}
+        {runs.length > 0 && (
+          <SummaryPagePreview page={describeOutage(summariseOutage(runs, closing, summary.incident))} />
+        )}
       </div>
     </Page>
   );

@@ -12,8 +12,7 @@ export interface ClosingDraft extends Pick<ClosingAnswers, 'works' | 'note' | 'w
   by: string;
 }
 
-export function emptyClosingDraft(runs: readonly RunView[]): ClosingDraft {
-  const what = runs.find((run) => (run.what ?? '') !== '')?.what ?? '';
+export function emptyClosingDraft(runs: readonly RunView[], what: string): ClosingDraft {
   return {
     works: {},
     note: '',

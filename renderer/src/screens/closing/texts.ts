@@ -25,6 +25,7 @@ export const CLOSING = {
   report: 'Open report',
   needAnswer: (system: string) => `Select the status of ${systemName(system)}.`,
   needTime: 'Enter a time such as 01:12.',
+  columns: ['System', 'Downtime and RTO', 'Data loss and RPO'],
   page: 'First page of the report',
 };
 

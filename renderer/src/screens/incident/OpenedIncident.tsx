@@ -148,7 +148,7 @@ function IncidentHead({
         <MoreMenu
           below
           items={[
-            {
+            view.report_run !== undefined && {
               id: 'report',
               label: INCIDENT.report,
               run: () => go(routeToReport(view)),

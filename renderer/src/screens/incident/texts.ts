@@ -19,8 +19,6 @@ export const INCIDENT = {
   state: (state: string, recovered: number, total: number) => `${state}, ${recovered} of ${total} recovered`,
   total: (duration: string, met: boolean | null) =>
     `${duration}${met === null ? '' : met ? ', all RTOs met' : ', RTO missed'}`,
-  reportFormats: { html: 'HTML document', json: 'JSON' },
-  backToIncident: 'Back to incident',
 };
 
 export const LOADING = { title: 'Incident', loading: 'Loading incident…' };

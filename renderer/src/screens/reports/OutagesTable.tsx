@@ -1,8 +1,8 @@
 /** Lists incidents, each with its attempts below the title. */
 import type { IncidentView } from '../../../../electron/contract/incident-view.ts';
+import { toIncidentFacts } from '../../../../electron/contract/incident-facts.ts';
 import { metRpo, metRto, summariseOutage } from '../../../../electron/contract/outage-summary.ts';
 import type { RunView } from '../../../../electron/contract/run.ts';
-import { routeToReport } from '../../app/route-to-work.ts';
 import { Button, ScreenLink } from '../../components/Buttons.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
@@ -36,17 +36,11 @@ interface RowProps {
 /** Uses the figures from the incident report, where the status given when closing the incident takes precedence. */
 function Row({ outage, attempts, onExport }: RowProps) {
   const now = useNow();
-  const { id, mode, state, members } = outage;
+  const { id, mode, state, report_run: run } = outage;
   const [title, since] = [outage.title, formatDayTime(outage.outage_at, now)];
   const last = attempts.at(-1);
-  const systems =
-    last === undefined
-      ? []
-      : summariseOutage(
-          attempts,
-          last.closing ?? null,
-          members.map(({ system }) => system),
-        ).systems;
+  const { systems = [] } =
+    last === undefined ? {} : summariseOutage(attempts, last.closing ?? null, toIncidentFacts(outage));
   const rto = worstOf(systems.map((one) => ({ achieved_s: one.down_s, target_s: one.rto_s, met: metRto(one) })));
   const rpo = worstOf(systems.map((one) => ({ achieved_s: one.lost_s, target_s: one.rpo_s, met: metRpo(one) })));
   return (
@@ -60,10 +54,10 @@ function Row({ outage, attempts, onExport }: RowProps) {
           {OUTAGES.attempts(attempts.length)}
         </div>
         <ol className="s12 t2">
-          {attempts.map((run, index) => (
-            <li key={run.id}>
-              <ScreenLink className="attempt" to={{ screen: 'run', run: run.id }}>
-                {OUTAGES.attempt(index + 1, run.title, RUN_LABELS[run.state].word)}
+          {attempts.map((attempt, index) => (
+            <li key={attempt.id}>
+              <ScreenLink className="attempt" to={{ screen: 'run', run: attempt.id }}>
+                {OUTAGES.attempt(index + 1, attempt.title, RUN_LABELS[attempt.state].word)}
               </ScreenLink>
             </li>
           ))}
@@ -76,16 +70,16 @@ function Row({ outage, attempts, onExport }: RowProps) {
       <td>{rto === undefined ? '–' : <Figure figure={rto} />}</td>
       <td>{rpo === undefined ? '–' : <Figure figure={rpo} />}</td>
       <td className="num nw">
-        <span className="row end">
-          <Button label={OUTAGES.reportOf(title, since)} to={routeToReport(outage)}>
-            {RUNS.report}
-          </Button>
-          {last !== undefined && members.length === 1 && (
-            <Button label={OUTAGES.exportOf(title, since)} onPress={() => onExport(last.id)}>
+        {run !== undefined && (
+          <span className="row end">
+            <Button label={OUTAGES.reportOf(title, since)} to={{ screen: 'report', run }}>
+              {RUNS.report}
+            </Button>
+            <Button label={OUTAGES.exportOf(title, since)} onPress={() => onExport(run)}>
               {RUNS.export}
             </Button>
-          )}
-        </span>
+          </span>
+        )}
       </td>
     </tr>
   );

@@ -6,7 +6,7 @@ import { systemClock } from '../../../../electron/engine/base/platform/clock.ts'
 import type { DataFolderOptions } from '../../../../electron/engine/console/data-folder/folder-options.ts';
 import { openDataFolder, type DataFolder } from '../../../../electron/engine/console/data-folder/open-data-folder.ts';
 import { readDataFolder } from '../../../../electron/engine/console/data-folder/read-data-folder.ts';
-import { renderIncidentReport } from '../../../../electron/engine/recovery/incident/incident-report.ts';
+import { incidentReportText } from '../../../../electron/engine/console/tasks/export-report.ts';
 import type { StartRequest } from '../../../../electron/engine/recovery/run/manager/start.ts';
 import { step } from '../../../support/run-lab.ts';
 import { IncidentView } from '../../../../electron/contract/incident-view.ts';
@@ -174,13 +174,12 @@ describe('an incident', () => {
       'Started before dns was recovered. Accepted by Jonas Weidmann: The names are in its hosts file',
     );
     expect(data.incidents.show(id).members[1]).toMatchObject({ despite, state: 'open', lacking: ['dns'] });
-    const html = renderIncidentReport(data.incidents.report(id));
+    const html = incidentReportText(data, id, 'html');
     for (const words of [
       'REHEARSAL',
-      'Started before the recovery of dns',
-      'Jonas Weidmann: “The names are in its hosts file”',
-      'sys-mail',
-      'running',
+      'Started before dns was recovered. Accepted by Jonas Weidmann: The names are in its hosts file',
+      'Sys Mail',
+      'not started',
     ])
       expect(html).toContain(words);
     expect(html).not.toMatch(/<script|src=|href=/u);

@@ -29,6 +29,8 @@ import { viewRunValues } from '../rules/run-values.ts';
 import { listCommandTargets } from '../unplanned/command-targets.ts';
 import { sampleValues } from '../rules/sample-values.ts';
 import { listOpenWarnings } from '../rules/open-warnings.ts';
+import { siteOf } from '../../../system/definition/site-of.ts';
+import { defaultsOf } from '../../../system/definition/works-address.ts';
 import { listEffectiveCopies } from '../rules/stale-copies.ts';
 
 export interface RunViewSource {
@@ -64,6 +66,7 @@ export function createRunView(run: RunViewSource, isOwned: boolean): RunView {
     ...view,
     copies: listEffectiveCopies(run.runState),
     ...(warnings.length === 0 ? {} : { open_warnings: warnings }),
+    ...viewSite(run.runState),
     values: viewRunValues(run.runState),
     targets: viewTargets(run),
     ...(run.diskProblem === null ? {} : { disk_problem: run.diskProblem }),
@@ -74,6 +77,13 @@ export function createRunView(run: RunViewSource, isOwned: boolean): RunView {
       ...warnings,
     ],
   };
+}
+
+function viewSite(runState: RunState): Pick<RunView, 'site'> {
+  const { system, front } = runbookOf(runState.plan, '');
+  if (runState.mode !== 'live' || system === undefined) return {};
+  const now = siteOf(system.definition, namesOfScope(runState, ''));
+  return now === null ? {} : { site: { old: siteOf(system.definition, defaultsOf(front)), new: now } };
 }
 
 function viewTargets(run: RunViewSource): RunView['targets'] {

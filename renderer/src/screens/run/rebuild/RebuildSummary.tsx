@@ -16,11 +16,15 @@ import { DnsRecords, PausedServices } from './Handover.tsx';
 import { listVerifiedFacts } from './rebuild-facts.ts';
 import { HANDOVER, REHEARSAL } from './texts.ts';
 
-function OpenActionItems({ run }: { run: string }) {
+function OpenActionItems({ view: { id: run, runbook, rebuild } }: { view: RunView }) {
   const now = useNow();
   const { result, error, reload } = useQuery('finding.plan', {});
   const [isAdding, setAdding] = useState(false);
-  const open = result?.findings.filter((item) => item.run === run && !item.closed);
+  // An earlier attempt may have raised the items of the handover.
+  const titles = rebuild?.handover?.action_items ?? [];
+  const open = result?.findings.filter(
+    (item) => !item.closed && (item.run === run || (item.runbook === runbook.id && titles.includes(item.title))),
+  );
   const close = (): void => {
     setAdding(false);
     reload();
@@ -74,7 +78,7 @@ export function RebuildSummary({ view }: { view: RunView }) {
       ) : (
         <>
           <DnsRecords dns={handover.dns} isPending={!isServiceRecovered(view)} />
-          <OpenActionItems run={view.id} />
+          <OpenActionItems view={view} />
           <PausedServices paused={handover.paused} site={site} />
         </>
       )}

@@ -1,0 +1,49 @@
+/** Reads what the report of an incident needs in addition to the run that carries it. */
+import { compareByDueDate } from '../../../contract/after-action.ts';
+import { type IncidentFacts, toIncidentFacts } from '../../../contract/incident-facts.ts';
+import { orderAttempts, type OutageSummary, summariseOutage } from '../../../contract/outage-summary.ts';
+import type { RunView } from '../../../contract/run.ts';
+import { readRunEvent } from '../../../contract/run/events.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+import type { Clock } from '../../base/platform/clock.ts';
+import { readActionItems } from '../../record/action-items/action-items.ts';
+import { readSecretLists, toRotation } from '../../record/action-items/listed-secrets.ts';
+import { actionItemKey, listActionItems } from '../../record/action-items/reduce-action-items.ts';
+import type { JournalReader } from '../../record/journal/journal.ts';
+import { findIncident, viewIncidentByName } from '../../recovery/incident/incidents.ts';
+
+interface Source {
+  reader: JournalReader;
+  clock: Clock;
+}
+
+/** Returns the ids of the incident's runs without replaying them. */
+export function listRunsOfIncident(reader: Pick<JournalReader, 'events'>, incident: string): string[] {
+  return [...reader.events({ types: ['run.created'] })].flatMap((stored) => {
+    const event = attempt(() => readRunEvent(stored));
+    return event?.type === 'run.created' && event.data.incident?.id === incident ? (stored.run ?? []) : [];
+  });
+}
+
+/** @param runs All runs of the incident. */
+export function readIncidentFacts({ reader, clock }: Source, id: string, runs: readonly RunView[]): IncidentFacts {
+  const lists = readSecretLists(reader, id);
+  const ofRotation = new Set(lists.flatMap(({ items }) => items));
+  const systemOf = new Map<string | null, string>(runs.map((run) => [run.id, run.system]));
+  const open = listActionItems(readActionItems(reader), [], clock.now()).filter(({ closed }) => !closed);
+  return toIncidentFacts(viewIncidentByName(reader, id, runs, clock.now()), {
+    rotation: toRotation(lists),
+    action_items: open.toSorted(compareByDueDate).flatMap(({ run, runbook, id: item, title, owner, due }) => {
+      const system = systemOf.get(run);
+      const is_rotation = ofRotation.has(actionItemKey(runbook, item));
+      return system === undefined ? [] : { system, title, owner, due, is_rotation };
+    }),
+  });
+}
+
+/** @param view Returns the view of a run. */
+export function readIncidentSummary(source: Source, name: string, view: (run: string) => RunView): OutageSummary {
+  const { id } = findIncident(source.reader, name);
+  const runs = orderAttempts(listRunsOfIncident(source.reader, id).flatMap((run) => attempt(() => view(run)) ?? []));
+  return summariseOutage(runs, runs.at(-1)?.closing ?? null, readIncidentFacts(source, id, runs));
+}
