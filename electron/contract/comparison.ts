@@ -1,5 +1,5 @@
 /**
- * Comparison of a backup with an earlier one. It contains counts and the names of tables, folders and configuration
+ * Comparison of a backup with an earlier one. It contains counts and the names of tables, columns, folders and configuration
  * files, but never their content.
  */
 import { z } from 'zod';
@@ -42,6 +42,8 @@ export const Comparison = z.object({
   counts: z.array(ComparedCount),
   /** Tables that count toward the total but are not compared individually. */
   left_out: z.array(LeftOutTable).optional(),
+  /** Tables whose rows could not be compared, because one of the backups has no usable digests for them. */
+  rows_not_compared: z.array(z.string()).optional(),
 });
 export type Comparison = z.infer<typeof Comparison>;
 
@@ -91,6 +93,13 @@ export function describeLeftOut(tables: readonly LeftOutTable[] = []): string | 
     .map(({ name, before, now }) => `${name} (${before.toLocaleString('en-US')} → ${now.toLocaleString('en-US')})`);
   const more = tables.length > named.length ? ` and ${tables.length - named.length} more` : '';
   return `These tables look like sessions, caches, queues or logs and only count toward the total: ${named.join(', ')}${more}.`;
+}
+
+/** Returns a sentence, or null if the list is empty. */
+export function describeNotCompared(tables: readonly string[] = []): string | null {
+  if (tables.length === 0) return null;
+  const more = tables.length > CHANGES_SHOWN ? ` and ${tables.length - CHANGES_SHOWN} more` : '';
+  return `Changes to old rows were not checked in ${tables.slice(0, CHANGES_SHOWN).join(', ')}${more}: the two backups have no comparable samples.`;
 }
 
 export const howToAccept = ({ id }: Pick<Comparison, 'id'>): string =>

@@ -9,36 +9,16 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { makeBenchFolder, say, sayGrowth, printGoal, type TimeAtSize } from '../support/bench-figures.ts';
-import { type PeerServer, withPeerServer } from '../support/bench-postgres.ts';
+import { dumpShop, type PeerServer, withPeerServer } from '../support/bench-postgres.ts';
 import { timeAgainstBaseline, measureProof } from '../support/bench-proof.ts';
 
 const MEGABYTES = Number(process.env['BENCH_MB'] ?? '50');
-const CUSTOMERS_A_MEGABYTE = 1_180;
-
-/** No single table dominates, so both pg_restore jobs stay busy. */
-function shopSql(customers: number): string {
-  const rows = (each: number): string =>
-    `now() - n * interval '1 s' AS created_at FROM generate_series(1, ${each * customers}) n`;
-  const oneOf = (each: number): string => `1 + floor(random() * ${each * customers})::int`;
-  return `
-  CREATE TABLE customers AS SELECT n AS id, md5(n::text) || '@example.org' AS email, 'Customer ' || n AS name, ${rows(1)};
-  CREATE TABLE orders AS SELECT n AS id, ${oneOf(1)} AS customer, gen_random_uuid() AS token, (random() * 900)::numeric(8, 2) AS total, ${rows(4)};
-  CREATE TABLE events AS SELECT n AS id, ${oneOf(4)} AS of_order, jsonb_build_object('kind', n % 9, 'trace', md5(n::text), 'session', md5((-n)::text)) AS detail, ${rows(6)};
-  CREATE TABLE messages AS SELECT n AS id, ${oneOf(1)} AS customer, concat('Thank you for your order. ', sha512(int4send(n)), ' It is on its way. ', sha512(int4send(-n))) AS body, ${rows(2)};
-  ALTER TABLE customers ADD PRIMARY KEY (id), ADD UNIQUE (email);
-  ALTER TABLE orders ADD PRIMARY KEY (id), ADD FOREIGN KEY (customer) REFERENCES customers;
-  ALTER TABLE events ADD PRIMARY KEY (id), ADD FOREIGN KEY (of_order) REFERENCES orders;
-  ALTER TABLE messages ADD PRIMARY KEY (id), ADD FOREIGN KEY (customer) REFERENCES customers;
-  CREATE INDEX ON orders (customer);
-  CREATE INDEX ON events (created_at);`;
-}
 
 const folder = makeBenchFolder('dump');
 
-async function measure({ major, shell }: PeerServer, size: number): Promise<TimeAtSize & { ratio: number }> {
-  const customers = Math.round(size * CUSTOMERS_A_MEGABYTE);
-  const rows = `${(13 * customers).toLocaleString('en')} rows`;
-  shell('createdb shop && psql -X -c "$1" shop && pg_dump -Fc -f shop.dump shop && dropdb shop', shopSql(customers));
+async function measure(server: PeerServer, size: number): Promise<TimeAtSize & { ratio: number }> {
+  const { major, shell } = server;
+  const rows = `${dumpShop(server, size).toLocaleString('en')} rows`;
   say(`PostgreSQL ${major}, ${Math.round(statSync(join(folder, 'shop.dump')).size / 1e6)} MB, ${rows}`);
   const peer = {
     name: 'pg_restore',

@@ -8,6 +8,7 @@ import { findChangesOfTables, listLeftOutTables, totalRows } from './changes-of-
 import { isInTransientFolder, isTransientTable } from '../names/transient-data.ts';
 import type { CountedCopy, Counts } from './counts.ts';
 import { findSignsInFirstBackup, findSignsSince } from './ransomware-signs.ts';
+import { compareRows, type DatabasePair, NO_PAST } from './rows/compare-rows.ts';
 
 const MOST_CHANGES = 50;
 const MOST_TOTALS = 6;
@@ -16,13 +17,21 @@ interface Found {
   changes: (FoundChange & Pick<CopyChange, 'path'>)[];
   totals: ComparedCount[];
   leftOut: LeftOutTable[];
+  databases: DatabasePair[];
 }
 
 export type Differences = Omit<Comparison, 'id' | 'is_accepted'>;
 
-export function compareCopies(before: CountedCopy, now: CountedCopy): Differences {
-  const found: Found = { changes: [], totals: [], leftOut: [] };
+function compareCounts(before: CountedCopy, now: CountedCopy): Found {
+  const found: Found = { changes: [], totals: [], leftOut: [], databases: [] };
   compareParts(inShapeOf(now.counts, before.counts), inShapeOf(before.counts, now.counts), [], found);
+  return found;
+}
+
+export function compareCopies(before: CountedCopy, now: CountedCopy, past = NO_PAST): Differences {
+  const found = compareCounts(before, now);
+  const rows = compareRows([before, now], past, (from, to) => compareCounts(from, to).databases);
+  found.changes.push(...rows.changes);
   const changes = signsFirst(found.changes);
   const changed = changes.flatMap(({ count }) => (count === undefined ? [] : [{ ...count, is_warning: true }]));
   const totals = found.totals.filter(({ title }) => !changed.some((one) => one.title === title));
@@ -32,6 +41,7 @@ export function compareCopies(before: CountedCopy, now: CountedCopy): Difference
     changes: changes.map(({ kind, path, text }) => ({ kind, path, text })),
     counts: [...changed, ...totals.slice(0, MOST_TOTALS), size],
     ...(found.leftOut.length === 0 ? {} : { left_out: found.leftOut }),
+    ...(rows.notCompared.length === 0 ? {} : { rows_not_compared: rows.notCompared }),
   };
 }
 
@@ -74,6 +84,7 @@ function compareParts(before: Counts, now: Counts, path: string[], found: Found)
   };
   if (before.database !== undefined && now.database !== undefined) {
     add(findChangesOfTables(before.database, now.database));
+    found.databases.push({ path, before: before.database, now: now.database });
     found.leftOut.push(...listLeftOutTables(before.database, now.database));
     if (path.length === 0 || !now.database.isLoose)
       total(`${now.database.units.item}s`, totalRows(before.database), totalRows(now.database));

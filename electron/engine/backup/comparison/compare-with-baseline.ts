@@ -13,7 +13,8 @@ import { attempt } from '../../base/platform/attempt.ts';
 import { isDated, seriesPattern, untaggedPattern } from '../names/series.ts';
 import { compareCopies, examineFirstCopy } from './compare-copies.ts';
 import type { CountedCopy } from './counts.ts';
-import { isTrusted, type CountsStore } from './kept-counts.ts';
+import { isTrusted, type CountsStore, type KeptCopy } from './kept-counts.ts';
+import type { SeriesPast } from './rows/compare-rows.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 
 /** Checks only know snapshot times to the second. */
@@ -44,6 +45,8 @@ export interface ComparisonOptions {
    * ransomware are stored.
    */
   against?: CountedCopy | 'nothing' | undefined;
+  /** False if the restore test failed, so that the counts may be too low. */
+  isComplete: boolean;
 }
 
 /** Returns null if there is no earlier backup and nothing is suspicious. */
@@ -51,23 +54,36 @@ export function compareWithBaseline(
   kept: CountsStore,
   backup: string,
   copy: CountedCopy,
-  { stamp, against }: ComparisonOptions,
+  { stamp, against, isComplete }: ComparisonOptions,
 ): Comparison | null {
   const id = kept.idOf(backup, copy, stamp);
   const all = kept.copiesOf(backup);
   const place = all.findIndex((one) => one.id === id);
   const earlier = all.filter(({ madeMs }, index) => (place < 0 ? madeMs <= copy.madeMs + SAME_TIME_MS : index < place));
   const before = earlier.findLast(isTrusted);
-  const usual = before === undefined ? examineFirstCopy(copy) : compareCopies(before, copy);
-  const requested = typeof against === 'object' ? compareCopies(against, copy) : null;
+  const load = (one: KeptCopy): KeptCopy => kept.withDigests(backup, one);
+  const past = pastOf(earlier, load, isComplete);
+  const usual = before === undefined ? examineFirstCopy(copy) : compareCopies(load(before), copy, past);
+  const requested = typeof against === 'object' ? compareCopies(against, copy, past) : null;
   // A backup with signs of ransomware must never pass as verified, regardless of how it was selected.
   const compared = against === undefined ? usual : [requested, usual].find((one) => one !== null && hasRansomware(one));
   if (compared === undefined) return requested && { ...requested, id: null, is_accepted: false };
   const isAccepted = all[place]?.standing === 'accepted';
   const standing = isAccepted ? 'accepted' : (compared?.changes.length ?? 0) > 0 ? 'doubted' : 'ordinary';
+  const hasAlarm = compared !== null && hasRansomware(compared);
   // If the disk is full, the next backup is compared with an older baseline.
-  attempt(() => kept.keep(backup, { ...copy, madeMs: all[place]?.madeMs ?? copy.madeMs, id, standing }));
+  attempt(() => kept.keep(backup, { ...copy, madeMs: all[place]?.madeMs ?? copy.madeMs, id, standing, hasAlarm }));
   return compared === null ? null : { ...compared, id, is_accepted: isAccepted };
+}
+
+function pastOf(earlier: readonly KeptCopy[], load: (copy: KeptCopy) => KeptCopy, isComplete: boolean): SeriesPast {
+  const doubted = earlier.slice(earlier.findLastIndex(isTrusted) + 1);
+  return {
+    trusted: () => earlier.filter(isTrusted).map((one) => ({ ...load(one), isAccepted: one.standing === 'accepted' })),
+    previous: () => doubted.slice(-1).map(load)[0],
+    alarmMs: doubted.find(({ hasAlarm }) => hasAlarm === true)?.madeMs,
+    isComplete,
+  };
 }
 
 /** Describes the first few changes in full sentences. */

@@ -1,6 +1,7 @@
 /** Counts stored for a tested backup as the baseline for the next one. They form the same tree as the test result. */
 import { z } from 'zod';
 import { Units } from '../../../contract/prove.ts';
+import { TableDigests } from './rows/digests.ts';
 
 /** Counts are recursive and exclude parts and transient files. */
 const FolderCount = z.object({ name: z.string(), files: z.number(), bytes: z.number(), empty: z.number() });
@@ -48,6 +49,8 @@ const DatabaseCounts = z.object({
   /** True if items are volatile, so that only a near-total loss is reported. */
   isLoose: z.boolean(),
   tables: z.array(z.object({ database: z.string(), name: z.string(), rows: z.number() })),
+  /** Only for SQL databases. Absent in counts stored by earlier versions. */
+  digests: z.array(TableDigests).optional(),
 });
 export type DatabaseCounts = z.infer<typeof DatabaseCounts>;
 
@@ -67,6 +70,16 @@ export const Counts: z.ZodType<Counts, Counts> = z.object({
     return z.array(Counts);
   },
 });
+
+export const hasDigests = ({ database, parts }: Counts): boolean =>
+  database?.digests !== undefined || parts.some(hasDigests);
+
+export function withoutDigests(counts: Counts): Counts {
+  const parts = counts.parts.map(withoutDigests);
+  if (counts.database === undefined) return { ...counts, parts };
+  const { digests: _digests, ...database } = counts.database;
+  return { ...counts, parts, database };
+}
 
 export const CountedCopy = z.object({ name: z.string(), madeMs: z.number(), size: z.number(), counts: Counts });
 export type CountedCopy = z.infer<typeof CountedCopy>;

@@ -1,6 +1,6 @@
 /**
  * Stores the counts of recent backups of each series in `counts/` in the data folder. They are kept out of the audit
- * log, which is copied and shared, because the config file fingerprints and their key must never leave this laptop.
+ * log, which is copied and shared, because the fingerprints, the row digests and their key must never leave this laptop.
  */
 import { createHmac, hash, randomBytes } from 'node:crypto';
 import { linkSync, readFileSync, rmSync } from 'node:fs';
@@ -9,7 +9,7 @@ import { z } from 'zod';
 import { createPrivateFolder, writeFileDurably } from '../../base/files/durable-file.ts';
 import { isFile, namesInFolder, tryReadText } from '../../base/files/file-access.ts';
 import { attempt, parseJson } from '../../base/platform/attempt.ts';
-import { CountedCopy } from './counts.ts';
+import { CountedCopy, Counts, hasDigests, withoutDigests } from './counts.ts';
 
 /** The system page charts row counts for the last 30 nights. */
 const MOST_COPIES = 30;
@@ -18,6 +18,7 @@ const KeptCopy = CountedCopy.extend({
   id: z.string(),
   /** A `doubted` backup has changes that were not accepted, so it is never used as a baseline. */
   standing: z.enum(['ordinary', 'doubted', 'accepted']),
+  hasAlarm: z.boolean().optional(),
 });
 export type KeptCopy = z.infer<typeof KeptCopy>;
 
@@ -55,14 +56,20 @@ export class CountsStore {
    */
   idOf(backup: string, { name, counts }: CountedCopy, stamp: unknown): string {
     return createHmac('sha256', this.key())
-      .update(JSON.stringify([backup, name, stamp, counts]))
+      .update(JSON.stringify([backup, name, stamp, withoutDigests(counts)]))
       .digest('hex')
       .slice(0, 8);
   }
 
-  /** Returns the stored backups, oldest first. */
+  /** Returns the stored backups, oldest first, without their row digests. */
   copiesOf(backup: string): KeptCopy[] {
     return this.#read(this.#fileOf(backup))?.copies ?? [];
+  }
+
+  /** Row digests are large, so each backup's are in a separate file that is only read for a comparison. */
+  withDigests(backup: string, copy: KeptCopy): KeptCopy {
+    const counts = Counts.safeParse(parseJson(tryReadText(this.#digestsOf(backup, copy)) ?? '')).data;
+    return counts === undefined ? copy : { ...copy, counts };
   }
 
   find(id: string): { backup: string; copy: KeptCopy } | null {
@@ -78,14 +85,24 @@ export class CountsStore {
   }
 
   /** The last trusted backup is never evicted, however long a warning persists. */
-  keep(backup: string, copy: KeptCopy): void {
+  keep(backup: string, whole: KeptCopy): void {
+    const copy = { ...whole, counts: withoutDigests(whole.counts) };
     const others = this.copiesOf(backup);
     const place = others.findIndex(({ id }) => id === copy.id);
     const all = (place < 0 ? [...others, copy] : others.with(place, copy)).toSorted((a, b) => a.madeMs - b.madeMs);
     const trusted = all.slice(0, -MOST_COPIES).findLast(isTrusted);
     const copies = [...(trusted === undefined ? [] : [trusted]), ...all.slice(-MOST_COPIES)];
     createPrivateFolder(this.#folder);
+    if (hasDigests(whole.counts)) {
+      createPrivateFolder(join(this.#folder, 'rows'));
+      writeFileDurably(this.#digestsOf(backup, copy), JSON.stringify(whole.counts));
+    }
     writeFileDurably(this.#fileOf(backup), JSON.stringify({ backup, copies }));
+    for (const one of all) if (!copies.includes(one)) rmSync(this.#digestsOf(backup, one), { force: true });
+  }
+
+  #digestsOf(backup: string, { id }: KeptCopy): string {
+    return join(this.#folder, 'rows', `${hash('sha256', `${backup}${id}`).slice(0, 32)}.json`);
   }
 
   #fileOf(backup: string): string {

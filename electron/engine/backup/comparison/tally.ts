@@ -1,16 +1,19 @@
 /** Collects the counts of a backup, or of one of its parts, during a restore test. */
 import type { CountedTable } from '../../../contract/prove.ts';
 import type { RestoredFiles } from '../core/restored-files.ts';
+import type { RestoredContent } from '../core/restored.ts';
 import type { Content } from '../contents/content.ts';
 import { toDisplayName } from '../contents/count-tables.ts';
 import type { Counts } from './counts.ts';
 import { measureFiles } from './measure-files.ts';
+import { digestRows } from './rows/digest-rows.ts';
+import type { TableDigests } from './rows/digests.ts';
 
 export class Tally {
   readonly counts: Counts;
   readonly #key: Buffer;
 
-  /** @param key HMAC key for fingerprints */
+  /** @param key HMAC key for fingerprints and row digests */
   constructor(key: Buffer, name = '') {
     this.#key = key;
     this.counts = { name, parts: [] };
@@ -29,6 +32,23 @@ export class Tally {
       .map(({ part = toDisplayName(database), name, rows }) => ({ database: part, name, rows }))
       .toSorted((a, b) => (`${a.database}.${a.name}` < `${b.database}.${b.name}` ? -1 : 1));
     this.counts.database = { units, isLoose, tables };
+  }
+
+  /** Adds row digests to the tables from `noteTables`. `query` is for a server without named databases. */
+  async noteRows(
+    { dialect }: Content,
+    { query, databases = [] }: Pick<RestoredContent, 'query' | 'databases'>,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const counted = this.counts.database;
+    if (dialect === undefined || counted === undefined) return;
+    const digests: TableDigests[] = [];
+    for (const [name, tables] of Map.groupBy(counted.tables, ({ database }) => database)) {
+      const own = databases.find((one) => toDisplayName(one.name) === name)?.query ?? query;
+      const rows = new Map(tables.map((table) => [table.name, table.rows]));
+      digests.push(...(await digestRows({ name, dialect, query: own, rows }, this.#key, signal)));
+    }
+    counted.digests = digests;
   }
 
   /** @param parts names of all parts, including unopened ones */

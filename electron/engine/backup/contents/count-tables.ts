@@ -39,11 +39,18 @@ export async function countTables(
   }
 }
 
+export interface ListedColumn {
+  name: string;
+  type: string;
+  /** True if the column is part of the primary key. */
+  isKey: boolean;
+}
+
 /** Returns the columns of each table. Names are in the form that `dialect.quote` expects. */
 export async function listColumns(
   dialect: SqlDialect,
   query: RestoredQuery,
-): Promise<Map<string, { name: string; type: string }[]>> {
+): Promise<Map<string, ListedColumn[]>> {
   const text = (json: string): string => z.string().parse(JSON.parse(json));
   const rows = (await query(dialect.columns))
     .split('\n')
@@ -51,7 +58,7 @@ export async function listColumns(
     .map((line) => line.split('\t'));
   const tables = [...Map.groupBy(rows, ([table = '']) => text(table))];
   return new Map(
-    tables.map(([table, all]) => [table, all.map(([, name = '', type = '']) => ({ name: text(name), type }))]),
+    tables.map(([table, all]) => [table, all.map(([, name = '', key, type = '']) => ({ name: text(name), type, isKey: key === '1' }))]),
   );
 }
 

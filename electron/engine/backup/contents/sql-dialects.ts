@@ -2,13 +2,21 @@
 import { mysqlName, sqlName } from '../../../contract/quoting.ts';
 import { MARIADB_CLIENT } from './mariadb/mariadb-client.ts';
 import { POSTGRES_CLIENT } from './postgres/postgres-client.ts';
+import { MYSQL_ROWS } from './row-sql/mysql-rows.ts';
+import { POSTGRES_ROWS } from './row-sql/postgres-rows.ts';
+import type { RowSql } from './row-sql/row-sql.ts';
+import { SQLITE_ROWS } from './row-sql/sqlite-rows.ts';
 import type { ServerClient } from './server-client.ts';
 
 export interface SqlDialect {
   /** Undefined for SQLite, which has no server. */
   client?: ServerClient;
-  /** Query that returns table, column and type. Names are JSON-encoded because they can contain tabs or newlines. */
+  /**
+   * Query that returns table, column, 1 for a column of the primary key, and type. Names are JSON-encoded because they
+   * can contain tabs or newlines.
+   */
   columns: string;
+  rows: RowSql;
   /** Query that counts at least the tables in `columns`. It is kept short enough to show in a runbook. */
   tableCount: string;
   quote(name: string): string;
@@ -38,13 +46,15 @@ const isTimeName = (column: string): boolean =>
 export const POSTGRES: SqlDialect = {
   client: POSTGRES_CLIENT,
   tableCount: `SELECT count(*) FROM pg_class WHERE relkind IN ('r', 'p') AND NOT relispartition AND relnamespace::regnamespace::text !~ '^(pg_|_timescaledb_|information_schema$)'`,
-  columns: `SELECT to_json(c.oid::regclass::text)::text, to_json(quote_ident(a.attname)), t.typname
+  columns: `SELECT to_json(c.oid::regclass::text)::text, to_json(quote_ident(a.attname)),
+    (SELECT count(*) FROM pg_index WHERE indrelid = c.oid AND indisprimary AND a.attnum = ANY (indkey)), t.typname
     FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
     JOIN pg_attribute a ON a.attrelid = c.oid AND a.attnum > 0 AND NOT a.attisdropped JOIN pg_type t ON t.oid = a.atttypid
     WHERE c.relkind IN ('r', 'p') AND n.nspname !~ '^(pg_|_timescaledb_|information_schema$)'
     AND NOT EXISTS (SELECT FROM pg_inherits WHERE inhrelid = c.oid)
     AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = c.oid AND deptype = 'e')
     ORDER BY 1, a.attnum`,
+  rows: POSTGRES_ROWS,
   quote: (name) => name,
   instant(column, type) {
     if (/^(?:date|timestamp|timestamptz)$/u.test(type)) return column;
@@ -59,9 +69,10 @@ export const POSTGRES: SqlDialect = {
 export const MYSQL: SqlDialect = {
   client: MARIADB_CLIENT,
   tableCount: `SELECT count(*) FROM information_schema.tables WHERE table_schema = database() AND table_type NOT IN ('VIEW', 'SEQUENCE')`,
-  columns: `SELECT json_quote(table_name), json_quote(column_name), data_type FROM information_schema.columns WHERE table_schema = database()
+  columns: `SELECT json_quote(table_name), json_quote(column_name), column_key = 'PRI', data_type FROM information_schema.columns WHERE table_schema = database()
     AND table_name IN (SELECT table_name FROM information_schema.tables WHERE table_schema = database() AND table_type IN ('BASE TABLE', 'SYSTEM VERSIONED'))
     ORDER BY 1, ordinal_position`,
+  rows: MYSQL_ROWS,
   quote: mysqlName,
   instant(column, type) {
     if (/^(?:date|datetime|timestamp)$/u.test(type)) return column;
@@ -75,9 +86,10 @@ export const MYSQL: SqlDialect = {
 
 export const SQLITE: SqlDialect = {
   tableCount: `SELECT count(*) FROM pragma_table_list WHERE name NOT GLOB 'sqlite_*' AND type IN ('table', 'virtual')`,
-  columns: `SELECT json_quote(t.name), json_quote(c.name), lower(c.type) FROM pragma_table_list t, pragma_table_info(t.name) c
+  columns: `SELECT json_quote(t.name), json_quote(c.name), c.pk > 0, lower(c.type) FROM pragma_table_list t, pragma_table_info(t.name) c
     WHERE t.schema = 'main' AND t.name NOT GLOB 'sqlite_*'
     AND (t.type = 'table' OR t.type = 'shadow' AND t.name GLOB '*_content') ORDER BY 1, c.cid`,
+  rows: SQLITE_ROWS,
   quote: sqlName,
   instant(column, type) {
     if (!/date|time/u.test(type) && !isTimeName(column)) return null;

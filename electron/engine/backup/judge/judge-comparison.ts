@@ -3,6 +3,7 @@ import {
   type Comparison,
   describeAlarm,
   describeLeftOut,
+  describeNotCompared,
   hasRansomware,
   RANSOMWARE,
 } from '../../../contract/comparison.ts';
@@ -24,7 +25,8 @@ const withFailedContent = (rungs: readonly LevelRecord[]): LevelRecord[] => [
 export function judgeComparison(verdict: NodeVerdict, comparison: Comparison, name: string): NodeVerdict {
   const { id, before, changes, left_out: leftOut = [] } = comparison;
   const emptied = describeLeftOut(leftOut.filter((table) => isSignificantLoss(table.before, table.now)));
-  const note = emptied === null ? '' : ` ${emptied}`;
+  const notes = [emptied, describeNotCompared(comparison.rows_not_compared)];
+  const note = notes.map((text) => (text === null ? '' : ` ${text}`)).join('');
   if (changes.length === 0 || comparison.is_accepted) return { ...verdict, summary: `${verdict.summary}${note}` };
   const { outcome, summary } = verdict;
   const { fault, rungs = [] } = verdict.evidence;

@@ -138,6 +138,7 @@ async function examine(opening: Opening, whole: RestoredContent): Promise<NodeCo
   const counts = await countContent({ content, restored: { ...whole, query }, chosen, madeMs }, context);
   const tables = 'error' in counts ? [] : counts.tables;
   if (files === undefined && !('error' in counts)) request.tally?.noteTables(content, tables, name);
+  await request.tally?.noteRows(content, { query, databases }, context.signal);
   const { answers, leftOut } = await askQueries(opening, query);
   answers.push(...((await request.whileRestored?.(query, tables, files)) ?? []));
   const cut = await taker.takeDatabase(content, { query, databases }, tables);

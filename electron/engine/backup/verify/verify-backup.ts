@@ -66,6 +66,7 @@ export async function verifyBackup(
   const comparison = compareWithBaseline(kept, series, copy, {
     stamp: evidence.made_at,
     against: isComplete ? against : 'nothing',
+    isComplete,
   });
   return comparison === null ? verdict : { ...judgeComparison(verdict, comparison, copy.name), comparison };
 }

@@ -207,7 +207,7 @@ export const COMPARED = {
   accepted: { shape: 'sensed', tone: 'green', word: 'Accepted' } as const,
   intended: 'Mark as expected…',
   question: 'Accept these changes?',
-  caution: 'Accept only if you know who encrypted or renamed these files. The backup will then be listed as verified.',
+  caution: 'Accept only if you know who changed these files or rows. The backup will then be listed as verified.',
   meaning: 'This backup becomes the baseline for later comparisons. Your name is recorded in the audit log.',
   by: 'Your name',
   accept: 'Accept changes',

@@ -7,6 +7,7 @@ import Database from 'better-sqlite3';
 import { z } from 'zod';
 import { sqlName } from '../../../../contract/quoting.ts';
 import { errorMessage } from '../../../base/platform/attempt.ts';
+import { SQLITE_HASH } from '../../contents/row-sql/sqlite-rows.ts';
 import { FaultError } from '../../core/fault.ts';
 import { readSqliteText } from './read-sqlite-text.ts';
 import type { TextStatement } from './split-sqlite-text.ts';
@@ -231,6 +232,7 @@ function isMissing(thrown: unknown): boolean {
 
 /** Uses PostgreSQL's text format: LF between rows, TAB between columns, `\N` for NULL and `\x…` for blobs. */
 function query(database: Database.Database, sql: string): string {
+  database.function(SQLITE_HASH.name, { deterministic: true, directOnly: true }, SQLITE_HASH.compute);
   const statement = database.prepare(sql);
   if (!statement.reader) throw new Error('the query returns no rows');
   let text = '';

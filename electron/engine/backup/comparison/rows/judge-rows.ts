@@ -1,0 +1,107 @@
+/** Decides whether the changes to a table's old rows are normal, a warning or a sign of ransomware. Pure. */
+import { listSome } from '../../contents/list-some.ts';
+import { formatCount, type FoundChange, isSignificantLoss } from '../change.ts';
+import { isBinary, isReference, isText, isVolatile } from './column-roles.ts';
+import { type ColumnChange, FEWEST_ROWS, type MatchedTable, type RowChanges } from './match-rows.ts';
+import { findUsual, type ShareOf, type TableHistory, type Usual } from './usual-changes.ts';
+
+const WARNING_SHARE = 0.4;
+const ALARM_SHARE = 0.6;
+const FEWEST_FOR_ALARM = 10;
+/** With fewer steps than this, it is not known what is usual. */
+const SHORTEST_HISTORY = 2;
+/** A new column may be backfilled during this many backups. */
+const BACKFILL_STEPS = 7;
+
+interface Finding {
+  isAlarm: boolean;
+  count: number;
+  of: number;
+  usual: Usual;
+}
+
+/** @param isComplete false if the restore failed, so that missing rows are not evidence */
+export function judgeRows(
+  { name, rows, changes }: MatchedTable,
+  readHistory: () => TableHistory,
+  isComplete: boolean,
+): FoundChange[] {
+  if (changes === null) return [];
+  const describe = ({ count, of, usual }: Finding, verb: string): string =>
+    `${name}: ${formatCount(count)} of ${formatCount(of)} ${changes.isSampled ? 'sampled ' : ''}old rows ${verb} (${
+      usual.steps === 0 ? 'no history yet' : `usually ${Math.round(100 * usual.median)} %`
+    }).`;
+  const found: FoundChange[] = [];
+  const loss = isComplete ? judgeVanished(changes, readHistory) : null;
+  // The comparison of row counts already warns about a table that shrank.
+  if (loss !== null && (loss.isAlarm || !isSignificantLoss(rows.before, rows.now)))
+    found.push({ kind: loss.isAlarm ? 'ransomware' : 'changed', text: describe(loss, 'vanished') });
+  const columns = changes.columns
+    .flatMap((column) => {
+      const finding = judgeColumn(column, changes, readHistory);
+      return finding === null ? [] : [{ ...finding, name: column.now.name }];
+    })
+    .toSorted((a, b) => Number(b.isAlarm) - Number(a.isAlarm) || b.count - a.count);
+  const [worst] = columns;
+  if (worst === undefined) return found;
+  const names = `${columns.length === 1 ? 'Column' : 'Columns'}: ${listSome(columns.map((column) => column.name))}.`;
+  return [...found, { kind: worst.isAlarm ? 'ransomware' : 'changed', text: `${describe(worst, 'changed')} ${names}` }];
+}
+
+function judgeVanished(changes: RowChanges, readHistory: () => TableHistory): Finding | null {
+  const { vanished: count, old: of } = changes;
+  const share = leastShare(count, of, changes);
+  if (changes.isPruned || count < FEWEST_FOR_ALARM || share < WARNING_SHARE) return null;
+  const usual = findUnusual(share, readHistory(), ({ vanished, old }) => vanished / old);
+  return usual && { isAlarm: share >= ALARM_SHARE && usual.steps >= SHORTEST_HISTORY, count, of, usual };
+}
+
+function judgeColumn(column: ColumnChange, changes: RowChanges, readHistory: () => TableHistory): Finding | null {
+  const { before, now, filled, changed: count } = column;
+  const turnedOpaque = now.look === 'opaque' && before.look !== 'opaque';
+  // Encryption usually leaves NULL as it is.
+  const of = turnedOpaque ? filled : changes.old - changes.vanished;
+  const share = leastShare(count, of, changes);
+  if (count < FEWEST_ROWS || share < WARNING_SHARE || (isVolatile(now) && !turnedOpaque)) return null;
+  const history = readHistory();
+  const columnIn = ({ columns }: RowChanges): ColumnChange | undefined =>
+    columns.find((one) => one.now.name === now.name);
+  const shareOf: ShareOf = (step) => {
+    const changed = columnIn(step)?.changed;
+    return changed === undefined ? undefined : changed / Math.max(1, step.old - step.vanished);
+  };
+  const isNew = history.steps.slice(-BACKFILL_STEPS).some((step) => columnIn(step.changes) === undefined);
+  // Values that have become ciphertext or all equal need no history, unless this column has looked like that before.
+  const isBlatant =
+    now.look !== 'varied' &&
+    now.look !== before.look &&
+    !(isNew && before.look === 'uniform') &&
+    !history.steps.some((step) => !step.isAccepted && columnIn(step.changes)?.before.look === now.look);
+  const usual = isBlatant ? findUsual(history, shareOf) : isNew ? null : findUnusual(share, history, shareOf);
+  if (usual === null || (count < FEWEST_FOR_ALARM && !isBlatant)) return null;
+  const isCertain = (isBlatant || usual.steps >= SHORTEST_HISTORY) && (count >= FEWEST_FOR_ALARM || turnedOpaque);
+  return { isAlarm: share >= ALARM_SHARE && isCertain && !mayBeMigration(column), count, of, usual };
+}
+
+/** A migration converts values to a new type, or renumbers references. Ciphertext needs a text or binary column. */
+function mayBeMigration({ before, now }: ColumnChange): boolean {
+  const isConverted = before.type !== now.type && !isText(now.type) && !isBinary(now.type);
+  return now.look !== 'uniform' && (isConverted || isReference(now));
+}
+
+/** Subtracts one standard error, so that an unlucky sample does not cross a threshold. */
+function leastShare(count: number, of: number, { isSampled }: RowChanges): number {
+  const share = count / Math.max(1, of);
+  return isSampled ? share - Math.sqrt((share * (1 - share)) / Math.max(1, of)) : share;
+}
+
+/** Returns null if the history explains the share. */
+function findUnusual(share: number, history: TableHistory, shareOf: ShareOf): Usual | null {
+  const usual = findUsual(history, shareOf);
+  if (share < Math.min(2 * usual.expected, (1 + usual.expected) / 2) + 0.1) return null;
+  // A table that has changed like this in each of its first backups would otherwise never get a history.
+  const isRepeated = [history.untilPrevious, history.sincePrevious].every(
+    (step) => step !== null && (shareOf(step) ?? 0) >= WARNING_SHARE,
+  );
+  return usual.steps < SHORTEST_HISTORY && isRepeated ? null : usual;
+}

@@ -1,0 +1,17 @@
+/** Row sampling in SQLite. */
+import { crc32 } from 'node:zlib';
+import { BINARY_BYTES, HASH_BITS, type RowSql } from './row-sql.ts';
+
+/** SQLite has no hash function, so the connection must register this one. */
+export const SQLITE_HASH = {
+  name: 'blackstart_hash',
+  compute: (text: unknown): number => crc32(String(text)) % 2 ** HASH_BITS,
+};
+
+export const SQLITE_ROWS: RowSql = {
+  prelude: '',
+  text: (column) =>
+    `CASE typeof(${column}) WHEN 'blob' THEN hex(substr(${column}, 1, ${BINARY_BYTES})) ELSE cast(${column} AS text) END`,
+  hash: (text) => `cast(${SQLITE_HASH.name}(${text}) AS integer)`,
+  array: (texts) => `json_array(${texts.join(', ')})`,
+};
