@@ -47,10 +47,7 @@ export interface ListedColumn {
 }
 
 /** Returns the columns of each table. Names are in the form that `dialect.quote` expects. */
-export async function listColumns(
-  dialect: SqlDialect,
-  query: RestoredQuery,
-): Promise<Map<string, ListedColumn[]>> {
+export async function listColumns(dialect: SqlDialect, query: RestoredQuery): Promise<Map<string, ListedColumn[]>> {
   const text = (json: string): string => z.string().parse(JSON.parse(json));
   const rows = (await query(dialect.columns))
     .split('\n')
@@ -58,7 +55,10 @@ export async function listColumns(
     .map((line) => line.split('\t'));
   const tables = [...Map.groupBy(rows, ([table = '']) => text(table))];
   return new Map(
-    tables.map(([table, all]) => [table, all.map(([, name = '', key, type = '']) => ({ name: text(name), type, isKey: key === '1' }))]),
+    tables.map(([table, all]) => [
+      table,
+      all.map(([, name = '', key, type = '']) => ({ name: text(name), type, isKey: key === '1' })),
+    ]),
   );
 }
 

@@ -69,7 +69,11 @@ export function compareRows(
   const tables = match(before, now);
   return {
     changes: tables.flatMap(({ path, table }) =>
-      judgeRows(table, () => historyOf(idOf(path, table)), past.isComplete).map(({ kind, text }) => ({ kind, path, text })),
+      judgeRows(table, () => historyOf(idOf(path, table)), past.isComplete).map(({ kind, text }) => ({
+        kind,
+        path,
+        text,
+      })),
     ),
     notCompared: tables.filter(({ table }) => table.changes === null).map(({ table }) => table.name),
   };

@@ -103,7 +103,9 @@ function digestTable(table: PlannedTable, rows: readonly SampledRow[], secret: s
     const encoded = sampled.map(({ level: own, values }) => {
       const identity = JSON.stringify(anchor.map((column) => values[columns.indexOf(column)]));
       // Each digest includes the row's identity, so equal values in different rows cannot be recognised.
-      const cells = values.map((value, at) => (value === '' ? BLANK : digest(`${identity}${columns[at]?.name}\0${value}`)));
+      const cells = values.map((value, at) =>
+        value === '' ? BLANK : digest(`${identity}${columns[at]?.name}\0${value}`),
+      );
       return { age: values[age] ?? '', row: encodeRow(own, digest(identity), cells) };
     });
     const sorted = encoded.toSorted((a, b) => byAge.compare(a.age, b.age) || (a.row < b.row ? -1 : 1));

@@ -52,7 +52,10 @@ function judgeVanished(changes: RowChanges, readHistory: () => TableHistory): Fi
   const { vanished: count, old: of } = changes;
   const share = leastShare(count, of, changes);
   if (changes.isPruned || count < FEWEST_FOR_ALARM || share < WARNING_SHARE) return null;
-  const usual = findUnusual(share, readHistory(), ({ vanished, old }) => vanished / old);
+  const history = readHistory();
+  // Since an older baseline, retention may have removed every old row, a part each night.
+  if (history.untilPrevious?.isPruned === true && history.sincePrevious?.isPruned === true) return null;
+  const usual = findUnusual(share, history, ({ vanished, old }) => vanished / old);
   return usual && { isAlarm: share >= ALARM_SHARE && usual.steps >= SHORTEST_HISTORY, count, of, usual };
 }
 
