@@ -16,7 +16,7 @@ import { type PlannedTable, planSamples, samplingQuery } from './plan-samples.ts
 const TABLES_PER_QUERY = 50;
 const CELLS_PER_QUERY = 40_000;
 
-const Values = z.array(z.json());
+const Values = z.array(z.unknown());
 const byAge = new Intl.Collator('en', { numeric: true });
 
 export interface SampledDatabase {
@@ -81,9 +81,9 @@ function parseRows(answer: string, table: number, { columns }: PlannedTable): Sa
     .map((line) => {
       const [, anchor, position, json = ''] = line.split('\t');
       // MariaDB embeds the value of a JSON column instead of quoting it.
-      const texts = Values.length(columns.length)
-        .parse(JSON.parse(json))
-        .map((value) => (value === null || typeof value === 'string' ? value : JSON.stringify(value)));
+      const texts = Values.parse(JSON.parse(json)).map((value) =>
+        value === null || typeof value === 'string' ? value : JSON.stringify(value),
+      );
       return {
         anchor: Number(anchor),
         level: Math.clz32(Number(position)) - (32 - HASH_BITS),
