@@ -21,6 +21,7 @@ import {
   type Verdict,
 } from '../contract/prerequisites.ts';
 import { formatRecoveryTime, isWithinRto } from '../contract/recovery-time.ts';
+import { combineSinglePoints, SINGLE_POINTS, type SinglePoint } from '../contract/single-points.ts';
 
 const COLOURS: Readonly<Record<Verdict | PrerequisiteState, Colour | null>> = {
   down: 'red',
@@ -52,10 +53,9 @@ export function paintAnswer(terminal: Terminal, { verdict, answer }: SystemRow):
 
 export function printPrerequisites(terminal: Terminal, prerequisites: Prerequisites): void {
   for (const prerequisite of Prerequisite.options) {
-    const { state, summary, caution } = prerequisites[prerequisite];
+    const { state, summary } = prerequisites[prerequisite];
     const label = paintState(terminal, state, STATE_LABELS[state].padEnd(11));
     terminal.line(`  ${PREREQUISITE_LABELS[prerequisite].padEnd(7)}  ${label}  ${summary}`);
-    if (caution !== undefined) terminal.line(`${' '.repeat(24)}${terminal.paint('amber', caution)}`);
   }
 }
 
@@ -68,6 +68,12 @@ export function printRow(terminal: Terminal, row: SystemRow): void {
     `  Recovery time: ${formatRecoveryTime(time)}${objective(isOver ? 'exceeds the RTO of' : 'RTO', row.rto_s)}`,
   );
   terminal.line(`  Data loss:     ${lost === null ? 'unknown' : roundedDuration(lost)}${objective('RPO', row.rpo_s)}`);
+  if (row.depends_on.length > 0) terminal.line(`  Depends on:    ${row.depends_on.map(systemName).join(', ')}`);
+}
+
+export function printSinglePoints(terminal: Terminal, points: readonly SinglePoint[]): void {
+  if (points.length > 0) terminal.line('', `${SINGLE_POINTS}:`);
+  for (const { text, fix } of points) terminal.line(`  ${terminal.paint('amber', `! ${text}`)}`, `    ${fix}`);
 }
 
 function printFix({ terminal, command }: Output, { system, fix, main_runbook: runbook }: SystemRow): void {
@@ -108,6 +114,7 @@ export function printSystem(output: Output, folder: SystemsReader, named: NamedS
   }));
   terminal.document({ system, is_example: named.isExample, runbooks, open_runs: open });
   printRow(terminal, system);
+  printSinglePoints(terminal, system.single_points);
   terminal.line('', named.isExample ? 'Runbooks (built-in example):' : 'Runbooks:');
   for (const entry of named.entries)
     terminal.line(`  ${entry.runbook === null ? terminal.paint('red', describeEntry(entry)) : describeEntry(entry)}`);
@@ -124,7 +131,15 @@ function printOpenRuns({ terminal, command }: Output, open: HomeView['open_runs'
 
 export function printSystems({ terminal, command }: Output, home: HomeView): ExitStatus {
   const { headline, detail, systems, incidents = [], open_runs: open } = home;
-  terminal.document({ headline, systems, incidents, open_runs: open, last_tested: home.last_tested ?? null });
+  const single_points = combineSinglePoints(systems);
+  terminal.document({
+    headline,
+    systems,
+    single_points,
+    incidents,
+    open_runs: open,
+    last_tested: home.last_tested ?? null,
+  });
   const pause = describeLongPause(home, Date.now());
   const alarms = systems.flatMap(({ ransomware }) => ransomware ?? []);
   if (pause !== null && alarms.length === 0)
@@ -141,6 +156,7 @@ export function printSystems({ terminal, command }: Output, home: HomeView): Exi
     terminal.line('');
     printRow(terminal, row);
   }
+  printSinglePoints(terminal, single_points);
   printNextSteps({ terminal, command }, systems);
   printOpenRuns({ terminal, command }, open);
   if (systems[0] !== undefined && open.length + incidents.length === 0) printFix({ terminal, command }, systems[0]);

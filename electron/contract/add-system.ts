@@ -44,6 +44,8 @@ export const AddSettings = z.strictObject({
   accepts_unverified_text: z.boolean(),
   rto: Text,
   rpo: Text,
+  /** The systems that must be running before this one is recovered. */
+  depends_on: z.array(Text).max(100),
   /** The context that rehearses the rebuild of a namespace, and the registry that it pulls from. Both can be empty. */
   sandbox: Text,
   sandbox_registry: Text,
@@ -115,6 +117,8 @@ export const SystemProposal = z.object({
   config_folders: z.array(z.string()),
   /** Backups that were tested on this laptop before, and may belong to the system. */
   known_backups: z.array(z.string()),
+  /** The systems that it can depend on. */
+  other_systems: z.array(z.string()),
   secrets: z.array(z.object({ name: z.string(), found_in: z.string() })),
   certificates: z.array(z.object({ names: z.array(z.string()), expires_at: z.string(), key_matches: z.boolean() })),
   files: z.int(),

@@ -8,6 +8,7 @@ import { Fix, Prerequisites, Verdict } from './prerequisites.ts';
 import { RecoveryTime } from './recovery-time.ts';
 import { SourceKind } from './system.ts';
 import { Suspicion } from './suspicion.ts';
+import { SinglePoint } from './single-points.ts';
 
 const DrillResult = z.object({
   run: z.string().nullable(),
@@ -34,6 +35,8 @@ export const SystemRow = z.object({
   depends_on: z.array(z.string()),
   verdict: Verdict,
   prerequisites: Prerequisites,
+  /** Worst first. They do not affect the verdict. */
+  single_points: z.array(SinglePoint),
   /** Null if the system is ready or down. */
   fix: Fix.nullable(),
   recoverable: Recoverable,

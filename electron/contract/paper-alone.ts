@@ -3,6 +3,7 @@
  * of failure.
  */
 import { z } from 'zod';
+import { SinglePointCode } from './single-points.ts';
 
 /**
  * Where a secret is kept. `system` is one of this laptop's systems or any other service, such as a password manager.
@@ -24,6 +25,8 @@ export const PaperWarning = z.object({
   systems: z.array(z.string()),
   keys: z.array(z.string()),
   words: z.string(),
+  /** The single point of failure that says the same, if the system has it. */
+  same_as: SinglePointCode.optional(),
 });
 export type PaperWarning = z.infer<typeof PaperWarning>;
 

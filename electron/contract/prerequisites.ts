@@ -30,8 +30,6 @@ export const STATE_LABELS: Readonly<Record<PrerequisiteState, string>> = {
 export const PrerequisiteResult = z.object({
   state: PrerequisiteState,
   summary: z.string(),
-  /** A risk that does not change the state, such as a key that only this laptop has. */
-  caution: z.string().optional(),
 });
 export type PrerequisiteResult = z.infer<typeof PrerequisiteResult>;
 

@@ -91,6 +91,7 @@ export const PROVE_METHODS = {
       name: Filled,
       into: Filled,
       answers: SystemAnswers,
+      depends_on: z.array(z.string().max(200)).max(100).optional(),
       rehearse: z.boolean().optional(),
     }),
     result: none,

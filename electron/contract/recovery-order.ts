@@ -6,6 +6,11 @@ import { Id } from './scalars.ts';
 /** The systems that must be running before a system can be recovered. */
 export const DependsOn = z.array(Id).max(100);
 
+export const DEPENDS_ON = {
+  label: 'Depends on',
+  hint: 'Systems that must be running first, such as a login service. An incident recovers them before this one.',
+};
+
 /** Maps each name to the names that it depends on. A dependency that is not a key is ignored. */
 export type Dependencies = ReadonlyMap<string, readonly string[]>;
 

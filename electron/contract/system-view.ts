@@ -117,6 +117,8 @@ export const SystemEdit = z.object({
   /** `item` is the id of a data item that needs no backup. */
   exclude: z.object({ item: z.string().min(1).max(1024), reason: Reason }).optional(),
   no_master_key: Reason.optional(),
+  /** System names, which replace the current list. */
+  depends_on: z.array(Text).max(100).optional(),
 });
 export type SystemEdit = z.infer<typeof SystemEdit>;
 

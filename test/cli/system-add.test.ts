@@ -11,6 +11,7 @@ import { parseRunbook } from '../../electron/engine/runbooks/format/parse.ts';
 import { withExposedParams } from '../../electron/engine/system/definition/open-values.ts';
 import { hostAddressOf, paramsOfAddress } from '../../electron/engine/system/definition/rebuild/host-params.ts';
 import { commandFolder, errorOf } from '../support/command-folder.ts';
+import { addSmallSystem } from '../support/small-systems.ts';
 
 const COMPOSE = `name: shop
 services:
@@ -93,6 +94,15 @@ it('takes a read-only folder of documents for data, and names what no backup res
   expect(text).toContain('stored as config: /srv/shop/conf, /srv/shop/site.');
   expect(text.match(/\S+(?= matches no data)/gu)).toEqual(['exports.tar.gz']);
   expect(text).toMatch(/nobody is enrolled\. .* people enroll ['"]YOUR NAME['"] --role operator/u);
+});
+
+it('records dependencies, and refuses an unknown one before anything is added', async () => {
+  const cli = shop();
+  await addSmallSystem(cli, 'login');
+  const add = (name: string) => cli.add(...FROM, ...UPLOADS, '--accept-unverified-text', '--yes', '--depends-on', name);
+  expect([errorOf(await add('logn')).hint, cli.written()]).toEqual(['Did you mean login?', []]);
+  await add('Login');
+  expect(cli.read('shop.system.yaml')).toContain('depends_on: [login]');
 });
 
 it('marks a text that was accepted without verification', async () => {

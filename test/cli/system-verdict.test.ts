@@ -98,7 +98,7 @@ secrets: { backup_key: { sources: [{ file: key.txt }] } }
   );
   const { notify, places, row } = await pageOf(cli);
   expect([notify, places.at(-1)?.title]).toEqual([['The boss'], 'the database till']);
-  expect(row.prerequisites.keys.caution).toContain('secret backup_key');
+  expect(row.single_points.find(({ code }) => code === 'key-on-laptop')?.text).toContain('secret backup_key');
 });
 
 it('data without a backup is a nightly alarm until it is excluded, and old snapshots go with their backups', async () => {

@@ -24,12 +24,12 @@ export function sampleProposal(): SystemProposal {
     backups: [{ ...backup, credentials: ['passphrase', 'store-keys'] }],
     secrets: [{ name: 'shop-secrets/MASTER_KEY', found_in: 'secret/shop-secrets' }],
     ...{ unmatched_backups: [], config_folders: [], known_backups: [], certificates: [], gaps: [] },
-    ...{ files: 9, free_bytes: 1e11, health_note: '' },
+    ...{ files: 9, free_bytes: 1e11, health_note: '', other_systems: [] },
     settings: {
       ...{ name: 'Shop', into: '/home/kim/runbooks', covers: { [DATABASE]: choice.id }, exclude: {} },
       ...{ paused: ['cronjob/report'], master_key: { secret: 'shop-secrets/MASTER_KEY' }, no_tls: '' },
       ...{ url: 'https://shop.example.com/tenants', text: 'Teapot', accepts_unverified_text: false },
-      ...{ rto: '4h', rpo: '24h', sandbox: '', sandbox_registry: '' },
+      ...{ rto: '4h', rpo: '24h', depends_on: [], sandbox: '', sandbox_registry: '' },
     },
   };
 }

@@ -31,7 +31,7 @@ export function sampleRow(system: string, more: Partial<SystemRow> = {}, ...stat
       summary: SUMMARIES[one],
     })),
     ...{ recovery_time: REBUILT, takes_s: REBUILT.seconds, rto_s: REBUILT.rto_s, lost_s: 7200, rpo_s: 86_400 },
-    ...{ backup: null, key: null, last_drill: null, next_due: null, depends_on: [] },
+    ...{ backup: null, key: null, last_drill: null, next_due: null, depends_on: [], single_points: [] },
     ...more,
   };
 }

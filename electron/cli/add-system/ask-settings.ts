@@ -11,6 +11,7 @@ import {
 } from '../../contract/add-system.ts';
 import { answerProblem, SYSTEM_QUESTIONS } from '../../contract/system-answers.ts';
 import { untilAccepted } from '../ask-line.ts';
+import { askDependencies } from '../ask-dependencies.ts';
 import type { Dialog } from '../prove/dialog.ts';
 import { QuestionCancelled } from '../question-cancelled.ts';
 import { withStoreSettings } from './ask-store.ts';
@@ -136,6 +137,11 @@ const EDITORS: Record<SettingLabel, (dialog: Dialog, draft: Draft) => Promise<vo
       );
       draft.settings = { ...draft.settings, [field]: typed };
     }
+  },
+  async 'Depends on'(dialog, draft) {
+    const depends_on = await askDependencies(dialog, draft.proposal.other_systems, draft.settings.depends_on);
+    draft.settings = { ...draft.settings, depends_on };
+    draft.addition.findDependencies();
   },
   async 'Output folder'(dialog, draft) {
     if (draft.proposal.change !== 'new') return dialog.say('An existing system stays in its folder.');

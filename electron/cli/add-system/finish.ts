@@ -11,7 +11,7 @@ import { joinWithAnd } from '../../contract/wording.ts';
 import { findExisting } from '../../engine/console/tasks/add-system/scan-production.ts';
 import { planSigning, signFiles } from '../../engine/system/plan/save-plan.ts';
 import { readHome } from '../../engine/system/status/read-home.ts';
-import { printRow } from '../print-systems.ts';
+import { printRow, printSinglePoints } from '../print-systems.ts';
 import { offerSigning } from '../prove/print-kept.ts';
 import type { AddContext } from './ask-source.ts';
 import type { Draft } from './draft.ts';
@@ -50,6 +50,7 @@ export async function finishSystem(
   if (rehearsal?.problem != null) terminal.line('', terminal.paint('amber', rehearsal.problem));
   terminal.line('');
   if (row !== undefined) printRow(terminal, row);
+  printSinglePoints(terminal, row?.single_points ?? []);
   printNextSteps(context, draft, added, signed);
   return row?.verdict === 'not-ready' || (rehearsal?.ok === false && rehearsal.run !== null) ? EXIT.bad : EXIT.good;
 }

@@ -27,6 +27,7 @@ export interface AddOptions extends SourceOptions {
   acceptUnverifiedText?: boolean;
   rto?: string;
   rpo?: string;
+  dependsOn: string[];
   into?: string;
   by?: string;
   sign?: boolean;
@@ -58,6 +59,7 @@ export function withAddOptions(command: CliCommand): CliCommand {
     .option('--accept-unverified-text', 'continue if that text is missing or was not found in the backups')
     .option('--rto <duration>', 'recovery time objective (default: 4h)')
     .option('--rpo <duration>', 'recovery point objective (default: from the age of the backups)')
+    .repeatableOption('--depends-on <systems>', 'comma-separated systems that must be running before it is recovered')
     .option('--sandbox <cluster>', 'kubernetes://CONTEXT of a cluster for rehearsals; never production')
     .option('--sandbox-registry <registry>', 'HOST[:PORT][/PREFIX] of a registry that the sandbox pulls from')
     .option('--into <folder>', 'folder for the system file and runbooks (default: the current folder)')
@@ -129,6 +131,7 @@ export function withOptions(proposal: SystemProposal, proposed: AddSettings, opt
     accepts_unverified_text: options.acceptUnverifiedText === true,
   };
   if (options.paused !== undefined) settings.paused = readServices(proposal, options.paused);
+  if (options.dependsOn.length > 0) settings.depends_on = options.dependsOn.flatMap(splitList);
   if (options.masterKey !== undefined) settings.master_key = { secret: options.masterKey };
   for (const [what, reason] of options.notNeeded.map((pair) => splitPair('--not-needed', pair))) {
     if (what === 'tls') settings.no_tls = reason;
@@ -188,6 +191,7 @@ export function optionsOf({ settings: proposed, data }: SystemProposal, settings
     ...ifChanged('text', '--expect', settings.text),
     ...ifChanged('rto', '--rto', settings.rto),
     ...ifChanged('rpo', '--rpo', settings.rpo),
+    ...ifChanged('depends_on', '--depends-on', settings.depends_on.join(',')),
     ...(settings.sandbox === '' ? [] : ifChanged('sandbox', '--sandbox', `kubernetes://${settings.sandbox}`)),
     ...ifChanged('sandbox_registry', '--sandbox-registry', settings.sandbox_registry),
     ...ifChanged('into', '--into', settings.into),

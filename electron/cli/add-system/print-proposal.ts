@@ -23,13 +23,18 @@ const SETTING_LABELS = [
   'Health check',
   'Paused',
   'RTO and RPO',
+  'Depends on',
   'Output folder',
   'Sandbox',
 ] as const;
 export type SettingLabel = (typeof SETTING_LABELS)[number];
 
-export const settingLabelsOf = ({ source }: SystemProposal): SettingLabel[] =>
-  SETTING_LABELS.filter((label) => label !== 'Sandbox' || source === 'kubernetes');
+export function settingLabelsOf({ source, other_systems: others, settings }: SystemProposal): SettingLabel[] {
+  const isHidden = (label: SettingLabel): boolean =>
+    (label === 'Sandbox' && source !== 'kubernetes') ||
+    (label === 'Depends on' && others.length + settings.depends_on.length === 0);
+  return SETTING_LABELS.filter((label) => !isHidden(label));
+}
 
 export const labelOfData = ({ type, name, size }: ProposedData): string =>
   `${type} ${name}${size === null ? '' : ` (${formatBytes(size)})`}`;
@@ -86,6 +91,7 @@ function describeSettings(
         ? []
         : [`${settings.paused.join(', ')} (stopped after a rebuild until you release them)`],
     'RTO and RPO': [`${settings.rto} recovery time objective, ${settings.rpo} recovery point objective`],
+    'Depends on': [settings.depends_on.join(', ') || 'No other system'],
     'Output folder': [settings.into],
     Sandbox:
       settings.sandbox === ''
@@ -101,7 +107,10 @@ export function printProposal(terminal: Terminal, proposal: SystemProposal, sett
   for (const [index, label] of settingLabelsOf(proposal).entries()) {
     const [first = 'None', ...rest] = described[label];
     const shown = label === 'Services' && proposal.source === 'kubernetes' ? 'Workloads' : label;
-    terminal.line(`${index + 1}  ${shown.padEnd(15)}${first}`, ...rest.map((line) => `${' '.repeat(18)}${line}`));
+    terminal.line(
+      `${String(index + 1).padEnd(3)}${shown.padEnd(15)}${first}`,
+      ...rest.map((line) => `${' '.repeat(18)}${line}`),
+    );
   }
   const problems = proposal.backups.flatMap(({ name, problem }) =>
     problem === null ? [] : `Backup ${name} cannot be used. ${problem}`,

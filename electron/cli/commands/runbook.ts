@@ -16,6 +16,9 @@ import { runbookImportCommand, runbookReviewCommand } from './runbook-import.ts'
 import { summariseRunbook } from '../../engine/console/tasks/runbooks.ts';
 import { printFindings } from '../runbook-file.ts';
 import { printCommands } from '../print-commands.ts';
+import type { Dependencies } from '../../contract/recovery-order.ts';
+import { attempt } from '../../engine/base/platform/attempt.ts';
+import { readDependencies } from '../../engine/console/data-folder/system-dependencies.ts';
 
 export function runbookCommand(): CliCommand {
   return new CliCommand('runbook')
@@ -75,9 +78,11 @@ function lintCommand(): CliCommand {
     .argument('<path...>', 'runbook files or folders')
     .option('--at <date>', 'check due dates as of this date (default: today)')
     .example('blackstart runbook lint runbooks --at 2026-12-01')
-    .handle(({ terminal, path }, paths: string[], { at }: { at?: string }) => {
+    .handle(({ terminal, path, reader }, paths: string[], { at }: { at?: string }) => {
       const day = at === undefined ? new Date() : new Date(parseTimeOption('--at', at));
-      const report = lintPaths(paths.map(path), { at: day });
+      // Linting must also work where the data folder cannot be read.
+      const installed = (): Dependencies => attempt(() => readDependencies(reader().library)) ?? new Map();
+      const report = lintPaths(paths.map(path), { at: day, installed });
       if (terminal.json) terminal.document(report);
       else printLint(terminal, report, path);
       return report.errors === 0 ? EXIT.good : EXIT.bad;

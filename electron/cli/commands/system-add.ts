@@ -108,6 +108,7 @@ async function fillDraft({ options, dialog }: AddContext, draft: Draft): Promise
   if (problem !== null)
     throw new EngineError('usage', 'An option is invalid, so nothing was added.', { hint: problem });
   draft.addition.findSandbox();
+  draft.addition.findDependencies();
   if (options.backups !== undefined) await draft.search(options.backups);
   else if (pairs.length === 0 && uncoveredData(draft.proposal, draft.settings).length > 0)
     await (asker === null ? draft.search([]) : askBackups(asker, draft));

@@ -6,6 +6,7 @@ import { paintAnswer, printSystem } from '../print-systems.ts';
 import { requireSystem } from '../system-argument.ts';
 import { accessCommand } from './system-access.ts';
 import { refreshCommand, snapshotsCommand } from './system-refresh.ts';
+import { systemDependsOnCommand } from './system-depends-on.ts';
 import { systemNotNeededCommand } from './system-not-needed.ts';
 import { systemAddCommand } from './system-add.ts';
 
@@ -18,6 +19,7 @@ export function systemCommand(): CliCommand {
     .addCommand(refreshCommand())
     .addCommand(accessCommand())
     .addCommand(snapshotsCommand())
+    .addCommand(systemDependsOnCommand())
     .addCommand(systemNotNeededCommand());
 }
 

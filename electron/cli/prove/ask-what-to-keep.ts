@@ -19,17 +19,21 @@ import {
   type TextAnswer,
   usualDatabaseLogin,
 } from '../../contract/system-answers.ts';
+import { listOtherSystems } from '../../engine/console/data-folder/system-dependencies.ts';
 import { isPartOf } from '../../engine/system/plan/choose-parts.ts';
 import type { KeepRequest } from '../../engine/system/plan/keep-proof.ts';
 import { offerParts, proposeSystemName } from '../../engine/system/plan/offer-parts.ts';
 import { listOwnSystems, placeSystem, systemIdOf } from '../../engine/system/plan/own-systems.ts';
 import { isRehearsalUnisolated } from '../../engine/system/plan/rehearse-saved.ts';
+import { askDependencies } from '../ask-dependencies.ts';
 import { QuestionCancelled } from '../question-cancelled.ts';
 import type { Session } from '../session.ts';
 import { askChecks } from './ask-checks.ts';
 import type { Dialog } from './dialog.ts';
 
-export type KeepChoice = Pick<KeepRequest, 'name' | 'into' | 'backups' | 'rehearse'> & { answers: SystemAnswers };
+export type KeepChoice = Pick<KeepRequest, 'name' | 'into' | 'backups' | 'rehearse' | 'depends_on'> & {
+  answers: SystemAnswers;
+};
 
 export function proposeChoice({ path }: Session, backups: KeepChoice['backups']): KeepChoice {
   const proofs = backups.map(({ proof }) => proof);
@@ -60,7 +64,9 @@ export async function askWhatToKeep(dialog: Dialog, proposed: KeepChoice): Promi
   const backups = proposed.backups.map((one) => checked.find(({ proof }) => proof === one.proof) ?? one);
   const named = await askName(dialog, { ...proposed, backups });
   const answers = await askAnswers(dialog, named, parts);
-  const choice = { ...named, answers };
+  const others = answers.extends ? [] : listOtherSystems(dialog.session.writer().library, systemIdOf(named.name));
+  const depends_on = others.length === 0 ? [] : await askDependencies(dialog, others, named.depends_on ?? []);
+  const choice = { ...named, answers, depends_on };
   if (isRehearsalUnisolated(dialog.session.writer(), chosenProofs(choice)))
     return { ...choice, rehearse: await askWithoutIsolation(dialog) };
   dialog.say('\nA rehearsal restores to a temporary sandbox on this laptop.');

@@ -1,6 +1,7 @@
 /** The `prove` options for saving a system. */
 import { InvalidArgumentError } from 'commander';
 import { EngineError } from '../../contract/errors.ts';
+import { splitList } from '../../contract/system-answers.ts';
 import type { CliCommand } from '../cli-command.ts';
 
 type Pair = [name: string, value: string];
@@ -9,6 +10,7 @@ export interface KeepOptions {
   save?: boolean;
   name?: string;
   into?: string;
+  dependsOn?: string[];
   minRows?: Pair[];
   canary?: Pair;
   appKey?: Pair;
@@ -26,6 +28,8 @@ function appendMinimum(text: string, before: Pair[] = []): Pair[] {
   return [...before, parsePair(text)];
 }
 
+const appendSystems = (text: string, before: string[] = []): string[] => [...before, ...splitList(text)];
+
 export function withKeepOptions(command: CliCommand): CliCommand {
   return command
     .option('--save', 'save NAME.runbook.md and NAME.system.yaml with the suggested checks, and run one rehearsal')
@@ -35,6 +39,11 @@ export function withKeepOptions(command: CliCommand): CliCommand {
       'with --save: save all backups as one system with this name (default: one system per backup)',
     )
     .option('--into <folder>', 'with --save: output folder for the runbook (default: the current folder)')
+    .option(
+      '--depends-on <systems>',
+      'with --save: comma-separated systems that must be running before it is recovered (repeatable)',
+      appendSystems,
+    )
     .option(
       '--min-rows <table=number>',
       'with --save: fail if the table has fewer rows; 0 disables the check (repeatable)',
@@ -54,10 +63,12 @@ export function withKeepOptions(command: CliCommand): CliCommand {
 }
 
 /** Validates the options up front, because the restore can take a long time. */
-export function checkKeepOptions({ save, name, into, minRows, canary, appKey, rehearse }: KeepOptions): void {
+export function checkKeepOptions(options: KeepOptions): void {
+  const { save, name, into, dependsOn, minRows, canary, appKey, rehearse } = options;
   const given = {
     name,
     into,
+    'depends-on': dependsOn,
     'min-rows': minRows,
     canary,
     'app-key': appKey,

@@ -51,10 +51,10 @@ export async function saveSystems(
   for (const group of groupBySystem(proven, options)) {
     const from = group.map(({ proof }) => proof);
     try {
-      const { name = from[0]?.backup.name ?? '', into = '.' } = options;
+      const { name = from[0]?.backup.name ?? '', into = '.', dependsOn: depends_on } = options;
       const rehearse = options.rehearse !== false && (await mayRehearse(session, from, signal));
       const backups = withOptions(session, group, options);
-      const runbook = await save(session, { name, into: session.path(into), rehearse, backups, signal });
+      const runbook = await save(session, { name, into: session.path(into), depends_on, rehearse, backups, signal });
       printNextSteps(session, runbook, false);
       kept.runbooks.push({ runbook, from });
     } catch (thrown) {

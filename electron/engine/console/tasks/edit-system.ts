@@ -1,4 +1,4 @@
-/** Common edits to a system: RTO and RPO, rehearsal interval, target addresses, contacts and exemptions. */
+/** Common edits to a system: RTO and RPO, rehearsal interval, target addresses, contacts, dependencies and exemptions. */
 import { isMap, parseDocument } from 'yaml';
 import { EngineError } from '../../../contract/errors.ts';
 import { Contacts } from '../../../contract/runbook.ts';
@@ -6,7 +6,7 @@ import type { SystemEdit } from '../../../contract/system-view.ts';
 import { parseTypedDuration } from '../../../contract/typed-duration.ts';
 import { parseTypedPeriod } from '../../../contract/typed-period.ts';
 import { findContactProblem } from '../../record/people/read-contacts.ts';
-import { withEntries, withField, withFrontMatter, withMap } from '../../runbooks/authoring/extend-text.ts';
+import { withEntries, withField, withFrontMatter, withList, withMap } from '../../runbooks/authoring/extend-text.ts';
 import { escapeTemplate, formatBlock } from '../../runbooks/authoring/runbook-text.ts';
 import { paramValueProblem } from '../../runbooks/format/params.ts';
 import { withExposedParams } from '../../system/definition/open-values.ts';
@@ -15,6 +15,7 @@ import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { findPlannedRehearsal } from '../drill/due-drills.ts';
 import { defaultsOf, followHost, withAddress, WORKS_ADDRESS } from '../../system/definition/works-address.ts';
 import { isRecord } from '../../base/files/plain-data.ts';
+import { requireDependencies } from '../data-folder/system-dependencies.ts';
 
 const invalid = (message: string, hint = 'Correct the value and try again.'): EngineError =>
   new EngineError('usage', message, { hint });
@@ -23,7 +24,7 @@ const invalid = (message: string, hint = 'Correct the value and try again.'): En
 export async function editSystem(
   folder: DataFolder,
   system: string,
-  { targets = {}, values = {}, contact, drill_every, ...exemptions }: SystemEdit,
+  { targets = {}, values = {}, contact, drill_every, depends_on, ...exemptions }: SystemEdit,
   by: string,
 ): Promise<boolean> {
   const entries = entriesOfSystem(folder, system);
@@ -38,7 +39,20 @@ export async function editSystem(
     setDrillPeriod(files, findPlannedRehearsal([{ ...entry, runbook: files.runbook }])?.index, drill_every);
   if (contact !== undefined) setContact(files, contact, new Date(folder.options.clock.now()));
   setExemptions(files, exemptions);
+  if (depends_on !== undefined) {
+    const ids = requireDependencies(folder.library, system, depends_on);
+    editSystemFile(files, (text) => withList(text, 'depends_on', ids));
+  }
   return files.save(by);
+}
+
+function editSystemFile(files: RunbookFileEditor, change: (text: string) => string): void {
+  const { system, front } = files.runbook;
+  if (system === undefined)
+    throw new EngineError('refused', `System ${front.system} has no system file.`, {
+      hint: `To create one, run: blackstart system add ${front.system}`,
+    });
+  files.edit(system.file, change);
 }
 
 function withReason(reasons: unknown, name: string, reason: string): Record<string, unknown> {
@@ -48,14 +62,8 @@ function withReason(reasons: unknown, name: string, reason: string): Record<stri
 
 /** Records why a prerequisite, a backup or a master key is not needed. */
 function setExemptions(files: RunbookFileEditor, { not_needed, exclude, no_master_key }: SystemEdit): void {
-  const { system, front } = files.runbook;
-  const edit = (field: string, change: Parameters<typeof withMap>[2]): void => {
-    if (system === undefined)
-      throw new EngineError('refused', `System ${front.system} has no system file.`, {
-        hint: `To create one, run: blackstart system add ${front.system}`,
-      });
-    files.edit(system.file, (text) => withMap(text, field, change));
-  };
+  const edit = (field: string, change: Parameters<typeof withMap>[2]): void =>
+    editSystemFile(files, (text) => withMap(text, field, change));
   if (not_needed !== undefined)
     edit('not_needed', (old) => withReason(old, not_needed.prerequisite, not_needed.reason));
   if (no_master_key !== undefined)

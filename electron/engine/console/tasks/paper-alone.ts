@@ -13,6 +13,8 @@ import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import type { DataFolderReader } from '../data-folder/read-data-folder.ts';
 import { judgePaperAlone, type PaperKey } from '../../system/status/judge-paper-alone.ts';
 import { listRecoveryNeeds } from '../../system/status/recovery-needs.ts';
+import { fillRunbook } from '../../system/status/filled-runbook.ts';
+import { readMountTable } from '../../base/files/mount-table.ts';
 
 type Folder = Pick<DataFolderReader, 'dataDir' | 'journal' | 'library' | 'credentials'>;
 
@@ -21,8 +23,9 @@ export function viewPaperAlone({ dataDir, journal, library, credentials }: Folde
   const keys = [...register.keys.values()].flatMap((key) => toPaperKey(keyView(register, key, now)));
   const stored = credentials.list();
   // Exclude examples, because users cannot record a location for their secrets.
-  const systems = listRecoveryNeeds(ownRunbooksIn(library.list()), {
-    dataDir,
+  const runbooks = ownRunbooksIn(library.list()).map((runbook) => fillRunbook(runbook, dataDir));
+  const systems = listRecoveryNeeds(runbooks, {
+    mounts: readMountTable(),
     isEscrowed: (key) => keys.some((one) => one.key === key),
     isInKeychain: (name) => stored.some((one) => one.name === name),
     keptOf: readWhereabouts(journal),

@@ -61,6 +61,7 @@ import { setSecretLocation, viewPaperAlone } from '../tasks/paper-alone.ts';
 import { compareTitles } from '../../../contract/compare-titles.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import { isRebuild } from '../../../contract/step.ts';
+import { readDependencies } from '../data-folder/system-dependencies.ts';
 
 /** Throws the same errors as `openDataFolder`. */
 export function openConsoleEngine(options: DataFolderOptions): ConsoleEngine {
@@ -269,7 +270,10 @@ export class ConsoleEngine implements PageEngine {
         };
       },
       'runbook.lint': ({ id }) =>
-        lintPaths([this.#folders.findRunbook(id).path], { at: new Date(this.#options.clock.now()) }),
+        lintPaths([this.#folders.findRunbook(id).path], {
+          at: new Date(this.#options.clock.now()),
+          installed: () => readDependencies(this.#folders.real.library),
+        }),
       'outage.view': () => viewOutage(real),
       'outage.mark': ({ dead, by }) => {
         const view = markOutage(real, dead, by);

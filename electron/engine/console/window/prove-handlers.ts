@@ -59,10 +59,10 @@ export function proveHandlers(folder: DataFolder, publisher: EventPublisher) {
       });
       return {};
     },
-    'prove.keep': ({ id, checks, secret, name, into: typed, answers, rehearse }) => {
+    'prove.keep': ({ id, checks, secret, name, into: typed, answers, rehearse, depends_on }) => {
       const [proof, into] = [proofs.get(id), resolveTypedPath(typed)];
       const knownSecret = secret && { ...secret, key_file: secret.key_file && resolveTypedPath(secret.key_file) };
-      const request = { name, into, answers, rehearse, backups: [{ proof, checks, knownSecret }] };
+      const request = { name, into, answers, rehearse, depends_on, backups: [{ proof, checks, knownSecret }] };
       checkKeepRequest(folder, request); // Reject a duplicate name while the form is still open.
       worker.start({ task: 'keep', ...about(proof) }, async (task) => {
         const backups = [{ proof, checks, knownSecret, passphrase: task.passphrase }];

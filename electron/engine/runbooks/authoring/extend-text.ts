@@ -40,6 +40,11 @@ export function withTopField(given: string, field: string, value: unknown): stri
   return `${text.slice(0, pair.key.range[0])}${written}${text.slice(endOfLine(text, pair.value.range[1]))}`;
 }
 
+/** Sets a top-level list, or removes the field if the list is empty. */
+export function withList(text: string, field: string, items: readonly string[]): string {
+  return items.length === 0 ? withMap(text, field, () => ({})) : withTopField(text, field, items);
+}
+
 /**
  * Rewrites a top-level field, and preserves all other lines.
  * @param change Receives the current entries. If it returns none, the field is removed.

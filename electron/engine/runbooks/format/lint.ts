@@ -2,6 +2,7 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
+import type { Dependencies } from '../../../contract/recovery-order.ts';
 import type { LintFinding, LintReport } from '../../../contract/runbook.ts';
 import { startsOver } from '../../../contract/step.ts';
 import type { RunbookDraft } from './draft.ts';
@@ -9,7 +10,8 @@ import { errorAt, sortAndDeduplicate, warningAt } from '../../base/files/lint-fi
 import { mapFindingToSource } from './includes.ts';
 import { misnamedRunbooks, runbookPaths } from './library.ts';
 import { COMMAND_RULES } from './lint/command-rules.ts';
-import { lintReferencedRunbooks, type RunbookCache } from './lint/neighbour-rules.ts';
+import { lintReferencedRunbooks, neighboursOf, type RunbookCache } from './lint/neighbour-rules.ts';
+import { dependenciesOfRunbooks, lintDependencies } from './lint/dependency-rules.ts';
 import { DRAFT_RULES } from './lint/plan-rules.ts';
 import { SUBJECT_RULES } from './lint/step-rules.ts';
 import { isMain, type LintSubject, lintSubjectsOf } from './lint/subject.ts';
@@ -20,6 +22,11 @@ import { decodeText } from '../../base/files/decode-text.ts';
 export interface LintOptions {
   /** Reference date for time-based rules. */
   at: Date;
+  /**
+   * Returns the systems on this laptop. Without it, dependencies are not linted, so that a cycle cannot stop a system
+   * from being edited or signed.
+   */
+  installed?: () => Dependencies;
 }
 
 type LintedFile = LintReport['files'][number];
@@ -73,7 +80,14 @@ function lintFile(path: string, options: LintOptions, known: RunbookCache): Lint
 /** @param path Location of the file, used to resolve the files that it references. */
 export function lintRunbook(bytes: Uint8Array, path: string, options: LintOptions, known?: RunbookCache): LintedFile {
   const { findings, draft, id, sha256, origins } = parseRunbook(bytes, path);
-  const advice = draft === null ? [] : [...lintDraft(draft, options.at), ...lintReferencedRunbooks(draft, known)];
+  const advice =
+    draft === null
+      ? []
+      : [
+          ...lintDraft(draft, options.at),
+          ...lintReferencedRunbooks(draft, known),
+          ...lintSystem(draft, options, known),
+        ];
   return {
     path,
     id,
@@ -84,6 +98,13 @@ export function lintRunbook(bytes: Uint8Array, path: string, options: LintOption
       ...advice.map((one) => mapFindingToSource(one, origins)),
     ]),
   };
+}
+
+/** The files next to the runbook may be newer than the copies on this laptop, so they take precedence. */
+function lintSystem(draft: RunbookDraft, { installed }: LintOptions, known: RunbookCache = new Map()): LintFinding[] {
+  if (installed === undefined) return [];
+  const nearby = (): Dependencies => dependenciesOfRunbooks(neighboursOf(draft.runbook.path, known).values());
+  return lintDependencies(draft, () => new Map([...installed(), ...nearby()]));
 }
 
 /** Finds headings that Blackstart accepts but other Markdown renderers do not. */

@@ -34,6 +34,8 @@ export function siteOfHost(address: string, port = ''): Site | null {
 
 const bracket = (ipv6: string): string => `[${ipv6.replace(/^.*@/u, '')}]`;
 
+export const isLoopback = (host: string): boolean => LOOPBACK.test(host);
+
 export const hostOfSite = (site: Site): string => site.replace(/:\d+$/u, '');
 
 /**
@@ -70,7 +72,7 @@ function findSite(place: Place | undefined, all: Readonly<Record<string, Place>>
   if (parent !== null && parent !== LAPTOP_SITE) return parent;
   if ('kubernetes' in place) return siteOfCluster(fill(place.kubernetes), fill(place.kubeconfig));
   const server = 'host' in place ? siteOfHost(fill(place.host)) : null;
-  return server === null || LOOPBACK.test(server) ? parent : server;
+  return server === null || isLoopback(server) ? parent : server;
 }
 
 /** Two kubeconfig files can use the same context name for different clusters. */

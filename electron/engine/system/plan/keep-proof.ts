@@ -27,6 +27,7 @@ import type { SystemPlan } from './system-plan.ts';
 import { type BackupToKeep, type Progress, type TriedBackup, tryChecks } from './try-checks.ts';
 import type { Untried } from './write-plan.ts';
 import { runReadinessChecks } from '../../console/data-folder/run-readiness-checks.ts';
+import { requireDependencies } from '../../console/data-folder/system-dependencies.ts';
 
 export interface KeepRequest extends Progress {
   backups: readonly BackupToKeep[];
@@ -35,6 +36,8 @@ export interface KeepRequest extends Progress {
   into: string;
   /** If omitted, each backup is restored in full to a new target and the runbook is a draft. */
   answers?: SystemAnswers | undefined;
+  /** The systems that a new system depends on. */
+  depends_on?: readonly string[] | undefined;
   /** If false, skips the rehearsal and leaves all commands untested. */
   rehearse?: boolean | undefined;
   onStage?: ((stage: string) => void) | undefined;
@@ -47,12 +50,15 @@ export interface KeepRequest extends Progress {
 export function checkKeepRequest(
   folder: DataFolder,
   request: KeepRequest,
-): { files: SystemFiles; parts: ChosenPart[] } {
+): { files: SystemFiles; parts: ChosenPart[]; dependencies: string[] } {
   const { name, into, answers } = request;
   const proofs = request.backups.map(({ proof }) => proof);
   proofs.forEach(requireKeepable);
   const files = answers?.extends === true ? requireExtendableSystem(folder, name) : placeSystem(folder, name, into);
-  return { files, parts: answers === undefined ? [] : chooseParts(proofs, answers) };
+  const dependencies = files.existing
+    ? []
+    : requireDependencies(folder.library, files.system, request.depends_on ?? []);
+  return { files, dependencies, parts: answers === undefined ? [] : chooseParts(proofs, answers) };
 }
 
 function requireKeepable({ backup: { engine }, outcome }: BackupProof): void {
@@ -75,7 +81,9 @@ export async function saveProofsAsSystem(folder: DataFolder, request: KeepReques
   const tried = await tryAll(folder, request, files, parts);
   return folder.exclusively(async () => {
     // Validate again, because the files may have been created or edited while the checks were running.
-    const { plan, backups } = planSystem(request, checkKeepRequest(folder, request).files, tried, parts);
+    const checked = checkKeepRequest(folder, request);
+    const { plan, backups } = planSystem(request, checked.files, tried, parts);
+    if (checked.dependencies.length > 0) plan.settings.depends_on = checked.dependencies;
     requireValidPlan(plan);
     const rehearsed = await saveAndRehearse(folder, request, plan, backups);
     await checkPrograms(folder, plan.path);

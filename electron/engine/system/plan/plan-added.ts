@@ -175,6 +175,10 @@ export function optionalJobs({ workloads, runtime }: Deployment): string[] {
   return workloads.flatMap(({ name, role }) => (role === 'job' && !scheduled.includes(name) ? name : []));
 }
 
+/** An empty list is only written to replace an earlier one. */
+const dependsOnField = ({ depends_on: names }: AddSettings, existing: SystemFile | null): string[] | undefined =>
+  names.length === 0 && existing?.depends_on === undefined ? undefined : names;
+
 /** Leaves alone the fields that have not changed, so that they keep their comments. */
 function setFields(plan: SystemPlan, request: AddedSystemRequest, on: string): void {
   const { system, settings, snapshot, deployment } = request;
@@ -192,6 +196,7 @@ function setFields(plan: SystemPlan, request: AddedSystemRequest, on: string): v
   const fields: Partial<SystemFile> = {
     title: existing?.title ?? systemTitleOf(settings.name, system),
     targets: { ...existing?.targets, ...targetsOf(settings) },
+    depends_on: dependsOnField(settings, existing),
     snapshot: {
       ...snapshot,
       on,

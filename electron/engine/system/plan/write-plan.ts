@@ -43,12 +43,12 @@ export function parsePlanned(path: string, { runbook, beside }: PlanTexts): Pars
 }
 
 function writeSystemFile({ system, systemFile, beside, settings, entries }: SystemPlan): string | null {
-  const { title, targets, ...rest } = settings;
+  const { title, targets, depends_on, ...rest } = settings;
   const given = beside.get(systemFile);
   if (given === undefined && title === undefined) return null;
   const withFields = (text: string, fields: object): string =>
     Object.entries(fields).reduce((all, [field, value]) => withTopField(all, field, value), text);
-  const head = withFields(given ?? `${formatYaml({ blackstart: 1, system })}\n`, { title, targets });
+  const head = withFields(given ?? `${formatYaml({ blackstart: 1, system })}\n`, { title, targets, depends_on });
   return withFields(
     SECTIONS.reduce((all, field) => withEntries(all, field, entries[field]), head),
     rest,

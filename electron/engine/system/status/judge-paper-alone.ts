@@ -79,7 +79,7 @@ export function judgePaperAlone(graph: DependencyGraph): PaperAlone {
       system: one.system,
       answer: surely.has(one) ? 'yes' : atBest.has(one) ? 'unknown' : 'no',
     })),
-    warnings: [...findBlocks(graph, atBest), ...findDoubts(graph, surely), ...findSinglePoints(graph, atBest)],
+    warnings: [...findBlocks(graph, atBest), ...findDoubts(graph, surely), ...findSingleHolders(graph, atBest)],
     secrets: needy.flatMap(({ system, needs }) =>
       needs.flatMap(({ asked }) => (asked === undefined ? [] : [{ system, ...asked }])),
     ),
@@ -104,6 +104,7 @@ function findBlocks(graph: DependencyGraph, back: ReadonlySet<SystemNeeds>): Pap
       return {
         kind: isCircle ? 'circle' : 'out-of-reach',
         systems: [one.system],
+        ...(need.isBackup && keepersOf([need]).includes(one) ? { same_as: 'backups-on-production-host' } : {}),
         keys: need.ways.flatMap(({ kind, name }) => (kind === 'paper' ? [name] : [])),
         words: `${capitalize(need.what)} for ${one.title} is stored only ${where}. ${isCircle ? 'This is a circular dependency. ' : ''}Store a copy in another location.`,
       };
@@ -138,7 +139,7 @@ function describeUnavailableSource(
   return `in ${other.title}, which ${isCircle ? `cannot be recovered without ${of.title}` : 'cannot be recovered either'}`;
 }
 
-function findSinglePoints(graph: DependencyGraph, back: ReadonlySet<SystemNeeds>): PaperWarning[] {
+function findSingleHolders(graph: DependencyGraph, back: ReadonlySet<SystemNeeds>): PaperWarning[] {
   const holders = graph.keys
     .flatMap(({ shares }) => shares)
     .flatMap((share) =>
@@ -179,6 +180,7 @@ function findSinglePoints(graph: DependencyGraph, back: ReadonlySet<SystemNeeds>
         kind: lost.kind === 'person' ? 'single-person' : 'single-place',
         systems: stopped.map(({ system }) => system),
         keys: keys.map(({ key }) => key),
+        ...(lost === THIS_LAPTOP ? { same_as: 'key-on-laptop' } : {}),
         words: [...keys.map((key) => `${describeShares(key, lost)} ${at}.`), ...secrets, `${loss}, ${result}.`].join(
           ' ',
         ),

@@ -8,7 +8,7 @@ import {
   PrerequisiteState,
 } from '../../../contract/prerequisites.ts';
 import type { CheckResult } from '../../../contract/readiness.ts';
-import { joinWithAnd, toSentence } from '../../../contract/wording.ts';
+import { toSentence } from '../../../contract/wording.ts';
 import { isRestoredLevel } from '../../backup/core/ladder.ts';
 import type { BackupTests } from './judge-backup-tests.ts';
 import { prerequisiteOf } from './system-checks.ts';
@@ -18,8 +18,6 @@ export interface PrerequisiteFacts {
   backups: BackupTests;
   /** The reasons that a person gave. */
   notNeeded: Partial<Record<Prerequisite, string>>;
-  /** Noun phrases, such as "secret backup_key". */
-  laptopOnlySecrets: readonly string[];
 }
 
 const UNCHECKED: Readonly<Record<Prerequisite, string>> = {
@@ -33,12 +31,7 @@ const UNCHECKED: Readonly<Record<Prerequisite, string>> = {
 const rank = ({ state }: PrerequisiteResult): number => PrerequisiteState.options.indexOf(state);
 
 export function judgePrerequisites(facts: PrerequisiteFacts): Prerequisites {
-  const all = forEachPrerequisite((prerequisite) => judgeOne(prerequisite, facts));
-  const { laptopOnlySecrets: secrets } = facts;
-  if (secrets.length === 0) return all;
-  const fix = secrets.length === 1 ? 'Create key shares for it.' : 'Create key shares for them.';
-  const caution = `Only this laptop has ${joinWithAnd(secrets)}. If the laptop is lost, the system cannot be recovered. ${fix}`;
-  return { ...all, keys: { ...all.keys, caution } };
+  return forEachPrerequisite((prerequisite) => judgeOne(prerequisite, facts));
 }
 
 function judgeOne(prerequisite: Prerequisite, { checks, backups, notNeeded }: PrerequisiteFacts): PrerequisiteResult {

@@ -1,10 +1,13 @@
 /** Reads what the verdict needs besides check results and runs. `status` loads this, so it must not import escrow code. */
 import type { Runbook } from '../../../contract/runbook.ts';
+import type { SinglePoint } from '../../../contract/single-points.ts';
+import { readMountTable } from '../../base/files/mount-table.ts';
 import { readCredentialsState } from '../../record/credentials/credentials-state.ts';
 import { readWhereabouts } from '../../record/credentials/whereabouts.ts';
 import type { JournalReader } from '../../record/journal/journal.ts';
 import { SnapshotCatalog } from '../snapshot/catalog.ts';
-import { listRecoveryNeeds, THIS_LAPTOP } from './recovery-needs.ts';
+import { fillRunbook } from './filled-runbook.ts';
+import { findSinglePoints } from './find-single-points.ts';
 import { type NightlyRehearsal, readMissedRehearsals, readNightlyRehearsals } from './rehearsals.ts';
 
 export interface SnapshotFacts {
@@ -18,7 +21,8 @@ export interface SnapshotFacts {
 export interface LaptopFacts {
   snapshotOf(system: string): SnapshotFacts;
   nightlyRehearsals(system: string): NightlyRehearsal[];
-  laptopOnlySecrets(runbooks: readonly Runbook[]): string[];
+  /** @param runbooks The runbooks of one system. */
+  singlePoints(runbooks: readonly Runbook[]): SinglePoint[];
 }
 
 export function readLaptopFacts(journal: Pick<JournalReader, 'events'>, dataDir: string): LaptopFacts {
@@ -28,7 +32,7 @@ export function readLaptopFacts(journal: Pick<JournalReader, 'events'>, dataDir:
   const { credentials } = readCredentialsState(journal);
   const escrowed = new Set([...journal.events({ types: ['escrow.enrolled'] })].map(({ data }) => data['key']));
   const known = {
-    dataDir,
+    mounts: readMountTable(),
     // Whether an escrowed key is intact is the subject of its own check.
     isEscrowed: (key: string) => escrowed.has(key),
     isInKeychain: (name: string) => credentials.some((one) => one.name === name),
@@ -44,10 +48,10 @@ export function readLaptopFacts(journal: Pick<JournalReader, 'events'>, dataDir:
       };
     },
     nightlyRehearsals: (system) => rehearsals.filter((one) => one.system === system),
-    laptopOnlySecrets: (runbooks) =>
-      listRecoveryNeeds(runbooks, known)
-        .flatMap(({ needs }) => needs)
-        .filter(({ ways }) => ways.length > 0 && ways.every((way) => way === THIS_LAPTOP))
-        .map(({ what }) => what),
+    singlePoints: (runbooks) =>
+      findSinglePoints(
+        runbooks.map((runbook) => fillRunbook(runbook, dataDir)),
+        known,
+      ),
   };
 }

@@ -85,7 +85,6 @@ export function systemRow(system: string, facts: SystemFacts): SystemRow {
     snapshot: settings === undefined ? undefined : facts.snapshotOf(system),
     isFromLocalFile: settings !== undefined && 'compose' in settings && settings.file !== undefined,
     lacksSandbox: isOnCluster(settings) && sandboxOf(inherited?.definition) === null,
-    laptopOnlySecrets: facts.laptopOnlySecrets(runbooks),
     recoveryTime: time,
   });
   // The check results may predate the failed restore test.
@@ -97,6 +96,7 @@ export function systemRow(system: string, facts: SystemFacts): SystemRow {
     checked: reports.some(({ checks }) => checks.some(({ checked_at }) => checked_at !== null)),
     backup: newestBackup(reports),
     key: keyLevel(reports),
+    single_points: facts.singlePoints(runbooks),
     last_drill: drill,
     next_due: nextDue(ids, facts.drills),
     recovery_time: time,

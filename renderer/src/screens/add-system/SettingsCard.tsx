@@ -1,6 +1,7 @@
 import { type AddSettings, describeCertificate, WITHOUT_SANDBOX } from '../../../../electron/contract/add-system.ts';
 import { SYSTEM_QUESTIONS } from '../../../../electron/contract/system-answers.ts';
 import { Card } from '../../components/Card.tsx';
+import { DependsOnField } from '../../components/DependsOnField.tsx';
 import { SelectField, TextField } from '../../components/Fields.tsx';
 import { useQuery } from '../../engine-context.ts';
 import type { FormProps } from './form-props.ts';
@@ -43,6 +44,11 @@ export function SettingsCard({ proposal, settings, edit, kubeconfig }: Props) {
           </div>
           <span className="s12 t3">{SETTINGS.objectives}</span>
         </div>
+        <DependsOnField
+          options={[...proposal.other_systems, ...proposed.depends_on]}
+          value={settings.depends_on}
+          onChange={(depends_on) => edit({ ...settings, depends_on })}
+        />
         {proposal.source === 'kubernetes' && <SandboxFields {...{ proposal, settings, edit, kubeconfig }} />}
         {change === 'new' && <TextField label={SETTINGS.into} mono {...field('into')} />}
       </div>

@@ -58,7 +58,7 @@ function Figures({ row: { recovery_time: time, rto_s, lost_s, rpo_s } }: { row: 
 }
 
 function Row({ row }: { row: SystemRow }) {
-  const { caution } = row.prerequisites.keys;
+  const [worst, ...more] = row.single_points;
   return (
     <tr>
       <td>
@@ -70,7 +70,7 @@ function Row({ row }: { row: SystemRow }) {
       <td>
         <StatusWord state={{ ...VERDICT_LOOKS[row.verdict], word: row.answer }} />
         <div className="why">{row.because}</div>
-        {caution !== undefined && <div className="why tx c-amber">{caution}</div>}
+        {worst !== undefined && <div className="why tx c-amber">{SYSTEMS.singlePoints(worst.text, more.length)}</div>}
         {row.is_left_down === true && (
           <div className="why">
             <MarkUpButton row={row} />

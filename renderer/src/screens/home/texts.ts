@@ -125,6 +125,10 @@ export const EXAMPLES = {
 };
 
 export const SYSTEMS = {
+  singlePoints: (worst: string, more: number) =>
+    more === 0
+      ? worst
+      : `${worst} Its page lists ${pluralize(more, 'more single point', 'more single points')} of failure.`,
   label: 'Systems',
   columns: ['System', 'Status', ...Object.values(PREREQUISITE_LABELS), 'Recovery time', 'Data loss'],
   about: ({ system, title, runbooks, source }: SystemRow) => {

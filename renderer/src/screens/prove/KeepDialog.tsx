@@ -9,9 +9,10 @@ import {
   withDatabaseLogin,
 } from '../../../../electron/contract/system-answers.ts';
 import { useNavigation } from '../../app/navigation.ts';
+import { DependsOnField } from '../../components/DependsOnField.tsx';
 import { CheckField, PassphraseField, SelectField, TextField, usePassphrase } from '../../components/Fields.tsx';
 import { firstMissing, FormDialog, emptyToNull, useForm } from '../../components/FormDialog.tsx';
-import { useAction, useEngine } from '../../engine-context.ts';
+import { useAction, useEngine, useQuery } from '../../engine-context.ts';
 import { PathField } from '../../components/PathField.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { type Answers, hasProblem, HostFields, type PartDraft, PartFields, ServiceFields } from './SystemFields.tsx';
@@ -24,6 +25,7 @@ interface KeepForm {
   name: string;
   into: string;
   answers: Answers;
+  depends_on: string[];
   /** User edits by part. An unedited target is derived from the system name and host. */
   changes: Record<string, Partial<PartDraft>>;
   rehearse: boolean;
@@ -43,6 +45,7 @@ function firstForm({ proof, folder, is_unisolated }: ProofView): KeepForm {
     name: proof.backup.name,
     into: folder,
     answers,
+    depends_on: [],
     changes: {},
     rehearse: !is_unisolated,
     ...secret,
@@ -82,18 +85,28 @@ export function KeepDialog({ view, checks, onClose }: { view: ProofView; checks:
   const { client } = useEngine();
   const { go } = useNavigation();
   const { form, field, put } = useForm<KeepForm>(() => submitted.get(id) ?? firstForm(view));
-  const { system, into, answers, changes, rehearse, hasSecret, place } = form;
+  const { system, into, answers, depends_on, changes, rehearse, hasSecret, place } = form;
   const name = system || form.name;
   const parts = partsOf(view, form);
   const chosen = parts.filter(({ ticked }) => ticked);
   const keyFile = emptyToNull(form.keyFile) ?? undefined;
   const value = usePassphrase();
+  const others = useQuery('home.view', {}).result?.systems.map((one) => one.system) ?? [];
   const reopening = useReopening(view);
   const keep = useAction(async () => {
     submitted.set(id, form);
     await reopening.open();
     const secret = hasSecret ? { place: place.trim(), key_file: keyFile, value: value.take() || undefined } : undefined;
-    await client.call('prove.keep', { id, checks, name, into, secret, rehearse, answers: answersToSend(form, chosen) });
+    await client.call('prove.keep', {
+      id,
+      checks,
+      name,
+      into,
+      secret,
+      rehearse,
+      depends_on,
+      answers: answersToSend(form, chosen),
+    });
     go({ screen: 'proving' });
   });
   const missing = firstMissing(
@@ -151,6 +164,7 @@ export function KeepDialog({ view, checks, onClose }: { view: ProofView; checks:
         />
       ))}
       {system === '' && <ServiceFields {...asking} />}
+      {system === '' && <DependsOnField options={others} {...field('depends_on')} />}
       {!view.is_unisolated && <CheckField label={KEEP.rehearse} {...field('rehearse')} />}
       <CheckField label={KEEP.secret} {...field('hasSecret')} />
       {hasSecret && (

@@ -24,7 +24,7 @@ export function LevelList({ levels }: { levels: readonly LadderLevel[] }) {
         const style: CSSProperties & Record<'--n', string> = { '--n': String(index) };
         return (
           <li key={one.level} style={style} className={CLASS[one.state]}>
-            <b>{PROOF_LEVEL_NAMES[one.level]}</b>
+            <b>{one.name ?? PROOF_LEVEL_NAMES[one.level]}</b>
             <span className={`few-lines${one.state === 'failed' ? ' tx c-red' : ''}`} title={one.detail}>
               {one.detail}
             </span>

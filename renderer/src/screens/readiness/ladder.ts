@@ -7,6 +7,8 @@ import { factsOf } from '../../../../electron/contract/backup-facts.ts';
 
 export interface LadderLevel {
   level: ProofLevel;
+  /** Replaces the usual name of the level. */
+  name?: string;
   /** `counts` means verified at a level high enough to count as a backup. */
   state: 'proven' | 'counts' | 'failed' | 'open' | 'running';
   /** The evidence for this level, or the reason why it failed. */
@@ -39,6 +41,7 @@ export function ladderLevels(check: Pick<CheckResult, 'evidence' | 'outcome'>): 
       return { level, state: 'open', detail: check.outcome === 'pass' ? BACKUP.notAsked : BACKUP.notProven };
     return {
       level,
+      ...(level === 'restored' && factsOf(check.evidence).streamed === true ? { name: BACKUP.readInFull } : {}),
       state: countsAsBackup(level) ? 'counts' : 'proven',
       detail: trial?.detail ?? LEVEL_MEANINGS[level],
     };

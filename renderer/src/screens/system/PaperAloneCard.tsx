@@ -54,7 +54,7 @@ function KeptDialog({ of, onSaved, onClose }: { of: SecretWhereabouts; onSaved()
   );
 }
 
-/** The warnings are shown under the Keys prerequisite. */
+/** The warnings are shown with the single points of failure. */
 export function PaperAloneCard({ paper: { systems, warnings, secrets } }: { paper: PaperAlone }) {
   const [asked, setAsked] = useState<SecretWhereabouts | null>(null);
   const [own] = systems;
@@ -64,7 +64,7 @@ export function PaperAloneCard({ paper: { systems, warnings, secrets } }: { pape
     <section className="card paper-alone" aria-label={PAPER.title}>
       <h2 className="label">{PAPER.title}</h2>
       <Flag tone={own.answer === 'yes' && warnings.length === 0 ? 'green' : 'amber'}>
-        {PAPER.answer(own.answer, warnings.length)}
+        {PAPER.answer(own.answer, warnings.length > 0)}
       </Flag>
       {secrets.map((one) => (
         <div key={one.secret} className="row wrap">

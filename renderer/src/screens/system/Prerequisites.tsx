@@ -13,8 +13,6 @@ import { PREREQUISITES } from './texts.ts';
 
 export interface PrerequisitesProps {
   view: SystemView;
-  /** Risks to the keys, from the analysis of where each is stored. Null while it is loading. */
-  keyWarnings: readonly string[] | null;
   isBusy: boolean;
   /** Null if the system's files cannot be edited from the app. */
   edit: ((editing: Editing) => void) | null;
@@ -56,12 +54,10 @@ function listActions(
 
 function Row({ prerequisite, ...props }: PrerequisitesProps & { prerequisite: Prerequisite }) {
   const result = props.view.row.prerequisites[prerequisite];
-  const { caution } = result;
   const [first, ...others] = listActions(prerequisite, props, useContext(NavigationContext));
   const label = PREREQUISITE_LABELS[prerequisite];
-  const warnings = (prerequisite === 'keys' ? props.keyWarnings : null) ?? (caution === undefined ? [] : [caution]);
   return (
-    <PrerequisiteRow {...{ prerequisite, result, warnings }}>
+    <PrerequisiteRow {...{ prerequisite, result }}>
       {first !== undefined && (
         <Button label={`${first.label} (${label})`} onPress={first.run}>
           {first.label}

@@ -1,5 +1,6 @@
 /** The body of a system's page: the prerequisites and backups, beside its snapshot, objectives, targets and contacts. */
 import { useState } from 'react';
+import type { SystemRow } from '../../../../electron/contract/home.ts';
 import type { RunbookRow } from '../../../../electron/contract/methods.ts';
 import type { SystemView } from '../../../../electron/contract/system-view.ts';
 import { Button } from '../../components/Buttons.tsx';
@@ -10,9 +11,11 @@ import { useQuery, useReloadOnHomeChange } from '../../engine-context.ts';
 import { useNow } from '../../use-now.ts';
 import { AddRunbookDialog } from '../runbooks/AddRunbookDialog.tsx';
 import { BackupNights } from './BackupNights.tsx';
+import { DependenciesCard } from './DependenciesCard.tsx';
 import { EditDialog, type Editing } from './EditDialog.tsx';
 import { PaperAloneCard } from './PaperAloneCard.tsx';
 import { Prerequisites } from './Prerequisites.tsx';
+import { SinglePointsCard } from './SinglePointsCard.tsx';
 import { SnapshotDialog, type SnapshotPart } from './SnapshotDialog.tsx';
 import { SmallCard, SystemCards } from './SystemCards.tsx';
 import { SystemRunbooks } from './SystemRunbooks.tsx';
@@ -58,6 +61,8 @@ function SnapshotCard({ view, actions, onShow }: { view: SystemView; actions: Pr
 interface OverviewProps {
   view: SystemView;
   runbooks: readonly RunbookRow[];
+  /** All of the user's own systems. */
+  systems: readonly SystemRow[];
   /** False for the demo and for a hidden example. */
   isAssessed: boolean;
   isChecking: boolean;
@@ -65,7 +70,7 @@ interface OverviewProps {
   onChanged(): void;
 }
 
-export function SystemOverview({ view, runbooks, isAssessed, isChecking, actions, onChanged }: OverviewProps) {
+export function SystemOverview({ view, runbooks, systems, isAssessed, isChecking, actions, onChanged }: OverviewProps) {
   const [editing, setEditing] = useState<Editing | null>(null);
   const [shown, setShown] = useState<SnapshotPart | null>(null);
   const [signing, setSigning] = useState<string | null>(null);
@@ -94,11 +99,11 @@ export function SystemOverview({ view, runbooks, isAssessed, isChecking, actions
           <>
             <Prerequisites
               {...{ view, edit }}
-              keyWarnings={keys.result?.warnings.map(({ words }) => words) ?? null}
               isBusy={isChecking}
               onCheck={(prerequisite) => void actions.check.run(prerequisite)}
               onShow={setShown}
             />
+            <SinglePointsCard points={view.row.single_points} warnings={keys.result?.warnings ?? []} />
             <BackupNights backups={view.backups} allowed_s={view.row.rpo_s} />
           </>
         )}
@@ -108,6 +113,14 @@ export function SystemOverview({ view, runbooks, isAssessed, isChecking, actions
       </div>
       <div className="system-cards">
         {view.row.source !== null && <SnapshotCard {...{ view, actions }} onShow={() => setShown('changes')} />}
+        {isAssessed && (
+          <DependenciesCard
+            row={view.row}
+            systems={systems}
+            isEditable={edit !== null && view.has_system_file}
+            onSaved={done}
+          />
+        )}
         <SystemCards view={view} edit={edit} />
       </div>
       {shown !== null && editing === null && view.snapshot !== null && (

@@ -48,7 +48,9 @@ export function SystemScreen({ route: { runbook }, home }: ScreenProps<'system'>
     );
   return (
     <System
+      key={system}
       system={system}
+      systems={home.systems}
       first={runbook}
       runbooks={all.filter((row) => row.system === system)}
       row={[...home.systems, ...home.examples.systems].find((row) => row.system === system)}
@@ -68,9 +70,10 @@ interface SystemProps {
   runbooks: readonly RunbookRow[];
   /** Undefined for the demo and for a hidden example, which have no verdict. */
   row: SystemRow | undefined;
+  systems: readonly SystemRow[];
 }
 
-function System({ system, first, runbooks, row }: SystemProps) {
+function System({ system, first, runbooks, row, systems }: SystemProps) {
   const [runbook, setRunbook] = useState(first);
   const [params, setParams] = useParamValues(runbook, 'live');
   const [isChangingValues, setChangingValues] = useState(false);
@@ -123,7 +126,7 @@ function System({ system, first, runbooks, row }: SystemProps) {
       {isChecking && report !== null && <CheckProgressLine running={readiness.running} report={report} />}
       {view !== null && (
         <SystemOverview
-          {...{ view, runbooks, isChecking, actions }}
+          {...{ view, runbooks, systems, isChecking, actions }}
           isAssessed={row !== undefined}
           onChanged={reload}
         />

@@ -20,11 +20,20 @@ import { formatDayTime, formatShortDay } from '../../wording.ts';
 import { RANSOMWARE } from '../../../../electron/contract/comparison.ts';
 import { type Prerequisite, PREREQUISITE_LABELS, VERDICT_LABELS } from '../../../../electron/contract/prerequisites.ts';
 import { formatRecoveryTime, type RecoveryTime } from '../../../../electron/contract/recovery-time.ts';
+import { describeCycle } from '../../../../electron/contract/recovery-order.ts';
 
 export const PAPER = {
   title: PAPER_ALONE,
-  answer: (answer: PaperAnswer, warnings: number): string =>
-    `${warnings === 0 ? '' : `See ${pluralize(warnings, 'warning', 'warnings')} under Keys. `}${capitalize(PAPER_ANSWERS[answer])}.`,
+  answer: (answer: PaperAnswer, hasWarnings: boolean): string =>
+    `${hasWarnings ? 'See the single points of failure above. ' : ''}${capitalize(PAPER_ANSWERS[answer])}.`,
+  /** Null if the warning ends with its own fix. */
+  fixes: {
+    circle: null,
+    'out-of-reach': null,
+    unproven: null,
+    'single-person': 'Give shares or a copy to another person.',
+    'single-place': 'Store shares or a copy in another location.',
+  },
   question: (secret: string): string =>
     `Storage location of ${secret === SNAPSHOT_KEY ? 'the snapshot key' : `secret ${secret}`}`,
   kept: (secret: string, where: string): string => `The secret ${secret} is stored ${where}.`,
@@ -53,6 +62,16 @@ export const SYSTEM = {
     if (ransomware !== undefined) return `${RANSOMWARE} in the backups of ${name}`;
     return verdict === 'data-only' ? `${name}: data only` : `${name} is ${VERDICT_LABELS[verdict].toLowerCase()}`;
   },
+};
+
+export const DEPENDENCIES = {
+  none: 'No other system.',
+  dependents: 'Required by',
+  unknown: (name: string) => `${name} was not found on this laptop.`,
+  cycle: (cycle: readonly string[]) =>
+    `Circular dependency: ${describeCycle(cycle)}. The recovery order ignores it until you remove one of these dependencies.`,
+  edit: 'Edit dependencies…',
+  dialog: (name: string) => `Edit dependencies of ${name}`,
 };
 
 export const PREREQUISITES = {

@@ -45,7 +45,7 @@ function judge(checks: CheckResult[], runs: RunSummary[] = [], more: Partial<Ver
   const hasSnapshots = checks.some(({ kind }) => kind === 'snapshot');
   return judgeSystem({
     ...{ system: 'shop', checks, state: readinessStateOf(checks), why: 'Disk: full.', now: NOW, down: null },
-    ...{ notNeeded: {}, laptopOnlySecrets: [], isFromLocalFile: false, recoveryTime: chooseRecoveryTime(runs, []) },
+    ...{ notNeeded: {}, isFromLocalFile: false, recoveryTime: chooseRecoveryTime(runs, []) },
     lacksSandbox: false,
     backups: { lostSeconds: 60, latest: 'It is a minute old.', problem: null },
     snapshot: hasSnapshots ? { latest: OLD, isBehind: false } : undefined,
@@ -96,14 +96,6 @@ describe('a prerequisite', () => {
       prerequisites: { tls: { state: 'not-needed', summary: 'It ends at the balancer.' } },
     });
     expect(states([...others, check('tls', { outcome: 'fail' })], [], { notNeeded })[2]).toBe('failed');
-  });
-
-  it('warns under Keys of a key that only this laptop has', () => {
-    const { verdict, prerequisites } = judge([BACKUP], [], { laptopOnlySecrets: ['secret backup_key'] });
-    expect([verdict, prerequisites.keys.caution]).toEqual([
-      'data-only',
-      expect.stringMatching(/^Only this laptop has/u),
-    ]);
   });
 });
 

@@ -40,12 +40,12 @@ it('Enter on the start page leads to a fix only if one is urgent', () => {
   expect(findUrgentFix([sampleRow('shop', { verdict: 'data-only' })])).toBeUndefined();
 });
 
-it('the system page warns under Keys, and offers no edit of files that are read-only', () => {
+it('the system page offers no edit of files that are read-only', () => {
   const view = systemView(sampleRow('shop', { source: null }));
   const props = { view: { ...view, snapshot: null, checks: [] }, isBusy: false, onCheck: nothing, onShow: nothing };
-  const editable = textOf(<Prerequisites {...props} keyWarnings={['Only here.']} edit={nothing} />);
-  expect(editable).toMatch(/Keys OK [^.]+\. Only here\. Not needed… TLS/u);
-  expect(textOf(<Prerequisites {...props} keyWarnings={[]} edit={null} />)).not.toContain('Not needed…');
+  const editable = textOf(<Prerequisites {...props} edit={nothing} />);
+  expect(editable).toMatch(/Keys OK [^.]+\. Not needed… TLS/u);
+  expect(textOf(<Prerequisites {...props} edit={null} />)).not.toContain('Not needed…');
 });
 
 it('the start form reports a target that does not answer instead of passed checks', () => {

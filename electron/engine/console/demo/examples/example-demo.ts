@@ -63,7 +63,7 @@ async function checkExample(folder: DataFolder, example: Example, only?: Prerequ
     title,
     scenario,
     facts: listFacts(derived, path),
-    prerequisites: judgePrerequisites({ checks, backups, notNeeded: {}, laptopOnlySecrets: [] }),
+    prerequisites: judgePrerequisites({ checks, backups, notNeeded: {} }),
     broken: listBroken(path),
   };
 }

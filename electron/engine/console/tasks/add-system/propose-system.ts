@@ -103,6 +103,7 @@ export function proposeSettings(scan: Scan, offers: Offers, health: Pick<AddSett
     accepts_unverified_text: false,
     rto: targets?.rto ?? usual.rto,
     rpo: targets?.rpo ?? usual.rpo,
+    depends_on: existing?.definition.depends_on ?? [],
     sandbox: sandbox?.kubernetes ?? '',
     sandbox_registry: sandbox === null ? '' : String(rehearsal?.values?.['registry'] ?? ''),
   };

@@ -1,4 +1,5 @@
 /** Adds a system from a scan of production: proposal, confirmation, then saving. The terminal and the window share it. */
+import { isDeepStrictEqual } from 'node:util';
 import {
   type AddedSystem,
   type AddSettings,
@@ -24,11 +25,13 @@ import {
 } from '../../../system/plan/health-check/propose-health-check.ts';
 import { configText, proposeOrigins } from '../../../system/plan/health-check/site-address.ts';
 import { isInside, offerBackups, type OfferedBackup, proposeCovers } from '../../../system/plan/offer-backups.ts';
+import { systemIdOf } from '../../../system/plan/own-systems.ts';
 import { healthSettingsOf, listRestores } from '../../../system/plan/plan-added.ts';
 import { rehearseSaved } from '../../../system/plan/rehearse-saved.ts';
 import { sandboxOf } from '../../../system/plan/sandbox-target.ts';
 import { type LiveSite, type ReadPage, withLiveSite } from '../../../system/sources/live-site.ts';
 import type { DataFolder } from '../../data-folder/open-data-folder.ts';
+import { listOtherSystems, requireDependencies } from '../../data-folder/system-dependencies.ts';
 import { targetOfContext } from './cluster-targets.ts';
 import { type BackupSearch, FoundBackups, listLikelyBackups } from './found-backups.ts';
 import {
@@ -76,8 +79,23 @@ export class SystemAddition {
       backups: this.#backups.list(),
       unmatched_backups: this.#unmatched,
       known_backups: this.#known.map(({ at }) => at),
+      other_systems: listOtherSystems(this.#folder.library, this.#system()),
       free_bytes: freeBytes(this.#folder.dataDir),
     };
+  }
+
+  #system(): string {
+    return this.#scan.existing?.definition.system ?? systemIdOf(this.settings.name);
+  }
+
+  /**
+   * Returns the ids of the selected dependencies. Those that the system file already has are not validated again.
+   * @throws EngineError for an unknown system or a cycle.
+   */
+  findDependencies(): string[] {
+    const { depends_on: names } = this.settings;
+    const isUnchanged = isDeepStrictEqual(names, this.#scan.existing?.definition.depends_on);
+    return isUnchanged ? names : requireDependencies(this.#folder.library, this.#system(), names);
   }
 
   /** Call this first. It tests the backups that an existing system has, unless they already cover all of its data. */
@@ -218,7 +236,7 @@ export class SystemAddition {
     const problem = settingsProblem(proposal, settings);
     if (problem !== null)
       throw new EngineError('usage', 'A setting is invalid, so nothing was added.', { hint: problem });
-    const sandbox = this.findSandbox();
+    const [sandbox, depends_on] = [this.findSandbox(), this.findDependencies()];
     const doubt = await this.healthProblem(search);
     if (doubt !== null && !settings.accepts_unverified_text)
       throw new EngineError('refused', doubt, {
@@ -227,7 +245,7 @@ export class SystemAddition {
       });
     const needed = neededData(proposal, settings).map(({ id }) => id);
     const covers = chosenOffers(this.#offers, settings.covers).filter(({ item }) => needed.includes(item));
-    const saved = { ...settings, accepts_unverified_text: doubt !== null };
+    const saved = { ...settings, depends_on, accepts_unverified_text: doubt !== null };
     const { added, typed, gaps } = await saveSystem(
       this.#folder,
       { scan: this.#scan, settings: saved, covers, sandbox },

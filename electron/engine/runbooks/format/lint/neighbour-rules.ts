@@ -27,7 +27,7 @@ export type RunbookCache = Map<string, Runbook[]>;
  * Finds runbooks in the file's folder and one level up or down, where a system's runbooks are kept. The limit avoids
  * scanning an entire disk.
  */
-function neighboursOf(path: string, known: RunbookCache): OtherRunbooks {
+export function neighboursOf(path: string, known: RunbookCache): OtherRunbooks {
   const folder = dirname(resolve(path));
   const found = new Map<string, Runbook>();
   for (const root of [folder, dirname(folder)]) {

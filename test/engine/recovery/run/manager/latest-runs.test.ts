@@ -37,7 +37,7 @@ describe('the latest runs', () => {
       return createHomeView({
         snapshotOf: () => ({ latest: null, isBehind: false }),
         nightlyRehearsals: () => [],
-        laptopOnlySecrets: () => [],
+        singlePoints: () => [],
         runbooks,
         runs,
         drills: listDueDrills(runbooks, runs, NOW),

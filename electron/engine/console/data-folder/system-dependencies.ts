@@ -1,0 +1,36 @@
+/** The dependencies between the user's own systems. */
+import { EngineError } from '../../../contract/errors.ts';
+import { type Dependencies, findCycleThrough, refuseCycle } from '../../../contract/recovery-order.ts';
+import { closestWord } from '../../base/files/lint-finding.ts';
+import { ownRunbooksIn } from '../../runbooks/format/examples.ts';
+import { dependenciesOfRunbooks } from '../../runbooks/format/lint/dependency-rules.ts';
+import type { RunbookLibrary } from './runbook-library.ts';
+
+type Library = Pick<RunbookLibrary, 'list'>;
+
+export const readDependencies = (library: Library): Dependencies =>
+  dependenciesOfRunbooks(ownRunbooksIn(library.list()));
+
+/** Returns the systems that `system` could depend on. */
+export const listOtherSystems = (library: Library, system: string): string[] =>
+  [...readDependencies(library).keys()].filter((name) => name !== system).sort();
+
+/**
+ * Validates the new dependencies of a system, which need not exist yet. A name that it already lists is accepted.
+ * @returns The ids, without duplicates.
+ * @throws EngineError `not-found` for an unknown system, or `usage` for a cycle.
+ */
+export function requireDependencies(library: Library, system: string, typed: readonly string[]): string[] {
+  if (typed.length === 0) return [];
+  const graph = readDependencies(library);
+  const ids = [...new Set(typed.map((name) => name.trim().toLowerCase()))];
+  const unknown = ids.find((id) => id !== system && !graph.has(id) && graph.get(system)?.includes(id) !== true);
+  if (unknown !== undefined) {
+    const meant = closestWord(unknown, listOtherSystems(library, system));
+    throw new EngineError('not-found', `System ${unknown} was not found, so it cannot be a dependency.`, {
+      hint: meant === null ? 'Add that system first.' : `Did you mean ${meant}?`,
+    });
+  }
+  refuseCycle(findCycleThrough(new Map([...graph, [system, ids]]), system), 'systems');
+  return ids;
+}

@@ -1,0 +1,69 @@
+/** Dependencies and single points of failure on a system's page, and dependencies in the add form. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { DEPENDS_ON } from '../../electron/contract/recovery-order.ts';
+import { SINGLE_POINTS } from '../../electron/contract/single-points.ts';
+import { SOURCE } from '../../renderer/src/screens/add-system/texts.ts';
+import { HOME } from '../../renderer/src/screens/home/texts.ts';
+import { DEPENDENCIES, EDIT } from '../../renderer/src/screens/system/texts.ts';
+import { ROOT } from '../../scripts/places.mjs';
+import { commandFolder } from '../support/command-folder.ts';
+import { launchConsole } from '../support/electron.ts';
+import { write } from '../support/fill-in.ts';
+import { goTo } from '../support/go-to.ts';
+import { expectAccessible, takePictures } from '../support/look.ts';
+import { addSmallSystem } from '../support/small-systems.ts';
+
+it('edits dependencies, refuses a cycle, and lists each single point of failure once', async () => {
+  const cli = commandFolder();
+  onTestFinished(cli.remove);
+  await addSmallSystem(cli, 'login');
+  await addSmallSystem(cli, 'wiki', { depends_on: ['shop'] });
+  const shop = await addSmallSystem(cli, 'shop', {
+    secrets: { backup_key: { sources: [{ file: cli.write('key', 'secret') }] } },
+    backups: { pages: { at: 'sftp://root@srv1.invalid/backups' } },
+  });
+  const opened = await launchConsole({ dataDir: cli.data, env: { DOCKER_HOST: 'unix:///nonexistent' } });
+  onTestFinished(() => opened.close());
+  const { page } = opened;
+  const look = (name: string) => takePictures(opened, join(ROOT, 'screenshots', 'dependencies'), name);
+  const button = (name: string) => page.getByRole('button', { name, exact: true });
+  const choice = (name: string) => page.getByRole('group', { name: DEPENDS_ON.label }).getByLabel(name);
+  const save = () => page.getByRole('button', { name: EDIT.save }).click();
+
+  await goTo(page, 'Systems');
+  await button('Shop').waitFor();
+  await look('systems');
+  await button('Shop').click();
+  await button(DEPENDENCIES.edit).click();
+  await choice('Wiki').check();
+  await write(page, page.getByLabel('Your name'), 'Kim');
+  await save();
+  await page.getByText('shop → wiki → shop').waitFor();
+  await look('cycle');
+  await choice('Wiki').uncheck();
+  await choice('Login').check();
+  await save();
+  await page.getByText(EDIT.saved(true)).waitFor();
+  expect(readFileSync(join(shop, 'system.yaml'), 'utf8')).toContain('depends_on: [login]');
+  const links = page.getByRole('region', { name: DEPENDS_ON.label }).getByRole('listitem');
+  await expect.poll(() => links.allTextContents()).toEqual(['Login', 'Wiki']);
+  expect(await page.getByRole('region', { name: SINGLE_POINTS }).getByRole('listitem').allTextContents()).toEqual([
+    expect.stringContaining('the production host srv1.invalid'),
+    expect.stringContaining('secret backup_key of Shop is this laptop'),
+  ]);
+  await look('page');
+  await expectAccessible(page, 'system');
+
+  await goTo(page, 'Systems');
+  await button(HOME.addSystem).click();
+  await page.getByRole('radio', { name: SOURCE.file }).check();
+  const compose = cli.write('compose.yaml', 'name: blog\nservices: { web: { image: blog/web:1 } }\n');
+  await write(page, page.getByRole('textbox', { name: SOURCE.file }), compose);
+  await write(page, page.getByLabel('Your name'), 'Kim');
+  await page.getByRole('button', { name: SOURCE.scan }).click();
+  await choice('Login').check();
+  await look('add');
+  expect(opened.complaints).toEqual([]);
+});
