@@ -1,7 +1,7 @@
 /**
  * `npm run rehearse [runbook…]` rehearses the built-in runbooks against the lab, unattended and through the real CLI.
- * It prints a results table, writes it to docs/dev/rehearsals.md, and stops everything it started. It exits with code 1
- * if a rehearsal fails. Rehearsals that cannot run on this machine are skipped and listed.
+ * It prints each result when it is known, and then a table, which it also writes to docs/dev/rehearsals.md. It stops
+ * everything it started, and exits with code 1 if a rehearsal fails. Those that cannot run here are skipped and listed.
  */
 import { randomBytes } from 'node:crypto';
 import { chmodSync, copyFileSync, mkdirSync, readdirSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -16,7 +16,7 @@ import { allRehearsals, allUnits, inOrder } from './registry.ts';
 import { nameOf, type Prepared, type Rehearsal, type RehearsalPlace } from './rehearsal.ts';
 import { countSteps } from './step-fidelity.ts';
 import { updateResultsPage } from './results-page.ts';
-import { printTable, type Row } from './table.ts';
+import { printTable, reasonLines, type Row } from './table.ts';
 import { tracesOf } from './traces.ts';
 import type { LabPlace, LabUnit } from './unit.ts';
 import { copySystem } from './lab-system.ts';
@@ -46,7 +46,12 @@ async function main(words: readonly string[]): Promise<number> {
   const rows: Row[] = [];
   try {
     const up = await bringUp(place, needed);
-    for (const rehearsal of chosen) rows.push(await row(rehearsal, place, up, keep));
+    for (const rehearsal of chosen) {
+      const ended = await row(rehearsal, place, up, keep);
+      rows.push(ended);
+      say(`${ended.rehearsal}: ${ended.result} (${rows.length} of ${chosen.length})`);
+      for (const line of reasonLines(ended)) say(line);
+    }
   } finally {
     const complaints = keep
       ? []

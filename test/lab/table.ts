@@ -45,12 +45,15 @@ export function printTable(rows: readonly Row[]): void {
         .join('  ')
         .trimEnd()}\n`,
     );
-  for (const { rehearsal, result, reasons } of rows)
-    for (const reason of reasons) process.stdout.write(`${result.toUpperCase()} ${rehearsal}: ${reason}\n`);
+  for (const row of rows) for (const line of reasonLines(row)) process.stdout.write(`${line}\n`);
   const counts = (['passed', 'failed', 'left out'] as const).map(
     (wanted) => `${rows.filter(({ result }) => result === wanted).length} ${wanted}`,
   );
   process.stdout.write(`${counts.join(', ')}\n`);
+}
+
+export function reasonLines({ rehearsal, result, reasons }: Row): string[] {
+  return reasons.map((reason) => `${result.toUpperCase()} ${rehearsal}: ${reason}`);
 }
 
 /** Returns one cell for each entry in `HEADINGS`. */
