@@ -8,7 +8,7 @@ restore:
   step: sqlite-copy
   target: copy
 master_key: kravn_secret
-local_steps: [sqlite-export, verify-data, prove-key, drop-sqlite-copy]
+local_steps: [sqlite-keep-earlier, sqlite-export, verify-data, prove-key, drop-sqlite-copy]
 decisions:
   key_mode: [secret]
 params:

@@ -5,7 +5,6 @@ checks:
   sqlite-backup: backup-sqlite
   key-escrow: key-kravn-secret
   tool-postgres: tool-pg-restore
-  tool-createdb: tool-psql
   tool-tail: tool-mysql
   tool-perl: tool-bash
   tool-sqlite: tool-sqlite3
@@ -21,8 +20,6 @@ runbooks:
     renamed:
       log-in-sqlserver: log-in
     removed:
-      - pg-create
-      - mysql-create
       - have-key
       - take-pg-password
       - pg-dump-whole

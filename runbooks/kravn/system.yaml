@@ -220,3 +220,4 @@ rehearsal:
     database: kravn_rehearsal
     kravn_url: http://kravn.localhost
     sqlserver_host: 127.0.0.1
+    sqlite_copy: '{{run_dir}}/kravn.sqlite'

@@ -3,7 +3,7 @@
  * Tests what the scripts of Kravn's runbook must reject, using real sqlite3. The rehearsals cover what they accept.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
@@ -74,6 +74,50 @@ describe('the test of DATABASE_URL', () => {
   ])('%s leads to the restored database: %s', (url, isRight) => {
     expect(run(compare, values, url).status === 0).toBe(isRight);
   });
+});
+
+describe('a mysqldump file', () => {
+  const ROWS = "INSERT INTO users VALUES ('USE `old`;', '\u00ff');\n";
+  const END = '-- Dump completed on 2026-05-01\n';
+  const backup = join(cwd, 'dump.sql');
+
+  it('loses only the statements that would reach the old database or skip replication', () => {
+    const unwanted = [
+      'SET @@SESSION.SQL_LOG_BIN= 0;',
+      "SET @@GLOBAL.GTID_PURGED='a:1-5';",
+      '/*!40000 DROP DATABASE IF EXISTS `old`*/;',
+      'CREATE DATABASE /*!32312 IF NOT EXISTS*/ `old`;',
+      'USE `old`;',
+      "SET @@GLOBAL.GTID_PURGED=/*!80000 '+'*/ 'a:1-5,\nb:1-9';",
+      'ALTER DATABASE `old` CHARACTER SET latin1 ;',
+    ];
+    writeFileSync(backup, unwanted.map((line) => `${line}\n${ROWS}`).join(''), 'latin1');
+    const [filter] = ownPrograms(blockOf('mysql-restore'));
+    expect(run(filter, { backup }).stdout).toBe(Buffer.from(ROWS.repeat(unwanted.length), 'latin1').toString());
+  });
+
+  it.each([
+    ['without USE', `${ROWS}${END}`, /^$/u],
+    ['of one database', `USE \`a\`;\n${ROWS}USE \`a\`;\n${END}`, /^$/u],
+    ['of two databases', `USE \`a\`;\n${ROWS}USE \`b\`;\n${END}`, /several databases/u],
+    ['without its end', ROWS, /truncated/u],
+  ])('%s is checked', (_, dump, message) => {
+    writeFileSync(backup, dump, 'latin1');
+    const { status, stderr } = run(['bash', '{{runbook_dir}}/scripts/check-mysql-dump.sh', backup], {});
+    expect(stderr).toMatch(message);
+    expect(status === 0).toBe(stderr === '');
+  });
+});
+
+it('keeps each earlier sqlite_copy with its log, and never renames the backup', () => {
+  const [keep] = ownPrograms(blockOf('sqlite-keep-earlier'));
+  for (const text of ['first', 'second']) {
+    for (const name of ['copy', 'copy-wal']) writeFileSync(join(cwd, name), text);
+    expect(run(keep, { sqlite_copy: 'copy', backup: './copy' }).status).toBe(1);
+    expect(run(keep, { sqlite_copy: 'copy', backup: 'backup' }).status).toBe(0);
+  }
+  const kept = ['1~', '1~-wal', '2~', '2~-wal'].map((ending) => readFileSync(join(cwd, `copy.~${ending}`), 'utf8'));
+  expect(kept).toEqual(['first', 'first', 'second', 'second']);
 });
 
 it('blocks a recovery on the restore test that system.yaml marks as a blocker', () => {

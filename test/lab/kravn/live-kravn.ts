@@ -53,7 +53,7 @@ export function liveKravn(engine: 'mysql' | 'sqlite'): Rehearsal {
         params: {
           ...prepared.params,
           database: DATABASE,
-          ...(engine === 'sqlite' ? { release: RELEASE } : {}),
+          ...(engine === 'sqlite' ? { release: RELEASE, sqlite_copy: leaveEarlierCopy(place) } : {}),
           helper_image: nameImage(place, BUSYBOX, 'drill.local/kravn', VERSION),
         },
         answers: writeAnswers(place, answersOf(engine, join(place.folder, 'kit', 'logged-in.png'))),
@@ -104,6 +104,14 @@ function switchContext(place: RehearsalPlace): void {
 function clearCluster(place: RehearsalPlace): void {
   deleteNamespace(place, NAMESPACE);
   kubectl(place, ['delete', 'persistentvolume', VOLUME, '--ignore-not-found']);
+}
+
+/** Returns the path of a copy that an earlier attempt left on the laptop. */
+function leaveEarlierCopy(place: RehearsalPlace): string {
+  const path = join(place.folder, 'copy.sqlite');
+  writeFileSync(path, 'earlier attempt');
+  giveToLab(path);
+  return path;
 }
 
 function leaveOldData(place: RehearsalPlace): void {

@@ -47,6 +47,7 @@ export function kravnRehearsal(engine: Dialect): Rehearsal {
     variant: NAME_OF[engine],
     units: [...UNIT_OF[engine], 'kube-programs', 'health'],
     programs: {
+      createdb: 'real',
       psql: 'real',
       pg_restore: 'real',
       mysql: 'real',
@@ -55,8 +56,8 @@ export function kravnRehearsal(engine: Dialect): Rehearsal {
       bash: 'real',
       sh: 'real',
       sha256sum: 'real',
-      mysqldump: 'real',
-      'mariadb-dump': 'real',
+      env: 'real',
+      sed: 'real',
       grep: 'real',
       tr: 'real',
       dd: 'real',
