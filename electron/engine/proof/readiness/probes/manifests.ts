@@ -33,6 +33,11 @@ export const probeManifests: ProbeRunner<'manifests'> = async (probe, context) =
   }
 };
 
+/** `ref` is "COMMIT NAME". `wanted` is the start of a commit ID, a full ref name, or its last components. */
+function isWanted(ref: string, wanted: string): boolean {
+  return ref.startsWith(wanted) || ref.endsWith(` ${wanted}`) || ref.endsWith(`/${wanted}`);
+}
+
 /** Makes a bare clone, because `git bundle verify` does not read the objects. */
 async function judgeBundle(probe: Manifests, path: string, context: ProbeContext): Promise<ProbeResult> {
   const git = findProgramPath('git', context.env);
@@ -55,9 +60,7 @@ async function judgeBundle(probe: Manifests, path: string, context: ProbeContext
     const refs = heads.stdout.text.split('\n').filter((line) => line !== '');
     const evidence: Evidence = { path, refs: refs.slice(0, 50) };
     if (refs.length === 0) return fail(`${basename(path)} contains no branches or tags.`, evidence);
-    const missing = (probe.contains ?? []).find(
-      (wanted) => !refs.some((ref) => ref.startsWith(wanted) || ref.endsWith(`/${wanted}`)),
-    );
+    const missing = (probe.contains ?? []).find((wanted) => !refs.some((ref) => isWanted(ref, wanted)));
     if (missing !== undefined) return fail(`${basename(path)} does not contain ${missing}.`, evidence);
     const checked = await call(['--git-dir', clone, 'fsck', '--full', '--no-dangling']);
     return checked.ok

@@ -42,7 +42,7 @@ describe('manifests in a Git bundle', () => {
       kind: 'manifests',
       path: 'deploy.bundle',
       how: 'git-bundle',
-      contains: ['main', 'v1.0'],
+      contains: ['main', 'refs/heads/main', 'v1.0'],
     });
     expect(found).toMatchObject({ outcome: 'pass', summary: 'The Git bundle is complete: 2 branches and tags.' });
   });
