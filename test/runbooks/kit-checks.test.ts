@@ -82,7 +82,9 @@ const akko: Example = {
     // The runbook pushes the images with skopeo sync, which reads one folder per image.
     await writeImage(join(kit, 'layout'));
     mkdirSync(join(kit, 'images', 'akko'), { recursive: true });
-    execFileSync('skopeo', ['--insecure-policy', 'copy', '-q', 'oci:layout:v1', 'dir:images/akko/web:v1'], { cwd: kit });
+    execFileSync('skopeo', ['--insecure-policy', 'copy', '-q', 'oci:layout:v1', 'dir:images/akko/web:v1'], {
+      cwd: kit,
+    });
   },
   damage(kit) {
     write(join(kit, 'airflow-fernet-key'), otherKey().replaceAll('+', '-').replaceAll('/', '_'));
@@ -98,7 +100,10 @@ const kredete: Example = {
     const [key, nonce] = [randomBytes(32), randomBytes(12)];
     const cipher = createCipheriv('aes-256-gcm', key, nonce);
     write(join(kit, 'backup-key'), `${key.toString('base64')}\n`);
-    write(join(kit, 'backup-canary'), Buffer.concat([nonce, cipher.update('canary'), cipher.final(), cipher.getAuthTag()]));
+    write(
+      join(kit, 'backup-canary'),
+      Buffer.concat([nonce, cipher.update('canary'), cipher.final(), cipher.getAuthTag()]),
+    );
     await writeImage(join(kit, 'images'));
     writeRepository(kit, 'scripts/dr-smoke-test.sh');
     writeBundle(join(kit, 'configuration.bundle'));
@@ -112,7 +117,10 @@ const kredete: Example = {
 };
 
 const veza: Example = {
-  checks: { 'veza-cluster-failover': ['vault-login', 'certificate', 'git-copy'], 'veza-deployment-rollback': ['image'] },
+  checks: {
+    'veza-cluster-failover': ['vault-login', 'certificate', 'git-copy'],
+    'veza-deployment-rollback': ['image'],
+  },
   params: (kit) => ({ public_name: HOSTNAME, bundle: join(kit, 'veza.bundle'), kit_image: join(kit, 'image') }),
   async fill(kit) {
     write(join(kit, 'vault-token'), 'valid-token\n');
