@@ -205,7 +205,8 @@ set -eu
 if [ "$(kubectl --namespace ${NAMESPACE} get cronjob akko-minio-replicate --ignore-not-found --output=jsonpath='{.spec.suspend}')" = false ]; then
   kubectl annotate --overwrite namespace ${NAMESPACE} replicated=too-early
 fi
-revision=$(helm upgrade --install akko helm/akko --namespace ${NAMESPACE} --output=json | jq .version)
+release=$(helm upgrade --install akko helm/akko --namespace ${NAMESPACE} --output=json)
+revision=$(printf %s "$release" | jq .version)
 kubectl annotate --overwrite namespace ${NAMESPACE} version="$AKKO_VERSION"
 kubectl --namespace ${NAMESPACE} rollout status statefulset/akko-postgresql --timeout=120s
 password=$(kubectl --namespace ${NAMESPACE} get secret akko-passwords --output=jsonpath='{.data.password}' | base64 -d)

@@ -32,6 +32,15 @@ export class Cluster {
     return /AlreadyExists/u.test(stderr) ? '' : stderr.trim();
   }
 
+  /** Like Velero, restores the field ownership of a created object, so that Helm's server-side apply has no conflicts. */
+  restoreManagedFields({ apiVersion, kind, metadata: { name, namespace, managedFields } }: Stored): void {
+    if (managedFields === undefined) return;
+    this.kubectl(
+      ['patch', '--filename=-', '--type=merge', `--patch=${JSON.stringify({ metadata: { managedFields } })}`],
+      JSON.stringify({ apiVersion, kind, metadata: { name, namespace } }),
+    );
+  }
+
   apply(objects: readonly object[]): void {
     this.kubectl(['apply', '--filename=-'], JSON.stringify({ apiVersion: 'v1', kind: 'List', items: objects }));
   }
@@ -56,7 +65,8 @@ export class Cluster {
     ];
     const kept = kinds.filter((kind) => !passing.includes(kind) && !kind.endsWith('.velero.io'));
     const whole: unknown = JSON.parse(this.kubectl(['get', 'namespace', namespace, '--output=json']));
-    return [whole, ...this.list(['--namespace', namespace, kept.join(',')])].map((object) => Stored.parse(object));
+    const objects = this.list(['--namespace', namespace, kept.join(','), '--show-managed-fields']);
+    return [whole, ...objects].map((object) => Stored.parse(object));
   }
 
   backups(selector?: string): Backup[] {

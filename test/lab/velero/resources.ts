@@ -47,6 +47,7 @@ export const Stored = z.looseObject({
   metadata: z.looseObject({
     ...Metadata.shape,
     annotations: z.record(z.string(), z.string()).optional(),
+    managedFields: z.array(z.unknown()).optional(),
     ownerReferences: z.array(z.looseObject({ controller: z.boolean().optional() })).optional(),
   }),
   type: z.string().optional(),

@@ -31,8 +31,10 @@ export function putBack(cluster: Cluster, objects: readonly Stored[]): Outcome {
   for (const object of wanted) {
     const refused = cluster.create(bare(object));
     const name = `${object.kind}/${object.metadata.name}`;
-    if (refused === null) outcome.restored += 1;
-    else if (refused === '') outcome.skipped.push(name);
+    if (refused === null) {
+      cluster.restoreManagedFields(object);
+      outcome.restored += 1;
+    } else if (refused === '') outcome.skipped.push(name);
     else outcome.errors.push(`${name}: ${refused}`);
   }
   return outcome;
