@@ -3,14 +3,37 @@
  * `run.created` event.
  */
 import { z } from 'zod';
+import { ErrorCode } from './errors.ts';
 import { defineEvent } from './run/define-event.ts';
 import { Id, Sha256, Timestamp } from './scalars.ts';
-import { IncidentMode, IncidentView } from './incident-view.ts';
+import { IncidentMode, IncidentView, Tampering } from './incident-view.ts';
 import { OutageTimeChange } from './outage-correction.ts';
 import { OutageSummary } from './outage-summary.ts';
 import { WorksAnswer } from './closing.ts';
 
 const of = { incident: z.string(), by: z.string() };
+const Operator = z.object({ id: z.string(), name: z.string() });
+const Blob = z.object({ sha256: Sha256, size: z.int() });
+
+/** Everything that the run of one system starts with, however much later that is. */
+export const SystemPlan = z.object({
+  runbook: Id,
+  /** Set if the runbook was named by its path. */
+  path: z.string().optional(),
+  /** The number of runs that it had before. The plan is carried out when it has more. */
+  earlier_runs: z.int(),
+  restore_point: Timestamp.nullable(),
+  site: z.string().nullable(),
+  target: z.string().nullable(),
+  params: z.record(z.string(), z.string()),
+  assumed_up: z.array(z.string()),
+  /** The snapshot whose changes the operator has reviewed. */
+  reviewed: z.string().optional(),
+  acknowledge_unsigned: z.string().optional(),
+  proceed_not_ready: z.string().optional(),
+  despite_dependencies: z.string().optional(),
+});
+export type SystemPlan = z.infer<typeof SystemPlan>;
 
 /** Incident events as stored in the journal's `type` and `data`. They do not belong to a run. */
 export const IncidentEvent = z.discriminatedUnion('type', [
@@ -22,7 +45,28 @@ export const IncidentEvent = z.discriminatedUnion('type', [
     declared_at: Timestamp,
     /** The run that opened the incident when it started. */
     run: z.string().optional(),
+    /** The number of systems, if an unattended start opened the incident. It closes when their runs have ended. */
+    unattended_systems: z.int().optional(),
   }),
+  /** Written in one commit with an `incident.planned` for each system. It recurs when more systems are started. */
+  defineEvent('incident.started', {
+    ...of,
+    operator: Operator.nullable(),
+    what: z.string().optional(),
+    is_attack: z.boolean(),
+    tampering: Tampering.optional(),
+  }),
+  /** Replaces any earlier plan for the runbook. */
+  defineEvent('incident.planned', { ...of, ...SystemPlan.shape }),
+  defineEvent('incident.start-failed', { ...of, runbook: Id, code: ErrorCode, text: z.string() }),
+  /** The old site is stopped or fenced, for all its systems. */
+  defineEvent('incident.fenced', { ...of, site: z.string() }),
+  /** Why the rebuilds continue although their old site is not known to be down. */
+  defineEvent('incident.old-site-accepted', { ...of, site: z.string(), reason: z.string() }),
+  /** Failed starts are tried again. */
+  defineEvent('incident.resumed', { ...of, operator: Operator.nullable() }),
+  /** Like `run.handed-over`, with the incident's id in the note. */
+  defineEvent('incident.handed-over', { ...of, from: Operator, to: Operator, statement: Blob, note: Blob }),
   /** Adding a runbook again updates its dependencies and its position. `place` is the 0-based position. */
   defineEvent('incident.added', {
     ...of,

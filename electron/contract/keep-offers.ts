@@ -61,7 +61,7 @@ export function listKeepOffers(runs: readonly RunView[]): KeepOffer[] {
       commands,
     } = view;
     return [
-      ...lastingChanges(view)
+      ...[...(view.moved_hosts ?? []), ...lastingChanges(view)]
         .filter(({ now }) => now !== '')
         .map((value) => ({
           id: `${runbook}/${value.name}`,

@@ -25,6 +25,7 @@ import { SHEET_METHODS } from './sheet-methods.ts';
 import { ADD_SYSTEM_METHODS } from './add-system-methods.ts';
 import { PROVE_METHODS } from './prove-methods.ts';
 import { RECORD_METHODS } from './record-methods.ts';
+import { INCIDENT_START_METHODS } from './incident-start.ts';
 import { RUN_METHODS } from './run-methods.ts';
 import { SCENARIO_METHODS } from './scenario/scenario.ts';
 import { SYSTEM_METHODS } from './system-view.ts';
@@ -222,6 +223,7 @@ export const METHODS = {
   ...PROVE_METHODS,
   ...ADD_SYSTEM_METHODS,
   ...RUN_METHODS,
+  ...INCIDENT_START_METHODS,
   ...SCENARIO_METHODS,
   ...SYSTEM_METHODS,
   ...RECORD_METHODS,

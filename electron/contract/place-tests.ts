@@ -1,6 +1,7 @@
 /** Results of the preflight tests of a recovery's targets. */
 import { z } from 'zod';
 import type { CopySlot } from './copies.ts';
+import { HostKey } from './host-key.ts';
 import { RebuildFinding } from './rebuild.ts';
 import { formatBytes } from './wording.ts';
 
@@ -8,6 +9,8 @@ export const PlaceFinding = z.object({
   about: z.enum(['room', ...RebuildFinding.shape.about.options]),
   outcome: z.enum(['pass', 'warn', 'fail', 'unknown']),
   words: z.string(),
+  /** The login was not tried, because this key has not been accepted. */
+  host_key: HostKey.optional(),
 });
 export type PlaceFinding = z.infer<typeof PlaceFinding>;
 
@@ -53,13 +56,18 @@ export function listFindings(
   return mergeLoginFailures(tests).map(({ title, findings, room }) => {
     if (room === undefined) return { title, findings };
     const needs = tests.flatMap((other) => (other.room?.disk === room.disk ? other.room.needs : []));
-    const sizes = needs.map((need) => need && slots.find(({ name }) => name === need.slot)?.chosen?.[need.as]);
-    const needed = sizes.reduce<number>((sum, size) => sum + (size ?? Number.NaN), 0);
+    const needed = sumNeeds(needs, slots);
     return {
       title,
       findings: [...findings, checkFreeSpace(room.free_bytes, needed, needs.length > room.needs.length)],
     };
   });
+}
+
+/** Returns NaN if a size is unknown. */
+export function sumNeeds(needs: TargetDiskSpace['needs'], slots: readonly CopySlot[]): number {
+  const sizes = needs.map((need) => need && slots.find(({ name }) => name === need.slot)?.chosen?.[need.as]);
+  return sizes.reduce<number>((sum, size) => sum + (size ?? Number.NaN), 0);
 }
 
 /** All targets on an unreachable host report the same error, which is listed once. */

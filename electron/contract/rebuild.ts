@@ -110,6 +110,9 @@ export const NO_CLASS = 'none';
 export const ClassChoice = z.object({ old: z.string(), new: z.string().nullable(), options: z.array(z.string()) });
 export type ClassChoice = z.infer<typeof ClassChoice>;
 
+export const DiskUse = z.object({ mount: z.string(), free: z.number(), needed: z.number() });
+export type DiskUse = z.infer<typeof DiskUse>;
+
 /** The result of checking the laptop and the target before a rebuild. Nothing is changed to obtain it. */
 export const RebuildCheck = z.object({
   /** Null if no snapshot could be selected. */
@@ -124,6 +127,8 @@ export const RebuildCheck = z.object({
   target_address: z.string().nullable(),
   /** Addresses of the old site that the configuration contains, and their replacements. */
   addresses: z.record(z.string(), z.string()),
+  /** The disks of a host that receive data, in bytes. */
+  disks: z.array(DiskUse).optional(),
   /** Only for a cluster. `database_hosts` are the servers outside it, which `addresses` can replace. */
   cluster: z
     .object({

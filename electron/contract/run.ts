@@ -316,6 +316,8 @@ export const RunView = RunDocument.extend({
   /** Only populated for an unfinished run that is not a tabletop exercise. */
   values: z.array(ValueView).default([]),
   changed_values: z.array(ChangedValue).default([]),
+  /** Host addresses with which a live data restore started, where they differ from the system file. */
+  moved_hosts: z.array(ChangedValue).optional(),
   copies: z.array(ChosenCopy).default([]),
   restored: z.array(RestoredCopy).default([]),
   rebuild: RebuildProgress.optional(),

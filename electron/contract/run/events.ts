@@ -105,6 +105,8 @@ export const RunEventBody = z.discriminatedUnion('type', [
     what: z.string().optional(),
     /** The incident that the run belongs to. */
     incident: RunIncident.optional(),
+    /** The run goes from stage to stage by itself. */
+    continuous: z.literal(true).optional(),
     /**
      * The run from another laptop that this run continues. `events` contains that run's journal entries verbatim, one
      * per line.
@@ -117,6 +119,8 @@ export const RunEventBody = z.discriminatedUnion('type', [
     operator: z.object({ id: z.string(), name: z.string(), role: z.string() }).nullable(),
     pace: RunPace,
     engine: Engine,
+    /** The whole incident was resumed, so a continuous run goes on without another start. */
+    continuous: z.literal(true).optional(),
   }),
   /**
    * The runbook has changed since the run started. `snapshot` is the version used from now on, or null if the old

@@ -7,6 +7,8 @@ import { isPartOfRebuild, isRebuild } from '../step.ts';
 
 /** Cleanup steps belong to no stage but start together like one. This id cannot collide with a stage id. */
 export const CLEANUP_LINE = '(cleanup)';
+/** Stands for the start of an incident, which covers all stages of a continuous run. */
+export const INCIDENT_LINE = '(incident)';
 
 /** The root runbook sets the pace, including for called runbooks. A tabletop exercise always runs step by step. */
 export function hasLines({ plan, mode }: RunState): boolean {
@@ -27,7 +29,7 @@ export function lineIdOf({ plan }: StepState): string {
 
 export function isLineRunning(run: RunState, step: StepState): boolean {
   // The stages of a rebuild overlap, and it has its own confirmations, so one start covers them all.
-  const isCovered = run.runningLines.size > 0 && isPartOfRebuild(step.plan.block);
+  const isCovered = run.runningLines.size > 0 && (run.created.continuous === true || isPartOfRebuild(step.plan.block));
   return goesByLines(run) && (isCovered || run.runningLines.has(lineIdOf(step)));
 }
 
@@ -47,7 +49,7 @@ export function startLine(run: RunState, step: StepState, at: ClockReading): boo
 }
 
 export function pauseLine(run: RunState, step: StepState): void {
-  if (isRebuild(run.plan)) run.runningLines.clear();
+  if (run.created.continuous === true || isRebuild(run.plan)) run.runningLines.clear();
   else run.runningLines.delete(lineIdOf(step));
 }
 

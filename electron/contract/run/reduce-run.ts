@@ -12,7 +12,7 @@ import {
   dropRemovedStep,
   type StepEvent,
 } from './reduce-step.ts';
-import { CLEANUP_LINE, holdLines } from './line-pace.ts';
+import { CLEANUP_LINE, holdLines, INCIDENT_LINE } from './line-pace.ts';
 import type { RunPlan } from './plan.ts';
 import { type ExerciseState, pauseExerciseClock, newExerciseState, exerciseClockAt } from '../tabletop/state.ts';
 import { type RunState, type StepState, toClockReading, addPresentPerson, newStepState, requireStep } from './state.ts';
@@ -55,7 +55,7 @@ export function createRunState(
     mode: data.mode,
     pace: data.pace,
     stepByStep: false,
-    runningLines: new Set(),
+    runningLines: new Set(data.continuous === true ? [INCIDENT_LINE] : []),
     lineStarts: new Map(),
     engine: data.engine,
     operator: data.operator,
@@ -300,6 +300,7 @@ function resumed(run: RunState, data: RunEventOf<'run.resumed'>['data']): void {
     Object.assign(step, { state: 'pending', released: true, service: null, finishedAt: null });
   }
   prepareToContinue(run);
+  if (data.continuous === true && run.created.continuous === true) run.runningLines.add(INCIDENT_LINE);
 }
 
 /**

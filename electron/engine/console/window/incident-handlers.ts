@@ -3,18 +3,32 @@ import { EngineError } from '../../../contract/errors.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { isDemoId } from '../../../contract/demo.ts';
 import type { Handlers } from './serve-page.ts';
+import { checkIncident } from '../tasks/start-incident/check-incident.ts';
+import type { IncidentConductor } from '../tasks/start-incident/conductor.ts';
+import { prepareIncident } from '../tasks/start-incident/prepare-incident.ts';
 import { closeOutage } from '../tasks/close-outage.ts';
 
 /** @param changed Called after every incident update. */
-export function incidentHandlers(folder: DataFolder, changed: () => void) {
+export function incidentHandlers(folder: DataFolder, conductor: IncidentConductor, changed: () => void) {
   const { incidents, imported } = folder;
   const said = <T>(view: T): T => {
+    // A removed dependency may let a system start.
+    conductor.advance();
     changed();
     return view;
   };
   return {
-    'incident.list': () => ({ incidents: incidents.list() }),
-    'incident.view': ({ id }) => incidents.show(id),
+    'incident.list': () => ({ incidents: conductor.list() }),
+    'incident.view': ({ id }) => conductor.show(id),
+    'incident.prepare': (request) => prepareIncident(folder, request),
+    'incident.check': (request) => checkIncident(folder, request),
+    'incident.start': (request) => {
+      refuseDrill(request.systems);
+      return conductor.start(request);
+    },
+    'incident.resume': (request) => conductor.resume(request),
+    'incident.start-system': (request) => conductor.startSystem(request),
+    'incident.hand-over': (request) => conductor.handOver(request),
     'incident.open': (opening) => {
       refuseDrill(opening.runbooks);
       return said(incidents.open(opening));

@@ -53,6 +53,7 @@ import { markOutage, viewOutage } from '../tasks/outage.ts';
 import { summariseRunbook } from '../tasks/runbooks.ts';
 import { readProofMarks } from '../../recovery/copies/proof-marks.ts';
 import { viewSystem } from '../../system/status/system-view.ts';
+import { IncidentConductor } from '../tasks/start-incident/conductor.ts';
 import { editSystem } from '../tasks/edit-system.ts';
 import { scenarioHandlers } from './scenario-handlers.ts';
 import { SheetHandlers } from './sheet-handlers.ts';
@@ -90,6 +91,7 @@ export class ConsoleEngine implements PageEngine {
   readonly #kit: ReturnType<typeof kitHandlers>;
   readonly #prove: ReturnType<typeof proveHandlers>;
   readonly #addSystem: AddSystemHandlers;
+  readonly #conductor: IncidentConductor;
   readonly #closing = new AbortController();
   #replicating: Promise<unknown> | null = null;
 
@@ -124,6 +126,11 @@ export class ConsoleEngine implements PageEngine {
     this.#kit = kitHandlers(this.#folders, this.#publisher);
     this.#prove = proveHandlers(this.#folders.real, this.#publisher);
     this.#addSystem = new AddSystemHandlers(this.#folders.real, this.#publisher);
+    this.#conductor = new IncidentConductor(this.#folders.real, {
+      ...{ pace: 'step', isContinuous: true, extendsNamedIncident: true },
+      onChange: () => this.#publisher.emit({ event: 'home.changed' }),
+      onFault: (text) => this.#publisher.emit({ event: 'notice', level: 'alarm', text }),
+    });
     this.handlers = this.#createHandlers();
     void this.#unlockAtStart();
   }
@@ -170,6 +177,7 @@ export class ConsoleEngine implements PageEngine {
     this.#escrow.close();
     this.#sheets.forget();
     this.#prove.forget();
+    await this.#conductor.close();
     await this.#prove.worker.stop();
     await this.#addSystem.close();
     await this.#kit.importing.ended();
@@ -211,7 +219,7 @@ export class ConsoleEngine implements PageEngine {
       }),
       ...commsHandlers({ clock, library: real.library.inUse, runsOf: (run) => folders.ofRun(run).runs }),
       ...credentialHandlers(real, changedHome),
-      ...incidentHandlers(real, () => this.#publisher.emitWithHomeChange({ event: 'runbooks.changed' })),
+      ...incidentHandlers(real, this.#conductor, () => this.#publisher.emitWithHomeChange({ event: 'runbooks.changed' })),
       'system.view': async ({ system }) => {
         // A hidden example has a page too. The user's own system takes precedence over an example of the same name.
         const all = real.library.list().filter(({ runbook }) => runbook?.front.system === system);
@@ -327,7 +335,7 @@ export class ConsoleEngine implements PageEngine {
 
   async #homeFacts(entries: readonly LibraryEntry[]): Promise<Omit<HomeFacts, 'examples'>> {
     const folders = this.#folders;
-    const { journal, people, incidents, dataDir } = folders.real;
+    const { journal, people, dataDir } = folders.real;
     const runbooks = entries.flatMap(({ runbook }) => runbook ?? []);
     const runs = folders.listLatestRunSummaries();
     return {
@@ -345,7 +353,7 @@ export class ConsoleEngine implements PageEngine {
       suspicions: folders.real.suspicions(),
       now: this.#options.clock.now(),
       dead: readOutageStatus(journal).dead,
-      incidents: incidents.list(),
+      incidents: this.#conductor.list(),
       readiness: new Map(
         runbooks.map((runbook) => [runbook.front.id, folders.ofRunbook(runbook.front.id).readiness.view(runbook)]),
       ),

@@ -5,6 +5,7 @@ import type { RunIncident } from '../../../contract/run/summary.ts';
 import type { Mode } from '../../../contract/vocabulary.ts';
 import type { JournalReader } from '../../record/journal/journal.ts';
 import { requireOpenIncident } from './incidents.ts';
+import type { IncidentRecord } from './read-incidents.ts';
 import { systemName } from '../../../contract/wording.ts';
 
 export interface AdmissionRequest {
@@ -40,27 +41,13 @@ export function admitRun(
 ): AdmittedRun {
   const incident = requireOpenIncident(journal, name);
   const { id } = incident;
-  if (mode !== incident.mode)
-    throw new EngineError(
-      'refused',
-      `Incident ${id} is ${incident.mode === 'live' ? 'live' : 'a rehearsal'}, so a ${mode} run cannot join it.`,
-      { hint: 'All runs in an incident must use the same mode, live or rehearsal.' },
-    );
+  refuseJoining(incident, { runbook, mode, outage_at }, runs);
   const member = incident.members.find((one) => one.runbook.id === runbook);
   if (member === undefined)
     throw new EngineError('refused', `${runbook} is not part of incident ${id}.`, {
       hint: `To add it, run: blackstart incident add ${id} ${runbook} --by NAME`,
     });
-  if (outage_at !== undefined && Date.parse(outage_at) !== Date.parse(incident.outage_at))
-    throw new EngineError('usage', `All runs in this incident must use its start time, ${incident.outage_at}.`, {
-      hint: 'Remove --incident-start.',
-    });
   const own = runs.filter(({ created }) => created.incident?.id === id);
-  const open = own.find((run) => run.created.runbook.id === runbook && run.finished === null);
-  if (open !== undefined)
-    throw new EngineError('refused', `This incident already has an open run of ${runbook}: ${open.id}.`, {
-      hint: `To resume it, run: blackstart resume ${open.id}`,
-    });
   const lacking = member.after.filter(
     (before) => !own.some((run) => run.created.runbook.id === before && hasRecoveredSystem(run)),
   );
@@ -82,4 +69,29 @@ export function admitRun(
     declared_at: incident.declared_at,
     incident: { id, despite: lacking.length === 0 ? null : { by: by ?? '', reason, lacking } },
   };
+}
+
+/** @throws EngineError `refused` for a different mode or a second open run, `usage` for a different incident start. */
+export function refuseJoining(
+  incident: IncidentRecord,
+  { runbook, mode, outage_at }: Pick<AdmissionRequest, 'runbook' | 'mode' | 'outage_at'>,
+  runs: readonly RunState[],
+): void {
+  const { id } = incident;
+  if (mode !== incident.mode)
+    throw new EngineError(
+      'refused',
+      `Incident ${id} is ${incident.mode === 'live' ? 'live' : 'a rehearsal'}, so a ${mode} run cannot join it.`,
+      { hint: 'All runs in an incident must use the same mode, live or rehearsal.' },
+    );
+  if (outage_at !== undefined && Date.parse(outage_at) !== Date.parse(incident.outage_at))
+    throw new EngineError('usage', `All runs in this incident must use its start time, ${incident.outage_at}.`, {
+      hint: 'Remove --incident-start.',
+    });
+  const own = runs.filter(({ created }) => created.incident?.id === id);
+  const open = own.find((run) => run.created.runbook.id === runbook && run.finished === null);
+  if (open !== undefined)
+    throw new EngineError('refused', `This incident already has an open run of ${runbook}: ${open.id}.`, {
+      hint: `To resume it, run: blackstart resume ${open.id}`,
+    });
 }

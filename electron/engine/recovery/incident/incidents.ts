@@ -26,6 +26,7 @@ export interface NewIncident {
   by: string;
   /** The run that opens the incident when it starts. */
   run?: string | undefined;
+  unattended_systems?: number | undefined;
 }
 
 /**
@@ -43,12 +44,17 @@ export interface NewMember {
 /**
  * @throws EngineError `usage` if the name or title is missing, a time is invalid, or a live incident has no start time.
  */
-export function openIncident(
-  journal: Journal,
-  clock: Clock,
-  { title, mode, outage_at, declared_at, by, run }: NewIncident,
-): string {
-  const now = clock.now();
+export function openIncident(journal: Journal, clock: Clock, opening: NewIncident): string {
+  const opened = createOpenedEvent(opening, clock.now());
+  append(journal, opened);
+  return opened.data.incident;
+}
+
+/** Throws like `openIncident`. */
+export function createOpenedEvent(
+  { title, mode, outage_at, declared_at, by, run, unattended_systems }: NewIncident,
+  now: number,
+): Extract<IncidentEvent, { type: 'incident.opened' }> {
   const begun = new Date(now).toISOString();
   if (title.trim() === '')
     throw new EngineError('usage', 'An incident title is required.', {
@@ -63,20 +69,19 @@ export function openIncident(
       },
     );
   const declared = parseIncidentTime('--declared-at', declared_at, now) ?? begun;
-  const id = createRunId(now);
-  append(journal, {
+  return {
     type: 'incident.opened',
     data: {
-      incident: id,
+      incident: createRunId(now),
       title: title.trim(),
       mode,
       outage_at: parseIncidentTime('--incident-start', outage_at, now) ?? declared,
       declared_at: declared,
       by: named(by),
-      ...(run === undefined ? {} : { run }),
+      run,
+      unattended_systems,
     },
-  });
-  return id;
+  };
 }
 
 /**
@@ -84,7 +89,16 @@ export function openIncident(
  * `refused` if the incident is closed.
  */
 export function addToIncident(journal: Journal, id: string, joining: readonly NewMember[], by: string): void {
-  const incident = requireOpenIncident(journal, id);
+  journal.appendAll(createAddedEvents(requireOpenIncident(journal, id), joining, by).map(toEntry));
+}
+
+/** Throws like `addToIncident`. */
+export function createAddedEvents(
+  incident: Pick<IncidentRecord, 'id' | 'members'>,
+  joining: readonly NewMember[],
+  by: string,
+): IncidentEvent[] {
+  const { id } = incident;
   const known = [
     ...incident.members.map(({ runbook, system, after }) => ({ id: runbook.id, system, after })),
     ...joining.map(({ runbook: { front } }) => ({ id: front.id, system: front.system, after: [] })),
@@ -116,7 +130,7 @@ export function addToIncident(journal: Journal, id: string, joining: readonly Ne
     ]),
   );
   refuseCycle(cycle, 'runbooks');
-  for (const event of events) append(journal, event);
+  return events;
 }
 
 /** Resolves a name to the runbook with that ID, or to all runbooks of the system with that name. */
@@ -245,8 +259,14 @@ function named(by: string): string {
   return by.trim();
 }
 
-function append(journal: Journal, { type, data }: IncidentEvent): void {
-  journal.append({ type, run: null, actor: 'engine', data: z.record(z.string(), z.json()).parse(data) });
+/** The journal has no `undefined`, so such fields are dropped. */
+export function toEntry({ type, data }: IncidentEvent): NewEvent {
+  const json = z.record(z.string(), z.json()).parse(JSON.parse(JSON.stringify(data)));
+  return { type, run: null, actor: 'engine', data: json };
+}
+
+function append(journal: Journal, event: IncidentEvent): void {
+  journal.append(toEntry(event));
 }
 
 /** Finds an incident by full ID, unique prefix or `last`. Throws EngineError `not-found` or `usage`. */

@@ -8,7 +8,7 @@ import type { Journal, JournalReader } from '../../record/journal/journal.ts';
 import { hasRecoveredSystem } from './admit-run.ts';
 import { parseIncidentTimes } from './incident-times.ts';
 import { addToIncident, openIncident } from './incidents.ts';
-import { type IncidentRecord, readIncidents } from './read-incidents.ts';
+import { type IncidentRecord, type MemberRecord, readIncidents } from './read-incidents.ts';
 
 export interface JoiningRun {
   runbook: Runbook;
@@ -16,7 +16,7 @@ export interface JoiningRun {
   outage_at: string | undefined;
 }
 
-const runsOf = ({ id }: IncidentRecord, runs: readonly RunState[]): RunState[] =>
+export const runsOf = ({ id }: IncidentRecord, runs: readonly RunState[]): RunState[] =>
   runs.filter(({ created }) => created.incident?.id === id);
 
 /**
@@ -72,14 +72,23 @@ export function joinOutage(
   const incident =
     found?.id ??
     openIncident(journal, clock, { title, mode: 'live', ...parseIncidentTimes(joining, clock.now()), by, run });
-  const givenUp = found?.members.find((member) => {
-    const tried = runsOf(found, runs).filter(({ created }) => created.runbook.id === member.runbook.id);
+  const replaces = found === undefined ? undefined : findGivenUp(found, system, runs)?.runbook.id;
+  addToIncident(journal, incident, [{ runbook, expected_ms, after: [], replaces }], by);
+  return incident;
+}
+
+/** Returns the member for this system whose runs have all ended without recovering it, or that never started as planned. */
+export function findGivenUp(
+  incident: IncidentRecord,
+  system: string,
+  runs: readonly RunState[],
+): MemberRecord | undefined {
+  return incident.members.find((member) => {
+    const tried = runsOf(incident, runs).filter(({ created }) => created.runbook.id === member.runbook.id);
     return (
       member.system === system &&
-      tried.length > 0 &&
+      (tried.length > 0 || incident.plans.has(member.runbook.id)) &&
       tried.every((one) => one.finished !== null && !hasRecoveredSystem(one))
     );
   });
-  addToIncident(journal, incident, [{ runbook, expected_ms, after: [], replaces: givenUp?.runbook.id }], by);
-  return incident;
 }

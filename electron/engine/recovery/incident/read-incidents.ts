@@ -1,6 +1,7 @@
 /** Replays incident events from the journal. The runs of an incident are read separately. */
-import { IncidentEvent } from '../../../contract/incident.ts';
-import type { IncidentMode } from '../../../contract/incident-view.ts';
+import type { ErrorCode } from '../../../contract/errors.ts';
+import { IncidentEvent, type SystemPlan } from '../../../contract/incident.ts';
+import type { IncidentMode, Tampering } from '../../../contract/incident-view.ts';
 import type { JournalEvent, JournalReader } from '../../record/journal/journal.ts';
 import type { OutageCorrection } from '../../../contract/outage-correction.ts';
 import type { ClosingAnswers } from '../../../contract/closing.ts';
@@ -8,6 +9,11 @@ import type { ClosingAnswers } from '../../../contract/closing.ts';
 type Added = Extract<IncidentEvent, { type: 'incident.added' }>['data'];
 /** `formerly` lists the runbooks previously tried for this system. */
 export type MemberRecord = Omit<Added, 'incident' | 'by' | 'place' | 'replaces'> & { formerly: string[] };
+
+export interface PlanRecord extends SystemPlan {
+  by: string;
+  failure: { code: ErrorCode; text: string } | null;
+}
 
 export interface IncidentRecord {
   id: string;
@@ -19,6 +25,17 @@ export interface IncidentRecord {
   opened: { by: string; at: string };
   /** The run that opened the incident when it started. */
   run?: string | undefined;
+  unattended_systems?: number | undefined;
+  /** The next four are absent unless `incident.started` was recorded. */
+  what?: string | undefined;
+  is_attack?: boolean;
+  tampering?: Tampering | undefined;
+  operator?: { id: string; name: string } | undefined;
+  /** Keyed by runbook. */
+  plans: Map<string, PlanRecord>;
+  /** Both are keyed by site. */
+  fenced: Map<string, { by: string }>;
+  acceptedOldSites: Map<string, { by: string; reason: string }>;
   closed: { by: string; at: string; reason: string | null } | null;
   /** Earlier versions recorded these answers only in the runs. */
   works?: ClosingAnswers['works'] | undefined;
@@ -36,9 +53,10 @@ export function readIncidents(journal: Pick<JournalReader, 'events'>): IncidentR
 }
 
 function apply(incidents: Map<string, IncidentRecord>, stored: JournalEvent): void {
-  const { type, data } = IncidentEvent.parse({ type: stored.type, data: stored.data });
+  const event = IncidentEvent.parse({ type: stored.type, data: stored.data });
+  const { type, data } = event;
   if (type === 'incident.opened') {
-    const { incident: id, title, mode, outage_at, declared_at, by, run } = data;
+    const { incident: id, title, mode, outage_at, declared_at, by, run, unattended_systems } = data;
     incidents.set(id, {
       id,
       title,
@@ -47,6 +65,10 @@ function apply(incidents: Map<string, IncidentRecord>, stored: JournalEvent): vo
       declared_at,
       opened: { by, at: stored.wall },
       run,
+      unattended_systems,
+      plans: new Map(),
+      fenced: new Map(),
+      acceptedOldSites: new Map(),
       closed: null,
       markedUp: [],
       members: [],
@@ -65,6 +87,7 @@ function apply(incidents: Map<string, IncidentRecord>, stored: JournalEvent): vo
       const others = incident.members
         .filter((one) => !gone.includes(one))
         .map((one) => ({ ...one, after: one.after.map((before) => (before === replaces ? id : before)) }));
+      if (replaces !== undefined) incident.plans.delete(replaces);
       incident.members = [...others.slice(0, place), { ...member, formerly }, ...others.slice(place)];
       return;
     }
@@ -75,6 +98,7 @@ function apply(incidents: Map<string, IncidentRecord>, stored: JournalEvent): vo
       return;
     }
     case 'incident.removed':
+      incident.plans.delete(data.runbook);
       incident.members = incident.members
         .filter(({ runbook }) => runbook.id !== data.runbook)
         .map((member) => ({ ...member, after: member.after.filter((id) => id !== data.runbook) }));
@@ -85,5 +109,43 @@ function apply(incidents: Map<string, IncidentRecord>, stored: JournalEvent): vo
     case 'incident.closed':
       incident.works = data.works;
       incident.closed = { by: data.by, at: stored.wall, reason: data.reason };
+      return;
+    default:
+      applyConduct(incident, event);
+  }
+}
+
+function applyConduct(incident: IncidentRecord, { type, data }: IncidentEvent): void {
+  switch (type) {
+    case 'incident.started':
+      incident.what ??= data.what;
+      incident.is_attack = incident.is_attack === true || data.is_attack;
+      incident.tampering ??= data.tampering;
+      incident.operator = data.operator ?? incident.operator;
+      return;
+    case 'incident.planned': {
+      const { incident: _incident, ...plan } = data;
+      incident.plans.set(plan.runbook, { ...plan, failure: null });
+      return;
+    }
+    case 'incident.start-failed': {
+      const plan = incident.plans.get(data.runbook);
+      if (plan !== undefined) plan.failure = { code: data.code, text: data.text };
+      return;
+    }
+    case 'incident.fenced':
+      incident.fenced.set(data.site, { by: data.by });
+      return;
+    case 'incident.old-site-accepted':
+      incident.acceptedOldSites.set(data.site, { by: data.by, reason: data.reason });
+      return;
+    case 'incident.resumed':
+      incident.operator = data.operator ?? incident.operator;
+      for (const plan of incident.plans.values()) plan.failure = null;
+      return;
+    case 'incident.handed-over':
+      incident.operator = data.to;
+      return;
+    default:
   }
 }

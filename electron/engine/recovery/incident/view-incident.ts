@@ -7,6 +7,7 @@ import type { IncidentRecord, MemberRecord } from './read-incidents.ts';
 import { isFinalRunStatus, isFinalStepStatus } from '../../../contract/run/final-status.ts';
 import { orderAttempts } from '../../../contract/outage-summary.ts';
 import { iso } from '../../../contract/wording.ts';
+import { viewConduct, viewMemberConduct } from './view-conduct.ts';
 import { listLeftDown } from './left-down.ts';
 
 interface MemberProgress {
@@ -40,8 +41,11 @@ export function viewIncident(record: IncidentRecord, runs: readonly RunView[], n
   const stretches = carried.map((one) => createPathNode(one, record.closed !== null));
   const placed = scheduleNodes(stretches, now);
   const outage = Date.parse(record.outage_at);
-  const members = carried.map((one) => viewMember(one, carried, placed.get(one.member.runbook.id), outage));
   const reported = orderAttempts(runs).at(-1);
+  const members = carried.map((one) => ({
+    ...viewMember(one, carried, placed.get(one.member.runbook.id), outage),
+    ...viewMemberConduct(record, one.member, one.runs),
+  }));
   const down = listLeftDown(record, members, runs);
   return {
     id: record.id,
@@ -54,6 +58,7 @@ export function viewIncident(record: IncidentRecord, runs: readonly RunView[], n
     opened: record.opened,
     closed: record.closed,
     ...(reported === undefined ? {} : { report_run: reported.id }),
+    ...viewConduct(record),
     members,
     ...(down.length === 0 ? {} : { left_down: down }),
     total: totalOf(members, [...placed.values()], outage, record.closed !== null),

@@ -7,7 +7,7 @@ import type { RebuildFinding } from '../../../contract/rebuild.ts';
 import { planAddresses } from './addresses.ts';
 import { failed, passed } from './findings.ts';
 import { dataFolders, HostFacts, inspectionScript } from './host-facts.ts';
-import { judgeDisks, judgePorts, judgeProcessor, judgePrograms } from './judge-host.ts';
+import { judgeDisks, judgePorts, judgeProcessor, judgePrograms, measureDisks } from './judge-host.ts';
 import type { CheckRequest, HostPlatform, SnapshotFiles, TargetReport } from './platform.ts';
 
 export async function inspectHost(
@@ -33,6 +33,7 @@ export async function inspectHost(
   }
   const inspected = { snapshot, settings, store, facts };
   const report = platform.judge(inspected);
+  const disks = measureDisks(inspected, report);
   const filled = facts.all('filled').flatMap(([index]) => dataFolders(snapshot)[Number(index)]?.name ?? []);
   const { map, findings } = planAddresses(snapshot, (await files) ?? [], facts, request.args['addresses'] ?? '');
   return {
@@ -41,7 +42,7 @@ export async function inspectHost(
       ...judgeProcessor(inspected),
       ...judgePrograms(inspected, system.works !== undefined && 'http' in system.works),
       ...report.findings,
-      ...judgeDisks(inspected, report, wasEmpty),
+      ...judgeDisks(disks, wasEmpty),
       ...judgePorts(inspected, report, map),
       ...findings,
     ],
@@ -51,6 +52,7 @@ export async function inspectHost(
     },
     target_address: (await resolveHost(request.host)) ?? facts.addresses[0] ?? null,
     addresses: map,
+    disks: disks.filter(({ free }) => !Number.isNaN(free)),
   };
 }
 

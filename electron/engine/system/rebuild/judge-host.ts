@@ -1,5 +1,5 @@
 /** Compares a target with what a snapshot needs on every platform: processor, programs, disk space and ports. */
-import type { RebuildFinding } from '../../../contract/rebuild.ts';
+import type { DiskUse, RebuildFinding } from '../../../contract/rebuild.ts';
 import { formatBytes } from '../../../contract/wording.ts';
 import { imageLabel } from '../snapshot/images.ts';
 import { processorOfMachine, processorOfPlatform } from '../snapshot/processors.ts';
@@ -26,18 +26,21 @@ export function judgePrograms({ facts }: Inspected, needsCurl: boolean): Rebuild
     .map(([program = '']) => failed('software', `${program} is not installed.`, `Install ${program} on the target.`));
 }
 
-/** @param isResumed Part of the data is already on the disk, so the estimate is too high. */
-export function judgeDisks(inspected: Inspected, { diskNeeds }: PlatformReport, isResumed: boolean): RebuildFinding[] {
-  const { snapshot, settings, facts } = inspected;
+/** `free` is NaN if it could not be read. */
+export function measureDisks({ snapshot, settings, facts }: Inspected, { diskNeeds }: PlatformReport): DiskUse[] {
   const ofFolders = dataFolders(snapshot).map(
     ({ id, size }, index) => [`folder-${index}`, settings.exclude?.[id] === undefined ? (size ?? 0) : 0] as const,
   );
   const needs = new Map([...ofFolders, ...Object.entries(diskNeeds)]);
-  const disks = [...Map.groupBy(facts.all('disk'), ([, device]) => device).values()].map((lines) => {
+  return [...Map.groupBy(facts.all('disk'), ([, device]) => device).values()].map((lines) => {
     const [, , kilobytes, mount = ''] = lines[0] ?? [];
     const needed = lines.reduce((sum, [label = '']) => sum + (needs.get(label) ?? 0), 0);
     return { mount, needed, free: Number(kilobytes) * 1024 };
   });
+}
+
+/** @param isResumed Part of the data is already on the disk, so the estimate is too high. */
+export function judgeDisks(disks: readonly DiskUse[], isResumed: boolean): RebuildFinding[] {
   // The summary has room for one disk: the one that receives most.
   const [main] = disks.toSorted((a, b) => b.needed - a.needed);
   return disks.flatMap((disk): RebuildFinding[] => {

@@ -3,6 +3,7 @@ import { rm } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
+import type { Snapshot } from '../../../contract/snapshot.ts';
 import { errorCode } from '../../base/platform/attempt.ts';
 import { writeClientConfig } from '../../base/tool/ssh/client-config.ts';
 import { askProgram } from '../../base/tool/start-attached.ts';
@@ -29,9 +30,22 @@ export function answers(host: string, port: number, signal: AbortSignal): Promis
   });
 }
 
+export interface OldHost extends Pick<TaskContext, 'system' | 'settings' | 'env' | 'signal'> {
+  old: HostAddress;
+  snapshot: Snapshot;
+  /** The IP address of the new host, which may have taken over one of the old addresses. */
+  targetAddress: string | null | undefined;
+}
+
+export interface OldHostState {
+  state: 'silent' | 'answers' | 'unknown';
+  /** Full sentences. */
+  lines: string[];
+}
+
 /** Returns why a direct connection may fail although the host is up, or null. */
 async function whyIndirect(
-  { system, settings, env }: TaskContext,
+  { system, settings, env }: OldHost,
   { destination }: HostAddress,
 ): Promise<string | null> {
   const behind = 'it is behind a jump host';
@@ -45,7 +59,7 @@ async function whyIndirect(
 }
 
 export const checkOldSite: RebuildTask = async (context) => {
-  const { hosts, snapshot, values, print, signal } = context;
+  const { hosts, values, print } = context;
   if (hosts === null) return {};
   const { old, now } = hosts;
   if (old.host === '')
@@ -57,8 +71,19 @@ export const checkOldSite: RebuildTask = async (context) => {
     print('The target has the address of the old site, so the target check applies.');
     return {};
   }
-  const published = snapshot()
-    .workloads.flatMap(({ ports }) => ports)
+  const targetAddress = values['target_address'];
+  const { state, lines } = await probeOldHost({ ...context, old, snapshot: context.snapshot(), targetAddress });
+  if (state === 'answers')
+    return { problem: `${lines.join(' ')} Stop or fence it and retry, or override this step with a reason.` };
+  if (state === 'unknown') return { problem: `${lines.join(' ')} Then override this step with a reason.` };
+  for (const line of lines) print(line);
+  return {};
+};
+
+export async function probeOldHost(request: OldHost): Promise<OldHostState> {
+  const { old, snapshot, targetAddress, signal } = request;
+  const published = snapshot.workloads
+    .flatMap(({ ports }) => ports)
     .filter(({ protocol, address, port }) => protocol === 'tcp' && port > 0 && !/^(?:127\.|\[?::1)/u.test(address))
     .map(({ port }) => port);
   // Without a published port, only a host that is off or fenced shows that nothing runs there.
@@ -69,21 +94,26 @@ export const checkOldSite: RebuildTask = async (context) => {
   };
   const byName = await probe(old.host);
   // The name may be an alias in the SSH configuration, or DNS may be down.
-  const known = ownAddresses(snapshot()).filter((address) => address !== values['target_address']);
+  const known = ownAddresses(snapshot).filter((address) => address !== targetAddress);
   const probed = byName.isTold ? [byName] : await Promise.all(known.slice(0, MOST_ADDRESSES).map(probe));
   for (const { host, open } of probed)
     if (open.length > 0)
-      return {
-        problem: `The old site still answers at ${host} on port ${open.join(', ')}. Stop or fence it and retry, or override this step with a reason.`,
-      };
+      return { state: 'answers', lines: [`The old site still answers at ${host} on port ${open.join(', ')}.`] };
   const silent = probed.filter(({ isTold }) => isTold);
   const why =
-    (await whyIndirect(context, old)) ??
+    (await whyIndirect(request, old)) ??
     (silent.length === 0 ? `this laptop cannot resolve ${old.host} or has no route to it` : null);
-  if (why !== null)
+  const listed = ports.join(', ');
+  if (why === null)
     return {
-      problem: `The state of the old site is unknown, because ${why}. From its own network, check that it does not answer on port ${ports.join(', ')}. Then override this step with a reason.`,
+      state: 'silent',
+      lines: silent.map(({ host }) => `${host} does not answer this laptop on port ${listed}.`),
     };
-  for (const { host } of silent) print(`${host} does not answer this laptop on port ${ports.join(', ')}.`);
-  return {};
-};
+  return {
+    state: 'unknown',
+    lines: [
+      `The state of the old site is unknown, because ${why}.`,
+      `From its own network, check that it does not answer on port ${listed}.`,
+    ],
+  };
+}

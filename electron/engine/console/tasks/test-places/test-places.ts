@@ -71,7 +71,7 @@ export async function testPlaces(folder: DataFolder, id: string, params: Values,
   return [...knocked, ...tests.filter(({ findings }) => findings.length > 0), ...health];
 }
 
-const asPlaceTest = ({ snapshot, findings }: RebuildCheck): PlaceTest => ({
+export const asPlaceTest = ({ snapshot, findings }: RebuildCheck): PlaceTest => ({
   title: snapshot === null ? 'the snapshot' : `snapshot ${snapshot.id} and the new site`,
   findings: findings.map((one) => ({ about: one.about, outcome: one.outcome, words: describeFinding(one) })),
 });
@@ -97,6 +97,7 @@ async function testLogins(folder: DataFolder, runbook: Runbook, params: Values):
           about: 'login',
           outcome: outcome === 'overridden' ? 'unknown' : outcome,
           words,
+          ...(key === undefined ? {} : { host_key: key }),
         };
         return [id.slice(PLACE_CHECK_PREFIX.length), finding];
       }),

@@ -22,12 +22,13 @@ import { createRunDir } from '../steps/programs.ts';
 import { runDirPath } from './read-runs.ts';
 import { createRunId } from '../../../record/journal/run-id.ts';
 import { parseIncidentTimes } from '../../incident/incident-times.ts';
-import { runbooksIn } from '../../../../contract/run/snapshot.ts';
+import { runbooksIn, type RunSnapshot } from '../../../../contract/run/snapshot.ts';
 import type { RunManagerDeps } from './run-manager-deps.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
 import { freezeRehearsal } from './throwaway-hosts.ts';
 import type { ReadinessReport } from '../../../../contract/readiness.ts';
 import { asChosen } from '../../copies/chosen-copies.ts';
+import type { CopyListings } from '../../copies/offer-copies.ts';
 import { judgeStart } from './judge-start.ts';
 import type { Entering } from './outage-of-run.ts';
 
@@ -50,7 +51,42 @@ interface NewRun {
   answers: Answers | undefined;
 }
 
-const readWhatHappened = ({ what }: StartRequest): string | undefined => what?.trim().slice(0, 300) || undefined;
+export const readWhatHappened = ({ what }: Pick<StartRequest, 'what'>): string | undefined => what?.trim().slice(0, 300) || undefined;
+
+async function freezeRun(
+  deps: RunManagerDeps,
+  { sources, measured }: Pick<Surroundings, 'sources' | 'measured'>,
+  { request: { mode }, found, answers }: Omit<NewRun, 'pace'>,
+  { run, given }: { run: string; given: StartRequest['params'] },
+): Promise<RunSnapshot> {
+  const options = { given, mode, runDir: runDirPath(deps.dataDir, run), complete: true };
+  const freeze = (context: StartContext, root: Runbook) => createRunSnapshot(context, root, options, measured);
+  const snapshot =
+    mode === 'rehearsal' ? await freezeRehearsal(freeze, sources, found.runbook, deps) : freeze(sources, found.runbook);
+  if (answers !== undefined) checkAnswers(answers, planRun(snapshot));
+  return snapshot;
+}
+
+/**
+ * Throws what `createRun` would throw about the request, but records nothing.
+ * @returns Parameters that mean the same at any later time: restore points are pinned, and times are absolute.
+ */
+export async function validateRun(
+  deps: RunManagerDeps,
+  surroundings: Pick<Surroundings, 'sources' | 'measured'>,
+  wanted: Omit<NewRun, 'pace'>,
+  listings?: CopyListings,
+): Promise<Record<string, string>> {
+  const { request, found } = wanted;
+  const { state, offers, params } = await judgeStart(deps, surroundings.sources, found.runbook, request, listings);
+  const now = deps.clock.now();
+  validateStart(request, found, { readiness: state, people: deps.people, now, offers });
+  const { root } = await freezeRun(deps, surroundings, wanted, { run: createRunId(now), given: params });
+  const times = Object.entries(root.params).filter(
+    ([name]) => name in params && root.runbook.front.params?.[name]?.type === 'datetime',
+  );
+  return { ...params, ...Object.fromEntries(times) };
+}
 
 /** Returns the ID of the new run. */
 export async function createRun(
@@ -66,13 +102,7 @@ export async function createRun(
   const short_of = validateStart(request, found, { readiness: state, people, now, offers });
   const operator = await authenticateOperator(people, request.mode, request.operator, request.passphrase);
   const run = createRunId(clock.now());
-  const options = { given: params, mode: request.mode, runDir: runDirPath(dataDir, run), complete: true };
-  const freeze = (context: StartContext, root: Runbook) => createRunSnapshot(context, root, options, measured);
-  const snapshot =
-    request.mode === 'rehearsal'
-      ? await freezeRehearsal(freeze, sources, found.runbook, deps)
-      : freeze(sources, found.runbook);
-  if (answers !== undefined) checkAnswers(answers, planRun(snapshot));
+  const snapshot = await freezeRun(deps, { sources, measured }, { request, found, answers }, { run, given: params });
   const down = findDownAtStart(
     request.mode,
     request.dead ?? [],
@@ -115,6 +145,7 @@ export async function createRun(
       run_dir,
       ...(what === undefined ? {} : { what }),
       ...(admitted === null ? {} : { incident: { ...admitted.incident } }),
+      ...(request.isContinuous === true ? { continuous: true } : {}),
       ...(faults.length === 0 ? {} : { faults }),
       ...(request.mode === 'live' || down.length > 0 ? { dead: down } : {}),
       ...(short_of.length === 0 ? {} : { short_of: short_of.map((row) => ({ ...row })) }),

@@ -7,41 +7,58 @@ import type { HandoverNotes } from '../../../../contract/run/events.ts';
 import { signHandover, type People } from '../../../record/people/people.ts';
 import type { Signer } from '../../../base/signed-note/note.ts';
 import type { LiveRun } from './live-run.ts';
+import type { RunManagerDeps } from './run-manager-deps.ts';
 import { handoverRefusal } from '../rules/handover-refusal.ts';
 import type { ResolvedCommand } from '../rules/resolved-command.ts';
 
 type SignedHandover = Extract<ResolvedCommand, { do: 'handover' }>;
-type Handover = Extract<RunCommand, { do: 'handover' }>;
+type Handover = Omit<Extract<RunCommand, { do: 'handover' }>, 'do'>;
+type Parties = Pick<SignedHandover, 'from' | 'to'> & { words: HandoverNotes };
 
 /**
  * @throws EngineError `refused` for a wrong passphrase, a revoked person or a disallowed handover, `not-found` for an
  * unknown person.
  */
 export async function createSignedHandover(live: LiveRun, people: People, command: Handover): Promise<SignedHandover> {
-  const words = wordsOf(live, command);
-  const [from, to] = [whoIs(people, command.outgoing.person), whoIs(people, command.incoming.person)];
-  const refusal = handoverRefusal(live.runState, from, to);
+  const parties = readHandover(people, command, (text) => live.redactor().text(text));
+  requireHandover(handoverRefusal(live.runState, parties.from, parties.to));
+  const sign = await unlockHandover({ people, journal: live.journal, clock: live.clock }, command, parties);
+  return { do: 'handover', ...sign(live.id) };
+}
+
+export function requireHandover(refusal: ReturnType<typeof handoverRefusal>): void {
   if (refusal !== null)
     throw new EngineError('refused', refusal.reason, {
       hint: refusal.hint ?? 'Check the current state of the run, then try again.',
     });
-  const signers: [Signer, Signer] = [
-    await people.unlock(from.id, command.outgoing.passphrase),
-    await people.unlock(to.id, command.incoming.passphrase),
-  ];
-  const statement = live.journal.blobs.put(Buffer.from(JSON.stringify(words)));
-  const at = new Date(live.clock.now()).toISOString();
-  const note = live.journal.blobs.put(
-    Buffer.from(
-      signHandover({ run: live.id, outgoing: from.id, incoming: to.id, statement: statement.sha256, at }, signers),
-    ),
-  );
-  return { do: 'handover', from, to, statement, note };
 }
 
-function wordsOf(live: LiveRun, { done, running, worries }: Handover): HandoverNotes {
-  const masked = (text: string): string => live.redactor().text(text).trim();
-  const words = { done: masked(done), running: masked(running), worries: masked(worries) };
+/** @throws EngineError `refused` for an incomplete note, `not-found` for an unknown person. */
+export function readHandover(people: People, handover: Handover, mask: (text: string) => string): Parties {
+  const words = wordsOf(mask, handover);
+  return { words, from: whoIs(people, handover.outgoing.person), to: whoIs(people, handover.incoming.person) };
+}
+
+/** Unlocks both keys once. The result signs the note for a run or an incident with that ID. */
+export async function unlockHandover(
+  { people, journal, clock }: Pick<RunManagerDeps, 'people' | 'journal' | 'clock'>,
+  { outgoing, incoming }: Handover,
+  { words, from, to }: Parties,
+): Promise<(run: string) => Omit<SignedHandover, 'do'>> {
+  const signers: [Signer, Signer] = [
+    await people.unlock(from.id, outgoing.passphrase),
+    await people.unlock(to.id, incoming.passphrase),
+  ];
+  const statement = journal.blobs.put(Buffer.from(JSON.stringify(words)));
+  const at = new Date(clock.now()).toISOString();
+  return (run) => {
+    const note = signHandover({ run, outgoing: from.id, incoming: to.id, statement: statement.sha256, at }, signers);
+    return { from, to, statement, note: journal.blobs.put(Buffer.from(note)) };
+  };
+}
+
+function wordsOf(mask: (text: string) => string, { done, running, worries }: Handover): HandoverNotes {
+  const words = { done: mask(done).trim(), running: mask(running).trim(), worries: mask(worries).trim() };
   const empty = Object.entries({
     'completed work': words.done,
     'work in progress': words.running,

@@ -45,7 +45,7 @@ export function enterOutage(deps: Deps, entering: Entering, runs: readonly RunSt
   return admitRun(deps.journal, { ...asked, incident: joinOutage(deps, joining, runs) }, runs);
 }
 
-/** An unattended run closes the incident that it opened, unless other runs have joined it. */
+/** The last run of an unattended start closes the incident that the start opened, unless other runs have joined it. */
 export function closeOwnOutage(
   { journal }: Deps,
   { id, created, pace, finished }: Readonly<RunState>,
@@ -53,7 +53,12 @@ export function closeOwnOutage(
 ): JournalEvent[] {
   if (created.incident === undefined || created.pace !== 'auto' || pace !== 'auto') return [];
   const incident = findIncident(journal, created.incident.id);
-  if (incident.run !== id || incident.closed !== null || incident.members.length > 1) return [];
-  const reason = finished?.state === 'succeeded' ? undefined : 'The run was aborted.';
-  return closeIncident(journal, incident.id, { by: 'Blackstart', reason, unattended: true }, runs());
+  const systems = incident.run === id ? 1 : (incident.unattended_systems ?? 0);
+  if (incident.closed !== null || incident.members.length > systems) return [];
+  const all = runs();
+  const own = all.filter((run) => run.incident?.id === incident.id);
+  if (incident.run !== id && (own.length !== systems || own.some(({ finished_at }) => finished_at === null))) return [];
+  const isAborted = finished?.state !== 'succeeded' || (systems > 1 && own.some(({ state }) => state === 'aborted'));
+  const reason = isAborted ? `${systems > 1 ? 'A' : 'The'} run was aborted.` : undefined;
+  return closeIncident(journal, incident.id, { by: 'Blackstart', reason, unattended: true }, all);
 }

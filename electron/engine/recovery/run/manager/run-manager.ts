@@ -65,7 +65,7 @@ import type { StartOutlook } from '../../../../contract/run-methods.ts';
 import { toSlot } from '../../copies/chosen-copies.ts';
 import type { CopyListings } from '../../copies/offer-copies.ts';
 import { findOutageToJoin, findWhatHappened } from '../../incident/join-outage.ts';
-import { createRun, keepReadiness } from './create-run.ts';
+import { createRun, keepReadiness, validateRun } from './create-run.ts';
 import { judgeStart, startsUnisolatedServer } from './judge-start.ts';
 import { closeOwnOutage, type Entering, enterOutage } from './outage-of-run.ts';
 import { terminalName } from '../../../../contract/run/unplanned.ts';
@@ -111,7 +111,7 @@ export class RunManager {
     const { state, report, offers } = await judgeStart(this.#deps, this.#sources(), runbook, request, listings);
     const outage =
       request.mode === 'live'
-        ? findOutageToJoin(this.#deps.journal, { runbook, outage_at: undefined }, this.#incidentStates())
+        ? findOutageToJoin(this.#deps.journal, { runbook, outage_at: undefined }, this.incidentStates())
         : undefined;
     const doubt =
       report?.checks.find(
@@ -133,7 +133,7 @@ export class RunManager {
           : {
               id: outage.id,
               outage_at: outage.outage_at,
-              what: findWhatHappened(outage.id, this.#incidentStates()) ?? null,
+              what: findWhatHappened(outage.id, this.incidentStates()) ?? null,
               is_own: outage.members.some(({ system }) => system === runbook.front.system),
             },
     };
@@ -162,6 +162,12 @@ export class RunManager {
     return this.#startCreatedRun(run);
   }
 
+  /** See `validateRun`. */
+  validate(request: StartRequest, answers?: Answers, listings?: CopyListings): Promise<Record<string, string>> {
+    const wanted = { request, found: this.#deps.findRunbook(request.id), answers };
+    return validateRun(this.#deps, { sources: this.#sources(), measured: {} }, wanted, listings);
+  }
+
   async #startCreatedRun(run: string): Promise<LiveRun> {
     const live = this.#createLiveRun(run);
     await this.#orRelease(live, async () => {
@@ -179,12 +185,13 @@ export class RunManager {
   ): AdmittedRun | null {
     if (request.incident === undefined && request.mode !== 'live') return null;
     const expected_ms = () => attempt(() => this.expectedRecoveryMs(runbook.path, request.mode));
-    const states = this.#incidentStates();
+    const states = this.incidentStates();
     const admitted = enterOutage(this.#deps, { ...request, run, runbook, by, expected_ms }, states);
     return admitted === null ? null : { ...admitted, what: findWhatHappened(admitted.incident.id, states) };
   }
 
-  #incidentStates(): RunState[] {
+  /** Returns the states of the runs that belong to an incident, which callers must not modify. */
+  incidentStates(): RunState[] {
     return this.#index.incidentIds().map((run) => this.#index.runState(run));
   }
 
@@ -270,11 +277,12 @@ export class RunManager {
           ? []
           : [{ type: 'run.aborted', data: request.abort }];
       const again = ends.length > 0 ? ends : repeatTornDownSteps(live.runState);
+      const continuous = request.isContinuous === true ? true : undefined;
       live.append(
         [
           ...adoptServices(live, serving),
           ...createInterruptionEvents(live),
-          { type: 'run.resumed', data: { operator, pace: request.pace, engine: this.#engine() } },
+          { type: 'run.resumed', data: { operator, pace: request.pace, engine: this.#engine(), continuous } },
           ...again,
         ],
         operator === null ? 'engine' : `person/${operator.id}`,

@@ -58,6 +58,8 @@ export interface StartRequest {
   what?: string | undefined;
   /** The author of the description, if no operator is given. */
   by?: string | undefined;
+  /** An attended run goes from stage to stage by itself. */
+  isContinuous?: boolean | undefined;
 }
 
 export interface StartPreparation {

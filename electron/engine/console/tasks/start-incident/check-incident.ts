@@ -1,0 +1,119 @@
+/** The pre-flight check of all systems of an incident. It changes nothing on any target. */
+import { parseClusterAddress } from '../../../../contract/cluster-address.ts';
+import { describeError, EngineError } from '../../../../contract/errors.ts';
+import type { IncidentCheck, OldSiteCheck, SystemCheck } from '../../../../contract/incident-check.ts';
+import type { IncidentRequest } from '../../../../contract/incident-start.ts';
+import { listFindings, sumNeeds } from '../../../../contract/place-tests.ts';
+import type { DiskUse } from '../../../../contract/rebuild.ts';
+import type { Snapshot } from '../../../../contract/snapshot.ts';
+import { isRebuild } from '../../../../contract/step.ts';
+import { systemName } from '../../../../contract/wording.ts';
+import { createTurns } from '../../../base/platform/turns.ts';
+import { toolEnvironment } from '../../../base/tool/environment.ts';
+import type { CopyListings } from '../../../recovery/copies/offer-copies.ts';
+import { requireSnapshots } from '../../../system/definition/rebuild/compile-rebuild.ts';
+import { hostAddressOf } from '../../../system/definition/rebuild/host-params.ts';
+import { siteOfHost } from '../../../system/definition/site-of.ts';
+import { defaultsOf } from '../../../system/definition/works-address.ts';
+import { probeOldHost } from '../../../system/rebuild/old-site.ts';
+import { SnapshotCatalog } from '../../../system/snapshot/catalog.ts';
+import type { DataFolder } from '../../data-folder/open-data-folder.ts';
+import { checkRebuildTarget } from '../test-places/check-rebuild-target.ts';
+import { asPlaceTest, testPlaces } from '../test-places/test-places.ts';
+import { findConflicts, type Tenant } from './find-conflicts.ts';
+import { type PlannedSystem, planIncident } from './plan-incident.ts';
+import { siteKeyOf } from './select-systems.ts';
+
+interface Checked extends SystemCheck {
+  planned: PlannedSystem;
+  snapshot: Snapshot | null;
+  disks: DiskUse[];
+}
+
+/** An SSH server accepts ten sessions on one connection by default. */
+const AT_ONCE = 3;
+const WORST_FIRST: readonly OldSiteCheck['state'][] = ['answers', 'unknown', 'silent'];
+
+/** The readiness checks of a runbook refuse to run twice at once, as they would after a quickly corrected address. */
+const ofRunbook = createTurns();
+
+/** A rehearsal uses none of the real targets, so none is checked. */
+export async function checkIncident(
+  folder: DataFolder,
+  request: IncidentRequest,
+  listings: CopyListings = new Map(),
+): Promise<IncidentCheck> {
+  const { systems } = await planIncident(folder, request, listings);
+  const inLane = createTurns();
+  const checked = await Promise.all(
+    (request.mode === 'live' ? systems : []).map((planned, index) =>
+      inLane(String(index % AT_ONCE), () => checkSystem(folder, planned, listings)),
+    ),
+  );
+  const keys = checked.flatMap(({ rebuild, targets }) =>
+    [rebuild, ...targets.flatMap(({ findings }) => findings)].flatMap((one) => one?.host_key ?? []),
+  );
+  return {
+    systems: checked.map(({ system, targets, rebuild }) => ({ system, targets, rebuild })),
+    conflicts: findConflicts(checked.flatMap(asTenant)),
+    host_keys: [...new Map(keys.map((key) => [key.host, key])).values()],
+    old_sites: await checkOldSites(folder, checked),
+  };
+}
+
+async function checkSystem(folder: DataFolder, planned: PlannedSystem, listings: CopyListings): Promise<Checked> {
+  const { system, runbook, locator: id, params, problem } = planned;
+  const empty = { system, planned, rebuild: null, snapshot: null, disks: [] };
+  try {
+    if (problem !== null) throw problem;
+    if (isRebuild(runbook)) {
+      const rebuild = await checkRebuildTarget(folder, id, params);
+      const snapshot = new SnapshotCatalog(folder.dataDir).find(system, rebuild.snapshot?.id ?? '');
+      return { ...empty, targets: [asPlaceTest(rebuild)], rebuild, snapshot, disks: rebuild.disks ?? [] };
+    }
+    const tests = await ofRunbook(`${folder.dataDir}/${runbook.front.id}`, () => testPlaces(folder, id, params));
+    const { copies } = await folder.runs.prepare({ id, mode: 'live', params }, listings);
+    const disks = tests.flatMap(({ room }) =>
+      room === undefined ? [] : [{ mount: room.disk, free: room.free_bytes, needed: sumNeeds(room.needs, copies) }],
+    );
+    return { ...empty, targets: listFindings(tests, copies), disks };
+  } catch (thrown) {
+    if (!(thrown instanceof EngineError)) throw thrown;
+    const finding = { about: 'address', outcome: 'fail', words: describeError(thrown) } as const;
+    return { ...empty, targets: [{ title: systemName(system), findings: [finding] }] };
+  }
+}
+
+function asTenant({ planned: { system, site, target }, snapshot, disks, rebuild }: Checked): Tenant[] {
+  const cluster = parseClusterAddress(target ?? '');
+  const where = cluster === null ? (target === null ? site : siteOfHost(target)) : `kubernetes://${cluster.context}`;
+  const [namespace, addresses] = [cluster?.namespace || null, rebuild?.addresses ?? {}];
+  return where === null ? [] : [{ system, site, target: where, snapshot, namespace, disks, addresses }];
+}
+
+/** Each system has its own ports, so a site is only silent if it is silent for all of them. */
+async function checkOldSites(folder: DataFolder, checked: readonly Checked[]): Promise<OldSiteCheck[]> {
+  const probes = (await Promise.all(checked.map((one) => checkOldSite(folder, one)))).flat();
+  return [...Map.groupBy(probes, ({ site }) => site)].map(([site, own]) => {
+    const state = WORST_FIRST.find((worst) => own.some((one) => one.state === worst)) ?? 'unknown';
+    const texts = own.filter((one) => one.state === state).map(({ text }) => text);
+    return { site, state, text: [...new Set(texts)].join(' ') };
+  });
+}
+
+async function checkOldSite({ options }: DataFolder, { planned, snapshot, rebuild }: Checked): Promise<OldSiteCheck[]> {
+  const { runbook, target } = planned;
+  if (snapshot === null || snapshot.runtime.kind === 'kubernetes') return [];
+  if (target === null || siteOfHost(target) === planned.site) return [];
+  const site = siteKeyOf(planned);
+  const { system, settings } = requireSnapshots(runbook.system?.definition ?? null);
+  const old = hostAddressOf(system, defaultsOf(runbook.front));
+  if (old === null || old.host === '')
+    return [{ site, state: 'unknown', text: 'The system file does not have the address of the old site.' }];
+  const { state, lines } = await probeOldHost({
+    ...{ system, settings, old, snapshot, targetAddress: rebuild?.target_address },
+    env: toolEnvironment(options.env, runbook.front.env_pass ?? []),
+    signal: new AbortController().signal,
+  });
+  return [{ site, state, text: lines.join(' ') }];
+}

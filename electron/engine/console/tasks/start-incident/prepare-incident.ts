@@ -1,0 +1,136 @@
+/** Previews the start of an incident. It lists the backups, but connects to no target. */
+import { timeOfData } from '../../../../contract/copies.ts';
+import { EngineError, nullIfRefused } from '../../../../contract/errors.ts';
+import type {
+  IncidentOutlook,
+  IncidentRequest,
+  SiteOutlook,
+  SystemOutlook,
+} from '../../../../contract/incident-start.ts';
+import type { RunPreparation } from '../../../../contract/run-methods.ts';
+import { durationSeconds } from '../../../../contract/scalars.ts';
+import { isRebuild } from '../../../../contract/step.ts';
+import { findSuspicion } from '../../../../contract/suspicion.ts';
+import { iso } from '../../../../contract/wording.ts';
+import type { CopyListings } from '../../../recovery/copies/offer-copies.ts';
+import { scheduleNodes } from '../../../recovery/incident/critical-path.ts';
+import { findWhatHappened } from '../../../recovery/incident/join-outage.ts';
+import { withExposedParams } from '../../../system/definition/open-values.ts';
+import { changesSinceAccepted, leadingRestore, selectSnapshot } from '../../../system/rebuild/select-snapshot.ts';
+import { SnapshotCatalog } from '../../../system/snapshot/catalog.ts';
+import type { DataFolder } from '../../data-folder/open-data-folder.ts';
+import { type IncidentPlan, type PlannedSystem, planIncident } from './plan-incident.ts';
+import { listChoices, siteKeyOf } from './select-systems.ts';
+
+/** @param listings A cache. Pass the same one to several calls to query each store only once. */
+export async function prepareIncident(
+  folder: DataFolder,
+  request: IncidentRequest,
+  listings: CopyListings = new Map(),
+): Promise<IncidentOutlook> {
+  const plan = await planIncident(folder, request, listings);
+  const ends = forecastEnds(folder, request, plan);
+  const systems = await Promise.all(
+    plan.systems.map(async (one): Promise<SystemOutlook> => {
+      const { system, runbook, site, target, after, assumed_up, params } = one;
+      const { id, title, targets } = runbook.front;
+      const end = ends.get(system)?.to ?? null;
+      const rto_s = targets?.rto === undefined ? null : durationSeconds(targets.rto);
+      return {
+        ...{ system, runbook: id, title, is_rebuild: isRebuild(runbook), site, target, after, assumed_up, params },
+        ...(await prepareSystem(folder, request, one, listings)),
+        rto_s,
+        forecast_at: iso(end),
+        is_within_rto: end === null || rto_s === null ? null : end - Date.parse(plan.outage_at) <= rto_s * 1000,
+      };
+    }),
+  );
+  const choices = listChoices(folder);
+  const suspicions = folder.suspicions();
+  return {
+    choices,
+    alarmed: choices.flatMap(({ system }) =>
+      findSuspicion(suspicions.get(system) ?? [], Infinity) === undefined ? [] : [system],
+    ),
+    systems,
+    sites: listSites(plan, request),
+    ...{ restore_point: plan.restore_point, is_attack: plan.is_attack, tampering: plan.tampering },
+    outage: describeJoined(folder, plan),
+    operators: folder.people.list().filter(({ revoked_at }) => revoked_at === null),
+    needs: [...new Set(systems.flatMap(({ run }) => run?.needs ?? []))],
+    ...totalOf(systems),
+  };
+}
+
+async function prepareSystem(
+  folder: DataFolder,
+  { mode }: IncidentRequest,
+  planned: PlannedSystem,
+  listings: CopyListings,
+): Promise<Pick<SystemOutlook, 'run' | 'problem' | 'snapshot'>> {
+  try {
+    if (planned.problem !== null) throw planned.problem;
+    const run = await folder.runs.prepare({ id: planned.locator, mode, params: planned.params }, listings);
+    return { run, problem: null, snapshot: mode === 'live' ? findSnapshot(folder, planned, run) : null };
+  } catch (thrown) {
+    if (!(thrown instanceof EngineError)) throw thrown;
+    return { run: null, problem: thrown.toEnvelope(), snapshot: null };
+  }
+}
+
+/** The check of the target reports a snapshot that is missing or corrupt. */
+function findSnapshot(
+  { dataDir }: DataFolder,
+  { system, runbook, params }: PlannedSystem,
+  { copies }: RunPreparation,
+): SystemOutlook['snapshot'] {
+  if (!isRebuild(runbook)) return null;
+  const catalog = new SnapshotCatalog(dataDir);
+  const leading = leadingRestore(withExposedParams(runbook).steps)?.copy;
+  const chosen = copies.find(({ name }) => leading === `{{${name}}}`)?.chosen;
+  const madeAt = chosen == null ? null : timeOfData(chosen);
+  const snapshot = nullIfRefused(() => selectSnapshot(catalog, system, params['snapshot'] ?? '', madeAt));
+  if (snapshot === null) return null;
+  const changes = changesSinceAccepted(catalog, snapshot);
+  return { id: snapshot.id, taken_at: snapshot.taken_at, changes, needs_review: changes?.length !== 0 };
+}
+
+function forecastEnds({ runs, options }: DataFolder, { mode }: IncidentRequest, { systems }: IncidentPlan) {
+  const nodes = systems.map(({ system, locator, after }) => ({
+    ...{ runbook: system, system, after, begun: null, end: null },
+    expected: nullIfRefused(() => runs.expectedRecoveryMs(locator, mode)),
+  }));
+  return scheduleNodes(nodes, options.clock.now());
+}
+
+function listSites({ systems, joined }: IncidentPlan, { mode }: IncidentRequest): SiteOutlook[] {
+  return [...Map.groupBy(systems, siteKeyOf)].map(([site, own]) => ({
+    site,
+    kind: own.some(isOnCluster) ? 'cluster' : 'server',
+    systems: own.map(({ system }) => system),
+    target: own[0]?.target ?? null,
+    needs_fence: mode === 'live' && own.some(({ runbook }) => isRebuild(runbook)) && joined?.fenced.has(site) !== true,
+  }));
+}
+
+const isOnCluster = ({ runbook }: PlannedSystem): boolean => 'kubernetes' in (runbook.system?.definition.snapshot ?? {});
+
+function describeJoined({ runs }: DataFolder, { joined, systems }: IncidentPlan): IncidentOutlook['outage'] {
+  if (joined === undefined) return null;
+  return {
+    id: joined.id,
+    outage_at: joined.outage_at,
+    what: joined.what ?? findWhatHappened(joined.id, runs.incidentStates()) ?? null,
+    is_own: joined.members.some((member) => systems.some(({ system }) => system === member.system)),
+  };
+}
+
+function totalOf(systems: readonly SystemOutlook[]): Pick<IncidentOutlook, 'finish_at' | 'is_within_rto'> {
+  const ends = systems.flatMap(({ forecast_at }) => (forecast_at === null ? [] : Date.parse(forecast_at)));
+  const verdicts = systems.filter(({ rto_s }) => rto_s !== null).map(({ is_within_rto }) => is_within_rto);
+  const isUnknown = verdicts.length === 0 || verdicts.includes(null);
+  return {
+    finish_at: ends.length > 0 && ends.length === systems.length ? iso(Math.max(...ends)) : null,
+    is_within_rto: verdicts.includes(false) ? false : isUnknown ? null : true,
+  };
+}
