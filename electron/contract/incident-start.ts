@@ -68,6 +68,8 @@ export const SystemChoice = z.object({
   site: z.string().nullable(),
   depends_on: z.array(z.string()),
   is_example: z.boolean(),
+  /** It has a host or cluster that an entry in `targets` can replace. */
+  can_move: z.boolean(),
   runbooks: z.array(z.object({ id: z.string(), title: z.string(), is_rebuild: z.boolean() })),
 });
 export type SystemChoice = z.infer<typeof SystemChoice>;
@@ -89,7 +91,7 @@ export const SystemOutlook = z.object({
   assumed_up: z.array(z.string()),
   /** What its run starts with. Pass them to `run.snapshots` and similar methods. */
   params: Values,
-  /** Its open questions, restore points, signature and readiness. Null if there is a `problem`. */
+  /** Its open questions, restore points, signature and readiness. Null if the runbook cannot be started at all. */
   run: RunPreparation.nullable(),
   /** Why it cannot start with this request. */
   problem: ErrorEnvelope.nullable(),

@@ -103,6 +103,8 @@ export const IncidentView = z.object({
   tampering: Tampering.optional(),
   /** The time to which all systems are restored. Omitted if each run took its own default. */
   restore_point: z.string().optional(),
+  /** A start is recorded, so its systems start by themselves. */
+  is_conducted: z.literal(true).optional(),
   /** The person in whose name the remaining systems start. */
   operator: z.object({ id: z.string(), name: z.string() }).optional(),
   /** Work remains that no process is doing, as after a crash. `incident.resume` continues it. */

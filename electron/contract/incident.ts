@@ -27,6 +27,8 @@ export const SystemPlan = z.object({
   target: z.string().nullable(),
   params: z.record(z.string(), z.string()),
   assumed_up: z.array(z.string()),
+  /** Services on the target that its rebuild stops or restarts, and that another system may have too. */
+  services: z.array(z.string()).optional(),
   /** The snapshot whose changes the operator has reviewed. */
   reviewed: z.string().optional(),
   acknowledge_unsigned: z.string().optional(),

@@ -3,6 +3,7 @@
  * renderer.
  */
 import type { RunDocument, RunView } from '../run.ts';
+import { viewMovedHosts } from './moved-hosts.ts';
 import { SITE_HANDOVER, SiteHandover } from '../rebuild.ts';
 import { isRebuild } from '../step.ts';
 import { durationSeconds } from '../scalars.ts';
@@ -69,6 +70,7 @@ export function viewRun(run: RunState, sources: RunViewSources): RunView {
     params: sources.params?.() ?? run.plan.snapshot.root.params,
     values: [],
     changed_values: [...run.changedValues],
+    ...viewMovedHosts(run),
     copies: [...run.chosenCopies.values()],
     restored: [...run.restoredCopies.values()],
     ...(run.createdRoles.length === 0 ? {} : { created_roles: [...run.createdRoles] }),

@@ -8,7 +8,9 @@ export function createTurns(): TakeTurn {
   return (key, work, signal) => {
     const before = queues.get(key) ?? Promise.resolve();
     const result = endOfWait(before, signal).then(work);
-    const queue: Promise<unknown> = Promise.allSettled([before, result]).then(() => queues.get(key) === queue && queues.delete(key));
+    const queue: Promise<unknown> = Promise.allSettled([before, result]).then(
+      () => queues.get(key) === queue && queues.delete(key),
+    );
     queues.set(key, queue);
     return result;
   };

@@ -219,7 +219,9 @@ export class ConsoleEngine implements PageEngine {
       }),
       ...commsHandlers({ clock, library: real.library.inUse, runsOf: (run) => folders.ofRun(run).runs }),
       ...credentialHandlers(real, changedHome),
-      ...incidentHandlers(real, this.#conductor, () => this.#publisher.emitWithHomeChange({ event: 'runbooks.changed' })),
+      ...incidentHandlers(real, this.#conductor, () =>
+        this.#publisher.emitWithHomeChange({ event: 'runbooks.changed' }),
+      ),
       'system.view': async ({ system }) => {
         // A hidden example has a page too. The user's own system takes precedence over an example of the same name.
         const all = real.library.list().filter(({ runbook }) => runbook?.front.system === system);

@@ -18,10 +18,31 @@ export function listPendingPlans(incident: IncidentRecord, runs: readonly RunSta
     .filter(({ runbook, earlier_runs }) => runsOfMember(incident, runbook, runs).length <= earlier_runs);
 }
 
-/** A failed start waits for the operator. So do the systems that depend on it, but no others. */
+/**
+ * A failed start waits for the operator. So do the systems that depend on it, but no others. Rebuilds that restart the
+ * same service take turns, because one would cut off the other's restore.
+ */
 export function listStartable(incident: IncidentRecord, runs: readonly RunState[]): PlanRecord[] {
-  return listPendingPlans(incident, runs).filter(({ runbook, failure, despite_dependencies: despite = '' }) => {
+  const inUse = new Set(
+    runsOf(incident, runs)
+      .filter(isChangingHost)
+      .flatMap(({ created }) => incident.plans.get(created.runbook.id)?.services ?? []),
+  );
+  const startable: PlanRecord[] = [];
+  for (const plan of listPendingPlans(incident, runs)) {
+    const { runbook, failure, despite_dependencies: despite = '', services = [] } = plan;
     const { after = [] } = incident.members.find((member) => member.runbook.id === runbook) ?? {};
-    return failure === null && (despite.trim() !== '' || after.every((id) => isRecovered(incident, id, runs)));
-  });
+    const isDue = despite.trim() !== '' || after.every((id) => isRecovered(incident, id, runs));
+    if (failure !== null || !isDue || services.some((service) => inUse.has(service))) continue;
+    for (const service of services) inUse.add(service);
+    startable.push(plan);
+  }
+  return startable;
+}
+
+/** A rebuild changes nothing on its host from the hand-over on, or while it is stopped at a failure. */
+function isChangingHost({ finished, order }: RunState): boolean {
+  const isHandedOver = order.some(({ plan, state }) => plan.block.at?.verb === 'hand-over' && state !== 'pending');
+  const isStuck = order.some(({ state }) => state === 'failed') && order.every(({ effect }) => effect === null);
+  return finished === null && !isHandedOver && !isStuck;
 }

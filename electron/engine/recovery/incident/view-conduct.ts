@@ -11,7 +11,7 @@ export function commonRestorePoint({ plans }: IncidentRecord): string | null {
 
 export function viewConduct(
   record: IncidentRecord,
-): Pick<IncidentView, 'what' | 'is_attack' | 'tampering' | 'restore_point' | 'operator'> {
+): Pick<IncidentView, 'what' | 'is_attack' | 'tampering' | 'restore_point' | 'is_conducted' | 'operator'> {
   const { what, is_attack, tampering, operator } = record;
   const restore_point = commonRestorePoint(record);
   return {
@@ -19,6 +19,7 @@ export function viewConduct(
     ...(is_attack === undefined ? {} : { is_attack }),
     ...(tampering === undefined ? {} : { tampering }),
     ...(restore_point === null ? {} : { restore_point }),
+    ...(record.plans.size === 0 ? {} : { is_conducted: true }),
     ...(operator === undefined ? {} : { operator }),
   };
 }
@@ -49,7 +50,10 @@ function needOfRun({ id: run, steps, current }: RunView): OperatorNeed | undefin
   return { kind: step.waiting_for, run, step: step.id, text: `${step.title}${why}` };
 }
 
-function needOfPlan({ runbook, earlier_runs, failure }: PlanRecord, runs: readonly RunView[]): OperatorNeed | undefined {
+function needOfPlan(
+  { runbook, earlier_runs, failure }: PlanRecord,
+  runs: readonly RunView[],
+): OperatorNeed | undefined {
   const own = runs.filter((run) => run.runbook.id === runbook);
   if (own.length <= earlier_runs)
     return failure === null ? undefined : { kind: 'failed-start', run: null, step: null, ...failure };

@@ -44,10 +44,7 @@ export interface OldHostState {
 }
 
 /** Returns why a direct connection may fail although the host is up, or null. */
-async function whyIndirect(
-  { system, settings, env }: OldHost,
-  { destination }: HostAddress,
-): Promise<string | null> {
+async function whyIndirect({ system, settings, env }: OldHost, { destination }: HostAddress): Promise<string | null> {
   const behind = 'it is behind a jump host';
   const place = system.places?.[settings.on];
   if (typeof place === 'object' && 'ssh' in place && place.via !== undefined) return behind;

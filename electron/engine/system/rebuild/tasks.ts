@@ -1,5 +1,6 @@
 /** Finds the task that an action names. */
 import { EngineError } from '../../../contract/errors.ts';
+import { createTurns } from '../../base/platform/turns.ts';
 import { checkTarget, chooseSnapshot } from './check-tasks.ts';
 import { createAccounts, waitForDatabase } from './database-tasks.ts';
 import { handOver, moveSite } from './hand-over.ts';
@@ -19,9 +20,30 @@ const COMMON: Readonly<Record<string, RebuildTask>> = {
   'claim-pod': mountClaim,
 };
 
+/**
+ * Parallel rebuilds on one host take turns at these. Otherwise two could pick the same free id or subnet, or import the
+ * same layer at once.
+ */
+const QUEUES_OF_HOST: Readonly<Record<string, string>> = {
+  'systemd-groups': 'accounts',
+  'systemd-accounts': 'accounts',
+  'compose-load': 'images',
+  'compose-networks': 'networks',
+};
+
+const takeTurn = createTurns();
+
+function queueOf(name: string, { hosts }: TaskContext): string | null {
+  // Systems share the signature of their folder, which must not be renewed while another file in it is being changed.
+  if (name === 'move-site') return 'system files';
+  const queue = QUEUES_OF_HOST[name];
+  return queue === undefined || hosts === null ? null : `${queue} on ${hosts.now.host}:${hosts.now.port}`;
+}
+
 export async function runTask(name: string, context: TaskContext): Promise<TaskResult> {
   const task = COMMON[name] ?? platformOf(context.snapshot()).tasks[name];
-  if (task !== undefined) return task(context);
+  const queue = queueOf(name, context);
+  if (task !== undefined) return queue === null ? task(context) : takeTurn(queue, () => task(context), context.signal);
   throw new EngineError('refused', 'The snapshot is of another kind than the system file says.', {
     hint: 'Choose another snapshot.',
   });

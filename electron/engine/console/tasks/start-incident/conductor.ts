@@ -38,6 +38,9 @@ export interface ConductorOptions extends StartOptions {
   onFault?(message: string): void;
 }
 
+/** Null if the run has started. */
+type StartFailure = { runbook: string; thrown: unknown } | null;
+
 const FAILURE_CHARACTERS = 2000;
 
 export class IncidentConductor {
@@ -45,8 +48,8 @@ export class IncidentConductor {
   readonly #options: ConductorOptions;
   /** The incidents that an authenticated operator has started or resumed in this process. */
   readonly #conducted = new Map<string, SharedInputs>();
-  /** Keyed by incident and runbook. Each resolves to the error of a failed start, or null. */
-  readonly #starting = new Map<string, Promise<unknown>>();
+  /** Keyed by incident and runbook. */
+  readonly #starting = new Map<string, Promise<StartFailure>>();
   readonly #news: JournalEvent[] = [];
   readonly #unsubscribe: () => void;
   #isDue = false;
@@ -64,10 +67,10 @@ export class IncidentConductor {
 
   /** If one system is selected and its run cannot be created, that error is thrown. */
   async start(request: IncidentStart): Promise<IncidentView> {
-    const id = await recordStart(this.#folder, request, this.#options);
-    const [failure = null] = await this.#conduct(id);
-    if (request.systems.length === 1 && failure instanceof Error) throw failure;
-    return this.show(id);
+    const { incident, runbooks } = await recordStart(this.#folder, request, this.#options);
+    const failure = (await this.#conduct(incident)).find((one) => one?.runbook === runbooks[0]);
+    if (runbooks.length === 1 && failure != null) throw failure.thrown;
+    return this.show(incident);
   }
 
   /** A run that cannot be resumed does not hold up the others. Its error is thrown when they are under way. */
@@ -79,7 +82,9 @@ export class IncidentConductor {
     const former = open.at(-1)?.operator?.id ?? incident.operator?.id;
     const person = await authenticateOperator(people, incident.mode, named ?? former, passphrase);
     const operator = person && { id: person.id, name: person.name };
-    this.#append([{ type: 'incident.resumed', data: { incident: incident.id, by: person?.name ?? 'Blackstart', operator } }]);
+    this.#append([
+      { type: 'incident.resumed', data: { incident: incident.id, by: person?.name ?? 'Blackstart', operator } },
+    ]);
     const starts = this.#conduct(incident.id);
     const resumed = open
       .filter((run) => runs.live(run.id) === null)
@@ -198,25 +203,26 @@ export class IncidentConductor {
       this.#append(shareSiteAnswer(findIncident(this.#folder.journal, id), live.runState, event));
   }
 
-  #conduct(id: string): Promise<unknown[]> {
+  #conduct(id: string): Promise<StartFailure[]> {
     if (!this.#conducted.has(id)) this.#conducted.set(id, new SharedInputs());
     this.#options.onChange?.();
     return this.#startWhatMay(findIncident(this.#folder.journal, id));
   }
 
-  #startWhatMay(incident: IncidentRecord): Promise<unknown[]> {
+  #startWhatMay(incident: IncidentRecord): Promise<StartFailure[]> {
     const plans = this.#isClosed ? [] : listStartable(incident, this.#folder.runs.incidentStates());
     return Promise.all(
       plans.map((plan) => {
         const key = `${incident.id}/${plan.runbook}`;
-        const start = this.#starting.get(key) ?? this.#startRun(incident, plan).finally(() => this.#starting.delete(key));
+        const start =
+          this.#starting.get(key) ?? this.#startRun(incident, plan).finally(() => this.#starting.delete(key));
         this.#starting.set(key, start);
         return start;
       }),
     );
   }
 
-  async #startRun(incident: IncidentRecord, plan: PlanRecord): Promise<unknown> {
+  async #startRun(incident: IncidentRecord, plan: PlanRecord): Promise<StartFailure> {
     const { pace, isContinuous, answersOf, onRun } = this.#options;
     const { system = '' } = incident.members.find(({ runbook }) => runbook.id === plan.runbook) ?? {};
     const request = { ...toStartRequest(incident, plan), isContinuous: isContinuous === true && pace === 'step' };
@@ -226,7 +232,7 @@ export class IncidentConductor {
       return null;
     } catch (thrown) {
       this.#recordFailure(incident, plan, thrown);
-      return thrown;
+      return { runbook: plan.runbook, thrown };
     }
   }
 
@@ -235,6 +241,8 @@ export class IncidentConductor {
     try {
       this.#append([{ type: 'incident.start-failed', data: { incident: id, by: 'Blackstart', runbook, ...failure } }]);
       this.#options.onChange?.();
+      // Another system may have waited for a service that they share.
+      this.advance();
     } catch (unrecorded) {
       this.#options.onFault?.(`${runbook} could not start: ${failure.text} ${describeError(unrecorded)}`);
     }

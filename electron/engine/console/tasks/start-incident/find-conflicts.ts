@@ -99,7 +99,7 @@ function listClaims({ snapshot, namespace }: Tenant): Claim[] {
   ];
 }
 
-/** Systems from one old site have shared these things before, so only their parallel rebuilds can collide. */
+/** Systems from one old site have shared these things before, so they can again. */
 function ofNames(a: Tenant, b: Tenant): Found[] {
   const others = new Map(listClaims(b).map((claim) => [claim.name, claim]));
   const shared = listClaims(a).filter(
@@ -112,7 +112,7 @@ function ofNames(a: Tenant, b: Tenant): Found[] {
   const wereTogether = a.site !== null && a.site === b.site && a.snapshot?.runtime.kind !== 'kubernetes';
   const canShare = wereTogether || shared.every(({ isService }) => isService === true);
   const fix = canShare
-    ? 'Each rebuild replaces what they share. Unless one depends on the other, recover them one after the other.'
+    ? 'The later rebuild restarts or replaces what they share, and may ask you to confirm that.'
     : ANOTHER_TARGET;
   return [{ about: 'names', outcome: canShare ? 'warn' : 'fail', tenants: [a, b], text, fix }];
 }

@@ -26,9 +26,12 @@ export async function prepareHandover(folder: DataFolder, request: IncidentHando
   return () => {
     const { id } = requireOpenIncident(journal, request.id);
     const actor = `person/${from.id}`;
-    const ofRuns = listRunsToHandOver(folder, id, from, to).map(
-      ({ id: run }): NewEvent => ({ type: 'run.handed-over', run, actor, data: asEventData(sign(run)) }),
-    );
+    const ofRuns = listRunsToHandOver(folder, id, from, to).map(({ id: run }): NewEvent => ({
+      type: 'run.handed-over',
+      run,
+      actor,
+      data: asEventData(sign(run)),
+    }));
     const ofIncident = toEntry({ type: 'incident.handed-over', data: { incident: id, by: from.name, ...sign(id) } });
     runs.takeRecorded(journal.appendAll([ofIncident, ...ofRuns]));
   };
@@ -38,7 +41,10 @@ function listRunsToHandOver({ journal, runs }: DataFolder, id: string, from: Per
   const incident = requireOpenIncident(journal, id);
   const open = runsOf(incident, runs.incidentStates()).filter(({ finished }) => finished === null);
   if (from.id === to.id)
-    requireHandover({ reason: `${from.name} cannot hand the incident over to themselves.`, hint: 'Select another person.' });
+    requireHandover({
+      reason: `${from.name} cannot hand the incident over to themselves.`,
+      hint: 'Select another person.',
+    });
   // With open runs, their operator decides, because a single run may have changed hands.
   if (open.length === 0 && incident.operator?.id !== from.id)
     requireHandover({

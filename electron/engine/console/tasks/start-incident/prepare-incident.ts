@@ -69,9 +69,9 @@ async function prepareSystem(
   listings: CopyListings,
 ): Promise<Pick<SystemOutlook, 'run' | 'problem' | 'snapshot'>> {
   try {
-    if (planned.problem !== null) throw planned.problem;
     const run = await folder.runs.prepare({ id: planned.locator, mode, params: planned.params }, listings);
-    return { run, problem: null, snapshot: mode === 'live' ? findSnapshot(folder, planned, run) : null };
+    const problem = planned.problem?.toEnvelope() ?? null;
+    return { run, problem, snapshot: mode === 'live' ? findSnapshot(folder, planned, run) : null };
   } catch (thrown) {
     if (!(thrown instanceof EngineError)) throw thrown;
     return { run: null, problem: thrown.toEnvelope(), snapshot: null };
@@ -113,7 +113,8 @@ function listSites({ systems, joined }: IncidentPlan, { mode }: IncidentRequest)
   }));
 }
 
-const isOnCluster = ({ runbook }: PlannedSystem): boolean => 'kubernetes' in (runbook.system?.definition.snapshot ?? {});
+const isOnCluster = ({ runbook }: PlannedSystem): boolean =>
+  'kubernetes' in (runbook.system?.definition.snapshot ?? {});
 
 function describeJoined({ runs }: DataFolder, { joined, systems }: IncidentPlan): IncidentOutlook['outage'] {
   if (joined === undefined) return null;

@@ -1,8 +1,9 @@
 /** Validates the start of an incident for all its systems, and then journals it in one commit. */
-import { EngineError } from '../../../../contract/errors.ts';
+import { EngineError, nullIfRefused } from '../../../../contract/errors.ts';
 import type { IncidentEvent, SystemPlan } from '../../../../contract/incident.ts';
 import type { IncidentStart, StartReasons } from '../../../../contract/incident-start.ts';
 import type { RunPace } from '../../../../contract/run/events.ts';
+import { isRebuild } from '../../../../contract/step.ts';
 import { systemName } from '../../../../contract/wording.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 import type { CopyListings } from '../../../recovery/copies/offer-copies.ts';
@@ -21,6 +22,9 @@ import type { IncidentRecord } from '../../../recovery/incident/read-incidents.t
 import type { Answers } from '../../../recovery/run/manager/answers.ts';
 import { readWhatHappened } from '../../../recovery/run/manager/create-run.ts';
 import { authenticateOperator, type StartRequest } from '../../../recovery/run/manager/start.ts';
+import { siteOfHost } from '../../../system/definition/site-of.ts';
+import { selectSnapshot } from '../../../system/rebuild/select-snapshot.ts';
+import { SnapshotCatalog } from '../../../system/snapshot/catalog.ts';
 import type { DataFolder } from '../../data-folder/open-data-folder.ts';
 import { type IncidentPlan, type PlannedSystem, planIncident } from './plan-incident.ts';
 import { listChoices, siteKeyOf } from './select-systems.ts';
@@ -35,8 +39,11 @@ export interface StartOptions {
 
 type ValidSystem = PlannedSystem & { reasons: StartReasons };
 
-/** @returns The ID of the incident. */
-export async function recordStart(folder: DataFolder, request: IncidentStart, options: StartOptions): Promise<string> {
+export async function recordStart(
+  folder: DataFolder,
+  request: IncidentStart,
+  options: StartOptions,
+): Promise<{ incident: string; runbooks: string[] }> {
   const { journal, people } = folder;
   const listings: CopyListings = new Map();
   const plan = await planIncident(folder, request, listings);
@@ -67,7 +74,7 @@ export async function recordStart(folder: DataFolder, request: IncidentStart, op
     ...[...new Set(systems.map(siteKeyOf))].flatMap((site) => confirmSite(request, { ...of, site })),
   ];
   journal.appendAll(events.map(toEntry));
-  return incident;
+  return { incident, runbooks: systems.map(({ runbook }) => runbook.front.id) };
 }
 
 /** A mistyped site must not make its systems restore in place. */
@@ -173,7 +180,10 @@ function open(
   const title = readWhatHappened(request) ?? (is_attack ? `Attack: ${down}` : down);
   const unattended_systems = pace === 'auto' ? systems.length : undefined;
   const now = clock.now();
-  return createOpenedEvent({ title, mode: request.mode, ...parseIncidentTimes(request, now), by, unattended_systems }, now);
+  return createOpenedEvent(
+    { title, mode: request.mode, ...parseIncidentTimes(request, now), by, unattended_systems },
+    now,
+  );
 }
 
 /** A member keeps the dependencies that a person gave it. */
@@ -208,16 +218,25 @@ function listNewMembers(
 }
 
 function toSystemPlan(
-  { runs }: DataFolder,
-  { reviewed }: IncidentStart,
+  { runs, dataDir }: DataFolder,
+  { reviewed, mode }: IncidentStart,
   joined: IncidentRecord | undefined,
-  { system, runbook: { front }, locator, site, target, params, assumed_up, reasons }: ValidSystem,
+  { system, runbook, locator, site, target, params, assumed_up, reasons }: ValidSystem,
 ): Omit<SystemPlan, 'restore_point'> {
+  const { front } = runbook;
+  const snapshot =
+    mode === 'live' && isRebuild(runbook)
+      ? nullIfRefused(() => selectSnapshot(new SnapshotCatalog(dataDir), system, params['snapshot'] ?? '', null))
+      : null;
+  const units = snapshot?.runtime.kind === 'systemd' ? snapshot.runtime.units : [];
+  const host = target === null ? site : siteOfHost(target);
+  const services = units.filter(({ is_packaged }) => is_packaged).map(({ name }) => `${name} on ${host}`);
   return {
     runbook: front.id,
     path: locator === front.id ? undefined : locator,
     earlier_runs: joined === undefined ? 0 : runsOfMember(joined, front.id, runs.incidentStates()).length,
     ...{ site, target, params, assumed_up, reviewed: reviewed?.[system] },
+    services: services.length === 0 ? undefined : services,
     ...reasons,
   };
 }

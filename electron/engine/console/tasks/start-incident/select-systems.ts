@@ -6,7 +6,7 @@ import type { Runbook } from '../../../../contract/runbook.ts';
 import { isRebuild } from '../../../../contract/step.ts';
 import { systemName } from '../../../../contract/wording.ts';
 import { closestWord } from '../../../base/files/lint-finding.ts';
-import { siteOfSystem } from '../../../system/definition/site-of.ts';
+import { LAPTOP_SITE, siteOfSystem } from '../../../system/definition/site-of.ts';
 import { SnapshotCatalog } from '../../../system/snapshot/catalog.ts';
 import type { DataFolder } from '../../data-folder/open-data-folder.ts';
 import { findSystem, listSystems, validRunbooksOf } from '../find-system.ts';
@@ -34,16 +34,21 @@ const dependenciesIn = (runbooks: readonly Runbook[]): string[] => [
 function inRecoveryOrder<T extends { system: string; depends_on: string[] }>(systems: readonly T[]): T[] {
   const graph = withoutCycles(dependenciesOf(systems));
   return recoveryOrder(graph).flatMap((name) =>
-    systems.filter(({ system }) => system === name).map((one) => ({ ...one, depends_on: [...(graph.get(name) ?? [])] })),
+    systems
+      .filter(({ system }) => system === name)
+      .map((one) => ({ ...one, depends_on: [...(graph.get(name) ?? [])] })),
   );
 }
 
 export function listChoices({ library }: DataFolder): SystemChoice[] {
   const choices = listSystems(library.inUse.list()).map((named): SystemChoice => {
     const runbooks = validRunbooksOf(named);
+    const site = siteOfSystem(runbooks);
+    const isServer = site !== null && !site.startsWith('kubernetes:');
     return {
       system: named.id,
-      site: siteOfSystem(runbooks),
+      site,
+      can_move: site !== LAPTOP_SITE && (isServer || runbooks.some((one) => isRebuild(one))),
       depends_on: dependenciesIn(runbooks),
       is_example: named.isExample,
       runbooks: runbooks.map((one) => ({ id: one.front.id, title: one.front.title, is_rebuild: isRebuild(one) })),

@@ -51,7 +51,8 @@ interface NewRun {
   answers: Answers | undefined;
 }
 
-export const readWhatHappened = ({ what }: Pick<StartRequest, 'what'>): string | undefined => what?.trim().slice(0, 300) || undefined;
+export const readWhatHappened = ({ what }: Pick<StartRequest, 'what'>): string | undefined =>
+  what?.trim().slice(0, 300) || undefined;
 
 async function freezeRun(
   deps: RunManagerDeps,
