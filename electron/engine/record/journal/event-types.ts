@@ -10,7 +10,10 @@ const BY_TOPIC = {
   page: ['signed'],
   finding: ['raised', 'changed', 'secrets-listed'],
   replication: ['started', 'done', 'failed'],
-  incident: ['opened', 'added', 'removed', 'closed', 'marked-up', 'outage-corrected'],
+  incident: [
+    ...(['opened', 'added', 'removed', 'closed', 'marked-up', 'outage-corrected'] as const),
+    ...(['started', 'planned', 'start-failed', 'fenced', 'old-site-accepted', 'resumed', 'handed-over'] as const),
+  ],
   outage: ['marked'],
   person: ['enrolled', 'revoked', 'endorsed'],
   check: ['started', 'result'],

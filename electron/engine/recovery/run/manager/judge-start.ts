@@ -1,4 +1,5 @@
 /** Evaluates a run before it starts. For a live run, readiness reflects the restore points that it would use. */
+import { isFailedBackup } from '../../../../contract/failed-backup.ts';
 import type { ReadinessReport } from '../../../../contract/readiness.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
 import type { ReadinessState } from '../../../../contract/vocabulary.ts';
@@ -46,6 +47,19 @@ export async function judgeStart(
     offers,
     params: { ...params, ...pinnedValues(offers) },
   };
+}
+
+/** Returns the first thing that keeps the run from being ready, or null. */
+export function describeDoubt({ report, offers }: Pick<StartJudgement, 'report' | 'offers'>): string | null {
+  const [suspect] = offers.flatMap(({ chosen }) => chosen?.suspect ?? []);
+  const check =
+    report?.checks.find(
+      ({ severity, outcome, expired }) =>
+        severity === 'blocker' && (outcome === 'fail' || outcome === 'unknown' || expired),
+    ) ?? report?.checks.find(isFailedBackup);
+  if (suspect !== undefined || check === undefined) return suspect ?? null;
+  if (check.expired) return `“${check.title}” has expired.`;
+  return `“${check.title}” ${check.outcome === 'fail' ? 'failed' : 'has no result'}: ${check.summary}`;
 }
 
 /** Tolerates a missing called runbook. Readiness reports it, and starting the run fails. */

@@ -66,10 +66,9 @@ import { toSlot } from '../../copies/chosen-copies.ts';
 import type { CopyListings } from '../../copies/offer-copies.ts';
 import { findOutageToJoin, findWhatHappened } from '../../incident/join-outage.ts';
 import { createRun, keepReadiness, validateRun } from './create-run.ts';
-import { judgeStart, startsUnisolatedServer } from './judge-start.ts';
+import { describeDoubt, judgeStart, startsUnisolatedServer } from './judge-start.ts';
 import { closeOwnOutage, type Entering, enterOutage } from './outage-of-run.ts';
 import { terminalName } from '../../../../contract/run/unplanned.ts';
-import { isFailedBackup } from '../../../../contract/failed-backup.ts';
 
 export type RunUpdate =
   | { kind: 'event'; run: string; event: JournalEvent }
@@ -113,20 +112,11 @@ export class RunManager {
       request.mode === 'live'
         ? findOutageToJoin(this.#deps.journal, { runbook, outage_at: undefined }, this.incidentStates())
         : undefined;
-    const doubt =
-      report?.checks.find(
-        ({ severity, outcome, expired }) =>
-          severity === 'blocker' && (outcome === 'fail' || outcome === 'unknown' || expired),
-      ) ?? report?.checks.find(isFailedBackup);
     return {
       ...prepareStart(this.#sources(), request, state),
       copies: offers.map(toSlot),
       ...(startsUnisolatedServer(this.#deps, this.#sources(), runbook, request) ? { is_unisolated: true } : {}),
-      doubt:
-        offers.flatMap(({ chosen }) => chosen?.suspect ?? [])[0] ??
-        (doubt === undefined
-          ? null
-          : `“${doubt.title}” ${doubt.expired ? 'has expired.' : `${doubt.outcome === 'fail' ? 'failed' : 'has no result'}: ${doubt.summary}`}`),
+      doubt: describeDoubt({ report, offers }),
       outage:
         outage === undefined
           ? null
