@@ -45,7 +45,7 @@ export type OperatorNeed = z.infer<typeof OperatorNeed>;
 /** What the restore tests had found when the recovery started. */
 export const Tampering = z.object({
   first_sign_at: z.string(),
-  signs: z.array(z.object({ system: z.string(), at: z.string(), text: z.string() })), // earliest first
+  signs: z.array(z.string()), // earliest first
   last_clean: z.string().nullable(),
 });
 export type Tampering = z.infer<typeof Tampering>;

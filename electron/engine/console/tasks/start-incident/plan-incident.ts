@@ -8,7 +8,8 @@ import {
   selectRestorePoint,
   snapToRestorePoint,
 } from '../../../../contract/restore-timeline.ts';
-import { iso } from '../../../../contract/wording.ts';
+import type { Suspicion } from '../../../../contract/suspicion.ts';
+import { formatUtcDateTime, iso, systemName } from '../../../../contract/wording.ts';
 import type { CopyListings } from '../../../recovery/copies/offer-copies.ts';
 import { parseIncidentTime } from '../../../recovery/incident/incident-times.ts';
 import type { IncidentRecord } from '../../../recovery/incident/read-incidents.ts';
@@ -122,14 +123,17 @@ function refuseWithoutCleanPoint(): never {
   });
 }
 
+function describeSign({ system, backup, first_sign_at, text }: Suspicion): string {
+  const found = text.length > SIGN_CHARACTERS ? `${text.slice(0, SIGN_CHARACTERS)}…` : text;
+  return `Backup “${backup}” of ${systemName(system)} from ${formatUtcDateTime(first_sign_at)}: ${found}`;
+}
+
 function tamperingOf({ signs, last_clean }: RestoreTimeline): Tampering | null {
   const [first] = signs;
   if (first === undefined) return null;
   return {
     first_sign_at: first.first_sign_at,
-    signs: signs
-      .slice(0, MOST_SIGNS)
-      .map(({ system, first_sign_at: at, text }) => ({ system, at, text: text.slice(0, SIGN_CHARACTERS) })),
+    signs: signs.slice(0, MOST_SIGNS).map(describeSign),
     last_clean,
   };
 }
