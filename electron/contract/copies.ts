@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { StepPath } from './run/step-path.ts';
 import { Id } from './scalars.ts';
+import { formatBytes } from './wording.ts';
 import { CoveredRange } from './point-in-time.ts';
 import { Suspicion } from './suspicion.ts';
 
@@ -171,6 +172,9 @@ export const COPY_STATUS_LABELS: Readonly<Record<CopyTestStatus, string>> = {
   failed: 'Failed',
   none: 'Not verified',
 };
+
+/** Older versions of restic record no size. */
+export const describeCopySize = ({ size }: OfferedCopy): string => (size === 0 ? 'size unknown' : formatBytes(size));
 
 export const TAMPERING_LABELS = { tampered: 'Signs of tampering', suspect: 'Suspect' } as const;
 

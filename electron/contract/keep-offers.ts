@@ -6,6 +6,7 @@ import { RECOVERY_TIME } from './point-in-time.ts';
 import { REBUILD_PARAMS } from './rebuild.ts';
 import type { RunView } from './run.ts';
 import type { ChangedValue, UnplannedCommand } from './run/unplanned.ts';
+import { systemName } from './wording.ts';
 
 /** `cautions` has one sentence for each earlier command that the step may depend on but that cannot be saved. */
 export type KeepOffer = { id: string; runbook: string; words: string; cautions: string[] } & (
@@ -82,5 +83,10 @@ export function listKeepOffers(runs: readonly RunView[]): KeepOffer[] {
         })),
     ];
   });
-  return [...new Map(offers.map((offer) => [offer.id, offer])).values()];
+  const isShared = new Set(runs.map(({ system }) => system)).size > 1;
+  const named = offers.map((offer) => {
+    const system = runs.find(({ runbook }) => runbook.id === offer.runbook)?.system ?? '';
+    return isShared ? { ...offer, words: `${systemName(system)}: ${offer.words}`.slice(0, 300) } : offer;
+  });
+  return [...new Map(named.map((offer) => [offer.id, offer])).values()];
 }

@@ -80,11 +80,11 @@ export function listOpenItems(outage: OutageSummary, isComplete = false): string
       (names) =>
         `Test the newer backup of ${names}. It may contain the lost data or reveal a problem with the backups.`,
     ),
+    ...(closing?.open ?? []).filter(({ title }) => !isRaisedAtClosing(outage, title)).map(describeWork),
+    ...listActionItems(outage, merge),
     ...roles_to_mend.flatMap(({ system, ...role }) =>
       system === undefined ? describeCreatedRole(role) : merge([{ system, text: describeCreatedRole(role) }]),
     ),
-    ...(closing?.open ?? []).filter(({ title }) => !isRaisedAtClosing(outage, title)).map(describeWork),
-    ...listActionItems(outage, merge),
     ...(closing?.unkept ?? []).map(
       (words) => `This correction has not been saved to the runbook yet. ${toSentence(words)}`,
     ),
@@ -100,7 +100,7 @@ function describeOpenRotation({ action_items, rotation }: IncidentFacts, name: t
     [
       `Rotate the secrets and certificates of ${owners}.`,
       ROTATION_TEXTS.intro,
-      secrets.length > 0 && `The annex names ${secrets.length}.`,
+      secrets.length > 0 && `The annex lists ${secrets.length} by name.`,
       withMasterKey.length > 0 && `Rotating the master key of ${name(withMasterKey)} means re-encrypting its data.`,
       incomplete.length > 0 && `The list is incomplete for ${name(incomplete)} (no snapshot).`,
     ]

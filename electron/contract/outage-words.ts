@@ -303,10 +303,12 @@ function describeAttempts({ attempts, systems, since }: OutageSummary): string[]
         ...describeDeviations(attempt, since),
       ].join(' '),
     );
-  const notes = attempts.map((attempt) => ({
-    system: attempt.system,
-    text: describeDeviations(attempt, since).join(' '),
-  }));
+  const notes = attempts.map((attempt) => {
+    // The unfinished steps of a system's last attempt are listed under the open items.
+    const isLast = attempts.findLast(({ system }) => system === attempt.system) === attempt;
+    const troubles = attempt.troubles.filter(({ end }) => !isLast || end === 'mended' || end === 'by-hand');
+    return { system: attempt.system, text: describeDeviations({ ...attempt, troubles }, since).join(' ') };
+  });
   const deviations = mergeNotes(
     notes.filter(({ text }) => text !== ''),
     systems,
@@ -428,7 +430,14 @@ function describeLosses(outage: OutageSummary): string[] {
       ...listWarnings(one, outage),
     ].map((text) => ({ system: one.system, text })),
   );
-  return mergeNotes(notes, systems);
+  const merged = [...Map.groupBy(notes, ({ text }) => text)].map(([text, same]) => ({
+    text,
+    names: same.map(({ system }) => system),
+  }));
+  // Sentences about the same systems share a paragraph.
+  return [...Map.groupBy(merged, ({ names }) => names.join()).values()].map(
+    (same) => `${nameSystems(same[0]?.names ?? [])}: ${same.map(({ text }) => text).join(' ')}`,
+  );
 }
 
 function describeLoss({ lost_s, newest_at, is_by_copy, has_late_copy, state }: OutageSystem, since: string): string {

@@ -111,5 +111,8 @@ it('warns of a command that cannot be saved only under the commands of the same 
   });
   const shop = { ...nightRun('shop'), commands: [command(1, true), command(2, false)] };
   const offers = listKeepOffers([shop, { ...nightRun('login'), commands: [command(1, false)] }]);
-  expect(offers.map(({ cautions }) => cautions.length)).toEqual([1, 0]);
+  expect(offers.map(({ words, cautions }) => [words, cautions.length])).toEqual([
+    ['Shop: New step: command 2', 1],
+    ['Login: New step: command 1', 0],
+  ]);
 });

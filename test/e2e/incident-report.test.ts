@@ -54,13 +54,13 @@ async function printNight(systems: readonly string[]): Promise<string[]> {
 
 it('prints the summary of three systems on one page', async () => {
   const [first, second] = await printNight(['login', 'shop', 'wiki']);
-  expect(first).toMatch(/After an attack[^]*Not signed yet/u);
+  expect(first).toMatch(/After an attack[^]*Signed by/u);
   expect(second?.trim()).toMatch(/^Annex: the incident/u);
 });
 
 it('prints the summary of thirty systems on two pages', async () => {
   const others = Array.from({ length: 27 }, (_, index) => `service-${index + 1}`);
   const [first, , third] = await printNight(['login', 'shop', 'wiki', ...others]);
-  expect(first).toMatch(/all 30 systems[^]*Service 27/u);
+  expect(first).toMatch(/all 30 systems[^]*more open items/u);
   expect(third?.trim()).toMatch(/^Annex: the incident/u);
 });

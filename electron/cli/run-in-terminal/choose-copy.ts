@@ -5,10 +5,10 @@ import {
   recommendCopy,
   secondsLostWith,
   whyLossUnknown,
-  describeCopyStatus,
+  describeCopySize, describeCopyStatus,
 } from '../../contract/copies.ts';
 import { roundedDuration } from '../../contract/outage-words.ts';
-import { formatBytes, formatUtcDateTime } from '../../contract/wording.ts';
+import { formatUtcDateTime } from '../../contract/wording.ts';
 import type { Questions } from './questions.ts';
 import { joinLines } from '../../contract/escape-invisible.ts';
 
@@ -35,7 +35,7 @@ export async function chooseCopy(
     const lost = secondsLostWith(copy, outage);
     const facts = [
       formatUtcDateTime(copy.made_at),
-      formatBytes(copy.size),
+      describeCopySize(copy),
       lost === null ? whyLossUnknown(copy, outage).short : `data loss ${roundedDuration(lost)}`,
     ];
     questions.say(

@@ -33,7 +33,7 @@ tr{break-inside:avoid} thead{display:table-header-group}
 dl{display:grid;grid-template-columns:10rem 1fr;gap:2px 1rem;margin:.25rem 0} dt{color:var(--t3)} dd{margin:0;overflow-wrap:anywhere}
 .outage{font-size:14.5px;line-height:1.5} .outage h1{font-size:30px;margin:1rem 0 1.2rem} .outage h2{font-size:15px;border:0;margin:1.3rem 0 .1rem;padding:0} .outage p{margin:.3rem 0} .outage ul{margin:.3rem 0;padding-left:1.2rem} .outage>.foot{font-size:12px}
 .figures{display:grid;grid-template-columns:1fr 1fr;gap:.8rem 2rem;padding:.9rem 0;border-top:1px solid var(--line);border-bottom:1px solid var(--line)} .figures .label{color:var(--t2)} .figures .value{font-size:26px;font-weight:600;letter-spacing:-.02em}
-.outage.dense{font-size:12.5px;line-height:1.42} .dense h1{font-size:24px;margin:.6rem 0 .7rem} .dense h2{font-size:14px;margin-top:.8rem} .dense .figures{padding:.5rem 0} .dense .figures .value{font-size:22px} .dense>table{margin-top:.5rem}
+.outage.dense{font-size:12.5px;line-height:1.42} .dense h1{font-size:24px;margin:.6rem 0 .7rem} .dense h2{font-size:14px;margin-top:.8rem} .dense .figures{padding:.5rem 0} .dense .figures .value{font-size:22px} .dense>table{margin-top:.5rem} .dense>.foot{margin-top:.8rem}
 .annex,.annex+.sheet{break-before:page}
 .two{display:grid;grid-template-columns:1fr 1fr;gap:0 2rem} .two dl{grid-template-columns:6.5rem 1fr}
 code,pre{font-family:"JetBrains Mono Variable","JetBrains Mono",ui-monospace,"Liberation Mono",monospace;font-size:10.5px}

@@ -17,6 +17,9 @@ import { renderStatus, renderTable } from '../../base/document/render-part.ts';
 
 const REHEARSAL = 'REHEARSAL: no production system was changed. Downtime and data loss are simulated.';
 
+/** A longer table follows the text, so that it cannot push the open items off the first page. */
+const MOST_ROWS_ON_TOP = 6;
+
 const signedBy = (signatures: readonly ReportSignature[]): string =>
   signatures.length === 0 ? 'Not signed yet.' : `Signed by ${signatures.map(({ name }) => name).join(', ')}.`;
 
@@ -37,6 +40,8 @@ function cellsOf({ name, status, isBack, downtime, restoredTo, loss }: OutageRow
 
 export function outagePage(outage: OutageSummary, signatures: readonly ReportSignature[]): Element {
   const { headline, figures, systems, sections } = describeOutage(outage);
+  const table = systems.length === 0 ? [] : [renderTable(OUTAGE_COLUMNS, systems.map(cellsOf))];
+  const isTableLong = systems.length > MOST_ROWS_ON_TOP;
   const isDense = systems.length > 0 || outage.incident?.is_attack === true;
   return h('div', { class: ['sheet', 'outage', ...(isDense ? ['dense'] : [])] }, [
     ...(outage.incident?.is_rehearsal === true ? [h('p', { class: 'exercise' }, REHEARSAL)] : []),
@@ -56,7 +61,7 @@ export function outagePage(outage: OutageSummary, signatures: readonly ReportSig
         ]),
       ),
     ),
-    ...(systems.length === 0 ? [] : [renderTable(OUTAGE_COLUMNS, systems.map(cellsOf))]),
+    ...(isTableLong ? [] : table),
     ...sections.map(({ title, paragraphs, isList }, index) =>
       h(
         'section',
@@ -71,6 +76,7 @@ export function outagePage(outage: OutageSummary, signatures: readonly ReportSig
         ].flat(),
       ),
     ),
+    ...(isTableLong ? [h('h2', { id: 'outage-systems' }, 'Systems'), ...table] : []),
     h(
       'p',
       { class: 'foot quiet' },

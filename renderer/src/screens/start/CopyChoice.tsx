@@ -7,7 +7,6 @@ import {
   recommendCopy,
   warnOfNewerMatch,
 } from '../../../../electron/contract/copies.ts';
-import { formatBytes } from '../../../../electron/contract/wording.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { Flag, Notice } from '../../components/StatusLabels.tsx';
 import { useNow } from '../../use-now.ts';
@@ -45,7 +44,7 @@ export function CopyChoice({ slot, value, since, onChoose, action }: CopyChoiceP
           <label className={`radio grow${copy.value === value ? ' on' : ''}`} title={copy.source}>
             <input type="radio" name={name} checked={copy.value === value} onChange={() => onChoose(copy.value)} />
             <b className="med tn">{COPIES.made(copy, now)}</b>
-            <span className="tn t2">{formatBytes(copy.size)}</span>
+            <span className="tn t2">{describeCopySize(copy)}</span>
             <span className="tn">{COPIES.lost(copy, since ?? now)}</span>
             <span>
               <Flag tone={copy.suspect !== undefined && copy.standing !== 'failed' ? 'amber' : TONES[copy.standing]}>
