@@ -5,7 +5,8 @@ import {
   recommendCopy,
   secondsLostWith,
   whyLossUnknown,
-  describeCopySize, describeCopyStatus,
+  describeCopySize,
+  describeCopyStatus,
 } from '../../contract/copies.ts';
 import { roundedDuration } from '../../contract/outage-words.ts';
 import { formatUtcDateTime } from '../../contract/wording.ts';
