@@ -2,6 +2,7 @@
 import { type ReactNode, useId, useState } from 'react';
 import {
   type CopySlot,
+  describeCopySize,
   isLateCopy,
   type OfferedCopy,
   recommendCopy,
