@@ -18,7 +18,7 @@ import { ExercisePaper } from './tabletop/papers.ts';
 import { ClusterParams } from './cluster-address.ts';
 import { HostParams } from './host-address.ts';
 import { HostKey } from './host-key.ts';
-import { RebuildCheck, SnapshotChoice } from './rebuild.ts';
+import { SnapshotChoice } from './rebuild.ts';
 import { RestoreTimeline, TimelineRequest } from './restore-timeline.ts';
 
 /** A parameter prompt on the Start screen. */
@@ -87,10 +87,8 @@ export const RUN_METHODS = {
     params: z.strictObject({ id: z.string(), params: Values, run: z.string().optional() }),
     result: z.object({ tests: z.array(PlaceTest) }),
   },
-  /** Checks the snapshot and the new server of a live rebuild. Changes nothing. */
-  'run.check-target': { params: z.strictObject({ id: z.string(), params: Values }), result: RebuildCheck },
   'run.snapshots': { params: z.strictObject({ id: z.string(), mode: Mode, params: Values }), result: SnapshotChoice },
-  /** Accepts the key that `run.check-target` reported, before the run starts. */
+  /** Accepts the key that `incident.check` reported, before the run starts. */
   'run.accept-host-key': { params: z.strictObject({ key: HostKey, by: z.string() }), result: z.object({}) },
   /** Tests one restore point with the checks of its runbook. */
   'run.prove-copy': {

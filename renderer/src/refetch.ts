@@ -9,7 +9,14 @@ const NO_AUTO_REFETCH: ReadonlySet<MethodName> = new Set<MethodName>([
   ...(['record.verify', 'record.imported', 'kit.look', 'prove.recognise', 'prove.dismiss', 'prove.page'] as const),
   ...(['report.html', 'escrow.card', 'escrow.report', 'escrow.samples', 'escrow.network'] as const),
   ...(['runbook.open', 'runbook.look', 'runbook.identify', 'run.output', 'run.hot-wash'] as const),
-  ...(['run.test-places', 'run.check-target', 'sheets.programs', 'sheets.sample', 'demo.open'] as const),
+  ...([
+    'run.test-places',
+    'incident.check',
+    'incident.timeline',
+    'sheets.programs',
+    'sheets.sample',
+    'demo.open',
+  ] as const),
 ]);
 
 /** Methods whose result contains an age, or a state that depends on one, such as expired, overdue or RPO exceeded. */

@@ -8,7 +8,7 @@ import { FIELDS } from '../../renderer/src/components/texts.ts';
 import { ADD_SYSTEM, ADDED, DATA, SETTINGS, SOURCE } from '../../renderer/src/screens/add-system/texts.ts';
 import { GET_STARTED } from '../../renderer/src/screens/home/texts.ts';
 import { ACCESS } from '../../renderer/src/screens/prove/texts.ts';
-import { CLUSTER } from '../../renderer/src/screens/start/rebuild/texts.ts';
+import { CLUSTER } from '../../renderer/src/screens/start/target/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { spawnInTerminal } from '../support/at-terminal.ts';
 import { commandFolder } from '../support/command-folder.ts';
@@ -130,9 +130,9 @@ it('adds it in the window, and checks a new cluster in the start form', { timeou
 
   const outage = new Date().toISOString().slice(0, 19).replace('T', ' ');
   const form = await answerStart(page, { runbook: 'shop', mode: 'live', outage });
-  await form.getByLabel(CLUSTER.context, { exact: true }).selectOption('dr');
+  await form.locator('.targets select').selectOption('dr');
   await expect.poll(() => form.getByLabel(CLUSTER.replace('storage_classes', 'fast')).inputValue(), SLOW).toBe('disk');
-  await form.locator('.preflight').scrollIntoViewIfNeeded();
+  await form.locator('.target-details').scrollIntoViewIfNeeded();
   await look('start');
   expect(opened.complaints).toEqual([]);
 });

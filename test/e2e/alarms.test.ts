@@ -97,6 +97,7 @@ it.runIf(isLongRun)(
     await goTo(page, 'Systems');
     await page.getByRole('button', { name: 'Shop', exact: true }).click();
     await page.getByRole('button', { name: SYSTEM.recover }).click();
+    await page.locator('.startpage summary').click();
     const [host, address] = [page.getByLabel(/^host/iu), page.getByLabel('Health check address')];
     await host.fill('new.invalid');
     await host.blur();

@@ -16,7 +16,9 @@ import {
   STEP_PARAMS,
   TOOLS,
 } from '../../renderer/src/screens/run/unplanned/texts.ts';
-import { COPIES, OUTAGE, PICKER, POINT_IN_TIME, START, WARNINGS } from '../../renderer/src/screens/start/texts.ts';
+import { PREFLIGHT } from '../../renderer/src/screens/start/target/texts.ts';
+import { HEADLINE, OUTAGE, PICKER, START, WARNINGS } from '../../renderer/src/screens/start/texts.ts';
+import { NOTES, TYPED_TIME } from '../../renderer/src/screens/start/timeline/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { spawnInTerminal } from '../support/at-terminal.ts';
 import { copyOfDay, KIM, prepareDatedCopies } from '../support/dated-copies.ts';
@@ -59,11 +61,14 @@ async function openStart({ page }: LaunchedConsole): Promise<void> {
 async function startFromProvenCopy(opened: LaunchedConsole): Promise<void> {
   const { page } = opened;
   await openStart(opened);
-  await page.locator('.copies .radio.on', { hasText: /at least 5 h 5\d min data loss\s*Verified/u }).waitFor();
-  await page.getByText(WARNINGS.noAnswer).waitFor(); // The operator continues anyway.
+  await page.getByText(/is verified\. You will lose at least 5 h 5\d min/u).waitFor();
+  await page.getByText(PREFLIGHT.unanswered).waitFor(); // The operator continues anyway.
   await look(opened, 'start');
-  await press(page, page.getByRole('button', { name: COPIES.prove }));
-  await page.locator('.copies .radio:not(.on)', { hasText: 'Failed' }).waitFor({ timeout: 60_000 });
+  await page.getByRole('slider').press('End');
+  await press(page, page.getByRole('button', { name: NOTES.test }));
+  await page.getByText(HEADLINE.claims.failed).waitFor({ timeout: 60_000 });
+  await page.getByRole('slider').press('ArrowLeft');
+  await page.getByLabel(WARNINGS.whyNotReady).waitFor({ state: 'detached' });
   await write(page, page.getByLabel(TEXTS.passphrase), NINA.passphrase);
   await submitStart(page);
 }
@@ -239,32 +244,33 @@ it.runIf(isLongRun)(
     const { page } = opened;
     await page.getByRole('navigation', { name: 'Main' }).waitFor();
     const screen = await answerStart(page, { runbook: 'after-attack', mode: 'live', outage: '2026-03-04 00:00' });
-    const chosen = (day: number) => screen.locator(`.copies .radio.on[title$="${copyOfDay(day)}"]`).waitFor();
+    const chosen = (day: number) => screen.getByRole('heading', { name: ` ${day} Mar` }).waitFor();
     await chosen(3);
     await press(page, screen.locator('summary'));
     await write(page, screen.getByLabel('Trust backups up to this time'), '2026-03-02T12:00:00Z');
     await write(page, page.getByLabel(TEXTS.passphrase), KIM.passphrase);
     await chosen(2);
-    expect(await screen.locator('.copies .radio').count()).toBe(2);
+    expect(await screen.locator('.point').count()).toBe(2);
     await write(page, screen.getByLabel(WARNINGS.whyNotReady), 'The attack began on the third');
     await look(opened, 'start-before');
     await submitStart(page);
   },
 );
 
-it('takes a point in time with a time zone, and offers the backups before it', async () => {
+it('takes a point in time, and selects the backup before it', async () => {
   mkdirSync(pictures, { recursive: true });
   const opened = await launchConsole({ dataDir: (await prepareDatedCopies()).data });
   onTestFinished(() => opened.close());
   const { page } = opened;
   await page.getByRole('navigation', { name: 'Main' }).waitFor();
   const screen = await answerStart(page, { runbook: 'restore-files', mode: 'live', outage: '2026-03-04 00:00' });
-  await press(page, screen.getByRole('button', { name: POINT_IN_TIME.open }));
-  await page.keyboard.type('2026-03-02 12:00');
-  await page.keyboard.press('Tab');
-  await screen.getByText('has no time zone').first().waitFor();
-  await screen.getByLabel(POINT_IN_TIME.field.label).fill('2026-03-02 12:00 UTC');
-  await page.keyboard.press('Tab');
+  await press(page, screen.getByRole('button', { name: TYPED_TIME.open }));
+  await page.keyboard.type('2026-03-02 25:00');
+  await page.keyboard.press('Enter');
+  await screen.getByText('is not a valid time').waitFor();
+  await write(page, screen.getByLabel(TYPED_TIME.field.label), '2026-03-02 12:00');
+  await page.keyboard.press('Enter');
+  await press(page, screen.locator('summary'));
   await screen.locator(`.copies .radio.on[title$="${copyOfDay(2)}"]`).waitFor();
   await look(opened, 'start-point-in-time');
 });
@@ -277,11 +283,13 @@ it.runIf(isLongRun)('warns of a copy from after the outage began, until an older
   const { page } = opened;
   await page.getByRole('navigation', { name: 'Main' }).waitFor();
   const screen = await answerStart(page, { runbook: 'restore-files', mode: 'live', outage: '2026-03-02 12:00' });
-  await screen.getByText(COPIES.late).waitFor();
-  expect(await page.getByRole('heading', { level: 1 }).textContent()).not.toContain('data loss');
+  const late = screen.getByText('was taken after the incident started');
+  await late.waitFor();
+  await screen.getByText('The data loss is unknown').waitFor();
   await look(opened, 'start-late');
-  await choose(page, screen.locator('.copies'), /at least 10 h data loss/u);
-  await screen.getByText(COPIES.late).waitFor({ state: 'detached' });
+  await screen.getByRole('slider').press('ArrowLeft');
+  await screen.getByText('at least 10 h of data').waitFor();
+  await late.waitFor({ state: 'detached' });
 });
 
 async function takeAnotherCopy(opened: LaunchedConsole): Promise<void> {
@@ -331,7 +339,7 @@ it.runIf(isLongRun)(
       await opened.close();
     });
     await openStart(opened);
-    await choose(page, page.locator('.copies'), /Not verified/u);
+    await page.getByRole('slider').press('End');
     await write(page, page.getByLabel(WARNINGS.whyNotReady), 'It is the newest copy');
     await write(page, page.getByLabel(TEXTS.passphrase), NINA.passphrase);
     await submitStart(page);

@@ -6,10 +6,10 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
 import { ROOT } from '../../scripts/places.mjs';
 import { CREDENTIALS } from '../../renderer/src/screens/record/texts.ts';
-import { HOST_KEY, SECRET } from '../../renderer/src/screens/run/questions/texts.ts';
+import { SECRET } from '../../renderer/src/screens/run/questions/texts.ts';
 import { HANDOVER, REHEARSAL } from '../../renderer/src/screens/run/rebuild/texts.ts';
-import { PREFLIGHT, SERVER } from '../../renderer/src/screens/start/rebuild/texts.ts';
-import { WARNINGS } from '../../renderer/src/screens/start/texts.ts';
+import { PREFLIGHT, SERVER } from '../../renderer/src/screens/start/target/texts.ts';
+import { CONFIRM, ESTIMATE, WARNINGS } from '../../renderer/src/screens/start/texts.ts';
 import { type CommandFolder, commandFolder } from '../support/command-folder.ts';
 import { enterUntil, tabTo, typeHere } from '../support/drive-console.ts';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
@@ -102,7 +102,7 @@ afterAll(async () => {
 it('a rehearsal needs one start and the passphrase, and says what it verified', { timeout: 600_000 }, async () => {
   const page = await launch();
   const form = await answerStart(page, { runbook: 'shop', mode: 'rehearsal' });
-  await form.getByText(/^Images, config and keys/u).waitFor();
+  await form.getByRole('heading', { name: /^Rehearse restoring Shop to/u }).waitFor();
   await look('rehearsal-start');
   await submitStart(page);
   expect.soft(await page.locator('.line-list').innerText()).not.toMatch(/fence|overwrite/u);
@@ -134,26 +134,28 @@ it('rebuilds on an empty host, although the window is killed', { timeout: 1_200_
   const outage = new Date().toISOString().slice(0, 19).replace('T', ' ');
   const form = await answerStart(page, { runbook: 'shop', mode: 'live', outage });
   await choose(page, form.locator('.server-choice'), 'Original server');
-  await form.getByText(SERVER.inPlace).waitFor();
-  await form.getByText(WARNINGS.noAnswer).waitFor(SLOW);
+  await form.getByText(SERVER.isGone('server', 1)).waitFor(SLOW);
+  await form.getByText(PREFLIGHT.unanswered).waitFor();
   await look('original');
-  expect.soft(await form.locator('.place-findings > li').allInnerTexts()).toHaveLength(1);
-  await page.keyboard.press('ArrowUp');
-  await write(page, form.getByLabel(SERVER.address), `root@${fresh.address}`);
+  expect.soft(await form.locator('.server-findings > li').allInnerTexts()).toHaveLength(1);
+  await page.keyboard.press('ArrowDown');
+  await write(page, form.getByLabel(SERVER.address(old.address)), `root@${fresh.address}`);
   await page.keyboard.press('Tab');
   await form.getByText(fresh.fingerprint).waitFor(SLOW);
-  await form.getByText(WARNINGS.hostKey).waitFor();
+  await form.getByText(PREFLIGHT.hostKey).first().waitFor();
   await look('host-key');
-  await tabTo(page, form.getByLabel(HOST_KEY.compared));
-  await page.keyboard.press('Space');
   await press(page, form.getByRole('button', { name: PREFLIGHT.acceptKey }));
   await form.getByText('Port 443/tcp is in use').waitFor(SLOW);
-  await form.getByText(WARNINGS.checkFailed).waitFor();
+  await form.getByText(ESTIMATE.failed).waitFor();
   await look('problems');
   await fresh.run('kill "$(cat /run/squatter.pid)"');
   await press(page, form.getByRole('button', { name: 'Check again' }));
   await form.getByText('443 available').waitFor(SLOW);
   expect.soft(await form.innerText()).toContain('Service search was added');
+  for (const statement of [CONFIRM.reviewed, CONFIRM.fenced([old.address])]) {
+    await tabTo(page, form.getByLabel(statement));
+    await page.keyboard.press('Space');
+  }
   const reason = form.getByLabel(WARNINGS.whyNotReady);
   if (await reason.isVisible()) await write(page, reason, 'Production is gone');
   await write(page, form.getByLabel(TEXTS.passphrase), PASSPHRASE);
@@ -161,9 +163,7 @@ it('rebuilds on an empty host, although the window is killed', { timeout: 1_200_
   await submitStart(page);
 
   const loading = page.locator('.line-item', { hasText: 'Load images' }).getByText(/MB of .* MB/u);
-  expect
-    .soft(await drive(page, () => loading.isVisible()))
-    .toEqual(['check-target start', 'check-target secret', 'review confirmation', 'fence confirmation']);
+  expect.soft(await drive(page, () => loading.isVisible())).toEqual(['check-target secret']);
   await fresh.setLink('down');
   await look('run');
   const window = opened?.app.process() ?? expect.fail('no window');

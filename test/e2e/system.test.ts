@@ -111,7 +111,7 @@ it('changes a target and signs again; the start page has it, and leads to the re
   await page.locator('.sys').getByText(SYSTEMS.objective('RTO', 14_400)).waitFor();
   await openWiki();
   await page.getByRole('button', { name: SYSTEM.recover }).click();
-  await page.getByRole('heading', { level: 1, name: /^Recover Wiki/u }).waitFor();
+  await page.getByRole('heading', { level: 1, name: /^Restore Wiki to /u }).waitFor();
   expect(await page.locator('.rail [aria-current=page]').textContent()).toContain('Recover');
   expect(opened.complaints).toEqual([]);
 });

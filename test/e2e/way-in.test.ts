@@ -59,14 +59,15 @@ describe('the way into a recovery', { retry: 0, timeout: 120_000 }, () => {
   it('offers one’s own system, and examples only after it', async () => {
     await page.locator('.sys').waitFor();
     expect(await page.locator('.sys .name').allTextContents()).toEqual(['Wiki']);
-    await button(HOME.start);
-    const options = page.getByRole('option');
+    await button(HOME.recover([]));
+    const options = page.getByRole('checkbox');
     await options.first().waitFor();
     expect(await options.count()).toBe(1);
     await typeHere(page, 'gone');
     await expect.poll(() => options.count()).toBeGreaterThan(1);
     await look('what');
-    await enterUntil(page, () => page.getByRole('heading', { name: 'Recover Wiki' }).isVisible());
+    await enterUntil(page, () => page.getByLabel(OUTAGE.label(null)).isVisible());
+    expect(await page.locator('h1').innerText()).toBe('Recover Wiki');
   });
 
   it('has no outage time until one is given, and reads the laptop’s own clock', async () => {
@@ -84,7 +85,7 @@ describe('the way into a recovery', { retry: 0, timeout: 120_000 }, () => {
     const server = page.getByLabel('Address of the new server');
     await write(page, server, 'wiki-1.example');
     expect(await page.locator('.params input:visible').count()).toBe(1);
-    await page.getByText(VALUES.folded(2, 0)).waitFor();
+    await page.getByText(VALUES.folded(2, 0, false)).waitFor();
     await button(MODES.rehearsal.instead);
     await page.getByRole('button', { name: MODES.rehearsal.start }).waitFor();
     expect(await server.inputValue()).toBe('');
@@ -92,7 +93,7 @@ describe('the way into a recovery', { retry: 0, timeout: 120_000 }, () => {
   });
 
   it('enrols the operator on the way, and judges the value in which Enter is pressed', async () => {
-    await page.getByText(MISSING.enrolment).waitFor();
+    await page.getByText(OPERATOR.enrolFirst).waitFor();
     await button(OPERATOR.enrolYourself);
     const dialog = page.getByRole('dialog');
     await write(page, dialog.getByLabel('Name', { exact: true }), 'Nina Vogt');

@@ -6,7 +6,6 @@ import { goAnywhere, pressUntil } from './drive-console.ts';
 import { GET_STARTED, HOME } from '../../renderer/src/screens/home/texts.ts';
 
 const ENTRY_OF_PART: Readonly<Record<string, string>> = {
-  [PART_TITLES.severalSystems]: ENTRY_TITLES.recover,
   [PART_TITLES.services]: ENTRY_TITLES.recover,
   [PART_TITLES.actionItems]: ENTRY_TITLES.reports,
   [PART_TITLES.people]: ENTRY_TITLES.laptop,
@@ -17,7 +16,7 @@ async function pressIn(page: Page, bar: string, name: string): Promise<void> {
   const button = page.getByRole('navigation', { name: bar }).getByRole('button', { name: new RegExp(`^${name}`, 'u') });
   await button.first().waitFor();
   // The start form takes the focus once it has loaded, and would receive an Enter that is meant for a tab.
-  await page.locator('.startpage:not(:has(.start-questions))').waitFor({ state: 'detached' });
+  await page.locator('.startpage:not(:has(.start-actions))').waitFor({ state: 'detached' });
   await button.first().press('Enter');
 }
 

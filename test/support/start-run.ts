@@ -4,7 +4,7 @@ import type { Mode } from '../../electron/contract/vocabulary.ts';
 import { PRACTISE } from '../../renderer/src/screens/drills/texts.ts';
 import { setExamplesHidden } from '../../electron/engine/runbooks/format/examples.ts';
 import { EXAMPLES } from '../../renderer/src/screens/home/texts.ts';
-import { MODES, OUTAGE, PICKER, VALUES } from '../../renderer/src/screens/start/texts.ts';
+import { MODES, OUTAGE, PICKER, START, VALUES } from '../../renderer/src/screens/start/texts.ts';
 import { enterUntil, goAnywhere, tabTo } from './drive-console.ts';
 import { choose, press, write } from './fill-in.ts';
 
@@ -30,8 +30,14 @@ export async function answerStart(
   } else await goAnywhere(page, 'Start recovery');
   const screen = page.locator('.startpage');
   const search = screen.getByLabel(PICKER.search);
+  await screen.locator('.start-actions').waitFor();
+  // After an alarm, the screen opens with the affected systems.
+  if (!(await search.isVisible())) await press(page, screen.getByRole('button', { name: MODES[mode].change }));
+  for (const ticked of (await screen.locator('.system-picker input:checked').all()).toReversed())
+    await ticked.press('Space');
   await write(page, search, runbook);
   await enterUntil(page, async () => !(await search.isVisible()));
+  await screen.getByRole('region', { name: START.who }).waitFor();
   if (mode === 'rehearsal') await press(page, screen.getByRole('button', { name: MODES[mode].instead }));
   const start = screen.getByRole('button', { name: MODES[mode].start });
   await start.waitFor();
@@ -45,10 +51,10 @@ export async function answerStart(
   return screen;
 }
 
-/** Confirms the parameters if the runbook requires that, and starts the run. */
+/** Confirms the parameters if the runbook requires that, starts, and waits for the run or the incident. */
 export async function submitStart(page: Page): Promise<void> {
   const screen = page.locator('.startpage');
-  await screen.locator('.start-actions').waitFor();
+  await screen.getByRole('region', { name: START.who }).waitFor();
   const confirm = screen.getByLabel(VALUES.confirm);
   if ((await confirm.isVisible()) && !(await confirm.isChecked())) {
     await tabTo(page, confirm);

@@ -25,6 +25,7 @@ function TabRow({ tabs }: { tabs: Tabs }) {
   const services = useQuery('outage.view', tabs.parts.some(isServices) ? {} : null).result?.lifelines ?? [];
   // Hide the service status tab if no runbook depends on a service.
   const parts = tabs.parts.filter((part) => !isServices(part) || part === tabs.current || services.length > 0);
+  if (parts.length < 2) return null;
   return (
     <nav className="entry-tabs no-print" aria-label={NAVIGATION.parts}>
       {parts.map((part) => (

@@ -41,13 +41,10 @@ function partsOfRecover(home: HomeView | null): Entry['parts'] {
   const incidents = home?.incidents ?? [];
   const [open] = incidents;
   const start: Route = { screen: 'start', runbook: null, mode: 'live', from: { screen: 'home' } };
-  const others: Part[] = [
-    { title: PART_TITLES.severalSystems, route: { screen: 'incident', id: null } },
-    { title: PART_TITLES.services, route: { screen: 'services' } },
-  ];
-  if (open === undefined) return [{ title: PART_TITLES.oneSystem, route: start }, ...others];
+  const services: Part = { title: PART_TITLES.services, route: { screen: 'services' } };
+  if (open === undefined) return [{ title: PART_TITLES.start, route: start }, services];
   const outage: Part = { title: PART_TITLES.outage(open.mode), route: { screen: 'incident', id: open.id } };
-  return [outage, { title: PART_TITLES.anotherSystem, route: start }, ...others];
+  return [outage, { title: PART_TITLES.anotherSystem, route: start }, services];
 }
 
 function entry(name: EntryName, icon: LucideIcon, badge: Entry['badge'], parts: Entry['parts'] | Route): Entry {
@@ -76,6 +73,5 @@ export function listEntries(home: HomeView | null): Entry[] {
 /** Returns the tab that matches the route, or undefined for a nested screen such as a report. */
 export function partAt({ parts }: Entry, at: Route): Part | undefined {
   if (at.screen === 'start' && at.runbook !== null) return undefined;
-  const isOutage = (route: Route): boolean => route.screen === 'incident' && route.id !== null;
-  return parts.find(({ route }) => route.screen === at.screen && isOutage(route) === isOutage(at));
+  return parts.find(({ route }) => route.screen === at.screen);
 }

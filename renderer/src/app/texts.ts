@@ -19,10 +19,9 @@ export const ENTRY_TITLES = {
 
 /** Tab labels, also used in search results. */
 export const PART_TITLES = {
-  oneSystem: 'Single system',
+  start: 'New recovery',
   outage: (mode: string) => (mode === 'live' ? 'Open incident' : 'Incident rehearsal'),
   anotherSystem: 'Another system',
-  severalSystems: 'Multiple systems',
   services: 'Service status',
   runs: 'Incidents and runs',
   actionItems: 'Action items',

@@ -43,6 +43,8 @@ export interface TextFieldProps extends FieldProps {
   placeholder?: string;
   suggestions?: readonly string[];
   onBlur?(): void;
+  /** While this is set, Enter calls it instead of the screen's primary action. */
+  onEnter?: (() => void) | undefined;
 }
 
 export function TextField({
@@ -54,6 +56,7 @@ export function TextField({
   placeholder,
   suggestions,
   onBlur,
+  onEnter,
   ...frame
 }: TextFieldProps) {
   const id = useId();
@@ -73,6 +76,8 @@ export function TextField({
         list={suggestions === undefined || suggestions.length === 0 ? undefined : `${id}-list`}
         onChange={(event) => onChange(event.target.value)}
         onBlur={onBlur}
+        data-keys={onEnter === undefined ? undefined : 'text'}
+        onKeyDown={({ key }) => key === 'Enter' && onEnter?.()}
       />
       {suggestions !== undefined && suggestions.length > 0 && (
         <datalist id={`${id}-list`}>
@@ -85,7 +90,7 @@ export function TextField({
   );
 }
 
-type TextAreaProps = Omit<TextFieldProps, 'suggestions' | 'placeholder' | 'onBlur'> & {
+type TextAreaProps = Omit<TextFieldProps, 'suggestions' | 'placeholder' | 'onBlur' | 'onEnter'> & {
   rows?: number;
   /** If true, Enter submits the form and Shift Enter inserts a line break. */
   submits?: boolean;

@@ -5,13 +5,20 @@ import { answersOf } from './scenes.ts';
 const isMethod = (name: string): name is MethodName => name in METHODS;
 
 describe('the recorded scenes', () => {
-  it.each(['home', 'fresh', 'run-live', 'run-failed', 'run-approval', 'run-manual', 'record'])(
-    'follow the contract: %s',
-    (scene) => {
-      for (const [method, answer] of answersOf(scene)) {
-        expect(isMethod(method)).toBe(true);
-        if (isMethod(method)) expect(METHODS[method].result.safeParse(answer).error?.message).toBeUndefined();
-      }
-    },
-  );
+  it.each([
+    'home',
+    'fresh',
+    'run-live',
+    'run-failed',
+    'run-approval',
+    'run-manual',
+    'record',
+    'attack',
+    'attack-large',
+  ])('follow the contract: %s', (scene) => {
+    for (const [method, answer] of answersOf(scene)) {
+      expect(isMethod(method)).toBe(true);
+      if (isMethod(method)) expect(METHODS[method].result.safeParse(answer).error?.message).toBeUndefined();
+    }
+  });
 });

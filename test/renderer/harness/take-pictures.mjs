@@ -22,6 +22,8 @@ const SCENES =
         'run-manual',
         'system',
         'start',
+        'attack',
+        'attack-large',
         'approve',
         'keys',
         'palette',
@@ -76,6 +78,16 @@ const BY_KEYS = {
   start: async (page) => {
     await page.getByRole('button', { name: 'Start recovery' }).click();
   },
+  attack: async (page) => {
+    await page.getByRole('button', { name: /^Recover \d+ systems/ }).click();
+    await page.getByRole('button', { name: '30 min ago' }).click();
+    for (const [index, field] of (await page.getByLabel('SSH address').all()).entries()) {
+      await field.fill(`root@dr${index + 1}.example.com`);
+      await field.press('Enter');
+    }
+    await page.getByRole('slider').focus();
+  },
+  'attack-large': (page) => BY_KEYS.attack(page),
   approve: async (page) => {
     await page.getByRole('button', { name: /Approve step/ }).click();
   },

@@ -33,7 +33,7 @@ const WITHOUT_LOCK: ReadonlySet<MethodName> = new Set<MethodName>([
   ...(['report.status', 'report.verify', 'report.html', 'report.write'] as const),
   ...(['run.prepare', 'run.list', 'run.view', 'run.output', 'run.hot-wash'] as const),
   ...(['incident.prepare', 'incident.check'] as const),
-  ...(['run.check-target', 'run.snapshots', 'incident.timeline', 'cluster.contexts'] as const),
+  ...(['run.snapshots', 'incident.timeline', 'cluster.contexts'] as const),
   ...(['tabletop.stock', 'tabletop.paper'] as const),
   ...(['system.view', 'system.paper-alone', 'run.test-places', 'run.prove-copy', 'run.copies'] as const),
   ...(['system.refresh', 'system.refresh.stop'] as const),

@@ -10,7 +10,6 @@ import { testPlaces } from '../tasks/test-places/test-places.ts';
 import { paperSourceOf, renderExercisePaper } from '../../recovery/tabletop/exercise-papers.ts';
 import { acceptHostKey } from '../../record/journal/host-keys.ts';
 import { offerSnapshots } from '../tasks/offer-snapshots.ts';
-import { checkRebuildTarget } from '../tasks/test-places/check-rebuild-target.ts';
 import { readRestoreTimeline } from '../tasks/restore-timeline.ts';
 
 export function runHandlers(folders: RealAndDemoFolders, runbookDirs: readonly string[]) {
@@ -22,7 +21,6 @@ export function runHandlers(folders: RealAndDemoFolders, runbookDirs: readonly s
     'run.test-places': async ({ id, params, run }) => ({
       tests: await testPlaces(folders.ofRunbook(id), id, params, run),
     }),
-    'run.check-target': ({ id, params }) => checkRebuildTarget(folders.ofRunbook(id), id, params),
     'run.snapshots': (request) => offerSnapshots(folders.ofRunbook(request.id), request),
     'incident.timeline': (request) => readRestoreTimeline(folders.ofRunbook(request.runbooks[0] ?? ''), request),
     'run.accept-host-key': ({ key, by }) => {

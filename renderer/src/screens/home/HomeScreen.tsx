@@ -37,14 +37,17 @@ function Head({ view, next, offersProof }: { view: HomeView; next: NextAction | 
   const navigation = useNavigation();
   const [run] = view.open_runs;
   const recover = (): void => navigation.start({ runbook: null, mode: 'live' });
+  const label = HOME.recover(
+    view.systems.filter(({ suspicion, verdict }) => suspicion !== undefined && verdict !== 'down'),
+  );
   return (
     <PageHead title={view.headline} detail={view.detail}>
       <Button to={{ screen: 'add-system', source: 'ssh' }}>{HOME.addSystem}</Button>
       {offersProof && <Button to={{ screen: 'prove' }}>{FIRST_STEPS.prove.action}</Button>}
       {run === undefined && next === undefined ? (
-        <PrimaryButton id="start" label={HOME.start} onPress={recover} />
+        <PrimaryButton id="start" label={label} onPress={recover} />
       ) : (
-        <Button onPress={recover}>{HOME.start}</Button>
+        <Button onPress={recover}>{label}</Button>
       )}
       {next?.action != null && (
         <PrimaryButton id={`first ${next.id}`} label={next.action.label} onPress={() => next.action?.run(navigation)} />

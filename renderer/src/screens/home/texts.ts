@@ -14,7 +14,11 @@ import { formatMinutes, systemName } from '../../wording.ts';
 export const HOME = {
   addSystem: 'Add system…',
   loading: { title: 'Systems', detail: 'Loading systems…' },
-  start: 'Start recovery…',
+  /** @param alarmed The systems on hosts with signs of ransomware, which the start screen preselects. */
+  recover: ([first, ...others]: readonly Pick<SystemRow, 'system'>[]) =>
+    first === undefined
+      ? 'Start recovery…'
+      : `Recover ${others.length === 0 ? systemName(first.system) : `${others.length + 1} systems`}…`,
   afterPause: 'Open each system and test its backups again.',
   fix: ({ system, fix }: SystemRow) => `${fix?.action === 'rehearse' ? 'Rehearse' : 'Open'} ${systemName(system)}…`,
   backToRun: 'Return to open run',

@@ -1,100 +1,68 @@
-/** Fields for adding a run to an open incident, including warnings about dependencies that have not recovered. */
-import type { MethodParams } from '../../../../electron/contract/methods.ts';
+/** Asks since when the systems are down and what happened, unless an open incident already says so. */
 import { CheckField, TextField } from '../../components/Fields.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { useNow } from '../../use-now.ts';
 import { formatDayTime, systemName } from '../../wording.ts';
-import type { StartDraft } from './start-draft.ts';
-import type { IncidentMember, IncidentView } from '../../../../electron/contract/incident-view.ts';
-import { JOIN } from './texts.ts';
+import { focusNextAnswer } from './answer-focus.ts';
+import { OutageField } from './OutageField.tsx';
+import type { DraftProps } from './start-draft.ts';
+import { JOIN, OUTAGE, START } from './texts.ts';
+import type { PreparedPlan } from './use-recovery-plan.ts';
 
-export interface IncidentMembership {
-  incident: IncidentView;
-  member: IncidentMember;
-}
+type IncidentFieldsProps = DraftProps & { plan: PreparedPlan };
 
-/** If a recovered system goes down again, that is a new incident. */
-const isOver = ({ mode }: IncidentView, { state }: IncidentMember): boolean => mode === 'live' && state === 'recovered';
-
-/** Returns null if no open incident in this mode includes the runbook. */
-export function findIncidentMembership(
-  incidents: readonly IncidentView[],
-  runbook: string | null,
-  mode: string,
-): IncidentMembership | null {
-  for (const incident of incidents) {
-    const member = incident.members.find((one) => one.runbook === runbook);
-    if (member !== undefined && incident.state === 'open' && incident.mode === mode && !isOver(incident, member))
-      return { incident, member };
-  }
-  return null;
-}
-
-export function missingSystemNames({ incident: { members }, member: { lacking } }: IncidentMembership): string {
-  return lacking.map((id) => systemName(members.find(({ runbook }) => runbook === id)?.system ?? id)).join(' and ');
-}
-
-/**
- * Returns the validation message for starting before the dependencies have recovered, or null if no input is missing.
- */
-export function missingToJoin(
-  part: IncidentMembership | null,
-  { despite, by }: StartDraft,
-  hasOperator: boolean,
-): string | null {
-  if (part === null || part.member.lacking.length === 0) return null;
-  if (despite.trim() === '') return JOIN.needReason(missingSystemNames(part));
-  return !hasOperator && by.trim() === '' ? JOIN.needName : null;
-}
-
-/** Converts the form to `run.start` parameters, omitting empty fields. */
-export function toStartParams(
-  { outage, what, despite, by, unsigned, notReady }: StartDraft,
-  part: IncidentMembership | null,
-): Partial<MethodParams<'run.start'>> {
-  return {
-    ...(part !== null || outage === '' || outage === null ? {} : { outage_at: outage }),
-    ...(part === null ? {} : { incident: part.incident.id }),
-    ...(part === null || part.member.lacking.length === 0
-      ? {}
-      : { despite_dependencies: despite, ...(by.trim() === '' ? {} : { by: by.trim() }) }),
-    ...(what.trim() === '' ? {} : { what: what.trim().slice(0, 200) }),
-    ...(unsigned === '' ? {} : { acknowledge_unsigned: unsigned }),
-    ...(notReady === '' ? {} : { proceed_not_ready: notReady }),
-  };
-}
-
-export function IncidentFields({
-  part,
-  draft,
-  needsName,
-  onChange,
-}: {
-  part: IncidentMembership;
-  draft: StartDraft;
-  needsName: boolean;
-  onChange(part: Partial<StartDraft>): void;
-}) {
+export function IncidentFields({ plan, draft, onChange }: IncidentFieldsProps) {
   const now = useNow();
-  const { incident, member } = part;
+  const { mode, outage, outlook, offered, incident } = plan;
+  const known = incident?.what ?? (outlook.outage?.is_own === true ? outlook.outage.what : null);
   return (
-    <div className="acks">
-      {incident.mode !== 'live' && (
+    <section className="card incident-fields" aria-label={START.incident}>
+      {plan.isOutageKept ? (
+        <p>{OUTAGE.kept(Date.parse(plan.since), now)}</p>
+      ) : (
+        <OutageField
+          isCompact
+          optional={mode !== 'live'}
+          value={outage}
+          onChange={(time) => onChange({ outage: time })}
+          onEstimate={() => setTimeout(() => focusNextAnswer())}
+        />
+      )}
+      {known !== null && <p className="t2 anywhere">{START.knownCause(known)}</p>}
+      {known === null && (mode === 'live' || plan.systems.length > 1) && (
+        <div className="what-happened">
+          <TextField {...START.happened} value={draft.what} onChange={(what) => onChange({ what })} />
+          {mode === 'live' && (
+            <CheckField
+              label={START.isAttack}
+              value={draft.isAttack ?? outlook.is_attack}
+              onChange={(isAttack) => onChange({ isAttack })}
+            />
+          )}
+        </div>
+      )}
+      {offered !== undefined && mode !== 'live' && (
         <CheckField
           value={draft.joins}
           onChange={(joins) => onChange({ joins })}
-          label={JOIN.label(<b className="med">{incident.title}</b>, formatDayTime(incident.outage_at, now))}
+          label={JOIN.label(<b className="med">{offered.title}</b>, formatDayTime(offered.outage_at, now))}
         />
       )}
-      {draft.joins && member.lacking.length > 0 && (
-        <>
-          <Notice tone="amber">
-            {JOIN.notBack(systemName(member.system), missingSystemNames(part), member.lacking.length)}
-          </Notice>
-          <TextField label={JOIN.reason} value={draft.despite} onChange={(despite) => onChange({ despite })} />
-          {needsName && <TextField label={JOIN.by} value={draft.by} onChange={(by) => onChange({ by })} />}
-        </>
-      )}
+      <EarlyStart {...{ plan, draft, onChange }} />
+    </section>
+  );
+}
+
+/** A system of an open incident waits for its dependencies, unless the user gives a reason. */
+function EarlyStart({ plan: { incident, systems }, draft, onChange }: IncidentFieldsProps) {
+  const isSelected = (id: string): boolean => systems.some(({ runbook }) => runbook === id);
+  const members = incident?.members ?? [];
+  const lacking = members.flatMap((one) => (isSelected(one.runbook) ? one.lacking : []));
+  const awaited = members.filter(({ runbook }) => lacking.includes(runbook) && !isSelected(runbook));
+  return awaited.length === 0 ? null : (
+    <div className="acks">
+      <Notice tone="amber">{JOIN.notBack(awaited.map(({ system }) => systemName(system)))}</Notice>
+      <TextField label={JOIN.reason} value={draft.despite} onChange={(despite) => onChange({ despite })} />
     </div>
   );
 }

@@ -1,7 +1,7 @@
 import { type RefObject, useRef, useState } from 'react';
 import type { Person } from '../../../../electron/contract/record.ts';
 import { Button } from '../../components/Buttons.tsx';
-import { PassphraseField, SelectField } from '../../components/Fields.tsx';
+import { PassphraseField, SelectField, takeText } from '../../components/Fields.tsx';
 import { personOption } from '../../components/NameField.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { FORM } from '../../components/texts.ts';
@@ -24,6 +24,14 @@ export function useOperatorChoice(people: readonly Person[], before: string | nu
   const passphrase = useRef<HTMLInputElement>(null);
   const likely = people.find((person) => person.id === before) ?? (people.length === 1 ? people[0] : undefined);
   return { person: chosen ?? likely?.id ?? '', present, passphrase, choose, setPresent };
+}
+
+/** Returns the fields of a start request, and clears the passphrase. */
+export function takeOperator({ person, passphrase, setPresent }: OperatorChoice) {
+  const typed = takeText(passphrase);
+  setPresent(false);
+  passphrase.current?.focus(); // Ready for retyping if the passphrase is rejected.
+  return { operator: person || undefined, passphrase: typed || undefined };
 }
 
 export function OperatorFields({

@@ -22,6 +22,8 @@ interface OutageFieldProps {
   /** An exercise can measure from the start of the run instead. */
   optional?: boolean;
   autoFocus?: boolean;
+  /** Fits on one line, and explains the format only after invalid input. */
+  isCompact?: boolean;
   value: OutageInput;
   onChange(value: OutageInput): void;
   /** Called after a quick pick is selected. */
@@ -29,14 +31,21 @@ interface OutageFieldProps {
 }
 
 /** Inputs for the incident start in local time and UTC. The two fields are kept in sync. */
-export function OutageField({ optional = false, autoFocus = false, value, onChange, onEstimate }: OutageFieldProps) {
+export function OutageField({
+  optional = false,
+  autoFocus = false,
+  isCompact = false,
+  value,
+  onChange,
+  onEstimate,
+}: OutageFieldProps) {
   const now = useNow();
   const zone = timeZoneName(now);
   const [typed, setTyped] = useState<{ clock: ClockName; text: string; isFuture: boolean } | null>(null);
   const at = parseMillis(value);
   const field = (clock: ClockName) => ({
     value: typed?.clock === clock ? typed.text : at === null ? '' : CLOCKS[clock].format(at),
-    placeholder: OUTAGE.placeholder,
+    placeholder: OUTAGE.placeholder(optional),
     required: !optional,
     onChange: (text: string): void => {
       const read = CLOCKS[clock].parse(text, now);
@@ -51,7 +60,7 @@ export function OutageField({ optional = false, autoFocus = false, value, onChan
     onEstimate?.();
   };
   return (
-    <div className="outage-time">
+    <div className={isCompact ? 'outage-time compact' : 'outage-time'}>
       <div className="times">
         {zone !== null && <TextField label={OUTAGE.label(zone)} autoFocus={autoFocus} {...field('local')} />}
         <TextField label={OUTAGE.label(null)} autoFocus={autoFocus && zone === null} {...field('utc')} />
@@ -59,11 +68,12 @@ export function OutageField({ optional = false, autoFocus = false, value, onChan
       <div className="times">
         {ESTIMATES_S.map((seconds) => (
           <Button key={seconds} onPress={() => estimate(seconds)}>
-            {OUTAGE.ago(seconds)} <span className="s12 t2 tn">{OUTAGE.time(now - seconds * 1000, now)}</span>
+            {OUTAGE.ago(seconds)}{' '}
+            {!isCompact && <span className="s12 t2 tn">{OUTAGE.time(now - seconds * 1000, now)}</span>}
           </Button>
         ))}
       </div>
-      <p className={value === null ? 's13 tx c-amber' : 's13 t2'}>
+      <p className={value === null ? 's13 tx c-amber' : isCompact ? 'sr' : 's13 t2'}>
         {at !== null
           ? OUTAGE.understood((now - at) / 1000)
           : typed?.isFuture === true

@@ -1,7 +1,9 @@
-/** The start screen. The user selects a runbook and then fills in a single form. */
+/** The start screen. The user selects the systems, unless that is already clear, and then fills in a single form. */
 import { useState } from 'react';
 import { DEMO_ID } from '../../../../electron/contract/demo.ts';
-import type { Mode } from '../../../../electron/contract/vocabulary.ts';
+import type { HomeView } from '../../../../electron/contract/home.ts';
+import type { IncidentOutlook } from '../../../../electron/contract/incident-start.ts';
+import type { RunbookRow } from '../../../../electron/contract/methods.ts';
 import { useNavigation } from '../../app/navigation.ts';
 import { Page, PageHead } from '../../app/Page.tsx';
 import type { ScreenProps } from '../../app/route.ts';
@@ -10,117 +12,112 @@ import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { useQuery } from '../../engine-context.ts';
 import { useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
 import { DemoStart } from './DemoStart.tsx';
-import { findIncidentMembership } from './IncidentFields.tsx';
-import { RunbookPicker } from './RunbookPicker.tsx';
+import { findRecoveryPair, withPairsMerged } from './recovery-pair.ts';
+import { RecoveryForm } from './RecoveryForm.tsx';
 import { EMPTY_START_DRAFT, type StartDraft } from './start-draft.ts';
-import { StartForm } from './StartForm.tsx';
-import { StartQuestion, useAnswerFocus } from './StartQuestion.tsx';
-import { MODES, START } from './texts.ts';
-import { findRecoveryPair, withPairsMerged } from './rebuild/recovery-pair.ts';
-import { SERVER } from './rebuild/texts.ts';
+import { SystemPicker } from './SystemPicker.tsx';
+import { TabletopForm } from './TabletopForm.tsx';
+import { MODES, PICKER, START } from './texts.ts';
 import './start.css';
 
 /** Tabletop exercises are started from the Exercises screen, so they are not offered here. */
 const OTHER_MODE = { live: 'rehearsal', rehearsal: 'live' } as const;
 
-export function StartScreen({ route, home }: ScreenProps<'start'>) {
+type StartProps = ScreenProps<'start'>;
+
+export function StartScreen({ route, home }: StartProps) {
   return route.runbook === DEMO_ID && route.mode === 'rehearsal' ? (
     <DemoStart from={route.from} />
   ) : (
-    <Questions route={route} home={home} />
+    <Loader route={route} home={home} />
   );
 }
 
-function Questions({ route, home }: Pick<ScreenProps<'start'>, 'route' | 'home'>) {
-  const { go, start } = useNavigation();
+function Loader({ route, home }: StartProps) {
   const books = useQuery('runbook.list', {});
-  const incidents = useQuery('incident.list', {});
-  const [runbook, setRunbook] = useState(route.runbook);
-  const [mode, setMode] = useState(route.mode);
-  const [hasSwitched, setSwitched] = useState(false);
-  const [draft, setDraft] = useState(EMPTY_START_DRAFT);
-  const change = (part: Partial<StartDraft>): void => setDraft((old) => ({ ...old, ...part }));
-  useShortcuts([{ key: 'Escape', label: START.cancel, run: () => go(route.from) }]);
-
-  const listed = books.result?.runbooks.find(({ id, error }) => id === runbook && error === null);
-  // An incident can reference a partial runbook, which `runbook.list` omits.
-  const unlisted = useQuery(
-    'runbook.get',
-    runbook !== null && books.result !== null && listed === undefined ? { id: runbook } : null,
-  );
-  const row = listed ?? unlisted.result?.runbook.front;
-  const isLoaded = books.result !== null && (incidents.result ?? incidents.error) !== null;
-
-  const choose = (id: string): void => {
-    if (id === DEMO_ID && mode !== 'tabletop') return start({ runbook: id, mode: 'rehearsal' });
-    setRunbook(id);
-    setSwitched(false);
-    setDraft({ ...EMPTY_START_DRAFT, outage: draft.outage, what: draft.what });
-  };
-  const rows = books.result?.runbooks ?? [];
-  const pair = mode === 'live' && runbook !== null ? findRecoveryPair(rows, runbook) : null;
-  const switchMode = (other: Mode): void => {
-    setMode(other);
-    // An exercise covers as much as it can.
-    if (pair !== null) setRunbook(pair.new);
-    change({ confirmed: false, outage: draft.outage ?? '' });
-  };
-  const switchServer = (id: string): void => {
-    setRunbook(id);
-    setSwitched(true);
-    change({ confirmed: false, notReady: '' });
-  };
-  const systems = [...(home?.systems ?? []), ...(home?.examples.systems ?? [])];
-  const own = systems.find(({ system }) => system === row?.system);
-  const site = own?.source === 'kubernetes' ? 'cluster' : 'server';
-  const head = (title: string, outlook = '') => (
-    <PageHead title={title} detail={`${outlook} ${MODES[mode].detail}`.trim()}>
-      <Button look="quiet" letter="Esc" to={route.from}>
-        {START.cancel}
-      </Button>
-    </PageHead>
-  );
+  const catalog = useQuery('incident.prepare', { systems: [], mode: 'live' });
+  const error = books.error ?? catalog.error;
   return (
     <Page className="startpage">
-      {isLoaded && row !== undefined ? (
-        <StartForm
-          key={`${row.id} ${mode}`}
-          {...{ row, mode, draft, head }}
-          servers={pair === null ? null : { pair, hasSwitched, site, onChoose: switchServer }}
-          recoveryTime={own?.recovery_time ?? null}
-          offered={findIncidentMembership(incidents.result?.incidents ?? [], runbook, mode)}
-          onChange={change}
-          onOtherRunbook={() => setRunbook(null)}
-        >
-          {mode !== 'tabletop' && (
-            <Button look="quiet" onPress={() => switchMode(OTHER_MODE[mode])}>
-              {MODES[OTHER_MODE[mode]].instead}
-            </Button>
-          )}
-        </StartForm>
+      {books.result === null || catalog.result === null || home === null ? (
+        <PageHead title={MODES[route.mode].title} />
       ) : (
-        <>
-          {head(MODES[mode].title)}
-          {isLoaded && (
-            <WhichRunbook
-              mode={mode}
-              rows={mode === 'live' ? withPairsMerged(rows, SERVER.pairTitle) : rows}
-              onChoose={choose}
-            />
-          )}
-        </>
+        <Start route={route} home={home} rows={books.result.runbooks} catalog={catalog.result} />
       )}
-      <ErrorMessage error={books.error ?? unlisted.error ?? incidents.error} />
+      <ErrorMessage error={error} />
     </Page>
   );
 }
 
-function WhichRunbook({ mode, ...picker }: { mode: Mode } & Parameters<typeof RunbookPicker>[0]) {
+interface LoadedProps extends StartProps {
+  home: HomeView;
+  rows: readonly RunbookRow[];
+  catalog: IncidentOutlook;
+}
+
+/** A host with signs of ransomware is recovered as a whole, even if the user came from one of its systems. */
+function preselect({ route: { runbook, mode }, home, catalog }: LoadedProps): string[] {
+  const alarmed = home.systems.filter(({ system, verdict }) => catalog.alarmed.includes(system) && verdict !== 'down');
+  const isAlarm = mode === 'live' && (runbook === null || alarmed.some(({ runbooks }) => runbooks.includes(runbook)));
+  const others = isAlarm ? alarmed.filter(({ runbooks }) => runbook === null || !runbooks.includes(runbook)) : [];
+  return [...(runbook === null ? [] : [runbook]), ...others.map(({ main_runbook }) => main_runbook)];
+}
+
+function Start(props: LoadedProps) {
+  const { route, home, rows, catalog } = props;
+  const { go, start } = useNavigation();
+  const [selected, setSelected] = useState(() => preselect(props));
+  const [isPicking, setPicking] = useState(selected.length === 0);
+  const [mode, setMode] = useState(route.mode);
+  const [draft, setDraft] = useState(EMPTY_START_DRAFT);
+  const change = (part: Partial<StartDraft>): void => setDraft((old) => ({ ...old, ...part }));
+  const cancel = (): void => (isPicking && selected.length > 0 ? setPicking(false) : go(route.from));
+  useShortcuts([{ key: 'Escape', label: START.cancel, run: cancel }]);
+  const cancelButton = (
+    <Button look="quiet" letter="Esc" onPress={cancel}>
+      {START.cancel}
+    </Button>
+  );
+  const choose = (ids: string[]): void => {
+    if (ids.includes(DEMO_ID) && mode !== 'tabletop') return start({ runbook: DEMO_ID, mode: 'rehearsal' });
+    setSelected(ids);
+    setPicking(false);
+    const { outage, what, addresses, servers } = draft;
+    setDraft({ ...EMPTY_START_DRAFT, outage, what, addresses, servers });
+  };
+  if (isPicking) {
+    const isLive = mode === 'live';
+    return (
+      <SystemPicker
+        mode={mode}
+        rows={isLive ? withPairsMerged(rows, PICKER.pairTitle) : rows}
+        initial={selected.map((id) => (isLive ? findRecoveryPair(rows, id)?.new : undefined) ?? id)}
+        onChoose={choose}
+      >
+        {cancelButton}
+      </SystemPicker>
+    );
+  }
+  const changeButton = <Button onPress={() => setPicking(true)}>{MODES[mode].change}</Button>;
+  if (mode === 'tabletop')
+    return (
+      <TabletopForm runbook={selected[0] ?? ''} rows={rows}>
+        {cancelButton}
+        {changeButton}
+      </TabletopForm>
+    );
+  const switchMode = (): void => {
+    setMode(OTHER_MODE[mode]);
+    // An exercise covers as much as it can.
+    setSelected(selected.map((id) => findRecoveryPair(rows, id)?.new ?? id));
+    change({ confirmed: false, outage: draft.outage ?? '' });
+  };
   return (
-    <div ref={useAnswerFocus()} className="card start-questions">
-      <StartQuestion title={MODES[mode].what}>
-        <RunbookPicker {...picker} />
-      </StartQuestion>
-    </div>
+    <RecoveryForm key={mode} {...{ selected, mode, rows, catalog, home, draft }} onChange={change}>
+      <Button look="quiet" onPress={switchMode}>
+        {MODES[OTHER_MODE[mode]].instead}
+      </Button>
+      {changeButton}
+    </RecoveryForm>
   );
 }

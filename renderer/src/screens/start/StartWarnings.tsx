@@ -1,73 +1,73 @@
-import type { MethodResult } from '../../../../electron/contract/methods.ts';
+/** Lists what speaks against a start. Overriding it requires a reason, which is recorded in the audit log. */
 import { NOT_ISOLATED } from '../../../../electron/contract/isolation.ts';
-import type { PlaceFinding } from '../../../../electron/contract/place-tests.ts';
-import { isReadyToRun } from '../../../../electron/contract/vocabulary.ts';
+import type { RunPreparation } from '../../../../electron/contract/run-methods.ts';
 import { CheckField, TextField } from '../../components/Fields.tsx';
-import { Flag, Notice, StatusWord } from '../../components/StatusLabels.tsx';
-import { FAILED_BACKUP_LABEL, READINESS_LABELS, SIGNATURE_LABELS } from '../../components/texts.ts';
-import type { StartDraft } from './start-draft.ts';
-import { WARNINGS } from './texts.ts';
+import { Notice, StatusWord } from '../../components/StatusLabels.tsx';
+import { FAILED_BACKUP_LABEL, READINESS_LABELS, SIGNATURE_LABELS, type StatusLabel } from '../../components/texts.ts';
+import { isReadyToRun } from '../../../../electron/contract/vocabulary.ts';
+import type { DraftProps } from './start-draft.ts';
+import { nameSystems, WARNINGS } from './texts.ts';
 
-type Failure = PlaceFinding['about'] | 'untested' | 'host-key';
-const FAILURES: Readonly<Partial<Record<Failure, string>>> = {
-  untested: WARNINGS.untested,
-  login: WARNINGS.noAnswer,
-  'host-key': WARNINGS.hostKey,
-  content: WARNINGS.notEmpty,
-};
+interface Warning {
+  system: string;
+  state: StatusLabel;
+  text: string;
+}
 
-/** Shows pre-start warnings. Overriding one requires a reason, which is recorded in the audit log. */
-export function StartWarnings({
-  failure,
-  prepared,
-  draft,
-  onChange,
-}: {
-  /** The pre-flight check that a target failed, or null if all passed. */
-  failure: Failure | null;
-  prepared: MethodResult<'run.prepare'>;
-  draft: StartDraft;
-  onChange(part: Partial<StartDraft>): void;
-}) {
-  const { signature, readiness, needs, doubt, short_of = [] } = prepared;
+/** Passed checks are not listed, because they say nothing about the target. */
+function listWarnings(system: string, { readiness, doubt, signature, short_of = [] }: RunPreparation): Warning[] {
+  const ofChecks = isReadyToRun(readiness) && doubt !== null ? FAILED_BACKUP_LABEL : READINESS_LABELS[readiness];
+  return [
+    ...(readiness === 'READY' && doubt === null ? [] : [{ state: ofChecks, text: doubt ?? '' }]),
+    ...(signature.state === 'signed'
+      ? []
+      : [{ state: SIGNATURE_LABELS[signature.state], text: signature.reason ?? '' }]),
+    ...short_of.map(({ role, wanted, enrolled }) => ({
+      state: WARNINGS.understaffed,
+      text: WARNINGS.tooFewPeople(role, wanted, enrolled),
+    })),
+  ].map((warning) => ({ system, ...warning }));
+}
+
+interface StartWarningsProps extends DraftProps {
+  systems: readonly { system: string; run: RunPreparation }[];
+}
+
+export function StartWarnings({ systems, draft, onChange }: StartWarningsProps) {
+  const warnings = systems.flatMap(({ system, run }) => listWarnings(system, run));
+  const groups = Map.groupBy(warnings, ({ state, text }) => `${state.word} ${text}`);
+  const needs = systems.flatMap(({ run }) => run.needs);
+  const isOnlyUnderstaffed = systems.every(({ run }) => isReadyToRun(run.readiness) && run.doubt === null);
   return (
-    <div className="acks">
-      <div className="row wrap">
-        <span className="t2">{WARNINGS.runbook}</span>
-        {failure !== null && (
-          <Flag tone={failure === 'untested' ? 'grey' : 'red'}>{FAILURES[failure] ?? WARNINGS.checkFailed}</Flag>
-        )}
-        {(failure === null || !isReadyToRun(readiness)) && (
-          <StatusWord
-            state={isReadyToRun(readiness) && doubt !== null ? FAILED_BACKUP_LABEL : READINESS_LABELS[readiness]}
-          />
-        )}
-        {doubt !== null && <span>{doubt}</span>}
-        <StatusWord state={SIGNATURE_LABELS[signature.state]}>
-          {signature.state === 'signed' ? WARNINGS.signedBy(signature.signers) : undefined}
-        </StatusWord>
-        {signature.reason !== undefined && <span className="s12 t3">{signature.reason}</span>}
-      </div>
-      {short_of.map(({ role, wanted, enrolled }) => (
-        <p key={role} className="s12 t2">
-          {WARNINGS.tooFewPeople(role, wanted, enrolled)}
-        </p>
-      ))}
-      {prepared.is_unisolated === true && (
+    <>
+      {[...groups].flatMap(([key, same]) =>
+        same.slice(0, 1).map(({ state, text }) => (
+          <p key={key} className="start-warning">
+            <StatusWord state={state} />
+            <span className="t2">
+              {systems.length > 1 && <b className="med t1">{WARNINGS.subject(nameSystems(same), text)}</b>} {text}
+            </span>
+          </p>
+        )),
+      )}
+      {systems.some(({ run }) => run.is_unisolated === true) && (
         <>
           <Notice tone="amber">{NOT_ISOLATED.beforeRehearsal}</Notice>
           <CheckField
             label={WARNINGS.withoutIsolation}
-            value={draft.withoutIsolation === true}
+            value={draft.withoutIsolation}
             onChange={(withoutIsolation) => onChange({ withoutIsolation })}
           />
         </>
       )}
-      {/* The browser does not scroll a focused field into view if the buttons only partly cover it. */}
-      <div className="pair2" onFocus={({ target }) => target.scrollIntoView({ block: 'nearest' })}>
+      <div className="pair2">
         {needs.includes('not-ready') && (
           <TextField
-            label={isReadyToRun(readiness) ? WARNINGS.whyTooFew : WARNINGS.whyNotReady}
+            label={
+              isOnlyUnderstaffed && warnings.some(({ state }) => state === WARNINGS.understaffed)
+                ? WARNINGS.whyTooFew
+                : WARNINGS.whyNotReady
+            }
             placeholder={WARNINGS.recorded}
             required
             value={draft.notReady}
@@ -84,6 +84,6 @@ export function StartWarnings({
           />
         )}
       </div>
-    </div>
+    </>
   );
 }

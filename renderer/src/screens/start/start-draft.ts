@@ -1,61 +1,88 @@
-/** State of the start form, excluding the runbook's parameters. */
-import type { OutageInput } from './OutageField.tsx';
-import type { MethodResult } from '../../../../electron/contract/methods.ts';
+/** What the user has entered on the start screen, except for parameters, and what is still missing. */
+import type { StartReasons } from '../../../../electron/contract/incident-start.ts';
+import type { RunPreparation } from '../../../../electron/contract/run-methods.ts';
 import type { Mode } from '../../../../electron/contract/vocabulary.ts';
+import type { OutageInput } from './OutageField.tsx';
 import { MISSING } from './texts.ts';
+
+type Keyed<T> = Readonly<Record<string, T>>;
 
 export interface StartDraft {
   outage: OutageInput;
-  /** The operator's summary of the incident. */
   what: string;
-  /** Reason for running an unsigned runbook, or empty if none was given. */
-  unsigned: string;
-  /** Reason for starting a runbook that is not ready. */
-  notReady: string;
+  /** Null follows the signs of tampering. */
+  isAttack: boolean | null;
+  /** Null follows the proposed restore point. */
+  point: string | null;
+  /** Keyed by old site. A site that is absent has its default. */
+  servers: Keyed<'new' | 'original'>;
+  addresses: Keyed<string>;
+  fenced: readonly string[];
+  oldSiteReasons: Keyed<string>;
+  /** Keyed by system: the snapshot whose changes the user has reviewed. */
+  reviewed: Keyed<string>;
   /** Whether the user has confirmed the current parameter values. */
   confirmed: boolean;
-  /** Whether the user agreed to rehearse without isolation. */
-  withoutIsolation?: boolean;
-  /** Whether the run joins the open incident that includes its runbook. */
+  withoutIsolation: boolean;
+  /** Whether a rehearsal joins the open incident that includes its runbooks. */
   joins: boolean;
-  /** Reason for starting before the dependencies have recovered. `by` is who made that decision. */
+  /** Reasons for starting unsigned, when not ready, and before the dependencies have recovered. */
+  unsigned: string;
+  notReady: string;
   despite: string;
+  /** The user's name, if a rehearsal has no operator. */
   by: string;
 }
 
 export const EMPTY_START_DRAFT: StartDraft = {
-  outage: '',
-  what: '',
-  unsigned: '',
-  notReady: '',
-  confirmed: false,
-  joins: true,
-  despite: '',
-  by: '',
+  ...{ outage: '', what: '', isAttack: null, point: null },
+  ...{ servers: {}, addresses: {}, fenced: [], oldSiteReasons: {}, reviewed: {} },
+  ...{ confirmed: false, withoutIsolation: false, joins: true },
+  ...{ unsigned: '', notReady: '', despite: '', by: '' },
 };
 
+export interface DraftProps {
+  draft: StartDraft;
+  onChange(part: Partial<StartDraft>): void;
+}
+
+/** The engine's requests omit a field instead of leaving it empty. */
+export const filled = (text: string | null): string | undefined => text?.trim() || undefined;
+
+export const reasonsOf = ({ unsigned, notReady, despite }: StartDraft): StartReasons => ({
+  acknowledge_unsigned: filled(unsigned),
+  proceed_not_ready: filled(notReady),
+  despite_dependencies: filled(despite),
+});
+
 /** Returns true if the runbook requires its parameters to be confirmed. Tabletop exercises do not use them. */
-export function needsConfirmation({ confirm = [] }: MethodResult<'run.prepare'>, mode: Mode): boolean {
+export function needsConfirmation({ confirm = [] }: RunPreparation, mode: Mode): boolean {
   return confirm.length > 0 && mode !== 'tabletop';
 }
 
+function missingParameter({ questions }: RunPreparation): string[] {
+  return questions.flatMap(({ prompt, required, value, problem }) => {
+    if ((required || problem !== null) && (value ?? '').trim() === '') return MISSING.value(prompt);
+    return problem === null ? [] : MISSING.validValue(prompt, problem);
+  });
+}
+
+/** Returns the first thing that any of the runs lacks, in the order of the form. */
 export function missingToStart(
-  prepared: MethodResult<'run.prepare'>,
+  runs: readonly RunPreparation[],
   given: Pick<StartDraft, 'unsigned' | 'notReady' | 'confirmed' | 'withoutIsolation'>,
   operator: { person: string; present: boolean },
   mode: Mode,
 ): string | null {
-  const needs = new Set(prepared.needs);
-  if (needs.has('operator') && operator.person === '')
-    return prepared.operators.length === 0 ? MISSING.enrolment : MISSING.operator;
-  if (needs.has('operator') && !operator.present) return MISSING.passphrase;
-  for (const { prompt, required, value, problem } of prepared.questions) {
-    if ((required || problem !== null) && (value ?? '').trim() === '') return MISSING.value(prompt);
-    if (problem !== null) return MISSING.validValue(prompt, problem);
-  }
-  if (needsConfirmation(prepared, mode) && !given.confirmed) return MISSING.values;
-  if (needs.has('not-ready') && given.notReady.trim() === '') return MISSING.notReady;
-  if (needs.has('unsigned') && given.unsigned.trim() === '') return MISSING.unsigned;
-  if (prepared.is_unisolated === true && given.withoutIsolation !== true) return MISSING.isolation;
-  return null;
+  const needs = new Set(runs.flatMap((run) => run.needs));
+  const isAnyoneEnrolled = runs.some(({ operators }) => operators.length > 0);
+  const lacks: [boolean, string][] = [
+    [runs.some((run) => needsConfirmation(run, mode)) && !given.confirmed, MISSING.values],
+    [runs.some(({ is_unisolated }) => is_unisolated === true) && !given.withoutIsolation, MISSING.isolation],
+    [needs.has('not-ready') && given.notReady.trim() === '', MISSING.notReady],
+    [needs.has('unsigned') && given.unsigned.trim() === '', MISSING.unsigned],
+    [needs.has('operator') && operator.person === '', isAnyoneEnrolled ? MISSING.operator : MISSING.enrolment],
+    [needs.has('operator') && !operator.present, MISSING.passphrase],
+  ];
+  return runs.flatMap(missingParameter)[0] ?? lacks.find(([applies]) => applies)?.[1] ?? null;
 }

@@ -1,5 +1,7 @@
 /** UI strings for the start screen. */
-import type { ReactNode } from 'react';
+import { createElement, type ReactNode } from 'react';
+import type { IncidentOutlook } from '../../../../electron/contract/incident-start.ts';
+import type { IncidentMode } from '../../../../electron/contract/incident-view.ts';
 import {
   type CopySlot,
   type OfferedCopy,
@@ -13,36 +15,71 @@ import type { RunbookRow } from '../../../../electron/contract/methods.ts';
 import type { ParamQuestion } from '../../../../electron/contract/run-methods.ts';
 import type { RunSummary } from '../../../../electron/contract/run/summary.ts';
 import type { Mode } from '../../../../electron/contract/vocabulary.ts';
-import { formatUtcDateTime, pluralize } from '../../../../electron/contract/wording.ts';
+import {
+  formatDuration,
+  formatUtcDateTime,
+  joinWithAnd,
+  pluralize,
+  SPELLED_OUT,
+} from '../../../../electron/contract/wording.ts';
 import { rich } from '../../rich.ts';
 import { timeZoneName } from '../../use-now.ts';
-import { formatDayTime, formatLocalTime, formatMinutes, systemName } from '../../wording.ts';
+import {
+  formatDayTime,
+  formatHourMinute,
+  formatLocalTime,
+  formatLongDay,
+  formatMinutes,
+  systemName,
+} from '../../wording.ts';
+import type { StatusLabel } from '../../components/texts.ts';
+import type { DataLoss, PointClaim } from './headline.ts';
 import { isFilledAtStart } from './param-values.ts';
 import { formatRecoveryTime, type RecoveryTime, recoveryTimeOf } from '../../../../electron/contract/recovery-time.ts';
 
 type NamedRunbook = Pick<RunbookRow, 'title' | 'system' | 'example'>;
 
+type Systems = readonly { system: string }[];
+
+const FEW_NAMES = 3;
+const bold = (text: string): ReactNode => createElement('b', { className: 'semi t1' }, text);
+
+export function nameSystems(systems: Systems): string {
+  const names = [...new Set(systems.map(({ system }) => systemName(system)))];
+  const others = names.length - FEW_NAMES;
+  return joinWithAnd(others > 1 ? [...names.slice(0, FEW_NAMES), `${others} others`] : names);
+}
+
+/** Formats a date as `Wed 23 Sep`. */
+export const formatWeekday = (at: string): string => formatLongDay(Date.parse(at)).replace(/ \d+$/u, '');
+
+/** Formats a time as `Wed 23 Sep, 18:00 UTC`, adding the year if it is not the current one. */
+export function formatPoint(at: string): string {
+  const isThisYear = new Date(at).getUTCFullYear() === new Date().getUTCFullYear();
+  return `${isThisYear ? formatWeekday(at) : formatLongDay(Date.parse(at))}, ${formatHourMinute(at)} UTC`;
+}
+
 export const MODES = {
   live: {
     title: 'Start a recovery',
-    verb: 'Recover',
-    what: 'Affected system',
+    select: 'Select the affected systems.',
+    change: 'Change systems…',
     detail: 'A live recovery modifies your production systems. Nothing runs until you start it.',
-    start: 'Start live recovery',
+    start: 'Start recovery',
     instead: 'Switch to live recovery',
   },
   rehearsal: {
     title: 'Start a rehearsal',
-    verb: 'Rehearse',
-    what: 'Runbook',
+    select: 'Select the systems to rehearse.',
+    change: 'Change systems…',
     detail: 'A rehearsal runs real commands in a sandbox. Nothing runs until you start it.',
     start: 'Start rehearsal',
     instead: 'Switch to rehearsal',
   },
   tabletop: {
     title: 'Start a tabletop exercise',
-    verb: 'Tabletop exercise:',
-    what: 'Runbook',
+    select: 'Select a runbook.',
+    change: 'Change runbook…',
     detail: 'Nothing is executed in a tabletop exercise. Participants describe what they would do.',
     start: 'Start exercise',
   },
@@ -52,28 +89,109 @@ export const MODES = {
 const atLeast = (copies: readonly (OfferedCopy | null)[]): string =>
   copies.some((copy) => copy?.newest_at == null) ? 'at least ' : '';
 
+const subject = (systems: Systems): string =>
+  systems.length === 1 ? nameSystems(systems) : `${systems.length} systems`;
+
+function compareWithRpo({ meetsRpo, rpo_s, isLowerBound }: DataLoss): string {
+  const rpo = rpo_s === null ? `every ${SPELLED_OUT.RPO}` : `the ${formatDuration(rpo_s)} ${SPELLED_OUT.RPO}`;
+  if (meetsRpo === null) return '';
+  return meetsRpo ? `${isLowerBound ? '. The backups are' : ','} within ${rpo}` : `, more than ${rpo}`;
+}
+
+export const HEADLINE = {
+  withoutPoint: (mode: IncidentMode, systems: Systems) =>
+    `${mode === 'live' ? 'Recover' : 'Rehearse'} ${subject(systems)}`,
+  withPoint: (mode: IncidentMode, systems: Systems, at: string, except: Systems) =>
+    `${mode === 'live' ? 'Restore' : 'Rehearse restoring'} ${subject(systems)} to ${formatPoint(at)}${except.length === 0 ? '' : `, except ${nameSystems(except)}`}`,
+  claims: {
+    unclean: 'This restore point is not clean. It may contain the attacker’s changes.',
+    failed: 'This restore point failed its restore test.',
+    incomplete: 'Some data cannot be restored to this point.',
+    untested: 'This restore point is not verified.',
+    'last-clean': 'This is the last clean restore point.',
+    clean: 'This restore point is verified and clean.',
+    verified: 'This restore point is verified.',
+  } satisfies Record<PointClaim, string>,
+  overridden: (systems: Systems) => `Your own selection under Parameters applies to ${nameSystems(systems)}.`,
+  needsOutage: 'Enter the incident start to see the data loss.',
+  loss: (mode: IncidentMode, loss: DataLoss | null) =>
+    loss === null
+      ? 'The data loss is unknown.'
+      : rich`You ${mode === 'live' ? 'will' : 'would'} lose ${loss.isLowerBound ? 'at least ' : ''}${bold(roundedDuration(loss.seconds))} of data${compareWithRpo(loss)}.`,
+};
+
 /** Headings and labels of the start form. */
 export const START = {
+  listing: 'Listing the backups…',
   starting: 'Starting…',
-  title: (mode: Mode, row: NamedRunbook) => `${MODES[mode].verb} ${systemName(row.system)}`,
-  /** The recovery time is the one on the start page. */
-  outlook: (time: RecoveryTime | null, copies: readonly CopySlot[], since: number): string => {
-    const chosen = copies.map((slot) => slot.chosen);
-    const lost = Math.max(...chosen.map((copy) => (copy === null ? null : secondsLostWith(copy, since)) ?? Number.NaN));
-    const loss = Number.isFinite(lost) ? ` Data loss: ${atLeast(chosen)}${roundedDuration(lost)}.` : '';
-    return `Recovery time: ${formatRecoveryTime(time)}.${loss}`;
-  },
-  runbook: (row: NamedRunbook) => `${PICKER.system(row)}: ${row.title}`,
+  tabletop: (runbook: string) => `Tabletop exercise: ${runbook}`,
+  incident: 'Incident',
   knownCause: (what: string) => `Summary: ${what}`,
   happened: { label: 'Incident summary (optional)', placeholder: 'e.g. disk failure on the database server' },
-  when: 'Incident start',
-  copy: 'Restore point',
+  isAttack: 'Attack',
   where: 'Target',
   values: 'Parameters',
   who: 'Authorisation',
-  change: 'Change',
-  changeAnswer: (question: string) => `Change: ${question}`,
   cancel: 'Cancel',
+};
+
+function compareWithRto(isWithin: boolean | null, count: number): string {
+  if (isWithin === null) return '';
+  const article = count === 1 ? 'the' : isWithin ? 'every' : 'an';
+  return `, ${isWithin ? 'within' : 'later than'} ${article} ${SPELLED_OUT.RTO}`;
+}
+
+export const ESTIMATE = {
+  finish: ({ finish_at, is_within_rto, systems }: IncidentOutlook, isTimed: boolean, now: number) =>
+    finish_at === null
+      ? 'No estimated finish'
+      : rich`Estimated finish ${bold(`${formatDayTime(finish_at, now)} UTC`)}${compareWithRto(isTimed ? is_within_rto : null, systems.length)}`,
+  unchecked: 'No estimate until the targets are checked',
+  unanswered: 'No estimate: a target is not accessible',
+  failed: 'No estimate: a pre-flight check failed',
+  order: 'Each system starts when its dependencies have recovered.',
+  /** This is the figure on the start page. The estimate adds the budgets of the steps that it does not cover. */
+  measured: (time: RecoveryTime | null) =>
+    time === null
+      ? 'Never rehearsed, so only the steps’ time budgets are known.'
+      : `Last measured: ${formatRecoveryTime(time)}.`,
+  snapshots: (snapshots: readonly NonNullable<IncidentOutlook['systems'][number]['snapshot']>[]) => {
+    const days = [
+      ...new Set(
+        snapshots
+          .map(({ taken_at }) => taken_at)
+          .toSorted()
+          .map(formatWeekday),
+      ),
+    ];
+    const isReviewed = snapshots.every(({ changes }) => changes?.length === 0);
+    return `Uses the images, config and keys of ${days[0] ?? ''}${days.length > 1 ? ' and later' : ''}.${isReviewed ? ' None has changed since the last review.' : ''}`;
+  },
+};
+
+export const REVIEW = {
+  open: (count: number) => `Review ${count === 1 ? 'runbook' : 'runbooks'}`,
+  system: 'System',
+  steps: 'Steps',
+  signedBy: (signers: readonly string[]) => `Signed by ${signers.join(', ')}`,
+};
+
+export const CONFIRM = {
+  fenced: (sites: readonly string[]) => `I have stopped or fenced ${joinWithAnd(sites)}.`,
+  reviewed: 'I have reviewed these snapshots, and expect their changes.',
+  oldSiteReason: (site: string) => `Reason for continuing although ${site} may be running`,
+};
+
+export const SNAPSHOT = {
+  finding: 'Listing the snapshots…',
+  field: 'Snapshot to rebuild from',
+  automatic: (at: string) => `${formatUtcDateTime(at)} (belongs to the restore point)`,
+  none: 'None belongs to the restore point',
+  option: (at: string, isAccepted: boolean) => `${formatUtcDateTime(at)}${isAccepted ? ' (last accepted)' : ''}`,
+  neverAccepted: (system: string) => `No snapshot of ${systemName(system)} has been accepted yet.`,
+  changed: (system: string, count: number) =>
+    `${systemName(system)} has ${pluralize(count, 'change', 'changes')} since its last accepted snapshot:`,
+  more: (count: number) => `Show ${count} more`,
 };
 
 export const COPIES = {
@@ -94,29 +212,22 @@ export const COPIES = {
   unlisted: (value: string) => (value === '' ? 'No restore point selected.' : `The run will use ${value}.`),
 };
 
-export const POINT_IN_TIME = {
-  open: 'Recover to a point in time…',
-  field: { label: 'Point in time (optional)', placeholder: 'e.g. 2026-04-25 14:30 UTC' },
-  hint: (slots: readonly CopySlot[]) =>
-    [
-      'Include the time zone. Leave empty for the latest data.',
-      ...slots.flatMap(({ title, covered }) => (covered === undefined ? [] : [`Backup ${title}: ${covered}`])),
-      'Without a WAL archive, the latest backup before this time is used.',
-    ].join(' '),
-};
-
 export const PLACES = {
   testing: 'Checking targets…',
   again: 'Check again',
   outcomes: { pass: 'OK:', warn: 'Warning:', fail: 'Failed:', unknown: 'Unknown:' },
 };
 
-/** The runbook picker. */
+/** The list of systems and their runbooks. */
 export const PICKER = {
   search: 'Search runbooks',
   placeholder: 'Search by system or type of incident',
   list: 'Runbooks',
-  choose: 'Select highlighted runbook',
+  choose: 'Continue',
+  all: 'Select all',
+  none: 'Clear selection',
+  selected: (systems: Systems) => (systems.length === 0 ? '' : `Continue with ${nameSystems(systems)}`),
+  pairTitle: 'Rebuild the system, or restore only its data',
   system: ({ system, example }: NamedRunbook) => `${systemName(system)}${example === true ? ' (example)' : ''}`,
   lastRun: (run: RunSummary | undefined) =>
     run === undefined ? 'not rehearsed' : formatRecoveryTime(recoveryTimeOf(run)),
@@ -125,7 +236,6 @@ export const PICKER = {
   add: 'Add runbook…',
   broken: (count: number) => `View ${pluralize(count, 'runbook', 'runbooks')} with errors…`,
   examples: (count: number) => `Examples (${pluralize(count, 'system', 'systems')})`,
-  several: 'Recover multiple systems…',
 };
 
 function formatLocalAndUtc(at: number, now: number): string {
@@ -135,12 +245,12 @@ function formatLocalAndUtc(at: number, now: number): string {
 
 /** The incident start field. */
 export const OUTAGE = {
-  label: (zone: string | null) => `Started at, ${zone?.split('/').at(-1)?.replaceAll('_', ' ') ?? 'UTC'}`,
-  placeholder: 'hh:mm',
+  label: (zone: string | null) => `Incident start, ${zone?.split('/').at(-1)?.replaceAll('_', ' ') ?? 'UTC'}`,
+  placeholder: (isOptional: boolean) => (isOptional ? 'hh:mm (optional)' : 'hh:mm'),
   ago: (seconds: number) => `${formatMinutes(seconds)} ago`,
   time: formatLocalAndUtc,
   kept: (at: number, now: number) =>
-    `${formatLocalAndUtc(at, now)}. This attempt uses the start time of the open incident.`,
+    `This attempt joins the open incident, which started at ${formatLocalAndUtc(at, now)}.`,
   understood: (seconds: number) => `${formatMinutes(seconds)} ago. An estimate is fine; you can correct it later.`,
   format: 'Enter a time such as 01:12, or 2026-09-15 01:12 for another day. An estimate is fine.',
   future: 'This time is in the future. Enter an earlier time.',
@@ -186,8 +296,15 @@ export const VALUES = {
     empty === 0
       ? `${values(filled)} to review`
       : `${values(empty)} to fill in${filled === 0 ? '' : `, ${filled} to review`}`,
-  folded: (kept: number, changed: number) =>
-    `${values(kept)} already set${changed === 0 ? '' : `, ${changed} changed`}`,
+  folded: (kept: number, changed: number, hasBackups: boolean) =>
+    [
+      hasBackups && 'Select other backups',
+      (kept > 0 || changed > 0) && `${values(kept)} already set${changed === 0 ? '' : `, ${changed} changed`}`,
+    ]
+      .filter(Boolean)
+      .join('; '),
+  of: (system: string | undefined, text: string) => (system === undefined ? text : `${system}: ${text}`),
+  ofEachSystem: 'Backups, snapshots and parameters of each system',
   changeable: 'Override the defaults if needed',
   fixed: (question: ParamQuestion, mode: Mode) =>
     `${question.prompt}: ${isFilledAtStart(question) ? 'generated at start' : (question.value ?? '')} (fixed in ${mode} mode)`,
@@ -211,24 +328,16 @@ export const DEMO = {
 export const JOIN = {
   label: (incident: ReactNode, outage: string) =>
     rich`Add this run to incident ${incident}. Recovery time is measured from the incident start at ${outage} UTC.`,
-  notBack: (system: string, others: string, count: number) =>
-    `${system} depends on ${others}, which ${count === 1 ? 'has' : 'have'} not recovered yet.`,
-  reason: 'Reason for starting early',
-  by: 'Decided by',
-  needReason: (systems: string) => `Enter a reason for not waiting for ${systems}.`,
-  needName: 'Enter who made this decision.',
+  notBack: (systems: readonly string[]) => `The recovery waits for ${joinWithAnd(systems)}, unless you give a reason.`,
+  reason: 'Reason for starting early (optional)',
+  by: 'Your name',
 };
 
 /** Pre-start warnings. */
 export const WARNINGS = {
   withoutIsolation: 'Rehearse without isolation',
-  runbook: 'Readiness:',
-  noAnswer: 'Target not accessible',
-  hostKey: 'Host key not accepted',
-  notEmpty: 'Target not empty',
-  checkFailed: 'Pre-flight check failed',
-  untested: 'Targets not checked yet',
-  signedBy: (signers: readonly string[]) => `Signed by ${signers.join(', ')}`,
+  subject: (systems: string, text: string) => (text === '' ? systems : `${systems}:`),
+  understaffed: { word: 'Too few people', shape: 'needs', tone: 'amber' } satisfies StatusLabel,
   whyUnsigned: 'Reason for starting without a trusted signature',
   whyNotReady: 'Reason for starting a runbook that is not ready',
   whyTooFew: 'Reason for starting with too few people enrolled',
@@ -242,6 +351,7 @@ export const MISSING = {
   outage: 'Enter the incident start time.',
   value: (prompt: string) => `Required: ${prompt}`,
   validValue: (prompt: string, problem: string) => `${prompt}: ${problem}`,
+  problem: (system: string) => `${systemName(system)} cannot start. See the error above.`,
   values: 'Confirm the parameters.',
   isolation: 'Confirm the rehearsal without isolation.',
   unsigned: 'Enter a reason for starting without a trusted signature.',

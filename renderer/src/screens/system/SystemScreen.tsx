@@ -14,7 +14,7 @@ import { RecoverButton } from './RecoverButton.tsx';
 import { CheckProgressLine } from '../readiness/CheckProgressLine.tsx';
 import { CheckAllButton, Checks } from '../readiness/Checks.tsx';
 import { useReadiness } from '../readiness/use-readiness.ts';
-import { useParamValues } from '../start/param-values.ts';
+import { useTypedParams } from '../start/param-values.ts';
 import { lastFailedProof } from './BackupNights.tsx';
 import { SystemOverview } from './SystemOverview.tsx';
 import { usePrerequisites } from './use-prerequisites.ts';
@@ -75,7 +75,7 @@ interface SystemProps {
 
 function System({ system, first, runbooks, row, systems }: SystemProps) {
   const [runbook, setRunbook] = useState(first);
-  const [params, setParams] = useParamValues(runbook, 'live');
+  const { typed: params, setTyped: setParams } = useTypedParams('live').of(runbook);
   const [isChangingValues, setChangingValues] = useState(false);
   const readiness = useReadiness(runbook, params);
   const query = useQuery('system.view', { system });

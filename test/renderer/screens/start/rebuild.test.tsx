@@ -1,12 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { formatHostAddress, paramsOfHost } from '../../../../electron/contract/host-address.ts';
-import type { RebuildFinding, SnapshotChoice } from '../../../../electron/contract/rebuild.ts';
-import { NewCluster, Replacements } from '../../../../renderer/src/screens/start/rebuild/NewCluster.tsx';
-import { PreflightResult } from '../../../../renderer/src/screens/start/rebuild/Preflight.tsx';
-import { findRecoveryPair, withPairsMerged } from '../../../../renderer/src/screens/start/rebuild/recovery-pair.ts';
-import { withReplacement } from '../../../../renderer/src/screens/start/rebuild/replacements.ts';
-import { StartSnapshot } from '../../../../renderer/src/screens/start/rebuild/StartSnapshot.tsx';
-import { CLUSTER, PREFLIGHT, SNAPSHOT } from '../../../../renderer/src/screens/start/rebuild/texts.ts';
+import type { IncidentCheck } from '../../../../electron/contract/incident-check.ts';
+import type { RebuildFinding } from '../../../../electron/contract/rebuild.ts';
+import { planSystems } from '../../../../renderer/src/screens/start/plan-systems.ts';
+import { findRecoveryPair, withPairsMerged } from '../../../../renderer/src/screens/start/recovery-pair.ts';
+import { NewCluster, Replacements } from '../../../../renderer/src/screens/start/target/NewCluster.tsx';
+import { PreflightCells, PreflightProblems } from '../../../../renderer/src/screens/start/target/Preflight.tsx';
+import { withReplacement } from '../../../../renderer/src/screens/start/target/replacements.ts';
+import { CLUSTER, PREFLIGHT } from '../../../../renderer/src/screens/start/target/texts.ts';
 import { markupOf, textOf } from '../../../support/static-screen.tsx';
 
 const nothing = (): undefined => undefined;
@@ -34,10 +35,9 @@ describe('the new cluster', () => {
   const selected = (markup: string) => [...markup.matchAll(/selected="">([^<]*)/gu)].map(([, text]) => text);
 
   it('has no context until the operator selects one', () => {
-    const names = { context: 'context', namespace: 'namespace', kubeconfig: 'kubeconfig' };
-    const shown = (typed: Record<string, string>) =>
-      selected(markupOf(<NewCluster names={names} values={values(typed)} questions={[]} />));
-    expect([shown({}), shown({ context: 'dr' })]).toEqual([[CLUSTER.select], ['dr']]);
+    const shown = (address: string) =>
+      selected(markupOf(<NewCluster site="kubernetes://prod" address={address} systems={[]} onChange={nothing} />));
+    expect([shown(''), shown('kubernetes://dr/')]).toEqual([[CLUSTER.selectContext], ['dr']]);
   });
 
   it('shows the proposed classes, the chosen ones and the new database server', () => {
@@ -59,7 +59,7 @@ describe('the new cluster', () => {
   });
 });
 
-it('offers the rebuild and the restore in place as one recovery, and keeps other runbooks', () => {
+describe('the runbook of each system', () => {
   const row = (id: string, is_rebuild = false) => ({
     id,
     title: id,
@@ -68,54 +68,78 @@ it('offers the rebuild and the restore in place as one recovery, and keeps other
     is_rebuild,
   });
   const rows = [row('shop-rebuild', true), row('shop-restore'), row('shop-failover'), row('wiki-restore')];
-  expect(findRecoveryPair(rows, 'shop-restore')).toEqual({ original: 'shop-restore', new: 'shop-rebuild' });
-  expect(withPairsMerged(rows, 'Both').map(({ title }) => title)).toEqual(['Both', 'shop-failover', 'wiki-restore']);
-  expect(findRecoveryPair([row('shop-rebuild', true), row('shop-a'), row('shop-b')], 'shop-rebuild')).toBeNull();
+  const choice = (system: string, site: string) => ({
+    system,
+    site,
+    can_move: true,
+    depends_on: [],
+    is_example: false,
+    runbooks: [],
+  });
+  const planned = (selected: string[], servers = {}, alarmed: string[] = []) =>
+    planSystems(
+      { selected, mode: 'live', rows, catalog: { choices: [choice('wiki', 'srv1'), choice('shop', 'srv1')], alarmed } },
+      servers,
+    ).map(({ runbook, takesAddress }) => [runbook, takesAddress]);
+
+  it('offers the rebuild and the restore in place as one recovery, and keeps other runbooks', () => {
+    expect(findRecoveryPair(rows, 'shop-restore')).toEqual({ original: 'shop-restore', new: 'shop-rebuild' });
+    expect(withPairsMerged(rows, 'Both').map(({ title }) => title)).toEqual(['Both', 'shop-failover', 'wiki-restore']);
+    expect(findRecoveryPair([row('shop-rebuild', true), row('shop-a'), row('shop-b')], 'shop-rebuild')).toBeNull();
+  });
+
+  it('moves all systems of a host together, in recovery order', () => {
+    const both = ['shop-rebuild', 'wiki-restore'];
+    expect(planned(both)).toEqual([
+      ['wiki-restore', true],
+      ['shop-rebuild', true],
+    ]);
+    expect(planned(both, { srv1: 'original' })).toEqual([
+      ['wiki-restore', false],
+      ['shop-restore', false],
+    ]);
+  });
+
+  it('restores data in place, unless the host was attacked', () => {
+    expect(planned(['wiki-restore'])).toEqual([['wiki-restore', false]]);
+    expect(planned(['wiki-restore'], {}, ['wiki'])).toEqual([['wiki-restore', true]]);
+  });
 });
 
 describe('the pre-flight', () => {
-  const shown = (...findings: RebuildFinding[]): string =>
-    textOf(
-      <PreflightResult
-        site="server"
-        check={{ snapshot: null, changes: null, findings, is_occupied: false, target_address: null, addresses: {} }}
-        onAgain={nothing}
-      />,
-    );
+  const systemWith = (system: string, findings: RebuildFinding[]) => ({
+    system,
+    targets: [{ title: 'server', findings: findings.map((one) => ({ ...one, words: one.text })) }],
+    rebuild: { snapshot: null, changes: null, findings, is_occupied: false, target_address: null, addresses: {} },
+  });
+  const cells = (findings: RebuildFinding[]): string =>
+    textOf(<PreflightCells kind="server" check={systemWith('shop', findings)} hasHostKeys={false} />).trim();
+  const problems = (...systems: IncidentCheck['systems']): string =>
+    textOf(<PreflightProblems check={{ systems, conflicts: [], host_keys: [], old_sites: [] }} />).trim();
   const login = { about: 'login', outcome: 'pass', text: 'Connected.', fix: null } as const;
 
   it('lists every problem with its fix, and calls nothing OK that was not checked', () => {
-    const text = shown(
+    const findings: RebuildFinding[] = [
       login,
       { about: 'processor', outcome: 'pass', text: 'It is amd64.', fix: null, brief: 'amd64' },
       { about: 'disk', outcome: 'pass', text: '/ is large.', fix: null, brief: '76 GB free' },
       { about: 'disk', outcome: 'warn', text: '/srv is small.', fix: 'Enlarge it.' },
       { about: 'ports', outcome: 'fail', text: 'Port 443 is in use.', fix: 'Stop it.' },
+    ];
+    expect(cells(findings)).toBe('amd64 Warning Not checked Failed');
+    expect(problems(systemWith('shop', findings))).toBe(
+      'Failed: Port 443 is in use. Stop it. Warning: /srv is small. Enlarge it.',
     );
-    expect(text).toContain(PREFLIGHT.count(3, 5));
-    expect(text).toContain('Architecture amd64 Disk space Warning Runtime Not checked Ports Failed');
-    expect(text).toContain('Port 443 is in use. Stop it. Warning: /srv is small. Enlarge it.');
   });
 
-  it('counts no passed checks for a server that does not answer', () => {
-    const text = shown({ ...login, about: 'images' }, { ...login, outcome: 'fail', text: 'No route to host.' });
-    expect(text).toContain(PREFLIGHT.unreached('server'));
-    expect(text).not.toContain('passed');
+  it('shows no results for a server that does not answer, and says so once', () => {
+    const findings: RebuildFinding[] = [
+      { ...login, about: 'processor' },
+      { ...login, outcome: 'fail', text: 'No route to host.' },
+    ];
+    expect(cells(findings)).toBe(PREFLIGHT.noAnswer);
+    expect(problems(systemWith('shop', findings), systemWith('wiki', findings))).toBe(
+      'Failed: Shop and Wiki: No route to host.',
+    );
   });
-});
-
-it('names the snapshot of the restore point, or the chosen one with its changes', () => {
-  const [old, latest] = ['20260923T020000Z-0a1b2c3d', '20260924T020000Z-4e5f6a7b'];
-  const change = { prerequisite: 'images', what: 'image', name: 'web', before: 'web:1.4', after: 'web:1.5' } as const;
-  const result: SnapshotChoice = {
-    belongs: old,
-    snapshots: [
-      { id: latest, taken_at: '2026-09-24T02:00:00Z', is_accepted: false, changes: [change] },
-      { id: old, taken_at: '2026-09-23T02:00:00Z', is_accepted: true, changes: [] },
-    ],
-  };
-  const shown = (chosen: string): string =>
-    textOf(<StartSnapshot query={{ result, error: null }} chosen={chosen} onChoose={nothing} />);
-  expect(shown('')).toContain(`${old} ${SNAPSHOT.unchanged}`);
-  expect(shown(latest)).toContain(`${latest} ${SNAPSHOT.changed(1)} The image of web changed from web:1.4 to web:1.5.`);
 });

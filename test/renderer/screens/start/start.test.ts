@@ -56,7 +56,7 @@ describe('what a start still lacks', () => {
     needs: [],
     ...part,
   });
-  const given = { unsigned: '', notReady: '', confirmed: false };
+  const given = { unsigned: '', notReady: '', confirmed: false, withoutIsolation: false };
   const nobody = { person: '', present: false };
   const question = {
     name: 'to',
@@ -70,20 +70,18 @@ describe('what a start still lacks', () => {
   };
 
   it('is nothing for a rehearsal that needs nothing', () => {
-    expect(missingToStart(prepared(), given, nobody, 'rehearsal')).toBeNull();
+    expect(missingToStart([prepared()], given, nobody, 'rehearsal')).toBeNull();
   });
 
   it('is named one at a time, in the order of the form', () => {
     const all = prepared({ questions: [question], confirm: ['to'], needs: ['unsigned', 'not-ready', 'operator'] });
-    expect(missingToStart(all, given, nobody, 'live')).toBe(MISSING.enrolment);
-    expect(missingToStart(all, given, { person: 'jonas', present: false }, 'live')).toBe(MISSING.passphrase);
-    const steps = [
-      given,
-      { ...given, confirmed: true },
-      { ...given, confirmed: true, notReady: 'why' },
-      { confirmed: true, notReady: 'why', unsigned: 'why' },
-    ];
-    expect(steps.map((step) => missingToStart(all, step, { person: 'jonas', present: true }, 'live'))).toEqual([
+    const answered = { ...given, confirmed: true, notReady: 'why', unsigned: 'why' };
+    expect(missingToStart([all], answered, nobody, 'live')).toBe(MISSING.enrolment);
+    expect(missingToStart([prepared(), all], answered, { person: 'jonas', present: false }, 'live')).toBe(
+      MISSING.passphrase,
+    );
+    const steps = [given, { ...given, confirmed: true }, { ...given, confirmed: true, notReady: 'why' }, answered];
+    expect(steps.map((step) => missingToStart([all], step, { person: 'jonas', present: true }, 'live'))).toEqual([
       MISSING.values,
       MISSING.notReady,
       MISSING.unsigned,
@@ -92,8 +90,8 @@ describe('what a start still lacks', () => {
   });
 
   it('is nothing for a prepared value, and the value once it is emptied', () => {
-    expect(missingToStart(prepared({ questions: [question] }), given, nobody, 'rehearsal')).toBeNull();
-    expect(missingToStart(prepared({ questions: [{ ...question, value: ' ' }] }), given, nobody, 'rehearsal')).toBe(
+    expect(missingToStart([prepared({ questions: [question] })], given, nobody, 'rehearsal')).toBeNull();
+    expect(missingToStart([prepared({ questions: [{ ...question, value: ' ' }] })], given, nobody, 'rehearsal')).toBe(
       MISSING.value('Restore to'),
     );
   });
@@ -101,14 +99,14 @@ describe('what a start still lacks', () => {
   it('includes a value that the engine does not take, and blanks that are no reason', () => {
     expect(
       missingToStart(
-        prepared({ questions: [{ ...question, problem: 'a host name' }] }),
+        [prepared({ questions: [{ ...question, problem: 'a host name' }] })],
         { ...given, confirmed: true },
         nobody,
         'rehearsal',
       ),
     ).toBe('Restore to: a host name');
-    expect(missingToStart(prepared({ needs: ['unsigned'] }), { ...given, unsigned: '   ' }, nobody, 'live')).toContain(
-      MISSING.unsigned,
-    );
+    expect(
+      missingToStart([prepared({ needs: ['unsigned'] })], { ...given, unsigned: '   ' }, nobody, 'live'),
+    ).toContain(MISSING.unsigned);
   });
 });

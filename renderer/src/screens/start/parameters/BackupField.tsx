@@ -1,15 +1,15 @@
-/** Selects the restore point. An unverified one can be tested from here. */
+/** Selects one backup of a system, instead of the one that the restore point selects. */
 import { useState } from 'react';
-import type { CopySlot, OfferedCopy } from '../../../../electron/contract/copies.ts';
-import type { ParamQuestion } from '../../../../electron/contract/run-methods.ts';
-import { Button } from '../../components/Buttons.tsx';
-import { ErrorMessage } from '../../components/ErrorMessage.tsx';
-import { Notice } from '../../components/StatusLabels.tsx';
-import { useAction, useEngine } from '../../engine-context.ts';
-import { CopyChoice } from './CopyChoice.tsx';
-import { COPIES } from './texts.ts';
+import type { CopySlot, OfferedCopy } from '../../../../../electron/contract/copies.ts';
+import type { ParamQuestion } from '../../../../../electron/contract/run-methods.ts';
+import { Button } from '../../../components/Buttons.tsx';
+import { ErrorMessage } from '../../../components/ErrorMessage.tsx';
+import { Notice } from '../../../components/StatusLabels.tsx';
+import { useAction, useEngine } from '../../../engine-context.ts';
+import { CopyChoice } from '../CopyChoice.tsx';
+import { COPIES } from '../texts.ts';
 
-interface StartCopiesProps {
+interface BackupFieldProps {
   runbook: string;
   slot: CopySlot;
   question: ParamQuestion | undefined;
@@ -20,7 +20,7 @@ interface StartCopiesProps {
   onProven(): void;
 }
 
-export function StartCopies({ runbook, question, by, onProven, ...choice }: StartCopiesProps) {
+export function BackupField({ runbook, question, by, onProven, ...choice }: BackupFieldProps) {
   const { client, dialogs } = useEngine();
   const { slot, value, onChoose } = choice;
   const [proving, setProving] = useState('');

@@ -1,5 +1,5 @@
 /** The two runbooks of a system with snapshots are presented as one recovery with a choice of server. */
-import type { RunbookRow } from '../../../../../electron/contract/methods.ts';
+import type { RunbookRow } from '../../../../electron/contract/methods.ts';
 
 type Row = Pick<RunbookRow, 'id' | 'system' | 'error' | 'is_rebuild'>;
 

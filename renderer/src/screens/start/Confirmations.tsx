@@ -1,0 +1,49 @@
+/** What a rebuild would stop to ask: whether the old site is fenced, and whether the snapshot's changes are expected. */
+import { CheckField, TextField } from '../../components/Fields.tsx';
+import { Notice } from '../../components/StatusLabels.tsx';
+import { SnapshotChanges } from './parameters/SnapshotField.tsx';
+import type { DraftProps } from './start-draft.ts';
+import { CONFIRM, WARNINGS } from './texts.ts';
+import type { PreparedPlan } from './use-recovery-plan.ts';
+
+export function Confirmations({ plan: { outlook, check }, draft, onChange }: DraftProps & { plan: PreparedPlan }) {
+  const sites = outlook.sites.filter(({ needs_fence }) => needs_fence).map(({ site }) => site);
+  const changed = outlook.systems.flatMap(({ system, snapshot }) =>
+    snapshot?.needs_review === true ? [{ system, ...snapshot }] : [],
+  );
+  const answering = check.latest?.old_sites.filter(({ site, state }) => state !== 'silent' && sites.includes(site));
+  const review = (isOn: boolean): void =>
+    onChange({ reviewed: Object.fromEntries(isOn ? changed.map(({ system, id }) => [system, id]) : []) });
+  return (
+    <>
+      {changed.map(({ system, id, changes }) => (
+        <SnapshotChanges key={`${system} ${id}`} system={system} changes={changes} />
+      ))}
+      {changed.length > 0 && (
+        <CheckField
+          label={CONFIRM.reviewed}
+          value={changed.every(({ system, id }) => draft.reviewed[system] === id)}
+          onChange={review}
+        />
+      )}
+      {sites.length > 0 && (
+        <CheckField
+          label={CONFIRM.fenced(sites)}
+          value={sites.every((site) => draft.fenced.includes(site))}
+          onChange={(isOn) => onChange({ fenced: isOn ? sites : [] })}
+        />
+      )}
+      {answering?.map(({ site, text }) => (
+        <div key={site} className="acks">
+          <Notice tone="amber">{text}</Notice>
+          <TextField
+            label={CONFIRM.oldSiteReason(site)}
+            placeholder={WARNINGS.recorded}
+            value={draft.oldSiteReasons[site] ?? ''}
+            onChange={(reason) => onChange({ oldSiteReasons: { ...draft.oldSiteReasons, [site]: reason } })}
+          />
+        </div>
+      ))}
+    </>
+  );
+}

@@ -1,0 +1,178 @@
+/** Starts the live recovery or the rehearsal of one or more systems, to one restore point. */
+import type { ReactNode } from 'react';
+import type { HomeView } from '../../../../electron/contract/home.ts';
+import type { IncidentOutlook } from '../../../../electron/contract/incident-start.ts';
+import { useNavigation } from '../../app/navigation.ts';
+import { PageHead } from '../../app/Page.tsx';
+import { PrimaryButton } from '../../components/Buttons.tsx';
+import { ErrorMessage } from '../../components/ErrorMessage.tsx';
+import { TextField } from '../../components/Fields.tsx';
+import { useAction, useEngine } from '../../engine-context.ts';
+import { useAnswerFocus } from './answer-focus.ts';
+import { Confirmations } from './Confirmations.tsx';
+import { Estimate } from './Estimate.tsx';
+import { judgePoint, measureLoss, overridesPoint } from './headline.ts';
+import { IncidentFields } from './IncidentFields.tsx';
+import { type OperatorChoice, takeOperator, useOperatorChoice } from './OperatorFields.tsx';
+import { OperatorPicker } from './OperatorPicker.tsx';
+import { Parameters } from './parameters/Parameters.tsx';
+import type { Selection } from './plan-systems.ts';
+import { ReviewRunbook } from './ReviewRunbook.tsx';
+import { type DraftProps, filled, missingToStart, reasonsOf, type StartDraft } from './start-draft.ts';
+import { StartWarnings } from './StartWarnings.tsx';
+import { TargetCard } from './target/TargetCard.tsx';
+import { SERVER } from './target/texts.ts';
+import { HEADLINE, JOIN, MISSING, MODES, START } from './texts.ts';
+import { RestorePointCard } from './timeline/RestorePointCard.tsx';
+import { type PreparedPlan, runsOf, useRecoveryPlan } from './use-recovery-plan.ts';
+
+interface RecoveryFormProps extends Selection, DraftProps {
+  home: HomeView;
+  /** Buttons for the page head. */
+  children: ReactNode;
+}
+
+/** Key this component by mode. */
+export function RecoveryForm(props: RecoveryFormProps) {
+  const { mode, home, draft, children } = props;
+  const plan = useRecoveryPlan(props, home, draft);
+  const { outlook, systems, error } = plan;
+  if (outlook !== null) return <PreparedForm {...props} plan={{ ...plan, outlook }} />;
+  return (
+    <>
+      <PageHead title={HEADLINE.withoutPoint(mode, systems)} detail={error === null ? START.listing : undefined}>
+        {children}
+      </PageHead>
+      <ErrorMessage error={error} />
+    </>
+  );
+}
+
+function describePlan(plan: PreparedPlan) {
+  const { mode, systems, timeline, point, restore, values, outage, since } = plan;
+  if (timeline === null || restore === null || point === null)
+    return { title: HEADLINE.withoutPoint(mode, systems), detail: MODES[mode].detail, loss: null };
+  const own = runsOf(plan).filter(({ run, runbook }) => overridesPoint(run, values.judgedOf(runbook)));
+  const isTimed = filled(outage) !== undefined || mode !== 'live';
+  const runs = new Map(own.map(({ system, run }) => [system, run]));
+  const loss = isTimed ? measureLoss(restore, runs, Date.parse(since)) : null;
+  const isOwn = own.length === systems.length;
+  const claim = [
+    ...(isOwn ? [] : [HEADLINE.claims[judgePoint(timeline, restore)]]),
+    ...(own.length === 0 ? [] : [HEADLINE.overridden(own)]),
+  ];
+  return {
+    title: isOwn ? HEADLINE.withoutPoint(mode, systems) : HEADLINE.withPoint(mode, systems, point, own),
+    detail: (
+      <>
+        {claim.join(' ')} {isTimed ? HEADLINE.loss(mode, loss) : HEADLINE.needsOutage}
+      </>
+    ),
+    loss: own.length === 0 ? loss : null,
+  };
+}
+
+function findMissing(plan: PreparedPlan, draft: StartDraft, operator: OperatorChoice): string | null {
+  const { mode, outage, systems, outlook } = plan;
+  if (outage === null || (outage === '' && mode === 'live')) return MISSING.outage;
+  const homeless = systems.find(
+    ({ takesAddress, site }) => takesAddress && filled(draft.addresses[site] ?? '') === undefined,
+  );
+  if (homeless !== undefined) return SERVER.needAddress(outlook.sites.find(({ site }) => site === homeless.site)?.kind);
+  const refused = outlook.systems.find(({ problem }) => problem !== null);
+  if (refused !== undefined) return MISSING.problem(refused.system);
+  const runs = runsOf(plan).map(({ run }) => run);
+  return missingToStart(runs, draft, operator, mode);
+}
+
+function PreparedForm({ plan, home, draft, onChange, children }: RecoveryFormProps & { plan: PreparedPlan }) {
+  const { mode, outlook } = plan;
+  useAnswerFocus();
+  const operator = useOperatorChoice(outlook.operators);
+  const begin = useBegin(plan, draft, operator);
+  const runs = runsOf(plan);
+  const by = outlook.operators.find(({ id }) => id === operator.person)?.name ?? draft.by.trim();
+  const { title, detail, loss } = describePlan(plan);
+  const form = { plan, draft, onChange };
+  return (
+    <div className="start-form">
+      <PageHead title={title} detail={detail}>
+        {children}
+      </PageHead>
+      <IncidentFields {...form} />
+      <RestorePointCard plan={plan} lost={loss?.seconds ?? null} by={by} onSelect={(point) => onChange({ point })} />
+      {mode === 'live' && <TargetCard {...form} operator={operator} />}
+      {outlook.systems.map(({ system, problem }) => (
+        <ErrorMessage key={system} error={problem} />
+      ))}
+      <Parameters {...form} systems={runs} by={by} />
+      <section className="card start-section" aria-label={START.who}>
+        <h2>{START.who}</h2>
+        <div className="acks">
+          {mode === 'live' && <Confirmations {...form} />}
+          <StartWarnings {...{ draft, onChange }} systems={runs} />
+          <OperatorPicker
+            operator={operator}
+            people={outlook.operators}
+            required={mode === 'live'}
+            onEnrolled={plan.reload}
+          />
+          {mode !== 'live' && !isLoneRehearsal(plan) && operator.person === '' && (
+            <TextField label={JOIN.by} value={draft.by} onChange={(name) => onChange({ by: name })} />
+          )}
+        </div>
+      </section>
+      <footer className="start-actions">
+        <ErrorMessage error={begin.error ?? plan.error} />
+        <Estimate plan={plan} home={home} />
+        <ReviewRunbook systems={outlook.systems} />
+        <PrimaryButton
+          id={`start ${mode}`}
+          label={begin.busy ? START.starting : MODES[mode].start}
+          missing={findMissing(plan, draft, operator) ?? undefined}
+          busy={begin.busy || !plan.isListed}
+          onPress={begin.run}
+        />
+      </footer>
+    </div>
+  );
+}
+
+/** The rehearsal of one system is a run of its own, so nobody has to close an incident afterwards. */
+const isLoneRehearsal = ({ mode, systems, incident }: PreparedPlan): boolean =>
+  mode === 'rehearsal' && systems.length === 1 && incident === undefined;
+
+const describeSlots = ({ systems }: IncidentOutlook): string =>
+  systems.flatMap(({ run }) => run?.copies.map(({ name, before }) => `${name} ${before ?? ''}`) ?? []).join();
+
+function useBegin(plan: PreparedPlan, draft: StartDraft, operator: OperatorChoice) {
+  const { client } = useEngine();
+  const { go } = useNavigation();
+  const { values, systems, mode } = plan;
+  return useAction(async () => {
+    const request = plan.requestWith(values.typedOf);
+    const outlook = await client.call('incident.prepare', request);
+    // A parameter that was just typed may be invalid, or change the restore points. Show that before starting.
+    const lacksReason = outlook.needs.includes('not-ready') && filled(draft.notReady) === undefined;
+    if (lacksReason || outlook.needs.includes('params') || describeSlots(outlook) !== describeSlots(plan.outlook)) {
+      values.judgeAll();
+      return plan.reload();
+    }
+    const [only] = outlook.systems;
+    if (isLoneRehearsal(plan) && only !== undefined) {
+      const { runbook: id, params } = only;
+      const { outage_at } = request;
+      const { run } = await client.call('run.start', { id, mode, params, outage_at, ...takeOperator(operator) });
+      values.forget(id);
+      return go({ screen: 'run', run });
+    }
+    const { id } = await client.call('incident.start', {
+      ...{ ...request, ...reasonsOf(draft), ...takeOperator(operator) },
+      ...{ what: filled(draft.what.slice(0, 200)), is_attack: draft.isAttack ?? undefined, by: filled(draft.by) },
+      ...{ fenced: [...draft.fenced], reviewed: draft.reviewed },
+      old_site_reasons: Object.fromEntries(Object.entries(draft.oldSiteReasons).filter(([, why]) => why.trim() !== '')),
+    });
+    for (const { runbook } of systems) values.forget(runbook);
+    go({ screen: 'incident', id });
+  });
+}

@@ -1,0 +1,16 @@
+/** Moves the focus to the next thing that the start form needs. */
+import { useEffect } from 'react';
+
+/** Focuses the first empty required field, or else the primary button. */
+export function focusNextAnswer(selector = '[aria-required=true]'): void {
+  const form = document.querySelector('.start-form');
+  const needed = form?.querySelectorAll<HTMLInputElement>(selector) ?? [];
+  const empty = [...needed].find((field) => field.value === '' && field.closest('details') === null);
+  (empty ?? form?.querySelector<HTMLElement>('[data-primary]'))?.focus();
+}
+
+/** Call it in the component that renders the form, once the form has its fields. */
+export function useAnswerFocus(selector?: string): void {
+  // Defer to a microtask, because the page takes the focus when it mounts.
+  useEffect(() => queueMicrotask(() => focusNextAnswer(selector)), [selector]);
+}

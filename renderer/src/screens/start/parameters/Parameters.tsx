@@ -1,0 +1,113 @@
+/** Everything that can be set for one system: its parameters, and backups or a snapshot other than the restore point's. */
+import { ChevronDown, ChevronRight } from 'lucide-react';
+import { useState } from 'react';
+import { CheckField } from '../../../components/Fields.tsx';
+import { systemName } from '../../../wording.ts';
+import { type ParamValues, withValue } from '../param-values.ts';
+import { isPlacedByParams } from '../plan-systems.ts';
+import { type DraftProps, needsConfirmation } from '../start-draft.ts';
+import { START, VALUES } from '../texts.ts';
+import type { PreparedPlan, PreparedSystem } from '../use-recovery-plan.ts';
+import { BackupField } from './BackupField.tsx';
+import { SnapshotField } from './SnapshotField.tsx';
+import { sortQuestions } from './sort-questions.ts';
+import { SystemParameters } from './SystemParameters.tsx';
+
+interface ParametersProps extends DraftProps {
+  plan: PreparedPlan;
+  systems: readonly PreparedSystem[];
+  by: string;
+}
+
+function Overrides({ plan, system, by }: Pick<ParametersProps, 'plan' | 'by'> & { system: PreparedSystem }) {
+  const { runbook, run, params } = system;
+  const { typed, setJudged } = plan.values.of(runbook);
+  const ofPoint = plan.restore?.systems.find((one) => one.system === system.system)?.params ?? {};
+  const set = (name: string, value: string): void =>
+    setJudged(withValue(typed, name, value === '' || value === ofPoint[name] ? undefined : value));
+  return (
+    <>
+      {sortQuestions(run, false).slots.map((slot) => (
+        <BackupField
+          key={slot.name}
+          runbook={slot.called ?? runbook}
+          slot={slot}
+          question={run.questions.find(({ name }) => name === slot.name)}
+          value={typed[slot.name] ?? params[slot.name] ?? slot.chosen?.value ?? ''}
+          since={Date.parse(plan.since)}
+          by={by}
+          onChoose={(value) => set(slot.name, value)}
+          onProven={plan.reload}
+        />
+      ))}
+      {run.rebuild !== undefined && (
+        <SnapshotField
+          request={{ id: runbook, mode: plan.mode, params: withValue(params, 'snapshot', undefined) }}
+          chosen={typed['snapshot'] ?? ''}
+          onChoose={(id) => set('snapshot', id)}
+        />
+      )}
+    </>
+  );
+}
+
+export function Parameters({ plan, systems, by, draft, onChange }: ParametersProps) {
+  const { mode } = plan;
+  const [showsAll, setShowsAll] = useState(false);
+  const isSeveral = systems.length > 1;
+  const rows = systems.flatMap((system) => {
+    const { slots, others } = sortQuestions(
+      system.run,
+      mode === 'live' && isPlacedByParams(plan.systems, system.system),
+    );
+    const hasOverrides = slots.length > 0 || system.run.rebuild !== undefined;
+    return hasOverrides || others.length > 0 ? [{ system, others, hasOverrides }] : [];
+  });
+  const isConfirmed = systems.some(({ run }) => needsConfirmation(run, mode));
+  if (rows.length === 0 && !isConfirmed) return null;
+  const valuesOf = (runbook: string) => {
+    const values = plan.values.of(runbook);
+    const setTyped = (typed: ParamValues): void => {
+      values.setTyped(typed);
+      onChange({ confirmed: false });
+    };
+    return { ...values, setTyped };
+  };
+  const Chevron = showsAll ? ChevronDown : ChevronRight;
+  return (
+    <section className="card start-section" aria-label={START.values}>
+      <h2>{START.values}</h2>
+      <div className="stack">
+        {isSeveral && (
+          <button
+            type="button"
+            className="btn btn-quiet"
+            aria-expanded={showsAll}
+            onClick={() => setShowsAll(!showsAll)}
+          >
+            <Chevron size={14} aria-hidden="true" />
+            {VALUES.ofEachSystem}
+          </button>
+        )}
+        {rows.map(({ system, others, hasOverrides }) => (
+          <SystemParameters
+            key={system.runbook}
+            mode={mode}
+            run={{ ...system.run, questions: others }}
+            values={valuesOf(system.runbook)}
+            name={isSeveral ? systemName(system.system) : undefined}
+            isBrief={isSeveral && !showsAll}
+            more={hasOverrides ? <Overrides {...{ plan, system, by }} /> : null}
+          />
+        ))}
+        {isConfirmed && (
+          <CheckField
+            label={VALUES.confirm}
+            value={draft.confirmed}
+            onChange={(confirmed) => onChange({ confirmed })}
+          />
+        )}
+      </div>
+    </section>
+  );
+}

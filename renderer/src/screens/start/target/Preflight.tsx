@@ -1,0 +1,128 @@
+/** Shows the pre-flight check: the cells of a system's row, and every problem with its fix. */
+import type { IncidentCheck, SystemCheck } from '../../../../../electron/contract/incident-check.ts';
+import type { PlaceFinding } from '../../../../../electron/contract/place-tests.ts';
+import type { RebuildFinding, Site } from '../../../../../electron/contract/rebuild.ts';
+import { capitalize } from '../../../../../electron/contract/wording.ts';
+import { Glyph } from '../../../components/Glyph.tsx';
+import { OUTCOME_TONES } from '../PlaceTests.tsx';
+import { nameSystems, PLACES } from '../texts.ts';
+import { PREFLIGHT } from './texts.ts';
+
+type Outcome = RebuildFinding['outcome'];
+
+const WORST_FIRST = ['fail', 'unknown', 'warn', 'pass'] as const;
+const FACTS = 4;
+
+const worstFirst = <F extends { outcome: Outcome }>(findings: readonly F[]): F[] =>
+  findings.toSorted((a, b) => WORST_FIRST.indexOf(a.outcome) - WORST_FIRST.indexOf(b.outcome));
+
+const isFailedLogin = ({ about, outcome }: Pick<PlaceFinding, 'about' | 'outcome'>): boolean =>
+  about === 'login' && outcome !== 'pass';
+
+function Fact({ outcome, children }: { outcome: Outcome; children: string }) {
+  return (
+    <span className="fact">
+      <Glyph tone={OUTCOME_TONES[outcome]} />
+      <span className="sr">{PLACES.outcomes[outcome]}</span>
+      {children}
+    </span>
+  );
+}
+
+/** Returns why a row has no results, or null if it has some. */
+function findBlank({ targets, rebuild }: SystemCheck, hasHostKeys: boolean): string | null {
+  const findings = targets.flatMap((target) => target.findings);
+  if (findings.length === 0) return PREFLIGHT.untestable;
+  if (rebuild?.host_key !== undefined) return PREFLIGHT.hostKey;
+  const isBlank = rebuild === null ? findings.every(isFailedLogin) : findings.some(isFailedLogin);
+  return isBlank ? (hasHostKeys ? PREFLIGHT.outcomes.unknown : PREFLIGHT.noAnswer) : null;
+}
+
+interface CellsProps {
+  kind: Site;
+  /** A text stands in for a check that has no result. */
+  check: SystemCheck | string;
+  hasHostKeys: boolean;
+}
+
+export function PreflightCells({ kind, check, hasHostKeys }: CellsProps) {
+  const blank = typeof check === 'string' ? check : findBlank(check, hasHostKeys);
+  if (blank !== null || typeof check === 'string')
+    return (
+      <td colSpan={FACTS}>
+        <span className="fact">
+          <Glyph tone={blank === PREFLIGHT.noAnswer ? 'red' : 'grey'} />
+          {blank}
+        </span>
+      </td>
+    );
+  const { rebuild, targets } = check;
+  if (rebuild === null)
+    return (
+      <td colSpan={FACTS}>
+        {targets.map(({ title, findings }) => (
+          <div key={title} className="facts">
+            <span className="t3">{capitalize(title)}</span>
+            {findings.map((one, index) => (
+              <Fact key={index} outcome={one.outcome}>
+                {isFailedLogin(one) ? PREFLIGHT.noAnswer : one.words}
+              </Fact>
+            ))}
+          </div>
+        ))}
+      </td>
+    );
+  return Object.keys(PREFLIGHT.columns[kind]).map((about) => {
+    const findings = rebuild.findings.filter((one) => one.about === about);
+    const outcome = worstFirst(findings)[0]?.outcome ?? 'unknown';
+    const brief = outcome === 'pass' ? findings.flatMap((one) => one.brief ?? []).join('; ') : '';
+    return (
+      <td key={about}>
+        <span className="fact">
+          <Glyph tone={OUTCOME_TONES[outcome]} />
+          {brief || PREFLIGHT.outcomes[outcome]}
+        </span>
+      </td>
+    );
+  });
+}
+
+interface Problem {
+  system: string;
+  outcome: Outcome;
+  text: string;
+  fix: string | null;
+}
+
+function listProblems({ systems, conflicts, host_keys }: IncidentCheck): Problem[] {
+  // An unknown host key has its own prompt. A replaced address changes the config, so it is listed although it passes.
+  const isListed = ({ about, outcome }: Pick<PlaceFinding, 'about' | 'outcome'>): boolean =>
+    about === 'login' && host_keys.length > 0 ? false : outcome !== 'pass' || about === 'address';
+  const ofSystems = systems.flatMap(({ system, targets, rebuild }) => {
+    const logins = targets.flatMap(({ findings }) => findings.filter(isFailedLogin));
+    const findings = rebuild?.findings ?? logins.map(({ words, ...one }) => ({ ...one, text: words, fix: null }));
+    return findings.flatMap((one) => (isListed(one) ? [{ system, ...one }] : []));
+  });
+  return worstFirst([...ofSystems, ...conflicts.flatMap((one) => one.systems.map((system) => ({ system, ...one })))]);
+}
+
+/** The systems on one host often have the same problem, which is listed once. */
+export function PreflightProblems({ check }: { check: IncidentCheck }) {
+  const groups = [...Map.groupBy(listProblems(check), ({ text }) => text).values()];
+  return groups.length === 0 ? null : (
+    <ul className="server-findings" aria-label={PREFLIGHT.findings}>
+      {groups.flatMap((same) =>
+        same.slice(0, 1).map(({ outcome, text, fix }) => (
+          <li key={text}>
+            <Glyph tone={OUTCOME_TONES[outcome]} />
+            <span>
+              <span className="sr">{PLACES.outcomes[outcome]}</span>
+              {check.systems.length > 1 && <b className="med">{nameSystems(same)}:</b>} {text}{' '}
+              <span className="t2">{fix}</span>
+            </span>
+          </li>
+        )),
+      )}
+    </ul>
+  );
+}

@@ -1,0 +1,236 @@
+/** Asks where the systems are restored, once for each old host, and shows the pre-flight check of those targets. */
+import { judgePreflight } from '../../../../../electron/contract/incident-check.ts';
+import { Site } from '../../../../../electron/contract/rebuild.ts';
+import { Button } from '../../../components/Buttons.tsx';
+import { ErrorMessage } from '../../../components/ErrorMessage.tsx';
+import { RadioField } from '../../../components/Fields.tsx';
+import { Flag } from '../../../components/StatusLabels.tsx';
+import { systemName } from '../../../wording.ts';
+import { focusNextAnswer } from '../answer-focus.ts';
+import type { OperatorChoice } from '../OperatorFields.tsx';
+import { sortQuestions } from '../parameters/sort-questions.ts';
+import { ParamFields } from '../ParamFields.tsx';
+import { isPlacedByParams, type PlannedSystem } from '../plan-systems.ts';
+import type { DraftProps } from '../start-draft.ts';
+import { PLACES, START } from '../texts.ts';
+import { type PreparedPlan, type PreparedSystem, runsOf } from '../use-recovery-plan.ts';
+import { AcceptHostKey } from './AcceptHostKey.tsx';
+import { ClusterFields, type ClusterSystem, NewCluster, Replacements } from './NewCluster.tsx';
+import { NewServer } from './NewServer.tsx';
+import { PreflightCells, PreflightProblems } from './Preflight.tsx';
+import { PREFLIGHT, SERVER } from './texts.ts';
+import './target.css';
+
+type TargetProps = DraftProps & { plan: PreparedPlan };
+
+const kindOf = ({ outlook }: PreparedPlan, site: string): Site =>
+  outlook.sites.find((one) => one.site === site)?.kind ?? 'server';
+
+function clusterSystemsOf(plan: PreparedPlan, site: string): ClusterSystem[] {
+  const isOnSite = (name: string): boolean => plan.systems.some((one) => one.system === name && one.site === site);
+  return runsOf(plan)
+    .filter(({ system, run }) => isOnSite(system) && run.rebuild?.cluster !== undefined)
+    .map(({ system, run, runbook }) => ({ system, run, values: plan.values.of(runbook) }));
+}
+
+function chooseServers({ draft, onChange }: DraftProps, sites: readonly string[], server: 'new' | 'original'): void {
+  const servers = { ...draft.servers, ...Object.fromEntries(sites.map((site) => [site, server])) };
+  onChange({ servers, confirmed: false });
+}
+
+function CheckStatus({ plan: { check } }: { plan: PreparedPlan }) {
+  if (check.isChecking) return <span className="t3">{PLACES.testing}</span>;
+  const { state, passed, of } = judgePreflight(check.result);
+  if (state === 'unanswered')
+    return <Flag tone="red">{check.result?.host_keys.length === 0 ? PREFLIGHT.unanswered : PREFLIGHT.hostKey}</Flag>;
+  if (of === 0) return <span className="t3">{PREFLIGHT.outcomes.unknown}</span>;
+  const count = PREFLIGHT.count(
+    passed,
+    of,
+    check.isComplete && check.result?.systems.every(({ targets }) => targets.length > 0) === true,
+  );
+  return state === 'failed' ? <Flag tone="red">{count}</Flag> : <span className="t3">{count}</span>;
+}
+
+function SiteCell({ site, systems, ...props }: TargetProps & { site: string; systems: readonly PlannedSystem[] }) {
+  const { plan, draft, onChange } = props;
+  const takesAddress = systems.some((one) => one.takesAddress);
+  const isNew = systems.some((one) => one.isNew);
+  const isKnown = plan.outlook.systems.some((one) => one.site === site);
+  const isOneOfMany =
+    systems.some((one) => one.hasChoice) && plan.systems.some((one) => one.site !== site && one.hasChoice);
+  const field = {
+    site,
+    address: draft.addresses[site] ?? '',
+    onChange: (address: string) => onChange({ addresses: { ...draft.addresses, [site]: address }, confirmed: false }),
+  };
+  return (
+    <td rowSpan={systems.length} className="site">
+      {!takesAddress ? (
+        <span className={isKnown ? 'mono' : 't3'}>{isKnown ? site : SERVER.unknown}</span>
+      ) : kindOf(plan, site) === 'cluster' ? (
+        <NewCluster {...field} systems={clusterSystemsOf(plan, site)} />
+      ) : (
+        <NewServer {...field} />
+      )}
+      <div className="s12 t3">
+        {takesAddress && isKnown && SERVER.replaces(site)}{' '}
+        {isOneOfMany && (
+          <button
+            type="button"
+            className="plain link"
+            onClick={() => chooseServers(props, [site], isNew ? 'original' : 'new')}
+          >
+            {isNew ? SERVER.keep : SERVER.replace}
+            <span className="sr"> {site}</span>
+          </button>
+        )}
+      </div>
+    </td>
+  );
+}
+
+function TargetTable({ kind, ...props }: TargetProps & { kind: Site }) {
+  const { plan, draft } = props;
+  const { check } = plan;
+  const systems = plan.systems.filter(({ site }) => kindOf(plan, site) === kind);
+  if (systems.length === 0) return null;
+  const hasRebuild = plan.outlook.systems.some(
+    (one) => one.is_rebuild && systems.some(({ system }) => system === one.system),
+  );
+  const checkOf = ({ system, site, takesAddress }: PlannedSystem) => {
+    if (takesAddress && (draft.addresses[site] ?? '') === '') return PREFLIGHT.waiting[kind];
+    const pending = check.isChecking ? PREFLIGHT.checking : PREFLIGHT.outcomes.unknown;
+    return check.result?.systems.find((one) => one.system === system) ?? pending;
+  };
+  return (
+    <table className="table targets">
+      <thead>
+        <tr>
+          <th>{PREFLIGHT.system}</th>
+          <th>{SERVER.legend(kind)}</th>
+          {hasRebuild ? (
+            Object.values(PREFLIGHT.columns[kind]).map((title) => <th key={title}>{title}</th>)
+          ) : (
+            <th colSpan={4}>{PREFLIGHT.title}</th>
+          )}
+        </tr>
+      </thead>
+      {[...Map.groupBy(systems, ({ site }) => site)].map(([site, ofSite]) => (
+        <tbody key={site}>
+          {ofSite.map((one, index) => (
+            <tr key={one.system}>
+              <td className="med">{systemName(one.system)}</td>
+              {index === 0 && <SiteCell {...props} site={site} systems={ofSite} />}
+              <PreflightCells
+                kind={kind}
+                check={checkOf(one)}
+                hasHostKeys={(check.result?.host_keys.length ?? 0) > 0}
+              />
+            </tr>
+          ))}
+        </tbody>
+      ))}
+    </table>
+  );
+}
+
+/** The parameters that say where one system is restored, and what replaces the addresses and classes of its old site. */
+function SystemFields({ plan, onChange, system: { system, runbook, run } }: TargetProps & { system: PreparedSystem }) {
+  const values = plan.values.of(runbook);
+  const found = plan.check.latest?.systems.find((one) => one.system === system)?.rebuild;
+  const isCluster = run.rebuild?.cluster !== undefined;
+  const isAddressAsked =
+    (!isCluster && 'addresses' in values.typed) ||
+    found?.findings.some(({ about, outcome }) => about === 'address' && outcome === 'fail') === true;
+  const questions = [
+    ...sortQuestions(run, isPlacedByParams(plan.systems, system)).ofPlaces,
+    ...run.questions.filter(({ name }) => isAddressAsked && run.rebuild !== undefined && name === 'addresses'),
+  ];
+  if (questions.length === 0 && !(isCluster && found != null)) return null;
+  return (
+    <div className="stack">
+      {plan.systems.length > 1 && <h3>{systemName(system)}</h3>}
+      {isCluster && <Replacements values={values} choices={found?.cluster} />}
+      <ParamFields
+        isCompact
+        legend={START.where}
+        questions={questions}
+        values={values.typed}
+        onChange={values.setJudged}
+        onType={(typed) => {
+          values.setTyped(typed);
+          onChange({ confirmed: false });
+        }}
+      />
+    </div>
+  );
+}
+
+export function TargetCard({ operator, ...props }: TargetProps & { operator: OperatorChoice }) {
+  const { plan } = props;
+  const { check, systems, outlook } = plan;
+  const free = systems.filter(({ hasChoice }) => hasChoice);
+  const sites = [...new Set(free.map(({ site }) => site))];
+  const kind = sites.every((site) => kindOf(plan, site) === 'cluster') ? 'cluster' : 'server';
+  const isNew = free.some((one) => one.isNew);
+  const isOriginalSilent = free.length > 0 && !isNew && judgePreflight(check.result).state === 'unanswered';
+  const clusters = [...new Set(systems.map(({ site }) => site))].map((site) => ({
+    site,
+    rebuilds: clusterSystemsOf(plan, site),
+  }));
+  const accepted = (): void => {
+    check.again();
+    plan.reload();
+    focusNextAnswer();
+  };
+  return (
+    <section className="card target-card" aria-label={START.where}>
+      <header>
+        <h2>{START.where}</h2>
+        <span role="status" className="s13">
+          <CheckStatus plan={plan} />
+        </span>
+        {(check.result ?? check.error) !== null || check.isChecking ? (
+          <Button look="quiet" disabled={check.isChecking} onPress={check.again}>
+            {PLACES.again}
+          </Button>
+        ) : null}
+        {free.length > 0 && (
+          <div className="end server-choice">
+            <RadioField
+              hideLegend
+              legend={SERVER.legend(kind)}
+              value={isNew ? 'new' : 'original'}
+              options={SERVER.options(kind, sites.length)}
+              onChange={(server) => chooseServers(props, sites, server)}
+            />
+          </div>
+        )}
+      </header>
+      {Site.options.map((one) => (
+        <TargetTable key={one} kind={one} {...props} />
+      ))}
+      <div className="target-details">
+        {free.length > 0 && !isNew && (
+          <p className="t2">{isOriginalSilent ? SERVER.isGone(kind, sites.length) : SERVER.inPlace}</p>
+        )}
+        {clusters.map(({ site, rebuilds }) => rebuilds.length > 0 && <ClusterFields key={site} systems={rebuilds} />)}
+        {runsOf(plan).map((system) => (
+          <SystemFields key={system.runbook} system={system} {...props} />
+        ))}
+        <ErrorMessage error={check.error} />
+        {check.result !== null && <PreflightProblems check={check.result} />}
+        {check.result?.host_keys.map((key) => (
+          <AcceptHostKey
+            key={`${key.host} ${key.fingerprint}`}
+            hostKey={key}
+            operator={operator}
+            people={outlook.operators}
+            onAccepted={accepted}
+          />
+        ))}
+      </div>
+    </section>
+  );
+}

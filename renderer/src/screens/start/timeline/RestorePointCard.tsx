@@ -1,0 +1,105 @@
+/** Selects the one restore point of all systems, on the timeline or as a typed time. */
+import { useMemo, useState } from 'react';
+import {
+  listRestorePoints,
+  PointStatus,
+  type RestoreTimeline,
+  snapToRestorePoint,
+} from '../../../../../electron/contract/restore-timeline.ts';
+import { parseTypedTime } from '../../../../../electron/contract/typed-time.ts';
+import { iso, toSentence } from '../../../../../electron/contract/wording.ts';
+import { Button } from '../../../components/Buttons.tsx';
+import { Glyph } from '../../../components/Glyph.tsx';
+import { filled } from '../start-draft.ts';
+import { DelayedField } from '../target/DelayedField.tsx';
+import type { PreparedPlan } from '../use-recovery-plan.ts';
+import { PointWarnings, Signs } from './SelectionNotes.tsx';
+import { POINT_LOOKS, TIMELINE, TYPED_TIME } from './texts.ts';
+import { withSelection } from './timeline-layout.ts';
+import { Timeline } from './Timeline.tsx';
+import './timeline.css';
+
+function TimeField({ timeline, onSelect }: { timeline: RestoreTimeline; onSelect(at: string): void }) {
+  const [entry, setEntry] = useState<{ text: string; problem: string | null }>({ text: '', problem: null });
+  const apply = (text: string): void => {
+    const now = Date.now();
+    const read = parseTypedTime(text, now);
+    const problem = 'problem' in read ? toSentence(read.problem) : read.at > now ? TYPED_TIME.future : null;
+    // The headline and the timeline show an accepted time, so the field cannot contradict a later selection.
+    setEntry(problem === null || text === '' ? { text: '', problem: null } : { text, problem });
+    if ('at' in read && problem === null) onSelect(snapToRestorePoint(timeline, iso(read.at)));
+  };
+  const hasWal = timeline.systems.some(({ tracks }) => tracks.some(({ wal }) => wal !== null));
+  return (
+    <div className="typed-time">
+      <DelayedField
+        {...TYPED_TIME.field}
+        autoFocus
+        hint={TYPED_TIME.hint(hasWal)}
+        value={entry.text}
+        problem={entry.problem}
+        onChange={apply}
+      />
+    </div>
+  );
+}
+
+interface RestorePointCardProps {
+  plan: PreparedPlan;
+  lost: number | null;
+  by: string;
+  onSelect(at: string | null): void;
+}
+
+export function RestorePointCard({ plan, lost, by, onSelect }: RestorePointCardProps) {
+  const { timeline, restore, point, proposed, outlook } = plan;
+  const listed = useMemo(() => (timeline === null ? [] : listRestorePoints(timeline)), [timeline]);
+  const [isTyping, setTyping] = useState(false);
+  if (timeline === null || restore === null || timeline.systems.every(({ tracks }) => tracks.length === 0)) return null;
+  const points = withSelection(listed, restore);
+  const statuses = new Set(points.flatMap(({ systems }) => systems.map(({ status }) => status)));
+  const systems = timeline.systems.map(
+    ({ system }) => outlook.systems.find((one) => one.system === system) ?? { system, after: [], assumed_up: [] },
+  );
+  return (
+    <section className="card point-card" aria-label={TIMELINE.title}>
+      <header>
+        <h2>{TIMELINE.title}</h2>
+        {point !== null && !isTyping && (
+          <Button look="quiet" onPress={() => setTyping(true)}>
+            {TYPED_TIME.open}
+          </Button>
+        )}
+        {point !== proposed && (
+          <Button look="quiet" onPress={() => onSelect(null)}>
+            {TIMELINE.backToProposed}
+          </Button>
+        )}
+        <div className="end legend">
+          {PointStatus.options.toReversed().map((status) => {
+            const { word, ...look } = POINT_LOOKS[status];
+            return (
+              statuses.has(status) && (
+                <span key={status}>
+                  <Glyph {...look} size={12} />
+                  {word}
+                </span>
+              )
+            );
+          })}
+        </div>
+      </header>
+      {isTyping && <TimeField timeline={timeline} onSelect={onSelect} />}
+      {point !== null && (
+        <Timeline
+          {...{ points, systems, lost, onSelect }}
+          selected={restore.at}
+          lastClean={timeline.signs.length > 0 ? timeline.last_clean : null}
+          outage={filled(plan.outage) ?? null}
+        />
+      )}
+      <Signs signs={timeline.signs} />
+      <PointWarnings timeline={timeline} selection={restore} by={by} onTested={plan.reload} />
+    </section>
+  );
+}

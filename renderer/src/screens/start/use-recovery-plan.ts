@@ -1,0 +1,134 @@
+/** Derives the request from the form, and asks the engine for its timeline, its preview and its pre-flight check. */
+import { useEffect, useMemo, useState } from 'react';
+import type { HomeView } from '../../../../electron/contract/home.ts';
+import type { IncidentOutlook, IncidentRequest } from '../../../../electron/contract/incident-start.ts';
+import type { IncidentView } from '../../../../electron/contract/incident-view.ts';
+import { proposeRestorePoint, selectRestorePoint } from '../../../../electron/contract/restore-timeline.ts';
+import { iso } from '../../../../electron/contract/wording.ts';
+import { useQuery } from '../../engine-context.ts';
+import { type ParamValues, useTypedParams } from './param-values.ts';
+import { findOpenIncident, type PlannedSystem, planSystems, type Selection } from './plan-systems.ts';
+import { filled, type StartDraft } from './start-draft.ts';
+
+const PAUSE_MS = 250;
+
+/** Keeps the previous result while the next one loads, so that the form keeps its position and focus. */
+function useLatest<T>(result: T | null): T | null {
+  const [latest, setLatest] = useState(result);
+  if (result !== null && result !== latest) setLatest(result);
+  return result ?? latest;
+}
+
+/** Returns false while the user is still moving along the timeline, because each check logs in to the targets. */
+function useIsSettled(point: string | null): boolean {
+  const [settled, setSettled] = useState(point);
+  useEffect(() => {
+    const timer = setTimeout(() => setSettled(point), PAUSE_MS);
+    return () => clearTimeout(timer);
+  }, [point]);
+  return point === null || settled === point;
+}
+
+function describeTargets(systems: readonly PlannedSystem[], draft: StartDraft, paramsOf: (id: string) => ParamValues) {
+  const moved = systems.filter(
+    ({ takesAddress, site }) => takesAddress && filled(draft.addresses[site] ?? '') !== undefined,
+  );
+  return {
+    systems: systems.map(({ runbook }) => runbook),
+    targets: Object.fromEntries(moved.map(({ site }) => [site, draft.addresses[site] ?? ''])),
+    params: Object.fromEntries(systems.map(({ system, runbook }) => [system, { ...paramsOf(runbook) }])),
+  };
+}
+
+/** The default address is the old site, which must never be checked in place of the new one. */
+function canCheck({ system, site, takesAddress }: PlannedSystem, draft: StartDraft, outlook: IncidentOutlook | null) {
+  const run = outlook?.systems.find((one) => one.system === system)?.run;
+  if (run == null || (takesAddress && filled(draft.addresses[site] ?? '') === undefined)) return false;
+  return run.questions.every(({ name, problem }) => problem === null || !run.of_tests.includes(name));
+}
+
+function usePreflight(request: IncidentRequest | null) {
+  const { result, error, reload } = useQuery('incident.check', request);
+  const answer = error ?? result;
+  const [outdated, setOutdated] = useState<typeof answer>(null);
+  const isChecking = request !== null && (answer === null || answer === outdated);
+  const again = (): void => {
+    setOutdated(answer);
+    reload();
+  };
+  const current = isChecking || error !== null ? null : result;
+  return { result: current, latest: useLatest(current), error: isChecking ? null : error, isChecking, again };
+}
+
+/**
+ * Systems that join an open incident share its start and its restore point.
+ * @param incident The incident that already lists their runbooks.
+ * @param ongoing The incident that the engine would add them to.
+ */
+function inheritFromIncident(incident: IncidentView | undefined, ongoing: IncidentOutlook['outage'], home: HomeView, draft: StartDraft) {
+  const kept = incident?.outage_at ?? (ongoing?.is_own === true ? ongoing.outage_at : null);
+  return {
+    outage: kept ?? (draft.outage === '' ? (ongoing?.outage_at ?? '') : draft.outage),
+    isOutageKept: kept !== null,
+    commonPoint: (incident ?? home.incidents?.find(({ id }) => id === ongoing?.id))?.restore_point,
+  };
+}
+
+export function useRecoveryPlan(selection: Selection, home: HomeView, draft: StartDraft) {
+  const { mode } = selection;
+  const values = useTypedParams(mode);
+  const systems = planSystems(selection, draft.servers);
+  const runbooks = systems.map(({ runbook }) => runbook);
+  const params = Object.fromEntries(runbooks.map((id) => [id, { ...values.judgedOf(id) }]));
+  const listing = useQuery('incident.timeline', { runbooks, mode, params });
+  const timeline = useLatest(listing.result);
+  const best = useMemo(() => (timeline === null ? null : proposeRestorePoint(timeline)), [timeline]);
+  const [ongoing, setOngoing] = useState<IncidentOutlook['outage']>(null);
+  const offered = findOpenIncident(home.incidents ?? [], systems, mode);
+  const incident = draft.joins ? offered : undefined;
+  const { outage, isOutageKept, commonPoint } = inheritFromIncident(incident, ongoing, home, draft);
+  const proposed = best === null ? null : (commonPoint ?? best);
+  const point = proposed === null ? null : (draft.point ?? proposed);
+  const isListed = (listing.result ?? listing.error) !== null;
+  const isSettled = useIsSettled(draft.point);
+
+  const scope = { mode, restore_point: point ?? undefined };
+  const [openedAt] = useState(Date.now);
+  const requestWith = (paramsOf: (id: string) => ParamValues): IncidentRequest => ({
+    ...{ ...scope, ...describeTargets(systems, draft, paramsOf) },
+    ...{ outage_at: incident === undefined ? filled(outage) : undefined, incident: incident?.id },
+  });
+  const preview = useQuery('incident.prepare', isListed && isSettled ? requestWith(values.judgedOf) : null);
+  const outlook = useLatest(preview.result);
+  if (outlook !== null && outlook.outage !== ongoing) setOngoing(outlook.outage);
+
+  const checked = mode === 'live' ? systems.filter((one) => canCheck(one, draft, outlook)) : [];
+  const isChecked = checked.length > 0 && isListed && isSettled;
+  const check = usePreflight(isChecked ? { ...scope, ...describeTargets(checked, draft, values.judgedOf) } : null);
+  const since = filled(outage) ?? iso(openedAt);
+  const restore = useMemo(
+    () => (timeline === null ? null : selectRestorePoint(timeline, point ?? since, since)),
+    [timeline, point, since],
+  );
+  const reload = (): void => {
+    listing.reload();
+    preview.reload();
+  };
+  return {
+    ...{ mode, systems, values, timeline, proposed, point, restore, outlook, offered, incident, outage, since },
+    ...{ isOutageKept, isListed, reload, requestWith },
+    check: { ...check, isComplete: checked.length === systems.length },
+    error: listing.error ?? preview.error,
+  };
+}
+
+export type RecoveryPlan = ReturnType<typeof useRecoveryPlan>;
+/** The plan once the engine has answered. */
+export type PreparedPlan = RecoveryPlan & { outlook: IncidentOutlook };
+
+/** The systems that the engine could prepare, with the values that are still being typed. */
+export const runsOf = ({ outlook, values }: PreparedPlan) =>
+  outlook.systems.flatMap(({ run, ...system }) =>
+    run === null ? [] : [{ ...system, run: values.withTyped(system.runbook, run) }],
+  );
+export type PreparedSystem = ReturnType<typeof runsOf>[number];
