@@ -68,3 +68,8 @@ function errorLines({ message, hint, at }: ErrorEnvelope): string[] {
   const place = isNamed ? '' : [at?.file, at?.line, at?.column].filter((part) => part !== undefined).join(':');
   return [`blackstart: ${place === '' ? '' : `${place}: `}${message}`, ...(hint === undefined ? [] : [`  ${hint}`])];
 }
+
+/** Returns whether the user can be prompted. Tabletop exercises are driven by the answers file regardless. */
+export function isInteractiveSession({ terminal }: { terminal: Terminal }): boolean {
+  return terminal.interactive && !terminal.json;
+}

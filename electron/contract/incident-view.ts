@@ -105,6 +105,8 @@ export const IncidentView = z.object({
   restore_point: z.string().optional(),
   /** A start is recorded, so its systems start by themselves. */
   is_conducted: z.literal(true).optional(),
+  /** Several systems were started together, so they are also resumed together. */
+  is_joint: z.literal(true).optional(),
   /** The person in whose name the remaining systems start. */
   operator: z.object({ id: z.string(), name: z.string() }).optional(),
   /** Work remains that no process is doing, as after a crash. `incident.resume` continues it. */

@@ -57,6 +57,7 @@ export const IncidentEvent = z.discriminatedUnion('type', [
     what: z.string().optional(),
     is_attack: z.boolean(),
     tampering: Tampering.optional(),
+    is_joint: z.boolean(),
   }),
   /** Replaces any earlier plan for the runbook. */
   defineEvent('incident.planned', { ...of, ...SystemPlan.shape }),

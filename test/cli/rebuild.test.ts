@@ -29,9 +29,9 @@ it('rebuilds with --to and restores in place without it, and never asks which', 
 });
 
 it.each([
-  ['data-only', ['shop', ...TO], '--to requires a system with snapshots, and shop has none.'],
-  ['rebuilt', ['shop-restore', ...TO], '--to requires a rebuild, but shop-restore only restores data.'],
-  ['rebuilt', ['shop', '--to', 'new.example.com'], '"new.example.com" is not a valid target address.'],
+  ['data-only', ['shop', ...TO], 'Shop has no host that ssh://root@new.example.com could replace.'],
+  ['data-only', ['shop', '--snapshot', 'latest'], '--snapshot requires a system with snapshots, and shop has none.'],
+  ['rebuilt', ['shop', '--to', 'ftp://new.example.com'], '"ftp://new.example.com" is not a valid target address.'],
 ])('explains why %s cannot take %j', async (folder, words, message) => {
   expect(errorOf(await recover(folder, ...words, '--json'))).toMatchObject({ code: 'usage', message });
 });

@@ -17,11 +17,12 @@ import { type Answers, parseAnswers } from '../../engine/recovery/run/manager/an
 import { CliCommand } from '../cli-command.ts';
 import { printCommand } from '../how-to-resume.ts';
 import { parseChoice } from '../option-values.ts';
-import { isInteractiveSession, runInTerminal } from '../run-in-terminal.ts';
+import { runInTerminal } from '../run-in-terminal.ts';
 import { Questions, requireAnswer } from '../run-in-terminal/questions.ts';
 import type { Session } from '../session.ts';
 import { introduceExample } from './demo-example.ts';
 import { demoPrepareCommand } from './demo-prepare.ts';
+import { isInteractiveSession } from '../terminal.ts';
 
 interface Options {
   fresh?: boolean;

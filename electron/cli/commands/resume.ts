@@ -1,9 +1,14 @@
+import type { ExitStatus } from '../../contract/exit-codes.ts';
+import type { IncidentView } from '../../contract/incident-view.ts';
 import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
-import { runInTerminal, isInteractiveSession, paceAtTerminal } from '../run-in-terminal.ts';
-import { askResumingOperator } from '../run-in-terminal/before-start.ts';
+import { runInTerminal, paceAtTerminal } from '../run-in-terminal.ts';
+import { askResumingOperator } from '../recover/ask-operator.ts';
+import { conductInTerminal } from '../recover/conduct-in-terminal.ts';
+import { readSystemAnswers } from '../recover/system-answers.ts';
 import { Questions } from '../run-in-terminal/questions.ts';
 import type { Session } from '../session.ts';
 import { CliCommand } from '../cli-command.ts';
+import { isInteractiveSession } from '../terminal.ts';
 
 interface Options {
   answers?: string;
@@ -16,8 +21,8 @@ interface Options {
 
 export function resumeCommand(): CliCommand {
   return new CliCommand('resume')
-    .description('resume a run that was interrupted, failed or is waiting for input')
-    .runArgument()
+    .description('resume a run or incident that was interrupted, failed or is waiting for input')
+    .argument('<run>', 'run ID, ID prefix, incident ID, or "last"')
     .option('--answers <file>', 'read answers from a YAML file instead of prompting')
     .option('--retry', 'retry failed and interrupted steps; always on in a rehearsal')
     .choiceOption(
@@ -31,6 +36,8 @@ export function resumeCommand(): CliCommand {
     .example('blackstart resume last --retry')
     .handle(async (session, run: string, options: Options) => {
       const folder = await session.signing();
+      const incident = findIncidentToResume(folder, run);
+      if (incident !== undefined) return resumeIncident(session, folder, incident, options);
       const { mode, operator, finished, plan } = folder.runs.stateOf(run);
       const named = options.operator ?? operator?.id;
       const who =
@@ -52,6 +59,31 @@ export function resumeCommand(): CliCommand {
           }),
       );
     });
+}
+
+/** `last` stands for an unfinished live recovery of several systems, if there is one. */
+function findIncidentToResume({ incidents }: DataFolder, name: string): IncidentView | undefined {
+  return incidents.list().find(({ id, mode, state, is_joint, members, total }) => {
+    const isUnfinished = total.recovered < total.of || members.some(({ run }) => run?.finished_at === null);
+    const isMeant = name === 'last' ? is_joint === true && isUnfinished : name === id;
+    return isMeant && mode === 'live' && state === 'open';
+  });
+}
+
+async function resumeIncident(
+  session: Session,
+  folder: DataFolder,
+  { id, operator, members }: IncidentView,
+  options: Options,
+): Promise<ExitStatus> {
+  const systems = members.map(({ system }) => system);
+  const answersOf = readSystemAnswers(session, options.answers, systems);
+  const named = options.operator ?? operator?.id;
+  const who = isInteractiveSession(session) ? await askResumingOperator(session, folder, named) : { operator: named };
+  const retry = options.retry === true ? (options.operator ?? operator?.name ?? 'unattended') : undefined;
+  return conductInTerminal(session, folder, { ...options, retry, namesSystems: true, answersOf }, (conductor) =>
+    conductor.resume({ id, ...who, runbook: options.runbook }),
+  );
 }
 
 /** Reports any edits to the runbook and prompts for the version to use. Without a terminal, the old version is kept. */

@@ -33,8 +33,8 @@ import { Dialog } from '../prove/dialog.ts';
 import { openBackup } from '../prove/open-backup.ts';
 import { withProgressLine } from '../prove/print-proof.ts';
 import { QuestionCancelled } from '../question-cancelled.ts';
-import { isInteractiveSession } from '../run-in-terminal.ts';
 import type { Session } from '../session.ts';
+import { isInteractiveSession } from '../terminal.ts';
 
 export function systemAddCommand(): CliCommand {
   return withAddOptions(new CliCommand('add'))

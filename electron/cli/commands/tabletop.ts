@@ -24,7 +24,8 @@ import { HANDOUT_OPTION, type PaperFiles, SHEET_OPTION, writePapers } from '../w
 import { requireTabletopAnswers } from '../../engine/recovery/run/manager/answers.ts';
 import { findSystem, listSystems } from '../../engine/console/tasks/find-system.ts';
 import { RUNBOOK_SUFFIX, runbooksIn } from '../../engine/runbooks/format/library.ts';
-import { type RunOptions, startRun, withRunOptions } from './run.ts';
+import { type RunOptions, withRunOptions } from '../run-options.ts';
+import { startExercise } from './run.ts';
 
 const SCENARIO_ARGUMENT = ['<scenario>', 'scenario ID or path'] as const;
 const FACT_OPTION = [
@@ -152,7 +153,7 @@ function runCommand(): CliCommand {
         throw new EngineError('usage', `${stray} cannot be used with a ${isScenario ? 'scenario' : 'runbook'}.`, {
           hint: `Omit ${stray}.`,
         });
-      return isScenario ? runScenario(session, name, options) : startRun(session, name, 'tabletop', options);
+      return isScenario ? runScenario(session, name, options) : startExercise(session, name, 'tabletop', options);
     });
 }
 

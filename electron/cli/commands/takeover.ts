@@ -1,8 +1,9 @@
 import { existsSync } from 'node:fs';
-import { runInTerminal, isInteractiveSession } from '../run-in-terminal.ts';
-import { askResumingOperator } from '../run-in-terminal/before-start.ts';
+import { runInTerminal } from '../run-in-terminal.ts';
+import { askResumingOperator } from '../recover/ask-operator.ts';
 import { CliCommand } from '../cli-command.ts';
 import { appendParam } from '../option-values.ts';
+import { isInteractiveSession } from '../terminal.ts';
 
 interface Options {
   operator: string;

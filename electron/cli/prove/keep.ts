@@ -9,7 +9,6 @@ import { proposeChecks, proposeRowCount } from '../../engine/system/plan/propose
 import { isRehearsalUnisolated } from '../../engine/system/plan/rehearse-saved.ts';
 import type { BackupToKeep } from '../../engine/system/plan/try-checks.ts';
 import { requireTable } from '../../engine/console/tasks/prove.ts';
-import { isInteractiveSession } from '../run-in-terminal.ts';
 import { QuestionCancelled } from '../question-cancelled.ts';
 import type { Session } from '../session.ts';
 import { findBackupContaining } from './ask-checks.ts';
@@ -24,6 +23,7 @@ import { Dialog } from './dialog.ts';
 import type { KeepOptions } from './keep-options.ts';
 import { offerSigning, printKept, printNextSteps } from './print-kept.ts';
 import { withProgressLine } from './print-proof.ts';
+import { isInteractiveSession } from '../terminal.ts';
 
 export interface ProvenBackup {
   proof: BackupProof;

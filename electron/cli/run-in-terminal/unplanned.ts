@@ -2,6 +2,7 @@
  * Dialogs for ad-hoc actions: changing a parameter or restore point, running a command, opening a terminal and writing
  * a status update.
  */
+import { listFindings } from '../../contract/place-tests.ts';
 import type { RunCommand, RunView, StepView } from '../../contract/run.ts';
 import { sortValues } from '../../contract/run/sort-values.ts';
 import { describeDueAudiences, draftStatus } from '../../contract/run/status-text.ts';
@@ -42,7 +43,7 @@ export async function askToChange(at: TerminalPrompt, view: RunView, step: StepV
   if (now === '') return 'again';
   if (view.mode === 'live' && !value.name.includes('/')) {
     const tests = await testPlaces(at.folder, view.runbook.id, { [value.name]: now }, view.id).catch(() => []);
-    printTargetTests(at.questions, tests, []);
+    printTargetTests(at.questions, listFindings(tests, []));
   }
   return finishChange(at, view, step, value, now);
 }

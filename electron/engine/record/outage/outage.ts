@@ -95,12 +95,7 @@ export function findDownAtStart(
   marked: () => readonly string[],
 ): string[] {
   if (mode === 'live') {
-    if (said.length > 0)
-      throw new EngineError(
-        'usage',
-        '--simulate-down is only supported in an exercise. A live recovery uses the services that are marked as down on this laptop.',
-        { hint: 'To mark services as down, run: blackstart service-status mark SERVICE… --by NAME' },
-      );
+    refuseSimulatedInLiveRun(said);
     return [...marked()];
   }
   requireKnownDependencies(runbooks, said, ['This exercise does not depend on', 'Use one of its dependencies']);
@@ -131,4 +126,13 @@ export function createOutageView(runbooks: readonly Runbook[], { dead, marked }:
 
 function countDependents({ runbooks }: ServiceDependency): number {
   return runbooks.reduce((sum, { dependents }) => sum + dependents.length, 0);
+}
+
+export function refuseSimulatedInLiveRun(services: readonly string[]): void {
+  if (services.length > 0)
+    throw new EngineError(
+      'usage',
+      '--simulate-down is only supported in an exercise. A live recovery uses the services that are marked as down on this laptop.',
+      { hint: 'To mark services as down, run: blackstart service-status mark SERVICE… --by NAME' },
+    );
 }

@@ -29,6 +29,7 @@ export interface IncidentRecord {
   /** The next four are absent unless `incident.started` was recorded. */
   what?: string | undefined;
   is_attack?: boolean;
+  is_joint?: boolean;
   tampering?: Tampering | undefined;
   operator?: { id: string; name: string } | undefined;
   /** Keyed by runbook. */
@@ -120,6 +121,7 @@ function applyConduct(incident: IncidentRecord, { type, data }: IncidentEvent): 
     case 'incident.started':
       incident.what ??= data.what;
       incident.is_attack = incident.is_attack === true || data.is_attack;
+      incident.is_joint ||= data.is_joint;
       incident.tampering ??= data.tampering;
       incident.operator = data.operator ?? incident.operator;
       return;

@@ -11,7 +11,7 @@ export function commonRestorePoint({ plans }: IncidentRecord): string | null {
 
 export function viewConduct(
   record: IncidentRecord,
-): Pick<IncidentView, 'what' | 'is_attack' | 'tampering' | 'restore_point' | 'is_conducted' | 'operator'> {
+): Pick<IncidentView, 'what' | 'is_attack' | 'tampering' | 'restore_point' | 'is_conducted' | 'is_joint' | 'operator'> {
   const { what, is_attack, tampering, operator } = record;
   const restore_point = commonRestorePoint(record);
   return {
@@ -20,6 +20,7 @@ export function viewConduct(
     ...(tampering === undefined ? {} : { tampering }),
     ...(restore_point === null ? {} : { restore_point }),
     ...(record.plans.size === 0 ? {} : { is_conducted: true }),
+    ...(record.is_joint === true ? { is_joint: true } : {}),
     ...(operator === undefined ? {} : { operator }),
   };
 }

@@ -66,7 +66,7 @@ export async function recordStart(
   const events: IncidentEvent[] = [
     ...opened,
     ...createAddedEvents({ id: incident, members: joined?.members ?? [] }, members, by),
-    { type: 'incident.started', data: { ...of, ...started } },
+    { type: 'incident.started', data: { ...of, ...started, is_joint: systems.length > 1 } },
     ...systems.map((one): IncidentEvent => ({
       type: 'incident.planned',
       data: { ...of, restore_point, ...toSystemPlan(folder, request, joined, one) },

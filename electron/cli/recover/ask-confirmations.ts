@@ -1,0 +1,91 @@
+/** Prompts for the confirmations and reasons that all runs of a recovery share. */
+import { joinLines } from '../../contract/escape-invisible.ts';
+import { type IncidentCheck, judgePreflight } from '../../contract/incident-check.ts';
+import type { IncidentOutlook } from '../../contract/incident-start.ts';
+import type { RunPreparation } from '../../contract/run-methods.ts';
+import { describeChange } from '../../contract/snapshot-changes.ts';
+import { formatUtcDateTime, systemName } from '../../contract/wording.ts';
+import { WHY_NOT_READY } from '../../engine/recovery/run/manager/validate-start.ts';
+import { QuestionCancelled } from '../question-cancelled.ts';
+import type { Questions } from '../run-in-terminal/questions.ts';
+import { askYesOrNo } from '../run-in-terminal/terminal-prompt.ts';
+import type { StartDraft } from './start-draft.ts';
+
+export async function askReasons(draft: StartDraft): Promise<void> {
+  const { questions, request } = draft;
+  const { systems } = await draft.outlook();
+  const listFor = (need: RunPreparation['needs'][number], describe: (run: RunPreparation) => string): string[] =>
+    systems.flatMap(({ system, run }) => (run?.needs.includes(need) ? [draft.about(system, describe(run))] : []));
+  const unsigned = listFor('unsigned', (run) => `This runbook has no trusted signature (${run.signature.state}).`);
+  if (unsigned.length > 0) request.acknowledge_unsigned ??= await askWhy(questions, unsigned);
+  const unready = listFor('not-ready', describeNotReady);
+  if (unready.length > 0) request.proceed_not_ready ??= await askWhy(questions, unready);
+}
+
+function describeNotReady({ readiness, doubt, short_of = [] }: RunPreparation): string {
+  const few = short_of.map(
+    ({ role, wanted, enrolled }) =>
+      `Not enough people with the role ${role}: ${wanted} required, ${enrolled} enrolled.`,
+  );
+  return [WHY_NOT_READY[readiness], doubt ?? '', ...few].filter((words) => words !== '').join(' ');
+}
+
+async function askWhy(questions: Questions, warnings: readonly string[]): Promise<string> {
+  for (const warning of warnings) questions.say(warning);
+  for (;;) {
+    const reason = (
+      await questions.line('Reason for starting anyway (recorded in the audit log; Ctrl-C to cancel): ')
+    ).trim();
+    if (reason !== '') return reason;
+  }
+}
+
+/** A site that is not confirmed here is asked about again by its first run. */
+export async function askFences({ questions, request }: StartDraft, outlook: IncidentOutlook, check: IncidentCheck) {
+  for (const { site } of outlook.sites.filter(({ needs_fence }) => needs_fence)) {
+    const probe = check.old_sites.find((one) => one.site === site && one.state !== 'silent');
+    if (probe !== undefined)
+      request.old_site_reasons = { ...request.old_site_reasons, [site]: await askWhy(questions, [probe.text]) };
+    if (await askYesOrNo({ questions }, `Is ${site} stopped, or cut off from the network?`))
+      request.fenced = [...(request.fenced ?? []), site];
+  }
+}
+
+/** Production may have been compromised when a snapshot was taken. */
+export async function askReviews({ questions, request }: StartDraft, { systems }: IncidentOutlook): Promise<void> {
+  for (const { system, snapshot } of systems) {
+    // A snapshot that nobody has ever accepted has no changes to list. Its run shows what it starts.
+    if (snapshot?.needs_review !== true || snapshot.changes === null) continue;
+    questions.say(`The snapshot of ${systemName(system)} differs from the one that was last reviewed:`);
+    for (const change of snapshot.changes) questions.say(`  ${joinLines(describeChange(change))}`);
+    if (await askYesOrNo({ questions }, 'Are these changes expected?'))
+      request.reviewed = { ...request.reviewed, [system]: snapshot.id };
+  }
+}
+
+export async function askToBegin({ questions }: StartDraft, outlook: IncidentOutlook, check: IncidentCheck) {
+  for (const line of ['', ...describeOrder(outlook)]) questions.say(line);
+  const { state } = judgePreflight(check);
+  const isBlocked = state === 'failed' || state === 'unanswered';
+  const question = isBlocked ? 'Not all targets passed the pre-flight check. Start anyway?' : 'Start the recovery?';
+  await questions.discardTypedLines();
+  if (!(await askYesOrNo({ questions }, question, isBlocked ? 'no' : 'yes'))) throw new QuestionCancelled('declined');
+}
+
+export function describeOrder({ systems, finish_at, is_within_rto }: IncidentOutlook): string[] {
+  const names = (list: readonly string[]): string => list.map(systemName).join(', ');
+  const rows = systems.map(({ system, is_rebuild, target, after, assumed_up }, index) => {
+    const facts = [
+      `${is_rebuild ? 'rebuild' : 'restore data'} ${target === null ? 'in place' : `on ${target}`}`,
+      ...(after.length === 0 ? [] : [`after ${names(after)}`]),
+      ...(assumed_up.length === 0 ? [] : [`assuming that ${names(assumed_up)} is up`]),
+    ];
+    return `  ${String(index + 1).padStart(3)}  ${systemName(system)}: ${facts.join('; ')}`;
+  });
+  const rto = is_within_rto === null ? '' : is_within_rto ? ', within every RTO' : ', later than an RTO allows';
+  return [
+    'Recovery order:',
+    ...rows,
+    ...(finish_at === null ? [] : [`Estimated finish: ${formatUtcDateTime(finish_at)}${rto}.`]),
+  ];
+}

@@ -1,0 +1,53 @@
+/** Selects and authenticates the operator of a live recovery. */
+import { EngineError } from '../../contract/errors.ts';
+import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
+import { failIfCancelled } from '../run-in-terminal/before-start.ts';
+import { chooseFrom } from '../run-in-terminal/choose-from.ts';
+import { Questions } from '../run-in-terminal/questions.ts';
+import { askPassphrase } from '../run-in-terminal/terminal-prompt.ts';
+import type { Session } from '../session.ts';
+
+/** @throws QuestionCancelled */
+export async function askLiveOperator(
+  questions: Questions,
+  folder: DataFolder,
+  named: string | undefined,
+): Promise<{ operator: string; passphrase: string }> {
+  const operator = named ?? (await askOperatorName(questions, folder));
+  return { operator, passphrase: await passphraseOf(questions, folder, operator) };
+}
+
+export function askResumingOperator({ io }: Session, folder: DataFolder, named: string | undefined) {
+  return failIfCancelled(() => askLiveOperator(new Questions(io), folder, named));
+}
+
+async function askOperatorName(questions: Questions, folder: DataFolder): Promise<string> {
+  const people = folder.people.list().filter(({ revoked_at }) => revoked_at === null);
+  if (people.length === 0)
+    throw new EngineError(
+      'usage',
+      'A live run requires an enrolled operator, but no people are enrolled on this laptop.',
+      {
+        hint: 'To enroll yourself, run: blackstart people enroll "YOUR NAME" --role operator',
+      },
+    );
+  for (;;) {
+    const person = await chooseFrom({ questions }, people, 'Operator (number or name): ');
+    if (person !== null) return person.id;
+  }
+}
+
+/** Rejects a name that is not enrolled before prompting for the passphrase. */
+async function passphraseOf(questions: Questions, folder: DataFolder, named: string): Promise<string> {
+  const person = folder.people.findNamed(named);
+  if (person === null)
+    throw new EngineError('refused', `${named} is not enrolled on this laptop.`, {
+      hint: 'Specify an enrolled person with --operator. To list them, run: blackstart people list',
+    });
+  const passphrase = await askPassphrase({ folder, questions }, person);
+  if (passphrase === null)
+    throw new EngineError('waiting', `The run was not started because the passphrase for ${person.name} is required.`, {
+      hint: 'Run the command again and enter the passphrase.',
+    });
+  return passphrase;
+}

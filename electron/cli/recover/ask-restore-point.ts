@@ -1,0 +1,129 @@
+/** Prompts for one restore point for all backups of all systems. */
+import {
+  type CopySlot,
+  describeCopyStatus,
+  isLateCopy,
+  secondsLostWith,
+  warnOfNewerMatch,
+  whyLossUnknown,
+} from '../../contract/copies.ts';
+import { describeError } from '../../contract/errors.ts';
+import { joinLines } from '../../contract/escape-invisible.ts';
+import { LATEST, type SystemOutlook } from '../../contract/incident-start.ts';
+import { roundedDuration } from '../../contract/outage-words.ts';
+import { RECOVERY_TIME } from '../../contract/point-in-time.ts';
+import {
+  listRestorePoints,
+  proposeRestorePoint,
+  type RestoreTimeline,
+  selectRestorePoint,
+  snapToRestorePoint,
+} from '../../contract/restore-timeline.ts';
+import { parseTypedTime } from '../../contract/typed-time.ts';
+import { iso } from '../../contract/wording.ts';
+import { proveOfferedCopy } from '../../engine/console/tasks/prove-offered-copy.ts';
+import { chooseCopy } from '../run-in-terminal/choose-copy.ts';
+import { describePoint, describeSelection, describeSigns } from './restore-point-text.ts';
+import type { StartDraft } from './start-draft.ts';
+
+const LATEST_SHOWN = 4;
+const AROUND_PROPOSED = 2;
+
+/** @param isGiven `--restore-point` was used. */
+export async function askRestorePoint(draft: StartDraft, isGiven: boolean): Promise<void> {
+  const timeline = await draft.timeline();
+  const hasTime = timeline.systems.some(({ system }) => RECOVERY_TIME in draft.paramsOf(system));
+  // The restore points of a single series are its backups, which are listed by name.
+  const hasChoice = timeline.systems.flatMap(({ tracks }) => tracks).length > 1 || timeline.signs.length > 0;
+  if (!isGiven && (draft.isSeveral || (hasChoice && !hasTime))) await chooseTime(draft, timeline);
+  await printRestorePoint(draft, { withSigns: isGiven });
+  for (const system of (await draft.outlook()).systems)
+    for (const { name } of system.run?.copies ?? []) await askBackup(draft, system.system, name);
+}
+
+export async function printRestorePoint(draft: StartDraft, { withSigns }: { withSigns: boolean }): Promise<void> {
+  if (draft.request.restore_point === LATEST) return;
+  const [timeline, { restore_point: at }] = [await draft.timeline(), await draft.outlook()];
+  const selection = at === null ? [] : describeSelection(selectRestorePoint(timeline, at, draft.incidentStart()));
+  for (const line of [...(withSigns ? describeSigns(timeline) : []), ...selection])
+    draft.questions.say(joinLines(line));
+}
+
+/** Does not prompt if the latest restore point is beyond doubt. */
+async function chooseTime(draft: StartDraft, timeline: RestoreTimeline): Promise<void> {
+  const { questions, request } = draft;
+  const proposed = proposeRestorePoint(timeline);
+  if (proposed === null) return;
+  const points = listRestorePoints(timeline).toReversed();
+  const best = points.findIndex(({ at }) => at === proposed);
+  request.restore_point = proposed;
+  const { warnings } = selectRestorePoint(timeline, proposed, draft.incidentStart());
+  if (points.length === 1 || (best === 0 && warnings.length === 0)) return;
+  for (const line of ['', ...describeSigns(timeline), 'Select a restore point.']) questions.say(joinLines(line));
+  for (const [index, point] of points.entries())
+    if (index < LATEST_SHOWN || Math.abs(index - best) <= AROUND_PROPOSED)
+      questions.say(`  ${String(index + 1).padStart(3)}  ${describePoint(point, lastCleanAfterSigns(timeline))}`);
+  for (;;) {
+    const said = (await questions.line(`Number or time (Enter for ${best + 1}; p and a number to test one): `)).trim();
+    const [, isTest, number] = /^(p)? *(\d{1,4})$/iu.exec(said === '' ? String(best + 1) : said) ?? [];
+    const at = number === undefined ? readTime(timeline, said) : points[Number(number) - 1]?.at;
+    if (at === undefined) questions.say(`  "${said}" is neither a time nor a number from 1 to ${points.length}.`);
+    else if (isTest === undefined) return void (request.restore_point = at);
+    else return chooseTime(draft, await testPoint(draft, timeline, at));
+  }
+}
+
+const lastCleanAfterSigns = ({ signs, last_clean }: RestoreTimeline): string | null =>
+  signs.length === 0 ? null : last_clean;
+
+function readTime(timeline: RestoreTimeline, text: string): string | undefined {
+  const read = parseTypedTime(text, Date.now());
+  return 'at' in read ? snapToRestorePoint(timeline, iso(read.at)) : undefined;
+}
+
+/** Tests the backups of a restore point that have no result yet, and returns the new timeline. */
+async function testPoint(draft: StartDraft, timeline: RestoreTimeline, at: string): Promise<RestoreTimeline> {
+  const selected = selectRestorePoint(timeline, at, draft.incidentStart()).systems.flatMap(({ backups }) => backups);
+  for (const { runbook, check, points } of timeline.systems.flatMap(({ tracks }) => tracks))
+    for (const { point } of selected)
+      if (points.includes(point) && point.proven_at === null) await testBackup(draft, runbook, check, point.name);
+  return draft.timeline();
+}
+
+async function testBackup(draft: StartDraft, id: string, check: string | null, copy: string): Promise<void> {
+  const { questions, folder, request } = draft;
+  questions.say(`Testing ${copy}…`);
+  const tested = proveOfferedCopy(folder, { id, check, copy, by: request.operator ?? '' });
+  questions.say(await tested.then(({ summary }) => summary, describeError));
+}
+
+/** Prompts for a backup that the restore point does not settle, or that a newer file of another series may replace. */
+async function askBackup(draft: StartDraft, system: string, name: string): Promise<void> {
+  const { questions } = draft;
+  const outlook = (await draft.outlook()).systems.find((one) => one.system === system);
+  const slot = outlook?.run?.copies.find((one) => one.name === name);
+  if (outlook === undefined || slot === undefined) return;
+  if (slot.problem !== null) questions.say(draft.about(system, `Restore points for ${slot.title}: ${slot.problem}`));
+  if (slot.chosen === null || name in draft.paramsOf(system)) return;
+  const warning = warnOfNewerMatch(slot, slot.chosen);
+  if (warning === null && isSettled(outlook, slot)) return;
+  if (warning !== null) questions.say(joinLines(draft.about(system, warning)));
+  const outage = Date.parse(draft.incidentStart());
+  const isSound =
+    slot.chosen.suspect === undefined && slot.chosen.standing === 'proven' && !isLateCopy(slot.chosen, outage);
+  const copy =
+    (isSound && warning === null) || slot.copies.length === 1
+      ? slot.chosen
+      : await chooseCopy(questions, slot, outage, (one) =>
+          testBackup(draft, slot.called ?? outlook.runbook, slot.check, one.name),
+        );
+  if (copy === null) return askBackup(draft, system, name);
+  draft.setParams(system, { [name]: copy.value });
+  const lost = secondsLostWith(copy, outage);
+  const loss = lost === null ? whyLossUnknown(copy, outage).warning : `Estimated data loss: ${roundedDuration(lost)}.`;
+  questions.say(
+    draft.about(system, `Restore point for ${slot.title}: ${copy.name}. ${describeCopyStatus(copy)}. ${loss}`),
+  );
+}
+
+const isSettled = ({ params }: SystemOutlook, { name }: CopySlot): boolean => name in params;

@@ -1,0 +1,115 @@
+/** Prompts for the new address of each old site, and checks all targets before anything starts. */
+import { describeHostKey, type HostKey, hostKeyAdvice } from '../../contract/host-key.ts';
+import { type IncidentCheck, judgePreflight } from '../../contract/incident-check.ts';
+import type { IncidentOutlook, SiteOutlook } from '../../contract/incident-start.ts';
+import { systemName } from '../../contract/wording.ts';
+import { acceptHostKey } from '../../engine/record/journal/host-keys.ts';
+import { chooseFrom } from '../run-in-terminal/choose-from.ts';
+import { printTargetTests } from '../run-in-terminal/print-target-tests.ts';
+import type { StartDraft } from './start-draft.ts';
+
+interface Setting {
+  id: string;
+  name: string;
+  change(): Promise<void>;
+}
+
+export async function askTargets(draft: StartDraft): Promise<void> {
+  const { sites, choices } = await draft.outlook();
+  for (const site of sites)
+    if (site.target === null && choices.some(({ system, can_move }) => can_move && site.systems.includes(system)))
+      await askTarget(draft, site);
+}
+
+async function askTarget(draft: StartDraft, { site, kind, systems }: SiteOutlook): Promise<void> {
+  const { questions } = draft;
+  const form = kind === 'cluster' ? 'kubernetes://CONTEXT' : 'USER@HOST';
+  for (;;) {
+    questions.say(`${systems.map(systemName).join(', ')} ran on ${site}.`);
+    const address = (await questions.line(`New ${kind} (${form}; Enter to restore in place): `)).trim();
+    draft.setTarget(site, address);
+    const { problem } =
+      (await draft.outlook()).systems.find((one) => one.problem && systems.includes(one.system)) ?? {};
+    if (problem == null || address === '') return;
+    questions.say(`${problem.message} ${problem.hint ?? ''}`);
+  }
+}
+
+/** Repeats the check until it passes, or the operator continues anyway. */
+export async function confirmTargets(draft: StartDraft): Promise<IncidentCheck> {
+  const declined = new Set<string>();
+  for (;;) {
+    const check = await draft.check();
+    const key = check.host_keys.find(({ fingerprint }) => !declined.has(fingerprint));
+    if (key !== undefined) {
+      if (!(await askHostKey(draft, key))) declined.add(key.fingerprint);
+      continue;
+    }
+    printCheck(draft, check);
+    const { state } = judgePreflight(check);
+    const settings = state === 'failed' || state === 'unanswered' ? listSettings(draft, await draft.outlook()) : [];
+    if (settings.length === 0) return check;
+    const prompt = 'Parameter to change (number or name; Enter to continue): ';
+    const chosen = await chooseFrom({ questions: draft.questions, empty: null }, settings, prompt);
+    if (chosen === null) return check;
+    await chosen.change();
+  }
+}
+
+async function askHostKey({ questions, folder, request }: StartDraft, key: HostKey): Promise<boolean> {
+  questions.say(`${describeHostKey(key)} ${hostKeyAdvice(key)}`);
+  if ((await questions.line('Type yes to accept this key: ')).trim().toLowerCase() !== 'yes') return false;
+  const by = folder.people.findNamed(request.operator ?? '')?.name ?? '';
+  acceptHostKey(folder.journal, key, { by, unattended: false });
+  return true;
+}
+
+/** With several systems, only the findings that did not pass are listed. */
+export function printCheck(draft: StartDraft, check: IncidentCheck): void {
+  const tests = check.systems.flatMap(({ system, targets }) =>
+    targets.map(({ title, findings }) => ({
+      title: draft.about(system, title),
+      findings: findings.filter(({ outcome }) => !draft.isSeveral || outcome !== 'pass'),
+    })),
+  );
+  const conflicts = check.conflicts.map(({ target, outcome, text, fix }) => ({
+    title: `shared target ${target}`,
+    findings: [{ outcome, words: `${text} ${fix}` }],
+  }));
+  printTargetTests(
+    draft.questions,
+    [...tests, ...conflicts].filter(({ findings }) => findings.length > 0),
+  );
+  const { passed, of } = judgePreflight(check);
+  if (draft.isSeveral) draft.questions.say(`${passed} of ${of} pre-flight checks passed.`);
+}
+
+function listSettings(draft: StartDraft, { sites, systems }: IncidentOutlook): Setting[] {
+  const targets = sites
+    .filter(({ target }) => target !== null)
+    .map((site) => ({
+      id: site.site,
+      name: `new address of ${site.site} = ${site.target ?? ''}`,
+      change: () => askTarget(draft, site),
+    }));
+  const params = systems.flatMap(({ system, target, run }) =>
+    (target === null && run !== null ? run.questions.filter(({ name }) => run.of_places.includes(name)) : []).map(
+      ({ name, value }) => {
+        const id = draft.isSeveral ? `${system}:${name}` : name;
+        return { id, name: `${id} = ${value || '(not set)'}`, change: () => askNewValue(draft, system, name) };
+      },
+    ),
+  );
+  const all = [...targets, ...params];
+  return all.length === 0 ? [] : [...all, { id: 'again', name: 'none, check again', change: () => Promise.resolve() }];
+}
+
+async function askNewValue(draft: StartDraft, system: string, name: string): Promise<void> {
+  const before = draft.request.params;
+  draft.setParams(system, { [name]: (await draft.questions.line(`New value for ${name}: `)).trim() });
+  const { run } = (await draft.outlook()).systems.find((one) => one.system === system) ?? {};
+  const problem = run?.questions.find((one) => one.name === name)?.problem ?? null;
+  if (problem === null) return;
+  draft.request.params = before;
+  draft.questions.say(`Invalid value: ${problem}.`);
+}

@@ -1,0 +1,113 @@
+/** Turns the arguments and options of `recover` into the start of an incident. */
+import { EngineError } from '../../contract/errors.ts';
+import { type IncidentStart, LATEST } from '../../contract/incident-start.ts';
+import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
+import { listChoices, selectSystems, siteKeyOf } from '../../engine/console/tasks/start-incident/select-systems.ts';
+import { refuseSimulatedInLiveRun } from '../../engine/record/outage/outage.ts';
+import { prefersRebuild, refuseStrayClusterOptions } from '../rebuild-options.ts';
+import { readRunParams, readStartFields, type RunOptions } from '../run-options.ts';
+import type { Session } from '../session.ts';
+import { chooseRunbook } from '../system-argument.ts';
+
+export interface RecoverOptions extends RunOptions {
+  all?: boolean;
+}
+
+type Values = Record<string, string>;
+type Sited = { system: string; site: string | null };
+
+export const isForSeveral = (names: readonly string[], { all }: RecoverOptions): boolean =>
+  all === true || names.length > 1;
+
+/** @throws EngineError `usage` or `not-found` */
+export async function readRequest(
+  session: Session,
+  folder: DataFolder,
+  names: readonly string[],
+  options: RecoverOptions,
+): Promise<IncidentStart> {
+  refuseStrayClusterOptions(options);
+  refuseSimulatedInLiveRun(options.simulateDown ?? []);
+  if (options.restorePoint !== undefined && options.time !== undefined)
+    throw new EngineError('usage', '--restore-point and --time cannot be combined.', { hint: 'Remove one of them.' });
+  const isSeveral = isForSeveral(names, options);
+  if (isSeveral) refuseOptionsOfOneSystem(options);
+  const named = listNames(folder, names, options);
+  const systems = isSeveral
+    ? named
+    : [await chooseRunbook(session, folder.library, named[0] ?? '', prefersRebuild('live', options))];
+  const inPlace = { systems, mode: 'live' } as const;
+  const targets = readTargets(selectSystems(folder, inPlace), options.to ?? []);
+  const selected = selectSystems(folder, { ...inPlace, targets });
+  const given = isSeveral ? groupParams(selected, options.param ?? {}) : null;
+  const params = selected.map(({ system, runbook }): [string, Values] => [
+    system,
+    readRunParams(session, runbook, 'live', given === null ? options : { ...options, param: given.get(system) ?? {} }),
+  ]);
+  return {
+    ...readStartFields(options),
+    ...{ ...inPlace, targets, params: Object.fromEntries(params) },
+    // Scripts rely on one system taking its latest backups, and stopping if those are not sound.
+    restore_point: options.restorePoint ?? (isSeveral ? undefined : LATEST),
+  };
+}
+
+function listNames(folder: DataFolder, names: readonly string[], { all = false }: RecoverOptions): string[] {
+  if (all === names.length > 0)
+    throw new EngineError('usage', all ? '--all takes no system names.' : 'No system is named.', {
+      hint: 'Name the systems to recover, or use --all.',
+    });
+  if (!all) return [...names];
+  const own = listChoices(folder).flatMap(({ system, is_example }) => (is_example ? [] : [system]));
+  const broken = folder.library.list().find(({ runbook }) => runbook === null);
+  // Leaving out a system silently would end in "all systems recovered".
+  if (broken !== undefined)
+    throw new EngineError('refused', `--all would leave out ${broken.path}, because that runbook has errors.`, {
+      hint: `Fix the errors that "runbook lint" lists, or name the systems: ${own.join(' ')}.`,
+    });
+  if (own.length > 0) return own;
+  throw new EngineError('not-found', 'No systems have been added.', {
+    hint: 'To see how to add one, run: blackstart system add --help',
+  });
+}
+
+function refuseOptionsOfOneSystem({ time, snapshot }: RecoverOptions): void {
+  if (time !== undefined)
+    throw new EngineError('usage', '--time is only for one system.', { hint: 'Use --restore-point TIME.' });
+  if (snapshot !== undefined)
+    throw new EngineError('usage', '--snapshot is only for one system.', { hint: 'Use --param SYSTEM:snapshot=ID.' });
+}
+
+/** In `OLD=NEW`, a system's name stands for its site. */
+function readTargets(selected: readonly Sited[], addresses: readonly string[]): Values {
+  const sites = [...new Set(selected.map(siteKeyOf))];
+  const hint = `Use --to OLD=NEW once for each of: ${sites.join(', ')}.`;
+  const targets = new Map<string, string>();
+  for (const text of addresses) {
+    const at = text.indexOf('=');
+    const [old, address] = [at < 0 ? null : text.slice(0, at), text.slice(at + 1).trim()];
+    if (old === null && sites.length > 1)
+      throw new EngineError('usage', `The systems are on ${sites.length} hosts or clusters.`, { hint });
+    const owner = selected.find((one) => old === null || [one.site, one.system].includes(old));
+    if (owner === undefined) throw new EngineError('usage', `No selected system is on ${old}.`, { hint });
+    const site = siteKeyOf(owner);
+    if (address === '' || (targets.get(site) ?? address) !== address)
+      throw new EngineError('usage', `--to must give exactly one new address for ${site}.`, { hint });
+    targets.set(site, address);
+  }
+  return Object.fromEntries(targets);
+}
+
+function groupParams(selected: readonly Sited[], given: Values): Map<string, Values> {
+  const params = new Map(selected.map(({ system }): [string, Values] => [system, {}]));
+  for (const [key, value] of Object.entries(given)) {
+    const [system = '', name] = key.split(':');
+    const own = params.get(system);
+    if (own === undefined || name === undefined)
+      throw new EngineError('usage', `--param ${key} does not name a selected system.`, {
+        hint: `With several systems, use --param SYSTEM:NAME=VALUE. The systems are: ${[...params.keys()].join(', ')}.`,
+      });
+    own[name] = value;
+  }
+  return params;
+}

@@ -1,0 +1,98 @@
+/** Starts the live recovery of one system or several. */
+import { EngineError } from '../../contract/errors.ts';
+import type { ExitStatus } from '../../contract/exit-codes.ts';
+import { judgePreflight } from '../../contract/incident-check.ts';
+import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
+import { selectSystems } from '../../engine/console/tasks/start-incident/select-systems.ts';
+import { askParam, failIfCancelled } from '../run-in-terminal/before-start.ts';
+import type { Session } from '../session.ts';
+import { isInteractiveSession } from '../terminal.ts';
+import { askFences, askReasons, askReviews, askToBegin, describeOrder } from './ask-confirmations.ts';
+import { askIncidentStart } from './ask-incident-start.ts';
+import { askLiveOperator } from './ask-operator.ts';
+import { askRestorePoint, printRestorePoint } from './ask-restore-point.ts';
+import { askTargets, confirmTargets, printCheck } from './ask-targets.ts';
+import { conductInTerminal } from './conduct-in-terminal.ts';
+import { isForSeveral, readRequest, type RecoverOptions } from './read-request.ts';
+import { StartDraft } from './start-draft.ts';
+import { readSystemAnswers } from './system-answers.ts';
+
+export async function recoverSystems(
+  session: Session,
+  names: readonly string[],
+  options: RecoverOptions,
+): Promise<ExitStatus> {
+  const folder = await session.signing();
+  const isSeveral = isForSeveral(names, options);
+  const draft = new StartDraft(session, folder, await readRequest(session, folder, names, options), isSeveral);
+  const systems = selectSystems(folder, draft.request).map(({ system }) => system);
+  // Another attempt for one system also starts those that wait for it.
+  const others = listJointSystems(folder, systems);
+  const answersOf = readSystemAnswers(session, options.answers, [...new Set([...systems, ...others])]);
+  const isAttended = isInteractiveSession(session) && options.answers === undefined && options.jsonLines !== true;
+  if (isInteractiveSession(session))
+    await failIfCancelled(() => askBeforeRecovery(session, draft, { ...options, isAttended }));
+  if (!isAttended) await previewUnattended(draft);
+  const namesSystems = isSeveral || others.length > 0;
+  return conductInTerminal(session, folder, { ...options, namesSystems, answersOf }, (conductor) =>
+    conductor.start(draft.request),
+  );
+}
+
+/** Returns the members of the open incident in which one of the systems was started together with others. */
+function listJointSystems({ incidents }: DataFolder, systems: readonly string[]): string[] {
+  const joint = incidents.list().filter(({ is_joint, state, mode }) => is_joint && state === 'open' && mode === 'live');
+  const own = joint.find(({ members }) =>
+    members.some(({ system, state }) => systems.includes(system) && state !== 'recovered'),
+  );
+  return own?.members.map(({ system }) => system) ?? [];
+}
+
+/** The run of a single system asks for its own confirmations, stage by stage. */
+async function askBeforeRecovery(
+  session: Session,
+  draft: StartDraft,
+  { isAttended, restorePoint }: RecoverOptions & { isAttended: boolean },
+): Promise<void> {
+  const { questions, folder, request, isSeveral } = draft;
+  if (isAttended && isSeveral) await askTargets(draft);
+  await askParams(session, draft);
+  Object.assign(request, await askLiveOperator(questions, folder, request.operator));
+  await askIncidentStart(draft, { isScripted: !isAttended });
+  if (!isAttended) return askReasons(draft);
+  await askRestorePoint(draft, restorePoint !== undefined);
+  const check = await confirmTargets(draft);
+  await askReasons(draft);
+  if (!isSeveral) return;
+  const outlook = await draft.outlook();
+  await askFences(draft, outlook, check);
+  await askReviews(draft, outlook);
+  await askToBegin(draft, outlook, check);
+}
+
+/** @throws EngineError if a system cannot start whatever its parameters are */
+async function askParams(session: Session, draft: StartDraft): Promise<void> {
+  for (const { system, problem, run } of (await draft.outlook()).systems) {
+    if (problem !== null) throw new EngineError(problem.code, problem.message, { hint: problem.hint });
+    const open = run?.questions.find((one) => one.problem !== null);
+    if (open === undefined) continue;
+    if (draft.isSeveral) draft.questions.say(draft.about(system, 'a parameter is missing or invalid.'));
+    draft.setParams(system, await askParam(session, draft.questions, open));
+    return askParams(session, draft);
+  }
+}
+
+/** A new host key is no obstacle here, because the answers file can accept it. */
+async function previewUnattended(draft: StartDraft): Promise<void> {
+  await printRestorePoint(draft, { withSigns: true });
+  if (!draft.isSeveral) return;
+  for (const line of describeOrder(await draft.outlook())) draft.questions.say(line);
+  const check = await draft.check();
+  printCheck(draft, check);
+  const { state } = judgePreflight(check);
+  const isBlocked = state === 'failed' || (state === 'unanswered' && check.host_keys.length === 0);
+  if (isBlocked && draft.request.proceed_not_ready === undefined)
+    throw new EngineError('waiting', 'Nothing was started, because not all targets passed the pre-flight check.', {
+      hint: 'Fix the targets, or start anyway with --proceed-not-ready REASON.',
+    });
+}

@@ -1,0 +1,87 @@
+/** Prints where the systems of an incident stand when no run can continue, and how to resume. */
+import { stringify } from 'yaml';
+import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
+import type { IncidentView } from '../../contract/incident-view.ts';
+import { describeHandover } from '../../contract/rebuild.ts';
+import type { RunView } from '../../contract/run.ts';
+import { toRunDocument } from '../../contract/run/run-document.ts';
+import { systemName } from '../../contract/wording.ts';
+import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
+import { listPendingInputs, mergeAnswers } from '../../engine/recovery/run/manager/pending-inputs.ts';
+import { printCommand } from '../how-to-resume.ts';
+import { printIncident } from '../incident-text.ts';
+import { toJsonLine } from '../printable.ts';
+import type { DrivenRun } from '../run-in-terminal.ts';
+import type { AttendOptions } from '../run-in-terminal/attend-runs.ts';
+import { askToClose } from '../run-in-terminal/closing.ts';
+import type { Session } from '../session.ts';
+import { isInteractiveSession } from '../terminal.ts';
+
+export async function reportIncident(
+  session: Session,
+  folder: DataFolder,
+  options: AttendOptions,
+  incident: IncidentView,
+  driven: readonly DrivenRun[],
+): Promise<ExitStatus> {
+  const runs = driven.map(({ id }) => folder.runs.view(id));
+  printResults(session, incident, runs, options);
+  const status = exitStatusOf(incident, driven);
+  const by = incident.operator?.name;
+  if (status !== EXIT.good) printHowToContinue(session, folder, incident, runs);
+  else if (isInteractiveSession(session) && options.answers === undefined && incident.closed === null && by)
+    await askToClose(session, folder, incident.id, by);
+  return status;
+}
+
+function printResults(
+  { io, terminal }: Session,
+  incident: IncidentView,
+  runs: RunView[],
+  { jsonLines }: AttendOptions,
+) {
+  if (jsonLines === true) {
+    for (const run of runs) io.stdout.write(toJsonLine({ type: 'run.summary', run: toRunDocument(run) }));
+    io.stdout.write(toJsonLine({ type: 'incident.summary', incident }));
+    return;
+  }
+  for (const { system, rebuild } of runs)
+    if (rebuild?.handover != null)
+      terminal.line('', terminal.paint('bold', systemName(system)), ...describeHandover(rebuild.handover));
+  terminal.line('');
+  printIncident(terminal, incident);
+}
+
+function exitStatusOf({ members }: IncidentView, driven: readonly DrivenRun[]): ExitStatus {
+  const hasFailed = members.some(
+    ({ state, needs_operator: need }) =>
+      state === 'ended' || (need?.kind === 'failed-start' && need.code !== 'waiting'),
+  );
+  if (hasFailed || driven.some(({ outcome }) => outcome.exit === EXIT.bad)) return EXIT.bad;
+  const isWaiting = members.some(({ state }) => state !== 'recovered');
+  return isWaiting || driven.some(({ outcome }) => outcome.exit !== EXIT.good) ? EXIT.waiting : EXIT.good;
+}
+
+function printHowToContinue(session: Session, { people }: DataFolder, incident: IncidentView, runs: RunView[]): void {
+  const { terminal } = session;
+  const answering = { by: incident.operator?.name ?? 'operator', people: people.list() };
+  const pending = runs.map((run) => ({ system: run.system, needs: listPendingInputs(run, answering) }));
+  terminal.progress('');
+  for (const { system, needs } of pending)
+    for (const { words } of needs) terminal.progress(`${systemName(system)}: ${words}`);
+  for (const { system, runbook, needs_operator: need } of incident.members)
+    if (need?.kind === 'failed-start' || need?.kind === 'ended-run')
+      printCommand(session, `${systemName(system)}: ${need.text} To start it again, run:`, [
+        ...['recover', runbook, '--incident', incident.id],
+      ]);
+  const wanted = pending
+    .map(({ system, needs }) => [system, mergeAnswers(needs.flatMap(({ answers }) => answers ?? []))] as const)
+    .filter(([, answers]) => Object.keys(answers).length > 0);
+  if (wanted.length > 0 && !isInteractiveSession(session)) {
+    const lines = stringify({ systems: Object.fromEntries(wanted) }, { lineWidth: 0 })
+      .trimEnd()
+      .split('\n');
+    terminal.progress('Add these lines to a file, and pass it with --answers:', '', ...lines, '');
+  }
+  printCommand(session, 'To resume all systems, run:', ['resume', incident.id]);
+}

@@ -1,0 +1,67 @@
+/** The start of a recovery while the operator completes it. The prompts change `request` and read the engine's preview. */
+import type { IncidentCheck } from '../../contract/incident-check.ts';
+import type { IncidentOutlook, IncidentStart } from '../../contract/incident-start.ts';
+import type { RestoreTimeline } from '../../contract/restore-timeline.ts';
+import { iso, systemName } from '../../contract/wording.ts';
+import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
+import { readRestoreTimeline } from '../../engine/console/tasks/restore-timeline.ts';
+import { checkIncident } from '../../engine/console/tasks/start-incident/check-incident.ts';
+import { prepareIncident } from '../../engine/console/tasks/start-incident/prepare-incident.ts';
+import { selectSystems } from '../../engine/console/tasks/start-incident/select-systems.ts';
+import type { CopyListings } from '../../engine/recovery/copies/offer-copies.ts';
+import { parseIncidentTime } from '../../engine/recovery/incident/incident-times.ts';
+import { Questions } from '../run-in-terminal/questions.ts';
+import type { Session } from '../session.ts';
+
+export class StartDraft {
+  readonly questions: Questions;
+  readonly folder: DataFolder;
+  readonly request: IncidentStart;
+  readonly isSeveral: boolean;
+  readonly #listings: CopyListings = new Map();
+
+  constructor({ io }: Session, folder: DataFolder, request: IncidentStart, isSeveral: boolean) {
+    this.questions = new Questions(io);
+    this.folder = folder;
+    this.request = { ...request };
+    this.isSeveral = isSeveral;
+  }
+
+  outlook(): Promise<IncidentOutlook> {
+    return prepareIncident(this.folder, this.request, this.#listings);
+  }
+
+  check(): Promise<IncidentCheck> {
+    return checkIncident(this.folder, this.request, this.#listings);
+  }
+
+  timeline(): Promise<RestoreTimeline> {
+    const selected = selectSystems(this.folder, this.request);
+    const runbooks = selected.map(({ locator }) => locator);
+    const params = Object.fromEntries(selected.map(({ locator, system }) => [locator, this.paramsOf(system)]));
+    return readRestoreTimeline(this.folder, { runbooks, mode: 'live', params }, this.#listings);
+  }
+
+  /** Now, if the incident start is not known yet. */
+  incidentStart(): string {
+    const now = Date.now();
+    return parseIncidentTime('--incident-start', this.request.outage_at, now) ?? iso(now);
+  }
+
+  paramsOf(system: string): Record<string, string> {
+    return this.request.params?.[system] ?? {};
+  }
+
+  setParams(system: string, values: Readonly<Record<string, string>>): void {
+    this.request.params = { ...this.request.params, [system]: { ...this.paramsOf(system), ...values } };
+  }
+
+  setTarget(site: string, address: string): void {
+    this.request.targets = { ...this.request.targets, [site]: address };
+  }
+
+  /** Names the system if there are several. */
+  about(system: string, text: string): string {
+    return this.isSeveral ? `${systemName(system)}: ${text}` : text;
+  }
+}

@@ -1,0 +1,110 @@
+/** Drives runs from this terminal: shows their progress, asks one question at a time, and stops them on a signal. */
+import { dirname } from 'node:path';
+import { isRebuild } from '../../contract/step.ts';
+import { systemName } from '../../contract/wording.ts';
+import { createTurns } from '../../engine/base/platform/turns.ts';
+import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
+import type { Answers } from '../../engine/recovery/run/manager/answers.ts';
+import type { LiveRun } from '../../engine/recovery/run/manager/live-run.ts';
+import { type RunOutcome, runWithAnswers } from '../../engine/recovery/run/manager/run-with-answers.ts';
+import type { Session } from '../session.ts';
+import { isInteractiveSession } from '../terminal.ts';
+import { askOperator, nextStepNeedingPerson } from './operator.ts';
+import { Questions } from './questions.ts';
+import type { TerminalPrompt } from './terminal-prompt.ts';
+import { type WatchOptions, watchRuns } from './watch-runs.ts';
+
+export interface AttendOptions extends WatchOptions {
+  answers?: string;
+  /** Name of the user who retries previously failed steps. See `AnsweringOptions`. */
+  retry?: string | undefined;
+}
+
+export interface Attendance {
+  /** Resolves when the run has ended or is parked. Several runs can be driven at once. */
+  drive: (live: LiveRun, answers: Answers) => Promise<RunOutcome>;
+  /** Prints above an open prompt. */
+  say: (text: string) => void;
+  signal: AbortSignal;
+}
+
+export async function attendRuns<T>(
+  session: Session,
+  folder: DataFolder,
+  options: AttendOptions,
+  work: (attendance: Attendance) => Promise<T>,
+): Promise<T> {
+  const { io, terminal } = session;
+  const stop = new AbortController();
+  const { signal } = stop;
+  const interrupt = (name: NodeJS.Signals): void => {
+    // Only Ctrl-C means that a user is waiting for feedback.
+    if (name === 'SIGINT') terminal.progress('\nStopping running programs. You can resume this run later.');
+    stop.abort();
+  };
+  const questions = new Questions(io);
+  const prompt = { folder, terminal, questions, path: session.typedPath, signal, isBrief: options.isBrief === true };
+  const ask = options.namesSystems === true ? askInTurns(prompt) : (live: LiveRun) => askOperator(prompt, live);
+  const drive: Attendance['drive'] = (live, answers) => {
+    const isAsked = isInteractiveSession(session) && live.runState.exercise === null;
+    announce(prompt, live, { ...options, isAsked });
+    return runWithAnswers(live, answers, {
+      people: folder.people,
+      env: io.env,
+      folder: options.answers === undefined ? io.cwd : dirname(session.path(options.answers)),
+      signal,
+      retry: options.retry,
+      askOperator: isAsked ? ask : undefined,
+    });
+  };
+  const unwatch = watchRuns(session, folder, options, questions);
+  process.once('SIGINT', interrupt).once('SIGTERM', interrupt).once('SIGHUP', interrupt);
+  try {
+    return await work({ drive, say: (text) => questions.say(text), signal });
+  } finally {
+    process
+      .removeListener('SIGINT', interrupt)
+      .removeListener('SIGTERM', interrupt)
+      .removeListener('SIGHUP', interrupt);
+    unwatch();
+  }
+}
+
+function announce(
+  { terminal, questions }: TerminalPrompt,
+  { id, runState }: LiveRun,
+  { namesSystems, verbose, isAsked }: AttendOptions & { isAsked: boolean },
+): void {
+  const warnings = [...runState.chosenCopies.values()]
+    .flatMap(({ suspect, newer_match }) => [suspect, newer_match])
+    .filter((warning) => warning !== undefined);
+  if (namesSystems === true) {
+    for (const line of [`run ${id}`, ...warnings]) questions.say(`${systemName(runState.created.system)}: ${line}`);
+    return;
+  }
+  terminal.progress(...warnings, `Run ${id}`);
+  if (isAsked && verbose !== true && isRebuild(runState.plan))
+    terminal.progress('Commands are recorded in the run report. To print them as they run, use --verbose.');
+}
+
+/** While one system's question is open, the other runs continue. Leaving a question pauses only its own system. */
+function askInTurns(prompt: TerminalPrompt): (live: LiveRun) => Promise<boolean> {
+  const { folder, terminal, questions, signal } = prompt;
+  const takeTurn = createTurns();
+  let asking: string | null = null;
+  return (live) => {
+    const name = systemName(live.runState.created.system);
+    if (asking !== null)
+      questions.say(terminal.paint('amber', `${name} needs you next. To pause ${asking} and switch, press Ctrl-C.`));
+    return takeTurn('prompt', async () => {
+      // An answer for another system may have settled this question too.
+      if (signal.aborted || !live.isOwned || nextStepNeedingPerson(folder.runs.view(live.id)) === null) return true;
+      asking = name;
+      questions.say(`\n${terminal.paint('bold', `── ${name} ──`)}`);
+      const goesOn = await askOperator(prompt, live).finally(() => (asking = null));
+      if (!goesOn && !signal.aborted)
+        questions.say(`${name} is paused. Systems that do not depend on it continue; Ctrl-C stops them too.`);
+      return goesOn;
+    });
+  };
+}

@@ -1,0 +1,92 @@
+/** Prints the progress of the runs that this process executes. */
+import type { RunStepDocument } from '../../contract/run.ts';
+import { describeCreatedRole } from '../../contract/run/created-roles.ts';
+import { hasLines } from '../../contract/run/line-pace.ts';
+import { isRebuild } from '../../contract/step.ts';
+import { systemName } from '../../contract/wording.ts';
+import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
+import type { JournalEvent } from '../../engine/record/journal/journal.ts';
+import { listOpenWarnings } from '../../engine/recovery/run/rules/open-warnings.ts';
+import { toJsonLine, toOneLine } from '../printable.ts';
+import { formatStepLines } from '../run-text.ts';
+import type { Session } from '../session.ts';
+import { isInteractiveSession, type Terminal } from '../terminal.ts';
+import type { Questions } from './questions.ts';
+import { StageProgress } from './stage-progress.ts';
+
+export interface WatchOptions {
+  jsonLines?: boolean;
+  /** See `TerminalPrompt`. */
+  isBrief?: boolean;
+  /** Shows commands and their output even if the run is unattended or a rebuild. */
+  verbose?: boolean;
+  /** Several systems run at once, so each line names its own. */
+  namesSystems?: boolean;
+}
+
+/**
+ * With `--json-lines`, prints each event once it is committed. Otherwise prints a line for each step that changes
+ * state.
+ */
+export function watchRuns(
+  session: Session,
+  folder: DataFolder,
+  { jsonLines, isBrief = false, verbose: isVerbose = false, namesSystems = false }: WatchOptions,
+  questions: Questions,
+): () => void {
+  const { io, terminal } = session;
+  const seen = new Map<string, string>();
+  if (jsonLines === true)
+    return folder.journal.subscribe((events) => {
+      for (const event of events) io.stdout.write(toJsonLine(eventLine(event)));
+    });
+  const isAsked = isInteractiveSession(session);
+  const progress = new StageProgress({ terminal, questions, isBrief });
+  const warned = new Set<string>();
+  const keyOf = (run: string, step: string): string => (namesSystems ? `${run} ${step}` : step);
+  return folder.runs.subscribe((news) => {
+    if (news.kind === 'output' && (isVerbose || !namesSystems))
+      progress.showOutput(keyOf(news.run, news.step), news.bytes);
+    if (news.kind === 'fault') questions.say(news.message);
+    if (news.kind !== 'event' || !(news.event.type.startsWith('step.') || news.event.type === 'comms.sent')) return;
+    const step = news.event.data['step'];
+    const own = typeof step === 'string' ? folder.runs.stepProgress(news.run, step) : null;
+    if (own === null) return;
+    const run = folder.runs.live(news.run)?.runState ?? folder.runs.stateOf(news.run);
+    const prefix = namesSystems ? `${systemName(run.created.system)}: ` : '';
+    const roles = news.event.type === 'step.row-done' ? run.createdRoles.map(describeCreatedRole) : [];
+    for (const warning of [...roles, ...listOpenWarnings(run)].map((text) => `Warning: ${prefix}${text}`)) {
+      if (!warned.has(warning)) questions.say(terminal.paint('amber', warning));
+      warned.add(warning);
+    }
+    const changed = { ...own, id: keyOf(news.run, own.id), title: `${prefix}${own.title}` };
+    // A rebuild has dozens of long ssh commands, which would bury its progress. So would those of several runs.
+    const withCommands = isVerbose || !(namesSystems || isRebuild(run.plan));
+    if (isBrief || isVerbose || namesSystems || (isAsked && hasLines(run))) progress.showChange(changed, withCommands);
+    else
+      for (const line of changeLines(terminal, changed, { outageAt: run.created.outage_at, seen, isAsked }))
+        questions.say(toOneLine(line));
+  });
+}
+
+function eventLine({ seq, type, wall, actor, run, data }: JournalEvent) {
+  const step = data['step'];
+  return { seq, type, ...(typeof step === 'string' ? { step } : {}), run, wall, actor, data };
+}
+
+/**
+ * Returns nothing if the step's state is unchanged. In an interactive session, waiting states and failure details are
+ * left to the next prompt.
+ */
+function changeLines(
+  terminal: Terminal,
+  changed: RunStepDocument,
+  { outageAt, seen, isAsked }: { outageAt: string | null; seen: Map<string, string>; isAsked: boolean },
+): string[] {
+  if (seen.get(changed.id) === changed.state) return [];
+  seen.set(changed.id, changed.state);
+  if (isAsked && (changed.state === 'waiting' || changed.state === 'pending')) return [];
+  const elapsed = outageAt === null ? undefined : (Date.now() - Date.parse(outageAt)) / 1000;
+  const lines = formatStepLines(terminal, changed, elapsed);
+  return isAsked && (changed.state === 'failed' || changed.state === 'unknown') ? lines.slice(0, 1) : lines;
+}

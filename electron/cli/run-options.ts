@@ -1,0 +1,103 @@
+/** The options that `recover`, `rehearse`, `tabletop` and `run` share. */
+import { paramsOfScope } from '../engine/recovery/run/manager/start.ts';
+import type { Runbook } from '../contract/runbook.ts';
+import type { Mode } from '../contract/vocabulary.ts';
+import type { CliCommand } from './cli-command.ts';
+import { readGivenParams, readTimeParam } from './given-params.ts';
+import { appendParam, TIME_OPTION } from './option-values.ts';
+import { readClusterParams, readSnapshotParam, type RebuildOptions } from './rebuild-options.ts';
+import type { Session } from './session.ts';
+
+export interface RunOptions extends RebuildOptions {
+  param?: Record<string, string>;
+  time?: string;
+  restorePoint?: string;
+  incidentStart?: string;
+  declaredAt?: string;
+  description?: string;
+  operator?: string;
+  simulateDown?: string[];
+  answers?: string;
+  jsonLines?: boolean;
+  verbose?: boolean;
+  acknowledgeUnsigned?: string;
+  proceedNotReady?: string;
+  incident?: string;
+  despiteDependencies?: string;
+  by?: string;
+}
+
+/** Adds the options that apply to at least one of the modes. */
+export function withRunOptions(command: CliCommand, modes: readonly Mode[]): CliCommand {
+  command
+    .option('--param <name=value>', 'set a parameter (repeatable)', appendParam)
+    .option('--incident-start <time>', 'incident start time, from which recovery time is measured')
+    .option('--description <text>', 'incident description for the first page of the report')
+    .option('--declared-at <time>', 'time the disaster was declared')
+    .option('--operator <name>', 'operator name; must be enrolled for a live run');
+  if (modes.includes('live'))
+    command
+      .repeatableOption(
+        '--to <address>',
+        'new target: ssh://USER@HOST[:PORT] or kubernetes://CONTEXT/NAMESPACE; OLD=NEW if there were several hosts',
+      )
+      .option('--restore-point <time>', 'one restore point for all backups and snapshots: a time, or "last-clean"')
+      .option('--registry <address>', "push a cluster's images to HOST[:PORT][/PREFIX], or http://… for plain HTTP")
+      .option('--kubeconfig <file>', 'kubeconfig of the new cluster (default: the one in the system file)');
+  if (modes.some((mode) => mode !== 'tabletop'))
+    command
+      .option(...TIME_OPTION)
+      .option('--snapshot <id>', 'rebuild from this snapshot, or "latest" (default: the one for the restore point)')
+      .option('--verbose', 'show every command and its output');
+  if (modes.some((mode) => mode !== 'live'))
+    command.option('--simulate-down <name...>', 'services to simulate as down in this exercise');
+  return command
+    .option('--answers <file>', 'read answers from a YAML file instead of prompting')
+    .option('--json-lines', 'stream events as JSON lines, followed by a run summary')
+    .option(
+      '--acknowledge-unsigned <reason>',
+      'start even if the runbook has no trusted signature; the reason is recorded',
+    )
+    .option(
+      '--proceed-not-ready <reason>',
+      'start even if some readiness checks have not passed; the reason is recorded',
+    )
+    .option('--incident <id>', 'attach the run to this incident and use its start time')
+    .option(
+      '--despite-dependencies <reason>',
+      'start even if systems this one depends on are not recovered yet; the reason is recorded',
+    )
+    .option('--by <name>', 'your name, if --operator is not set');
+}
+
+/** Returns the parameters that the options set for one runbook. */
+export function readRunParams(
+  session: Session,
+  runbook: Runbook,
+  mode: Mode,
+  options: RunOptions,
+): Record<string, string> {
+  const { param = {}, time } = options;
+  return {
+    ...param,
+    ...readGivenParams(session, runbook, mode, paramsOfScope(param, '')),
+    ...readTimeParam(runbook, mode, time),
+    ...readSnapshotParam(runbook, options),
+    ...readClusterParams(runbook, options),
+  };
+}
+
+/** Returns the fields that the start of a run and of an incident have in common. */
+export function readStartFields(options: RunOptions) {
+  return {
+    outage_at: options.incidentStart,
+    declared_at: options.declaredAt,
+    what: options.description,
+    operator: options.operator,
+    acknowledge_unsigned: options.acknowledgeUnsigned,
+    proceed_not_ready: options.proceedNotReady,
+    incident: options.incident,
+    despite_dependencies: options.despiteDependencies,
+    by: options.by,
+  };
+}

@@ -1,0 +1,104 @@
+/** Recovers three systems with one command. Shop and Wiki need Login, and Blog needs Shop. */
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { z } from 'zod';
+import { IncidentView } from '../../electron/contract/incident-view.ts';
+import type { CommandResult } from '../integration/command-line.ts';
+import { spawnInTerminal } from '../support/at-terminal.ts';
+import { commandFolder, errorOf } from '../support/command-folder.ts';
+import { runbookText, writeSystem } from '../support/system-folder.ts';
+
+const PASSPHRASE = 'a long passphrase of Kim';
+const DEPENDS_ON = { blog: ['shop'], login: [], shop: ['login'], wiki: ['login'] };
+const START = ['--operator', 'Kim', '--incident-start', '10 min ago'];
+const REASONS = ['--acknowledge-unsigned', 'A test', '--proceed-not-ready', 'A test'];
+
+/** Shop fails until the file `fixed` exists, and Wiki ends with a manual step. */
+async function prepareCompany() {
+  const cli = commandFolder({ PASSPHRASE });
+  onTestFinished(() => cli.remove());
+  const log = join(cli.folder, 'order.txt');
+  for (const [system, depends_on] of Object.entries(DEPENDS_ON)) {
+    const guard = system === 'shop' ? `test -e ${cli.folder}/fixed && ` : '';
+    const steps = [
+      { id: 'start', kind: 'run', run: ['sh', '-c', `${guard}echo ${system} >> ${log}`] },
+      ...(system === 'wiki' ? [{ id: 'look', kind: 'manual', confirm: 'The first page opens' }] : []),
+    ];
+    const id = `${system}-restore`;
+    const runbooks = { [id]: runbookText(id, steps, { system, pace: 'lines' }) };
+    const folder = writeSystem(join(cli.folder, system, 'files'), { system, title: system, depends_on }, runbooks);
+    expect((await cli.run('runbook', 'add', folder, '--link', '--by', 'Kim')).status).toBe(0);
+  }
+  await cli.run('people', 'enroll', 'Kim', '--role', 'operator', '--passphrase-env', 'PASSPHRASE');
+  return { cli, order: (): string[] => (existsSync(log) ? readFileSync(log, 'utf8').trim().split('\n') : []) };
+}
+
+function statesOf({ stdout, stderr }: CommandResult): Record<string, string> {
+  expect(stdout, stderr).not.toBe('');
+  const { members } = z.object({ incident: IncidentView }).parse(JSON.parse(stdout)).incident;
+  return Object.fromEntries(members.map(({ system, state }) => [system, state]));
+}
+
+it('holds only what depends on a failure, and resumes all systems with one command', async () => {
+  const { cli, order } = await prepareCompany();
+  const first = await cli.run('recover', '--all', ...START, ...REASONS, '--json');
+  expect(statesOf(first)).toEqual({ login: 'recovered', shop: 'open', wiki: 'open', blog: 'blocked' });
+  expect([first.status, order()]).toEqual([1, ['login', 'wiki']]);
+  expect(first.stderr).toMatch(/systems:\n[^]* {2}wiki:\n {4}confirmations:/u);
+
+  cli.write('fixed', '');
+  const answers = cli.write('answers.yaml', 'systems: { wiki: { confirmations: { look: {} } } }');
+  const second = await cli.run('resume', 'last', '--retry', '--answers', answers, '--json');
+  expect(new Set(Object.values(statesOf(second)))).toEqual(new Set(['recovered']));
+  expect([second.status, order()]).toEqual([0, ['login', 'wiki', 'shop', 'blog']]);
+});
+
+it('refuses unclear requests before anything starts', async () => {
+  const { cli, order } = await prepareCompany();
+  const answers = cli.write('answers.yaml', 'systems: { mail: {} }');
+  const requests: [string[], RegExp][] = [
+    [[], /No system is named/u],
+    [['--all', 'shop'], /--all takes no system names/u],
+    [['--all', '--to', 'root@srv2.invalid'], /on 4 hosts or clusters/u],
+    [['--all', '--to', 'srv9=root@srv2.invalid'], /No selected system is on srv9/u],
+    [['--all', '--param', 'port=1'], /does not name a selected system/u],
+    [['--all', '--time', '2026-01-01T00:00Z'], /only for one system/u],
+    [['--all', '--answers', answers], /answers for mail/u],
+    [['shop', 'shop-restore'], /selected more than once/u],
+  ];
+  for (const [args, message] of requests) {
+    const error = errorOf(await cli.run('recover', ...args, ...START, ...REASONS, '--json'));
+    expect(error).toMatchObject({ code: 'usage', message: expect.stringMatching(message) });
+  }
+  expect(order()).toEqual([]);
+});
+
+it('asks each question once at a terminal, and resumes after a kill', async () => {
+  const { cli, order } = await prepareCompany();
+  const sit = (...args: string[]) =>
+    spawnInTerminal([...args, '--data-dir', cli.data], {
+      env: { PATH: process.env['PATH'] ?? '' },
+      cwd: cli.folder,
+      patienceMs: 90_000,
+    });
+  cli.write('fixed', '');
+  const first = sit('recover', 'wiki', 'login', ...START);
+  await first.at('Passphrase for Kim', PASSPHRASE);
+  await first.at('Reason for starting anyway', 'Not signed yet');
+  await first.at('Reason for starting anyway', 'No checks yet');
+  await first.at('Wiki: restore data in place; after Login');
+  await first.at('Start the recovery?', '');
+  await first.at('── Wiki ──');
+  await first.at('The first page opens');
+  first.kill();
+  await first.end();
+
+  const second = sit('resume', 'last');
+  await second.at('Passphrase for Kim', PASSPHRASE);
+  await second.at('The first page opens');
+  await second.at('Type yes', 'yes');
+  await second.at('2 systems recovered');
+  await second.at('Is Login working again?', '');
+  expect([(await second.end()).status, order()]).toEqual([0, ['login', 'wiki']]);
+});
