@@ -58,7 +58,6 @@ function Figures({ row: { recovery_time: time, rto_s, lost_s, rpo_s } }: { row: 
 }
 
 function Row({ row }: { row: SystemRow }) {
-  const [worst, ...more] = row.single_points;
   return (
     <tr>
       <td>
@@ -70,7 +69,11 @@ function Row({ row }: { row: SystemRow }) {
       <td>
         <StatusWord state={{ ...VERDICT_LOOKS[row.verdict], word: row.answer }} />
         <div className="why">{row.because}</div>
-        {worst !== undefined && <div className="why tx c-amber">{SYSTEMS.singlePoints(worst.text, more.length)}</div>}
+        {row.single_points.map(({ code, text }) => (
+          <div key={code} className="why tx c-amber" title={text}>
+            {SYSTEMS.singlePoints[code]}
+          </div>
+        ))}
         {row.is_left_down === true && (
           <div className="why">
             <MarkUpButton row={row} />

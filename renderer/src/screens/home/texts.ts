@@ -129,10 +129,12 @@ export const EXAMPLES = {
 };
 
 export const SYSTEMS = {
-  singlePoints: (worst: string, more: number) =>
-    more === 0
-      ? worst
-      : `${worst} Its page lists ${pluralize(more, 'more single point', 'more single points')} of failure.`,
+  singlePoints: {
+    'backups-on-production-host': 'Backup only on production host',
+    'key-on-laptop': 'Key only on this laptop',
+    'backups-on-laptop': 'Backup only on this laptop',
+    'backups-in-one-place': 'All backups in one place',
+  },
   label: 'Systems',
   columns: ['System', 'Status', ...Object.values(PREREQUISITE_LABELS), 'Recovery time', 'Data loss'],
   about: ({ system, title, runbooks, source }: SystemRow) => {
