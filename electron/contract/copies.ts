@@ -3,7 +3,6 @@ import { z } from 'zod';
 import { StepPath } from './run/step-path.ts';
 import { Id } from './scalars.ts';
 import { formatBytes } from './wording.ts';
-import { CoveredRange } from './point-in-time.ts';
 import { Suspicion } from './suspicion.ts';
 
 /** `outdated`: verified, but longer ago than its check allows. `none`: this restore point has never been tested. */
@@ -49,9 +48,6 @@ export const CopySlot = z.object({
   before: z.string().optional(),
   /** Says which times its WAL archive covers. */
   covered: z.string().optional(),
-  coverage: z.array(CoveredRange).optional(),
-  /** A call sets the restore point, so the operator cannot choose it. */
-  is_fixed: z.boolean().optional(),
   /** The periods in which the backups and snapshots of its system are suspect. */
   suspicions: z.array(Suspicion).optional(),
   /** The id of the check for this backup. */
@@ -166,7 +162,7 @@ export const whyLossUnknown = (
     ? LATE_COPY
     : { short: 'data loss unknown', warning: 'The data loss is unknown because the WAL archive has not been tested.' };
 
-export const COPY_STATUS_LABELS: Readonly<Record<CopyTestStatus, string>> = {
+const COPY_STATUS_LABELS: Readonly<Record<CopyTestStatus, string>> = {
   proven: 'Verified',
   outdated: 'Verified (outdated)',
   failed: 'Failed',

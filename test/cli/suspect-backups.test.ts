@@ -17,6 +17,8 @@ import { restoreIn } from '../support/restore.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
 import { runbookText, writeSystem } from '../support/system-folder.ts';
 import { openFolder } from '../support/till.ts';
+import { sampleShop, sampleShopFiles } from '../engine/system/rebuild/sample-shop.ts';
+import { storeSnapshot } from '../support/snapshots.ts';
 
 useCheapScryptStandIn();
 
@@ -109,6 +111,7 @@ it('marks the later backups of both systems everywhere, and proposes the last cl
 
 it('restores a suspect backup only with a reason, records the warning, and trusts backups after a recovery', async () => {
   const { cli, backUp, night, status } = await prepareAttack();
+  for (const system of Object.keys(BACKUPS)) await cli.run('ready', `${system}-restore`);
   const recover = (system: string, ...more: string[]) =>
     cli.run('recover', system, '--operator', KIM.name, '--answers', cli.write('none.yaml', '{}'), '--json', ...more);
   const cleanParams = async (system: string): Promise<string[]> => {
@@ -134,4 +137,32 @@ it('restores a suspect backup only with a reason, records the warning, and trust
   // These predate the recovery, but the uploads are sound again.
   backUp({ uploads: '08:00', orders: '08:01', pages: '08:03' });
   expect((await night()).summary).toBe('3 of 3 backups verified.');
+});
+
+it('selects the snapshot from before the attack for a rebuild', async () => {
+  const cli = commandFolder();
+  onTestFinished(() => cli.remove());
+  for (const name of ['shop', 'nas', 'source']) mkdirSync(join(cli.folder, name));
+  const reading = await sampleShop();
+  const volumes = reading.deployment.data.filter(({ kind }) => kind === 'volume');
+  const backups = { volume: { at: join(cli.folder, 'nas/volume-*.tar') } };
+  for (const [name, text] of Object.entries(sampleShopFiles(reading.deployment, { backups }, volumes)))
+    cli.write(join('shop', name), text);
+  await cli.run('runbook', 'add', join(cli.folder, 'shop'), '--link');
+  const before = await storeSnapshot(cli.data, reading, { now: Date.parse(at('02:00')) - DAY_MS });
+  // By its time alone, this one is the better match for the backup from 02:00.
+  await storeSnapshot(cli.data, reading, { now: Date.parse(at('04:10')) });
+  const folder = openFolder(cli);
+  const selectedSnapshot = async (time: string, content: () => string | Buffer) => {
+    for (let file = 0; file < 20; file++) writeFileSync(join(cli.folder, `source/${file}.txt`), content());
+    const [copy, made] = [fileOf('volume', time), new Date(at(time))];
+    execFileSync('tar', ['-cf', `nas/${copy}`, '-C', 'source', '.'], { cwd: cli.folder });
+    utimesSync(join(cli.folder, 'nas', copy), made, made);
+    await proveOfferedCopy(folder, { id: 'shop-rebuild', check: 'backup-volume', copy, by: KIM.name });
+    const timeline = await readRestoreTimeline(folder, { runbooks: ['shop-rebuild'], mode: 'live', params: {} });
+    return selectRestorePoint(timeline, at('02:00'), at('05:40')).systems[0]?.params['snapshot'];
+  };
+  expect(await selectedSnapshot('02:00', () => 'a line\n'.repeat(100))).toMatch(/T041000Z/u);
+  expect(await selectedSnapshot('04:00', () => randomBytes(800))).toBe(before.id);
+  expect((await cli.run('system', 'snapshots', 'shop')).stdout).toMatch(/T041000Z.*\n.*This snapshot is suspect/u);
 });

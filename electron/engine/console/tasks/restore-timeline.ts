@@ -13,10 +13,13 @@ import { optionalSeconds } from '../../../contract/scalars.ts';
 import { isRebuild } from '../../../contract/step.ts';
 import { findSuspicion, type Suspicion } from '../../../contract/suspicion.ts';
 import type { CopyListings } from '../../recovery/copies/offer-copies.ts';
-import { withExposedParams } from '../../system/definition/open-values.ts';
+import { snapshotAvailableRunbooks } from '../../recovery/run/manager/judge-start.ts';
 import { leadingRestore } from '../../system/rebuild/select-snapshot.ts';
 import { SnapshotCatalog } from '../../system/snapshot/catalog.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
+import { listCopies } from '../data-folder/list-copies.ts';
+import { builtInsOf } from '../data-folder/run-readiness-checks.ts';
+import type { FindRunbook } from '../../recovery/run/manager/start.ts';
 
 /**
  * Lists all backup locations in parallel. One that cannot be listed becomes a track with a `problem`.
@@ -28,22 +31,30 @@ export async function readRestoreTimeline(
   request: TimelineRequest,
   listings: CopyListings = new Map(),
 ): Promise<RestoreTimeline> {
+  // Each lookup reads all runbooks, so doing them once per system would take quadratic time.
   const suspicions = folder.suspicions();
+  const entries = folder.library.list();
+  const findRunbook: FindRunbook = (id) => {
+    const entry = entries.find(({ runbook }) => runbook?.front.id === id);
+    return entry?.runbook == null ? folder.library.find(id) : { ...entry, runbook: entry.runbook };
+  };
   const systems = request.runbooks.map(async (id): Promise<TimelineSystem> => {
-    const runbook = withExposedParams(folder.library.find(id).runbook);
-    const { front, steps } = runbook;
+    const written = findRunbook(id).runbook;
     // A point in time would hide the later restore points.
     const { [RECOVERY_TIME]: _time, ...params } = request.params[id] ?? {};
-    const { copies, questions } = await folder.runs.prepare({ id, mode: 'live', params }, listings);
-    const takesTime = questions.some(({ name }) => name === RECOVERY_TIME);
+    const run = snapshotAvailableRunbooks({ findRunbook, builtIns: builtInsOf(folder, written) }, written, params);
+    const { runbook } = run.root;
+    const { front, steps } = runbook;
+    const copies = await listCopies({ ...folder, suspicions: () => suspicions }, run, { listings });
     const own = suspicions.get(front.system) ?? [];
     const isReplaced = (name: string): boolean =>
-      request.mode !== 'live' && front.params?.[name]?.[request.mode] !== undefined;
+      request.mode !== 'live' && written.front.params?.[name]?.[request.mode] !== undefined;
     const tracks = copies.map((slot) => {
-      const isReplayed = takesTime && slot.before === undefined && slot.copies.some((copy) => copy.has_wal_archive);
+      const takesTime = slot.takesTime && slot.before === undefined && front.params?.[RECOVERY_TIME] !== undefined;
+      const isReplayed = takesTime && slot.copies.some((copy) => copy.has_wal_archive);
       return {
         title: slot.title,
-        param: slot.is_fixed === true || isReplaced(slot.name) ? null : slot.name,
+        param: slot.isFixed || isReplaced(slot.name) ? null : slot.name,
         runbook: slot.called ?? id,
         check: slot.check,
         points: listPoints(slot, isReplayed ? own : null),
@@ -53,7 +64,7 @@ export async function readRestoreTimeline(
       };
     });
     const catalog = new SnapshotCatalog(folder.dataDir);
-    const snapshots = isRebuild(runbook) ? catalog.dated(front.system) : [];
+    const snapshots = isRebuild(written) ? catalog.dated(front.system) : [];
     return {
       system: front.system,
       title: runbook.system?.title ?? front.title,

@@ -9,9 +9,9 @@ import { toMark } from './proof-marks.ts';
 import { isReadyToRun } from '../../../contract/vocabulary.ts';
 
 export function toSlot(offer: CopyOffer): CopySlot {
-  const { name, title, called, before, covered, coverage, is_fixed, suspicions, check, copies, chosen, problem } =
+  const { name, title, called, before, covered, suspicions, check, copies, chosen, problem } =
     offer;
-  return { name, title, called, before, covered, coverage, is_fixed, suspicions, check, copies, chosen, problem };
+  return { name, title, called, before, covered, suspicions, check, copies, chosen, problem };
 }
 
 export function asChosen({ name: slot, title, copies, chosen }: CopySlot): ChosenCopy | null {

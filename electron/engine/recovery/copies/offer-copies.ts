@@ -46,6 +46,11 @@ export interface CopyOffer extends CopySlot {
    * Whether the run may pin the selected restore point by name. A step with `before` can tell more than the name shows.
    */
   mayPin: boolean;
+  /** A call sets the restore point, so the operator cannot choose it. */
+  isFixed: boolean;
+  /** Its steps recover to the point in time of the run. */
+  takesTime: boolean;
+  coverage?: RecognisedBackup['coverage'];
   /** The checks for this backup, prefixed with their call paths. */
   checks: string[];
   /**
@@ -102,11 +107,12 @@ async function offer(
     title: scope === '' ? use.title : `${use.title} (${runbook.front.title})`,
     ...(scope === '' ? {} : { called: runbook.front.id }),
     ...(limit === null || typeof limit === 'string' ? {} : { before: iso(limit.at) }),
-    ...(chooser.isFixed ? { is_fixed: true } : {}),
     ...(suspicions.length === 0 ? {} : { suspicions }),
     check: use.check?.id ?? null,
     checks: all.flatMap((one) => (one.check === undefined ? [] : [pathInScope(one.scope, one.check.id)])),
     mayPin: limit === null && !chooser.isFixed,
+    isFixed: chooser.isFixed,
+    takesTime: all.every(({ step }) => variablesIn(step?.time ?? '').includes(RECOVERY_TIME)),
   };
   if (typeof limit === 'string') return { ...about, ...NO_COPY, problem: limit, obstacle: 'open' };
   if (chooser.value === null) return { ...about, ...NO_COPY, problem: FOUND_IN_RUN, obstacle: 'open' };

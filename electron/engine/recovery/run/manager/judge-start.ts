@@ -9,7 +9,7 @@ import { judgeByCopies, pinnedValues } from '../../copies/chosen-copies.ts';
 import type { RunToRestore } from '../../copies/copy-uses.ts';
 import type { CopyListings, CopyOffer } from '../../copies/offer-copies.ts';
 import type { RunManagerDeps } from './run-manager-deps.ts';
-import { createRunSnapshot, freezeRunbook, paramsOfScope, type StartContext, type StartRequest } from './start.ts';
+import { createRunSnapshot, type FreezeContext, freezeRunbook, paramsOfScope, type StartContext, type StartRequest } from './start.ts';
 import { allSpecs, canIsolateRehearsal } from './scratch-resources.ts';
 
 export interface StartJudgement {
@@ -63,8 +63,8 @@ export function describeDoubt({ report, offers }: Pick<StartJudgement, 'report' 
 }
 
 /** Tolerates a missing called runbook. Readiness reports it, and starting the run fails. */
-function snapshotAvailableRunbooks(
-  sources: StartContext,
+export function snapshotAvailableRunbooks(
+  sources: FreezeContext,
   runbook: Runbook,
   given: StartRequest['params'],
 ): RunToRestore {

@@ -111,6 +111,9 @@ export interface StartContext {
   now?: () => number;
 }
 
+/** What is needed to resolve the parameters and calls of a runbook. */
+export type FreezeContext = Omit<StartContext, 'readiness' | 'people'>;
+
 export function prepareStart(
   sources: StartContext,
   request: StartRequest,
@@ -190,7 +193,7 @@ function callsRestore(sources: StartContext, { steps }: Runbook): boolean {
   return called.some(({ block }) => stageRequestOf(block) !== undefined);
 }
 
-function withCalled(sources: StartContext, runbook: Runbook): Runbook {
+function withCalled(sources: FreezeContext, runbook: Runbook): Runbook {
   return withValuesOfCalled(runbook, (id) => attempt(() => sources.findRunbook(id).runbook));
 }
 
@@ -235,7 +238,7 @@ interface FreezeOptions {
 
 /** @throws EngineError `usage` for invalid parameters, `refused` for circular runbook calls. */
 export function createRunSnapshot(
-  sources: StartContext,
+  sources: FreezeContext,
   root: Runbook,
   options: FreezeOptions,
   measured: Record<string, number>,
@@ -302,7 +305,7 @@ export function refuseCircularCall(chain: readonly string[], caller: Runbook, { 
 }
 
 /** Snapshots one runbook with its parameter values. Throws EngineError `usage` like `createRunSnapshot`. */
-export function freezeRunbook(sources: StartContext, written: Runbook, options: FreezeOptions): RunbookSnapshot {
+export function freezeRunbook(sources: FreezeContext, written: Runbook, options: FreezeOptions): RunbookSnapshot {
   // This check covers every runbook in a run: the root runbook, called runbooks and edited versions.
   refuseUnreviewed(written);
   const { mode, runDir, complete = false } = options;
