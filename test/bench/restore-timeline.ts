@@ -1,12 +1,16 @@
 /**
  * Measures the restore point timeline after an attack on a host with many systems, each with two nightly backups.
- * Usage: node test/bench/restore-timeline.ts [SYSTEMS] [DAYS]. Goal: under three seconds for 30 systems and 90 days.
+ * Usage: node test/bench/restore-timeline.ts [SYSTEMS] [DAYS]. The default is 30 systems and 90 days.
  */
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { listRestorePoints, proposeRestorePoint, selectRestorePoint } from '../../electron/contract/restore-timeline.ts';
+import {
+  listRestorePoints,
+  proposeRestorePoint,
+  selectRestorePoint,
+} from '../../electron/contract/restore-timeline.ts';
 import { DAY_MS, iso } from '../../electron/contract/wording.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { openDataFolder } from '../../electron/engine/console/data-folder/open-data-folder.ts';
@@ -38,7 +42,12 @@ function createSystem(index: number): NewEvent[] {
       copyFileSync(sample, path);
       utimesSync(path, made, made);
       const isTampered = index === 0 && name === 'uploads' && day >= days - TAMPERED_NIGHTS;
-      const evidence = { path, made_at: made.toISOString(), level: 'restored', ...(isTampered ? { fault: 'ransomware' } : {}) };
+      const evidence = {
+        path,
+        made_at: made.toISOString(),
+        level: 'restored',
+        ...(isTampered ? { fault: 'ransomware' } : {}),
+      };
       const check = { runbook: system, sha256: '', check: `backup-${name}`, duration_ms: 1 };
       const result = { outcome: isTampered ? 'fail' : 'pass', summary: 'A result.', evidence };
       return { type: 'check.result', run: null, actor: 'engine', data: { ...check, ...result } };

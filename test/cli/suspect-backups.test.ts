@@ -66,9 +66,8 @@ async function prepareAttack() {
   await night();
   backUp({ orders: '05:28', uploads: '05:30', pages: '05:33' }, true);
   const status = async () =>
-    z
-      .object({ systems: z.tuple([SystemRow, SystemRow]) })
-      .parse(JSON.parse((await cli.run('status', '--json')).stdout)).systems;
+    z.object({ systems: z.tuple([SystemRow, SystemRow]) }).parse(JSON.parse((await cli.run('status', '--json')).stdout))
+      .systems;
   return { cli, backUp, night, status, lastNight: await night() };
 }
 
@@ -93,11 +92,13 @@ it('marks the later backups of both systems everywhere, and proposes the last cl
   expect((await proveOfferedCopy(folder, older)).outcome).toBe('pass');
   const timeline = await readRestoreTimeline(folder, request);
   expect(timeline.signs).toMatchObject([suspicion]);
-  expect(timeline.systems.flatMap(({ tracks }) => tracks.map(({ points }) => points.map((one) => one.status)))).toEqual([
-    ['verified', 'verified', 'tampered', 'tampered'],
-    ['untested', 'verified', 'suspect', 'suspect'],
-    ['untested', 'verified', 'suspect', 'suspect'],
-  ]);
+  expect(timeline.systems.flatMap(({ tracks }) => tracks.map(({ points }) => points.map((one) => one.status)))).toEqual(
+    [
+      ['verified', 'verified', 'tampered', 'tampered'],
+      ['untested', 'verified', 'suspect', 'suspect'],
+      ['untested', 'verified', 'suspect', 'suspect'],
+    ],
+  );
   const selection = selectRestorePoint(timeline, proposeRestorePoint(timeline) ?? '', at('05:40'));
   expect([selection.warnings, selection.systems.flatMap(({ params }) => Object.values(params))]).toEqual([
     [],
@@ -111,13 +112,17 @@ it('marks the later backups of both systems everywhere, and proposes the last cl
 
 it('restores a suspect backup only with a reason, records the warning, and trusts backups after a recovery', async () => {
   const { cli, backUp, night, status } = await prepareAttack();
-  for (const system of Object.keys(BACKUPS)) await cli.run('ready', `${system}-restore`);
+  await cli.run('ready', 'shop-restore');
+  expect((await cli.run('ready', 'wiki-restore')).stderr).toContain('Its latest backups are suspect.');
   const recover = (system: string, ...more: string[]) =>
     cli.run('recover', system, '--operator', KIM.name, '--answers', cli.write('none.yaml', '{}'), '--json', ...more);
   const cleanParams = async (system: string): Promise<string[]> => {
     const refused = await recover(system);
     expect([refused.status, errorOf(refused).message]).toEqual([5, expect.stringMatching(/suspect|tampering/u)]);
-    return [...(errorOf(refused).hint ?? '').matchAll(/--param (\S+\.tar)/gu)].flatMap(([, param = '']) => ['--param', param]);
+    return [...(errorOf(refused).hint ?? '').matchAll(/--param (\S+\.tar)/gu)].flatMap(([, param = '']) => [
+      '--param',
+      param,
+    ]);
   };
   expect(await cleanParams('wiki')).toEqual(['--param', expect.stringContaining(fileOf('pages', '02:03'))]);
 

@@ -107,8 +107,14 @@ describe('after an attack', () => {
   });
 
   it('warns if the only snapshot is suspect', () => {
-    const late = system('shop', [track('db', { '02:00': 'verified' })], { ...attacked, snapshots: [snapshot('04:10')] });
-    expect(proposed(createTimeline([late]))).toMatchObject({ is_clean: false, warnings: [{ code: 'suspect-snapshot' }] });
+    const late = system('shop', [track('db', { '02:00': 'verified' })], {
+      ...attacked,
+      snapshots: [snapshot('04:10')],
+    });
+    expect(proposed(createTimeline([late]))).toMatchObject({
+      is_clean: false,
+      warnings: [{ code: 'suspect-snapshot' }],
+    });
   });
 
   it('proposes the least affected point with a warning if none is clean', () => {

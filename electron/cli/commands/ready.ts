@@ -36,6 +36,7 @@ import { HostKey, hostKeyAdvice } from '../../contract/host-key.ts';
 import { factsOf } from '../../contract/backup-facts.ts';
 import { FAILED_BACKUP, isFailedBackup } from '../../contract/failed-backup.ts';
 import { describeAlarm, findAlarm } from '../../contract/comparison.ts';
+import { describeSuspicion, findSuspicion } from '../../contract/suspicion.ts';
 
 interface Options {
   param?: Record<string, string>;
@@ -65,8 +66,18 @@ export function readyCommand(): CliCommand {
       const report = await interruptible(['SIGINT'], (signal) => runChecks(session, wanted, options, signal));
       if (session.terminal.json) session.terminal.document(report);
       else printReadiness(session.terminal, report);
+      warnOfSuspicion(session, report);
       return isReadyToRun(report.state) ? EXIT.good : EXIT.bad;
     });
+}
+
+/** The checks only judge the runbook's own backups, so they can pass on a host that was attacked. */
+function warnOfSuspicion(session: Session, { runbook }: ReadinessReport): void {
+  const folder = session.writer();
+  const system = folder.library.runbooks().find(({ front }) => front.id === runbook.id)?.front.system ?? '';
+  const suspicion = findSuspicion(folder.suspicions().get(system) ?? [], Infinity);
+  if (suspicion !== undefined && suspicion.system !== system)
+    session.terminal.progress(`Its latest backups are suspect. ${describeSuspicion(suspicion)}`);
 }
 
 async function runChecks(

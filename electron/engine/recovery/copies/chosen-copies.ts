@@ -9,8 +9,7 @@ import { toMark } from './proof-marks.ts';
 import { isReadyToRun } from '../../../contract/vocabulary.ts';
 
 export function toSlot(offer: CopyOffer): CopySlot {
-  const { name, title, called, before, covered, suspicions, check, copies, chosen, problem } =
-    offer;
+  const { name, title, called, before, covered, suspicions, check, copies, chosen, problem } = offer;
   return { name, title, called, before, covered, suspicions, check, copies, chosen, problem };
 }
 

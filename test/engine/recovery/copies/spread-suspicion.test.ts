@@ -60,7 +60,11 @@ it.each<[string, ProofMark[], (number | null)[][]]>([
   ],
   ['the next backup is corrupt', [...NIGHT, corrupt(8)], [[2, 4, null]]],
   ['a tampered backup is later found corrupt', [clean(2), tampered(4, 2), corrupt(4)], [[2, 4, null]]],
-  ['a tampered backup is only listed again', [clean(2), tampered(4, 2), tested(4, 'pass', { level: 'exists' })], [[2, 4, null]]],
+  [
+    'a tampered backup is only listed again',
+    [clean(2), tampered(4, 2), tested(4, 'pass', { level: 'exists' })],
+    [[2, 4, null]],
+  ],
   ['the baseline was tested before the system was saved', [tampered(4, 2)], [[2, 4, null]]],
   ['the next backup is clean again', [...NIGHT, clean(8)], [[2, 4, 8]]],
   ['the latest change is accepted', [clean(2), tampered(4, 2), accepted(6), clean(6)], []],

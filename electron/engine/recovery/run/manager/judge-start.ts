@@ -9,7 +9,14 @@ import { judgeByCopies, pinnedValues } from '../../copies/chosen-copies.ts';
 import type { RunToRestore } from '../../copies/copy-uses.ts';
 import type { CopyListings, CopyOffer } from '../../copies/offer-copies.ts';
 import type { RunManagerDeps } from './run-manager-deps.ts';
-import { createRunSnapshot, type FreezeContext, freezeRunbook, paramsOfScope, type StartContext, type StartRequest } from './start.ts';
+import {
+  createRunSnapshot,
+  type FreezeContext,
+  freezeRunbook,
+  paramsOfScope,
+  type StartContext,
+  type StartRequest,
+} from './start.ts';
 import { allSpecs, canIsolateRehearsal } from './scratch-resources.ts';
 
 export interface StartJudgement {
