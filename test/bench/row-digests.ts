@@ -15,6 +15,7 @@ import { makeBench } from '../support/probe.ts';
 
 const MEGABYTES = Number(process.env['BENCH_MB'] ?? '50');
 const ROUNDS = Number(process.env['BENCH_ROUNDS'] ?? '1');
+const REPEATS = 10;
 const TICKS_A_SECOND = 100;
 const folder = makeBenchFolder('digests');
 
@@ -24,6 +25,13 @@ function cpuSeconds(): number {
     .replace(/^.*\) /su, '')
     .split(' ');
   return fields.slice(11, 15).reduce((sum, ticks) => sum + Number(ticks), 0) / TICKS_A_SECOND;
+}
+
+/** Restores vary by more than the digests cost, so these are computed several times and the difference is divided. */
+class RepeatingTally extends Tally {
+  override async noteRows(...args: Parameters<Tally['noteRows']>): Promise<void> {
+    for (let time = 0; time < REPEATS; time += 1) await super.noteRows(...args);
+  }
 }
 
 async function measure(tally?: Tally): Promise<number> {
@@ -40,9 +48,10 @@ await withPeerServer(folder, async (server) => {
   say(`PostgreSQL ${server.major}, ${MEGABYTES} MB, ${dumpShop(server, MEGABYTES).toLocaleString('en')} rows`);
   const added: number[] = [];
   for (let round = 0; round < ROUNDS; round += 1) {
-    const tally = new Tally(randomBytes(32));
+    const tally = new RepeatingTally(randomBytes(32));
     // The run with digests comes first, so that it pays for the warm-up.
-    const [digested, plain] = [await measure(tally), await measure()];
+    const [repeated, plain] = [await measure(tally), await measure()];
+    const digested = plain + (repeated - plain) / REPEATS;
     const stored = Math.round(JSON.stringify(tally.counts).length / 1000);
     say(`with digests ${digested.toFixed(2)} s   without ${plain.toFixed(2)} s   stored ${stored} kB`);
     added.push(100 * (digested / plain - 1));

@@ -2,12 +2,15 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import Database from 'better-sqlite3';
 import { expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
 import { SystemRow } from '../../electron/contract/home.ts';
 import { NightlyResult } from '../../electron/contract/nightly.ts';
 import { commandFolder } from '../support/command-folder.ts';
 import { isLongRun } from '../support/property-seed.ts';
+import { proveIn } from '../support/prove.ts';
+import { numbers } from '../support/shop-nights.ts';
 
 const ENCRYPT = 'for f in up/*; do openssl enc -aes-256-ctr -K 01 -iv 02 -in $f -out x 2>/dev/null; mv x $f; done';
 const day = (age: number): string => new Date(Date.now() - age * 86_400_000).toISOString().slice(0, 10);
@@ -57,6 +60,23 @@ it('fails the nightly run, ready, prove and status on every night, until the cha
   await cli.run('prove', '--accept', row.ransomware?.accept_id ?? '');
   expect(await status()).toMatchObject({ exit: 0, row: { recoverable: 'probably', state: 'READY' } });
   expect((await cli.run('prove', '--all', '--older-every', '0')).status).toBe(0);
+});
+
+it('fails a backup whose old rows were rewritten, until the change is accepted', async () => {
+  const { cli, pack } = prepare();
+  const night = (age: number, sql: string) => {
+    new Database(join(cli.folder, 'up', 'shop.db')).exec(sql).close();
+    pack(24 * age, age);
+    return proveIn(cli, 'nas');
+  };
+  await night(2, `CREATE TABLE products AS SELECT i AS id, 1.5 * i AS price FROM ${numbers(50)}`);
+  const { status, proof } = await night(1, 'UPDATE products SET price = 0.01');
+  expect([status, proof.summary]).toEqual([1, expect.stringMatching(/products: 50 of 50 old rows changed.*price/u)]);
+  await cli.run('prove', '--accept', proof.comparison?.id ?? '');
+  expect((await night(0, 'VACUUM')).proof.comparison).toMatchObject({
+    before: { name: `shop-${day(1)}.tar.gz` },
+    changes: [],
+  });
 });
 
 it('does not say that the checks have passed after a test of the latest backup has failed', async () => {

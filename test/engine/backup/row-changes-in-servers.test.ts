@@ -57,7 +57,8 @@ const POSTGRES_SHOP = `
 const POSTGRES_CHANGES: [string, string] = [
   `ALTER TABLE products ALTER id TYPE bigint, ALTER name TYPE text, ALTER price TYPE numeric(8, 2), ALTER added TYPE timestamptz,
     ALTER extra TYPE jsonb, DROP old, ADD colour text DEFAULT 'red';
-  CREATE INDEX shuffled ON "Order notes" (md5(author)); CLUSTER "Order notes" USING shuffled;
+  ALTER TABLE "Order notes" ALTER order_id TYPE bigint, DROP author;
+  CREATE INDEX shuffled ON "Order notes" (md5(order_id::text)); CLUSTER "Order notes" USING shuffled;
   ALTER DATABASE ampora SET bytea_output = 'escape'`,
   `UPDATE "Order notes" SET "the text" = encode(sha512("the text"::bytea), 'base64')`,
 ];

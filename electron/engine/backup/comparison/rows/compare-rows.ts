@@ -3,7 +3,7 @@ import type { CopyChange } from '../../../../contract/comparison.ts';
 import { untaggedPattern } from '../../names/series.ts';
 import type { CountedCopy, DatabaseCounts } from '../counts.ts';
 import { judgeRows } from './judge-rows.ts';
-import { type MatchedTable, matchTables, type RowChanges } from './match-rows.ts';
+import { type MatchedTable, matchTables } from './match-rows.ts';
 import type { TableHistory } from './usual-changes.ts';
 
 export interface DatabasePair {
@@ -27,7 +27,7 @@ export interface SeriesPast {
 export const NO_PAST: SeriesPast = { trusted: () => [], previous: () => undefined, isComplete: true };
 
 type PairDatabases = (before: CountedCopy, now: CountedCopy) => DatabasePair[];
-type ChangesByTable = Map<string, RowChanges | null>;
+type TablesById = Map<string, MatchedTable>;
 
 /** The folders above a nested dump can have a new name every night. */
 const idOf = (path: readonly string[], { name }: MatchedTable): string =>
@@ -42,39 +42,37 @@ export function compareRows(
     pair(from, to).flatMap(({ path, ...sides }) =>
       matchTables(sides.before, sides.now).map((table) => ({ path, table })),
     );
-  const measure = (from: CountedCopy | undefined, to: CountedCopy | undefined): ChangesByTable =>
-    new Map((from && to ? match(from, to) : []).map(({ path, table }) => [idOf(path, table), table.changes]));
+  const index = (from: CountedCopy | undefined, to: CountedCopy | undefined): TablesById =>
+    new Map((from && to ? match(from, to) : []).map(({ path, table }) => [idOf(path, table), table]));
   const readSeries = () => {
     const [trusted, previous] = [past.trusted(), past.previous()];
-    const steps = trusted.slice(1).map((copy, index) => ({
-      tables: measure(trusted[index], copy),
-      spanMs: copy.madeMs - (trusted[index]?.madeMs ?? 0),
+    const steps = trusted.slice(1).map((copy, at) => ({
+      tables: index(trusted[at], copy),
+      spanMs: copy.madeMs - (trusted[at]?.madeMs ?? 0),
       isAccepted: copy.isAccepted,
     }));
-    return { steps, until: measure(before, previous), since: measure(previous, now) };
+    return { steps, until: index(before, previous), since: index(previous, now) };
   };
   let series: ReturnType<typeof readSeries> | undefined;
   const historyOf = (id: string): TableHistory => {
     const { steps, until, since } = (series ??= readSeries());
     return {
       steps: steps.flatMap(({ tables, ...step }) => {
-        const changes = tables.get(id) ?? null;
+        const changes = tables.get(id)?.measure() ?? null;
         return changes === null ? [] : [{ ...step, changes }];
       }),
       spanMs: (past.alarmMs ?? now.madeMs) - before.madeMs,
-      untilPrevious: until.get(id) ?? null,
-      sincePrevious: since.get(id) ?? null,
+      untilPrevious: until.get(id)?.measure() ?? null,
+      sincePrevious: since.get(id)?.measure() ?? null,
     };
   };
-  const tables = match(before, now);
-  return {
-    changes: tables.flatMap(({ path, table }) =>
-      judgeRows(table, () => historyOf(idOf(path, table)), past.isComplete).map(({ kind, text }) => ({
-        kind,
-        path,
-        text,
-      })),
-    ),
-    notCompared: tables.filter(({ table }) => table.changes === null).map(({ table }) => table.name),
-  };
+  const [changes, notCompared]: [CopyChange[], string[]] = [[], []];
+  for (const { path, table } of match(before, now)) {
+    const measured = table.measure();
+    let history: TableHistory | undefined;
+    const readHistory = (): TableHistory => (history ??= historyOf(idOf(path, table)));
+    if (measured === null) notCompared.push(table.name);
+    else changes.push(...judgeRows(table, measured, readHistory, past.isComplete).map((one) => ({ ...one, path })));
+  }
+  return { changes, notCompared };
 }

@@ -38,7 +38,7 @@ export async function digestRows(database: SampledDatabase, key: Buffer, signal:
   const { dialect, query, rows } = database;
   if (![...rows.values()].some((count) => count > 0)) return [];
   const derive = (purpose: string): string => createHmac('sha256', key).update(purpose).digest('hex');
-  const [salt, secret] = [derive('row sample').slice(0, 8), derive('row digest')];
+  const [salt, secret] = [Number.parseInt(derive('row sample').slice(0, 8), 16), derive('row digest')];
   const unlessAborted = (): null => (signal.throwIfAborted(), null);
   const digest = async (tables: readonly PlannedTable[]): Promise<TableDigests[]> => {
     const digests = await query(samplingQuery(dialect, tables, salt))

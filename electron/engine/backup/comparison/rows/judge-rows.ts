@@ -22,11 +22,11 @@ interface Finding {
 
 /** @param isComplete false if the restore failed, so that missing rows are not evidence */
 export function judgeRows(
-  { name, rows, changes }: MatchedTable,
+  { name, rows }: MatchedTable,
+  changes: RowChanges,
   readHistory: () => TableHistory,
   isComplete: boolean,
 ): FoundChange[] {
-  if (changes === null) return [];
   const describe = ({ count, of, usual }: Finding, verb: string): string =>
     `${name}: ${formatCount(count)} of ${formatCount(of)} ${changes.isSampled ? 'sampled ' : ''}old rows ${verb} (${
       usual.steps === 0 ? 'no history yet' : `usually ${Math.round(100 * usual.median)} %`

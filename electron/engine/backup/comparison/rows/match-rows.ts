@@ -37,8 +37,8 @@ export interface RowChanges {
 export interface MatchedTable {
   name: string;
   rows: { before: number; now: number };
-  /** Null if the table cannot be compared. */
-  changes: RowChanges | null;
+  /** Returns null if the table cannot be compared. It is lazy, because the history of most tables is never needed. */
+  measure: () => RowChanges | null;
 }
 
 export function matchTables(before: DatabaseCounts, now: DatabaseCounts): MatchedTable[] {
@@ -54,8 +54,8 @@ export function matchTables(before: DatabaseCounts, now: DatabaseCounts): Matche
     if (rows === undefined || table.rows < FEWEST_ROWS || !isComparedTable(table.name)) return [];
     const old = had.get(name);
     const current = rows === 0 && old !== undefined ? withoutRows(old) : has.get(name);
-    const changes = old === undefined || current === undefined ? null : matchTable(old, current);
-    return [{ name, rows: { before: table.rows, now: rows }, changes }];
+    const measure = () => (old === undefined || current === undefined ? null : matchTable(old, current));
+    return [{ name, rows: { before: table.rows, now: rows }, measure }];
   });
 }
 
@@ -70,7 +70,8 @@ function matchTable(before: TableDigests, now: TableDigests): RowChanges | null 
   for (const old of before.samples) {
     if (best !== null && distanceOf(best) <= CLEARLY_BETTER) break;
     const current = now.samples.find(({ anchor }) => anchor.join('\0') === old.anchor.join('\0'));
-    if (current === undefined || !old.anchor.every((name) => hashesAlike(before, now, name))) continue;
+    if (current === undefined) continue;
+    if (old.level + current.level > 0 && !old.anchor.every((name) => hashesAlike(before, now, name))) continue;
     const changes = matchSamples({ ...before, ...old }, { ...now, ...current });
     if (changes.old >= FEWEST_ROWS && (best === null || distanceOf(changes) < distanceOf(best) - CLEARLY_BETTER))
       best = changes;
@@ -78,10 +79,10 @@ function matchTable(before: TableDigests, now: TableDigests): RowChanges | null 
   return best;
 }
 
-/** The server hashes the anchor's text, which can depend on its type. */
+/** The server's hash of an anchor, and thus the sampled rows, can depend on its type. */
 function hashesAlike(before: TableDigests, now: TableDigests, column: string): boolean {
   const [had = '', has = ''] = [before, now].map(({ columns }) => columns.find(({ name }) => name === column)?.type);
-  return had === has || isText(has) || (isInteger(had) && isInteger(has));
+  return had === has || [isText, isInteger].some((isOfKind) => isOfKind(had) && isOfKind(has));
 }
 
 /** Returns the fraction of the old values that differ or are gone. */

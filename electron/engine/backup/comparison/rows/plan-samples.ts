@@ -10,7 +10,7 @@ const SAMPLE_SIZES = [128, 64, 32];
 const MOST_CELLS = 250_000;
 const MOST_COLUMNS = 100;
 /** A second anchor recognises renumbered rows. On larger tables, that rare case is not worth another scan. */
-const MOST_ROWS_FOR_SECOND_ANCHOR = 250_000;
+const MOST_ROWS_FOR_SECOND_ANCHOR = 100_000;
 /** Longer values are returned as their start and a hash. */
 const LONGEST_VALUE = 160;
 
@@ -74,15 +74,20 @@ function planTable(
 
 /**
  * Each result row has the table's index, the anchor's index, the anchor's hash and a JSON array of the values.
- * @param salt hexadecimal text that keeps an attacker from predicting which rows are sampled
+ * @param salt keeps an attacker from predicting which rows are sampled
  */
-export function samplingQuery({ rows: sql }: SqlDialect, tables: readonly PlannedTable[], salt: string): string {
+export function samplingQuery({ rows: sql }: SqlDialect, tables: readonly PlannedTable[], salt: number): string {
   const textOf = ({ quoted, type }: PlannedColumn): string => sql.text(quoted, type);
   const shorten = (text: string): string =>
     `CASE WHEN length(${text}) > ${LONGEST_VALUE} THEN concat(substr(${text}, 1, ${LONGEST_VALUE}), ${sql.hash(text)}) ELSE ${text} END`;
+  const hashOf = (anchor: readonly PlannedColumn[]): string => {
+    const only = anchor.length === 1 ? anchor[0] : undefined;
+    const fast = only && sql.hashColumn?.(only.quoted, only.type, salt);
+    return fast ?? sql.hash(`concat_ws(',', '${salt}', ${anchor.map(textOf).join(', ')})`);
+  };
   const selects = tables.flatMap(({ from, columns, anchors, level, limit }, table) =>
     anchors.map((anchor, index) => {
-      const hash = sql.hash(`concat_ws(',', '${salt}', ${anchor.map(textOf).join(', ')})`);
+      const hash = hashOf(anchor);
       const values = sql.array(columns.map(textOf).map(shorten));
       return `SELECT * FROM (SELECT ${table} AS t, ${index} AS a, ${hash} AS h, ${values} AS v FROM ${from}
         WHERE ${hash} <= ${2 ** (HASH_BITS - level) - 1} LIMIT ${limit}) s`;

@@ -1,11 +1,11 @@
 /** Row sampling in SQLite. */
 import { crc32 } from 'node:zlib';
-import { BINARY_BYTES, HASH_BITS, type RowSql } from './row-sql.ts';
+import { BINARY_BYTES, CRC_MIXER, HASH_BITS, type RowSql } from './row-sql.ts';
 
 /** SQLite has no hash function, so the connection must register this one. */
 export const SQLITE_HASH = {
   name: 'blackstart_hash',
-  compute: (text: unknown): number => crc32(String(text)) % 2 ** HASH_BITS,
+  compute: (text: unknown): number => Math.imul(crc32(String(text)), CRC_MIXER) & (2 ** HASH_BITS - 1),
 };
 
 export const SQLITE_ROWS: RowSql = {
