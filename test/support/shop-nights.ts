@@ -60,7 +60,7 @@ export function openShop(schema: string, seed = 1) {
   return {
     dataDir,
     store,
-    database,
+    replaceHash: (compute: (text: unknown) => number): void => void database.function(SQLITE_HASH.name, compute),
     queries,
     backUp,
     test,

@@ -195,7 +195,7 @@ describe('digests', () => {
 
   it('that fail for one table are reported, and the other tables are still compared', async () => {
     const shop = await knownShop(`${products(50)} CREATE TABLE parts AS SELECT 'odd' || i AS id FROM ${numbers(20)}`);
-    shop.database.function(SQLITE_HASH.name, (text: unknown) => {
+    shop.replaceHash((text) => {
       if (String(text).includes('odd')) throw new Error('unreadable');
       return SQLITE_HASH.compute(text);
     });
