@@ -14,8 +14,6 @@ import { actionItemKey } from '../../record/action-items/reduce-action-items.ts'
 import type { Journal } from '../../record/journal/journal.ts';
 import { viewIncidentByName } from '../../recovery/incident/incidents.ts';
 import type { RunManager } from '../../recovery/run/manager/run-manager.ts';
-import { siteOf } from '../../system/definition/site-of.ts';
-import { defaultsOf } from '../../system/definition/works-address.ts';
 import { listRestoredSecrets } from '../../system/rebuild/restored-secrets.ts';
 import { SnapshotCatalog } from '../../system/snapshot/catalog.ts';
 
@@ -87,7 +85,6 @@ function findSecrets(dataDir: string, run: Readonly<RunState>): { secrets: Resto
     ...{ system, values, snapshot },
     runbooks: [...new Set([root, ...run.order.map(({ plan }) => runbookOf(run.plan, plan.scope))])],
     accounts: [...run.order.flatMap(listCreatedAccounts), ...run.createdRoles.map(({ name }) => name)],
-    oldSite: root.system === undefined ? null : siteOf(root.system.definition, defaultsOf(root.front)),
   });
   return { secrets, is_complete: snapshot !== null };
 }

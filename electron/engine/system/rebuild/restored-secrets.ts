@@ -7,7 +7,7 @@ import { type Snapshot, SNAPSHOT_KEY } from '../../../contract/snapshot.ts';
 import type { SystemFile } from '../../../contract/system.ts';
 import { toCanonicalJson } from '../../base/files/canonical-json.ts';
 import type { RestoredSecret } from '../../record/action-items/listed-secrets.ts';
-import { siteOfBackup } from '../definition/site-of.ts';
+import { siteOfBackup, siteOfHost } from '../definition/site-of.ts';
 import { fillValues } from '../definition/works-address.ts';
 
 export interface RestoredSystem {
@@ -18,7 +18,6 @@ export interface RestoredSystem {
   /** The database accounts that a restore has created. */
   accounts: readonly string[];
   system: string;
-  oldSite: string | null;
 }
 
 const KEY_FILE =
@@ -39,7 +38,7 @@ export function listRestoredSecrets(restored: RestoredSystem): RestoredSecret[] 
   const known = new Set(snapshot?.database_servers.flatMap((server) => server.accounts));
   const logins = [...accounts, ...(snapshot === null ? listLogins(definition, restored.values) : [])];
   const all = [
-    ...(snapshot === null ? [] : listInSnapshot(snapshot, definition, restored)),
+    ...(snapshot === null ? [] : listInSnapshot(snapshot, definition, system)),
     ...logins
       .filter((name) => !known.has(name))
       .map((name) => secret('database-account', `account of ${system}`, name, 'the restored database')),
@@ -50,14 +49,14 @@ export function listRestoredSecrets(restored: RestoredSystem): RestoredSecret[] 
 }
 
 function listInSnapshot(
-  { secrets, certificates, files, database_servers, runtime }: Snapshot,
+  { secrets, certificates, files, database_servers, runtime, host: source }: Snapshot,
   definition: SystemFile | undefined,
-  { system, oldSite }: RestoredSystem,
+  system: string,
 ): RestoredSecret[] {
   const { master_key } = definition ?? {};
   const masterKey = master_key !== undefined && 'secret' in master_key ? master_key.secret : null;
   // Systems on one host can share a file. The same variable or container name in two of them is a coincidence.
-  const host = runtime.kind === 'kubernetes' ? system : (oldSite ?? system);
+  const host = runtime.kind === 'kubernetes' ? system : (siteOfHost(source?.address ?? '') ?? system);
   const ownerOf = (where: string): string => `${where.startsWith('/') ? host : system} ${where}`;
   const covered = new Set([
     ...certificates.flatMap(({ path, key_path }) => [path, key_path]),

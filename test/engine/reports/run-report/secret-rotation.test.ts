@@ -142,7 +142,7 @@ it('names the master key, the backup keys and the storage, without the credentia
   };
   const restored = {
     ...{ runbooks: [{ ...runbook, front, system: { ...system, definition } }], values: { owner: 'shop_owner' } },
-    ...{ accounts: ['reporting'], system: 'shop', oldSite: 'srv1' },
+    ...{ accounts: ['reporting'], system: 'shop' },
   };
   const named = (from: typeof snapshot | null): string[] =>
     listRestoredSecrets({ ...restored, snapshot: from }).map(({ kind, name }) => `${kind} ${name}`);
