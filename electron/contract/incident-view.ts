@@ -72,6 +72,8 @@ export const IncidentMember = z.object({
   target: z.string().optional(),
   /** Dependencies that are not part of the incident, and are assumed to be up. */
   assumed_up: z.array(z.string()).optional(),
+  /** Its start is recorded, so it starts by itself when its dependencies have recovered. */
+  is_planned: z.literal(true).optional(),
   needs_operator: OperatorNeed.optional(),
 });
 export type IncidentMember = z.infer<typeof IncidentMember>;
@@ -103,8 +105,6 @@ export const IncidentView = z.object({
   tampering: Tampering.optional(),
   /** The time to which all systems are restored. Omitted if each run took its own default. */
   restore_point: z.string().optional(),
-  /** A start is recorded, so its systems start by themselves. */
-  is_conducted: z.literal(true).optional(),
   /** Several systems were started together, so they are also resumed together. */
   is_joint: z.literal(true).optional(),
   /** The person in whose name the remaining systems start. */

@@ -1,222 +1,290 @@
 // @long
-/** Rehearses the simultaneous loss of three systems in the real window, then takes over a run from a failed laptop. */
-import { cpSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+/** Works through incidents in the real window, then takes over a run from a failed laptop. */
+import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
+import { cpSync, existsSync, mkdirSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Locator, Page } from 'playwright';
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { openDataFolder } from '../../electron/engine/console/data-folder/open-data-folder.ts';
-import { ROOT } from '../../scripts/places.mjs';
-import { enterUntil, pressUntil, primaryLabel, stepHeading } from '../support/drive-console.ts';
-import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
-import { choose, press, write } from '../support/fill-in.ts';
-import { expectAccessible, takePictures } from '../support/look.ts';
-import { CLOCKS, INCIDENT, MEMBER } from '../../renderer/src/screens/incident/texts.ts';
-import { JOIN } from '../../renderer/src/screens/start/texts.ts';
-import { submitStart } from '../support/start-run.ts';
+import { IncidentConductor } from '../../electron/engine/console/tasks/start-incident/conductor.ts';
 import { CLOSING } from '../../renderer/src/screens/closing/texts.ts';
-import { OUTAGES } from '../../renderer/src/screens/reports/texts.ts';
+import { OPEN_WORK } from '../../renderer/src/screens/home/texts.ts';
+import { END, FIGURES } from '../../renderer/src/screens/incident/end/texts.ts';
+import { INCIDENT, INTERRUPTED, MEMBER, NEEDS, REMOVE_MEMBER } from '../../renderer/src/screens/incident/texts.ts';
+import { HANDOVER } from '../../renderer/src/screens/run/dialogs/texts.ts';
+import { NEXT_ACTION } from '../../renderer/src/screens/run/texts.ts';
+import { ROOT } from '../../scripts/places.mjs';
+import { type CommandFolder, commandFolder } from '../support/command-folder.ts';
+import { enterUntil, pressUntil, primaryLabel, stepHeading, typeHere } from '../support/drive-console.ts';
+import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
+import { enginePids } from '../support/engine-processes.ts';
+import { pick, write } from '../support/fill-in.ts';
 import { goTo } from '../support/go-to.ts';
+import { expectAccessible, takePictures } from '../support/look.ts';
+import { submitStart } from '../support/start-run.ts';
+import { runbookText, writeSystem } from '../support/system-folder.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'blackstart-incident-'));
-const dataDir = join(folder, 'data');
 const FIXTURE = join(ROOT, 'test', 'fixtures', 'incident');
 const pictures = join(ROOT, 'screenshots', 'incident');
+const NINA = { name: 'Nina Vogt', passphrase: 'nina starts the night' };
+const TOMAS = { name: 'Tomas Berg', passphrase: 'tomas ends the night' };
+let cli: CommandFolder;
 let opened: LaunchedConsole;
 let page: Page;
 let dialog: Locator;
 
-beforeAll(async () => {
+async function launch(): Promise<void> {
   mkdirSync(pictures, { recursive: true });
-  cpSync(FIXTURE, join(dataDir, 'runbooks', 'harbour'), { recursive: true });
-  opened = await launchConsole({ dataDir });
+  opened = await launchConsole({ dataDir: cli.data });
   page = opened.page;
   dialog = page.getByRole('dialog');
-  await page.getByRole('navigation', { name: 'Main' }).waitFor();
-});
+}
+function openFolder(dataDir: string, runbookDirs: string[] = []) {
+  const host = { clock: systemClock(), nodePath: process.execPath, launcher: 'blackstart', env: process.env };
+  return openDataFolder({ dataDir, runbookDirs, ...host });
+}
+async function quit(): Promise<void> {
+  await opened.close();
+  cli.remove();
+}
 afterEach(async ({ task }) => {
   if (task.result?.state === 'fail') await page.screenshot({ path: join(pictures, 'failure.png') });
 });
-afterAll(async () => {
-  await opened.close();
-  rmSync(folder, { recursive: true, force: true });
-});
 
-async function look(name: string, options: { iframes?: boolean } = {}): Promise<void> {
+async function look(name: string): Promise<void> {
   await takePictures(opened, pictures, name);
-  await expectAccessible(page, name, options);
+  await expectAccessible(page, name);
 }
-const card = (name: string): Locator => page.getByRole('region', { name, exact: true });
+async function command(...argv: string[]): Promise<string> {
+  const { status, stdout, stderr } = await cli.run(...argv);
+  expect(status, stdout + stderr).toBe(0);
+  return stdout;
+}
 const text = async (where: Locator): Promise<string> => (await where.innerText()).replace(/\s+/gu, ' ');
-async function sendDialog(): Promise<void> {
-  await enterUntil(page, async () => !(await dialog.isVisible()));
-}
-/** Selects an item from the More menu at the top. */
-async function more(item: string): Promise<void> {
-  await page.getByRole('button', { name: 'More' }).click();
+const row = (name: string): Locator =>
+  page.locator('.system-rows tr', { has: page.getByRole('button', { name, exact: true }) });
+const shownSystem = (): Promise<string> => page.locator('.member-heading b').innerText();
+const sendDialog = (): Promise<void> => enterUntil(page, async () => !(await dialog.isVisible()));
+const expectPrimary = (label: string): Promise<void> => expect.poll(() => primaryLabel(page)).toBe(label);
+async function fromMenu(item: string): Promise<void> {
+  await page.getByRole('button', { name: INCIDENT.menu, exact: true }).click();
   await page.getByRole('menuitem', { name: item }).click();
 }
-async function tick(label: RegExp): Promise<void> {
-  const box = dialog.getByRole('checkbox', { name: label });
-  await box.focus();
-  await page.keyboard.press('Space');
-  expect(await box.isChecked()).toBe(true);
-}
-/** Performs the action that the run is waiting for, until it moves to another step. */
-async function confirmStep(heading: string): Promise<void> {
-  await expect.poll(() => stepHeading(page)).toContain(heading);
-  await enterUntil(page, async () => !(await stepHeading(page)).includes(heading));
-}
-/** Same as `confirmStep`, but for the last step. */
-async function confirmLast(heading: string): Promise<void> {
-  await expect.poll(() => stepHeading(page)).toContain(heading);
-  await enterUntil(page, async () => (await primaryLabel(page))?.startsWith('Open report') === true);
-}
-async function backToIncident(): Promise<void> {
-  await pressUntil(page, 'Control+i', page.locator('.members'));
+/** Presses Enter once, after the guard against a held key has expired. */
+async function pressPrimary(label: string): Promise<void> {
+  await expectPrimary(label);
+  await page.waitForTimeout(650);
+  await page.keyboard.press('Enter');
 }
 
-describe('an incident', () => {
-  it('is opened with what is lost, under one outage time', async () => {
-    await goTo(page, 'Multiple systems');
-    await page.getByRole('heading', { name: INCIDENT.title }).waitFor();
-    await look('none');
+describe('an incident of three systems', () => {
+  const at = (name: string): string => join(cli.folder, name);
+
+  /** Adds a system that restores a file backup, runs one step, and then checks the restored file. */
+  async function addSystem(system: string, title: string, step: object, depends_on: string[] = []): Promise<void> {
+    const backup = at(`${system}-1.tar`);
+    execFileSync('tar', ['-cf', backup, '-C', cli.folder, 'data.txt']);
+    const made = new Date(Date.now() - 5 * 3_600_000);
+    utimesSync(backup, made, made);
+    const steps = [
+      { id: 'restore', kind: 'restore', backup: 'files', on: 'live', replace: false },
+      { id: 'work', budget: '5m', ...step },
+      { id: 'health', kind: 'run', budget: '1m', run: ['cat', at(`${system}-live/data.txt`)], restores_service: true },
+    ];
+    const runbook = runbookText(`${system}-restore`, steps, { system, title: `Restore ${system}`, pace: 'lines' })
+      .replace('## Steps', '## Restore data')
+      .replace('Step 1', 'Restore the files')
+      .replace('Step 2', title)
+      .replace('### Step 3', '## Health check\n\n### Read the restored data');
+    const places = { live: { folder: at(`${system}-live`) } };
+    const backups = { files: { at: at(`${system}-*.tar`) } };
+    const fields = { system, title: system, depends_on, targets: { rto: '2h', rpo: '24h' }, backups, places };
+    await command(
+      ...['runbook', 'add', writeSystem(at(system), fields, { [`${system}-restore`]: runbook })],
+      ...['--link', '--sign', '--by', NINA.name],
+    );
+    await command('ready', `${system}-restore`);
+  }
+
+  async function resume(): Promise<void> {
+    await expectPrimary(INTERRUPTED.resume);
     await enterUntil(page, () => dialog.isVisible());
-    await write(page, dialog.getByLabel('Summary'), 'The machine hall burns');
-    await choose(page, dialog.locator('.radios'), 'Rehearsal');
-    const outage = new Date(Date.now() - 25 * 60_000).toISOString().slice(0, 16).replace('T', ' ');
-    await write(page, dialog.getByLabel(/Started at, UTC/u), outage);
-    for (const name of [/Name Service/u, /Ledger/u, /Booking Portal/u]) await tick(name);
-    await write(page, dialog.getByLabel('Your name'), 'Ruth Adeyemi');
-    await look('open-dialog');
+    await typeHere(page, NINA.passphrase);
     await sendDialog();
-    await card('Name Service').waitFor();
-    expect(await page.evaluate('document.body.dataset.mode')).toBe('rehearsal');
-    expect(await text(card('Ledger'))).toMatch(/Ready to start.*RTO 2 h/u);
-    expect(await text(page.getByRole('region', { name: CLOCKS.label }))).toMatch(
-      /Since incident start 2\d min.*0 of 3/u,
-    );
-  });
+    await page.locator('.needs').getByText(NEEDS.title(2)).waitFor();
+  }
 
-  it('has an order: what depends on another waits, and the forecast of the whole says so', async () => {
-    await press(page, card('Booking Portal').getByRole('button', { name: MEMBER.orderNamed('Booking Portal') }));
-    await dialog.waitFor();
-    for (const name of [/Name Service/u, /Ledger/u]) await tick(name);
-    await write(page, dialog.getByLabel('Your name'), 'Ruth Adeyemi');
-    await look('order-dialog');
-    await sendDialog();
-    await expect
-      .poll(() => text(card('Booking Portal')))
-      .toMatch(/Waiting for dependency.*Waiting for Name Service and Ledger\. Earliest start/u);
-    expect(await text(page.getByRole('region', { name: 'Critical path' }))).toMatch(
-      /1 Ledger.*Recovery can start now\. Booking Portal depends on it.*2 Booking Portal.*Recovery can start once Ledger has recovered/u,
-    );
-    await look('ordered');
-  });
+  beforeAll(async () => {
+    cli = commandFolder({ NINA: NINA.passphrase, TOMAS: TOMAS.passphrase });
+    await command('people', 'enroll', NINA.name, '--role', 'operator', '--passphrase-env', 'NINA');
+    await command('people', 'enroll', TOMAS.name, '--role', 'operator', '--passphrase-env', 'TOMAS');
+    cli.write('data.txt', 'restored');
+    await addSystem('login', 'Load the signing key', { kind: 'run', run: ['cat', at('signing.key')] });
+    await addSystem('shop', 'Switch the traffic', { kind: 'manual', confirm: 'The traffic is switched.' }, ['login']);
+    await addSystem('wiki', 'Rebuild the search index', { kind: 'manual', confirm: 'The search finds a page.' });
+    const data = openFolder(cli.data);
+    const conductor = new IncidentConductor(data, { pace: 'step', isContinuous: true });
+    await conductor.start({
+      ...{ systems: ['shop', 'wiki', 'login'], outage_at: '20 min ago', what: 'The disk of the server died' },
+      ...{ mode: 'live', operator: NINA.name, passphrase: NINA.passphrase },
+    });
+    const needs = () => conductor.show('last').members.filter(({ needs_operator }) => needs_operator !== undefined);
+    await vi.waitUntil(() => needs().length === 2, { timeout: 30_000 });
+    await conductor.close();
+    await data.close();
+    await launch();
+  }, 180_000);
+  afterAll(quit);
 
-  it('starts its runs from the keyboard, each under the incident’s outage, and comes back', async () => {
-    await page.keyboard.press('1');
-    await page.getByText('Add this run to incident').waitFor();
-    await look('start-dialog');
-    await submitStart(page);
-    await expect.poll(() => stepHeading(page)).toContain('Count the zones');
-    await confirmStep('Count the zones');
-    await confirmStep('Start the name service');
-    await backToIncident();
-    await expect.poll(() => text(card('Name Service'))).toMatch(/Recovered, steps remain.*2\d min/u);
-    await page.keyboard.press('2');
-    await submitStart(page);
-    await expect.poll(() => stepHeading(page)).toContain('Fetch the dump');
-    await confirmStep('Fetch the dump');
-    await backToIncident();
-    await expect
-      .poll(() => text(card('Ledger')))
-      .toMatch(/Action needed.*Step 2 of 2: Restore the ledger\. Estimated recovery at/u);
+  it('shows a failure with the system that it holds up, while an independent system goes on', async () => {
+    await resume();
+    expect(await text(row('Login'))).toMatch(/Step failed.*Restore data.*Holds up Shop.*Load the signing key/u);
+    expect(await text(row('Shop'))).toMatch(/Waiting for Login/u);
+    expect(await text(row('Wiki'))).toMatch(/Action needed.*1 of 3.*Rebuild the search index.*left \(RTO 2 h\)/u);
+    expect(existsSync(at('shop-live/data.txt'))).toBe(false);
+    await page.locator('.need', { hasText: 'Login' }).click();
+    await page.locator('.now-step').getByText('No such file or directory').first().waitFor();
+    await expectPrimary(NEXT_ACTION.tryAgain);
+    await look('failure');
+    await page.keyboard.press('ArrowDown');
+    await page.getByText(MEMBER.startsWhen(true)).waitFor();
+    await expectPrimary(INCIDENT.goTo('login'));
+    await look('blocked');
   }, 180_000);
 
-  it('lets what depends on another begin only with a reason and a name, which stand on it from then on', async () => {
-    await press(page, card('Booking Portal').getByRole('button', { name: 'Start anyway: Booking Portal' }));
-    await page.getByText('Booking Portal depends on Ledger, which has not recovered yet.').waitFor();
-    expect(await page.locator('.missing').innerText()).toBe(JOIN.needReason('Ledger'));
-    await write(page, page.getByLabel(JOIN.reason), 'Bookings can wait on paper');
-    await write(page, page.getByLabel(JOIN.by), 'Jonas Weidmann');
-    await look('despite-dialog');
-    await submitStart(page);
-    await expect.poll(() => stepHeading(page)).toContain('Install the portal');
-    await look('run');
-    await backToIncident();
-    await expect
-      .poll(() => text(card('Booking Portal')))
-      .toContain(MEMBER.startedEarly('Ledger', 'Jonas Weidmann', 'Bookings can wait on paper'));
-    await look('side-by-side');
-    await page.keyboard.press('3'); // The number key opens that system's run.
-    await expect.poll(() => stepHeading(page)).toContain('Install the portal');
-    await backToIncident();
-  }, 180_000);
+  it('shows all steps of one run with one key, and returns', async () => {
+    await page.keyboard.press('ArrowDown');
+    await pressUntil(page, 'i', page.locator('.line-list'));
+    expect(await stepHeading(page)).toContain('Rebuild the search index');
+    expect(await page.locator('.system-rows tbody tr').count()).toBe(1);
+    await look('steps');
+    await pressUntil(page, 'i', page.locator('.needs'));
+  });
 
-  it('comes first on the start page', async () => {
+  it('is resumed with one passphrase after the window was killed', async () => {
+    const window = opened.app.process();
+    for (const pid of enginePids(cli.data)) process.kill(pid, 'SIGKILL');
+    window.kill('SIGKILL');
+    await once(window, 'exit');
+    await launch();
+    await page.getByRole('heading', { name: INTERRUPTED.title }).waitFor();
+    await look('interrupted');
     await goTo(page, 'Systems');
-    await page.getByRole('heading', { name: 'Incident rehearsal in progress: The machine hall burns' }).waitFor();
-    expect(await primaryLabel(page)).toMatch(/^View incident/u);
+    await page.getByText(OPEN_WORK.interrupted).waitFor();
     await look('home');
-    await enterUntil(page, () => page.locator('.members').isVisible());
+    await page.getByRole('button', { name: OPEN_WORK.back(false) }).click();
+    await resume();
+  }, 120_000);
+
+  it('is handed over as a whole', async () => {
+    await fromMenu(INCIDENT.handOver);
+    expect(await dialog.getByLabel(HANDOVER.whatIsRunning).inputValue()).toContain('Shop: Waiting for Login.');
+    await write(page, dialog.getByLabel(HANDOVER.concerns.label), 'The signing key is in the safe');
+    await pick(page, dialog.getByLabel(HANDOVER.person), TOMAS.name);
+    await write(page, dialog.getByLabel(HANDOVER.oldPassphrase), NINA.passphrase);
+    await write(page, dialog.getByLabel(HANDOVER.newPassphrase), TOMAS.passphrase);
+    await sendDialog();
+    await page.getByText(`Operator: ${TOMAS.name}`).waitFor();
   });
 
-  it('is measured as a whole when the last is back, and says what decided that', async () => {
-    await page.keyboard.press('2');
-    await confirmLast('Restore the ledger');
-    await backToIncident();
-    await page.keyboard.press('3');
-    await confirmStep('Install the portal');
-    await confirmLast('Book a berth');
-    await backToIncident();
-    await expect
-      .poll(() => text(page.getByRole('region', { name: CLOCKS.label })))
-      .toMatch(/Total recovery time 2\d min.*3 of 3 every RTO \(recovery time objective\) met.*Booking Portal/u);
-    await more('Report');
-    const sheet = page.frameLocator('iframe.sheet');
-    await sheet.getByText('Annex: the incident').waitFor();
-    expect((await sheet.locator('body').innerText()).replace(/\s+/gu, ' ')).toMatch(
-      /REHEARSAL.*all 3 systems were recovered in 2\d min.*Name Service.*✓ .* met.*Started before harbour-ledger/u,
-    );
-    await look('report', { iframes: false });
-    await backToIncident();
-  }, 180_000);
+  it('starts the dependent system after a retry, and never puts another question under the Enter key', async () => {
+    cli.write('signing.key', 'key');
+    await page.locator('.need', { hasText: 'Login' }).click();
+    await pressPrimary(NEXT_ACTION.tryAgain);
+    await expect.poll(() => text(row('Shop'))).toMatch(/Action needed.*Switch the traffic/u);
+    await page.waitForTimeout(2_000); // Longer than the pause after which the operator counts as idle.
+    expect(await shownSystem()).toBe('Login');
+    await look('next');
+    await pressPrimary(INCIDENT.goTo('shop'));
+    await expect.poll(shownSystem).toBe('Shop');
+    await expectPrimary(NEXT_ACTION.confirmAsDone);
+    await look('manual');
+    await pressPrimary(NEXT_ACTION.confirmAsDone);
+    await expect.poll(() => text(row('Shop'))).toMatch(/Recovered/u);
+    await pressPrimary(INCIDENT.goTo('wiki'));
+    await pressPrimary(NEXT_ACTION.confirmAsDone);
+  }, 120_000);
 
-  it('is closed with a reason while a run goes on, and stays to be read', async () => {
-    await more(INCIDENT.closeIncident);
-    await page.getByRole('heading', { name: CLOSING.title }).waitFor();
-    for (const system of ['name-service', 'ledger', 'booking-portal'])
-      await page
-        .getByRole('group', { name: CLOSING.works(system) })
-        .getByRole('radio')
-        .first()
-        .check();
-    await write(page, page.getByLabel(CLOSING.unfinished), 'The label can wait');
-    await write(page, page.getByLabel('Your name'), 'Ruth Adeyemi');
-    await enterUntil(page, () => page.getByRole('heading', { name: CLOSING.closed }).isVisible());
-    await goTo(page, 'Reports');
-    await page.getByRole('region', { name: OUTAGES.label }).getByText(OUTAGES.attempts(3)).waitFor();
-    await look('reports');
-    await press(page, page.getByRole('button', { name: 'The machine hall burns', exact: true }));
-    await page.getByText('Closed by Ruth Adeyemi').waitFor();
-    expect(await page.evaluate('document.body.dataset.mode ?? null')).toBeNull();
-    await look('closed');
+  it('ends with its measurements, and is closed and signed with one passphrase', async () => {
+    await expectPrimary(END.close);
+    expect(await text(page.locator('.outcome.c-green'))).toMatch(/^Recovery complete Login, .* are recovered/u);
+    const figure = (name: string): Promise<string> => text(page.getByRole('region', { name }));
+    expect(await figure(FIGURES.recoveryTime)).toMatch(/RTO met 2\d min.*Shop 2\d min.*target 2 h/u);
+    expect(await figure(FIGURES.dataLoss)).toMatch(/RPO met 4 h \d+ min/u);
+    expect(await figure(FIGURES.health)).toMatch(/Passed 3 of 3/u);
+    await look('end');
+    await pressPrimary(END.close);
+    await page.getByLabel(CLOSING.passphrase).waitFor();
+    expect(await page.getByLabel(CLOSING.what).count()).toBe(0);
+    await typeHere(page, TOMAS.passphrase);
+    await look('closing');
+    await pressPrimary(CLOSING.submit(true));
+    await page.getByText(`Closed by ${TOMAS.name}`).waitFor();
+    await pressPrimary(END.report);
+    await page.frameLocator('iframe.sheet').getByText('The disk of the server died').first().waitFor();
+    await page.locator('.parts').getByText(TOMAS.name).first().waitFor();
+    expect(await primaryLabel(page)).toMatch(/^Save evidence bundle/u);
+    expect(opened.complaints).toEqual([]);
+  }, 120_000);
+});
+
+describe('an incident of 30 systems from the command “incident open”', () => {
+  const systems = Array.from({ length: 30 }, (_, index) => `service-${index + 1}`);
+
+  beforeAll(async () => {
+    cli = commandFolder();
+    const step = { id: 'start', kind: 'manual', budget: '5m', confirm: 'It answers.', restores_service: true };
+    mkdirSync(join(cli.data, 'runbooks'), { recursive: true });
+    for (const system of systems) {
+      const front = { system, owner: 'platform', reviewed: '2026-10-01', targets: { rto: '4h' } };
+      cli.write(`data/runbooks/${system}.runbook.md`, runbookText(system, [step], front));
+    }
+    await command('incident', 'open', 'Power loss', '--mode', 'rehearsal', '--by', NINA.name, '--runbook', ...systems);
+    await launch();
+  });
+  afterAll(quit);
+
+  it('starts and removes systems, and keeps the selected row in view', async () => {
+    await page.locator('.needs').getByText(NEEDS.title(30)).waitFor();
+    await enterUntil(page, () => page.locator('.startpage').isVisible());
+    await submitStart(page);
+    await pressPrimary(NEXT_ACTION.confirmAsDone);
+    await expect.poll(() => text(row('Service 1'))).toMatch(/Recovered/u);
+    for (const _ of systems) await page.keyboard.press('j');
+    await expect.poll(shownSystem).toBe('Service 30');
+    const box = await row('Service 30').boundingBox();
+    expect((box?.y ?? Infinity) + (box?.height ?? 0)).toBeLessThanOrEqual(await page.evaluate(() => innerHeight));
+    await look('thirty');
+    await page.getByRole('button', { name: MEMBER.remove }).click();
+    await write(page, dialog.getByLabel(REMOVE_MEMBER.reason), 'It has its own power supply');
+    await write(page, dialog.getByLabel('Your name'), NINA.name);
+    await sendDialog();
+    await row('Service 30').waitFor({ state: 'detached' });
+  }, 120_000);
+
+  it('ends red if it is closed while systems are down', async () => {
+    await fromMenu(INCIDENT.close);
+    await write(page, page.getByLabel('Your name'), NINA.name);
+    await enterUntil(page, () => page.locator('.outcome').isVisible());
+    expect(await text(page.locator('.outcome.c-red'))).toMatch(/Rehearsal incomplete.*25 more are not recovered/u);
+    await look('thirty-end');
+    expect(opened.complaints).toEqual([]);
   });
 });
 
 describe('the run of a laptop that died', () => {
+  beforeAll(async () => {
+    cli = commandFolder();
+    cpSync(FIXTURE, join(cli.data, 'runbooks', 'harbour'), { recursive: true });
+    await launch();
+  });
+  afterAll(quit);
+
   /** Runs the same runbooks on a second laptop until a program is in progress. Only the run's bundle survives. */
   async function dyingLaptop(): Promise<{ run: string; bundle: string }> {
-    const data = openDataFolder({
-      dataDir: join(folder, 'other'),
-      runbookDirs: [FIXTURE],
-      clock: systemClock(),
-      nodePath: process.execPath,
-      launcher: 'blackstart',
-      env: process.env,
-    });
+    const data = openFolder(join(cli.folder, 'other'), [FIXTURE]);
     try {
       const live = await data.runs.start(
         {
@@ -233,7 +301,7 @@ describe('the run of a laptop that died', () => {
       await expect.poll(() => state('quay')).toBe('waiting');
       await data.runs.executeCommand(live.id, { do: 'decide', step: 'quay', option: 'north' });
       await expect.poll(() => state('print')).toBe('running');
-      const bundle = join(folder, 'ferry.zip');
+      const bundle = join(cli.folder, 'ferry.zip');
       await data.record.exportRun(live.id, bundle);
       return { run: live.id, bundle };
     } finally {

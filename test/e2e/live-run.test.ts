@@ -20,6 +20,7 @@ import { TEXTS } from '../support/texts.ts';
 import { PYTHON } from '../support/python.ts';
 import { APPROVAL, BY_HAND, NO_RETURN, OUTCOME } from '../../renderer/src/screens/run/dialogs/texts.ts';
 import { ACTIONS, CLOCKS, NEXT_ACTION, SIDE_PANEL } from '../../renderer/src/screens/run/texts.ts';
+import { END } from '../../renderer/src/screens/incident/end/texts.ts';
 import { answerStart, submitStart } from '../support/start-run.ts';
 import { WARNINGS } from '../../renderer/src/screens/start/texts.ts';
 import { goTo, goToChecks } from '../support/go-to.ts';
@@ -387,10 +388,8 @@ describe('the run', () => {
 
   it('asks again at its end for what was deferred, and is over', async () => {
     await enterUntil(page, async () => (await primaryLabel(page)) === 'Confirm as done');
-    await enterUntil(page, async () => /^Close incident/u.test((await primaryLabel(page)) ?? ''));
-    expect(await page.locator('.clock.rto').textContent()).toContain(
-      CLOCKS.recoveryTime + CLOCKS.objective('RTO', 3600),
-    );
+    await enterUntil(page, async () => (await primaryLabel(page)) === END.close);
+    expect(await page.getByRole('region', { name: CLOCKS.recoveryTime }).textContent()).toContain('target 1 h');
     expect(await page.getByRole('list', { name: 'Warnings' }).innerText()).toMatch(
       /1 step failed[^]*1 step was overridden/u,
     );

@@ -5,6 +5,7 @@ import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { CLOSING, OPEN_WORK } from '../../renderer/src/screens/closing/texts.ts';
+import { END } from '../../renderer/src/screens/incident/end/texts.ts';
 import { ENROL } from '../../renderer/src/screens/people/texts.ts';
 import { ABORT, HANDOVER, OUTCOME } from '../../renderer/src/screens/run/dialogs/texts.ts';
 import { NEXT_ACTION } from '../../renderer/src/screens/run/texts.ts';
@@ -133,14 +134,13 @@ async function tellBossAndAddRole(opened: LaunchedConsole): Promise<void> {
   expect(await wholePage(page)).not.toContain(ROLE_PASSWORD);
   await page.keyboard.press('Escape');
   await dialog.waitFor({ state: 'detached' });
-  await enterUntilLabel(opened, NEXT_ACTION.closeOutage);
+  await enterUntilLabel(opened, END.close);
   await look(opened, 'end');
 }
 
 async function closeOutage(opened: LaunchedConsole): Promise<void> {
   const { page } = opened;
   await enterUntil(page, () => page.getByRole('heading', { name: CLOSING.title }).isVisible());
-  await choose(page, page.getByRole('group', { name: CLOSING.works('shop') }), /Recovered/u);
   await write(page, page.getByLabel(CLOSING.note), 'I placed an order');
   await press(page, page.getByRole('button', { name: OPEN_WORK.add }));
   await write(page, page.getByLabel(OPEN_WORK.what(1)), 'Point the backups at the new server');
@@ -153,7 +153,7 @@ async function closeOutage(opened: LaunchedConsole): Promise<void> {
   await page.locator('.check', { hasText: /GRANT SELECT.*CREATE ROLE shop_web.*cannot be saved/u }).waitFor();
   await look(opened, 'closing');
   expect(await page.getByLabel(CLOSING.page).evaluate((card) => card.scrollWidth - card.clientWidth)).toBe(0);
-  await enterUntil(page, () => page.getByRole('heading', { name: CLOSING.closed }).isVisible());
+  await enterUntil(page, () => page.getByText('Closed by').isVisible());
   await enterUntil(page, () => page.locator('iframe.sheet').isVisible());
   const report = page.frameLocator('iframe.sheet');
   for (const answer of [
@@ -221,7 +221,7 @@ it.runIf(isLongRun)(
     const abort = page.getByRole('alertdialog');
     await write(page, abort.getByLabel(ABORT.confirm), 'abort');
     await sendWords(page, abort, abort.getByLabel(ABORT.why), 'The cache takes too long');
-    await expect.poll(() => primaryLabel(page), { timeout: 30_000 }).toBe(NEXT_ACTION.startAgain);
+    await expect.poll(() => primaryLabel(page), { timeout: 30_000 }).toBe(END.startAgain(null));
     await enterUntil(page, () => page.locator('.startpage').isVisible());
 
     expect(await page.locator('.startpage').getByLabel(PORT_LABEL).inputValue()).toBe(night.port);
@@ -348,15 +348,14 @@ it.runIf(isLongRun)(
     await handOverToSomeoneElse(opened);
     await night.ask('CREATE ROLE shop_web LOGIN; GRANT SELECT ON orders TO shop_web');
     await night.finishSlowStep();
-    await enterUntilLabel(opened, NEXT_ACTION.closeOutage);
+    await enterUntilLabel(opened, END.close);
 
     // Saving the new port must not also sign changes that someone else has made in the folder.
     night.cli.write('shop/system.yaml', `${night.read('shop/system.yaml')}# Ask Aylin.\n`);
     await enterUntil(page, () => page.getByRole('heading', { name: CLOSING.title }).isVisible());
-    await choose(page, page.getByRole('group', { name: CLOSING.works('shop') }), /Recovered/u);
     await page.getByRole('checkbox').press('Space');
     await write(page, page.getByLabel(CLOSING.passphrase), TOMAS.passphrase);
-    await enterUntil(page, () => page.getByRole('heading', { name: CLOSING.closed }).isVisible());
+    await enterUntil(page, () => page.getByText('Closed by').isVisible());
     await page.getByText('Runbook shop-restore was updated but is not signed yet.').waitFor();
     await look(opened, 'closed');
 

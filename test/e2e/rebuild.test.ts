@@ -188,7 +188,7 @@ it('rebuilds on an empty host, although the window is killed', { timeout: 1_200_
   await page.getByText('Backups of the new site are not running yet').waitFor();
   await look('end');
   expect.soft(await page.locator('.outcome h1').innerText()).toBe('Recovery complete');
-  expect.soft(await page.locator('.clocks').innerText()).toMatch(/to the cutover.*on the new server, over TLS/su);
+  expect.soft(await page.locator('.figures-trio').innerText()).toMatch(/RTO met.*Health checks\s+Passed\s+1 of 1/su);
   await press(page, page.getByRole('button', { name: HANDOVER.copyRecords }));
   await expect
     .poll(() => opened?.app.evaluate(({ clipboard }) => clipboard.readText()))

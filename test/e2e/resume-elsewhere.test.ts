@@ -10,6 +10,7 @@ import { choose, write } from '../support/fill-in.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
 import { finish, openLab, step } from '../support/run-lab.ts';
 import { TEXTS } from '../support/texts.ts';
+import { END } from '../../renderer/src/screens/incident/end/texts.ts';
 import { APPROVAL } from '../../renderer/src/screens/run/dialogs/texts.ts';
 import { NO_RETURN } from '../../renderer/src/screens/run/dialogs/texts.ts';
 
@@ -120,7 +121,7 @@ it('goes on with a recovery that a terminal left, with the text as it was correc
   // A single Enter immediately after the last letter must be accepted.
   await typeHere(page, 'wipe');
   await page.keyboard.press('Enter');
-  await expect.poll(() => primaryLabel(page)).toMatch(/^Close incident/u);
+  await expect.poll(() => primaryLabel(page)).toBe(END.close);
   const left = page.getByText('A service started by this recovery is still running.').locator('..');
   const [, pid = ''] = /PID (\d+)/u.exec(await left.innerText()) ?? [];
   onTestFinished(() => {

@@ -7,6 +7,7 @@ import { resolve } from 'node:path';
 import type { Page } from 'playwright';
 import { expect, vi } from 'vitest';
 import type { Answers } from '../../electron/engine/recovery/run/manager/answers.ts';
+import { END } from '../../renderer/src/screens/incident/end/texts.ts';
 import { NEXT_ACTION } from '../../renderer/src/screens/run/texts.ts';
 import { typeHere } from './drive-console.ts';
 import type { LaunchedConsole } from './electron.ts';
@@ -38,7 +39,7 @@ type Opened = Pick<LaunchedConsole, 'app' | 'page'>;
 
 /** A new primary action ignores Enter for half a second. */
 const GUARD_MS = 650;
-const AT_END = [NEXT_ACTION.openReport, NEXT_ACTION.closeOutage];
+const AT_END = [NEXT_ACTION.openReport, END.close];
 const SOON = { timeout: 30_000, interval: 50 };
 
 function readScreen(page: Page): Promise<{ question: string; label: string }> {

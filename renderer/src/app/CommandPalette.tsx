@@ -14,6 +14,7 @@ import type { RunbookRow } from '../../../electron/contract/methods.ts';
 import type { HomeView } from '../../../electron/contract/home.ts';
 import { ShortcutScope } from '../shortcuts/use-shortcuts.tsx';
 import { switchTheme } from '../theme/theme.ts';
+import { routeToRun } from './route-to-work.ts';
 import { useNavigation } from './navigation.ts';
 import type { Route } from './route.ts';
 import { listEntries } from './entries.ts';
@@ -38,9 +39,7 @@ function usePaletteItems(home: HomeView | null, runbooks: readonly RunbookRow[])
   const entries = listEntries(home);
   const startRecovery = (): void => start({ runbook: null, mode: 'live' });
   return [
-    ...(home?.open_runs ?? []).map((run) =>
-      to(`run ${run.id}`, run.title, SEARCH.openRun, { screen: 'run', run: run.id }),
-    ),
+    ...(home?.open_runs.map((run) => to(`run ${run.id}`, run.title, SEARCH.openRun, routeToRun(run, home))) ?? []),
     { id: 'start', label: SEARCH.startRecovery, group: SEARCH.action, go: startRecovery },
     ...entries.map(({ name, title, parts }) => to(name, title, SEARCH.screen, parts[0].route)),
     ...entries.flatMap(({ title, parts }) =>

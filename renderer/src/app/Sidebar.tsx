@@ -3,6 +3,7 @@ import type { HomeView } from '../../../electron/contract/home.ts';
 import { StatusIcon } from '../components/StatusLabels.tsx';
 import { RUN_LABELS } from '../components/texts.ts';
 import { useNavigation } from './navigation.ts';
+import { routeToRun } from './route-to-work.ts';
 import type { Entry } from './entries.ts';
 import { NAVIGATION } from './texts.ts';
 
@@ -48,7 +49,7 @@ export function Sidebar({
               type="button"
               className="rail-run"
               title={run.title}
-              onClick={() => go({ screen: 'run', run: run.id })}
+              onClick={() => go(routeToRun(run, home))}
             >
               <StatusIcon state={RUN_LABELS[run.state]} />
               <span className="title">{run.title}</span>

@@ -18,7 +18,7 @@ export interface ScreenParams {
   proof: { id: string };
   'proof-page': { id: string };
   services: object;
-  incident: { id: string | null }; // Null shows the form for a new multi-system incident.
+  incident: { id: string; member?: string }; // `member` is the runbook of the system to show first.
   drills: object;
   findings: object;
   escrow: { id: string | null };

@@ -66,7 +66,7 @@ export const SCREENS: { readonly [S in ScreenName]: Screen<S> } = {
   },
   incident: {
     component: lazyScreen(async () => (await import('../screens/incident/IncidentScreen.tsx')).IncidentScreen),
-    entry: 'recover',
+    entry: null,
   },
   services: {
     component: lazyScreen(async () => (await import('../screens/services/ServicesScreen.tsx')).ServicesScreen),

@@ -11,7 +11,7 @@ export function commonRestorePoint({ plans }: IncidentRecord): string | null {
 
 export function viewConduct(
   record: IncidentRecord,
-): Pick<IncidentView, 'what' | 'is_attack' | 'tampering' | 'restore_point' | 'is_conducted' | 'is_joint' | 'operator'> {
+): Pick<IncidentView, 'what' | 'is_attack' | 'tampering' | 'restore_point' | 'is_joint' | 'operator'> {
   const { what, is_attack, tampering, operator } = record;
   const restore_point = commonRestorePoint(record);
   return {
@@ -19,7 +19,6 @@ export function viewConduct(
     ...(is_attack === undefined ? {} : { is_attack }),
     ...(tampering === undefined ? {} : { tampering }),
     ...(restore_point === null ? {} : { restore_point }),
-    ...(record.plans.size === 0 ? {} : { is_conducted: true }),
     ...(record.is_joint === true ? { is_joint: true } : {}),
     ...(operator === undefined ? {} : { operator }),
   };
@@ -30,7 +29,7 @@ export function viewMemberConduct(
   { plans, closed }: IncidentRecord,
   { runbook }: MemberRecord,
   runs: readonly RunView[],
-): Pick<IncidentMember, 'site' | 'target' | 'assumed_up' | 'needs_operator'> {
+): Pick<IncidentMember, 'site' | 'target' | 'assumed_up' | 'is_planned' | 'needs_operator'> {
   const plan = plans.get(runbook.id);
   const { site = null, target = null, assumed_up = [] } = plan ?? {};
   const open = runs.find(({ finished_at }) => finished_at === null);
@@ -39,6 +38,7 @@ export function viewMemberConduct(
     ...(site === null ? {} : { site }),
     ...(target === null ? {} : { target }),
     ...(assumed_up.length === 0 ? {} : { assumed_up }),
+    ...(plan === undefined ? {} : { is_planned: true }),
     ...(need === undefined || closed !== null ? {} : { needs_operator: need }),
   };
 }

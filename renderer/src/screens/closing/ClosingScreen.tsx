@@ -1,4 +1,5 @@
 /** The form that closes an incident: service status, follow-up work, runbook updates and signature. */
+import { useState } from 'react';
 import type { WorksAnswer } from '../../../../electron/contract/closing.ts';
 import type { IncidentView } from '../../../../electron/contract/incident-view.ts';
 import {
@@ -10,8 +11,8 @@ import {
 import { type OutageSummary, summariseOutage } from '../../../../electron/contract/outage-summary.ts';
 import { describeOutage } from '../../../../electron/contract/outage-words.ts';
 import type { RunView } from '../../../../electron/contract/run.ts';
+import { useNavigation } from '../../app/navigation.ts';
 import { LoadingPage, Page, PageHead } from '../../app/Page.tsx';
-import { routeToReport } from '../../app/route-to-work.ts';
 import type { ScreenProps } from '../../app/route.ts';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
@@ -35,6 +36,8 @@ import { CLOSING } from './texts.ts';
 import '../start/start.css';
 import './closing.css';
 
+const MOST_UNFOLDED = 5;
+
 interface Outage {
   incident: IncidentView;
   runs: readonly RunView[];
@@ -49,43 +52,65 @@ export function ClosingScreen({ route: { id } }: ScreenProps<'closing'>) {
   const summary = useQuery('incident.summary', { id });
   if (view.result === null || all.result === null || summary.result === null)
     return <LoadingPage texts={CLOSING} error={view.error ?? all.error ?? summary.error} />;
-  const outage = { incident: view.result, runs: all.result.runs, summary: summary.result };
-  const reload = (): void => {
-    summary.reload();
-    all.reload();
-    view.reload();
-  };
-  return outage.incident.state === 'open' ? <ClosingForm {...outage} onClosed={reload} /> : <Closed {...outage} />;
+  return <ClosingForm incident={view.result} runs={all.result.runs} summary={summary.result} />;
 }
 
-function Closed({ incident, summary }: Outage) {
-  return (
-    <Page className="closing">
-      <PageHead title={CLOSING.closed}>
-        {incident.report_run !== undefined && (
-          <PrimaryButton id={`closed ${incident.id}`} label={CLOSING.report} to={routeToReport(incident)} />
-        )}
-      </PageHead>
-      <SummaryPagePreview page={describeOutage(summary)} />
-    </Page>
-  );
-}
-
-function OfferLabel({ words, cautions }: KeepOffer) {
+/** A caution that an earlier offer has shown is not repeated. */
+function OfferLabel({ offer, earlier }: { offer: KeepOffer; earlier: readonly KeepOffer[] }) {
+  const cautions = offer.cautions.filter((caution) => !earlier.some((one) => one.cautions.includes(caution)));
   return (
     <>
-      {words}
+      {offer.words}
       {cautions.length > 0 && <span className="caution s13">{cautions.join(' ')}</span>}
     </>
   );
 }
 
-function ClosingForm({ incident, runs, summary, onClosed }: Outage & { onClosed(): void }) {
+interface StatusFieldsProps {
+  systems: readonly string[];
+  value: ClosingDraft['works'];
+  onChange(value: ClosingDraft['works']): void;
+}
+
+/** In a long list, the systems that were verified are folded away. */
+function StatusFields({ systems, value, onChange }: StatusFieldsProps) {
+  const [folded] = useState(() =>
+    systems.length > MOST_UNFOLDED ? systems.filter((one) => value[one] === 'yes') : [],
+  );
+  const field = (system: string) => (
+    <RadioField
+      key={system}
+      inline
+      legend={CLOSING.works(system)}
+      options={CLOSING.answers}
+      value={value[system] ?? ''}
+      onChange={(said: WorksAnswer) => onChange({ ...value, [system]: said })}
+    />
+  );
+  return (
+    <>
+      {systems.filter((system) => !folded.includes(system)).map(field)}
+      {folded.length > 0 && (
+        <details className="folded">
+          <summary>{CLOSING.verified(folded.length)}</summary>
+          <div className="stack">{folded.map(field)}</div>
+        </details>
+      )}
+    </>
+  );
+}
+
+function ClosingForm({ incident, runs, summary }: Outage) {
   const { client } = useEngine();
+  const { go } = useNavigation();
   const now = useNow();
-  const { form, field, put } = useForm<ClosingDraft>(() => emptyClosingDraft(runs, summary.what));
+  const operator = incident.operator?.name ?? runs.at(-1)?.operator?.name ?? '';
+  const { form, field } = useForm<ClosingDraft>(() => emptyClosingDraft(summary, runs, operator));
+  const back = { screen: 'incident', id: incident.id } as const;
   const passphrase = usePassphrase();
   const maySign = usePeopleNames().includes(form.by.trim());
+  // The field also appears while a name is being typed, and must not take the focus then.
+  const isSigner = form.by === operator;
   const systems = systemsOf(incident);
   const offers = listKeepOffers(runs);
   const answers = toClosingAnswers(form, now);
@@ -100,7 +125,7 @@ function ClosingForm({ incident, runs, summary, onClosed }: Outage & { onClosed(
       ...(isUnfinished ? { reason: form.reason } : {}),
       ...(typed === '' ? {} : { passphrase: typed }),
     });
-    onClosed();
+    go(back);
   });
   const missing = firstMissing(
     ...systems.map((system) => [system in form.works, CLOSING.needAnswer(system)] as const),
@@ -117,57 +142,49 @@ function ClosingForm({ incident, runs, summary, onClosed }: Outage & { onClosed(
     at: new Date(now).toISOString(),
     unattended: false,
   };
-  const answer = (system: string) => (said: WorksAnswer) => put({ works: { ...form.works, [system]: said } });
   return (
     <Page className="closing" mode={incident.mode}>
       <PageHead title={CLOSING.title} detail={CLOSING.detail} />
       <div className="two">
         <div className="stack">
-          {systems.map((system) => (
-            <RadioField
-              key={system}
-              inline
-              legend={CLOSING.works(system)}
-              options={CLOSING.answers}
-              value={form.works[system] ?? ''}
-              onChange={answer(system)}
-            />
-          ))}
+          <StatusFields systems={systems} {...field('works')} />
           <div className="seen">
             <TextField label={CLOSING.note} {...field('note')} />
             <TextField {...CLOSING.since} {...field('since')} />
           </div>
-          <TextField label={CLOSING.what} {...field('what')} />
+          {summary.what === '' && <TextField label={CLOSING.what} {...field('what')} />}
           <OpenWorkFields owner={form.by} {...field('open')} />
           {offers.length > 0 && (
             <fieldset className="stack tight">
               <legend className="label">{CLOSING.keep}</legend>
-              {offers.map((offer) => (
+              {offers.map((offer, index) => (
                 <CheckField
                   key={offer.id}
-                  label={<OfferLabel {...offer} />}
+                  label={<OfferLabel offer={offer} earlier={offers.slice(0, index)} />}
                   {...memberOf(form.keep, offer.id, field('keep').onChange)}
                 />
               ))}
             </fieldset>
           )}
           {isUnfinished && <TextField label={CLOSING.unfinished} {...field('reason')} />}
-          <div className="pair2">
-            <NameField {...field('by')} />
-            {maySign && <PassphraseField label={CLOSING.passphrase} {...passphrase.field} />}
-          </div>
-          <ErrorMessage error={close.error} />
-          <div className="row wrap">
-            <PrimaryButton
-              id={`close ${incident.id}`}
-              label={close.busy ? CLOSING.closing : CLOSING.submit(maySign && passphrase.isTyped)}
-              missing={missing}
-              busy={close.busy}
-              onPress={close.run}
-            />
-            <Button look="quiet" to={{ screen: 'incident', id: incident.id }}>
-              {CLOSING.later}
-            </Button>
+          <div className="stack signing">
+            <div className="pair2">
+              <NameField {...field('by')} />
+              {maySign && <PassphraseField label={CLOSING.passphrase} autoFocus={isSigner} {...passphrase.field} />}
+            </div>
+            <ErrorMessage error={close.error} />
+            <div className="row wrap">
+              <PrimaryButton
+                id={`close ${incident.id}`}
+                label={close.busy ? CLOSING.closing : CLOSING.submit(maySign && passphrase.isTyped)}
+                missing={missing}
+                busy={close.busy}
+                onPress={close.run}
+              />
+              <Button look="quiet" to={back}>
+                {CLOSING.later}
+              </Button>
+            </div>
           </div>
         </div>
         {runs.length > 0 && (

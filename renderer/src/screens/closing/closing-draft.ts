@@ -1,6 +1,8 @@
 /** Form state for closing an incident. */
 import type { ClosingAnswers } from '../../../../electron/contract/closing.ts';
+import type { OutageSummary } from '../../../../electron/contract/outage-summary.ts';
 import type { RunView } from '../../../../electron/contract/run.ts';
+import { listResults, type SystemResult } from '../incident/end/judge-incident.ts';
 import { parseUtc } from '../start/OutageField.tsx';
 
 export interface ClosingDraft extends Pick<ClosingAnswers, 'works' | 'note' | 'what' | 'open'> {
@@ -12,16 +14,22 @@ export interface ClosingDraft extends Pick<ClosingAnswers, 'works' | 'note' | 'w
   by: string;
 }
 
-export function emptyClosingDraft(runs: readonly RunView[], what: string): ClosingDraft {
+/** A system whose run has neither verified it nor left it down gets no proposal, so the operator must answer. */
+export function proposeStatuses(systems: readonly SystemResult[]): ClosingAnswers['works'] {
+  const known = systems.filter(({ result }) => result !== 'unverified');
+  return Object.fromEntries(known.map(({ system, result }) => [system, result === 'down' ? 'no' : 'yes']));
+}
+
+export function emptyClosingDraft(summary: OutageSummary, runs: readonly RunView[], by: string): ClosingDraft {
   return {
-    works: {},
+    works: proposeStatuses(listResults(summary.systems, runs)),
     note: '',
     since: '',
-    what,
+    what: summary.what,
     open: [],
     keep: [],
     reason: '',
-    by: runs.at(-1)?.operator?.name ?? '',
+    by,
   };
 }
 

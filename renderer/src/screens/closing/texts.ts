@@ -5,8 +5,8 @@ import { systemName } from '../../wording.ts';
 export const CLOSING = {
   title: 'Close incident',
   loading: 'Loading incident…',
-  detail: 'Your answers appear on the first page of the report.',
-  closed: 'Incident closed',
+  detail: 'Check the statuses, which come from the runs. Your answers appear on the first page of the report.',
+  verified: (count: number) => `${count} recovered and verified: change a status`,
   works: (system: string) => `Status of ${systemName(system)}`,
   answers: [
     { value: 'yes', label: 'Recovered' },
@@ -22,7 +22,6 @@ export const CLOSING = {
   closing: 'Closing incident…',
   submit: (signs: boolean) => (signs ? 'Sign and close incident' : 'Close without signing'),
   later: 'Not now',
-  report: 'Open report',
   needAnswer: (system: string) => `Select the status of ${systemName(system)}.`,
   needTime: 'Enter a time such as 01:12.',
   columns: ['System', 'Downtime and RTO', 'Data loss and RPO'],

@@ -2,7 +2,6 @@
 import type { HomeView } from '../../../../electron/contract/home.ts';
 import type { IncidentView } from '../../../../electron/contract/incident-view.ts';
 import { formatClock } from '../../../../electron/contract/wording.ts';
-import { routeToOutage } from '../../app/route-to-work.ts';
 import { PrimaryButton } from '../../components/Buttons.tsx';
 import { Glyph } from '../../components/Glyph.tsx';
 import { useNow } from '../../use-now.ts';
@@ -16,13 +15,19 @@ export function OutageBanner({ view, outage }: { view: HomeView; outage: Inciden
   const since = Math.max(0, (now - Date.parse(outage.outage_at)) / 1000);
   const targets = down.flatMap(({ target_s }) => target_s ?? []);
   const target = targets.length === 0 ? null : Math.min(...targets);
-  const to = routeToOutage(outage);
+  const waiting = outage.members.filter(({ needs_operator }) => needs_operator !== undefined);
+  const isLeft = outage.needs_resume === true;
   return (
     <section className={`notice c-${tone} outage-banner`} aria-label={OPEN_WORK.outage(outage.title)}>
       <Glyph shape={tone === 'red' ? 'failed' : 'needs'} tone={tone} size={24} />
       <div className="grow">
         <h1>{view.headline}</h1>
         <p>{view.detail}</p>
+        {(isLeft || waiting.length > 0) && (
+          <p className="med">
+            {isLeft ? OPEN_WORK.interrupted : OPEN_WORK.waiting(waiting.map(({ system }) => system))}
+          </p>
+        )}
       </div>
       {!isEnded && (
         <div>
@@ -30,7 +35,11 @@ export function OutageBanner({ view, outage }: { view: HomeView; outage: Inciden
           <div className="time tn">{formatClock(target === null ? since : Math.abs(target - since))}</div>
         </div>
       )}
-      <PrimaryButton id={`outage ${outage.id}`} label={OPEN_WORK.back(to.screen === 'run')} to={to} />
+      <PrimaryButton
+        id={`outage ${outage.id}`}
+        label={OPEN_WORK.back(isEnded)}
+        to={{ screen: 'incident', id: outage.id }}
+      />
     </section>
   );
 }

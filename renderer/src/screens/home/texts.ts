@@ -184,7 +184,9 @@ export const OPEN_WORK = {
   runClock: (since: number, target: number | null) =>
     `${formatMinutes(since)} since incident start${target === null ? '' : `, RTO ${formatDuration(target)}`}`,
   outage: (title: string) => `Open incident: ${title}`,
-  back: (toRun: boolean): string => (toRun ? 'Return to recovery' : 'View incident'),
+  back: (isEnded: boolean): string => (isEnded ? 'View incident' : 'Return to recovery'),
+  interrupted: 'The recovery was interrupted. Nothing continues until you resume it.',
+  waiting: (systems: readonly string[]) => `Action needed: ${systems.map(systemName).join(', ')}.`,
   clock: (since: number, target: number | null) => {
     if (target === null) return 'Downtime';
     return `${since > target ? 'RTO exceeded' : 'RTO remaining'} (target ${formatDuration(target)})`;

@@ -1,41 +1,35 @@
-/** Incident totals: elapsed time, the number of recovered systems, and when the last one recovers. */
-import { formatDuration } from '../../../../electron/contract/wording.ts';
+/** The clocks of a running incident: the nearest RTO, the worst data loss, and how many systems are back. */
+import type { ReactNode } from 'react';
 import type { IncidentView } from '../../../../electron/contract/incident-view.ts';
 import { Clock } from '../../components/Clock.tsx';
-import { systemName, formatDayTime } from '../../wording.ts';
+import { useNow } from '../../use-now.ts';
+import { Objective } from '../run/RunClocksPanel.tsx';
+import { describeFinish, readIncidentRpo, readIncidentRto } from './readings.ts';
 import { CLOCKS } from './texts.ts';
+import type { IncidentRuns } from './use-incident.ts';
 
-export function IncidentClocks({ view, now }: { view: IncidentView; now: number }) {
-  const { total, critical, members } = view;
-  const last = critical.at(-1);
-  const done = total.achieved_s;
-  const missed = members.filter(({ met }) => met === false).length;
-  const endangered = members.filter(({ met, slack_s }) => met === null && slack_s !== null && slack_s < 0).length;
-  const end = view.closed === null ? now : Date.parse(view.closed.at);
+interface IncidentClocksProps {
+  incident: IncidentView;
+  runs: IncidentRuns;
+  /** Shown after the clocks. */
+  children?: ReactNode;
+}
+
+export function IncidentClocks({ incident, runs, children }: IncidentClocksProps) {
+  const now = useNow();
+  const views = incident.members.flatMap(({ run }) => runs.get(run?.id ?? '')?.view ?? []);
+  const { recovered, of } = incident.total;
   return (
-    <section className="clocks card" aria-label={CLOCKS.label}>
+    <section className="clocks incident-clocks" aria-label={CLOCKS.label}>
+      <Objective name="RTO" {...readIncidentRto(incident, now)} />
+      <Objective name="RPO" {...readIncidentRpo(incident, views, now)} />
       <Clock
-        className="big"
-        label={done !== null ? CLOCKS.totalRecoveryTime : CLOCKS.elapsed(view.state === 'closed')}
-        value={formatDuration(done ?? Math.max(0, (end - Date.parse(view.outage_at)) / 1000))}
-        note={CLOCKS.outage(formatDayTime(view.outage_at, now), total.target_s)}
+        className="objective recovered"
+        label={CLOCKS.recovered}
+        value={CLOCKS.count(recovered, of)}
+        note={describeFinish(incident, now)}
       />
-      <Clock
-        label={CLOCKS.systemsBack}
-        value={total.recovered}
-        unit={CLOCKS.ofTotal(total.of)}
-        met={total.met}
-        note={
-          total.met === null ? CLOCKS.outlook(endangered) : total.met ? CLOCKS.everyTargetMet : CLOCKS.missed(missed)
-        }
-      />
-      <Clock
-        className="grow"
-        label={CLOCKS.lastSystem(done !== null)}
-        value={last === undefined ? '–' : systemName(last.system)}
-        unit={last !== undefined && CLOCKS.time(formatDayTime(last.to, now))}
-        note={done !== null ? CLOCKS.afterOutage(formatDuration(done)) : CLOCKS.forecast(total.forecast_s)}
-      />
+      {children}
     </section>
   );
 }

@@ -1,185 +1,139 @@
-/** Dialogs for opening and editing an incident. Each change is recorded with its author. */
+/** The dialogs that act on a whole incident, or on a system that has no active run. */
 import { useState } from 'react';
-import { DEMO_ID } from '../../../../electron/contract/demo.ts';
-import type { IncidentMember, IncidentMode, IncidentView } from '../../../../electron/contract/incident-view.ts';
-import { CheckField, RadioField, TextArea, TextField, memberOf } from '../../components/Fields.tsx';
+import type { IncidentMember, IncidentView } from '../../../../electron/contract/incident-view.ts';
+import type { RunView } from '../../../../electron/contract/run.ts';
+import { TextField } from '../../components/Fields.tsx';
 import { FormDialog, firstMissing } from '../../components/FormDialog.tsx';
 import { NameField } from '../../components/NameField.tsx';
 import { FORM } from '../../components/texts.ts';
-import { useQuery, useCall } from '../../engine-context.ts';
-import { systemName } from '../../wording.ts';
-import { type OutageInput, OutageField } from '../start/OutageField.tsx';
-import { MEMBERS, MODES, OPEN_INCIDENT, REMOVE_MEMBER } from './texts.ts';
+import { useAction, useCall, useEngine } from '../../engine-context.ts';
+import { type Handover, HandoverDialog } from '../run/dialogs/HandoverDialog.tsx';
+import { ResumeDialog } from '../run/dialogs/ResumeDialog.tsx';
+import { whatHappened } from '../run/dialogs/texts.ts';
+import { describeStatus, INTERRUPTED, REMOVE_MEMBER, START_MEMBER } from './texts.ts';
+import type { IncidentRuns } from './use-incident.ts';
 
-/**
- * Returns the valid runbooks that are not yet part of the incident. The demo is excluded because it has its own audit
- * log.
- */
-function useRunbooks(without: readonly string[]): { id: string; title: string; system: string }[] {
-  const books = useQuery('runbook.list', {});
-  return (books.result?.runbooks ?? []).filter(
-    ({ error, hidden, id }) => error === null && hidden !== true && id !== DEMO_ID && !without.includes(id),
-  );
-}
+export type IncidentDialog =
+  | { kind: 'handover' | 'resume' }
+  | { kind: 'remove'; member: IncidentMember }
+  | { kind: 'start'; member: IncidentMember; params: Record<string, string> };
 
-function Chooser({
-  legend,
-  options,
-  empty = OPEN_INCIDENT.none,
-  chosen,
-  onChange,
-}: {
-  legend: string;
-  options: readonly { id: string; label: string }[];
-  empty?: string;
-  chosen: readonly string[];
-  onChange(chosen: string[]): void;
-}) {
-  return (
-    <fieldset className="choices">
-      <legend className="label">{legend}</legend>
-      <div className="ticks">
-        {options.map(({ id, label }) => (
-          <CheckField key={id} label={label} {...memberOf(chosen, id, onChange)} />
-        ))}
-      </div>
-      {options.length === 0 && <p className="t3 s13">{empty}</p>}
-    </fieldset>
-  );
-}
-
-export function OpenIncidentDialog({ onOpened, onClose }: { onOpened(view: IncidentView): void; onClose(): void }) {
-  const books = useRunbooks([]);
-  const [title, setTitle] = useState('');
-  const [mode, setMode] = useState<IncidentMode>('live');
-  const [outage, setOutage] = useState<OutageInput>('');
-  const [runbooks, setRunbooks] = useState<string[]>([]);
-  const [by, setBy] = useState('');
-  const params = {
-    title,
-    mode,
-    by,
-    runbooks,
-    ...(outage === '' || outage === null ? {} : { outage_at: outage }),
-  };
-  const open = useCall('incident.open', params, onOpened);
-  const missing = firstMissing(
-    [title, OPEN_INCIDENT.describeWhatHappened],
-    [outage !== null && (mode !== 'live' || outage !== ''), OPEN_INCIDENT.needOutage],
-    [by, FORM.needName],
-  );
-  return (
-    <FormDialog
-      {...OPEN_INCIDENT.dialog}
-      wide
-      onClose={onClose}
-      id={`incident ${mode}`}
-      missing={missing}
-      submit={open}
-    >
-      <div className="start">
-        <TextField {...OPEN_INCIDENT.whatHappened} value={title} onChange={setTitle} autoFocus />
-        <RadioField legend={OPEN_INCIDENT.mode} inline value={mode} options={MODES} onChange={setMode} />
-        <OutageField optional={mode === 'rehearsal'} value={outage} onChange={setOutage} />
-        <Chooser
-          legend={OPEN_INCIDENT.systems}
-          empty={OPEN_INCIDENT.noRunbook}
-          options={books.map(({ id, title: words, system }) => ({
-            id,
-            label: `${runbooks.includes(id) ? `${runbooks.indexOf(id) + 1}. ` : ''}${systemName(system)}: ${words}`,
-          }))}
-          chosen={runbooks}
-          onChange={setRunbooks}
-        />
-        <NameField value={by} onChange={setBy} />
-      </div>
-    </FormDialog>
-  );
-}
-
-interface Given {
-  view: IncidentView;
-  onChanged(view: IncidentView): void;
+interface DialogProps {
+  incident: IncidentView;
+  runs: IncidentRuns;
   onClose(): void;
 }
 
-/** Adds systems to the incident, or edits one system's dependencies and position in the recovery order. */
-export function MembersDialog({ view, member, onChanged, onClose }: Given & { member: IncidentMember | null }) {
-  const books = useRunbooks(view.members.map(({ runbook }) => runbook));
-  const [runbooks, setRunbooks] = useState<string[]>(member === null ? [] : [member.runbook]);
-  const [after, setAfter] = useState<string[]>(member === null ? [] : [...member.after]);
-  const at = view.members.findIndex(({ runbook }) => runbook === member?.runbook);
-  const [place, setPlace] = useState(member === null ? '' : String(at + 1));
-  const [by, setBy] = useState('');
-  const params = {
-    id: view.id,
-    runbooks,
-    after,
-    by,
-    ...(place === '' ? {} : { place: Number(place) }),
-  };
-  const add = useCall('incident.add', params, onChanged);
-  const badPlace = place !== '' && !/^[1-9]\d?$/u.test(place);
-  const missing = firstMissing(
-    [runbooks.length !== 0, MEMBERS.chooseSystem],
-    [!badPlace, MEMBERS.needPosition],
-    [by, FORM.needName],
+const listViews = (runs: IncidentRuns): RunView[] => [...runs.values()].map(({ view }) => view);
+
+export function operatorOf({ operator }: IncidentView, runs: IncidentRuns): RunView['operator'] {
+  const views = listViews(runs);
+  return views.find(({ finished_at }) => finished_at === null)?.operator ?? operator ?? views.at(-1)?.operator ?? null;
+}
+
+export function IncidentDialogs({ dialog, ...given }: DialogProps & { dialog: IncidentDialog }) {
+  switch (dialog.kind) {
+    case 'handover':
+      return <IncidentHandoverDialog {...given} />;
+    case 'resume':
+      return <ResumeIncidentDialog {...given} />;
+    case 'remove':
+      return <RemoveMemberDialog {...given} member={dialog.member} />;
+    case 'start':
+      return <StartMemberDialog {...given} member={dialog.member} params={dialog.params} />;
+  }
+}
+
+export function ResumeIncidentDialog({
+  incident,
+  runs,
+  onClose,
+}: Omit<DialogProps, 'onClose'> & { onClose(isResumed: boolean): void }) {
+  const { client } = useEngine();
+  const [left] = useState(() => listViews(runs).filter(({ resumable }) => resumable === true));
+  const typical = left.find(({ state }) => state === 'interrupted') ?? left[0];
+  return (
+    <ResumeDialog
+      {...INTERRUPTED.dialog}
+      introduction={typical === undefined ? INTERRUPTED.detail : whatHappened(typical)}
+      login={incident.mode === 'live' ? { before: operatorOf(incident, runs)?.id ?? null } : null}
+      runs={left}
+      resume={async (answers) => {
+        await client.call('incident.resume', { id: incident.id, ...answers });
+      }}
+      onClose={onClose}
+    />
   );
+}
+
+function IncidentHandoverDialog({ incident, runs, onClose }: DialogProps) {
+  const { client } = useEngine();
+  const submit = useAction(async (handover: Handover) => {
+    await client.call('incident.hand-over', { id: incident.id, ...handover });
+  });
+  const [operator] = useState(() => operatorOf(incident, runs));
+  return (
+    <HandoverDialog
+      id={incident.id}
+      operator={operator}
+      status={describeStatus(incident, runs)}
+      submit={submit}
+      onClose={onClose}
+    />
+  );
+}
+
+type MemberDialogProps = DialogProps & { member: IncidentMember };
+
+function StartMemberDialog({
+  incident,
+  member,
+  params,
+  onClose,
+}: MemberDialogProps & { params: Record<string, string> }) {
+  const [reason, setReason] = useState('');
+  const { runbook, lacking, needs_operator: need } = member;
+  const warning = need?.code === 'waiting' ? need.text : undefined;
+  const needsReason = lacking.length > 0 || warning !== undefined;
+  const request = {
+    id: incident.id,
+    runbook,
+    params,
+    ...(lacking.length === 0 ? {} : { despite_dependencies: reason }),
+    ...(warning === undefined ? {} : { proceed_not_ready: reason, acknowledge_unsigned: reason }),
+  };
   return (
     <FormDialog
-      title={member === null ? MEMBERS.addTitle : MEMBERS.orderTitle(systemName(member.system))}
-      wide
+      title={START_MEMBER.title(member)}
       onClose={onClose}
-      id={`add ${runbooks.join(' ')}`}
-      label={MEMBERS.submit(member === null)}
-      missing={missing}
-      submit={add}
+      id={`start ${runbook}`}
+      label={START_MEMBER.submit(member.system)}
+      missing={firstMissing([!needsReason || reason, FORM.needReason])}
+      submit={useCall('incident.start-system', request, onClose)}
     >
-      <div className="start">
-        {member === null && (
-          <Chooser
-            legend={MEMBERS.systems}
-            options={books.map(({ id, title, system }) => ({ id, label: `${systemName(system)}: ${title}` }))}
-            chosen={runbooks}
-            onChange={setRunbooks}
-          />
-        )}
-        <Chooser
-          legend={member === null ? MEMBERS.beforeThese : MEMBERS.beforeIt}
-          options={view.members
-            .filter(({ runbook }) => runbook !== member?.runbook)
-            .map(({ runbook, system, title }) => ({ id: runbook, label: `${systemName(system)}: ${title}` }))}
-          chosen={after}
-          onChange={setAfter}
-        />
-        <TextField
-          {...MEMBERS.positionInOrder}
-          value={place}
-          onChange={setPlace}
-          problem={badPlace ? MEMBERS.invalidPosition : null}
-        />
-        <NameField value={by} onChange={setBy} />
-      </div>
+      {lacking.length > 0 && <p>{START_MEMBER.early(incident, member)}</p>}
+      {warning !== undefined && <p>{warning}</p>}
+      <p className="t2">{START_MEMBER.sameSettings}</p>
+      {needsReason && <TextField label={START_MEMBER.reason} value={reason} onChange={setReason} autoFocus />}
     </FormDialog>
   );
 }
 
-export function RemoveMemberDialog({ view, member, onChanged, onClose }: Given & { member: IncidentMember }) {
+function RemoveMemberDialog({ incident, runs, member, onClose }: MemberDialogProps) {
   const [reason, setReason] = useState('');
-  const [by, setBy] = useState('');
-  const remove = useCall('incident.remove', { id: view.id, runbook: member.runbook, by, reason }, onChanged);
-  const missing = firstMissing([reason, FORM.needReason], [by, FORM.needName]);
+  const [by, setBy] = useState(operatorOf(incident, runs)?.name ?? '');
+  const remove = useCall('incident.remove', { id: incident.id, runbook: member.runbook, by, reason }, onClose);
   return (
     <FormDialog
-      title={REMOVE_MEMBER.title(systemName(member.system))}
+      title={REMOVE_MEMBER.title(member.system)}
       onClose={onClose}
       id={`remove ${member.runbook}`}
       label={REMOVE_MEMBER.submit}
-      missing={missing}
+      missing={firstMissing([reason, FORM.needReason], [by, FORM.needName])}
       submit={remove}
     >
       <p className="t2">{REMOVE_MEMBER.consequence}</p>
-      <TextArea label={REMOVE_MEMBER.reason} value={reason} onChange={setReason} autoFocus />
+      <TextField label={REMOVE_MEMBER.reason} value={reason} onChange={setReason} autoFocus />
       <NameField value={by} onChange={setBy} />
     </FormDialog>
   );

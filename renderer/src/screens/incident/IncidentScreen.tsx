@@ -1,45 +1,91 @@
-/**
- * Shows an incident's systems and their attempts. Without an incident ID, it offers to open a multi-system incident.
- */
-import type { ScreenProps } from '../../app/route.ts';
+/** The one screen of an incident: the running recovery of all its systems, and then its result. */
 import { useState } from 'react';
 import type { IncidentView } from '../../../../electron/contract/incident-view.ts';
+import type { RunView } from '../../../../electron/contract/run.ts';
 import { useNavigation } from '../../app/navigation.ts';
-import { LoadingPage, Page, PageHead } from '../../app/Page.tsx';
-import { PrimaryButton } from '../../components/Buttons.tsx';
-import { ErrorMessage } from '../../components/ErrorMessage.tsx';
-import { useQuery, useReloadOnHomeChange } from '../../engine-context.ts';
-import { OpenIncidentDialog } from './IncidentDialogs.tsx';
+import { LoadingPage } from '../../app/Page.tsx';
+import { routeToReport } from '../../app/route-to-work.ts';
+import type { ScreenProps } from '../../app/route.ts';
+import { useWindowLayout } from '../../app/use-window-layout.ts';
+import { MoreMenu } from '../../components/MoreMenu.tsx';
+import { RunBar } from '../run/RunBar.tsx';
+import { IncidentEnd } from './end/IncidentEnd.tsx';
+import { type IncidentDialog, IncidentDialogs, operatorOf } from './IncidentDialogs.tsx';
+import { hasEnded } from './members.ts';
+import { RunningIncident } from './RunningIncident.tsx';
+import { INCIDENT, LOADING } from './texts.ts';
+import { type IncidentRuns, useIncident } from './use-incident.ts';
 import '../run/run.css';
 import '../start/start.css';
 import './incident.css';
-import { OpenedIncident } from './OpenedIncident.tsx';
-import { OtherIncidents } from './OtherIncidents.tsx';
-import { INCIDENT, LOADING } from './texts.ts';
 
-export function IncidentScreen({ route: { id: chosen } }: ScreenProps<'incident'>) {
-  const list = useQuery('incident.list', {});
-  const { reload } = list;
-  useReloadOnHomeChange(list);
-  const { go } = useNavigation();
-  const [opening, setOpening] = useState(false);
-  const all = list.result?.incidents ?? [];
-  const view = all.find(({ id }) => id === chosen);
-  const shown = (of: IncidentView): void => {
-    go({ screen: 'incident', id: of.id });
-    setOpening(false);
-  };
-  const others = all.filter(({ id, state }) => id !== chosen && state === 'open');
-  if (view !== undefined) return <OpenedIncident key={view.id} view={view} others={others} onChanged={reload} />;
-  if (chosen !== null && list.result === null) return <LoadingPage texts={LOADING} error={list.error} />;
+export function IncidentScreen({ route: { id, member }, home }: ScreenProps<'incident'>) {
+  const { incident, runs, error, reload } = useIncident(id);
+  if (incident === null) return <LoadingPage texts={LOADING} error={error} />;
+  const others = home?.incidents?.filter((one) => one.id !== incident.id) ?? [];
+  return <Incident incident={incident} runs={runs} first={member} others={others} reload={reload} />;
+}
+
+interface IncidentProps {
+  incident: IncidentView;
+  runs: IncidentRuns;
+  first: string | undefined;
+  others: readonly IncidentView[];
+  reload(): void;
+}
+
+function Incident({ incident, runs, first, others, reload }: IncidentProps) {
+  useWindowLayout('run', incident.mode);
+  const { go, start } = useNavigation();
+  const [dialog, setDialog] = useState<IncidentDialog | null>(null);
+  const { id, mode, title } = incident;
+  const isOpen = incident.state === 'open';
+  const isEnded = hasEnded(incident);
+  const operator = operatorOf(incident, runs);
+  const items = [
+    isOpen && { id: 'add', label: INCIDENT.addSystems, run: () => start({ runbook: null, mode }) },
+    !isEnded &&
+      operator !== null && { id: 'hand', label: INCIDENT.handOver, run: () => setDialog({ kind: 'handover' }) },
+    isOpen && { id: 'services', label: INCIDENT.services, run: () => go({ screen: 'services' }) },
+    incident.report_run !== undefined && {
+      id: 'report',
+      label: INCIDENT.report,
+      run: () => go(routeToReport(incident)),
+    },
+    isOpen && { id: 'close', label: INCIDENT.close, run: () => go({ screen: 'closing', id }) },
+    ...others.map((other) => ({
+      id: other.id,
+      label: INCIDENT.other(other.title),
+      run: () => go({ screen: 'incident', id: other.id }),
+    })),
+  ];
+  const bar = (view?: RunView) => (
+    <RunBar mode={mode} title={title} detail={INCIDENT.detail(incident, operator?.name)} view={view}>
+      <MoreMenu below label={INCIDENT.menu} items={items} />
+    </RunBar>
+  );
+  const shared = { incident, runs, reload, onDialog: setDialog };
   return (
-    <Page>
-      <PageHead title={INCIDENT.title} detail={INCIDENT.introduction}>
-        <PrimaryButton id="open incident" label={INCIDENT.openIncident} onPress={() => setOpening(true)} />
-      </PageHead>
-      <ErrorMessage error={list.error} />
-      {others.length > 0 && <OtherIncidents incidents={others} />}
-      {opening && <OpenIncidentDialog onOpened={shown} onClose={() => setOpening(false)} />}
-    </Page>
+    <>
+      {isEnded ? (
+        <>
+          {bar()}
+          <IncidentEnd {...shared} />
+        </>
+      ) : (
+        <RunningIncident {...shared} first={first} bar={bar} isCovered={dialog !== null} />
+      )}
+      {dialog !== null && (
+        <IncidentDialogs
+          incident={incident}
+          runs={runs}
+          dialog={dialog}
+          onClose={() => {
+            setDialog(null);
+            reload();
+          }}
+        />
+      )}
+    </>
   );
 }

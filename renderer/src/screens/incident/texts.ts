@@ -1,223 +1,201 @@
-/** UI strings for the incident screen. */
-import type { CriticalPathPart, IncidentMember, IncidentView } from '../../../../electron/contract/incident-view.ts';
-import { formatDuration, pluralize, SPELLED_OUT } from '../../../../electron/contract/wording.ts';
-import { type StatusLabel, RUN_LABELS } from '../../components/texts.ts';
-import { formatDayTime, formatHourMinute, formatMinutes, systemName } from '../../wording.ts';
+/** UI strings for a running incident. */
+import type { IncidentMember, IncidentView, OperatorNeed } from '../../../../electron/contract/incident-view.ts';
+import type { RunView } from '../../../../electron/contract/run.ts';
+import { isServiceRecovered, judgeRun } from '../../../../electron/contract/run/outcome.ts';
+import { formatDuration, joinWithAnd, pluralize, toSentence } from '../../../../electron/contract/wording.ts';
+import { RUN_LABELS, type StatusLabel } from '../../components/texts.ts';
+import { formatHourMinute, formatMinutes, systemName } from '../../wording.ts';
+import { describeDoneSteps, describeRunningSteps } from '../run/comms/texts.ts';
+import { isDeferredStepDue } from '../run/waiting-label.ts';
+import type { IncidentRuns } from './use-incident.ts';
 
-export const INCIDENT = {
-  title: 'Recover multiple systems',
-  introduction: 'Group the affected systems into one incident to see the recovery order and the estimated finish time.',
-  openIncident: 'Select systems…',
-  goTo: (system: string) => `Go to ${system}`,
-  addShortcut: 'Add systems',
-  empty: 'This incident has no systems yet. Add the affected systems in recovery order.',
-  report: 'Report',
-  closeIncident: 'Close incident…',
-  addSystems: 'Add systems…',
-  otherIncidents: 'Other open incidents',
-  columns: ['Incident', 'Started, UTC', 'Status', 'Total'],
-  state: (state: string, recovered: number, total: number) => `${state}, ${recovered} of ${total} recovered`,
-  total: (duration: string, met: boolean | null) =>
-    `${duration}${met === null ? '' : met ? ', all RTOs met' : ', RTO missed'}`,
-};
+const MOST_NAMES = 4;
+
+/** Lists system names, and only counts those beyond the first few. */
+export function nameSystems(systems: readonly { system: string }[]): string {
+  const names = systems.map(({ system }) => systemName(system));
+  const named = MOST_NAMES - 1;
+  return joinWithAnd(names.length > MOST_NAMES ? [...names.slice(0, named), `${names.length - named} more`] : names);
+}
 
 export const LOADING = { title: 'Incident', loading: 'Loading incident…' };
 
-export const ATTEMPTS = {
-  label: 'Attempts',
-  columns: ['Attempt', 'Status', 'Ended, UTC'],
-  attempt: (number: number, title: string) => `${number}. ${title}`,
-};
-
-export function headline({ opened, closed, total, state }: IncidentView, now: number): string {
-  if (closed !== null)
-    return `Closed by ${closed.by}, ${formatDayTime(closed.at, now)} UTC${closed.reason === null ? '.' : `: “${closed.reason}”`}`;
-  const back =
-    total.achieved_s === null
-      ? `${total.recovered} of ${pluralize(total.of, 'system', 'systems')} recovered`
-      : `All systems recovered in ${formatDuration(total.achieved_s)}`;
-  return `${back}. ${state === 'open' ? `Opened by ${opened.by}, ${formatDayTime(opened.at, now)} UTC.` : ''}`;
-}
-
-/** Labels of the primary button. */
-export const NEXT_ACTION = {
-  report: 'Report',
+export const INCIDENT = {
+  menu: 'Incident',
   addSystems: 'Add systems…',
-  closeIncident: 'Close incident…',
-  start: (name: string) => `Start ${name}…`,
-  startAgain: (name: string) => `Retry ${name}…`,
-  goTo: (name: string) => `Go to ${name}`,
-  waitsFor: (systems: string) => `Waiting for ${systems}.`,
+  handOver: 'Hand over incident…',
+  services: 'Service status',
+  report: 'Open report',
+  close: 'Close incident…',
+  other: (title: string) => `Other open incident: ${title}`,
+  detail: ({ closed }: IncidentView, operator: string | undefined) =>
+    closed !== null ? `Closed by ${closed.by}` : operator === undefined ? undefined : `Operator: ${operator}`,
+  goTo: (system: string) => `Go to ${systemName(system)}`,
+  alsoWaits: (system: string) => `${systemName(system)} needs input`,
+  toggleSteps: (showsSteps: boolean) => (showsSteps ? 'All systems' : 'All steps'),
+  empty: { title: 'This incident has no systems', detail: 'Add the systems that are down.' },
 };
 
-export const OVER: ReadonlySet<string> = new Set(['succeeded', 'aborted']);
-
-export function memberStatusLabel({ state, run }: IncidentMember): StatusLabel {
-  switch (state) {
-    case 'blocked':
-      return { word: 'Waiting for dependency', shape: 'blocked', tone: 'grey' };
-    case 'ready':
-      return { word: 'Ready to start', shape: 'needs', tone: 'amber' };
-    case 'ended':
-      return { word: 'Ended, not recovered', shape: 'failed', tone: 'red' };
-    case 'recovered':
-      return {
-        word: run !== null && !OVER.has(run.state) ? 'Recovered, steps remain' : 'Recovered',
-        shape: 'sensed',
-        tone: 'green',
-      };
-    case 'open':
-      return RUN_LABELS[run?.state ?? 'running'];
-  }
-}
+export const INTERRUPTED = {
+  title: 'The recovery was interrupted',
+  detail: 'Blackstart stopped before all systems had recovered. No recorded data was lost.',
+  howToResume: (isLive: boolean) =>
+    `Nothing continues until you resume. ${isLive ? 'One passphrase resumes' : 'This resumes'} every run, and the remaining systems then start in order.`,
+  resume: 'Resume recovery…',
+  dialog: { title: 'Resume recovery', label: 'Resume recovery' },
+};
 
 export const CLOCKS = {
   label: 'Incident clocks',
-  totalRecoveryTime: 'Total recovery time',
-  elapsed: (isClosed: boolean) => (isClosed ? 'Closed before full recovery' : 'Since incident start'),
-  outage: (time: string, target: number | null) =>
-    `started ${time} UTC${target === null ? '' : `, longest RTO ${formatDuration(target)}`}`,
-  systemsBack: 'Systems recovered',
-  ofTotal: (total: number) => `of ${total}`,
-  outlook: (endangered: number) =>
-    endangered === 0
-      ? `every ${SPELLED_OUT.RTO} can still be met`
-      : `${endangered} expected to miss the ${SPELLED_OUT.RTO}`,
-  everyTargetMet: `every ${SPELLED_OUT.RTO} met`,
-  missed: (missed: number) => (missed > 0 ? `${missed} missed the ${SPELLED_OUT.RTO}` : `${SPELLED_OUT.RTO} not met`),
-  lastSystem: (isBack: boolean) => (isBack ? 'Last system recovered' : 'Last system (estimated)'),
-  time: (time: string) => `${time} UTC`,
-  afterOutage: (duration: string) => `${duration} after incident start`,
-  forecast: (seconds: number | null) =>
-    seconds === null
-      ? 'unknown: a system has no time estimate'
-      : `${formatDuration(seconds)} after incident start, based on planned and measured times`,
+  deadline: (system: string, time: string, late: number) =>
+    `Deadline for ${systemName(system)}: ${time} UTC.${late === 0 ? '' : ` ${pluralize(late, 'system is', 'systems are')} expected late.`}`,
+  loss: (system: string | null, point: string | null) =>
+    [system !== null && `Highest so far: ${systemName(system)}.`, point !== null && `Restore point ${point} UTC.`]
+      .filter((part) => part !== false)
+      .join(' '),
+  recovered: 'Systems recovered',
+  count: (some: number, all: number) => `${some} of ${all}`,
+  finish: (time: string | null) => (time === null ? 'No time estimate' : `Estimated finish ${time} UTC`),
+  failed: (count: number) => `Blocked by ${pluralize(count, 'failure', 'failures')}`,
+  interrupted: 'Interrupted',
 };
 
-/** Labels on a system's card. */
+export const NEEDS = {
+  label: 'Action needed',
+  title: (count: number) =>
+    count === 0 ? 'No action needed' : `${pluralize(count, 'system needs', 'systems need')} you now`,
+  none: 'Approvals, manual steps and failures of all systems appear here.',
+  resumeFirst: 'Resume the recovery to continue.',
+  upcoming: 'Input needed next, UTC',
+  stop: (system: string, title: string) => `${systemName(system)}: ${title}`,
+};
+
+const NEED_LABELS: Readonly<Record<OperatorNeed['kind'], string>> = {
+  start: 'Ready to run',
+  approval: 'Approval',
+  decision: 'Decision',
+  confirmation: 'Manual step',
+  secret: 'Secret',
+  answer: 'Step failed',
+  outcome: 'Outcome unknown',
+  'point-of-no-return': 'Irreversible step',
+  attestation: 'Sign-off',
+  message: 'Notification',
+  'third-party': 'Third party',
+  'host-key': 'Host key',
+  'failed-start': 'Start failed',
+  'ended-run': 'Aborted',
+};
+
+export function describeNeed({ needs_operator: need, state }: IncidentMember, view: RunView | undefined): string {
+  if (need === undefined) return state === 'ended' ? NEED_LABELS['ended-run'] : 'Ready to start';
+  const step = view?.steps.find(({ id }) => id === need.step);
+  if (step !== undefined && isDeferredStepDue(step)) return 'Deferred step';
+  return need.kind === 'start' && step?.destructive !== undefined ? 'Destructive command' : NEED_LABELS[need.kind];
+}
+
+export const ROWS = {
+  label: 'Systems',
+  columns: ['System', 'Status', 'Target', 'Stage', 'Steps', 'Now', { numeric: 'RTO' }],
+  steps: (done: number, all: number) => `${done} of ${all}`,
+  timeLeft: (seconds: number) => `${formatMinutes(Math.abs(seconds))} ${seconds < 0 ? 'over' : 'left'}`,
+  target: (seconds: number | null) => (seconds === null ? '(no RTO)' : `(RTO ${formatDuration(seconds)})`),
+};
+
+function recoveredLabel({ run }: IncidentMember, view: RunView | undefined): StatusLabel {
+  if (run !== null && run.finished_at === null && run.state !== 'running') return RUN_LABELS[run.state];
+  if (view === undefined || !isServiceRecovered(view)) return { word: 'Not verified', shape: 'unknown', tone: 'amber' };
+  return (judgeRun(view)?.result ?? 'success') === 'success'
+    ? { word: 'Recovered', shape: 'sensed', tone: 'green' }
+    : { word: 'Recovered, warning', shape: 'overridden', tone: 'amber' };
+}
+
+export function memberStatusLabel(incident: IncidentView, member: IncidentMember, view?: RunView): StatusLabel {
+  if (member.needs_operator?.kind === 'failed-start') return { word: 'Start failed', shape: 'failed', tone: 'red' };
+  switch (member.state) {
+    case 'blocked':
+      return { word: 'Waiting', shape: 'blocked', tone: 'grey' };
+    case 'ready':
+      return member.is_planned === true && incident.needs_resume !== true
+        ? { word: 'Starting', shape: 'pending', tone: 'grey' }
+        : { word: 'Ready to start', shape: 'needs', tone: 'amber' };
+    case 'ended':
+      return { word: 'Not recovered', shape: 'failed', tone: 'red' };
+    case 'recovered':
+      return recoveredLabel(member, view);
+    case 'open':
+      return RUN_LABELS[view?.resumable === true ? 'interrupted' : (member.run?.state ?? 'running')];
+  }
+}
+
+function nameLacking({ members }: IncidentView, lacking: readonly string[]): string {
+  return nameSystems(members.filter(({ runbook }) => lacking.includes(runbook)));
+}
+
+export const describeHeld = (held: readonly IncidentMember[]): string => `Holds up ${nameSystems(held)}`;
+
+export function describeTarget({ mode }: IncidentView, { target, site }: IncidentMember): string {
+  if (mode === 'rehearsal') return 'Sandbox';
+  return target ?? (site === undefined ? 'In place' : `In place: ${site}`);
+}
+
+/** Says what a system is doing, or what it waits for. */
+export function describeMember(incident: IncidentView, member: IncidentMember): string {
+  const { state, run, lacking, recovered_at, needs_operator: need } = member;
+  if (need?.kind === 'failed-start') return 'The run could not start';
+  if (state === 'ended') return 'The run ended without recovering the system';
+  if (need !== undefined) return need.text;
+  if (state === 'blocked') return `Waiting for ${nameLacking(incident, lacking)}`;
+  if (state === 'ready') return 'Not started yet';
+  return run?.current?.title ?? (recovered_at === null ? '' : `Done at ${formatHourMinute(recovered_at)} UTC`);
+}
+
+/** The handover notes allow 4000 characters. */
+const toNotes = (lines: readonly string[]): string => lines.join('\n').slice(0, 4000) || 'Nothing.';
+
+/** Proposes the notes of a handover. */
+export function describeStatus(incident: IncidentView, runs: IncidentRuns): { done: string; running: string } {
+  const [done, running]: [string[], string[]] = [[], []];
+  for (const member of incident.members) {
+    const name = incident.members.length === 1 ? '' : `${systemName(member.system)}: `;
+    const view = runs.get(member.run?.id ?? '')?.view;
+    if (view === undefined) running.push(`${name}${describeMember(incident, member)}.`);
+    else if (view.finished_at !== null) done.push(`${name}${memberStatusLabel(incident, member, view).word}.`);
+    else {
+      done.push(name + describeDoneSteps(view));
+      running.push(name + describeRunningSteps(view));
+    }
+  }
+  return { done: toNotes(done), running: toNotes(running) };
+}
+
 export const MEMBER = {
-  criticalPath: 'on the critical path',
-  startedEarly: (systems: string, by: string, reason: string) =>
-    `Started before recovery of ${systems}. Reason given by ${by}: “${reason}”`,
-  takenOver: (from: string) => `Taken over from ${from}`,
-  openNamed: (isInterrupted: boolean, name: string) => `${isInterrupted ? 'Resume' : 'Open'} run for ${name}`,
-  open: (isInterrupted: boolean) => (isInterrupted ? 'Resume…' : 'Open run'),
-  startNamed: (name: string) => `Start ${name}`,
-  start: (isEnded: boolean) => (isEnded ? 'Retry…' : 'Start…'),
-  startAnywayNamed: (name: string) => `Start anyway: ${name}`,
+  start: ({ state, needs_operator: need }: IncidentMember) =>
+    need?.code === 'waiting' ? 'Start anyway…' : state === 'ended' ? 'Start new attempt…' : 'Start…',
+  retry: 'Retry',
   startAnyway: 'Start anyway…',
-  orderNamed: (name: string) => `Change order: ${name}`,
-  order: 'Change order…',
-  removeNamed: (name: string) => `Remove: ${name}`,
-  remove: 'Remove…',
-  notBack: 'not recovered',
+  changeSettings: 'Start with other settings…',
+  remove: 'Remove from incident…',
+  viewRun: 'View run',
+  abortReason: (reason: string) => `Abort reason: ${toSentence(reason)}`,
+  startsWhen: (isAutomatic: boolean) =>
+    isAutomatic
+      ? 'This system starts automatically when its dependencies have recovered.'
+      : 'Start this system when its dependencies have recovered.',
 };
 
-function describeSlack(seconds: number | null): string {
-  return seconds === null ? '' : ` (${formatMinutes(Math.abs(seconds))} ${seconds < 0 ? 'over' : 'under'} RTO)`;
-}
-
-/** Describes a system's current step, or the dependencies that it is waiting for. */
-export function describeMember(view: IncidentView, member: IncidentMember): string {
-  const { state, run, recovered_at, begins_at, forecast_at, slack_s } = member;
-  const current = run?.current ?? null;
-  const forecast =
-    forecast_at === null ? '' : ` Estimated recovery at ${formatHourMinute(forecast_at)}${describeSlack(slack_s)}.`;
-  if (state === 'blocked')
-    return `Waiting for ${missingDependencyNames(view, member)}${begins_at === null ? '' : `. Earliest start: ${formatHourMinute(begins_at)}`}.${forecast}`;
-  if (state === 'ready') return `Not started.${forecast}`;
-  if (state === 'ended') return `The run ended without recovering the system.${forecast}`;
-  const step = current === null ? '' : `Step ${current.number} of ${run?.steps ?? 0}: ${current.title}.`;
-  if (state === 'recovered')
-    return `Recovered at ${recovered_at === null ? '' : formatHourMinute(recovered_at)} UTC. ${step === '' ? 'The run has finished.' : step}`;
-  return `${step}${forecast}`;
-}
-
-/** Returns the caption for the elapsed time. `spent` is null if the incident was closed before the system recovered. */
-export function describeTarget(
-  { achieved_s, target_s, met }: IncidentMember,
-  late: boolean,
-  spent: number | null,
-): string {
-  const what = spent === null ? '' : achieved_s === null ? 'downtime so far · ' : 'recovery time · ';
-  if (target_s === null) return `${what}no RTO set`;
-  const target = formatDuration(target_s);
-  if (met === true) return `${what}within the ${target} RTO`;
-  return late || achieved_s !== null ? `${what}exceeds the ${target} RTO` : `${what}RTO ${target}`;
-}
-
-export const CRITICAL_PATH = {
-  title: 'Critical path to full recovery',
-  label: 'Critical path',
-  period: (from: string, to: string) => `${from} to ${to} UTC`,
-  targetMark: 'RTO',
-  critical: 'done, on the critical path',
-  planned: 'forecast',
-  notCritical: 'not on the critical path',
-  target: 'RTO',
-  unknown: 'Unknown: at least one system has no time estimate.',
-  span: (from: string, to: string, isMeasured: boolean) => `${from} to ${to}${isMeasured ? '' : ', forecast'}`,
-};
-
-/** Explains why a system is on the critical path: first what depends on it, then what it depends on. */
-export function describePathPart(
-  { critical, members }: Pick<IncidentView, 'critical' | 'members'>,
-  part: CriticalPathPart,
-): string {
-  const names = critical.map(({ system }) => systemName(system));
-  const index = critical.indexOf(part);
-  const [before, next] = [names[index - 1], names[index + 1]];
-  const last = part.measured ? 'It was the last system to recover.' : 'It is expected to recover last.';
-  const role = next === undefined ? last : `${next} depends on it.`;
-  const state = members.find(({ runbook }) => runbook === part.runbook)?.state;
-  if (state === 'ready') return `Recovery can start now. ${role}`;
-  if (state === 'ended') return `${role} Recovery must be retried.`;
-  if (state === 'blocked')
-    return before === undefined ? role : `${role} Recovery can start once ${before} has recovered.`;
-  const delay = part.idle_s < 60 ? 'immediately' : formatMinutes(part.idle_s);
-  return `${role} Recovery started ${delay} after ${before === undefined ? 'the incident began' : `${before} recovered`}.`;
-}
-
-export const OPEN_INCIDENT = {
-  dialog: { title: 'Open a multi-system incident', label: 'Open incident' },
-  none: 'None.',
-  noRunbook: 'No systems are available. Add a runbook under Systems.',
-  whatHappened: { label: 'Summary', placeholder: 'Data centre lost' },
-  mode: 'Mode',
-  systems: 'Affected systems (select in recovery order)',
-  describeWhatHappened: 'Enter a summary.',
-  needOutage: 'Enter the incident start time.',
-};
-
-export const MODES = [
-  { value: 'live', label: 'Live recovery', detail: 'Production systems are down.' },
-  { value: 'rehearsal', label: 'Rehearsal', detail: 'Runs real commands in a sandbox.' },
-] as const;
-
-/** The dialog that adds systems or changes their order. */
-export const MEMBERS = {
-  addTitle: 'Add systems',
-  orderTitle: (system: string) => `Recovery order for ${system}`,
-  systems: 'Other affected systems',
-  beforeThese: 'Dependencies of these systems',
-  beforeIt: 'Dependencies to recover first',
-  positionInOrder: { label: 'Position in recovery order', hint: 'Leave empty to recover last.' },
-  invalidPosition: 'Enter 1 or more.',
-  chooseSystem: 'Select a system.',
-  needPosition: 'The position must be 1 or more.',
-  submit: (isNew: boolean) => (isNew ? 'Add systems' : 'Save order'),
+export const START_MEMBER = {
+  title: ({ system, state }: IncidentMember) => `Start ${systemName(system)} ${state === 'ended' ? 'again' : 'anyway'}`,
+  early: (incident: IncidentView, { system, lacking }: IncidentMember) =>
+    `${systemName(system)} depends on ${nameLacking(incident, lacking)}, which ${lacking.length === 1 ? 'has' : 'have'} not recovered yet.`,
+  sameSettings: 'The run uses the restore point and the target that were selected for this incident.',
+  reason: 'Reason for starting',
+  submit: (system: string) => `Start ${systemName(system)}`,
 };
 
 export const REMOVE_MEMBER = {
-  title: (system: string) => `Remove ${system} from the incident`,
+  title: (system: string) => `Remove ${systemName(system)} from the incident`,
   consequence: 'Other systems will no longer wait for it. You can add it again later.',
   reason: 'Reason for removal',
   submit: 'Remove system',
 };
-
-export function missingDependencyNames(
-  { members }: Pick<IncidentView, 'members'>,
-  { lacking }: Pick<IncidentMember, 'lacking'>,
-): string {
-  return lacking.map((id) => systemName(members.find(({ runbook }) => runbook === id)?.system ?? id)).join(' and ');
-}

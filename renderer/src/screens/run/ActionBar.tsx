@@ -31,7 +31,8 @@ type PrimaryActionProps = Pick<ActionBarProps, 'run' | 'action' | 'answer' | 'on
 
 export function PrimaryAction({ run, action, answer, onPress }: PrimaryActionProps) {
   const { busy } = run;
-  const connected = useEngineState() === 'connected' || ['look', 'report', 'close', 'again'].includes(action.kind);
+  const connected =
+    useEngineState() === 'connected' || ['look', 'report', 'incident', 'elsewhere'].includes(action.kind);
   if (action.kind === 'none') return <span className="s13 t2">{action.why}</span>;
   const form = action.kind === 'answer' ? answer : null;
   const missing = connected ? (form?.missing ?? undefined) : ACTIONS.waitingForEngine;

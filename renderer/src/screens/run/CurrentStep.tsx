@@ -73,7 +73,7 @@ function Body({
   view,
   step,
   onDialog,
-}: Omit<CurrentStepProps, 'covered' | 'outcome' | 'children' | 'onSelect'> & { step: StepView }) {
+}: Omit<CurrentStepProps, 'covered' | 'heading' | 'outcome' | 'children' | 'onSelect'> & { step: StepView }) {
   const failed = step.state === 'failed';
   const says = hasOutput(step);
   const head = (
@@ -148,6 +148,17 @@ function Edited({ view: { edited }, onChoose }: { view: RunView; onChoose(): voi
   );
 }
 
+/** The notice stays until the operator runs another command, or the run leaves the step. */
+function InterruptedCommand({ view: { commands, current, finished_at } }: { view: RunView }) {
+  const last = commands.at(-1);
+  if (last?.state !== 'unknown' || finished_at !== null || (last.step !== null && last.step !== current)) return null;
+  return (
+    <Notice tone="amber" shape="unknown">
+      {STEP.interruptedCommand} <code className="anywhere">{last.terminal === true ? STEP.terminal : last.text}</code>
+    </Notice>
+  );
+}
+
 /**
  * Scrolls to the top of the step and focuses its first unchecked box, or the step itself so that Enter triggers the
  * primary action.
@@ -166,13 +177,15 @@ interface CurrentStepProps {
   outcome: RunOutcome | null;
   /** True while a dialog is open. The dialog then displays any engine error itself. */
   covered: boolean;
+  heading: ReactNode;
   /** The action bar under the step. */
   children: ReactNode;
   onDialog(dialog: RunDialog): void;
   onSelect(id: string | null): void;
 }
 
-export function CurrentStep({ run, view, step, outcome, covered, children, onDialog, onSelect }: CurrentStepProps) {
+export function CurrentStep(props: CurrentStepProps) {
+  const { run, view, step, outcome, covered, heading, children, onDialog, onSelect } = props;
   const place = useRef<HTMLElement>(null);
   // When a dialog closes, focus the step rather than the button that opened it, so that Enter triggers the primary
   // action.
@@ -203,6 +216,7 @@ export function CurrentStep({ run, view, step, outcome, covered, children, onDia
   ]);
   return (
     <main className="now-step" ref={place} tabIndex={-1} data-asked={asked}>
+      {heading}
       <div className="scroll" tabIndex={0} role="region" aria-label={STEP.currentStep}>
         {pace === undefined && refusal}
         {view.resumable === true && (
@@ -211,6 +225,7 @@ export function CurrentStep({ run, view, step, outcome, covered, children, onDia
           </Notice>
         )}
         {pace !== undefined && view.disk_problem !== undefined && <Notice tone="red">{view.disk_problem}</Notice>}
+        <InterruptedCommand view={view} />
         <ServicesLeftRunning view={view} />
         {view.server_isolated === false && view.finished_at !== null && (
           <Notice tone="amber">{NOT_ISOLATED.rehearsal}</Notice>

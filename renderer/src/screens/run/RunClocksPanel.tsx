@@ -14,7 +14,7 @@ interface ObjectiveProps {
   reading: ObjectiveReading;
 }
 
-function Objective({ name, target, reading: { used_s, ...reading } }: ObjectiveProps) {
+export function Objective({ name, target, reading: { used_s, ...reading } }: ObjectiveProps) {
   return (
     <Clock
       {...reading}

@@ -3,7 +3,7 @@ import type { RunCommand, RunView, StepView } from '../../../../electron/contrac
 import { isFinalRunStatus } from '../../../../electron/contract/run/final-status.ts';
 import { cannotBeUndone, linesOfRun, type RunLine } from '../../../../electron/contract/run/lines.ts';
 import { suspectValues } from '../../../../electron/contract/run/sort-values.ts';
-import { NEXT_ACTION } from './texts.ts';
+import { NEXT_ACTION, RUN } from './texts.ts';
 import { STEP_PARAMS, TOOLS } from './unplanned/texts.ts';
 import { isDeferredStepDue } from './waiting-label.ts';
 
@@ -15,8 +15,9 @@ export type NextAction =
   | { kind: 'resume'; id: string; label: string }
   | { kind: 'answer'; id: string; label: string } // Submits the step's form.
   | { kind: 'look'; id: string; label: string; step: string }
-  | { kind: 'report' | 'again'; id: string; label: string }
-  | { kind: 'close'; id: string; label: string; outage: string }
+  | { kind: 'report'; id: string; label: string }
+  | { kind: 'incident'; id: string; label: string; incident: string }
+  | { kind: 'elsewhere'; id: string; label: string; run(): void } // Concerns another system of the incident.
   | { kind: 'none'; why: string };
 
 /** Returns an ID that changes whenever the action's meaning changes, so that a held Enter key cannot trigger it. */
@@ -35,13 +36,11 @@ export function nextAction(view: RunView, step: StepView | null): NextAction {
   return action ?? { kind: 'none', why: NEXT_ACTION.aboutToEnd };
 }
 
-/** While the incident is open, a finished live run offers to close the incident or to start another attempt. */
-function actionAtEnd({ id, mode, state, incident, closing }: RunView): NextAction {
-  if (mode !== 'live' || incident === undefined || closing !== undefined)
-    return { kind: 'report', id: `report ${id}`, label: NEXT_ACTION.openReport };
-  return state === 'aborted'
-    ? { kind: 'again', id: `again ${id}`, label: NEXT_ACTION.startAgain }
-    : { kind: 'close', id: `close ${id}`, label: NEXT_ACTION.closeOutage, outage: incident.id };
+/** An open incident is closed, or attempted again, on its own screen. */
+function actionAtEnd({ id, mode, incident, closing }: RunView): NextAction {
+  return mode !== 'live' || incident === undefined || closing !== undefined
+    ? { kind: 'report', id: `report ${id}`, label: NEXT_ACTION.openReport }
+    : { kind: 'incident', id: `incident ${id}`, label: RUN.backToIncident, incident: incident.id };
 }
 
 /** Resuming a live run prompts for the operator. Other runs resume immediately. */

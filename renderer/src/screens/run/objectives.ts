@@ -22,7 +22,7 @@ export interface ObjectiveReading {
 
 const NO_FIGURE = { used_s: null, met: null, alert: false } as const;
 
-function recoveryTime(view: RunView, seconds: number): ObjectiveReading {
+export function recoveryTime(view: RunView, seconds: number): ObjectiveReading {
   const { target_s: target, met } = view.rto;
   const reading = { ...NO_FIGURE, label: CLOCKS.recoveryTime, value: formatMeasured(seconds, target), used_s: seconds };
   const time = recoveryTimeOf(view);

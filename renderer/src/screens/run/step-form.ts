@@ -11,7 +11,7 @@ export interface StepForm {
   submit(): void;
 }
 
-interface StepFormSlot {
+export interface StepFormSlot {
   current: { label: string | null; missing: string | null } | null;
   submit(): void;
   offer(answer: { label: string | null; missing: string | null } | null, submit: () => void): void;

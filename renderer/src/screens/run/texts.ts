@@ -18,7 +18,7 @@ import { isDeferredStepDue, waitingLabel } from './waiting-label.ts';
 export const RUN = {
   title: 'Run',
   loading: 'Loading run…',
-  goToIncident: 'View incident (the run continues)',
+  backToIncident: 'Back to incident',
   id: (id: ReactNode) => rich`run ${id}`,
   down: (services: string) => `Down: ${services}`,
   incident: 'Incident',
@@ -91,6 +91,8 @@ export const STEP_LIST = {
 };
 
 export const STEP = {
+  terminal: '(terminal session)',
+  interruptedCommand: 'Your last ad-hoc command was interrupted, and its outcome is unknown:',
   budget: (budget: string) => `planned ${budget}`,
   ofBudget: (budget: string) => `of ${budget}`,
   forecast: (isOnTime: boolean, when: string) =>
@@ -216,8 +218,6 @@ export const LEFT_RUNNING = {
 /** Labels of the primary button, and the messages shown when there is no action. */
 export const NEXT_ACTION = {
   openReport: 'Open report',
-  closeOutage: 'Close incident…',
-  startAgain: 'Start new attempt…',
   inTerminal: 'This run is active in a terminal. Respond to its prompts there; this window shows its progress.',
   aboutToEnd: 'No steps remain. The run is finishing.',
   resume: (isLive: boolean) => (isLive ? 'Resume run…' : 'Resume run'),

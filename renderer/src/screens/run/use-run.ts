@@ -77,15 +77,16 @@ function asksToResume({ resumable, mode, edited }: RunView): boolean {
   return resumable === true && (mode === 'live' || edited !== undefined);
 }
 
-interface Received {
+export interface Received {
   view: RunView;
   at: number;
 }
 
-export function useRun(run: string): RunSession {
+/** @param known A view to show until the run's own query has returned. */
+export function useRun(run: string, known: Received | null = null): RunSession {
   const { client } = useEngine();
   const asked = useQuery('run.view', { run });
-  const [newest, setNewest] = useState<Received | null>(null);
+  const [newest, setNewest] = useState(known);
   const [seen, setSeen] = useState<RunView | null>(null);
   // A query result must not overwrite a newer view that arrived as an event in the meantime.
   const take = (view: RunView): void =>

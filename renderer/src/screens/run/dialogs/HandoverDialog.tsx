@@ -1,24 +1,50 @@
-/** Hands the run over to another operator with a status summary and concerns. Both operators sign on this laptop. */
+/** Hands a run or an incident over to another operator with a status summary and concerns. Both operators sign on this laptop. */
 import { useState } from 'react';
-import type { RunView } from '../../../../../electron/contract/run.ts';
+import type { RunCommand, RunView } from '../../../../../electron/contract/run.ts';
 import { Button } from '../../../components/Buttons.tsx';
 import { PassphraseField, SelectField, TextArea, usePassphrase } from '../../../components/Fields.tsx';
 import { FormDialog, firstMissing } from '../../../components/FormDialog.tsx';
 import { personOption } from '../../../components/NameField.tsx';
 import { FORM } from '../../../components/texts.ts';
 import { useDraft } from '../../../drafts.ts';
-import { useQuery } from '../../../engine-context.ts';
+import { type Action, useQuery } from '../../../engine-context.ts';
 import { EnrolDialog } from '../../people/PeopleScreen.tsx';
 import { describeDoneSteps, describeRunningSteps } from '../comms/texts.ts';
 import type { RunSession } from '../use-run.ts';
 import { HANDOVER } from './texts.ts';
 
-export function HandoverDialog({ run, view, onClose }: { run: RunSession; view: RunView; onClose(): void }) {
-  const people = useQuery('people.list', { run: view.id });
-  const { operator } = view;
-  const [done, setDone] = useState(() => describeDoneSteps(view));
-  const [running, setRunning] = useState(() => describeRunningSteps(view));
-  const [worries, setWorries, forget] = useDraft(`handover ${view.id}`);
+export type Handover = Omit<Extract<RunCommand, { do: 'handover' }>, 'do'>;
+
+interface HandoverDialogProps {
+  /** The run or the incident. */
+  id: string;
+  /** Selects the people, because the demo has its own. */
+  run?: string;
+  operator: RunView['operator'];
+  /** The proposed notes. */
+  status: Pick<Handover, 'done' | 'running'>;
+  submit: Pick<Action<[Handover]>, 'run' | 'busy' | 'error'>;
+  onClose(): void;
+}
+
+export function RunHandoverDialog({ run, view, onClose }: { run: RunSession; view: RunView; onClose(): void }) {
+  return (
+    <HandoverDialog
+      id={view.id}
+      run={view.id}
+      operator={view.operator}
+      status={{ done: describeDoneSteps(view), running: describeRunningSteps(view) }}
+      submit={{ run: (handover) => run.send({ do: 'handover', ...handover }), busy: run.busy, error: run.error }}
+      onClose={onClose}
+    />
+  );
+}
+
+export function HandoverDialog({ id: subject, run, operator, status, submit, onClose }: HandoverDialogProps) {
+  const people = useQuery('people.list', run === undefined ? {} : { run });
+  const [done, setDone] = useState(status.done);
+  const [running, setRunning] = useState(status.running);
+  const [worries, setWorries, forget] = useDraft(`handover ${subject}`);
   const [chosen, setTo] = useState<string | null>(null);
   // A person who is enrolled from this dialog is preselected as the new operator.
   const [knownBefore, setKnownBefore] = useState<string[] | null>(null);
@@ -42,7 +68,7 @@ export function HandoverDialog({ run, view, onClose }: { run: RunSession; view: 
       outgoing: { person: operator.id, passphrase: outgoing.take() },
       incoming: { person: next.id, passphrase: incoming.take() },
     };
-    if (!(await run.send({ do: 'handover', ...signatures, done, running, worries }))) {
+    if (!(await submit.run({ ...signatures, done, running, worries }))) {
       outgoing.focus();
       return;
     }
@@ -63,10 +89,10 @@ export function HandoverDialog({ run, view, onClose }: { run: RunSession; view: 
       title={HANDOVER.title}
       wide
       onClose={onClose}
-      id={`handover ${to} ${view.handovers.length}`}
+      id={`handover ${to}`}
       label={next === null ? HANDOVER.submit : HANDOVER.submitTo(next.name)}
       missing={missing}
-      submit={{ run: send, busy: run.busy, error: run.error }}
+      submit={{ ...submit, run: send }}
       error={people.error}
     >
       <p className="t2">{HANDOVER.introduction}</p>

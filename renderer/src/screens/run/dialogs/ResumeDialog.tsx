@@ -10,8 +10,64 @@ import { RESUME, whatHappened, RUNBOOK_VERSIONS, stepName } from './texts.ts';
 import { Pairs } from '../../../components/SideSection.tsx';
 import { Notice } from '../../../components/StatusLabels.tsx';
 
-/** Prompts before a run resumes: for the operator of an inactive live run, and for the version of an edited runbook. */
-export function ResumeDialog({
+interface ResumeDialogProps {
+  title: string;
+  label: string;
+  introduction: string | null;
+  /** Null if no operator is needed. `run` selects the people, because the demo has its own. */
+  login: { before: string | null; run?: string } | null;
+  /** Those with an edited runbook ask for its version. */
+  runs: readonly RunView[];
+  resume(answers: { operator?: string; passphrase?: string; runbook?: RunbookTextChoice }): Promise<void>;
+  onClose(resumed: boolean): void;
+}
+
+/** Prompts before runs resume: for the operator of a live recovery, and for the version of an edited runbook. */
+export function ResumeDialog({ title, label, introduction, login, runs, resume, onClose }: ResumeDialogProps) {
+  const people = useQuery('people.list', login === null ? null : login.run === undefined ? {} : { run: login.run });
+  const operators = (people.result?.people ?? []).filter((person) => person.revoked_at === null);
+  const operator = useOperatorChoice(operators, login?.before ?? null);
+  const [text, setText] = useState<RunbookTextChoice | ''>('');
+  const hasChoice = runs.some(({ edited }) => edited?.problem === null);
+  const submit = useAction(async () => {
+    const passphrase = takeText(operator.passphrase);
+    operator.setPresent(false);
+    await resume({
+      ...(login === null ? {} : { operator: operator.person, passphrase }),
+      ...(text === '' ? {} : { runbook: text }),
+    });
+    onClose(true);
+  });
+  const missing = firstMissing(
+    [!hasChoice || text, RESUME.chooseText],
+    [login === null || operator.person, RESUME.enterOperator],
+    [login === null || operator.present, FORM.needPassphrase],
+  );
+  return (
+    <FormDialog
+      title={title}
+      onClose={() => onClose(false)}
+      escape={RESUME.escape}
+      id={`resume ${text}`}
+      label={label}
+      missing={missing}
+      submit={submit}
+      error={people.error}
+    >
+      {introduction !== null && <p>{introduction}</p>}
+      {runs.map(
+        (view) =>
+          view.edited !== undefined && (
+            <RunbookEdits key={view.id} view={view} edited={view.edited} isNamed={runs.length > 1} />
+          ),
+      )}
+      {hasChoice && <RadioField legend={RESUME.question} value={text} options={RUNBOOK_VERSIONS} onChange={setText} />}
+      {people.result !== null && <OperatorFields operator={operator} people={operators} required />}
+    </FormDialog>
+  );
+}
+
+export function ResumeRunDialog({
   run,
   view,
   onClose,
@@ -22,65 +78,31 @@ export function ResumeDialog({
 }) {
   const { client } = useEngine();
   const isLeft = view.resumable === true;
-  const needsOperator = isLeft && view.mode === 'live';
-  const { edited } = view;
-  const people = useQuery('people.list', needsOperator ? { run: view.id } : null);
-  const operators = (people.result?.people ?? []).filter((person) => person.revoked_at === null);
-  const operator = useOperatorChoice(operators, view.operator?.id ?? null);
-  const [text, setText] = useState<RunbookTextChoice | ''>('');
-  const resume = useAction(async () => {
-    const passphrase = takeText(operator.passphrase);
-    operator.setPresent(false);
-    run.show(
-      await client.call('run.resume', {
-        run: view.id,
-        ...(needsOperator ? { operator: operator.person, passphrase } : {}),
-        ...(text === '' ? {} : { runbook: text }),
-      }),
-    );
-    onClose(true);
-  });
-  const missing = firstMissing(
-    [edited === undefined || edited.problem !== null || text, RESUME.chooseText],
-    [!needsOperator || operator.person, RESUME.enterOperator],
-    [!needsOperator || operator.present, FORM.needPassphrase],
-  );
   return (
-    <FormDialog
+    <ResumeDialog
       title={RESUME.title(isLeft)}
-      onClose={() => onClose(false)}
-      escape={RESUME.escape}
-      id={`resume ${view.id} ${text}`}
       label={RESUME.submit(isLeft)}
-      missing={missing}
-      submit={resume}
-      error={people.error}
-    >
-      {isLeft && <p>{whatHappened(view)}</p>}
-      {edited !== undefined && <EditedRunbookChoice view={view} edited={edited} text={text} onChange={setText} />}
-      {people.result !== null && <OperatorFields operator={operator} people={operators} required />}
-    </FormDialog>
+      introduction={isLeft ? whatHappened(view) : null}
+      login={isLeft && view.mode === 'live' ? { before: view.operator?.id ?? null, run: view.id } : null}
+      runs={[view]}
+      resume={async (answers) => run.show(await client.call('run.resume', { run: view.id, ...answers }))}
+      onClose={onClose}
+    />
   );
 }
 
-export type RunbookTextChoice = 'old' | 'new';
+type RunbookTextChoice = 'old' | 'new';
 
-/** Lists the changed steps and lets the user pick the runbook version for the rest of the run. */
-function EditedRunbookChoice({
-  view,
-  edited,
-  text,
-  onChange,
-}: {
-  view: RunView;
-  edited: EditedRunbook;
-  text: RunbookTextChoice | '';
-  onChange(text: RunbookTextChoice): void;
-}) {
+function RunbookEdits({ view, edited, isNamed }: { view: RunView; edited: EditedRunbook; isNamed: boolean }) {
+  const name = isNamed && `${view.title}: `;
   if (edited.problem !== null)
     return (
       <Notice tone="amber">
-        <b className="med">{RESUME.unusable}</b> {RESUME.keepsOldText(edited.problem)}
+        <b className="med">
+          {name}
+          {RESUME.unusable}
+        </b>{' '}
+        {RESUME.keepsOldText(edited.problem)}
       </Notice>
     );
   const rows = (['changed', 'added', 'removed', 'done'] as const)
@@ -89,10 +111,13 @@ function EditedRunbookChoice({
   return (
     <section className="stack">
       <p>
-        <b className="med">{RESUME.edited}</b> {rows.length === 0 && RESUME.noStepChanged}
+        <b className="med">
+          {name}
+          {RESUME.edited}
+        </b>{' '}
+        {rows.length === 0 && RESUME.noStepChanged}
       </p>
       <Pairs rows={rows} />
-      <RadioField legend={RESUME.question} value={text} options={RUNBOOK_VERSIONS} onChange={onChange} />
     </section>
   );
 }

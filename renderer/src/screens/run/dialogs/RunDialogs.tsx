@@ -7,7 +7,7 @@ import { ServicesDownDialog } from './ServicesDownDialog.tsx';
 import { NotifyDialog } from '../comms/NotifyDialog.tsx';
 import { DetailsDialog } from './DetailsDialog.tsx';
 import { DoneByHandDialog } from './DoneByHandDialog.tsx';
-import { HandoverDialog } from './HandoverDialog.tsx';
+import { RunHandoverDialog } from './HandoverDialog.tsx';
 import { OutcomeDialog } from './OutcomeDialog.tsx';
 import { OutputDialog } from './OutputDialog.tsx';
 import { type ReasonedCommand, NOTE, REASONS, ABORT, GO_TO, stepName } from './texts.ts';
@@ -68,7 +68,7 @@ function RunDialogs({ run, view, dialog, onShow, onSelect, onClose }: RunDialogs
   const given = { run, view, onClose };
   switch (dialog.kind) {
     case 'handover':
-      return <HandoverDialog {...given} />;
+      return <RunHandoverDialog {...given} />;
     case 'tell': {
       const audience = view.audiences.find(({ id }) => id === dialog.audience);
       return audience === undefined ? null : <NotifyDialog {...given} audience={audience} />;

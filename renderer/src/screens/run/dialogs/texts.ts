@@ -223,7 +223,7 @@ export function describeService({ needed, otherwise, tells }: RunbookService): s
 }
 
 export const HANDOVER = {
-  title: 'Hand over run',
+  title: 'Hand over recovery',
   introduction:
     'Running steps continue. The new operator takes over once both of you have signed. Your notes are saved in the audit log and the report.',
   whatIsDone: 'Completed',

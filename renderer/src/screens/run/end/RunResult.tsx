@@ -16,6 +16,21 @@ import './end.css';
 
 const TONES = { success: 'green', warning: 'amber', failure: 'red' } as const;
 
+/** @param children The actions. */
+export function OutcomeBanner({ outcome, children }: { outcome: RunOutcome; children: ReactNode }) {
+  const tone = TONES[outcome.result];
+  return (
+    <section className={`outcome c-${tone}`} aria-label={END.result}>
+      <Glyph tone={tone} size={24} />
+      <div className="grow" role="status">
+        <h1>{outcome.title}</h1>
+        <p className="few-lines">{outcome.summary}</p>
+      </div>
+      <div className="row">{children}</div>
+    </section>
+  );
+}
+
 function StepCount({ view }: { view: RunView }) {
   const steps = countedSteps(view);
   const done = steps.filter((step) => deviationOf(step) === null);
@@ -43,33 +58,25 @@ interface RunResultProps {
 
 export function RunResult({ view, received, outcome, offersReport, children, onDetails }: RunResultProps) {
   const { go } = useNavigation();
-  const tone = TONES[outcome.result];
   const health = readHealth(view);
   const debrief = (): void => go({ screen: 'report', run: view.id, ask: 'hot-wash' });
   useShortcuts([{ key: 'w', label: SHORTCUTS.recordDebrief, run: debrief }]);
   return (
     <div className="run-result">
-      <section className={`outcome c-${tone}`} aria-label={END.result}>
-        <Glyph tone={tone} size={24} />
-        <div className="grow" role="status">
-          <h1>{outcome.title}</h1>
-          <p className="few-lines">{outcome.summary}</p>
-        </div>
-        <div className="row">
-          <Button tall onPress={debrief}>
-            {END.recordDebrief}
+      <OutcomeBanner outcome={outcome}>
+        <Button tall onPress={debrief}>
+          {END.recordDebrief}
+        </Button>
+        <Button tall onPress={onDetails}>
+          {END.timeline}
+        </Button>
+        {offersReport && (
+          <Button tall to={{ screen: 'report', run: view.id }}>
+            {NEXT_ACTION.openReport}
           </Button>
-          <Button tall onPress={onDetails}>
-            {END.timeline}
-          </Button>
-          {offersReport && (
-            <Button tall to={{ screen: 'report', run: view.id }}>
-              {NEXT_ACTION.openReport}
-            </Button>
-          )}
-          {children}
-        </div>
-      </section>
+        )}
+        {children}
+      </OutcomeBanner>
       <RunClocksPanel view={view} received={received}>
         {health === null ? (
           <StepCount view={view} />

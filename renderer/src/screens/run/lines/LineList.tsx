@@ -1,6 +1,6 @@
 /** Lists all stages with their status and time, and the steps of the expanded stage. */
 import { useEffect, useRef } from 'react';
-import type { StepView } from '../../../../../electron/contract/run.ts';
+import type { RunView, StepView } from '../../../../../electron/contract/run.ts';
 import type { RunLine } from '../../../../../electron/contract/run/lines.ts';
 import { formatDuration } from '../../../../../electron/contract/wording.ts';
 import { Glyph } from '../../../components/Glyph.tsx';
@@ -34,9 +34,9 @@ function StepProgress({ run, step }: { run: string; step: StepView }) {
   );
 }
 
-/** Returns how many step rows fit in the smallest window alongside the given number of stages. */
-function rowsBeside(lines: number): number {
-  return Math.max(5, Math.floor(18 - lines * 1.5));
+/** Returns how many step rows fit in the smallest window alongside the stages and an incident's system row. */
+function rowsBeside(lines: number, { incident }: RunView): number {
+  return Math.max(5, Math.floor((incident === undefined ? 18 : 16) - lines * 1.5));
 }
 
 type StepsProps = Pick<LineListProps, 'view' | 'step' | 'onSelect'>;
@@ -189,7 +189,7 @@ export function LineList(props: LineListProps) {
             onOpen={() => openLine(line)}
           />
           {line === open ? (
-            <LineSteps {...props} line={line} rows={rowsBeside(lines.length)} />
+            <LineSteps {...props} line={line} rows={rowsBeside(lines.length, view)} />
           ) : (
             <LineWork run={view.id} line={line} />
           )}

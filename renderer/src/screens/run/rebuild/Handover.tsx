@@ -36,15 +36,15 @@ export function DnsRecords({ dns, isPending }: { dns: SiteHandover['dns']; isPen
   );
 }
 
-export function PausedServices({ paused, site }: Pick<SiteHandover, 'paused'> & { site: Site }) {
+export function PausedServices({
+  paused,
+  site,
+  title = HANDOVER.paused,
+}: Pick<SiteHandover, 'paused'> & { site: Site; title?: string }) {
   const [copied, setCopied] = useState('');
   if (paused.length === 0) return null;
   return (
-    <Card
-      className="paused"
-      title={HANDOVER.paused}
-      action={<span className="s13 t2">{HANDOVER.howToRelease[site]}</span>}
-    >
+    <Card className="paused" title={title} action={<span className="s13 t2">{HANDOVER.howToRelease[site]}</span>}>
       <ul>
         {paused.map(({ name, release }) => (
           <li key={name}>

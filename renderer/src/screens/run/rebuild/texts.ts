@@ -15,7 +15,7 @@ export const HANDOVER = {
   },
   actionItems: 'Open action items',
   itemColumns: ['Action', 'Owner', 'Due'],
-  noItems: 'This run has no open action items.',
+  noItems: 'No action items are open.',
   addItem: 'Add item…',
   snapshot: (id: string) => `Rebuilt from snapshot ${id}.`,
 };

@@ -1,0 +1,89 @@
+/** Pure functions that judge how an incident ended. It is only green if every system is verified and met its objectives. */
+import type { IncidentView } from '../../../../../electron/contract/incident-view.ts';
+import { metRpo, metRto, type OutageSystem } from '../../../../../electron/contract/outage-summary.ts';
+import type { RunView } from '../../../../../electron/contract/run.ts';
+import {
+  deviationOf,
+  isServiceRecovered,
+  judgeRun,
+  type RunOutcome,
+} from '../../../../../electron/contract/run/outcome.ts';
+import type { StatusLabel } from '../../../components/texts.ts';
+import { systemName } from '../../../wording.ts';
+import { recoveryTime } from '../../run/objectives.ts';
+import { readHealth } from '../../run/rebuild/rebuild-facts.ts';
+import { HEALTH_LABELS, VERDICT } from './texts.ts';
+
+export interface SystemResult extends OutageSystem {
+  /** Its last run. */
+  view: RunView | undefined;
+  result: 'recovered' | 'unverified' | 'down';
+  /** Null if there is no objective, or the figure does not prove that it was met. */
+  isRtoMet: boolean | null;
+  isRpoMet: boolean | null;
+}
+
+/** @param runs oldest first */
+export function listResults(systems: readonly OutageSystem[], runs: readonly RunView[]): SystemResult[] {
+  return systems.map((system) => {
+    const view = runs.findLast((run) => run.system === system.system);
+    const isConfirmed = system.said === 'yes' || (view !== undefined && isServiceRecovered(view));
+    const result =
+      system.state === 'down' ? 'down' : system.state === 'back' && isConfirmed ? 'recovered' : 'unverified';
+    const isPartial = view?.mode === 'rehearsal' && recoveryTime(view, system.down_s ?? 0).met === null;
+    const inTime = metRto(system);
+    const isRtoMet = inTime === true && (result !== 'recovered' || isPartial) ? null : inTime;
+    return { ...system, view, result, isRtoMet, isRpoMet: metRpo(system) };
+  });
+}
+
+/** The report's figures can differ from the run's, because of earlier attempts and the answers given at closing. */
+function warningsOf({ view, isRtoMet, isRpoMet, state, copies }: SystemResult): string[] {
+  const outcome = view === undefined ? undefined : judgeRun(view);
+  return [
+    view === undefined && VERDICT.notStarted,
+    outcome === null && VERDICT.unfinished,
+    outcome?.result === 'failure' && outcome.summary,
+    state === 'partly' && VERDICT.partly,
+    isRtoMet === false && view?.rto.met !== false && VERDICT.missed('RTO'),
+    isRpoMet === false && view?.rpo.met !== false && VERDICT.missed('RPO'),
+    ...copies.flatMap(({ suspect }) => suspect ?? []),
+    ...(outcome?.warnings ?? []),
+  ].filter((warning) => warning !== false);
+}
+
+export function judgeIncident(incident: IncidentView, systems: readonly SystemResult[]): RunOutcome {
+  const noun = VERDICT.noun(incident.mode);
+  const warnings = systems.flatMap((one) =>
+    warningsOf(one).map((warning) => (systems.length === 1 ? warning : `${systemName(one.system)}: ${warning}`)),
+  );
+  const down = systems.filter(({ result }) => result === 'down');
+  const unverified = systems.filter(({ result }) => result === 'unverified');
+  if (down.length > 0 || systems.length === 0)
+    return { result: 'failure', title: VERDICT.incomplete(noun), summary: VERDICT.down(down, systems), warnings };
+  if (unverified.length > 0)
+    return { result: 'warning', title: VERDICT.notVerified(noun), summary: VERDICT.unverified(unverified), warnings };
+  const late = systems.filter(({ isRtoMet, isRpoMet }) => isRtoMet === false || isRpoMet === false);
+  const summary = VERDICT.recovered(incident, systems, late);
+  return warnings.length > 0
+    ? { result: 'warning', title: VERDICT.withWarnings(noun), summary, warnings }
+    : { result: 'success', title: VERDICT.complete(noun), summary, warnings };
+}
+
+/** Without an automated health check, the step that stopped the RTO clock is the check. */
+export function readSystemHealth({ view, said }: SystemResult): { check: string; status: StatusLabel } {
+  const steps = view?.steps.filter(({ off_path }) => off_path !== true) ?? [];
+  const automated = view === undefined ? null : readHealth(view);
+  const step = steps.findLast(({ verb, restores_service }) =>
+    automated === null ? restores_service === true : verb === 'health-check',
+  );
+  const check = step?.captures['health_url']?.replace(/^https?:\/\//u, '') ?? step?.title ?? '';
+  if (said === 'no' || said === 'partly') return { check, status: HEALTH_LABELS.disputed };
+  if (step === undefined) return { check, status: HEALTH_LABELS.none };
+  const deviation = deviationOf(step);
+  const isManual = deviation === 'manual' || (deviation === null && step.asks !== null);
+  if (isManual) return { check, status: HEALTH_LABELS.manual };
+  if (deviation === null) return { check, status: HEALTH_LABELS.passed };
+  const hasFailed = step.attempts > 0 && (deviation === 'failed' || deviation === 'overridden');
+  return { check, status: hasFailed ? HEALTH_LABELS.failed : HEALTH_LABELS.notRun };
+}
