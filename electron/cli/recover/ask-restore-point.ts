@@ -38,7 +38,7 @@ export async function askRestorePoint(draft: StartDraft, isGiven: boolean): Prom
   if (!isGiven && (draft.isSeveral || (hasChoice && !hasTime))) await chooseTime(draft, timeline);
   await printRestorePoint(draft, { withSigns: isGiven });
   for (const system of (await draft.outlook()).systems)
-    for (const { name } of system.run?.copies ?? []) await askBackup(draft, system.system, name);
+    for (const { name } of system.run?.copies ?? []) await askBackup(draft, system, name);
 }
 
 export async function printRestorePoint(draft: StartDraft, { withSigns }: { withSigns: boolean }): Promise<void> {
@@ -98,11 +98,11 @@ async function testBackup(draft: StartDraft, id: string, check: string | null, c
 }
 
 /** Prompts for a backup that the restore point does not settle, or that a newer file of another series may replace. */
-async function askBackup(draft: StartDraft, system: string, name: string): Promise<void> {
+async function askBackup(draft: StartDraft, outlook: SystemOutlook | undefined, name: string): Promise<void> {
   const { questions } = draft;
-  const outlook = (await draft.outlook()).systems.find((one) => one.system === system);
   const slot = outlook?.run?.copies.find((one) => one.name === name);
   if (outlook === undefined || slot === undefined) return;
+  const { system } = outlook;
   if (slot.problem !== null) questions.say(draft.about(system, `Restore points for ${slot.title}: ${slot.problem}`));
   if (slot.chosen === null || name in draft.paramsOf(system)) return;
   const warning = warnOfNewerMatch(slot, slot.chosen);
@@ -117,7 +117,7 @@ async function askBackup(draft: StartDraft, system: string, name: string): Promi
       : await chooseCopy(questions, slot, outage, (one) =>
           testBackup(draft, slot.called ?? outlook.runbook, slot.check, one.name),
         );
-  if (copy === null) return askBackup(draft, system, name);
+  if (copy === null) return askBackup(draft, await draft.outlookOf(system), name);
   draft.setParams(system, { [name]: copy.value });
   const lost = secondsLostWith(copy, outage);
   const loss = lost === null ? whyLossUnknown(copy, outage).warning : `Estimated data loss: ${roundedDuration(lost)}.`;

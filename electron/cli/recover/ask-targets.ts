@@ -107,7 +107,7 @@ function listSettings(draft: StartDraft, { sites, systems }: IncidentOutlook): S
 async function askNewValue(draft: StartDraft, system: string, name: string): Promise<void> {
   const before = draft.request.params;
   draft.setParams(system, { [name]: (await draft.questions.line(`New value for ${name}: `)).trim() });
-  const { run } = (await draft.outlook()).systems.find((one) => one.system === system) ?? {};
+  const { run } = (await draft.outlookOf(system)) ?? {};
   const problem = run?.questions.find((one) => one.name === name)?.problem ?? null;
   if (problem === null) return;
   draft.request.params = before;

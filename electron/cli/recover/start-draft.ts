@@ -1,6 +1,6 @@
 /** The start of a recovery while the operator completes it. The prompts change `request` and read the engine's preview. */
 import type { IncidentCheck } from '../../contract/incident-check.ts';
-import type { IncidentOutlook, IncidentStart } from '../../contract/incident-start.ts';
+import type { IncidentOutlook, IncidentStart, SystemOutlook } from '../../contract/incident-start.ts';
 import type { RestoreTimeline } from '../../contract/restore-timeline.ts';
 import { iso, systemName } from '../../contract/wording.ts';
 import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
@@ -29,6 +29,10 @@ export class StartDraft {
 
   outlook(): Promise<IncidentOutlook> {
     return prepareIncident(this.folder, this.request, this.#listings);
+  }
+
+  async outlookOf(system: string): Promise<SystemOutlook | undefined> {
+    return (await this.outlook()).systems.find((one) => one.system === system);
   }
 
   check(): Promise<IncidentCheck> {

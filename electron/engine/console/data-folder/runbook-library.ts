@@ -1,4 +1,5 @@
 /** The runbooks available on this laptop, with their signatures verified against the trusted keys. */
+import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { listAddedEntries } from '../../runbooks/own-runbooks/added-entries.ts';
 import type { Journal, JournalReader } from '../../record/journal/journal.ts';
@@ -28,7 +29,15 @@ export interface RunbookLibrary {
   find(idOrPath: string): LibraryEntry & { runbook: Runbook };
   /** Returns all runbooks called directly or indirectly. Missing and invalid ones are skipped. */
   calledBy(runbook: Runbook): Runbook[];
+  /**
+   * Lists the runbooks only once for all lookups that `work` makes. Each lookup otherwise reads and verifies every
+   * runbook. Other callers still see the current files.
+   */
+  withOneListing<T>(work: () => Promise<T>): Promise<T>;
 }
+
+/** Maps each library to its listing, for as long as the work of `withOneListing` lasts. */
+const listings = new AsyncLocalStorage<Map<object, LibraryEntry[]>>();
 
 export function openLibrary(
   folder: DataFolderOptions,
@@ -44,7 +53,12 @@ export function openLibrary(
       kit: withKit ? judgeKitRunbooks(dataDir, readKitState(journal), trust.verifiers) : null,
     };
   };
-  const list = (): LibraryEntry[] => listRunbooks(runbookDirs, options());
+  const held = (): LibraryEntry[] | undefined => listings.getStore()?.get(options);
+  const list = (): LibraryEntry[] => held()?.slice() ?? listRunbooks(runbookDirs, options());
+  const findHeld = (id: string) => {
+    const entry = held()?.find(({ runbook }) => runbook?.front.id === id);
+    return entry?.runbook == null ? undefined : { ...entry, runbook: entry.runbook };
+  };
   // A user who names the folders has asked for every runbook in them.
   const listInUse = (): LibraryEntry[] => (withKit ? withoutHiddenExamples(dataDir, list()) : list());
   return {
@@ -55,7 +69,13 @@ export function openLibrary(
       runbook.steps.some(({ block }) => block.kind === 'call') ? findCalled(runbook, list()) : [],
     find: (wanted) =>
       folder.findGenerated?.(wanted) ??
+      findHeld(wanted) ??
       findRunbook(wanted, runbookDirs, { ...options(), ...(base === undefined ? {} : { base }) }),
+    withOneListing: async (work) => {
+      const own = new Map<object, LibraryEntry[]>([[options, list()]]);
+      // A timer that `work` leaves behind keeps its context.
+      return listings.run(own, work).finally(() => own.clear());
+    },
   };
 }
 

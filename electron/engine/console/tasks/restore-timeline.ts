@@ -26,18 +26,17 @@ import type { FindRunbook } from '../../recovery/run/manager/start.ts';
  * @param listings A cache. Pass the same one to several calls to query each store only once.
  * @throws EngineError if a runbook is unknown or invalid
  */
-export async function readRestoreTimeline(
+export function readRestoreTimeline(
   folder: DataFolder,
   request: TimelineRequest,
   listings: CopyListings = new Map(),
 ): Promise<RestoreTimeline> {
-  // Each lookup reads all runbooks, so doing them once per system would take quadratic time.
+  return folder.library.withOneListing(() => read(folder, request, listings));
+}
+
+async function read(folder: DataFolder, request: TimelineRequest, listings: CopyListings): Promise<RestoreTimeline> {
   const suspicions = folder.suspicions();
-  const entries = folder.library.list();
-  const findRunbook: FindRunbook = (id) => {
-    const entry = entries.find(({ runbook }) => runbook?.front.id === id);
-    return entry?.runbook == null ? folder.library.find(id) : { ...entry, runbook: entry.runbook };
-  };
+  const findRunbook: FindRunbook = (id) => folder.library.find(id);
   const systems = request.runbooks.map(async (id): Promise<TimelineSystem> => {
     const written = findRunbook(id).runbook;
     // A point in time would hide the later restore points.

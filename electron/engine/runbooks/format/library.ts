@@ -146,7 +146,8 @@ export function entryOf(path: string, { files, signature }: RunbookSignatures, r
 }
 
 const known = new Map<string, RunbookReadResult>();
-const MOST_KNOWN = 64;
+/** Listings read all runbooks in order, so a library with more than this would miss the cache every time. */
+const MOST_KNOWN = 512;
 
 /** Caches results by content and path, because parsing is about 100 times slower than hashing. */
 function parseCached(bytes: Uint8Array, path: string, readBeside: ReadBeside): RunbookReadResult {

@@ -38,11 +38,15 @@ const WORST_FIRST: readonly OldSiteCheck['state'][] = ['answers', 'unknown', 'si
 const ofRunbook = createTurns();
 
 /** A rehearsal uses none of the real targets, so none is checked. */
-export async function checkIncident(
+export function checkIncident(
   folder: DataFolder,
   request: IncidentRequest,
   listings: CopyListings = new Map(),
 ): Promise<IncidentCheck> {
+  return folder.library.withOneListing(() => checkAll(folder, request, listings));
+}
+
+async function checkAll(folder: DataFolder, request: IncidentRequest, listings: CopyListings): Promise<IncidentCheck> {
   const { systems } = await planIncident(folder, request, listings);
   const inLane = createTurns();
   const checked = await Promise.all(

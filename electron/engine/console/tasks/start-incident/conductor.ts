@@ -67,7 +67,9 @@ export class IncidentConductor {
 
   /** If one system is selected and its run cannot be created, that error is thrown. */
   async start(request: IncidentStart): Promise<IncidentView> {
-    const { incident, runbooks } = await recordStart(this.#folder, request, this.#options);
+    const { incident, runbooks } = await this.#folder.library.withOneListing(() =>
+      recordStart(this.#folder, request, this.#options),
+    );
     const failure = (await this.#conduct(incident)).find((one) => one?.runbook === runbooks[0]);
     if (runbooks.length === 1 && failure != null) throw failure.thrown;
     return this.show(incident);

@@ -23,11 +23,15 @@ import { type IncidentPlan, type PlannedSystem, planIncident } from './plan-inci
 import { listChoices, siteKeyOf } from './select-systems.ts';
 
 /** @param listings A cache. Pass the same one to several calls to query each store only once. */
-export async function prepareIncident(
+export function prepareIncident(
   folder: DataFolder,
   request: IncidentRequest,
   listings: CopyListings = new Map(),
 ): Promise<IncidentOutlook> {
+  return folder.library.withOneListing(() => preview(folder, request, listings));
+}
+
+async function preview(folder: DataFolder, request: IncidentRequest, listings: CopyListings): Promise<IncidentOutlook> {
   const plan = await planIncident(folder, request, listings);
   const ends = forecastEnds(folder, request, plan);
   const systems = await Promise.all(
