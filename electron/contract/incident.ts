@@ -31,6 +31,8 @@ export const SystemPlan = z.object({
   services: z.array(z.string()).optional(),
   /** The snapshot whose changes the operator has reviewed. */
   reviewed: z.string().optional(),
+  /** The description that was given with this start. The incident keeps the first one. */
+  what: z.string().optional(),
   acknowledge_unsigned: z.string().optional(),
   proceed_not_ready: z.string().optional(),
   despite_dependencies: z.string().optional(),

@@ -272,7 +272,7 @@ export class IncidentConductor {
 function toStartRequest({ id, mode, what, operator }: IncidentRecord, plan: PlanRecord): StartRequest {
   const { params, acknowledge_unsigned, proceed_not_ready, despite_dependencies } = plan;
   return {
-    ...{ id: plan.path ?? plan.runbook, mode, params, incident: id, what, by: plan.by },
+    ...{ id: plan.path ?? plan.runbook, mode, params, incident: id, what: plan.what ?? what, by: plan.by },
     // The operator of a rehearsal need not be enrolled, and is then only known by name.
     operator: mode === 'live' ? operator?.id : operator?.name,
     ...{ acknowledge_unsigned, proceed_not_ready, despite_dependencies },

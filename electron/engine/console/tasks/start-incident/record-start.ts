@@ -219,7 +219,7 @@ function listNewMembers(
 
 function toSystemPlan(
   { runs, dataDir }: DataFolder,
-  { reviewed, mode }: IncidentStart,
+  { reviewed, mode, what }: IncidentStart,
   joined: IncidentRecord | undefined,
   { system, runbook, locator, site, target, params, assumed_up, reasons }: ValidSystem,
 ): Omit<SystemPlan, 'restore_point'> {
@@ -235,7 +235,7 @@ function toSystemPlan(
     runbook: front.id,
     path: locator === front.id ? undefined : locator,
     earlier_runs: joined === undefined ? 0 : runsOfMember(joined, front.id, runs.incidentStates()).length,
-    ...{ site, target, params, assumed_up, reviewed: reviewed?.[system] },
+    ...{ site, target, params, assumed_up, reviewed: reviewed?.[system], what: readWhatHappened({ what }) },
     services: services.length === 0 ? undefined : services,
     ...reasons,
   };

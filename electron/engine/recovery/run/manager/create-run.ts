@@ -28,7 +28,7 @@ import type { Runbook } from '../../../../contract/runbook.ts';
 import { freezeRehearsal } from './throwaway-hosts.ts';
 import type { ReadinessReport } from '../../../../contract/readiness.ts';
 import { asChosen } from '../../copies/chosen-copies.ts';
-import type { CopyListings } from '../../copies/offer-copies.ts';
+import type { CopyListings, CopyOffer } from '../../copies/offer-copies.ts';
 import { judgeStart } from './judge-start.ts';
 import type { Entering } from './outage-of-run.ts';
 
@@ -98,7 +98,7 @@ export async function createRun(
   const { clock, journal, dataDir, people } = deps;
   const { state, report, offers, params } = await judgeStart(deps, sources, found.runbook, request);
   const own = paramsOfScope(request.params, '');
-  const faults = deps.faults?.(found.runbook, own) ?? [];
+  const faults = deps.faults?.(found.runbook, withoutLatestCopies(own, offers)) ?? [];
   const now = clock.now();
   const short_of = validateStart(request, found, { readiness: state, people, now, offers });
   const operator = await authenticateOperator(people, request.mode, request.operator, request.passphrase);
@@ -155,6 +155,12 @@ export async function createRun(
   const chosen = offers.flatMap((offer) => asChosen(offer) ?? []);
   journal.appendAll([created, ...chosen.map((data): NewEvent => ({ type: 'copy.chosen', run, actor, data }))]);
   return run;
+}
+
+/** The checks record their results for the latest restore point without its name, which the start has pinned. */
+function withoutLatestCopies(params: StartRequest['params'], offers: readonly CopyOffer[]): Record<string, string> {
+  const latest = offers.filter(({ chosen, copies }) => chosen === copies.find((one) => one.is_other_series !== true));
+  return Object.fromEntries(Object.entries(params).filter(([name]) => !latest.some((offer) => offer.name === name)));
 }
 
 export function keepReadiness({ blobs }: RunManagerDeps['journal'], report: ReadinessReport | undefined) {
