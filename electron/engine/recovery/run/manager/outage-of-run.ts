@@ -57,7 +57,9 @@ export function closeOwnOutage(
   if (incident.closed !== null || incident.members.length > systems) return [];
   const all = runs();
   const own = all.filter((run) => run.incident?.id === incident.id);
-  if (incident.run !== id && (own.length !== systems || own.some(({ finished_at }) => finished_at === null))) return [];
+  // A second attempt for one system must not count as the run of another that has yet to start.
+  const ended = new Set(own.flatMap(({ system, finished_at }) => (finished_at === null ? [] : [system])));
+  if (incident.run !== id && (own.length !== systems || ended.size !== systems)) return [];
   const isAborted = finished?.state !== 'succeeded' || (systems > 1 && own.some(({ state }) => state === 'aborted'));
   const reason = isAborted ? `${systems > 1 ? 'A' : 'The'} run was aborted.` : undefined;
   return closeIncident(journal, incident.id, { by: 'Blackstart', reason, unattended: true }, all);
