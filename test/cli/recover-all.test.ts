@@ -54,6 +54,20 @@ it('holds only what depends on a failure, and resumes all systems with one comma
   expect([second.status, order()]).toEqual([0, ['login', 'wiki', 'shop', 'blog']]);
 });
 
+it('keeps the restore point and the incident for another attempt, and then starts what waited', async () => {
+  const { cli, order } = await prepareCompany();
+  const point = '2026-01-01T00:00:30.000Z';
+  await cli.run('recover', 'shop', 'blog', '--restore-point', point, ...START, ...REASONS, '--json');
+  const twice = await cli.run('recover', 'shop', ...START, ...REASONS, '--json');
+  expect(errorOf(twice).message).toContain('already has an open run');
+
+  await cli.run('abort', 'last', '--reason', 'A test', '--by', 'Kim');
+  cli.write('fixed', '');
+  const again = await cli.run('recover', 'shop', ...START, ...REASONS, '--json');
+  expect([again.status, order()], again.stderr).toEqual([0, ['shop', 'blog']]);
+  expect(again.json()).toMatchObject({ incident: { restore_point: point } });
+});
+
 it('refuses unclear requests before anything starts', async () => {
   const { cli, order } = await prepareCompany();
   const answers = cli.write('answers.yaml', 'systems: { mail: {} }');

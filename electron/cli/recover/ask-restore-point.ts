@@ -15,6 +15,7 @@ import { RECOVERY_TIME } from '../../contract/point-in-time.ts';
 import {
   listRestorePoints,
   proposeRestorePoint,
+  type RestoreSelection,
   type RestoreTimeline,
   selectRestorePoint,
   snapToRestorePoint,
@@ -29,24 +30,50 @@ import type { StartDraft } from './start-draft.ts';
 const LATEST_SHOWN = 4;
 const AROUND_PROPOSED = 2;
 
-/** @param isGiven `--restore-point` was used. */
-export async function askRestorePoint(draft: StartDraft, isGiven: boolean): Promise<void> {
+export async function askRestorePoint(draft: StartDraft): Promise<void> {
   const timeline = await draft.timeline();
-  const hasTime = timeline.systems.some(({ system }) => RECOVERY_TIME in draft.paramsOf(system));
+  const isGiven = await hasRestorePoint(draft);
   // The restore points of a single series are its backups, which are listed by name.
   const hasChoice = timeline.systems.flatMap(({ tracks }) => tracks).length > 1 || timeline.signs.length > 0;
-  if (!isGiven && (draft.isSeveral || (hasChoice && !hasTime))) await chooseTime(draft, timeline);
+  const isOverridden = listOverrides(draft, timeline).length > 0;
+  if (!isGiven && (draft.isSeveral || (hasChoice && !isOverridden))) await chooseTime(draft, timeline);
   await printRestorePoint(draft, { withSigns: isGiven });
   for (const system of (await draft.outlook()).systems)
     for (const { name } of system.run?.copies ?? []) await askBackup(draft, system, name);
 }
 
+/** Systems that are added to an incident get its restore point. */
+async function hasRestorePoint(draft: StartDraft): Promise<boolean> {
+  const { restore_point: given } = draft.request;
+  if (given !== undefined) return given !== LATEST;
+  const { outage } = await draft.outlook();
+  return outage !== null && draft.folder.incidents.show(outage.id).restore_point !== undefined;
+}
+
+/** Lists the parameters that select a backup or a point in time by themselves. */
+function listOverrides(draft: StartDraft, { systems }: RestoreTimeline): { system: string; name: string }[] {
+  return systems.flatMap(({ system, tracks }) =>
+    [RECOVERY_TIME, ...tracks.flatMap(({ param }) => param ?? [])]
+      .filter((name) => name in draft.paramsOf(system))
+      .map((name) => ({ system, name })),
+  );
+}
+
+/** The data loss and the warnings only describe what the restore point selects. */
+function warnOfOverrides(draft: StartDraft, timeline: RestoreTimeline, { systems }: RestoreSelection): string[] {
+  return listOverrides(draft, timeline).flatMap(({ system, name }) => {
+    const value = draft.paramsOf(system)[name] ?? '';
+    const isSame = systems.some((one) => one.system === system && one.params[name] === value);
+    return isSame ? [] : [`Warning: ${draft.about(system, `${name}=${value} overrides this restore point.`)}`];
+  });
+}
+
 export async function printRestorePoint(draft: StartDraft, { withSigns }: { withSigns: boolean }): Promise<void> {
   if (draft.request.restore_point === LATEST) return;
   const [timeline, { restore_point: at }] = [await draft.timeline(), await draft.outlook()];
-  const selection = at === null ? [] : describeSelection(selectRestorePoint(timeline, at, draft.incidentStart()));
-  for (const line of [...(withSigns ? describeSigns(timeline) : []), ...selection])
-    draft.questions.say(joinLines(line));
+  const selection = at === null ? null : selectRestorePoint(timeline, at, draft.incidentStart());
+  const lines = selection === null ? [] : [...describeSelection(selection), ...warnOfOverrides(draft, timeline, selection)];
+  for (const line of [...(withSigns ? describeSigns(timeline) : []), ...lines]) draft.questions.say(joinLines(line));
 }
 
 /** Does not prompt if the latest restore point is beyond doubt. */

@@ -8,6 +8,7 @@ import { prefersRebuild, refuseStrayClusterOptions } from '../rebuild-options.ts
 import { readRunParams, readStartFields, type RunOptions } from '../run-options.ts';
 import type { Session } from '../session.ts';
 import { chooseRunbook } from '../system-argument.ts';
+import { type EarlierStart, findEarlierStart, withEarlierStart } from './earlier-start.ts';
 
 export interface RecoverOptions extends RunOptions {
   all?: boolean;
@@ -33,9 +34,9 @@ export async function readRequest(
   const isSeveral = isForSeveral(names, options);
   if (isSeveral) refuseOptionsOfOneSystem(options);
   const named = listNames(folder, names, options);
-  const systems = isSeveral
-    ? named
-    : [await chooseRunbook(session, folder.library, named[0] ?? '', prefersRebuild('live', options))];
+  const [only = ''] = named;
+  const earlier = isSeveral ? undefined : findEarlierStart(folder, only, options.incident);
+  const systems = isSeveral ? named : [await chooseOwnRunbook(session, folder, only, { options, earlier })];
   const inPlace = { systems, mode: 'live' } as const;
   const targets = readTargets(selectSystems(folder, inPlace), options.to ?? []);
   const selected = selectSystems(folder, { ...inPlace, targets });
@@ -44,12 +45,27 @@ export async function readRequest(
     system,
     readRunParams(session, runbook, 'live', given === null ? options : { ...options, param: given.get(system) ?? {} }),
   ]);
-  return {
+  const request: IncidentStart = {
     ...readStartFields(options),
     ...{ ...inPlace, targets, params: Object.fromEntries(params) },
     // Scripts rely on one system taking its latest backups, and stopping if those are not sound.
     restore_point: options.restorePoint ?? (isSeveral ? undefined : LATEST),
   };
+  return earlier === undefined ? request : withEarlierStart(request, earlier, options);
+}
+
+async function chooseOwnRunbook(
+  session: Session,
+  { library }: DataFolder,
+  name: string,
+  { options, earlier }: { options: RecoverOptions; earlier: EarlierStart | undefined },
+): Promise<string> {
+  if (earlier === undefined || (options.to ?? []).length > 0)
+    return chooseRunbook(session, library, name, prefersRebuild('live', options));
+  const { incident, plan } = earlier;
+  const where = plan.target === null ? 'in place' : `on ${plan.target}`;
+  session.terminal.progress(`Using runbook ${plan.runbook} ${where}, as planned in incident ${incident.id}.`);
+  return plan.path ?? plan.runbook;
 }
 
 function listNames(folder: DataFolder, names: readonly string[], { all = false }: RecoverOptions): string[] {

@@ -31,7 +31,7 @@ export async function recoverSystems(
   const answersOf = readSystemAnswers(session, options.answers, [...new Set([...systems, ...others])]);
   const isAttended = isInteractiveSession(session) && options.answers === undefined && options.jsonLines !== true;
   if (isInteractiveSession(session))
-    await failIfCancelled(() => askBeforeRecovery(session, draft, { ...options, isAttended }));
+    await failIfCancelled(() => askBeforeRecovery(session, draft, { isAttended }));
   if (!isAttended) await previewUnattended(draft);
   const namesSystems = isSeveral || others.length > 0;
   return conductInTerminal(session, folder, { ...options, namesSystems, answersOf }, (conductor) =>
@@ -52,7 +52,7 @@ function listJointSystems({ incidents }: DataFolder, systems: readonly string[])
 async function askBeforeRecovery(
   session: Session,
   draft: StartDraft,
-  { isAttended, restorePoint }: RecoverOptions & { isAttended: boolean },
+  { isAttended }: { isAttended: boolean },
 ): Promise<void> {
   const { questions, folder, request, isSeveral } = draft;
   if (isAttended && isSeveral) await askTargets(draft);
@@ -60,7 +60,7 @@ async function askBeforeRecovery(
   Object.assign(request, await askLiveOperator(questions, folder, request.operator));
   await askIncidentStart(draft, { isScripted: !isAttended });
   if (!isAttended) return askReasons(draft);
-  await askRestorePoint(draft, restorePoint !== undefined);
+  await askRestorePoint(draft);
   const check = await confirmTargets(draft);
   await askReasons(draft);
   if (!isSeveral) return;
