@@ -2,6 +2,7 @@ import type { ExitStatus } from '../../contract/exit-codes.ts';
 import type { IncidentView } from '../../contract/incident-view.ts';
 import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
 import { runInTerminal, paceAtTerminal } from '../run-in-terminal.ts';
+import { printCommand } from '../how-to-resume.ts';
 import { askResumingOperator } from '../recover/ask-operator.ts';
 import { conductInTerminal } from '../recover/conduct-in-terminal.ts';
 import { readSystemAnswers } from '../recover/system-answers.ts';
@@ -38,7 +39,8 @@ export function resumeCommand(): CliCommand {
       const folder = await session.signing();
       const incident = findIncidentToResume(folder, run);
       if (incident !== undefined) return resumeIncident(session, folder, incident, options);
-      const { mode, operator, finished, plan } = folder.runs.stateOf(run);
+      const { mode, operator, finished, plan, created } = folder.runs.stateOf(run);
+      warnOfOtherSystems(session, folder, created.incident?.id);
       const named = options.operator ?? operator?.id;
       const who =
         isInteractiveSession(session) && mode === 'live' && finished === null && named !== undefined
@@ -68,6 +70,13 @@ function findIncidentToResume({ incidents }: DataFolder, name: string): Incident
     const isMeant = name === 'last' ? is_joint === true && isUnfinished : name === id;
     return isMeant && mode === 'live' && state === 'open';
   });
+}
+
+/** Resuming one run starts none of the systems that wait for it. */
+function warnOfOtherSystems(session: Session, { incidents }: DataFolder, id: string | undefined): void {
+  const incident = id === undefined ? undefined : incidents.show(id);
+  if (incident?.is_joint === true && incident.state === 'open' && incident.total.of - incident.total.recovered > 1)
+    printCommand(session, 'This resumes only one system of its incident. For the others, run:', ['resume', incident.id]);
 }
 
 async function resumeIncident(

@@ -12,13 +12,14 @@ import { isInteractiveSession } from '../terminal.ts';
 import { reportIncident } from './report-incident.ts';
 import type { AnswersOf } from './system-answers.ts';
 
-export function conductInTerminal(
+export async function conductInTerminal(
   session: Session,
   folder: DataFolder,
   options: AttendOptions & { answersOf: AnswersOf },
   begin: (conductor: IncidentConductor) => Promise<IncidentView>,
 ): Promise<ExitStatus> {
   const { answersOf, namesSystems = false } = options;
+  if (namesSystems && isInteractiveSession(session)) await unlockCredentialFile(folder);
   return attendRuns(session, folder, options, async ({ drive, say, signal }) => {
     const driving = new Set<Promise<unknown>>();
     const driven: DrivenRun[] = [];
@@ -54,4 +55,9 @@ export function conductInTerminal(
     const status = await reportIncident(session, folder, options, folder.incidents.show(begun?.id ?? ''), driven);
     return errors.length > 0 ? EXIT.bad : status;
   });
+}
+
+/** If a run asked for the passphrase later, the open prompt of another run would echo it and take it as its answer. */
+async function unlockCredentialFile({ credentials: { vault } }: DataFolder): Promise<void> {
+  if (vault.state().kind === 'locked') await vault.askToUnlock();
 }

@@ -101,6 +101,11 @@ export class CredentialFile implements WritableKeychain {
     this.#version = null;
   }
 
+  /** Prompts now instead of at the first use. A failure is reported when a credential is read. */
+  async askToUnlock(): Promise<void> {
+    await this.#stopped();
+  }
+
   async read(service: string, account: string): Promise<KeychainResult> {
     if (credentialFileVersion(this.path) === null) return { kind: 'absent' };
     const name = `${service}/${account}`;
