@@ -76,7 +76,10 @@ function findIncidentToResume({ incidents }: DataFolder, name: string): Incident
 function warnOfOtherSystems(session: Session, { incidents }: DataFolder, id: string | undefined): void {
   const incident = id === undefined ? undefined : incidents.show(id);
   if (incident?.is_joint === true && incident.state === 'open' && incident.total.of - incident.total.recovered > 1)
-    printCommand(session, 'This resumes only one system of its incident. For the others, run:', ['resume', incident.id]);
+    printCommand(session, 'This resumes only one system of its incident. For the others, run:', [
+      'resume',
+      incident.id,
+    ]);
 }
 
 async function resumeIncident(

@@ -72,7 +72,8 @@ export async function printRestorePoint(draft: StartDraft, { withSigns }: { with
   if (draft.request.restore_point === LATEST) return;
   const [timeline, { restore_point: at }] = [await draft.timeline(), await draft.outlook()];
   const selection = at === null ? null : selectRestorePoint(timeline, at, draft.incidentStart());
-  const lines = selection === null ? [] : [...describeSelection(selection), ...warnOfOverrides(draft, timeline, selection)];
+  const lines =
+    selection === null ? [] : [...describeSelection(selection), ...warnOfOverrides(draft, timeline, selection)];
   for (const line of [...(withSigns ? describeSigns(timeline) : []), ...lines]) draft.questions.say(joinLines(line));
 }
 

@@ -28,7 +28,9 @@ export function findEarlierStart(
     .flatMap((incident) =>
       incident.members.flatMap(({ system, runbook: { id } }) => {
         const plan = [system, id].includes(name) ? incident.plans.get(id) : undefined;
-        return plan === undefined || isRecovered(incident, id, runs.incidentStates()) ? [] : [{ incident, system, plan }];
+        return plan === undefined || isRecovered(incident, id, runs.incidentStates())
+          ? []
+          : [{ incident, system, plan }];
       }),
     )
     .at(-1);

@@ -30,8 +30,7 @@ export async function recoverSystems(
   const others = listJointSystems(folder, systems);
   const answersOf = readSystemAnswers(session, options.answers, [...new Set([...systems, ...others])]);
   const isAttended = isInteractiveSession(session) && options.answers === undefined && options.jsonLines !== true;
-  if (isInteractiveSession(session))
-    await failIfCancelled(() => askBeforeRecovery(session, draft, { isAttended }));
+  if (isInteractiveSession(session)) await failIfCancelled(() => askBeforeRecovery(session, draft, { isAttended }));
   if (!isAttended) await previewUnattended(draft);
   const namesSystems = isSeveral || others.length > 0;
   return conductInTerminal(session, folder, { ...options, namesSystems, answersOf }, (conductor) =>
