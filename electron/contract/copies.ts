@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { StepPath } from './run/step-path.ts';
 import { Id } from './scalars.ts';
 import { formatBytes } from './wording.ts';
-import { Suspicion } from './suspicion.ts';
+import { describeSuspicion, findSuspicion, Suspicion } from './suspicion.ts';
 
 /** `outdated`: verified, but longer ago than its check allows. `none`: this restore point has never been tested. */
 export const CopyTestStatus = z.enum(['proven', 'outdated', 'failed', 'none']);
@@ -95,6 +95,16 @@ export function recommendCopy({ copies }: Pick<CopySlot, 'copies'>): OfferedCopy
   const bestOf = (some: readonly OfferedCopy[]): OfferedCopy | undefined =>
     some.find(({ standing }) => standing === 'proven') ?? some.find(({ standing }) => standing !== 'failed');
   return bestOf(own.filter(({ suspect }) => suspect === undefined)) ?? bestOf(own) ?? own[0];
+}
+
+/** Returns the warning that the run may restore an attacker's changes. An unlisted backup is restored at its latest. */
+export function warnOfSuspectSlot({ title, copies, chosen, before, suspicions = [] }: CopySlot): string | undefined {
+  if (copies.length > 0) return chosen?.suspect;
+  const suspicion = findSuspicion(suspicions, before === undefined ? Infinity : Date.parse(before));
+  return (
+    suspicion &&
+    `The restore points of backup “${title}” are not listed, and the latest is suspect. ${describeSuspicion(suspicion)}`
+  );
 }
 
 export const suspicionsOf = (slots: readonly CopySlot[]): Suspicion[] =>

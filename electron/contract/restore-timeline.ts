@@ -95,7 +95,7 @@ export function selectRestorePoint(timeline: Systems, at: string, outage: string
   };
 }
 
-export const isAboutTampering = ({ code }: Pick<RestoreWarning, 'code'>): boolean =>
+const isAboutTampering = ({ code }: Pick<RestoreWarning, 'code'>): boolean =>
   code === 'tampered' || code === 'suspect' || code === 'suspect-snapshot';
 
 /**

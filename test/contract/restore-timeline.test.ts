@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { warnOfSuspectSlot } from '../../electron/contract/copies.ts';
 import {
   createTimeline,
   listRestorePoints,
@@ -123,6 +124,17 @@ describe('after an attack', () => {
       system('shop', [track('uploads', { '02:00': 'suspect', '04:00': 'tampered' })], { suspicions }),
     ]);
     expect([timeline.last_clean, proposed(timeline)]).toMatchObject([null, { at: at('02:00'), is_clean: false }]);
+  });
+
+  it('is not clean while a backup cannot be listed, because the run would restore its latest', () => {
+    const tracks = [track('db', { '02:00': 'verified' }), track('uploads', {}, { problem: 'The store is locked.' })];
+    expect(proposed(createTimeline([system('wiki', tracks, attacked)]))).toMatchObject({
+      is_clean: false,
+      warnings: [{ code: 'suspect' }, { code: 'unlisted' }],
+    });
+    const slot = { name: 'copy', title: 'uploads', check: null, copies: [], chosen: null, problem: null, ...attacked };
+    expect(warnOfSuspectSlot(slot)).toContain('the latest is suspect');
+    expect(warnOfSuspectSlot({ ...slot, before: at('02:00') })).toBeUndefined();
   });
 
   it('returns to the latest backup once the recovered system has a new one', () => {

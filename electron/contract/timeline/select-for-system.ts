@@ -86,17 +86,24 @@ function warnOfBackup({ system, suspicions }: TimelineSystem, picked: PickedBack
 }
 
 function warnOfSystem(
-  { system, tracks }: TimelineSystem,
+  { system, tracks, suspicions }: TimelineSystem,
   { backups, walTarget, hasWalGap }: SystemPick,
   snapshot: SystemSelection['snapshot'],
 ): Warning[] {
   const name = systemName(system);
+  // Without a listing, the run takes the latest backup that the WAL target allows.
+  const suspicion = findSuspicion(suspicions, walTarget ?? Infinity);
   const warnings = tracks
     .filter(({ points }) => points.length === 0)
-    .map(({ title, problem }): Warning => [
-      'unlisted',
-      `Backup “${title}” of ${name}: ${problem ?? 'No restore points found.'}`,
-    ]);
+    .flatMap(({ title, problem }): Warning[] => {
+      const subject = `Backup “${title}” of ${name}`;
+      const unlisted: Warning = ['unlisted', `${subject}: ${problem ?? 'No restore points found.'}`];
+      if (suspicion === undefined) return [unlisted];
+      return [
+        unlisted,
+        ['suspect', `${subject} is not listed, and its latest is suspect. ${describeSuspicion(suspicion)}`],
+      ];
+    });
   if (snapshot?.is_suspect === true)
     warnings.push([
       'suspect-snapshot',

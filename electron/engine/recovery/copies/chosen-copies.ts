@@ -1,6 +1,6 @@
 /** Pure functions that derive a run's readiness and audit log data from its selected restore points. */
 import { WORST_FIRST } from '../../../contract/proof-tree.ts';
-import { type ChosenCopy, type CopySlot, warnOfNewerMatch } from '../../../contract/copies.ts';
+import { type ChosenCopy, type CopySlot, warnOfNewerMatch, warnOfSuspectSlot } from '../../../contract/copies.ts';
 import type { CheckResult, ReadinessReport } from '../../../contract/readiness.ts';
 import { readinessStateOf } from '../../proof/readiness/build-readiness-report.ts';
 import { blocksRecovery } from '../../record/outage/dependencies.ts';
@@ -61,7 +61,7 @@ export function judgeByCopies(
   const isBlocked = report.missing_runbooks !== undefined || report.dependencies.some(blocksRecovery);
   const state = isBlocked ? 'NOT_READY' : readinessStateOf(checks);
   // A suspect backup needs a reason even if its check is optional or overridden.
-  const isSuspect = offers.some(({ chosen }) => chosen?.suspect !== undefined);
+  const isSuspect = offers.some((offer) => warnOfSuspectSlot(offer) !== undefined);
   return { ...report, checks, state: isSuspect && isReadyToRun(state) ? 'NEEDS_VERIFICATION' : state };
 }
 

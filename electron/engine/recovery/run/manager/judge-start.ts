@@ -1,4 +1,5 @@
 /** Evaluates a run before it starts. For a live run, readiness reflects the restore points that it would use. */
+import { warnOfSuspectSlot } from '../../../../contract/copies.ts';
 import { isFailedBackup } from '../../../../contract/failed-backup.ts';
 import type { ReadinessReport } from '../../../../contract/readiness.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
@@ -58,7 +59,7 @@ export async function judgeStart(
 
 /** Returns the first thing that keeps the run from being ready, or null. */
 export function describeDoubt({ report, offers }: Pick<StartJudgement, 'report' | 'offers'>): string | null {
-  const [suspect] = offers.flatMap(({ chosen }) => chosen?.suspect ?? []);
+  const [suspect] = offers.flatMap((offer) => warnOfSuspectSlot(offer) ?? []);
   const check =
     report?.checks.find(
       ({ severity, outcome, expired }) =>

@@ -16,7 +16,7 @@ import {
   type StartRequest,
   type UnderstaffedRole,
 } from './start.ts';
-import { type CopySlot, recommendCopy } from '../../../../contract/copies.ts';
+import { type CopySlot, recommendCopy, warnOfSuspectSlot } from '../../../../contract/copies.ts';
 import type { CopyOffer } from '../../copies/offer-copies.ts';
 import { RECOVERY_TIME } from '../../../../contract/point-in-time.ts';
 import { findSuspicion } from '../../../../contract/suspicion.ts';
@@ -107,8 +107,8 @@ function lateCopy(offers: readonly CopyOffer[]): EngineError | null {
 }
 
 function suspectCopy(offers: readonly CopySlot[]): EngineError | null {
-  const suspect = offers.filter(({ chosen }) => chosen?.suspect !== undefined);
-  const warning = suspect[0]?.chosen?.suspect;
+  const suspect = offers.filter((slot) => warnOfSuspectSlot(slot) !== undefined);
+  const [warning] = suspect.map(warnOfSuspectSlot);
   if (warning === undefined) return null;
   const flags = suspect.map(flagForCleanCopy);
   const clean = flags.includes(null) ? '' : `To use clean data, add ${[...new Set(flags)].join(' ')}. `;
