@@ -52,8 +52,13 @@ export function siteOf(
     // A system that was read from a local Compose file does not run on this laptop.
     return site === LAPTOP_SITE && 'file' in snapshot && snapshot.file !== undefined ? null : site;
   }
-  const sites = Object.values(places).flatMap((place) => siteOfPlace(place) ?? []);
-  return sites.find((site) => site !== LAPTOP_SITE) ?? sites[0] ?? null;
+  // Running commands on this laptop does not make it the production host.
+  const targets = Object.values(places).filter((place) => place !== 'laptop');
+  const machines = new Set(targets.filter((place) => 'ssh' in place || 'kubernetes' in place).map(siteOfPlace));
+  // The machine that holds the data counts before another SSH host, and before a database server that others may share.
+  const hosted = targets.filter((place) => !('ssh' in place) && parentNameOf(place) !== undefined);
+  const sites = [...hosted, ...targets].flatMap((place) => siteOfPlace(place) ?? []);
+  return sites.find((site) => machines.has(site)) ?? sites.find((site) => site !== LAPTOP_SITE) ?? sites[0] ?? null;
 }
 
 /** @param runbooks The runbooks of one system. */
