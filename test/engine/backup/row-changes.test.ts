@@ -155,6 +155,13 @@ describe('a legitimate change', () => {
     expect((await shop.night(sql)).map((change) => change.split(':')[0])).toEqual(kinds);
   });
 
+  it('that resets a flag in most rows is only a warning', async () => {
+    const shop = await knownShop(
+      `${products(50)} ALTER TABLE products ADD is_new BOOLEAN; UPDATE products SET is_new = id > 5`,
+    );
+    expect(await shop.night('UPDATE products SET is_new = 0')).toEqual([expect.stringMatching(/^changed: .*is_new/u)]);
+  });
+
   it('accumulates over a gap between tests', async () => {
     const shop = openShop(products(100));
     for (let night = 0; night < 5; night += 1) await shop.night(`${RAISE} WHERE id % 10 = ${night}`);

@@ -21,6 +21,7 @@ const NATURAL_KEY = anyWord('uuid|guid|sku|e?mail|slug|username|login|number|cod
 export const isInteger = (type: string): boolean => /^(?:tiny|small|medium|big)?int(?:eger|[248])?\b/u.test(type);
 export const isText = (type: string): boolean => /char|text|clob|uuid|^$/u.test(type);
 export const isBinary = (type: string): boolean => /bytea|blob|binary/u.test(type);
+export const isFlag = (type: string): boolean => /^(?:bool|bit$)/u.test(type);
 const isTime = (type: string): boolean => /date|timestamp/u.test(type);
 
 /** The application replaces the rows of the other tables in normal operation. */

@@ -1,7 +1,7 @@
 /** Decides whether the changes to a table's old rows are normal, a warning or a sign of ransomware. Pure. */
 import { listSome } from '../../contents/list-some.ts';
 import { formatCount, type FoundChange, isSignificantLoss } from '../change.ts';
-import { isBinary, isReference, isText, isVolatile } from './column-roles.ts';
+import { isBinary, isFlag, isReference, isText, isVolatile } from './column-roles.ts';
 import { type ColumnChange, FEWEST_ROWS, type MatchedTable, type RowChanges } from './match-rows.ts';
 import { findUsual, type ShareOf, type TableHistory, type Usual } from './usual-changes.ts';
 
@@ -83,11 +83,15 @@ function judgeColumn(column: ColumnChange, changes: RowChanges, readHistory: () 
   const usual = isBlatant ? findUsual(history, shareOf) : isNew ? null : findUnusual(share, history, shareOf);
   if (usual === null || (count < FEWEST_FOR_ALARM && !isBlatant)) return null;
   const isCertain = (isBlatant || usual.steps >= SHORTEST_HISTORY) && (count >= FEWEST_FOR_ALARM || turnedOpaque);
-  return { isAlarm: share >= ALARM_SHARE && isCertain && !mayBeMigration(column), count, of, usual };
+  return { isAlarm: share >= ALARM_SHARE && isCertain && !mayBeMaintenance(column), count, of, usual };
 }
 
-/** A migration converts values to a new type, or renumbers references. Ciphertext needs a text or binary column. */
-function mayBeMigration({ before, now }: ColumnChange): boolean {
+/**
+ * A job resets a flag in every row. A migration converts values to a new type, or renumbers references. Ciphertext needs
+ * a text or binary column.
+ */
+function mayBeMaintenance({ before, now }: ColumnChange): boolean {
+  if (isFlag(now.type) && now.look !== 'opaque') return true;
   const isConverted = before.type !== now.type && !isText(now.type) && !isBinary(now.type);
   return now.look !== 'uniform' && (isConverted || isReference(now));
 }
