@@ -245,7 +245,8 @@ function whatHappened(outage: OutageSummary): string[] {
 
 function describeSigns({ is_attack, tampering }: IncidentFacts, since: string): string[] {
   const attack = is_attack ? ['It was handled as an attack.'] : [];
-  if (tampering === null) return is_attack ? [...attack, 'No restore test had found a sign of tampering.'] : [];
+  if (tampering === null)
+    return is_attack ? [...attack, 'No restore test had found tampering in the latest backups of these systems.'] : [];
   return [
     ...attack,
     `The first backup with signs of tampering is from ${timeInOutage(tampering.first_sign_at, since)}.`,
@@ -272,12 +273,7 @@ function describeRestorePoint({ restore_point: point, tampering }: IncidentFacts
 function describeSites({ systems, incident }: OutageSummary): string[] {
   const placed = systems.flatMap(({ system, site }) => {
     if (site === undefined || (site.old === site.new && incident?.is_attack !== true)) return [];
-    const from = site.old === null ? '' : `, instead of ${site.old}`;
-    return {
-      system,
-      where:
-        site.old === site.new ? `in place, on ${site.new}` : `on the new ${kindOfSite(site.new)} ${site.new}${from}`,
-    };
+    return { system, where: describeSite(site) };
   });
   const moves = [...Map.groupBy(placed, ({ where }) => where)].map(
     ([where, same]) =>
@@ -286,7 +282,12 @@ function describeSites({ systems, incident }: OutageSummary): string[] {
   return withRest(moves, MOST.attempts, 'target', 'targets');
 }
 
-const kindOfSite = (site: string): string => (site.startsWith('kubernetes://') ? 'cluster' : 'server');
+/** A target is only called new if the old one is known. */
+function describeSite({ old, new: now }: NonNullable<OutageSystem['site']>): string {
+  if (old === null) return `on ${now}`;
+  if (old === now) return `in place, on ${now}`;
+  return `on the new ${now.startsWith('kubernetes://') ? 'cluster' : 'server'} ${now}, instead of ${old}`;
+}
 
 /** With several systems, only the attempts that did not go as planned are described. */
 function describeAttempts({ attempts, systems, since }: OutageSummary): string[] {

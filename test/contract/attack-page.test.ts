@@ -69,6 +69,11 @@ describe('page one after an attack', () => {
     expect(pageOf(withShop(nightRun('shop', { site }))).open).toContain('access to Shop: the recovery reused the old');
   });
 
+  it('does not call a server new if the old one is unknown', () => {
+    const site = { old: null, new: 'srv1.night.example' };
+    expect(pageOf(withShop(nightRun('shop', { site }))).happened).toContain('Shop was restored on srv1.night.example.');
+  });
+
   it('is not green while a system is down, and does not deny the objectives of one that never started', () => {
     const { headline, figures, systems, open } = pageOf(ALL.slice(0, 2), {}, nightClosing({ shop: 'no' }));
     expect(headline).toBe('After an attack, 1 of 3 systems was recovered. Shop and Wiki are still down.');
