@@ -23,8 +23,8 @@ export interface RestoredSystem {
 const KEY_FILE =
   /^(?:id_(?:rsa|dsa|ecdsa|ed25519)(?:_sk)?|ssh_host_\w+_key|\.(?:pgpass|my\.cnf|netrc)|\.?htpasswd|rclone\.conf|credentials(?:\.json)?)$|\.(?:key|p8|p12|pfx|jks|keystore|keytab|ppk)$|(?:key|private)[^/]*\.pem$/iu;
 const PUBLIC_KEY = /pub(?:lic)?[._-]?(?:key)?\.(?:pem|key)$/iu;
-/** Matches the scheme, and the host or bucket. A user and a password between them are skipped. */
-const STORAGE = /^(?:(?:rest|s3):(?=https?:))?([a-z][a-z\d+]+:(?:\/\/)?)(?:.*@)?([^/?#]+)/iu;
+/** Matches the scheme, and the host or bucket. It skips a login before them, and rclone's options after a comma. */
+const STORAGE = /^(?:(?:rest|s3):(?=https?:))?([a-z][a-z\d+]+:(?:\/\/)?)(?:.*@)?([^/?#,]+)/iu;
 
 /** @param owner Whatever makes this name refer to one secret: a system, or a place that several systems share. */
 const secret = (kind: SecretKind, owner: string, name: string, where: string): RestoredSecret => ({

@@ -137,6 +137,7 @@ it('names the master key, the backup keys and the storage, without the credentia
     backups: {
       uploads: { at: 'rest:https://writer:s3cr@t/x@nas.example:8000/shop', key: 'smtp_password' },
       dump: { at: 's3://company-backups/shop/*.dump', or_at: 'sftp:backup@vault.example:/shop' },
+      pages: { at: 'rclone://offsite,secret_access_key=s3cret/shop' },
       local: { at: '/mnt/nas/shop/*.tar' },
     },
   };
@@ -154,5 +155,6 @@ it('names the master key, the backup keys and the storage, without the credentia
     'backup-access https://nas.example:8000',
     'backup-access s3://company-backups',
     'backup-access vault.example',
+    'backup-access rclone://offsite',
   ]);
 });
