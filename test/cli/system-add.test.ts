@@ -98,7 +98,8 @@ it('takes a read-only folder of documents for data, and names what no backup res
 
 it('records dependencies, and refuses an unknown one before anything is added', async () => {
   const cli = shop();
-  await addSmallSystem(cli, 'login');
+  // Signing needs the device key, which is in the credential file.
+  await addSmallSystem({ ...cli, run: (...argv) => cli.run(...argv, '--vault-passphrase-env', 'VAULT') }, 'login');
   const add = (name: string) => cli.add(...FROM, ...UPLOADS, '--accept-unverified-text', '--yes', '--depends-on', name);
   expect([errorOf(await add('logn')).hint, cli.written()]).toEqual(['Did you mean login?', []]);
   await add('Login');
