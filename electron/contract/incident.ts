@@ -70,8 +70,11 @@ export const IncidentEvent = z.discriminatedUnion('type', [
   defineEvent('incident.old-site-accepted', { ...of, site: z.string(), reason: z.string() }),
   /** Failed starts are tried again. */
   defineEvent('incident.resumed', { ...of, operator: Operator.nullable() }),
-  /** Like `run.handed-over`, with the incident's id in the note. */
-  defineEvent('incident.handed-over', { ...of, from: Operator, to: Operator, statement: Blob, note: Blob }),
+  /**
+   * Like `run.handed-over`, with the incident's id in the note. Every bundle includes this event, so it only has the
+   * statement if no run has.
+   */
+  defineEvent('incident.handed-over', { ...of, from: Operator, to: Operator, statement: Blob.optional(), note: Blob }),
   /** Adding a runbook again updates its dependencies and its position. `place` is the 0-based position. */
   defineEvent('incident.added', {
     ...of,

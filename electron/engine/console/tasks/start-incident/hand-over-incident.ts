@@ -32,7 +32,9 @@ export async function prepareHandover(folder: DataFolder, request: IncidentHando
       actor,
       data: asEventData(sign(run)),
     }));
-    const ofIncident = toEntry({ type: 'incident.handed-over', data: { incident: id, by: from.name, ...sign(id) } });
+    const { statement, note } = sign(id);
+    const data = { incident: id, by: from.name, from, to, note, ...(ofRuns.length === 0 ? { statement } : {}) };
+    const ofIncident = toEntry({ type: 'incident.handed-over', data });
     runs.takeRecorded(journal.appendAll([ofIncident, ...ofRuns]));
   };
 }

@@ -3,6 +3,7 @@ import { EngineError, nullIfRefused } from '../../../../contract/errors.ts';
 import { type IncidentRequest, LAST_CLEAN, LATEST } from '../../../../contract/incident-start.ts';
 import type { Tampering } from '../../../../contract/incident-view.ts';
 import {
+  createTimeline,
   proposeRestorePoint,
   type RestoreTimeline,
   selectRestorePoint,
@@ -55,15 +56,7 @@ export async function planIncident(
   const joined = findIncidentToJoin(folder, request, selected, typed);
   const outage_at = joined?.outage_at ?? typed ?? iso(now);
   const given = (system: string): Values => request.params?.[system] ?? {};
-  const timeline = await readRestoreTimeline(
-    folder,
-    {
-      runbooks: selected.map(({ locator }) => locator),
-      mode: request.mode,
-      params: Object.fromEntries(selected.map(({ locator, system }) => [locator, given(system)])),
-    },
-    listings,
-  );
+  const { timeline, problems } = await readTimeline(folder, request, selected, listings);
   const restore_point = resolveRestorePoint(timeline, request.restore_point, joined, now);
   const points = restore_point === null ? [] : selectRestorePoint(timeline, restore_point, outage_at).systems;
   const known = new Set([...selected, ...(joined?.members ?? [])].map(({ system }) => system));
@@ -71,6 +64,7 @@ export async function planIncident(
   return {
     systems: selected.map((one) => ({
       ...one,
+      problem: one.problem ?? problems.get(one.system) ?? null,
       params: {
         ...one.params,
         ...overridden(points.find(({ system }) => system === one.system)?.params ?? {}, given(one.system)),
@@ -81,6 +75,29 @@ export async function planIncident(
     ...{ joined, outage_at, restore_point, tampering },
     is_attack: request.is_attack ?? (tampering !== null || joined?.is_attack === true),
   };
+}
+
+/** A system that cannot be started, for example with an unknown parameter, must not hide the others. */
+async function readTimeline(
+  folder: DataFolder,
+  { mode, params: given }: IncidentRequest,
+  selected: readonly SelectedSystem[],
+  listings: CopyListings,
+): Promise<{ timeline: RestoreTimeline; problems: Map<string, EngineError> }> {
+  const problems = new Map<string, EngineError>();
+  const params = Object.fromEntries(selected.map(({ locator, system }) => [locator, given?.[system] ?? {}]));
+  const read = async (some: readonly SelectedSystem[]): Promise<RestoreTimeline> => {
+    try {
+      return await readRestoreTimeline(folder, { runbooks: some.map(({ locator }) => locator), mode, params }, listings);
+    } catch (thrown) {
+      if (!(thrown instanceof EngineError)) throw thrown;
+      const isAlone = some.length === 1;
+      for (const { system } of isAlone ? some : []) problems.set(system, thrown);
+      const parts = isAlone ? [] : await Promise.all(some.map((one) => read([one])));
+      return createTimeline(parts.flatMap(({ systems }) => systems));
+    }
+  };
+  return { timeline: await read(selected), problems };
 }
 
 function withTarget(selected: SelectedSystem, { mode }: IncidentRequest): SelectedSystem & { params: Values } {

@@ -112,7 +112,7 @@ it('stops before a point of no return, and after the operator has stopped a step
   const { cli, addSystem, open } = createCompany();
   addSystem('shop', {}, [
     { id: 'next', kind: 'run', run: ['true'] },
-    { id: 'switch', kind: 'run', run: ['true'], point_of_no_return: true },
+    { id: 'switch', kind: 'run', run: ['true'], point_of_no_return: true, modes: { rehearsal: 'simulate' } },
   ]);
   cli.write('shop.hold', '');
   const { folder, conductor, member, runOf } = await open();
