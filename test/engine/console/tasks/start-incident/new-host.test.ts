@@ -68,11 +68,11 @@ async function createRebuilds() {
       SYSTEMS.map((system) => member(system)?.needs_operator).every((need) => need?.kind === kind && need.step === step),
     );
   const unlock = async (): Promise<void> => {
-    await bothNeed('secret', 'check-target');
-    await folder.runs.executeCommand(runOf('shop').id, { do: 'secret', step: 'check-target', value: SAMPLE_KEY });
     await bothNeed('host-key', 'check-target');
     const fingerprint = move.host.fingerprint();
     await folder.runs.executeCommand(runOf('wiki').id, { do: 'accept-host-key', step: 'check-target', fingerprint });
+    await bothNeed('secret', 'check-target');
+    await folder.runs.executeCommand(runOf('shop').id, { do: 'secret', step: 'check-target', value: SAMPLE_KEY });
   };
   return { ...move, ...opened, reviewed, bothNeed, unlock };
 }
