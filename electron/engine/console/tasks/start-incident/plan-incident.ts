@@ -88,7 +88,11 @@ async function readTimeline(
   const params = Object.fromEntries(selected.map(({ locator, system }) => [locator, given?.[system] ?? {}]));
   const read = async (some: readonly SelectedSystem[]): Promise<RestoreTimeline> => {
     try {
-      return await readRestoreTimeline(folder, { runbooks: some.map(({ locator }) => locator), mode, params }, listings);
+      return await readRestoreTimeline(
+        folder,
+        { runbooks: some.map(({ locator }) => locator), mode, params },
+        listings,
+      );
     } catch (thrown) {
       if (!(thrown instanceof EngineError)) throw thrown;
       const isAlone = some.length === 1;

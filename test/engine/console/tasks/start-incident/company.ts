@@ -16,8 +16,12 @@ import { runbookText, writeSystem } from '../../../../support/system-folder.ts';
 export const KIM = { person: 'kim', passphrase: 'a long passphrase of kim' };
 export const LEE = { person: 'lee', passphrase: 'a long passphrase of lee' };
 export const START = {
-  ...{ mode: 'live', outage_at: '2026-03-03T12:00:00Z', operator: KIM.person, passphrase: KIM.passphrase },
-  ...{ acknowledge_unsigned: 'A test', proceed_not_ready: 'A test' },
+  mode: 'live',
+  outage_at: '2026-03-03T12:00:00Z',
+  operator: KIM.person,
+  passphrase: KIM.passphrase,
+  acknowledge_unsigned: 'A test',
+  proceed_not_ready: 'A test',
 } as const;
 
 export const waitFor = <T>(find: () => T) => vi.waitUntil(find, { timeout: 60_000, interval: 250 });
@@ -57,7 +61,9 @@ export function createCompany(home?: string) {
       ...fields,
     };
     mkdirSync(at('live'), { recursive: true });
-    writeSystem(at('books', system), definition, { [`${system}-restore`]: text.replace('### Step 2', '## Serve\n\n$&') });
+    writeSystem(at('books', system), definition, {
+      [`${system}-restore`]: text.replace('### Step 2', '## Serve\n\n$&'),
+    });
   }
 
   async function open(options: ConductorOptions = { pace: 'step', isContinuous: true }) {

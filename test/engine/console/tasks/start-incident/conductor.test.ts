@@ -145,7 +145,9 @@ it('resumes after a crash with one passphrase, and starts the rest to the chosen
   expect([needs_resume, runOf('login').state]).toEqual([true, 'interrupted']);
   await expect(conductor.startSystem({ id, runbook: 'shop-restore' })).rejects.toThrow('paused');
   await expect(conductor.resume({ id, operator: 'lee', passphrase: KIM.passphrase })).rejects.toThrow('Incorrect');
-  expect(await conductor.resume({ id, operator: 'lee', passphrase: LEE.passphrase })).not.toHaveProperty('needs_resume');
+  expect(await conductor.resume({ id, operator: 'lee', passphrase: LEE.passphrase })).not.toHaveProperty(
+    'needs_resume',
+  );
   await folder.runs.executeCommand(runOf('login').id, { do: 'confirm', step: 'look' });
   await recovered('login', 'shop');
   expect([dayOf('login'), dayOf('shop'), runOf('shop').operator?.id]).toEqual(['day 1', 'day 1', 'lee']);
@@ -208,7 +210,13 @@ it.each([[['wiki']], [ALL]])('closes the incident that an unattended start of %j
 it('keeps to the members and the order of an incident that a person opened', async () => {
   const { folder, conductor, recovered } = await createThree().open({ pace: 'auto' });
   const runbooks = ['login-restore', 'wiki-restore'];
-  const { id } = folder.incidents.open({ title: 'Fire', mode: 'live', outage_at: START.outage_at, by: 'kim', runbooks });
+  const { id } = folder.incidents.open({
+    title: 'Fire',
+    mode: 'live',
+    outage_at: START.outage_at,
+    by: 'kim',
+    runbooks,
+  });
   folder.incidents.add(id, { runbooks: ['wiki-restore'], after: ['login'], by: 'kim' });
   const start = (...systems: string[]) => conductor.start({ ...START, systems, incident: id });
   await expect(start('shop')).rejects.toThrow('is not part of incident');

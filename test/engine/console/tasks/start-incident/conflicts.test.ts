@@ -4,7 +4,10 @@ import { type IncidentCheck, judgePreflight } from '../../../../../electron/cont
 import type { PlaceFinding } from '../../../../../electron/contract/place-tests.ts';
 import type { Snapshot } from '../../../../../electron/contract/snapshot.ts';
 import { createTurns } from '../../../../../electron/engine/base/platform/turns.ts';
-import { findConflicts, type Tenant } from '../../../../../electron/engine/console/tasks/start-incident/find-conflicts.ts';
+import {
+  findConflicts,
+  type Tenant,
+} from '../../../../../electron/engine/console/tasks/start-incident/find-conflicts.ts';
 import { commandFolder } from '../../../../support/command-folder.ts';
 import { useCheapScryptStandIn } from '../../../../support/scrypt.ts';
 import { sampleReading, storeSnapshot } from '../../../../support/snapshots.ts';

@@ -29,14 +29,25 @@ async function createMove() {
   const oldPort = await freePort();
   const site = `localhost:${oldPort}`;
   const request = { mode: 'live' as const, systems: SYSTEMS, targets: { [site]: `127.0.0.1:${host.port}` } };
-  return { ...createCompany(lab.home), lab, host, oldPort, site, request, server: { ssh: 'root@localhost', port: oldPort } };
+  return {
+    ...createCompany(lab.home),
+    lab,
+    host,
+    oldPort,
+    site,
+    request,
+    server: { ssh: 'root@localhost', port: oldPort },
+  };
 }
 
 /** The sessions of the new host find a stand-in for Docker first, which has no containers. */
 function installDocker({ folder, identity }: SshLab): void {
   const bin = join(folder, 'bin');
   mkdirSync(bin);
-  writeFileSync(join(bin, 'docker'), `#!/bin/sh\ncase $1 in info) echo 27.3.1 ${bin} ;; compose) echo 2.29.7 ;; esac\n`);
+  writeFileSync(
+    join(bin, 'docker'),
+    `#!/bin/sh\ncase $1 in info) echo 27.3.1 ${bin} ;; compose) echo 2.29.7 ;; esac\n`,
+  );
   chmodSync(join(bin, 'docker'), 0o755);
   const forced = `command="PATH=${bin}:$PATH; eval \\"$SSH_ORIGINAL_COMMAND\\""`;
   writeFileSync(`${identity}.pub`, `${forced} ${readFileSync(`${identity}.pub`, 'utf8')}`);
@@ -64,9 +75,9 @@ async function createRebuilds() {
   }
   const { folder, member, runOf } = opened;
   const bothNeed = (kind: string, step: string) =>
-    waitFor(() =>
-      SYSTEMS.map((system) => member(system)?.needs_operator).every((need) => need?.kind === kind && need.step === step),
-    );
+    expect
+      .poll(() => SYSTEMS.map((system) => member(system)?.needs_operator), { interval: 250 })
+      .toMatchObject(SYSTEMS.map(() => ({ kind, step })));
   const unlock = async (): Promise<void> => {
     await bothNeed('host-key', 'check-target');
     const fingerprint = move.host.fingerprint();
