@@ -6,6 +6,8 @@ import { BLACKSTART, type CliEnvironment } from '../integration/command-line.ts'
 export interface TerminalDriver {
   /** Waits for the text to appear after the previous match, then types `answer` and Enter if an answer is given. */
   at(words: string, answer?: string): Promise<void>;
+  /** Waits for the first of several texts to appear, and returns it. */
+  atAny(texts: readonly string[]): Promise<string>;
   /** Sends keys without pressing Enter. */
   press(keys: string): void;
   /** Kills the process abruptly, like a power loss. */
@@ -31,14 +33,25 @@ export function spawnInTerminal(
   onTestFinished(() => {
     terminal.kill();
   });
-  return {
-    async at(words, answer) {
-      const end = performance.now() + patienceMs;
-      while (!shown.includes(words, read)) {
-        if (performance.now() > end) throw new Error(`"${words}" did not come after:\n${shown.slice(read)}`);
-        await new Promise((resolve) => setTimeout(resolve, 20));
+  const atAny: TerminalDriver['atAny'] = async (texts) => {
+    const end = performance.now() + patienceMs;
+    for (;;) {
+      const [first] = texts
+        .filter((words) => shown.includes(words, read))
+        .sort((a, b) => shown.indexOf(a, read) - shown.indexOf(b, read));
+      if (first !== undefined) {
+        read = shown.indexOf(first, read) + first.length;
+        return first;
       }
-      read = shown.indexOf(words, read) + words.length;
+      if (performance.now() > end)
+        throw new Error(`"${texts.join('" or "')}" did not come after:\n${shown.slice(read)}`);
+      await new Promise((resolve) => setTimeout(resolve, 20));
+    }
+  };
+  return {
+    atAny,
+    async at(words, answer) {
+      await atAny([words]);
       if (answer !== undefined) terminal.write(answer === '\u0003' ? answer : `${answer}\r`);
     },
     press: (keys) => terminal.write(keys),

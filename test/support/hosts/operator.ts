@@ -1,5 +1,5 @@
 /** What an operator types in the tests and benchmarks that use hosts. */
-const PASSPHRASE = 'a long passphrase of Kim';
+export const PASSPHRASE = 'a long passphrase of Kim';
 export const OPERATOR_ENV = { BLACKSTART_CREDENTIALS: 'vault', PASSPHRASE };
 export const UNLOCK = ['--vault-passphrase-env', 'PASSPHRASE'];
 export const ENROLL = ['people', 'enroll', 'Kim', '--role', 'operator', '--passphrase-env', 'PASSPHRASE'];

@@ -20,6 +20,11 @@ type System = keyof typeof PORTS;
 const SYSTEMS = ['login', 'shop', 'wiki'] as const;
 const CLEAN_NIGHTS = 2;
 const WIKI_PAGE = 'Holiday calendar';
+const OPTIONS = {
+  login: ['--expect', 'user1@example.com', '--accept-unverified-text', '--not-needed', 'master-key=It encrypts nothing'],
+  shop: ['--depends-on', 'login'],
+  wiki: ['--depends-on', 'login'],
+};
 
 export interface RansomwareNight {
   /** The laptop. Kim is enrolled, and one passphrase also opens the credential file. */
@@ -113,7 +118,7 @@ async function writeBackups(host: Host, nas: string): Promise<void> {
 async function addSystem(cli: CommandFolder, { url }: Host, system: System): Promise<void> {
   const { stdout, stderr } = await cli.run(
     ...['system', 'add', system, '--from', url, '--backups', join('nas', system), '--yes', '--no-rehearse'],
-    ...['--sign', '--by', 'Kim', ...UNLOCK, ...(system === 'login' ? [] : ['--depends-on', 'login'])],
+    ...['--sign', '--by', 'Kim', ...UNLOCK, ...OPTIONS[system]],
   );
   expect(stdout, stdout + stderr).toContain('Stored snapshot');
 }

@@ -1,0 +1,189 @@
+// @needs hosts, postgres
+// @long
+/** Recovers three systems after two poisoned nights, on an empty server: in the terminal, and in the window. */
+import { once } from 'node:events';
+import { cpSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Locator, Page } from 'playwright';
+import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { CLOSING } from '../../renderer/src/screens/closing/texts.ts';
+import { HOME } from '../../renderer/src/screens/home/texts.ts';
+import { END } from '../../renderer/src/screens/incident/end/texts.ts';
+import { INTERRUPTED } from '../../renderer/src/screens/incident/texts.ts';
+import { CREDENTIALS } from '../../renderer/src/screens/record/texts.ts';
+import { NEXT_ACTION } from '../../renderer/src/screens/run/texts.ts';
+import { PREFLIGHT, SERVER } from '../../renderer/src/screens/start/target/texts.ts';
+import { CONFIRM, HEADLINE, MODES, OUTAGE } from '../../renderer/src/screens/start/texts.ts';
+import { ROOT } from '../../scripts/places.mjs';
+import { spawnInTerminal } from '../support/at-terminal.ts';
+import { enterUntil, primaryLabel, typeHere } from '../support/drive-console.ts';
+import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
+import { enginePids } from '../support/engine-processes.ts';
+import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';
+import type { Host } from '../support/hosts/host.ts';
+import { PASSPHRASE } from '../support/hosts/operator.ts';
+import { SHOP } from '../support/hosts/projects/shop.ts';
+import { expectCleanData, liveThroughAttack, type RansomwareNight } from '../support/hosts/ransomware-night.ts';
+import { expectAccessible, takePictures } from '../support/look.ts';
+import { TEXTS } from '../support/texts.ts';
+
+const PICTURES = join(ROOT, 'screenshots', 'ransomware-night');
+const SLOW = { timeout: 400_000, interval: 300 };
+const LONG = { timeout: 1_200_000, retry: 0 };
+
+let lab: HostLab;
+let night: RansomwareNight;
+let empty: Host;
+
+const laptopEnv = () => ({ ...lab.env, PATH: process.env['PATH'] ?? '', BLACKSTART_CREDENTIALS: 'vault' });
+
+/** The backups stay in place, because a copied file is no longer the one that was tested. */
+function copyLaptop(from: string, to: string): void {
+  for (const name of readdirSync(from).filter((one) => one !== 'nas')) {
+    rmSync(join(to, name), { recursive: true, force: true });
+    cpSync(join(from, name), join(to, name), { recursive: true, preserveTimestamps: true });
+  }
+}
+
+beforeAll(async () => {
+  lab = await startHostLab();
+  night = await liveThroughAttack(lab);
+  copyLaptop(night.cli.folder, join(lab.folder, 'morning'));
+}, FIRST_START_MS);
+
+beforeEach(async () => {
+  copyLaptop(join(lab.folder, 'morning'), night.cli.folder);
+  empty = await lab.startHost({ engine: 'docker', isKnown: false });
+  return () => empty.destroy();
+});
+
+afterAll(async () => {
+  await lab.close();
+  night.cli.remove();
+});
+
+async function expectTrueReport(): Promise<void> {
+  await night.cli.run('incident', 'report', '-o', 'incident.html');
+  const html = readFileSync(join(night.cli.folder, 'incident.html'), 'utf8');
+  const text = html.replace(/<(style|script)[^]*?<\/\1>|<[^>]+>/gu, ' ').replace(/\s+/gu, ' ');
+  const [pageOne = ''] = text.split('The annex lists every attempt');
+  expect(pageOne).toMatch(/After an attack, all 3 systems were recovered in \d+ min/u);
+  expect(pageOne).toContain('50 of 50 old rows changed');
+  expect(pageOne).toContain('the last clean one');
+  expect(pageOne).toContain(`${empty.address}, instead of ${night.oldAddress}`);
+  expect(pageOne).toMatch(/Data loss .*Open items .*Rotate the secrets and certificates/u);
+  for (const name of ['APP_KEY', 'DB_PASSWORD', 'privkey.pem']) expect(text).toContain(name);
+  expect(html).not.toContain(SHOP.databasePassword);
+}
+
+it('in the terminal, with one command', LONG, async () => {
+  const { cli } = night;
+  expect((await cli.run('status')).stdout).toContain('Signs of ransomware');
+  const args = ['recover', '--all', '--incident-start', 'now', '--data-dir', cli.data];
+  const terminal = spawnInTerminal(args, { env: laptopEnv(), cwd: cli.folder, patienceMs: SLOW.timeout });
+  const answers: Record<string, string> = {
+    'New server (': `root@${empty.address}`,
+    'Operator (number or name)': '1',
+    'Passphrase for Kim': PASSPHRASE,
+    'Credential file passphrase': PASSPHRASE,
+    'Number or time': '',
+    'Type yes to accept this key': 'yes',
+    'cut off from the network?': 'y',
+    'Start the recovery? [Y/n]': '',
+    'Type yes to confirm': 'yes',
+    'working again?': 'yes',
+    'How did you verify this?': '',
+    'empty line to finish': '',
+  };
+  const unwanted = ['Reason for starting anyway', 'Parameter to change', 'Select an action', 'Press Enter to'];
+  const asked: string[] = [];
+  for (;;) {
+    const question = await terminal.atAny([...Object.keys(answers), ...unwanted, 'To export the full report']);
+    if (!(question in answers)) break;
+    asked.push(question);
+    terminal.press(`${answers[question] ?? ''}\r`);
+  }
+  terminal.press('\u0003');
+  const { shown, status } = await terminal.end();
+  expect(status, shown).toBe(0);
+  // Each system has its own cutover and its own answer at the end, and the report is signed.
+  const repeated = asked.filter((question, index) => asked.indexOf(question) < index);
+  expect(new Set(repeated), shown).toEqual(new Set(['Type yes to confirm', 'working again?', 'Passphrase for Kim']));
+  expect(asked.filter((question) => question === 'Type yes to confirm')).toHaveLength(3);
+  expect(shown.indexOf('Shop: run ')).toBeGreaterThan(shown.indexOf('── Login ──'));
+  await expectCleanData(lab, empty);
+  await expectTrueReport();
+});
+
+it('in the window, with six clicks and three fields, although it is killed', LONG, async () => {
+  let opened: LaunchedConsole = await launchConsole({ dataDir: night.cli.data, env: laptopEnv() });
+  let { page } = opened;
+  onTestFinished(async ({ task }) => {
+    if (task.result?.state === 'fail') await page.screenshot({ path: join(PICTURES, 'failure.png') });
+    await opened.close();
+  });
+  const look = async (name: string): Promise<void> => {
+    await takePictures(opened, PICTURES, name);
+    await expectAccessible(page, name);
+  };
+  const button = (name: string): Locator => page.getByRole('button', { name });
+  page.setDefaultTimeout(120_000);
+
+  const start = button(HOME.recover(['login', 'shop', 'wiki'].map((system) => ({ system }))));
+  await start.waitFor();
+  await look('alarm');
+  await start.click(); // Click 1
+  await button(OUTAGE.ago(600)).click(); // Click 2
+  await page.getByText(HEADLINE.claims['last-clean']).waitFor();
+  await page.getByLabel(SERVER.address(night.oldAddress)).fill(`root@${empty.address}`); // Field 1
+  await page.keyboard.press('Tab');
+  await page.getByText(empty.fingerprint).waitFor();
+  await button(PREFLIGHT.acceptKey).click(); // Click 3
+  await page.getByText(/^(\d+) of \1 pre-flight checks passed$/u).waitFor();
+  await look('start');
+  await page.getByText(CONFIRM.fenced([night.oldAddress])).click(); // Click 4
+  await page.getByLabel(TEXTS.passphrase).fill(PASSPHRASE); // Field 2
+  await button(MODES.live.start).click(); // Click 5
+  const row = (name: string): Locator => page.locator('.system-rows tr', { hasText: new RegExp(`^${name}`, 'u') });
+  await row('Shop').getByText('Waiting for Login').waitFor();
+  await answerUntil(page, () => row('Shop').getByText('Restore data').isVisible()); // Field 3 and click 6 unlock the keys.
+  await look('running');
+
+  const window = opened.app.process();
+  for (const pid of enginePids(night.cli.data)) process.kill(pid, 'SIGKILL');
+  window.kill('SIGKILL');
+  await once(window, 'exit');
+  opened = await launchConsole({ dataDir: night.cli.data, env: laptopEnv() });
+  ({ page } = opened);
+  await page.getByRole('heading', { name: INTERRUPTED.title }).waitFor(SLOW);
+  await enterUntil(page, () => page.getByRole('dialog').isVisible());
+  await typeHere(page, PASSPHRASE);
+  await enterUntil(page, async () => !(await page.getByRole('dialog').isVisible()));
+  await answerUntil(page, async () => (await primaryLabel(page)) === END.close);
+  expect(await page.locator('.outcome h1').innerText()).toBe('Recovery complete');
+  await look('end');
+
+  await enterUntil(page, () => page.getByLabel(CLOSING.passphrase).isVisible());
+  await typeHere(page, PASSPHRASE);
+  await enterUntil(page, () => page.getByText('Closed by Kim').isVisible());
+  await expectCleanData(lab, empty);
+  await expectTrueReport();
+});
+
+/** Unlocks the credential file and confirms each cutover. Fails if a step fails. */
+async function answerUntil(page: Page, isThere: () => Promise<boolean>): Promise<void> {
+  const unlock = page.getByLabel(CREDENTIALS.passphrase);
+  const answer = async (): Promise<boolean> => {
+    if (await isThere()) return true;
+    expect(await page.locator('.system-rows').allInnerTexts()).not.toContainEqual(expect.stringMatching(/failed/u));
+    const label = (await primaryLabel(page)) ?? '';
+    const isLocked = await unlock.isVisible();
+    if (isLocked) await unlock.fill(PASSPHRASE, { timeout: 2_000 }).catch(() => {}); // Another run may have unlocked it.
+    if (isLocked || label.startsWith('Go to ') || label === NEXT_ACTION.confirmAsDone) {
+      await page.waitForTimeout(700); // The guard against a held key.
+      await page.keyboard.press('Enter');
+    }
+    return false;
+  };
+  await vi.waitUntil(answer, { ...SLOW, interval: 1_000 });
+}
