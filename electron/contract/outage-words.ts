@@ -228,8 +228,9 @@ function totalsOf({ systems, since }: OutageSummary): OutageFigure[] {
 
 function whatHappened(outage: OutageSummary): string[] {
   const { since, what, incident, closing } = outage;
-  // An incident that was opened before its runs has only a title.
-  const description = what || (outage.systems.length === 1 ? '' : (incident?.title ?? ''));
+  // An incident that was opened before its runs has only a title. That of an attack is generated, and the signs say more.
+  const hasOwnTitle = outage.systems.length > 1 && incident?.tampering == null;
+  const description = what || (hasOwnTitle ? (incident?.title ?? '') : '');
   const began = [
     `The incident started on ${formatUtcDateTime(since).slice(0, 16).replace(' ', ' at ')} UTC.`,
     ...(description === '' ? [] : [toSentence(description)]),

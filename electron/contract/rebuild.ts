@@ -180,14 +180,19 @@ export const DNS_TEXTS = {
   none: 'No DNS record is known to need a change.',
 };
 
-export function describeHandover({ dns, paused, action_items }: SiteHandover): string[] {
-  const section = (title: string, lines: readonly string[]): string[] =>
-    lines.length === 0 ? [] : [title, ...lines.map((line) => `  ${line}`)];
+const section = (title: string, lines: readonly string[]): string[] =>
+  lines.length === 0 ? [] : [title, ...lines.map((line) => `  ${line}`)];
+
+export function describeDnsChanges({ dns }: Pick<SiteHandover, 'dns'>): string[] {
   const records = dns.map(
     ({ name, type, old, new: now }) => `${name}  ${type}  ${old || DNS_TEXTS.noOld} → ${now || DNS_TEXTS.noNew}`,
   );
+  return section('DNS records to change:', records);
+}
+
+export function describeHandover({ dns, paused, action_items }: SiteHandover): string[] {
   return [
-    ...section('DNS records to change:', records),
+    ...describeDnsChanges({ dns }),
     ...section(
       'Paused until you release them. On the new host, or with access to the new cluster, run:',
       paused.map(({ name, release }) => `${name}: ${release}`),

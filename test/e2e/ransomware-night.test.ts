@@ -73,6 +73,7 @@ async function expectTrueReport(): Promise<void> {
   expect(pageOne).toContain(`${empty.address}, instead of ${night.oldAddress}`);
   expect(pageOne).toMatch(/Data loss .*Open items .*Rotate the secrets and certificates/u);
   for (const name of ['APP_KEY', 'DB_PASSWORD', 'privkey.pem']) expect(text).toContain(name);
+  expect(pageOne).not.toContain('--accept');
   expect(html).not.toContain(SHOP.databasePassword);
 }
 
@@ -111,6 +112,7 @@ it('in the terminal, with one command', LONG, async () => {
   expect(new Set(repeated), shown).toEqual(new Set(['Type yes to confirm', 'working again?', 'Passphrase for Kim']));
   expect(asked.filter((question) => question === 'Type yes to confirm')).toHaveLength(3);
   expect(shown.indexOf('Shop: run ')).toBeGreaterThan(shown.indexOf('── Login ──'));
+  expect(shown).toMatch(/── Shop ──\s+DNS records to change:\s+shop\.example\.com/u);
   await expectCleanData(lab, empty);
   await expectTrueReport();
 });

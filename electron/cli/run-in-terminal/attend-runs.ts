@@ -1,5 +1,6 @@
 /** Drives runs from this terminal: shows their progress, asks one question at a time, and stops them on a signal. */
 import { dirname } from 'node:path';
+import { describeDnsChanges } from '../../contract/rebuild.ts';
 import { isRebuild } from '../../contract/step.ts';
 import { systemName } from '../../contract/wording.ts';
 import { createTurns } from '../../engine/base/platform/turns.ts';
@@ -97,10 +98,15 @@ function askInTurns(prompt: TerminalPrompt): (live: LiveRun) => Promise<boolean>
     if (asking !== null)
       questions.say(terminal.paint('amber', `${name} needs you next. To pause ${asking} and switch, press Ctrl-C.`));
     return takeTurn('prompt', async () => {
+      const view = folder.runs.view(live.id);
+      const step = nextStepNeedingPerson(view);
       // An answer for another system may have settled this question too.
-      if (signal.aborted || !live.isOwned || nextStepNeedingPerson(folder.runs.view(live.id)) === null) return true;
+      if (signal.aborted || !live.isOwned || step === null) return true;
       asking = name;
       questions.say(`\n${terminal.paint('bold', `── ${name} ──`)}`);
+      // The output of the hand-over is not printed, but the cutover needs its DNS records.
+      const handover = step.waiting_for === 'confirmation' ? view.rebuild?.handover : null;
+      if (handover != null) questions.print(describeDnsChanges(handover).join('\n'));
       const goesOn = await askOperator(prompt, live).finally(() => (asking = null));
       if (!goesOn && !signal.aborted)
         questions.say(`${name} is paused. Systems that do not depend on it continue; Ctrl-C stops them too.`);

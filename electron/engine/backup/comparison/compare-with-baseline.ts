@@ -1,5 +1,4 @@
 /** Compares each tested backup with the last trusted one before it, and stores its counts. */
-import { posix } from 'node:path';
 import {
   CHANGES_SHOWN,
   type Comparison,
@@ -10,32 +9,13 @@ import {
 import type { ProofNode } from '../../../contract/proof-tree.ts';
 import { pluralize } from '../../../contract/wording.ts';
 import { attempt } from '../../base/platform/attempt.ts';
-import { isDated, seriesPattern, untaggedPattern } from '../names/series.ts';
 import { compareCopies, examineFirstCopy } from './compare-copies.ts';
 import type { CountedCopy } from './counts.ts';
 import { isTrusted, type CountsStore, type KeptCopy } from './kept-counts.ts';
 import type { SeriesPast } from './rows/compare-rows.ts';
-import type { BackupFacts } from '../../../contract/backup-facts.ts';
 
 /** Checks only know snapshot times to the second. */
 const SAME_TIME_MS = 1000;
-
-/**
- * Returns a key that is the same for every backup in a series, whether `prove` or a check found it.
- * @param at file pattern or repository
- */
-export function identifyBackup(at: string, stanza: string | undefined, evidence: BackupFacts): string {
-  const { host, paths } = evidence;
-  if (Array.isArray(paths)) return JSON.stringify([at, host, seriesPattern(JSON.stringify(paths))]);
-  const name = nameOfCopy(evidence);
-  const series = isDated(name) ? untaggedPattern(name) : name.replace(/\d+/gu, '*');
-  return JSON.stringify([at, evidence.stanza ?? [stanza, series]]);
-}
-
-export function nameOfCopy({ snapshot, label, path }: BackupFacts): string {
-  const name = [snapshot, label, path].find((one) => typeof one === 'string') ?? '';
-  return posix.basename(name.replaceAll('\\', '/')).replace(/^([\da-f]{8})[\da-f]{56}$/u, '$1');
-}
 
 export interface ComparisonOptions {
   /** Modification time of the file. */

@@ -1,7 +1,7 @@
 /** Looks up the row count of a tested backup in the stored counts. Pure. */
 import { totalRows } from './changes-of-tables.ts';
 import type { CountedCopy, Counts, DatabaseCounts } from './counts.ts';
-import { nameOfCopy } from './compare-with-baseline.ts';
+import { nameOfCopy } from './identify-backup.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 
 const databasesIn = ({ database, parts }: Counts): DatabaseCounts[] => [

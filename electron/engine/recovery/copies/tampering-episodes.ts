@@ -1,8 +1,8 @@
 /** Finds the periods in which one backup series showed tampering. No side effects. */
-import { findAlarm } from '../../../contract/comparison.ts';
+import { findAlarm, howToAccept } from '../../../contract/comparison.ts';
 import type { Suspicion } from '../../../contract/suspicion.ts';
 import { iso } from '../../../contract/wording.ts';
-import { nameOfCopy } from '../../backup/comparison/compare-with-baseline.ts';
+import { nameOfCopy } from '../../backup/comparison/identify-backup.ts';
 import { isProof, type ProofMark, SAME_TIME_MS, timeOfMark } from './proof-marks.ts';
 
 export type Episode = Omit<Suspicion, 'system' | 'backup'>;
@@ -74,14 +74,14 @@ function findLastClean(clean: TestedCopy | undefined, first: TestedCopy): string
   return iso(isUsable ? baseline : (clean?.at ?? null));
 }
 
-/** The first sentence of the summary is the alarm, which `describeSuspicion` words for all systems of the host. */
-function describeSigns({ summary }: ProofMark): string {
-  return (
-    summary
-      .split(/(?<=\.) /u)
-      .slice(1)
-      .join(' ') || summary
-  ).slice(0, MOST_CHARACTERS);
+/**
+ * The first sentence of the summary is the alarm, which `describeSuspicion` words for all systems of the host. The advice
+ * to accept the change has no place in a recovery or its report.
+ */
+function describeSigns({ summary, evidence }: ProofMark): string {
+  const found = summary.replace(howToAccept({ id: findAlarm(evidence)?.accept_id ?? null }), '').trim();
+  const [, ...signs] = found.split(/(?<=\.) /u);
+  return (signs.join(' ') || found).slice(0, MOST_CHARACTERS);
 }
 
 /** Oldest backup first. */
