@@ -16,8 +16,9 @@ export const PICTURES = {
   'long-pause': { folder: 'home', shots: { 'overdue-tests': 'long-pause-dark' } },
   'add-system': { isLong: true, shots: { 'add-system': 'proposal-dark' } },
   rebuild: { isLong: true, shots: { home: 'home-dark' } },
+  'start-screen': { shots: { 'start-recovery': 'proposed-dark' } },
   night: {
-    shots: { 'start-recovery': 'start-dark', 'failed-step': 'failed-dark', 'incident-report': 'report-dark' },
+    shots: { 'failed-step': 'failed-dark', 'incident-report': 'report-dark' },
   },
   'escrow-make': { isLong: true, shots: { 'read-back': '5-typo-dark', ceremony: '12-ceremony-dark' } },
   'plan-tabletop': { isLong: true, shots: { scenarios: 'exercises-dark' } },

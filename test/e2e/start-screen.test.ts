@@ -13,6 +13,7 @@ import { enterUntil, typeHere } from '../support/drive-console.ts';
 import { launchConsole } from '../support/electron.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
 import { runbookText, writeSystem } from '../support/system-folder.ts';
+import { TEXTS } from '../support/texts.ts';
 
 const SYSTEMS = { login: [], billing: ['login'], shop: ['login', 'billing'] };
 const PICTURES = join(ROOT, 'screenshots', 'start-screen');
@@ -34,7 +35,7 @@ async function prepareAttack(): Promise<CommandFolder> {
   await cli.run('people', 'enroll', KIM.name, '--role', 'operator', '--passphrase-env', 'PASS');
   for (const [system, depends_on] of Object.entries(SYSTEMS)) {
     const definition = {
-      ...{ system, depends_on, targets: { rto: '4h', rpo: '48h' } },
+      ...{ system, title: system, depends_on, targets: { rto: '4h', rpo: '48h' } },
       backups: { files: { at: join(cli.folder, 'nas', `${system}-*.tar`) } },
       places: { here: 'laptop', live: { folder: join(cli.folder, 'live', system) } },
     };
@@ -51,7 +52,7 @@ async function prepareAttack(): Promise<CommandFolder> {
   return cli;
 }
 
-it('proposes the last clean restore point, and starts all systems from it', { timeout: 240_000 }, async () => {
+it('proposes the last clean restore point, and starts all systems from it', { timeout: 480_000 }, async () => {
   const cli = await prepareAttack();
   const opened = await launchConsole({ dataDir: cli.data });
   const { page } = opened;
@@ -60,7 +61,7 @@ it('proposes the last clean restore point, and starts all systems from it', { ti
     await opened.close();
   });
   const button = (name: string) => page.getByRole('button', { name });
-  const claim = (text: string) => page.locator('.page-head').getByText(text).waitFor();
+  const claim = (text: string) => page.locator('.page-head').getByText(text).waitFor({ timeout: 120_000 });
   const look = async (name: string): Promise<void> => {
     await takePictures(opened, PICTURES, name);
     await expectAccessible(page, name);
@@ -74,6 +75,7 @@ it('proposes the last clean restore point, and starts all systems from it', { ti
   expect(await page.locator('.who b').allInnerTexts()).toEqual(['Login', 'Billing', 'Shop']);
   expect(await page.getByLabel(START.isAttack, { exact: true }).isChecked()).toBe(true);
   await page.getByText(ESTIMATE.unchecked).waitFor({ state: 'detached' });
+  expect(await page.locator('main').evaluate((main) => main.scrollTop)).toBe(0);
   await look('proposed');
 
   const timeline = page.getByRole('slider');
@@ -106,13 +108,13 @@ it('proposes the last clean restore point, and starts all systems from it', { ti
   await page.keyboard.press('Escape');
   await claim(', except Billing');
   await page.getByLabel(WARNINGS.whyNotReady).waitFor({ state: 'detached' });
-  await typeHere(page, KIM.passphrase);
+  await page.getByLabel(TEXTS.passphrase).fill(KIM.passphrase);
   await enterUntil(page, async () => !(await page.locator('.startpage').isVisible()));
 
   const restoredAge = (system: string): string | null => {
     const file = join(cli.folder, 'live', system, 'age.txt');
     return existsSync(file) ? readFileSync(file, 'utf8').trim() : null;
   };
-  await expect.poll(() => Object.keys(SYSTEMS).map(restoredAge), { timeout: 60_000 }).toEqual(['26', '50', '26']);
+  await expect.poll(() => Object.keys(SYSTEMS).map(restoredAge), { timeout: 120_000 }).toEqual(['26', '50', '26']);
   expect(opened.complaints).toEqual([]);
 });

@@ -8,6 +8,7 @@ import { PrimaryButton } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { TextField } from '../../components/Fields.tsx';
 import { useAction, useEngine } from '../../engine-context.ts';
+import { SYSTEMS } from '../home/texts.ts';
 import { useAnswerFocus } from './answer-focus.ts';
 import { Confirmations } from './Confirmations.tsx';
 import { Estimate } from './Estimate.tsx';
@@ -122,6 +123,7 @@ function PreparedForm({ plan, home, draft, onChange, children }: RecoveryFormPro
           )}
         </div>
       </section>
+      <p className="s12 t3 gap">{SYSTEMS.objectives}</p>
       <footer className="start-actions">
         <ErrorMessage error={begin.error ?? plan.error} />
         <Estimate plan={plan} home={home} />

@@ -1,12 +1,21 @@
 /** Moves the focus to the next thing that the start form needs. */
 import { useEffect } from 'react';
 
-/** Focuses the first empty required field, or else the primary button. */
+function isInView(field: HTMLElement): boolean {
+  const footer = document.querySelector('.start-actions')?.getBoundingClientRect().top ?? window.innerHeight;
+  return field.getBoundingClientRect().bottom <= footer;
+}
+
+/**
+ * Focuses the first empty required field, or else the primary button. It never scrolls past the timeline, which takes
+ * the focus instead.
+ */
 export function focusNextAnswer(selector = '[aria-required=true]'): void {
   const form = document.querySelector('.start-form');
   const needed = form?.querySelectorAll<HTMLInputElement>(selector) ?? [];
   const empty = [...needed].find((field) => field.value === '' && field.closest('details') === null);
-  (empty ?? form?.querySelector<HTMLElement>('[data-primary]'))?.focus();
+  const timeline = empty === undefined || isInView(empty) ? null : form?.querySelector<HTMLElement>('[role=slider]');
+  (timeline ?? empty ?? form?.querySelector<HTMLElement>('[data-primary]'))?.focus();
 }
 
 /** Call it in the component that renders the form, once the form has its fields. */

@@ -61,7 +61,3 @@ export function findOpenIncident(
     members.some((one) => one.runbook === runbook && (mode !== 'live' || one.state !== 'recovered'));
   return incidents.find((one) => one.mode === mode && systems.every((system) => lists(one, system)));
 }
-
-/** Returns true if only the system's own parameters can say where it is restored. */
-export const isPlacedByParams = (systems: readonly PlannedSystem[], name: string): boolean =>
-  systems.some(({ system, hasChoice, takesAddress }) => system === name && !hasChoice && !takesAddress);

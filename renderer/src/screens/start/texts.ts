@@ -92,10 +92,12 @@ const atLeast = (copies: readonly (OfferedCopy | null)[]): string =>
 const subject = (systems: Systems): string =>
   systems.length === 1 ? nameSystems(systems) : `${systems.length} systems`;
 
+/** A lower bound can miss the RPO, but does not show that it is met. */
 function compareWithRpo({ meetsRpo, rpo_s, isLowerBound }: DataLoss): string {
-  const rpo = rpo_s === null ? `every ${SPELLED_OUT.RPO}` : `the ${formatDuration(rpo_s)} ${SPELLED_OUT.RPO}`;
+  const rpo = rpo_s === null ? 'every RPO' : `the ${formatDuration(rpo_s)} RPO`;
   if (meetsRpo === null) return '';
-  return meetsRpo ? `${isLowerBound ? '. The backups are' : ','} within ${rpo}` : `, more than ${rpo}`;
+  if (!meetsRpo) return `, more than ${rpo}`;
+  return !isLowerBound ? `, within ${rpo}` : rpo_s === null ? '' : `; the RPO is ${formatDuration(rpo_s)}`;
 }
 
 export const HEADLINE = {
@@ -104,7 +106,7 @@ export const HEADLINE = {
   withPoint: (mode: IncidentMode, systems: Systems, at: string, except: Systems) =>
     `${mode === 'live' ? 'Restore' : 'Rehearse restoring'} ${subject(systems)} to ${formatPoint(at)}${except.length === 0 ? '' : `, except ${nameSystems(except)}`}`,
   claims: {
-    unclean: 'This restore point is not clean. It may contain the attacker’s changes.',
+    unclean: 'This restore point may contain the attacker’s changes.',
     failed: 'This restore point failed its restore test.',
     incomplete: 'Some data cannot be restored to this point.',
     untested: 'This restore point is not verified.',
@@ -138,7 +140,7 @@ export const START = {
 function compareWithRto(isWithin: boolean | null, count: number): string {
   if (isWithin === null) return '';
   const article = count === 1 ? 'the' : isWithin ? 'every' : 'an';
-  return `, ${isWithin ? 'within' : 'later than'} ${article} ${SPELLED_OUT.RTO}`;
+  return `, ${isWithin ? 'within' : 'later than'} ${article} RTO`;
 }
 
 export const ESTIMATE = {

@@ -1,10 +1,10 @@
 /** Everything that can be set for one system: its parameters, and backups or a snapshot other than the restore point's. */
 import { ChevronDown, ChevronRight } from 'lucide-react';
 import { useState } from 'react';
+import { findFailure } from '../../../../../electron/contract/place-tests.ts';
 import { CheckField } from '../../../components/Fields.tsx';
 import { systemName } from '../../../wording.ts';
 import { type ParamValues, withValue } from '../param-values.ts';
-import { isPlacedByParams } from '../plan-systems.ts';
 import { type DraftProps, needsConfirmation } from '../start-draft.ts';
 import { START, VALUES } from '../texts.ts';
 import type { PreparedPlan, PreparedSystem } from '../use-recovery-plan.ts';
@@ -27,7 +27,7 @@ function Overrides({ plan, system, by }: Pick<ParametersProps, 'plan' | 'by'> & 
     setJudged(withValue(typed, name, value === '' || value === ofPoint[name] ? undefined : value));
   return (
     <>
-      {sortQuestions(run, false).slots.map((slot) => (
+      {sortQuestions(run).slots.map((slot) => (
         <BackupField
           key={slot.name}
           runbook={slot.called ?? runbook}
@@ -51,15 +51,19 @@ function Overrides({ plan, system, by }: Pick<ParametersProps, 'plan' | 'by'> & 
   );
 }
 
+/** If a system has no choice of server, only its own parameters can fix a target that fails its check. */
+function suspectParams({ systems, check }: PreparedPlan, { system, run }: PreparedSystem): string[] {
+  const hasServerField = systems.some((one) => one.system === system && (one.hasChoice || one.takesAddress));
+  const targets = check.result?.systems.find((one) => one.system === system)?.targets ?? [];
+  return hasServerField || findFailure(targets) === null ? [] : run.of_places;
+}
+
 export function Parameters({ plan, systems, by, draft, onChange }: ParametersProps) {
   const { mode } = plan;
   const [showsAll, setShowsAll] = useState(false);
   const isSeveral = systems.length > 1;
   const rows = systems.flatMap((system) => {
-    const { slots, others } = sortQuestions(
-      system.run,
-      mode === 'live' && isPlacedByParams(plan.systems, system.system),
-    );
+    const { slots, others } = sortQuestions(system.run);
     const hasOverrides = slots.length > 0 || system.run.rebuild !== undefined;
     return hasOverrides || others.length > 0 ? [{ system, others, hasOverrides }] : [];
   });
@@ -96,6 +100,7 @@ export function Parameters({ plan, systems, by, draft, onChange }: ParametersPro
             run={{ ...system.run, questions: others }}
             values={valuesOf(system.runbook)}
             name={isSeveral ? systemName(system.system) : undefined}
+            suspects={suspectParams(plan, system)}
             isBrief={isSeveral && !showsAll}
             more={hasOverrides ? <Overrides {...{ plan, system, by }} /> : null}
           />

@@ -13,6 +13,8 @@ interface SystemParametersProps {
   values: RunbookValues;
   /** The system's name, if the form has several. */
   name?: string | undefined;
+  /** Parameters that may have caused a failed check. They are expanded, and stay so. */
+  suspects?: readonly string[];
   /** Hides everything that does not need input. */
   isBrief?: boolean;
   /** Further fields of the collapsed part. They are only rendered once it is opened. */
@@ -20,20 +22,21 @@ interface SystemParametersProps {
 }
 
 /** Key this component by runbook. */
-export function SystemParameters({ mode, run, values, name, isBrief = false, more = null }: SystemParametersProps) {
+export function SystemParameters({ mode, run, values, name, suspects = [], isBrief = false, more = null }: SystemParametersProps) {
   const { questions, confirm = [], fixed = [] } = run;
   const fields = { values: values.typed, onChange: values.setJudged, onType: values.setTyped };
   const free = questions.filter((one) => !fixed.includes(one.name));
   const [isOpen, setOpen] = useState(false);
   // Computed once so that a field does not collapse while it is being edited. Values typed earlier do not count as
   // "already set".
-  const [asked] = useState(
+  const [asked, setAsked] = useState(
     () =>
       new Set([
         ...free.filter((one) => one.problem !== null || Object.hasOwn(values.typed, one.name)).map((one) => one.name),
         ...(needsConfirmation(run, mode) ? confirm : []),
       ]),
   );
+  if (suspects.some((one) => !asked.has(one))) setAsked(new Set([...asked, ...suspects]));
   const [empty] = useState(() => free.filter(({ problem }) => problem !== null).length);
   const open = free.filter((one) => asked.has(one.name));
   const folded = free.filter((one) => !asked.has(one.name));
@@ -42,7 +45,7 @@ export function SystemParameters({ mode, run, values, name, isBrief = false, mor
   const summary = VALUES.folded(questions.length - open.length - changed, changed, more !== null);
   return (
     <div className="system-parameters">
-      <ParamFields legend={VALUES.of(name, VALUES.open(empty, asked.size - empty))} questions={open} {...fields} />
+      <ParamFields legend={VALUES.of(name, VALUES.open(empty, open.length - empty))} questions={open} {...fields} />
       {isFoldShown && (
         <details className="folded" onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
           <summary>{VALUES.of(name, summary)}</summary>

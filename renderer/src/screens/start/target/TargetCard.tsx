@@ -1,4 +1,5 @@
 /** Asks where the systems are restored, once for each old host, and shows the pre-flight check of those targets. */
+import { useRef } from 'react';
 import { judgePreflight } from '../../../../../electron/contract/incident-check.ts';
 import { Site } from '../../../../../electron/contract/rebuild.ts';
 import { Button } from '../../../components/Buttons.tsx';
@@ -6,11 +7,9 @@ import { ErrorMessage } from '../../../components/ErrorMessage.tsx';
 import { RadioField } from '../../../components/Fields.tsx';
 import { Flag } from '../../../components/StatusLabels.tsx';
 import { systemName } from '../../../wording.ts';
-import { focusNextAnswer } from '../answer-focus.ts';
 import type { OperatorChoice } from '../OperatorFields.tsx';
-import { sortQuestions } from '../parameters/sort-questions.ts';
 import { ParamFields } from '../ParamFields.tsx';
-import { isPlacedByParams, type PlannedSystem } from '../plan-systems.ts';
+import type { PlannedSystem } from '../plan-systems.ts';
 import type { DraftProps } from '../start-draft.ts';
 import { PLACES, START } from '../texts.ts';
 import { type PreparedPlan, type PreparedSystem, runsOf } from '../use-recovery-plan.ts';
@@ -135,7 +134,7 @@ function TargetTable({ kind, ...props }: TargetProps & { kind: Site }) {
   );
 }
 
-/** The parameters that say where one system is restored, and what replaces the addresses and classes of its old site. */
+/** Asks what replaces the addresses and classes of a system's old site. */
 function SystemFields({ plan, onChange, system: { system, runbook, run } }: TargetProps & { system: PreparedSystem }) {
   const values = plan.values.of(runbook);
   const found = plan.check.latest?.systems.find((one) => one.system === system)?.rebuild;
@@ -143,10 +142,7 @@ function SystemFields({ plan, onChange, system: { system, runbook, run } }: Targ
   const isAddressAsked =
     (!isCluster && 'addresses' in values.typed) ||
     found?.findings.some(({ about, outcome }) => about === 'address' && outcome === 'fail') === true;
-  const questions = [
-    ...sortQuestions(run, isPlacedByParams(plan.systems, system)).ofPlaces,
-    ...run.questions.filter(({ name }) => isAddressAsked && run.rebuild !== undefined && name === 'addresses'),
-  ];
+  const questions = run.questions.filter(({ name }) => isAddressAsked && run.rebuild !== undefined && name === 'addresses');
   if (questions.length === 0 && !(isCluster && found != null)) return null;
   return (
     <div className="stack">
@@ -179,10 +175,12 @@ export function TargetCard({ operator, ...props }: TargetProps & { operator: Ope
     site,
     rebuilds: clusterSystemsOf(plan, site),
   }));
+  const details = useRef<HTMLDivElement>(null);
   const accepted = (): void => {
     check.again();
     plan.reload();
-    focusNextAnswer();
+    // The button is about to disappear with the focus.
+    details.current?.focus({ preventScroll: true });
   };
   return (
     <section className="card target-card" aria-label={START.where}>
@@ -211,7 +209,7 @@ export function TargetCard({ operator, ...props }: TargetProps & { operator: Ope
       {Site.options.map((one) => (
         <TargetTable key={one} kind={one} {...props} />
       ))}
-      <div className="target-details">
+      <div ref={details} tabIndex={-1} className="target-details">
         {free.length > 0 && !isNew && (
           <p className="t2">{isOriginalSilent ? SERVER.isGone(kind, sites.length) : SERVER.inPlace}</p>
         )}

@@ -1,20 +1,21 @@
 /** Explains the timeline: the signs of tampering, and the warnings about the selected restore point. */
 import { useState } from 'react';
-import type {
-  RestoreSelection,
-  RestoreTimeline,
-  RestoreWarning,
-} from '../../../../../electron/contract/restore-timeline.ts';
+import { PointStatus, type RestoreSelection, type RestoreTimeline, type RestoreWarning } from '../../../../../electron/contract/restore-timeline.ts';
 import { Button } from '../../../components/Buttons.tsx';
 import { ErrorMessage } from '../../../components/ErrorMessage.tsx';
 import { Glyph } from '../../../components/Glyph.tsx';
 import { Flag } from '../../../components/StatusLabels.tsx';
 import { useAction, useEngine } from '../../../engine-context.ts';
 import { systemName } from '../../../wording.ts';
-import { NOTES } from './texts.ts';
+import { NOTES, POINT_LOOKS } from './texts.ts';
 
 const FEW = 3;
-const SEVERE: readonly RestoreWarning['code'][] = ['tampered', 'failed', 'unlisted'];
+
+/** A warning about a backup has the same mark as on the timeline. */
+function lookOf(code: RestoreWarning['code']) {
+  const status = PointStatus.safeParse(code).data;
+  return status === undefined ? { tone: 'amber' as const } : { tone: POINT_LOOKS[status].tone, shape: POINT_LOOKS[status].shape };
+}
 
 function useFew<T>(items: readonly T[]) {
   const [showsAll, setShowsAll] = useState(false);
@@ -86,7 +87,7 @@ export function PointWarnings({ timeline, selection, by, onTested }: WarningsPro
         <div className="grow stack" role="status">
           {shown.map(({ code, text }) => (
             <p key={text} className="point-warning">
-              <Glyph tone={SEVERE.includes(code) ? 'red' : code === 'untested' ? 'grey' : 'amber'} />
+              <Glyph {...lookOf(code)} />
               {text}
             </p>
           ))}

@@ -94,6 +94,7 @@ export function Timeline({ points, systems, selected, lastClean, outage, lost, o
   const widths = shown.map(() => 'minmax(0, 1fr)');
   if (outageAt !== null) widths.splice(outageAt, 0, '5rem');
   const span = outageAt === null || index < first ? 0 : outageAt - (index - first);
+  const hasCaptionBetween = lastClean !== null && Date.parse(lastClean) > Date.parse(selected);
   const page = (by: number): void => setView({ selected, first: clamp(first + by * (COLUMNS - 1)) });
   return (
     <div className={`points${rows.length > 4 ? ' dense' : ''}`}>
@@ -154,7 +155,7 @@ export function Timeline({ points, systems, selected, lastClean, outage, lost, o
             <span>{formatHourMinute(outage)}</span>
           </div>
         )}
-        {lost !== null && span > 0 && (
+        {lost !== null && span > 0 && !hasCaptionBetween && (
           <div
             className="lost"
             style={{ gridColumn: `${index - first + 1} / span ${span}`, marginLeft: `calc(${50 / span}% + 2.375rem)` }}
