@@ -37,7 +37,7 @@ async function prepareAttack(): Promise<CommandFolder> {
     const definition = {
       ...{ system, title: system, depends_on, targets: { rto: '4h', rpo: '48h' } },
       backups: { files: { at: join(cli.folder, 'nas', `${system}-*.tar`) } },
-      places: { here: 'laptop', live: { folder: join(cli.folder, 'live', system) } },
+      places: { here: 'laptop', live: { folder: join(cli.folder, 'live', system), on: 'here' } },
     };
     const step = { id: 'restore', kind: 'restore', backup: 'files', on: 'live', replace: false };
     const id = `${system}-restore`;

@@ -15,13 +15,7 @@ import type { RunbookRow } from '../../../../electron/contract/methods.ts';
 import type { ParamQuestion } from '../../../../electron/contract/run-methods.ts';
 import type { RunSummary } from '../../../../electron/contract/run/summary.ts';
 import type { Mode } from '../../../../electron/contract/vocabulary.ts';
-import {
-  formatDuration,
-  formatUtcDateTime,
-  joinWithAnd,
-  pluralize,
-  SPELLED_OUT,
-} from '../../../../electron/contract/wording.ts';
+import { formatDuration, formatUtcDateTime, joinWithAnd, pluralize } from '../../../../electron/contract/wording.ts';
 import { rich } from '../../rich.ts';
 import { timeZoneName } from '../../use-now.ts';
 import {

@@ -33,7 +33,7 @@ function Overrides({ plan, system, by }: Pick<ParametersProps, 'plan' | 'by'> & 
           runbook={slot.called ?? runbook}
           slot={slot}
           question={run.questions.find(({ name }) => name === slot.name)}
-          value={typed[slot.name] ?? params[slot.name] ?? slot.chosen?.value ?? ''}
+          value={typed[slot.name] ?? ofPoint[slot.name] ?? slot.chosen?.value ?? ''}
           since={Date.parse(plan.since)}
           by={by}
           onChoose={(value) => set(slot.name, value)}

@@ -22,7 +22,15 @@ interface SystemParametersProps {
 }
 
 /** Key this component by runbook. */
-export function SystemParameters({ mode, run, values, name, suspects = [], isBrief = false, more = null }: SystemParametersProps) {
+export function SystemParameters({
+  mode,
+  run,
+  values,
+  name,
+  suspects = [],
+  isBrief = false,
+  more = null,
+}: SystemParametersProps) {
   const { questions, confirm = [], fixed = [] } = run;
   const fields = { values: values.typed, onChange: values.setJudged, onType: values.setTyped };
   const free = questions.filter((one) => !fixed.includes(one.name));

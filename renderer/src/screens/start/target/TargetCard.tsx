@@ -142,7 +142,9 @@ function SystemFields({ plan, onChange, system: { system, runbook, run } }: Targ
   const isAddressAsked =
     (!isCluster && 'addresses' in values.typed) ||
     found?.findings.some(({ about, outcome }) => about === 'address' && outcome === 'fail') === true;
-  const questions = run.questions.filter(({ name }) => isAddressAsked && run.rebuild !== undefined && name === 'addresses');
+  const questions = run.questions.filter(
+    ({ name }) => isAddressAsked && run.rebuild !== undefined && name === 'addresses',
+  );
   if (questions.length === 0 && !(isCluster && found != null)) return null;
   return (
     <div className="stack">

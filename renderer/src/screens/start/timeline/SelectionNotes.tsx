@@ -1,6 +1,11 @@
 /** Explains the timeline: the signs of tampering, and the warnings about the selected restore point. */
 import { useState } from 'react';
-import { PointStatus, type RestoreSelection, type RestoreTimeline, type RestoreWarning } from '../../../../../electron/contract/restore-timeline.ts';
+import {
+  PointStatus,
+  type RestoreSelection,
+  type RestoreTimeline,
+  type RestoreWarning,
+} from '../../../../../electron/contract/restore-timeline.ts';
 import { Button } from '../../../components/Buttons.tsx';
 import { ErrorMessage } from '../../../components/ErrorMessage.tsx';
 import { Glyph } from '../../../components/Glyph.tsx';
@@ -14,7 +19,9 @@ const FEW = 3;
 /** A warning about a backup has the same mark as on the timeline. */
 function lookOf(code: RestoreWarning['code']) {
   const status = PointStatus.safeParse(code).data;
-  return status === undefined ? { tone: 'amber' as const } : { tone: POINT_LOOKS[status].tone, shape: POINT_LOOKS[status].shape };
+  return status === undefined
+    ? { tone: 'amber' as const }
+    : { tone: POINT_LOOKS[status].tone, shape: POINT_LOOKS[status].shape };
 }
 
 function useFew<T>(items: readonly T[]) {

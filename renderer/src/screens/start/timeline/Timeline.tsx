@@ -158,7 +158,7 @@ export function Timeline({ points, systems, selected, lastClean, outage, lost, o
         {lost !== null && span > 0 && !hasCaptionBetween && (
           <div
             className="lost"
-            style={{ gridColumn: `${index - first + 1} / span ${span}`, marginLeft: `calc(${50 / span}% + 2.375rem)` }}
+            style={{ gridColumn: `${index - first + 1} / span ${span}`, marginLeft: `calc(${50 / span}% + 2.5625rem)` }}
           >
             <span>{TIMELINE.lost(lost)}</span>
           </div>
