@@ -12,6 +12,7 @@ import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { useQuery } from '../../engine-context.ts';
 import { useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
 import { DemoStart } from './DemoStart.tsx';
+import { inheritTargets } from './plan-systems.ts';
 import { findRecoveryPair, withPairsMerged } from './recovery-pair.ts';
 import { RecoveryForm } from './RecoveryForm.tsx';
 import { EMPTY_START_DRAFT, type StartDraft } from './start-draft.ts';
@@ -57,7 +58,13 @@ interface LoadedProps extends StartProps {
 
 /** A host with signs of ransomware is recovered as a whole, even if the user came from one of its systems. */
 function preselect({ route: { runbook, mode }, home, catalog }: LoadedProps): string[] {
-  const alarmed = home.systems.filter(({ system, verdict }) => catalog.alarmed.includes(system) && verdict !== 'down');
+  // The alarm outlasts a recovery, and a system that has just been recovered must not be restored again by default.
+  const handled = (home.incidents ?? [])
+    .filter((incident) => incident.mode === 'live')
+    .flatMap(({ members }) => members.filter(({ state }) => state === 'recovered').map(({ system }) => system));
+  const alarmed = home.systems.filter(
+    ({ system, verdict }) => catalog.alarmed.includes(system) && verdict !== 'down' && !handled.includes(system),
+  );
   const isAlarm = mode === 'live' && (runbook === null || alarmed.some(({ runbooks }) => runbooks.includes(runbook)));
   const others = isAlarm ? alarmed.filter(({ runbooks }) => runbook === null || !runbooks.includes(runbook)) : [];
   return [...(runbook === null ? [] : [runbook]), ...others.map(({ main_runbook }) => main_runbook)];
@@ -69,7 +76,10 @@ function Start(props: LoadedProps) {
   const [selected, setSelected] = useState(() => preselect(props));
   const [isPicking, setPicking] = useState(selected.length === 0);
   const [mode, setMode] = useState(route.mode);
-  const [draft, setDraft] = useState(EMPTY_START_DRAFT);
+  const [draft, setDraft] = useState<StartDraft>(() => ({
+    ...EMPTY_START_DRAFT,
+    ...inheritTargets(home.incidents ?? []),
+  }));
   const change = (part: Partial<StartDraft>): void => setDraft((old) => ({ ...old, ...part }));
   const cancel = (): void => (isPicking && selected.length > 0 ? setPicking(false) : go(route.from));
   useShortcuts([{ key: 'Escape', label: START.cancel, run: cancel }]);
@@ -82,8 +92,8 @@ function Start(props: LoadedProps) {
     if (ids.includes(DEMO_ID) && mode !== 'tabletop') return start({ runbook: DEMO_ID, mode: 'rehearsal' });
     setSelected(ids);
     setPicking(false);
-    const { outage, what, addresses, servers } = draft;
-    setDraft({ ...EMPTY_START_DRAFT, outage, what, addresses, servers });
+    const { outage, what, isAttack, addresses, servers } = draft;
+    setDraft({ ...EMPTY_START_DRAFT, outage, what, isAttack, addresses, servers });
   };
   if (isPicking) {
     const isLive = mode === 'live';

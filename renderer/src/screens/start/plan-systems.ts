@@ -1,6 +1,6 @@
 /** Turns the selected runbooks and the choice of servers into the runbook and the target of each system. */
 import type { IncidentOutlook } from '../../../../electron/contract/incident-start.ts';
-import type { IncidentMode, IncidentView } from '../../../../electron/contract/incident-view.ts';
+import type { IncidentMember, IncidentMode, IncidentView } from '../../../../electron/contract/incident-view.ts';
 import type { RunbookRow } from '../../../../electron/contract/methods.ts';
 import { findRecoveryPair } from './recovery-pair.ts';
 import type { StartDraft } from './start-draft.ts';
@@ -49,6 +49,21 @@ export function planSystems(
       const isNew = hasChoice ? server === 'new' : isLive && isRebuild;
       return { system, runbook: pair?.[server] ?? id, site, hasChoice, isNew, takesAddress: isNew && canMove };
     });
+}
+
+/** A site that an open incident has replaced stays replaced. Otherwise a new attempt would write to the old server. */
+export function inheritTargets(
+  incidents: readonly { members: readonly Pick<IncidentMember, 'system' | 'site' | 'target'>[] }[],
+): Pick<StartDraft, 'servers' | 'addresses'> {
+  // The list has the latest incident first, and the last entry of a site wins.
+  const moved = incidents
+    .toReversed()
+    .flatMap(({ members }) => members)
+    .flatMap(({ system, site, target }) => (target === undefined ? [] : [{ site: site ?? system, target }]));
+  return {
+    servers: Object.fromEntries(moved.map(({ site }) => [site, 'new'] as const)),
+    addresses: Object.fromEntries(moved.map(({ site, target }) => [site, target] as const)),
+  };
 }
 
 /** Returns the open incident that lists all of the runbooks. If a recovered system goes down again, that is a new one. */

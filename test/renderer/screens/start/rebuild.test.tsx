@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { formatHostAddress, paramsOfHost } from '../../../../electron/contract/host-address.ts';
 import type { IncidentCheck } from '../../../../electron/contract/incident-check.ts';
 import type { RebuildFinding } from '../../../../electron/contract/rebuild.ts';
-import { planSystems } from '../../../../renderer/src/screens/start/plan-systems.ts';
+import { inheritTargets, planSystems } from '../../../../renderer/src/screens/start/plan-systems.ts';
 import { findRecoveryPair, withPairsMerged } from '../../../../renderer/src/screens/start/recovery-pair.ts';
 import { NewCluster, Replacements } from '../../../../renderer/src/screens/start/target/NewCluster.tsx';
 import { PreflightCells, PreflightProblems } from '../../../../renderer/src/screens/start/target/Preflight.tsx';
@@ -98,6 +98,20 @@ describe('the runbook of each system', () => {
       ['wiki-restore', false],
       ['shop-restore', false],
     ]);
+  });
+
+  it('keeps the new server of the latest open incident', () => {
+    const { servers, addresses } = inheritTargets([
+      {
+        members: [
+          { system: 'wiki', site: 'srv1', target: 'root@new' },
+          { system: 'mail', site: 'srv2' },
+        ],
+      },
+      { members: [{ system: 'shop', site: 'srv1', target: 'root@earlier' }] },
+    ]);
+    expect(addresses).toEqual({ srv1: 'root@new' });
+    expect(planned(['wiki-restore'], servers)).toEqual([['wiki-restore', true]]);
   });
 
   it('restores data in place, unless the host was attacked', () => {
