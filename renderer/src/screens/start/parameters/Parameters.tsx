@@ -63,7 +63,7 @@ export function Parameters({ plan, systems, by, draft, onChange }: ParametersPro
   const [showsAll, setShowsAll] = useState(false);
   const isSeveral = systems.length > 1;
   const rows = systems.flatMap((system) => {
-    const { slots, others } = sortQuestions(system.run);
+    const { slots, others } = sortQuestions(system.run, plan.values.typedOf(system.runbook));
     const hasOverrides = slots.length > 0 || system.run.rebuild !== undefined;
     return hasOverrides || others.length > 0 ? [{ system, others, hasOverrides }] : [];
   });

@@ -8,6 +8,7 @@ import { RadioField } from '../../../components/Fields.tsx';
 import { Flag } from '../../../components/StatusLabels.tsx';
 import { systemName } from '../../../wording.ts';
 import type { OperatorChoice } from '../OperatorFields.tsx';
+import { addressParamsOf } from '../parameters/sort-questions.ts';
 import { ParamFields } from '../ParamFields.tsx';
 import type { PlannedSystem } from '../plan-systems.ts';
 import type { DraftProps } from '../start-draft.ts';
@@ -37,6 +38,17 @@ function chooseServers({ draft, onChange }: DraftProps, sites: readonly string[]
   onChange({ servers, confirmed: false });
 }
 
+/** Parameters override the target, so an address from the system page or an earlier attempt must give way. */
+function dropTypedAddresses(plan: PreparedPlan, systems: readonly PlannedSystem[]): void {
+  for (const { runbook, run } of runsOf(plan)) {
+    if (!systems.some((one) => one.runbook === runbook)) continue;
+    const { typed, setJudged } = plan.values.of(runbook);
+    const names = addressParamsOf(run);
+    if (names.some((name) => Object.hasOwn(typed, name)))
+      setJudged(Object.fromEntries(Object.entries(typed).filter(([name]) => !names.includes(name))));
+  }
+}
+
 function CheckStatus({ plan: { check } }: { plan: PreparedPlan }) {
   if (check.isChecking) return <span className="t3">{PLACES.testing}</span>;
   const { state, passed, of } = judgePreflight(check.result);
@@ -61,7 +73,10 @@ function SiteCell({ site, systems, ...props }: TargetProps & { site: string; sys
   const field = {
     site,
     address: draft.addresses[site] ?? '',
-    onChange: (address: string) => onChange({ addresses: { ...draft.addresses, [site]: address }, confirmed: false }),
+    onChange: (address: string): void => {
+      dropTypedAddresses(plan, systems);
+      onChange({ addresses: { ...draft.addresses, [site]: address }, confirmed: false });
+    },
   };
   return (
     <td rowSpan={systems.length} className="site">
