@@ -1,5 +1,5 @@
 /** Starts the live recovery or the rehearsal of one or more systems, to one restore point. */
-import type { ReactNode } from 'react';
+import { type ReactNode, useState } from 'react';
 import type { HomeView } from '../../../../electron/contract/home.ts';
 import type { IncidentOutlook } from '../../../../electron/contract/incident-start.ts';
 import { useNavigation } from '../../app/navigation.ts';
@@ -91,6 +91,7 @@ function PreparedForm({ plan, home, draft, onChange, children }: RecoveryFormPro
   useAnswerFocus();
   const operator = useOperatorChoice(outlook.operators);
   const begin = useBegin(plan, draft, operator);
+  const [isTimeInvalid, setTimeInvalid] = useState(false);
   const runs = runsOf(plan);
   const by = outlook.operators.find(({ id }) => id === operator.person)?.name ?? draft.by.trim();
   const { title, detail, loss } = describePlan(plan);
@@ -101,7 +102,13 @@ function PreparedForm({ plan, home, draft, onChange, children }: RecoveryFormPro
         {children}
       </PageHead>
       <IncidentFields {...form} />
-      <RestorePointCard plan={plan} lost={loss?.seconds ?? null} by={by} onSelect={(point) => onChange({ point })} />
+      <RestorePointCard
+        plan={plan}
+        lost={loss?.seconds ?? null}
+        by={by}
+        onSelect={(point) => onChange({ point, confirmed: false })}
+        onInvalid={setTimeInvalid}
+      />
       {mode === 'live' && <TargetCard {...form} operator={operator} />}
       {outlook.systems.map(({ system, problem }) => (
         <ErrorMessage key={system} error={problem} />
@@ -131,7 +138,7 @@ function PreparedForm({ plan, home, draft, onChange, children }: RecoveryFormPro
         <PrimaryButton
           id={`start ${mode}`}
           label={begin.busy ? START.starting : MODES[mode].start}
-          missing={findMissing(plan, draft, operator) ?? undefined}
+          missing={isTimeInvalid ? MISSING.point : (findMissing(plan, draft, operator) ?? undefined)}
           busy={begin.busy || !plan.isListed}
           onPress={begin.run}
         />

@@ -345,6 +345,7 @@ export const WARNINGS = {
 /** Validation messages of the start form. */
 export const MISSING = {
   outage: 'Enter the incident start time.',
+  point: 'Correct or clear the point in time.',
   value: (prompt: string) => `Required: ${prompt}`,
   validValue: (prompt: string, problem: string) => `${prompt}: ${problem}`,
   problem: (system: string) => `${systemName(system)} cannot start. See the error above.`,

@@ -19,7 +19,13 @@ import { withSelection } from './timeline-layout.ts';
 import { Timeline } from './Timeline.tsx';
 import './timeline.css';
 
-function TimeField({ timeline, onSelect }: { timeline: RestoreTimeline; onSelect(at: string): void }) {
+interface TimeFieldProps {
+  timeline: RestoreTimeline;
+  onSelect(at: string): void;
+  onInvalid(isInvalid: boolean): void;
+}
+
+function TimeField({ timeline, onSelect, onInvalid }: TimeFieldProps) {
   const [entry, setEntry] = useState<{ text: string; problem: string | null }>({ text: '', problem: null });
   const apply = (text: string): void => {
     const now = Date.now();
@@ -27,6 +33,7 @@ function TimeField({ timeline, onSelect }: { timeline: RestoreTimeline; onSelect
     const problem = 'problem' in read ? toSentence(read.problem) : read.at > now ? TYPED_TIME.future : null;
     // The headline and the timeline show an accepted time, so the field cannot contradict a later selection.
     setEntry(problem === null || text === '' ? { text: '', problem: null } : { text, problem });
+    onInvalid(problem !== null && text !== '');
     if ('at' in read && problem === null) onSelect(snapToRestorePoint(timeline, iso(read.at)));
   };
   const hasWal = timeline.systems.some(({ tracks }) => tracks.some(({ wal }) => wal !== null));
@@ -49,9 +56,11 @@ interface RestorePointCardProps {
   lost: number | null;
   by: string;
   onSelect(at: string | null): void;
+  /** Reports whether the field holds a time that was rejected. */
+  onInvalid(isInvalid: boolean): void;
 }
 
-export function RestorePointCard({ plan, lost, by, onSelect }: RestorePointCardProps) {
+export function RestorePointCard({ plan, lost, by, onSelect, onInvalid }: RestorePointCardProps) {
   const { timeline, restore, point, proposed, outlook } = plan;
   const listed = useMemo(() => (timeline === null ? [] : listRestorePoints(timeline)), [timeline]);
   const [isTyping, setTyping] = useState(false);
@@ -89,7 +98,7 @@ export function RestorePointCard({ plan, lost, by, onSelect }: RestorePointCardP
           })}
         </div>
       </header>
-      {isTyping && <TimeField timeline={timeline} onSelect={onSelect} />}
+      {isTyping && <TimeField timeline={timeline} onSelect={onSelect} onInvalid={onInvalid} />}
       {point !== null && (
         <Timeline
           {...{ points, systems, lost, onSelect }}
