@@ -2,7 +2,14 @@
  * Time formatting for the renderer. UTC is primary and local time is secondary. Formatters shared with other outputs
  * are in `contract/wording.ts`.
  */
-import { formatRoughDuration, formatClock, formatDuration, formatMeasured } from '../../electron/contract/wording.ts';
+import {
+  formatRoughDuration,
+  formatClock,
+  formatDuration,
+  formatMeasured,
+  joinWithAnd,
+  systemName,
+} from '../../electron/contract/wording.ts';
 import type { Mode } from '../../electron/contract/vocabulary.ts';
 
 /** Mode names shown on the window frame. */
@@ -12,7 +19,16 @@ export const MODE_LABELS: Readonly<Record<Mode, string>> = {
   tabletop: 'Tabletop exercise',
 };
 
-export { systemName } from '../../electron/contract/wording.ts';
+export { systemName };
+
+const FEW_NAMES = 3;
+
+/** Lists system names, and only counts those beyond the first few. */
+export function nameSystems(systems: readonly { system: string }[]): string {
+  const names = [...new Set(systems.map(({ system }) => systemName(system)))];
+  const others = names.length - FEW_NAMES;
+  return joinWithAnd(others > 1 ? [...names.slice(0, FEW_NAMES), `${others} more`] : names);
+}
 
 const MONTHS = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
 const WEEKDAYS = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat'];

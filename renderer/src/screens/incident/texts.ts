@@ -2,21 +2,12 @@
 import type { IncidentMember, IncidentView, OperatorNeed } from '../../../../electron/contract/incident-view.ts';
 import type { RunView } from '../../../../electron/contract/run.ts';
 import { isServiceRecovered, judgeRun } from '../../../../electron/contract/run/outcome.ts';
-import { formatDuration, joinWithAnd, pluralize, toSentence } from '../../../../electron/contract/wording.ts';
+import { formatDuration, pluralize, toSentence } from '../../../../electron/contract/wording.ts';
 import { RUN_LABELS, type StatusLabel } from '../../components/texts.ts';
-import { formatHourMinute, formatMinutes, systemName } from '../../wording.ts';
+import { formatHourMinute, formatMinutes, nameSystems, systemName } from '../../wording.ts';
 import { describeDoneSteps, describeRunningSteps } from '../run/comms/texts.ts';
 import { isDeferredStepDue } from '../run/waiting-label.ts';
 import type { IncidentRuns } from './use-incident.ts';
-
-const MOST_NAMES = 4;
-
-/** Lists system names, and only counts those beyond the first few. */
-export function nameSystems(systems: readonly { system: string }[]): string {
-  const names = systems.map(({ system }) => systemName(system));
-  const named = MOST_NAMES - 1;
-  return joinWithAnd(names.length > MOST_NAMES ? [...names.slice(0, named), `${names.length - named} more`] : names);
-}
 
 export const LOADING = { title: 'Incident', loading: 'Loading incident…' };
 

@@ -3,14 +3,6 @@
  */
 import { createContext, useContext, useEffectEvent, useLayoutEffect, useMemo, useRef, useState } from 'react';
 
-export interface StepForm {
-  /** Overrides the button label once an option is selected, for example "Decide: restore to the VM". */
-  label: string | null;
-  /** Validation message, or null if the form can be submitted. */
-  missing: string | null;
-  submit(): void;
-}
-
 export interface StepFormSlot {
   current: { label: string | null; missing: string | null } | null;
   submit(): void;
@@ -35,7 +27,11 @@ export function useStepFormSlot(): StepFormSlot {
   );
 }
 
-/** Binds a form to the primary button while the form is mounted. */
+/**
+ * Binds a form to the primary button while the form is mounted.
+ * @param label Overrides the button label once an option is selected, for example "Decide: restore to the VM".
+ * @param missing Validation message, or null if the form can be submitted.
+ */
 export function useStepForm(label: string | null, missing: string | null, submit: () => void): void {
   const slot = useContext(StepFormContext);
   const offer = slot?.offer;

@@ -5,8 +5,9 @@ import { CheckField, TextField } from '../../components/Fields.tsx';
 import { Notice, StatusWord } from '../../components/StatusLabels.tsx';
 import { FAILED_BACKUP_LABEL, READINESS_LABELS, SIGNATURE_LABELS, type StatusLabel } from '../../components/texts.ts';
 import { isReadyToRun } from '../../../../electron/contract/vocabulary.ts';
+import { nameSystems } from '../../wording.ts';
 import type { DraftProps } from './start-draft.ts';
-import { nameSystems, WARNINGS } from './texts.ts';
+import { WARNINGS } from './texts.ts';
 
 interface Warning {
   system: string;

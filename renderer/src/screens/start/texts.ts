@@ -24,6 +24,7 @@ import {
   formatLocalTime,
   formatLongDay,
   formatMinutes,
+  nameSystems,
   systemName,
 } from '../../wording.ts';
 import type { StatusLabel } from '../../components/texts.ts';
@@ -35,14 +36,7 @@ type NamedRunbook = Pick<RunbookRow, 'title' | 'system' | 'example'>;
 
 type Systems = readonly { system: string }[];
 
-const FEW_NAMES = 3;
 const bold = (text: string): ReactNode => createElement('b', { className: 'semi t1' }, text);
-
-export function nameSystems(systems: Systems): string {
-  const names = [...new Set(systems.map(({ system }) => systemName(system)))];
-  const others = names.length - FEW_NAMES;
-  return joinWithAnd(others > 1 ? [...names.slice(0, FEW_NAMES), `${others} others`] : names);
-}
 
 /** Formats a date as `Wed 23 Sep`. */
 export const formatWeekday = (at: string): string => formatLongDay(Date.parse(at)).replace(/ \d+$/u, '');

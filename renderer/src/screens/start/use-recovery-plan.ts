@@ -65,7 +65,12 @@ function usePreflight(request: IncidentRequest | null) {
  * @param incident The incident that already lists their runbooks.
  * @param ongoing The incident that the engine would add them to.
  */
-function inheritFromIncident(incident: IncidentView | undefined, ongoing: IncidentOutlook['outage'], home: HomeView, draft: StartDraft) {
+function inheritFromIncident(
+  incident: IncidentView | undefined,
+  ongoing: IncidentOutlook['outage'],
+  home: HomeView,
+  draft: StartDraft,
+) {
   const kept = incident?.outage_at ?? (ongoing?.is_own === true ? ongoing.outage_at : null);
   return {
     outage: kept ?? (draft.outage === '' ? (ongoing?.outage_at ?? '') : draft.outage),
@@ -122,9 +127,8 @@ export function useRecoveryPlan(selection: Selection, home: HomeView, draft: Sta
   };
 }
 
-export type RecoveryPlan = ReturnType<typeof useRecoveryPlan>;
 /** The plan once the engine has answered. */
-export type PreparedPlan = RecoveryPlan & { outlook: IncidentOutlook };
+export type PreparedPlan = ReturnType<typeof useRecoveryPlan> & { outlook: IncidentOutlook };
 
 /** The systems that the engine could prepare, with the values that are still being typed. */
 export const runsOf = ({ outlook, values }: PreparedPlan) =>

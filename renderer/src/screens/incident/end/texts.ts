@@ -2,8 +2,7 @@
 import type { IncidentMode, IncidentView } from '../../../../../electron/contract/incident-view.ts';
 import { formatDuration, pluralize, SPELLED_OUT } from '../../../../../electron/contract/wording.ts';
 import type { StatusLabel } from '../../../components/texts.ts';
-import { systemName } from '../../../wording.ts';
-import { nameSystems } from '../texts.ts';
+import { nameSystems, systemName } from '../../../wording.ts';
 
 type Systems = readonly { system: string }[];
 type Objective = 'RTO' | 'RPO';

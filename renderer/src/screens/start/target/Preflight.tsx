@@ -4,8 +4,9 @@ import type { PlaceFinding } from '../../../../../electron/contract/place-tests.
 import type { RebuildFinding, Site } from '../../../../../electron/contract/rebuild.ts';
 import { capitalize } from '../../../../../electron/contract/wording.ts';
 import { Glyph } from '../../../components/Glyph.tsx';
+import { nameSystems } from '../../../wording.ts';
 import { OUTCOME_TONES } from '../PlaceTests.tsx';
-import { nameSystems, PLACES } from '../texts.ts';
+import { PLACES } from '../texts.ts';
 import { PREFLIGHT } from './texts.ts';
 
 type Outcome = RebuildFinding['outcome'];
