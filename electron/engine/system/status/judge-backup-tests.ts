@@ -1,8 +1,8 @@
 /** Evaluates the restore tests of a system's backups, and computes the expected data loss. No side effects. */
-import { describeAlarm, findAlarm, type RansomwareAlarm } from '../../../contract/comparison.ts';
+import { describeAlarm, describeLastClean, findAlarm, type RansomwareAlarm } from '../../../contract/comparison.ts';
 import type { PrerequisiteResult } from '../../../contract/prerequisites.ts';
 import { formatAgo, formatDuration, iso, systemName } from '../../../contract/wording.ts';
-import { describeSuspicion, findSuspicion, type Suspicion } from '../../../contract/suspicion.ts';
+import { findSuspicion, type Suspicion } from '../../../contract/suspicion.ts';
 import type { SystemBackup } from '../../recovery/copies/backup-series.ts';
 import { findFailure, findRecoverablePoint, newestProvenCopy, withoutSuspect } from './backup-history.ts';
 
@@ -51,7 +51,7 @@ export function judgeBackupTests(
     };
   const problem = findProblem(backups, latest, (lostSeconds ?? 0) > (rpoSeconds ?? Infinity));
   if (suspicion === undefined || problem?.code === 'failed') return { ...figures, problem };
-  const summary = `Its latest backups are suspect, because it shares a host with ${systemName(suspicion.system)}. ${describeSuspicion(suspicion)}`;
+  const summary = `Its latest backups are suspect, because it shares a host with ${systemName(suspicion.system)}; ${describeLastClean(suspicion)}.`;
   return { ...figures, problem: { code: 'suspect', state: 'warning', summary } };
 }
 
