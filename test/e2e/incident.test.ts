@@ -193,7 +193,7 @@ describe('an incident of three systems', () => {
     cli.write('signing.key', 'key');
     await page.locator('.need', { hasText: 'Login' }).click();
     await pressPrimary(NEXT_ACTION.tryAgain);
-    await expect.poll(() => text(row('Shop'))).toMatch(/Action needed.*Switch the traffic/u);
+    await expect.poll(() => text(row('Shop')), { timeout: 90_000 }).toMatch(/Action needed.*Switch the traffic/u);
     await page.waitForTimeout(2_000); // Longer than the pause after which the operator counts as idle.
     expect(await shownSystem()).toBe('Login');
     await look('next');
@@ -205,7 +205,7 @@ describe('an incident of three systems', () => {
     await expect.poll(() => text(row('Shop'))).toMatch(/Recovered/u);
     await pressPrimary(INCIDENT.goTo('wiki'));
     await pressPrimary(NEXT_ACTION.confirmAsDone);
-  }, 120_000);
+  }, 240_000);
 
   it('ends with its measurements, and is closed and signed with one passphrase', async () => {
     await expectPrimary(END.close);

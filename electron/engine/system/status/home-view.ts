@@ -114,6 +114,11 @@ function liveFirst<T extends { mode: string }>(things: readonly T[]): T[] {
 
 type Headline = { headline: string; detail: string };
 
+const MOST_NAMES_IN_HEADLINE = 4;
+
+const nameOrCount = (names: readonly string[]): string =>
+  names.length > MOST_NAMES_IN_HEADLINE ? `${names.length} systems` : joinWithAnd(names);
+
 function incidentHeadline({ title, mode, total, members }: IncidentView, systems: readonly SystemRow[]): Headline {
   const names = (states: readonly string[]): string[] => [
     ...new Set(members.filter(({ state }) => states.includes(state)).map(({ system }) => systemName(system))),
@@ -131,12 +136,12 @@ function incidentHeadline({ title, mode, total, members }: IncidentView, systems
   const row = systems.find(({ system, verdict }) => verdict === 'down' && down.includes(systemName(system)));
   if (down.length === 0 && total.of > 0)
     return {
-      headline: `Recovery of ${names(['recovered']).join(' and ')} is complete`,
+      headline: `Recovery of ${nameOrCount(names(['recovered']))} is complete`,
       detail: 'Confirm that service is restored, then close the incident.',
     };
   if (row === undefined) return { headline: `Open incident: ${title}`, detail: `${back}${last}` };
   return {
-    headline: `${down.join(' and ')} ${down.length === 1 ? 'is' : 'are'} ${row.answer.replace('Down', 'down')}`,
+    headline: `${nameOrCount(down)} ${down.length === 1 ? 'is' : 'are'} ${row.answer.replace('Down', 'down')}`,
     detail: total.of === 1 ? row.because : `${back}${last}`,
   };
 }

@@ -133,6 +133,8 @@ function ClosingForm({ incident, runs, summary }: Outage) {
     [!isUnfinished || form.reason, FORM.needReason],
     [form.by, FORM.needName],
   );
+  // The form opens complete, so one Enter too many must not close the incident without a signature.
+  const isUnsigned = maySign && !passphrase.isTyped;
   const kept = describeKept(offers.filter((offer) => form.keep.includes(offer.id)));
   const closing = {
     ...answers,
@@ -176,11 +178,16 @@ function ClosingForm({ incident, runs, summary }: Outage) {
             <div className="row wrap">
               <PrimaryButton
                 id={`close ${incident.id}`}
-                label={close.busy ? CLOSING.closing : CLOSING.submit(maySign && passphrase.isTyped)}
-                missing={missing}
+                label={close.busy ? CLOSING.closing : CLOSING.submit(maySign)}
+                missing={missing ?? (isUnsigned ? FORM.needPassphrase : undefined)}
                 busy={close.busy}
                 onPress={close.run}
               />
+              {isUnsigned && (
+                <Button look="quiet" disabled={missing !== undefined || close.busy} onPress={close.run}>
+                  {CLOSING.submit(false)}
+                </Button>
+              )}
               <Button look="quiet" to={back}>
                 {CLOSING.later}
               </Button>

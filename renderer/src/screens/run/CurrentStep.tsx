@@ -233,7 +233,9 @@ export function CurrentStep(props: CurrentStepProps) {
         {view.resumable !== true && view.edited !== undefined && (
           <Edited view={view} onChoose={() => run.chooseText()} />
         )}
-        {outcome !== null && step === null && <RunSummary view={view} outcome={outcome} onSelect={onSelect} />}
+        {outcome !== null && step === null && (
+          <RunSummary view={view} outcome={outcome} statesResult={heading !== undefined} onSelect={onSelect} />
+        )}
         {pace === undefined || step === null ? (
           body
         ) : (

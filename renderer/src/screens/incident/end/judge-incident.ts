@@ -9,7 +9,6 @@ import {
   type RunOutcome,
 } from '../../../../../electron/contract/run/outcome.ts';
 import type { StatusLabel } from '../../../components/texts.ts';
-import { systemName } from '../../../wording.ts';
 import { recoveryTime } from '../../run/objectives.ts';
 import { readHealth } from '../../run/rebuild/rebuild-facts.ts';
 import { HEALTH_LABELS, VERDICT } from './texts.ts';
@@ -54,8 +53,9 @@ function warningsOf({ view, isRtoMet, isRpoMet, state, copies }: SystemResult): 
 
 export function judgeIncident(incident: IncidentView, systems: readonly SystemResult[]): RunOutcome {
   const noun = VERDICT.noun(incident.mode);
-  const warnings = systems.flatMap((one) =>
-    warningsOf(one).map((warning) => (systems.length === 1 ? warning : `${systemName(one.system)}: ${warning}`)),
+  const all = systems.flatMap((one) => warningsOf(one).map((warning) => ({ system: one.system, warning })));
+  const warnings = [...Map.groupBy(all, ({ warning }) => warning)].map(([warning, owners]) =>
+    systems.length === 1 ? warning : VERDICT.warning(owners, warning),
   );
   const down = systems.filter(({ result }) => result === 'down');
   const unverified = systems.filter(({ result }) => result === 'unverified');
@@ -79,7 +79,7 @@ export function readSystemHealth({ view, said }: SystemResult): { check: string;
   );
   const check = step?.captures['health_url']?.replace(/^https?:\/\//u, '') ?? step?.title ?? '';
   if (said === 'no' || said === 'partly') return { check, status: HEALTH_LABELS.disputed };
-  if (step === undefined) return { check, status: HEALTH_LABELS.none };
+  if (step === undefined) return { check, status: view === undefined ? HEALTH_LABELS.notRun : HEALTH_LABELS.none };
   const deviation = deviationOf(step);
   const isManual = deviation === 'manual' || (deviation === null && step.asks !== null);
   if (isManual) return { check, status: HEALTH_LABELS.manual };

@@ -26,6 +26,8 @@ export const VERDICT = {
   unverified: (systems: Systems) => `${are(systems)} not verified as fully working.`,
   recovered: (incident: IncidentView, systems: Systems, late: Systems) =>
     `${are(systems)} recovered${describePlace(incident)}.${late.length === 0 ? '' : ` ${nameSystems(late)} missed an objective.`}`,
+  warning: (systems: Systems, warning: string) =>
+    `${systems.map(({ system }) => systemName(system)).join(', ')}: ${warning}`,
   notStarted: 'The recovery was not started.',
   unfinished: 'The run has not finished.',
   partly: 'It was closed as partly recovered.',
@@ -51,14 +53,14 @@ export const FIGURES = {
   notMeasured: 'Not measured',
   period: (from: string, to: string | null) =>
     to === null ? `The incident started at ${from} UTC` : `From the incident start at ${from} to ${to} UTC`,
-  restoredTo: (time: string | null) => (time === null ? 'Measured from the restored data' : `Restored to ${time} UTC`),
+  restoredTo: (time: string | null) => (time === null ? '' : `Restored to ${time} UTC`),
   objective: (name: Objective) => `Targets are each system’s ${SPELLED_OUT[name]}`,
   target: (seconds: number | null) => (seconds === null ? 'no target' : `target ${formatDuration(seconds)}`),
   count: (some: number, all: number) => `${some} of ${all}`,
   healthNote: (manual: number, sandbox: boolean) =>
     manual > 0
       ? `${pluralize(manual, 'system was', 'systems were')} confirmed manually`
-      : `Checked ${sandbox ? 'in the sandbox' : 'on each system’s target'}`,
+      : `Checked ${sandbox ? 'in the sandbox' : 'automatically by the runbooks'}`,
 };
 
 export function objectiveLabel(name: Objective, isMet: boolean | null): StatusLabel {

@@ -11,15 +11,18 @@ import { RebuildSummary } from '../rebuild/RebuildSummary.tsx';
 interface RunSummaryProps {
   view: RunView;
   outcome: RunOutcome;
+  /** True if no banner above states the result. */
+  statesResult: boolean;
   onSelect(id: string): void;
 }
 
-export function RunSummary({ view, outcome: { warnings }, onSelect }: RunSummaryProps) {
+export function RunSummary({ view, outcome: { title, summary, warnings }, statesResult, onSelect }: RunSummaryProps) {
   // After an abort, most steps have not run. The warning gives their number.
   const deviating = countedSteps(view).filter((step) => ![null, 'not-run'].includes(deviationOf(step)));
   return (
     <>
-      {view.rebuild === undefined && <PanelHead title={END.summary} detail={END.hint} />}
+      {statesResult && <PanelHead title={title} detail={summary} />}
+      {!statesResult && view.rebuild === undefined && <PanelHead title={END.summary} detail={END.hint} />}
       {warnings.length > 0 && (
         <Notice tone="amber">
           <ul aria-label={END.warnings}>
