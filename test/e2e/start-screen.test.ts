@@ -41,7 +41,9 @@ async function prepareAttack(): Promise<CommandFolder> {
     };
     const step = { id: 'restore', kind: 'restore', backup: 'files', on: 'live', replace: false };
     const id = `${system}-restore`;
-    const folder = writeSystem(join(cli.folder, system), definition, { [id]: runbookText(id, [step], { system }) });
+    const folder = writeSystem(join(cli.folder, system), definition, {
+      [id]: runbookText(id, [step], { system, pace: 'lines' }),
+    });
     const added = await cli.run('runbook', 'add', folder, '--link', '--sign', '--by', KIM.name);
     expect(added.status, added.stdout + added.stderr).toBe(0);
     await cli.run('ready', id);
