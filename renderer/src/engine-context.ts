@@ -48,9 +48,9 @@ export function useEngineEvents(listener: (event: EngineEvent) => void): void {
 }
 
 /** Refetches the query on every `home.changed` event. */
-export function useReloadOnHomeChange({ reload }: Pick<Query<unknown>, 'reload'>): void {
+export function useReloadOnHomeChange({ refresh }: Refreshable): void {
   useEngineEvents((event) => {
-    if (event.event === 'home.changed') reload();
+    if (event.event === 'home.changed') refresh();
   });
 }
 
@@ -58,6 +58,11 @@ export interface Query<T> {
   result: T | null;
   error: ErrorEnvelope | null;
   reload(): void;
+}
+
+interface Refreshable {
+  /** Like `reload`, but waits for a call that is in progress. Parallel runs change faster than the engine can answer. */
+  refresh(): void;
 }
 
 type Answer<T> = { of: string; result: T | null; error: ErrorEnvelope | null };
@@ -72,7 +77,7 @@ export function useQuery<M extends MethodName>(
   method: M,
   params: MethodParams<M> | null,
   known: { result: MethodResult<M>; isOutdated(): boolean } | null = null,
-): Query<MethodResult<M>> {
+): Query<MethodResult<M>> & Refreshable {
   const { client } = useEngine();
   const state = useEngineState();
   const [round, reload] = useReducer((n: number) => n + 1, 0);
@@ -81,24 +86,29 @@ export function useQuery<M extends MethodName>(
     known === null || of === null ? null : { of, result: known.result, error: null },
   );
   const isKnown = useRef(answer !== null);
+  const call = useRef<{ isOutdated: boolean } | null>(null);
   const ask = useEffectEvent((question: string, isStale: () => boolean) => {
     if (params === null) return;
     if (isKnown.current) {
       isKnown.current = false;
       if (known?.isOutdated() === false) return;
     }
+    const own = { isOutdated: false };
+    call.current = own;
+    const settle = (next: (old: typeof answer) => typeof answer): void => {
+      if (isStale()) return;
+      setAnswer(next);
+      call.current = null;
+      if (own.isOutdated) reload();
+    };
     client.call(method, params).then(
-      (result) => {
-        if (!isStale()) setAnswer({ of: question, result, error: null });
-      },
-      (thrown: unknown) => {
-        if (!isStale())
-          setAnswer((old) => ({
-            of: question,
-            result: old?.of === question ? old.result : null,
-            error: toEnvelope(thrown),
-          }));
-      },
+      (result) => settle(() => ({ of: question, result, error: null })),
+      (thrown: unknown) =>
+        settle((old) => ({
+          of: question,
+          result: old?.of === question ? old.result : null,
+          error: toEnvelope(thrown),
+        })),
     );
   });
   useEngineEvents((event) => needsRefetch(method, event) && reload());
@@ -108,10 +118,15 @@ export function useQuery<M extends MethodName>(
     ask(of, () => stale);
     return () => {
       stale = true;
+      call.current = null;
     };
   }, [of, state, round]);
   const current = answer !== null && answer.of === of ? answer : null;
-  return { result: current?.result ?? null, error: current?.error ?? null, reload };
+  const refresh = (): void => {
+    if (call.current === null) reload();
+    else call.current.isOutdated = true;
+  };
+  return { result: current?.result ?? null, error: current?.error ?? null, reload, refresh };
 }
 
 export interface Action<A extends unknown[]> {

@@ -5,6 +5,8 @@ import type { EventPublisher } from './serve-page.ts';
 
 /** View updates are coalesced to one per frame. */
 const VIEW_MS = 16;
+/** The home view takes far longer to build than a run's. Rebuilding it for every event would slow down transfers. */
+const HOME_MS = 500;
 /** Maximum delay before the view shows the time of the latest output. */
 const HEARD_MS = 1_000;
 /** Refresh interval for the views of active runs, which keeps their forecasts current. */
@@ -23,6 +25,7 @@ export class RunPublisher {
   readonly #talking = new Map<string, NodeJS.Timeout>();
   readonly #refresh: NodeJS.Timeout;
   #timer: NodeJS.Timeout | undefined;
+  #homeTimer: NodeJS.Timeout | undefined;
   #isHomeStale = false;
   #isClosed = false;
 
@@ -53,6 +56,7 @@ export class RunPublisher {
   close(): void {
     this.#isClosed = true;
     clearTimeout(this.#timer);
+    clearTimeout(this.#homeTimer);
     for (const timer of this.#talking.values()) clearTimeout(timer);
     clearInterval(this.#refresh);
   }
@@ -79,9 +83,18 @@ export class RunPublisher {
       const { publisher } = this.#host;
       for (const stale of this.#stale)
         publisher.emit({ event: 'run.changed', run: stale, view: this.#host.view(stale) });
-      if (this.#isHomeStale) publisher.emit({ event: 'home.changed' });
       this.#stale.clear();
-      this.#isHomeStale = false;
+      this.#publishHome();
     }, VIEW_MS);
+  }
+
+  #publishHome(): void {
+    if (!this.#isHomeStale || this.#homeTimer !== undefined) return;
+    this.#isHomeStale = false;
+    this.#host.publisher.emit({ event: 'home.changed' });
+    this.#homeTimer = setTimeout(() => {
+      this.#homeTimer = undefined;
+      this.#publishHome();
+    }, HOME_MS).unref();
   }
 }
