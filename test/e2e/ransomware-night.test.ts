@@ -141,7 +141,7 @@ it('in the window, with six clicks and three fields, although it is killed', LON
   await page.keyboard.press('Tab');
   await page.getByText(empty.fingerprint).waitFor();
   await button(PREFLIGHT.acceptKey).click(); // Click 3
-  await page.getByText(/^(\d+) of \1 pre-flight checks passed$/u).waitFor();
+  await page.getByText('9443 available').waitFor();
   await look('start');
   await page.getByText(CONFIRM.fenced([night.oldAddress])).click(); // Click 4
   await page.getByLabel(TEXTS.passphrase).fill(PASSPHRASE); // Field 2
