@@ -148,7 +148,7 @@ it('in the window, with six clicks and three fields, although it is killed', LON
   await button(MODES.live.start).click(); // Click 5
   const row = (name: string): Locator => page.locator('.system-rows tr', { hasText: new RegExp(`^${name}`, 'u') });
   await row('Shop').getByText('Waiting for Login').waitFor();
-  await answerUntil(page, () => row('Shop').getByText('Restore data').isVisible()); // Field 3 and click 6 unlock the keys.
+  await answerUntil(page, () => row('Shop').getByText('Load images').isVisible()); // Field 3 and click 6 unlock the keys.
   await look('running');
 
   const window = opened.app.process();

@@ -21,7 +21,13 @@ const SYSTEMS = ['login', 'shop', 'wiki'] as const;
 const CLEAN_NIGHTS = 2;
 const WIKI_PAGE = 'Holiday calendar';
 const OPTIONS = {
-  login: ['--expect', 'user1@example.com', '--accept-unverified-text', '--not-needed', 'master-key=It encrypts nothing'],
+  login: [
+    '--expect',
+    'user1@example.com',
+    '--accept-unverified-text',
+    '--not-needed',
+    'master-key=It encrypts nothing',
+  ],
   shop: ['--depends-on', 'login'],
   wiki: ['--depends-on', 'login'],
 };
@@ -85,7 +91,9 @@ async function installCompany(lab: HostLab, host: Host): Promise<void> {
     sed -i "/^  worker:/,/backups$/d; s/'443:443'/'${PORTS.wiki}:443'/; s/shop.example.com/wiki.example.com:${PORTS.wiki}/" /srv/wiki/compose.yaml`);
   for (const system of ['login', 'wiki'] as const) {
     await installCertificate(lab, host, { hostName: `${system}.example.com`, folder: `/srv/${system}/certs` });
-    await host.run(`cd /srv/${system}; sed -i s/shop.example/${system}.example/ nginx.conf; docker compose up --detach`);
+    await host.run(
+      `cd /srv/${system}; sed -i s/shop.example/${system}.example/ nginx.conf; docker compose up --detach`,
+    );
   }
   await host.run(retried(`${inService(host, 'wiki', 'web')} shop order '${WIKI_PAGE}' 'Not public'`));
   await host.run(`${inService(host, 'wiki', 'web')} sh -c 'seq 100 >/app/uploads/logo.txt'`);

@@ -1,4 +1,5 @@
 /** After an attack, raises the action items to rotate the secrets that a run has restored. */
+import { z } from 'zod';
 import type { NewActionItem } from '../../../contract/after-action.ts';
 import { listCreatedAccounts } from '../../../contract/run/note-created-roles.ts';
 import { runbookOf } from '../../../contract/run/plan.ts';
@@ -63,7 +64,7 @@ export function raiseRotation(folder: RotationFolder, id: string): void {
       ...{ run: id, by: owner ?? 'Blackstart', owner, due },
     })),
   );
-  const items = events.map(({ data }) => actionItemKey(runbook, String(data['id'])));
+  const items = events.map(({ data }) => actionItemKey(runbook, z.string().parse(data['id'])));
   journal.appendAll([toListingEvent(journal, incident, id, { system, is_complete, secrets, items }), ...events]);
 }
 
