@@ -20,9 +20,14 @@ function identify(live: LiveRun, step: StepState, name: string): string | null {
   return places.length === 0 ? null : JSON.stringify(places);
 }
 
+const holderOf = ({ id }: LiveRun, step: string): string => `${id} ${step}`;
+
 export class SharedInputs {
   readonly #secrets = createSecretStore();
-  /** The runs that have had each secret's current value. If one of them asks again, that value was wrong. */
+  /**
+   * The steps that have had each secret's current value. If one of them asks again, that value was wrong. Parallel steps of
+   * one run wait separately.
+   */
   readonly #holders = new Map<string, Set<string>>();
   readonly #hostKeys = new Map<string, { fingerprint: string; by: string; unattended: boolean; runs: Set<string> }>();
 
@@ -41,7 +46,7 @@ export class SharedInputs {
       this.#secrets.put(id, Uint8Array.from(secret.bytes()), secret.source);
       this.#holders.set(id, new Set());
     }
-    this.#holders.get(id)?.add(live.id);
+    this.#holders.get(id)?.add(holderOf(live, data.step));
   }
 
   /** A secret is put into the run's store, because its event holds no value. */
@@ -57,9 +62,10 @@ export class SharedInputs {
 
   #giveSecret(live: LiveRun, step: StepState, name: string): RepeatedAnswer | null {
     const id = identify(live, step, name) ?? '';
+    const holder = holderOf(live, step.plan.path);
     const [secret, holders] = [this.#secrets.get(id), this.#holders.get(id)];
-    if (secret === null || holders === undefined || holders.has(live.id)) return null;
-    holders.add(live.id);
+    if (secret === null || holders === undefined || holders.has(holder)) return null;
+    holders.add(holder);
     const { source } = secret;
     // If the runbook's fingerprint does not match, the operator is asked.
     const stored = nullIfRefused(() => storeGivenSecret(live, step, name, Uint8Array.from(secret.bytes()), source));
