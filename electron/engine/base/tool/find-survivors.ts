@@ -69,11 +69,13 @@ export function parentsFirst<Entry extends Pick<ProcessEntry, 'pid' | 'parent'>>
  * @returns the PIDs that survived, for example in an uninterruptible read from a failed disk
  */
 export async function killSurvivors(find: () => Survivor[], graceMs = 5_000, lastMs = 3_000): Promise<number[]> {
-  const start = performance.now();
+  let start: number | undefined;
   const warned = new Set<number>();
   let pause = 5;
   for (;;) {
     const left = find();
+    // On a busy machine, the first scan can take longer than the grace period.
+    start ??= performance.now();
     const elapsed = performance.now() - start;
     if (left.length === 0 || elapsed > graceMs + lastMs) return left.map((survivor) => survivor.pid);
     for (const survivor of left) {

@@ -178,3 +178,16 @@ describe('the order of signals', () => {
     expect(parentsFirst(cycle)).toEqual(cycle);
   });
 });
+
+it('sends SIGTERM first, even if the scan takes longer than the grace period', async () => {
+  const child = spawn('sleep', ['300']);
+  const ended = new Promise((resolve) => child.once('exit', (_code, signal) => resolve(signal)));
+  const pid = child.pid ?? 0;
+  const trace = { processes: [{ pid, startTime: startTimeOf(pid) }], marker: newMarker() };
+  const scanSlowly = () => {
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 400);
+    return findSurvivors(trace);
+  };
+  await killSurvivors(scanSlowly, 300);
+  expect(await ended).toBe('SIGTERM');
+});
