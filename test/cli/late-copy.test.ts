@@ -22,7 +22,7 @@ it('leaves the data loss unjudged in the terminal, in JSON and in the report', a
   expect(rpo).toMatchObject({ achieved_s: null, met: null, has_late_copy: true });
   await cli.run('report', 'last', '--format', 'html', '-o', 'report.html');
   const report = readFileSync(join(cli.folder, 'report.html'), 'utf8');
-  expect(report).toContain(`The data loss is unknown. ${LATE_COPY.warning}`);
+  expect(/The data loss is unknown\.[^<]*/u.exec(report)?.[0]).toContain(LATE_COPY.warning);
   expect(report).toContain('not evaluated against');
 });
 

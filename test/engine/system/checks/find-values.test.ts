@@ -18,7 +18,7 @@ it('searches no arrays or enums, and reports a failed search without the data', 
   ];
   let search = '';
   const standInServer = async (sql: string): Promise<string> => {
-    if (sql === POSTGRES.columns) return types.map((type, index) => `"orders"\t"c${index}"\t${type}`).join('\n');
+    if (sql === POSTGRES.columns) return types.map((type, index) => `"orders"\t"c${index}"\t0\t${type}`).join('\n');
     search = sql;
     throw new QueryFailed('invalid input: "4111 1111"');
   };
