@@ -60,7 +60,7 @@ export interface Query<T> {
   reload(): void;
 }
 
-interface Refreshable {
+export interface Refreshable {
   /** Like `reload`, but waits for a call that is in progress. Parallel runs change faster than the engine can answer. */
   refresh(): void;
 }

@@ -11,7 +11,9 @@ it('docs/reference.md is up to date; to regenerate it, run "npm run reference"',
   const fresh = join(here.folder, 'reference.md');
   execFileSync(process.execPath, ['--no-warnings', join(ROOT, 'test', 'reference', 'write-reference.ts'), fresh]);
   const page = readFileSync(fresh, 'utf8');
-  expect(page).toMatch(/^- `recover \[SYSTEM\.{3}\]`.*\n.*`--incident-start TIME`.*\n {2}- JSON: `run`, or `incident`$/mu);
+  expect(page).toMatch(
+    /^- `recover \[SYSTEM\.{3}\]`.*\n.*`--incident-start TIME`.*\n {2}- JSON: `run`, or `incident`$/mu,
+  );
   expect(page).toMatch(/^\| `run[ `].* rto rpo /mu);
   expect(readFileSync(join(ROOT, 'docs', 'reference.md'), 'utf8').replaceAll('\r\n', '\n')).toBe(page);
 });
