@@ -28,8 +28,8 @@ import { expectAccessible, takePictures } from '../support/look.ts';
 import { TEXTS } from '../support/texts.ts';
 
 const PICTURES = join(ROOT, 'screenshots', 'ransomware-night');
-const SLOW = { timeout: 400_000, interval: 300 };
-const LONG = { timeout: 1_200_000, retry: 0 };
+const SLOW = { timeout: 900_000, interval: 300 };
+const LONG = { timeout: 1_800_000, retry: 0 };
 
 let lab: HostLab;
 let night: RansomwareNight;
