@@ -15,9 +15,14 @@ export function useLockedCredential(run: RunSession, sources: readonly string[])
   const unlock = useAction(async () => {
     const bytes = new TextEncoder().encode(passphrase.take());
     await client.call('credentials.unlock', { passphrase: bytes }).finally(() => bytes.fill(0));
-    // Parallel steps can be waiting for the same file.
-    const waiting = run.view?.steps.filter(({ waiting_for }) => waiting_for === 'secret') ?? [];
-    await Promise.all(waiting.map(({ id }) => run.send({ do: 'start', step: id })));
+    // Parallel steps can be waiting for the same file. In an incident, the engine may get to the others first.
+    const [first, ...others] = run.view?.steps.filter(({ waiting_for }) => waiting_for === 'secret') ?? [];
+    if (first !== undefined) await run.send({ do: 'start', step: first.id });
+    await Promise.allSettled(
+      others.map(({ id }) =>
+        client.call('run.command', { run: run.view?.id ?? '', command: { do: 'start', step: id } }),
+      ),
+    );
     reload();
   });
   const missing = unlock.busy ? SECRET.unlocking : passphrase.isTyped ? null : FORM.needPassphrase;
