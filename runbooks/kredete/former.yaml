@@ -63,7 +63,6 @@ runbooks:
       - see-dns
       - smoke-kubeconfig
       - name-stays
-      - find-full-backup
       - fetch-full-backup
       - backups-listed
       - deployments-run

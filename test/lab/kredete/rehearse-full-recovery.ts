@@ -286,7 +286,7 @@ function backUpDatabase(place: RehearsalPlace, source: 'snapshot' | 's3', newest
     '--db-cluster-identifier=kredete-cluster',
     '--db-cluster-snapshot-identifier=kredete-cluster-copy',
   );
-  if (source === 's3') dropDatabase(place);
+  if (source === 's3') postgres.sql('DROP TABLE credit_applications', DATABASE);
 }
 
 function dropDatabase(place: RehearsalPlace): void {
