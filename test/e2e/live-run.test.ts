@@ -366,8 +366,9 @@ describe('the run', () => {
 
   it('takes from another machine what a program printed that this laptop lacks, and judges it', async () => {
     await enterUntil(page, async () => (await primaryLabel(page)) === 'Retry');
-    await page.getByText('read-gauge was not found on this laptop.').waitFor();
-    await page.getByText('Read the staff at the upper gate.').waitFor();
+    const step = page.getByRole('region', { name: 'Current step' });
+    await step.getByText('read-gauge was not found on this laptop.').waitFor();
+    await step.getByText('Read the staff at the upper gate.').waitFor();
     await look('missing-program');
     await page.keyboard.press('h');
     await dialog.waitFor();
@@ -376,7 +377,7 @@ describe('the run', () => {
     await write(page, dialog.getByLabel(BY_HAND.outputOfCommand), 'empty, level 3');
     await look('by-hand');
     await sendWords(page, dialog, dialog.getByLabel(BY_HAND.reason.label), 'The keeper, at the lock');
-    await page.getByText('verification failed: The lock is full: expected').waitFor();
+    await step.getByText('verification failed: The lock is full: expected').waitFor();
     await page.keyboard.press('h');
     await dialog.waitFor();
     await write(page, dialog.getByLabel(BY_HAND.outputOfCommand), 'full, level 412');
