@@ -1,7 +1,7 @@
 /** Two systems share a host. One shows ransomware, so the later backups of both are suspect. */
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { mkdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
@@ -142,6 +142,14 @@ it('restores a suspect backup only with a reason, records the warning, and trust
   // These predate the recovery, but the uploads are sound again.
   backUp({ uploads: '08:00', orders: '08:01', pages: '08:03' });
   expect((await night()).summary).toBe('3 of 3 backups verified.');
+});
+
+it('does not pick a suspect backup for the test of an older one', async () => {
+  const { cli } = await prepareAttack();
+  for (const time of ['01:03', '02:03']) rmSync(join(cli.folder, 'nas/pages', fileOf('pages', time)));
+  const { backups } = NightlyResult.parse((await cli.run('prove', '--all', '--json')).json());
+  const older = backups.filter(({ copy }) => copy === 'older');
+  expect(older.map(({ check, made_at }) => [check, (made_at ?? '') < at('03:00')])).toEqual([['backup-orders', true]]);
 });
 
 it('selects the snapshot from before the attack for a rebuild', async () => {

@@ -157,7 +157,7 @@ function markSuspect(folder: DataFolder, items: readonly NightlyItem[]): Nightly
   return items.map((item) => {
     const at = Date.parse(item.recoverable_at ?? item.made_at ?? '');
     const suspicion = findSuspicion(suspicions.get(systems.get(item.runbook) ?? '') ?? [], at);
-    if (suspicion === undefined || item.copy !== 'newest' || !isProven(item.outcome)) return item;
+    if (suspicion === undefined || !isProven(item.outcome)) return item;
     return {
       ...item,
       outcome: 'warn',
@@ -286,7 +286,11 @@ async function proveOlder(folder: DataFolder, own: OwnBackup, request: NightRequ
     // A backup from a past attack must not trigger the alert again.
     const alarms = readProofMarks(folder.journal).filter(({ fault }) => fault === 'ransomware');
     const place = { at: backup.source.at, check: own.check.id };
-    const older = backup.copies.slice(1).filter((one) => !alarms.some((mark) => matchesRestorePoint(mark, one, place)));
+    const suspicions = folder.suspicions().get(own.runbook.front.system) ?? [];
+    const older = backup.copies
+      .slice(1)
+      .filter((one) => !alarms.some((mark) => matchesRestorePoint(mark, one, place)))
+      .filter(({ made_at }) => findSuspicion(suspicions, Date.parse(made_at)) === undefined);
     const among = older.length;
     const copy = among === 0 ? undefined : older[randomInt(among)];
     if (copy === undefined) return null;
