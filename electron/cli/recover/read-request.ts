@@ -38,9 +38,11 @@ export async function readRequest(
   const earlier = isSeveral ? undefined : findEarlierStart(folder, only, options.incident);
   const systems = isSeveral ? named : [await chooseOwnRunbook(session, folder, only, { options, earlier })];
   const inPlace = { systems, mode: 'live' } as const;
-  const targets = readTargets(selectSystems(folder, inPlace), options.to ?? []);
-  const selected = selectSystems(folder, { ...inPlace, targets });
-  const given = isSeveral ? groupParams(selected, options.param ?? {}) : null;
+  const sited = selectSystems(folder, inPlace);
+  const targets = readTargets(sited, options.to ?? []);
+  const given = isSeveral ? groupParams(sited, options.param ?? {}) : null;
+  // A target or a snapshot selects the rebuild.
+  const selected = selectSystems(folder, { ...inPlace, targets, params: Object.fromEntries(given ?? []) });
   const params = selected.map(({ system, runbook }): [string, Values] => [
     system,
     readRunParams(session, runbook, 'live', given === null ? options : { ...options, param: given.get(system) ?? {} }),

@@ -104,17 +104,28 @@ async function readTimeline(
   return { timeline: await read(selected), problems };
 }
 
-function withTarget(selected: SelectedSystem, { mode }: IncidentRequest): SelectedSystem & { params: Values } {
+function withTarget(selected: SelectedSystem, { mode, params: given }: IncidentRequest): SelectedSystem & { params: Values } {
   try {
     if (mode !== 'live' && selected.target !== null)
       throw new EngineError('usage', 'A new target is only for a live recovery.', {
         hint: 'A rehearsal uses a sandbox. Remove the target.',
       });
-    return { ...selected, params: paramsOfTarget(selected) };
+    const params = paramsOfTarget(selected);
+    refuseOtherHost(selected, params, given?.[selected.system] ?? {});
+    return { ...selected, params };
   } catch (thrown) {
     if (!(thrown instanceof EngineError)) throw thrown;
     return { ...selected, params: {}, problem: selected.problem ?? thrown };
   }
+}
+
+/** The run would restore to the host in the parameter, while the pre-flight check and the plan name the target. */
+function refuseOtherHost({ system, target }: SelectedSystem, ofTarget: Values, given: Values): void {
+  const name = Object.entries(ofTarget).find(([one, value]) => value !== '' && (given[one] ?? value) !== value)?.[0];
+  if (name === undefined) return;
+  throw new EngineError('usage', `The parameter ${name} of ${systemName(system)} conflicts with its target ${target}.`, {
+    hint: 'Remove the parameter, or change the target.',
+  });
 }
 
 /** With another backup, the run selects the snapshot that belongs to that one. */
