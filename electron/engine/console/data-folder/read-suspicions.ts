@@ -5,8 +5,9 @@ import type { JournalReader } from '../../record/journal/journal.ts';
 import { listSystemBackups } from '../../recovery/copies/backup-series.ts';
 import { readProofMarks } from '../../recovery/copies/proof-marks.ts';
 import { spreadSuspicion, type Suspicions } from '../../recovery/copies/spread-suspicion.ts';
+import { readIncidents } from '../../recovery/incident/read-incidents.ts';
 import { ownRunbooksIn } from '../../runbooks/format/examples.ts';
-import { siteOfSystem } from '../../system/definition/site-of.ts';
+import { listSitesOfSystem } from '../../system/definition/site-of.ts';
 import type { RunbookLibrary } from './runbook-library.ts';
 
 export interface SuspicionSources {
@@ -19,7 +20,14 @@ export function readSuspicions({ journal, library, runs }: SuspicionSources): Su
   const marks = readProofMarks(journal);
   if (!marks.some(({ fault }) => fault === 'ransomware')) return new Map();
   const ofRunbook = Map.groupBy(marks, ({ runbook }) => runbook);
-  const recoveries = runs.summaries().filter((run) => run.mode === 'live' && isMeasuredRecovery(run));
+  const closings = new Map(readIncidents(journal).map(({ id, closed }) => [id, closed && Date.parse(closed.at)]));
+  const recoveries = runs
+    .summaries()
+    .filter((run) => run.mode === 'live' && isMeasuredRecovery(run))
+    .map(({ system, finished_at, incident }) => {
+      const at = Date.parse(finished_at ?? '');
+      return { system, at, closedAt: incident === undefined ? at : (closings.get(incident.id) ?? Infinity) };
+    });
   const systems = Map.groupBy(ownRunbooksIn(library.list()), ({ front }) => front.system);
   return spreadSuspicion(
     [...systems].map(([system, runbooks]) => {
@@ -28,10 +36,10 @@ export function readSuspicions({ journal, library, runs }: SuspicionSources): Su
         .sort((a, b) => compareCodeUnits(a.at, b.at));
       return {
         system,
-        site: siteOfSystem(runbooks),
-        seenAt: own.flatMap(({ at, site }) => (site === null ? [] : [{ at: Date.parse(at), site }])),
+        sites: listSitesOfSystem(runbooks),
+        seenAt: own.flatMap(({ at, sites }) => (sites.length === 0 ? [] : [{ at: Date.parse(at), sites }])),
         backups: own.some(({ fault }) => fault === 'ransomware') ? listSystemBackups(runbooks, own) : [],
-        recoveries: recoveries.flatMap((run) => (run.system === system ? Date.parse(run.finished_at ?? '') : [])),
+        recoveries: recoveries.filter((run) => run.system === system),
       };
     }),
   );

@@ -7,7 +7,7 @@ import type { EventData, JournalEvent } from '../../record/journal/journal.ts';
 import type { PlannedCheck } from './plan-checks.ts';
 import { afterAccepting, CHANGES_ACCEPTED } from './accepted-changes.ts';
 import { factsOf } from '../../../contract/backup-facts.ts';
-import { siteOfSystem } from '../../system/definition/site-of.ts';
+import { listSitesOfSystem } from '../../system/definition/site-of.ts';
 
 export const READINESS_EVENTS = ['check.result', 'readiness.override', CHANGES_ACCEPTED] as const;
 
@@ -23,8 +23,8 @@ export const CheckRecorded = OfCheck.extend({
   summary: z.string(),
   evidence: Evidence,
   duration_ms: z.int(),
-  /** For a backup check, the host or cluster that the system ran on at the time. */
-  site: z.string().optional(),
+  /** For a backup check, the hosts or cluster that the system ran on at the time. */
+  sites: z.array(z.string()).optional(),
 });
 const OverrideRecorded = OfCheck.extend({ by: z.string(), reason: z.string() });
 
@@ -48,10 +48,10 @@ export function nameInRecord({
   openSubject,
 }: PlannedCheck): EventData & z.infer<typeof OfCheck> {
   const subjects = [subject, openSubject].flatMap(({ exact, ageless }) => [exact, ageless ?? []].flat());
-  const site = block.kind === 'backup' ? siteOfSystem([runbook]) : null;
+  const sites = block.kind === 'backup' ? listSitesOfSystem([runbook]) : [];
   return {
     ...{ runbook: runbook.front.id, sha256: runbook.sha256, check: block.id, subjects: [...new Set(subjects)] },
-    ...(site === null ? {} : { site }),
+    ...(sites.length === 0 ? {} : { sites }),
   };
 }
 

@@ -45,7 +45,7 @@ export interface ProofMark extends z.infer<typeof Looked> {
   /** It showed signs of ransomware, which a user has accepted as intended. */
   isAccepted: boolean;
   /** Where the system ran when a check recorded this result. */
-  site: string | null;
+  sites: readonly string[];
 }
 
 export function toMark(evidence: Evidence, about: Pick<ProofMark, 'at' | 'outcome' | 'summary' | 'check'>): ProofMark {
@@ -57,7 +57,7 @@ export function toMark(evidence: Evidence, about: Pick<ProofMark, 'at' | 'outcom
     newest_at: findRecoverableAt(evidence, about.at),
     isDoubted: false,
     isAccepted: false,
-    site: null,
+    sites: [],
   };
 }
 
@@ -105,12 +105,12 @@ function acceptMarks(marks: Map<string, ProofMark>, event: JournalEvent): void {
 
 function ofCheck({ data, wall: at }: JournalEvent): ProofMark | null {
   if (!isRecord(data['evidence']) || !('level' in data['evidence'] || 'fault' in data['evidence'])) return null;
-  const { outcome, summary, evidence, check, runbook, site = null } = CheckRecorded.parse(data);
+  const { outcome, summary, evidence, check, runbook, sites = [] } = CheckRecorded.parse(data);
   // The evidence includes `changes` only until a user accepts them.
   const isDoubted = factsOf(evidence).changes !== undefined;
   return outcome === 'unknown'
     ? null
-    : { ...toMark(evidence, { at, outcome, summary, check }), runbook, isDoubted, site };
+    : { ...toMark(evidence, { at, outcome, summary, check }), runbook, isDoubted, sites };
 }
 
 function ofProof(proof: BackupProof | undefined): ProofMark | null {

@@ -67,6 +67,18 @@ export function siteOfSystem(runbooks: readonly Pick<Runbook, 'system' | 'front'
   return sites.find((site) => site !== null) ?? null;
 }
 
+/** Returns the main site, and every other server that holds data of the system. */
+export function listSitesOfSystem(runbooks: readonly Pick<Runbook, 'system' | 'front'>[]): Site[] {
+  const ofData = runbooks.flatMap(({ system, front }) => {
+    const { places = {} } = system?.definition ?? {};
+    return Object.values(places)
+      .filter((place) => place !== 'laptop' && !('ssh' in place) && !('kubernetes' in place))
+      .map((place) => findSite(place, places, defaultsOf(front)))
+      .filter((site) => site !== LAPTOP_SITE);
+  });
+  return [...new Set([siteOfSystem(runbooks), ...ofData])].filter((site) => site !== null);
+}
+
 function findSite(place: Place | undefined, all: Readonly<Record<string, Place>>, values: Values): Site | null {
   if (place === 'laptop') return LAPTOP_SITE;
   if (place === undefined) return null;

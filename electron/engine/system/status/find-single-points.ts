@@ -1,7 +1,7 @@
 /** Finds the single points of failure of one system. What cannot be told is not reported. */
 import { createSinglePoint, type SinglePoint, worstFirst } from '../../../contract/single-points.ts';
 import { joinWithAnd } from '../../../contract/wording.ts';
-import { LAPTOP_SITE, type Site, siteOfSystem } from '../definition/site-of.ts';
+import { LAPTOP_SITE, listSitesOfSystem, type Site } from '../definition/site-of.ts';
 import { type BackupPlace, placeBackups, type PlacedBackup } from './backup-places.ts';
 import type { FilledRunbook } from './filled-runbook.ts';
 import { type KnownWays, listRecoveryNeeds, THIS_LAPTOP } from './recovery-needs.ts';
@@ -13,14 +13,14 @@ export function findSinglePoints(runbooks: readonly FilledRunbook[], known: Know
   const systems = [own.system];
   const keys = own.needs.filter(({ ways }) => ways.length > 0 && ways.every((way) => way === THIS_LAPTOP));
   const what = joinWithAnd(keys.map((need) => need.what));
-  const site = siteOfSystem(runbooks.map(({ runbook }) => runbook));
+  const sites = listSitesOfSystem(runbooks.map(({ runbook }) => runbook));
   return worstFirst([
     ...(keys.length === 0 ? [] : [createSinglePoint('key-on-laptop', systems, LAPTOP_SITE, what)]),
-    ...judgeBackups(systems, site, placeBackups(runbooks, known.mounts)),
+    ...judgeBackups(systems, sites, placeBackups(runbooks, known.mounts)),
   ]);
 }
 
-function judgeBackups(systems: string[], site: Site | null, backups: readonly PlacedBackup[]): SinglePoint[] {
+function judgeBackups(systems: string[], sites: readonly Site[], backups: readonly PlacedBackup[]): SinglePoint[] {
   const onlyAt = (isThere: (place: BackupPlace) => boolean): PlacedBackup[] =>
     backups.filter(({ places }) => places.every((place) => place !== null && isThere(place)));
   const report = (code: SinglePoint['code'], place: string, found: readonly PlacedBackup[]): SinglePoint[] => {
@@ -29,10 +29,9 @@ function judgeBackups(systems: string[], site: Site | null, backups: readonly Pl
     const some = `${names.length === 1 ? 'backup' : 'backups'} ${joinWithAnd(names)}`;
     return [createSinglePoint(code, systems, place, found.length === backups.length ? 'all backups' : some)];
   };
-  const onHost = onlyAt((place) => site !== null && place.isOn(site));
   const onLaptop = onlyAt(({ name }) => name === LAPTOP_SITE);
   const exposed = [
-    ...report('backups-on-production-host', site ?? '', onHost),
+    ...sites.flatMap((site) => report('backups-on-production-host', site, onlyAt((place) => place.isOn(site)))),
     ...report('backups-on-laptop', LAPTOP_SITE, onLaptop),
   ];
   // Those two already name the place, and are worse.

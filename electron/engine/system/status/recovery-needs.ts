@@ -6,7 +6,7 @@ import { SNAPSHOT_KEY } from '../../../contract/snapshot.ts';
 import type { Backup } from '../../../contract/system.ts';
 import { findStorage, type Mount } from '../../base/files/mount-table.ts';
 import { variablesIn } from '../../runbooks/format/template.ts';
-import { siteOfBackup, siteOfSystem } from '../definition/site-of.ts';
+import { listSitesOfSystem, siteOfBackup } from '../definition/site-of.ts';
 import type { FilledRunbook } from './filled-runbook.ts';
 
 /** For `paper`, `name` is the id of an escrowed key. */
@@ -98,7 +98,7 @@ function waysOfSource(source: SecretSource, known: KnownWays, pathOfFile: (file:
 function servicesOfBackup(runbook: Runbook, backup: Backup, fill: (text: string) => string): string[] {
   if (backup.or_at !== undefined) return [];
   const site = siteOfBackup(fill(backup.at));
-  return site !== null && site === siteOfSystem([runbook])
+  return site !== null && listSitesOfSystem([runbook]).includes(site)
     ? [runbook.front.system]
     : (backup.needs_alive ?? []).slice(0, 1);
 }

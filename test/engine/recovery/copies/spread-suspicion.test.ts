@@ -19,10 +19,12 @@ const tampered = (hour: number, baseline: number | null = null) =>
     last_clean_at: baseline === null ? null : at(baseline),
   });
 
+const recovered = (hour: number, closed = hour) => ({ at: ms(hour), closedAt: closed === Infinity ? closed : ms(closed) });
+
 function history(system: string, marks: ProofMark[], more: Partial<SystemHistory> = {}): SystemHistory {
-  return { system, site: 'srv1', seenAt: [], backups: [{ title: 'files', marks }], recoveries: [], ...more };
+  return { system, sites: ['srv1'], seenAt: [], backups: [{ title: 'files', marks }], recoveries: [], ...more };
 }
-const seen = (...sites: [number, string][]) => ({ seenAt: sites.map(([hour, site]) => ({ at: ms(hour), site })) });
+const seen = (...sites: [number, string][]) => ({ seenAt: sites.map(([hour, site]) => ({ at: ms(hour), sites: [site] })) });
 
 /** Returns the hours of the last clean backup, the first sign and the end, for each period of the last system. */
 function periods(...systems: SystemHistory[]): (number | null)[][] {
@@ -33,7 +35,7 @@ function periods(...systems: SystemHistory[]): (number | null)[][] {
 const NIGHT = [clean(0), clean(2), tampered(4, 2), tampered(6, 2)];
 
 it('spreads to the systems of the same host only', () => {
-  const elsewhere = [history('mail', [], { site: 'srv2' }), history('unknown', [], { site: null })];
+  const elsewhere = [history('mail', [], { sites: ['srv2'] }), history('unknown', [], { sites: [] })];
   const all = spreadSuspicion([history('shop', NIGHT), history('wiki', [clean(6)]), ...elsewhere]);
   expect([...all.keys()]).toEqual(['shop', 'wiki']);
   expect(all.get('wiki')).toEqual([
@@ -42,7 +44,7 @@ it('spreads to the systems of the same host only', () => {
       ...{ text: '45 files are encrypted.', accept_id: 'id6' },
     },
   ]);
-  expect(periods(history('shop', NIGHT, { site: null }), history('wiki', [], { site: null }))).toEqual([]);
+  expect(periods(history('shop', NIGHT, { sites: [] }), history('wiki', [], { sites: [] }))).toEqual([]);
 });
 
 it.each<[string, ProofMark[], (number | null)[][]]>([
@@ -74,23 +76,39 @@ it.each<[string, ProofMark[], (number | null)[][]]>([
 });
 
 it('ends for the whole host when the attacked system is recovered there, unless the signs return', () => {
-  const recoveries = [ms(1), ms(7)];
+  const recoveries = [recovered(1), recovered(7)];
   expect(periods(history('shop', NIGHT, { recoveries }), history('wiki', []))).toEqual([[2, 4, 7]]);
   expect(periods(history('shop', [...NIGHT, tampered(9, 2)], { recoveries }))).toEqual([[2, 4, null]]);
   expect(periods(history('shop', NIGHT), history('wiki', [], { recoveries }))).toEqual([[2, 4, null]]);
 });
 
+it('stays for a neighbour of a system that was recovered in place, until its own recovery or the end of the incident', () => {
+  const shop = (closed: number) => history('shop', NIGHT, { recoveries: [recovered(7, closed)] });
+  expect(periods(shop(Infinity))).toEqual([[2, 4, 7]]);
+  expect(periods(shop(Infinity), history('wiki', [clean(8)]))).toEqual([[2, 4, null]]);
+  expect(periods(shop(Infinity), history('wiki', [], { recoveries: [recovered(9)] }))).toEqual([[2, 4, 9]]);
+  expect(periods(shop(12), history('wiki', []))).toEqual([[2, 4, 12]]);
+});
+
+it('spreads through every host of a system, and stays with each of them', () => {
+  const seenAt = [{ at: ms(5), sites: ['srv1', 'db1'] }];
+  const shop = history('shop', NIGHT, { seenAt, sites: ['srv2', 'db1'], recoveries: [recovered(7)] });
+  expect(periods(shop, history('wiki', [], { sites: ['srv3', 'db1'] }))).toEqual([[2, 4, 7]]);
+  expect(periods(shop, history('login', [], { sites: ['srv1', 'db1'] }))).toEqual([[2, 4, null]]);
+  expect(periods(shop, history('mail', [], { sites: ['srv3'] }))).toEqual([]);
+});
+
 it('stays with the old host when the attacked system is rebuilt on a new one', () => {
-  const shop = history('shop', NIGHT, { site: 'srv2', recoveries: [ms(7)], ...seen([5, 'srv1']) });
+  const shop = history('shop', NIGHT, { sites: ['srv2'], recoveries: [recovered(7)], ...seen([5, 'srv1']) });
   const wiki = (more: Partial<SystemHistory>) => history('wiki', [], { ...seen([5, 'srv1']), ...more });
   expect(periods(shop)).toEqual([[2, 4, 7]]);
   expect(periods(shop, wiki({}))).toEqual([[2, 4, null]]);
-  expect(periods(shop, wiki({ recoveries: [ms(9)] }))).toEqual([[2, 4, 9]]);
-  expect(periods(shop, wiki({ site: 'srv2' }))).toEqual([[2, 4, 7]]);
-  expect(periods(shop, history('mail', [], { site: 'srv2', ...seen([3, 'srv2']) }))).toEqual([]);
+  expect(periods(shop, wiki({ recoveries: [recovered(9)] }))).toEqual([[2, 4, 9]]);
+  expect(periods(shop, wiki({ sites: ['srv2'] }))).toEqual([[2, 4, 7]]);
+  expect(periods(shop, history('mail', [], { sites: ['srv2'], ...seen([3, 'srv2']) }))).toEqual([]);
 });
 
 it('ends for a system that is rebuilt on a new host first', () => {
-  const login = history('login', [], { site: 'srv2', recoveries: [ms(7)], ...seen([5, 'srv1']) });
+  const login = history('login', [], { sites: ['srv2'], recoveries: [recovered(7)], ...seen([5, 'srv1']) });
   expect(periods(history('shop', NIGHT), login)).toEqual([[2, 4, 7]]);
 });
