@@ -48,21 +48,17 @@ export function useEngineEvents(listener: (event: EngineEvent) => void): void {
 }
 
 /** Refetches the query on every `home.changed` event. */
-export function useReloadOnHomeChange({ refresh }: Refreshable): void {
+export function useReloadOnHomeChange({ reload }: Pick<Query<unknown>, 'reload'>): void {
   useEngineEvents((event) => {
-    if (event.event === 'home.changed') refresh();
+    if (event.event === 'home.changed') reload();
   });
 }
 
 export interface Query<T> {
   result: T | null;
   error: ErrorEnvelope | null;
+  /** Waits for a call that is in progress, because parallel runs change faster than the engine can answer. */
   reload(): void;
-}
-
-export interface Refreshable {
-  /** Like `reload`, but waits for a call that is in progress. Parallel runs change faster than the engine can answer. */
-  refresh(): void;
 }
 
 type Answer<T> = { of: string; result: T | null; error: ErrorEnvelope | null };
@@ -77,10 +73,10 @@ export function useQuery<M extends MethodName>(
   method: M,
   params: MethodParams<M> | null,
   known: { result: MethodResult<M>; isOutdated(): boolean } | null = null,
-): Query<MethodResult<M>> & Refreshable {
+): Query<MethodResult<M>> {
   const { client } = useEngine();
   const state = useEngineState();
-  const [round, reload] = useReducer((n: number) => n + 1, 0);
+  const [round, nextRound] = useReducer((n: number) => n + 1, 0);
   const of = params === null ? null : `${method} ${JSON.stringify(params)}`;
   const [answer, setAnswer] = useState<Answer<MethodResult<M>> | null>(
     known === null || of === null ? null : { of, result: known.result, error: null },
@@ -99,7 +95,7 @@ export function useQuery<M extends MethodName>(
       if (isStale()) return;
       setAnswer(next);
       call.current = null;
-      if (own.isOutdated) reload();
+      if (own.isOutdated) nextRound();
     };
     client.call(method, params).then(
       (result) => settle(() => ({ of: question, result, error: null })),
@@ -111,6 +107,10 @@ export function useQuery<M extends MethodName>(
         })),
     );
   });
+  const reload = useCallback((): void => {
+    if (call.current === null) nextRound();
+    else call.current.isOutdated = true;
+  }, []);
   useEngineEvents((event) => needsRefetch(method, event) && reload());
   useEffect(() => {
     if (of === null || state !== 'connected') return undefined;
@@ -122,11 +122,7 @@ export function useQuery<M extends MethodName>(
     };
   }, [of, state, round]);
   const current = answer !== null && answer.of === of ? answer : null;
-  const refresh = (): void => {
-    if (call.current === null) reload();
-    else call.current.isOutdated = true;
-  };
-  return { result: current?.result ?? null, error: current?.error ?? null, reload, refresh };
+  return { result: current?.result ?? null, error: current?.error ?? null, reload };
 }
 
 export interface Action<A extends unknown[]> {

@@ -139,11 +139,11 @@ function LateDrills({ drills, systems }: { drills: readonly ScheduledDrill[]; sy
 }
 
 export function DrillsScreen() {
-  const { result, error, refresh } = useQuery('drill.calendar', {});
+  const { result, error, reload } = useQuery('drill.calendar', {});
   const list = useQuery('scenario.list', {});
   const company = useQuery('scenario.company', {});
   const now = useNow();
-  useReloadOnHomeChange({ refresh });
+  useReloadOnHomeChange({ reload });
   const fault = error ?? list.error ?? company.error;
   const isPlannerLoaded = (list.result ?? list.error) !== null && (company.result ?? company.error) !== null;
   if (result === null || !isPlannerLoaded) return <LoadingPage texts={DRILLS} error={fault} />;
