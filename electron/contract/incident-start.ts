@@ -173,7 +173,7 @@ export const INCIDENT_START_METHODS = {
   'incident.check': { params: IncidentRequest, result: IncidentCheck },
   /** Records nothing unless every system passes the checks of a start. Returns when the first runs have started. */
   'incident.start': { params: IncidentStart, result: IncidentView },
-  /** Resumes all unfinished runs, and goes on starting the other systems. */
+  /** Resumes all unfinished runs, and starts the other systems when they are due. */
   'incident.resume': { params: IncidentResume, result: IncidentView },
   /** Starts one system: again after a failed start or an aborted run, or before its dependencies with a reason. */
   'incident.start-system': { params: SystemStart, result: IncidentView },

@@ -30,7 +30,7 @@ export const IncidentRun = z.object({
 });
 export type IncidentRun = z.infer<typeof IncidentRun>;
 
-/** Why a system cannot go on without a person. */
+/** Why a system cannot continue without a person. */
 export const OperatorNeed = z.object({
   /** `failed-start` and `ended-run` are answered with `incident.start-system`, and the others in the run. */
   kind: z.enum([...WaitingFor.options, 'failed-start', 'ended-run']),

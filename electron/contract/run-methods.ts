@@ -96,21 +96,15 @@ export const RUN_METHODS = {
     result: z.object({ summary: z.string() }),
   },
   'run.copies': { params: z.strictObject({ run: z.string() }), result: z.object({ copies: z.array(CopySlot) }) },
+  /** Starts an exercise. A live recovery starts with `incident.start`. */
   'run.start': {
     params: z.strictObject({
       id: z.string(),
-      mode: Mode,
+      mode: Mode.exclude(['live']),
       params: z.record(z.string(), z.string()),
       outage_at: z.string().optional(),
-      declared_at: z.string().optional(),
       operator: z.string().optional(),
       passphrase: z.string().optional(),
-      acknowledge_unsigned: z.string().optional(),
-      proceed_not_ready: z.string().optional(),
-      incident: z.string().optional(),
-      despite_dependencies: z.string().optional(),
-      by: z.string().optional(),
-      what: z.string().optional(),
     }),
     result: z.object({ run: z.string() }),
   },

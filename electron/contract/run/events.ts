@@ -119,7 +119,7 @@ export const RunEventBody = z.discriminatedUnion('type', [
     operator: z.object({ id: z.string(), name: z.string(), role: z.string() }).nullable(),
     pace: RunPace,
     engine: Engine,
-    /** The whole incident was resumed, so a continuous run goes on without another start. */
+    /** The whole incident was resumed, so a continuous run continues without another start. */
     continuous: z.literal(true).optional(),
   }),
   /**

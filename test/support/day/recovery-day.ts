@@ -164,7 +164,9 @@ class Day {
     const sheet = await this.#beginEscrow();
     for (const id of SYSTEMS) {
       const despite = { acknowledge_unsigned: 'It is ours', proceed_not_ready: 'No time' };
-      const { run } = await this.#window.call('run.start', { id, mode: 'live', params: {}, ...OPERATOR, ...despite });
+      const request = { systems: [id], mode: 'live' as const, ...OPERATOR, ...despite };
+      const { members } = await this.#window.call('incident.start', request);
+      const run = members.find(({ runbook }) => runbook === id)?.run?.id ?? '';
       this.runs.push({ id: run, notes: [] });
       await this.#window.call('run.command', {
         run,

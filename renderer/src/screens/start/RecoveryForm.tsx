@@ -157,7 +157,7 @@ const describeSlots = ({ systems }: IncidentOutlook): string =>
 function useBegin(plan: PreparedPlan, draft: StartDraft, operator: OperatorChoice) {
   const { client } = useEngine();
   const { go } = useNavigation();
-  const { values, systems, mode } = plan;
+  const { values, systems } = plan;
   return useAction(async () => {
     const request = plan.requestWith(values.typedOf);
     const outlook = await client.call('incident.prepare', request);
@@ -171,7 +171,7 @@ function useBegin(plan: PreparedPlan, draft: StartDraft, operator: OperatorChoic
     if (isLoneRehearsal(plan) && only !== undefined) {
       const { runbook: id, params } = only;
       const { outage_at } = request;
-      const { run } = await client.call('run.start', { id, mode, params, outage_at, ...takeOperator(operator) });
+      const { run } = await client.call('run.start', { id, mode: 'rehearsal', params, outage_at, ...takeOperator(operator) });
       values.forget(id);
       return go({ screen: 'run', run });
     }

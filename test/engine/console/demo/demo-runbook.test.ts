@@ -82,7 +82,7 @@ it('breaks and repairs in the window, and refuses a live run', { timeout: 120_00
   expect(broken).toMatchObject({ broken: ['backups'], prerequisites: { backups: { state: 'failed' } } });
   const reopened = await callEngine(engine, 'demo.open', { example });
   expect(reopened).toMatchObject({ broken: [], prerequisites: { backups: { state: 'ok' } } });
-  await expect(callEngine(engine, 'run.start', { id, mode: 'live', params: {} })).rejects.toThrow(
+  await expect(callEngine(engine, 'run.start', { id, mode: 'tabletop', params: {} })).rejects.toThrow(
     /only run as a rehearsal/u,
   );
   await callEngine(engine, 'run.start', { id, mode: 'rehearsal', params: {} });

@@ -1,7 +1,6 @@
 /** Tests Home and the examples setting, with one user runbook alongside the built-in ones. */
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import type { MethodName, MethodParams } from '../../../../electron/contract/methods.ts';
-import type { Mode } from '../../../../electron/contract/vocabulary.ts';
 import { openConsoleEngine, type ConsoleEngine } from '../../../../electron/engine/console/window/page-engine.ts';
 import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
 import { findInstallation } from '../../../../electron/engine/base/tool/installation.ts';
@@ -102,7 +101,7 @@ it('hears of a person who is enrolled', async () => {
 });
 
 it('keeps the measured recovery when a tabletop follows', async () => {
-  const recover = async (mode: Mode): Promise<string> => {
+  const recover = async (mode: 'rehearsal' | 'tabletop'): Promise<string> => {
     const { run } = await call('run.start', { id: 'wiki-restore', mode, params: {} });
     await call('run.command', { run, command: { do: mode === 'tabletop' ? 'start' : 'confirm', step: 'look' } });
     await expect.poll(async () => (await call('run.view', { run })).state).toBe('succeeded');

@@ -85,7 +85,7 @@ it('has the attempts of every system, and is signed by the operator of any of th
   expect(data.reports.statusOfRun(shop).issued?.current).toBe(true);
 });
 
-it('becomes a draft again if another system goes on after it was signed', async () => {
+it('becomes a draft again if another system continues after it was signed', async () => {
   const { data, start, finish, sign, html } = await openIncident();
   const login = await start('login', 'olga');
   const shop = await start('shop', 'olga');

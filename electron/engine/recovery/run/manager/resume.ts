@@ -25,7 +25,7 @@ export interface ResumeRequest {
    * run; the default is `old`. This also works for a run that is already active here, provided no step is in progress.
    */
   runbook?: 'old' | 'new' | undefined;
-  /** A continuous run goes on without another start. */
+  /** A continuous run continues without another start. */
   isContinuous?: boolean | undefined;
   /** Resumes the run only to abort it. Only teardown steps are started. */
   abort?: { reason: string; by: string } | undefined;
