@@ -1,5 +1,5 @@
 /** Locations of the lab's state, cache and programs. */
-import { mkdirSync } from 'node:fs';
+import { chmodSync, mkdirSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { KUBERNETES_PROGRAMS } from '../support/kubernetes-programs.ts';
@@ -21,7 +21,9 @@ export function labPlace(): LabPlace {
 
 /** Returns a unit's state folder, creating it on first use. */
 export function unitFolder(place: LabPlace, name: string): string {
-  mkdirSync(place.state, { recursive: true, mode: 0o755 });
+  mkdirSync(place.state, { recursive: true });
+  // An interrupted run can recreate this folder as private, which locks out the servers that drop privileges.
+  chmodSync(place.state, 0o755);
   const folder = join(place.state, name);
   mkdirSync(folder, { recursive: true, mode: 0o755 });
   return folder;
