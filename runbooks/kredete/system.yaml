@@ -161,18 +161,6 @@ values:
   admin_url:
     type: url
     default: 'https://admin.dr.kredete.com/health'
-backups:
-  full:
-    at: 's3://{{full_bucket}}/'
-    endpoint: '{{s3_url}}'
-    region: '{{standby_region}}'
-    credentials: '{{aws_profile}}'
-    needs_alive: [s3-eu-west-1]
-    rows:
-      '{{table}}': 1
-    newest: '{{newest_query}}'
-    max_age: 26h
-    check: pg-restores
 places:
   primary:
     aws: '{{primary_region}}'
@@ -221,7 +209,6 @@ places:
     new: true
 rehearsal:
   # Define a sandbox and its endpoints for each target. Steps on a target without a sandbox are not verified.
-  # To read the full backup from the sandbox too, set s3_url under values.
   places:
     primary-db: none
     standby-db: none

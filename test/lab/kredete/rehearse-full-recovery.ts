@@ -110,7 +110,6 @@ function sandboxes(place: RehearsalPlace, kit: string, gateway: AwsGateway): obj
       ...{ zone_name: ZONE, public_name: NAME, dns_server: '127.0.0.1', dns_port: DNS_PORT },
       ...{ change_batch: join(kit, 'dns-failover.json'), db_class: 'db.r5.large', db_subnets: 'default' },
       ...{ platform_namespaces: OTHER_NAMESPACE, start_list: 'api-platform credit-origination', replicas: 1 },
-      s3_url: gateway.url,
       velero_location: `region=${S3_REGION},s3ForcePathStyle=true,s3Url=${S3_ENDPOINT}`,
       velero_credentials: join(place.dataDir, 'rehearsal', 'kredete', 'velero-credentials'),
     },

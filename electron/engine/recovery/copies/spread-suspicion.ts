@@ -23,7 +23,10 @@ export function spreadSuspicion(systems: readonly SystemHistory[]): Suspicions {
   const signs = systems
     .flatMap((source) =>
       source.backups.flatMap(({ title, marks }) =>
-        findEpisodes(marks, source.recoveries.map(({ at }) => at)).map((episode) => ({
+        findEpisodes(
+          marks,
+          source.recoveries.map(({ at }) => at),
+        ).map((episode) => ({
           source,
           sign: { system: source.system, backup: title, ...episode },
         })),

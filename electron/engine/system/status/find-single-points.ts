@@ -31,7 +31,13 @@ function judgeBackups(systems: string[], sites: readonly Site[], backups: readon
   };
   const onLaptop = onlyAt(({ name }) => name === LAPTOP_SITE);
   const exposed = [
-    ...sites.flatMap((site) => report('backups-on-production-host', site, onlyAt((place) => place.isOn(site)))),
+    ...sites.flatMap((site) =>
+      report(
+        'backups-on-production-host',
+        site,
+        onlyAt((place) => place.isOn(site)),
+      ),
+    ),
     ...report('backups-on-laptop', LAPTOP_SITE, onLaptop),
   ];
   // Those two already name the place, and are worse.

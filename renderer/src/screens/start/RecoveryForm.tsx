@@ -171,7 +171,13 @@ function useBegin(plan: PreparedPlan, draft: StartDraft, operator: OperatorChoic
     if (isLoneRehearsal(plan) && only !== undefined) {
       const { runbook: id, params } = only;
       const { outage_at } = request;
-      const { run } = await client.call('run.start', { id, mode: 'rehearsal', params, outage_at, ...takeOperator(operator) });
+      const { run } = await client.call('run.start', {
+        id,
+        mode: 'rehearsal',
+        params,
+        outage_at,
+        ...takeOperator(operator),
+      });
       values.forget(id);
       return go({ screen: 'run', run });
     }

@@ -19,12 +19,17 @@ const tampered = (hour: number, baseline: number | null = null) =>
     last_clean_at: baseline === null ? null : at(baseline),
   });
 
-const recovered = (hour: number, closed = hour) => ({ at: ms(hour), closedAt: closed === Infinity ? closed : ms(closed) });
+const recovered = (hour: number, closed = hour) => ({
+  at: ms(hour),
+  closedAt: closed === Infinity ? closed : ms(closed),
+});
 
 function history(system: string, marks: ProofMark[], more: Partial<SystemHistory> = {}): SystemHistory {
   return { system, sites: ['srv1'], seenAt: [], backups: [{ title: 'files', marks }], recoveries: [], ...more };
 }
-const seen = (...sites: [number, string][]) => ({ seenAt: sites.map(([hour, site]) => ({ at: ms(hour), sites: [site] })) });
+const seen = (...sites: [number, string][]) => ({
+  seenAt: sites.map(([hour, site]) => ({ at: ms(hour), sites: [site] })),
+});
 
 /** Returns the hours of the last clean backup, the first sign and the end, for each period of the last system. */
 function periods(...systems: SystemHistory[]): (number | null)[][] {

@@ -104,7 +104,10 @@ async function readTimeline(
   return { timeline: await read(selected), problems };
 }
 
-function withTarget(selected: SelectedSystem, { mode, params: given }: IncidentRequest): SelectedSystem & { params: Values } {
+function withTarget(
+  selected: SelectedSystem,
+  { mode, params: given }: IncidentRequest,
+): SelectedSystem & { params: Values } {
   try {
     if (mode !== 'live' && selected.target !== null)
       throw new EngineError('usage', 'A new target is only for a live recovery.', {
@@ -123,9 +126,13 @@ function withTarget(selected: SelectedSystem, { mode, params: given }: IncidentR
 function refuseOtherHost({ system, target }: SelectedSystem, ofTarget: Values, given: Values): void {
   const name = Object.entries(ofTarget).find(([one, value]) => value !== '' && (given[one] ?? value) !== value)?.[0];
   if (name === undefined) return;
-  throw new EngineError('usage', `The parameter ${name} of ${systemName(system)} conflicts with its target ${target}.`, {
-    hint: 'Remove the parameter, or change the target.',
-  });
+  throw new EngineError(
+    'usage',
+    `The parameter ${name} of ${systemName(system)} conflicts with its target ${target}.`,
+    {
+      hint: 'Remove the parameter, or change the target.',
+    },
+  );
 }
 
 /** With another backup, the run selects the snapshot that belongs to that one. */

@@ -103,7 +103,9 @@ describe.runIf(CAN_RUN_SSHD)('one new host', () => {
     expect(await problemOf('deploy@127.0.0.1')).toContain('cannot change the SSH user');
     const [{ params = {} } = {}] = (await prepareIncident(folder, request)).systems;
     const elsewhere = { shop: { [Object.keys(params)[0] ?? '']: 'srv3.invalid' } };
-    await expect(conductor.start({ ...START, ...request, params: elsewhere })).rejects.toThrow(/conflicts with its target/u);
+    await expect(conductor.start({ ...START, ...request, params: elsewhere })).rejects.toThrow(
+      /conflicts with its target/u,
+    );
     expect(judgePreflight(await checkIncident(folder, { ...request, targets: {} })).state).toBe('unanswered');
     const check = await checkIncident(folder, request);
     expect(check.host_keys).toMatchObject([{ fingerprint: host.fingerprint() }]);
