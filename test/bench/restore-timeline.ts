@@ -14,6 +14,7 @@ import {
 import { DAY_MS, iso } from '../../electron/contract/wording.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { openDataFolder } from '../../electron/engine/console/data-folder/open-data-folder.ts';
+import { prepareIncident } from '../../electron/engine/console/tasks/start-incident/prepare-incident.ts';
 import { readRestoreTimeline } from '../../electron/engine/console/tasks/restore-timeline.ts';
 import type { NewEvent } from '../../electron/engine/record/journal/journal.ts';
 import { runbookText, writeSystem } from '../support/system-folder.ts';
@@ -77,6 +78,7 @@ try {
   const read = () => readRestoreTimeline(folder, { runbooks, mode: 'live', params: {} });
   await measure('first timeline', read);
   const timeline = await measure('timeline again', read);
+  await measure('preview of the start', () => prepareIncident(folder, { systems: runbooks, mode: 'live' }));
   const points = await measure('list restore points', () => listRestorePoints(timeline));
   const proposed = await measure('propose one', () => proposeRestorePoint(timeline));
   await measure('select one', () => selectRestorePoint(timeline, proposed ?? '', iso(Date.now())));

@@ -17,12 +17,19 @@ interface Leftovers {
   marker?: string;
 }
 
+/** Work that overlaps shares one shell, because an incident lists the backups of all its systems at once. */
+const WATCHDOGS = new Map<string, { users: number; cancel(): void }>();
+
 export async function removeWhenKilled<T>(leftovers: Leftovers, work: () => Promise<T>): Promise<T> {
-  const cancel = scheduleRemovalOnKill(leftovers);
+  const key = JSON.stringify([leftovers.scratchDir, leftovers.marker]);
+  const watchdog = WATCHDOGS.get(key) ?? { users: 0, cancel: scheduleRemovalOnKill(leftovers) };
+  WATCHDOGS.set(key, watchdog);
+  watchdog.users += 1;
   try {
     return await work();
   } finally {
-    cancel();
+    watchdog.users -= 1;
+    if (watchdog.users === 0 && WATCHDOGS.delete(key)) watchdog.cancel();
   }
 }
 

@@ -84,8 +84,7 @@ const NO_COPY = { copies: [], chosen: null, mark: null, isChosen: () => false };
 export async function offerCopies(run: RunToRestore, sources: CopySources): Promise<CopyOffer[]> {
   const uses = listCopyUses(run, (runbook) => sources.builtInsOf(runbook));
   if (uses.length === 0) return [];
-  const marks = sources.marks().filter(({ check, proof }) => check === null || proof == null);
-  const known = { marks, suspicions: sources.suspicions() };
+  const known = { marks: sources.marks(), suspicions: sources.suspicions() };
   const byValue = [...Map.groupBy(uses, ({ chooser }) => chooser.path).values()];
   return Promise.all(
     byValue.flatMap(([use, ...more]) => (use === undefined ? [] : [offer(use, [use, ...more], known, sources)])),

@@ -62,14 +62,15 @@ export function toMark(evidence: Evidence, about: Pick<ProofMark, 'at' | 'outcom
 }
 
 /** Cached because the start page requests it repeatedly. The journal is append-only, so entries stay valid. */
-const READ = new WeakMap<object, { to: number; marks: Map<string, ProofMark> }>();
+const READ = new WeakMap<object, { to: number; marks: Map<string, ProofMark>; list: readonly ProofMark[] | null }>();
 
 /** Returns the results, oldest first. Inconclusive results are omitted. */
-export function readProofMarks(journal: Pick<JournalReader, 'events' | 'blobs'>): ProofMark[] {
-  const read = READ.get(journal) ?? { to: 0, marks: new Map<string, ProofMark>() };
+export function readProofMarks(journal: Pick<JournalReader, 'events' | 'blobs'>): readonly ProofMark[] {
+  const read = READ.get(journal) ?? { to: 0, marks: new Map<string, ProofMark>(), list: null };
   READ.set(journal, read);
   for (const event of journal.events({ after: read.to, types: ['check.result', PROOF_ENDED, CHANGES_ACCEPTED] })) {
     read.to = event.seq;
+    read.list = null;
     if (event.type === CHANGES_ACCEPTED) {
       acceptMarks(read.marks, event);
       continue;
@@ -80,7 +81,7 @@ export function readProofMarks(journal: Pick<JournalReader, 'events' | 'blobs'>)
         : ofCheck(event);
     if (mark !== null) read.marks.set(mark.check === null ? (mark.proof ?? '') : String(event.seq), mark);
   }
-  return [...read.marks.values()];
+  return (read.list ??= [...read.marks.values()]);
 }
 
 function acceptMarks(marks: Map<string, ProofMark>, event: JournalEvent): void {
@@ -152,14 +153,27 @@ export function timeOfMark(mark: ProofMark): number {
 
 const withoutSlash = (path: string | null | undefined): string => (path ?? '').replace(/\/+$/u, '');
 
+const nameOf = (name: string): string => name.slice(0, 8);
+
+function groupMarks(marks: readonly ProofMark[]) {
+  // A check that took its result from a restore test would list that test twice.
+  const own = marks.filter(({ check, proof }) => check === null || proof == null);
+  return {
+    byPath: Map.groupBy(own, ({ path }) => withoutSlash(path)),
+    byName: Map.groupBy(own, ({ snapshot, label }) => nameOf(snapshot ?? label ?? '')),
+  };
+}
+
+const GROUPED = new WeakMap<readonly ProofMark[], ReturnType<typeof groupMarks>>();
+
 /** Returns a function that lists the results of a restore point, oldest first, without searching all of them each time. */
 export function indexMarks(
   marks: readonly ProofMark[],
   place: Parameters<typeof matchesRestorePoint>[2],
 ): (copy: DatedCopy) => ProofMark[] {
-  const byPath = Map.groupBy(marks, ({ path }) => withoutSlash(path));
-  const nameOf = (name: string): string => name.slice(0, 8);
-  const byName = Map.groupBy(marks, ({ snapshot, label }) => nameOf(snapshot ?? label ?? ''));
+  const grouped = GROUPED.get(marks) ?? groupMarks(marks);
+  GROUPED.set(marks, grouped);
+  const { byPath, byName } = grouped;
   return (copy) =>
     (copy.at === undefined ? byName.get(nameOf(copy.name)) : byPath.get(withoutSlash(copy.at)))?.filter((mark) =>
       matchesRestorePoint(mark, copy, place),
