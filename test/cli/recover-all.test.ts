@@ -1,5 +1,5 @@
 /** Recovers three systems with one command. Shop and Wiki need Login, and Blog needs Shop. */
-import { existsSync, readFileSync } from 'node:fs';
+import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
@@ -48,10 +48,12 @@ it('holds only what depends on a failure, and resumes all systems with one comma
   expect(first.stderr).toMatch(/systems:\n[^]* {2}wiki:\n {4}confirmations:/u);
 
   cli.write('fixed', '');
+  appendFileSync(join(cli.folder, 'wiki/files/wiki-restore.runbook.md'), '\nA remark.\n');
   const answers = cli.write('answers.yaml', 'systems: { wiki: { confirmations: { look: {} } } }');
   const second = await cli.run('resume', 'last', '--retry', '--answers', answers, '--json');
   expect(new Set(Object.values(statesOf(second)))).toEqual(new Set(['recovered']));
   expect([second.status, order()]).toEqual([0, ['login', 'wiki', 'shop', 'blog']]);
+  expect(second.stderr).toMatch(/The runbook wiki-restore was edited[^]*Continuing with the old version/u);
 });
 
 it('keeps the restore point and the incident for another attempt, and then starts what waited', async () => {

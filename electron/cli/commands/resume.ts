@@ -1,5 +1,6 @@
 import type { ExitStatus } from '../../contract/exit-codes.ts';
 import type { IncidentView } from '../../contract/incident-view.ts';
+import type { RunView } from '../../contract/run.ts';
 import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
 import { runInTerminal, paceAtTerminal } from '../run-in-terminal.ts';
 import { printCommand } from '../how-to-resume.ts';
@@ -46,7 +47,7 @@ export function resumeCommand(): CliCommand {
         isInteractiveSession(session) && mode === 'live' && finished === null && named !== undefined
           ? await askResumingOperator(session, folder, named)
           : { operator: options.operator };
-      const runbook = finished === null ? await chooseRunbookVersion(session, folder, run, options.runbook) : undefined;
+      const runbook = finished === null ? await chooseRunbookVersion(session, folder, [run], options.runbook) : undefined;
       const isTriedAgain = options.retry === true || (mode === 'rehearsal' && !isInteractiveSession(session));
       return runInTerminal(
         session,
@@ -93,37 +94,44 @@ async function resumeIncident(
   const named = options.operator ?? operator?.id;
   const who = isInteractiveSession(session) ? await askResumingOperator(session, folder, named) : { operator: named };
   const retry = options.retry === true ? (options.operator ?? operator?.name ?? 'unattended') : undefined;
+  const open = members.flatMap(({ run }) => (run?.finished_at === null ? [run.id] : []));
+  const runbook = await chooseRunbookVersion(session, folder, open, options.runbook);
   return conductInTerminal(session, folder, { ...options, retry, namesSystems: true, answersOf }, (conductor) =>
-    conductor.resume({ id, ...who, runbook: options.runbook }),
+    conductor.resume({ id, ...who, runbook }),
   );
 }
 
-/** Reports any edits to the runbook and prompts for the version to use. Without a terminal, the old version is kept. */
+/** Reports any edits to the runbooks and prompts for the version to use. Without a terminal, the old version is kept. */
 async function chooseRunbookVersion(
   session: Session,
   { runs }: DataFolder,
-  run: string,
+  ids: readonly string[],
   wanted: Options['runbook'],
 ): Promise<'old' | 'new' | undefined> {
-  const { edited } = runs.view(run);
-  if (edited === undefined || wanted !== undefined) return wanted;
+  const edits = ids.map((id) => runs.view(id)).flatMap(({ runbook, edited }) => (edited === undefined ? [] : [{ runbook, edited }]));
+  if (edits.length === 0 || wanted !== undefined) return wanted;
   const { terminal } = session;
+  for (const { runbook, edited } of edits) for (const line of describeEdit(runbook.id, edited)) terminal.progress(line);
+  const isUsable = edits.every(({ edited }) => edited.problem === null);
+  if (!isUsable || !isInteractiveSession(session)) {
+    terminal.progress(
+      `Continuing with the old version.${isUsable ? ' To use the new version for steps that have not run, add --runbook new.' : ''}`,
+    );
+    return 'old';
+  }
+  const said = await new Questions(session.io).line('Use the new version for steps that have not run? [y/N] ');
+  return /^y(?:es)?$/iu.test(said.trim()) ? 'new' : 'old';
+}
+
+function describeEdit(id: string, edited: NonNullable<RunView['edited']>): string[] {
   const steps = [
     ['changed', edited.changed],
     ['new', edited.added],
     ['removed', edited.removed],
     ['changed, but already done', edited.done],
   ] as const;
-  terminal.progress(
-    `The runbook was edited after this run started.${edited.problem === null ? '' : ` The new version cannot be applied: ${edited.problem}`}`,
-  );
-  for (const [what, paths] of steps) if (paths.length > 0) terminal.progress(`  ${what}: ${paths.join(', ')}`);
-  if (edited.problem !== null || !isInteractiveSession(session)) {
-    terminal.progress(
-      `Continuing with the old version.${edited.problem === null ? ' To use the new version for steps that have not run, add --runbook new.' : ''}`,
-    );
-    return 'old';
-  }
-  const said = await new Questions(session.io).line('Use the new version for steps that have not run? [y/N] ');
-  return /^y(?:es)?$/iu.test(said.trim()) ? 'new' : 'old';
+  return [
+    `The runbook ${id} was edited after its run started.${edited.problem === null ? '' : ` The new version cannot be applied: ${edited.problem}`}`,
+    ...steps.flatMap(([what, paths]) => (paths.length === 0 ? [] : [`  ${what}: ${paths.join(', ')}`])),
+  ];
 }
