@@ -61,6 +61,8 @@ export interface Query<T> {
   reload(): void;
 }
 
+const LONGEST_PAUSE_MS = 2_000;
+
 type Answer<T> = { of: string; result: T | null; error: ErrorEnvelope | null };
 
 /**
@@ -91,11 +93,14 @@ export function useQuery<M extends MethodName>(
     }
     const own = { isOutdated: false };
     call.current = own;
+    const begun = performance.now();
     const settle = (next: (old: typeof answer) => typeof answer): void => {
       if (isStale()) return;
       setAnswer(next);
-      call.current = null;
-      if (own.isOutdated) nextRound();
+      // The pause leaves the engine time for its runs, however long an answer takes.
+      if (own.isOutdated)
+        setTimeout(() => isStale() || nextRound(), Math.min(performance.now() - begun, LONGEST_PAUSE_MS));
+      else call.current = null;
     };
     client.call(method, params).then(
       (result) => settle(() => ({ of: question, result, error: null })),

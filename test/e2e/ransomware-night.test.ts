@@ -4,6 +4,7 @@
 import { once } from 'node:events';
 import { cpSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import type { Locator, Page } from 'playwright';
 import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { CLOSING } from '../../renderer/src/screens/closing/texts.ts';
@@ -29,6 +30,7 @@ import { TEXTS } from '../support/texts.ts';
 
 const PICTURES = join(ROOT, 'screenshots', 'ransomware-night');
 const SLOW = { timeout: 900_000, interval: 300 };
+const ESTIMATE_S = 600;
 const LONG = { timeout: 1_800_000, retry: 0 };
 
 let lab: HostLab;
@@ -118,6 +120,8 @@ it('in the terminal, with one command', LONG, async () => {
 });
 
 it('in the window, with six clicks and three fields, although it is killed', LONG, async () => {
+  // The shortest estimate for the incident start must not predate the clean backups.
+  await delay(Math.max(0, night.cleanAt + ESTIMATE_S * 1000 - Date.now()));
   let opened: LaunchedConsole = await launchConsole({ dataDir: night.cli.data, env: laptopEnv() });
   let { page } = opened;
   onTestFinished(async ({ task }) => {
@@ -135,7 +139,7 @@ it('in the window, with six clicks and three fields, although it is killed', LON
   await start.waitFor();
   await look('alarm');
   await start.click(); // Click 1
-  await button(OUTAGE.ago(600)).click(); // Click 2
+  await button(OUTAGE.ago(ESTIMATE_S)).click(); // Click 2
   await page.getByText(HEADLINE.claims['last-clean']).waitFor();
   await page.getByLabel(SERVER.address(night.oldAddress)).fill(`root@${empty.address}`); // Field 1
   await page.keyboard.press('Tab');

@@ -47,7 +47,8 @@ export function resumeCommand(): CliCommand {
         isInteractiveSession(session) && mode === 'live' && finished === null && named !== undefined
           ? await askResumingOperator(session, folder, named)
           : { operator: options.operator };
-      const runbook = finished === null ? await chooseRunbookVersion(session, folder, [run], options.runbook) : undefined;
+      const runbook =
+        finished === null ? await chooseRunbookVersion(session, folder, [run], options.runbook) : undefined;
       const isTriedAgain = options.retry === true || (mode === 'rehearsal' && !isInteractiveSession(session));
       return runInTerminal(
         session,
@@ -108,7 +109,9 @@ async function chooseRunbookVersion(
   ids: readonly string[],
   wanted: Options['runbook'],
 ): Promise<'old' | 'new' | undefined> {
-  const edits = ids.map((id) => runs.view(id)).flatMap(({ runbook, edited }) => (edited === undefined ? [] : [{ runbook, edited }]));
+  const edits = ids
+    .map((id) => runs.view(id))
+    .flatMap(({ runbook, edited }) => (edited === undefined ? [] : [{ runbook, edited }]));
   if (edits.length === 0 || wanted !== undefined) return wanted;
   const { terminal } = session;
   for (const { runbook, edited } of edits) for (const line of describeEdit(runbook.id, edited)) terminal.progress(line);

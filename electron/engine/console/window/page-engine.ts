@@ -325,13 +325,15 @@ export class ConsoleEngine implements PageEngine {
     this.#publisher.emit({ event: 'home.changed' });
   }
 
-  async #home(): Promise<HomeView> {
+  #home(): Promise<HomeView> {
     const { library, dataDir } = this.#folders.real;
-    const all = library.list();
-    const examples = all.filter(isExample).flatMap(({ runbook }) => runbook ?? []);
-    return createHomeView({
-      ...(await this.#homeFacts(withoutHiddenExamples(dataDir, all))),
-      examples: { hidden: areExamplesHidden(dataDir), runbooks: examples },
+    return library.withOneListing(async () => {
+      const all = library.list();
+      const examples = all.filter(isExample).flatMap(({ runbook }) => runbook ?? []);
+      return createHomeView({
+        ...(await this.#homeFacts(withoutHiddenExamples(dataDir, all))),
+        examples: { hidden: areExamplesHidden(dataDir), runbooks: examples },
+      });
     });
   }
 

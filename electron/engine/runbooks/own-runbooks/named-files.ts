@@ -1,21 +1,48 @@
 /** Finds the existing files and folders that a runbook references by relative path. */
-import { existsSync, globSync } from 'node:fs';
-import { dirname, isAbsolute, resolve } from 'node:path';
+import { existsSync, globSync, readdirSync } from 'node:fs';
+import { dirname, isAbsolute, relative, resolve, sep } from 'node:path';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { isFile } from '../../base/files/file-access.ts';
 import { isRecord } from '../../base/files/plain-data.ts';
+import { attempt } from '../../base/platform/attempt.ts';
 import { withoutQuotingMarks } from '../../../contract/quoting.ts';
 import { shownParams } from '../../../contract/shown-params.ts';
 
 const OWN_FOLDER = '{{runbook_dir}}/';
 const PATH_FIELD = /^(?:at|path|sums|file|glob|cwd|template_file|people|attach|cert|key|ca|chain)$/u;
 const COMMAND_FIELD = /^(?:run|pipe|stop|env|params|for_each|tool|default|rehearsal)$/u;
+const GLOB = /[*?[{]/u;
 
-/**
- * Returns absolute paths. `all` includes `data`. `live` lists the system's targets, whose contents change and do not
- * belong to the runbook.
- */
-export function findNamedFiles(runbook: Runbook): Record<'all' | 'data' | 'secrets' | 'live', string[]> {
+/** `all` includes `data`. `live` lists the system's targets, whose contents change and do not belong to the runbook. */
+type ByUse<T> = Record<'all' | 'data' | 'secrets' | 'live', T[]>;
+
+/** Text that may be a relative path or a glob. */
+interface Reference {
+  pattern: string;
+  isFileOnly: boolean;
+  /** The entry of the runbook's folder that the path starts with, folded. Null if a listing cannot rule it out. */
+  entry: string | null;
+}
+
+/** Every listing of the library checks the signed files again, and a rebuild's commands have thousands of words. */
+const REFERENCES = new WeakMap<Runbook, ByUse<Reference>>();
+
+/** Some file systems ignore case and Unicode normalization. */
+const fold = (name: string): string => name.normalize('NFC').toLowerCase();
+
+/** Returns absolute paths. */
+export function findNamedFiles(runbook: Runbook): ByUse<string> {
+  const folder = dirname(resolve(runbook.path));
+  const references = REFERENCES.get(runbook) ?? listReferences(runbook, folder);
+  REFERENCES.set(runbook, references);
+  const entries = attempt(() => new Set(readdirSync(folder).map(fold)));
+  const find = (own: readonly Reference[]): string[] =>
+    own.filter(({ entry }) => entry === null || (entries?.has(entry) ?? true)).flatMap((one) => matchesOf(one, folder));
+  const { all, data, secrets, live } = references;
+  return { all: find(all), data: find(data), secrets: find(secrets), live: find(live) };
+}
+
+function listReferences(runbook: Runbook, folder: string): ByUse<Reference> {
   const { front, checks, steps, audiences } = runbook;
   const { keys = [], live = [] } = runbook.system?.files ?? {};
   const params = shownParams(runbook).map(([, param]) => param);
@@ -36,38 +63,40 @@ export function findNamedFiles(runbook: Runbook): Record<'all' | 'data' | 'secre
   ];
   const folders = params.flatMap((param) => (param.type === 'directory' ? [param.default, param.rehearsal] : []));
   const credentials = probes.flatMap((probe) => (probe.kind === 'credential' ? [probe.path] : []));
+  const named = (...values: [value: unknown, as: Context][]): Reference[] => {
+    const words = values.flatMap(([value, as]) => wordsIn(value, as, runbook));
+    return [...Map.groupBy(words, ({ word }) => word)].flatMap(([word, uses]) =>
+      toReference(
+        word,
+        uses.every(({ isFileOnly }) => isFileOnly),
+        folder,
+      ),
+    );
+  };
   return {
-    all: [
-      ...namedIn([params, blocks, audiences], 'text', runbook),
-      ...namedIn([folders, composeFiles], 'path', runbook),
-    ],
-    live: namedIn(live, 'path', runbook),
-    data: namedIn(data, 'path', runbook),
-    secrets: [
-      ...namedIn(Object.values(front.secrets ?? {}), 'text', runbook),
-      ...namedIn([credentials, keys], 'path', runbook),
-    ],
+    all: named([[params, blocks, audiences], 'text'], [[folders, composeFiles], 'path']),
+    live: named([live, 'path']),
+    data: named([data, 'path']),
+    secrets: named([Object.values(front.secrets ?? {}), 'text'], [[credentials, keys], 'path']),
   };
 }
 
-function namedIn(value: unknown, as: 'path' | 'command' | 'text', runbook: Runbook): string[] {
-  if (Array.isArray(value)) return value.flatMap((item) => namedIn(item, as, runbook));
+type Context = 'path' | 'command' | 'text';
+
+function wordsIn(value: unknown, as: Context, runbook: Runbook): { word: string; isFileOnly: boolean }[] {
+  if (Array.isArray(value)) return value.flatMap((item) => wordsIn(item, as, runbook));
   if (isRecord(value))
     return Object.entries(value).flatMap(([field, item]) =>
-      namedIn(item, PATH_FIELD.test(field) ? 'path' : COMMAND_FIELD.test(field) ? 'command' : as, runbook),
+      wordsIn(item, PATH_FIELD.test(field) ? 'path' : COMMAND_FIELD.test(field) ? 'command' : as, runbook),
     );
   if (typeof value !== 'string') return [];
-  const folder = dirname(resolve(runbook.path));
   const text = withDefaults(value, runbook);
-  if (as === 'path') return matchesOf(text.replace(/#[\w-]+$/u, ''), folder);
+  if (as === 'path') return [{ word: text.replace(/#[\w-]+$/u, ''), isFileOnly: false }];
   // The whole argument may be a file name with spaces. A bare word such as `backup` rarely refers to a folder of that
   // name.
-  const words = new Set([text, text.replace(/^[\w-]+=/u, ''), ...text.split(/file:\/\/|[\s=@'"<>|;&()]+/u)]);
-  return [...words].flatMap((word) => {
-    if (word.startsWith(OWN_FOLDER)) return matchesOf(word, folder);
-    if (as === 'text' || /[*?[{]/u.test(word)) return [];
-    return matchesOf(word, folder).filter((path) => word.includes('/') || isFile(path));
-  });
+  return [text, text.replace(/^[\w-]+=/u, ''), ...text.split(/file:\/\/|[\s=@'"<>|;&()]+/u)]
+    .filter((word) => word.startsWith(OWN_FOLDER) || (as === 'command' && !GLOB.test(word)))
+    .map((word) => ({ word, isFileOnly: !word.includes('/') }));
 }
 
 /** A parameter at the start of a path is replaced with its default. One later in the path can match any value. */
@@ -79,11 +108,17 @@ function withDefaults(text: string, { front }: Runbook): string {
     .replace(/\{\{\s*runbook_dir\s*\}\}/gu, '{{runbook_dir}}');
 }
 
-function matchesOf(written: string, folder: string): string[] {
+function toReference(written: string, isFileOnly: boolean, folder: string): Reference[] {
   const isOwn = written.startsWith(OWN_FOLDER);
   if (!isOwn && written.startsWith('{{')) return [];
   const pattern = (isOwn ? written.slice(OWN_FOLDER.length) : written).replace(/\{\{.*?\}\}/gu, '*');
   if (isAbsolute(pattern) || /^[./*]*$/u.test(pattern)) return [];
-  if (existsSync(resolve(folder, pattern))) return [resolve(folder, pattern)];
-  return /[*?[{]/u.test(pattern) ? globSync(pattern, { cwd: folder }).map((path) => resolve(folder, path)) : [];
+  const [first = ''] = relative(folder, resolve(folder, pattern)).split(sep);
+  return [{ pattern, isFileOnly, entry: ['', '..'].includes(first) || GLOB.test(pattern) ? null : fold(first) }];
+}
+
+function matchesOf({ pattern, isFileOnly }: Reference, folder: string): string[] {
+  const path = resolve(folder, pattern);
+  if (existsSync(path)) return isFileOnly && !isFile(path) ? [] : [path];
+  return GLOB.test(pattern) ? globSync(pattern, { cwd: folder }).map((found) => resolve(folder, found)) : [];
 }

@@ -49,6 +49,8 @@ export class RunIndex {
   readonly #ids: string[] = [];
   /** IDs of readable, unfinished runs, oldest first. */
   readonly #open = new Set<string>();
+  /** Finished runs of incidents. Every event of another system's run needs them again. */
+  readonly #replayed = new Map<string, RunState>();
   #measured = new Map<string, number>();
   /** Cached selections of finished runs. Reset to null when those runs change. */
   #selected: { latest: RunSummary[]; inIncidents: string[] } | null = null;
@@ -89,7 +91,9 @@ export class RunIndex {
         hint: 'To list all runs, run: blackstart runs',
       });
     if (indexed.fault !== null) throw indexed.fault;
-    return indexed.runState ?? this.#readAgain(run, this.#seen);
+    const runState = indexed.runState ?? this.#replayed.get(run) ?? this.#readAgain(run, this.#seen);
+    if (indexed.over?.incident !== undefined) this.#replayed.set(run, runState);
+    return runState;
   }
 
   /** Returns the summary of a finished run, or null for any other run. */
@@ -201,6 +205,7 @@ export class RunIndex {
     if (known === undefined && stored.type !== 'run.created') return; // The run key event precedes `run.created`.
     const indexed = known ?? this.#add(run, { runState: null, over: null, fault: null, blobs: [] });
     if (indexed.fault !== null) return;
+    this.#replayed.delete(run);
     try {
       const event = readRunEvent(stored);
       if (event?.type === 'run.created' && known === undefined) this.#begin(run, indexed, event);
