@@ -6,6 +6,7 @@ import { measureRto } from '../../../contract/run/clocks.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { SNAPSHOT_KEY } from '../../../contract/snapshot.ts';
 import { isRebuild } from '../../../contract/step.ts';
+import { findSuspicion } from '../../../contract/suspicion.ts';
 import { DAY_MS } from '../../../contract/wording.ts';
 import { unknown } from '../../backup/core/outcome.ts';
 import { sourcesOf } from '../../backup/recognise/recognise-named.ts';
@@ -110,14 +111,15 @@ export async function rehearseSnapshot(
 }
 
 /**
- * Keeps every snapshot unless all backups have passed their test and could be listed. Ransomware replaces the old
- * backups with new files, and the offline copies then need the old snapshots.
+ * Keeps every snapshot unless all backups have passed their test, could be listed and are not suspect. Ransomware
+ * replaces the old backups with new files, and the offline copies then need the old snapshots.
  */
 export async function pruneUnneeded(
   folder: DataFolder,
   { definition: { system }, runbooks }: OwnSystemFile,
 ): Promise<void> {
   if (new SnapshotCatalog(folder.dataDir).ids(system).length < 2) return;
+  if (findSuspicion(folder.suspicions().get(system) ?? [], Infinity) !== undefined) return;
   const tests = runbooks.flatMap((one) => folder.readiness.view(one).checks).filter(({ kind }) => kind === 'backup');
   if (tests.some(({ outcome, expired }) => outcome === 'overridden' || !isProven(outcome) || expired)) return;
   const times: number[] = [];

@@ -84,7 +84,7 @@ describe('a rehearsal', () => {
   });
 });
 
-it('removes no snapshot until the backups have passed their test', async () => {
+it('removes no snapshot until the backups have passed their test and are not suspect', async () => {
   const shop = new CheckedSystem();
   const places = { media: { folder: '/srv/shop/media', on: 'server' } };
   shop.define({ places, backups: { media: { at: `${shop.backups}/media.tar` } } }, { media: 'media' });
@@ -95,6 +95,10 @@ it('removes no snapshot until the backups have passed their test', async () => {
   await pruneUnneeded(shop.folder, fileOf(shop.runbook));
   expect(shop.store.ids('shop')).toHaveLength(2);
   await shop.run(['backup-media']);
+  const sign = { system: 'wiki', backup: 'pages', text: '', accept_id: null, last_clean_at: null, until: null };
+  const suspicions = () => new Map([['shop', [{ ...sign, first_sign_at: '2026-01-01T00:00:00Z' }]]]);
+  await pruneUnneeded({ ...shop.folder, suspicions }, fileOf(shop.runbook));
+  expect(shop.store.ids('shop')).toHaveLength(2);
   await pruneUnneeded(shop.folder, fileOf(shop.runbook));
   expect(shop.store.ids('shop')).toHaveLength(1);
 });
