@@ -37,6 +37,7 @@ export type CopiesRequest = Pick<
   | 'onInventory'
   | 'onOpened'
   | 'isBesideData'
+  | 'warnOf'
 > & {
   runbook?: string | undefined;
 };

@@ -12,6 +12,7 @@ import { findOwnBackup } from '../nightly/own-backups.ts';
 import { proveCopy, proveWithKeptChecks, type CopiesRequest } from '../nightly/prove-copy.ts';
 import { searchCopies, type SearchRequest } from '../nightly/search-copies.ts';
 import { hasWalArchive } from '../../../contract/point-in-time.ts';
+import { warnOfSuspicion } from './warn-of-suspicion.ts';
 
 export interface ProveRequest extends Omit<PickRequest, 'words'> {
   /** The auditor's seed, which selects the restore point. If omitted, `copy` is used, and then the latest. */
@@ -35,7 +36,8 @@ export async function proveBackup(folder: DataFolder, { system, ...request }: Pr
   return result;
 }
 
-async function proveChosenCopy(folder: DataFolder, { words, copy, ...request }: ProveRequest): Promise<AuditorPick> {
+async function proveChosenCopy(folder: DataFolder, { words, copy, ...given }: ProveRequest): Promise<AuditorPick> {
+  const request: typeof given = { ...given, warnOf: (tested) => warnOfSuspicion(folder, given, tested) };
   if (words !== undefined) return proveAuditorPick(folder, { ...request, words });
   const { time } = request;
   const name = time === undefined ? copy : (await folder.proofs.selectForTime({ ...request, copy }, time)).name;

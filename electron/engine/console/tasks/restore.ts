@@ -7,9 +7,7 @@ import { checkTarget, type RestoreRequest, restoreToTarget } from '../../proof/p
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { describeNearest } from '../../backup/recognise/select-for-time.ts';
 import { hasWalArchive } from '../../../contract/point-in-time.ts';
-import type { DatedCopy } from '../../../contract/prove.ts';
-import { describeSuspicion, findSuspicion } from '../../../contract/suspicion.ts';
-import { findOwnBackup } from '../nightly/own-backups.ts';
+import { warnOfSuspicion } from './warn-of-suspicion.ts';
 
 /**
  * A corrupt backup, a server that rejects the data and a cancelled restore are returned as results.
@@ -48,14 +46,4 @@ export async function restoreBackup(folder: DataFolder, request: RestoreRequest)
       ...(recovered ? { recovered_to: time } : {}),
     });
   });
-}
-
-/** Only the backups of a saved system have a known host. */
-function warnOfSuspicion(folder: DataFolder, { backup, time }: RestoreRequest, copy: DatedCopy): string[] {
-  const suspicions = folder.suspicions();
-  const system = suspicions.size === 0 ? undefined : findOwnBackup(folder, backup, undefined)?.runbook.front.system;
-  const replayedTo = time === undefined ? Infinity : Date.parse(time);
-  const at = hasWalArchive(backup.engine, backup.source.wal) ? replayedTo : Date.parse(copy.made_at);
-  const suspicion = findSuspicion(suspicions.get(system ?? '') ?? [], at);
-  return suspicion === undefined ? [] : [`Backup ${copy.name} is suspect. ${describeSuspicion(suspicion)}`];
 }

@@ -24,6 +24,8 @@ export interface ProofRequest extends BackupAccess, SpecRequest, Omit<VerifyRequ
   runbook?: string | null | undefined;
   /** Measures the restore time, which also writes the files to disk if there is enough space. */
   isTimed?: boolean | undefined;
+  /** Returns warnings that a test of this backup alone cannot find. */
+  warnOf?: ((copy: DatedCopy) => string[]) | undefined;
   onProgress?: ((progress: ProofProgress) => void) | undefined;
   onOpened?: BackupContext['onOpened'];
 }
@@ -66,10 +68,14 @@ export async function restoreCopy(
   const verb = factsOf(result.evidence).streamed === true ? 'Read' : 'Restored';
   const summary = amount === '' || (parts.length === 0 && outcome !== 'pass') ? result.summary : `${verb} ${amount}.`;
   const tree = { name: copy.name, title, outcome, summary, parts };
-  const warnings =
-    request.copy === undefined || copy === request.backup.copies[0] ? (request.backup.warnings ?? []) : [];
+  const warnings = listWarnings(request, copy);
   if (warnings.length === 0 || !isProven(outcome)) return { ...result, tree };
   return { ...result, outcome: 'warn', summary: [result.summary, ...warnings].join(' '), tree };
+}
+
+function listWarnings({ backup, copy: named, warnOf }: ProofRequest, copy: DatedCopy): string[] {
+  const ofSeries = named === undefined || copy === backup.copies[0] ? (backup.warnings ?? []) : [];
+  return [...(warnOf?.(copy) ?? []), ...ofSeries];
 }
 
 /**
