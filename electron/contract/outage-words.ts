@@ -238,7 +238,7 @@ function whatHappened(outage: OutageSummary): string[] {
   ];
   return [
     began.join(' '),
-    [...(incident === undefined ? [] : describeRestorePoint(incident, since)), ...describeSites(outage)].join(' '),
+    [...(incident === undefined ? [] : describeRestorePoint(incident, outage)), ...describeSites(outage)].join(' '),
     ...describeAttempts(outage),
     [...describeEnds(outage), ...(closing === null || closing.note === '' ? [] : [`“${closing.note}”`])].join(' '),
   ].filter((text) => text !== '');
@@ -250,14 +250,20 @@ function describeSigns({ is_attack, tampering }: IncidentFacts, since: string): 
     return is_attack ? [...attack, 'No restore test had found tampering in the latest backups of these systems.'] : [];
   return [
     ...attack,
-    `The first backup with signs of tampering is from ${timeInOutage(tampering.first_sign_at, since)}.`,
+    `The first backup with signs of ransomware is from ${timeInOutage(tampering.first_sign_at, since)}.`,
     ...withRest(tampering.signs.map(toSentence), MOST.signs, 'sign', 'signs'),
   ];
 }
 
-function describeRestorePoint({ restore_point: point, tampering }: IncidentFacts, since: string): string[] {
+function describeRestorePoint(
+  { restore_point: point, tampering }: IncidentFacts,
+  { since, systems }: OutageSummary,
+): string[] {
   if (point === null) return [];
   const selected = `The selected restore point was ${timeInOutage(point, since)}`;
+  const later = systems.filter(({ copies }) => copies.some(({ made_at }) => Date.parse(made_at) > Date.parse(point)));
+  if (later.length > 0)
+    return [`${selected}, but a later backup was used for ${nameSystems(later.map(({ system }) => system))}.`];
   if (tampering === null) return [`${selected}.`];
   const { last_clean } = tampering;
   if (last_clean === null) return [`${selected}. No restore point was known to be clean.`];

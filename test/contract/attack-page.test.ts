@@ -22,7 +22,7 @@ describe('page one after an attack', () => {
   it('gives the signs, the restore point with its reason, both servers, the downtime and the loss', () => {
     const { headline, happened, lost, figures } = pageOf(ALL);
     expect(headline).toBe('After an attack, all 3 systems were recovered in 1 h 9 min.');
-    expect(happened).toMatch(/Ransomware encrypted srv1.*signs of tampering is from 04:00.*50 of 50 old rows/u);
+    expect(happened).toMatch(/Ransomware encrypted srv1.*signs of ransomware is from 04:00.*50 of 50 old rows/u);
     expect(happened).toContain('The selected restore point was 02:00, the last clean one');
     expect(happened).toContain(
       'Login, Shop and Wiki were restored on the new server srv2.night.example, instead of srv1.night.example.',
@@ -32,6 +32,12 @@ describe('page one after an attack', () => {
       { label: 'Downtime, 05:40 to 06:49 UTC', value: '1 h 9 min', met: true },
       { value: '3 h 40 min', met: true },
     ]);
+  });
+
+  it('does not call the restore point clean if a system did not keep to it', () => {
+    const { happened } = pageOf(withShop(nightRun('shop', { copy: { made_at: at('05:30') } })));
+    expect(happened).toContain('The selected restore point was 02:00, but a later backup was used for Shop.');
+    expect(happened).not.toContain('the last clean one');
   });
 
   it('never advises a newer backup after an attack, or if one is suspect', () => {
