@@ -61,11 +61,22 @@ export function findRecoverablePoint(backup: SystemBackup): RecoverablePoint | n
   return points.toSorted((a, b) => a.at - b.at).at(-1) ?? null;
 }
 
-/** Returns the current result for the latest backup if it is a failure, otherwise null. */
-export function findFailure({ marks }: SystemBackup): ProofMark | null {
+function findLatestResult({ marks }: SystemBackup): ProofMark | null {
   let latest: ProofMark | null = null;
   for (const mark of marks) if (latest === null || supersedes(mark, latest)) latest = mark;
+  return latest;
+}
+
+/** Returns the current result for the latest backup if it is a failure, otherwise null. */
+export function findFailure(backup: SystemBackup): ProofMark | null {
+  const latest = findLatestResult(backup);
   return latest?.outcome === 'fail' ? latest : null;
+}
+
+/** Returns true if the latest tested backup is from an attack that has ended since. */
+export function isFromPastAttack(backup: SystemBackup, suspicions: readonly Suspicion[]): boolean {
+  const latest = findLatestResult(backup);
+  return latest !== null && findSuspicion(suspicions, timeOfMark(latest))?.until != null;
 }
 
 function supersedes(mark: ProofMark, earlier: ProofMark): boolean {

@@ -4,7 +4,13 @@ import type { PrerequisiteResult } from '../../../contract/prerequisites.ts';
 import { formatAgo, formatDuration, iso, systemName } from '../../../contract/wording.ts';
 import { findSuspicion, type Suspicion } from '../../../contract/suspicion.ts';
 import type { SystemBackup } from '../../recovery/copies/backup-series.ts';
-import { findFailure, findRecoverablePoint, newestProvenCopy, withoutSuspect } from './backup-history.ts';
+import {
+  findFailure,
+  findRecoverablePoint,
+  isFromPastAttack,
+  newestProvenCopy,
+  withoutSuspect,
+} from './backup-history.ts';
 
 export interface BackupTests {
   lostSeconds: number | null;
@@ -12,7 +18,10 @@ export interface BackupTests {
   latest: string;
   /** What the tests found that the check results may not show, such as the failure of a later manual test. */
   problem:
-    (PrerequisiteResult & { code: 'failed' | 'optional-failed' | 'unverified' | 'not-restored' | 'suspect' }) | null;
+    | (PrerequisiteResult & {
+        code: 'failed' | 'optional-failed' | 'unverified' | 'not-restored' | 'suspect' | 'after-attack';
+      })
+    | null;
   ransomware?: RansomwareAlarm;
   /** Why its current backups are suspect. */
   suspicion?: Suspicion;
@@ -36,8 +45,10 @@ export function judgeBackupTests(
     loss.words ?? (oldest === null ? '' : `The latest verified backup was created ${formatAgo(iso(oldest), now)}.`);
   const suspicion = findSuspicion(suspicions, Infinity);
   const figures = { lostSeconds, latest, ...(suspicion === undefined ? {} : { suspicion }) };
+  const outdated = suspicion === undefined ? backups.filter((backup) => isFromPastAttack(backup, suspicions)) : [];
+  const others = backups.filter((backup) => !outdated.includes(backup));
   const alarm = findOwnAlarm(
-    backups,
+    others,
     findSuspicion(
       suspicions.filter((one) => one.system === system),
       Infinity,
@@ -50,12 +61,25 @@ export function judgeBackupTests(
       problem: { code: 'failed', state: 'failed', summary: alarm.summary },
     };
   const problem = findProblem(backups, latest, (lostSeconds ?? 0) > (rpoSeconds ?? Infinity));
-  if (suspicion === undefined || problem?.code === 'failed') return { ...figures, problem };
-  const summary = `Its latest backups are suspect, because it shares a host with ${systemName(suspicion.system)}; ${describeLastClean(suspicion)}.`;
-  return { ...figures, problem: { code: 'suspect', state: 'warning', summary } };
+  return {
+    ...figures,
+    problem: outdated.length > 0 ? judgeAfterAttack(problem, others) : withSuspicion(problem, suspicion),
+  };
 }
 
-/** After a recovery, the failed test remains the latest result until a new backup has been tested. */
+function withSuspicion(problem: BackupTests['problem'], suspicion: Suspicion | undefined): BackupTests['problem'] {
+  if (suspicion === undefined || problem?.code === 'failed') return problem;
+  const summary = `Its latest backups are suspect, because it shares a host with ${systemName(suspicion.system)}; ${describeLastClean(suspicion)}.`;
+  return { code: 'suspect', state: 'warning', summary };
+}
+
+/** @param others The backups that have been tested since the attack. */
+function judgeAfterAttack(problem: BackupTests['problem'], others: readonly SystemBackup[]): BackupTests['problem'] {
+  if (problem?.code === 'failed' && others.some((backup) => findFailure(backup) !== null)) return problem;
+  const summary = 'Its latest tested backups date from the attack. Create new backups, and test them.';
+  return { code: 'after-attack', state: problem?.state === 'failed' ? 'failed' : 'warning', summary };
+}
+
 function findOwnAlarm(
   backups: readonly SystemBackup[],
   open: Suspicion | undefined,

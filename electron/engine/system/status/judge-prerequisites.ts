@@ -41,7 +41,8 @@ function judgeOne(prerequisite: Prerequisite, { checks, backups, notNeeded }: Pr
     prerequisite === 'backups' && problem !== null ? [{ state: problem.state, summary: problem.summary }] : [];
   const ofChecks = own.map(judgeCheck);
   // A check names the cause, so it comes first among equals. Only an alert about ransomware is more important.
-  const found = (ransomware ?? suspicion) === undefined ? [...ofChecks, ...ofTests] : [...ofTests, ...ofChecks];
+  const isOfAttack = (ransomware ?? suspicion) !== undefined || problem?.code === 'after-attack';
+  const found = isOfAttack ? [...ofTests, ...ofChecks] : [...ofChecks, ...ofTests];
   const [worst] = found.toSorted((a, b) => rank(a) - rank(b));
   const reason = notNeeded[prerequisite];
   if (reason !== undefined && worst?.state !== 'failed') return { state: 'not-needed', summary: toSentence(reason) };
