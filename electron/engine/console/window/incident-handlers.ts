@@ -2,6 +2,7 @@
 import { EngineError } from '../../../contract/errors.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { isDemoId } from '../../../contract/demo.ts';
+import { withOwner } from './resume-run.ts';
 import type { Handlers } from './serve-page.ts';
 import { checkIncident } from '../tasks/start-incident/check-incident.ts';
 import type { IncidentConductor } from '../tasks/start-incident/conductor.ts';
@@ -40,7 +41,7 @@ export function incidentHandlers(folder: DataFolder, conductor: IncidentConducto
     'incident.remove': ({ id, ...what }) => said(incidents.remove(id, what)),
     'incident.close': async (closing) => said(await closeOutage(folder, closing)),
     'incident.mark-up': ({ system, by }) => said(incidents.markUp(system, by)),
-    'incident.runs': ({ id }) => ({ runs: incidents.runs(id) }),
+    'incident.runs': ({ id }) => ({ runs: incidents.runs(id).map((view) => withOwner(folder.runs, view)) }),
     'incident.summary': ({ id }) => folder.reports.summaryOfIncident(id),
     'run.takeover': async ({ run, ...request }) => ({
       run: (await imported.takeOver(run, { ...request, pace: 'step' })).id,

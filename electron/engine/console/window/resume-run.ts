@@ -15,8 +15,10 @@ export function isResumable(
   return finished_at === null && runs.live(id) === null;
 }
 
-export function createPageRunView(runs: ResumableRuns, run: string): RunView {
-  const view = runs.view(run);
+export const createPageRunView = (runs: ResumableRuns, run: string): RunView => withOwner(runs, runs.view(run));
+
+/** Marks a run that this window does not drive. */
+export function withOwner(runs: ResumableRuns, view: RunView): RunView {
   if (!isResumable(runs, view)) return view;
   return runs.isActiveElsewhere(view.id) ? { ...view, in_terminal: true } : { ...view, resumable: true };
 }
