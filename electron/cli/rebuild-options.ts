@@ -3,7 +3,6 @@ import { resolve } from 'node:path';
 import { EngineError } from '../contract/errors.ts';
 import type { Runbook } from '../contract/runbook.ts';
 import { isRebuild } from '../contract/step.ts';
-import type { Mode } from '../contract/vocabulary.ts';
 import { withExposedParams } from '../engine/system/definition/open-values.ts';
 import { siteParamsOf } from '../engine/system/definition/rebuild/host-params.ts';
 
@@ -12,11 +11,6 @@ export interface RebuildOptions {
   snapshot?: string;
   registry?: string;
   kubeconfig?: string;
-}
-
-/** A live recovery only rebuilds if it is told where. An exercise covers as much as it can. */
-export function prefersRebuild(mode: Mode, { to = [], snapshot }: RebuildOptions): boolean {
-  return mode !== 'live' || to.length > 0 || snapshot !== undefined;
 }
 
 /** @throws EngineError `usage` */

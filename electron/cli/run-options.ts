@@ -12,6 +12,7 @@ export interface RunOptions extends RebuildOptions {
   param?: Record<string, string>;
   time?: string;
   restorePoint?: string;
+  attack?: boolean;
   incidentStart?: string;
   declaredAt?: string;
   description?: string;
@@ -39,9 +40,10 @@ export function withRunOptions(command: CliCommand, modes: readonly Mode[]): Cli
     command
       .repeatableOption(
         '--to <address>',
-        'new target: ssh://USER@HOST[:PORT] or kubernetes://CONTEXT/NAMESPACE; OLD=NEW if there were several hosts',
+        'new target: ssh://USER@HOST[:PORT] or kubernetes://CONTEXT/NAMESPACE; OLD=NEW for several hosts; or "in-place"',
       )
       .option('--restore-point <time>', 'one restore point for all backups and snapshots: a time, or "last-clean"')
+      .option('--attack', 'list the secrets to rotate, even if no backup shows signs of ransomware')
       .option('--registry <address>', "push a cluster's images to HOST[:PORT][/PREFIX], or http://… for plain HTTP")
       .option('--kubeconfig <file>', 'kubeconfig of the new cluster (default: the one in the system file)');
   if (modes.some((mode) => mode !== 'tabletop'))

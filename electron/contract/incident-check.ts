@@ -74,3 +74,9 @@ export function judgePreflight(check: IncidentCheck | null): PreflightVerdict {
   ];
   return { state: states.find(([, applies]) => applies)?.[0] ?? 'ready', passed, of: outcomes.length };
 }
+
+/** Starting then takes a confirmation. A new host key is no obstacle, because the first run asks for it. */
+export function blocksStart(check: IncidentCheck | null): boolean {
+  const { state } = judgePreflight(check);
+  return state === 'failed' || (state === 'unanswered' && check?.host_keys.length === 0);
+}

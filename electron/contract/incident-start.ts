@@ -97,7 +97,14 @@ export const SystemOutlook = z.object({
   problem: ErrorEnvelope.nullable(),
   /** Only for a rebuild. `changes` is null if nobody has ever accepted a snapshot. */
   snapshot: z
-    .object({ id: z.string(), taken_at: z.string(), changes: RebuildCheck.shape.changes, needs_review: z.boolean() })
+    .object({
+      id: z.string(),
+      taken_at: z.string(),
+      changes: RebuildCheck.shape.changes,
+      needs_review: z.boolean(),
+      /** Its run asks for the review, beside the reason for the suspicion. */
+      is_suspect: z.literal(true).optional(),
+    })
     .nullable(),
   rto_s: z.number().nullable(),
   /** The estimated time of its recovery, if the incident starts now. */
@@ -150,7 +157,7 @@ export const IncidentResume = z.strictObject({
 export type IncidentResume = z.infer<typeof IncidentResume>;
 
 /** `params` and the reasons are added to those of the incident's start. */
-export const SystemStart = StartReasons.extend({ id: z.string(), runbook: z.string(), params: Values.optional() });
+export const SystemStart = StartReasons.extend({ id: z.string(), runbook: z.string() });
 export type SystemStart = z.infer<typeof SystemStart>;
 
 const Signing = z.object({ person: z.string(), passphrase: z.string() });

@@ -4,10 +4,15 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
 import { IncidentView } from '../../electron/contract/incident-view.ts';
+import { POINT_STATUS_LABELS } from '../../electron/contract/restore-timeline.ts';
+import { RunDocument } from '../../electron/contract/run.ts';
+import { createCompany, KIM } from '../engine/console/tasks/start-incident/company.ts';
 import type { CommandResult } from '../integration/command-line.ts';
 import { spawnInTerminal } from '../support/at-terminal.ts';
 import { commandFolder, errorOf } from '../support/command-folder.ts';
+import { addSmallSystem } from '../support/small-systems.ts';
 import { runbookText, writeSystem } from '../support/system-folder.ts';
+import { openFolder } from '../support/till.ts';
 
 const PASSPHRASE = 'a long passphrase of Kim';
 const DEPENDS_ON = { blog: ['shop'], login: [], shop: ['login'], wiki: ['login'] };
@@ -59,7 +64,7 @@ it('holds only what depends on a failure, and resumes all systems with one comma
 it('keeps the restore point and the incident for another attempt, and then starts what waited', async () => {
   const { cli, order } = await prepareCompany();
   const point = '2026-01-01T00:00:30.000Z';
-  await cli.run('recover', 'shop', 'blog', '--restore-point', point, ...START, ...REASONS, '--json');
+  await cli.run('recover', 'shop', 'blog', '--restore-point', point, '--attack', ...START, ...REASONS, '--json');
   const twice = await cli.run('recover', 'shop', ...START, ...REASONS, '--json');
   expect(errorOf(twice).message).toContain('already has an open run');
 
@@ -67,7 +72,44 @@ it('keeps the restore point and the incident for another attempt, and then start
   cli.write('fixed', '');
   const again = await cli.run('recover', 'shop', ...START, ...REASONS, '--json');
   expect([again.status, order()], again.stderr).toEqual([0, ['shop', 'blog']]);
-  expect(again.json()).toMatchObject({ incident: { restore_point: point } });
+  expect(again.json()).toMatchObject({ incident: { restore_point: point, is_attack: true } });
+});
+
+it('keeps a new server for another attempt and for its other systems, unless told otherwise', async () => {
+  const cli = commandFolder({ PASSPHRASE });
+  onTestFinished(() => cli.remove());
+  await cli.run('people', 'enroll', 'Kim', '--role', 'operator', '--passphrase-env', 'PASSPHRASE');
+  for (const system of ['shop', 'wiki']) await addSmallSystem(cli, system);
+  // An unattended start would close an incident of its own when its run is aborted.
+  await cli.run(
+    'incident',
+    'open',
+    'Down',
+    '--mode',
+    'live',
+    '--runbook',
+    'shop',
+    '--runbook',
+    'wiki',
+    '--incident-start',
+    '1 h ago',
+    '--by',
+    'Kim',
+  );
+  const hostOf = async (...args: string[]): Promise<string | undefined> => {
+    const result = await cli.run('recover', ...args, '--operator', 'Kim', ...REASONS, '--json');
+    await cli.run('abort', 'last', '--reason', 'A test', '--by', 'Kim');
+    expect(result.json(), result.stderr).toHaveProperty('run');
+    const { id } = z.object({ run: RunDocument }).parse(result.json()).run;
+    const folder = openFolder(cli);
+    const { site } = folder.runs.view(id);
+    await folder.close();
+    return site?.new;
+  };
+  expect(await hostOf('shop', '--to', 'srv2.invalid')).toBe('srv2.invalid');
+  expect(await hostOf('shop')).toBe('srv2.invalid');
+  expect(await hostOf('wiki')).toBe('srv2.invalid');
+  expect(await hostOf('wiki', '--to', 'in-place')).toBe('srv1.invalid');
 });
 
 it('refuses unclear requests before anything starts', async () => {
@@ -90,6 +132,25 @@ it('refuses unclear requests before anything starts', async () => {
   expect(order()).toEqual([]);
 });
 
+it('tests a restore point from the timeline at a terminal', async () => {
+  const { cli, at, addSystem, open } = createCompany();
+  for (const system of ['shop', 'wiki']) addSystem(system);
+  await (await open()).close();
+  const args = ['recover', '--all', ...START, '--runbooks', at('books'), '--data-dir', cli.data];
+  const terminal = spawnInTerminal(args, {
+    env: { PATH: process.env['PATH'] ?? '' },
+    cwd: cli.folder,
+    patienceMs: 90_000,
+  });
+  await terminal.at('Passphrase for kim', KIM.passphrase);
+  await terminal.at('Was this an attack', 'n');
+  await terminal.at('Number or time', 'p2');
+  await terminal.at('Number or time (Enter for 2');
+  terminal.kill();
+  const rows = (await terminal.end()).shown.match(/2026-03-01 02:00:00 UTC {2}.*/gu) ?? [];
+  expect(rows.map((row) => row.includes(POINT_STATUS_LABELS.verified))).toEqual([false, true]);
+});
+
 it('asks each question once at a terminal, and resumes after a kill', async () => {
   const { cli, order } = await prepareCompany();
   const sit = (...args: string[]) =>
@@ -101,6 +162,7 @@ it('asks each question once at a terminal, and resumes after a kill', async () =
   cli.write('fixed', '');
   const first = sit('recover', 'wiki', 'login', ...START);
   await first.at('Passphrase for Kim', PASSPHRASE);
+  await first.at('Was this an attack', 'n');
   await first.at('Reason for starting anyway', 'Not signed yet');
   await first.at('Reason for starting anyway', 'No checks yet');
   await first.at('Wiki: restore data in place; after Login');

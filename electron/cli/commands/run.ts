@@ -82,6 +82,7 @@ function refuseLiveOptions(options: RunOptions): void {
   const [option] = [
     ...((options.to ?? []).length > 0 ? ['--to'] : []),
     ...(options.restorePoint === undefined ? [] : ['--restore-point']),
+    ...(options.attack === true ? ['--attack'] : []),
   ];
   if (option !== undefined)
     throw new EngineError('usage', `${option} is only for a live recovery.`, { hint: `Remove ${option}.` });

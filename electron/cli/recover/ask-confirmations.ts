@@ -1,6 +1,6 @@
 /** Prompts for the confirmations and reasons that all runs of a recovery share. */
 import { joinLines } from '../../contract/escape-invisible.ts';
-import { type IncidentCheck, judgePreflight } from '../../contract/incident-check.ts';
+import { blocksStart, type IncidentCheck } from '../../contract/incident-check.ts';
 import type { IncidentOutlook } from '../../contract/incident-start.ts';
 import type { RunPreparation } from '../../contract/run-methods.ts';
 import { describeChange } from '../../contract/snapshot-changes.ts';
@@ -40,6 +40,13 @@ async function askWhy(questions: Questions, warnings: readonly string[]): Promis
   }
 }
 
+/** An attack since the last nightly run has left no sign in any test. */
+export async function askWhetherAttack(draft: StartDraft): Promise<void> {
+  const { is_attack, outage } = await draft.outlook();
+  if (is_attack || outage !== null) return;
+  draft.request.is_attack = await askYesOrNo(draft, 'Was this an attack, so that secrets must be rotated?');
+}
+
 /** A site that is not confirmed here is asked about again by its first run. */
 export async function askFences({ questions, request }: StartDraft, outlook: IncidentOutlook, check: IncidentCheck) {
   for (const { site } of outlook.sites.filter(({ needs_fence }) => needs_fence)) {
@@ -65,8 +72,7 @@ export async function askReviews({ questions, request }: StartDraft, { systems }
 
 export async function askToBegin({ questions }: StartDraft, outlook: IncidentOutlook, check: IncidentCheck) {
   for (const line of ['', ...describeOrder(outlook)]) questions.say(line);
-  const { state } = judgePreflight(check);
-  const isBlocked = state === 'failed' || state === 'unanswered';
+  const isBlocked = blocksStart(check);
   const question = isBlocked ? 'Not all targets passed the pre-flight check. Start anyway?' : 'Start the recovery?';
   await questions.discardTypedLines();
   if (!(await askYesOrNo({ questions }, question, isBlocked ? 'no' : 'yes'))) throw new QuestionCancelled('declined');

@@ -1,9 +1,9 @@
-/** Lets another attempt for one system keep what was decided when it was started together with others. */
+/** Lets a later start in the same incident keep what was decided: the new servers, the restore point and corrections. */
 import type { IncidentStart } from '../../contract/incident-start.ts';
 import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
 import { siteKeyOf } from '../../engine/console/tasks/start-incident/select-systems.ts';
 import { findIncident } from '../../engine/recovery/incident/incidents.ts';
-import { isRecovered } from '../../engine/recovery/incident/next-starts.ts';
+import { isRecovered, paramsOfNextAttempt } from '../../engine/recovery/incident/next-starts.ts';
 import { type IncidentRecord, type PlanRecord, readIncidents } from '../../engine/recovery/incident/read-incidents.ts';
 import type { RunOptions } from '../run-options.ts';
 
@@ -11,45 +11,71 @@ export interface EarlierStart {
   incident: IncidentRecord;
   system: string;
   plan: PlanRecord;
+  /** The plan's parameters, with the corrections of the last attempt. */
+  params: Record<string, string>;
+}
+
+function listPlans({ journal }: DataFolder, named: string | undefined): Omit<EarlierStart, 'params'>[] {
+  const incidents = named === undefined ? readIncidents(journal) : [findIncident(journal, named)];
+  return incidents
+    .filter(({ mode, closed }) => mode === 'live' && closed === null)
+    .flatMap((incident) =>
+      incident.members.flatMap(({ system, runbook }) => {
+        const plan = incident.plans.get(runbook.id);
+        return plan === undefined ? [] : [{ incident, system, plan }];
+      }),
+    );
+}
+
+/** Returns the new address of each old site that an open incident has replaced. */
+export function findPlannedTargets(folder: DataFolder, named: string | undefined): Map<string, string> {
+  return new Map(
+    listPlans(folder, named).flatMap(({ system, plan: { site, target } }) =>
+      target === null ? [] : [[siteKeyOf({ site, system }), target] as const],
+    ),
+  );
 }
 
 /**
- * Finds the plan of a system that a joint start has not recovered yet.
+ * Finds the plan of a system that is not recovered yet, if it was started with others or on a new target.
  * @param name A system or one of its runbooks.
  */
 export function findEarlierStart(
-  { journal, runs }: DataFolder,
+  folder: DataFolder,
   name: string,
   named: string | undefined,
 ): EarlierStart | undefined {
-  const incidents = named === undefined ? readIncidents(journal) : [findIncident(journal, named)];
-  return incidents
-    .filter(({ is_joint, mode, closed }) => is_joint === true && mode === 'live' && closed === null)
-    .flatMap((incident) =>
-      incident.members.flatMap(({ system, runbook: { id } }) => {
-        const plan = [system, id].includes(name) ? incident.plans.get(id) : undefined;
-        return plan === undefined || isRecovered(incident, id, runs.incidentStates())
-          ? []
-          : [{ incident, system, plan }];
-      }),
-    )
-    .at(-1);
+  const states = folder.runs.incidentStates();
+  const found = listPlans(folder, named).findLast(
+    ({ incident, system, plan }) =>
+      [system, plan.runbook].includes(name) &&
+      (incident.is_joint === true || plan.target !== null) &&
+      !isRecovered(incident, plan.runbook, states),
+  );
+  return found && { ...found, params: paramsOfNextAttempt(found.incident, found.plan, states) };
 }
 
-/** Without this, the attempt would restore the latest backups, onto the old server. Options take precedence. */
+/**
+ * Without this, the attempt would restore the latest backups. Options take precedence.
+ * @param ofTarget The parameters that follow from the request's target.
+ */
 export function withEarlierStart(
   request: IncidentStart,
-  { incident, system, plan }: EarlierStart,
+  { incident, system, plan, params }: EarlierStart,
   { to = [], restorePoint, time }: RunOptions,
+  ofTarget: readonly string[],
 ): IncidentStart {
   const keepsPoint = restorePoint === undefined && time === undefined;
   const kept = { ...request, restore_point: (keepsPoint ? plan.restore_point : null) ?? request.restore_point };
   if (to.length > 0) return kept;
+  const corrections = Object.entries(params).filter(([name, value]) => plan.params[name] !== value);
+  const hasMovedAgain = corrections.some(([name]) => ofTarget.includes(name));
+  const own = Object.entries(params).filter(([name]) => keepsPoint || ofTarget.includes(name));
   return {
     ...kept,
     // The attempt keeps the incident start, even if another time is given.
     ...(request.incident === undefined ? { incident: incident.id, outage_at: undefined } : {}),
-    targets: plan.target === null ? {} : { [siteKeyOf({ site: plan.site, system })]: plan.target },
-    params: { [system]: { ...(keepsPoint ? plan.params : {}), ...request.params?.[system] } },
+    ...(hasMovedAgain ? { targets: {} } : {}),
+    params: { [system]: { ...Object.fromEntries(own), ...request.params?.[system] } },
   };
 }

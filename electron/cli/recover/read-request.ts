@@ -3,18 +3,22 @@ import { EngineError } from '../../contract/errors.ts';
 import { type IncidentStart, LATEST } from '../../contract/incident-start.ts';
 import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
 import { listChoices, selectSystems, siteKeyOf } from '../../engine/console/tasks/start-incident/select-systems.ts';
+import { paramsOfTarget } from '../../engine/console/tasks/start-incident/target-params.ts';
 import { refuseSimulatedInLiveRun } from '../../engine/record/outage/outage.ts';
-import { prefersRebuild, refuseStrayClusterOptions } from '../rebuild-options.ts';
+import { refuseStrayClusterOptions } from '../rebuild-options.ts';
 import { readRunParams, readStartFields, type RunOptions } from '../run-options.ts';
 import type { Session } from '../session.ts';
 import { chooseRunbook } from '../system-argument.ts';
-import { type EarlierStart, findEarlierStart, withEarlierStart } from './earlier-start.ts';
+import { type EarlierStart, findEarlierStart, findPlannedTargets, withEarlierStart } from './earlier-start.ts';
 
 export interface RecoverOptions extends RunOptions {
   all?: boolean;
 }
 
+const IN_PLACE = 'in-place';
+
 type Values = Record<string, string>;
+type PlannedTargets = ReadonlyMap<string, string>;
 type Sited = { system: string; site: string | null };
 
 export const isForSeveral = (names: readonly string[], { all }: RecoverOptions): boolean =>
@@ -36,10 +40,14 @@ export async function readRequest(
   const named = listNames(folder, names, options);
   const [only = ''] = named;
   const earlier = isSeveral ? undefined : findEarlierStart(folder, only, options.incident);
-  const systems = isSeveral ? named : [await chooseOwnRunbook(session, folder, only, { options, earlier })];
+  const { to = [] } = options;
+  // A site that an open incident has replaced may be in the attacker's hands, so nothing returns there by default.
+  const isDecided = to.length > 0 || earlier?.plan.target === null;
+  const planned = isDecided ? new Map<string, string>() : findPlannedTargets(folder, options.incident);
+  const systems = isSeveral ? named : [await chooseOwnRunbook(session, folder, only, { options, earlier, planned })];
   const inPlace = { systems, mode: 'live' } as const;
   const sited = selectSystems(folder, inPlace);
-  const targets = readTargets(sited, options.to ?? []);
+  const targets = { ...keepTargets(session, sited, planned), ...readTargets(sited, to) };
   const given = isSeveral ? groupParams(sited, options.param ?? {}) : null;
   // A target or a snapshot selects the rebuild.
   const selected = selectSystems(folder, { ...inPlace, targets, params: Object.fromEntries(given ?? []) });
@@ -49,25 +57,48 @@ export async function readRequest(
   ]);
   const request: IncidentStart = {
     ...readStartFields(options),
+    is_attack: options.attack,
     ...{ ...inPlace, targets, params: Object.fromEntries(params) },
     // Scripts rely on one system taking its latest backups, and stopping if those are not sound.
     restore_point: options.restorePoint ?? (isSeveral ? undefined : LATEST),
   };
-  return earlier === undefined ? request : withEarlierStart(request, earlier, options);
+  if (earlier === undefined) return request;
+  return withEarlierStart(
+    request,
+    earlier,
+    options,
+    selected.flatMap((one) => Object.keys(paramsOfTarget(one))),
+  );
+}
+
+function keepTargets({ terminal }: Session, selected: readonly Sited[], planned: PlannedTargets): Values {
+  const kept = [...planned].filter(([site]) => selected.some((one) => siteKeyOf(one) === site));
+  for (const [site, target] of kept)
+    terminal.progress(`The open incident replaces ${site} with ${target}. To keep the old one, add --to ${IN_PLACE}.`);
+  return Object.fromEntries(kept);
 }
 
 async function chooseOwnRunbook(
   session: Session,
-  { library }: DataFolder,
+  folder: DataFolder,
   name: string,
-  { options, earlier }: { options: RecoverOptions; earlier: EarlierStart | undefined },
+  {
+    options,
+    earlier,
+    planned,
+  }: { options: RecoverOptions; earlier: EarlierStart | undefined; planned: PlannedTargets },
 ): Promise<string> {
-  if (earlier === undefined || (options.to ?? []).length > 0)
-    return chooseRunbook(session, library, name, prefersRebuild('live', options));
-  const { incident, plan } = earlier;
-  const where = plan.target === null ? 'in place' : `on ${plan.target}`;
-  session.terminal.progress(`Using runbook ${plan.runbook} ${where}, as planned in incident ${incident.id}.`);
-  return plan.path ?? plan.runbook;
+  const { to = [], snapshot } = options;
+  if (earlier !== undefined && to.length === 0) {
+    const { incident, plan } = earlier;
+    session.terminal.progress(`Using runbook ${plan.runbook}, as planned in incident ${incident.id}.`);
+    return plan.path ?? plan.runbook;
+  }
+  const isMoved =
+    planned.size > 0 && listChoices(folder).some((one) => one.system === name && planned.has(siteKeyOf(one)));
+  // A live recovery only rebuilds if it is told where, or from what.
+  const isRebuild = isMoved || snapshot !== undefined || to.some((address) => address.split('=').at(-1) !== IN_PLACE);
+  return chooseRunbook(session, folder.library, name, isRebuild);
 }
 
 function listNames(folder: DataFolder, names: readonly string[], { all = false }: RecoverOptions): string[] {
@@ -104,7 +135,7 @@ function readTargets(selected: readonly Sited[], addresses: readonly string[]): 
   for (const text of addresses) {
     const at = text.indexOf('=');
     const [old, address] = [at < 0 ? null : text.slice(0, at), text.slice(at + 1).trim()];
-    if (old === null && sites.length > 1)
+    if (old === null && sites.length > 1 && address !== IN_PLACE)
       throw new EngineError('usage', `The systems are on ${sites.length} hosts or clusters.`, { hint });
     const owner = selected.find((one) => old === null || [one.site, one.system].includes(old));
     if (owner === undefined) throw new EngineError('usage', `No selected system is on ${old}.`, { hint });
@@ -113,7 +144,7 @@ function readTargets(selected: readonly Sited[], addresses: readonly string[]): 
       throw new EngineError('usage', `--to must give exactly one new address for ${site}.`, { hint });
     targets.set(site, address);
   }
-  return Object.fromEntries(targets);
+  return Object.fromEntries([...targets].filter(([, address]) => address !== IN_PLACE));
 }
 
 function groupParams(selected: readonly Sited[], given: Values): Map<string, Values> {

@@ -1,13 +1,13 @@
 /** Starts the live recovery of one system or several. */
 import { EngineError } from '../../contract/errors.ts';
 import type { ExitStatus } from '../../contract/exit-codes.ts';
-import { judgePreflight } from '../../contract/incident-check.ts';
+import { blocksStart } from '../../contract/incident-check.ts';
 import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
 import { selectSystems } from '../../engine/console/tasks/start-incident/select-systems.ts';
 import { askParam, failIfCancelled } from '../run-in-terminal/before-start.ts';
 import type { Session } from '../session.ts';
 import { isInteractiveSession } from '../terminal.ts';
-import { askFences, askReasons, askReviews, askToBegin, describeOrder } from './ask-confirmations.ts';
+import { askFences, askReasons, askReviews, askToBegin, askWhetherAttack, describeOrder } from './ask-confirmations.ts';
 import { askIncidentStart } from './ask-incident-start.ts';
 import { askLiveOperator } from './ask-operator.ts';
 import { askRestorePoint, printRestorePoint } from './ask-restore-point.ts';
@@ -59,6 +59,7 @@ async function askBeforeRecovery(
   Object.assign(request, await askLiveOperator(questions, folder, request.operator));
   await askIncidentStart(draft, { isScripted: !isAttended });
   if (!isAttended) return askReasons(draft);
+  if (isSeveral) await askWhetherAttack(draft);
   await askRestorePoint(draft);
   const check = await confirmTargets(draft);
   await askReasons(draft);
@@ -81,16 +82,13 @@ async function askParams(session: Session, draft: StartDraft): Promise<void> {
   }
 }
 
-/** A new host key is no obstacle here, because the answers file can accept it. */
 async function previewUnattended(draft: StartDraft): Promise<void> {
   await printRestorePoint(draft, { withSigns: true });
   if (!draft.isSeveral) return;
   for (const line of describeOrder(await draft.outlook())) draft.questions.say(line);
   const check = await draft.check();
   printCheck(draft, check);
-  const { state } = judgePreflight(check);
-  const isBlocked = state === 'failed' || (state === 'unanswered' && check.host_keys.length === 0);
-  if (isBlocked && draft.request.proceed_not_ready === undefined)
+  if (blocksStart(check) && draft.request.proceed_not_ready === undefined)
     throw new EngineError('waiting', 'Nothing was started, because not all targets passed the pre-flight check.', {
       hint: 'Fix the targets, or start anyway with --proceed-not-ready REASON.',
     });

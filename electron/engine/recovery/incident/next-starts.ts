@@ -46,3 +46,17 @@ function isChangingHost({ finished, order }: RunState): boolean {
   const isStuck = order.some(({ state }) => state === 'failed') && order.every(({ effect }) => effect === null);
   return finished === null && !isHandedOver && !isStuck;
 }
+
+/** Returns the parameters of the next attempt: those of the plan, with what the operator changed in the last attempt. */
+export function paramsOfNextAttempt(
+  incident: IncidentRecord,
+  { runbook, params, earlier_runs }: PlanRecord,
+  runs: readonly RunState[],
+): Record<string, string> {
+  const changes = runsOfMember(incident, runbook, runs)
+    .slice(earlier_runs)
+    .flatMap(({ changedValues }) => changedValues)
+    // A run can only be started with a called runbook's restore point, which the plan has pinned.
+    .filter(({ name }) => !name.includes('/') || name in params);
+  return { ...params, ...Object.fromEntries(changes.map(({ name, now }) => [name, now])) };
+}

@@ -16,7 +16,7 @@ import type { IncidentRuns } from './use-incident.ts';
 export type IncidentDialog =
   | { kind: 'handover' | 'resume' }
   | { kind: 'remove'; member: IncidentMember }
-  | { kind: 'start'; member: IncidentMember; params: Record<string, string> };
+  | { kind: 'start'; member: IncidentMember };
 
 interface DialogProps {
   incident: IncidentView;
@@ -40,7 +40,7 @@ export function IncidentDialogs({ dialog, ...given }: DialogProps & { dialog: In
     case 'remove':
       return <RemoveMemberDialog {...given} member={dialog.member} />;
     case 'start':
-      return <StartMemberDialog {...given} member={dialog.member} params={dialog.params} />;
+      return <StartMemberDialog {...given} member={dialog.member} />;
   }
 }
 
@@ -85,12 +85,7 @@ function IncidentHandoverDialog({ incident, runs, onClose }: DialogProps) {
 
 type MemberDialogProps = DialogProps & { member: IncidentMember };
 
-function StartMemberDialog({
-  incident,
-  member,
-  params,
-  onClose,
-}: MemberDialogProps & { params: Record<string, string> }) {
+function StartMemberDialog({ incident, member, onClose }: MemberDialogProps) {
   const [reason, setReason] = useState('');
   const { runbook, lacking, needs_operator: need } = member;
   const warning = need?.code === 'waiting' ? need.text : undefined;
@@ -98,7 +93,6 @@ function StartMemberDialog({
   const request = {
     id: incident.id,
     runbook,
-    params,
     ...(lacking.length === 0 ? {} : { despite_dependencies: reason }),
     ...(warning === undefined ? {} : { proceed_not_ready: reason, acknowledge_unsigned: reason }),
   };

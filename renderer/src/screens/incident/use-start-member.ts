@@ -21,7 +21,7 @@ export function useStartMember(incident: IncidentView, runs: IncidentRuns, onDia
     // Several systems share one restore point, which the form would ask for again.
     if (member.is_planned !== true || members.length === 1) openForm(member);
     else if (incident.needs_resume === true) onDialog({ kind: 'resume' });
-    else onDialog({ kind: 'start', member, params: correctionsOf(member) });
+    else onDialog({ kind: 'start', member });
   };
   return { begin, openForm };
 }

@@ -16,7 +16,13 @@ import type { JournalEvent } from '../../../record/journal/journal.ts';
 import { admitRun } from '../../../recovery/incident/admit-run.ts';
 import { findIncident, requireOpenIncident, toEntry } from '../../../recovery/incident/incidents.ts';
 import { runsOf } from '../../../recovery/incident/join-outage.ts';
-import { isRecovered, listPendingPlans, listStartable, runsOfMember } from '../../../recovery/incident/next-starts.ts';
+import {
+  isRecovered,
+  listPendingPlans,
+  listStartable,
+  paramsOfNextAttempt,
+  runsOfMember,
+} from '../../../recovery/incident/next-starts.ts';
 import { type IncidentRecord, type PlanRecord, readIncidents } from '../../../recovery/incident/read-incidents.ts';
 import type { LiveRun } from '../../../recovery/run/manager/live-run.ts';
 import { authenticateOperator, type StartRequest } from '../../../recovery/run/manager/start.ts';
@@ -103,8 +109,8 @@ export class IncidentConductor {
     return this.show(incident.id);
   }
 
-  /** The run keeps the restore point and the target of the incident's start. A failure is shown in the view. */
-  async startSystem({ id, runbook, params, ...reasons }: SystemStart): Promise<IncidentView> {
+  /** The run keeps the restore point and the target of the last attempt. A failure is shown in the view. */
+  async startSystem({ id, runbook, ...reasons }: SystemStart): Promise<IncidentView> {
     const { journal, runs } = this.#folder;
     const incident = requireOpenIncident(journal, id);
     await this.#starting.get(`${incident.id}/${runbook}`);
@@ -122,7 +128,7 @@ export class IncidentConductor {
       acknowledge_unsigned: reasons.acknowledge_unsigned ?? plan.acknowledge_unsigned,
       proceed_not_ready: reasons.proceed_not_ready ?? plan.proceed_not_ready,
       despite_dependencies: reasons.despite_dependencies ?? plan.despite_dependencies,
-      params: { ...plan.params, ...params },
+      params: paramsOfNextAttempt(incident, plan, states),
       earlier_runs: runsOfMember(incident, runbook, states).length,
     };
     const despite = planned.despite_dependencies;

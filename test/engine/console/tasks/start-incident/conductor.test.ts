@@ -78,11 +78,16 @@ it('shows a start that failed and a run that was aborted, and starts each again'
   const { at, open } = createThree([CONFIRM]);
   const { folder, conductor, member, runOf, recovered } = await open();
   const { id } = await conductor.start({ ...START, systems: ['login', 'shop'] });
+  await waitFor(() => member('login')?.needs_operator?.step === 'look');
+  const [name, value] = ['copy_of_files', 'login-2026-03-01.tar'];
+  const change = { name, value, reason: 'The later one is bad', step: null, repeat: [] };
+  await folder.runs.executeCommand(runOf('login').id, { do: 'change', ...change });
   await folder.runs.executeCommand(runOf('login').id, { do: 'abort', reason: 'Wrong server' });
   await waitFor(() => member('login')?.needs_operator?.kind === 'ended-run');
   rmSync(at('live', 'login'), { recursive: true, force: true });
   await conductor.startSystem({ id, runbook: 'login-restore' });
   await waitFor(() => member('login')?.needs_operator?.step === 'look');
+  expect(runOf('login').restored).toMatchObject([{ copy: value }]);
 
   renameSync(at('books', 'shop'), at('away'));
   await folder.runs.executeCommand(member('login')?.needs_operator?.run ?? '', { do: 'confirm', step: 'look' });
