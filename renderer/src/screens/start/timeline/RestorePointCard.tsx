@@ -1,11 +1,13 @@
 /** Selects the one restore point of all systems, on the timeline or as a typed time. */
-import { useMemo, useState } from 'react';
+import { useEffect, useEffectEvent, useMemo, useRef, useState } from 'react';
 import {
   listRestorePoints,
   PointStatus,
+  type RestorePoint,
   type RestoreTimeline,
   snapToRestorePoint,
 } from '../../../../../electron/contract/restore-timeline.ts';
+import { SAME_JOB_MS } from '../../../../../electron/contract/suspicion.ts';
 import { parseTypedTime } from '../../../../../electron/contract/typed-time.ts';
 import { iso, toSentence } from '../../../../../electron/contract/wording.ts';
 import { Button } from '../../../components/Buttons.tsx';
@@ -60,9 +62,23 @@ interface RestorePointCardProps {
   onInvalid(isInvalid: boolean): void;
 }
 
+/** A restore test can correct the time of a backup. The selection then stays with that backup. */
+function useFollowPoint(listed: readonly RestorePoint[], point: string | null, onSelect: (at: string) => void): void {
+  const before = useRef(listed);
+  const follow = useEffectEvent((now: readonly RestorePoint[]) => {
+    const distance = ({ at }: RestorePoint): number => Math.abs(Date.parse(at) - Date.parse(point ?? ''));
+    const [nearest] = now.filter((one) => distance(one) < SAME_JOB_MS).toSorted((a, b) => distance(a) - distance(b));
+    if (nearest !== undefined && nearest.at !== point && before.current.some(({ at }) => at === point))
+      onSelect(nearest.at);
+    before.current = now;
+  });
+  useEffect(() => follow(listed), [listed]);
+}
+
 export function RestorePointCard({ plan, lost, by, onSelect, onInvalid }: RestorePointCardProps) {
   const { timeline, restore, point, proposed, outlook } = plan;
   const listed = useMemo(() => (timeline === null ? [] : listRestorePoints(timeline)), [timeline]);
+  useFollowPoint(listed, point, onSelect);
   const [isTyping, setTyping] = useState(false);
   if (timeline === null || restore === null || timeline.systems.every(({ tracks }) => tracks.length === 0)) return null;
   const points = withSelection(listed, restore);
