@@ -12,7 +12,7 @@ function shorten(all: SiteHandover, items: readonly string[]): SiteHandover {
     const rest = all.paused.length - paused.length + all.dns.length - dns.length;
     const action_items = [
       ...items,
-      ...paused.map(({ name }) => `Release ${name} on the new site`),
+      ...paused.map(({ name }) => `Release ${name}, which is still paused on the new site`),
       ...(rest === 0 ? [] : [`Work through ${rest} more entries in the output of the hand-over step`]),
     ];
     const handover = { dns, paused, action_items };

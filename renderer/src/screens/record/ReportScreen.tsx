@@ -24,6 +24,13 @@ import './record.css';
 import type { ReportStatus } from '../../../../electron/contract/report-signature.ts';
 import type { RunSummary } from '../../../../electron/contract/run/summary.ts';
 
+/** The last run of an incident carries the report for all of its systems. */
+function useReportTitle(summary: RunSummary | null): string | null {
+  const { result } = useQuery('incident.list', summary?.incident === undefined ? null : {});
+  const whole = result?.incidents.find(({ report_run, members }) => report_run === summary?.id && members.length > 1);
+  return whole?.title ?? (summary && runTitle(summary));
+}
+
 export function ReportScreen({ route: { run, ask } }: ScreenProps<'report'>) {
   const { client } = useEngine();
   const report = useQuery('report.html', { run });
@@ -34,6 +41,7 @@ export function ReportScreen({ route: { run, ask } }: ScreenProps<'report'>) {
   const imported = useQuery('record.imported', isOther ? {} : null);
   const from = imported.result?.runs.find((candidate) => candidate.run === run) ?? null;
   const summary = own ?? from?.summary ?? null;
+  const title = useReportTitle(summary);
   const status = useQuery('report.status', own === null ? null : { run });
   const changed = (): void => {
     runs.reload();
@@ -53,7 +61,7 @@ export function ReportScreen({ route: { run, ask } }: ScreenProps<'report'>) {
   const isUnsigned = need === 'first' || (need === 'signer' && isTabletop);
   return (
     <ReportPage
-      title={summary && runTitle(summary)}
+      title={title}
       name={`report-${run.slice(0, 13)}`}
       report={report}
       formats={REPORT.formats}

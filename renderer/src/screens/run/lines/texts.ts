@@ -66,7 +66,7 @@ export const LINE_PANEL = {
   allStages:
     'All stages of the rebuild run automatically once you start this one. The run pauses before manual steps, and if a step fails.',
   needsYou: (seconds: number, title: string) =>
-    `Input needed ${seconds < 60 ? 'next' : `in about ${formatRoughDuration(seconds)}`}: ${title}`,
+    `Input needed ${seconds < 60 ? 'next' : `within about ${formatRoughDuration(seconds)}`}: ${title}`,
   onlyRead: 'simulated: do not perform',
   startLine: (title: string) => `Start the stage “${title}”`,
   nothingAhead: 'No remaining steps need input. Keep monitoring for failures.',
