@@ -145,7 +145,13 @@ export const SnapshotChoice = z.object({
   /** The snapshot that belongs to the restore point. */
   belongs: SnapshotId.nullable(),
   snapshots: z.array(
-    z.object({ id: SnapshotId, taken_at: z.string(), is_accepted: z.boolean(), changes: RebuildCheck.shape.changes }),
+    z.object({
+      id: SnapshotId,
+      taken_at: z.string(),
+      is_accepted: z.boolean(),
+      is_suspect: z.literal(true).optional(),
+      changes: RebuildCheck.shape.changes,
+    }),
   ),
 });
 export type SnapshotChoice = z.infer<typeof SnapshotChoice>;

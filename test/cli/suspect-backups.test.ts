@@ -10,6 +10,7 @@ import { NightlyResult } from '../../electron/contract/nightly.ts';
 import { proposeRestorePoint, selectRestorePoint } from '../../electron/contract/restore-timeline.ts';
 import { DAY_MS, iso } from '../../electron/contract/wording.ts';
 import { proveOfferedCopy } from '../../electron/engine/console/tasks/prove-offered-copy.ts';
+import { prepareIncident } from '../../electron/engine/console/tasks/start-incident/prepare-incident.ts';
 import { readRestoreTimeline } from '../../electron/engine/console/tasks/restore-timeline.ts';
 import { commandFolder, errorOf } from '../support/command-folder.ts';
 import { KIM } from '../support/dated-copies.ts';
@@ -83,6 +84,10 @@ it('marks the later backups of both systems everywhere, and proposes the last cl
   expect((await cli.run('status')).stdout).toMatch(/02:00.*first signs.*04:00.*Later backups of Wiki/u);
   expect((await cli.run('status', 'wiki')).stdout).toContain('shares a host with Shop');
 
+  expect((await cli.run('prove', 'nas/pages', '--json')).json()).toMatchObject({
+    outcome: 'warn',
+    proofs: [{ summary: expect.stringContaining('is suspect') }],
+  });
   const restored = await restoreIn(cli, 'nas/pages', '--to', 'look');
   expect([restored.outcome, restored.notes[0]]).toEqual(['warn', expect.stringContaining('is suspect')]);
 
@@ -137,11 +142,16 @@ it('restores a suspect backup only with a reason, records the warning, and trust
   const clean = await recover('shop', ...(await cleanParams('shop')));
   expect(clean.status, clean.stderr).toBe(0);
   expect(readFileSync(join(cli.folder, 'live-orders/time.txt'), 'utf8')).toBe('01:58');
-  expect((await status()).map(({ suspicion }) => suspicion)).toEqual([undefined, undefined]);
+  const after = await status();
+  expect(after.map((row) => row.suspicion ?? row.ransomware)).toEqual([undefined, undefined]);
+  expect(after.map(({ prerequisites }) => prerequisites.backups)).toEqual(
+    ['failed', 'warning'].map((state) => ({ state, summary: expect.stringContaining('date from the attack') })),
+  );
 
   // These predate the recovery, but the uploads are sound again.
   backUp({ uploads: '08:00', orders: '08:01', pages: '08:03' });
   expect((await night()).summary).toBe('3 of 3 backups verified.');
+  expect((await status()).map(({ prerequisites }) => prerequisites.backups.state)).toEqual(['ok', 'ok']);
 });
 
 it('does not pick a suspect backup for the test of an older one', async () => {
@@ -178,4 +188,9 @@ it('selects the snapshot from before the attack for a rebuild', async () => {
   expect(await selectedSnapshot('02:00', () => 'a line\n'.repeat(100))).toMatch(/T041000Z/u);
   expect(await selectedSnapshot('04:00', () => randomBytes(800))).toBe(before.id);
   expect((await cli.run('system', 'snapshots', 'shop')).stdout).toMatch(/T041000Z.*\n.*This snapshot is suspect/u);
+  const start = { systems: ['shop-rebuild'], mode: 'live' as const, params: { shop: { snapshot: 'latest' } } };
+  expect((await prepareIncident(folder, start)).systems[0]?.snapshot).toMatchObject({
+    is_suspect: true,
+    needs_review: false,
+  });
 });

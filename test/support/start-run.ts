@@ -4,7 +4,7 @@ import type { Mode } from '../../electron/contract/vocabulary.ts';
 import { PRACTISE } from '../../renderer/src/screens/drills/texts.ts';
 import { setExamplesHidden } from '../../electron/engine/runbooks/format/examples.ts';
 import { EXAMPLES } from '../../renderer/src/screens/home/texts.ts';
-import { MODES, OUTAGE, PICKER, START, VALUES } from '../../renderer/src/screens/start/texts.ts';
+import { CONFIRM, MODES, OUTAGE, PICKER, START, VALUES } from '../../renderer/src/screens/start/texts.ts';
 import { enterUntil, goAnywhere, tabTo } from './drive-console.ts';
 import { choose, press, write } from './fill-in.ts';
 
@@ -51,16 +51,22 @@ export async function answerStart(
   return screen;
 }
 
-/** Confirms the parameters if the runbook requires that, starts, and waits for the run or the incident. */
+/** Gives the confirmations that the form requires, starts, and waits for the run or the incident. */
 export async function submitStart(page: Page): Promise<void> {
   const screen = page.locator('.startpage');
   await screen.getByRole('region', { name: START.who }).waitFor();
-  const confirm = screen.getByLabel(VALUES.confirm);
-  if ((await confirm.isVisible()) && !(await confirm.isChecked())) {
-    await tabTo(page, confirm);
+  const tick = async (label: string): Promise<void> => {
+    const box = screen.getByRole('checkbox', { name: label, checked: false });
+    if (!(await box.isVisible())) return;
+    await tabTo(page, box);
     await page.keyboard.press('Space');
-  }
-  await enterUntil(page, async () => !(await screen.isVisible()));
+  };
+  await tick(VALUES.confirm);
+  await enterUntil(page, async () => {
+    // The pre-flight check may fail at any moment.
+    await tick(CONFIRM.despitePreflight);
+    return !(await screen.isVisible());
+  });
   await page.locator('.clocks').waitFor();
 }
 

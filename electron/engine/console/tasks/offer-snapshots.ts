@@ -6,6 +6,7 @@ import { changesSinceAccepted, leadingRestore } from '../../system/rebuild/selec
 import { SnapshotCatalog } from '../../system/snapshot/catalog.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { suspicionsOf, timeOfData } from '../../../contract/copies.ts';
+import { findSuspicion } from '../../../contract/suspicion.ts';
 
 export async function offerSnapshots(
   folder: DataFolder,
@@ -18,8 +19,8 @@ export async function offerSnapshots(
   const copy = mode === 'live' ? slot?.chosen : slot?.copies[0];
   const catalog = new SnapshotCatalog(folder.dataDir);
   const { system } = front;
-  const belongs =
-    copy == null ? catalog.latest(system) : catalog.forBackup(system, timeOfData(copy), suspicionsOf(slots))[0];
+  const suspicions = suspicionsOf(slots);
+  const belongs = copy == null ? catalog.latest(system) : catalog.forBackup(system, timeOfData(copy), suspicions)[0];
   const { accepted } = catalog.history(system);
   return {
     belongs: belongs?.id ?? null,
@@ -28,6 +29,7 @@ export async function offerSnapshots(
       .toReversed()
       .map((snapshot) => ({
         ...{ id: snapshot.id, taken_at: snapshot.taken_at, is_accepted: snapshot.id === accepted },
+        ...(findSuspicion(suspicions, Date.parse(snapshot.taken_at)) && { is_suspect: true as const }),
         changes: changesSinceAccepted(catalog, snapshot),
       })),
   };

@@ -1,9 +1,10 @@
-/** What a rebuild would stop to ask: whether the old site is fenced, and whether the snapshot's changes are expected. */
+/** What a rebuild would stop to ask: whether the old site is fenced, the snapshot as expected and the target fit. */
+import { blocksStart } from '../../../../electron/contract/incident-check.ts';
 import { CheckField, TextField } from '../../components/Fields.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { SnapshotChanges } from './parameters/SnapshotField.tsx';
 import type { DraftProps } from './start-draft.ts';
-import { CONFIRM, WARNINGS } from './texts.ts';
+import { CONFIRM, SNAPSHOT, WARNINGS } from './texts.ts';
 import type { PreparedPlan } from './use-recovery-plan.ts';
 
 export function Confirmations({ plan: { outlook, check }, draft, onChange }: DraftProps & { plan: PreparedPlan }) {
@@ -16,6 +17,14 @@ export function Confirmations({ plan: { outlook, check }, draft, onChange }: Dra
     onChange({ reviewed: Object.fromEntries(isOn ? changed.map(({ system, id }) => [system, id]) : []) });
   return (
     <>
+      {outlook.systems.map(
+        ({ system, snapshot }) =>
+          snapshot?.is_suspect === true && (
+            <Notice key={system} tone="amber">
+              {SNAPSHOT.suspect(system)}
+            </Notice>
+          ),
+      )}
       {changed.map(({ system, id, changes }) => (
         <SnapshotChanges key={`${system} ${id}`} system={system} changes={changes} />
       ))}
@@ -44,6 +53,13 @@ export function Confirmations({ plan: { outlook, check }, draft, onChange }: Dra
           />
         </div>
       ))}
+      {blocksStart(check.result) && (
+        <CheckField
+          label={CONFIRM.despitePreflight}
+          value={draft.despitePreflight}
+          onChange={(despitePreflight) => onChange({ despitePreflight })}
+        />
+      )}
     </>
   );
 }

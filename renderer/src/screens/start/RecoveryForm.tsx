@@ -1,6 +1,7 @@
 /** Starts the live recovery or the rehearsal of one or more systems, to one restore point. */
 import { type ReactNode, useState } from 'react';
 import type { HomeView } from '../../../../electron/contract/home.ts';
+import { blocksStart } from '../../../../electron/contract/incident-check.ts';
 import type { IncidentOutlook } from '../../../../electron/contract/incident-start.ts';
 import { useNavigation } from '../../app/navigation.ts';
 import { PageHead } from '../../app/Page.tsx';
@@ -83,7 +84,8 @@ function findMissing(plan: PreparedPlan, draft: StartDraft, operator: OperatorCh
   const refused = outlook.systems.find(({ problem }) => problem !== null);
   if (refused !== undefined) return MISSING.problem(refused.system);
   const runs = runsOf(plan).map(({ run }) => run);
-  return missingToStart(runs, draft, operator, mode);
+  const isBlocked = blocksStart(plan.check.result) && !draft.despitePreflight;
+  return missingToStart(runs, draft, operator, mode) ?? (isBlocked ? MISSING.preflight : null);
 }
 
 function PreparedForm({ plan, home, draft, onChange, children }: RecoveryFormProps & { plan: PreparedPlan }) {

@@ -12,6 +12,7 @@ import {
 } from '../../../../electron/contract/copies.ts';
 import { roundedDuration } from '../../../../electron/contract/outage-words.ts';
 import type { RunbookRow } from '../../../../electron/contract/methods.ts';
+import type { SnapshotChoice } from '../../../../electron/contract/rebuild.ts';
 import type { ParamQuestion } from '../../../../electron/contract/run-methods.ts';
 import type { RunSummary } from '../../../../electron/contract/run/summary.ts';
 import type { Mode } from '../../../../electron/contract/vocabulary.ts';
@@ -167,6 +168,7 @@ export const REVIEW = {
 };
 
 export const CONFIRM = {
+  despitePreflight: 'Start although the pre-flight check has not passed.',
   fenced: (sites: readonly string[]) => `I have stopped or fenced ${joinWithAnd(sites)}.`,
   reviewed: 'I have reviewed these snapshots, and expect their changes.',
   oldSiteReason: (site: string) => `Reason for continuing although ${site} may be running`,
@@ -177,7 +179,10 @@ export const SNAPSHOT = {
   field: 'Snapshot to rebuild from',
   automatic: (at: string) => `${formatUtcDateTime(at)} (belongs to the restore point)`,
   none: 'None belongs to the restore point',
-  option: (at: string, isAccepted: boolean) => `${formatUtcDateTime(at)}${isAccepted ? ' (last accepted)' : ''}`,
+  option: ({ taken_at, is_accepted, is_suspect }: SnapshotChoice['snapshots'][number]) =>
+    `${formatUtcDateTime(taken_at)}${is_suspect === true ? ' (suspect)' : is_accepted ? ' (last accepted)' : ''}`,
+  suspect: (system: string) =>
+    `The snapshot of ${systemName(system)} is suspect, and may contain the attacker’s changes. Its run will stop for a review.`,
   neverAccepted: (system: string) => `No snapshot of ${systemName(system)} has been accepted yet.`,
   changed: (system: string, count: number) =>
     `${systemName(system)} has ${pluralize(count, 'change', 'changes')} since its last accepted snapshot:`,
@@ -343,6 +348,7 @@ export const MISSING = {
   value: (prompt: string) => `Required: ${prompt}`,
   validValue: (prompt: string, problem: string) => `${prompt}: ${problem}`,
   problem: (system: string) => `${systemName(system)} cannot start. See the error above.`,
+  preflight: 'Fix the target, or confirm the start without a passed pre-flight check.',
   values: 'Confirm the parameters.',
   isolation: 'Confirm the rehearsal without isolation.',
   unsigned: 'Enter a reason for starting without a trusted signature.',

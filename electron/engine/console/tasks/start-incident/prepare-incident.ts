@@ -1,5 +1,5 @@
 /** Previews the start of an incident. It lists the backups, but connects to no target. */
-import { timeOfData } from '../../../../contract/copies.ts';
+import { suspicionsOf, timeOfData } from '../../../../contract/copies.ts';
 import { EngineError, nullIfRefused } from '../../../../contract/errors.ts';
 import type {
   IncidentOutlook,
@@ -93,10 +93,14 @@ function findSnapshot(
   const leading = leadingRestore(withExposedParams(runbook).steps)?.copy;
   const chosen = copies.find(({ name }) => leading === `{{${name}}}`)?.chosen;
   const madeAt = chosen == null ? null : timeOfData(chosen);
-  const snapshot = nullIfRefused(() => selectSnapshot(catalog, system, params['snapshot'] ?? '', madeAt));
+  const suspicions = suspicionsOf(copies);
+  const snapshot = nullIfRefused(() => selectSnapshot(catalog, system, params['snapshot'] ?? '', madeAt, suspicions));
   if (snapshot === null) return null;
   const changes = changesSinceAccepted(catalog, snapshot);
-  return { id: snapshot.id, taken_at: snapshot.taken_at, changes, needs_review: changes?.length !== 0 };
+  const { id, taken_at } = snapshot;
+  return findSuspicion(suspicions, Date.parse(taken_at)) === undefined
+    ? { id, taken_at, changes, needs_review: changes?.length !== 0 }
+    : { id, taken_at, changes, needs_review: false, is_suspect: true };
 }
 
 function forecastEnds({ runs, options }: DataFolder, { mode }: IncidentRequest, { systems }: IncidentPlan) {

@@ -53,7 +53,7 @@ export function SnapshotField({ request, chosen, onChoose }: SnapshotFieldProps)
       onChange={onChoose}
       options={[
         { value: '', label: automatic === undefined ? SNAPSHOT.none : SNAPSHOT.automatic(automatic.taken_at) },
-        ...others.map((one) => ({ value: one.id, label: SNAPSHOT.option(one.taken_at, one.is_accepted) })),
+        ...others.map((one) => ({ value: one.id, label: SNAPSHOT.option(one) })),
       ]}
     />
   );

@@ -16,11 +16,13 @@ interface AcceptHostKeyProps {
   onAccepted(): void;
 }
 
+const bringIntoView = (element: HTMLElement | null): void => element?.scrollIntoView({ block: 'nearest' });
+
 export function AcceptHostKey({ hostKey: key, operator, people, onAccepted }: AcceptHostKeyProps) {
   const by = people.find(({ id }) => id === operator.person)?.name ?? '';
   const accept = useCall('run.accept-host-key', { key, by }, onAccepted);
   return (
-    <div className="host-key stack">
+    <div className="host-key stack" ref={bringIntoView}>
       <HostKeyFacts hostKey={key} />
       <div className="row wrap">
         {people.length > 1 && (
