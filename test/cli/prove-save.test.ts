@@ -1,4 +1,5 @@
 // @needs 7z, bubblewrap, postgres, sqlite3, zip
+// @long
 import { execFileSync } from 'node:child_process';
 import { createCipheriv, randomBytes } from 'node:crypto';
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, utimesSync } from 'node:fs';

@@ -1,4 +1,5 @@
 // @needs age, strace
+// @long
 import { Encrypter } from 'age-encryption';
 import { spawnSync } from 'node:child_process';
 import {
