@@ -2,14 +2,16 @@
 import { basename } from 'node:path';
 import { BrowserWindow, dialog, ipcMain, type IpcMainInvokeEvent, type Session } from 'electron';
 import { OpenFileRequest, SaveFileRequest, PrintPdfRequest, type ChosenPath } from './contract/bridge.ts';
+import { suggestPathInMemory } from './engine/base/platform/path-in-memory.ts';
 import { printToFile } from './windows.ts';
 
 type Kinds = SaveFileRequest['kinds'];
 
-async function showSaveDialog(window: BrowserWindow, question: SaveFileRequest): Promise<ChosenPath> {
+async function showSaveDialog(window: BrowserWindow, question: SaveFileRequest, isSecret = false): Promise<ChosenPath> {
+  const name = basename(question.name);
   const answer = await dialog.showSaveDialog(window, {
     title: question.title,
-    defaultPath: basename(question.name),
+    defaultPath: isSecret ? suggestPathInMemory(name) : name,
     filters: question.kinds,
   });
   return answer.canceled || !answer.filePath ? null : answer.filePath;
@@ -26,8 +28,8 @@ async function showOpenDialog(window: BrowserWindow, question: OpenFileRequest):
 
 async function print(window: BrowserWindow, document: PrintPdfRequest, session: Session): Promise<ChosenPath> {
   const kinds: Kinds = [{ name: 'PDF', extensions: ['pdf'] }];
-  const path = await showSaveDialog(window, { title: 'Save as PDF', name: document.name, kinds });
-  if (path !== null) await printToFile(document.html, path, session);
+  const path = await showSaveDialog(window, { title: 'Save as PDF', name: document.name, kinds }, document.is_secret);
+  if (path !== null) await printToFile(document.html, path, session, document.is_secret);
   return path;
 }
 

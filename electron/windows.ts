@@ -93,7 +93,7 @@ export function printTargetOf(path: string): string | null {
 }
 
 /** Prints a self-contained document to a file, using a hidden window with no scripts or network access. */
-export async function printToFile(html: string, file: string, session: Session): Promise<void> {
+export async function printToFile(html: string, file: string, session: Session, isSecret = false): Promise<void> {
   const path = `/print/${randomUUID()}`;
   const window = new BrowserWindow({
     show: false,
@@ -105,7 +105,7 @@ export async function printToFile(html: string, file: string, session: Session):
     await writeFile(
       file,
       await window.webContents.printToPDF({ pageSize: 'A4', printBackground: true, preferCSSPageSize: true }),
-      { flush: true },
+      { flush: true, mode: isSecret ? 0o600 : 0o666 }, // All accounts can list the RAM disk.
     );
   } finally {
     toPrint.delete(path);

@@ -2,8 +2,10 @@
 import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
 import { EngineError } from '../contract/errors.ts';
+import { StoreOptions } from '../contract/escrow-register.ts';
 import { type NewKeyKind, SHEET_RETENTION_WARNINGS } from '../contract/escrow-sheets.ts';
 import { ShareScheme } from '../contract/escrow.ts';
+import { suggestPathInMemory } from '../engine/base/platform/path-in-memory.ts';
 import type { BackupsPlace, KeyChoice } from '../engine/console/tasks/choose-escrow-key.ts';
 import { requireSplitPlan, type SplitPlan } from '../engine/console/tasks/escrow-draft.ts';
 import type { ShareInput } from '../engine/escrow/quorum/quorum.ts';
@@ -51,13 +53,20 @@ export function requireTerminal({ terminal }: Session, flags: string, hint: stri
 
 export async function askBackups(
   session: Session,
+  { backups }: EscrowRegisterHost,
   options: CreateOptions,
   isKnown: boolean,
 ): Promise<BackupsPlace | null> {
   const mayAsk = session.terminal.interactive && !isKnown;
+  const known = mayAsk && options.backups === undefined ? backups.listSystemBackups().map(({ set }) => set) : [];
+  if (known.length > 0) session.terminal.progress('To select a backup of a system, enter its number:');
+  for (const [index, { title, samples }] of known.entries())
+    session.terminal.progress(`  ${index + 1}  ${title}: ${samples ?? ''}`);
   const question = 'Backups encrypted with this key (folder, repository or URL; press Enter to skip): ';
   const typed = options.backups ?? (mayAsk ? await askLine(session, question) : '');
   if (typed === '') return null;
+  const chosen = known.find((_, index) => String(index + 1) === typed);
+  if (chosen?.samples != null) return { at: chosen.samples, ...StoreOptions.parse(chosen) };
   const named = options.backups !== undefined || typed.includes('://') ? typed : session.typedPath(typed);
   const { at, endpoint, region, credentials, ca, stanza } = sourceOf(session, named, options);
   return { at, endpoint, region, credentials, ca, stanza };
@@ -188,7 +197,7 @@ export async function askSheetDestination(
   key: string,
 ): Promise<SheetDestination> {
   const printers = listPrinters(env);
-  const offered = existsSync('/dev/shm') ? `/dev/shm/${key}-sheets` : `${key}-sheets`;
+  const offered = suggestPathInMemory(`${key}-sheets`);
   if (printers.length > 0)
     session.terminal.progress(`Printers: ${printers.join(', ')}. ${SHEET_RETENTION_WARNINGS.printer}`);
   session.terminal.progress(

@@ -7,7 +7,7 @@ import { withParts } from '../contract/runbook-parts.ts';
 import { formatDuration, systemName } from '../contract/wording.ts';
 import { EXIT, type ExitStatus } from '../contract/exit-codes.ts';
 import type { SystemsReader } from '../engine/console/data-folder/systems-reader.ts';
-import { readHome } from '../engine/system/status/read-home.ts';
+import { loadHome } from '../engine/system/status/collect-home.ts';
 import { type NamedSystem, validRunbooksOf } from '../engine/console/tasks/find-system.ts';
 import { describeEntry } from './system-argument.ts';
 import type { Session } from './session.ts';
@@ -99,9 +99,9 @@ function printNextSteps({ terminal, command }: Output, systems: readonly SystemR
 }
 
 /** @throws EngineError `refused` if none of the system's runbooks is valid */
-export function printSystem(output: Output, folder: SystemsReader, named: NamedSystem): ExitStatus {
+export async function printSystem(output: Output, folder: SystemsReader, named: NamedSystem): Promise<ExitStatus> {
   const { terminal } = output;
-  const home = readHome(folder, Date.now(), validRunbooksOf(named));
+  const home = await loadHome(folder, Date.now(), validRunbooksOf(named));
   const [system] = home.systems;
   if (system === undefined) throw named.entries[0]?.error ?? new Error(`system ${named.id} has no runbooks`);
   const ids = withParts(validRunbooksOf(named)).map(({ front }) => front.id);

@@ -1,17 +1,17 @@
 /** `status` for systems. It is imported on demand, because the status of a run does not need the runbook parser. */
 import type { ExitStatus } from '../contract/exit-codes.ts';
 import { readSystems } from '../engine/console/data-folder/systems-reader.ts';
-import { readHome } from '../engine/system/status/read-home.ts';
+import { loadHome } from '../engine/system/status/collect-home.ts';
 import { printSystem, printSystems } from './print-systems.ts';
 import type { BasicSession } from './session.ts';
 import { requireSystem } from './system-argument.ts';
 
-export function showSystems(session: BasicSession): ExitStatus {
-  return printSystems(session, readHome(session.keep(readSystems(session.folderOptions)), Date.now()));
+export async function showSystems(session: BasicSession): Promise<ExitStatus> {
+  return printSystems(session, await loadHome(session.keep(readSystems(session.folderOptions)), Date.now()));
 }
 
 /** @param asRun The error from looking up the name as a run. */
-export function showSystem(session: BasicSession, name: string, asRun: unknown): ExitStatus {
+export async function showSystem(session: BasicSession, name: string, asRun: unknown): Promise<ExitStatus> {
   const folder = session.keep(readSystems(session.folderOptions));
   return printSystem(session, folder, requireSystem(folder.library, name, asRun));
 }

@@ -27,7 +27,12 @@ export const SaveFileRequest = z.strictObject({
 });
 export type SaveFileRequest = z.infer<typeof SaveFileRequest>;
 /** `html` must be self-contained. Scripts do not run, and external resources are not loaded. */
-export const PrintPdfRequest = z.strictObject({ html: z.string().max(64 * 1024 * 1024), name: z.string().max(200) });
+export const PrintPdfRequest = z.strictObject({
+  html: z.string().max(64 * 1024 * 1024),
+  name: z.string().max(200),
+  /** The dialog opens on a RAM disk, and only the user can read the file. */
+  is_secret: z.boolean().optional(),
+});
 export type PrintPdfRequest = z.infer<typeof PrintPdfRequest>;
 /** An absolute path, or null if the user cancelled. */
 export const ChosenPath = z.string().nullable();

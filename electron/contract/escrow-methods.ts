@@ -83,6 +83,16 @@ export const ESCROW_METHODS = {
     params: z.strictObject({ custodian: z.string(), reason: z.string().min(1), by: z.string().min(1) }),
     result: EscrowView,
   },
+  'escrow.lost': {
+    params: z.strictObject({
+      key: EscrowKeyId,
+      version: z.int(),
+      x: z.int(),
+      reason: z.string().min(1),
+      by: z.string().min(1),
+    }),
+    result: EscrowView,
+  },
   'escrow.destroyed': {
     params: z.strictObject({
       key: EscrowKeyId,

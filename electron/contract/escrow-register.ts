@@ -57,7 +57,7 @@ export const DueVerification = z.object({
 });
 export type DueVerification = z.infer<typeof DueVerification>;
 
-export const ShareState = z.enum(['verified', 'overdue', 'failed', 'never', 'away', 'revoked', 'uncommitted']);
+export const ShareState = z.enum(['verified', 'overdue', 'failed', 'never', 'away', 'revoked', 'uncommitted', 'lost']);
 export type ShareState = z.infer<typeof ShareState>;
 
 /** A share of the current generation. */
@@ -90,7 +90,7 @@ export const GenerationRow = z.object({
   destroyed: z.array(
     z.object({ x: z.int(), at: Instant, by: z.string(), witness: z.string().nullable(), how: z.string() }),
   ),
-  /** Superseded shares whose destruction has not been confirmed. */
+  /** Superseded shares that are neither recorded as destroyed nor as lost. */
   outstanding: z.array(z.int()),
 });
 export type GenerationRow = z.infer<typeof GenerationRow>;
@@ -144,6 +144,9 @@ export const BackupLocationOptions = z.object({
 });
 export type BackupLocationOptions = z.infer<typeof BackupLocationOptions>;
 
+/** The options without the reference to a system. Parsing a backup set with this schema extracts them. */
+export const StoreOptions = BackupLocationOptions.omit({ system: true });
+
 /** A backup set as edited in a form. `samples` is its location. `answer` is the canary definition in YAML, or empty. */
 export const BackupSetDefinition = BackupLocationOptions.extend({
   answer: z.string(),
@@ -195,6 +198,8 @@ export const EscrowAlarm = z.object({
     'share-wrong',
     'key-wrong',
     'custodian-left',
+    'share-lost',
+    'other-key',
     'not-destroyed',
     'never-proven',
     'unverifiable',
@@ -249,7 +254,7 @@ export type EscrowKeyView = z.infer<typeof EscrowKeyView>;
 export const NetworkStatus = z.object({
   at: Instant,
   off: z.boolean(),
-  /** Interfaces that are up and have an address, excluding loopback. */
+  /** Interfaces that are up and have an address, excluding loopback. Records omit the addresses and the routes. */
   interfaces: z.array(z.object({ name: z.string(), addresses: z.array(z.string()), carrier: z.boolean().nullable() })),
   routes: z.array(z.string()), // outbound routes, such as "default via 192.0.2.1 dev eth0"
   how: z.string(), // what was inspected
@@ -369,6 +374,8 @@ export const VerificationRow = z.object({
   level: EscrowLevel.nullable(),
   ok: z.boolean(),
   result: z.string(),
+  /** The name of the person who ran it. Absent if the audit log entry has none. */
+  operator: z.string().optional(),
   record: Blob,
   signatures: z.array(
     z.object({

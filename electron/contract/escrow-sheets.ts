@@ -40,6 +40,13 @@ export const SHEET_RETENTION_WARNINGS: Readonly<Record<SheetTarget, string>> = {
     'Anyone who has these files has the key. Deleted files can often be recovered from a disk, a backup or a cloud folder. Use a folder on a RAM disk (/dev/shm on Linux) and delete it after printing. The print queue and the printer may also keep a copy.',
 };
 
+/** Labels in the window that the engine's hints refer to. */
+export const KEY_ACTIONS = {
+  unused: 'No backups use this key yet',
+  reshare: 'Re-split key and print new sheets',
+  rotate: 'Rotate key and print new sheets',
+};
+
 export const OLD_SHEETS_STILL_WORK =
   'The old share sheets can still reconstruct the key until they are destroyed or the key is rotated. Keep them until the new sheets have decrypted a backup, then collect and destroy them. If you cannot collect them, rotate the key.';
 

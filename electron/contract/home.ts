@@ -86,6 +86,9 @@ export const HomeView = z.object({
   setup: z.object({
     people: z.array(z.string()),
     has_proven_backup: z.boolean().optional(),
+    /** Absent if no system has an encrypted backup or a snapshot. */
+    has_key_shares: z.boolean().optional(),
+    has_kit: z.boolean().optional(),
   }),
   systems: z.array(SystemRow), // the user's own systems, without the examples
   /** The number of runbooks that have errors and therefore belong to no system. */

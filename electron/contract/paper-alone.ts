@@ -39,6 +39,10 @@ export const SecretWhereabouts = z.object({
 });
 export type SecretWhereabouts = z.infer<typeof SecretWhereabouts>;
 
+/** The system file names the key as a source of the secret, or the key has decrypted the backups that it is for. */
+export const EscrowedSecret = z.object({ system: z.string(), secret: z.string(), key: z.string() });
+export type EscrowedSecret = z.infer<typeof EscrowedSecret>;
+
 export const PaperAnswer = z.enum(['yes', 'no', 'unknown']);
 export type PaperAnswer = z.infer<typeof PaperAnswer>;
 
@@ -47,6 +51,7 @@ export const PaperAlone = z.object({
   systems: z.array(z.object({ system: z.string(), answer: PaperAnswer })),
   warnings: z.array(PaperWarning),
   secrets: z.array(SecretWhereabouts),
+  escrowed: z.array(EscrowedSecret),
 });
 export type PaperAlone = z.infer<typeof PaperAlone>;
 
@@ -63,10 +68,11 @@ export function describeKeepers(kept: readonly Keeper[]): string {
   return kept.map(({ kind, name }) => `${words[kind]} ${name}`).join(', ');
 }
 
-export function onlyOfSystem({ systems, warnings, secrets }: PaperAlone, system: string): PaperAlone {
+export function onlyOfSystem({ systems, warnings, secrets, escrowed }: PaperAlone, system: string): PaperAlone {
   return {
     systems: systems.filter((one) => one.system === system),
     warnings: warnings.filter((one) => one.systems.includes(system)),
     secrets: secrets.filter((one) => one.system === system),
+    escrowed: escrowed.filter((one) => one.system === system),
   };
 }

@@ -1,13 +1,13 @@
 /** RPC methods for setting up a key escrow. The key and the share sheets stay in the engine's memory. */
 import { z } from 'zod';
-import { EscrowKeyId, BackupLocationOptions, ShareResult, VerificationRecord } from './escrow-register.ts';
+import { EscrowKeyId, ShareResult, StoreOptions, VerificationRecord } from './escrow-register.ts';
 import { MOST_SHEETS, NewKeyKind, SheetTarget } from './escrow-sheets.ts';
 import { none } from './method-shapes.ts';
 
 const Bytes = z.instanceof(Uint8Array);
 const Line = z.string().min(1).max(100);
 const Share = z.strictObject({ label: z.string().max(200), bytes: Bytes });
-const Place = BackupLocationOptions.omit({ system: true }).extend({ at: z.string().min(1).max(1000) });
+const Place = StoreOptions.extend({ at: z.string().min(1).max(1000) });
 /** Number of the sheet to reprint. Defaults to all sheets. */
 const only = z.int().min(1).optional();
 
@@ -16,13 +16,14 @@ export const ChosenKeyView = z.object({
   title: z.string(),
   as: z.enum(['new', 'rotate', 'reshare']),
   warnings: z.array(z.string()),
+  /** Why splitting this key makes longer sheets, or null. */
+  wrapping: z.string().nullable(),
 });
 export type ChosenKeyView = z.infer<typeof ChosenKeyView>;
 
 export const EscrowDraftView = z.object({
   threshold: z.int(),
   people: z.array(z.string()),
-  is_wrapped: z.boolean(),
   printed: z.object({ at: z.string(), to: SheetTarget }).nullable(),
   is_enrolled: z.boolean(),
 });

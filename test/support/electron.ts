@@ -133,6 +133,9 @@ export async function until(page: Page, condition: string, timeout = 15_000): Pr
 export async function answerSaveDialogs(app: ElectronApplication, folder: string): Promise<void> {
   await app.evaluate(({ dialog }, where) => {
     dialog.showSaveDialog = (_window: unknown, options?: { defaultPath?: string }) =>
-      Promise.resolve({ canceled: false, filePath: `${where}/${options?.defaultPath ?? 'nameless'}` });
+      Promise.resolve({
+        canceled: false,
+        filePath: `${where}/${options?.defaultPath?.split('/').at(-1) ?? 'nameless'}`,
+      });
   }, folder);
 }

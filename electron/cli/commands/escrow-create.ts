@@ -94,6 +94,7 @@ async function create(session: Session, options: CreateOptions): Promise<ExitSta
   const chosen = await chooseKey(session, folder, options);
   try {
     for (const warning of chosen.warnings) terminal.progress(warning);
+    if (chosen.wrapping !== null && plan.people.length > 1) terminal.progress(chosen.wrapping);
     const draft = await draftEscrow(host, chosen, {
       ...plan,
       organisation: options.organisation ?? null,
@@ -119,7 +120,7 @@ async function create(session: Session, options: CreateOptions): Promise<ExitSta
       files,
       warnings: chosen.warnings,
     };
-    return await finish(session, new SheetReadBack(host, key), made);
+    return await finish(session, new SheetReadBack(host, key, draft.plan.by), made);
   } finally {
     chosen.secret.fill(0);
   }
@@ -202,7 +203,7 @@ async function chooseKey(session: Session, folder: DataFolder, options: CreateOp
   let { key } = options;
   if (key !== undefined) requireKeyForAction(folder.escrow.host, { key, as });
   const once = async (): Promise<ChosenKey> => {
-    const backups = await askBackups(session, options, as !== 'new');
+    const backups = await askBackups(session, folder.escrow.host, options, as !== 'new');
     const id = key ?? (await askKeyId(session, backups));
     const before = requireKeyForAction(folder.escrow.host, { key: id, as });
     key = id;
@@ -227,10 +228,6 @@ function outputSheets({ terminal }: Session, draft: EscrowDraft, place: SheetDes
     `${what}: ${files.length === 0 ? 'sent to the printer.' : 'open each file in a browser and print it.'}`,
   );
   for (const [at, name] of people.entries()) terminal.line(`  ${files[at] ?? `Sheet ${at + 1}`}  ${name}`);
-  if (draft.layout.wrapped_sha256 !== null)
-    terminal.line(
-      'ssss cannot reproduce this key exactly, so it was wrapped with age. Each sheet includes the wrapped key in the lines that start with W.',
-    );
   return files;
 }
 

@@ -3,6 +3,7 @@ import {
   setCustodianAway,
   recordKeyFingerprint,
   setShareFolder,
+  recordShareLost,
   recordSharesDestroyed,
   retireKeyVersion,
   revokeCustodian,
@@ -100,7 +101,7 @@ function revokeCommand(): CliCommand {
       terminal.line(`Revoked ${name}. Their shares no longer count towards the quorum.`);
       for (const { key, version, x } of held)
         terminal.line(
-          `  share ${x} of ${key} version ${version}: re-split the key (keys enroll --reshare) and destroy the old shares`,
+          `  share ${x} of ${key} version ${version}: re-split the key (keys create --reshare) and destroy the old shares`,
         );
     });
 }
@@ -125,6 +126,34 @@ export function escrowAwayCommand(): CliCommand {
         terminal.line(`${name} is ${back === true ? 'back' : `away${until === undefined ? '' : ` until ${until}`}`}.`);
       },
     );
+}
+
+interface LostOptions {
+  key: string;
+  keyVersion?: number;
+  generation?: number;
+  share: number;
+  reason: string;
+  by?: string;
+}
+
+export function escrowLostCommand(): CliCommand {
+  return new CliCommand('mark-lost')
+    .description('mark a share as lost; it no longer counts towards the quorum')
+    .requiredOption('--key <id>', 'key ID')
+    .requiredOption('--share <x>', 'share number', wholeNumber())
+    .option('--key-version <n>', 'key version; default: the current version', wholeNumber())
+    .option('--generation <n>', 'share generation; default: the current shares', wholeNumber())
+    .requiredOption('--reason <text>', 'reason, recorded in the audit log')
+    .option(...BY_OPTION)
+    .example('blackstart keys mark-lost --key workshop --share 3 --reason "missing after the office move"')
+    .handle(({ terminal, writer, command }, { key, keyVersion, generation, share: x, reason, by }: LostOptions) => {
+      const share = { key, version: keyVersion, generation, x };
+      const place = recordShareLost(writer().escrow.host, share, { reason, by: actorName(by) });
+      terminal.document({ key, ...place, lost: x });
+      terminal.line(`Recorded share ${x} of ${key} (generation ${place.generation}) as lost.`);
+      terminal.line(`  For the next step, run: ${command(['keys', 'status', '--key', key])}`);
+    });
 }
 
 interface DestroyedOptions {

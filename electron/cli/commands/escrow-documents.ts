@@ -32,7 +32,12 @@ export function escrowStatusCommand(): CliCommand {
       const paper =
         key === undefined
           ? all
-          : { systems: [], secrets: [], warnings: all.warnings.filter(({ keys }) => keys.includes(key)) };
+          : {
+              systems: [],
+              secrets: [],
+              warnings: all.warnings.filter(({ keys }) => keys.includes(key)),
+              escrowed: all.escrowed.filter((one) => one.key === key),
+            };
       const shown = key === undefined ? view : onlyKey(view, key);
       if (terminal.json) terminal.document({ ...shown, paper_alone: paper });
       else printStatus(terminal, shown);

@@ -53,13 +53,15 @@ export function escrowKeptCommand(): CliCommand {
     });
 }
 
-export function printPaperAlone(session: Session, { systems, warnings, secrets }: PaperAlone): void {
+export function printPaperAlone(session: Session, { systems, warnings, secrets, escrowed }: PaperAlone): void {
   const { terminal } = session;
-  if (systems.length + warnings.length === 0) return;
+  if (systems.length + warnings.length + escrowed.length === 0) return;
   terminal.line(terminal.paint('bold', PAPER_ALONE));
   for (const { system, answer } of systems)
     terminal.line(`  ${system}: ${terminal.paint(answer === 'yes' ? 'green' : 'amber', PAPER_ANSWERS[answer])}`);
   for (const { words } of warnings) terminal.line(`  ${terminal.paint('amber', '!')} ${words}`);
+  for (const { system, secret, key } of escrowed)
+    terminal.line(`  Secret ${secret} of ${system} is escrowed as key ${key}.`);
   for (const { system, secret, kept } of secrets) {
     if (kept.length > 0) {
       terminal.line(`  Secret ${secret} of ${system} is stored ${describeKeepers(kept)}.`);

@@ -50,7 +50,7 @@ export function escrowReadBackCommand(): CliCommand {
     .example('blackstart keys read-back --key workshop --sheets 1.jpg 2.jpg 3.jpg 4.jpg 5.jpg')
     .handle(async (session, { key, sheets, backups, by }: ReadBackOptions) => {
       const { host } = (await session.signing()).escrow;
-      const readBack = new SheetReadBack(host, key);
+      const readBack = new SheetReadBack(host, key, actorName(by));
       if (sheets === undefined && !session.terminal.interactive)
         throw new EngineError('usage', '--sheets is required without a terminal.', {
           hint: 'Provide a photo, scan or typed text file for each share sheet.',

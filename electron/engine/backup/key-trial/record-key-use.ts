@@ -1,6 +1,10 @@
-/** After a restore test with an enrolled key, records in the register whether that key version decrypts the backup. */
+/**
+ * After a restore test, records in the register whether an enrolled key version decrypts the backup, or that a key
+ * outside the register does.
+ */
 import type { BackupPlace } from '../../escrow/register/backup-access.ts';
 import { findEnrolledVersion } from '../../escrow/register/match-key.ts';
+import { currentVersion, type EscrowRegisterState } from '../../escrow/register/register-state.ts';
 import { readRegister, toEscrowEvent } from '../../escrow/register/register.ts';
 import type { Journal } from '../../record/journal/journal.ts';
 import type { BackupContext } from '../core/context.ts';
@@ -11,7 +15,7 @@ export interface UsedKey {
   /** Name of the key in the context's secrets. */
   secret: string;
   place: BackupPlace;
-  /** An older backup may use an older key version, so a failure on it is inconclusive. */
+  /** An older backup may use an older key version, so a failure or another key on it is inconclusive. */
   isNewest: boolean;
 }
 
@@ -25,9 +29,10 @@ export async function recordKeyUse(
   const handle = secrets.get(secret);
   if (handle === null || signal.aborted) return;
   const key = { secret: handle.bytes(), passphrase: secrets.get(`${secret}_passphrase`)?.bytes() };
+  const register = readRegister(journal);
   // A failure of this lookup must not affect the test result.
-  const enrolled = await findEnrolledVersion(readRegister(journal), key, { nodePath, signal }).catch(() => null);
-  if (enrolled === null) return;
+  const enrolled = await findEnrolledVersion(register, key, { nodePath, signal }).catch(() => undefined);
+  if (enrolled === undefined || (enrolled === null && (!isNewest || register.keys.size === 0))) return;
   const { backups } = await tryKeyAt(place, { positions: ['newest'], secrets: [secret] }, context);
   for (const { pattern, newestAt, copies } of backups) {
     const copy =
@@ -35,10 +40,16 @@ export async function recordKeyUse(
       copies.find(({ verdict }) => verdict === 'opens');
     if (copy === undefined) continue;
     const about = { backup: pattern.slice(0, 1000), at: newestAt.slice(0, 1000), name: copy.name.slice(0, 300) };
-    journal.append(
-      toEscrowEvent('escrow.key-used', { ...enrolled, ...copy, ...about, opens: copy.verdict === 'opens' }),
-    );
+    const opens = copy.verdict === 'opens';
+    if (enrolled !== null) journal.append(toEscrowEvent('escrow.key-used', { ...enrolled, ...copy, ...about, opens }));
+    else if (opens && !isOtherKeyKnown(register, about.backup))
+      journal.append(toEscrowEvent('escrow.other-key-used', about));
   }
+}
+
+/** Only the first use is recorded, so a second password of a repository does not raise an alarm every night. */
+function isOtherKeyKnown({ keys }: EscrowRegisterState, backup: string): boolean {
+  return [...keys.values()].every((key) => currentVersion(key).otherKeyUses.has(backup));
 }
 
 export async function recordKeyUseOfCheck(journal: Journal, check: NamedBackup, context: BackupContext): Promise<void> {

@@ -19,8 +19,13 @@ export function listProgramRows(
   journal: Pick<JournalReader, 'events'>,
   dataDir: string,
   place: WindowContext,
+  isInWindow = process.versions['electron'] !== undefined,
 ): KitRow[] {
-  const found = { Window: findWindowProblem(place), Blackstart: describeWaitingUpdate(journal, dataDir) };
+  // A running window works, wherever its Electron is installed.
+  const found = {
+    Window: isInWindow ? null : findWindowProblem(place),
+    Blackstart: describeWaitingUpdate(journal, dataDir),
+  };
   return Object.entries(found).flatMap(([what, text]): KitRow[] =>
     text === null ? [] : [{ what, state: 'unknown', found: text, verified_at: null, good_until: null }],
   );

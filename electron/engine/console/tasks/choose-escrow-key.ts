@@ -5,7 +5,7 @@
 import { isAbsolute } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { EscrowKeyId, type BackupLocationOptions } from '../../../contract/escrow-register.ts';
-import type { NewKeyKind } from '../../../contract/escrow-sheets.ts';
+import { KEY_ACTIONS, type NewKeyKind } from '../../../contract/escrow-sheets.ts';
 import type { BackupSource, RecognisedBackup } from '../../../contract/prove.ts';
 import { toSentence } from '../../../contract/wording.ts';
 import { detectKeyFormat } from '../../escrow/key/recognise-format.ts';
@@ -17,7 +17,7 @@ import { type EscrowRegisterHost, requireKey } from '../../escrow/register/regis
 import { obtainVerifiedKey, wholeFormat } from '../../escrow/register/verify.ts';
 import { trySheet } from '../../escrow/sheet/read-sheet.ts';
 import { KEY_FILE, type RestoreInstructions } from '../../escrow/sheet/sheet-content.ts';
-import { generateKey, keyOfFile, requirePrintableSize } from '../../escrow/sheet/split-key.ts';
+import { generateKey, keyOfFile, requirePrintableSize, warnOfWrapping } from '../../escrow/sheet/split-key.ts';
 import { describeStockRestore, type KeyKind } from '../../backup/restore/stock-restore.ts';
 import { requireSnapshotKey } from '../../system/refresh/snapshot-key.ts';
 import { SEALED_FILES } from '../../system/snapshot/paths.ts';
@@ -37,7 +37,20 @@ export interface KeyChoice {
   backups: BackupsPlace | null;
   /** Skips the decryption test, because no backup uses this key yet. */
   isUnused?: boolean | undefined;
+  /** Hints name the controls of the window instead of flags. */
+  isInWindow?: boolean;
 }
+
+type Controls = Record<keyof typeof KEY_ACTIONS, string>;
+
+const FLAGS: Controls = { unused: 'add --unused-key', reshare: 'use --reshare', rotate: 'use --rotate' };
+const WINDOW_CONTROLS: Controls = {
+  unused: `select “${KEY_ACTIONS.unused}”`,
+  reshare: `select “${KEY_ACTIONS.reshare}” in Keys`,
+  rotate: `select “${KEY_ACTIONS.rotate}” in Keys`,
+};
+const controlsOf = ({ isInWindow }: Pick<KeyChoice, 'isInWindow'>): Controls =>
+  isInWindow === true ? WINDOW_CONTROLS : FLAGS;
 
 export interface ChosenKey extends Pick<KeyChoice, 'key' | 'as' | 'backups'> {
   title: string;
@@ -47,6 +60,8 @@ export interface ChosenKey extends Pick<KeyChoice, 'key' | 'as' | 'backups'> {
   restore: RestoreInstructions;
   /** Each warning is a full sentence. */
   warnings: string[];
+  /** Why splitting this key makes longer sheets, or null. It does not apply to a sealed copy. */
+  wrapping: string | null;
 }
 
 /**
@@ -66,10 +81,12 @@ export async function chooseEscrowKey(folder: DataFolder, choice: KeyChoice): Pr
     requirePrintableSize(secret);
     const place = choice.backups ?? placeOfKey(before);
     const isInUse = choice.as === 'new' && made === null && choice.isUnused !== true;
-    const backup = place === null ? null : await recognise(folder, place, secret, isInUse);
-    const warnings = place !== null && isInUse ? await requireOpens(host, place, secret) : [];
+    const controls = controlsOf(choice);
+    const backup = place === null ? null : await recognise(folder, place, secret, isInUse, controls);
+    const warnings = place !== null && isInUse ? await requireOpens(host, place, secret, controls) : [];
     if (backup === null)
       warnings.push('Blackstart has not seen a backup, so the share sheets only include generic restore commands.');
+    const wrapping = warnOfWrapping(secret);
     return {
       key: choice.key,
       as: choice.as,
@@ -79,6 +96,7 @@ export async function chooseEscrowKey(folder: DataFolder, choice: KeyChoice): Pr
       made,
       restore: describeStockRestore(place, backup, kindOf(secret)),
       warnings,
+      wrapping,
     };
   } finally {
     if ('given' in choice.from) choice.from.given.fill(0);
@@ -103,7 +121,7 @@ async function chooseSnapshotKey(folder: DataFolder, choice: KeyChoice): Promise
 /** Returns the enrolled key that is being reshared or rotated, or null for a new key. */
 export function requireKeyForAction(
   host: EscrowRegisterHost,
-  { key, as }: Pick<KeyChoice, 'key' | 'as'>,
+  { key, as, isInWindow = false }: Pick<KeyChoice, 'key' | 'as' | 'isInWindow'>,
 ): RegisteredKey | null {
   if (!EscrowKeyId.safeParse(key).success)
     throw new EngineError('usage', `"${key}" is not a valid key id.`, {
@@ -111,20 +129,22 @@ export function requireKeyForAction(
     });
   if (as !== 'new') return requireKey(host.registerState(), key);
   if (!host.registerState().keys.has(key)) return null;
+  const { reshare, rotate } = controlsOf({ isInWindow });
   throw new EngineError('refused', `Key "${key}" is already escrowed.`, {
-    hint: 'Choose another id, split this key again (--reshare), or replace it with a new key (--rotate).',
+    hint: `Choose another ID. To split this key again, ${reshare}. To replace it with a new key, ${rotate}.`,
   });
 }
 
 async function obtainSecret(
   host: EscrowRegisterHost,
-  { key, as, from }: KeyChoice & { from: Exclude<KeyChoice['from'], { snapshots: true }> },
+  { key, as, from, isInWindow = false }: KeyChoice & { from: Exclude<KeyChoice['from'], { snapshots: true }> },
   before: RegisteredKey | null,
 ): Promise<Pick<ChosenKey, 'secret' | 'made'>> {
+  const { reshare, rotate } = controlsOf({ isInWindow });
   if ('generate' in from) {
     if (as === 'reshare')
       throw new EngineError('usage', 'Resharing keeps the existing key and cannot generate a new one.', {
-        hint: 'Provide the old share sheets or the key. To replace the key, use --rotate.',
+        hint: `Provide the old share sheets or the key. To replace the key, ${rotate}.`,
       });
     const made = await generateKey(from.generate);
     return { secret: Buffer.from(made.key), made: { kind: from.generate, recipient: made.recipient } };
@@ -132,7 +152,7 @@ async function obtainSecret(
   if ('shares' in from) {
     if (as !== 'reshare')
       throw new EngineError('usage', 'Existing shares can only be used for resharing.', {
-        hint: 'Add --reshare.',
+        hint: `To split the key again, ${reshare}.`,
       });
     return { secret: await fromOldShares(host, key, from.shares), made: null };
   }
@@ -141,11 +161,11 @@ async function obtainSecret(
   const same = await findEnrolledSpelling(host, before, [secret, Buffer.from(from.given)]);
   if (as === 'reshare' && same === null)
     throw new EngineError('refused', `This key does not match the enrolled key ${key}.`, {
-      hint: 'Provide the enrolled key or its old share sheets. To replace it with this key, use --rotate.',
+      hint: `Provide the enrolled key or its old share sheets. To replace it with this key, ${rotate}.`,
     });
   if (as === 'rotate' && same !== null)
     throw new EngineError('refused', `This key is already enrolled as ${key}.`, {
-      hint: 'Provide the new key. To print new share sheets for the same key, use --reshare.',
+      hint: `Provide the new key. To print new share sheets for the same key, ${reshare}.`,
     });
   return { secret: same ?? secret, made: null };
 }
@@ -209,6 +229,7 @@ async function recognise(
   source: BackupSource,
   secret: Buffer,
   isInUse: boolean,
+  { unused }: Controls,
 ): Promise<RecognisedBackup | null> {
   try {
     return await folder.proofs.recognise(source, { passphrase: secret });
@@ -216,7 +237,7 @@ async function recognise(
     if (!(thrown instanceof EngineError)) throw thrown;
     if (!isInUse || thrown.code !== 'not-found') return null;
     throw new EngineError('not-found', thrown.message, {
-      hint: 'Check that the location is correct and mounted. If no backup uses this key yet, add --unused-key.',
+      hint: `Check that the location is correct and mounted. If no backup uses this key yet, ${unused}.`,
       cause: thrown,
     });
   }
@@ -226,12 +247,17 @@ async function recognise(
  * Prevents printing and distributing share sheets for the wrong key.
  * @returns Warnings for backups that the key did not decrypt.
  */
-async function requireOpens({ backups }: EscrowRegisterHost, place: BackupsPlace, secret: Buffer): Promise<string[]> {
+async function requireOpens(
+  { backups }: EscrowRegisterHost,
+  place: BackupsPlace,
+  secret: Buffer,
+  { unused }: Controls,
+): Promise<string[]> {
   const { copies } = await backups.tryKey(place, ['newest'], { secret });
   const refused = copies.find(({ verdict }) => verdict === 'refused');
   if (refused !== undefined && !copies.some(({ verdict }) => verdict === 'opens'))
     throw new EngineError('bad', `The key does not decrypt ${refused.name}: ${toSentence(refused.detail)}`, {
-      hint: 'Nothing was printed. Provide the correct key, or add --unused-key if no backup uses this key yet.',
+      hint: `Nothing was printed. Provide the correct key, or ${unused} if no backup uses this key yet.`,
     });
   return copies
     .filter(({ verdict }) => verdict !== 'opens')

@@ -108,7 +108,7 @@ async function tryAtEnrolment(
     trials: [],
     backups: true,
     purpose: 'routine',
-    operator: null,
+    operator: by,
     network: null,
     deviations: [`The key was tested by ${by} during enrollment, without witnesses`],
   });

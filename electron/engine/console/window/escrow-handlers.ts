@@ -5,6 +5,7 @@ import type { METHODS } from '../../../contract/methods.ts';
 import { Ceremony } from '../../escrow/register/ceremony.ts';
 import {
   setCustodianAway,
+  recordShareLost,
   recordSharesDestroyed,
   retireKeyVersion,
   revokeCustodian,
@@ -92,6 +93,7 @@ export class EscrowHandlers {
       ),
       'escrow.away': after(({ custodian, ...word }) => setCustodianAway(host, custodian, word)),
       'escrow.revoke': after(({ custodian, reason, by }) => void revokeCustodian(host, custodian, reason, by)),
+      'escrow.lost': after(({ reason, by, ...share }) => void recordShareLost(host, share, { reason, by })),
       'escrow.destroyed': after(({ how, by, witness, ...which }) =>
         recordSharesDestroyed(host, which, { how, by, witness }),
       ),

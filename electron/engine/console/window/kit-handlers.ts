@@ -73,6 +73,7 @@ export function kitHandlers(folders: RealAndDemoFolders, say: EventPublisher) {
         importing.import({ folder, by, older, trust: trust === undefined ? [] : [trust] }),
       'kit.sign': async ({ folder, by }) => {
         await real.kits.sign(folder, by);
+        say.emit({ event: 'home.changed' });
         return {};
       },
       'kit.cancel': () => {

@@ -18,6 +18,7 @@ import { EscrowHandlers, type KeyTarget } from './escrow-handlers.ts';
 import { decodeTextOrThrow } from '../../base/files/read-text-file.ts';
 import { readTimer } from '../data-folder/read-timer.ts';
 import { createHomeView, type HomeFacts } from '../../system/status/home-view.ts';
+import { readEscrowedKeys } from '../../system/status/read-escrowed-keys.ts';
 import { readLaptopFacts } from '../../system/status/read-laptop-facts.ts';
 import { systemRow } from '../../system/status/system-row.ts';
 import { readOutageStatus } from '../../record/outage/outage.ts';
@@ -343,7 +344,7 @@ export class ConsoleEngine implements PageEngine {
     const runbooks = entries.flatMap(({ runbook }) => runbook ?? []);
     const runs = folders.listLatestRunSummaries();
     return {
-      ...readLaptopFacts(journal, dataDir),
+      ...readLaptopFacts(journal, dataDir, readEscrowedKeys(journal, this.#options.clock.now())),
       runbooks,
       invalidRunbooks: entries.length - runbooks.length,
       runs,

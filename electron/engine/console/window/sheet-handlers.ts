@@ -39,7 +39,7 @@ export class SheetHandlers {
       'sheets.sample': () => ({ html: sampleSheetHtml(host.clock.now()) }),
       'sheets.choose-key': async ({ is_unused: isUnused, ...choice }) => {
         this.forget();
-        this.#chosen = await chooseEscrowKey(folder, { ...choice, isUnused }).finally(changed);
+        this.#chosen = await chooseEscrowKey(folder, { ...choice, isUnused, isInWindow: true }).finally(changed);
         return this.#touched();
       },
       'sheets.split': async (plan) => {
@@ -105,7 +105,10 @@ export class SheetHandlers {
 
   #readBackOf(key: string): SheetReadBack {
     if (this.#readBack?.key !== key) this.#readBack?.forget();
-    this.#readBack = this.#readBack?.key === key ? this.#readBack : new SheetReadBack(this.#folder.escrow.host, key);
+    // The wizard asks for a name only when the sheets are created, so a later session has none.
+    const by = this.#draft?.chosen.key === key ? this.#draft.plan.by : null;
+    this.#readBack =
+      this.#readBack?.key === key ? this.#readBack : new SheetReadBack(this.#folder.escrow.host, key, by);
     return this.#readBack;
   }
 
@@ -127,11 +130,16 @@ export class SheetHandlers {
   #view(): EscrowSetupView {
     const [chosen, draft, readBack] = [this.#chosen, this.#draft, this.#readBack];
     return {
-      chosen: chosen && { key: chosen.key, title: chosen.title, as: chosen.as, warnings: chosen.warnings },
+      chosen: chosen && {
+        key: chosen.key,
+        title: chosen.title,
+        as: chosen.as,
+        warnings: chosen.warnings,
+        wrapping: chosen.wrapping,
+      },
       draft: draft && {
         threshold: draft.plan.threshold,
         people: [...draft.plan.people],
-        is_wrapped: draft.layout.wrapped_sha256 !== null,
         printed: this.#printed,
         is_enrolled: this.#isEnrolled,
       },

@@ -172,13 +172,13 @@ function whyOnlyPractice({ mode }: RunView, { front }: Runbook): RecordedTest['n
 }
 
 function keyVerifications(folder: DataFolderReader): RecordedTest[] {
-  return folder.escrow().view.history.map(({ id, at, key, ok, result, signatures }) => ({
+  return folder.escrow().view.history.map(({ id, at, key, ok, result, operator, signatures }) => ({
     kind: 'key',
     system: key,
     subject: key,
     title: `Verification of key ${key}`,
     at,
-    by: signatures.map(({ name }) => name).join(', ') || NOBODY,
+    by: signatures.map(({ name }) => name).join(', ') || (operator ?? NOBODY),
     result: ok ? 'passed' : 'failed',
     detail: result,
     reference: `verification ${id}`,

@@ -25,7 +25,7 @@ export async function findBackupsOfSet(
 }
 
 /** @param at path or URL of a backup or repository */
-export function isInSet({ samples, newest }: RegisteredBackupSet, at: string): boolean {
+export function isInSet({ samples, newest }: Pick<RegisteredBackupSet, 'samples' | 'newest'>, at: string): boolean {
   const place = (newest ?? samples)?.replaceAll('\\', '/').replace(/\/+$/u, '');
   return place !== undefined && (`${at}/`.startsWith(`${place}/`) || posix.matchesGlob(at, place));
 }

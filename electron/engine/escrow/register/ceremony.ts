@@ -27,7 +27,7 @@ import {
 import { type CeremonyRequest, viewCeremony } from './ceremony-view.ts';
 import { newEscrowRecordId } from './enroll.ts';
 import { currentGeneration, type RegisteredKey, type KeyVersion } from './register-state.ts';
-import { inspectNetwork } from './network.ts';
+import { inspectNetwork, withoutAddresses } from './network.ts';
 import { requireDualControl } from './require-people.ts';
 import { recordVerification, signVerification, type VerificationFindings } from './record-verification.ts';
 import { toEscrowEvent, requireKey, requireKeyVersion, type EscrowRegisterHost } from './register.ts';
@@ -55,7 +55,7 @@ export function recordCeremonyStart(
     goal,
     witnesses: [...witnesses],
     by: operator ?? 'not specified',
-    network: { off: network.off, words: network.words.slice(0, 2000) },
+    network: { off: network.off, words: withoutAddresses(network).words },
   });
   journal.appendAll([...before, started]);
 }

@@ -14,6 +14,7 @@ import {
   type RegisteredKey,
   type KeyUse,
   type KeyVersion,
+  type OtherKeyUse,
   type SampleAttempt,
 } from './register-state.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
@@ -59,18 +60,50 @@ export function backupSetsOf(key: RegisteredKey): BackupSetView[] {
 }
 
 export function coverageMatrix(key: RegisteredKey, now: number): CoverageCell[] {
-  return key.versions
-    .toReversed()
-    .flatMap((version) =>
-      backupSetsOf(key).map(({ id }) => withUses(cellOf(key, version, id, now), usesOf(key, version, id), now)),
-    );
+  return key.versions.toReversed().flatMap((version) =>
+    backupSetsOf(key).map(({ id }) => {
+      const cell = withUses(cellOf(key, version, id, now), usesOf(key, version, id), now);
+      if (findOtherKeyUse(key, version, id) === undefined) return cell;
+      const words = `${cell.words}; a later restore test used a different key`;
+      return { ...cell, state: cell.state === 'good' ? 'warning' : cell.state, words };
+    }),
+  );
+}
+
+const isOfSet = ({ sets }: RegisteredKey, id: string, { backup, at }: Pick<KeyUse, 'backup' | 'at'>): boolean => {
+  const set = sets.get(id);
+  return set === undefined ? backup === id : isInSet(set, at);
+};
+
+/** Returns a restore test that used another key after this version last decrypted the latest backup of the set. */
+function findOtherKeyUse(key: RegisteredKey, version: KeyVersion, id: string): OtherKeyUse | undefined {
+  const tried = version.tried.get(id)?.get('newest');
+  if (tried?.opens === false) return undefined;
+  const verifiedAt = version.latestTried.get(id)?.at(-1)?.at ?? '';
+  return [...version.otherKeyUses.values()].find(
+    (use) =>
+      isOfSet(key, id, use) &&
+      use.usedAt > verifiedAt &&
+      (verifiedAt !== '' || version.used.get(use.backup)?.opens === true),
+  );
+}
+
+/** A repository can have several passwords, so only a test with the shares can tell whether they are outdated. */
+export function otherKeyAlarms(key: RegisteredKey): EscrowAlarm[] {
+  const version = currentVersion(key);
+  if (version.retired !== null) return [];
+  return backupSetsOf(key).flatMap(({ id, title }): EscrowAlarm[] => {
+    const use = findOtherKeyUse(key, version, id);
+    if (use === undefined) return [];
+    const words = `On ${use.usedAt.slice(0, 10)}, a restore test decrypted the latest backup of “${title}” with a key that is not in escrow. The key may have been changed. Verify the escrowed key against the backups, and rotate it if that fails`;
+    return [{ kind: 'other-key', severity: 'warning', version: version.version, set: id, words }];
+  });
 }
 
 /** Returns the key's uses in restore tests, latest first, for a backup set or for a backup that is in no set. */
-function usesOf({ sets }: RegisteredKey, { used }: KeyVersion, id: string): KeyUse[] {
-  const set = sets.get(id);
+function usesOf(key: RegisteredKey, { used }: KeyVersion, id: string): KeyUse[] {
   return [...used.values()]
-    .filter(({ backup, at }) => (set === undefined ? backup === id : isInSet(set, at)))
+    .filter((use) => isOfSet(key, id, use))
     .toSorted((a, b) => compareCodeUnits(b.usedAt, a.usedAt));
 }
 
@@ -100,7 +133,8 @@ function cellOf(key: RegisteredKey, version: KeyVersion, set: string, now: numbe
     strength: weakest(opened),
     at: newestOf([...tried.map(({ at }) => at), ...(rehearsed === null ? [] : [rehearsed.at])]),
   };
-  if (rehearsed !== null && isFresh(rehearsed.at, version, now))
+  const hasFailedSince = tried.some(({ opens, at }) => opens === false && at > (rehearsed?.at ?? ''));
+  if (rehearsed !== null && isFresh(rehearsed.at, version, now) && !hasFailedSince)
     return { ...base, level: 'L5', state: 'good', words: `rehearsed ${rehearsed.at.slice(0, 10)}` };
   if (tried.length === 0)
     return { ...base, level: underlying(version), strength: null, state: 'none', words: untried(key, version) };
@@ -109,7 +143,11 @@ function cellOf(key: RegisteredKey, version: KeyVersion, set: string, now: numbe
 
 /** Returns the verification level of the key itself, for use when it has not decrypted a backup. */
 function underlying(version: KeyVersion): CoverageCell['level'] {
-  return version.quorumAt === null || isUnchecked(version) ? null : 'L3';
+  const { enrolled, provenAt } = currentGeneration(version);
+  // Enrolling printed sheets only checks what was sent to the printer.
+  const isUnfinished = enrolled.sheets !== undefined && provenAt === undefined;
+  const hasFailed = (version.quorumFailedAt ?? '') > (version.quorumAt ?? '');
+  return version.quorumAt === null || isUnchecked(version) || isUnfinished || hasFailed ? null : 'L3';
 }
 
 function untried(key: RegisteredKey, version: KeyVersion): string {

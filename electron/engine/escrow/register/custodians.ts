@@ -2,9 +2,10 @@
 import { EngineError } from '../../../contract/errors.ts';
 import { type Custody, Custody as CustodySchema } from '../../../contract/escrow-register.ts';
 import { Day } from '../../../contract/scalars.ts';
+import { ShareLostEvent } from './events.ts';
 import {
-  findGeneration,
   currentGeneration,
+  type KeyVersion,
   type ShareGeneration,
   type RegisteredShare,
   type EscrowRegisterState,
@@ -108,6 +109,39 @@ export function revokeCustodian(
   return sharesOfCustodian(host.registerState(), custodian);
 }
 
+/**
+ * The share stops counting towards the quorum, and is treated as known to an outsider.
+ * @throws EngineError `not-found`, or `refused` if the share is already recorded as lost or destroyed
+ */
+export function recordShareLost(
+  host: EscrowRegisterHost,
+  { key, version, generation, x }: ShareReference & { generation?: number | undefined },
+  said: { reason: string; by: string },
+): { version: number; generation: number } {
+  const found = requireKeyVersion(requireKey(host.registerState(), key), version);
+  const shares = generation === undefined ? currentGeneration(found) : requireGeneration(key, found, generation);
+  const { lostAt, destroyed } = shareOf(shares, x);
+  if (lostAt !== undefined || destroyed !== null)
+    throw new EngineError(
+      'refused',
+      `Share ${x} of ${key} is already recorded as ${destroyed === null ? 'lost' : 'destroyed'}.`,
+      { hint: 'Check the share number and the generation.' },
+    );
+  if (!ShareLostEvent.shape.reason.safeParse(said.reason).success)
+    throw new EngineError('usage', 'The reason is too long.', { hint: 'Use at most 500 characters.' });
+  const place = { version: found.version, generation: shares.generation };
+  host.journal.append(toEscrowEvent('escrow.lost', { key, ...place, x, ...said }));
+  return place;
+}
+
+function requireGeneration(key: string, { version, generations }: KeyVersion, generation: number): ShareGeneration {
+  const found = generations.find((one) => one.generation === generation);
+  if (found !== undefined) return found;
+  throw new EngineError('not-found', `Version ${version} of ${key} has no generation ${generation}.`, {
+    hint: `Available generations: ${generations.map((one) => one.generation).join(', ')}.`,
+  });
+}
+
 export function sharesOfCustodian(
   register: EscrowRegisterState,
   custodian: string,
@@ -157,16 +191,12 @@ export function recordSharesDestroyed(
   proof: { how: string; by: string; witness: string | null },
 ): void {
   const found = requireKeyVersion(requireKey(host.registerState(), key), version);
-  const old = findGeneration(host.registerState(), key, found.version, generation);
-  if (old === null)
-    throw new EngineError('not-found', `Version ${found.version} of ${key} has no generation ${generation}.`, {
-      hint: `Available generations: ${found.generations.map((one) => one.generation).join(', ')}.`,
-    });
+  const old = requireGeneration(key, found, generation);
   if (old.supersededAt === null && found.retired === null)
     throw new EngineError(
       'refused',
       `Generation ${generation} of ${key} is still in use. Destroying its shares would make the key unrecoverable.`,
-      { hint: 'Re-split the key first (keys enroll --reshare), or retire the version.' },
+      { hint: 'Re-split the key first, or retire the version. If a share is gone, mark it as lost.' },
     );
   for (const x of shares) shareOf(old, x);
   host.journal.append(

@@ -48,11 +48,12 @@ export function compareByDueTime(a: DueVerification, b: DueVerification): number
   );
 }
 
-/** Returns null if the share has no commitment or its custodian has left. */
+/** Returns null if the share has no commitment, is lost, or its custodian has left. */
 export function shareDueDate(register: EscrowRegisterState, version: KeyVersion, share: RegisteredShare): Date | null {
   const generation = currentGeneration(version);
   const { enrolled, enrolledAt } = generation;
   if (!hasCommitment(generation, share) || share.destroyed !== null || isCustodianRevoked(register, share)) return null;
+  if (share.lostAt !== undefined) return null;
   if (share.last !== null && share.last.result !== 'match') return new Date(share.last.at);
   if (isUnchecked(version)) return firstCheckDue(version).at;
   return addPeriod(new Date(share.last?.at ?? enrolledAt), enrolled.periods.share);

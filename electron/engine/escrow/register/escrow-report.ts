@@ -9,6 +9,7 @@ import { statusMark, type ReportCell, type ReportPart } from '../../base/documen
 import { sheetMarkdown } from '../../base/document/markdown.ts';
 import { sheetHtml, type ReportSheet } from '../../base/document/sheet.ts';
 import { describeAgeAndSize, TRIAL_VERDICTS, warnOfOldCopies, POSITION_NAMES } from '../../../contract/tried-copies.ts';
+import { withoutAddresses } from './network.ts';
 
 export type VerificationFormat = 'html' | 'md' | 'csv';
 type Signatures = VerificationRow['signatures'];
@@ -171,7 +172,9 @@ function circumstancesPart(record: VerificationRecord): ReportPart {
         rows: [
           [
             'Network',
-            record.network === null ? 'not checked' : `${record.network.words} Checked: ${record.network.how}.`,
+            record.network === null
+              ? 'not checked'
+              : `${withoutAddresses(record.network).words} Checked: ${record.network.how}.`,
           ],
           ['Deviations', record.deviations.length === 0 ? 'none' : record.deviations.join('; ')],
           ['Temporary material', describeTemporaryMaterial(record)],

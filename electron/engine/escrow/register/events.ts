@@ -93,6 +93,7 @@ export const SheetsPrintingEvent = z.object({
 export const CustodySetEvent = z.object({ ...generation, x: z.int(), custody: Custody, by: Name });
 export const CustodianAwayEvent = z.object({ custodian: Name, away: z.boolean(), until: Day.nullable(), by: Name });
 export const CustodianRevokedEvent = z.object({ custodian: Name, reason: Said, by: Name });
+export const ShareLostEvent = z.object({ ...generation, x: z.int(), reason: Said, by: Name });
 export const SharesDestroyedEvent = z.object({
   ...generation,
   shares: z.array(z.int()),
@@ -125,6 +126,8 @@ export const KeyVerifiedEvent = z.object({
   register_wrong: z.boolean().optional(),
   /** True if the enrollment was still unverified, in which case a matching quorum alone confirms nothing. */
   unchecked: z.boolean().optional(),
+  /** The ID of an enrolled person, or a name. Earlier releases stored it only in the blob. */
+  operator: z.string().nullable().optional(),
   run: z.string().nullable(),
   record: Blob,
 });
@@ -176,6 +179,8 @@ export const KeyUsedEvent = z.object({
   size: z.int().optional(),
   made_at: z.string().optional(),
 });
+/** A restore test decrypted the latest backup of a series with a key that is not enrolled. */
+export const OtherKeyUsedEvent = KeyUsedEvent.pick({ backup: true, at: true, name: true });
 /** A signed note over the digest of a verification record. */
 export const RecordSignedEvent = z.object({
   id: z.string(),
@@ -243,6 +248,7 @@ export const ESCROW_EVENTS = {
   'escrow.custody': CustodySetEvent,
   'escrow.away': CustodianAwayEvent,
   'escrow.custodian-revoked': CustodianRevokedEvent,
+  'escrow.lost': ShareLostEvent,
   'escrow.destroyed': SharesDestroyedEvent,
   'escrow.retired': VersionRetiredEvent,
   'escrow.set': BackupSetDefinedEvent,
@@ -253,6 +259,7 @@ export const ESCROW_EVENTS = {
   'escrow.verified-shares': SharesVerifiedEvent,
   'escrow.samples': SamplesTriedEvent,
   'escrow.key-used': KeyUsedEvent,
+  'escrow.other-key-used': OtherKeyUsedEvent,
   'escrow.signed': RecordSignedEvent,
   'escrow.ceremony': CeremonyBegunEvent,
   'escrow.ceremony-step': CeremonyStepEvent,

@@ -50,6 +50,13 @@ export function inspectNetwork(now: number, { interfaces, root }: NetworkSources
   };
 }
 
+/** Verification records go to auditors, who need to know whether the laptop was online, but not its addresses. */
+export function withoutAddresses(network: NetworkStatus): NetworkStatus {
+  if (network.off) return network;
+  const interfaces = network.interfaces.map((one) => ({ ...one, addresses: [] }));
+  return { ...network, interfaces, routes: [], words: 'The laptop is ONLINE: it has a network address or route.' };
+}
+
 /** Returns null for an interface that is down, because reading its `carrier` fails. */
 function carrierOf(root: string, name: string): boolean | null {
   const text = tryReadText(join(root, 'sys/class/net', name, 'carrier'));

@@ -51,6 +51,7 @@ function stateOf(
   due: Date | null,
   now: number,
 ): ShareState {
+  if (share.lostAt !== undefined) return 'lost';
   if (isCustodianRevoked(register, share)) return 'revoked';
   if (!hasCommitment(currentGeneration(version), share)) return 'uncommitted';
   if (share.destroyed !== null) return 'failed';

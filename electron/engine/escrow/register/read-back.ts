@@ -27,10 +27,15 @@ export interface SheetReading {
 export class SheetReadBack {
   readonly key: string;
   readonly #host: EscrowRegisterHost;
+  readonly #by: string | null;
   readonly #held = new Map<number, ShareInput>();
 
-  /** @throws EngineError `not-found`, or `refused` if the shares were not created by Blackstart */
-  constructor(host: EscrowRegisterHost, key: string) {
+  /**
+   * @param by the operator's name, if known
+   * @throws EngineError `not-found`, or `refused` if the shares were not created by Blackstart
+   */
+  constructor(host: EscrowRegisterHost, key: string, by: string | null = null) {
+    this.#by = by;
     this.#host = host;
     this.key = key;
     this.progress();
@@ -110,7 +115,7 @@ export class SheetReadBack {
 
   #request() {
     const { version } = this.generation.enrolled;
-    return { key: this.key, version, trials: [], purpose: 'routine', operator: null, network: null } as const;
+    return { key: this.key, version, trials: [], purpose: 'routine', operator: this.#by, network: null } as const;
   }
 }
 

@@ -11,6 +11,7 @@ import { hashToWords } from '../../record/journal/hash-to-words.ts';
 import { commitmentToWords } from '../quorum/ask-quorum.ts';
 import { dueVerifications } from './due-verifications.ts';
 import { inChunks } from './events.ts';
+import { withoutAddresses } from './network.ts';
 import { findGeneration, findVersion, isUnchecked, reduceRegisterEvents } from './register-state.ts';
 import { toEscrowEvent, requireKey, requireVerification, type EscrowRegisterHost } from './register.ts';
 import { signRecord } from './sign-record.ts';
@@ -107,6 +108,7 @@ function buildRecord(
   return VerificationRecord.parse({
     blackstart_escrow_verification: 1,
     ...findings,
+    network: findings.network && withoutAddresses(findings.network),
     began_at: findings.beganAt,
     ended_at: new Date(host.clock.now()).toISOString(),
     key_purpose: enrolled.purpose,

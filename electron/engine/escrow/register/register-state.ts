@@ -23,6 +23,7 @@ import {
   type RegisteredBackupSet,
   type KeyUsedEvent,
   type KeyVerifiedEvent,
+  type OtherKeyUsedEvent,
 } from './events.ts';
 
 export interface RegisteredShare {
@@ -37,6 +38,10 @@ export interface RegisteredShare {
   wasRead?: true;
   seen: { at: string; seal: SealState; bag: string | null } | null;
   destroyed: { at: string; by: string; witness: string | null; how: string } | null;
+  /** Cleared if the share turns up in a later verification. */
+  lostAt?: string | undefined;
+  /** A revoked custodian who held the share. Assigning it to someone else does not make them forget it. */
+  knownTo?: string;
 }
 
 export interface ShareGeneration {
@@ -72,6 +77,8 @@ export interface SampleAttempt {
 
 export type KeyUse = z.infer<typeof KeyUsedEvent> & { usedAt: string };
 
+export type OtherKeyUse = z.infer<typeof OtherKeyUsedEvent> & { usedAt: string };
+
 export interface KeyVersion {
   version: number;
   since: string;
@@ -83,6 +90,10 @@ export interface KeyVersion {
    * The latest backup that a restore test tried this version on, keyed by backup series. It does not affect due dates.
    */
   used: Map<string, KeyUse>;
+  /** The first restore test since this version's last use that used another key, keyed by backup series. */
+  otherKeyUses: Map<string, OtherKeyUse>;
+  /** Each conclusive test against a latest backup, keyed by set. Unlike `tried`, it covers every series of a set. */
+  latestTried: Map<string, { name: string; opens: boolean; at: string }[]>;
   quorumAt: string | null; // When a quorum last reconstructed the key.
   quorumFailedAt: string | null;
   openedAt: string | null; // When the key last decrypted a sample.
@@ -199,7 +210,15 @@ const TAKERS: EventReducers = {
   },
   'escrow.custodian-revoked': (registerState, { custodian, reason, by }, { wall }) => {
     registerState.revoked.set(custodian, { at: wall, reason, by });
-    for (const version of heldBy(registerState, custodian)) version.changed = { at: wall, why: `${custodian} left` };
+    for (const version of heldBy(registerState, custodian)) {
+      version.changed = { at: wall, why: `${custodian} left` };
+      for (const share of currentGeneration(version).shares.values())
+        if (share.custody?.custodian === custodian) share.knownTo = custodian;
+    }
+  },
+  'escrow.lost': (registerState, { key, version, generation, x }, { wall }) => {
+    const share = findGeneration(registerState, key, version, generation)?.shares.get(x);
+    if (share !== undefined) share.lostAt = wall;
   },
   'escrow.destroyed': (registerState, { key, version, generation, shares, how, by, witness }, { wall }) => {
     const found = findGeneration(registerState, key, version, generation);
@@ -212,15 +231,17 @@ const TAKERS: EventReducers = {
     const found = findVersion(registerState, key, version);
     if (found !== null) found.retired = { at: wall, reason, by };
   },
-  'escrow.set': (registerState, { key, set }) => void registerState.keys.get(key)?.sets.set(set.id, set),
+  'escrow.set': (registerState, { key, set }) => {
+    const found = registerState.keys.get(key);
+    const before = found?.sets.get(set.id);
+    // Results for one location say nothing about another.
+    if (before !== undefined && locationOf(before) !== locationOf(set)) forgetResults(found, set.id);
+    found?.sets.set(set.id, set);
+  },
   'escrow.set-removed': (registerState, { key, set }) => {
     const found = registerState.keys.get(key);
-    for (const of of [
-      found?.sets,
-      found?.fingerprints,
-      ...(found?.versions ?? []).flatMap(({ tried, rehearsed }) => [tried, rehearsed]),
-    ])
-      of?.delete(set);
+    found?.sets.delete(set);
+    forgetResults(found, set);
   },
   'escrow.place': (registerState, { key, folder }) => {
     const found = registerState.keys.get(key);
@@ -236,6 +257,14 @@ const TAKERS: EventReducers = {
     const before = used?.get(use.backup);
     if (before?.at === use.at || (use.made_at ?? '') >= (before?.made_at ?? ''))
       used?.set(use.backup, { ...use, usedAt: wall });
+    if (!use.opens) return;
+    // Decrypting an older backup does not show that the key is in use again.
+    for (const { otherKeyUses } of registerState.keys.get(use.key)?.versions ?? [])
+      if (use.at >= (otherKeyUses.get(use.backup)?.at ?? '')) otherKeyUses.delete(use.backup);
+  },
+  'escrow.other-key-used': (registerState, use, { wall }) => {
+    for (const { otherKeyUses } of [...registerState.keys.values()].flatMap(({ versions }) => versions))
+      if (!otherKeyUses.has(use.backup)) otherKeyUses.set(use.backup, { ...use, usedAt: wall });
   },
   'escrow.signed': (registerState, { id, person, role, note }, { wall }) =>
     void registerState.verifications.find((one) => one.id === id)?.signatures.push({ person, role, note, at: wall }),
@@ -255,6 +284,14 @@ const TAKERS: EventReducers = {
     if (version !== null && run !== null) version.drilledAt = wall;
   },
 };
+
+const locationOf = ({ samples, newest }: RegisteredBackupSet): string | null => newest ?? samples;
+
+function forgetResults(key: RegisteredKey | undefined, set: string): void {
+  key?.fingerprints.delete(set);
+  for (const { tried, latestTried, rehearsed } of key?.versions ?? [])
+    for (const results of [tried, latestTried, rehearsed]) results.delete(set);
+}
 
 function takeEnrolled(
   register: EscrowRegisterState,
@@ -296,6 +333,8 @@ function takeEnrolled(
       generations: [generation],
       tried: new Map(),
       used: new Map(),
+      otherKeyUses: new Map(),
+      latestTried: new Map(),
       quorumAt: wall,
       quorumFailedAt: null,
       openedAt: null,
@@ -323,7 +362,7 @@ function takeCorrection(version: KeyVersion, generation: ShareGeneration): void 
   version.generations.push(generation);
   version.quorumAt = generation.enrolledAt;
   version.quorumFailedAt = null;
-  if (version.openedAt === null) version.tried.clear();
+  if (version.openedAt === null) for (const results of [version.tried, version.latestTried]) results.clear();
 }
 
 /** The first assignment of a share does not count as a change of custodian. */
@@ -374,6 +413,7 @@ function takeReading(
   wall: string,
 ): void {
   share.wasRead = true;
+  share.lostAt = undefined;
   if (level === 'L4' && quorum === true) generation.provenAt = wall;
 }
 
@@ -392,6 +432,7 @@ function takeVerifiedShares(
     if (share === undefined || verification.register_wrong === true) continue;
     if (result !== 'not-entered') share.last = { at: wall, level: level ?? 'L0', result };
     if (seal !== 'not-looked') share.seen = { at: wall, seal, bag: share.custody === null ? (new_bag ?? bag) : bag }; // Without a custodian, this is the only field that tracks the current bag.
+    if (result === 'superseded') share.lostAt = undefined;
     if (result === 'match' && found !== null) takeReading(found, share, verification, wall);
     if (share.custody !== null && new_bag !== null)
       share.custody = { ...share.custody, bag: new_bag, seal: new_seal ?? share.custody.seal };
@@ -412,6 +453,8 @@ function takeSamples(
     const opens = verdict === 'cannot-tell' ? null : verdict === 'opens';
     const attempt = { ...copy, id, at: wall, which, name, opens, strength, sampleSha256: sample_sha256 };
     if (replacesAttempt(attempt, ofSet.get(which))) ofSet.set(which, attempt);
+    if (set !== null && which === 'newest' && opens !== null)
+      found.latestTried.set(set, [...(found.latestTried.get(set) ?? []), { name, opens, at: wall }]);
     if (verdict !== 'opens') continue;
     found.openedAt = wall;
     if (run !== null)

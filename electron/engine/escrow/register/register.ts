@@ -69,7 +69,7 @@ export function viewEscrowRegister(
 function historyOf(register: EscrowRegisterState, people: ReadonlyMap<string, EnrolledPerson>): VerificationRow[] {
   return register.verifications
     .toReversed()
-    .map(({ id, at, key, version, purpose, level, ok, result, record, signatures }) => ({
+    .map(({ id, at, key, version, purpose, level, ok, result, operator, record, signatures }) => ({
       id,
       at,
       key,
@@ -78,6 +78,7 @@ function historyOf(register: EscrowRegisterState, people: ReadonlyMap<string, En
       level,
       ok,
       result,
+      ...(operator == null ? {} : { operator: people.get(operator)?.name ?? operator }),
       record,
       signatures: signatures.map(({ person, role, note, at: signedAt }) => {
         const enrolled = people.get(person);

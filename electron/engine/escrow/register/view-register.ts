@@ -18,10 +18,12 @@ import {
   hasOpenedBackup,
   type ShareGeneration,
   type RegisteredKey,
+  type RegisteredShare,
   type KeyVersion,
   type EscrowRegisterState,
 } from './register-state.ts';
-import { coverageMatrix, rotationAlarms, backupSetsOf, unprovenSetAlarms } from './coverage-matrix.ts';
+import { exposureAlarms } from './exposed-shares.ts';
+import { coverageMatrix, otherKeyAlarms, rotationAlarms, backupSetsOf, unprovenSetAlarms } from './coverage-matrix.ts';
 import { quorumView, shareRows, describeAlarm, quorumSentences } from './quorum-view.ts';
 import { isWholeKeyFormat } from '../../../contract/escrow.ts';
 import { ENROL_AGAIN, IF_SHARE_IS_RIGHT } from './enrol-again.ts';
@@ -126,9 +128,10 @@ export function keyView(register: EscrowRegisterState, key: RegisteredKey, now: 
   const current = versions.find((view) => view.state === 'current');
   const alarms = [
     ...versions.flatMap((view) =>
-      view.state === 'retired' ? [] : withUnfinished(view, [...versionAlarms(key, view)]),
+      view.state === 'retired' ? [] : withUnfinished(view, [...versionAlarms(register, key, view)]),
     ),
     ...rotationAlarms(key),
+    ...otherKeyAlarms(key),
     ...overdueAlarms(due, versions),
     ...unprovenSetAlarms(key),
   ].sort((a, b) => Number(a.severity === 'warning') - Number(b.severity === 'warning'));
@@ -189,11 +192,17 @@ function generationRow({ generation, enrolledAt, supersededAt, enrolled, shares 
     shares: enrolled.total,
     threshold: enrolled.threshold,
     destroyed: all.flatMap(({ x, destroyed }) => (destroyed === null ? [] : [{ x, ...destroyed }])),
-    outstanding: supersededAt === null ? [] : all.filter(({ destroyed }) => destroyed === null).map(({ x }) => x),
+    outstanding: supersededAt === null ? [] : all.filter(isOutstanding).map(({ x }) => x),
   };
 }
 
-function* versionAlarms(key: RegisteredKey, view: KeyVersionView): Iterable<EscrowAlarm> {
+const isOutstanding = ({ destroyed, lostAt }: RegisteredShare): boolean => destroyed === null && lostAt === undefined;
+
+function* versionAlarms(
+  register: EscrowRegisterState,
+  key: RegisteredKey,
+  view: KeyVersionView,
+): Iterable<EscrowAlarm> {
   const version = key.versions.find((one) => one.version === view.version);
   if (version === undefined) return;
   const alarm = (kind: EscrowAlarm['kind'], severity: EscrowAlarm['severity'], words: string): EscrowAlarm => ({
@@ -215,7 +224,7 @@ function* versionAlarms(key: RegisteredKey, view: KeyVersionView): Iterable<Escr
   const { state, words, unchecked } = view.quorum;
   if (state !== 'good')
     yield alarm(state === 'bad' ? 'too-few' : 'exactly-enough', state, `Version ${view.version}: ${words}`);
-  for (const { slot, custody } of view.shares.filter(({ last }) => last !== null && !last.ok)) {
+  for (const { slot, custody } of view.shares.filter((one) => one.state !== 'lost' && one.last?.ok === false)) {
     const whose = custody === null ? '' : `, ${custody.custodian},`;
     const doubt = unchecked === undefined ? '' : ', but the typo may be in the enrollment';
     yield alarm('share-wrong', 'bad', `${capitalize(slot)}${whose} does not match its enrolled public hash${doubt}`);
@@ -227,7 +236,7 @@ function* versionAlarms(key: RegisteredKey, view: KeyVersionView): Iterable<Escr
       'bad',
       `The shares failed to reconstruct key version ${view.version} on ${failedAt.slice(0, 10)}`,
     );
-  yield* custodianAlarms(view, alarm);
+  yield* exposureAlarms(register, version, view.state === 'current');
   yield* generationAlarms(version, alarm);
   if (unchecked === undefined && view.state === 'current' && !hasOpenedBackup(version))
     yield alarm(
@@ -239,22 +248,11 @@ function* versionAlarms(key: RegisteredKey, view: KeyVersionView): Iterable<Escr
 
 type MakeAlarm = (kind: EscrowAlarm['kind'], severity: EscrowAlarm['severity'], words: string) => EscrowAlarm;
 
-/** A former custodian may still know their share. If enough have left, they can reconstruct the key together. */
-function* custodianAlarms(view: KeyVersionView, alarm: MakeAlarm): Iterable<EscrowAlarm> {
-  const left = view.shares.filter(({ revoked }) => revoked);
-  if (left.length === 0) return;
-  const names = [...new Set(left.flatMap(({ custody }) => custody?.custodian ?? []))].join(', ');
-  const held = `${names} left while holding ${pluralize(left.length, 'share', 'shares')} of version ${view.version}`;
-  yield left.length >= view.threshold
-    ? alarm('custodian-left', 'bad', `${held}: rotate the key, because these shares are enough to reconstruct it`)
-    : alarm('custodian-left', 'warning', `${held}: re-split the key`);
-}
-
 function* generationAlarms(version: KeyVersion, alarm: MakeAlarm): Iterable<EscrowAlarm> {
   for (const { shares } of version.generations.filter(({ supersededAt }) => supersededAt !== null)) {
     const all = [...shares.values()];
     const seen = all.filter(({ last }) => last?.result === 'superseded' || last?.result === 'destroyed');
-    const left = all.filter(({ destroyed }) => destroyed === null);
+    const left = all.filter(isOutstanding);
     if (seen.length > 0)
       yield alarm(
         'mixed-generations',

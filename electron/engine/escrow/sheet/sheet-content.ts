@@ -59,10 +59,11 @@ export interface SheetContent {
   lead: Paragraph[];
   tables: LineTable[];
   sections: { heading: string; paragraphs: Paragraph[] }[];
+  /** Labels of the lines to sign. They identify the sheet, because they may be alone on its last page. */
+  toSign: string[];
 }
 
 export const CODE_CAPTION = 'Same data as QR code';
-export const TO_SIGN = ['Read back on (date)', 'Received by (signature)'] as const;
 
 export function sheetContent(facts: SheetFacts, number: number, secret: SheetSecret): SheetContent {
   const { organisation, people, printedAt } = facts;
@@ -71,10 +72,13 @@ export function sheetContent(facts: SheetFacts, number: number, secret: SheetSec
   const tables = isShare ? shareTables(number, secret) : keyTables('K', secret.key);
   const steps = [...(isShare ? shareSteps(facts, number, secret) : sealedSteps(facts, secret)), ...restoreSteps(facts)];
   const which = isShare ? `${facts.threshold} sheets` : 'this sheet';
+  const label = isShare ? `Sheet ${number} of ${people.length}` : 'Sealed copy';
+  const custodian = people[number - 1] ?? '';
   return {
+    toSign: [`${label} (${facts.id}) read back on (date)`, `Received by ${custodian} (signature)`],
     top: organisation === null ? `Printed on ${day}` : `${organisation} · printed on ${day}`,
-    number: isShare ? `Sheet ${number} of ${people.length}` : 'Sealed copy',
-    title: `Recovery key sheet for ${people[number - 1] ?? ''}`,
+    number: label,
+    title: `Recovery key sheet for ${custodian}`,
     lead: leadOf(facts, secret),
     tables,
     sections: [

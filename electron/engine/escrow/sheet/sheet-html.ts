@@ -6,7 +6,7 @@ import type { Element } from 'hast';
 import { h } from 'hastscript';
 import { htmlPage } from '../../base/document/html-page.ts';
 import { qrPicture } from '../../base/document/qr-picture.ts';
-import { CODE_CAPTION, type LineTable, type Paragraph, type Run, type SheetContent, TO_SIGN } from './sheet-content.ts';
+import { CODE_CAPTION, type LineTable, type Paragraph, type Run, type SheetContent } from './sheet-content.ts';
 
 const STYLE = `
 @page { margin: 0 }
@@ -37,14 +37,14 @@ export function sheetsAsHtml(sheets: readonly SheetContent[]): string {
   );
 }
 
-function sheet({ top, number, title, lead, tables, sections }: SheetContent): Element {
+function sheet({ top, number, title, lead, tables, sections, toSign }: SheetContent): Element {
   return h('main', [
     h('header', [h('p.top', [h('span', top), h('b', number)]), h('h1', title), ...lead.map(paragraph)]),
     ...tables.map(table),
     ...sections.map(({ heading, paragraphs }) => h('section', [h('h2', heading), ...paragraphs.map(paragraph)])),
     h(
       'footer',
-      TO_SIGN.map((label) => h('span', label)),
+      toSign.map((label) => h('span', label)),
     ),
   ]);
 }

@@ -2,7 +2,7 @@
 import encodeQR from 'qr';
 import { PDF_PAGE, type PdfText, SimplePdf } from '../../base/document/simple-pdf.ts';
 import { inPieces } from './read-sheet.ts';
-import { CODE_CAPTION, type LineTable, type Paragraph, type Run, type SheetContent, TO_SIGN } from './sheet-content.ts';
+import { CODE_CAPTION, type LineTable, type Paragraph, type Run, type SheetContent } from './sheet-content.ts';
 
 const MARGIN = 40;
 const WIDTH = PDF_PAGE.width - 2 * MARGIN;
@@ -99,17 +99,18 @@ class SheetLayouter {
     this.pdf.text(left + side / 2 - 36, top + side + 27, [plain(CODE_CAPTION, 8.5)]);
   }
 
-  signatures(): void {
+  signatures(labels: readonly string[]): void {
     this.take(40);
-    for (const [at, label] of TO_SIGN.entries()) {
+    for (const [at, label] of labels.entries()) {
       const x = MARGIN + at * (WIDTH / 2 + 10);
       this.pdf.rectangles([[x, BOTTOM - 11, WIDTH / 2 - 10, 0.5]]);
-      this.pdf.text(x, BOTTOM, [plain(label, 8.5)]);
+      const fit = Math.min(1, (WIDTH / 2 - 10) / widthOf(plain(label, 8.5)));
+      this.pdf.text(x, BOTTOM, [plain(label, Math.floor(85 * fit) / 10)]);
     }
   }
 }
 
-export function sheetAsPdf({ top, number, title, lead, tables, sections }: SheetContent): SimplePdf {
+export function sheetAsPdf({ top, number, title, lead, tables, sections, toSign }: SheetContent): SimplePdf {
   const page = new SheetLayouter();
   page.pdf.text(MARGIN + WIDTH - widthOf(bold(number)), MARGIN + LEADING, [bold(number)]);
   page.flow([plain(top)], LEADING);
@@ -123,6 +124,6 @@ export function sheetAsPdf({ top, number, title, lead, tables, sections }: Sheet
     page.flow([bold(heading, 10.5)], 20);
     for (const paragraph of paragraphs) page.paragraph(paragraph);
   }
-  page.signatures();
+  page.signatures(toSign);
   return page.pdf;
 }

@@ -35,6 +35,18 @@ export function isPlainKey(key: Buffer): boolean {
   return key.length <= MOST_SSSS_BYTES && /^[!-~]+(?: [!-~]+)*$/u.test(key.toString('latin1'));
 }
 
+/** Returns null if the key can be split without wrapping. The text does not quote any part of the key. */
+export function warnOfWrapping(key: Buffer): string | null {
+  if (isPlainKey(key)) return null;
+  const cause =
+    key.length > MOST_SSSS_BYTES
+      ? `is longer than ${MOST_SSSS_BYTES} bytes`
+      : /^[ -~]*$/u.test(key.toString('latin1'))
+        ? 'has a leading, trailing or repeated space'
+        : 'contains a character that is not printable ASCII, such as an umlaut or a line break';
+  return `This key ${cause}, so its share sheets need extra lines that start with W, and usually a second page. These lines hold the key, encrypted with age. A short ASCII passphrase avoids them.`;
+}
+
 export const isAgeIdentity = (key: Buffer): boolean => AGE_IDENTITY.test(key.toString('latin1'));
 
 /**

@@ -145,7 +145,9 @@ export function createKitManager(deps: KitsDeps): KitManager {
       const { journal, clock } = deps;
       const signer = journal.deviceSigner();
       journal.append({ type: 'kit.signing', run: null, actor: 'engine', data: { folder, number, by } });
-      return signKit(folder, { ...watch, signer, number, now: clock.now() });
+      const signed = await signKit(folder, { ...watch, signer, number, now: clock.now() });
+      journal.append({ type: 'kit.signed', run: null, actor: 'engine', data: { folder, number } });
+      return signed;
     },
     import: async ({ trust, ...request }) => {
       if (busy)

@@ -2,18 +2,10 @@
  * Traces each recovery's dependencies back to the printed shares, and finds circular dependencies and single points of
  * failure.
  */
-import type { PaperAlone, PaperWarning } from '../../../contract/paper-alone.ts';
+import type { EscrowedSecret, PaperAlone, PaperWarning } from '../../../contract/paper-alone.ts';
 import { joinWithAnd, capitalize, pluralize } from '../../../contract/wording.ts';
+import type { PaperKey } from './escrow-facts.ts';
 import { type Need, type SystemNeeds, THIS_LAPTOP, type NeedSource } from './recovery-needs.ts';
-
-/** An escrowed key with its remaining valid shares. An unsplit key has one share. */
-export interface PaperKey {
-  key: string;
-  threshold: number;
-  shares: { person: string | null; place: string | null }[];
-  /** Why the shares may not reconstruct the correct key, or null. Used as the end of a sentence. */
-  doubt: string | null;
-}
 
 interface DependencyGraph {
   systems: readonly SystemNeeds[];
@@ -51,7 +43,10 @@ function isOpen(
 ): boolean {
   if (way.kind === 'paper')
     return graph.keys.some(
-      (key) => key.key === way.name && hasQuorum(key, lost) && (isStrict !== true || key.doubt === null),
+      (key) =>
+        key.key === way.name &&
+        hasQuorum(key, lost) &&
+        (isStrict !== true || (key.doubt === null && way.isOutdated !== true)),
     );
   if (way.kind !== 'system') return way.kind !== lost?.kind || !isSame(way.name, lost.name);
   const other = findSystem(graph, way.name);
@@ -83,7 +78,15 @@ export function judgePaperAlone(graph: DependencyGraph): PaperAlone {
     secrets: needy.flatMap(({ system, needs }) =>
       needs.flatMap(({ asked }) => (asked === undefined ? [] : [{ system, ...asked }])),
     ),
+    escrowed: needy.flatMap(({ system, needs }) => needs.flatMap((need) => listEscrowed(graph, system, need))),
   };
+}
+
+function listEscrowed(graph: DependencyGraph, system: string, { secret, ways }: Need): EscrowedSecret[] {
+  if (secret === undefined) return [];
+  return ways
+    .filter((way) => way.kind === 'paper' && way.isOutdated !== true && isOpen(graph, way, new Set(), {}))
+    .map(({ name }) => ({ system, secret, key: name }));
 }
 
 function findBlocks(graph: DependencyGraph, back: ReadonlySet<SystemNeeds>): PaperWarning[] {
@@ -120,8 +123,8 @@ function findDoubts(graph: DependencyGraph, surely: ReadonlySet<SystemNeeds>): P
         need.ways.some(({ kind, name }) => kind === 'paper' && name === key) &&
         !isMet(graph, need, surely, { isStrict: true });
       const systems = graph.systems.filter(({ needs }) => needs.some(dependsOnIt)).map(({ system }) => system);
-      if (doubt === null || systems.length === 0) return [];
-      const words = `Key ${key} is escrowed, but ${doubt}. Verify it against the latest backup.`;
+      if (systems.length === 0) return [];
+      const words = `Key ${key} is escrowed, but ${doubt ?? 'it may no longer decrypt the backups'}. Verify it against the latest backup.`;
       return [{ kind: 'unproven', systems, keys: [key], words }];
     });
 }

@@ -6,6 +6,7 @@ import { readCredentialsState } from '../../record/credentials/credentials-state
 import { readWhereabouts } from '../../record/credentials/whereabouts.ts';
 import type { JournalReader } from '../../record/journal/journal.ts';
 import { SnapshotCatalog } from '../snapshot/catalog.ts';
+import { type EscrowedKey, hasEnoughShares } from './escrow-facts.ts';
 import { fillRunbook } from './filled-runbook.ts';
 import { findSinglePoints } from './find-single-points.ts';
 import { type NightlyRehearsal, readMissedRehearsals, readNightlyRehearsals } from './rehearsals.ts';
@@ -23,22 +24,30 @@ export interface LaptopFacts {
   nightlyRehearsals(system: string): NightlyRehearsal[];
   /** @param runbooks The runbooks of one system. */
   singlePoints(runbooks: readonly Runbook[]): SinglePoint[];
+  /** Enough shares of some key are verified, and that key has decrypted a backup. */
+  hasKeyShares: boolean;
+  /** A recovery kit was signed or imported on this laptop. */
+  hasKit: boolean;
 }
 
-export function readLaptopFacts(journal: Pick<JournalReader, 'events'>, dataDir: string): LaptopFacts {
+export function readLaptopFacts(
+  journal: Pick<JournalReader, 'events'>,
+  dataDir: string,
+  escrowed: readonly EscrowedKey[],
+): LaptopFacts {
   const catalog = new SnapshotCatalog(dataDir);
   const rehearsals = readNightlyRehearsals(journal);
   const missed = readMissedRehearsals(journal);
   const { credentials } = readCredentialsState(journal);
-  const escrowed = new Set([...journal.events({ types: ['escrow.enrolled'] })].map(({ data }) => data['key']));
   const known = {
     mounts: readMountTable(),
-    // Whether an escrowed key is intact is the subject of its own check.
-    isEscrowed: (key: string) => escrowed.has(key),
+    escrowed: escrowed.filter(hasEnoughShares),
     isInKeychain: (name: string) => credentials.some((one) => one.name === name),
     keptOf: readWhereabouts(journal),
   };
   return {
+    hasKeyShares: escrowed.some(({ paper }) => paper?.doubt === null),
+    hasKit: [...journal.events({ types: ['kit.signed', 'kit.imported'] })].length > 0,
     snapshotOf(system) {
       const [latest, last] = [catalog.ids(system).at(-1) ?? null, missed.get(system)];
       return {

@@ -1,16 +1,19 @@
 /** Lists the prerequisites for recovering each system, and the sources that can provide them. */
+import { sep } from 'node:path';
 import type { SecretSource, SecretSpec } from '../../../contract/front-matter.ts';
 import type { Keeper } from '../../../contract/paper-alone.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { SNAPSHOT_KEY } from '../../../contract/snapshot.ts';
 import type { Backup } from '../../../contract/system.ts';
 import { findStorage, type Mount } from '../../base/files/mount-table.ts';
+import type { LocatedBackup } from '../../escrow/register/key-on-backup.ts';
 import { variablesIn } from '../../runbooks/format/template.ts';
 import { listSitesOfSystem, siteOfBackup } from '../definition/site-of.ts';
+import type { EscrowedKey } from './escrow-facts.ts';
 import type { FilledRunbook } from './filled-runbook.ts';
 
-/** For `paper`, `name` is the id of an escrowed key. */
-export type NeedSource = Keeper | { kind: 'paper' | 'laptop'; name: string };
+/** For `paper`, `name` is the id of an escrowed key. `isOutdated` is set if it may no longer decrypt the backups. */
+export type NeedSource = (Keeper | { kind: 'paper' | 'laptop'; name: string }) & { isOutdated?: boolean };
 
 export interface Need {
   /** A noun phrase for messages, for example "secret backup_passphrase". */
@@ -18,6 +21,7 @@ export interface Need {
   /** Any one source is sufficient. Empty if no location has been recorded. */
   ways: NeedSource[];
   isBackup?: true;
+  secret?: string;
   /** Set for a secret that Blackstart cannot locate itself, or whose location the user has recorded. */
   asked?: { secret: string; title: string; kept: Keeper[] };
 }
@@ -30,7 +34,7 @@ export interface SystemNeeds {
 
 export interface KnownWays {
   mounts: readonly Mount[];
-  isEscrowed(key: string): boolean;
+  escrowed: readonly EscrowedKey[];
   isInKeychain(name: string): boolean;
   keptOf(system: string, secret: string): Keeper[];
 }
@@ -39,13 +43,14 @@ export const THIS_LAPTOP: NeedSource = { kind: 'laptop', name: 'this laptop' };
 
 export function listRecoveryNeeds(runbooks: readonly FilledRunbook[], known: KnownWays): SystemNeeds[] {
   return [...Map.groupBy(runbooks, ({ runbook }) => runbook.front.system)].map(([system, own]) => {
-    const needs = own.flatMap((filled) => needsOf(filled, known));
+    const needs = own.flatMap((filled) => needsOf(filled, own, known));
     const title = own.find(({ runbook }) => runbook.system !== undefined)?.runbook.system?.definition.title ?? system;
     return { system, title, needs: [...new Map(needs.map((need) => [need.what, need])).values()] };
   });
 }
 
-function needsOf({ runbook, fill, pathOf }: FilledRunbook, known: KnownWays): Need[] {
+/** @param own All runbooks of the system. */
+function needsOf({ runbook, fill, pathOf }: FilledRunbook, own: readonly FilledRunbook[], known: KnownWays): Need[] {
   const secrets = Object.entries(runbook.front.secrets ?? {}).filter(
     ([name, spec]) => !isProducedByRun(runbook, name, spec),
   );
@@ -53,10 +58,15 @@ function needsOf({ runbook, fill, pathOf }: FilledRunbook, known: KnownWays): Ne
     ...secrets.map(([secret, { sources, prompt = secret }]): Need => {
       const found = sources.flatMap((source) => waysOfSource(source, known, (file) => pathOf(fill(file))));
       const kept = known.keptOf(runbook.front.system, secret);
-      const isAsked = kept.length > 0 || !found.some(({ kind }) => kind === 'paper');
+      const backups = own.flatMap((filled) => backupsDecryptedBy(filled, secret));
+      const all: NeedSource[] = [...found, ...waysOfEscrow(sources, backups, known.escrowed), ...kept];
+      const current = all.filter(({ isOutdated }) => isOutdated !== true);
+      const isAsked = kept.length > 0 || !current.some(({ kind }) => kind === 'paper');
       return {
+        secret,
         what: secret === SNAPSHOT_KEY ? 'the snapshot key' : `secret ${secret}`,
-        ways: [...found, ...kept],
+        // An outdated key must not hide that another source is the only one left.
+        ways: current.length > 0 ? current : all,
         ...(isAsked ? { asked: { secret, title: fill(prompt), kept } } : {}),
       };
     }),
@@ -81,11 +91,38 @@ function isProducedByRun({ steps }: Runbook, name: string, { sources }: SecretSp
   );
 }
 
+function backupsDecryptedBy(filled: FilledRunbook, secret: string): LocatedBackup[] {
+  return filled.runbook.checks.flatMap(({ id, block }) => {
+    if (block.kind !== 'backup' || block.cipher?.secret !== secret) return [];
+    const at = filled.fill(block.at);
+    return {
+      id: `${filled.runbook.front.id}/${id}`,
+      at: at.includes('://') ? at : filled.pathOf(at).replaceAll(sep, '/'),
+      stanza: filled.fill(block.stanza ?? '') || undefined,
+    };
+  });
+}
+
+/** A key counts if the secret names it as a source, or if it has decrypted every backup that the secret is for. */
+function waysOfEscrow(
+  sources: readonly SecretSource[],
+  backups: readonly LocatedBackup[],
+  escrowed: readonly EscrowedKey[],
+): NeedSource[] {
+  return escrowed.flatMap((one): NeedSource[] => {
+    const source = sources.find((each) => each !== 'prompt' && 'escrow' in each && each.escrow === one.key);
+    // Such a source counts as the service that it depends on.
+    if (typeof source === 'object' && source.needs_alive?.[0] !== undefined) return [];
+    const results = backups.map((backup) => one.judge(backup));
+    if (source === undefined && (results.length === 0 || results.some(({ hasOpened }) => !hasOpened))) return [];
+    return [{ kind: 'paper', name: one.key, isOutdated: results.some(({ isOutdated }) => isOutdated) }];
+  });
+}
+
 function waysOfSource(source: SecretSource, known: KnownWays, pathOfFile: (file: string) => string): NeedSource[] {
   if (source === 'prompt') return [];
   const [service] = source.needs_alive ?? [];
   if (service !== undefined) return [{ kind: 'system', name: service }];
-  if ('escrow' in source) return known.isEscrowed(source.escrow) ? [{ kind: 'paper', name: source.escrow }] : [];
   if ('keychain' in source) return known.isInKeychain(source.keychain) ? [THIS_LAPTOP] : [];
   // A file on a USB drive or a server may be unavailable during an incident.
   return 'file' in source && findStorage(pathOfFile(source.file), known.mounts)?.kind === 'laptop' ? [THIS_LAPTOP] : [];

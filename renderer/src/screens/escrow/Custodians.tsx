@@ -9,7 +9,7 @@ import { useNow } from '../../use-now.ts';
 import { capitalize } from '../../../../electron/contract/wording.ts';
 import { CUSTODIANS, describeQuorum, formatEscrowDueDate, isOverdue, shareStatusLabel } from './texts.ts';
 
-export type ShareAction = 'custody' | 'away' | 'back' | 'card' | 'left';
+export type ShareAction = 'custody' | 'away' | 'back' | 'card' | 'left' | 'lost';
 
 /** Draws one bar per share (filled if available, outlined if not), with a divider at the threshold. */
 function Bars({ quorum, shares }: { quorum: QuorumView; shares: readonly ShareRow[] }) {
@@ -54,11 +54,13 @@ function menuItemsOf(share: ShareRow, act: (action: ShareAction) => void): MoreI
     run: () => act(id),
   });
   const card = item('card', CUSTODIANS.printCustodianCard);
-  if (share.custody === null) return [item('custody', CUSTODIANS.assignCustodian), card];
+  const lost = share.state === 'lost' ? [] : [item('lost', CUSTODIANS.markLost, true)];
+  if (share.custody === null) return [item('custody', CUSTODIANS.assignCustodian), card, ...lost];
   return [
     item('custody', CUSTODIANS.changeCustodian),
     share.away ? item('back', CUSTODIANS.markBack) : item('away', CUSTODIANS.markAway),
     card,
+    ...lost,
     ...(share.revoked ? [] : [item('left', CUSTODIANS.revokeCustodian, true)]),
   ];
 }

@@ -13,6 +13,7 @@ import type { EnrolmentKind } from './dialogs/enrolment.ts';
 import {
   CustodianAwayDialog,
   CustodyDialog,
+  ShareLostDialog,
   SharesDestroyedDialog,
   RevokeCustodianDialog,
   RetireKeyVersionDialog,
@@ -100,6 +101,8 @@ function ShareDialog({ action, share, ...common }: VersionDialogProps & { action
       return <CustodianAwayDialog {...common} custodian={custodian} away={action === 'away'} />;
     case 'left':
       return <RevokeCustodianDialog {...common} custodian={custodian} />;
+    case 'lost':
+      return <ShareLostDialog {...common} share={share} />;
     case 'card':
       return <CustodianCardDialog {...common} x={share.x} />;
   }

@@ -8,6 +8,7 @@ import type {
   ShareRow,
   VerificationPurpose,
 } from '../../../../electron/contract/escrow-register.ts';
+import { KEY_ACTIONS } from '../../../../electron/contract/escrow-sheets.ts';
 import type { EscrowLevel } from '../../../../electron/contract/escrow.ts';
 import type { ProofStrength } from '../../../../electron/contract/known-answer.ts';
 import { DAY_MS, pluralize, toSentence } from '../../../../electron/contract/wording.ts';
@@ -30,8 +31,8 @@ export const ESCROW_HEAD = {
   enrolAnotherKey: 'Enroll another key…',
   makeEscrow: 'Set up key escrow',
   finishEscrow: 'Finish escrow setup',
-  splitAgain: 'Re-split key and print new sheets',
-  replaceKey: 'Rotate key and print new sheets',
+  splitAgain: KEY_ACTIONS.reshare,
+  replaceKey: KEY_ACTIONS.rotate,
   rotateKey: 'Enroll a rotated key…',
   resplitKey: 'Enroll externally re-split shares…',
   correctEnrolment: 'Correct enrollment…',
@@ -105,6 +106,7 @@ export const CUSTODIANS = {
   changeCustodian: 'Edit custodian or location…',
   markBack: 'Mark custodian as back…',
   markAway: 'Mark custodian as away…',
+  markLost: 'Mark as lost…',
   revokeCustodian: 'Revoke custodian…',
   label: (version: number) => `Custodians of version ${version}`,
   checkWordsHint: (words: string) => `These words identify the key without revealing it: ${words}`,
@@ -261,6 +263,8 @@ export function shareStatusLabel(
         : { word: 'Not verified yet', shape: 'unknown', tone: 'amber' };
     case 'revoked':
       return { word: 'Custodian revoked', shape: 'failed', tone: 'red' };
+    case 'lost':
+      return { word: 'Lost', shape: 'failed', tone: 'red' };
     case 'uncommitted':
       return { word: 'No public hash', shape: 'unknown', tone: 'amber' };
   }

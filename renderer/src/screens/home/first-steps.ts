@@ -6,7 +6,7 @@ import { countsAsBackup } from '../../components/Measures.tsx';
 import { DEMO, FIRST_STEPS, HOME } from './texts.ts';
 
 export interface FirstStep {
-  id: 'prove' | 'drill' | 'runbook' | 'people' | 'check' | 'rehearse';
+  id: 'prove' | 'drill' | 'runbook' | 'people' | 'check' | 'rehearse' | 'shares' | 'kit';
   isDone: boolean;
   detail: string;
   /** Null while the step's prerequisites are missing. */
@@ -23,7 +23,7 @@ export function isFirstLaunch({ systems, incidents = [], open_runs: runs }: Home
 }
 
 export function listFirstSteps({ setup, systems, demo }: Pick<HomeView, 'setup' | 'systems' | 'demo'>): FirstStep[] {
-  const { prove, drill, runbook, people, check, rehearse } = FIRST_STEPS;
+  const { prove, drill, runbook, people, check, rehearse, kit } = FIRST_STEPS;
   const hasSystems = systems.length > 0;
   const unchecked = systems.find(({ checked }) => !checked);
   const untried = systems.find((system) => !isRehearsed(system));
@@ -78,6 +78,30 @@ export function listFirstSteps({ setup, systems, demo }: Pick<HomeView, 'setup' 
               label: rehearse.action(untried.system),
               run: ({ start }) => start({ runbook: untried.main_runbook, mode: 'rehearsal' }),
             },
+    },
+    ...listKeyShareSteps(setup, systems),
+    {
+      id: 'kit',
+      isDone: setup.has_kit === true,
+      detail: kit.detail,
+      action: { label: kit.action, run: ({ go }) => go({ screen: 'kit' }) },
+    },
+  ];
+}
+
+/** Returns no step if no system needs a key. */
+function listKeyShareSteps(
+  { has_key_shares: hasShares }: HomeView['setup'],
+  systems: HomeView['systems'],
+): FirstStep[] {
+  if (hasShares === undefined) return [];
+  const exposed = systems.find(({ single_points }) => single_points.some(({ code }) => code === 'key-on-laptop'));
+  return [
+    {
+      id: 'shares',
+      isDone: hasShares && exposed === undefined,
+      detail: FIRST_STEPS.shares.detail(exposed?.system),
+      action: { label: FIRST_STEPS.shares.action, run: ({ go }) => go({ screen: 'escrow', id: null }) },
     },
   ];
 }

@@ -72,6 +72,17 @@ export const FIRST_STEPS = {
     detail: (done: number, all: number) => `Run a timed recovery in a sandbox.${progress(done, all)}`,
     action: (system: string) => `Rehearse ${named(system)}…`,
   },
+  shares: {
+    title: 'Print key shares',
+    detail: (exposed: string | undefined) =>
+      `Split your keys among custodians, and verify that the shares decrypt a backup.${exposed === undefined ? '' : ` A key of ${named(exposed)} is only on this laptop.`}`,
+    action: 'Open Keys',
+  },
+  kit: {
+    title: 'Create a recovery kit',
+    detail: 'Sign a kit on a USB drive, so that you can recover if this laptop is lost.',
+    action: 'Open recovery kit',
+  },
 };
 
 const against = (measured: number | null, objective: string, target: number | null): string =>

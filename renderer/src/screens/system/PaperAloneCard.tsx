@@ -9,7 +9,7 @@ import {
   type PaperAlone,
   type SecretWhereabouts,
 } from '../../../../electron/contract/paper-alone.ts';
-import { Button } from '../../components/Buttons.tsx';
+import { Button, ScreenLink } from '../../components/Buttons.tsx';
 import { TextField } from '../../components/Fields.tsx';
 import { firstMissing, FormDialog } from '../../components/FormDialog.tsx';
 import { NameField, usePeopleNames, useYourName } from '../../components/NameField.tsx';
@@ -55,7 +55,7 @@ function KeptDialog({ of, onSaved, onClose }: { of: SecretWhereabouts; onSaved()
 }
 
 /** The warnings are shown with the single points of failure. */
-export function PaperAloneCard({ paper: { systems, warnings, secrets } }: { paper: PaperAlone }) {
+export function PaperAloneCard({ paper: { systems, warnings, secrets, escrowed } }: { paper: PaperAlone }) {
   const [asked, setAsked] = useState<SecretWhereabouts | null>(null);
   const [own] = systems;
   if (own === undefined) return null;
@@ -66,6 +66,14 @@ export function PaperAloneCard({ paper: { systems, warnings, secrets } }: { pape
       <Flag tone={own.answer === 'yes' && warnings.length === 0 ? 'green' : 'amber'}>
         {PAPER.answer(own.answer, warnings.length > 0)}
       </Flag>
+      {escrowed.map(({ secret, key }) => (
+        <p key={`${secret} ${key}`}>
+          {PAPER.escrowed(secret)}{' '}
+          <ScreenLink className="link" to={{ screen: 'escrow', id: key }}>
+            {key}
+          </ScreenLink>
+        </p>
+      ))}
       {secrets.map((one) => (
         <div key={one.secret} className="row wrap">
           <span>

@@ -37,6 +37,8 @@ export const PAPER = {
   question: (secret: string): string =>
     `Storage location of ${secret === SNAPSHOT_KEY ? 'the snapshot key' : `secret ${secret}`}`,
   kept: (secret: string, where: string): string => `The secret ${secret} is stored ${where}.`,
+  escrowed: (secret: string): string =>
+    `${secret === SNAPSHOT_KEY ? 'The snapshot key' : `The secret ${secret}`} is escrowed as key`,
   say: 'Set location…',
   change: 'Change…',
   help: (title: string | null): string =>

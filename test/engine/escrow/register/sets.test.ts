@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { EngineError } from '../../../../electron/contract/errors.ts';
+import { KEY_ACTIONS } from '../../../../electron/contract/escrow-sheets.ts';
 import type { MethodName, MethodParams, MethodResult } from '../../../../electron/contract/methods.ts';
 import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
 import { findInstallation } from '../../../../electron/engine/base/tool/installation.ts';
@@ -67,6 +68,24 @@ const set = (change: Partial<MethodParams<'escrow.set'>> = {}) =>
     by: BY,
     ...change,
   });
+
+describe('choosing a key in the window', () => {
+  const choose = (key: string, secret: string) =>
+    call('sheets.choose-key', { key, as: 'new', from: { given: Buffer.from(secret) }, backups: null, is_unused: true });
+
+  it.each([
+    ['Schlüssel', expect.stringContaining('not printable ASCII')],
+    ['two  spaces', expect.stringContaining('repeated space')],
+    ['x'.repeat(129), expect.stringContaining('longer than 128 bytes')],
+    ['plain $ words', null],
+  ])('says before printing why %j needs longer sheets', async (secret, wrapping) => {
+    expect((await choose('gate', secret)).chosen).toMatchObject({ wrapping });
+  });
+
+  it('names controls instead of flags', async () => {
+    await expect(choose('door', 'x')).rejects.toMatchObject({ hint: expect.stringContaining(KEY_ACTIONS.rotate) });
+  });
+});
 
 describe('a set of backups', () => {
   it('is defined, changed in place, and removed with everything that was seen of it', async () => {

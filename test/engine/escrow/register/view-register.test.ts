@@ -360,7 +360,7 @@ describe('the matrix', () => {
     expect(viewAt('2026-02-05T00:00:00Z').alarms.map(({ kind }) => kind)).not.toContain('silent-rotation'); // There is nothing to compare with.
   });
 
-  it('shows a rehearsal that used the key as L5', () => {
+  it('shows a rehearsal that used the key as L5, until a later backup does not decrypt', () => {
     const run = { run: 'r1', actor: 'engine' };
     say('2026-02-01T00:00:00Z', {
       ...toEscrowEvent('escrow.samples', {
@@ -382,6 +382,8 @@ describe('the matrix', () => {
     });
     say('2026-02-01T01:00:00Z', { type: 'run.finished', ...run, data: { state: 'succeeded' } });
     expect(viewAt('2026-02-02T00:00:00Z').matrix[0]).toMatchObject({ level: 'L5', state: 'good' });
+    opened('2026-03-01T00:00:00Z', 1, [['newest', 'refused']]);
+    expect(viewAt('2026-03-02T00:00:00Z').matrix[0]).toMatchObject({ state: 'bad' });
   });
 });
 

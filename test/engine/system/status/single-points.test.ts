@@ -39,7 +39,12 @@ function pointsOf(backups: object[], more: object = {}, system = 'shop'): Single
   const text = Buffer.from(runbookText('restore', steps, { system }));
   const read = (name: string) => (name === 'system.yaml' ? Buffer.from(file) : null);
   const { runbook, findings } = parseRunbook(text, join(root, 'restore.runbook.md'), read);
-  const known = { mounts, isEscrowed: () => true, isInKeychain: () => true, keptOf: () => [] };
+  const known = {
+    mounts,
+    escrowed: [{ key: 'shared', paper: null, judge: () => ({ hasOpened: false, isOutdated: false }) }],
+    isInKeychain: () => true,
+    keptOf: () => [],
+  };
   return findSinglePoints([fillRunbook(runbook ?? expect.fail(JSON.stringify(findings)), root)], known);
 }
 

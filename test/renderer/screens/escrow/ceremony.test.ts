@@ -307,7 +307,7 @@ describe('the words of the register', () => {
     expect(formatEscrowDueDate('2026-11-12T00:00:00Z', Date.parse('2026-11-21T00:00:00Z'))).toBe('9 days overdue');
     expect(formatEscrowDueDate('2026-11-20T20:00:00Z', Date.parse('2026-11-21T00:00:00Z'))).toBe('due now');
     expect(formatEscrowDueDate('2026-12-24T00:00:00Z', Date.parse('2026-11-21T00:00:00Z'))).toBe('24 Dec');
-    for (const state of ['overdue', 'failed', 'never', 'away', 'revoked', 'uncommitted'] as const)
+    for (const state of ['overdue', 'failed', 'never', 'away', 'revoked', 'uncommitted', 'lost'] as const)
       expect(shareStatusLabel({ state, last: null, next_due: null }, 0).tone).not.toBe('green');
   });
 });

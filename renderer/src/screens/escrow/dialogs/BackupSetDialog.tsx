@@ -72,7 +72,13 @@ function FoundBackups({ place, hasAnswer }: { place: PlaceForm; hasAnswer: boole
   );
 }
 
-function SystemChoice({ chosen, onChoose }: { chosen: string; onChoose(backup: BackupSetView | undefined): void }) {
+export function SystemChoice({
+  chosen,
+  onChoose,
+}: {
+  chosen: string;
+  onChoose(backup: BackupSetView | undefined): void;
+}) {
   const backups = useQuery('escrow.system-backups', {}).result ?? [];
   if (backups.length === 0) return null;
   return (

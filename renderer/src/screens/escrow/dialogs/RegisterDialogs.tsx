@@ -16,13 +16,14 @@ import { NameField, usePeopleNames } from '../../../components/NameField.tsx';
 import { Notice } from '../../../components/StatusLabels.tsx';
 import { FORM } from '../../../components/texts.ts';
 import { useCall } from '../../../engine-context.ts';
-import { AWAY, CUSTODY, DATE_PLACEHOLDER, DESTROYED, RETIRE, REVOKE } from './texts.ts';
+import { AWAY, CUSTODY, DATE_PLACEHOLDER, DESTROYED, LOST, RETIRE, REVOKE } from './texts.ts';
 
 type RegisterMethod = Extract<
   MethodName,
   | 'escrow.custody'
   | 'escrow.away'
   | 'escrow.revoke'
+  | 'escrow.lost'
   | 'escrow.destroyed'
   | 'escrow.retire'
   | 'escrow.set'
@@ -171,6 +172,26 @@ export function RevokeCustodianDialog({ custodian, ...dialog }: CustodianDialogP
       {...dialog}
     >
       <p>{REVOKE.consequence(custodian)}</p>
+      <TextField label={REVOKE.reason} value={reason} onChange={setReason} autoFocus />
+      <NameField value={by} onChange={setBy} />
+    </RegisterActionDialog>
+  );
+}
+
+export function ShareLostDialog({ keyId, version, share, ...dialog }: VersionDialogProps & { share: ShareRow }) {
+  const [reason, setReason] = useState('');
+  const [by, setBy] = useState('');
+  return (
+    <RegisterActionDialog
+      danger
+      title={LOST.title(share.slot)}
+      label={LOST.submit}
+      method="escrow.lost"
+      params={{ key: keyId, version: version.version, x: share.x, reason, by }}
+      missing={firstMissing([reason, FORM.needReason], [by, FORM.needName])}
+      {...dialog}
+    >
+      <p>{LOST.consequence}</p>
       <TextField label={REVOKE.reason} value={reason} onChange={setReason} autoFocus />
       <NameField value={by} onChange={setBy} />
     </RegisterActionDialog>

@@ -98,6 +98,13 @@ export const REVOKE = {
   reason: 'Reason',
 };
 
+export const LOST = {
+  title: (slot: string) => `Mark ${slot} as lost`,
+  submit: 'Mark as lost',
+  consequence:
+    'It will no longer count as available, unless it is found and verified again. Someone else may have it, so re-split the key.',
+};
+
 export const BACKUP_SET = {
   addTitle: 'Add a backup set',
   changeTitle: (title: string) => `Edit ${title}`,

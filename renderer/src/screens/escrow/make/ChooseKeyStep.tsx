@@ -1,7 +1,11 @@
 /** Selects the key to split and the backups that it decrypts. The key bytes are sent to the engine and then zeroed. */
 import { useState } from 'react';
 import { EngineError } from '../../../../../electron/contract/errors.ts';
-import type { EscrowKeyView } from '../../../../../electron/contract/escrow-register.ts';
+import {
+  type BackupSetView,
+  type EscrowKeyView,
+  StoreOptions,
+} from '../../../../../electron/contract/escrow-register.ts';
 import { OLD_SHEETS_STILL_WORK } from '../../../../../electron/contract/escrow-sheets.ts';
 import type { MethodParams } from '../../../../../electron/contract/methods.ts';
 import type { ChosenKeyView, EscrowSetupView } from '../../../../../electron/contract/sheet-methods.ts';
@@ -14,6 +18,7 @@ import { PathField } from '../../../components/PathField.tsx';
 import { Notice } from '../../../components/StatusLabels.tsx';
 import { useAction, useEngine, useQuery } from '../../../engine-context.ts';
 import { readChosenShareFile } from '../ceremony/read-file.ts';
+import { SystemChoice } from '../dialogs/BackupSetDialog.tsx';
 import { MakeFrame, type WizardState } from './MakeFrame.tsx';
 import { OldSheets, useOldSheets } from './OldSheets.tsx';
 import { CHOOSE_KEY } from './texts.ts';
@@ -37,12 +42,23 @@ function sourcesFor(as: Props['as'], shares: number, hasSnapshotKey: boolean): [
   return as === 'new' && hasSnapshotKey ? [...sources, 'snapshots'] : sources;
 }
 
+/** Editing the location discards the endpoint and credentials of the selected system. */
+function useSystemBackup(location: string, setLocation: (location: string) => void) {
+  const [picked, setPicked] = useState<BackupSetView | undefined>();
+  const current = picked?.definition?.samples === location ? picked : undefined;
+  const pick = (backup: BackupSetView | undefined): void => {
+    setPicked(backup);
+    setLocation(backup?.definition?.samples ?? '');
+  };
+  return { id: current?.id ?? '', options: StoreOptions.parse(current?.definition ?? {}), pick };
+}
+
 export function ChooseKeyStep({ way, as, before, onDone }: Props) {
   const { client } = useEngine();
   const hasSnapshotKey = useQuery('sheets.programs', {}).result?.has_snapshot_key === true;
   const version = before?.versions.find(({ state }) => state === 'current');
   const sources = sourcesFor(as, version?.total ?? 1, hasSnapshotKey);
-  const { form, field } = useForm({
+  const { form, put, field } = useForm({
     backups: '',
     id: before?.key ?? '',
     title: before?.title ?? '',
@@ -51,6 +67,7 @@ export function ChooseKeyStep({ way, as, before, onDone }: Props) {
   });
   const [typed, repeated] = [usePassphrase(), usePassphrase()];
   const [file, setFile] = useState<File | null>(null);
+  const system = useSystemBackup(form.backups, (backups) => put({ backups }));
   const old = useOldSheets();
   const { source } = form;
   const isMade = source === 'passphrase' || source === 'age';
@@ -78,7 +95,8 @@ export function ChooseKeyStep({ way, as, before, onDone }: Props) {
       emptyToNull(form.backups),
       isForSnapshots ? null : emptyToNull(form.title),
     ];
-    const about = { key: id, as, backups: at === null ? null : { at }, is_unused: form.isUnused };
+    const backups = at === null ? null : { at, ...system.options };
+    const about = { key: id, as, backups, is_unused: form.isUnused };
     try {
       onDone(await client.call('sheets.choose-key', { ...about, ...(title === null ? {} : { title }), from }));
     } finally {
@@ -113,6 +131,7 @@ export function ChooseKeyStep({ way, as, before, onDone }: Props) {
         {as === 'reshare' && <Notice tone="amber">{OLD_SHEETS_STILL_WORK}</Notice>}
         {!isForSnapshots && (
           <div className="stack">
+            <SystemChoice chosen={system.id} onChoose={system.pick} />
             <PathField folder label={CHOOSE_KEY.backups.label} {...field('backups')} />
             <span className="s12 t3">{backupsHint(before)}</span>
           </div>

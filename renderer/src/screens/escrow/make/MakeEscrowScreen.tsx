@@ -95,6 +95,7 @@ function Steps({ route, keys }: Pick<ScreenProps<'make-escrow'>, 'route'> & { ke
         way={way}
         plan={plan}
         warnings={making.chosen?.warnings ?? []}
+        wrapping={making.chosen?.wrapping ?? null}
         onChange={setPlan}
         onDone={() => setAsked('people')}
       />

@@ -30,9 +30,10 @@ export function CountStep({
   way,
   plan,
   warnings,
+  wrapping,
   onChange,
   onDone,
-}: PlanProps & { warnings: readonly string[]; onDone(): void }) {
+}: PlanProps & { warnings: readonly string[]; wrapping: string | null; onDone(): void }) {
   const { threshold, total } = plan;
   const problem = useQuery('sheets.programs', {}).result?.split_problem ?? null;
   const isSplit = total > 1;
@@ -86,6 +87,7 @@ export function CountStep({
             />
           </div>
         )}
+        {isSplit && wrapping !== null && <Notice tone="amber">{wrapping}</Notice>}
         {isSplit && threshold === total && <Notice tone="amber">{COUNT.noSpare}</Notice>}
         {isSplit && problem !== null && <Notice tone="red">{problem}</Notice>}
       </div>

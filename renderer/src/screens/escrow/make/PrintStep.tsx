@@ -39,6 +39,7 @@ export function usePrinting(key: string, only?: number): Printing {
     const path = await dialogs.printPdf({
       html,
       name: `${key}-${only === undefined ? 'sheets' : `sheet-${only}`}.pdf`,
+      is_secret: true,
     });
     if (path !== null) setDone({ path });
   });
@@ -112,7 +113,6 @@ export function PrintStep({ way, making, onBack, onDone }: PrintProps) {
     >
       <div className="make-form">
         <PrintChoice printing={printing} />
-        {making.draft?.is_wrapped === true && <p className="t2">{PRINT.wrapped}</p>}
       </div>
     </MakeFrame>
   );

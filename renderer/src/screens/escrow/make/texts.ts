@@ -1,5 +1,5 @@
 /** UI strings for the escrow setup wizard. */
-import type { NewKeyKind } from '../../../../../electron/contract/escrow-sheets.ts';
+import { KEY_ACTIONS, type NewKeyKind } from '../../../../../electron/contract/escrow-sheets.ts';
 import { joinWithAnd, pluralize } from '../../../../../electron/contract/wording.ts';
 
 export const MAKE = {
@@ -67,7 +67,7 @@ export const CHOOSE_KEY = {
   repeat: 'Confirm passphrase',
   differs: ['The passphrases do not match.', 'Enter the same passphrase twice.'] as const,
   chooseFile: 'Select key file…',
-  isUnused: 'No backups use this key yet',
+  isUnused: KEY_ACTIONS.unused,
   shownOnce: 'The key is shown once, after printing, so you can add it to the backup job.',
   needId: 'Enter a key ID',
   needKey: 'Provide the key',
@@ -123,8 +123,6 @@ export const PRINT = {
   printer: (name: string) => `Printer ${name}`,
   pdf: 'PDF file, to print manually',
   noPrinter: 'No printers are configured on this laptop.',
-  wrapped:
-    'ssss cannot reproduce this key exactly, so it was wrapped with age. Each sheet includes the wrapped key in the lines that start with W.',
   submit: (isPdf: boolean) => (isPdf ? 'Save PDF…' : 'Print'),
   again: (isPdf: boolean) => (isPdf ? 'Save again…' : 'Print again'),
   sent: 'The sheets were sent to the printer.',

@@ -38,6 +38,8 @@ describe('the latest runs', () => {
         snapshotOf: () => ({ latest: null, isBehind: false }),
         nightlyRehearsals: () => [],
         singlePoints: () => [],
+        hasKeyShares: false,
+        hasKit: false,
         runbooks,
         runs,
         drills: listDueDrills(runbooks, runs, NOW),

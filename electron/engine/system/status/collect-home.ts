@@ -1,0 +1,47 @@
+/** Collects the facts for the home view. `status` loads this, so it must not import escrow code statically. */
+import type { HomeView } from '../../../contract/home.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import { hasProvenBackup } from '../../proof/prove/read-proofs.ts';
+import { readProofMarks } from '../../recovery/copies/proof-marks.ts';
+import { ownRunbooksIn } from '../../runbooks/format/examples.ts';
+import type { SystemsReader } from '../../console/data-folder/systems-reader.ts';
+import { listDueDrills } from '../../console/drill/due-drills.ts';
+import { readTimer } from '../../console/data-folder/read-timer.ts';
+import { type EscrowedKey, hasEnrolledKey } from './escrow-facts.ts';
+import { createHomeView } from './home-view.ts';
+import { readLaptopFacts } from './read-laptop-facts.ts';
+import { readSuspicions } from '../../console/data-folder/read-suspicions.ts';
+
+/** Like `readHome`, but loads the escrow register only if a key is enrolled. */
+export async function loadHome(folder: SystemsReader, now: number, runbooks?: readonly Runbook[]): Promise<HomeView> {
+  if (!hasEnrolledKey(folder.journal)) return collectHome(folder, now, [], runbooks);
+  const { readEscrowedKeys } = await import('./read-escrowed-keys.ts');
+  return collectHome(folder, now, readEscrowedKeys(folder.journal, now), runbooks);
+}
+
+export function collectHome(
+  folder: SystemsReader,
+  now: number,
+  escrowed: readonly EscrowedKey[],
+  runbooks: readonly Runbook[] = ownRunbooksIn(folder.library.list()),
+): HomeView {
+  const runs = folder.runs.summaries();
+  return createHomeView({
+    ...readLaptopFacts(folder.journal, folder.dataDir, escrowed),
+    runbooks,
+    runs,
+    now,
+    examples: { hidden: true, runbooks: [] },
+    readiness: new Map(runbooks.map((runbook) => [runbook.front.id, folder.readiness(runbook)])),
+    drills: listDueDrills(runbooks, runs, now),
+    kit: [],
+    people: folder.people().flatMap(({ name, revoked_at }) => (revoked_at === null ? [name] : [])),
+    hasProvenBackup: hasProvenBackup(folder.journal),
+    hasTimer: readTimer(folder) !== null,
+    dead: folder.outage().dead,
+    incidents: folder.incidents.list(),
+    findings: folder.improvementPlan().findings,
+    marks: readProofMarks(folder.journal),
+    suspicions: readSuspicions(folder),
+  });
+}
