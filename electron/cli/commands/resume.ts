@@ -36,10 +36,11 @@ export function resumeCommand(): CliCommand {
     .option('--json-lines', 'stream events as JSON lines, followed by a run summary')
     .option('--verbose', 'show every command and its output')
     .example('blackstart resume last --retry')
-    .handle(async (session, run: string, options: Options) => {
+    .handle(async (session, name: string, options: Options) => {
       const folder = await session.signing();
-      const incident = findIncidentToResume(folder, run);
+      const incident = findIncidentToResume(folder, name);
       if (incident !== undefined) return resumeIncident(session, folder, incident, options);
+      const run = findRunToResume(session, folder, name);
       const { mode, operator, finished, plan, created } = folder.runs.stateOf(run);
       warnOfOtherSystems(session, folder, created.incident?.id);
       const named = options.operator ?? operator?.id;
@@ -72,6 +73,15 @@ function findIncidentToResume({ incidents }: DataFolder, name: string): Incident
     const isMeant = name === 'last' ? is_joint === true && isUnfinished : name === id;
     return isMeant && mode === 'live' && state === 'open';
   });
+}
+
+/** `last` stands for the latest run that has not ended, because no other run can be resumed. */
+function findRunToResume({ terminal }: Session, { runs }: DataFolder, name: string): string {
+  if (name !== 'last' || runs.stateOf(name).finished === null) return name;
+  const open = runs.summaries().find(({ finished_at }) => finished_at === null);
+  if (open === undefined) return name;
+  terminal.progress(`The latest run has ended. Resuming the unfinished run ${open.id} (${open.mode}): ${open.title}`);
+  return open.id;
 }
 
 /** Resuming one run starts none of the systems that wait for it. */

@@ -241,7 +241,7 @@ function objectives({ front }: Runbook, { facts }: ReportHistory): Report['objec
 function activation(
   view: RunView,
   runbook: Runbook,
-  { created }: RunFacts,
+  { created, abortedBy }: RunFacts,
   { facts }: ReportHistory,
 ): Report['activation'] {
   return {
@@ -254,7 +254,7 @@ function activation(
     restored_at: view.mode === 'tabletop' ? null : view.restored_at,
     finished_at: view.finished_at,
     deactivated_at: facts.deactivated_at ?? view.finished_at,
-    deactivated_by: facts.deactivated_by ?? null,
+    deactivated_by: facts.deactivated_by ?? abortedBy,
   };
 }
 

@@ -9,6 +9,7 @@ import {
   withAttribution,
   formatReportTime,
   type ReportBlock,
+  type ReportCell,
   type StatusMark,
   type ReportPart,
   pairs,
@@ -145,6 +146,11 @@ function objectives({ objectives: o, said }: Report): ReportBlock[] {
 }
 
 function activation({ activation: a, said }: Report): ReportBlock[] {
+  // A run normally ends with its last step, so no name is missing if nobody ended it.
+  const endedBy: [string, ReportCell][] =
+    a.deactivated_by === null
+      ? []
+      : [['Ended by', withAttribution(a.deactivated_by, said['activation.deactivated_by'])]];
   return [
     pairs([
       ['Incident start', formatReportDateTime(a.outage_at)],
@@ -155,7 +161,7 @@ function activation({ activation: a, said }: Report): ReportBlock[] {
       ['Criterion met', withAttribution(a.criterion_met, said['activation.criterion_met'])],
       ['Service restored', formatReportDateTime(a.restored_at)],
       ['Ended', withAttribution(formatReportDateTime(a.deactivated_at), said['activation.deactivated_at'])],
-      ['Ended by', withAttribution(a.deactivated_by, said['activation.deactivated_by'])],
+      ...endedBy,
     ]),
   ];
 }

@@ -281,6 +281,7 @@ function openFields({ history, runbook, events }: ReportedRun): string[] {
     next_due: (runbook.front.drills ?? []).some(({ every }) => every !== undefined),
     declared_by: readRunFacts(events, () => null).created.declaredBy !== null,
     deactivated_at: true,
+    deactivated_by: true,
     data_classes: (runbook.front.targets?.classes ?? []).length > 0,
   };
   return REPORT_FACT_NAMES.filter((name) => history.facts[name] === undefined && known[name] !== true).map(

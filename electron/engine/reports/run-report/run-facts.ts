@@ -22,6 +22,8 @@ export interface RunFacts {
   presence: Map<string, { from: string; to: string }>;
   /** The run's operators, in order. */
   operators: string[];
+  /** The person who aborted the run. Null if it was not aborted, or if Blackstart aborted it. */
+  abortedBy: string | null;
   /** People who gave or refused an approval, keyed by person ID. */
   approvers: Map<string, { name: string; role: string }>;
   /** The person who last started each step. */
@@ -52,6 +54,7 @@ function noFacts(): RunFacts {
     names: new Map(),
     presence: new Map(),
     operators: [],
+    abortedBy: null,
     approvers: new Map(),
     executors: new Map(),
     tools: new Map(),
@@ -111,6 +114,11 @@ function gather(facts: RunFacts, event: RunEvent, readText: (sha256: string) => 
       return addOperator(facts, event.data.operator, event.wall);
     case 'run.joined':
       return addPerson(facts, event.data, event.wall);
+    case 'run.aborted': {
+      const by = event.data.by ?? (event.actor.startsWith('person/') ? event.actor : null);
+      facts.abortedBy = by === null ? null : nameOf(facts, by);
+      return deviation(facts, event);
+    }
     case 'step.released':
       facts.executors.set(event.data.step, nameOf(facts, event.actor));
       return;

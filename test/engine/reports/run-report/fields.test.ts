@@ -336,7 +336,6 @@ describe('a run of which nothing is known says so, and makes nothing up', () => 
     ['2 Scope', 'Third parties', 'not recorded'],
     ['3 Objectives', 'Assumptions', 'not recorded'],
     ['5 Activation', 'Criterion met', 'not recorded'],
-    ['5 Activation', 'Ended by', 'not recorded'],
     ['10 Communications', 'Regulator notified', 'not recorded'],
     ['13 Approval', 'Reviewer', 'not recorded'],
     ['13 Approval', 'Retention', 'not recorded'],
