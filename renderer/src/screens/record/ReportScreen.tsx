@@ -15,7 +15,7 @@ import { EnrolFacilitatorDialog } from './EnrolFacilitatorDialog.tsx';
 import { ReportParts } from './ReportParts.tsx';
 import { CompleteReportDialog } from './CompleteReportDialog.tsx';
 import { type ReportDialog, Signatures } from './Signatures.tsx';
-import { signingNeed } from './signing.ts';
+import { mustEnrolFacilitator, signingNeed } from './signing.ts';
 import { SignReportDialog } from './SignReportDialog.tsx';
 import { ALTERED, FROM_OTHER_LAPTOP, INTACT, REPORT } from './texts.ts';
 import { useBundleExport } from './use-bundle-export.ts';
@@ -86,7 +86,7 @@ export function ReportScreen({ route: { run, ask } }: ScreenProps<'report'>) {
         ) : own === null ? (
           <PrimaryButton id={`record ${run}`} label={REPORT.backToRecord} to={{ screen: 'reports' }} />
         ) : status.result === null && status.error === null ? null : isUnsigned ? (
-          <SignButton run={run} mustEnrol={need === 'signer'} onDialog={setDialog} />
+          <SignButton run={run} status={status.result} isTabletop={isTabletop} onDialog={setDialog} />
         ) : (
           <PrimaryButton
             id={`bundle ${run}`}
@@ -109,7 +109,7 @@ export function ReportScreen({ route: { run, ask } }: ScreenProps<'report'>) {
             )
           }
         >
-          {status.result !== null && <Signatures status={status.result} onDialog={setDialog} />}
+          {status.result !== null && <Signatures status={status.result} isTabletop={isTabletop} onDialog={setDialog} />}
           {own !== null && own.finished_at !== null && (
             <AfterAction run={run} isTabletop={isTabletop} asked={ask === 'hot-wash'} onChanged={changed} />
           )}
@@ -129,15 +129,15 @@ export function ReportScreen({ route: { run, ask } }: ScreenProps<'report'>) {
   );
 }
 
-function SignButton({
-  run,
-  mustEnrol,
-  onDialog,
-}: {
+interface SignButtonProps {
   run: string;
-  mustEnrol: boolean;
+  status: ReportStatus | null;
+  isTabletop: boolean;
   onDialog(dialog: ReportDialog): void;
-}) {
+}
+
+function SignButton({ run, status, isTabletop, onDialog }: SignButtonProps) {
+  const mustEnrol = status !== null && mustEnrolFacilitator(status, isTabletop);
   const [dialog, label] = mustEnrol ? (['enrol', REPORT.enrolToSign] as const) : (['sign', REPORT.sign] as const);
   return <PrimaryButton id={`${dialog} ${run}`} label={label} onPress={() => onDialog(dialog)} />;
 }

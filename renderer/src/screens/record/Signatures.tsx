@@ -2,13 +2,23 @@
 import type { ReportStatus } from '../../../../electron/contract/report-signature.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { Glyph } from '../../components/Glyph.tsx';
-import { shownRoles, signingNeed } from './signing.ts';
+import { mustEnrolFacilitator, shownRoles, signingNeed } from './signing.ts';
 import { REPORT, signingStatus } from './texts.ts';
 
 export type ReportDialog = 'enrol' | 'sign' | 'complete';
 
-export function Signatures({ status, onDialog }: { status: ReportStatus; onDialog(dialog: ReportDialog): void }) {
+interface SignaturesProps {
+  status: ReportStatus;
+  isTabletop: boolean;
+  onDialog(dialog: ReportDialog): void;
+}
+
+export function Signatures({ status, isTabletop, onDialog }: SignaturesProps) {
   const need = signingNeed(status);
+  const mustEnrol = mustEnrolFacilitator(status, isTabletop);
+  // Until the first signature, the screen's primary button offers one of the two actions.
+  const offersEnrol = mustEnrol && (need === 'further' || need === null);
+  const offersSign = need === 'further' || (need === 'first' && mustEnrol);
   return (
     <>
       <h2 className="label">{REPORT.signed}</h2>
@@ -28,8 +38,10 @@ export function Signatures({ status, onDialog }: { status: ReportStatus; onDialo
       <p className="s13 t2">{signingStatus(status)}</p>
       {status.open.length > 0 && <p className="s13 t2">{REPORT.emptyFields(status.open.length)}</p>}
       {need === 'signer' && <p className="s13 t2">{REPORT.noSigner}</p>}
+      {need !== 'signer' && mustEnrol && <p className="s13 t2">{REPORT.facilitatorNotEnrolled}</p>}
       <div className="stack tight">
-        {need === 'further' && <Button onPress={() => onDialog('sign')}>{REPORT.sign}</Button>}
+        {offersEnrol && <Button onPress={() => onDialog('enrol')}>{REPORT.enrolToSign}</Button>}
+        {offersSign && <Button onPress={() => onDialog('sign')}>{REPORT.sign}</Button>}
         <Button onPress={() => onDialog('complete')}>{REPORT.completeReport}</Button>
       </div>
     </>

@@ -20,3 +20,12 @@ export function signingNeed(status: Signing): 'first' | 'further' | 'signer' | n
   if (unsignedRoles(status).length > 0) return isSigned ? 'further' : 'first';
   return isSigned ? null : 'signer';
 }
+
+/** Anyone can facilitate a tabletop exercise, so its facilitator may be missing although other people can sign. */
+export function mustEnrolFacilitator({ over, roles }: Signing, isTabletop: boolean): boolean {
+  return (
+    isTabletop &&
+    over &&
+    roles.some(({ role, signed, may }) => role === 'operator' && signed === null && may.length === 0)
+  );
+}

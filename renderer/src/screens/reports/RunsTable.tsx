@@ -57,7 +57,10 @@ export function RunsTable({ runs, onExport }: { runs: readonly RunSummary[]; onE
               <td>
                 <StatusWord state={runLabel(run)} />
               </td>
-              <td className="nw tn">{since === null ? '–' : formatDayTime(since, now)}</td>
+              <td className="nw tn">
+                {since === null ? '–' : formatDayTime(since, now)}
+                {run.tabletop !== undefined && <div className="t3 s12">{RUNS.simulated}</div>}
+              </td>
               {run.tabletop === undefined ? (
                 <>
                   <td>

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { shownRoles, signingNeed } from '../../../../renderer/src/screens/record/signing.ts';
+import { mustEnrolFacilitator, shownRoles, signingNeed } from '../../../../renderer/src/screens/record/signing.ts';
 
 const KIM = [{ id: 'kim', name: 'Kim' }];
 const role = (name: string, may: typeof KIM, signed: string | null = null) => ({
@@ -26,4 +26,14 @@ it.each([
   [null, false, [role('operator', KIM)]],
 ])('a report waits for: %s', (need, over, roles) => {
   expect(signingNeed({ over, roles })).toBe(need);
+});
+
+it.each([
+  [true, true, [role('operator', []), role('witness', KIM)]],
+  [true, true, [role('operator', []), role('witness', [], 'Ada')]],
+  [false, true, [role('operator', KIM)]],
+  [false, true, [role('operator', [], 'Ada')]],
+  [false, false, [role('operator', [])]],
+])('the facilitator is asked to enroll: %s', (isAsked, isTabletop, roles) => {
+  expect(mustEnrolFacilitator({ over: true, roles }, isTabletop)).toBe(isAsked);
 });
