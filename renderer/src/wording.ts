@@ -107,3 +107,5 @@ export function parseMillis(instant: string | null): number | null {
   const at = Date.parse(instant);
   return Number.isNaN(at) ? null : at;
 }
+
+export const RATING_TONES = { P: 'green', S: 'green', M: 'amber', U: 'red' } as const;

@@ -86,7 +86,7 @@ it('takes the age of the proven copy, its place and the holder of the key', asyn
   await succeed('escrow', 'enroll', '--key', 'nas', '--title', 'NAS', '--scheme', 'passphrase', '--secret-file', 'key');
   await succeed('escrow', 'custodian', 'set', '--key', 'nas', '--share', '1', '--name', 'Mira Sandoval');
   const { facts, plan, unknown } = await show('ransomware');
-  expect(plan.story).toContain('The latest verified backup of Shop is 9 h old.');
+  expect(plan.story).toMatch(/The latest verified backup of Shop is 9 h 3\d min old\./u);
   expect(facts).toMatchObject({ key: 'NAS', key_holders: 'Mira Sandoval' });
   expect(facts.backup_place).toContain(join(here.folder, 'nas'));
   expect(unknown).toEqual(expect.arrayContaining(['key_quorum', 'only_person']));

@@ -10,10 +10,10 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { ROOT } from '../../scripts/places.mjs';
 import { enterUntil, pressUntil, primaryLabel, tabTo, typeHere } from '../support/drive-console.ts';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
-import { pick, press, write } from '../support/fill-in.ts';
+import { more, pick, press, write } from '../support/fill-in.ts';
 import { expectAccessible, resizeWindow, setTheme } from '../support/look.ts';
-import { CLOCKS, INJECT_FORM } from '../../renderer/src/screens/tabletop/texts.ts';
-import { ADD_INJECT, END, PLAN } from '../../renderer/src/screens/tabletop/dialogs/texts.ts';
+import { ACTIONS, CLOCKS, INJECT_FORM } from '../../renderer/src/screens/tabletop/texts.ts';
+import { ADD_INJECT, CORRECT_NOTE, END, PLAN } from '../../renderer/src/screens/tabletop/dialogs/texts.ts';
 import { ENDED, FACTS } from '../../renderer/src/wall/texts.ts';
 import { MAX_PLAN_BYTES } from '../../electron/contract/tabletop/plan.ts';
 import { expectNothingCut } from '../support/projector.ts';
@@ -188,7 +188,11 @@ describe('a tabletop', () => {
       expect(await scores.count()).toBe(at + 1);
     }
     await note('o', 'They asked who may open the safe');
-    await note('l', 'The paper phone list has two old numbers');
+    await note('l', 'The paper phone list has one old number');
+    await more(page, ACTIONS.correctNote);
+    await dialog.getByLabel(CORRECT_NOTE.text.label, { exact: true }).fill('The paper phone list has two old numbers');
+    await look(page, 'correct');
+    await enterUntil(page, async () => !(await dialog.isVisible()));
     await page.locator('.side').getByText('The paper phone list has two old numbers').waitFor();
     expect(await wallText()).not.toContain('phone list');
   });
@@ -239,6 +243,7 @@ describe('a tabletop', () => {
     await wall.getByText('Met, some challenges').waitFor();
     await wall.getByText('The paper phone list has two old numbers').waitFor();
     await look(page, 'debrief');
+    await look(wall, 'participants-debrief');
     const end = page.getByRole('alertdialog');
     await enterUntil(page, () => end.isVisible());
     await end.getByText(END.unscored(1, ['Chat and paging are gone too'])).waitFor();
@@ -299,6 +304,16 @@ describe('a tabletop', () => {
     const pages = Number(/of (\d+)/u.exec(await turn.innerText())?.[1]);
     for (let shown = 1; shown < pages; shown += 1) await turn.click();
     await expect.poll(isShown).toBe(true);
+  });
+
+  it('adds an inject and announces it in one step', async () => {
+    await pressUntil(page, 'i', dialog);
+    await dialog.getByLabel(INJECT_FORM.title, { exact: true }).fill('The bank calls');
+    await look(page, 'add');
+    await dialog.getByRole('button', { name: ADD_INJECT.announce }).click();
+    await closes();
+    await page.getByRole('heading', { level: 1, name: /The bank calls/u }).waitFor();
+    await wall.getByRole('heading', { name: 'The bank calls' }).waitFor();
   });
 
   it('stops at one key in a real emergency, and says so on both windows', async () => {

@@ -46,6 +46,7 @@ function scoreDocument(
     exercise_s: clock.h_ms / 1000,
     score: {
       points: score.points,
+      scored: score.judged,
       possible: score.come,
       planned: score.possible,
       pass: score.pass,

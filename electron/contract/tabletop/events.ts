@@ -42,7 +42,18 @@ export const EXERCISE_EVENTS = [
     owner: z.string().nullable(),
     due: Day.nullable(),
   }),
+  /** `note` is the index among the run's `exercise.noted` events. */
+  defineEvent('exercise.corrected', {
+    ...when,
+    note: z.int(),
+    text: z.string(),
+    who: z.string(),
+    owner: z.string().nullable(),
+    due: Day.nullable(),
+  }),
   defineEvent('exercise.debrief', { ...when, open: z.boolean() }),
   defineEvent('exercise.rated', { ...when, objective: Id, rating: Rating, reason: z.string().nullable() }),
+  /** Committed with `exercise.ended` for each objective that was not met. It raises an action item. */
+  defineEvent('exercise.unmet', { ...when, objective: Id, text: z.string(), reason: z.string().nullable() }),
   defineEvent('exercise.ended', { ...when, why: z.enum(['over', 'real-emergency']), reason: z.string() }),
 ] as const;

@@ -87,6 +87,12 @@ export const NoteKind = z.enum(['answer', 'observation', 'lesson', 'decision', '
 export type NoteKind = z.infer<typeof NoteKind>;
 
 const words = z.string().max(2000);
+const noteFields = {
+  text: words.min(1),
+  who: z.string().max(200).optional(),
+  owner: z.string().max(200).optional(),
+  due: Day.optional(),
+};
 
 /** Facilitator actions. Times are in milliseconds on the exercise clock. */
 export const FacilitatorAction = z.discriminatedUnion('act', [
@@ -130,13 +136,12 @@ export const FacilitatorAction = z.discriminatedUnion('act', [
   z.strictObject({
     act: z.literal('note'),
     kind: NoteKind,
-    text: words.min(1),
-    who: z.string().max(200).optional(),
+    ...noteFields,
     inject: Id.optional(),
     step: z.string().max(400).optional(),
-    owner: z.string().max(200).optional(),
-    due: Day.optional(),
   }),
+  /** Replaces the content of the note at this index. Its kind and time stay the same. */
+  z.strictObject({ act: z.literal('correct'), note: z.int().min(0), ...noteFields }),
   /** During the debrief, no injects fire, and participants see the ratings, decisions, strengths and lessons. */
   z.strictObject({ act: z.literal('debrief'), open: z.boolean() }),
   z.strictObject({ act: z.literal('rate'), objective: Id, rating: Rating, reason: words.optional() }),

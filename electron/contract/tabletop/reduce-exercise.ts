@@ -38,6 +38,14 @@ export function applyExerciseEvent(run: RunState, event: ExerciseEvent, at: Cloc
     case 'exercise.noted':
       exercise.notes.push({ ...twice, ...event.data });
       return;
+    case 'exercise.corrected': {
+      const { note, text, who, owner, due } = event.data;
+      const before = exercise.notes[note];
+      if (before !== undefined) exercise.notes[note] = { ...before, text, who, owner, due, corrected: true };
+      return;
+    }
+    case 'exercise.unmet':
+      return; // The ratings are already in the state.
     case 'exercise.debrief':
       exercise.inDebrief = event.data.open;
       return;

@@ -5,8 +5,12 @@
 import { z } from 'zod';
 import { pluralize } from '../wording.ts';
 import type { Rating } from './plan.ts';
+import type { InjectView } from './view.ts';
 
-/** `held`: the exercise had no objectives and no points. `not-judged`: it had some, but they were not evaluated. */
+/**
+ * `held`: the exercise had no objectives and no points. `not-judged`: they were not evaluated, or no inject was played
+ * to test them.
+ */
 export const ExerciseOutcome = z.enum([
   'passed',
   'passed-with-gaps',
@@ -42,7 +46,8 @@ export type TabletopSummary = z.infer<typeof TabletopSummary>;
 export interface JudgedExercise {
   plan: { pass_percent: number };
   objectives: readonly { rating: Rating | null }[];
-  score: { points: number; judged: number; come: number; pass: number; open: number };
+  injects: readonly Pick<InjectView, 'state'>[];
+  score: { points: number; judged: number; come: number; open: number };
   clock: { state: string };
   ended: { why: 'over' | 'real-emergency' } | null;
 }
@@ -53,11 +58,30 @@ export function judgeExercise(exercise: JudgedExercise, isAborted: boolean): Exe
   if (isAborted) return { outcome: 'stopped', summary: 'The exercise was aborted.' };
   if (exercise.clock.state !== 'over') return { outcome: 'unfinished', summary: 'The exercise has not ended yet.' };
   const outcome = outcomeOf(exercise);
-  const summary =
-    outcome === 'held'
-      ? 'The exercise had no objectives or scored actions.'
-      : [describeObjectives(exercise), describePoints(exercise)].filter((part) => part !== '').join(' ');
-  return { outcome, summary };
+  const objectives =
+    outcome === 'held' ? 'The exercise had no objectives or scored actions.' : describeObjectives(exercise);
+  const isUnplayed = outcome !== 'held' && countPlayedInjects(exercise) === 0;
+  const parts = isUnplayed
+    ? ['No inject was played.', objectives]
+    : [objectives, describeInjects(exercise), describePoints(exercise)];
+  return { outcome, summary: parts.filter((part) => part !== '').join(' ') };
+}
+
+/** An inject that was withdrawn does not count, even if it had been announced. */
+export function countPlayedInjects({ injects }: Pick<JudgedExercise, 'injects'>): number {
+  return injects.filter(({ state }) => state === 'fired').length;
+}
+
+/**
+ * Returns the points that the pass mark applies to. Scoring is optional in an exercise with objectives, so only the
+ * scored actions count there.
+ */
+export function countedPoints({ judged, come }: { judged: number; come: number }, hasObjectives: boolean): number {
+  return hasObjectives ? judged : come;
+}
+
+export function passMark(points: number, { pass_percent }: JudgedExercise['plan']): number {
+  return Math.ceil((points * pass_percent) / 100);
 }
 
 /** Returns null if the outcome is neither a pass nor a fail. */
@@ -75,15 +99,15 @@ export function describeResult({ outcome, summary }: ExerciseResult): string {
   return `${OUTCOME_WORDS[outcome]}. ${summary}`;
 }
 
-function outcomeOf({ objectives, score, plan }: JudgedExercise): ExerciseOutcome {
+function outcomeOf(exercise: JudgedExercise): ExerciseOutcome {
+  const { objectives, injects, score, plan } = exercise;
   const has = (rating: Rating | null): boolean => objectives.some((one) => one.rating === rating);
-  const isShort = score.points < score.pass;
-  const isOutOfReach = score.points + score.come - score.judged < score.pass;
+  const isOutOfReach = score.points + score.come - score.judged < passMark(score.come, plan);
   if (has('U') || isOutOfReach) return 'failed';
-  if (objectives.length === 0) return score.come === 0 ? 'held' : isShort ? 'not-judged' : 'passed';
-  // Scoring the expected actions is optional if the objectives are rated, but any scored actions must reach the pass
-  // mark.
-  if (has(null) || (isShort && score.points * 100 < score.judged * plan.pass_percent)) return 'not-judged';
+  const hasObjectives = objectives.length > 0;
+  if (countPlayedInjects(exercise) === 0) return hasObjectives || injects.length > 0 ? 'not-judged' : 'held';
+  if (!hasObjectives && score.come === 0) return 'held';
+  if (has(null) || score.points < passMark(countedPoints(score, hasObjectives), plan)) return 'not-judged';
   return has('M') ? 'passed-with-gaps' : 'passed';
 }
 
@@ -98,9 +122,19 @@ function describeObjectives({ objectives }: JudgedExercise): string {
   return `${met} of ${pluralize(objectives.length, 'objective', 'objectives')} met${rest}.`;
 }
 
-function describePoints({ score: { points, come, judged, pass, open } }: JudgedExercise): string {
+/** Returns an empty string if all injects were played. */
+function describeInjects(exercise: JudgedExercise): string {
+  const [played, all] = [countPlayedInjects(exercise), exercise.injects.length];
+  return played === all ? '' : `${played} of ${all} injects played.`;
+}
+
+/** Does not use the stored pass mark, because reports signed by earlier versions include unscored actions in it. */
+function describePoints({ score, objectives, plan }: JudgedExercise): string {
+  const { points, come, judged, open } = score;
   if (come === 0) return '';
   if (judged === 0) return 'The expected actions were not scored.';
+  const counted = countedPoints(score, objectives.length > 0);
+  const subject = counted === come ? 'The expected actions scored' : 'The scored actions earned';
   const unscored = open === 0 ? '' : `; ${pluralize(open, 'action was', 'actions were')} not scored`;
-  return `The expected actions scored ${points} of ${come} points (${pass} required to pass)${unscored}.`;
+  return `${subject} ${points} of ${counted} points (${passMark(counted, plan)} required to pass)${unscored}.`;
 }

@@ -1,6 +1,8 @@
 /** Scores the participants' responses in a tabletop exercise. */
 import { expectationsOf, type InjectExpectation } from '../runbook.ts';
 import { durationSeconds } from '../scalars.ts';
+import type { ExercisePlan } from './plan.ts';
+import { countedPoints, passMark } from './result.ts';
 import type { ExerciseState, InjectState, ScoreState } from './state.ts';
 
 export interface ScoredExpectation {
@@ -53,26 +55,26 @@ export interface ExerciseScore {
   come: number;
   possible: number;
   /**
-   * Points required to pass. This is a percentage of all planned points during the exercise, and of the fired injects'
-   * points once it has ended.
+   * Points required to pass. This is a percentage of all planned points during the exercise, and of `countedPoints`
+   * once it has ended.
    */
   pass: number;
   /** Number of unscored expectations of fired injects. */
   open: number;
 }
 
-export function scoreExercise(exercise: ExerciseState, isOver: boolean): ExerciseScore {
+export function scoreExercise(exercise: ExerciseState, plan: ExercisePlan, isOver: boolean): ExerciseScore {
   const counted = exercise.injects.filter(({ withdrawn }) => withdrawn === null);
   const all = counted.flatMap(scoreInject);
   const come = counted.filter(({ fired }) => fired !== null).flatMap(scoreInject);
   const judged = come.filter(({ given }) => given !== null);
   const sum = (rows: readonly ScoredExpectation[]): number => rows.reduce((total, { possible }) => total + possible, 0);
   const points = judged.reduce((total, row) => total + row.points, 0);
-  const pass = Math.ceil((sum(isOver ? come : all) * (exercise.plan?.pass_percent ?? 75)) / 100);
+  const available = { judged: sum(judged), come: sum(come) };
+  const pass = passMark(isOver ? countedPoints(available, plan.objectives.length > 0) : sum(all), plan);
   return {
     points,
-    judged: sum(judged),
-    come: sum(come),
+    ...available,
     possible: sum(all),
     pass,
     open: come.length - judged.length,

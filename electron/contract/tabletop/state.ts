@@ -55,6 +55,8 @@ export interface ExerciseNote extends ExerciseMoment {
   step: string | null;
   owner: string | null;
   due: string | null;
+  /** The earlier wording is only in the audit log. */
+  corrected?: true;
 }
 
 export interface ExerciseState {

@@ -37,8 +37,12 @@ export function viewExercise(
     rating: exercise.ratings.get(id)?.rating ?? null,
     reason: exercise.ratings.get(id)?.reason ?? null,
   }));
-  const score = scoreExercise(exercise, clock.state === 'over');
-  const { outcome } = judgeExercise({ plan, objectives, score, clock, ended: exercise.ended }, run.aborted !== null);
+  const score = scoreExercise(exercise, plan, clock.state === 'over');
+  const injects = exercise.injects.map((one) => viewInject(run, exercise, one));
+  const { outcome } = judgeExercise(
+    { plan, objectives, injects, score, clock, ended: exercise.ended },
+    run.aborted !== null,
+  );
   return {
     plan,
     scenario: maskContacts(plan.story ?? runbook.front.scenario),
@@ -50,7 +54,7 @@ export function viewExercise(
     target_ms: rto === undefined ? null : durationSeconds(rto) * 1000,
     forecast_ms:
       exercise.restored ?? (restored === null ? null : clock.h_ms + Math.max(0, Math.round(restored - now.wall))),
-    injects: exercise.injects.map((one) => viewInject(run, exercise, one)),
+    injects,
     people: [...exercise.people.values()].map(({ id, name, role, organisation, presence, reason, changed }) => ({
       id,
       name,
@@ -69,6 +73,7 @@ export function viewExercise(
       step: note.step,
       owner: note.owner,
       due: note.due,
+      ...(note.corrected && { corrected: true }),
     })),
     objectives,
     score: { ...score, passed: clock.state === 'over' ? isPassed(outcome) === true : null },

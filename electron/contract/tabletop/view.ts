@@ -70,6 +70,7 @@ export const ExerciseNoteView = z.object({
   step: z.string().nullable(),
   owner: z.string().nullable(),
   due: z.string().nullable(),
+  corrected: z.boolean().optional(),
 });
 export type ExerciseNoteView = z.infer<typeof ExerciseNoteView>;
 export const ObjectiveView = z.object({

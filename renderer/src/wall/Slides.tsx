@@ -1,7 +1,9 @@
 /** The main slide of the projector view: the opening, the latest inject or the debrief. */
+import type { ReactNode } from 'react';
 import { formatExerciseTime, RATING_WORDS } from '../../../electron/contract/tabletop/plan.ts';
 import type { DebriefView, ParticipantsView } from '../../../electron/contract/tabletop/view.ts';
 import { Glyph } from '../components/Glyph.tsx';
+import { RATING_TONES } from '../wording.ts';
 import { FitText } from './FitText.tsx';
 import { DEBRIEF, WALL } from './texts.ts';
 
@@ -16,7 +18,7 @@ function SlideLabel({ children }: { children: string }) {
 
 interface Point {
   text: string;
-  detail?: string;
+  detail?: ReactNode;
 }
 
 function Points({ title, points, empty }: { title: string; points: readonly Point[]; empty?: string }) {
@@ -81,7 +83,12 @@ function Debrief({ objectives, decisions, strengths, lessons }: DebriefView) {
           title={WALL.objectives}
           points={objectives.map(({ text, rating }) => ({
             text,
-            detail: rating === null ? DEBRIEF.notRated : RATING_WORDS[rating],
+            detail:
+              rating === null ? (
+                <span className="t2">{DEBRIEF.notRated}</span>
+              ) : (
+                <span className={`tx c-${RATING_TONES[rating]}`}>{RATING_WORDS[rating]}</span>
+              ),
           }))}
         />
         <Points title={DEBRIEF.decisions} points={asPoints(decisions)} />

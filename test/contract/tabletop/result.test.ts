@@ -7,10 +7,11 @@ function exercise(ratings: (Rating | null)[], given: { points: number; scored: n
   return {
     plan: { pass_percent: 75 },
     objectives: ratings.map((rating) => ({ rating })),
+    injects: [{ state: 'fired' }],
     score:
       given === null
-        ? { points: 0, judged: 0, come: 0, pass: 0, open: 0 }
-        : { points: given.points, judged: given.scored * 10, come: 40, pass: 30, open: 4 - given.scored },
+        ? { points: 0, judged: 0, come: 0, open: 0 }
+        : { points: given.points, judged: given.scored * 10, come: 40, open: 4 - given.scored },
     clock: { state: 'over' },
     ended: { why: 'over' },
   };
@@ -59,11 +60,29 @@ describe('the result of a tabletop', () => {
       'not-judged',
       ['P'],
       { points: 0, scored: 1 },
-      '1 of 1 objective met. The expected actions scored 0 of 40 points (30 required to pass); 3 actions were not scored.',
+      '1 of 1 objective met. The scored actions earned 0 of 10 points (8 required to pass); 3 actions were not scored.',
+    ],
+    [
+      'passed',
+      ['P'],
+      { points: 10, scored: 1 },
+      '1 of 1 objective met. The scored actions earned 10 of 10 points (8 required to pass); 3 actions were not scored.',
     ],
     ['held', [], null, 'The exercise had no objectives or scored actions.'],
   ])('is %s with the ratings %j and %j', (outcome, ratings, given, summary) => {
     expect(judgeExercise(exercise(ratings, given), false)).toEqual({ outcome, summary });
+  });
+
+  it.each<[string, Rating[], JudgedExercise['injects'][number]['state'][], string]>([
+    ['not-judged', ['P'], ['to-come', 'withdrawn'], 'No inject was played. 1 of 1 objective met.'],
+    ['not-judged', ['M'], [], 'No inject was played. 0 of 1 objective met, 1 partly met.'],
+    ['not-judged', [], ['to-come'], 'No inject was played.'],
+    ['failed', ['U'], ['to-come'], 'No inject was played. 0 of 1 objective met, 1 not met.'],
+    ['held', [], [], 'The exercise had no objectives or scored actions.'],
+    ['passed', ['P'], ['fired', 'to-come', 'withdrawn'], '1 of 1 objective met. 1 of 3 injects played.'],
+  ])('is %s with the ratings %j and the injects %j', (outcome, ratings, states, summary) => {
+    const injects = states.map((state) => ({ state }));
+    expect(judgeExercise({ ...exercise(ratings, null), injects }, false)).toEqual({ outcome, summary });
   });
 
   it('is none before the end, after an abort, or after a real emergency', () => {

@@ -29,6 +29,8 @@ export const ACTION_ITEM_EVENT_TYPES: readonly string[] = [
   'report.completed',
   'run.created',
   'exercise.noted',
+  'exercise.corrected',
+  'exercise.unmet',
 ];
 
 const Blob = z.object({ sha256: z.string(), size: z.int() });
@@ -37,13 +39,8 @@ const Raised = z.object({ id: z.string(), runbook: z.string(), by: z.string(), s
 const Changed = Raised.extend({ reason: z.string(), without_retest: z.string().nullable() });
 const DebriefRecorded = z.object({ by: z.string(), said: Blob });
 const Completed = z.object({ by: z.string(), facts: Blob, reason: z.string().nullable() });
-const Lesson = z.object({
-  kind: z.literal('lesson'),
-  text: z.string(),
-  by: z.string(),
-  owner: z.string(),
-  due: z.string().nullable(),
-});
+const Lesson = z.object({ text: z.string(), by: z.string(), owner: z.string().nullable(), due: z.string().nullable() });
+const Unmet = z.object({ text: z.string(), by: z.string(), reason: z.string().nullable() });
 const Created = z.object({ runbook: z.object({ id: z.string() }) });
 
 /**
@@ -68,12 +65,14 @@ export interface ActionItemHistory {
   runbooks: Map<string, string>;
   /** Keys of the items that came from tabletop lessons, indexed by run and title. */
   lessons: Map<string, string>;
+  /** For each run's tabletop notes, in order: the item ID if the note is a lesson, otherwise null. */
+  notes: Map<string, (string | null)[]>;
 }
 
 export type ReadText = (sha256: string) => string | null;
 
 export function emptyHistory(): ActionItemHistory {
-  return { said: new Map(), washes: new Map(), runbooks: new Map(), lessons: new Map() };
+  return { said: new Map(), washes: new Map(), runbooks: new Map(), lessons: new Map(), notes: new Map() };
 }
 
 /**
@@ -108,7 +107,7 @@ function note(recorded: ActionItemHistory, event: JournalEvent, readText: ReadTe
     });
   }
   if (type === 'report.completed') fromReport(recorded, event, readText);
-  if (type === 'exercise.noted') fromLesson(recorded, event);
+  if (type.startsWith('exercise.')) fromExercise(recorded, event);
   if (type !== ITEM_RAISED && type !== ITEM_CHANGED) return;
   const { id, runbook, by, set } = Raised.parse(data);
   const more = type === ITEM_CHANGED ? Changed.parse(data) : { reason: null, without_retest: null };
@@ -152,24 +151,54 @@ function takeLesson({ lessons, said }: ActionItemHistory, run: string | null, ti
   return lesson;
 }
 
-/** A lesson with an owner becomes an action item without a separate event. Its sequence number provides a stable ID. */
-function fromLesson(recorded: ActionItemHistory, { data, run, wall, seq }: JournalEvent): void {
-  const lesson = Lesson.safeParse(data).data;
+type ItemOrigin = Pick<ItemHistory, 'runbook' | 'id' | 'run'>;
+
+/** A tabletop exercise raises items without `finding.raised`. The sequence number of its event provides a stable ID. */
+function fromExercise(recorded: ActionItemHistory, event: JournalEvent): void {
+  const { type, data, run, seq } = event;
   const runbook = run === null ? undefined : recorded.runbooks.get(run);
-  if (lesson === undefined || runbook === undefined) return;
-  const [title, owner] = [toItemLine(lesson.text), toItemLine(lesson.owner)];
+  if (run === null || runbook === undefined) return;
+  if (type === 'exercise.unmet') return fromUnmetObjective(recorded, { runbook, id: `unmet-${seq}`, run }, event);
+  const notes = recorded.notes.get(run) ?? [];
+  recorded.notes.set(run, notes);
+  if (type === 'exercise.noted') notes.push(data['kind'] === 'lesson' ? `lesson-${seq}` : null);
+  const index = type === 'exercise.noted' ? notes.length - 1 : data['note'];
+  const id = typeof index === 'number' ? (notes[index] ?? null) : null;
+  if (id !== null) fromLesson(recorded, { runbook, id, run }, event);
+}
+
+function fromUnmetObjective(recorded: ActionItemHistory, origin: ItemOrigin, { data, wall }: JournalEvent): void {
+  const unmet = Unmet.safeParse(data).data;
+  if (unmet === undefined) return;
+  const description = toItemLine(unmet.reason ?? '');
+  const title = toItemLine(`Objective not met: ${unmet.text}`);
+  const set = { title, status: 'open', ...(description === '' ? {} : { description }) } as const;
+  add(
+    recorded,
+    { ...origin, source: 'raised', own: true },
+    { at: wall, by: unmet.by, reason: null, without_retest: null, set },
+  );
+}
+
+/**
+ * A lesson is an action item while it has an owner. A correction replaces the item, unless the item has been updated
+ * since: then it is one more update, so that the history is kept.
+ */
+function fromLesson(recorded: ActionItemHistory, origin: ItemOrigin, { data, wall }: JournalEvent): void {
+  const lesson = Lesson.safeParse(data).data;
+  if (lesson === undefined) return;
+  const key = actionItemKey(origin.runbook, origin.id);
+  const [title, owner] = [toItemLine(lesson.text), toItemLine(lesson.owner ?? '')];
+  const [first, ...updates] = recorded.said.get(key)?.words ?? [];
+  const change = { at: wall, by: lesson.by, reason: null, without_retest: null };
+  const set = { title, owner: owner || null, due: lesson.due };
+  if (updates.length > 0) return add(recorded, { ...origin, source: 'raised', own: true }, { ...change, set });
+  recorded.said.delete(key);
+  recorded.lessons.delete(lessonKey(origin.run, first?.set.title ?? ''));
   if (title === '' || owner === '') return;
-  const id = `lesson-${seq}`;
-  const set = { title, owner, due: lesson.due, status: 'open' } as const;
-  recorded.said.set(actionItemKey(runbook, id), {
-    runbook,
-    id,
-    run,
-    source: 'raised',
-    own: true,
-    words: [{ at: wall, by: lesson.by, reason: null, without_retest: null, set }],
-  });
-  recorded.lessons.set(lessonKey(run, title), actionItemKey(runbook, id));
+  const words: ItemHistory['words'] = [{ ...change, set: { ...set, status: 'open' } }];
+  recorded.said.set(key, { ...origin, source: 'raised', own: true, words });
+  recorded.lessons.set(lessonKey(origin.run, title), key);
 }
 
 /** A note can be multi-line and longer than an action item title allows. */

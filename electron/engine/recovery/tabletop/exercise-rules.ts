@@ -54,6 +54,7 @@ const BEFORE_THE_START: ReadonlySet<ResolvedAct['act']> = new Set([
   'start',
   'fire',
   'note',
+  'correct',
   'approve',
   'end',
   'stop',
@@ -104,16 +105,14 @@ function rule(context: ActContext, act: ResolvedAct): CommandDecision {
       return score(context, act);
     case 'note':
       return note(context, act);
+    case 'correct':
+      return correct(context, act);
     case 'debrief':
       return exercise.inDebrief === act.open
         ? reject(act.open ? 'The debrief has already started.' : 'The debrief has not started.')
         : accept({ type: 'exercise.debrief', data: { h_ms, by, open: act.open } });
     case 'rate':
-      if (
-        !(
-          exercise.plan?.objectives ?? defaultExercisePlan(context.runState.plan.snapshot.root.runbook).objectives
-        ).some(({ id }) => id === act.objective)
-      )
+      if (!objectivesOf(context).some(({ id }) => id === act.objective))
         return reject(`Objective "${act.objective}" not found in the plan.`);
       return accept({
         type: 'exercise.rated',
@@ -122,7 +121,7 @@ function rule(context: ActContext, act: ResolvedAct): CommandDecision {
     case 'approve':
       return approve(context, act.step, act.person);
     case 'end':
-      return accept({
+      return accept(...unmetEvents(context), {
         type: 'exercise.ended',
         data: {
           h_ms,
@@ -136,10 +135,27 @@ function rule(context: ActContext, act: ResolvedAct): CommandDecision {
   }
 }
 
+function objectivesOf({ exercise, runState }: ActContext): ExercisePlan['objectives'] {
+  return (exercise.plan ?? defaultExercisePlan(runState.plan.snapshot.root.runbook)).objectives;
+}
+
+/** A rating can change until the exercise ends, so an unmet objective only becomes an action item then. */
+function unmetEvents(context: ActContext): RunEventBody[] {
+  const { exercise, h_ms, by } = context;
+  return objectivesOf(context).flatMap(({ id, text }): RunEventBody[] => {
+    const rated = exercise.ratings.get(id);
+    return rated?.rating === 'U'
+      ? [{ type: 'exercise.unmet', data: { h_ms, by, objective: id, text, reason: rated.reason } }]
+      : [];
+  });
+}
+
 /** Stops the exercise immediately for a real emergency. The audit log shows that it did not end normally. */
-function stop({ h_ms, by }: ActContext, given: string | undefined): CommandDecision {
+function stop(context: ActContext, given: string | undefined): CommandDecision {
+  const { h_ms, by } = context;
   const reason = (given ?? '').trim() === '' ? 'Real emergency' : (given ?? '');
   return accept(
+    ...unmetEvents(context),
     { type: 'exercise.ended', data: { h_ms, by, why: 'real-emergency', reason } },
     { type: 'run.aborted', data: { reason: `The exercise was stopped: ${reason}` } },
   );
@@ -380,6 +396,14 @@ function note(
       due: act.due ?? null,
     },
   });
+}
+
+function correct({ exercise, h_ms, by }: ActContext, act: Extract<ResolvedAct, { act: 'correct' }>): CommandDecision {
+  const before = exercise.notes[act.note];
+  if (before === undefined) return reject(`Note ${act.note + 1} not found in this exercise.`);
+  if (act.text.trim() === '') return reject('The text is empty.');
+  const { text, who = before.who, owner = null, due = null } = act;
+  return accept({ type: 'exercise.corrected', data: { h_ms, by, note: act.note, text, who, owner, due } });
 }
 
 const AWAY = { absent: 'is unreachable in this exercise', gone: 'has left the exercise', missing: 'did not attend' };

@@ -11,11 +11,10 @@ import type { ExerciseView } from '../../../../electron/contract/tabletop/view.t
 import { Button } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { useAction, useEngine } from '../../engine-context.ts';
+import { RATING_TONES } from '../../wording.ts';
 import type { TabletopDialog } from './dialogs/TabletopDialogs.tsx';
 import { DEBRIEF } from './texts.ts';
 import type { TabletopSession } from './use-exercise.ts';
-
-const TONES = { P: 'green', S: 'green', M: 'amber', U: 'red' } as const;
 
 interface ObjectiveProps {
   table: TabletopSession;
@@ -45,7 +44,7 @@ function ObjectiveRating({ table, objective: { id, text, rating, reason }, isOpe
           <button
             key={value}
             type="button"
-            className={`c-${TONES[value]}`}
+            className={`c-${RATING_TONES[value]}`}
             title={RATING_LABELS[value]}
             aria-pressed={rating === value}
             aria-disabled={!isOpen}

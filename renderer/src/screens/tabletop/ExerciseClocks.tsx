@@ -6,7 +6,7 @@ import { Clock } from '../../components/Clock.tsx';
 import { formatStepClock } from '../../wording.ts';
 import { CLOCKS, speedWords } from './texts.ts';
 import { newestInject, nextInject, useExerciseClock, type TabletopSession } from './use-exercise.ts';
-import { describeResult } from '../../../../electron/contract/tabletop/result.ts';
+import { countedPoints, describeResult } from '../../../../electron/contract/tabletop/result.ts';
 
 function NextInject({ table, now }: { table: TabletopSession; now: number }) {
   const next = nextInject(table.exercise);
@@ -54,14 +54,22 @@ function ThisAnswer({ table, now }: { table: TabletopSession; now: number }) {
 }
 
 /** Points alone do not decide the result. The report combines them with the objective ratings. */
-function Score({ score: { points, come, open } }: Pick<ExerciseView, 'score'>) {
-  if (come === 0) return null;
-  return <Clock label={CLOCKS.score} value={points} unit={CLOCKS.ofPoints(come)} note={CLOCKS.unscored(open)} />;
+function Score({ score, objectives }: Pick<ExerciseView, 'score' | 'objectives'>) {
+  if (score.come === 0) return null;
+  const counted = countedPoints(score, objectives.length > 0);
+  return (
+    <Clock
+      label={CLOCKS.score}
+      value={counted === 0 ? '–' : score.points}
+      unit={counted > 0 && CLOCKS.ofPoints(counted)}
+      note={CLOCKS.unscored(score.open)}
+    />
+  );
 }
 
 export function ExerciseClocks({ table }: { table: TabletopSession }) {
   const now = useExerciseClock(table);
-  const { score, ended, target_ms, forecast_ms } = table.exercise;
+  const { score, objectives, ended, target_ms, forecast_ms } = table.exercise;
   const { tabletop } = table.view;
   const slack = target_ms === null || forecast_ms === null ? null : (target_ms - forecast_ms) / 1000;
   return (
@@ -79,7 +87,7 @@ export function ExerciseClocks({ table }: { table: TabletopSession }) {
         <Clock className="grow" {...CLOCKS.over} note={tabletop && describeResult(tabletop)} />
       )}
       {ended === null && <ThisAnswer table={table} now={now} />}
-      {ended?.why !== 'real-emergency' && <Score score={score} />}
+      {ended?.why !== 'real-emergency' && <Score score={score} objectives={objectives} />}
       {ended === null && table.view.steps.length > 0 && (
         <Clock
           alert={slack !== null && slack < 0 && 'red'}

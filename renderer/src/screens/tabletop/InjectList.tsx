@@ -8,7 +8,7 @@ import { StatusIcon } from '../../components/StatusLabels.tsx';
 import { stepStatusLabel, type StatusLabel } from '../../components/texts.ts';
 import { DEBRIEF_ROW, type ListSelection, STORY_ROW } from './selection.ts';
 import { type Stage, stagesOf } from './stages.ts';
-import { DEBRIEF, INJECT_LIST, PANEL, describeInjectEffect } from './texts.ts';
+import { DEBRIEF, INJECT_LIST, PANEL, SHORTCUTS, describeInjectEffect } from './texts.ts';
 import { manualInjects, injectsByNumberKey, timedInjects } from './use-exercise.ts';
 
 const ICON = { size: 16, strokeWidth: 1.75, 'aria-hidden': true } as const;
@@ -58,7 +58,9 @@ function InjectRow({ inject, letter, ...list }: Selecting & { inject: InjectView
     <Row {...list} kind="inject" id={inject.id} past={inject.state !== 'to-come'}>
       <StatusIcon state={injectLabel(inject)} />
       <span>{inject.title}</span>
-      <span className="end">{letter !== undefined ? <kbd>{letter}</kbd> : when(inject)}</span>
+      <span className="end">
+        {letter !== undefined ? <kbd title={SHORTCUTS.fire(inject.title)}>{letter}</kbd> : when(inject)}
+      </span>
       {effect !== '' && <span className="s12">{effect}</span>}
     </Row>
   );

@@ -64,6 +64,7 @@ function noteActions(context: FacilitatorContext): Offered {
     note('observation', 'O'),
     note('strength', selected.kind === 'step' ? null : 'S'), // On a step, S is bound to Skip.
     note('lesson', 'L'),
+    table.exercise.notes.length > 0 && item('correct', ACTIONS.correctNote, null, () => onDialog({ kind: 'correct' })),
   ];
 }
 

@@ -81,6 +81,18 @@ export const INJECT_LIST = {
   notTaken: (count: number) => `${pluralize(count, 'step', 'steps')} in branches not taken`,
 } as const;
 
+/** Counts only the scored actions, so that an unscored one does not look like a miss. */
+function describeScores(expectations: readonly ExpectationView[], points: number): string {
+  const scored = expectations.filter(({ verdict }) => verdict !== null);
+  const possible = scored.reduce((sum, { score }) => sum + score, 0);
+  const open = expectations.length - scored.length;
+  return [
+    `${scored.filter(({ verdict }) => verdict === 'met').length} of ${scored.length} met`,
+    ...(possible > 0 ? [`${points} of ${possible} points`] : []),
+    ...(open > 0 ? [`${open} not scored`] : []),
+  ].join(', ');
+}
+
 /** Returns a one-line summary of an inject's audience and effects, or an empty string if it has neither. */
 export function describeInjectEffect({
   state,
@@ -96,9 +108,8 @@ export function describeInjectEffect({
   withdrawn,
 }: InjectView): string {
   if (withdrawn !== null) return `withdrawn: ${withdrawn.reason}`;
-  const judged = expectations.filter(({ verdict }) => verdict !== null);
-  if (state === 'fired' && judged.length > 0)
-    return `${judged.filter(({ verdict }) => verdict === 'met').length} of ${expectations.length} met${possible > 0 ? `, ${points} of ${possible} points` : ''}`;
+  if (state === 'fired' && expectations.some(({ verdict }) => verdict !== null))
+    return describeScores(expectations, points);
   const ahead = affects.filter(({ over }) => !over);
   const first = ahead[0];
   const forces =
@@ -262,6 +273,7 @@ export const ACTIONS = {
     strength: 'Strength…',
     lesson: 'Lesson…',
   },
+  correctNote: 'Correct a note…',
   clock: 'Clock…',
   printSheet: 'Print facilitator guide…',
   printHandout: 'Print handout…',

@@ -12,6 +12,10 @@ import {
 import { toWrittenInject } from '../../../../electron/contract/tabletop/written-inject.ts';
 import { paperSourceOf, renderExercisePaper } from '../../../../electron/engine/recovery/tabletop/exercise-papers.ts';
 import type { LiveRun } from '../../../../electron/engine/recovery/run/manager/live-run.ts';
+import {
+  createImprovementPlan,
+  readActionItems,
+} from '../../../../electron/engine/record/action-items/action-items.ts';
 import { openLab, type RunLab, step } from '../../../support/run-lab.ts';
 import { type SteppedClock, steppedClock } from '../../../support/stepped-clock.ts';
 import { TEXTS } from '../../../support/texts.ts';
@@ -366,6 +370,51 @@ describe('plan, notes and ratings', () => {
     await expect(table.do({ act: 'note', kind: 'answer', text: 'x', step: 'nowhere' })).rejects.toThrow(
       'Step "nowhere" not found',
     );
+  });
+
+  const itemsOf = ({ lab }: Table) => createImprovementPlan(readActionItems(lab.journal), [], 0).findings;
+
+  it('can be corrected until the end, and the action item of a lesson follows', async () => {
+    const table = await open();
+    await table.do(
+      { act: 'start' },
+      { act: 'note', kind: 'decision', text: 'Pay', who: 'Priya Raman' },
+      { act: 'note', kind: 'lesson', text: 'The lsit is old' },
+    );
+    await table.clock.pass(MIN);
+    await table.do(
+      { act: 'correct', note: 0, text: 'Do not pay' },
+      { act: 'correct', note: 1, text: 'The list is old', owner: 'Claire' },
+    );
+    expect(table.view().notes).toMatchObject([
+      { kind: 'decision', text: 'Do not pay', who: 'Priya Raman', h_ms: 0, corrected: true },
+      { kind: 'lesson', text: 'The list is old', owner: 'Claire' },
+    ]);
+    const [item] = itemsOf(table);
+    expect(item).toMatchObject({ title: 'The list is old', owner: 'Claire' });
+    await table.do({ act: 'correct', note: 1, text: 'Print the list', owner: 'Kim' });
+    expect(itemsOf(table)).toMatchObject([{ id: item?.id, title: 'Print the list', owner: 'Kim' }]);
+    await table.do({ act: 'correct', note: 1, text: 'Print the list' });
+    expect(itemsOf(table)).toEqual([]);
+    await expect(table.do({ act: 'correct', note: 2, text: 'x' })).rejects.toThrow('Note 3 not found');
+    await expect(table.do({ act: 'correct', note: 0, text: ' ' })).rejects.toThrow('The text is empty');
+  });
+
+  it.each([
+    ['U', 'end', ['Objective not met: Find the right key']],
+    ['U', 'stop', ['Objective not met: Find the right key']],
+    ['P', 'end', []],
+  ] as const)('raise an action item for the final rating: %s, then %s', async (rating, act, titles) => {
+    const table = await open();
+    await table.do(
+      { act: 'plan', plan: PLAN },
+      { act: 'start' },
+      { act: 'rate', objective: 'keys', rating: 'U' },
+      { act: 'rate', objective: 'keys', rating },
+      { act },
+    );
+    await table.live.whenIdle();
+    expect(itemsOf(table).map(({ title }) => title)).toEqual(titles);
   });
 
   it('of which no two objectives share an id, and which fit an entry of the record', async () => {

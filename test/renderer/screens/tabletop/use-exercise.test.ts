@@ -45,6 +45,18 @@ const fired = (h_ms: number, order: number, timed = true): InjectView['fired'] =
   order,
   early_ms: null,
 });
+const expected = (verdict: 'met' | null): InjectView['expectations'][number] => ({
+  action: 'Call',
+  within_s: null,
+  score: 10,
+  due_ms: null,
+  verdict,
+  late: false,
+  seen_ms: null,
+  points: verdict === null ? 0 : 10,
+  note: null,
+  by: null,
+});
 const exercise = (...injects: InjectView[]): ExerciseView =>
   ExerciseView.parse({
     plan: { title: 'x' },
@@ -125,6 +137,15 @@ describe('the list of injects', () => {
     [inject('c', { possible: 5 }), '5 points'],
     [inject('d', { for: ['IT', 'legal'] }), 'for IT, legal'],
     [hand, ''],
+    [
+      inject('e', {
+        state: 'fired',
+        points: 10,
+        possible: 20,
+        expectations: [expected('met'), expected(null)],
+      }),
+      '1 of 1 met, 10 of 10 points, 1 not scored',
+    ],
   ])('says in a line what an inject does', (one, words) => {
     expect(describeInjectEffect(one)).toBe(words);
   });

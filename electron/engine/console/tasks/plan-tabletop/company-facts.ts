@@ -9,7 +9,7 @@ import type { Runbook } from '../../../../contract/runbook.ts';
 import { withParts } from '../../../../contract/runbook-parts.ts';
 import type { Facts, GivenFacts } from '../../../../contract/scenario/facts.ts';
 import type { CompanyView } from '../../../../contract/scenario/scenario.ts';
-import { joinWithAnd, formatDuration, formatRoughDuration, systemName } from '../../../../contract/wording.ts';
+import { joinWithAnd, formatDuration, systemName } from '../../../../contract/wording.ts';
 import { accountName } from '../../../base/platform/account-name.ts';
 import { isRestoredLevel } from '../../../backup/core/ladder.ts';
 import { createContactBooks } from '../../../recovery/comms/contact-cards.ts';
@@ -135,7 +135,7 @@ function describeSystem(
     }),
   );
   return {
-    copy_age: row.lost_s === null ? '' : formatRoughDuration(row.lost_s),
+    copy_age: duration(row.lost_s),
     restore_time: last === undefined ? '' : `${duration(Math.max(1, last.rto.achieved_s ?? 0))} ${how}`,
     recovery_target: duration(row.rto_s),
     loss_target: duration(row.rpo_s),

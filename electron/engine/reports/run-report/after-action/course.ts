@@ -122,7 +122,8 @@ function noteEntries({ notes, injects }: ReportedExercise): Entry[] {
   return notes.map((note) => {
     const inject = injects.find(({ id }) => id === note.inject);
     const text = inject === undefined ? note.text : `${note.text} (in response to “${inject.title}”)`;
-    return { h_ms: note.h_ms, at: note.at, kind: capitalize(note.kind), text, who: authorOf(note) };
+    const kind = `${capitalize(note.kind)}${note.corrected === true ? ', corrected' : ''}`;
+    return { h_ms: note.h_ms, at: note.at, kind, text, who: authorOf(note) };
   });
 }
 

@@ -76,8 +76,12 @@ export function afterActionPages(report: TabletopReport): Element[] {
   const story = shorten(report.exercise.scenario, LONGEST_STORY);
   const title = shorten(afterActionTitle(report), 120);
   const occasion = describeOccasion(report);
+  const verdict = verdictOf(report);
   const used =
-    rowHeight([story.length, WIDTH]) + 1.5 * Math.floor(title.length / 56) + Math.floor(occasion.length / 90);
+    extraVerdictLines(verdict.sentence) +
+    rowHeight([story.length, WIDTH]) +
+    1.5 * Math.floor(title.length / 56) +
+    Math.floor(occasion.length / 90);
   const shown = fitRows(lists, LINES - used);
   const isComplete = ({ id, rows, isWhole }: PageList, count: number): boolean =>
     REPEATED.includes(id) && isWhole && count === rows.length;
@@ -89,7 +93,6 @@ export function afterActionPages(report: TabletopReport): Element[] {
       band.map((list) => renderList(list, shown.get(list) ?? 0, complete.includes(list.id))),
     ),
   );
-  const verdict = verdictOf(report);
   const rest = [
     ...courseParts(report),
     ...findingParts(report).filter(({ id }) => !complete.includes(id)),
@@ -106,6 +109,11 @@ export function afterActionPages(report: TabletopReport): Element[] {
     ]),
     ...rest.flatMap(renderPart),
   ];
+}
+
+/** The page reserves two lines for the verdict, whose type is larger and whose column is narrower than the lists'. */
+function extraVerdictLines(sentence: string): number {
+  return 1.2 * Math.max(0, Math.ceil(sentence.length / 66) - 2);
 }
 
 function renderList(

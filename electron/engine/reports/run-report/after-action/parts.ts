@@ -63,7 +63,7 @@ export function findingParts(report: TabletopReport): ReportPart[] {
     ...part('Objectives', [table(['Rating', 'Objective', 'Rationale'], objectives, NONE.objectives)]),
     ...part('Decisions', [table(['Elapsed', 'Decision', 'Decided by'], decisions, NONE.decisions)]),
     ...part('Strengths', [table(['What went well'], strengths, NONE.strengths)]),
-    ...part('Gaps', [table(['Gaps not covered by the improvement plan'], gaps, describeNoGaps(report))]),
+    ...part('Gaps', [table(['What fell short'], gaps, describeNoGaps(report))]),
     ...part('Improvement plan', [improvementPlan(report)]),
   ];
 }

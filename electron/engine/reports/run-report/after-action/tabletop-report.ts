@@ -40,9 +40,7 @@ export function describeOccasion({ exercise: { plan, clock, ended }, activation 
   return [
     plan.organisation ?? '',
     from === null ? '' : `${dayAndTime(from)}${end} UTC`,
-    clock.started_at === null
-      ? 'exercise clock not started'
-      : `${formatMinute(Math.round(clock.h_ms / 60_000) * 60_000)} on the exercise clock`,
+    clock.started_at === null ? 'exercise clock not started' : `${formatMinute(clock.h_ms)} on the exercise clock`,
     ended?.by === 'unattended' ? 'recorded from an answers file' : '',
   ]
     .filter((part) => part !== '')
@@ -90,8 +88,16 @@ function hasOwner({ owner }: ExerciseNoteView): boolean {
   return (owner ?? '').trim() !== '';
 }
 
-/** Returns the gaps that are not action items: lessons without an owner and expected actions that were not met. */
+/**
+ * Returns the objectives that were not fully met, the lessons without an owner, and the expected actions that were not
+ * met. Page one drops rows from the end, so the worst come first.
+ */
 export function gapsOf(report: TabletopReport): string[] {
+  const objectives = (['U', 'M'] as const).flatMap((shortfall) =>
+    report.exercise.objectives
+      .filter(({ rating }) => rating === shortfall)
+      .map(({ text }) => `Objective ${RATING_WORDS[shortfall].toLowerCase()}: ${text}`),
+  );
   const lessons = notesOf(report, 'lesson').filter((note) => !hasOwner(note));
   const expected = report.exercise.injects.flatMap(({ state, expectations }) =>
     state === 'fired' ? expectations : [],
@@ -101,7 +107,7 @@ export function gapsOf(report: TabletopReport): string[] {
     if (verdict === 'partly') return `Partly done: ${action}`;
     return late ? `Done late: ${action}` : [];
   });
-  return [...lessons.map(({ text }) => `${text} (unassigned)`), ...shortfalls];
+  return [...objectives, ...lessons.map(({ text }) => `${text} (unassigned)`), ...shortfalls];
 }
 
 /** Revisions frozen by earlier versions have no improvement plan, so fall back to their lessons. */

@@ -2,6 +2,7 @@
 import { useState } from 'react';
 import type { ExerciseInject } from '../../../../../electron/contract/tabletop/plan.ts';
 import { toWrittenInject } from '../../../../../electron/contract/tabletop/written-inject.ts';
+import { Button } from '../../../components/Buttons.tsx';
 import { SelectField } from '../../../components/Fields.tsx';
 import { FormDialog } from '../../../components/FormDialog.tsx';
 import { useQuery } from '../../../engine-context.ts';
@@ -35,6 +36,12 @@ export function AddInjectDialog({ table, onClose }: TabletopDialogProps) {
     const found = offered.find((one) => one.id === id);
     setInject(found === undefined ? newInject(taken) : { ...found, at: 'manual', stock: id });
   };
+  const { clock, in_debrief } = table.exercise;
+  const announce = (): unknown => {
+    // Without its own triggers, the inject cannot fire between the two actions.
+    const { after: _after, ...now } = { ...inject, at: 'manual' };
+    return submission(table, onClose, { act: 'add', inject: now }, { act: 'fire', inject: inject.id }).run();
+  };
   return (
     <FormDialog
       {...ADD_INJECT.dialog}
@@ -44,6 +51,14 @@ export function AddInjectDialog({ table, onClose }: TabletopDialogProps) {
       missing={missingInInject(inject)}
       submit={submission(table, onClose, { act: 'add', inject })}
       error={stock.error}
+      more={
+        clock.state !== 'planned' &&
+        !in_debrief && (
+          <Button disabled={missingInInject(inject) !== undefined || table.run.busy} onPress={announce}>
+            {ADD_INJECT.announce}
+          </Button>
+        )
+      }
     >
       <SelectField
         label={ADD_INJECT.startFrom}

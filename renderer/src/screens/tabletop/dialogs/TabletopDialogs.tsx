@@ -4,12 +4,13 @@ import { NotifyDialog } from '../../run/comms/NotifyDialog.tsx';
 import { AddInjectDialog, EditInjectDialog } from './AddInjectDialog.tsx';
 import { ClockDialog } from './ClockDialog.tsx';
 import { MoveInjectDialog, WithdrawInjectDialog } from './InjectDialogs.tsx';
-import { ExerciseNoteDialog } from './NoteDialog.tsx';
+import { CorrectNoteDialog, ExerciseNoteDialog } from './NoteDialog.tsx';
 import { PeopleDialog } from './PeopleDialog.tsx';
 import { ExercisePlanDialog } from './PlanDialog.tsx';
 import { ExercisePaperDialog } from './PaperDialog.tsx';
 import type { ExercisePaper } from '../../../../../electron/contract/tabletop/papers.ts';
 import type { NoteKind } from '../../../../../electron/contract/tabletop/plan.ts';
+import { countPlayedInjects } from '../../../../../electron/contract/tabletop/result.ts';
 import { type TabletopDialogProps, submission } from '../use-exercise.ts';
 import { RadioField, TextField } from '../../../components/Fields.tsx';
 import { FormDialog } from '../../../components/FormDialog.tsx';
@@ -17,7 +18,7 @@ import { APPROVE, END } from './texts.ts';
 import { Notice } from '../../../components/StatusLabels.tsx';
 
 export type TabletopDialog =
-  | { kind: 'plan' | 'people' | 'clock' | 'add' | 'end' }
+  | { kind: 'plan' | 'people' | 'clock' | 'add' | 'correct' | 'end' }
   | { kind: 'paper'; paper: ExercisePaper }
   | { kind: 'note'; note: NoteKind; inject: string | null; step: string | null }
   | { kind: 'edit' | 'move' | 'withdraw'; inject: string }
@@ -35,6 +36,8 @@ export function TabletopDialogs({ table, dialog, onClose }: TabletopDialogProps 
       return <ClockDialog {...given} />;
     case 'add':
       return <AddInjectDialog {...given} />;
+    case 'correct':
+      return <CorrectNoteDialog {...given} />;
     case 'end':
       return <EndDialog {...given} />;
     case 'paper':
@@ -112,7 +115,10 @@ function EndDialog({ table, onClose }: TabletopDialogProps) {
   const unrated = objectives.filter(({ rating }) => rating === null).map(({ text }) => text);
   const unowned = table.exercise.notes.filter(({ kind, owner }) => kind === 'lesson' && owner === null).length;
   const left = table.view.steps.filter(({ state }) => state === 'pending' || state === 'waiting').length;
+  const unmet = objectives.filter(({ rating }) => rating === 'U').length;
   const unfinished = [
+    countPlayedInjects(table.exercise) === 0 && END.unplayed,
+    unmet > 0 && END.unmet(unmet),
     score.open > 0 && END.unscored(score.open, unscored),
     unrated.length > 0 && END.unrated(unrated),
     unowned > 0 && END.unowned(unowned),

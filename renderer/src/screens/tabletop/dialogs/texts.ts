@@ -1,5 +1,6 @@
 /** UI strings for the tabletop dialogs. */
 import { type NoteKind, formatExerciseTime } from '../../../../../electron/contract/tabletop/plan.ts';
+import type { ExerciseNoteView } from '../../../../../electron/contract/tabletop/view.ts';
 import { pluralize } from '../../../../../electron/contract/wording.ts';
 
 export const PLACEHOLDERS = { time: 'e.g. 40 min', end: 'e.g. 60 min', date: 'YYYY-MM-DD' };
@@ -48,6 +49,7 @@ export const PRESENCE = [
 
 export const ADD_INJECT = {
   dialog: { title: 'Add inject', label: 'Add inject' },
+  announce: 'Add and announce now',
   startFrom: 'Template',
   own: { value: '', label: 'Blank' },
 };
@@ -106,6 +108,15 @@ export const NOTE = {
   dateFormat: 'Enter a date such as 2026-12-17.',
 };
 
+export const CORRECT_NOTE = {
+  dialog: { title: 'Correct a note', label: 'Save correction' },
+  note: 'Note',
+  option: ({ h_ms, kind, text }: ExerciseNoteView) =>
+    `${formatExerciseTime(h_ms, 'never')}, ${kind}: ${text.length > 60 ? `${text.slice(0, 59)}…` : text}`,
+  text: { label: 'Text', hint: 'The audit log keeps the earlier wording.' },
+  needChange: 'Make a change first.',
+};
+
 export const NOTE_TITLES: Readonly<Record<NoteKind, string>> = {
   answer: 'Participants’ answer',
   observation: 'Observation',
@@ -129,6 +140,9 @@ export const APPROVE = {
 
 export const END = {
   dialog: { title: 'End exercise', escape: 'continue exercise', label: 'End exercise' },
+  unplayed: 'No inject was played, so the exercise cannot pass.',
+  unmet: (count: number) =>
+    `${pluralize(count, 'objective was not met and will become an action item', 'objectives were not met and will become action items')}. Assign an owner before you sign the report.`,
   unscored: (count: number, injects: readonly string[]) =>
     `${pluralize(count, 'expected action is', 'expected actions are')} not scored: see ${quoteAll(injects)}.`,
   unrated: (objectives: readonly string[]) =>
