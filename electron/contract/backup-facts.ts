@@ -65,6 +65,8 @@ const TIME = {
   made_at: Text,
   /** Where `made_at` was read from. */
   dated_by: Text,
+  /** The time that an older restore point is listed under. Only set if `made_at` is later than the latest one's time. */
+  listed_at: Text,
   age_s: Count,
   /** Age of the latest recoverable point, if there is a WAL archive. */
   newest_s: Count,

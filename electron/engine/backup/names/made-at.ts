@@ -3,6 +3,7 @@
  * can reset.
  */
 import { parseTimeInName } from '../../base/files/date-in-name.ts';
+import type { DatedCopy } from '../../../contract/prove.ts';
 import { HOUR_MS } from '../../../contract/wording.ts';
 
 /** Value of `dated_by` in the evidence. */
@@ -53,6 +54,20 @@ export function nameWithDate(at: string, name: string): string {
 export function dateBackup(about: { name: string; fileMs: number; stated?: StatedBackupTime | undefined }): BackupTime {
   const made = decide(about);
   return { ...made, isOtherThanFile: Math.abs(about.fileMs - made.at) > HOUR_MS };
+}
+
+/**
+ * A backup that was read may state a later time than the latest one of its series is listed under. A recovery would
+ * still use the latest, so the time in the listing is kept as well.
+ * @param copies The series, latest first.
+ */
+export function keepListedTime(
+  [latest]: readonly DatedCopy[],
+  copy: DatedCopy,
+  madeAt: string | undefined,
+): { listed_at?: string } {
+  if (latest === undefined || latest.name === copy.name || madeAt === undefined) return {};
+  return Date.parse(madeAt) > Date.parse(latest.made_at) ? { listed_at: copy.made_at } : {};
 }
 
 type Decision = Omit<BackupTime, 'isOtherThanFile'>;

@@ -16,6 +16,7 @@ import { recordKeyUse } from '../../backup/key-trial/record-key-use.ts';
 import { BACKUP_SECRET } from '../../backup/core/spec.ts';
 import { CHANGES_ACCEPTED } from '../readiness/accepted-changes.ts';
 import { selectForTime, withCoverage } from '../../backup/recognise/select-for-time.ts';
+import { keepListedTime } from '../../backup/names/made-at.ts';
 import { InconclusiveError } from '../../backup/core/outcome.ts';
 
 export type { ProofRequest } from './restore-copy.ts';
@@ -152,6 +153,7 @@ export class BackupProofs {
     const proof = BackupProof.parse({
       ...result,
       id: about.id,
+      evidence: { ...result.evidence, ...keepListedTime(backup.copies, copy, madeAt) },
       backup: database === undefined ? backup : { ...backup, source: { ...backup.source, database } },
       // Reading the full backup may have revealed a more accurate creation time.
       copy: {

@@ -26,6 +26,7 @@ const Looked = z.object({
   level: z.string().nullish(),
   fault: z.string().nullish(),
   made_at: z.string().nullish(),
+  listed_at: z.string().nullish(),
   age_s: z.number().nullish(),
   /** The restore test ID. For a check, this is the test that supplied its result. */
   proof: z.string().nullish(),

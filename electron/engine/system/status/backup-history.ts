@@ -10,13 +10,16 @@ import type { SystemBackup } from '../../recovery/copies/backup-series.ts';
 import {
   isFaulty,
   isProof,
-  madeAtOfMark as madeAt,
+  madeAtOfMark,
   type ProofMark,
   SAME_TIME_MS,
   timeOfMark,
 } from '../../recovery/copies/proof-marks.ts';
 
 const NIGHTS = 30;
+
+/** Testing an older restore point must not reduce the data loss, whatever time that backup states. */
+const madeAt = (mark: ProofMark): number => (mark.listed_at == null ? madeAtOfMark(mark) : Date.parse(mark.listed_at));
 
 const isSuspect = (mark: ProofMark, suspicions: readonly Suspicion[]): boolean =>
   isProof(mark) && findSuspicion(suspicions, timeOfMark(mark)) !== undefined;
