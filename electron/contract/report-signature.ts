@@ -1,5 +1,6 @@
 /** Report signatures (signer, role and revision) and the result of verifying them. */
 import { z } from 'zod';
+import { formatUtcDateTime, pluralize } from './wording.ts';
 
 /** All fields except `vkey` are part of the signed note. */
 export const ReportSignature = z.object({
@@ -64,3 +65,36 @@ export const ReportVerification = z.object({
   problems: z.array(z.object({ kind: z.string(), message: z.string() })),
 });
 export type ReportVerification = z.infer<typeof ReportVerification>;
+
+export const UNKNOWN_KEY = {
+  kind: 'signature.unknown-key',
+  message:
+    'The file matches its signature, but the key is not trusted on this laptop. Ask the owner of the signing laptop for keys/device.vkey from its data folder, then run: blackstart report verify FILE --trust device.vkey',
+};
+
+interface VerificationSummary extends Pick<ReportVerification, 'problems'> {
+  tone: 'green' | 'amber' | 'red';
+  headline: string;
+}
+
+/**
+ * Gives the same answer for every kind of report. `ok` cannot decide it: as released, an unknown key is a problem for a
+ * test report, but not for a run report.
+ */
+export function summariseVerification(verification: ReportVerification): VerificationSummary {
+  const { page, run, revision, signatures, device, problems } = verification;
+  if (problems.some(({ kind }) => kind !== UNKNOWN_KEY.kind))
+    return { tone: 'red', headline: 'The report is NOT valid.', problems };
+  const subject =
+    page == null
+      ? `run ${run}, revision ${revision}, ${pluralize(signatures.length, 'signature', 'signatures')}`
+      : `"${page.title}", signed ${formatUtcDateTime(page.at)}`;
+  // A personal signature covers the device key, so either one establishes where the report came from.
+  return device?.known === true || signatures.some(({ known }) => known)
+    ? { tone: 'green', headline: `The report is valid: ${subject}.`, problems }
+    : {
+        tone: 'amber',
+        headline: `The report is intact, but its signer is NOT verified: ${subject}.`,
+        problems: [UNKNOWN_KEY],
+      };
+}

@@ -4,7 +4,7 @@
  */
 import { hash } from 'node:crypto';
 import { nullIfRefused } from '../../../contract/errors.ts';
-import type { ReportVerification } from '../../../contract/report-signature.ts';
+import { type ReportVerification, UNKNOWN_KEY } from '../../../contract/report-signature.ts';
 import type { Journal } from '../../record/journal/journal.ts';
 import { openNote, parseVerifier, splitNote, toNoteLine, type Verifier } from '../../base/signed-note/note.ts';
 
@@ -89,11 +89,6 @@ export function verifyPage(bytes: Uint8Array, trusted: readonly string[]): Repor
   if (signed.sha256 !== sha256)
     problems.push({ kind: 'file.changed', message: `The file was modified after it was signed. ${ASK_FOR_ORIGINAL}` });
   // Anyone can modify a page and sign it again with a new key of the same name.
-  else if (!known)
-    problems.push({
-      kind: 'signature.unknown-key',
-      message:
-        'The file matches its signature, but the key is not trusted on this laptop. Ask the owner of the signing laptop for keys/device.vkey from its data folder, then add --trust device.vkey.',
-    });
+  else if (!known) problems.push(UNKNOWN_KEY);
   return { ...common, ok: problems.length === 0, page: { title, at }, device: { name: key.name, known }, problems };
 }

@@ -29,9 +29,6 @@ export const VERIFICATION = {
   damaged: (count: number, entries: number) =>
     `The audit log is corrupt or was modified: ${pluralize(count, 'problem', 'problems')} in ${pluralize(entries, 'entry', 'entries')}.`,
   problem: (seq: number | null, message: string) => `${seq === null ? '' : `Entry ${seq}: `}${message}`,
-  reportValid: (run: string, revision: number, count: number) =>
-    `The report is valid: run ${run}, revision ${revision}, ${pluralize(count, 'signature', 'signatures')}.`,
-  reportInvalid: 'The report is invalid.',
   signer: (name: string, role: string, at: string, isKnown: boolean) =>
     `${name}, ${role}, ${at}${isKnown ? '' : ': unknown key'}`,
   digest: (sha256: string) => `SHA-256 ${sha256}`,

@@ -1,20 +1,20 @@
-import type { ReportVerification } from '../../../../electron/contract/report-signature.ts';
+import { type ReportVerification, summariseVerification } from '../../../../electron/contract/report-signature.ts';
 import { formatUtcDateTime } from '../../../../electron/contract/wording.ts';
 import { Glyph } from '../../components/Glyph.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { VERIFICATION } from '../record/texts.ts';
 
 /** Shows the result of verifying a saved report. */
-export function ReportVerificationResult({ ok, run, revision, signatures, problems, sha256 }: ReportVerification) {
+export function ReportVerificationResult(verification: ReportVerification) {
+  const { signatures, sha256 } = verification;
+  const { tone, headline, problems } = summariseVerification(verification);
   return (
-    <Notice tone={ok ? 'green' : 'red'}>
-      <b className="med">
-        {ok ? VERIFICATION.reportValid(run, revision, signatures.length) : VERIFICATION.reportInvalid}
-      </b>
+    <Notice tone={tone}>
+      <b className="med">{headline}</b>
       <ul className="problems">
         {problems.map((problem, index) => (
           <li key={`p${index}`}>
-            <Glyph tone="red" size={12} />
+            <Glyph tone={tone} size={12} />
             <span>{problem.message}</span>
           </li>
         ))}
