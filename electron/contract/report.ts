@@ -207,10 +207,16 @@ const ReportData = z.object({
       checked_at: Instant,
       /** Number of the step that restored this backup. Absent if the backup was only checked. */
       restored_by: z.int().optional(),
+      /** The earlier restore test or check that `level` comes from, if that is not `check`. */
+      checked_by: z.string().optional(),
+      /** That test read the files without extracting them. */
+      is_read_only: z.literal(true).optional(),
     }),
   ),
   reconciliation: z.array(z.object({ what: z.string(), ok: z.boolean(), expected: z.string(), actual: z.string() })),
   newest_row: Instant,
+  /** Set if `newest_row` is not the time of a row, but the end of the WAL archive or the time of the backup. */
+  newest_of: z.enum(['wal', 'copy']).optional(),
   keys: z.array(z.object({ secret: z.string(), source: z.string(), fingerprint: Text, length: z.int() })),
 });
 

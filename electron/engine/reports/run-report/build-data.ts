@@ -7,6 +7,9 @@ import type { ReportFacts } from '../../../contract/report-facts.ts';
 import { ProofLevel } from '../../../contract/vocabulary.ts';
 import { parseJson } from '../../base/platform/attempt.ts';
 import type { RunView } from '../../../contract/run.ts';
+import { factsOf } from '../../../contract/backup-facts.ts';
+import { isRestoredLevel } from '../../backup/core/ladder.ts';
+import { isFaulty, isProof, madeAtOfMark, type ProofMark, SAME_TIME_MS } from '../../recovery/copies/proof-marks.ts';
 
 type Backup = Report['data']['backups'][number];
 
@@ -23,6 +26,7 @@ const Evidence = z.looseObject({
   age_s: z.number().nullish(),
   snapshot: z.string().nullish(),
   label: z.string().nullish(), // The backup tool's own name for the backup.
+  streamed: z.boolean().nullish(),
   rungs: z.array(z.object({ level: z.string(), ok: z.boolean().nullable(), detail: z.string() })).nullish(),
 });
 type Evidence = z.infer<typeof Evidence>;
@@ -64,15 +68,22 @@ function read(evidence: unknown, about: Omit<Found, 'evidence'>): Found[] {
 /**
  * If the run recorded which restore points it used, other restore points of the same backup that were only checked are
  * omitted.
+ * @param tested The results from before the run. A rehearsal selects no restore points, so it knows them only from here.
  */
-export function backupRows(found: readonly Found[], { restored, copies, steps }: RunView): Backup[] {
+export function backupRows(
+  found: readonly Found[],
+  { restored, copies, steps }: RunView,
+  tested: readonly ProofMark[] = [],
+): Backup[] {
   const checked = checkedRows(found);
-  const rows = restored.map(({ step, copy, source, made_at, size, sha256 }): Backup => {
+  const rows = restored.map((one): Backup => {
+    const { step, copy, source, made_at, size, sha256 } = one;
     const isSame = (row: Backup): boolean =>
       sha256 !== null && row.sha256 !== null ? row.sha256 === sha256 : row.location === source && row.id === copy;
     const chosen = copies.find(({ name }) => name === copy);
     const same = checked.find(isSame);
     const provenAt = chosen?.proven_at ?? null;
+    const earlier = isRestoredLevel(same?.level) ? undefined : findPassedTest(tested, one);
     return {
       check: same?.check ?? step,
       id: copy,
@@ -83,11 +94,41 @@ export function backupRows(found: readonly Found[], { restored, copies, steps }:
       level: same?.level ?? (provenAt === null ? 'not proven' : 'restored'),
       checked_at: same?.checked_at ?? provenAt,
       restored_by: steps.find(({ id }) => id === step)?.number ?? 0,
+      ...(same?.is_read_only === true ? { is_read_only: true } : {}),
+      ...(earlier === undefined ? {} : describeTest(earlier, provenAt === null ? earlier.level : null)),
     };
   });
   const isOfRestored = ({ location }: Backup): boolean =>
     rows.some((row) => dirname(row.location) === dirname(location));
   return [...rows, ...checked.filter((row) => !isOfRestored(row))];
+}
+
+/** A later failure cancels a pass. Without checksums, a restore point is identified by its location and time. */
+function findPassedTest(
+  tested: readonly ProofMark[],
+  { source, made_at, sha256 }: RunView['restored'][number],
+): ProofMark | undefined {
+  const last = tested.findLast((mark) => {
+    if (!isProof(mark) && !isFaulty(mark)) return false;
+    const digest = factsOf(mark.evidence).sha256 ?? null;
+    return sha256 !== null && digest !== null
+      ? digest === sha256
+      : mark.path === source && Math.abs(madeAtOfMark(mark) - Date.parse(made_at)) < SAME_TIME_MS;
+  });
+  return last !== undefined && isProof(last) ? last : undefined;
+}
+
+/** @param level Null for a selected restore point, which has always been reported as `restored`. */
+function describeTest(
+  { at, proof, check, evidence }: ProofMark,
+  level: ProofMark['level'],
+): Pick<Backup, 'level' | 'checked_at' | 'checked_by' | 'is_read_only'> {
+  return {
+    level: level ?? 'restored',
+    checked_at: at,
+    checked_by: proof == null ? `check ${check ?? ''}` : `restore test ${proof}`,
+    ...(factsOf(evidence).streamed === true ? { is_read_only: true } : {}),
+  };
 }
 
 export function isAmong(one: Found, backups: readonly Backup[]): boolean {
@@ -114,7 +155,8 @@ function levelIndex({ level }: Backup): number {
   return LADDER.findIndex((one) => one === level);
 }
 
-function backupRow({ check, at, evidence: { path, level, sha256, size, age_s, label, snapshot } }: Found): Backup {
+function backupRow({ check, at, evidence }: Found): Backup {
+  const { path, level, sha256, size, age_s, label, snapshot, streamed } = evidence;
   return {
     check,
     id: label ?? snapshot?.replace(/^([\da-f]{8})[\da-f]{56}$/u, '$1') ?? (path ? basename(path) : check),
@@ -122,6 +164,7 @@ function backupRow({ check, at, evidence: { path, level, sha256, size, age_s, la
     sha256: sha256 ?? null,
     size: size ?? null,
     level: level ?? 'not proven',
+    ...(streamed === true && isRestoredLevel(level) ? { is_read_only: true } : {}),
     checked_at: at,
     taken_at: at === null || typeof age_s !== 'number' ? null : new Date(Date.parse(at) - age_s * 1000).toISOString(),
   };

@@ -15,6 +15,7 @@ import { addPeriod, optionalSeconds } from '../../../contract/scalars.ts';
 import { formatUtcTime } from '../../../contract/wording.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import type { JournalEvent } from '../../record/journal/journal.ts';
+import type { ProofMark } from '../../recovery/copies/proof-marks.ts';
 import { backupRows, foundBackups, buildReconciliation, isAmong } from './build-data.ts';
 import { programBaseName, buildExecution, buildLines, listNotExecuted, type PlannedTimes } from './build-execution.ts';
 import { buildIntegrity, type RecordFacts } from './build-integrity.ts';
@@ -54,6 +55,8 @@ export interface ReportSources {
   /** The independently tracked action items from this run, and the known gaps of its runbook. */
   live?: readonly ActionItem[];
   hotWash?: RecordedHotWash | null;
+  /** The results of restore tests and backup checks from before the run, oldest first. */
+  tested?: readonly ProofMark[];
   /** The incident, with all its runs. */
   outage?: { runs: readonly RunView[]; incident: IncidentFacts };
   version: string;
@@ -287,14 +290,15 @@ function toolVersions(checks: readonly CheckResult[]): Map<string, string> {
 }
 
 function dataGroup(
-  { view, readText }: ReportSources,
+  { view, readText, tested }: ReportSources,
   checks: readonly CheckResult[],
   execution: readonly ReportStep[],
   facts: RunFacts,
   history: ReportHistory,
 ): Report['data'] {
   const found = foundBackups(checks, execution, readText);
-  const backups = backupRows(found, view);
+  const backups = backupRows(found, view, tested);
+  const source = facts.dataTimes.get(view.rpo.newest_at ?? '') ?? 'row';
   return {
     backups,
     reconciliation: buildReconciliation(
@@ -303,6 +307,7 @@ function dataGroup(
       history.facts.reconciliation,
     ),
     newest_row: view.rpo.newest_at,
+    ...(source === 'row' ? {} : { newest_of: source }),
     keys: facts.keys,
   };
 }

@@ -50,7 +50,7 @@ export function executionPart(report: Report): ReportBlock[] {
         what,
         who === '' ? '–' : who,
       ]),
-      none: 'None. All steps followed the runbook.',
+      none: `None${describeNoDeviations(report)}`,
     },
     { kind: 'title', text: 'Steps not executed' },
     notExecuted(shownSteps(execution), report),
@@ -122,16 +122,34 @@ function window(from: string | null, to: string | null): string {
   return to === null ? `${formatReportTime(from)} –` : `${formatReportTime(from)}\u00a0– ${formatReportTime(to)}`;
 }
 
-function notExecuted(shown: readonly ReportStep[], { not_executed }: Report): ReportBlock {
-  const rows = not_executed
-    .filter(({ id }) => shown.some((step) => step.id === id))
-    .map(({ id, title, why }) => [shown.find((step) => step.id === id)?.title ?? title, why]);
-  return {
-    kind: 'table',
-    head: ['Step', 'Reason'],
-    rows,
-    none: 'None. All steps were executed.',
-  };
+/**
+ * Returns the text that follows "None" in an empty list of deviations. Simulating or replacing a step is no deviation,
+ * because the runbook asks for it, but the reader must not conclude that the step ran.
+ */
+export function describeNoDeviations({ execution, not_proven = [] }: Report): string {
+  const notRun = execution.filter(({ verdict }) => verdict === 'simulated' || verdict === 'open');
+  const { size } = new Set([...notRun, ...not_proven].map(({ id }) => id));
+  return size === 0
+    ? '. All steps followed the runbook.'
+    : `, but ${pluralize(size, 'step was', 'steps were')} simulated, replaced or not run.`;
+}
+
+function whyNotExecuted({ verdict, deviation }: ReportStep): string | undefined {
+  if (verdict === 'simulated') return 'Simulated only';
+  if (verdict === 'open') return 'Not finished';
+  return verdict === 'not executed' ? (deviation ?? 'Not run') : undefined;
+}
+
+function notExecuted(shown: readonly ReportStep[], { not_executed, not_proven = [] }: Report): ReportBlock {
+  const rows = shown.flatMap((step) => {
+    const why = not_executed.find(({ id }) => id === step.id)?.why ?? whyNotExecuted(step);
+    return why === undefined ? [] : [[step.title, why]];
+  });
+  const none =
+    not_proven.length === 0
+      ? 'None. All steps were executed.'
+      : `None, but ${pluralize(not_proven.length, 'step is', 'steps are')} listed under “Not verified”.`;
+  return { kind: 'table', head: ['Step', 'Reason'], rows, none };
 }
 
 /** A step that did not run only has details if it has assertion results or approvals. */

@@ -19,6 +19,7 @@ import { timelinePicture } from './timeline.ts';
 import { roleTitle } from './trust-parts.ts';
 import { renderPairs, renderStatus, renderTable } from '../../base/document/render-part.ts';
 import { sheetHeader, verdictLine } from '../../base/document/sheet.ts';
+import { describeNoDeviations } from './execution-part.ts';
 import { headlineOf } from './headline.ts';
 import { describeCoverage, isComplete, recoveryTimeOf } from '../../../contract/recovery-time.ts';
 
@@ -58,7 +59,7 @@ export function firstPage(report: Report): Element[] {
         'Deviations from the runbook',
         ['Time', 'Step', 'Deviation', 'Person and reason'],
         deviationRows(report),
-        'none. All steps followed the runbook.',
+        `none${describeNoDeviations(report)}`,
         'part 7',
       ),
       ...shortTable(

@@ -33,7 +33,10 @@ export const REPORT_TYPE_TITLES: Readonly<Record<Report['identity']['type'], str
 };
 
 /** The JSON report keeps its released value for an untested backup. */
-const describeLevel = (level: string | null): string | null => (level === 'not proven' ? 'not verified' : level);
+function describeLevel({ level, is_read_only }: Report['data']['backups'][number]): string {
+  if (is_read_only === true) return 'read in full, not extracted';
+  return level === 'not proven' ? 'not verified' : level;
+}
 
 export function reportParts(report: Report): ReportPart[] {
   return [
@@ -100,12 +103,15 @@ function identity({ identity: i, said }: Report): ReportBlock[] {
   ];
 }
 
-function scope({ scope: s, identity: { system }, said }: Report): ReportBlock[] {
+function scope({ scope: s, identity: { system }, execution, said }: Report): ReportBlock[] {
+  // An empty list only means "none" if a person entered it.
+  const classes = s.data_classes.length === 0 && said['scope.data_classes'] === undefined ? null : s.data_classes;
+  const hasSimulated = execution.some(({ verdict }) => verdict === 'simulated');
   return [
     pairs([
       ['System', system],
       ['Components', formatList(s.components)],
-      ['Data classes', withAttribution(formatList(s.data_classes), said['scope.data_classes'])],
+      ['Data classes', withAttribution(formatList(classes), said['scope.data_classes'])],
       ['Third parties', withAttribution(formatList(s.third_parties), said['scope.third_parties'])],
       ['Environment', s.environment],
       ['Separation from production', withAttribution(s.segregation, said['scope.segregation'])],
@@ -116,7 +122,7 @@ function scope({ scope: s, identity: { system }, said }: Report): ReportBlock[] 
       kind: 'table',
       head: ['Item', 'Reason'],
       rows: s.exclusions.map(({ what, reason }) => [what, reason]),
-      none: 'No exclusions.',
+      none: hasSimulated ? 'Only the simulated steps, which are listed in part 7.' : 'No exclusions.',
     },
     { kind: 'title', text: 'Parameters' },
     { kind: 'table', head: ['Name', 'Value'], rows: Object.entries(s.params), none: 'None.' },
@@ -208,6 +214,12 @@ function readiness({ readiness: { state, at, checks } }: Report): ReportBlock[] 
   ];
 }
 
+const DATA_TIME_LABELS = {
+  row: 'Latest recovered row',
+  wal: 'Recovered to (WAL archive)',
+  copy: 'Backup time (latest row not measured)',
+};
+
 function data({ data: d, said, outage, identity }: Report): ReportBlock[] {
   const size = (value: number | null): string | null => (value === null ? null : formatBytes(value));
   return [
@@ -224,16 +236,16 @@ function data({ data: d, said, outage, identity }: Report): ReportBlock[] {
         ['Location', b.location],
         ['Size', size(b.size)],
         ['Checksum', b.sha256 === null ? null : `SHA-256 ${b.sha256}`],
-        ['Verification level', describeLevel(b.level)],
+        ['Verification level', describeLevel(b)],
         [
           'Checked',
           b.checked_at === null && b.restored_by !== undefined
             ? 'not verified before this restore'
-            : `${formatReportDateTime(b.checked_at) ?? 'time not recorded'}, by ${b.check}`,
+            : `${formatReportDateTime(b.checked_at) ?? 'time not recorded'}, by ${b.checked_by ?? b.check}`,
         ],
       ]),
     ]),
-    pairs([['Latest recovered row', formatReportDateTime(d.newest_row)]]),
+    pairs([[DATA_TIME_LABELS[d.newest_of ?? 'row'], formatReportDateTime(d.newest_row)]]),
     {
       kind: 'title',
       text: `Reconciliation${said['data.reconciliation'] === undefined ? '' : `, completed by ${said['data.reconciliation'].by}`}`,

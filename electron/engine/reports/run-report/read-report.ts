@@ -26,6 +26,7 @@ import { readOutageStatus } from '../../record/outage/outage.ts';
 import { withoutKeys, readPeople } from '../../record/people/people.ts';
 import { buildReadinessReport } from '../../proof/readiness/build-readiness-report.ts';
 import { reduceReadinessEvents, READINESS_EVENTS } from '../../proof/readiness/recorded-checks.ts';
+import { readProofMarks } from '../../recovery/copies/proof-marks.ts';
 import { clockEventsDuring } from '../../recovery/run/manager/clock-changes.ts';
 import { readTakenOverEvents } from '../../recovery/run/manager/taken-over-events.ts';
 import { VERSION } from '../../base/platform/version.ts';
@@ -145,6 +146,7 @@ export function draftReport(record: ReportRecord, { view, runbook, events }: Rep
     runbook,
     live: listRunActionItems(findings, runbook, view.id, clock.now()),
     ...outageOf(record, view),
+    tested: view.restored.length === 0 ? [] : readProofMarks(reader).filter(({ at }) => at <= created.wall),
     hotWash: findings.washes.get(view.id) ?? null,
     signature: { state: signature.data ?? 'unsigned', signers: [] },
     readiness: readinessAtStart(reader, runbook, created),

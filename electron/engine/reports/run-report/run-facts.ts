@@ -46,6 +46,8 @@ export interface RunFacts {
   skippedByPeople: Set<string>;
   /** Steps that the runbook excludes in this mode. */
   skippedByMode: Set<string>;
+  /** What each time that data loss was measured from is the time of. */
+  dataTimes: Map<string, RunEventOf<'rpo.measured'>['data']['newest_of']>;
 }
 
 function noFacts(): RunFacts {
@@ -71,6 +73,7 @@ function noFacts(): RunFacts {
     runKeys: [],
     skippedByPeople: new Set(),
     skippedByMode: new Set(),
+    dataTimes: new Map(),
   };
 }
 
@@ -186,6 +189,9 @@ function gather(facts: RunFacts, event: RunEvent, readText: (sha256: string) => 
         gone: true,
         checked: event.data.checked,
       });
+      return;
+    case 'rpo.measured':
+      facts.dataTimes.set(event.data.newest_at, event.data.newest_of);
       return;
     case 'time.attested':
       facts.attested = {

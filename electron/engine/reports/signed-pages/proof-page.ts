@@ -101,10 +101,13 @@ function timeResult(proof: BackupProof, target: number | null): Element {
   const value = formatElapsed(times.measured * 1000);
   if (target === null) return result(label, value, statusMark('quiet', 'No RTO set'));
   const named = `the ${formatDuration(target)} RTO${times.fullSize === null ? '' : ' at full size'}`;
+  // Restoring the data is only part of a recovery, so it can miss the RTO but never meet it.
   return result(
     label,
     value,
-    times.full > target ? statusMark('bad', `Exceeds ${named}`) : statusMark('good', `Within ${named}`),
+    times.full > target
+      ? statusMark('bad', `Exceeds ${named}`)
+      : statusMark('quiet', `Data only; RTO ${formatDuration(target)}`),
   );
 }
 
@@ -244,7 +247,9 @@ function backupSection({ id, backup, copy, choice, evidence, level, runbook, che
   const picked = checks
     .filter(({ is_sample }) => is_sample === true)
     .map(({ title, found }) => `${title} (${shorten(found, 60)})`);
-  const { sha256 } = factsOf(evidence);
+  const { sha256, streamed } = factsOf(evidence);
+  const named = level === null ? 'none' : PROOF_LEVEL_NAMES[level].toLowerCase();
+  const reached = level === 'restored' && streamed === true ? 'read in full' : named;
   const format = [
     backup.engine ?? 'not recognised',
     ...(backup.version === null ? [] : [`version ${backup.version}`]),
@@ -265,10 +270,7 @@ function backupSection({ id, backup, copy, choice, evidence, level, runbook, che
     ['Selection', describeChoice(choice)],
     ['Auditor’s words', choice.words === undefined ? undefined : `“${choice.words}”`],
     ['Sampled rows', picked.length === 0 ? undefined : picked.join('\n')],
-    [
-      'Restore test',
-      `${id}; level reached: ${level === null ? 'none' : PROOF_LEVEL_NAMES[level].toLowerCase()}${runbook === null ? '' : `; checks from runbook ${runbook}`}`,
-    ],
+    ['Restore test', `${id}; level reached: ${reached}${runbook === null ? '' : `; checks from runbook ${runbook}`}`],
   ];
   return section('Tested backup', [
     renderPairs(rows.flatMap(([label, text]) => (text === undefined ? [] : [[label, text] as const]))),

@@ -106,7 +106,7 @@ export const CHOSEN = {
       ? ['Decrypt the backup and restore it on this laptop.', 'Count what it contains.']
       : holdsFiles(backup)
         ? [
-            'Restore into a temporary folder on this laptop.',
+            'Read all files, and extract them only if the test needs it.',
             'Count the files, and restore any dumps and databases found.',
           ]
         : ['Restore into a temporary database on this laptop.', 'Count tables and rows, and find the latest records.']),

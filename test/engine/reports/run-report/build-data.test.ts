@@ -1,6 +1,7 @@
 /** Tests that a backup appears in a report even when the backup engine lacks some of its details. */
 import { describe, expect, it } from 'vitest';
 import { backupRows, foundBackups } from '../../../../electron/engine/reports/run-report/build-data.ts';
+import { toMark } from '../../../../electron/engine/recovery/copies/proof-marks.ts';
 import { check } from '../../../support/full-report.ts';
 import { runView } from '../../../support/run-view.ts';
 
@@ -45,5 +46,25 @@ describe('the backups of a report', () => {
   it('hold nothing of a check that named neither a place nor a rung', () => {
     expect(rows({ sha256: 'ab' })).toEqual([]);
     expect(rows({})).toEqual([]);
+  });
+});
+
+describe('a backup that a rehearsal restored', () => {
+  const [madeAt, at] = ['2026-11-21T02:00:00.000Z', '2026-11-21T05:00:00.000Z'];
+  const copy = { step: 'restore', backup: 'db', copy: 'db.dump', source: '/nas/db.dump', made_at: madeAt };
+  const view = runView({ restored: [{ ...copy, size: 1, sha256: 'aa', amount: '', kept: null }] });
+  const tested = (evidence: Parameters<typeof toMark>[0], outcome: 'pass' | 'fail' = 'pass') =>
+    toMark(
+      { path: copy.source, made_at: madeAt, sha256: 'aa', level: 'restored', proof: 'p1', ...evidence },
+      { at, outcome, summary: '', check: null },
+    );
+
+  it.each([
+    ['has the level of its restore test', [tested({})], { level: 'restored', checked_by: 'restore test p1' }],
+    ['says if that test only read it', [tested({ streamed: true })], { is_read_only: true, checked_at: at }],
+    ['is not verified by a test of other content', [tested({ sha256: 'bb' })], { level: 'not proven' }],
+    ['is not verified after a later failure', [tested({}), tested({}, 'fail')], { level: 'not proven' }],
+  ])('%s', (_, marks, expected) => {
+    expect(backupRows([], view, marks)).toMatchObject([expected]);
   });
 });

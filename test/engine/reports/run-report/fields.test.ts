@@ -333,6 +333,7 @@ describe('a run of which nothing is known says so, and makes nothing up', () => 
 
   it.each([
     ['1 Identity', 'Trigger', 'not recorded'],
+    ['2 Scope', 'Data classes', 'not recorded'],
     ['2 Scope', 'Third parties', 'not recorded'],
     ['3 Objectives', 'Assumptions', 'not recorded'],
     ['5 Activation', 'Criterion met', 'not recorded'],

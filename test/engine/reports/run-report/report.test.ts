@@ -99,6 +99,17 @@ describe('the report says first whether the target was met', () => {
     expect(report({ mode: 'live', steps }).results.verdict).not.toContain('take longer');
   });
 
+  it.each(['html', 'md'] as const)('never says in %s that all steps ran beside a simulated one', (format) => {
+    const restore = stepView({ id: 'restore', number: 1 });
+    const claims = /All steps were executed|All steps followed the runbook|No exclusions/gu;
+    expect(new Set(renderReport(report({ steps: [restore] }), format).match(claims)).size).toBe(3);
+    const steps = [restore, stepView({ id: 'start', number: 2, title: 'Start the shop', simulated: true })];
+    const text = renderReport(report({ steps }), format);
+    expect(text).not.toMatch(claims);
+    expect(text).toContain('but 1 step was simulated, replaced or not run');
+    expect(text).toMatch(/Steps not executed.*Start the shop.*Simulated only.*Step details/su);
+  });
+
   it('says by how much a target was missed', () => {
     expect(report({ rto: { target_s: 600, achieved_s: 660, met: false } }).results.verdict).toMatch(
       /^Rehearsed, but the recovery time exceeded the RTO by 1 min\./u,

@@ -6,6 +6,7 @@ import { signProofPage } from '../../../../electron/engine/reports/signed-pages/
 import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
 import { signPage } from '../../../../electron/engine/reports/signed-pages/signed-page.ts';
 import { commandFolder } from '../../../support/command-folder.ts';
+import { smallRunbook } from '../../../support/run-view.ts';
 import { SHOP_PROOF } from './shop-proof.ts';
 
 const [here, auditor] = [commandFolder(), commandFolder()];
@@ -58,6 +59,17 @@ test.each<[Partial<BackupProof>, string]>([
   [{ level: 'intact' }, 'is not verified'],
 ])('%o is no success', (changed, words) => {
   expect(pageOf(changed)).toContain(`<h1>The shop backup ${words}</h1>`);
+});
+
+test('a backup that was only read is not called restored', () => {
+  expect(pageOf({ level: 'restored', evidence: { streamed: true } })).toContain('level reached: read in full');
+});
+
+test('the restore time alone does not meet the RTO', () => {
+  const runbook = smallRunbook();
+  const library = { runbooks: () => [runbook] };
+  const page = signProofPage({ journal, library }, { ...SHOP_PROOF, runbook: runbook.front.id });
+  expect(page).toContain('Data only; RTO 4 h');
 });
 
 test('a failed check is never among those that are left out', () => {
