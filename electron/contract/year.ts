@@ -20,12 +20,27 @@ export const RecordedTest = z.object({
   detail: z.string(),
   /** Reference to the entry in the audit log. */
   reference: z.string(),
-  not_counted: z.enum(['example', 'emulated', 'draft runbook', 'entered in a runbook']).nullable(),
+  /** Set for the backup check of a runbook, which the nightly run repeats. */
+  is_check: z.literal(true).optional(),
+  not_counted: z
+    .enum(['example', 'emulated', 'draft runbook', 'entered in a runbook', 'read, not restored', 'repeated'])
+    .nullable(),
 });
 export type RecordedTest = z.infer<typeof RecordedTest>;
 
 export const Requirement = z.object({ framework: z.string(), clause: z.string(), asks: z.string(), kind: TestKind });
 export type Requirement = z.infer<typeof Requirement>;
+
+export const OverdueItem = z.object({
+  system: z.string(),
+  title: z.string(),
+  severity: z.string().nullable(),
+  owner: z.string().nullable(),
+  due: z.string(),
+  /** `RUNBOOK/ID` */
+  reference: z.string(),
+});
+export type OverdueItem = z.infer<typeof OverdueItem>;
 
 export const YearReport = z.object({
   /** Both dates are inclusive and in UTC. */
@@ -36,5 +51,7 @@ export const YearReport = z.object({
   /** Oldest first. */
   tests: z.array(RecordedTest),
   gaps: z.array(z.object({ kind: TestKind, system: z.string(), text: z.string() })),
+  /** The action items that were open and past their due date on the last day. */
+  overdue: z.array(OverdueItem),
 });
 export type YearReport = z.infer<typeof YearReport>;

@@ -4,7 +4,9 @@ import { buildYear, type ReportPeriod } from '../../engine/console/year/build-ye
 import { readRecordedTests } from '../../engine/console/year/recorded-tests.ts';
 import { NO_CLAIM } from '../../engine/console/year/requirements.ts';
 import { yearCsv } from '../../engine/console/year/year-csv.ts';
-import { signYearPage, summariseYear } from '../../engine/console/year/year-page.ts';
+import { listOverdueItems } from '../../engine/console/year/overdue-items.ts';
+import { readYearSources } from '../../engine/console/year/year-sources.ts';
+import { nameSystems, signYearPage, summariseYear } from '../../engine/console/year/year-page.ts';
 import { CliCommand } from '../cli-command.ts';
 import { parseDayOption } from '../option-values.ts';
 import { DAY_MS } from '../../contract/wording.ts';
@@ -24,8 +26,8 @@ export function reportYearCommand(): CliCommand {
           hint: 'Use -o FILE.html, -o FILE.csv or --json.',
         });
       const period = periodOf(named, days, new Date(folderOptions.clock.now()).toISOString().slice(0, 10));
-      const { tests, own } = readRecordedTests(session.reader(), folderOptions.clock);
-      const year = buildYear(tests, own, period);
+      const sources = readYearSources(session.reader(), folderOptions.clock);
+      const year = buildYear(readRecordedTests(sources), sources.own, period, listOverdueItems(sources, period.to));
       const isCsv = format === 'csv' || /\.csv$/iu.test(output ?? '');
       const path = output === undefined ? null : session.path(output);
       if (path !== null)
@@ -36,7 +38,10 @@ export function reportYearCommand(): CliCommand {
         return;
       }
       terminal.line(`${year.from} to ${year.to}. ${summariseYear(year)}`);
-      for (const { system, text } of year.gaps) terminal.line(`  ${terminal.paint('red', '×')} ${system}: ${text}`);
+      for (const { system, text } of year.gaps)
+        terminal.line(`  ${terminal.paint('red', '×')} ${nameSystems(year, system)}: ${text}`);
+      for (const { system, title, due } of year.overdue)
+        terminal.line(`  ${terminal.paint('amber', '!')} ${nameSystems(year, system)}: “${title}” was due on ${due}.`);
       terminal.line(NO_CLAIM);
       terminal.line(path === null ? 'To export the report, add -o FILE.html or -o FILE.csv.' : `Wrote ${path}`);
     });

@@ -12,6 +12,8 @@ import { deliverResult } from '../../engine/console/nightly/deliver-result.ts';
 import { emptyNightlyResult, proveAll } from '../../engine/console/nightly/prove-all.ts';
 import { reachBackups } from '../../engine/console/nightly/reach-backups.ts';
 import { killedRunResult, withTimeLimit } from '../../engine/console/nightly/time-limit.ts';
+import { recordUnfinishedNight } from '../../engine/console/nightly/untested-nights.ts';
+import { attempt } from '../../engine/base/platform/attempt.ts';
 import { type CliCommand, givenFlags } from '../cli-command.ts';
 import { quoteArgument } from '../own-command.ts';
 import type { Session } from '../session.ts';
@@ -155,6 +157,9 @@ export async function runNightlyTests(session: Session, options: Options, signal
     failure = exitStatusOf(toEnvelope(thrown).code);
   }
   const delivered = await deliverResult(folderOptions, result, channels);
+  // This follows the delivery, because the data folder may be the reason why the run did not finish.
+  if (result.systems === undefined && failure !== EXIT.locked)
+    attempt(() => recordUnfinishedNight(session.writer().journal, delivered.summary));
   terminal.document(delivered);
   printNightlyResult(terminal, delivered);
   return isNightlyRunSuccessful(delivered) ? EXIT.good : failure;

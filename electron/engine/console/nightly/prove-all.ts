@@ -45,6 +45,8 @@ import { readNightlySystems, type SnapshotWork, withSystems } from './night-syst
 import { refreshSystem } from '../../system/refresh/refresh-system.ts';
 import { SnapshotChecks } from '../../system/checks/snapshot-checks.ts';
 import { locationOf } from '../../../contract/prove.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+import { recordUntestedBackups } from './untested-nights.ts';
 import { describeSuspicion, findSuspicion } from '../../../contract/suspicion.ts';
 
 const OLDER_EVERY_DAYS = 7;
@@ -71,6 +73,7 @@ export async function proveAll(folder: DataFolder, given: NightRequest): Promise
   // One instance serves the whole night, so the snapshot checks reuse what the restore tests found.
   const request: Night = { ...given, snapshots: new SnapshotChecks(folder.dataDir) };
   const { skip = [] } = request;
+  const entriesBefore = folder.journal.head.size;
   const items: NightlyItem[] = [];
   const known: OwnBackup[] = [];
   const skipped: string[] = [];
@@ -90,6 +93,8 @@ export async function proveAll(folder: DataFolder, given: NightRequest): Promise
       else items.push(toItem(id, check, unknown('runbook-changed', `${signature.reason ?? ''} ${HOW_TO_SIGN}`)));
     }
   }
+  // The result must be delivered even if the audit log cannot be written.
+  attempt(() => recordUntestedBackups(folder.journal, entriesBefore, items));
   for (const application of listNightlyApplications(folder)) {
     const { id } = application.runbook.front;
     if (skip.includes(id) || skip.includes(`${id}/${WORKS}`)) skipped.push(`${id}/${WORKS} (skipped with --skip)`);

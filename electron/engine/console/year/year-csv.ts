@@ -1,11 +1,11 @@
-/** Writes one row per requirement and matching test or gap, followed by the tests that match no requirement. */
+/** Writes one row per requirement and matching test or gap, followed by the other tests and overdue action items. */
 import { stringify } from 'csv-stringify/sync';
 import type { YearReport } from '../../../contract/year.ts';
 import { isCounted } from './build-year.ts';
 
 const COLUMNS = ['framework', 'clause', 'asks', 'kind', 'system', 'test', 'at', 'by', 'result', 'detail', 'reference'];
 
-export function yearCsv({ requirements, tests, gaps }: YearReport): string {
+export function yearCsv({ requirements, tests, gaps, overdue }: YearReport): string {
   const entries = [
     ...tests.filter(isCounted).map((test) => ({ ...test, test: test.title })),
     ...gaps.map((gap) => ({ ...gap, result: 'gap', detail: gap.text })),
@@ -18,6 +18,10 @@ export function yearCsv({ requirements, tests, gaps }: YearReport): string {
     ...tests.flatMap((test) =>
       test.not_counted === null ? [] : { ...test, test: test.title, result: `not counted: ${test.not_counted}` },
     ),
+    ...overdue.map(({ system, title, severity, owner, due, reference }) => ({
+      ...{ kind: 'action item', system, test: title, by: owner, result: 'overdue', reference },
+      detail: `Due ${due}${severity === null ? '' : `, severity ${severity}`}`,
+    })),
   ];
   return stringify(rows, { header: true, columns: COLUMNS, escape_formulas: true, record_delimiter: 'windows' });
 }

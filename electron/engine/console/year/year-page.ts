@@ -4,15 +4,16 @@
  */
 import type { Element } from 'hast';
 import { h } from 'hastscript';
-import { capitalize, pluralize } from '../../../contract/wording.ts';
+import { capitalize, pluralize, systemName } from '../../../contract/wording.ts';
 import type { RecordedTest, TestKind, YearReport } from '../../../contract/year.ts';
-import { statusMark } from '../../base/document/block.ts';
+import { statusMark, type StatusMark } from '../../base/document/block.ts';
 import { renderStatus, renderTable, type TableCell } from '../../base/document/render-part.ts';
 import { sheetHeader } from '../../base/document/sheet.ts';
 import type { Journal } from '../../record/journal/journal.ts';
 import { section, signPaper } from '../../reports/signed-pages/paper.ts';
-import { dayOf, isCounted, REQUIRED_KINDS } from './build-year.ts';
+import { dayOf, isCounted, isRead, REQUIRED_KINDS } from './build-year.ts';
 import { EDITIONS, NO_CLAIM, TEST_NAMES } from './requirements.ts';
+import { NOBODY } from './testers.ts';
 
 const CSS = `
 .clauses td:first-child{font-weight:600;width:5.5rem} .clauses td:last-child{width:12rem} .clauses p{margin:0} .clauses b{font-weight:600}
@@ -25,7 +26,15 @@ const MOST_GAPS = 7;
 /** A year that does not start on the first of a month spans thirteen calendar months. */
 const MOST_MONTHS = 13;
 
-export function summariseYear({ tests, systems, gaps }: YearReport): string {
+/** Replaces system ids, which may be a list, with the names that the window shows. */
+export function nameSystems({ systems }: YearReport, ids: string): string {
+  return ids
+    .split(', ')
+    .map((id) => (systems.includes(id) ? systemName(id) : id))
+    .join(', ');
+}
+
+export function summariseYear({ tests, systems, gaps, overdue }: YearReport): string {
   const counted = tests.filter(isCounted);
   const results = Object.keys(TONES).map(
     (result) => `${counted.filter((test) => test.result === result).length} ${result}`,
@@ -33,14 +42,16 @@ export function summariseYear({ tests, systems, gaps }: YearReport): string {
   const left = [...Map.groupBy(tests, ({ not_counted }) => not_counted)].flatMap(([why, { length }]) =>
     why === null ? [] : `${length} (${why})`,
   );
-  return `${pluralize(counted.length, 'test', 'tests')} of ${pluralize(systems.length, 'system', 'systems')}: ${results.join(', ')}. ${pluralize(gaps.length, 'gap', 'gaps')}.${left.length === 0 ? '' : ` Not counted: ${left.join(', ')}.`}`;
+  const late =
+    overdue.length === 0 ? '' : ` ${pluralize(overdue.length, 'overdue action item', 'overdue action items')}.`;
+  return `${pluralize(counted.length, 'test', 'tests')} of ${pluralize(systems.length, 'system', 'systems')}: ${results.join(', ')}. ${pluralize(gaps.length, 'gap', 'gaps')}.${late}${left.length === 0 ? '' : ` Not counted: ${left.join(', ')}.`}`;
 }
 
 /** @throws EngineError `waiting` while the device key is locked. */
 export function signYearPage(journal: Journal, year: YearReport): string {
   const title = `Recovery tests, ${year.from} to ${year.to}`;
   const gaps = [...Map.groupBy(year.gaps, ({ text }) => text)].map(([text, same]) => [
-    same.map(({ system }) => system).join(', '),
+    same.map(({ system }) => nameSystems(year, system)).join(', '),
     text,
   ]);
   const gapTable = (rows: string[][]): Element => renderTable(['System', 'Gap'], rows, 'gaps');
@@ -56,7 +67,7 @@ export function signYearPage(journal: Journal, year: YearReport): string {
       ),
       h('p.quiet.editions', EDITIONS),
     ]),
-    section('Passed (✓) and failed (×) tests over time', [monthTable(year)]),
+    section('Passed (✓), failed (×) and inconclusive (?) tests over time', [monthTable(year)]),
     section('Gaps', [
       gaps.length === 0
         ? h('p', 'No gaps were found for the systems on this laptop.')
@@ -66,8 +77,10 @@ export function signYearPage(journal: Journal, year: YearReport): string {
   ];
   const appendix = [
     ...(moreGaps.length === 0 ? [] : [section('Gaps (continued)', [gapTable(moreGaps)])]),
-    ...testList('Tests', year.tests.filter(isCounted)),
+    ...overdueList(year),
+    ...testList(year, 'Tests', year.tests.filter(isCounted)),
     ...testList(
+      year,
       'Not counted',
       year.tests.filter((test) => !isCounted(test)),
     ),
@@ -82,6 +95,8 @@ function requirementRow({ requirements, tests, gaps }: YearReport, kind: TestKin
   const held = tests.filter((test) => test.kind === kind && isCounted(test));
   const last = held.at(-1);
   const open = gaps.filter((gap) => gap.kind === kind).length;
+  const inconclusive = held.filter(({ result }) => result === 'inconclusive').length;
+  const read = tests.filter((test) => test.kind === kind && isRead(test)).length;
   const found = [
     h('p', [
       renderStatus(
@@ -94,11 +109,17 @@ function requirementRow({ requirements, tests, gaps }: YearReport, kind: TestKin
         ? 'No tests'
         : `${held.filter(({ result }) => result === 'passed').length} of ${held.length} passed`,
     ),
+    ...(inconclusive === 0 ? [] : [h('p.care', `${inconclusive} inconclusive`)]),
+    ...(read === 0 ? [] : [h('p.quiet', `${read} more read, not restored`)]),
     ...(last === undefined
       ? []
       : [h('p.quiet', `Latest: ${dayOf(last)}, ${last.result}`), h('p.quiet', `By: ${last.by}`)]),
   ];
   return [capitalize(TEST_NAMES[kind]), h('div', clauses), h('div', found)];
+}
+
+function resultMark(result: RecordedTest['result'], text: string): StatusMark {
+  return result === 'inconclusive' ? statusMark(TONES[result], text, '?') : statusMark(TONES[result], text);
 }
 
 function monthTable({ from, to, tests }: YearReport): Element {
@@ -108,11 +129,11 @@ function monthTable({ from, to, tests }: YearReport): Element {
   const isByYear = months.length > MOST_MONTHS;
   const columns = isByYear ? [...new Set(months.map((month) => month.slice(0, 4)))] : months;
   const cell = (kind: TestKind, column: string): Element => {
-    const marks = (['passed', 'failed'] as const).flatMap((result) => {
+    const marks = (['passed', 'failed', 'inconclusive'] as const).flatMap((result) => {
       const { length } = tests.filter(
         (test) => isCounted(test) && test.kind === kind && test.result === result && test.at.startsWith(column),
       );
-      return length === 0 ? [] : renderStatus(statusMark(TONES[result], String(length)));
+      return length === 0 ? [] : renderStatus(resultMark(result, String(length)));
     });
     return marks.length === 0 ? h('span.quiet', '–') : h('div', marks);
   };
@@ -126,11 +147,28 @@ function monthTable({ from, to, tests }: YearReport): Element {
   );
 }
 
-/** Groups a backup's passed restore tests by month. Otherwise nightly tests would fill many pages. */
-function testList(title: string, tests: readonly RecordedTest[]): Element[] {
-  const groups = Map.groupBy(tests, (test) =>
-    test.kind === 'restore' && test.result === 'passed' ? `${test.subject} ${test.by} ${test.at.slice(0, 7)}` : test,
-  );
+function overdueList(year: YearReport): Element[] {
+  const rows = year.overdue.map(({ due, system, title, severity, owner }) => [
+    due,
+    nameSystems(year, system),
+    title,
+    severity ?? NOBODY,
+    owner ?? NOBODY,
+  ]);
+  const head = ['Due', 'System', 'Action item', 'Severity', 'Owner'];
+  return rows.length === 0 ? [] : [section(`Action items overdue on ${year.to}`, [renderTable(head, rows, 'tests')])];
+}
+
+/**
+ * Groups a backup's restore tests by month if they passed, or were inconclusive for the same reason. Otherwise nightly
+ * tests would fill many pages.
+ */
+function testList(year: YearReport, title: string, tests: readonly RecordedTest[]): Element[] {
+  const groups = Map.groupBy(tests, (test) => {
+    const { kind, subject, by, at, result, detail, not_counted } = test;
+    if (kind !== 'restore' || result === 'failed') return test;
+    return JSON.stringify([subject, by, at.slice(0, 7), not_counted, result === 'passed' ? null : detail]);
+  });
   const rows = [...groups.values()].flatMap(([test, ...later]) => {
     if (test === undefined) return [];
     const last = later.at(-1);
@@ -141,10 +179,10 @@ function testList(title: string, tests: readonly RecordedTest[]): Element[] {
     return [
       [
         dayOf(test),
-        test.system,
+        test.kind === 'key' ? '–' : nameSystems(year, test.system),
         h('div', what),
         test.by,
-        test.not_counted ?? statusMark(TONES[test.result], test.result),
+        test.not_counted ?? resultMark(test.result, test.result),
       ],
     ];
   });

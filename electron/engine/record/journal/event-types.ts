@@ -23,6 +23,7 @@ const BY_TOPIC = {
   credentials: ['placed'],
   secret: ['kept'],
   proof: ['started', 'ended', 'accepted'],
+  nightly: ['untested'],
   restore: ['started', 'ended'],
   kit: ['pinned', 'signing', 'signed', 'importing', 'imported', 'import-failed'],
   program: ['changing', 'changed'],
