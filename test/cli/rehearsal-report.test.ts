@@ -20,7 +20,7 @@ test('the rehearsal that saves a system knows the earlier restore test', { timeo
   });
   const { stdout } = await here.run('report', 'last', '--format', 'md');
   expect(stdout).toContain('latest row not measured');
-  expect(stdout).not.toMatch(/Latest recovered row|not verified before this restore/u);
+  expect(stdout).not.toMatch(/Latest recovered row|no earlier successful test/u);
   const { tests } = YearReport.parse((await here.run('report', 'year', '--json')).json());
   expect(tests.filter(({ not_counted }) => not_counted === null)).toMatchObject([{ kind: 'restore', system: 'till' }]);
   expect(tests.at(-1)).toMatchObject({ kind: 'restore', reference: expect.stringMatching(/^run /u) });

@@ -240,7 +240,7 @@ function data({ data: d, said, outage, identity }: Report): ReportBlock[] {
         [
           'Checked',
           b.checked_at === null && b.restored_by !== undefined
-            ? 'not verified before this restore'
+            ? 'no earlier successful test in this audit log'
             : `${formatReportDateTime(b.checked_at) ?? 'time not recorded'}, by ${b.checked_by ?? b.check}`,
         ],
       ]),
