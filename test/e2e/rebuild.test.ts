@@ -50,7 +50,8 @@ async function look(name: string): Promise<void> {
 
 /** Answers each prompt with Enter, and returns the prompts. */
 async function drive(page: LaunchedConsole['page'], isThere: () => Promise<boolean>): Promise<string[]> {
-  const asked = async (): Promise<string> => (await page.locator('.now-step').getAttribute('data-asked')) ?? '';
+  const asked = (): Promise<string> =>
+    page.locator('.now-step').evaluateAll(([step]) => step?.getAttribute('data-asked') ?? '');
   const stops: string[] = [];
   for (;;) {
     const question = await vi.waitUntil(async () => (await isThere()) || (await asked()), SLOW);
@@ -137,7 +138,8 @@ it('rebuilds on an empty host, although the window is killed', { timeout: 1_200_
   await form.getByText(SERVER.isGone('server', 1)).waitFor(SLOW);
   await form.getByText(PREFLIGHT.unanswered).waitFor();
   await look('original');
-  expect.soft(await form.locator('.server-findings > li').allInnerTexts()).toHaveLength(1);
+  const findings = await form.locator('.server-findings > li').allInnerTexts();
+  expect.soft(findings, findings.join('\n')).toHaveLength(1);
   await page.keyboard.press('ArrowDown');
   await write(page, form.getByLabel(SERVER.address(old.address)), `root@${fresh.address}`);
   await page.keyboard.press('Tab');

@@ -51,12 +51,15 @@ async function read(folder: DataFolder, request: TimelineRequest, listings: Copy
     const tracks = copies.map((slot) => {
       const takesTime = slot.takesTime && slot.before === undefined && front.params?.[RECOVERY_TIME] !== undefined;
       const isReplayed = takesTime && slot.copies.some((copy) => copy.has_wal_archive);
+      // Only a live run has a parameter for each `restore` step. A rehearsal takes the latest backup.
+      const takesLatest = request.mode !== 'live' && written.front.params?.[slot.name] === undefined;
+      const points = listPoints(slot, isReplayed ? own : null);
       return {
         title: slot.title,
-        param: slot.isFixed || isReplaced(slot.name) ? null : slot.name,
+        param: slot.isFixed || takesLatest || isReplaced(slot.name) ? null : slot.name,
         runbook: slot.called ?? id,
         check: slot.check,
-        points: listPoints(slot, isReplayed ? own : null),
+        points: takesLatest && !isReplayed ? points.slice(-1) : points,
         wal: isReplayed ? { coverage: slot.coverage ?? null } : null,
         is_leading: leadingRestore(steps)?.copy === `{{${slot.name}}}`,
         problem: slot.problem,

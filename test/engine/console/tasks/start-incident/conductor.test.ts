@@ -100,6 +100,13 @@ it('shows a start that failed and a run that was aborted, and starts each again'
   await recovered('shop');
 });
 
+it('prepares a rehearsal with the latest backups, the only ones that it can restore', async () => {
+  const { folder } = await createThree().open();
+  const { systems, restore_point } = await prepareIncident(folder, { systems: ALL, mode: 'rehearsal' });
+  expect(systems.map(({ problem, params }) => [problem, params])).toEqual(ALL.map(() => [null, {}]));
+  expect(restore_point).toMatch(/^2026-03-02/u);
+});
+
 it('records nothing unless every system can start, and names all problems at once', async () => {
   const { conductor } = await createThree().open();
   const start = (more: object) => conductor.start({ ...START, systems: ALL, ...more });
