@@ -177,7 +177,12 @@ export const RebuildProgress = z.object({
   server: z.string().nullable(),
   snapshot: z.string().nullable(),
   handover: SiteHandover.nullable(),
+  /** What a rehearsal lacks, if it can only restore the data. */
+  lacking: z.string().optional(),
 });
+
+export const describeDataOnly = (lacking: string): string =>
+  `Only the data was restored. A full rehearsal requires: ${lacking}`;
 
 export const DNS_TEXTS = {
   columns: ['Name', 'Type', 'Old value', 'New value'],

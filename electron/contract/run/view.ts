@@ -136,7 +136,13 @@ function viewRebuild(run: RunState, sources: RunViewSources): Pick<RunView, 'reb
   if (site !== null && 'kubernetes' in site)
     server = formatClusterAddress(fill(site.kubernetes) || 'current', fill(site.namespace ?? ''));
   const isCluster = isOnCluster(snapshot);
-  return { rebuild: { site: isCluster ? 'cluster' : 'server', server, snapshot: captured('snapshot_id'), handover } };
+  const progress = { server, snapshot: captured('snapshot_id'), handover, ...findLacking(run) };
+  return { rebuild: { site: isCluster ? 'cluster' : 'server', ...progress } };
+}
+
+function findLacking({ mode, order }: RunState): { lacking?: string } {
+  const lacking = order.find(({ plan }) => plan.block.at?.verb === 'check-target')?.plan.block.proven_by;
+  return mode === 'rehearsal' && lacking !== undefined ? { lacking } : {};
 }
 
 function lineStart({ lineStarts }: RunState, phase: string): { started_at?: string } {

@@ -1,4 +1,5 @@
 /** Rehearses a newly saved runbook. The rehearsal never prompts and never leaves a run open. */
+import { describeDataOnly } from '../../../contract/rebuild.ts';
 import { describeError, EngineError } from '../../../contract/errors.ts';
 import type { KeptRunbook } from '../../../contract/proposed-check.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
@@ -55,12 +56,10 @@ async function rehearse(
   const options = { people, folder: dataDir, env: typed };
   const live = await runs.start({ id: path, mode: 'rehearsal', params: {}, operator: by }, 'auto', answers);
   const { state, why } = await runWithAnswers(live, answers, { ...options, signal });
-  const { steps, server_isolated } = runs.view(live.id);
+  const { steps, server_isolated, rebuild } = runs.view(live.id);
   if (!isFinalRunStatus(state)) await runWithAnswers(await runs.resume(live.id, { pace: 'auto', abort }), {}, options);
   const failed = steps.find((step) => step.state === 'failed');
-  const first = live.runState.order.find(({ plan }) => plan.block.at?.verb === 'check-target')?.plan.block;
-  const lacking =
-    first?.proven_by === undefined ? null : `Only the data was restored. A full rehearsal requires: ${first.proven_by}`;
+  const lacking = rebuild?.lacking === undefined ? null : describeDataOnly(rebuild.lacking);
   const missing = steps.flatMap((step) => step.missing);
   const reason =
     missing.length > 0

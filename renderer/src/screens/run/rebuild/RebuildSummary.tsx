@@ -1,4 +1,5 @@
 /** The end of a rebuild: what remains to be done after a live run, or what a rehearsal has verified. */
+import { describeDataOnly } from '../../../../../electron/contract/rebuild.ts';
 import type { RunView } from '../../../../../electron/contract/run.ts';
 import { isServiceRecovered } from '../../../../../electron/contract/run/outcome.ts';
 import { Card } from '../../../components/Card.tsx';
@@ -24,7 +25,7 @@ function Facts({ title, facts, isVerified }: { title: string; facts: readonly st
 }
 
 export function RebuildSummary({ view }: { view: RunView }) {
-  const { handover = null, snapshot = null, site = 'server' } = view.rebuild ?? {};
+  const { handover = null, snapshot = null, site = 'server', lacking } = view.rebuild ?? {};
   const verified = view.mode === 'live' ? [] : listVerifiedFacts(view);
   if (handover === null && verified.length === 0) return null;
   return (
@@ -41,6 +42,7 @@ export function RebuildSummary({ view }: { view: RunView }) {
           <PausedServices paused={handover.paused} site={site} />
         </>
       )}
+      {lacking !== undefined && <p className="anywhere">{describeDataOnly(lacking)}</p>}
       {snapshot !== null && <p className="s13 t2">{HANDOVER.snapshot(snapshot)}</p>}
     </div>
   );
