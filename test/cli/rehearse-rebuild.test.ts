@@ -3,7 +3,7 @@
 /** Rehearses the rebuild of a real Compose project on this machine, after its host is gone. */
 import { execFileSync, spawn } from 'node:child_process';
 import { chmodSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
 import { RunDocument } from '../../electron/contract/run.ts';
@@ -13,7 +13,7 @@ import { processesNaming } from '../support/application/rehearse-application.ts'
 import { type CommandFolder, commandFolder } from '../support/command-folder.ts';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';
 import { installShop, SHOP } from '../support/hosts/projects/shop.ts';
-import { condaProgram } from '../support/hosts/roots.ts';
+import { pathWithCompose } from '../support/hosts/roots.ts';
 import { filesWith } from '../support/secret-traces.ts';
 
 const VAULT = ['--vault-passphrase-env', 'VAULT'];
@@ -47,9 +47,7 @@ describe('the rehearsal of a rebuild', { timeout: 300_000 }, () => {
 
   beforeAll(async () => {
     lab = await startHostLab();
-    const PATH = [join(lab.folder, 'bin'), process.env['PATH'], dirname(await condaProgram('docker-compose'))].join(
-      ':',
-    );
+    const PATH = `${join(lab.folder, 'bin')}:${await pathWithCompose()}`;
     env = { ...lab.env, PATH, VAULT: 'under the harbour wall', DBUS_SESSION_BUS_ADDRESS: 'unix:path=/nowhere' };
     cli = commandFolder(env);
     const old = await lab.startHost({ engine: 'docker' });

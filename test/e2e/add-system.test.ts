@@ -1,4 +1,4 @@
-// @needs hosts, postgres
+// @needs hosts, postgres, docker
 // @long
 /** Adds a real Compose project in the window, from the first-launch page to its verdict. */
 import { join } from 'node:path';
@@ -12,6 +12,7 @@ import { enterUntil } from '../support/drive-console.ts';
 import { launchConsole } from '../support/electron.ts';
 import { startHostLab } from '../support/hosts/host-lab.ts';
 import { installShop } from '../support/hosts/projects/shop.ts';
+import { pathWithCompose } from '../support/hosts/roots.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
 
 const SLOW = { timeout: 240_000 };
@@ -22,7 +23,7 @@ it('adds a project from its server, and rehearses it', { timeout: 900_000 }, asy
   const host = await lab.startHost({ engine: 'docker', isKnown: false });
   const nas = join(lab.folder, 'nas');
   await (await installShop(lab, host)).backUp(nas);
-  const env = { ...lab.env, BLACKSTART_CREDENTIALS: 'vault' };
+  const env = { ...lab.env, PATH: await pathWithCompose(), BLACKSTART_CREDENTIALS: 'vault' };
   const opened = await launchConsole({ dataDir: join(lab.folder, 'data'), env });
   onTestFinished(() => opened.close());
   const { page } = opened;

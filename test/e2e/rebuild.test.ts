@@ -1,4 +1,4 @@
-// @needs hosts, postgres
+// @needs hosts, postgres, docker
 // @long
 /** Rehearses the rebuild of a real Compose project in the window, and then rebuilds it on an empty host. */
 import { once } from 'node:events';
@@ -21,6 +21,7 @@ import type { Host } from '../support/hosts/host.ts';
 import { largeImages } from '../support/hosts/large-images.ts';
 import { ATTACHMENT, type Project } from '../support/hosts/projects/project.ts';
 import { installShop, SHOP } from '../support/hosts/projects/shop.ts';
+import { pathWithCompose } from '../support/hosts/roots.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
 import { answerStart, submitStart } from '../support/start-run.ts';
 import { TEXTS } from '../support/texts.ts';
@@ -36,7 +37,8 @@ let shop: Project;
 let opened: LaunchedConsole | undefined;
 
 async function launch(): Promise<LaunchedConsole['page']> {
-  opened = await launchConsole({ dataDir: cli.data, env: { ...lab.env, BLACKSTART_CREDENTIALS: 'vault' } });
+  const PATH = await pathWithCompose();
+  opened = await launchConsole({ dataDir: cli.data, env: { ...lab.env, PATH, BLACKSTART_CREDENTIALS: 'vault' } });
   opened.page.setDefaultTimeout(60_000);
   await opened.page.locator('[data-primary]').waitFor(SLOW);
   return opened.page;

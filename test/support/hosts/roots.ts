@@ -1,4 +1,4 @@
-import { join } from 'node:path';
+import { delimiter, dirname, join } from 'node:path';
 import { buildOnce, contentsOf, supportFile } from './cache.ts';
 
 const SUITES = { 12: 'bookworm', 13: 'trixie' };
@@ -21,4 +21,9 @@ export async function condaProgram(name: CondaProgram): Promise<string> {
   const suffix = name === 'minio' ? '-server' : '';
   const script = `micromamba create -qy -p "$PWD/env" -c conda-forge "$0${suffix}"; cp -L "env/bin/$0" .; rm -rf env`;
   return join(await buildOnce(name, [script], ['sh', '-ec', script, name]), name);
+}
+
+/** Returns a PATH on which a rehearsal finds Compose 2. Debian 12 has only version 1. */
+export async function pathWithCompose(): Promise<string> {
+  return [dirname(await condaProgram('docker-compose')), process.env['PATH']].join(delimiter);
 }
