@@ -1,4 +1,4 @@
-// @needs hosts, postgres
+// @needs hosts, postgres, docker
 // @long
 /** Follows a real Compose project from its first nightly run, through drift, to a refresh on its page. */
 import { mkdirSync, readFileSync } from 'node:fs';
@@ -20,6 +20,7 @@ import { launchConsole } from '../support/electron.ts';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';
 import type { Host } from '../support/hosts/host.ts';
 import { installShop, SHOP } from '../support/hosts/projects/shop.ts';
+import { pathWithCompose } from '../support/hosts/roots.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
 import { rebuildFiles } from '../support/rebuild-files.ts';
 import { SAMPLE_KEY, SAMPLE_RECIPIENT } from '../support/snapshots.ts';
@@ -34,7 +35,7 @@ let env: Record<string, string>;
 
 beforeAll(async () => {
   lab = await startHostLab();
-  env = { PATH: process.env['PATH'] ?? '', ...lab.env, BLACKSTART_CREDENTIALS: 'vault', VAULT: 'a long passphrase' };
+  env = { PATH: await pathWithCompose(), ...lab.env, BLACKSTART_CREDENTIALS: 'vault', VAULT: 'a long passphrase' };
   cli = commandFolder(env);
   host = await lab.startHost({ engine: 'docker' });
   await (await installShop(lab, host)).backUp(join(cli.folder, 'nas'));
