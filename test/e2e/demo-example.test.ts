@@ -10,7 +10,7 @@ import { EXAMPLE_DEMO } from '../../renderer/src/screens/demo/texts.ts';
 import { EXAMPLES } from '../../renderer/src/screens/home/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { wikiRunbook, wikiStep } from '../support/command-folder.ts';
-import { driveRun, enterUntil } from '../support/drive-console.ts';
+import { driveRun, enterUntil, tabTo } from '../support/drive-console.ts';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { press } from '../support/fill-in.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
@@ -54,7 +54,8 @@ describe('an example in the window', { retry: 0, timeout: 240_000 }, () => {
     await look('broken');
     await press(page, button(EXAMPLE_DEMO.repairNamed('keys')));
     await expect.poll(() => rows('ok').count()).toBe(5);
-    await press(page, page.locator('[data-primary]'));
+    await tabTo(page, page.locator('[data-primary]'));
+    await enterUntil(page, async () => !(await page.locator('.prerequisites').isVisible()));
     await page.locator('.line-list').waitFor();
   });
 
