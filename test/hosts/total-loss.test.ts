@@ -1,4 +1,4 @@
-// @needs hosts, postgres, mariadb
+// @needs hosts, postgres, mariadb, docker
 // @long
 /** Adds real applications without YAML, destroys their host and registry, and rebuilds them on an empty host. */
 import { expect, it, onTestFinished } from 'vitest';
@@ -8,6 +8,7 @@ import { GITEA, installGitea } from '../support/hosts/projects/gitea.ts';
 import { ATTACHMENT } from '../support/hosts/projects/project.ts';
 import { installWordPress, WORDPRESS } from '../support/hosts/projects/wordpress.ts';
 import { startRegistry } from '../support/hosts/registry.ts';
+import { pathWithCompose } from '../support/hosts/roots.ts';
 import { filesWith } from '../support/secret-traces.ts';
 
 const CONTAINERD = { debian: 13, daemon: { features: { 'containerd-snapshotter': true } } } as const;
@@ -19,7 +20,7 @@ it.each([
 ] as const)('$name is rebuilt after its host and registry are lost', { timeout: FIRST_START_MS }, async (row) => {
   const lab = await startHostLab();
   onTestFinished(() => lab.close());
-  const laptop = laptopFor(lab, row.name);
+  const laptop = laptopFor(lab, row.name, { PATH: await pathWithCompose() });
   onTestFinished(laptop.remove);
   const [old, registry] = await Promise.all([lab.startHost({ engine: 'docker', ...row.from }), startRegistry(lab)]);
   const project = await row.install(lab, old, registry);
