@@ -267,13 +267,7 @@ describe('escrow in the window', () => {
       .getByText(/^This laptop is (?:offline|online)\.$/u)
       .waitFor();
     await dialog().getByText(START_CEREMONY.needOperator).waitFor();
-    await tabTo(
-      page,
-      dialog()
-        .getByRole('radio', { name: goalLabel(GOALS, 'L1') })
-        .or(dialog().getByRole('radio', { checked: true }))
-        .first(),
-    );
+    await tabTo(page, dialog().getByRole('radio', { checked: true }).first());
     while (
       !(await dialog()
         .getByRole('radio', { name: goalLabel(GOALS, 'L3') })
