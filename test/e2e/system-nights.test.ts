@@ -23,7 +23,7 @@ it.runIf(isLongRun)(
     await page.getByRole('button', { name: 'Till', exact: true }).click();
     await page.getByRole('img', { name: /^Rows.*: 4,700; .*: 4,750; .*: 4,800; .*: 4,821; .*: 386$/u }).waitFor();
     await page.getByText('Down 92 %').waitFor();
-    await page.getByRole('img', { name: /^4 verified, 1 failed/u }).waitFor();
+    await page.getByRole('img', { name: /^4 verified, 0 suspect, 1 failed/u }).waitFor();
     await takePictures(opened, join(ROOT, 'screenshots', 'system'), 'nights');
     await expectAccessible(page, 'nights');
     expect(opened.complaints).toEqual([]);
