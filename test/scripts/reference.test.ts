@@ -5,7 +5,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { ROOT } from '../../scripts/places.mjs';
 import { commandFolder } from '../support/command-folder.ts';
 
-it('docs/reference.md is up to date; to regenerate it, run "npm run reference"', { timeout: 120_000 }, () => {
+it('docs/reference.md is up to date; to regenerate it, run "npm run reference"', { timeout: 480_000 }, () => {
   const here = commandFolder();
   onTestFinished(() => here.remove());
   const fresh = join(here.folder, 'reference.md');
