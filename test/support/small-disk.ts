@@ -76,6 +76,8 @@ export function mountFailingDisk(): FailingDisk {
     fail: () => void execFileSync('mount', ['-o', 'remount,abort', path], { stdio: 'pipe' }),
     repair() {
       execFileSync('umount', [path], { stdio: 'pipe' });
+      // A sandbox of another test may still hold the aborted mount, which the same image file would bring back.
+      execFileSync('sh', ['-c', 'cp "$0" "$0.new" && mv "$0.new" "$0"', image], { stdio: 'pipe' });
       execFileSync('sh', ['-c', 'e2fsck -p -f "$0" || test $? -le 1', image], { stdio: 'pipe' });
       mount('-o', 'loop');
     },
