@@ -2,7 +2,7 @@
 import { EngineError } from '../../contract/errors.ts';
 import type { InstalledKit, MissingItem, KitImportProgress } from '../../contract/kit.ts';
 import { pluralize, formatBytes, formatDuration } from '../../contract/wording.ts';
-import { keyToWords } from '../../engine/console/data-folder/trusted-keys.ts';
+import { keyFingerprint } from '../../engine/record/journal/hash-to-words.ts';
 import { readKitFile, requireFilesMatchList } from '../../engine/runbooks/kit/kit-files.ts';
 import { createProgressReporter } from '../../engine/runbooks/kit/import-kit.ts';
 import {
@@ -53,7 +53,7 @@ export function kitSignCommand(): CliCommand {
       session.terminal.document({ kit: summariseKit(kit), signer: vkey });
       session.terminal.line(`Signed kit ${kit.number} (${formatKitSize(kit)}) as ${name}.`);
       session.terminal.line(
-        `A laptop that does not trust this key yet will ask you to compare these fingerprint words: ${keyToWords(vkey)}`,
+        `A laptop that does not trust this key yet will ask you to compare these fingerprint words: ${keyFingerprint(vkey)}`,
       );
     });
 }

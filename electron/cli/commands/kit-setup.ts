@@ -7,7 +7,8 @@ import { homedir } from 'node:os';
 import { dirname, delimiter, join } from 'node:path';
 import { EngineError } from '../../contract/errors.ts';
 import { SIZE_LIMITS } from '../../contract/limits.ts';
-import { addTrustedKey, keyToWords } from '../../engine/console/data-folder/trusted-keys.ts';
+import { addTrustedKey } from '../../engine/console/data-folder/trusted-keys.ts';
+import { keyFingerprint } from '../../engine/record/journal/hash-to-words.ts';
 import { kitRoot } from '../../engine/base/files/kit-place.ts';
 import { readTextFile } from '../../engine/base/files/read-text-file.ts';
 import { openKitManifest, readKitManifestNote } from '../../engine/runbooks/kit/kit-manifest.ts';
@@ -82,7 +83,7 @@ async function confirmSigner(session: Session, folder: string): Promise<void> {
   questions.say(
     `Kit ${number}, created ${made_at.slice(0, 10)}, is signed with an unknown key. Its fingerprint words are:`,
   );
-  questions.print(`\n  ${keyToWords(key.vkey)}\n`);
+  questions.print(`\n  ${keyFingerprint(key.vkey)}\n`);
   questions.say(
     'Compare them with the words shown when the kit was signed. Get those from the signer, not from the USB drive.',
   );

@@ -1,9 +1,7 @@
 /** The signing keys that this laptop trusts. */
-import { hash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createPrivateFolder, withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
-import { hashToWords } from '../../record/journal/hash-to-words.ts';
 import { parseVerifier, type Verifier } from '../../base/signed-note/note.ts';
 import { RELEASE_KEYS } from '../../base/platform/release-keys.ts';
 
@@ -22,11 +20,6 @@ export function readTrustedKeys(dataDir: string, device: string | null): Verifie
         .map((name) => readFileSync(join(folder, name), 'utf8').trim())
     : [];
   return [...RELEASE_KEYS, ...(device === null ? [] : [device]), ...added].map((vkey) => parseVerifier(vkey));
-}
-
-/** Returns a twelve-word fingerprint that two people can use to compare a key. */
-export function keyToWords(vkey: string): string {
-  return hashToWords(hash('sha256', vkey));
 }
 
 export function addTrustedKey(dataDir: string, { keyId, vkey }: Verifier): void {

@@ -1,4 +1,5 @@
-/** Encodes a root hash as words that can be read over the phone, written down and typed back in. */
+/** Encodes a hash as words that can be read over the phone, written down and typed back in. */
+import { createHash } from 'node:crypto';
 import { wordlist } from '@scure/bip39/wordlists/english.js';
 
 const BITS_PER_WORD = 11n;
@@ -11,6 +12,11 @@ const BITS_PER_WORD = 11n;
  */
 export function hashToWords(hash: string): string {
   return bitsToWords(BigInt(`0x${hash.slice(0, 33)}`), 12);
+}
+
+/** Returns the twelve words that identify a verifier key wherever a person has to compare it. */
+export function keyFingerprint(vkey: string): string {
+  return hashToWords(createHash('sha256').update(vkey).digest('hex'));
 }
 
 /** Encodes eleven bits per word, most significant first. */
