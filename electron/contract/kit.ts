@@ -3,6 +3,7 @@
  * expires.
  */
 import { z } from 'zod';
+import { EscrowFormat } from './escrow.ts';
 import { Sha256 } from './scalars.ts';
 
 /** `said` means that a person attested it and nothing was measured. */
@@ -122,3 +123,111 @@ export const KitOverview = z.object({
   words: z.string().nullable(),
 });
 export type KitOverview = z.infer<typeof KitOverview>;
+
+/** The escrowed key whose shares open a kit. `scheme` is `age` if the key was printed without splitting it. */
+export const KitKey = z.object({
+  key: z.string(),
+  scheme: EscrowFormat,
+  threshold: z.int(),
+  total: z.int(),
+  custodians: z.array(z.string()),
+});
+export type KitKey = z.infer<typeof KitKey>;
+
+/** Something that a kit lacks. `text` also says what follows from that. */
+export const KitGap = z.object({
+  kind: z.enum(['key-shares', 'runbook', 'backup', 'secret', 'storage', 'snapshot', 'plan', 'tool', 'server']),
+  system: z.string().nullable(),
+  text: z.string(),
+  /** The arguments of the Blackstart command that fixes it. */
+  command: z.array(z.string()).nullable(),
+});
+export type KitGap = z.infer<typeof KitGap>;
+
+export const PackedSystem = z.object({
+  system: z.string(),
+  snapshots: z.int(),
+  /** Backup keys, other secrets and storage credentials. */
+  secrets: z.int(),
+});
+export type PackedSystem = z.infer<typeof PackedSystem>;
+
+export const PackedRunbooks = z.object({
+  packed: z.array(z.string()),
+  /** `why` is null if the only problem is a missing signature. */
+  left_out: z.array(z.object({ from: z.string(), why: z.string().nullable() })),
+  /** Backups that a packed runbook expects at a local path, which will not exist on another laptop. */
+  outside: z.array(z.object({ runbook: z.string(), at: z.string() })),
+});
+export type PackedRunbooks = z.infer<typeof PackedRunbooks>;
+
+/** The result of packing a kit. */
+export const PackedKit = z.object({
+  /** Null if the device key is locked. The folder is then complete, but not signed. */
+  kit: KitSummary.nullable(),
+  signer: z.string(),
+  program: z.object({ archive: z.string(), script: z.string() }).nullable(),
+  runbooks: PackedRunbooks,
+  people: z.array(z.string()),
+  systems: z.array(PackedSystem),
+  /** Null if no key shares open the kit. `gaps` then says so, unless nothing in the kit is encrypted. */
+  opened_by: KitKey.nullable(),
+  kept_at: z.string().nullable(),
+  /** Image layers are not encrypted, which the user must be told. */
+  has_images: z.boolean(),
+  /** The size of the snapshot files that were not in the folder yet. */
+  copied_bytes: z.int(),
+  gaps: z.array(KitGap),
+});
+export type PackedKit = z.infer<typeof PackedKit>;
+
+export const IMAGES_NOT_ENCRYPTED =
+  'Image layers are not encrypted. Anyone who has the drive can read the programs and files in them.';
+
+export const KitChange = z.object({
+  kind: z.enum(['systems', 'snapshots', 'credentials', 'key-shares']),
+  /** Such as "shop has a newer snapshot". */
+  text: z.string(),
+});
+export type KitChange = z.infer<typeof KitChange>;
+
+/** The age of this laptop's kits. Each `summary` is one or two sentences, with the age. */
+export const KitStatus = z.object({
+  /** The last kit that was packed and signed on this laptop. */
+  packed: z
+    .object({
+      number: z.int(),
+      made_at: z.string(),
+      folder: z.string(),
+      kept_at: z.string().nullable(),
+      /** The kit has encrypted content, but no key shares opened it when it was packed. */
+      lacks_key_shares: z.boolean(),
+      /** What has changed since. The kit is current if this is empty. */
+      changes: z.array(KitChange),
+      summary: z.string(),
+    })
+    .nullable(),
+  imported: z
+    .object({
+      number: z.int(),
+      made_at: z.string(),
+      systems: z.array(z.string()),
+      /** Its snapshots and secrets cannot be read until it is opened. */
+      is_locked: z.boolean(),
+      /** Null if no key shares open it. Only the key itself does then. */
+      opened_by: KitKey.nullable(),
+      summary: z.string(),
+    })
+    .nullable(),
+});
+export type KitStatus = z.infer<typeof KitStatus>;
+
+/** The result of opening the imported kit. */
+export const OpenedKit = z.object({
+  number: z.int(),
+  systems: z.array(z.string()),
+  secrets: z.int(),
+  /** One sentence for each share that was not used, because it is wrong or outdated. */
+  bad_shares: z.array(z.string()),
+});
+export type OpenedKit = z.infer<typeof OpenedKit>;

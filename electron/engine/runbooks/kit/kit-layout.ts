@@ -1,0 +1,65 @@
+/** The paths in a kit that `kit pack` writes. They are relative to the kit folder and use `/`. */
+
+export const KIT_PATHS = {
+  /** The public device key of the laptop that packed the kit. */
+  signer: 'signer.vkey',
+  /** What the kit carries, as `KitContents`. Kits from earlier releases do not have it. */
+  contents: 'contents.json',
+  /** Exists while the kit is being packed, so that a partial kit cannot be signed. */
+  incomplete: 'INCOMPLETE',
+  plan: 'recovery-plan.html',
+  addedRunbooks: 'runbooks/added',
+  /** Has the layout of the snapshots in a data folder. */
+  snapshots: 'snapshots',
+  /** The public key that everything in the kit is encrypted to. */
+  recipient: 'snapshots/recipient.txt',
+  /** An OCI image layout. It is not encrypted. */
+  images: 'snapshots/images',
+  secrets: 'secrets',
+  /** The SSH host keys of the backup stores, in OpenSSH format. */
+  knownHosts: 'known_hosts',
+  escrow: 'escrow',
+  /** Keys, custodians and public hashes. It contains no secret. */
+  register: 'escrow/register.json',
+  rebuild: 'rebuild',
+  tools: 'tools',
+} as const;
+
+export const kitSystemPath = (system: string): string => `${KIT_PATHS.snapshots}/systems/${system}`;
+
+/** The folder with `snapshot.json`, `files.tar.age` and `values.json.age`. */
+export const kitSnapshotPath = (system: string, id: string): string => `${kitSystemPath(system)}/${id}`;
+
+/** `age -d` prints the value of the system's secret, without a trailing newline. */
+export const secretPath = (system: string, secret: string): string => `${KIT_PATHS.secrets}/${system}/${secret}.age`;
+
+export type StorageKind = 's3' | 'sftp' | 'rclone';
+
+/** Returns the bucket, host or rclone remote of a backup's address, or null for a path. */
+export function storeOf(at: string): { kind: StorageKind; name: string } | null {
+  const [, scheme = '', name = ''] = /^(\w+):\/\/(?:[^/]*@)?([^/:]+)/u.exec(at) ?? [];
+  const kind = (['s3', 'sftp', 'rclone'] as const).find((known) => known === scheme.toLowerCase());
+  return kind === undefined ? null : { kind, name };
+}
+
+/**
+ * Returns the file with the credentials for a backup's address, or null for a path. `age -d` prints:
+ *
+ * - `s3://`: shell assignments of AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and of AWS_REGION and AWS_ENDPOINT_URL if
+ *   they came with the keys
+ * - `sftp://`: the private SSH key
+ * - `rclone://`: an rclone configuration file
+ */
+export function storageSecretPath(system: string, at: string): string | null {
+  const store = storeOf(at);
+  return store && secretPath(system, `${store.kind}-${store.name.toLowerCase().replace(/[^\w.-]/gu, '_')}`);
+}
+
+/** The file that `keys export` would write for this key. */
+export const publicHashesPath = (key: string): string => `${KIT_PATHS.escrow}/${key}.hashes`;
+
+/** A file that a rebuild without Blackstart needs. */
+export const rebuildPath = (system: string, name: string): string => `${KIT_PATHS.rebuild}/${system}/${name}`;
+
+/** @param platform Such as `linux-x64`. */
+export const stockToolsPath = (platform: string): string => `${KIT_PATHS.tools}/${platform}/bin`;
