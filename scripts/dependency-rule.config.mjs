@@ -19,7 +19,7 @@ const LAYERS = [
   ['recovery', 'incident comms copies tabletop run/rules run/steps run/unplanned run/manager'],
   ['reports', 'signed-pages run-report imported-runs replicate'],
   ['console', 'installation data-folder drill'],
-  ['system', 'cover sources refresh plan status'],
+  ['system', 'cover sources refresh plan status stock-steps'],
   ['console', 'nightly demo year tasks window'],
 ];
 export const FLOORS = LAYERS.flatMap(([room, folders]) =>

@@ -1,0 +1,69 @@
+/** The steps that a recovery without Blackstart begins and ends with, once for all systems. */
+import { KIT_PATHS } from '../../runbooks/kit/kit-layout.ts';
+import { type StockStep, stockStep } from './stock-step.ts';
+
+/** The programs of these steps that a Linux system may lack. */
+export const SHARED_PROGRAMS: readonly string[] = ['ssss-combine', 'age', 'age-keygen'];
+
+export interface SharedFacts {
+  /** How many share sheets reconstruct the kit's key. It is 1 for a sealed copy, and null if the key is not printed. */
+  threshold: number | null;
+}
+
+export function firstSteps({ threshold }: SharedFacts): StockStep[] {
+  return [
+    stockStep('Open a shell', {
+      text: [
+        'Use a Linux computer that can reach the backups and the new servers. Open bash as root, so that restored files keep their owners, and type all commands of this plan into that one shell.',
+        'After these commands, the shell prints FAILED whenever a command fails. Fix the cause and repeat the command before you continue.',
+      ],
+      commands: ['set -o pipefail', "trap 'echo FAILED' ERR", 'mkdir -p -m 700 ~/recovery && cd ~/recovery'],
+      variables: [{ name: 'KIT', meaning: 'the absolute path of the recovery kit', example: '/media/usb/kit' }],
+    }),
+    stockStep("Verify the kit's files", {
+      text: ['This detects a corrupt or missing file. It does not verify the signature of the kit.'],
+      commands: [`(cd "$KIT" && sed -nE 's/^(.{64})( [^ ]+){3} /\\1  /p' MANIFEST | sha256sum -c --quiet)`],
+      expect: 'No output.',
+    }),
+    stockStep("Install the kit's tools", {
+      text: [
+        `If the kit has no tools for this computer, install the packages ssss and age instead, and any other program that a later command lacks.`,
+      ],
+      commands: [
+        `cp -R "$KIT"/${KIT_PATHS.tools} . && chmod -R u+x ${KIT_PATHS.tools}`,
+        `PATH=$PATH:$(echo "$PWD"/${KIT_PATHS.tools}/linux-*/bin)`,
+      ],
+    }),
+    keyStep(threshold),
+  ];
+}
+
+function keyStep(threshold: number | null): StockStep {
+  const isShared = threshold !== null && threshold > 1;
+  const typed = 'When cat waits for input, type the key, which starts with AGE-SECRET-KEY. Press Enter, then Ctrl+D.';
+  const advice = isShared
+    ? `Collect ${threshold} share sheets of the snapshot key. When ssss-combine prompts, type each share on one line: its number, a hyphen, then the digits of all its lines. Omit the spaces and the Check column.`
+    : threshold === null
+      ? `The snapshot key had no share sheets when this plan was made. The kit cannot be opened without that key. ${typed}`
+      : `Open the sealed copy of the snapshot key. ${typed}`;
+  return stockStep(isShared ? 'Reconstruct the key' : 'Enter the key', {
+    text: [advice, 'The key is stored in memory, in the file that KEY names. It decrypts everything else in the kit.'],
+    commands: [
+      'RAM=$(mktemp -d -p /dev/shm) && KEY=$RAM/kit.key',
+      ...(isShared
+        ? [`ssss-combine -t ${threshold} 2> "$RAM"/combined`, `grep -ao 'AGE-SECRET-KEY.*' "$RAM"/combined > "$KEY"`]
+        : ['cat > "$KEY"']),
+      `age-keygen -y "$KEY" | cmp - "$KIT"/${KIT_PATHS.recipient} && echo correct`,
+    ],
+    expect: `correct. Otherwise there is a typo, so repeat this step.${threshold === null ? '' : ' Each sheet explains how to check its lines.'}`,
+  });
+}
+
+export function lastSteps(): StockStep[] {
+  return [
+    stockStep('Remove the keys and the unpacked backups', {
+      text: ['Do this when all systems are recovered. Then return the share sheets to their custodians.'],
+      commands: ['cd && rm -r "$RAM" ~/recovery && exit'],
+    }),
+  ];
+}

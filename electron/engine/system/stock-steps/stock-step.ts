@@ -1,0 +1,49 @@
+/** Recovery steps for standard tools, as plain data. The operator types all commands into one shell. */
+
+/** A value that cannot be known before the incident. The operator sets it with `NAME=value`. */
+export interface StockVariable {
+  name: string;
+  /** A noun phrase, such as "the folder of the kit". */
+  meaning: string;
+  example: string | null;
+}
+
+/** The fields are in reading order. */
+export interface StockStep {
+  title: string;
+  /** What the commands act on. Null for the operator's own computer, and for a manual step. */
+  where: string | null;
+  /** The runbook's own description, as Markdown. */
+  prose: string;
+  /** Paragraphs of plain text. */
+  text: string[];
+  /** One shell line each. A line that starts with `#` is advice. */
+  commands: string[];
+  expect: string | null;
+  /** Set after the commands have run. */
+  variables: StockVariable[];
+}
+
+export interface StockStage {
+  title: string;
+  steps: StockStep[];
+}
+
+export interface StockProcedure {
+  runbook: string;
+  title: string;
+  scenario: string;
+  isRebuild: boolean;
+  stages: StockStage[];
+}
+
+/** `name` is relative to the system's folder in the kit. The kit must encrypt the file if its name ends in `.age`. */
+export interface StockFile {
+  name: string;
+  bytes: Uint8Array;
+}
+
+export const stockStep = (title: string, fields: Partial<StockStep>): StockStep => ({
+  ...{ title, where: null, prose: '', text: [], commands: [], expect: null, variables: [] },
+  ...fields,
+});
