@@ -12,6 +12,7 @@ import type { Runbook } from '../../../contract/runbook.ts';
 import type { EventData, EventValue, Journal, JournalEvent, NewEvent } from '../../record/journal/journal.ts';
 import { withAddedServers } from '../../backup/contents/postgres/find-postgres.ts';
 import { findContactsFile, toolboxFolders } from '../../base/files/kit-place.ts';
+import { stockToolFolders } from '../../runbooks/kit/kit-layout.ts';
 import { reducePinEvents, KIT_PINNED, type PinnedTools } from '../../runbooks/kit/pins.ts';
 import { reduceOutage, ALL_SERVICES_UP, OUTAGE_EVENT_TYPE, type OutageStatus } from '../../record/outage/outage.ts';
 import { attestationRefusal } from '../../record/people/attestation-refusal.ts';
@@ -368,12 +369,14 @@ export function pickStoreVariables(
   );
 }
 
-/** Prepends the local toolbox and then the imported kit's toolbox to PATH. Servers from `kit add` are included too. */
+/** Puts the local toolbox and the kit's before PATH, and the kit's stock programs after it. Adds `kit add` servers. */
 export function withToolbox(env: Readonly<Record<string, string>>, dataDir: string): Record<string, string> {
   const path = env['PATH'] ?? '';
   return {
     ...env,
-    PATH: [...toolboxFolders(dataDir), ...withAddedServers(path, dataDir)].join(delimiter),
+    PATH: [...toolboxFolders(dataDir), ...withAddedServers(path, dataDir), ...stockToolFolders(dataDir)].join(
+      delimiter,
+    ),
   };
 }
 

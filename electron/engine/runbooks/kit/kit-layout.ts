@@ -1,4 +1,7 @@
 /** The paths in a kit that `kit pack` writes. They are relative to the kit folder and use `/`. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { kitRoot } from '../../base/files/kit-place.ts';
 
 export const KIT_PATHS = {
   /** The public device key of the laptop that packed the kit. */
@@ -61,5 +64,10 @@ export const publicHashesPath = (key: string): string => `${KIT_PATHS.escrow}/${
 /** A file that a rebuild without Blackstart needs. */
 export const rebuildPath = (system: string, name: string): string => `${KIT_PATHS.rebuild}/${system}/${name}`;
 
-/** @param platform Such as `linux-x64`. */
-export const stockToolsPath = (platform: string): string => `${KIT_PATHS.tools}/${platform}/bin`;
+/** The folder with the stock programs for this platform. Their launchers are in `bin/`. */
+export const STOCK_TOOLS_PATH = `${KIT_PATHS.tools}/${process.platform}-${process.arch}`;
+
+/** Returns the folders searched for programs after PATH, because an installed program receives updates. */
+export function stockToolFolders(dataDir: string): string[] {
+  return [join(kitRoot(dataDir), STOCK_TOOLS_PATH, 'bin')].filter((folder) => existsSync(folder));
+}

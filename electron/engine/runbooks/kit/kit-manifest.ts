@@ -141,12 +141,13 @@ const FOLDERS: Readonly<Record<string, KitKind>> = {
 };
 
 /**
- * Programs must be in the top-level `toolbox/`. Other kinds are detected from any parent folder or from the file name.
+ * Programs must be in the top-level `toolbox/` or `tools/`. Other kinds are detected from any parent folder or from
+ * the file name.
  */
 export function kitKindOf(path: string): KitKind {
   const parts = path.split('/');
   const name = parts.pop() ?? '';
-  if (parts[0] === 'toolbox') return 'tool';
+  if (parts[0] === 'toolbox' || parts[0] === 'tools') return 'tool';
   if (name.endsWith('.runbook.md')) return 'runbook';
   if (name === 'contacts.yaml') return 'contacts';
   return parts.flatMap((part) => (part === 'toolbox' ? [] : (FOLDERS[part] ?? [])))[0] ?? 'file';
