@@ -57,7 +57,7 @@ export const IncidentStart = IncidentRequest.extend({
   fenced: z.array(z.string()).optional(),
   /** Keyed by site: why to continue although the old site still answers, or cannot be probed. */
   old_site_reasons: z.record(z.string(), Reason).optional(),
-  /** Keyed by system: the id of the snapshot whose changes the operator has reviewed. */
+  /** Keyed by system: the id of the snapshot whose changes the operator has reviewed. A suspect one is ignored. */
   reviewed: Values.optional(),
 });
 export type IncidentStart = z.infer<typeof IncidentStart>;

@@ -11,6 +11,9 @@ import { proposeRestorePoint, selectRestorePoint } from '../../electron/contract
 import { DAY_MS, iso } from '../../electron/contract/wording.ts';
 import { proveOfferedCopy } from '../../electron/engine/console/tasks/prove-offered-copy.ts';
 import { prepareIncident } from '../../electron/engine/console/tasks/start-incident/prepare-incident.ts';
+import { recordStart } from '../../electron/engine/console/tasks/start-incident/record-start.ts';
+import { findIncident } from '../../electron/engine/recovery/incident/incidents.ts';
+import { START } from '../engine/console/tasks/start-incident/company.ts';
 import { readRestoreTimeline } from '../../electron/engine/console/tasks/restore-timeline.ts';
 import { commandFolder, errorOf } from '../support/command-folder.ts';
 import { KIM } from '../support/dated-copies.ts';
@@ -174,7 +177,7 @@ it('selects the snapshot from before the attack for a rebuild', async () => {
   await cli.run('runbook', 'add', join(cli.folder, 'shop'), '--link');
   const before = await storeSnapshot(cli.data, reading, { now: Date.parse(at('02:00')) - DAY_MS });
   // By its time alone, this one is the better match for the backup from 02:00.
-  await storeSnapshot(cli.data, reading, { now: Date.parse(at('04:10')) });
+  const suspect = await storeSnapshot(cli.data, reading, { now: Date.parse(at('04:10')) });
   const folder = openFolder(cli);
   const selectedSnapshot = async (time: string, content: () => string | Buffer) => {
     for (let file = 0; file < 20; file++) writeFileSync(join(cli.folder, `source/${file}.txt`), content());
@@ -193,4 +196,13 @@ it('selects the snapshot from before the attack for a rebuild', async () => {
     is_suspect: true,
     needs_review: false,
   });
+
+  await folder.people.enroll({ name: KIM.name, roles: ['operator'], passphrase: KIM.passphrase });
+  const recordedReview = async (snapshot: string) => {
+    const params = { shop: { snapshot } };
+    const request = { ...START, ...start, operator: KIM.name, passphrase: KIM.passphrase, outage_at: at('05:40') };
+    await recordStart(folder, { ...request, params, reviewed: { shop: snapshot } }, { pace: 'step' });
+    return findIncident(folder.journal, 'last').plans.get('shop-rebuild')?.reviewed;
+  };
+  expect([await recordedReview(before.id), await recordedReview(suspect.id)]).toEqual([before.id, undefined]);
 });

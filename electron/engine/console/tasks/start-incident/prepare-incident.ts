@@ -1,5 +1,4 @@
 /** Previews the start of an incident. It lists the backups, but connects to no target. */
-import { suspicionsOf, timeOfData } from '../../../../contract/copies.ts';
 import { EngineError, nullIfRefused } from '../../../../contract/errors.ts';
 import type {
   IncidentOutlook,
@@ -7,7 +6,6 @@ import type {
   SiteOutlook,
   SystemOutlook,
 } from '../../../../contract/incident-start.ts';
-import type { RunPreparation } from '../../../../contract/run-methods.ts';
 import { durationSeconds } from '../../../../contract/scalars.ts';
 import { isRebuild } from '../../../../contract/step.ts';
 import { findSuspicion } from '../../../../contract/suspicion.ts';
@@ -15,10 +13,8 @@ import { iso } from '../../../../contract/wording.ts';
 import type { CopyListings } from '../../../recovery/copies/offer-copies.ts';
 import { scheduleNodes } from '../../../recovery/incident/critical-path.ts';
 import { findWhatHappened } from '../../../recovery/incident/join-outage.ts';
-import { withExposedParams } from '../../../system/definition/open-values.ts';
-import { changesSinceAccepted, leadingRestore, selectSnapshot } from '../../../system/rebuild/select-snapshot.ts';
-import { SnapshotCatalog } from '../../../system/snapshot/catalog.ts';
 import type { DataFolder } from '../../data-folder/open-data-folder.ts';
+import { findSnapshot } from './find-snapshot.ts';
 import { type IncidentPlan, type PlannedSystem, planIncident } from './plan-incident.ts';
 import { listChoices, siteKeyOf } from './select-systems.ts';
 
@@ -80,27 +76,6 @@ async function prepareSystem(
     if (!(thrown instanceof EngineError)) throw thrown;
     return { run: null, problem: thrown.toEnvelope(), snapshot: null };
   }
-}
-
-/** The check of the target reports a snapshot that is missing or corrupt. */
-function findSnapshot(
-  { dataDir }: DataFolder,
-  { system, runbook, params }: PlannedSystem,
-  { copies }: RunPreparation,
-): SystemOutlook['snapshot'] {
-  if (!isRebuild(runbook)) return null;
-  const catalog = new SnapshotCatalog(dataDir);
-  const leading = leadingRestore(withExposedParams(runbook).steps)?.copy;
-  const chosen = copies.find(({ name }) => leading === `{{${name}}}`)?.chosen;
-  const madeAt = chosen == null ? null : timeOfData(chosen);
-  const suspicions = suspicionsOf(copies);
-  const snapshot = nullIfRefused(() => selectSnapshot(catalog, system, params['snapshot'] ?? '', madeAt, suspicions));
-  if (snapshot === null) return null;
-  const changes = changesSinceAccepted(catalog, snapshot);
-  const { id, taken_at } = snapshot;
-  return findSuspicion(suspicions, Date.parse(taken_at)) === undefined
-    ? { id, taken_at, changes, needs_review: changes?.length !== 0 }
-    : { id, taken_at, changes, needs_review: false, is_suspect: true };
 }
 
 function forecastEnds({ runs, options }: DataFolder, { mode }: IncidentRequest, { systems }: IncidentPlan) {

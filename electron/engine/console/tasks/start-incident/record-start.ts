@@ -26,6 +26,7 @@ import { siteOfHost } from '../../../system/definition/site-of.ts';
 import { selectSnapshot } from '../../../system/rebuild/select-snapshot.ts';
 import { SnapshotCatalog } from '../../../system/snapshot/catalog.ts';
 import type { DataFolder } from '../../data-folder/open-data-folder.ts';
+import { findSnapshot } from './find-snapshot.ts';
 import { type IncidentPlan, type PlannedSystem, planIncident } from './plan-incident.ts';
 import { listChoices, siteKeyOf } from './select-systems.ts';
 
@@ -37,7 +38,7 @@ export interface StartOptions {
   extendsNamedIncident?: boolean;
 }
 
-type ValidSystem = PlannedSystem & { reasons: StartReasons };
+type ValidSystem = PlannedSystem & { reasons: StartReasons; reviewed: string | undefined };
 
 export async function recordStart(
   folder: DataFolder,
@@ -124,23 +125,29 @@ async function validateSystems(
 }
 
 async function validateSystem(
-  { runs }: DataFolder,
+  folder: DataFolder,
   { request, listings, answers }: { request: IncidentStart; listings: CopyListings; answers: Answers | undefined },
   planned: PlannedSystem,
 ): Promise<ValidSystem> {
   if (planned.problem !== null) throw planned.problem;
+  const { runs } = folder;
   const { mode, outage_at, declared_at, operator, acknowledge_unsigned, proceed_not_ready } = request;
   const given = { acknowledge_unsigned, proceed_not_ready };
   const run: StartRequest = { id: planned.locator, mode, params: planned.params, outage_at, declared_at, operator };
   const params = await runs.validate({ ...run, ...given }, answers, listings);
+  const [isAlone, reviewed] = [request.systems.length === 1, request.reviewed?.[planned.system]];
+  const prepared = isAlone && reviewed === undefined ? null : await runs.prepare({ ...run, params }, listings);
   // A reason that was given for one system must not put a warning into the reports of the others.
-  const needs = request.systems.length === 1 ? null : (await runs.prepare({ ...run, params }, listings)).needs;
+  const needs = isAlone ? undefined : prepared?.needs;
   const reasons = {
     acknowledge_unsigned: needs?.includes('unsigned') === false ? undefined : acknowledge_unsigned,
     proceed_not_ready: needs?.includes('not-ready') === false ? undefined : proceed_not_ready,
     despite_dependencies: request.despite_dependencies,
   };
-  return { ...planned, params, reasons };
+  // A suspect snapshot is only reviewed in its run, which shows the reason for the suspicion.
+  const snapshot = prepared && findSnapshot(folder, { ...planned, params }, prepared);
+  const isReviewed = snapshot !== null && snapshot.id === reviewed && snapshot.is_suspect !== true;
+  return { ...planned, params, reasons, reviewed: isReviewed ? reviewed : undefined };
 }
 
 function requireAdmission(
@@ -219,9 +226,9 @@ function listNewMembers(
 
 function toSystemPlan(
   { runs, dataDir }: DataFolder,
-  { reviewed, mode, what }: IncidentStart,
+  { mode, what }: IncidentStart,
   joined: IncidentRecord | undefined,
-  { system, runbook, locator, site, target, params, assumed_up, reasons }: ValidSystem,
+  { system, runbook, locator, site, target, params, assumed_up, reasons, reviewed }: ValidSystem,
 ): Omit<SystemPlan, 'restore_point'> {
   const { front } = runbook;
   const snapshot =
@@ -235,7 +242,7 @@ function toSystemPlan(
     runbook: front.id,
     path: locator === front.id ? undefined : locator,
     earlier_runs: joined === undefined ? 0 : runsOfMember(joined, front.id, runs.incidentStates()).length,
-    ...{ site, target, params, assumed_up, reviewed: reviewed?.[system], what: readWhatHappened({ what }) },
+    ...{ site, target, params, assumed_up, reviewed, what: readWhatHappened({ what }) },
     services: services.length === 0 ? undefined : services,
     ...reasons,
   };
