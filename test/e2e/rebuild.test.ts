@@ -152,6 +152,15 @@ it('rebuilds on an empty host, although the window is killed', { timeout: 1_200_
   await form.getByText('Port 443/tcp is in use').waitFor(SLOW);
   await form.getByText(ESTIMATE.failed).waitFor();
   await look('problems');
+  const despite = form.getByLabel(CONFIRM.despitePreflight);
+  await despite.press('Space');
+  await write(page, form.getByLabel(SERVER.address(old.address)), `root@${fresh.address}:2`);
+  await page.keyboard.press('Tab');
+  await form.getByText(PREFLIGHT.unanswered).waitFor(SLOW);
+  expect.soft(await despite.isChecked()).toBe(false);
+  await write(page, form.getByLabel(SERVER.address(old.address)), `root@${fresh.address}`);
+  await page.keyboard.press('Tab');
+  await form.getByText('Port 443/tcp is in use').waitFor(SLOW);
   await fresh.run('kill "$(cat /run/squatter.pid)"');
   await press(page, form.getByRole('button', { name: 'Check again' }));
   await form.getByText('443 available').waitFor(SLOW);

@@ -70,15 +70,18 @@ export async function askReviews({ questions, request }: StartDraft, { systems }
   }
 }
 
-export async function askToBegin({ questions }: StartDraft, outlook: IncidentOutlook, check: IncidentCheck) {
+type Order = Pick<IncidentOutlook, 'systems' | 'finish_at' | 'is_within_rto'>;
+
+export async function askToBegin({ questions }: Pick<StartDraft, 'questions'>, outlook: Order, check: IncidentCheck) {
   for (const line of ['', ...describeOrder(outlook)]) questions.say(line);
-  const isBlocked = blocksStart(check);
+  // Each host key that is still listed was declined, so its target has not been checked.
+  const isBlocked = blocksStart(check) || check.host_keys.length > 0;
   const question = isBlocked ? 'Not all targets passed the pre-flight check. Start anyway?' : 'Start the recovery?';
   await questions.discardTypedLines();
   if (!(await askYesOrNo({ questions }, question, isBlocked ? 'no' : 'yes'))) throw new QuestionCancelled('declined');
 }
 
-export function describeOrder({ systems, finish_at, is_within_rto }: IncidentOutlook): string[] {
+export function describeOrder({ systems, finish_at, is_within_rto }: Order): string[] {
   const names = (list: readonly string[]): string => list.map(systemName).join(', ');
   const rows = systems.map(({ system, is_rebuild, target, after, assumed_up }, index) => {
     const facts = [

@@ -56,8 +56,8 @@ export function Confirmations({ plan: { outlook, check }, draft, onChange }: Dra
       {blocksStart(check.result) && (
         <CheckField
           label={CONFIRM.despitePreflight}
-          value={draft.despitePreflight}
-          onChange={(despitePreflight) => onChange({ despitePreflight })}
+          value={draft.despitePreflight === check.targets}
+          onChange={(isOn) => onChange({ despitePreflight: isOn ? check.targets : null })}
         />
       )}
     </>

@@ -84,7 +84,7 @@ function findMissing(plan: PreparedPlan, draft: StartDraft, operator: OperatorCh
   const refused = outlook.systems.find(({ problem }) => problem !== null);
   if (refused !== undefined) return MISSING.problem(refused.system);
   const runs = runsOf(plan).map(({ run }) => run);
-  const isBlocked = blocksStart(plan.check.result) && !draft.despitePreflight;
+  const isBlocked = blocksStart(plan.check.result) && draft.despitePreflight !== plan.check.targets;
   return missingToStart(runs, draft, operator, mode) ?? (isBlocked ? MISSING.preflight : null);
 }
 

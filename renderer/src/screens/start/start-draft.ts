@@ -24,7 +24,8 @@ export interface StartDraft {
   /** Whether the user has confirmed the current parameter values. */
   confirmed: boolean;
   withoutIsolation: boolean;
-  despitePreflight: boolean;
+  /** The targets for which the user has accepted a failed pre-flight check. */
+  despitePreflight: string | null;
   /** Whether a rehearsal joins the open incident that includes its runbooks. */
   joins: boolean;
   /** Reasons for starting unsigned, when not ready, and before the dependencies have recovered. */
@@ -38,7 +39,7 @@ export interface StartDraft {
 export const EMPTY_START_DRAFT: StartDraft = {
   ...{ outage: '', what: '', isAttack: null, point: null },
   ...{ servers: {}, addresses: {}, fenced: [], oldSiteReasons: {}, reviewed: {} },
-  ...{ confirmed: false, withoutIsolation: false, despitePreflight: false, joins: true },
+  ...{ confirmed: false, withoutIsolation: false, despitePreflight: null, joins: true },
   ...{ unsigned: '', notReady: '', despite: '', by: '' },
 };
 

@@ -109,7 +109,9 @@ export function useRecoveryPlan(selection: Selection, home: HomeView, draft: Sta
 
   const checked = mode === 'live' ? systems.filter((one) => canCheck(one, draft, outlook)) : [];
   const isChecked = checked.length > 0 && isListed && isSettled;
-  const check = usePreflight(isChecked ? { ...scope, ...describeTargets(checked, draft, values.judgedOf) } : null);
+  const targets = describeTargets(checked, draft, values.judgedOf);
+  const check = usePreflight(isChecked ? { ...scope, ...targets } : null);
+  const targetsKey = JSON.stringify(targets);
   const since = filled(outage) ?? iso(openedAt);
   const restore = useMemo(
     () => (timeline === null ? null : selectRestorePoint(timeline, point ?? since, since)),
@@ -122,7 +124,7 @@ export function useRecoveryPlan(selection: Selection, home: HomeView, draft: Sta
   return {
     ...{ mode, systems, values, timeline, proposed, point, restore, outlook, offered, incident, outage, since },
     ...{ isOutageKept, isListed, reload, requestWith },
-    check: { ...check, isComplete: checked.length === systems.length },
+    check: { ...check, isComplete: checked.length === systems.length, targets: targetsKey },
     error: listing.error ?? preview.error,
   };
 }

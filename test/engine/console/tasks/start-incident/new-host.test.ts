@@ -4,7 +4,13 @@ import { once } from 'node:events';
 import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
+import { PassThrough } from 'node:stream';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { z } from 'zod';
+import { QuestionCancelled } from '../../../../../electron/cli/question-cancelled.ts';
+import { askToBegin } from '../../../../../electron/cli/recover/ask-confirmations.ts';
+import { Questions } from '../../../../../electron/cli/run-in-terminal/questions.ts';
+import type { ProcessContext } from '../../../../../electron/cli/terminal.ts';
 import { NOTHING_SAID } from '../../../../../electron/contract/closing.ts';
 import { judgePreflight } from '../../../../../electron/contract/incident-check.ts';
 import { listKeepOffers } from '../../../../../electron/contract/keep-offers.ts';
@@ -110,6 +116,11 @@ describe.runIf(CAN_RUN_SSHD)('one new host', () => {
     const check = await checkIncident(folder, request);
     expect(check.host_keys).toMatchObject([{ fingerprint: host.fingerprint() }]);
     expect(judgePreflight(check).state).toBe('unanswered');
+    const [stdin, stderr] = [new PassThrough(), new PassThrough()];
+    const questions = new Questions(z.custom<ProcessContext>().parse({ stdin, stderr, env: {}, cwd: at() }));
+    stderr.on('data', (text) => String(text).includes('Start anyway? [y/N]') && stdin.write('\n'));
+    const afterDecliningKey = askToBegin({ questions }, await prepareIncident(folder, request), check);
+    await expect(afterDecliningKey).rejects.toBeInstanceOf(QuestionCancelled);
 
     const { id } = await conductor.start({ ...START, ...request });
     await waitFor(() => SYSTEMS.every((system) => member(system)?.needs_operator?.kind === 'host-key'));
