@@ -246,7 +246,7 @@ export const StepView = RunStepDocument.extend({
   by_hand: z.boolean().optional(), // marked as done manually; `assertions` shows what was verified
   substituted: z.boolean().optional(), // this rehearsal runs a different command than a live recovery
   verb: RebuildVerb.optional(), // set for a step of kind `rebuild`
-  is_conditional: z.boolean().optional(), // a pending step of a rebuild that is usually left out
+  is_conditional: z.boolean().optional(), // a pending step of a rebuild that is usually left out or already answered
   tty: z.boolean().optional(), // the program runs in its own terminal and accepts input
   /** The prompt for the operator, by step kind. */
   asks: z

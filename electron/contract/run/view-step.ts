@@ -4,7 +4,7 @@ import type { Audience } from '../runbook.ts';
 import type { RunStepDocument, TimelineSpan, StepView } from '../run.ts';
 import { durationSeconds } from '../scalars.ts';
 import { symptomRelevance, type ObservedFault } from '../suspect.ts';
-import { assertionsIn, ownPrograms, describeFallback } from '../step.ts';
+import { assertionsIn, isRebuild, ownPrograms, describeFallback } from '../step.ts';
 import { stepTimeWindow } from './step-time-window.ts';
 import { wholeSeconds, stepClockMs } from './clocks.ts';
 import { type BlobReference, BlobSchemas } from './events.ts';
@@ -176,7 +176,7 @@ export function viewStep(run: RunState, step: StepState, given: StepSources): St
     forecast: window === undefined ? null : { start: iso(window.start), end: iso(window.end) },
     ...placeInRun(run, step, sources),
     ...placeInLine(run, step, sources),
-    ...placeInRebuild(step),
+    ...placeInRebuild(run, step),
     ...(restoresService(run.plan, plan) ? { restores_service: true } : {}),
     ...(step.isSkippedByPerson && step.state === 'skipped' ? { by_person: true } : {}),
     ...(step.byHand === null ? {} : { by_hand: true }),
@@ -198,10 +198,15 @@ function isAboutToBeSimulated(run: RunState, step: StepState, sources: RunViewSo
   return isAhead && sources.simulates?.(step) === true;
 }
 
-function placeInRebuild({ state, plan: { block } }: StepState): Pick<StepView, 'verb' | 'is_conditional'> {
+function placeInRebuild(
+  run: RunState,
+  { state, plan: { block } }: StepState,
+): Pick<StepView, 'verb' | 'is_conditional'> {
+  // The fence is usually confirmed at the start of the incident.
+  const isRare = ONLY_IF_NEEDED.includes(block.when ?? '') || (block.id === 'fence' && isRebuild(run.plan));
   return {
     ...(block.at?.verb === undefined ? {} : { verb: block.at.verb }),
-    ...(state === 'pending' && ONLY_IF_NEEDED.includes(block.when ?? '') ? { is_conditional: true } : {}),
+    ...(state === 'pending' && isRare ? { is_conditional: true } : {}),
   };
 }
 

@@ -9,6 +9,7 @@ import {
   FORMATS_WITH_PASSPHRASE,
   isWholeKeyFormat,
 } from '../../../../../electron/contract/escrow.ts';
+import { bringIntoView } from '../../../components/bring-into-view.ts';
 import { CheckField, PassphraseField, SelectField, takeBytes, TextField } from '../../../components/Fields.tsx';
 import { FileButton } from '../../../components/FileButton.tsx';
 import { FormDialog, useForm } from '../../../components/FormDialog.tsx';
@@ -25,9 +26,6 @@ const SCHEMES: readonly EscrowFormat[] = [
   ...ShareScheme.options,
   ...KeyFormat.options.filter((format) => format !== 'kms-wrapped'),
 ];
-
-/** The form is taller than the window. */
-const bringIntoView = (element: HTMLElement | null): void => element?.scrollIntoView({ block: 'nearest' });
 
 export function EnrolKeyDialog({
   of,

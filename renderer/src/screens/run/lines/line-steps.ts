@@ -115,8 +115,6 @@ export function comingStops(
     .flatMap((line) =>
       openSteps(line).flatMap((step, index) => {
         const isStart = index === 0 && line.status === 'pending' && !isRebuild;
-        // The fence is usually confirmed at the start of the incident, and is otherwise asked within seconds.
-        if (isRebuild && step.id === 'fence' && step.state === 'pending') return [];
         if (step.forecast === null || step.is_conditional === true || !(isStart || needsPerson(step))) return [];
         const title = needsPerson(step) ? step.title : LINE_PANEL.startLine(line.title);
         return [{ step, title, at: Date.parse(step.forecast.start) }];

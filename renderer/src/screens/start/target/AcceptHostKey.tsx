@@ -1,6 +1,7 @@
 /** Asks the operator to compare the key of a host that this laptop does not know. */
 import type { HostKey } from '../../../../../electron/contract/host-key.ts';
 import type { Person } from '../../../../../electron/contract/record.ts';
+import { bringIntoView } from '../../../components/bring-into-view.ts';
 import { Button } from '../../../components/Buttons.tsx';
 import { ErrorMessage } from '../../../components/ErrorMessage.tsx';
 import { RadioField } from '../../../components/Fields.tsx';
@@ -15,8 +16,6 @@ interface AcceptHostKeyProps {
   people: readonly Person[];
   onAccepted(): void;
 }
-
-const bringIntoView = (element: HTMLElement | null): void => element?.scrollIntoView({ block: 'nearest' });
 
 export function AcceptHostKey({ hostKey: key, operator, people, onAccepted }: AcceptHostKeyProps) {
   const by = people.find(({ id }) => id === operator.person)?.name ?? '';
