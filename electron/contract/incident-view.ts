@@ -75,6 +75,8 @@ export const IncidentMember = z.object({
   /** Its start is recorded, so it starts by itself when its dependencies have recovered. */
   is_planned: z.literal(true).optional(),
   needs_operator: OperatorNeed.optional(),
+  /** The parameters that were changed in an aborted run. Another attempt keeps them. */
+  corrections: z.record(z.string(), z.string()).optional(),
 });
 export type IncidentMember = z.infer<typeof IncidentMember>;
 

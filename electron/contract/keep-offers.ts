@@ -17,7 +17,7 @@ export type KeepOffer = { id: string; runbook: string; words: string; cautions: 
  * Returns the parameter changes that also apply to future runs. Restore point selections and parameters of called
  * runbooks are excluded.
  */
-export function lastingChanges({ changed_values, copies, rebuild }: RunView): ChangedValue[] {
+function lastingChanges({ changed_values, copies, rebuild }: RunView): ChangedValue[] {
   const isOfRebuild = (name: string): boolean => rebuild !== undefined && name in REBUILD_PARAMS;
   const isRestorePoint = (name: string): boolean => name === RECOVERY_TIME || copies.some(({ slot }) => slot === name);
   return changed_values.filter(

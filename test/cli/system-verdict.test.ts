@@ -13,7 +13,7 @@ import {
 import { editSystem } from '../../electron/engine/console/tasks/edit-system.ts';
 import { SnapshotCatalog } from '../../electron/engine/system/snapshot/catalog.ts';
 import { readSystems } from '../../electron/engine/console/data-folder/systems-reader.ts';
-import { readHome } from '../../electron/engine/system/status/read-home.ts';
+import { loadHome } from '../../electron/engine/system/status/collect-home.ts';
 import { viewSystem } from '../../electron/engine/system/status/system-view.ts';
 import { recordNightlyRehearsal } from '../../electron/engine/system/status/rehearsals.ts';
 import type { CommandFolder } from '../support/command-folder.ts';
@@ -47,7 +47,7 @@ async function night(cli: CommandFolder) {
 async function pageOf(cli: CommandFolder) {
   const folder = openFolder(cli);
   const reader = readSystems(folder.options);
-  const [row] = readHome(reader, Date.now()).systems;
+  const [row] = (await loadHome(reader, Date.now())).systems;
   reader.close();
   if (row === undefined) throw new Error('The system is missing.');
   const view = viewSystem(folder, row);

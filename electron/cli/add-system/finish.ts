@@ -10,7 +10,7 @@ import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
 import { joinWithAnd } from '../../contract/wording.ts';
 import { findExisting } from '../../engine/console/tasks/add-system/scan-production.ts';
 import { planSigning, signFiles } from '../../engine/system/plan/save-plan.ts';
-import { readHome } from '../../engine/system/status/read-home.ts';
+import { loadHome } from '../../engine/system/status/collect-home.ts';
 import { printRow, printSinglePoints } from '../print-systems.ts';
 import { offerSigning } from '../prove/print-kept.ts';
 import type { AddContext } from './ask-source.ts';
@@ -40,7 +40,7 @@ export async function finishSystem(
   const added = mayRehearse ? await withProgress((search) => draft.addition.rehearse(saved, search)) : saved;
   const { system, rehearsal } = added;
   const own = findExisting(session.writer(), system);
-  const [row] = readHome(session.reader(), Date.now(), own?.runbooks ?? []).systems;
+  const [row] = (await loadHome(session.reader(), Date.now(), own?.runbooks ?? [])).systems;
   terminal.document({
     ...added,
     signed,

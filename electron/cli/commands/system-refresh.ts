@@ -10,7 +10,7 @@ import { recheckSnapshot } from '../../engine/system/status/recheck-snapshot.ts'
 import { refreshSystem } from '../../engine/system/refresh/refresh-system.ts';
 import { SnapshotCatalog } from '../../engine/system/snapshot/catalog.ts';
 import { compareSnapshots } from '../../engine/system/snapshot/changes.ts';
-import { readHome } from '../../engine/system/status/read-home.ts';
+import { loadHome } from '../../engine/system/status/collect-home.ts';
 import type { CopyProgress } from '../../engine/system/snapshot/write-snapshot.ts';
 import { CliCommand } from '../cli-command.ts';
 import { actorName } from '../escrow-input.ts';
@@ -58,7 +58,7 @@ export function refreshCommand(): CliCommand {
             const onStart = (): void => terminal.progress(`Checking the prerequisites of ${result.system}…`);
             await recheckSnapshot(folder, system.runbooks, { signal, onStart });
             signal.throwIfAborted();
-            printVerdict(session, result.system);
+            await printVerdict(session, result.system);
           }
         });
         terminal.document({ systems: results });
@@ -158,10 +158,10 @@ function printResult(terminal: Terminal, result: RefreshResult): void {
     );
 }
 
-function printVerdict({ terminal, folderOptions }: Session, system: string): void {
+async function printVerdict({ terminal, folderOptions }: Session, system: string): Promise<void> {
   const reader = readSystems(folderOptions);
   try {
-    const row = readHome(reader, Date.now()).systems.find((one) => one.system === system);
+    const row = (await loadHome(reader, Date.now())).systems.find((one) => one.system === system);
     if (row !== undefined) terminal.line(`  ${row.answer}: ${row.because}`);
   } finally {
     reader.close();

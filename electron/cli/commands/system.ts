@@ -1,5 +1,5 @@
 import { pluralize } from '../../contract/wording.ts';
-import { readHome } from '../../engine/system/status/read-home.ts';
+import { loadHome } from '../../engine/system/status/collect-home.ts';
 import { listSystems, validRunbooksOf } from '../../engine/console/tasks/find-system.ts';
 import { CliCommand } from '../cli-command.ts';
 import { paintAnswer, printSystem } from '../print-systems.ts';
@@ -27,16 +27,18 @@ function listCommand(): CliCommand {
   return new CliCommand('list')
     .description('list your systems, then the built-in examples unless they are hidden')
     .example('blackstart system list')
-    .handle(({ terminal, reader }) => {
+    .handle(async ({ terminal, reader }) => {
       const folder = reader();
       const named = listSystems(folder.library.inUse.list());
-      const rowsOf = (areExamples: boolean) =>
-        readHome(
-          folder,
-          Date.now(),
-          named.filter(({ isExample }) => isExample === areExamples).flatMap(validRunbooksOf),
+      const rowsOf = async (areExamples: boolean) =>
+        (
+          await loadHome(
+            folder,
+            Date.now(),
+            named.filter(({ isExample }) => isExample === areExamples).flatMap(validRunbooksOf),
+          )
         ).systems;
-      const [systems, examples] = [rowsOf(false), rowsOf(true)];
+      const [systems, examples] = [await rowsOf(false), await rowsOf(true)];
       const invalid = named.flatMap(({ id, entries }) =>
         entries.filter(({ runbook }) => runbook === null).map(({ path }) => ({ system: id, path })),
       );

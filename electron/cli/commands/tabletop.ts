@@ -95,10 +95,10 @@ function showCommand(): CliCommand {
     .option(...SHEET_OPTION)
     .option(...HANDOUT_OPTION)
     .example('blackstart tabletop show ransomware --fact insurer="Example Mutual"')
-    .handle((session, named: string, options: FactOptions & PaperFiles) => {
+    .handle(async (session, named: string, options: FactOptions & PaperFiles) => {
       const { terminal, folderOptions } = session;
       const file = openScenario(session, named);
-      const company = readCompany(folderOptions, readGivenFacts(options));
+      const company = await readCompany(folderOptions, readGivenFacts(options));
       const { facts } = company;
       const source = toPaperSource(createScenarioExercise(file, company, {}, folderOptions.clock.now()), []);
       const { plan, injects } = source;
@@ -175,7 +175,7 @@ async function runScenario(session: Session, name: string, options: ExerciseOpti
     throw new EngineError('usage', 'Option --answers is required for a scenario.', {
       hint: 'Provide a YAML file with participants, scores, ratings and notes, or run the exercise in the window.',
     });
-  const exercise = planTabletop(session.folderOptions, file, options, readGivenFacts(options));
+  const exercise = await planTabletop(session.folderOptions, file, options, readGivenFacts(options));
   const folder = await session.signing();
   return runInTerminal(session, folder, options, (answers) => {
     requireTabletopAnswers(answers, answersFile);

@@ -166,7 +166,7 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
     clock,
     find: (runbook) => library.find(runbook).runbook,
     expected: (runbook, mode) => runs.expectedRecoveryMs(runbook, mode),
-    runs: () => runs.incidentViews(),
+    runs: (ids) => runs.incidentViews(ids),
     recorded: (events) => runs.takeRecorded(events),
   });
   const source = { reader: journal, dataDir, clock, device };

@@ -47,7 +47,7 @@ export function readSystems(options: DataFolderOptions): SystemsReader {
     incidents: createIncidentReader({
       journal: reader,
       clock,
-      runs: () => readIncidentRunViews(reader, clock, dataDir),
+      runs: (ids) => readIncidentRunViews(reader, clock, dataDir, ids),
     }),
   };
 }

@@ -2,17 +2,20 @@
 import { alarmOf, type NightlyResult, type NightlySystem } from '../../../contract/nightly.ts';
 import { WORST_FIRST } from '../../../contract/proof-tree.ts';
 import { joinWithAnd, systemName } from '../../../contract/wording.ts';
-import { readHome } from '../../system/status/read-home.ts';
+import { loadHome } from '../../system/status/collect-home.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { readSystems } from '../data-folder/systems-reader.ts';
 
 export type SnapshotWork = Pick<NightlySystem, 'refresh' | 'rehearsal' | 'problems'>;
 
 /** @param work Keyed by system. */
-export function readNightlySystems({ options }: DataFolder, work: ReadonlyMap<string, SnapshotWork>): NightlySystem[] {
+export async function readNightlySystems(
+  { options }: DataFolder,
+  work: ReadonlyMap<string, SnapshotWork>,
+): Promise<NightlySystem[]> {
   const reader = readSystems(options);
   try {
-    return readHome(reader, options.clock.now()).systems.map(({ system, verdict, because, prerequisites }) => ({
+    return (await loadHome(reader, options.clock.now())).systems.map(({ system, verdict, because, prerequisites }) => ({
       ...{ system, verdict, because, prerequisites },
       ...(work.get(system) ?? { refresh: null, rehearsal: null, problems: [] }),
     }));

@@ -30,6 +30,7 @@ import { warn, unknown } from '../../backup/core/outcome.ts';
 import { describeAlarm, describeLastClean, findAlarm, RANSOMWARE } from '../../../contract/comparison.ts';
 import { matchesRestorePoint, readProofMarks } from '../../recovery/copies/proof-marks.ts';
 import { findRecoverableAt } from '../../recovery/copies/recoverable-at.ts';
+import type { Suspicions } from '../../recovery/copies/spread-suspicion.ts';
 import { factsOf } from '../../../contract/backup-facts.ts';
 import type { RefreshResult } from '../../../contract/snapshot.ts';
 import type { OwnSystemFile } from '../data-folder/own-system-files.ts';
@@ -66,12 +67,26 @@ export interface NightRequest {
   onSnapshot?: (system: string, doing: 'refresh' | 'check' | 'rehearse') => void;
 }
 
-type Night = NightRequest & { snapshots: SnapshotChecks };
+type Night = NightRequest & { snapshots: SnapshotChecks; suspicions(): Suspicions };
+
+/** Only a new alarm makes more backups suspect, so the suspicions are not read again without one. */
+function cacheSuspicions(folder: DataFolder): () => Suspicions {
+  let last: { alarms: number; suspicions: Suspicions } | undefined;
+  return () => {
+    const alarms = readProofMarks(folder.journal).filter(({ fault }) => fault === 'ransomware').length;
+    if (last?.alarms !== alarms) last = { alarms, suspicions: folder.suspicions() };
+    return last.suspicions;
+  };
+}
 
 /** Runs tests sequentially, so only one restore at a time needs disk space. A test that cannot run is `unknown`. */
 export async function proveAll(folder: DataFolder, given: NightRequest): Promise<NightlyResult> {
   // One instance serves the whole night, so the snapshot checks reuse what the restore tests found.
-  const request: Night = { ...given, snapshots: new SnapshotChecks(folder.dataDir) };
+  const request: Night = {
+    ...given,
+    snapshots: new SnapshotChecks(folder.dataDir),
+    suspicions: cacheSuspicions(folder),
+  };
   const { skip = [] } = request;
   const entriesBefore = folder.journal.head.size;
   const items: NightlyItem[] = [];
@@ -111,7 +126,7 @@ export async function proveAll(folder: DataFolder, given: NightRequest): Promise
     ...summarize(folder.options.clock, markSuspect(folder, items)),
     not_included: [...skipped, ...new Set(loose)],
   };
-  return withSystems(result, readNightlySystems(folder, work));
+  return withSystems(result, await readNightlySystems(folder, work));
 }
 
 async function examineSnapshots(
@@ -274,7 +289,7 @@ function warnOfWeakCheck(result: ProbeResult, check: OwnBackup['check']): ProbeR
 }
 
 /** Returns null if no test is due or there is no older backup. */
-async function proveOlder(folder: DataFolder, own: OwnBackup, request: NightRequest): Promise<ProbeResult | null> {
+async function proveOlder(folder: DataFolder, own: OwnBackup, request: Night): Promise<ProbeResult | null> {
   const { by, signal, olderEvery = OLDER_EVERY_DAYS } = request;
   if (olderEvery === 0) return null;
   // Subtract half a day, because last week's test ended at a slightly later time of day than this one starts.
@@ -291,7 +306,7 @@ async function proveOlder(folder: DataFolder, own: OwnBackup, request: NightRequ
     // A backup from a past attack must not trigger the alert again.
     const alarms = readProofMarks(folder.journal).filter(({ fault }) => fault === 'ransomware');
     const place = { at: backup.source.at, check: own.check.id };
-    const suspicions = folder.suspicions().get(own.runbook.front.system) ?? [];
+    const suspicions = request.suspicions().get(own.runbook.front.system) ?? [];
     const older = backup.copies
       .slice(1)
       .filter((one) => !alarms.some((mark) => matchesRestorePoint(mark, one, place)))

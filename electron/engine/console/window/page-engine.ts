@@ -18,7 +18,7 @@ import { EscrowHandlers, type KeyTarget } from './escrow-handlers.ts';
 import { decodeTextOrThrow } from '../../base/files/read-text-file.ts';
 import { readTimer } from '../data-folder/read-timer.ts';
 import { createHomeView, type HomeFacts } from '../../system/status/home-view.ts';
-import { readEscrowedKeys } from '../../system/status/read-escrowed-keys.ts';
+import { listEscrowedKeys } from '../../system/status/read-escrowed-keys.ts';
 import { readLaptopFacts } from '../../system/status/read-laptop-facts.ts';
 import { systemRow } from '../../system/status/system-row.ts';
 import { readOutageStatus } from '../../record/outage/outage.ts';
@@ -340,11 +340,11 @@ export class ConsoleEngine implements PageEngine {
 
   async #homeFacts(entries: readonly LibraryEntry[]): Promise<Omit<HomeFacts, 'examples'>> {
     const folders = this.#folders;
-    const { journal, people, dataDir } = folders.real;
+    const { journal, people, dataDir, escrow } = folders.real;
     const runbooks = entries.flatMap(({ runbook }) => runbook ?? []);
     const runs = folders.listLatestRunSummaries();
     return {
-      ...readLaptopFacts(journal, dataDir, readEscrowedKeys(journal, this.#options.clock.now())),
+      ...readLaptopFacts(journal, dataDir, listEscrowedKeys(escrow.host.registerState(), this.#options.clock.now())),
       runbooks,
       invalidRunbooks: entries.length - runbooks.length,
       runs,
@@ -358,7 +358,7 @@ export class ConsoleEngine implements PageEngine {
       suspicions: folders.real.suspicions(),
       now: this.#options.clock.now(),
       dead: readOutageStatus(journal).dead,
-      incidents: this.#conductor.list(),
+      incidents: this.#conductor.listCurrent(),
       readiness: new Map(
         runbooks.map((runbook) => [runbook.front.id, folders.ofRunbook(runbook.front.id).readiness.view(runbook)]),
       ),

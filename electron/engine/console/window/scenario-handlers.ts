@@ -34,8 +34,8 @@ export function scenarioHandlers(folder: DataFolder) {
       writeReport(path, findScenario(dataDir, id).text);
       return {};
     },
-    'scenario.paper': ({ paper, ...request }) => {
-      const exercise = planTabletop(options, findScenario(dataDir, request.id), request);
+    'scenario.paper': async ({ paper, ...request }) => {
+      const exercise = await planTabletop(options, findScenario(dataDir, request.id), request);
       return { html: renderExercisePaper(paper, toPaperSource(exercise, request.participants)) };
     },
     'scenario.start': async (request) => ({ run: (await startTabletop(folder, request)).id }),

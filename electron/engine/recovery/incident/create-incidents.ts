@@ -20,10 +20,14 @@ import {
   type ClosingRequest,
   type NewIncident,
 } from './incidents.ts';
+import { selectCurrent } from './left-down.ts';
+import { type IncidentRecord, readIncidents } from './read-incidents.ts';
 
 export interface IncidentReader {
   /** Returns open incidents first. Each group is sorted latest first. */
   list(): IncidentView[];
+  /** Like `list`, but only the incidents that can decide whether a system is down. The others' runs are not read. */
+  listCurrent(): IncidentView[];
   show(name: string): IncidentView;
   /** Returns the runs of the named incident, or of all incidents, oldest first. */
   runs(name?: string): RunView[];
@@ -48,8 +52,8 @@ export interface IncidentDeps {
   clock: Clock;
   find(runbook: string): Runbook;
   expected(runbook: string, mode: Mode): number | null;
-  /** Returns the runs that belong to an incident. */
-  runs(): RunView[];
+  /** Returns the runs of the given incidents, or of all. */
+  runs(incidents?: readonly string[]): RunView[];
   /** Notifies runs of entries that were appended on their behalf. */
   recorded(events: readonly JournalEvent[]): void;
 }
@@ -61,9 +65,11 @@ export function createIncidentReader({
 }: {
   journal: Pick<JournalReader, 'events'>;
   clock: Clock;
-  runs(): readonly RunView[];
+  runs: IncidentDeps['runs'];
 }): IncidentReader {
   const show = (name: string): IncidentView => viewIncidentByName(journal, name, runs(), clock.now());
+  const list = (records: readonly IncidentRecord[]): IncidentView[] =>
+    listIncidents(records, runs(records.map(({ id }) => id)), clock.now());
   return {
     show,
     runs(name) {
@@ -72,7 +78,8 @@ export function createIncidentReader({
       const { id } = findIncident(journal, name);
       return all.filter(({ incident }) => incident?.id === id).reverse();
     },
-    list: () => listIncidents(journal, runs(), clock.now()),
+    list: () => list(readIncidents(journal)),
+    listCurrent: () => list(selectCurrent(readIncidents(journal))),
     report: (name) => createIncidentReport(show(name), { now: clock.now(), laptop: hostname() }),
   };
 }

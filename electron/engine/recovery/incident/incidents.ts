@@ -321,12 +321,10 @@ export function viewIncidentByName(
 
 /** Returns open incidents first. Each group is sorted latest first. */
 export function listIncidents(
-  journal: Pick<JournalReader, 'events'>,
+  records: readonly IncidentRecord[],
   runs: readonly RunView[],
   now: number,
 ): IncidentView[] {
-  const views = readIncidents(journal)
-    .reverse()
-    .map((record) => viewIncident(record, runsOf(record.id, runs), now));
+  const views = records.toReversed().map((record) => viewIncident(record, runsOf(record.id, runs), now));
   return [...views.filter(({ state }) => state === 'open'), ...views.filter(({ state }) => state === 'closed')];
 }

@@ -26,3 +26,14 @@ export function findLeftDown(incidents: readonly IncidentView[], system: string)
     .toSorted((a, b) => Date.parse(b.opened.at) - Date.parse(a.opened.at))[0];
   return latest?.left_down?.includes(system) === true ? latest : undefined;
 }
+
+/** Selects the open incidents and, if one of them may have left a system down, the latest live one of each system. */
+export function selectCurrent(incidents: readonly IncidentRecord[]): IncidentRecord[] {
+  const live = incidents
+    .filter(({ mode }) => mode === 'live')
+    .toSorted((a, b) => Date.parse(a.opened.at) - Date.parse(b.opened.at));
+  const latest = new Map(live.flatMap((one) => one.members.map(({ system }) => [system, one] as const)));
+  const mayBeDown = [...latest].some(([system, { works }]) => works?.[system] !== 'yes');
+  const deciding = new Set(mayBeDown ? latest.values() : []);
+  return incidents.filter((one) => one.closed === null || deciding.has(one));
+}

@@ -47,16 +47,25 @@ function isChangingHost({ finished, order }: RunState): boolean {
   return finished === null && !isHandedOver && !isStuck;
 }
 
-/** Returns the parameters of the next attempt: those of the plan, with what the operator changed in the last attempt. */
-export function paramsOfNextAttempt(
+/** Returns the parameters that the operator changed since the system's start was recorded. */
+export function correctionsOf(
   incident: IncidentRecord,
-  { runbook, params, earlier_runs }: PlanRecord,
+  runbook: string,
   runs: readonly RunState[],
 ): Record<string, string> {
+  const { params = {}, earlier_runs = 0 } = incident.plans.get(runbook) ?? {};
   const changes = runsOfMember(incident, runbook, runs)
     .slice(earlier_runs)
     .flatMap(({ changedValues }) => changedValues)
     // A run can only be started with a called runbook's restore point, which the plan has pinned.
     .filter(({ name }) => !name.includes('/') || name in params);
-  return { ...params, ...Object.fromEntries(changes.map(({ name, now }) => [name, now])) };
+  return Object.fromEntries(changes.map(({ name, now }) => [name, now]));
+}
+
+export function paramsOfNextAttempt(
+  incident: IncidentRecord,
+  { runbook, params }: PlanRecord,
+  runs: readonly RunState[],
+): Record<string, string> {
+  return { ...params, ...correctionsOf(incident, runbook, runs) };
 }

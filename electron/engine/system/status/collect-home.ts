@@ -7,24 +7,19 @@ import { ownRunbooksIn } from '../../runbooks/format/examples.ts';
 import type { SystemsReader } from '../../console/data-folder/systems-reader.ts';
 import { listDueDrills } from '../../console/drill/due-drills.ts';
 import { readTimer } from '../../console/data-folder/read-timer.ts';
-import { type EscrowedKey, hasEnrolledKey } from './escrow-facts.ts';
+import { hasEnrolledKey } from './escrow-facts.ts';
 import { createHomeView } from './home-view.ts';
 import { readLaptopFacts } from './read-laptop-facts.ts';
 import { readSuspicions } from '../../console/data-folder/read-suspicions.ts';
 
-/** Like `readHome`, but loads the escrow register only if a key is enrolled. */
-export async function loadHome(folder: SystemsReader, now: number, runbooks?: readonly Runbook[]): Promise<HomeView> {
-  if (!hasEnrolledKey(folder.journal)) return collectHome(folder, now, [], runbooks);
-  const { readEscrowedKeys } = await import('./read-escrowed-keys.ts');
-  return collectHome(folder, now, readEscrowedKeys(folder.journal, now), runbooks);
-}
-
-export function collectHome(
+/** @param runbooks Defaults to all runbooks except the built-in examples. */
+export async function loadHome(
   folder: SystemsReader,
   now: number,
-  escrowed: readonly EscrowedKey[],
   runbooks: readonly Runbook[] = ownRunbooksIn(folder.library.list()),
-): HomeView {
+): Promise<HomeView> {
+  const escrow = hasEnrolledKey(folder.journal) ? await import('./read-escrowed-keys.ts') : null;
+  const escrowed = escrow?.readEscrowedKeys(folder.journal, now) ?? [];
   const runs = folder.runs.summaries();
   return createHomeView({
     ...readLaptopFacts(folder.journal, folder.dataDir, escrowed),
@@ -39,7 +34,7 @@ export function collectHome(
     hasProvenBackup: hasProvenBackup(folder.journal),
     hasTimer: readTimer(folder) !== null,
     dead: folder.outage().dead,
-    incidents: folder.incidents.list(),
+    incidents: folder.incidents.listCurrent(),
     findings: folder.improvementPlan().findings,
     marks: readProofMarks(folder.journal),
     suspicions: readSuspicions(folder),

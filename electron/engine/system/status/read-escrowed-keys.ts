@@ -7,8 +7,10 @@ import type { JournalReader } from '../../record/journal/journal.ts';
 import { type EscrowedKey, hasEnrolledKey, type PaperKey } from './escrow-facts.ts';
 
 export function readEscrowedKeys(journal: Pick<JournalReader, 'events'>, now: number): EscrowedKey[] {
-  if (!hasEnrolledKey(journal)) return [];
-  const register = readRegister(journal);
+  return hasEnrolledKey(journal) ? listEscrowedKeys(readRegister(journal), now) : [];
+}
+
+export function listEscrowedKeys(register: ReturnType<typeof readRegister>, now: number): EscrowedKey[] {
   return [...register.keys.values()].flatMap((key): EscrowedKey[] => {
     const view = keyView(register, key, now);
     const version = view.versions.find(({ state }) => state === 'current');

@@ -74,7 +74,7 @@ interface MemberPanelProps extends PanelProps {
 export function MemberPanel({ incident, runs, member, idle, heading, isCovered, reload, onDialog }: MemberPanelProps) {
   const { client } = useEngine();
   const { runbook, state, run, needs_operator: need } = member;
-  const { begin, openForm } = useStartMember(incident, runs, onDialog);
+  const { begin, openForm } = useStartMember(incident, onDialog);
   const retry = useAction(async () => {
     await client.call('incident.start-system', { id: incident.id, runbook }).finally(reload);
   });

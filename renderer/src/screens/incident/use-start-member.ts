@@ -1,20 +1,14 @@
 import type { IncidentMember, IncidentView } from '../../../../electron/contract/incident-view.ts';
-import { lastingChanges } from '../../../../electron/contract/keep-offers.ts';
 import { useNavigation } from '../../app/navigation.ts';
 import { recallValues } from '../start/param-values.ts';
 import type { IncidentDialog } from './IncidentDialogs.tsx';
-import type { IncidentRuns } from './use-incident.ts';
 
 /** Starts a system manually. A new attempt keeps the parameters that were corrected in the previous one. */
-export function useStartMember(incident: IncidentView, runs: IncidentRuns, onDialog: (dialog: IncidentDialog) => void) {
+export function useStartMember(incident: IncidentView, onDialog: (dialog: IncidentDialog) => void) {
   const { start } = useNavigation();
   const { mode, members } = incident;
-  const correctionsOf = ({ run }: IncidentMember): Record<string, string> => {
-    const view = runs.get(run?.id ?? '')?.view;
-    return Object.fromEntries(view === undefined ? [] : lastingChanges(view).map(({ name, now }) => [name, now]));
-  };
   const openForm = (member: IncidentMember): void => {
-    recallValues(member.runbook, mode, correctionsOf(member));
+    recallValues(member.runbook, mode, member.corrections ?? {});
     start({ runbook: member.runbook, mode });
   };
   const begin = (member: IncidentMember): void => {

@@ -167,6 +167,7 @@ it('leaves a system down that the operator says does not work, although its heal
   expect((await closeOutage(data, { id: 'last', by: 'Olga', reason: 'It is late', answers })).left_down).toEqual([
     'shop',
   ]);
+  expect(data.incidents.listCurrent()).toEqual(data.incidents.list().slice(0, 1));
   expect(data.incidents.markUp('shop', 'Olga').left_down).toBeUndefined();
 });
 

@@ -21,7 +21,7 @@ import { type DataFolderReader, readDataFolder } from '../../data-folder/read-da
 import { valuesFor } from '../../data-folder/run-readiness-checks.ts';
 import { listSystemBackups, type PlacedSystemBackup } from '../../data-folder/system-backups.ts';
 import { isEmulatedRun } from '../../drill/due-drills.ts';
-import { readHome } from '../../../system/status/read-home.ts';
+import { loadHome } from '../../../system/status/collect-home.ts';
 import { findOnlyPerson, type RecordedTask } from './only-person.ts';
 import { readPreparation } from './preparation.ts';
 import { movesDueDate } from '../../../../contract/tabletop/result.ts';
@@ -41,13 +41,13 @@ const Operated = z.object({ operator: z.object({ name: z.string() }) });
 const Seated = z.object({ name: z.string(), role: z.string() });
 
 /** Throws the same errors as `readDataFolder`. */
-export function readCompany(options: DataFolderOptions, more: GivenFacts = {}): CompanyView {
+export async function readCompany(options: DataFolderOptions, more: GivenFacts = {}): Promise<CompanyView> {
   const folder = readDataFolder(options);
   try {
     const preparation = readPreparation(options.dataDir);
     const given = withoutBlanks({ ...preparation.given, ...more });
     const runs = folder.runs.summaries();
-    const systems = listOwnSystems(folder, runs, options.clock.now());
+    const systems = await listOwnSystems(folder, runs, options.clock.now());
     const examples = listExampleIds(folder);
     const { keys } = folder.escrow().view;
     const people = listPeople(folder, systems, keys, options.clock.now());
@@ -103,9 +103,13 @@ function listExampleIds({ library }: DataFolderReader): Set<string> {
 }
 
 /** Sorts by severity, highest first, then by shortest RTO. */
-function listOwnSystems(folder: DataFolderReader, runs: readonly RunSummary[], now: number): OwnSystem[] {
+async function listOwnSystems(
+  folder: DataFolderReader,
+  runs: readonly RunSummary[],
+  now: number,
+): Promise<OwnSystem[]> {
   const own = withParts(ownRunbooksIn(folder.library.list()));
-  const systems = readHome(folder, now).systems.map((row) => {
+  const systems = (await loadHome(folder, now)).systems.map((row) => {
     const runbooks = own.filter(({ front }) => front.system === row.system);
     const isRecovery = (run: RunSummary): boolean =>
       isMeasuredRecovery(run) && runbooks.some((one) => one.front.id === run.runbook.id && !isEmulatedRun(one, run));

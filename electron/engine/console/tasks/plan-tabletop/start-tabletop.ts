@@ -20,13 +20,13 @@ import { keepPreparation, readPreparation } from './preparation.ts';
 import { parsePersonName, personId } from '../../../record/people/person-name.ts';
 
 /** Fills in the scenario with the current facts. */
-export function planTabletop(
+export async function planTabletop(
   options: DataFolderOptions,
   file: ScenarioFile,
   head: ExerciseHead,
   given: GivenFacts = {},
-): ScenarioExercise {
-  return createScenarioExercise(file, readCompany(options, given), head, options.clock.now());
+): Promise<ScenarioExercise> {
+  return createScenarioExercise(file, await readCompany(options, given), head, options.clock.now());
 }
 
 async function act({ runs }: DataFolder, { id }: LiveRun, action: FacilitatorAction): Promise<void> {
@@ -48,7 +48,7 @@ async function createTabletop(folder: DataFolder, { runbook, plan }: ScenarioExe
 export async function startTabletop(folder: DataFolder, request: TabletopRequest): Promise<LiveRun> {
   const { dataDir, options } = folder;
   for (const { name } of request.participants) personId(parsePersonName(name)); // Validate names first, so an invalid one cannot leave a partially created run.
-  const live = await createTabletop(folder, planTabletop(options, findScenario(dataDir, request.id), request));
+  const live = await createTabletop(folder, await planTabletop(options, findScenario(dataDir, request.id), request));
   for (const person of request.participants) await act(folder, live, { act: 'person', ...person, presence: 'here' });
   await act(folder, live, { act: 'start' });
   // Clear the participant list, so the next exercise starts with an empty one.

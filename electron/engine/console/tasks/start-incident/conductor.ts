@@ -17,6 +17,7 @@ import { admitRun } from '../../../recovery/incident/admit-run.ts';
 import { findIncident, requireOpenIncident, toEntry } from '../../../recovery/incident/incidents.ts';
 import { runsOf } from '../../../recovery/incident/join-outage.ts';
 import {
+  correctionsOf,
   isRecovered,
   listPendingPlans,
   listStartable,
@@ -148,11 +149,15 @@ export class IncidentConductor {
   }
 
   show(id: string): IncidentView {
-    return this.#withResume(this.#folder.incidents.show(id));
+    return this.#withNextSteps(this.#folder.incidents.show(id));
   }
 
   list(): IncidentView[] {
-    return this.#folder.incidents.list().map((view) => this.#withResume(view));
+    return this.#folder.incidents.list().map((view) => this.#withNextSteps(view));
+  }
+
+  listCurrent(): IncidentView[] {
+    return this.#folder.incidents.listCurrent().map((view) => this.#withNextSteps(view));
   }
 
   /** Resolves when no run is being created and no answer is due. Runs may still be at work. */
@@ -260,11 +265,16 @@ export class IncidentConductor {
     if (events.length > 0) this.#folder.journal.appendAll(events.map(toEntry));
   }
 
-  #withResume(view: IncidentView): IncidentView {
-    if (view.state === 'closed') return view;
+  /** Adds what another attempt would keep, and whether the incident must be resumed. */
+  #withNextSteps(stored: IncidentView): IncidentView {
+    if (stored.state === 'closed') return stored;
     const { journal, runs } = this.#folder;
-    const incident = findIncident(journal, view.id);
+    const incident = findIncident(journal, stored.id);
     const states = runsOf(incident, runs.incidentStates());
+    const members = stored.members.map((member) =>
+      member.state === 'ended' ? { ...member, corrections: correctionsOf(incident, member.runbook, states) } : member,
+    );
+    const view = { ...stored, members };
     const open = states.filter(({ finished }) => finished === null);
     if (open.some(({ id }) => runs.live(id) === null && runs.isActiveElsewhere(id))) return view;
     const hasUnstarted =

@@ -66,11 +66,16 @@ export function readRunViews(reader: JournalReader, clock: Clock, dataDir: strin
     .reverse();
 }
 
-/** Returns the views of the runs that belong to an incident, latest first. */
-export function readIncidentRunViews(reader: JournalReader, clock: Clock, dataDir: string): RunView[] {
+/** Returns the views of the runs of the given incidents, or of all, latest first. */
+export function readIncidentRunViews(
+  reader: JournalReader,
+  clock: Clock,
+  dataDir: string,
+  incidents?: readonly string[],
+): RunView[] {
   const index = new RunIndex(reader);
   return index
-    .incidentIds()
+    .incidentIds(incidents)
     .map((run) => createStoredRunView(index.runState(run), reader, clock, dataDir))
     .reverse();
 }

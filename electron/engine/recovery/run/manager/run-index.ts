@@ -128,10 +128,13 @@ export class RunIndex {
     return [...this.#open];
   }
 
-  /** Returns the IDs of readable runs that belong to an incident, oldest first. */
-  incidentIds(): readonly string[] {
+  /** Returns the IDs of the readable runs of the given incidents, or of all, oldest first. */
+  incidentIds(incidents?: readonly string[]): readonly string[] {
     this.#catchUp();
-    return this.#select().inIncidents;
+    return this.#select().inIncidents.filter((run) => {
+      const indexed = this.#runs.get(run);
+      return incidents?.includes((indexed?.over ?? indexed?.runState?.created)?.incident?.id ?? '') ?? true;
+    });
   }
 
   /** Resolves a full ID, a unique prefix or `last`. Throws EngineError `not-found` or `usage`. */

@@ -407,10 +407,10 @@ export class RunManager {
     return this.#index.latestSummaries((runState) => this.#summariseOpen(runState));
   }
 
-  /** Returns the views of the runs that belong to an incident, latest first. */
-  incidentViews(): RunView[] {
+  /** Returns the views of the runs of the given incidents, or of all, latest first. */
+  incidentViews(incidents?: readonly string[]): RunView[] {
     return this.#index
-      .incidentIds()
+      .incidentIds(incidents)
       .map((run) => this.view(run))
       .reverse();
   }

@@ -36,9 +36,9 @@ interface IncidentEndProps {
   onDialog(dialog: IncidentDialog): void;
 }
 
-function Actions({ incident, runs, onDialog }: IncidentEndProps) {
+function Actions({ incident, onDialog }: IncidentEndProps) {
   const { go } = useNavigation();
-  const { begin } = useStartMember(incident, runs, onDialog);
+  const { begin } = useStartMember(incident, onDialog);
   const { id, state, members } = incident;
   const only = members.length === 1 ? members[0]?.run?.id : undefined;
   const steps = only === undefined ? undefined : () => go({ screen: 'run', run: only });

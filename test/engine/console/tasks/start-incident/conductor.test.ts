@@ -84,6 +84,7 @@ it('shows a start that failed and a run that was aborted, and starts each again'
   await folder.runs.executeCommand(runOf('login').id, { do: 'change', ...change });
   await folder.runs.executeCommand(runOf('login').id, { do: 'abort', reason: 'Wrong server' });
   await waitFor(() => member('login')?.needs_operator?.kind === 'ended-run');
+  expect(member('login')?.corrections).toEqual({ [name]: value });
   rmSync(at('live', 'login'), { recursive: true, force: true });
   await conductor.startSystem({ id, runbook: 'login-restore' });
   await waitFor(() => member('login')?.needs_operator?.step === 'look');
