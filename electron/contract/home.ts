@@ -5,6 +5,7 @@ import { RunSummary } from './run/summary.ts';
 import { DrillKind, ActionItemStatus, ProofLevel, ReadinessState } from './vocabulary.ts';
 import { RansomwareAlarm } from './comparison.ts';
 import { Fix, Prerequisites, Verdict } from './prerequisites.ts';
+import { PlanStatus } from './recovery-plan.ts';
 import { RecoveryTime } from './recovery-time.ts';
 import { SourceKind } from './system.ts';
 import { Suspicion } from './suspicion.ts';
@@ -91,6 +92,8 @@ export const HomeView = z.object({
     has_kit: z.boolean().optional(),
   }),
   systems: z.array(SystemRow), // the user's own systems, without the examples
+  /** Whether the printed recovery plan is current. */
+  plan: PlanStatus.optional(),
   /** The number of runbooks that have errors and therefore belong to no system. */
   invalid_runbooks: z.int().optional(),
   /** The demo is not a system. `result` is that of its last completed run. */

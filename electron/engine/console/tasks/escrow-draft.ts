@@ -178,9 +178,9 @@ export class EscrowDraft {
 
   #release(to: SheetTarget, place: string | null, only?: number): SheetContent[] {
     const numbers = this.#sheets.map((_, at) => at + 1).filter((number) => (only ?? number) === number);
-    this.#host.journal.append(
-      toEscrowEvent('escrow.printing', { key: this.chosen.key, sheets: numbers, to, place, by: this.plan.by }),
-    );
+    const { by, organisation } = this.plan;
+    const printing = { key: this.chosen.key, sheets: numbers, to, place, by, organisation: organisation ?? undefined };
+    this.#host.journal.append(toEscrowEvent('escrow.printing', printing));
     return this.#sheets.filter((_, at) => numbers.includes(at + 1));
   }
 }

@@ -11,7 +11,7 @@ import {
 import { writeReport } from '../../reports/run-report/write-report.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { readCompany } from '../tasks/plan-tabletop/company-facts.ts';
-import { keepPreparation } from '../tasks/plan-tabletop/preparation.ts';
+import { keepPreparation } from '../../recovery/tabletop/scenario/preparation.ts';
 import { planTabletop, startTabletop } from '../tasks/plan-tabletop/start-tabletop.ts';
 import type { Handlers } from './serve-page.ts';
 

@@ -89,6 +89,7 @@ export const SheetsPrintingEvent = z.object({
   to: SheetTarget,
   place: z.string().nullable(),
   by: Name,
+  organisation: z.string().optional(),
 });
 export const CustodySetEvent = z.object({ ...generation, x: z.int(), custody: Custody, by: Name });
 export const CustodianAwayEvent = z.object({ custodian: Name, away: z.boolean(), until: Day.nullable(), by: Name });

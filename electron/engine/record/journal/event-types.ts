@@ -8,6 +8,8 @@ const BY_TOPIC = {
   clock: ['jump', 'rollback'],
   report: ['completed', 'issued', 'signed'],
   page: ['signed'],
+  plan: ['printed'],
+  organisation: ['named'],
   finding: ['raised', 'changed', 'secrets-listed'],
   replication: ['started', 'done', 'failed'],
   incident: [

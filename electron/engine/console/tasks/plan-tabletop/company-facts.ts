@@ -23,7 +23,7 @@ import { listSystemBackups, type PlacedSystemBackup } from '../../data-folder/sy
 import { isEmulatedRun } from '../../drill/due-drills.ts';
 import { loadHome } from '../../../system/status/collect-home.ts';
 import { findOnlyPerson, type RecordedTask } from './only-person.ts';
-import { readPreparation } from './preparation.ts';
+import { readPreparation } from '../../../recovery/tabletop/scenario/preparation.ts';
 import { movesDueDate } from '../../../../contract/tabletop/result.ts';
 import { nameKey } from '../../../record/people/person-name.ts';
 

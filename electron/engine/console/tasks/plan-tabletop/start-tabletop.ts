@@ -16,7 +16,7 @@ import { findScenario, type ScenarioFile } from '../../../recovery/tabletop/scen
 import type { DataFolderOptions } from '../../data-folder/folder-options.ts';
 import type { DataFolder } from '../../data-folder/open-data-folder.ts';
 import { readCompany } from './company-facts.ts';
-import { keepPreparation, readPreparation } from './preparation.ts';
+import { keepPreparation, readPreparation } from '../../../recovery/tabletop/scenario/preparation.ts';
 import { parsePersonName, personId } from '../../../record/people/person-name.ts';
 
 /** Fills in the scenario with the current facts. */

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { Preparation } from '../../../../contract/scenario/scenario.ts';
 import { createPrivateFolder, withDiskErrors, writeFileDurably } from '../../../base/files/durable-file.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
-import { ownScenarioFolder } from '../../../recovery/tabletop/scenario/scenario-files.ts';
+import { ownScenarioFolder } from './scenario-files.ts';
 
 const fileIn = (dataDir: string): string => join(ownScenarioFolder(dataDir), 'preparation.json');
 

@@ -1,0 +1,83 @@
+/** The plan's first page: what to do first, and the contents. */
+import type { Element } from 'hast';
+import { h } from 'hastscript';
+import type { PlanGap } from '../../../contract/recovery-plan.ts';
+import { formatUtcDateTime, joinWithAnd, pluralize } from '../../../contract/wording.ts';
+import { sheetHeader } from '../../base/document/sheet.ts';
+import type { PlanFacts } from './plan-facts.ts';
+import { describeKit, describeQuorum, OVERVIEW, sectionNumber, sectionOfSystem } from './shared-parts.ts';
+
+/** A longer list would push the signature off the page. */
+const MOST_NAMED = 3;
+
+const item = (command: string, ...rest: (string | Element)[]): Element => h('li', [h('b', command), ' ', ...rest]);
+
+function describeCall({ systems }: PlanFacts): string {
+  const people = systems.flatMap(({ audiences }) => audiences.flatMap((one) => one.people));
+  const phones = [...new Set(people.flatMap(({ name, phone }) => (phone === null ? [] : `${name} (${phone})`)))];
+  const rest = `The contacts are in section ${sectionNumber('contacts')}.`;
+  return phones.length === 0 ? rest : `Start with ${joinWithAnd(phones.slice(0, MOST_NAMED))}. ${rest}`;
+}
+
+function describeShares({ keys, systems }: PlanFacts): string {
+  const used = keys.filter(({ key }) => systems.some(({ secrets }) => secrets.some((one) => one.escrowed.includes(key))));
+  const named = used.slice(0, MOST_NAMED).flatMap(({ title, versions }) =>
+    versions.slice(0, 1).map((version) => {
+      const holders = version.shares.flatMap(({ custodian, unusable }) => (unusable === null ? (custodian ?? []) : []));
+      return `${title}: ${describeQuorum(version)}${holders.length === 0 ? '' : `, from ${joinWithAnd(holders)}`}.`;
+    }),
+  );
+  return used.length === 0
+    ? 'No system has key shares. The section of each system says where its keys are.'
+    : `${named.join(' ')} Section ${sectionNumber('keys')} lists every share and its location.`;
+}
+
+function describeOrder(facts: PlanFacts): string {
+  const [first] = facts.systems;
+  if (first === undefined) return 'This plan has no systems.';
+  const start = `${first.title} in section ${sectionOfSystem(facts, first.id)}`;
+  return facts.systems.length === 1
+    ? `Follow the steps for ${start}.`
+    : `Follow the order in section ${sectionNumber('order')}, and skip what still works. It starts with ${start}.`;
+}
+
+function listFirstActions(facts: PlanFacts): Element[] {
+  return [
+    item('Note the time, and call for help.', `Agree on who leads the recovery. ${describeCall(facts)}`),
+    item(
+      'If an attack is possible, disconnect the affected hosts.',
+      'Do not wipe them. Recover onto a new host, from a backup that is older than the first sign of the attack.',
+    ),
+    item('Get the recovery kit.', describeKit(facts.kit)),
+    item('Collect the key shares.', describeShares(facts)),
+    item(
+      'If you have Blackstart, let it run the recovery:',
+      h('code', 'blackstart recover'),
+      '. On another laptop, import the kit first. Trust the kit only if Blackstart shows the key fingerprint at the bottom of this page.',
+    ),
+    item('Otherwise, recover with standard commands.', describeOrder(facts)),
+  ];
+}
+
+export function renderFirstPage(facts: PlanFacts, title: string, id: string, gaps: readonly PlanGap[]): Element[] {
+  const titles = [...Object.values(OVERVIEW), ...facts.systems.map((system) => system.title)];
+  const warning = `This plan has ${pluralize(gaps.length, 'known gap', 'known gaps')}.`;
+  return [
+    sheetHeader(
+      title,
+      `Created ${formatUtcDateTime(facts.at)} on ${facts.hostname} (“this laptop”). Plan ID ${id}. It contains no secrets, but names people and hosts.`,
+    ),
+    h('div.plan', [
+      h('h2', 'What to do first'),
+      h('ol.first', listFirstActions(facts)),
+      ...(gaps.length === 0
+        ? []
+        : [h('p.gap', [h('b', warning), ` Read section ${sectionNumber('gaps')} before you rely on it.`])]),
+      h('h2', 'Contents'),
+      h(
+        'ol.contents',
+        titles.map((text, index) => h('li', h('a', { href: `#section-${index + 1}` }, `${index + 1}. ${text}`))),
+      ),
+    ]),
+  ];
+}

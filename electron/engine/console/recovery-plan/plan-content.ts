@@ -1,0 +1,134 @@
+/** Reads what the plan says until someone changes it. Measurements are not part of this, so they never outdate it. */
+import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
+import type { Keeper } from '../../../contract/paper-alone.ts';
+import { dependenciesOf, recoveryOrder } from '../../../contract/recovery-order.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import { optionalSeconds } from '../../../contract/scalars.ts';
+import { SNAPSHOT_KEY } from '../../../contract/snapshot.ts';
+import { type SourceKind, sourceKindOf } from '../../../contract/system.ts';
+import { systemName } from '../../../contract/wording.ts';
+import { readWhereabouts } from '../../record/credentials/whereabouts.ts';
+import { keyFingerprint } from '../../record/journal/hash-to-words.ts';
+import { ownRunbooksIn } from '../../runbooks/format/examples.ts';
+import { siteOfSystem } from '../../system/definition/site-of.ts';
+import type { FilledRunbook } from '../../system/status/filled-runbook.ts';
+import { readEscrowedKeys } from '../../system/status/read-escrowed-keys.ts';
+import { listRecoveryNeeds, type Need } from '../../system/status/recovery-needs.ts';
+import type { SystemsReader } from '../data-folder/systems-reader.ts';
+import { readDeviceVkey } from '../data-folder/trusted-keys.ts';
+import { fillLastingValues, listPlannedBackups, type PlannedBackup } from './plan-backups.ts';
+import { listPlannedAudiences, type PlannedAudience } from './plan-contacts.ts';
+import { listPlannedKeys, type PlannedKey } from './plan-keys.ts';
+import { type PlanKit, readPlanKit } from './plan-kit.ts';
+
+export type PlanSources = Pick<SystemsReader, 'dataDir' | 'journal' | 'library'>;
+
+export interface PlannedSecret {
+  name: string;
+  title: string;
+  /** The ids of the escrowed keys that give it. */
+  escrowed: string[];
+  kept: Keeper[];
+  /** A kit carries it, because this laptop can read it without asking. */
+  isForKit: boolean;
+}
+
+export interface PlannedSystem {
+  id: string;
+  title: string;
+  owner: string;
+  source: SourceKind | null;
+  /** The production host or cluster. */
+  site: string | null;
+  /** May name systems that are not on this laptop. */
+  dependsOn: string[];
+  objectives: { rto_s: number | null; rpo_s: number | null }[];
+  backups: PlannedBackup[];
+  secrets: PlannedSecret[];
+  audiences: PlannedAudience[];
+  procedures: string[];
+}
+
+export interface PlanContent {
+  /** In recovery order. */
+  systems: PlannedSystem[];
+  keys: PlannedKey[];
+  kit: PlanKit | null;
+  /** Null before the first start. */
+  fingerprint: string | null;
+}
+
+function toSecret({ secret: name, ways }: Need, runbooks: readonly FilledRunbook[]): PlannedSecret[] {
+  if (name === undefined) return [];
+  const specs = runbooks.flatMap(({ runbook, fill }) => {
+    const spec = runbook.front.secrets?.[name];
+    return spec === undefined ? [] : { ...spec, prompt: fill(spec.prompt ?? name) };
+  });
+  const title = name === SNAPSHOT_KEY ? 'Snapshot key' : specs.find(({ prompt }) => !prompt.includes('{{'))?.prompt;
+  const isStored = specs.some(({ sources }) => sources.some((source) => source !== 'prompt' && !('escrow' in source)));
+  return [
+    {
+      name,
+      title: title ?? name,
+      escrowed: ways.flatMap((way) => (way.kind === 'paper' ? way.name : [])),
+      kept: ways.flatMap(({ kind, name: at }) => (kind === 'paper' || kind === 'laptop' ? [] : { kind, name: at })),
+      // The snapshot key opens the kit, so it cannot be in it.
+      isForKit: isStored && name !== SNAPSHOT_KEY,
+    },
+  ];
+}
+
+function planSystem(id: string, filled: readonly FilledRunbook[], needs: readonly Need[], now: number): PlannedSystem {
+  const runbooks = filled.map(({ runbook }) => runbook);
+  const definition = runbooks.find(({ system }) => system !== undefined)?.system?.definition;
+  return {
+    id,
+    title: definition?.title ?? systemName(id),
+    owner: [...new Set(runbooks.map(({ front }) => front.owner))].join(', '),
+    source: definition?.snapshot === undefined ? null : sourceKindOf(definition.snapshot),
+    site: siteOfSystem(runbooks),
+    dependsOn: [...new Set(definition?.depends_on)].sort(),
+    objectives: runbooks.map(({ front: { targets } }) => ({
+      rto_s: optionalSeconds(targets?.rto),
+      rpo_s: optionalSeconds(targets?.rpo),
+    })),
+    backups: listPlannedBackups(filled),
+    secrets: needs.flatMap((need) => toSecret(need, filled)),
+    audiences: listPlannedAudiences(filled, now),
+    procedures: runbooks.map(({ sha256 }) => sha256),
+  };
+}
+
+/** Where the dependencies allow it, the shortest RTO comes first. */
+function inRecoveryOrder(systems: readonly PlannedSystem[]): PlannedSystem[] {
+  const rto = ({ objectives }: PlannedSystem): number =>
+    Math.min(...objectives.map(({ rto_s }) => rto_s ?? Number.MAX_SAFE_INTEGER));
+  const urgent = systems.toSorted((a, b) => rto(a) - rto(b) || compareCodeUnits(a.id, b.id));
+  const graph = dependenciesOf(urgent.map(({ id, dependsOn }) => ({ system: id, depends_on: dependsOn })));
+  return recoveryOrder(graph).flatMap((id) => systems.filter((system) => system.id === id));
+}
+
+export const listPlannedRunbooks = ({ library }: PlanSources): Runbook[] =>
+  ownRunbooksIn(library.list()).sort((a, b) => compareCodeUnits(a.front.id, b.front.id));
+
+export async function readPlanContent(folder: PlanSources, now: number): Promise<PlanContent> {
+  const { dataDir, journal } = folder;
+  const filled = listPlannedRunbooks(folder).map((runbook) => fillLastingValues(runbook, dataDir));
+  // The laptop's own storage is left out, because the plan is for the day on which it is gone.
+  const needs = listRecoveryNeeds(filled, {
+    mounts: [],
+    escrowed: readEscrowedKeys(journal, now),
+    isInKeychain: () => false,
+    keptOf: readWhereabouts(journal),
+  });
+  const systems = [...Map.groupBy(filled, ({ runbook }) => runbook.front.system)].map(([id, own]) =>
+    planSystem(id, own, needs.find(({ system }) => system === id)?.needs ?? [], now),
+  );
+  const vkey = readDeviceVkey(dataDir);
+  return {
+    systems: inRecoveryOrder(systems),
+    keys: listPlannedKeys(journal, now),
+    kit: readPlanKit(folder),
+    fingerprint: vkey === null ? null : keyFingerprint(vkey),
+  };
+}

@@ -1,0 +1,54 @@
+/** Adds today's measurements and warnings to the plan's content. */
+import { hostname } from 'node:os';
+import type { EscrowKeyView } from '../../../contract/escrow-register.ts';
+import type { SystemRow } from '../../../contract/home.ts';
+import type { PaperWarning } from '../../../contract/paper-alone.ts';
+import { iso } from '../../../contract/wording.ts';
+import { readMountTable } from '../../base/files/mount-table.ts';
+import { formatRegisterForDisplay } from '../../escrow/register/view-register.ts';
+import { isExample } from '../../runbooks/format/examples.ts';
+import { loadHome } from '../../system/status/collect-home.ts';
+import type { DataFolderReader } from '../data-folder/read-data-folder.ts';
+import { readOrganisation } from './organisation.ts';
+import type { LaptopStorage } from './plan-backups.ts';
+import { listPlannedRunbooks, type PlanContent, readPlanContent } from './plan-content.ts';
+import { listLaptopFolders } from './safe-text.ts';
+
+export interface PlanFacts extends PlanContent {
+  at: string;
+  organisation: string | null;
+  hostname: string;
+  laptop: LaptopStorage;
+  /** Keyed by system. */
+  rows: ReadonlyMap<string, SystemRow>;
+  keyViews: readonly EscrowKeyView[];
+  keyWarnings: readonly PaperWarning[];
+  /** The number of runbooks that have errors, and are therefore not in the plan. */
+  invalidRunbooks: number;
+  alteredRunbooks: { system: string; title: string; id: string }[];
+}
+
+export async function readPlanFacts(
+  folder: DataFolderReader,
+  now: number,
+  keyWarnings: readonly PaperWarning[],
+): Promise<PlanFacts> {
+  const entries = folder.library.list().filter((entry) => !isExample(entry));
+  const { systems } = await loadHome(folder, now);
+  return {
+    ...(await readPlanContent(folder, now)),
+    at: iso(now),
+    organisation: readOrganisation(folder),
+    hostname: hostname(),
+    laptop: { mounts: readMountTable(), folders: listLaptopFolders(folder.dataDir, listPlannedRunbooks(folder)) },
+    rows: new Map(systems.map((row) => [row.system, row])),
+    keyViews: formatRegisterForDisplay(folder.escrow().view).keys,
+    keyWarnings,
+    invalidRunbooks: entries.filter(({ runbook }) => runbook === null).length,
+    alteredRunbooks: entries.flatMap(({ runbook, signature }) => {
+      if (runbook === null || signature.state !== 'altered') return [];
+      const { system, title, id } = runbook.front;
+      return { system, title, id };
+    }),
+  };
+}

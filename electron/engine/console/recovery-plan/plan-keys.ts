@@ -1,0 +1,60 @@
+/** Who holds the shares of each escrowed key. The register contains no share, so neither does this. */
+import type { KeyVersionView, ShareRow } from '../../../contract/escrow-register.ts';
+import { readRegister } from '../../escrow/register/register.ts';
+import { keyView } from '../../escrow/register/view-register.ts';
+import type { JournalReader } from '../../record/journal/journal.ts';
+
+export interface PlannedShare {
+  slot: string;
+  custodian: string | null;
+  deputy: string | null;
+  place: string | null;
+  /** Why the share does not count towards the threshold. */
+  unusable: 'lost' | 'revoked' | 'failed' | null;
+}
+
+export interface PlannedKeyVersion {
+  version: number;
+  generation: number;
+  /** The day of the rotation, for a version that only older backups need. */
+  until: string | null;
+  threshold: number;
+  total: number;
+  isInKms: boolean;
+  shares: PlannedShare[];
+}
+
+export interface PlannedKey {
+  key: string;
+  title: string;
+  /** Latest first, without retired versions. */
+  versions: PlannedKeyVersion[];
+}
+
+function toShare({ slot, custody, state }: ShareRow): PlannedShare {
+  return {
+    slot,
+    custodian: custody?.custodian ?? null,
+    deputy: custody?.deputy ?? null,
+    place: custody?.place ?? null,
+    unusable: state === 'lost' || state === 'revoked' || state === 'failed' ? state : null,
+  };
+}
+
+function toVersion({ version, generation, until, threshold, total, kms, shares }: KeyVersionView): PlannedKeyVersion {
+  return {
+    ...{ version, generation, threshold, total },
+    until: until?.slice(0, 10) ?? null,
+    isInKms: kms !== null,
+    shares: shares.map(toShare),
+  };
+}
+
+export function listPlannedKeys(journal: Pick<JournalReader, 'events'>, now: number): PlannedKey[] {
+  const register = readRegister(journal);
+  return [...register.keys.values()].flatMap((registered) => {
+    const { key, title, versions } = keyView(register, registered, now);
+    const inUse = versions.filter(({ state }) => state !== 'retired').map(toVersion);
+    return inUse.length === 0 ? [] : { key, title, versions: inUse };
+  });
+}

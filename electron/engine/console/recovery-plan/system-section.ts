@@ -1,0 +1,74 @@
+/** The plan's section for one system. It repeats what the operator needs, so that it can be handed to one person. */
+import type { Element } from 'hast';
+import { h } from 'hastscript';
+import { describeKeepers } from '../../../contract/paper-alone.ts';
+import type { PlanGap } from '../../../contract/recovery-plan.ts';
+import { joinWithAnd } from '../../../contract/wording.ts';
+import { renderPairs, renderTable } from '../../base/document/render-part.ts';
+import { secretPath } from '../../runbooks/kit/kit-layout.ts';
+import { describeAddress } from './plan-backups.ts';
+import type { PlannedSecret, PlannedSystem } from './plan-content.ts';
+import type { PlanFacts } from './plan-facts.ts';
+import {
+  describeDataLoss,
+  describeKit,
+  describeRecoveryTime,
+  formatObjective,
+  renderGap,
+  renderKey,
+  sectionOfSystem,
+  titleOf,
+} from './shared-parts.ts';
+
+function renderSummary({ id, dependsOn, site }: PlannedSystem, facts: PlanFacts): Element {
+  const row = facts.rows.get(id);
+  return renderPairs([
+    ['Production host', site ?? 'Not recorded'],
+    ['Depends on', joinWithAnd(dependsOn.map((other) => titleOf(facts, other))) || 'Nothing'],
+    ['RTO', `${formatObjective(row?.rto_s)}. Recovery time: ${describeRecoveryTime(row)}`],
+    ['RPO', `${formatObjective(row?.rpo_s)}. Data loss: ${describeDataLoss(row)}`],
+    ['Recovery kit', describeKit(facts.kit)],
+  ]);
+}
+
+function renderBackups({ backups, secrets }: PlannedSystem, { laptop }: PlanFacts): Element {
+  if (backups.length === 0) return h('p', 'No backup is recorded.');
+  const rows = backups.flatMap(({ name, addresses, secret }) =>
+    addresses.map((address, index) => [
+      index === 0 ? name : `${name}, second location`,
+      describeAddress(address, laptop),
+      secret === null ? 'None recorded' : (secrets.find((one) => one.name === secret)?.title ?? secret),
+    ]),
+  );
+  return renderTable(['Backup', 'Location', 'Key'], rows);
+}
+
+function describeSecret(system: string, { name, escrowed, kept, isForKit }: PlannedSecret, facts: PlanFacts): string {
+  const places = [
+    ...escrowed.map((key) => `In the key shares of “${facts.keys.find((one) => one.key === key)?.title ?? key}”.`),
+    ...(isForKit && facts.kit !== null ? [`In the kit, encrypted: ${secretPath(system, name)}`] : []),
+    ...(kept.length === 0 ? [] : [`Stored ${describeKeepers(kept)}.`]),
+  ];
+  return places.join(' ') || 'No location outside this laptop is recorded.';
+}
+
+function renderSecrets({ id, secrets }: PlannedSystem, facts: PlanFacts): Element[] {
+  if (secrets.length === 0) return [h('p', 'This system needs no key or password.')];
+  const rows = secrets.map((secret) => [secret.title, describeSecret(id, secret, facts)]);
+  const keys = facts.keys.filter(({ key }) => secrets.some(({ escrowed }) => escrowed.includes(key)));
+  return [renderTable(['Key or password', 'Location'], rows), ...keys.flatMap(renderKey)];
+}
+
+export function renderSystem(system: PlannedSystem, facts: PlanFacts, gaps: readonly PlanGap[]): Element {
+  const number = sectionOfSystem(facts, system.id);
+  const own = gaps.filter(({ systems }) => systems.includes(system.id));
+  return h('section.system', { id: `section-${number}` }, [
+    h('h2', `${number}. ${system.title}`),
+    renderSummary(system, facts),
+    h('h3', 'Backups'),
+    renderBackups(system, facts),
+    h('h3', 'Keys'),
+    ...renderSecrets(system, facts),
+    ...(own.length === 0 ? [] : [h('h3', 'Known gaps'), ...own.map(renderGap)]),
+  ]);
+}

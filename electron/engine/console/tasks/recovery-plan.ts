@@ -1,0 +1,59 @@
+/** Builds the disaster recovery plan, for the command line, the window, a kit and an audit pack. */
+import type { PlanGap } from '../../../contract/recovery-plan.ts';
+import { type Paper, signPaper } from '../../reports/signed-pages/paper.ts';
+import type { DataFolder } from '../data-folder/open-data-folder.ts';
+import { readDataFolder } from '../data-folder/read-data-folder.ts';
+import { digestPlan } from '../recovery-plan/compare-plans.ts';
+import { readPlanFacts } from '../recovery-plan/plan-facts.ts';
+import { listGaps } from '../recovery-plan/plan-gaps.ts';
+import type { PlanKit } from '../recovery-plan/plan-kit.ts';
+import { planPaper } from '../recovery-plan/plan-paper.ts';
+import type { PlanDigests } from '../recovery-plan/printed-plan.ts';
+import { viewPaperAlone } from './paper-alone.ts';
+
+interface PlanOptions {
+  /** The kit that the plan is built for. Defaults to the last one. */
+  kit?: PlanKit;
+}
+
+export interface RecoveryPlan {
+  /** Equal in two plans that differ only in their measurements. */
+  id: string;
+  /** The ids, in recovery order. */
+  systems: string[];
+  gaps: PlanGap[];
+  digests: PlanDigests;
+  paper: Paper;
+}
+
+/** Changes nothing, and does not count as printing the plan. */
+export async function buildRecoveryPlan(
+  { options }: Pick<DataFolder, 'options'>,
+  { kit }: PlanOptions = {},
+): Promise<RecoveryPlan> {
+  const reader = readDataFolder(options);
+  try {
+    return await reader.library.withOneListing(async () => {
+      const now = options.clock.now();
+      const read = await readPlanFacts(reader, now, viewPaperAlone(reader, now).warnings);
+      const facts = { ...read, kit: kit ?? read.kit };
+      const [digests, gaps] = [digestPlan(facts), listGaps(facts)];
+      const systems = facts.systems.map(({ id }) => id);
+      return { id: digests.id, systems, gaps, digests, paper: planPaper(facts, digests.id, gaps) };
+    });
+  } finally {
+    reader.close();
+  }
+}
+
+/**
+ * Does not count as printing the plan.
+ * @throws EngineError `waiting` if the device key is locked.
+ */
+export async function signRecoveryPlan(
+  folder: DataFolder,
+  options: PlanOptions = {},
+): Promise<RecoveryPlan & { html: string }> {
+  const plan = await buildRecoveryPlan(folder, options);
+  return { ...plan, html: signPaper(folder.journal, plan.paper) };
+}
