@@ -20,7 +20,7 @@ const LAYERS = [
   ['reports', 'signed-pages run-report imported-runs replicate'],
   ['console', 'installation data-folder drill'],
   ['system', 'cover sources refresh plan status stock-steps'],
-  ['console', 'nightly demo year tasks window'],
+  ['console', 'recovery-plan nightly demo year tasks window'],
 ];
 export const FLOORS = LAYERS.flatMap(([room, folders]) =>
   folders === '' ? room : folders.split(' ').map((folder) => `${room}/${folder}`),

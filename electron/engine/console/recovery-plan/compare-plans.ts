@@ -56,7 +56,10 @@ function listChanges(printed: PlanDigests, current: PlanDigests): PlanChange[] {
     ...current.systems.flatMap(({ system, digests }): PlanChange[] => {
       const before = find(printed, system)?.digests;
       if (before === undefined) return [{ topic: 'added', system }];
-      return SYSTEM_TOPICS.filter((topic) => differs(before[topic], digests[topic])).map((topic) => ({ topic, system }));
+      return SYSTEM_TOPICS.filter((topic) => differs(before[topic], digests[topic])).map((topic) => ({
+        topic,
+        system,
+      }));
     }),
     ...printed.systems.flatMap(({ system }): PlanChange[] =>
       find(current, system) === undefined ? [{ topic: 'removed', system }] : [],
@@ -88,7 +91,10 @@ function describeChanges(changes: readonly PlanChange[], titles: ReadonlyMap<str
 
 export function comparePlans(printed: PrintedPlan, current: PlanDigests, now: number): PlanStatus {
   const isOld = now - Date.parse(printed.at) > VALID_DAYS * DAY_MS;
-  const changes: PlanChange[] = [...listChanges(printed, current), ...(isOld ? [{ topic: 'age', system: null } as const] : [])];
+  const changes: PlanChange[] = [
+    ...listChanges(printed, current),
+    ...(isOld ? [{ topic: 'age', system: null } as const] : []),
+  ];
   const titles = new Map([...printed.systems, ...current.systems].map(({ system, title }) => [system, title]));
   const subject = `The recovery plan of ${printed.at.slice(0, 10)} (plan ID ${printed.id})`;
   const common = { printed_at: printed.at, id: printed.id, changes };

@@ -20,7 +20,9 @@ function describeCall({ systems }: PlanFacts): string {
 }
 
 function describeShares({ keys, systems }: PlanFacts): string {
-  const used = keys.filter(({ key }) => systems.some(({ secrets }) => secrets.some((one) => one.escrowed.includes(key))));
+  const used = keys.filter(({ key }) =>
+    systems.some(({ secrets }) => secrets.some((one) => one.escrowed.includes(key))),
+  );
   const named = used.slice(0, MOST_NAMED).flatMap(({ title, versions }) =>
     versions.slice(0, 1).map((version) => {
       const holders = version.shares.flatMap(({ custodian, unusable }) => (unusable === null ? (custodian ?? []) : []));

@@ -70,7 +70,8 @@ function renderContacts({ systems }: PlanFacts): Element[] {
     audiences.flatMap(({ system, people: own }) => own.map((person) => ({ system, person }))),
     ({ person }) => JSON.stringify(person),
   );
-  const systemsOf = (all: readonly { system: string }[]): string => joinWithAnd([...new Set(all.map((one) => one.system))]);
+  const systemsOf = (all: readonly { system: string }[]): string =>
+    joinWithAnd([...new Set(all.map((one) => one.system))]);
   const peopleRows = [...people.values()].flatMap((same) =>
     same.slice(0, 1).map(({ person }) => [...personCells(person), systemsOf(same)]),
   );

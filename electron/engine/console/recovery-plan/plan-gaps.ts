@@ -176,7 +176,9 @@ export function listGaps(facts: PlanFacts): PlanGap[] {
       return { code: 'single-point', systems, text, fix } as const;
     }),
     ...listKeyGaps(facts),
-    ...facts.systems.flatMap((system) => listSystemGaps(system, facts).map((gap) => ({ ...gap, systems: [system.id] }))),
+    ...facts.systems.flatMap((system) =>
+      listSystemGaps(system, facts).map((gap) => ({ ...gap, systems: [system.id] })),
+    ),
   ];
   return gaps.map((gap) => ({ ...gap, text: withoutLaptopPaths(gap.text, facts.laptop.folders) }));
 }
