@@ -64,7 +64,7 @@ describe.runIf(canMakeRoots)('installed with npm', () => {
     });
 
     it('lists its commands where there is no display, as they can be typed', () => {
-      expect(root.run('blackstart')).toMatchObject({ status: 2, said: expect.stringContaining('Getting started:') });
+      expect(root.run('blackstart')).toMatchObject({ status: 2, said: expect.stringContaining('Usage: blackstart ') });
       expect(root.run('blackstart status nothing').said).toContain('run: blackstart ');
     });
 
