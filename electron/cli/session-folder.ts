@@ -2,6 +2,7 @@
 import { EngineError, describeError } from '../contract/errors.ts';
 import { openDataFolder, type DataFolder } from '../engine/console/data-folder/open-data-folder.ts';
 import { readDataFolder } from '../engine/console/data-folder/read-data-folder.ts';
+import { renderUnsigned, signPaper } from '../engine/reports/signed-pages/paper.ts';
 import type { Terminal } from './terminal.ts';
 import type { BasicSession, Session } from './session.ts';
 
@@ -15,8 +16,20 @@ export function withDataFolder(session: BasicSession): Session {
     return folder;
   };
   const writer = (): DataFolder => (writing ??= openWriter());
+  let exporting: Promise<DataFolder> | undefined;
+  const openToSign = async (): Promise<DataFolder> =>
+    unlocked(writing ?? keep(openDataFolder({ ...folderOptions, isShared: true })), devicePassphrase, terminal);
   return {
     ...session,
+    exportPaper: async (paper) => {
+      try {
+        return signPaper((await (exporting ??= openToSign())).journal, paper);
+      } catch (thrown) {
+        const html = renderUnsigned(paper, thrown);
+        if (!terminal.json) terminal.progress(`The page is unsigned. ${describeError(thrown)}`);
+        return html;
+      }
+    },
     signing: async () => unlocked(writer(), devicePassphrase, terminal),
     reader: () => keep(readDataFolder(folderOptions)),
     writer,

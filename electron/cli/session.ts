@@ -5,6 +5,7 @@ import { dirname, resolve } from 'node:path';
 import { z } from 'zod';
 import { EngineError } from '../contract/errors.ts';
 import { SIZE_LIMITS } from '../contract/limits.ts';
+import type { Paper } from '../engine/base/document/paper.ts';
 import { systemClock } from '../engine/base/platform/clock.ts';
 import { findDataDir } from '../engine/base/platform/data-dir.ts';
 import { defaultRunbookDirs, type DataFolderOptions } from '../engine/console/data-folder/folder-options.ts';
@@ -84,6 +85,11 @@ export interface Session extends BasicSession {
    * goes to stderr and the command continues. Only operations that require a signature fail, with `waiting`.
    */
   signing(): Promise<DataFolder>;
+  /**
+   * Renders and signs a page, without the lock, so it also works during a run in another process. If the key stays
+   * locked or the folder is not writable, a warning goes to stderr and the page says that it is unsigned.
+   */
+  exportPaper(paper: Paper): Promise<string>;
 }
 
 export function openSession(io: ProcessContext, given: unknown): BasicSession {

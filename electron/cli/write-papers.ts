@@ -3,7 +3,7 @@
  */
 import { EngineError } from '../contract/errors.ts';
 import { ExercisePaper } from '../contract/tabletop/papers.ts';
-import { type PaperSource, renderExercisePaper } from '../engine/recovery/tabletop/exercise-papers.ts';
+import { exercisePaper, type PaperSource } from '../engine/recovery/tabletop/exercise-papers.ts';
 import { writeReport } from '../engine/reports/run-report/write-report.ts';
 import type { Session } from './session.ts';
 
@@ -18,7 +18,11 @@ export const HANDOUT_OPTION = [
 export type PaperFiles = Partial<Record<ExercisePaper, string>>;
 
 /** Returns the absolute paths of the files written. */
-export function writePapers({ terminal, path }: Session, named: PaperFiles, source: PaperSource): PaperFiles {
+export async function writePapers(
+  { terminal, path, exportPaper }: Session,
+  named: PaperFiles,
+  source: PaperSource,
+): Promise<PaperFiles> {
   const files = ExercisePaper.options.flatMap((paper) => {
     const file = named[paper];
     return file === undefined ? [] : [[paper, path(file)] as const];
@@ -28,7 +32,7 @@ export function writePapers({ terminal, path }: Session, named: PaperFiles, sour
       hint: 'Add --sheet FILE, --handout FILE, or both.',
     });
   for (const [paper, file] of files) {
-    writeReport(file, renderExercisePaper(paper, source));
+    writeReport(file, await exportPaper(exercisePaper(paper, source)));
     terminal.line(`Wrote ${file}`);
   }
   return Object.fromEntries(files);

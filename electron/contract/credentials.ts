@@ -49,6 +49,7 @@ export type DeviceKeyGuard = z.infer<typeof DeviceKeyGuard>;
 export const DeviceKeyView = z.object({
   name: z.string(),
   vkey: z.string(),
+  fingerprint: z.string(), // twelve words
   guards: z.array(DeviceKeyGuard), // empty if only file permissions protect the key
   locked: z.string().nullable(), // why signing is currently unavailable
   words: z.string(), // summary in one or two sentences

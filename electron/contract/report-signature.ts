@@ -57,11 +57,11 @@ export const ReportVerification = z.object({
     z.object({ name: z.string(), role: z.string(), at: z.string(), holds: z.boolean(), known: z.boolean() }),
   ),
   /**
-   * Only set for a standalone signed document, such as a test report, which has no run or revision. Null if its
-   * signature cannot be parsed.
+   * Only set for a page that the device signed alone, such as a test report or a draft. Null if its signature cannot be
+   * parsed.
    */
   page: z.object({ title: z.string(), at: z.string() }).nullable().optional(),
-  device: z.object({ name: z.string(), known: z.boolean() }).nullable(),
+  device: z.object({ name: z.string(), known: z.boolean(), fingerprint: z.string().optional() }).nullable(),
   problems: z.array(z.object({ kind: z.string(), message: z.string() })),
 });
 export type ReportVerification = z.infer<typeof ReportVerification>;
@@ -69,7 +69,12 @@ export type ReportVerification = z.infer<typeof ReportVerification>;
 export const UNKNOWN_KEY = {
   kind: 'signature.unknown-key',
   message:
-    'The file matches its signature, but the key is not trusted on this laptop. Ask the owner of the signing laptop for keys/device.vkey from its data folder, then run: blackstart report verify FILE --trust device.vkey',
+    'The file matches its signature, but the key is not trusted on this laptop. Ask the owner of the signing laptop for the fingerprint from "blackstart audit-log key", then run: blackstart report verify FILE --trust "TWELVE WORDS"',
+};
+
+export const NO_PERSONAL_SIGNATURE = {
+  kind: 'report.unsigned',
+  message: 'No person has signed this revision. To sign it, run: blackstart report sign RUN --as PERSON',
 };
 
 interface VerificationSummary extends Pick<ReportVerification, 'problems'> {
@@ -83,18 +88,21 @@ interface VerificationSummary extends Pick<ReportVerification, 'problems'> {
  */
 export function summariseVerification(verification: ReportVerification): VerificationSummary {
   const { page, run, revision, signatures, device, problems } = verification;
-  if (problems.some(({ kind }) => kind !== UNKNOWN_KEY.kind))
+  const isDraft = page != null && problems.some(({ kind }) => kind === NO_PERSONAL_SIGNATURE.kind);
+  if (problems.some(({ kind }) => kind !== (isDraft ? NO_PERSONAL_SIGNATURE : UNKNOWN_KEY).kind))
     return { tone: 'red', headline: 'The report is NOT valid.', problems };
   const subject =
     page == null
       ? `run ${run}, revision ${revision}, ${pluralize(signatures.length, 'signature', 'signatures')}`
-      : `"${page.title}", signed ${formatUtcDateTime(page.at)}`;
+      : `"${page.title}", signed ${isDraft ? 'by the device ' : ''}${formatUtcDateTime(page.at)}`;
   // A personal signature covers the device key, so either one establishes where the report came from.
-  return device?.known === true || signatures.some(({ known }) => known)
-    ? { tone: 'green', headline: `The report is valid: ${subject}.`, problems }
-    : {
-        tone: 'amber',
-        headline: `The report is intact, but its signer is NOT verified: ${subject}.`,
-        problems: [UNKNOWN_KEY],
-      };
+  if (device?.known !== true && !signatures.some(({ known }) => known))
+    return {
+      tone: 'amber',
+      headline: `The ${isDraft ? 'draft' : 'report'} is intact, but its signer is NOT verified: ${subject}.`,
+      problems: [UNKNOWN_KEY, ...(isDraft ? problems : [])],
+    };
+  return isDraft
+    ? { tone: 'amber', headline: `The draft is intact, but NO person has signed it: ${subject}.`, problems }
+    : { tone: 'green', headline: `The report is valid: ${subject}.`, problems };
 }

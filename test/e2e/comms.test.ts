@@ -212,7 +212,7 @@ describe('a run', () => {
     for (const words of [
       'Handover from Jonas Weidmann to Ruth Adeyemi',
       'The pump stutters; the harbour master was promised a call at six.',
-      '✓ both signatures are valid',
+      'both are stored in the audit log',
       'Grüße from the quay',
       'sms; phone is down',
       'Unanswered contact attempts',

@@ -5,12 +5,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { summariseOutage } from '../../electron/contract/outage-summary.ts';
-import { reportHtml } from '../../electron/engine/reports/run-report/html.ts';
+import { reportPaper } from '../../electron/engine/reports/run-report/html.ts';
 import { nightClosing, nightFacts, nightRun } from '../support/attack-night.ts';
 import { fullReport } from '../support/full-report.ts';
 import { stepView } from '../support/run-view.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
+import { htmlOf } from '../support/paper.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'bs-incident-report-'));
 const pictures = join(ROOT, 'screenshots', 'incident-report');
@@ -39,7 +40,7 @@ async function printNight(systems: readonly string[]): Promise<string[]> {
     note: 'I logged in, placed an order and edited a page',
     kept: systems.map((system) => `New step: systemctl restart ${system}`),
   });
-  const html = reportHtml({ ...fullReport(), outage: summariseOutage(runs, closing, nightFacts(systems)) });
+  const html = htmlOf(reportPaper({ ...fullReport(), outage: summariseOutage(runs, closing, nightFacts(systems)) }));
   const pdf = await opened.app.evaluate(async ({ BrowserWindow }, encoded) => {
     const window = new BrowserWindow({ show: false, webPreferences: { partition: 'a-browser' } });
     await window.loadURL(`data:text/html;charset=utf-8;base64,${encoded}`);
@@ -54,7 +55,7 @@ async function printNight(systems: readonly string[]): Promise<string[]> {
 
 it('prints the summary of three systems on one page', async () => {
   const [first, second] = await printNight(['login', 'shop', 'wiki']);
-  expect(first).toMatch(/After an attack[^]*Signed by/u);
+  expect(first).toMatch(/After an attack[^]*Device key fingerprint[^]*Blackstart \d/u);
   expect(second?.trim()).toMatch(/^Annex: the incident/u);
 });
 

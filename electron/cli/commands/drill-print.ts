@@ -9,7 +9,7 @@ export function drillPrintCommand(): CliCommand {
     .option(...SHEET_OPTION)
     .option(...HANDOUT_OPTION)
     .example('blackstart exercises print last --sheet sheet.html --handout handout.html')
-    .handle((session, run: string, options: PaperFiles) => {
-      session.terminal.document(writePapers(session, options, paperSourceOf(session.reader().runs.view(run))));
+    .handle(async (session, run: string, options: PaperFiles) => {
+      session.terminal.document(await writePapers(session, options, paperSourceOf(session.reader().runs.view(run))));
     });
 }

@@ -136,13 +136,8 @@ async function writeDocument(
   what: EscrowDocumentKind,
   { key, keyVersion, share, id, output, format }: ExportOptions,
 ): Promise<void> {
-  const text = renderEscrowDocument((await session.signing()).escrow.host, what, {
-    key,
-    version: keyVersion,
-    x: share,
-    id,
-    format,
-  });
+  const { escrow, exportPaper } = await session.signing();
+  const text = renderEscrowDocument(escrow.host, what, { key, version: keyVersion, x: share, id, format }, exportPaper);
   if (output === undefined || output === '-') {
     session.io.stdout.write(text);
     return;

@@ -2,7 +2,8 @@ import { systemName } from '../../contract/wording.ts';
 import type { IncidentMode } from '../../contract/incident-view.ts';
 import { printIncident } from '../incident-text.ts';
 import { CliCommand } from '../cli-command.ts';
-import { writeIncidentReport } from '../../engine/console/tasks/export-report.ts';
+import { incidentReportText } from '../../engine/console/tasks/export-report.ts';
+import { writeReport } from '../../engine/reports/run-report/write-report.ts';
 import { wholeNumber } from '../option-values.ts';
 import { NOTHING_SAID, OpenWork, WorksAnswer } from '../../contract/closing.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
@@ -181,8 +182,8 @@ function reportCommand(): CliCommand {
     .option('-o, --output <file>', 'output file (default: incident-ID.html or .json)')
     .example('blackstart incident report last -o incident.html')
     .handle(
-      (
-        { terminal, reader, path },
+      async (
+        { terminal, reader, path, exportPaper },
         incident: string,
         { format, output }: { format: 'html' | 'json'; output?: string },
       ) => {
@@ -191,7 +192,7 @@ function reportCommand(): CliCommand {
           output === undefined
             ? newReportFile(path(`incident-${folder.incidents.show(incident).id}`), format)
             : path(output);
-        writeIncidentReport(folder, incident, format, file);
+        writeReport(file, await incidentReportText({ ...folder, exportPaper }, incident, format));
         terminal.document({ path: file });
         terminal.line(`Wrote ${file}`);
       },

@@ -7,7 +7,7 @@ import { type NewPassphraseOptions, readNamedNewPassphrase, requireNewSecret } f
 
 export function recordKeyCommand(): CliCommand {
   return new CliCommand('key')
-    .description('show how the device key is protected and whether it is unlocked')
+    .description('show the device key’s fingerprint, its protection and whether it is unlocked')
     .example('blackstart audit-log key --json')
     .handle(async ({ terminal, reader, devicePassphrase }) => {
       const device_key = await reader().deviceKey(devicePassphrase);
@@ -18,6 +18,7 @@ export function recordKeyCommand(): CliCommand {
       terminal.document({ device_key });
       terminal.line(device_key.words);
       terminal.line(device_key.vkey);
+      terminal.line(`Fingerprint: ${device_key.fingerprint}`);
       return device_key.locked === null ? EXIT.good : EXIT.waiting;
     });
 }

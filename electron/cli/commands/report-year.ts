@@ -6,7 +6,8 @@ import { NO_CLAIM } from '../../engine/console/year/requirements.ts';
 import { yearCsv } from '../../engine/console/year/year-csv.ts';
 import { listOverdueItems } from '../../engine/console/year/overdue-items.ts';
 import { readYearSources } from '../../engine/console/year/year-sources.ts';
-import { nameSystems, signYearPage, summariseYear } from '../../engine/console/year/year-page.ts';
+import { nameSystems, summariseYear, yearPaper } from '../../engine/console/year/year-page.ts';
+import { signPaper } from '../../engine/reports/signed-pages/paper.ts';
 import { CliCommand } from '../cli-command.ts';
 import { parseDayOption } from '../option-values.ts';
 import { DAY_MS } from '../../contract/wording.ts';
@@ -31,7 +32,7 @@ export function reportYearCommand(): CliCommand {
       const isCsv = format === 'csv' || /\.csv$/iu.test(output ?? '');
       const path = output === undefined ? null : session.path(output);
       if (path !== null)
-        writeReport(path, isCsv ? yearCsv(year) : signYearPage((await session.signing()).journal, year));
+        writeReport(path, isCsv ? yearCsv(year) : signPaper((await session.signing()).journal, yearPaper(year)));
       terminal.document({ ...year, path });
       if (isCsv && path === null) {
         if (!terminal.json) session.io.stdout.write(`${yearCsv(year).trimEnd()}\n`);

@@ -89,7 +89,7 @@ function listCommand(): CliCommand {
 
 function showCommand(): CliCommand {
   return new CliCommand('show')
-    .description('validate a scenario and preview it with facts from this laptop; nothing is recorded')
+    .description('validate a scenario and preview it with facts from this laptop; no exercise is started')
     .argument(...SCENARIO_ARGUMENT)
     .option(...FACT_OPTION)
     .option(...SHEET_OPTION)
@@ -104,7 +104,7 @@ function showCommand(): CliCommand {
       const { plan, injects } = source;
       const unknown = listUsedFacts(file.scenario).filter((name) => facts[name] === undefined);
       const isOnPaper = (options.sheet ?? options.handout) !== undefined;
-      const files = isOnPaper ? writePapers(session, options, source) : {};
+      const files = isOnPaper ? await writePapers(session, options, source) : {};
       terminal.document({ id: file.id, plan, injects, facts, unknown, ...files });
       if (!isOnPaper) printScenario(session, { plan, injects, unknown });
     });

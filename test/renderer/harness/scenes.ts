@@ -720,6 +720,7 @@ export function answersOf(scene: string): ReadonlyMap<string, unknown> {
       {
         name: 'device/1c0ffee1',
         vkey: 'device/1c0ffee1+00000000+AQ==',
+        fingerprint: 'copper meadow anchor river tunnel orbit velvet garden pencil harvest window lemon',
         guards: ['keyring', 'passphrase'],
         locked: null,
         words: 'Protected by the system keyring and a passphrase. Either one unlocks the key.',

@@ -38,9 +38,6 @@ function face(family: string, file: URL): string {
   }
 }
 
-/** For pages that are also viewed on screen. */
-export const VIEWPORT = h('meta', { name: 'viewport', content: 'width=device-width, initial-scale=1' });
-
 const POLICY = "default-src 'none'; style-src 'unsafe-inline'; font-src data:";
 
 function escapeTree(node: ElementContent): ElementContent {
@@ -51,13 +48,16 @@ function escapeTree(node: ElementContent): ElementContent {
   return { ...node, properties: Object.fromEntries(properties), children: node.children.map(escapeTree) };
 }
 
-export function htmlPage(page: { title: string; css: string; meta?: Element[] }, body: Element[]): string {
+export function htmlPage(
+  page: { title: string; css: string; meta?: Element[]; hasFonts?: boolean },
+  body: Element[],
+): string {
   const head = h('head', [
     h('meta', { charset: 'utf-8' }),
     h('meta', { 'http-equiv': 'Content-Security-Policy', content: POLICY }),
     ...(page.meta ?? []),
     h('title', page.title),
-    h('style', fontFaces() + page.css),
+    h('style', (page.hasFonts === false ? '' : fontFaces()) + page.css),
   ]);
   return `<!doctype html>\n${toHtml(escapeTree(h('html', { lang: 'en' }, [head, h('body', body)])))}\n`;
 }

@@ -50,11 +50,10 @@ function fenced(text: string): string[] {
   return [fence, escapeInvisible(text.replace(/[\t\r]/gu, ' ')), fence, ''];
 }
 
-export function sheetMarkdown({ banner, heading, sub, verdict, parts }: ReportSheet): string {
+export function sheetMarkdown({ title, sub, verdict, parts }: ReportSheet): string {
   const lines = [
-    `# ${escapeMarkdown(heading)}`,
+    `# ${escapeMarkdown(title)}`,
     '',
-    ...(banner === null ? [] : [`**${escapeMarkdown(banner)}**`, '']),
     `**${escapeMarkdown(verdictText(verdict))}. ${escapeMarkdown(verdict.sentence)}**`,
     '',
     escapeMarkdown(sub),

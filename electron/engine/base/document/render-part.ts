@@ -10,12 +10,10 @@ const SHORT = 11;
 const DIGEST = /[0-9a-f]{32}|\+[0-9a-f]{8}\+/u;
 /** A word of this length would make its table overflow the page. */
 const LONG_WORD = /\S{26}/u;
-/** This part starts on a new page, so the first page can be read on its own. */
-const NEW_SHEET = 'identity';
 
 /** The heading has an anchor, so the console can list the parts and link to them. */
 export function renderPart({ id, title, blocks }: ReportPart): Element[] {
-  return [h('h2', { class: id === NEW_SHEET ? 'page' : undefined, id }, title), ...blocks.map(blockOf)];
+  return [h('h2', { id }, title), ...blocks.map(blockOf)];
 }
 
 function blockOf(block: ReportBlock): Element {

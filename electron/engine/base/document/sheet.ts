@@ -1,30 +1,20 @@
-/** A short report in the style of a run report: self-contained, without scripts, and with the result at the top. */
+/** The header and the result line at the top of a page, and a short report that consists of those and its parts. */
 import type { Element } from 'hast';
 import { h } from 'hastscript';
 import type { ReportPart } from './block.ts';
+import type { Paper } from './paper.ts';
 import { renderPart } from './render-part.ts';
-import { REPORT_CSS } from './style.ts';
-import { htmlPage, VIEWPORT } from './html-page.ts';
 
 export interface ReportSheet {
   title: string;
-  /** Banner at the top of the page, or null for a live recovery. */
-  banner: string | null;
-  heading: string;
   sub: string;
   /** `answer` overrides the default "Met" or "Not met" label. */
   verdict: { met: boolean | null; sentence: string; answer?: string };
   parts: readonly ReportPart[];
 }
 
-export function sheetHtml({ title, banner, heading, sub, verdict, parts }: ReportSheet): string {
-  const main = h('main', [
-    ...(banner === null ? [] : [h('p', { class: 'exercise' }, banner)]),
-    sheetHeader(heading, sub),
-    verdictLine(verdict),
-    ...parts.flatMap(renderPart),
-  ]);
-  return htmlPage({ title: title, css: REPORT_CSS, meta: [VIEWPORT] }, [main]);
+export function sheetPaper({ title, sub, verdict, parts }: ReportSheet): Paper {
+  return { title, body: [sheetHeader(title, sub), verdictLine(verdict), ...parts.flatMap(renderPart)] };
 }
 
 export function sheetHeader(heading: string, sub: string): Element {

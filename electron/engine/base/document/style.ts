@@ -31,10 +31,12 @@ table.log{font-size:11px} table.log td,table.log th{padding-right:6px} table.log
 table.log tr.group{break-after:avoid} table.log tr.group td{font-weight:700;padding-top:.7rem;border-bottom:1px solid var(--t2)}
 tr{break-inside:avoid} thead{display:table-header-group}
 dl{display:grid;grid-template-columns:10rem 1fr;gap:2px 1rem;margin:.25rem 0} dt{color:var(--t3)} dd{margin:0;overflow-wrap:anywhere}
-.outage{font-size:14.5px;line-height:1.5} .outage h1{font-size:30px;margin:1rem 0 1.2rem} .outage h2{font-size:15px;border:0;margin:1.3rem 0 .1rem;padding:0} .outage p{margin:.3rem 0} .outage ul{margin:.3rem 0;padding-left:1.2rem} .outage>.foot{font-size:12px}
+.outage{font-size:14.5px;line-height:1.5} .outage h1{font-size:28px} .outage header{margin-bottom:.8rem} .outage h2{font-size:15px;border:0;margin:1.3rem 0 .1rem;padding:0} .outage section p{margin:.3rem 0} .outage ul{margin:.3rem 0;padding-left:1.2rem}
 .figures{display:grid;grid-template-columns:1fr 1fr;gap:.8rem 2rem;padding:.9rem 0;border-top:1px solid var(--line);border-bottom:1px solid var(--line)} .figures .label{color:var(--t2)} .figures .value{font-size:26px;font-weight:600;letter-spacing:-.02em}
-.outage.dense{font-size:12.5px;line-height:1.42} .dense h1{font-size:24px;margin:.6rem 0 .7rem} .dense h2{font-size:14px;margin-top:.8rem} .dense .figures{padding:.5rem 0} .dense .figures .value{font-size:22px} .dense>table{margin-top:.5rem} .dense>.foot{margin-top:.8rem}
-.annex,.annex+.sheet{break-before:page}
+.outage.dense{font-size:12.5px;line-height:1.42} .dense h1{font-size:23px} .dense header{margin-bottom:.2rem} .dense h2{font-size:14px;margin-top:.8rem} .dense .figures{padding:.5rem 0} .dense .figures .value{font-size:22px} .dense>table{margin-top:.5rem}
+h1,.sub,.finding{overflow-wrap:anywhere} .finding{border-left:3px solid;padding:.1rem .6rem;margin-top:.5rem}
+:where(.part)>h2{font-size:13px;margin:1rem 0 .3rem} .part table{font-variant-numeric:normal}
+.unsigned{border:2px solid;color:var(--red);font-weight:600;padding:.2rem .75rem;margin:0 0 .75rem}
 .two{display:grid;grid-template-columns:1fr 1fr;gap:0 2rem} .two dl{grid-template-columns:6.5rem 1fr}
 code,pre{font-family:"JetBrains Mono Variable","JetBrains Mono",ui-monospace,"Liberation Mono",monospace;font-size:10.5px}
 pre{white-space:pre-wrap;overflow-wrap:anywhere;background:#f8f9fa;border:1px solid var(--line1);border-radius:4px;padding:5px 8px;margin:.3rem 0}
@@ -45,12 +47,12 @@ pre{white-space:pre-wrap;overflow-wrap:anywhere;background:#f8f9fa;border:1px so
 .timeline .label{font-weight:600;font-size:14.5px;paint-order:stroke;stroke:#fff;stroke-width:4px} .timeline .label.target{fill:var(--red)} .timeline .label.no-return{fill:var(--amber)} .timeline .beyond{fill:var(--red);font-size:13px}
 .timeline .told{fill:#fff;stroke:var(--green);stroke-width:1.5} .timeline .tick{fill:none;stroke:var(--green);stroke-width:1.7} .timeline .inject{fill:var(--violet)} .timeline .tick-label{fill:var(--t3);font-size:13.5px}
 .legend{display:flex;flex-wrap:wrap;gap:.3rem 1rem;color:var(--t2);font-size:11.5px;margin-top:.4rem} .legend svg{width:18px;height:9px;vertical-align:baseline;margin-right:5px}
-.foot{border-top:1.5px solid var(--t1);padding-top:.5rem;break-inside:avoid} .foot .small{font-size:10.5px;margin-top:.25rem}
-.seal{display:flex;gap:1.25rem;align-items:flex-start} .seal .grow{flex:1;min-width:0} .seal .qr{width:24mm;height:24mm;flex:none;margin:-1.5mm 0 0 -1.5mm}
-.signatures{display:grid;grid-template-columns:repeat(3,1fr);gap:.4rem 1.25rem;font-size:11.5px;margin-bottom:.35rem} .sig{border-bottom:1px solid var(--t2);height:1.35rem;font-size:13px;font-weight:550;display:flex;align-items:flex-end;padding-bottom:2px}
-.words{font-weight:600;letter-spacing:.01em} .code{display:flex;gap:1.25rem;align-items:center;break-inside:avoid} .code .qr{width:42mm;height:42mm;flex:none;margin-left:-3mm} .code .words{font-size:15px;line-height:1.5}
+.foot{border-top:1.5px solid var(--t1);padding-top:.5rem;break-inside:avoid;font-size:10.5px;line-height:1.38} .foot p{margin:0} .sheet>:has(+.foot){margin-bottom:.5rem}
+.seal{display:flex;gap:.6rem;align-items:center} .seal .grow{flex:1;min-width:0} .seal .qr{width:24mm;height:24mm;flex:none;margin:-1.5mm 0 0 -1.5mm}
+.signatures{display:grid;grid-template-columns:repeat(3,1fr);gap:.4rem 1.25rem;margin-bottom:.25rem} .sig{border-bottom:1px solid var(--t2);height:1.35rem;font-size:13px;font-weight:550;display:flex;align-items:flex-end;padding-bottom:2px}
+.words{font-weight:600} .code{display:flex;gap:1.25rem;align-items:center;break-inside:avoid} .code .qr{width:42mm;height:42mm;flex:none;margin-left:-3mm} .code .words{font-size:15px;line-height:1.5}
 @page{size:A4;margin:14mm 14mm 16mm;@bottom-right{content:"Page " counter(page) " of " counter(pages);font:10px Inter,"Liberation Sans",sans-serif;color:#59636e}}
-@media screen{.sheet>.foot{margin-top:1.4rem} .annex,.annex+.sheet{margin-top:4rem}}
-@media print{main{padding:0;max-width:none} .sheet{min-height:263mm} .page{break-before:page} h2.page{margin-top:0}}
-@media screen and (max-width:640px){.two,.results,.signatures{grid-template-columns:1fr} .results>div{border-left:0;border-top:1px solid var(--line)} .seal{flex-direction:column} dl{grid-template-columns:1fr} dd{margin-bottom:4px}}
+@media screen{.sheet>.foot{margin-top:1.4rem} .page{margin-top:3rem}}
+@media print{main{padding:0;max-width:none} .sheet{min-height:263mm} .page{break-before:page} .page>h2:first-child{margin-top:0}}
+@media screen and (max-width:640px){.two,.results,.signatures{grid-template-columns:1fr} .results>div{border-left:0;border-top:1px solid var(--line)} .seal{flex-direction:column;align-items:stretch} dl{grid-template-columns:1fr} dd{margin-bottom:4px}}
 `;

@@ -23,7 +23,7 @@ export interface ImportedRuns {
   view(run: string): Promise<RunView>;
   verification(run: string): Promise<RecordVerification>;
   /** Returns the reports in the run's bundle. */
-  reports(run: string): Promise<Pick<ReportReader, 'ofRun' | 'fileOfRun'>>;
+  reports(run: string): Promise<Pick<ReportReader, 'ofRun' | 'draftOfRun' | 'fileOfRun'>>;
 }
 
 export interface WritableImportedRuns extends ImportedRuns {

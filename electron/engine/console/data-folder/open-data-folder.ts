@@ -38,6 +38,8 @@ import {
   withCurrentTrust,
 } from './runbook-library.ts';
 import { ReportManager } from '../../reports/run-report/reports.ts';
+import { exportPaper } from '../../reports/signed-pages/paper.ts';
+import type { Paper } from '../../base/document/paper.ts';
 import type { EscrowAccess } from '../../record/credentials/escrow-access.ts';
 import { createEscrowAccess } from '../../escrow/register/escrow-access.ts';
 import { SshTransport } from '../../base/tool/ssh/ssh-transport.ts';
@@ -73,6 +75,8 @@ export interface DataFolder {
   readonly record: RecordKeeper;
   readonly imported: WritableImportedRuns;
   suspicions(): Suspicions;
+  /** Renders a page and signs it with the device key, or marks it as unsigned if that is not possible. */
+  readonly exportPaper: (paper: Paper) => string;
   /**
    * Holds the lock while `work` runs. In a shared folder, everything except restore tests, checks and reads needs the
    * lock. If `work` starts a run, the lock is held until that run ends.
@@ -192,15 +196,9 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
     actionItems: findings,
     record: createRecordKeeper(options, { journal, people, runs, reports: reportReader, credentials }),
     imported: openImportedRuns(journal, source, runs),
+    exportPaper: (paper) => exportPaper(journal, paper),
     suspicions: () => readSuspicions(folder),
-    exclusively: async (work) => {
-      const release = await journal.lock.holdWhenFree('moment');
-      try {
-        return await work();
-      } finally {
-        release();
-      }
-    },
+    exclusively: async (work) => whileLocked(journal, work),
     close: async () => {
       try {
         await runs.close();
@@ -213,6 +211,15 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
   };
   raiseRotationWhenRestored(folder);
   return folder;
+}
+
+async function whileLocked<T>({ lock }: Journal, work: () => T | Promise<T>): Promise<T> {
+  const release = await lock.holdWhenFree('moment');
+  try {
+    return await work();
+  } finally {
+    release();
+  }
 }
 
 function openAndRepairJournal(options: DataFolderOptions): Journal {

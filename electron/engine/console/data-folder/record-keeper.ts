@@ -9,12 +9,13 @@ import { cosignerVkey, parseVerifier } from '../../base/signed-note/note.ts';
 import { readPeople, type People } from '../../record/people/people.ts';
 import { replicate, type ReplicateOptions } from '../../reports/replicate/replicate.ts';
 import { readReplications } from '../../reports/replicate/replications.ts';
+import { signPaper } from '../../reports/signed-pages/paper.ts';
 import type { RunManager } from '../../recovery/run/manager/run-manager.ts';
 import type { Credentials } from '../../record/credentials/credentials.ts';
 import { matchRecordInChild, verifyRecordInChild } from '../../record/verify/verify-in-child.ts';
 import { withIndexChecked } from './check-index.ts';
 import type { DataFolderOptions } from './folder-options.ts';
-import type { ReportReader } from './read-reports.ts';
+import { exportReportFile, type ReportReader } from './read-reports.ts';
 import { readTrustedKeys } from './trusted-keys.ts';
 
 export interface RecordReader {
@@ -72,10 +73,11 @@ export function createRecordKeeper(
   return {
     ...reader,
     exportRun: async (run, file) => {
-      const papers = (['html', 'json'] as const).map((format) => ({
-        name: `report.${format}`,
-        bytes: Buffer.from(reports.fileOfRun(run, format).text),
-      }));
+      const html = await exportReportFile(reports, { run, format: 'html' }, (paper) => signPaper(journal, paper));
+      const papers = [
+        { name: 'report.html', bytes: Buffer.from(html.text) },
+        { name: 'report.json', bytes: Buffer.from(reports.fileOfRun(run, 'json').text) },
+      ];
       return exportBundle(journal, { run: runs.resolveId(run), file, reports: papers });
     },
     cosign: async (note, { trust = [], person }) => {

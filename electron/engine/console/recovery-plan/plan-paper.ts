@@ -1,7 +1,7 @@
 /** Lays out the disaster recovery plan: one page to start from, the overview, then a section for each system. */
 import { h } from 'hastscript';
 import type { PlanGap } from '../../../contract/recovery-plan.ts';
-import type { Paper } from '../../reports/signed-pages/paper.ts';
+import type { Paper } from '../../base/document/paper.ts';
 import { renderFirstPage } from './first-page.ts';
 import { renderOverview } from './overview-sections.ts';
 import type { PlanFacts } from './plan-facts.ts';

@@ -1,45 +1,39 @@
-/** Exports the report of a local run, an imported run or an incident. Does not modify the data folder. */
-import type { ReportFormat } from '../../reports/run-report/render-report.ts';
+/** Exports the report of a local run, an imported run or an incident. */
+import { IncidentReport } from '../../../contract/incident.ts';
+import { unstartedIncidentPaper } from '../../reports/run-report/html.ts';
 import type { ReportFile } from '../../reports/run-report/report-files.ts';
 import { writeReport } from '../../reports/run-report/write-report.ts';
 import type { DataFolderReader } from '../data-folder/read-data-folder.ts';
+import { type ExportPaper, exportReportFile, type ReportFileRequest } from '../data-folder/read-reports.ts';
 import { readOwnOrImported } from './own-or-imported.ts';
-import { IncidentReport } from '../../../contract/incident.ts';
-import { unstartedIncidentHtml } from '../../reports/run-report/html.ts';
 
-interface ExportRequest {
-  run: string;
-  format: ReportFormat;
-  revision?: number | undefined;
-  /** If omitted, no file is written. */
-  path?: string | undefined;
+interface ReportSources extends Pick<DataFolderReader, 'reports' | 'imported' | 'incidents'> {
+  exportPaper: ExportPaper;
 }
 
+/** Writes no file if `path` is omitted. */
 export async function exportReport(
-  { reports, imported }: Pick<DataFolderReader, 'reports' | 'imported'>,
-  { run, format, revision, path }: ExportRequest,
+  { reports, imported, exportPaper }: ReportSources,
+  { path, ...request }: ReportFileRequest & { path?: string | undefined },
 ): Promise<ReportFile> {
   const file = await readOwnOrImported(
-    () => reports.fileOfRun(run, format, revision),
-    async () => (await imported.reports(run)).fileOfRun(run, format, revision),
+    async () => exportReportFile(reports, request, exportPaper),
+    async () => exportReportFile(await imported.reports(request.run), request, exportPaper),
   );
   if (path !== undefined) writeReport(path, file.text);
   return file;
 }
 
-type Reports = Pick<DataFolderReader, 'reports' | 'incidents'>;
-
 /** An incident's report is that of its last run, which covers all runs. */
-export function incidentReportText({ incidents, reports }: Reports, name: string, format: 'html' | 'json'): string {
+export async function incidentReportText(
+  { incidents, reports, exportPaper }: ReportSources,
+  name: string,
+  format: 'html' | 'json',
+): Promise<string> {
   const report = incidents.report(name);
   const { id, report_run: run } = report.incident;
-  if (format === 'html')
-    return run === undefined
-      ? unstartedIncidentHtml(reports.summaryOfIncident(id))
-      : reports.fileOfRun(run, 'html').text;
-  return `${JSON.stringify(IncidentReport.parse({ ...report, summary: reports.summaryOfIncident(id) }), null, 2)}\n`;
-}
-
-export function writeIncidentReport(folder: Reports, name: string, format: 'html' | 'json', path: string): void {
-  writeReport(path, incidentReportText(folder, name, format));
+  if (format === 'json')
+    return `${JSON.stringify(IncidentReport.parse({ ...report, summary: reports.summaryOfIncident(id) }), null, 2)}\n`;
+  if (run === undefined) return exportPaper(unstartedIncidentPaper(reports.summaryOfIncident(id)));
+  return (await exportReportFile(reports, { run, format }, exportPaper)).text;
 }

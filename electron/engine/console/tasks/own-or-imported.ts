@@ -5,9 +5,9 @@ import { EngineError } from '../../../contract/errors.ts';
  * @param imported Fallback for when `own` cannot find the run. If it also fails to find it, the error from `own` is
  * thrown.
  */
-export async function readOwnOrImported<T>(own: () => T, imported: () => Promise<T>): Promise<T> {
+export async function readOwnOrImported<T>(own: () => T | Promise<T>, imported: () => Promise<T>): Promise<T> {
   try {
-    return own();
+    return await own();
   } catch (thrown) {
     if (!(thrown instanceof EngineError) || thrown.code !== 'not-found') throw thrown;
     try {

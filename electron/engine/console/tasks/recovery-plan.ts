@@ -1,6 +1,7 @@
 /** Builds the disaster recovery plan, for the command line, the window, a kit and an audit pack. */
 import type { PlanGap } from '../../../contract/recovery-plan.ts';
-import { type Paper, signPaper } from '../../reports/signed-pages/paper.ts';
+import type { Paper } from '../../base/document/paper.ts';
+import { signPaper } from '../../reports/signed-pages/paper.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { readDataFolder } from '../data-folder/read-data-folder.ts';
 import { digestPlan } from '../recovery-plan/compare-plans.ts';

@@ -10,7 +10,7 @@ import { runbookOf } from '../../../contract/run/plan.ts';
 import type { RunState } from '../../../contract/run/state.ts';
 import type { Audience, Runbook } from '../../../contract/runbook.ts';
 import { markOutgoingMessage } from '../../../contract/tabletop/mask-contacts.ts';
-import { renderCallTree } from '../../recovery/comms/call-tree.ts';
+import { callTreePaper } from '../../recovery/comms/call-tree.ts';
 import { redactContacts, createContactBooks, readAudienceContacts } from '../../recovery/comms/contact-cards.ts';
 import { composeMail, composePlainText, splitRecipients } from '../../recovery/comms/mail.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
@@ -20,7 +20,7 @@ import type { RunManager } from '../../recovery/run/manager/run-manager.ts';
 import type { Handlers } from './serve-page.ts';
 import { hintForWriting } from '../../base/files/path-hint.ts';
 
-export interface CommsHandlerDeps {
+export interface CommsHandlerDeps extends Pick<DataFolder, 'exportPaper'> {
   clock: Clock;
   library: Pick<DataFolder['library'], 'list'>;
   /** @throws EngineError `not-found` if no data folder contains the run. */
@@ -41,7 +41,7 @@ export function commsHandlers(host: CommsHandlerDeps) {
           path === undefined ? 'No runbook uses a contacts file.' : `No runbook uses the contacts file ${path}.`,
           { hint: 'Reference the contacts file in a runbook.' },
         );
-      return { html: renderCallTree(wanted, new Date(host.clock.now())) };
+      return { html: host.exportPaper(callTreePaper(wanted, new Date(host.clock.now()))) };
     },
   } satisfies Partial<Handlers>;
 }

@@ -13,7 +13,11 @@ import {
 } from '../../escrow/register/custodians.ts';
 import { parseKnownAnswer } from '../../escrow/register/known-answer-file.ts';
 import { inspectNetwork } from '../../escrow/register/network.ts';
-import { renderCustodianCards, renderEscrowDocument, renderReportOf } from '../../escrow/register/escrow-documents.ts';
+import {
+  custodianCardsPaper,
+  renderEscrowDocument,
+  verificationPaper,
+} from '../../escrow/register/escrow-documents.ts';
 import { readVerificationRecord, viewEscrowRegister, type EscrowRegisterHost } from '../../escrow/register/register.ts';
 import { findBackupsOfSet } from '../../escrow/register/backup-places.ts';
 import { defineBackupSet, removeBackupSet, withSystemSets } from '../../escrow/register/backup-sets.ts';
@@ -21,6 +25,8 @@ import { viewBackupSet } from '../../escrow/register/coverage-matrix.ts';
 import type { Handlers } from './serve-page.ts';
 import { enrollEscrowKey } from '../tasks/escrow.ts';
 import { writeReport } from '../../reports/run-report/write-report.ts';
+import { exportPaper } from '../../reports/signed-pages/paper.ts';
+import type { Paper } from '../../base/document/paper.ts';
 import { formatRegisterForDisplay } from '../../escrow/register/view-register.ts';
 
 export type KeyTarget = { run: string; step: string } | { runbook: string; secret: string };
@@ -176,11 +182,12 @@ export class EscrowHandlers {
 
   #createPaperHandlers() {
     const host = this.#host;
+    const toHtml = (paper: Paper): string => exportPaper(host.journal, paper);
     return {
-      'escrow.card': (which) => ({ html: renderCustodianCards(host, which) }),
-      'escrow.report': ({ id }) => ({ html: renderReportOf(host, id, 'html') }),
+      'escrow.card': (which) => ({ html: toHtml(custodianCardsPaper(host, which)) }),
+      'escrow.report': ({ id }) => ({ html: toHtml(verificationPaper(host, id)) }),
       'escrow.write': ({ what, path, ...which }) => {
-        writeReport(path, renderEscrowDocument(host, what, which));
+        writeReport(path, renderEscrowDocument(host, what, which, toHtml));
         return { path };
       },
     } satisfies Partial<Handlers>;

@@ -218,7 +218,12 @@ export class ConsoleEngine implements PageEngine {
           this.#replicating = work;
         },
       }),
-      ...commsHandlers({ clock, library: real.library.inUse, runsOf: (run) => folders.ofRun(run).runs }),
+      ...commsHandlers({
+        clock,
+        exportPaper: real.exportPaper,
+        library: real.library.inUse,
+        runsOf: (run) => folders.ofRun(run).runs,
+      }),
       ...credentialHandlers(real, changedHome),
       ...incidentHandlers(real, this.#conductor, () =>
         this.#publisher.emitWithHomeChange({ event: 'runbooks.changed' }),

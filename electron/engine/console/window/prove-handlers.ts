@@ -12,7 +12,8 @@ import { offerParts } from '../../system/plan/offer-parts.ts';
 import { listOwnSystems } from '../../system/plan/own-systems.ts';
 import { proposeChecks } from '../../system/plan/propose-checks.ts';
 import { normalizeWords } from '../nightly/auditor-pick.ts';
-import { signProofPage } from '../../reports/signed-pages/proof-page.ts';
+import { signPaper } from '../../reports/signed-pages/paper.ts';
+import { proofPaper } from '../../reports/signed-pages/proof-page.ts';
 import { writeReport } from '../../reports/run-report/write-report.ts';
 import { RUNBOOK_SUFFIX } from '../../runbooks/format/library.ts';
 import { savePlan } from '../../system/plan/save-plan.ts';
@@ -125,10 +126,10 @@ export function proveHandlers(folder: DataFolder, publisher: EventPublisher) {
     },
     'prove.page': ({ id }) => {
       const proof = proofs.get(id);
-      return { copy: proof.copy.name, html: signProofPage(folder, proof) };
+      return { copy: proof.copy.name, html: signPaper(folder.journal, proofPaper(folder, proof)) };
     },
     'prove.write': ({ id, path }) => {
-      writeReport(path, signProofPage(folder, proofs.get(id)));
+      writeReport(path, signPaper(folder.journal, proofPaper(folder, proofs.get(id))));
       return { path };
     },
     'prove.starter': ({ id, name, into }) => {

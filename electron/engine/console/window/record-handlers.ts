@@ -3,14 +3,12 @@ import { EngineError } from '../../../contract/errors.ts';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
 import type { RecordMatch } from '../../../contract/record.ts';
 import type { ReplicationProgress } from '../../../contract/replication.ts';
-import type { Report } from '../../../contract/report.ts';
 import { readPrintedCheckpoint } from '../../record/witnesses/read-paper.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { readNamedFile } from '../../base/files/read-text-file.ts';
 import type { Clock } from '../../base/platform/clock.ts';
 import { exportReport } from '../tasks/export-report.ts';
 import type { Handlers } from './serve-page.ts';
-import { renderReport } from '../../reports/run-report/render-report.ts';
 
 export interface RecordHandlerDeps {
   real: DataFolder;
@@ -65,8 +63,6 @@ export function recordHandlers(host: RecordHandlerDeps) {
       });
     return folder;
   };
-  const report = async (run: string): Promise<Report> =>
-    (folderOfRun(run)?.reports ?? (await real.imported.reports(run))).ofRun(run);
   return {
     'record.verify': async ({ anchors, run }) => {
       const folder = run === undefined ? real : folderOfRun(run);
@@ -85,7 +81,9 @@ export function recordHandlers(host: RecordHandlerDeps) {
     'report.complete': ({ run, ...completion }) => own(run).reports.complete(own(run).runs.view(run), completion),
     'report.sign': async ({ run, ...request }) => own(run).reports.sign(own(run).runs.view(run), request),
     'report.verify': ({ path }) => real.reports.verify(readNamedFile(path, SIZE_LIMITS.picture)),
-    'report.html': async ({ run }) => ({ html: renderReport(await report(run), 'html') }),
+    'report.html': async ({ run }) => ({
+      html: (await exportReport(folderOfRun(run) ?? real, { run, format: 'html' })).text,
+    }),
     'report.write': async ({ run, format, path }) => {
       await exportReport(folderOfRun(run) ?? real, { run, format, path });
       return { path };

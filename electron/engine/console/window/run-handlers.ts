@@ -7,7 +7,7 @@ import type { RealAndDemoFolders } from './real-and-demo-folders.ts';
 import { toSlot } from '../../recovery/copies/chosen-copies.ts';
 import { proveOfferedCopy } from '../tasks/prove-offered-copy.ts';
 import { testPlaces } from '../tasks/test-places/test-places.ts';
-import { paperSourceOf, renderExercisePaper } from '../../recovery/tabletop/exercise-papers.ts';
+import { exercisePaper, paperSourceOf } from '../../recovery/tabletop/exercise-papers.ts';
 import { acceptHostKey } from '../../record/journal/host-keys.ts';
 import { offerSnapshots } from '../tasks/offer-snapshots.ts';
 import { readRestoreTimeline } from '../tasks/restore-timeline.ts';
@@ -44,9 +44,10 @@ export function runHandlers(folders: RealAndDemoFolders, runbookDirs: readonly s
       await resumeBeforeCommand(runs, run);
       return runs.executeCommand(run, command);
     },
-    'tabletop.paper': ({ run, paper }) => ({
-      html: renderExercisePaper(paper, paperSourceOf(folders.ofRun(run).runs.view(run))),
-    }),
+    'tabletop.paper': ({ run, paper }) => {
+      const { runs, exportPaper } = folders.ofRun(run);
+      return { html: exportPaper(exercisePaper(paper, paperSourceOf(runs.view(run)))) };
+    },
     'tabletop.stock': () => ({ injects: readStockInjects(runbookDirs) }),
     'run.output': ({ run, step, offset, length }) => {
       const found = folders.ofRun(run).runs.readOutput(run, step, offset, length);

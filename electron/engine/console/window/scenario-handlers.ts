@@ -1,5 +1,5 @@
 /** IPC handlers for planning a tabletop exercise. */
-import { renderExercisePaper } from '../../recovery/tabletop/exercise-papers.ts';
+import { exercisePaper } from '../../recovery/tabletop/exercise-papers.ts';
 import { toPaperSource } from '../../recovery/tabletop/scenario/scenario-exercise.ts';
 import {
   findScenario,
@@ -36,7 +36,7 @@ export function scenarioHandlers(folder: DataFolder) {
     },
     'scenario.paper': async ({ paper, ...request }) => {
       const exercise = await planTabletop(options, findScenario(dataDir, request.id), request);
-      return { html: renderExercisePaper(paper, toPaperSource(exercise, request.participants)) };
+      return { html: folder.exportPaper(exercisePaper(paper, toPaperSource(exercise, request.participants))) };
     },
     'scenario.start': async (request) => ({ run: (await startTabletop(folder, request)).id }),
   } satisfies Partial<Handlers>;

@@ -1,5 +1,5 @@
 /**
- * Renders the signed annual report. The first page has the requirements, monthly results and gaps, and the test list
+ * Lays out the annual report. The first page has the requirements, monthly results and gaps, and the test list
  * follows.
  */
 import type { Element } from 'hast';
@@ -9,8 +9,8 @@ import type { RecordedTest, TestKind, YearReport } from '../../../contract/year.
 import { statusMark, type StatusMark } from '../../base/document/block.ts';
 import { renderStatus, renderTable, type TableCell } from '../../base/document/render-part.ts';
 import { sheetHeader } from '../../base/document/sheet.ts';
-import type { Journal } from '../../record/journal/journal.ts';
-import { section, signPaper } from '../../reports/signed-pages/paper.ts';
+import type { Paper } from '../../base/document/paper.ts';
+import { section, SIGN_BY_HAND } from '../../reports/signed-pages/paper.ts';
 import { dayOf, isCounted, isRead, REQUIRED_KINDS } from './build-year.ts';
 import { EDITIONS, NO_CLAIM, TEST_NAMES } from './requirements.ts';
 import { NOBODY } from './testers.ts';
@@ -47,8 +47,7 @@ export function summariseYear({ tests, systems, gaps, overdue }: YearReport): st
   return `${pluralize(counted.length, 'test', 'tests')} of ${pluralize(systems.length, 'system', 'systems')}: ${results.join(', ')}. ${pluralize(gaps.length, 'gap', 'gaps')}.${late}${left.length === 0 ? '' : ` Not counted: ${left.join(', ')}.`}`;
 }
 
-/** @throws EngineError `waiting` while the device key is locked. */
-export function signYearPage(journal: Journal, year: YearReport): string {
+export function yearPaper(year: YearReport): Paper {
   const title = `Recovery tests, ${year.from} to ${year.to}`;
   const gaps = [...Map.groupBy(year.gaps, ({ text }) => text)].map(([text, same]) => [
     same.map(({ system }) => nameSystems(year, system)).join(', '),
@@ -85,7 +84,7 @@ export function signYearPage(journal: Journal, year: YearReport): string {
       year.tests.filter((test) => !isCounted(test)),
     ),
   ];
-  return signPaper(journal, { title, body, appendix, css: CSS });
+  return { title, body, appendix, css: CSS, signers: SIGN_BY_HAND };
 }
 
 function requirementRow({ requirements, tests, gaps }: YearReport, kind: TestKind): TableCell[] {

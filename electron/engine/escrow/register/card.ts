@@ -6,21 +6,18 @@ import type { Element } from 'hast';
 import { h } from 'hastscript';
 import type { EscrowKeyView, KeyVersionView, ShareRow } from '../../../contract/escrow-register.ts';
 import { ESCROW_FORMAT_LABELS, isWholeKeyFormat } from '../../../contract/escrow.ts';
-import { capitalize, pluralize } from '../../../contract/wording.ts';
-import { htmlPage } from '../../base/document/html-page.ts';
+import { pluralize } from '../../../contract/wording.ts';
+import type { Paper } from '../../base/document/paper.ts';
+import { sheetHeader } from '../../base/document/sheet.ts';
 
 /** A blank to fill in on paper. */
 const TO_FILL_IN = '_'.repeat(20);
 
-const STYLE = `
-@page { size: A5 landscape; margin: 7mm 8mm }
-@media screen { main { padding-block: 5mm !important; border-bottom: .2mm dashed #888 } }
-* { box-sizing: border-box } body { margin: 0; font: 8.5pt/1.35 'Inter Variable', Inter, sans-serif; color: #111; background: #fff }
-main { width: 190mm; margin: 0 auto; padding: 0 2mm; break-after: page } main:last-child { break-after: auto } h1 { font-size: 13pt; margin: 0 } h2 { font-size: 9.5pt; margin: 2mm 0 .6mm }
-.top { display: flex; justify-content: space-between; border-bottom: .6mm solid #111; padding-bottom: 2mm } .slot { font-size: 13pt; font-weight: 650; text-align: right }
-dl { display: grid; grid-template-columns: 32mm 1fr 32mm 1fr; gap: .3mm 4mm; margin: 1.5mm 0 } dt { color: #555 } dd { margin: 0; font-weight: 550 }
-.boxes { display: grid; grid-template-columns: repeat(9, 1fr); gap: 1.5mm; margin: 1.5mm 0 } .boxes div { height: 8mm; border: .2mm solid #888; position: relative } .boxes span { position: absolute; left: 1mm; top: 0; font-size: 7pt; color: #777 }
-code, .words { font-family: 'JetBrains Mono Variable', 'JetBrains Mono', monospace; font-size: 8pt } ol { margin: 1mm 0; padding-left: 5mm } .sign { display: flex; gap: 8mm; margin-top: 6mm } .sign div { flex: 1; border-top: .2mm solid #111; padding-top: 1mm; color: #555; font-size: 8.5pt }
+const CSS = `
+.card+.card{break-before:page} @media screen{.card+.card{margin-top:3rem}}
+.card dl{grid-template-columns:7rem 1fr 7rem 1fr;gap:.5rem 1rem;margin-top:1rem} dd{font-weight:550} ol{margin:.25rem 0;padding-left:1.3rem}
+.boxes{display:grid;grid-template-columns:repeat(9,1fr);gap:1.5mm} .boxes div{height:10mm;padding:0 1mm;border:1px solid var(--t3);font-size:9px;color:var(--t3)}
+.card .signatures{margin-top:2.5rem}
 `;
 
 /** Returns a single document with one page per share. */
@@ -29,24 +26,15 @@ export function custodianCards(
   version: KeyVersionView,
   shares: readonly ShareRow[],
   boxes: number | null,
-): string {
+): Paper {
   const title = `Custodian card, ${key.title} version ${version.version}`;
-  return htmlPage(
-    { title, css: STYLE },
-    shares.map((share) => card(key, version, share, boxes)),
-  );
+  return { title, css: CSS, body: shares.map((share) => card(key, version, share, boxes)) };
 }
 
 function card(key: EscrowKeyView, version: KeyVersionView, share: ShareRow, boxes: number | null): Element {
   const { custody } = share;
-  return h('main', [
-    h('div', { class: 'top' }, [
-      h('div', [
-        h('p', { style: 'margin:0;color:#555' }, 'Custodian card'),
-        h('h1', `${key.title}, version ${version.version}`),
-      ]),
-      h('p', { class: 'slot' }, capitalize(share.slot)),
-    ]),
+  return h('section.card', [
+    sheetHeader(`Custodian card: ${share.slot}`, `${key.title}, version ${version.version}`),
     facts([
       ['Custodian', custody?.custodian ?? ''],
       ['Role', custody?.role ?? ''],
@@ -62,7 +50,6 @@ function card(key: EscrowKeyView, version: KeyVersionView, share: ShareRow, boxe
     h('h2', 'Your key material'),
     h(
       'p',
-      { style: 'margin:0' },
       version.threshold === 1
         ? 'The full key. Anyone who reads it can decrypt everything it protects.'
         : `One of ${version.total} key shares${share.x > version.total ? ` (${share.x} is its randomly assigned number)` : ''}. It is useless alone; any ${version.threshold} shares reconstruct the key. Keep it in a sealed bag, and open the bag only with a witness present.`,
@@ -81,13 +68,14 @@ function card(key: EscrowKeyView, version: KeyVersionView, share: ShareRow, boxe
     h('h2', 'If someone requests your share'),
     h(
       'p',
-      { style: 'margin:0' },
       'Call back on a number you already know, never one the caller gives you. Bring the bag sealed. Open it only with a witness, who records the bag number, seal and time.',
     ),
     h(
       'div',
-      { class: 'sign' },
-      ['Custodian, date', 'Witness, date', 'Next check completed, date'].map((label) => h('div', label)),
+      { class: 'signatures' },
+      ['Custodian, date', 'Witness, date', 'Next check completed, date'].map((label) =>
+        h('div', [h('div.sig'), label]),
+      ),
     ),
   ]);
 }

@@ -2,9 +2,10 @@
 import { createHash } from 'node:crypto';
 import ical, { ICalAlarmType, ICalCalendarMethod } from 'ical-generator';
 import { EngineError } from '../../../contract/errors.ts';
+import type { Paper } from '../../base/document/paper.ts';
 import { custodianCards } from './card.ts';
 import { formatCommitmentsFile } from './commitments-file.ts';
-import { renderVerificationReport, type VerificationFormat } from './escrow-report.ts';
+import { renderVerificationReport, type VerificationFormat, verificationReportPaper } from './escrow-report.ts';
 import { currentGeneration } from './register-state.ts';
 import {
   requireKey,
@@ -15,7 +16,7 @@ import {
 } from './register.ts';
 import { expectedShareLength } from './share-length.ts';
 import { keyView } from './view-register.ts';
-import type { DueVerification } from '../../../contract/escrow-register.ts';
+import type { DueVerification, VerificationRecord, VerificationRow } from '../../../contract/escrow-register.ts';
 import { formatCalendar } from '../../base/files/calendar-text.ts';
 import { DAY_S } from '../../../contract/wording.ts';
 
@@ -60,16 +61,18 @@ interface DocumentSelection {
 
 /**
  * Returns the contents of the requested document.
+ * @param toHtml renders and signs a page
  * @throws EngineError `not-found`, or `usage` if a required ID is missing
  */
 export function renderEscrowDocument(
   host: EscrowRegisterHost,
   what: 'card' | 'calendar' | 'commitments' | 'record' | 'report',
   which: DocumentSelection,
+  toHtml: (paper: Paper) => string,
 ): string {
   switch (what) {
     case 'card':
-      return renderCustodianCards(host, { ...which, key: needed(which.key, 'a key') });
+      return toHtml(custodianCardsPaper(host, { ...which, key: needed(which.key, 'a key') }));
     case 'calendar':
       return calendarOf(host, which.key);
     case 'commitments': {
@@ -78,8 +81,12 @@ export function renderEscrowDocument(
     }
     case 'record':
       return `${JSON.stringify(readVerificationRecord(host.registerState(), host.journal, needed(which.id, 'a verification')), null, 2)}\n`;
-    case 'report':
-      return renderReportOf(host, needed(which.id, 'a verification'), which.format ?? 'html');
+    case 'report': {
+      const [id, format = 'html'] = [needed(which.id, 'a verification'), which.format];
+      return format === 'html'
+        ? toHtml(verificationPaper(host, id))
+        : renderVerificationReport(...readSignedRecord(host, id), format);
+    }
   }
 }
 
@@ -89,12 +96,16 @@ function needed(value: string | undefined, what: string): string {
   return value;
 }
 
-export function renderReportOf(host: EscrowRegisterHost, id: string, format: VerificationFormat): string {
+export function verificationPaper(host: EscrowRegisterHost, id: string): Paper {
+  return verificationReportPaper(...readSignedRecord(host, id));
+}
+
+function readSignedRecord(host: EscrowRegisterHost, id: string): [VerificationRecord, VerificationRow['signatures']] {
   const record = readVerificationRecord(host.registerState(), host.journal, id);
   const row = viewEscrowRegister(host.registerState(), host.journal, host.clock.now()).history.find(
     (one) => one.id === record.id,
   );
-  return renderVerificationReport(record, row?.signatures ?? [], format);
+  return [record, row?.signatures ?? []];
 }
 
 function calendarOf(host: EscrowRegisterHost, only: string | undefined): string {
@@ -108,10 +119,10 @@ function calendarOf(host: EscrowRegisterHost, only: string | undefined): string 
 }
 
 /** Renders the card for one share, or for every share that has a commitment. */
-export function renderCustodianCards(
+export function custodianCardsPaper(
   host: EscrowRegisterHost,
   { key: id, version: number, x }: { key: string; version?: number | undefined; x?: number | undefined },
-): string {
+): Paper {
   const registerState = host.registerState();
   const key = requireKey(registerState, id);
   const version = requireKeyVersion(key, number);

@@ -7,7 +7,8 @@ import { ESCROW_FORMAT_LABELS, ESCROW_LEVEL_MEANINGS } from '../../../contract/e
 import { formatUtcDateTime, pluralize } from '../../../contract/wording.ts';
 import { statusMark, type ReportCell, type ReportPart } from '../../base/document/block.ts';
 import { sheetMarkdown } from '../../base/document/markdown.ts';
-import { sheetHtml, type ReportSheet } from '../../base/document/sheet.ts';
+import type { Paper } from '../../base/document/paper.ts';
+import { sheetPaper, type ReportSheet } from '../../base/document/sheet.ts';
 import { describeAgeAndSize, TRIAL_VERDICTS, warnOfOldCopies, POSITION_NAMES } from '../../../contract/tried-copies.ts';
 import { withoutAddresses } from './network.ts';
 
@@ -21,28 +22,24 @@ const PURPOSE: Readonly<Record<VerificationRecord['purpose'], string>> = {
   transfer: 'Transfer of custody',
 };
 
+export function verificationReportPaper(record: VerificationRecord, signatures: Signatures): Paper {
+  return sheetPaper(sheetOf(record, signatures));
+}
+
 /** @param format csv has one row per share and per sample, for tracking results in a spreadsheet over time */
 export function renderVerificationReport(
   record: VerificationRecord,
   signatures: Signatures,
-  format: VerificationFormat,
+  format: Exclude<VerificationFormat, 'html'>,
 ): string {
-  switch (format) {
-    case 'html':
-      return sheetHtml(sheetOf(record, signatures));
-    case 'md':
-      return sheetMarkdown(sheetOf(record, signatures));
-    case 'csv':
-      return stringify(csvRows(record), { escape_formulas: true, record_delimiter: 'windows' });
-  }
+  return format === 'md'
+    ? sheetMarkdown(sheetOf(record, signatures))
+    : stringify(csvRows(record), { escape_formulas: true, record_delimiter: 'windows' });
 }
 
 function sheetOf(record: VerificationRecord, signatures: Signatures): ReportSheet {
-  const title = `Escrow verification: ${record.key} version ${record.version}`;
   return {
-    title,
-    banner: null,
-    heading: title,
+    title: `Escrow verification: ${record.key} version ${record.version}`,
     sub: `${PURPOSE[record.purpose]}, ${formatUtcDateTime(record.began_at)} to ${formatUtcDateTime(record.ended_at)}`,
     verdict: verdictOf(record),
     parts: [
@@ -224,7 +221,8 @@ function peoplePart(record: VerificationRecord, signatures: Signatures): ReportP
           name,
           role,
           formatUtcDateTime(at),
-          holds ? statusMark('good', 'valid') : statusMark('bad', 'invalid'),
+          // The report does not include the signed note, so its reader cannot check it.
+          holds ? 'stored in the audit log' : statusMark('bad', 'invalid'),
         ]),
         none: 'No signatures.',
       },

@@ -9,6 +9,7 @@ import { readDeviceKey, deviceKeyPath } from './device-key.ts';
 import { type KeyOpenResult, openWrappedKey } from './wrap-device-key.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { formatUtcDateTime } from '../../../contract/wording.ts';
+import { keyFingerprint } from './hash-to-words.ts';
 import type { JournalEvent, JournalReader } from './journal.ts';
 import type { DeviceIdentity } from './device-identity.ts';
 
@@ -46,7 +47,14 @@ export async function inspectDeviceKey(
 /** Describes the device key's protection for display. */
 export function toDeviceKeyView({ name, vkey, guards, locked }: Omit<DeviceIdentity, 'protection'>): DeviceKeyView {
   const state = locked === null ? '' : ` The key is locked: ${locked}. Nothing is signed until it is unlocked.`;
-  return { name, vkey, guards: [...guards], locked, words: `${guardedBy(guards)}${state}` };
+  return {
+    name,
+    vkey,
+    fingerprint: keyFingerprint(vkey),
+    guards: [...guards],
+    locked,
+    words: `${guardedBy(guards)}${state}`,
+  };
 }
 
 function guardedBy(guards: readonly DeviceKeyGuard[]): string {

@@ -6,9 +6,9 @@ import type { Element } from 'hast';
 import { h } from 'hastscript';
 import type { ContactBook, ContactCard } from '../../../contract/comms.ts';
 import { formatUtcDateTime, capitalize } from '../../../contract/wording.ts';
-import { REPORT_CSS } from '../../base/document/style.ts';
 import { statusMark, type ReportCell } from '../../base/document/block.ts';
-import { htmlPage } from '../../base/document/html-page.ts';
+import type { Paper } from '../../base/document/paper.ts';
+import { sheetHeader } from '../../base/document/sheet.ts';
 import { renderStatus, renderTable, type TableCell } from '../../base/document/render-part.ts';
 
 const OWN = `
@@ -17,22 +17,10 @@ h2{margin-top:1.1rem} .from{margin:0 0 .2rem} .group{break-inside:avoid} .group 
 .box{display:inline-block;width:11px;height:11px;border:1.5px solid var(--t1);border-radius:2px;vertical-align:-1px} td:nth-child(3),td:nth-child(4){white-space:nowrap;font-weight:550} td:nth-child(5){overflow-wrap:anywhere} td:last-child{min-width:5rem} td .bad{white-space:normal}
 `;
 
-export function renderCallTree(books: readonly ContactBook[], at: Date): string {
-  const main = h('main', [
-    h('header', [
-      h('div', [
-        h('h1', 'Call tree'),
-        h(
-          'p',
-          { class: 'sub' },
-          `Generated from the contacts files at ${formatUtcDateTime(at.toISOString())}. Try the channels in the order listed. If there is no answer, use the next channel. Tick off each person you reach and note the time.`,
-        ),
-      ]),
-      h('span', { class: 'brand' }, 'Blackstart'),
-    ]),
-    ...books.flatMap(bookOf),
-  ]);
-  return htmlPage({ title: 'Call tree', css: REPORT_CSS + OWN }, [main]);
+export function callTreePaper(books: readonly ContactBook[], at: Date): Paper {
+  const title = 'Call tree';
+  const sub = `Generated from the contacts files at ${formatUtcDateTime(at.toISOString())}. Try the channels in the order listed. If there is no answer, use the next channel. Tick off each person you reach and note the time.`;
+  return { title, css: OWN, body: [sheetHeader(title, sub), ...books.flatMap(bookOf)] };
 }
 
 function bookOf({ system, path, runbooks, groups, problem, max_age_days: days }: ContactBook): Element[] {

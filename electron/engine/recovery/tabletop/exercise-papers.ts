@@ -18,9 +18,9 @@ import {
 } from '../../../contract/tabletop/plan.ts';
 import { toWrittenInject } from '../../../contract/tabletop/written-inject.ts';
 import { formatDuration } from '../../../contract/wording.ts';
-import { htmlPage, VIEWPORT } from '../../base/document/html-page.ts';
+import type { Paper } from '../../base/document/paper.ts';
 import { renderTable } from '../../base/document/render-part.ts';
-import { REPORT_CSS } from '../../base/document/style.ts';
+import { sheetHeader } from '../../base/document/sheet.ts';
 
 export interface PaperSource {
   plan: ExercisePlan;
@@ -37,7 +37,7 @@ main{overflow-wrap:anywhere} ul,ol{margin:.25rem 0;padding-left:1.3rem} .said{fo
 .line{height:1.6rem;border-bottom:1px solid var(--line)} .form{table-layout:fixed} .form td{height:1.8rem}
 .marks :is(td,th):not(:first-child){width:4.6rem;text-align:center;white-space:normal}
 .card{border:1.5px dashed var(--t3);border-radius:8px;padding:.8rem 1.1rem;margin:0 0 1rem} .card h2{font-size:18px;border:0;margin:.3rem 0}
-.as-handout li,.as-handout .said{font-size:15px} @media screen{.page{margin-top:3rem}}
+.as-handout li,.as-handout .said{font-size:15px}
 `;
 const BOX = '☐';
 
@@ -64,13 +64,13 @@ export function paperSourceOf({ id, exercise, phases, steps }: RunView): PaperSo
   };
 }
 
-export function renderExercisePaper(paper: ExercisePaper, given: PaperSource): string {
+export function exercisePaper(paper: ExercisePaper, given: PaperSource): Paper {
   const dueAt = ({ at }: ExerciseInject): number => parseExerciseTime(at) ?? Number.MAX_SAFE_INTEGER;
   const source = { ...given, injects: given.injects.toSorted((a, b) => dueAt(a) - dueAt(b)) };
-  const main = h('main', { class: `as-${paper}` }, paper === 'sheet' ? sheet(source) : handout(source));
-  hideContacts(main);
-  const title = `${paper === 'sheet' ? 'Facilitator guide' : 'Handout'}: ${maskContacts(source.plan.title)}`;
-  return htmlPage({ title, css: REPORT_CSS + CSS, meta: [VIEWPORT] }, [main]);
+  const content = h('div', { class: `as-${paper}` }, paper === 'sheet' ? sheet(source) : handout(source));
+  hideContacts(content);
+  const logTitle = paper === 'sheet' ? 'Facilitator guide' : 'Handout';
+  return { title: `${logTitle}: ${maskContacts(source.plan.title)}`, logTitle, css: CSS, body: [content] };
 }
 
 function hideContacts({ children }: Element): void {
@@ -104,8 +104,7 @@ function opening({ plan, story }: PaperSource, banner: string, storyHeading: str
   const objectives = plan.objectives.map(({ text }) => text);
   return [
     h('p.exercise', banner),
-    h('h1', plan.title),
-    ...paragraph('sub', facts.filter((fact) => fact !== undefined).join(' · ')),
+    sheetHeader(plan.title, facts.filter((fact) => fact !== undefined).join(' · ')),
     h('h2', storyHeading),
     ...paragraph('said', story),
     ...list('ol', h('h2', 'Objectives'), objectives),

@@ -1,7 +1,4 @@
-/**
- * Renders the standalone summary page: whether the objectives were met and by how much, the timeline and the
- * signatures.
- */
+/** Renders the standalone summary page: whether the objectives were met and by how much, and the timeline. */
 import type { Element } from 'hast';
 import { h, s } from 'hastscript';
 import type { Report } from '../../../contract/report.ts';
@@ -14,7 +11,6 @@ import {
 } from '../../../contract/wording.ts';
 import { statusMark, type StatusMark } from '../../base/document/block.ts';
 import { REPORT_TYPE_TITLES } from './parts.ts';
-import { seal } from './seal.ts';
 import { timelinePicture } from './timeline.ts';
 import { roleTitle } from './trust-parts.ts';
 import { renderPairs, renderStatus, renderTable } from '../../base/document/render-part.ts';
@@ -45,32 +41,29 @@ export function firstPage(report: Report): Element[] {
           legend(results.clocks, report.timeline.injects.length),
         ];
   return [
-    h('div', { class: 'sheet' }, [
-      ...(identity.type === 'live' ? [] : [h('p', { class: 'exercise' }, BANNERS[identity.type])]),
-      sheetHeader(
-        report.outage === undefined ? identity.title : `Annex: ${identity.title}`,
-        `${REPORT_TYPE_TITLES[identity.type]} on ${day}, severity ${identity.severity}. ${identity.scenario}`,
-      ),
-      verdictLine(headlineOf(report)),
-      resultBoxes(report),
-      ...picture,
-      h('div', { class: 'two' }, [activationBlock(report), peopleBlock(report)]),
-      ...shortTable(
-        'Deviations from the runbook',
-        ['Time', 'Step', 'Deviation', 'Person and reason'],
-        deviationRows(report),
-        `none${describeNoDeviations(report)}`,
-        'part 7',
-      ),
-      ...shortTable(
-        'Action items',
-        ['Action item', 'Severity', 'Owner', 'Due'],
-        openFindings(report),
-        'none open.',
-        'part 11',
-      ),
-      seal(report),
-    ]),
+    ...(identity.type === 'live' ? [] : [h('p', { class: 'exercise' }, BANNERS[identity.type])]),
+    sheetHeader(
+      report.outage === undefined ? identity.title : `Annex: ${identity.title}`,
+      `${REPORT_TYPE_TITLES[identity.type]} on ${day}, severity ${identity.severity}. ${identity.scenario}`,
+    ),
+    verdictLine(headlineOf(report)),
+    resultBoxes(report),
+    ...picture,
+    h('div', { class: 'two' }, [activationBlock(report), peopleBlock(report)]),
+    ...shortTable(
+      'Deviations from the runbook',
+      ['Time', 'Step', 'Deviation', 'Person and reason'],
+      deviationRows(report),
+      `none${describeNoDeviations(report)}`,
+      'part 7',
+    ),
+    ...shortTable(
+      'Action items',
+      ['Action item', 'Severity', 'Owner', 'Due'],
+      openFindings(report),
+      'none open.',
+      'part 11',
+    ),
   ];
 }
 

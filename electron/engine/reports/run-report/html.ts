@@ -1,55 +1,71 @@
-/**
- * Renders the report as a self-contained HTML file without scripts or external resources. It is built as an element
- * tree to prevent HTML injection from runbooks, tools or user input. The report data is embedded for verification.
- */
+/** Lays out a run report or incident report as a page, with the report data embedded for verification. */
 import type { Element } from 'hast';
 import { h } from 'hastscript';
 import type { OutageSummary } from '../../../contract/outage-summary.ts';
 import type { Report } from '../../../contract/report.ts';
-import { toCanonicalJson } from '../../base/files/canonical-json.ts';
-import { firstPage } from './first-page.ts';
-import { reportParts } from './parts.ts';
+import { formatUtcDateTime } from '../../../contract/wording.ts';
+import type { Paper } from '../../base/document/paper.ts';
 import { renderPart } from '../../base/document/render-part.ts';
-import { REPORT_CSS } from '../../base/document/style.ts';
-import { htmlPage, VIEWPORT } from '../../base/document/html-page.ts';
-import { outageParts } from './outage-parts.ts';
-import { outagePage } from './outage-page.ts';
+import { toCanonicalJson } from '../../base/files/canonical-json.ts';
+import { afterActionPages } from './after-action/pages.ts';
 import { afterActionTitle, isTabletopReport } from './after-action/tabletop-report.ts';
-import { AFTER_ACTION_CSS, afterActionPages } from './after-action/pages.ts';
+import { firstPage } from './first-page.ts';
+import { outagePage } from './outage-page.ts';
+import { outageParts } from './outage-parts.ts';
+import { reportParts } from './parts.ts';
+import { signerTitle } from './trust-parts.ts';
 
-/** The name of the `meta` element that contains the report data. */
-export const EMBEDDED_REPORT_ID = 'blackstart-report';
+export function reportPaper(report: Report): Paper {
+  const { identity, approval } = report;
+  const isTabletop = isTabletopReport(report);
+  return {
+    title: `${isTabletop ? afterActionTitle(report) : identity.title}, run ${identity.run}`,
+    logTitle: `Report of run ${identity.run}, revision ${approval.revision.number}`,
+    ...(isTabletop ? afterActionPages(report) : runPages(report)),
+    signers: signersOf(report),
+    source: describeSource(report),
+    reportData: toCanonicalJson(report),
+  };
+}
 
-export function reportHtml(report: Report): string {
-  const { identity, outage } = report;
-  const data = h('meta', {
-    name: EMBEDDED_REPORT_ID,
-    content: Buffer.from(toCanonicalJson(report)).toString('base64'),
-  });
-  if (isTabletopReport(report))
-    return htmlPage(
-      {
-        title: `${afterActionTitle(report)}, run ${identity.run}`,
-        css: REPORT_CSS + AFTER_ACTION_CSS,
-        meta: [VIEWPORT, data],
-      },
-      [h('main', afterActionPages(report))],
-    );
-  const main = h('main', [
-    ...(outage === undefined ? [] : incidentPages(outage, report)),
-    ...firstPage(report),
-    ...reportParts(report).flatMap(renderPart),
+/** An incident without a run has only the pages about the incident, and no personal signatures. */
+export function unstartedIncidentPaper(outage: OutageSummary): Paper {
+  return { title: `Incident report: ${outage.incident?.title ?? ''}`, ...incidentPages(outage, null, []) };
+}
+
+type Pages = Pick<Paper, 'body' | 'appendix' | 'classes'>;
+
+function runPages(report: Report): Pages {
+  const parts = reportParts(report).flatMap(renderPart);
+  if (report.outage === undefined) return { body: firstPage(report), appendix: parts };
+  return incidentPages(report.outage, report.identity.run, [
+    h('div.page.sheet', firstPage(report)),
+    h('div.page', parts),
   ]);
-  return htmlPage({ title: `${identity.title}, run ${identity.run}`, css: REPORT_CSS, meta: [VIEWPORT, data] }, [main]);
 }
 
-/** An incident without a run has only the pages about the incident, and nothing to sign. */
-export function unstartedIncidentHtml(outage: OutageSummary): string {
-  const title = `Incident report: ${outage.incident?.title ?? ''}`;
-  return htmlPage({ title, css: REPORT_CSS, meta: [VIEWPORT] }, [h('main', incidentPages(outage, null))]);
+function incidentPages(outage: OutageSummary, run: string | null, runPart: Element[]): Pages {
+  return { ...outagePage(outage), appendix: [...outageParts(outage, run).flatMap(renderPart), ...runPart] };
 }
 
-function incidentPages(outage: OutageSummary, report: Report | null): Element[] {
-  const annex = outageParts(outage, report?.identity.run ?? null).flatMap(renderPart);
-  return [outagePage(outage, report?.approval.signatures ?? []), h('div', { class: 'annex' }, annex)];
+function signersOf({ approval, people, identity }: Report): NonNullable<Paper['signers']> {
+  // Small teams may have no witness or compliance officer, and blank lines would look like missing signatures.
+  const others = ['witness', 'compliance-officer'].filter((role) =>
+    people.some(({ part }) => part === role.replace('-', ' ')),
+  );
+  return [...new Set(['operator', ...others, ...approval.signatures.map(({ role }) => role)])].map((role) => {
+    const signature = approval.signatures.find((one) => one.role === role);
+    const state = signature === undefined ? 'not signed' : `signed ${formatUtcDateTime(signature.at)}`;
+    return { name: signature?.name ?? '', label: `${signerTitle(role, identity.type)}, ${state}` };
+  });
+}
+
+function describeSource({ approval: { revision }, identity: { runbook }, exercise, generated_at }: Report): string {
+  const scenario = exercise?.plan.scenario;
+  const source = scenario === undefined ? `Runbook ${runbook.id}` : `Scenario ${scenario}`;
+  const status =
+    revision.issued_at === null
+      ? `Draft of revision ${revision.number}, generated ${formatUtcDateTime(generated_at)}`
+      : `Revision ${revision.number}, issued ${formatUtcDateTime(revision.issued_at)}`;
+  return `${source}, SHA-256 ${runbook.sha256.slice(0, 16)}… · ${status}`;
 }

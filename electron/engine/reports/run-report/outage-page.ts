@@ -1,5 +1,4 @@
 /** Renders page one of an incident's report: a plain-language summary of the incident. */
-import type { Element } from 'hast';
 import { h } from 'hastscript';
 import type { OutageSummary } from '../../../contract/outage-summary.ts';
 import {
@@ -13,8 +12,11 @@ import type { ReportSignature } from '../../../contract/report-signature.ts';
 import { formatUtcDateTime } from '../../../contract/wording.ts';
 import { type ReportCell, statusMark, type StatusMark } from '../../base/document/block.ts';
 import { escapeMarkdown } from '../../base/document/markdown.ts';
+import type { Paper } from '../../base/document/paper.ts';
 import { renderStatus, renderTable } from '../../base/document/render-part.ts';
+import { sheetHeader } from '../../base/document/sheet.ts';
 
+const ANNEX = 'All times are UTC. The annex lists every attempt.';
 const REHEARSAL = 'REHEARSAL: no production system was changed. Downtime and data loss are simulated.';
 
 /** A longer table follows the text, so that it cannot push the open items off the first page. */
@@ -38,18 +40,14 @@ function cellsOf({ name, status, isBack, downtime, restoredTo, loss }: OutageRow
   ];
 }
 
-export function outagePage(outage: OutageSummary, signatures: readonly ReportSignature[]): Element {
+export function outagePage(outage: OutageSummary): Pick<Paper, 'body' | 'classes'> {
   const { headline, figures, systems, sections } = describeOutage(outage);
   const table = systems.length === 0 ? [] : [renderTable(OUTAGE_COLUMNS, systems.map(cellsOf))];
   const isTableLong = systems.length > MOST_ROWS_ON_TOP;
   const isDense = systems.length > 0 || outage.incident?.is_attack === true;
-  return h('div', { class: ['sheet', 'outage', ...(isDense ? ['dense'] : [])] }, [
+  const body = [
     ...(outage.incident?.is_rehearsal === true ? [h('p', { class: 'exercise' }, REHEARSAL)] : []),
-    h('header', [
-      h('p', { class: 'sub' }, `Incident report, ${formatUtcDateTime(outage.since).slice(0, 10)}`),
-      h('p', { class: 'brand' }, 'Blackstart'),
-    ]),
-    h('h1', headline),
+    sheetHeader(headline, `Incident report, ${formatUtcDateTime(outage.since).slice(0, 10)}. ${ANNEX}`),
     h(
       'div',
       { class: 'figures' },
@@ -77,12 +75,8 @@ export function outagePage(outage: OutageSummary, signatures: readonly ReportSig
       ),
     ),
     ...(isTableLong ? [h('h2', { id: 'outage-systems' }, 'Systems'), ...table] : []),
-    h(
-      'p',
-      { class: 'foot quiet' },
-      `${signedBy(signatures)} All times are UTC. The annex lists every attempt with its steps, warnings and ad-hoc commands.`,
-    ),
-  ]);
+  ];
+  return { body, classes: ['outage', ...(isDense ? ['dense'] : [])] };
 }
 
 export function outageMarkdown(outage: OutageSummary, signatures: readonly ReportSignature[]): string[] {

@@ -12,7 +12,8 @@ function handoverBlocks(handovers: NonNullable<Report['handovers']>): ReportBloc
       ['Concerns', one.worries],
       [
         'Signatures',
-        one.signed ? statusMark('good', 'both signatures are valid') : statusMark('bad', 'a signature is invalid'),
+        // The report does not include the signed note, so its reader cannot check it.
+        one.signed ? 'both are stored in the audit log' : statusMark('bad', 'a signature is invalid'),
       ],
     ]),
   ]);

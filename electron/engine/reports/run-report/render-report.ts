@@ -1,7 +1,8 @@
-/** Renders a report in any supported format. */
+/** Renders a report in any supported format, without a file signature. */
 import { Report } from '../../../contract/report.ts';
 import { reportCsv } from './csv.ts';
-import { reportHtml } from './html.ts';
+import { reportPaper } from './html.ts';
+import { renderPaper } from '../../base/document/paper.ts';
 import { escapeMarkdown, partMarkdown } from '../../base/document/markdown.ts';
 import { reportParts, REPORT_TYPE_TITLES } from './parts.ts';
 import { verdictText } from '../../base/document/sheet.ts';
@@ -16,7 +17,7 @@ export type ReportFormat = 'html' | 'json' | 'csv' | 'md';
 export function renderReport(report: Report, format: ReportFormat): string {
   switch (format) {
     case 'html':
-      return reportHtml(report);
+      return renderPaper(reportPaper(report), { unsigned: 'the signed original is not available' });
     case 'json':
       return `${JSON.stringify(Report.parse(report), null, 2)}\n`;
     case 'csv':

@@ -8,8 +8,11 @@ import type { Report } from '../../../contract/report.ts';
 import type { RunView } from '../../../contract/run.ts';
 import { readBlobText } from '../../record/journal/blob-text.ts';
 import type { Journal } from '../../record/journal/journal.ts';
+import { keyFingerprint } from '../../record/journal/hash-to-words.ts';
+import { type Paper, renderPaper } from '../../base/document/paper.ts';
 import { signBytes } from '../signed-pages/signed-page.ts';
 import { addFileSignature, type SignableFormat } from './file-signature.ts';
+import { reportPaper } from './html.ts';
 import { readReport, readReportedRun, type ReportRecord } from './read-report.ts';
 import { renderWithLegacyRenderers } from './legacy-renderers.ts';
 import { renderReport, type ReportFormat } from './render-report.ts';
@@ -17,30 +20,33 @@ import type { ReportFiles } from './report-history.ts';
 
 export interface ReportFile {
   text: string;
-  /** Why the file will not verify: it is an unsigned draft, or the signed file cannot be read from the audit log. */
+  /** Why the file will not verify: no person has signed it, or the signed file cannot be read from the audit log. */
   unsigned: 'draft' | 'file-missing' | null;
 }
 
 /** @param at The time of the report's latest signature. */
 export function storeSignedFiles(journal: Journal, report: Report, at: string): ReportFiles {
-  const title = `Report of run ${report.identity.run}, revision ${report.approval.revision.number}`;
-  const sign = (format: SignableFormat): string => {
-    const content = renderReport(report, format);
-    return addFileSignature(format, {
-      content,
-      note: signBytes(journal, { title, sha256: hash('sha256', content), at }),
-    });
-  };
+  const paper = reportPaper(report);
+  const title = paper.logTitle ?? paper.title;
+  const seal = { fingerprint: keyFingerprint(journal.device.vkey), checkpoint: report.integrity.checkpoint };
+  const sign = (format: SignableFormat, content: string): string =>
+    addFileSignature(format, { content, note: signBytes(journal, { title, sha256: hash('sha256', content), at }) });
   const store = (text: string): ReportFiles['html'] => {
     const { sha256, size } = journal.blobs.put(Buffer.from(text));
     return { sha256, size };
   };
   return {
-    html: store(sign('html')),
-    json: store(sign('json')),
+    html: store(sign('html', renderPaper(paper, seal))),
+    json: store(sign('json', renderReport(report, 'json'))),
     md: store(renderReport(report, 'md')),
     csv: store(renderReport(report, 'csv')),
   };
+}
+
+/** Returns the page of a report that no person has signed, or null if a signed file is stored. */
+export function readDraftPaper(record: ReportRecord, view: RunView, revision?: number): Paper | null {
+  const report = readReport(record, view, revision);
+  return report.approval.signatures.length === 0 ? reportPaper(report) : null;
 }
 
 /** @param revision See `readReport`. */

@@ -6,14 +6,25 @@ import { hash } from 'node:crypto';
 import { EngineError, nullIfRefused } from '../../../contract/errors.ts';
 import { isNestedTooDeeply, NESTED_TOO_DEEPLY } from '../../../contract/nesting.ts';
 import { Report, type ReportStep } from '../../../contract/report.ts';
-import type { ReportSignature, ReportVerification, RevisionSignatures } from '../../../contract/report-signature.ts';
+import {
+  NO_PERSONAL_SIGNATURE,
+  type ReportSignature,
+  type ReportVerification,
+  type RevisionSignatures,
+} from '../../../contract/report-signature.ts';
 import { openNote, parseVerifier, splitNote, type Verifier } from '../../base/signed-note/note.ts';
 import { isApprovalSigned } from '../../record/verify/approvals.ts';
 import { reportDigest, formatStatement } from './canonical-report.ts';
-import { EMBEDDED_REPORT_ID } from './html.ts';
+import { REPORT_META } from '../../base/document/paper.ts';
 import { splitSignedFile, type SignableFormat } from './file-signature.ts';
 import { renderWithLegacyRenderers } from './legacy-renderers.ts';
-import { ASK_FOR_ORIGINAL, readByteSignature, verifyPage } from '../signed-pages/signed-page.ts';
+import {
+  ASK_FOR_ORIGINAL,
+  describeDevice,
+  FILE_CHANGED,
+  readByteSignature,
+  verifyPage,
+} from '../signed-pages/signed-page.ts';
 import { isRecord } from '../../base/files/plain-data.ts';
 import { parseJson } from '../../base/platform/attempt.ts';
 
@@ -21,7 +32,7 @@ import { parseJson } from '../../base/platform/attempt.ts';
 export interface LocalKnowledge {
   /** All verifier keys ever enrolled, keyed by person ID. */
   people: ReadonlyMap<string, readonly string[]>;
-  /** Device keys and other explicitly trusted keys. */
+  /** Device keys and other explicitly trusted keys, or their fingerprints. */
   trusted: readonly string[];
   /** Returns the digest of a revision issued in this audit log, or null. */
   issued(run: string, revision: number): string | null;
@@ -77,17 +88,13 @@ function decode(bytes: Uint8Array): string {
 
 /** Extracts the embedded report data, or returns null if there is none. */
 function readEmbeddedData(text: string): EmbeddedData | null {
-  const inside = new RegExp(`<meta name="${EMBEDDED_REPORT_ID}" content="([A-Za-z0-9+/=]+)">`, 'u').exec(text)?.[1];
+  const inside = new RegExp(`<meta name="${REPORT_META}" content="([A-Za-z0-9+/=]+)">`, 'u').exec(text)?.[1];
   const json = inside === undefined ? text : Buffer.from(inside, 'base64').toString('utf8');
   const value = parseJson(json);
   if (isRecord(value) && 'blackstart_report' in value)
     return { format: inside === undefined ? 'json' : 'html', text, value };
   // Treat a corrupt report as a report, so that an altered file cannot pass as another file type.
-  if (
-    /^\s*\{\s*"blackstart_report"/u.test(json) ||
-    inside !== undefined ||
-    text.includes(`name="${EMBEDDED_REPORT_ID}"`)
-  )
+  if (/^\s*\{\s*"blackstart_report"/u.test(json) || inside !== undefined || text.includes(`name="${REPORT_META}"`))
     return { format: 'json', text, value: value ?? null };
   return null;
 }
@@ -132,20 +139,19 @@ function judge(report: Report, embedded: EmbeddedData | null, known: LocalKnowle
   const problems: Problem[] = [];
   const { approval, identity } = report;
   const sha256 = reportDigest(embedded?.value ?? report);
-  const device = deviceOf(report, known);
-  // A draft has no file signature. That case is reported as `report.unsigned`.
+  const device = deviceOf(report);
+  const file = embedded === null ? null : readFileSignature(embedded);
+  // Nobody vouches for the device named in a draft, so the key that counts is the one that signed the file.
+  const draft = approval.signatures.length === 0 ? file : null;
+  if (draft?.isIntact === false) problems.push(FILE_CHANGED);
   if (embedded !== null && approval.signatures.length > 0)
-    problems.push(...findFileProblems(report, embedded, device?.verifier ?? null));
-  const signatures = judgeSignatures(
-    report,
-    { number: approval.revision.number, sha256, signatures: approval.signatures },
-    device?.verifier ?? null,
-    known,
-    problems,
-  );
-  for (const earlier of approval.earlier) judgeSignatures(report, earlier, device?.verifier ?? null, known, problems);
+    problems.push(...findFileProblems(report, embedded, file, device));
+  const current = { number: approval.revision.number, sha256, signatures: approval.signatures };
+  const signatures = judgeSignatures(report, current, device, known, problems);
+  for (const earlier of approval.earlier) judgeSignatures(report, earlier, device, known, problems);
   judgeApproval(report, sha256, known, problems);
   problems.push(...findInvalidApprovals(report, known));
+  const signer = draft?.key ?? device;
   return {
     ok: problems.length === 0,
     run: identity.run,
@@ -153,23 +159,35 @@ function judge(report: Report, embedded: EmbeddedData | null, known: LocalKnowle
     sha256,
     signatures,
     problems,
-    device: device === null ? null : { name: device.verifier.name, known: device.known },
+    device: signer === null ? null : describeDevice(signer, known.trusted),
+    ...(draft === null ? {} : { page: { title: draft.title, at: draft.at } }),
   };
 }
 
-/** @param device The device key named in the report data. The personal signatures cover it, so it cannot be swapped. */
-function findFileProblems(report: Report, { format, text, value }: EmbeddedData, device: Verifier | null): Problem[] {
-  const problem = (kind: string, what: string): Problem[] => [{ kind, message: `${what} ${ASK_FOR_ORIGINAL}` }];
-  const changed = problem('file.changed', 'The file was modified after it was signed.');
+type FileSignature = NonNullable<ReturnType<typeof readByteSignature>> & { isIntact: boolean };
+
+function readFileSignature({ format, text }: EmbeddedData): FileSignature | null {
   const split = splitSignedFile(format, text);
-  const signed = split === null ? null : readByteSignature(split.note);
-  if (split === null || signed === null) {
+  if (split === null) return null;
+  const signed = readByteSignature(split.note);
+  return signed && { ...signed, isIntact: signed.sha256 === hash('sha256', split.content) };
+}
+
+/** @param device The device key named in the report data. The personal signatures cover it, so it cannot be swapped. */
+function findFileProblems(
+  report: Report,
+  { format, text, value }: EmbeddedData,
+  file: FileSignature | null,
+  device: Verifier | null,
+): Problem[] {
+  const problem = (kind: string, what: string): Problem[] => [{ kind, message: `${what} ${ASK_FOR_ORIGINAL}` }];
+  if (file === null) {
     if (report.integrity.files_signed) return problem('file.unsigned', 'The file signature is missing or corrupt.');
-    return [...renderWithLegacyRenderers(value, format)].includes(text) ? [] : changed;
+    return [...renderWithLegacyRenderers(value, format)].includes(text) ? [] : [FILE_CHANGED];
   }
-  if (signed.key.vkey !== device?.vkey)
+  if (file.key.vkey !== device?.vkey)
     return problem('file.other-key', 'The file was not signed with the key of the laptop that created the report.');
-  return signed.sha256 === hash('sha256', split.content) ? [] : changed;
+  return file.isIntact ? [] : [FILE_CHANGED];
 }
 
 /**
@@ -197,10 +215,9 @@ function findInvalidApprovals(
   );
 }
 
-function deviceOf({ integrity }: Report, { trusted }: LocalKnowledge): { verifier: Verifier; known: boolean } | null {
+function deviceOf({ integrity }: Report): Verifier | null {
   const key = integrity.signatures.find(({ what }) => what === 'this laptop')?.key;
-  const verifier = key === undefined ? null : nullIfRefused(() => parseVerifier(key));
-  return verifier === null ? null : { verifier, known: trusted.some((vkey) => vkey.trim() === verifier.vkey) };
+  return key === undefined ? null : nullIfRefused(() => parseVerifier(key));
 }
 
 type Judged = Pick<RevisionSignatures, 'number' | 'sha256' | 'signatures'>;
@@ -269,11 +286,7 @@ function judgeApproval(
   problems: Problem[],
 ): void {
   const { signatures, compliance, revision } = approval;
-  if (signatures.length === 0)
-    problems.push({
-      kind: 'report.unsigned',
-      message: `This ${revision.issued_at === null ? 'draft' : 'revision'} is not signed, so its integrity cannot be verified.`,
-    });
+  if (signatures.length === 0) problems.push(NO_PERSONAL_SIGNATURE);
   const last = signatures.findLast(({ role }) => role === 'compliance-officer') ?? null;
   if (JSON.stringify(last) !== JSON.stringify(compliance))
     problems.push({

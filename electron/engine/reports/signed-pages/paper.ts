@@ -1,50 +1,62 @@
-/** The styles shared by signed reports, and the footer that links them to the audit log. */
+/** Signs exported pages with the device key. */
+import { hash } from 'node:crypto';
 import type { Element } from 'hast';
 import { h } from 'hastscript';
-import { htmlPage, VIEWPORT } from '../../base/document/html-page.ts';
-import { qrPicture } from '../../base/document/qr-picture.ts';
-import { REPORT_CSS } from '../../base/document/style.ts';
+import { EngineError } from '../../../contract/errors.ts';
+import { type DeviceSeal, type Paper, renderPaper } from '../../base/document/paper.ts';
+import { toNoteLine } from '../../base/signed-note/note.ts';
+import { keyFingerprint } from '../../record/journal/hash-to-words.ts';
 import type { Journal } from '../../record/journal/journal.ts';
-import { VERSION } from '../../base/platform/version.ts';
-import { SIGNED_PAGE_META, signPage } from './signed-page.ts';
+import { addPageSignature, signBytes } from './signed-page.ts';
 
-const PAPER_CSS = `
-h1,.sub,.finding{overflow-wrap:anywhere} h2{font-size:13px;margin:1rem 0 .3rem} .sub{margin-top:.4rem}
-.results{margin-top:.9rem} .sheet dl{grid-template-columns:6.5rem 1fr} .sheet>section:last-of-type{margin-bottom:.8rem}
-table,.results .value{font-variant-numeric:normal} dd{white-space:pre-line}
-.finding{border-left:3px solid;padding:.1rem .6rem;margin-top:.5rem}
-.counts{table-layout:fixed} .counts td{white-space:nowrap;overflow:hidden;text-overflow:ellipsis} .counts td:first-child{font-weight:550}
-.counts :is(td,th):nth-child(2){text-align:right;width:25%} .counts :is(td,th):nth-child(3){padding-left:1rem;width:19%}
-.target{height:14px;margin:.5rem 0 .3rem;border:1px solid var(--t1);background:repeating-linear-gradient(-45deg,var(--line) 0 1px,#fff 1px 5px)}
-.target i{display:block;height:100%;min-width:2px;background:var(--t1)}
-.seal{align-items:flex-end} .seal .by-hand{width:13rem} .foot .small{overflow-wrap:anywhere}
-`;
-
-export interface Paper {
-  title: string;
-  body: Element[];
-  css?: string;
-  /** Starts on a new page, after the signature. */
-  appendix?: Element[];
+/** @throws EngineError `waiting` if the device key is locked, or `disk` if the audit log cannot be written. */
+export function signPaper(journal: Journal, paper: Paper): string {
+  const content = renderPaper(paper, newSeal(journal));
+  const data = describePage(paper, content);
+  const { wall } = journal.append({ type: 'page.signed', run: null, actor: 'device', data });
+  return addPageSignature({ content, note: signBytes(journal, { ...data, at: wall }) });
 }
 
-/** @throws EngineError `waiting` if the device key is locked. */
-export function signPaper(journal: Journal, { title, body, css = '', appendix = [] }: Paper): string {
-  const { note, size, words } = journal.checkpoint('signed report');
-  const foot = h('div.foot', [
-    h('div.seal', [
-      qrPicture(note, 'QR code of the signed audit log checkpoint'),
-      h('div.grow', [h('p.quiet', `Audit log checkpoint, ${size} entries`), h('p.words', `${size} ${words}`)]),
-      h('div.by-hand', [h('div.sig'), h('p.quiet', 'Name, date, signature')]),
-    ]),
-    h('p.small.quiet', `Signed with device key ${journal.device.vkey}`),
-    h('p.small.quiet', `To verify the HTML file: blackstart report verify FILE · Blackstart ${VERSION}`),
-  ]);
-  const meta = [VIEWPORT, h('meta', { name: SIGNED_PAGE_META, content: '1' })];
-  const main = h('main', [h('div.sheet', [...body, foot]), ...(appendix.length > 0 ? [h('div.page', appendix)] : [])]);
-  return signPage(journal, title, htmlPage({ title, css: REPORT_CSS + PAPER_CSS + css, meta }, [main]));
+/**
+ * Like `signPaper`, for the hundreds of pages of one archive. They share a checkpoint and embed no fonts, and the caller
+ * records their digests in the audit log.
+ */
+export function batchSigner(journal: Journal, at: string): (paper: Paper) => string {
+  const seal = newSeal(journal);
+  return (paper) => {
+    const content = renderPaper({ ...paper, hasFonts: false }, seal);
+    return addPageSignature({ content, note: signBytes(journal, { ...describePage(paper, content), at }) });
+  };
+}
+
+function newSeal(journal: Journal): DeviceSeal {
+  journal.deviceSigner(); // A refused checkpoint would be recorded as pending work.
+  return { fingerprint: keyFingerprint(journal.device.vkey), checkpoint: journal.checkpoint('signed report') };
+}
+
+function describePage({ title, logTitle = title }: Paper, content: string): { title: string; sha256: string } {
+  return { title: toNoteLine(logTitle), sha256: hash('sha256', content) };
+}
+
+/** Like `signPaper`, for a page that is needed even if it cannot be signed. It then says that it is unsigned. */
+export function exportPaper(journal: Journal, paper: Paper): string {
+  try {
+    return signPaper(journal, paper);
+  } catch (thrown) {
+    return renderUnsigned(paper, thrown);
+  }
+}
+
+/** @param thrown What prevented the signature. Its message may contain local paths, so the page does not quote it. */
+export function renderUnsigned(paper: Paper, thrown: unknown): string {
+  if (!(thrown instanceof EngineError)) throw thrown;
+  const unsigned = thrown.code === 'waiting' ? 'the device key was locked' : 'the audit log could not be written';
+  return renderPaper(paper, { unsigned });
 }
 
 export function section(title: string, content: readonly Element[]): Element {
-  return h('section', [h('h2', title), ...content]);
+  return h('section.part', [h('h2', title), ...content]);
 }
+
+/** A blank line in the footer, for a page that no person signs with a key. */
+export const SIGN_BY_HAND = [{ name: '', label: 'Name, date, signature' }];

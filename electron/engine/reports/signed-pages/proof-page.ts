@@ -1,4 +1,4 @@
-/** Renders the signed one-page test report for a restore test: what was restored, when, the counts and the duration. */
+/** Lays out the one-page test report for a restore test: what was restored, when, the counts and the duration. */
 import type { Element } from 'hast';
 import { h } from 'hastscript';
 import { type BackupProof, groupTables, findNewestEntry } from '../../../contract/prove.ts';
@@ -16,9 +16,9 @@ import {
 import { statusMark, type StatusMark } from '../../base/document/block.ts';
 import { renderPairs, renderStatus, renderTable } from '../../base/document/render-part.ts';
 import { sheetHeader } from '../../base/document/sheet.ts';
-import type { Journal } from '../../record/journal/journal.ts';
+import type { Paper } from '../../base/document/paper.ts';
 import { isRestoredLevel } from '../../backup/core/ladder.ts';
-import { section, signPaper } from './paper.ts';
+import { section, SIGN_BY_HAND } from './paper.ts';
 import { describeNodeOutcome, flattenTree, partDisplayName } from '../../../contract/proof-tree.ts';
 import { formatCompared } from '../../../contract/comparison.ts';
 import { factsOf } from '../../../contract/backup-facts.ts';
@@ -30,17 +30,22 @@ const MOST_ROWS = 10;
 const MOST_CHECKS = 8;
 const MOST_PARTS = 4;
 const MOST_COMPARED = 3;
+const CSS = `
+.results{margin-top:.9rem} .results .value{font-variant-numeric:normal} .sheet dl{grid-template-columns:6.5rem 1fr} dd{white-space:pre-line}
+.counts{table-layout:fixed} .counts td{white-space:nowrap;overflow:hidden;text-overflow:ellipsis} .counts td:first-child{font-weight:550}
+.counts :is(td,th):nth-child(2){text-align:right;width:25%} .counts :is(td,th):nth-child(3){padding-left:1rem;width:19%}
+.target{height:14px;margin:.5rem 0 .3rem;border:1px solid var(--t1);background:repeating-linear-gradient(-45deg,var(--line) 0 1px,#fff 1px 5px)}
+.target i{display:block;height:100%;min-width:2px;background:var(--t1)}
+`;
 /** A compact layout that makes room for two long tables, an auditor's selection or a failure reason. */
 const DENSE_CSS =
   '@media print{.sheet{font-size:10.5px;line-height:1.3} h1{font-size:19px} h2{font-size:12px;margin:.45rem 0 .15rem;padding-bottom:2px} .sheet td,.sheet th{padding-top:1px;padding-bottom:1px;font-size:inherit} .results{margin-top:.5rem}}';
 
 interface PageSources {
-  journal: Journal;
   library: { runbooks(): Runbook[] };
 }
 
-/** Returns the signed HTML file. Throws EngineError `waiting` if the device key is locked. */
-export function signProofPage({ journal, library }: PageSources, proof: BackupProof): string {
+export function proofPaper({ library }: PageSources, proof: BackupProof): Paper {
   const runbook =
     proof.runbook === null ? undefined : library.runbooks().find(({ front }) => front.id === proof.runbook);
   const target = optionalSeconds(runbook?.front.targets?.rto);
@@ -68,7 +73,7 @@ export function signProofPage({ journal, library }: PageSources, proof: BackupPr
     proof.choice.by !== 'auditor' &&
     hasFewRows &&
     treeSection(proof).length + comparisonSection(proof).length === 0;
-  return signPaper(journal, { title, body, css: hasRoom ? '' : DENSE_CSS });
+  return { title, body, css: hasRoom ? CSS : CSS + DENSE_CSS, signers: SIGN_BY_HAND };
 }
 
 function headline({ backup, outcome, level, checks, evidence }: BackupProof): string {

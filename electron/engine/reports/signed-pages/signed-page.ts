@@ -1,19 +1,22 @@
 /**
- * Signs an HTML page with the device key and stores the signature in a comment on the last line. Verification does not
- * render the page again, so later wording changes cannot break it.
+ * The device key's signature over a file's bytes. An HTML page stores it in a comment on the last line. Verification
+ * does not render the page again, so later wording changes cannot break it.
  */
 import { hash } from 'node:crypto';
 import { nullIfRefused } from '../../../contract/errors.ts';
 import { type ReportVerification, UNKNOWN_KEY } from '../../../contract/report-signature.ts';
 import type { Journal } from '../../record/journal/journal.ts';
-import { openNote, parseVerifier, splitNote, toNoteLine, type Verifier } from '../../base/signed-note/note.ts';
-
-/** The name of a `meta` element that identifies a signed report even if its signature was removed. */
-export const SIGNED_PAGE_META = 'blackstart-page';
+import { keyFingerprint } from '../../record/journal/hash-to-words.ts';
+import { PAGE_META } from '../../base/document/paper.ts';
+import { openNote, parseVerifier, splitNote, type Verifier } from '../../base/signed-note/note.ts';
 
 const OPENING = '<!-- blackstart-signature ';
 const STATEMENT = /^blackstart\/page\/v1\ntitle (.+)\nsha256 ([0-9a-f]{64})\nat (\S+)\nkey (\S+)\n$/u;
 export const ASK_FOR_ORIGINAL = 'Request the original file. Saving a report from a browser or an editor modifies it.';
+export const FILE_CHANGED = {
+  kind: 'file.changed',
+  message: `The file was modified after it was signed. ${ASK_FOR_ORIGINAL}`,
+};
 
 /** The statement that the device key signs for a file's contents. */
 interface ByteStatement {
@@ -26,14 +29,6 @@ interface ByteStatement {
 export interface SignedFile {
   content: string;
   note: string;
-}
-
-/** @throws EngineError `waiting` if the device key is locked. */
-export function signPage(journal: Journal, title: string, content: string): string {
-  journal.deviceSigner();
-  const data = { title: toNoteLine(title), sha256: hash('sha256', content) };
-  const { wall } = journal.append({ type: 'page.signed', run: null, actor: 'device', data });
-  return addPageSignature({ content, note: signBytes(journal, { ...data, at: wall }) });
 }
 
 export function signBytes(journal: Journal, { title, sha256, at }: ByteStatement): string {
@@ -66,15 +61,24 @@ export function splitSignedPage(file: string): SignedFile | null {
   return addPageSignature(signed) === file ? signed : null;
 }
 
-/**
- * Returns null for any other kind of file.
- * @param trusted The trusted verifier keys.
- */
+/** @param trusted Verifier keys, or their fingerprints. */
+export function describeDevice(
+  { name, vkey }: Verifier,
+  trusted: readonly string[],
+): NonNullable<ReportVerification['device']> {
+  const fingerprint = keyFingerprint(vkey);
+  const known = trusted.some(
+    (key) => key.trim() === vkey || key.toLowerCase().match(/\S+/gu)?.join(' ') === fingerprint,
+  );
+  return { name, known, fingerprint };
+}
+
+/** Returns null for any other kind of file, which includes run reports. */
 export function verifyPage(bytes: Uint8Array, trusted: readonly string[]): ReportVerification | null {
   // Latin-1 preserves every byte, even if the file is no longer valid UTF-8.
   const file = Buffer.from(bytes).toString('latin1');
   // Only match HTML. In a JSON or Markdown report, the marker could appear in user text.
-  if (!/^\s*</u.test(file) || !file.includes(`<meta name="${SIGNED_PAGE_META}"`)) return null;
+  if (!/^\s*</u.test(file) || !file.includes(`<meta name="${PAGE_META}"`)) return null;
   const split = splitSignedPage(file);
   const sha256 = hash('sha256', Buffer.from(split?.content ?? file, 'latin1'));
   const signed = split === null ? null : readByteSignature(split.note);
@@ -83,12 +87,8 @@ export function verifyPage(bytes: Uint8Array, trusted: readonly string[]): Repor
     const message = `The signature at the end of the file is missing or corrupt. ${ASK_FOR_ORIGINAL}`;
     return { ...common, ok: false, page: null, device: null, problems: [{ kind: 'signature.wrong', message }] };
   }
-  const { title, at, key } = signed;
-  const known = trusted.some((vkey) => vkey.trim() === key.vkey);
-  const problems: ReportVerification['problems'] = [];
-  if (signed.sha256 !== sha256)
-    problems.push({ kind: 'file.changed', message: `The file was modified after it was signed. ${ASK_FOR_ORIGINAL}` });
+  const device = describeDevice(signed.key, trusted);
   // Anyone can modify a page and sign it again with a new key of the same name.
-  else if (!known) problems.push(UNKNOWN_KEY);
-  return { ...common, ok: problems.length === 0, page: { title, at }, device: { name: key.name, known }, problems };
+  const problems = signed.sha256 === sha256 ? (device.known ? [] : [UNKNOWN_KEY]) : [FILE_CHANGED];
+  return { ...common, ok: problems.length === 0, page: { title: signed.title, at: signed.at }, device, problems };
 }

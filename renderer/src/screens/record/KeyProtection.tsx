@@ -7,7 +7,7 @@ import { StatusWord } from '../../components/StatusLabels.tsx';
 import { useQuery, useReloadOnHomeChange } from '../../engine-context.ts';
 import { CredentialsDialog } from './CredentialsDialog.tsx';
 import { ProtectDialog, UnlockDialog } from './DeviceKeyDialogs.tsx';
-import { KEYS, keyState } from './texts.ts';
+import { KEYS, keyState, VERIFICATION } from './texts.ts';
 
 export function KeyProtection() {
   const key = useQuery('device.view', {});
@@ -32,6 +32,7 @@ export function KeyProtection() {
           </header>
           <div className="body">
             <p className="t2">{view.words}</p>
+            <p className="t2">{VERIFICATION.fingerprint(view.fingerprint)}</p>
             <span className="row">
               {view.locked !== null && <Button onPress={() => setOpen('unlock')}>{KEYS.unlock}</Button>}
               <Button onPress={() => setOpen('protect')}>{KEYS.protect(view.guards.length)}</Button>

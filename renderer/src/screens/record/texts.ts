@@ -31,12 +31,14 @@ export const VERIFICATION = {
   problem: (seq: number | null, message: string) => `${seq === null ? '' : `Entry ${seq}: `}${message}`,
   signer: (name: string, role: string, at: string, isKnown: boolean) =>
     `${name}, ${role}, ${at}${isKnown ? '' : ': unknown key'}`,
+  fingerprint: (words: string) => `Device key fingerprint: ${words}`,
   digest: (sha256: string) => `SHA-256 ${sha256}`,
 };
 
 export const RUNS = {
   missed: (text: string) => `${text}, missed`,
   evidenceBundleSaved: 'Evidence bundle saved:',
+  fingerprint: (words: string) => `Device key fingerprint: ${words}`,
   digest: (sha256: string) => `SHA-256 ${sha256}`,
   columns: ['Run', 'Status', 'Incident start, UTC', 'Recovery time (RTO)', 'Data loss (RPO)', { hidden: 'Actions' }],
   simulated: 'simulated',

@@ -6,7 +6,7 @@ import { VERIFICATION } from '../record/texts.ts';
 
 /** Shows the result of verifying a saved report. */
 export function ReportVerificationResult(verification: ReportVerification) {
-  const { signatures, sha256 } = verification;
+  const { signatures, sha256, device } = verification;
   const { tone, headline, problems } = summariseVerification(verification);
   return (
     <Notice tone={tone}>
@@ -29,6 +29,9 @@ export function ReportVerificationResult(verification: ReportVerification) {
           </li>
         ))}
       </ul>
+      {device?.fingerprint !== undefined && (
+        <div className="gap-top">{VERIFICATION.fingerprint(device.fingerprint)}</div>
+      )}
       {sha256 !== '' && <div className="mono s12 t2 gap-top">{VERIFICATION.digest(sha256)}</div>}
     </Notice>
   );

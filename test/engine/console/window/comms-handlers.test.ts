@@ -6,6 +6,7 @@ import { systemClock } from '../../../../electron/engine/base/platform/clock.ts'
 import type { Mode } from '../../../../electron/contract/vocabulary.ts';
 import { openLab, step, type RunLab } from '../../../support/run-lab.ts';
 import { callHandler } from '../../../../electron/engine/console/window/serve-page.ts';
+import { htmlOf } from '../../../support/paper.ts';
 
 const PEOPLE =
   "board:\n  - { name: Nkechi Adeyemi, phone: '+44 1632 960303', email: vp@kredete.example, verified: 2026-11-20 }\n  - { name: Marta Silva, phone: '+44 1632 960304' }\n";
@@ -29,7 +30,12 @@ async function begin(mode: Mode): Promise<{
     },
     'step',
   );
-  const handlers = commsHandlers({ clock: systemClock(), library: { list: () => [] }, runsOf: () => lab.runs });
+  const handlers = commsHandlers({
+    clock: systemClock(),
+    exportPaper: htmlOf,
+    library: { list: () => [] },
+    runsOf: () => lab.runs,
+  });
   return {
     lab,
     run: live.id,

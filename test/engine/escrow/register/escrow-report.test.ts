@@ -1,7 +1,11 @@
 /** Tests the headline of a verification report, and that every format includes it. */
 import { describe, expect, it } from 'vitest';
 import type { VerificationRecord } from '../../../../electron/contract/escrow-register.ts';
-import { renderVerificationReport } from '../../../../electron/engine/escrow/register/escrow-report.ts';
+import {
+  renderVerificationReport,
+  verificationReportPaper,
+} from '../../../../electron/engine/escrow/register/escrow-report.ts';
+import { htmlOf } from '../../../support/paper.ts';
 
 const AT = '2026-09-15T01:12:00.000Z';
 const share = (
@@ -84,7 +88,7 @@ describe('the report of a verification', () => {
     ['no quorum', { ok: false, quorum: null, proofs: [] }, /Not verified/u],
   ])('says first what it is worth: %s', (_, more, words) => {
     expect(renderVerificationReport(record(more), [], 'md').replaceAll('\n', ' ')).toMatch(words);
-    expect(renderVerificationReport(record(more), [], 'html').replace(/<[^>]+>/gu, ' ')).toMatch(words);
+    expect(htmlOf(verificationReportPaper(record(more), [])).replace(/<[^>]+>/gu, ' ')).toMatch(words);
   });
 
   it('is a row a share and a row a sample in a spreadsheet, which computes none of them', () => {

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { renderCallTree } from '../../../../electron/engine/recovery/comms/call-tree.ts';
+import { callTreePaper } from '../../../../electron/engine/recovery/comms/call-tree.ts';
 import {
   maxVerificationDays,
   redactContacts,
@@ -11,6 +11,7 @@ import {
 } from '../../../../electron/engine/recovery/comms/contact-cards.ts';
 import { AudienceBlock } from '../../../../electron/contract/runbook.ts';
 import { smallRunbook } from '../../../support/run-view.ts';
+import { htmlOf } from '../../../support/paper.ts';
 
 const NOW = Date.parse('2026-11-21T10:00:00Z');
 const FILE = `
@@ -120,9 +121,11 @@ describe('contact books', () => {
 
 describe('the call tree on paper', () => {
   it('has every number, what is stale, the order of the channels, and a box to tick', () => {
-    const html = renderCallTree(
-      createContactBooks([{ runbook: { ...book, audiences: [BOARD] }, folder: folder() }], NOW),
-      new Date(NOW),
+    const html = htmlOf(
+      callTreePaper(
+        createContactBooks([{ runbook: { ...book, audiences: [BOARD] }, folder: folder() }], NOW),
+        new Date(NOW),
+      ),
     );
     for (const words of [
       'Call tree',
@@ -141,9 +144,11 @@ describe('the call tree on paper', () => {
   });
 
   it('lets no name become markup, and loads nothing', () => {
-    const html = renderCallTree(
-      createContactBooks([{ runbook: { ...book, audiences: [BOARD] }, folder: folder() }], NOW),
-      new Date(NOW),
+    const html = htmlOf(
+      callTreePaper(
+        createContactBooks([{ runbook: { ...book, audiences: [BOARD] }, folder: folder() }], NOW),
+        new Date(NOW),
+      ),
     );
     expect(html).toContain('&#x3C;b>No &#x26; one&#x3C;/b>');
     expect(html).not.toMatch(/<b>No|<script|https?:\/\//u);

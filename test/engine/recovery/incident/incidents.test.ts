@@ -174,7 +174,7 @@ describe('an incident', () => {
       'Started before dns was recovered. Accepted by Jonas Weidmann: The names are in its hosts file',
     );
     expect(data.incidents.show(id).members[1]).toMatchObject({ despite, state: 'open', lacking: ['dns'] });
-    const html = incidentReportText(data, id, 'html');
+    const html = await incidentReportText(data, id, 'html');
     for (const words of [
       'REHEARSAL',
       'Started before dns was recovered. Accepted by Jonas Weidmann: The names are in its hosts file',

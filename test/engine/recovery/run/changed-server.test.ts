@@ -98,7 +98,7 @@ describe('the health check', () => {
     const address = `http://${OTHER}:${port}/up`;
     const run = await begin(makeFolder(), system, [WORKS], { server_host: NEW, health_check_address: address });
     expect(asked).toEqual([NEW, OTHER]);
-    expect(run.report()).toContain(`The server is now ${NEW}, but the health check uses ${OTHER}.`);
+    expect(await run.report()).toContain(`The server is now ${NEW}, but the health check uses ${OTHER}.`);
   });
 
   it('warns while it requests another host than the new server', async () => {
@@ -139,7 +139,7 @@ describe('another restore point', () => {
     const { copies, rpo, lookout } = await run.send(CONFIRM);
     expect([copies[0]?.name, rpo.achieved_s]).toEqual(['files-2026-03-02.tar', 86_400]);
     expect(lookout.at(-1)).toContain('The server still contains files-2026-03-02.tar');
-    expect(run.report()).toContain('The server still contains files-2026-03-02.tar');
+    expect(await run.report()).toContain('The server still contains files-2026-03-02.tar');
   });
 
   it('is restored and checked again if the step is repeated', async () => {

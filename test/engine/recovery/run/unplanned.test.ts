@@ -389,7 +389,7 @@ it('a second attempt joins the outage, keeps its time, and stands in its one rep
   const { id } = first.view().incident ?? expect.fail('no outage');
   expect(second.view()).toMatchObject({ incident: { id }, outage_at: first.view().outage_at, rto: { met: false } });
   await closeOutage(data, { id, by: OLGA.person, answers: { ...NOTHING_SAID, works: { test: 'yes' } } });
-  const page = incidentReportText(data, id, 'html');
+  const page = await incidentReportText(data, id, 'html');
   expect(page).toContain('Test was down for 1 h 30 min. Service is restored.');
   expect(page).toMatch(
     /This attempt was aborted at [\d :-]+: The wrong colour\.[^]*Olga Operator started another attempt/u,

@@ -10,7 +10,7 @@ import {
   type FacilitatorAction,
 } from '../../../../electron/contract/tabletop/plan.ts';
 import { toWrittenInject } from '../../../../electron/contract/tabletop/written-inject.ts';
-import { paperSourceOf, renderExercisePaper } from '../../../../electron/engine/recovery/tabletop/exercise-papers.ts';
+import { exercisePaper, paperSourceOf } from '../../../../electron/engine/recovery/tabletop/exercise-papers.ts';
 import type { LiveRun } from '../../../../electron/engine/recovery/run/manager/live-run.ts';
 import {
   createImprovementPlan,
@@ -19,6 +19,7 @@ import {
 import { openLab, type RunLab, step } from '../../../support/run-lab.ts';
 import { type SteppedClock, steppedClock } from '../../../support/stepped-clock.ts';
 import { TEXTS } from '../../../support/texts.ts';
+import { htmlOf } from '../../../support/paper.ts';
 
 const MIN = 60_000;
 const inject = (id: string, at: string, more = ''): string =>
@@ -648,7 +649,7 @@ describe('the papers', () => {
     const plan = ExercisePlan.parse({ title: 'Ours', story: 'Our story', note: 'SECRET-PLAN', rules: ['No blame'] });
     await table.do({ act: 'plan', plan }, { act: 'withdraw', inject: 'by-hand', reason: 'Too much' });
     const source = paperSourceOf(table.live.view());
-    const [sheet, handout] = [renderExercisePaper('sheet', source), renderExercisePaper('handout', source)];
+    const [sheet, handout] = [htmlOf(exercisePaper('sheet', source)), htmlOf(exercisePaper('handout', source))];
     for (const words of [
       'SECRET-HINT',
       'SECRET-NOTE',

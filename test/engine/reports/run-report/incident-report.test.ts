@@ -53,8 +53,8 @@ async function openIncident() {
 
 it('has a page and the released JSON before any run', async () => {
   const { data, id, html } = await openIncident();
-  expect(html()).toMatch(/Login and Shop are still down.*Server lost.*No recovery was started/u);
-  expect(IncidentReport.parse(JSON.parse(incidentReportText(data, id, 'json')))).toMatchObject({
+  expect(await html()).toMatch(/Login and Shop are still down.*Server lost.*No recovery was started/u);
+  expect(IncidentReport.parse(JSON.parse(await incidentReportText(data, id, 'json')))).toMatchObject({
     headline: expect.stringContaining('0 of 2 systems recovered'),
     summary: { systems: [{ rto_s: 14_400 }, { rto_s: 14_400 }] },
   });
@@ -70,14 +70,14 @@ it('has the attempts of every system, and is signed by the operator of any of th
   await expect(sign(shop, 'olga', 'witness')).rejects.toMatchObject({ code: 'refused' });
   const open = [{ title: 'Order a second server', owner: 'Piet', due: null }];
   await closeOutage(data, { id, by: 'Olga', passphrase: PASSPHRASE, answers: { ...NOTHING_SAID, open } });
-  expect(data.reports.verify(Buffer.from(html()))).toMatchObject({
+  expect(data.reports.verify(Buffer.from(await html()))).toMatchObject({
     ok: true,
     run: shop,
     signatures: [{ name: 'Olga' }],
   });
-  expect(html()).toContain('Login was restored on the new server srv2.invalid, instead of srv1.invalid.');
-  expect(html()).toContain('<li>Order a second server (Piet)</li>');
-  expect(html()).toMatch(/Attempt 1: Login.*Step 1.*The &#x3C;b>rack.*Attempt 2: Shop/u);
+  expect(await html()).toContain('Login was restored on the new server srv2.invalid, instead of srv1.invalid.');
+  expect(await html()).toContain('<li>Order a second server (Piet)</li>');
+  expect(await html()).toMatch(/Attempt 1: Login.*Step 1.*The &#x3C;b>rack.*Attempt 2: Shop/u);
 
   const item = data.actionItems.plan().findings[0]?.id ?? '';
   data.actionItems.change({ id: item, by: 'Piet', reason: 'Ordered', set: { status: 'done' }, without_retest: 'None' });
@@ -91,9 +91,9 @@ it('becomes a draft again if another system continues after it was signed', asyn
   const shop = await start('shop', 'olga');
   await finish(shop);
   await sign(shop, 'olga');
-  expect(html()).toMatch(/Login is still down.*Signed by Olga/u);
+  expect(await html()).toMatch(/Login is still down.*Olga<\/div><span class="quiet">Operator, signed/u);
   await finish(login);
-  expect(html()).toMatch(/All 2 systems were recovered in 10 min.*Not signed yet/u);
+  expect(await html()).toMatch(/All 2 systems were recovered in 10 min.*Operator, not signed/u);
   expect(data.reports.verify(Buffer.from(data.reports.fileOfRun(shop, 'html', 1).text)).ok).toBe(true);
   expect((await sign(shop, 'olga')).issued).toMatchObject({ number: 2, current: true });
 });

@@ -108,14 +108,14 @@ it('raises each secret once, as soon as the data is restored, and names it in th
   await closeOutage(data, { id, by: 'Olga', passphrase: PASSPHRASE, answers: NOTHING_SAID });
   expect(titles()).toEqual(raised);
 
-  const html = incidentReportText(data, id, 'html');
+  const html = await incidentReportText(data, id, 'html');
   const { rotation = { secrets: [], incomplete: [] } } = data.reports.summaryOfIncident(id).incident ?? {};
   expect(data.reports.verify(Buffer.from(html)).ok).toBe(true);
   for (const { name } of rotation.secrets) expect(html).toContain(`>${name}<`);
   expect(html).toMatch(/After an attack.*Rotate the secrets and certificates.*incomplete for Login/u);
   expect(rotation.secrets.find(({ kind }) => kind === 'certificate')?.systems.toSorted()).toEqual(['shop', 'wiki']);
   expect(describeRotation(rotation)).toContain('Shop: replace the key files: /srv/shop/id_ed25519');
-  const everything = [html, incidentReportText(data, id, 'json'), ...raised].join();
+  const everything = [html, await incidentReportText(data, id, 'json'), ...raised].join();
   for (const value of [SAMPLE_APP_KEY, 'hunter2', 'the-smtp-password']) expect(everything).not.toContain(value);
   expect((await data.record.verify([])).problems).toEqual([]);
 });

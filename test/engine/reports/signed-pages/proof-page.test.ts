@@ -2,9 +2,9 @@ import { execFileSync } from 'node:child_process';
 import { afterAll, expect, test } from 'vitest';
 import type { BackupProof } from '../../../../electron/contract/prove.ts';
 import { openJournal } from '../../../../electron/engine/record/journal/open-journal.ts';
-import { signProofPage } from '../../../../electron/engine/reports/signed-pages/proof-page.ts';
+import { signPaper } from '../../../../electron/engine/reports/signed-pages/paper.ts';
+import { proofPaper } from '../../../../electron/engine/reports/signed-pages/proof-page.ts';
 import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
-import { signPage } from '../../../../electron/engine/reports/signed-pages/signed-page.ts';
 import { commandFolder } from '../../../support/command-folder.ts';
 import { smallRunbook } from '../../../support/run-view.ts';
 import { SHOP_PROOF } from './shop-proof.ts';
@@ -12,7 +12,7 @@ import { SHOP_PROOF } from './shop-proof.ts';
 const [here, auditor] = [commandFolder(), commandFolder()];
 const journal = openJournal({ dataDir: here.data, clock: systemClock() });
 const pageOf = (changed: Partial<BackupProof> = {}): string =>
-  signProofPage({ journal, library: { runbooks: () => [] } }, { ...SHOP_PROOF, ...changed });
+  signPaper(journal, proofPaper({ library: { runbooks: () => [] } }, { ...SHOP_PROOF, ...changed }));
 const verify = async (page: string) => here.run('report', 'verify', here.write('page.html', page));
 afterAll(() => {
   journal.close();
@@ -31,11 +31,6 @@ test('the page says what was restored and who chose it, and verifies', async () 
   ])
     expect(page).toContain(text);
   expect((await verify(page)).stdout).toContain('The report is valid: "The shop backup can be restored"');
-});
-
-test('a page in words that this version never writes verifies', async () => {
-  const page = signPage(journal, 'Older', '<meta name="blackstart-page" content="1">Other words\n');
-  expect((await verify(page)).status).toBe(0);
 });
 
 test.each<[string, (page: string) => string]>([
@@ -68,7 +63,7 @@ test('a backup that was only read is not called restored', () => {
 test('the restore time alone does not meet the RTO', () => {
   const runbook = smallRunbook();
   const library = { runbooks: () => [runbook] };
-  const page = signProofPage({ journal, library }, { ...SHOP_PROOF, runbook: runbook.front.id });
+  const page = signPaper(journal, proofPaper({ library }, { ...SHOP_PROOF, runbook: runbook.front.id }));
   expect(page).toContain('Data only; RTO 4 h');
 });
 

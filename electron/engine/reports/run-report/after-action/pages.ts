@@ -5,7 +5,7 @@ import type { Element } from 'hast';
 import { h } from 'hastscript';
 import { renderPart, renderStatus } from '../../../base/document/render-part.ts';
 import { sheetHeader, verdictLine } from '../../../base/document/sheet.ts';
-import { seal } from '../seal.ts';
+import type { Paper } from '../../../base/document/paper.ts';
 import { fitRows, rowHeight, shorten, type SheetList } from './fit-sheet.ts';
 import { courseParts, describeNoGaps, evidenceParts, findingParts, NONE } from './parts.ts';
 import {
@@ -26,13 +26,12 @@ import {
   type TabletopReport,
 } from './tabletop-report.ts';
 
-export const AFTER_ACTION_CSS = `
-.after-action{break-after:page;overflow-wrap:anywhere} .after-action h1{font-size:20px} .after-action .exercise{margin-bottom:.5rem;padding:.1rem .75rem;letter-spacing:0}
+const CSS = `
+.after-action{overflow-wrap:anywhere} .after-action h1{font-size:20px} .after-action .exercise{margin-bottom:.5rem;padding:.1rem .75rem;letter-spacing:0}
 .after-action .verdict{font-size:15px;margin:.5rem 0 .3rem} .after-action .verdict strong{font-size:17px} .after-action.gaps .verdict strong{color:var(--amber)}
 .after-action h2.small{margin:.65rem 0 0} .after-action h2+p{margin-top:3px} .after-action h2 small{font-size:11px;font-weight:400;color:var(--t3);margin-left:.4rem}
 .after-action table{table-layout:fixed;margin:0} .after-action .two{grid-template-columns:minmax(0,1fr) minmax(0,1fr)} .after-action .why{color:var(--t2)} .after-action .end{text-align:right}
-.after-action>section:last-of-type{margin-bottom:.6rem} .after-action .person{white-space:nowrap;display:inline-block;margin-right:.7rem;max-width:100%;overflow:hidden;text-overflow:ellipsis;vertical-align:bottom}
-@media screen{.after-action{margin-bottom:3rem}}
+.after-action .person{white-space:nowrap;display:inline-block;margin-right:.7rem;max-width:100%;overflow:hidden;text-overflow:ellipsis;vertical-align:bottom}
 @media screen and (max-width:640px){.after-action .two{grid-template-columns:1fr}}
 `;
 
@@ -71,7 +70,7 @@ interface PageList extends SheetList {
 /** These sections are omitted from later pages if page one shows them in full. */
 const REPEATED = ['objectives', 'decisions', 'strengths', 'gaps'];
 
-export function afterActionPages(report: TabletopReport): Element[] {
+export function afterActionPages(report: TabletopReport): Omit<Paper, 'title'> {
   const lists = pageLists(report);
   const story = shorten(report.exercise.scenario, LONGEST_STORY);
   const title = shorten(afterActionTitle(report), 120);
@@ -98,17 +97,18 @@ export function afterActionPages(report: TabletopReport): Element[] {
     ...findingParts(report).filter(({ id }) => !complete.includes(id)),
     ...evidenceParts(report),
   ];
-  return [
-    h('div', { class: ['sheet', 'after-action', ...(verdict.hasGaps ? ['gaps'] : [])] }, [
+  return {
+    css: CSS,
+    classes: ['after-action', ...(verdict.hasGaps ? ['gaps'] : [])],
+    body: [
       h('p', { class: 'exercise' }, NOTHING_WAS_RUN),
       sheetHeader(title, occasion),
       verdictLine(verdict),
       h('p', [h('b', 'Scenario: '), story]),
       ...bands,
-      seal(report),
-    ]),
-    ...rest.flatMap(renderPart),
-  ];
+    ],
+    appendix: rest.flatMap(renderPart),
+  };
 }
 
 /** The page reserves two lines for the verdict, whose type is larger and whose column is narrower than the lists'. */

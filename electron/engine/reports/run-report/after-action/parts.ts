@@ -48,7 +48,7 @@ export function afterActionMarkdown(report: TabletopReport): string {
   const title = afterActionTitle(report);
   const sub = `${NOTHING_WAS_RUN}. ${describeOccasion(report)}`;
   const parts = [...findingParts(report), ...courseParts(report), ...evidenceParts(report)];
-  return sheetMarkdown({ title, heading: title, banner: null, sub, verdict: verdictOf(report), parts });
+  return sheetMarkdown({ title, sub, verdict: verdictOf(report), parts });
 }
 
 /** Returns the full versions of the sections summarised on page one. */
