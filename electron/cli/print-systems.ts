@@ -22,6 +22,7 @@ import {
 } from '../contract/prerequisites.ts';
 import { formatRecoveryTime, isWithinRto } from '../contract/recovery-time.ts';
 import { combineSinglePoints, SINGLE_POINTS, type SinglePoint } from '../contract/single-points.ts';
+import { printKitStatus } from './print-kit-status.ts';
 
 const COLOURS: Readonly<Record<Verdict | PrerequisiteState, Colour | null>> = {
   down: 'red',
@@ -84,6 +85,7 @@ function printFix({ terminal, command }: Output, { system, fix, main_runbook: ru
     add: ['system', 'add', system, '--from', 'ssh://USER@HOST'],
     'add-backup': ['system', 'add', system, '--backups', 'PATH'],
     'add-sandbox': addSandboxArgs(system),
+    'open-kit': ['kit', 'open'],
   };
   if (fix !== null && fix.action !== 'open') terminal.line(`\n${fix.title}:`, `  ${command(commands[fix.action])}`);
 }
@@ -139,6 +141,7 @@ export function printSystems({ terminal, command }: Output, home: HomeView): Exi
     incidents,
     open_runs: open,
     last_tested: home.last_tested ?? null,
+    kit: home.kit_status ?? null,
   });
   const pause = describeLongPause(home, Date.now());
   const alarms = systems.flatMap(({ ransomware }) => ransomware ?? []);
@@ -157,6 +160,7 @@ export function printSystems({ terminal, command }: Output, home: HomeView): Exi
     printRow(terminal, row);
   }
   printSinglePoints(terminal, single_points);
+  printKitStatus({ terminal, command }, home.kit_status);
   printNextSteps({ terminal, command }, systems);
   printOpenRuns({ terminal, command }, open);
   if (systems[0] !== undefined && open.length + incidents.length === 0) printFix({ terminal, command }, systems[0]);

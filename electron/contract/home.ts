@@ -10,6 +10,7 @@ import { RecoveryTime } from './recovery-time.ts';
 import { SourceKind } from './system.ts';
 import { Suspicion } from './suspicion.ts';
 import { SinglePoint } from './single-points.ts';
+import { KitStatus } from './kit.ts';
 
 const DrillResult = z.object({
   run: z.string().nullable(),
@@ -91,6 +92,7 @@ export const HomeView = z.object({
     has_key_shares: z.boolean().optional(),
     has_kit: z.boolean().optional(),
   }),
+  kit_status: KitStatus.optional(),
   systems: z.array(SystemRow), // the user's own systems, without the examples
   /** Whether the printed recovery plan is current. */
   plan: PlanStatus.optional(),

@@ -3,6 +3,7 @@
  * expires.
  */
 import { z } from 'zod';
+import { SheetLayout } from './escrow-sheets.ts';
 import { EscrowFormat } from './escrow.ts';
 import { Sha256 } from './scalars.ts';
 
@@ -109,21 +110,6 @@ export const KitImportProgress = z.object({
 });
 export type KitImportProgress = z.infer<typeof KitImportProgress>;
 
-export const KitOverview = z.object({
-  laptop: z.string(),
-  at: z.string(),
-  /** The first day on which a verification expires, or null if something is currently not verified. */
-  good_until: z.string().nullable(),
-  itself: z.array(KitRow),
-  brings_back: z.array(KitRow),
-  pins: z.array(PinnedTool),
-  /** Null if no kit has been imported. */
-  imported: InstalledKit.nullable(),
-  /** Latest root hash of the audit log, encoded as words for comparison with a printout. Null if the log is empty. */
-  words: z.string().nullable(),
-});
-export type KitOverview = z.infer<typeof KitOverview>;
-
 /** The escrowed key whose shares open a kit. `scheme` is `age` if the key was printed without splitting it. */
 export const KitKey = z.object({
   key: z.string(),
@@ -131,6 +117,8 @@ export const KitKey = z.object({
   threshold: z.int(),
   total: z.int(),
   custodians: z.array(z.string()),
+  /** Null if Blackstart did not print the sheets. */
+  layout: SheetLayout.nullable(),
 });
 export type KitKey = z.infer<typeof KitKey>;
 
@@ -231,3 +219,19 @@ export const OpenedKit = z.object({
   bad_shares: z.array(z.string()),
 });
 export type OpenedKit = z.infer<typeof OpenedKit>;
+
+export const KitOverview = z.object({
+  laptop: z.string(),
+  at: z.string(),
+  /** The first day on which a verification expires, or null if something is currently not verified. */
+  good_until: z.string().nullable(),
+  itself: z.array(KitRow),
+  brings_back: z.array(KitRow),
+  pins: z.array(PinnedTool),
+  /** Null if no kit has been imported. */
+  imported: InstalledKit.nullable(),
+  /** Latest root hash of the audit log, encoded as words for comparison with a printout. Null if the log is empty. */
+  words: z.string().nullable(),
+  status: KitStatus.optional(),
+});
+export type KitOverview = z.infer<typeof KitOverview>;

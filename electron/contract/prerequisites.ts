@@ -63,6 +63,6 @@ export const VERDICT_LABELS: Readonly<Record<Verdict, string>> = {
 /** The most useful next step for a system. `open` means that a person must look at its page. */
 export const Fix = z.object({
   title: z.string(),
-  action: z.enum(['open', 'check', 'refresh', 'rehearse', 'add', 'add-backup', 'add-sandbox']),
+  action: z.enum(['open', 'check', 'refresh', 'rehearse', 'add', 'add-backup', 'add-sandbox', 'open-kit']),
 });
 export type Fix = z.infer<typeof Fix>;

@@ -312,7 +312,6 @@ it('splits the snapshot key, and the sheet’s command opens a snapshot', LONG, 
   const vault = ['--vault-passphrase-env', 'VAULT'];
   const split = () =>
     here.run('keys', 'create', '--snapshot-key', ...TWO_OF_THREE, '--folder', 'sheets', '--json', ...vault);
-  expect(errorOf(await split()).code).toBe('not-found');
   const { id } = await storeSnapshot(here.data, await sampleReading());
   expect(errorOf(await split()).code).toBe('waiting');
   const stored = await here.run(

@@ -56,7 +56,7 @@ export function escrowCreateCommand(): CliCommand {
     .option('--people <name...>', 'custodians; a single custodian gets a sealed copy of the full key')
     .option('--threshold <k>', 'number of shares required to reconstruct the key', wholeNumber(1, MOST_SHEETS))
     .option('--secret-file <file>', 'passphrase or key file; - reads standard input')
-    .option('--snapshot-key', 'split the key that decrypts the snapshots on this laptop')
+    .option('--snapshot-key', 'split the key that opens the recovery kit and the snapshots')
     .choiceOption('--generate <kind>', 'generate a new key and show it once', NewKeyKind.options)
     .option('--new-key-file <file>', 'with --generate: write the key to this new file instead of showing it')
     .option('--unused-key', 'skip the decryption test because no backup uses the key yet')
@@ -198,6 +198,7 @@ async function chooseKey(session: Session, folder: DataFolder, options: CreateOp
       title: options.title,
       as,
       from: { snapshots: true },
+      by: actorName(options.by),
       backups: null,
     });
   let { key } = options;

@@ -1,10 +1,5 @@
-/**
- * Commands that pack Blackstart itself into a kit, and that test, activate or roll back that version on another laptop.
- */
-import { mkdirSync } from 'node:fs';
-import { join } from 'node:path';
+/** Commands that test, activate or roll back the Blackstart version in a kit. */
 import { EngineError } from '../../contract/errors.ts';
-import { toDiskError } from '../../engine/base/files/durable-file.ts';
 import { listEventTypes } from '../../engine/record/journal/event-types.ts';
 import type { Program } from '../../engine/base/platform/chosen-program.ts';
 import { VERSION } from '../../engine/base/platform/version.ts';
@@ -14,16 +9,8 @@ import {
   updateProgram,
   type ProgramChange,
 } from '../../engine/console/installation/change-program.ts';
-import { findWindowContext, findWindowProblem } from '../../engine/console/installation/find-window.ts';
-import {
-  packPeople,
-  packProgram,
-  packRunbooks,
-  type PackedRunbooks,
-} from '../../engine/console/installation/pack-kit.ts';
+import { findWindowContext } from '../../engine/console/installation/find-window.ts';
 import { describeWaitingUpdate } from '../../engine/console/installation/program-rows.ts';
-import { listAddedServers } from '../../engine/backup/servers/added-servers.ts';
-import { listBuildsIn, SERVER_NAMES, seriesOf, SERVERS } from '../../engine/backup/servers/pinned-builds.ts';
 import { CliCommand } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';
 import { BY_OPTION } from '../option-values.ts';
@@ -55,51 +42,6 @@ export function changeProgram(
   return interruptible(['SIGINT', 'SIGTERM'], (signal) =>
     work({ ...change, by: by ?? accountName(), signal, progress: terminal.progress }),
   );
-}
-
-export function kitPackCommand(): CliCommand {
-  return new CliCommand('pack')
-    .description('copy Blackstart, signed runbooks and enrolled people into a kit folder')
-    .argument('<folder>', 'kit folder; created if it does not exist')
-    .option('--no-program', 'do not include Blackstart itself')
-    .example('blackstart kit pack /media/usb/kit')
-    .handle(async (session, named: string, options: { program: boolean }) => {
-      const { terminal, io, dataDir } = session;
-      const [folder, place] = [session.path(named), findWindowContext(io.env)];
-      const { journal, added } = session.writer();
-      try {
-        mkdirSync(folder, { recursive: true });
-        if (options.program) terminal.progress(`Packing Blackstart ${VERSION}`);
-        const program = options.program
-          ? await interruptible(['SIGINT', 'SIGTERM'], (signal) => packProgram(folder, place, signal))
-          : null;
-        const runbooks = await packRunbooks(folder, { journal, dataDir, added: added.list() });
-        const people = packPeople(folder, journal);
-        terminal.document({ program, runbooks, people });
-        if (program !== null)
-          terminal.line(`Blackstart: ${program.archive}. To set up a new laptop, run ${program.script}.`);
-        const problem = program === null ? null : findWindowProblem(place);
-        if (problem !== null) terminal.line(`  ! ${problem}`);
-        printPackedRunbooks(session, runbooks);
-        terminal.line(`People: ${people.join(', ') || 'none'}.`);
-        printMissingServers(session, folder);
-        terminal.line(`Add backups and tools to the folder, then run: ${session.command(['kit', 'sign', folder])}`);
-      } catch (thrown) {
-        throw toDiskError(thrown, `writing ${folder}`);
-      }
-    });
-}
-
-function printPackedRunbooks({ terminal, command }: Session, { packed, left_out, outside }: PackedRunbooks): void {
-  terminal.line(`Runbooks (including the files and backups in their folders): ${packed.join(', ') || 'none'}.`);
-  for (const { from, why } of left_out)
-    terminal.line(
-      `  ! Skipped ${from}. ${why ?? `It is not signed. Review it, then run: ${command(['runbook', 'add', from, '--sign'])}`}`,
-    );
-  for (const { runbook, at } of outside)
-    terminal.line(
-      `  ! ${runbook} reads its backup from ${at}. If that path does not exist on the other laptop, copy the backup to backups/ in the kit and use /media/kit/backups/… in the runbook.`,
-    );
 }
 
 export function kitProgramCommand(): CliCommand {
@@ -153,17 +95,4 @@ export function kitRollbackCommand(): CliCommand {
       session.terminal.document({ program });
       session.terminal.line(`Rolled back to Blackstart ${program.version}.`);
     });
-}
-
-function printMissingServers(session: Session, kit: string): void {
-  const inKit = listBuildsIn(kit).map(({ name, version }) => `${name}@${seriesOf(name, version)}`);
-  for (const name of SERVER_NAMES)
-    for (const { version } of listAddedServers(session.dataDir, name)) {
-      const series = seriesOf(name, version);
-      const add = session.command(['kit', 'add', `${name}@${series}`, '--save', join(kit, 'servers')]);
-      if (!inKit.includes(`${name}@${series}`))
-        session.terminal.line(
-          `  ! ${SERVERS[name].title} ${series} is not in the kit. To add it while online, run: ${add}`,
-        );
-    }
 }

@@ -23,7 +23,8 @@ import { interruptible } from '../interruptible.ts';
 import { readVerifierKey, readSigner, readVerifiers, printRefusal } from '../signing-keys.ts';
 import { wholeNumber, BY_OPTION, requireFolder, TRUST_OPTION } from '../option-values.ts';
 import { accountName } from '../../engine/base/platform/account-name.ts';
-import { nextKitNumber } from '../../engine/runbooks/kit/kits.ts';
+import { isSignedByPack, nextKitNumber } from '../../engine/runbooks/kit/kits.ts';
+import { readImportedKit } from '../../engine/console/data-folder/kit-status.ts';
 
 export function kitSignCommand(): CliCommand {
   return new CliCommand('sign')
@@ -45,6 +46,7 @@ export function kitSignCommand(): CliCommand {
           : signKit(path, {
               signer,
               number: number ?? nextKitNumber(session.reader().journal, path),
+              mayKeepNumber: isSignedByPack(session.reader().journal, path),
               now: Date.now(),
               signal,
             }),
@@ -122,6 +124,7 @@ export function kitImportCommand(): CliCommand {
       const kit = await importKitFolder(session, requireFolder(session.path(folder)), options);
       session.terminal.document({ kit, lacks: kit.lacks, gone: kit.gone });
       printImported(session, kit);
+      printLockedKit(session);
       const waiting = describeWaitingUpdate(session.writer().journal, session.dataDir);
       if (waiting !== null) session.terminal.line(waiting);
     });
@@ -134,7 +137,7 @@ export function requireNameForOlder({ by, allowOlder }: Omit<ImportOptions, 'tru
     });
 }
 
-export function importKitFolder(
+function importKitFolder(
   session: Session,
   folder: string,
   { trust, by, allowOlder }: ImportOptions,
@@ -150,6 +153,13 @@ export function importKitFolder(
       onProgress: createProgressPrinter(session.terminal),
     }),
   );
+}
+
+export function printLockedKit({ terminal, command, writer }: Session): void {
+  if (readImportedKit(writer(), Date.now())?.is_locked === true)
+    terminal.line(
+      `Its snapshots and secrets are encrypted. To open the kit with key shares, run: ${command(['kit', 'open'])}`,
+    );
 }
 
 export function printImported({ terminal, command }: Session, kit: InstalledKit): void {
@@ -193,9 +203,10 @@ function neededBy({ needed_by }: MissingItem): string {
 }
 
 /** Prints a progress line every 10%. */
-function createProgressPrinter({ progress }: Terminal): (progress: KitImportProgress) => void {
+export function createProgressPrinter({ progress }: Terminal): (progress: KitImportProgress) => void {
   let shownAt = 0;
   return ({ doing, done, total, eta_s }) => {
+    if (total === 0) return progress(doing);
     const tenth = Math.floor((done / Math.max(1, total)) * 10);
     if (tenth <= shownAt) return;
     shownAt = tenth;

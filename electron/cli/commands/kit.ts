@@ -6,13 +6,16 @@ import { EXIT } from '../../contract/exit-codes.ts';
 import type { Colour, Terminal } from '../terminal.ts';
 import { kitAddCommand } from './kit-add.ts';
 import { kitImportCommand, printMissingItems, kitSignCommand, kitVerifyCommand } from './kit-refresh.ts';
-import { kitPackCommand, kitProgramCommand, kitRollbackCommand, kitUpdateCommand } from './kit-program.ts';
+import { kitProgramCommand, kitRollbackCommand, kitUpdateCommand } from './kit-program.ts';
 import { kitSetupCommand } from './kit-setup.ts';
 import { CliCommand } from '../cli-command.ts';
+import { kitOpenCommand } from './kit-open.ts';
+import { kitPackCommand } from './kit-pack.ts';
+import { printKitStatus } from '../print-kit-status.ts';
 
 export function kitCommand(): CliCommand {
   return new CliCommand('kit')
-    .description('manage the recovery kit: tools, backups, images and contacts')
+    .description('manage the recovery kit, which sets up another laptop with your systems')
     .addCommand(statusCommand())
     .addCommand(kitAddCommand())
     .addCommand(pinCommand())
@@ -21,6 +24,7 @@ export function kitCommand(): CliCommand {
     .addCommand(kitVerifyCommand())
     .addCommand(kitImportCommand())
     .addCommand(kitSetupCommand())
+    .addCommand(kitOpenCommand())
     .addCommand(kitProgramCommand())
     .addCommand(kitUpdateCommand())
     .addCommand(kitRollbackCommand());
@@ -28,12 +32,17 @@ export function kitCommand(): CliCommand {
 
 function statusCommand(): CliCommand {
   return new CliCommand('status')
-    .description('show the kit contents and when they expire; exits with 1 if a blocking check has not passed')
+    .description(
+      'show the age of the kit, and what this laptop has for a recovery; exits with 1 if a blocking check has not passed',
+    )
     .example('blackstart kit status --json')
-    .handle(({ terminal, reader }) => {
+    .handle(({ terminal, reader, command }) => {
       const board = reader().kit();
       if (terminal.json) terminal.document({ kit: board });
-      else printKitOverview(terminal, board);
+      else {
+        printKitOverview(terminal, board);
+        printKitStatus({ terminal, command }, board.status);
+      }
       return board.good_until === null ? EXIT.bad : EXIT.good;
     });
 }

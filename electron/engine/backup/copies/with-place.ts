@@ -30,7 +30,10 @@ export async function withPlace<T>(
   context: BackupContext,
   work: (place: BackupLocation) => Promise<T>,
 ): Promise<T> {
-  if (isRemoteAddress(source.at)) return work(new RemotePlace(source.credentials, context));
+  if (isRemoteAddress(source.at))
+    return withStoredCredentials(specFor(source, 'tar'), context, (withKeys) =>
+      work(new RemotePlace(source.credentials, withKeys)),
+    );
   if (!isS3Address(source.at)) return work(THIS_LAPTOP);
   const { bucket } = readS3Address(source.at);
   return withStoredCredentials(specFor(source, 'tar'), context, async (withKeys) => {

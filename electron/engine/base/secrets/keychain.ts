@@ -24,6 +24,16 @@ export type KeychainChangeResult =
 export interface Keychain {
   /** Never rejects: an unavailable keychain is returned as a result. The caller owns `bytes` and must zero them. */
   read(service: string, account: string): Promise<KeychainResult>;
+  readonly kit?: KitSecrets | undefined;
+}
+
+/** The secrets of the imported recovery kit. One that the kit does not carry is `absent`, without any prompt. */
+export interface KitSecrets {
+  readSecret(runbook: { id: string; system: string }, name: string): Promise<KeychainResult>;
+  /** Reads the credentials for a backup's address, in the format that `storageSecretPath` describes. */
+  readStorage(at: string): Promise<KeychainResult>;
+  /** The path of the kit's `known_hosts`, which may not exist. */
+  readonly knownHosts: string;
 }
 
 /** Read and write access to a keychain. These methods never reject either. */

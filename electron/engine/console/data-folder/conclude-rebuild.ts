@@ -1,4 +1,6 @@
 /** Records the consequences of a live rebuild outside its run: action items, and the new site in the system file. */
+import { cpSync, realpathSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { parseDocument } from 'yaml';
 import type { RebuildRecords, SiteMove } from '../../system/rebuild/task.ts';
 import { withField, withMap } from '../../runbooks/authoring/extend-text.ts';
@@ -6,6 +8,10 @@ import type { ActionItems } from '../../record/action-items/action-items.ts';
 import type { Incidents } from '../../recovery/incident/create-incidents.ts';
 import type { RunManager } from '../../recovery/run/manager/run-manager.ts';
 import { type EditableFolder, RunbookFileEditor } from './edit-own-files.ts';
+import { syncFile, withDiskErrors } from '../../base/files/durable-file.ts';
+import { listFiles } from '../../base/files/file-access.ts';
+import { activeKitName, kitRoot } from '../../base/files/kit-place.ts';
+import type { Journal } from '../../record/journal/journal.ts';
 
 /** The read-only key in `snapshot.identity` is only authorised on the old site, so a refresh would fail with it. */
 export function withNewSite(text: string, fields: SiteMove['fields']): string {
@@ -17,12 +23,27 @@ export function withNewSite(text: string, fields: SiteMove['fields']): string {
   return withMap(moved, 'snapshot', ({ identity: _, ...others }) => others);
 }
 
+/** A kit is read-only, and the laptop that packed it may be lost. The copy overrides it until the next import. */
+async function copyOutOfKit(folder: EditableFolder & { journal: Journal }, id: string, by: string): Promise<void> {
+  const { dataDir, library, added, journal } = folder;
+  const { path: file, runbook, signature } = library.find(id);
+  if (!file.startsWith(kitRoot(dataDir))) return;
+  const path = join(dataDir, 'systems', `${runbook.front.system}-${activeKitName(dataDir) ?? ''}`);
+  withDiskErrors('copying the system out of the kit', () => {
+    cpSync(realpathSync(dirname(file)), path, { recursive: true, preserveTimestamps: true });
+    for (const { path: copied } of listFiles(path)) syncFile(copied);
+  });
+  const sign = signature.state === 'signed' && journal.device.locked === null;
+  await added.add({ path, link: true, sign, by, digest: added.plan(path).digest });
+}
+
 /** Both operations can be repeated. */
 export function createRebuildRecords(
   folder: EditableFolder & {
     readonly actionItems: ActionItems;
     readonly incidents: Incidents;
     readonly runs: RunManager;
+    readonly journal: Journal;
   },
   { run, runbook, by }: { run: string; runbook: string; by: string },
 ): RebuildRecords {
@@ -39,6 +60,7 @@ export function createRebuildRecords(
         folder.actionItems.raise({ title, severity: 'high', run, by, owner: by });
     },
     async moveSite(fields) {
+      await copyOutOfKit(folder, runbook, by);
       const files = new RunbookFileEditor(folder, folder.library.find(runbook));
       const { file = '' } = files.runbook.system ?? {};
       files.edit(file, (text) => withNewSite(text, fields));

@@ -35,7 +35,7 @@ export function entriesOfSystem({ library }: EditableFolder, system: string): Ow
 export function whyReadOnly({ dataDir, added }: EditableFolder, entry: OwnEntry): string | null {
   if (isExample(entry)) return 'This is a built-in example. Copy it to make changes.';
   if (entry.path.startsWith(kitRoot(dataDir)))
-    return 'Its files were imported from the recovery kit. Edit them on the laptop that builds the kit.';
+    return `Its files were imported from the recovery kit. Edit them on the laptop that builds the kit. If that is lost, add a copy of ${dirname(entry.path)}.`;
   const addition = added.list().find(({ runbooks }) => runbooks.some(({ path }) => path === entry.path));
   const isGone = addition?.linked === false && added.originalOf(entry.path) === entry.path;
   return isGone ? `The original, ${addition.from}, was not found.` : null;

@@ -22,7 +22,7 @@ import { BackupProofs } from '../../proof/prove/proofs.ts';
 import { backupFaultsOf } from '../../proof/readiness/known-faults.ts';
 import { createReadinessChecks, withToolbox, type ReadinessChecks } from '../../proof/readiness/readiness.ts';
 import { RunManager } from '../../recovery/run/manager/run-manager.ts';
-import { createCredentials, type Credentials } from '../../record/credentials/credentials.ts';
+import type { Credentials } from '../../record/credentials/credentials.ts';
 import { readStockInjects } from '../../recovery/tabletop/stock-injects.ts';
 import { keepDeviceKey, type DeviceKeyKeeper } from './device-key-keeper.ts';
 import type { DataFolderOptions } from './folder-options.ts';
@@ -54,6 +54,8 @@ import { listCopies } from './list-copies.ts';
 import { createBackupAccess } from './backup-access.ts';
 import { readSuspicions } from './read-suspicions.ts';
 import type { Suspicions } from '../../recovery/copies/spread-suspicion.ts';
+import { openCredentials } from './kit-secrets.ts';
+import { adoptKit, prepareAdoption } from './adopt-kit.ts';
 
 export interface DataFolder {
   readonly dataDir: string;
@@ -91,13 +93,7 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
   const { dataDir, clock, nodePath, env } = options;
   const journal = openAndRepairJournal(options);
   const device = journal.device.vkey;
-  const credentials = createCredentials({
-    dataDir,
-    journal,
-    env,
-    askVaultPassphrase: options.askVaultPassphrase,
-    libraries: options.keyrings,
-  });
+  const credentials = openCredentials(options, journal);
   const library = openLibrary(options, journal, device);
   const ownRunbooks = library.list().filter(({ path }) => !path.startsWith(kitRoot(dataDir)));
   acceptNewestVersion(journal, options.runbookDirs, ownRunbooks);
@@ -227,6 +223,8 @@ function openAndRepairJournal(options: DataFolderOptions): Journal {
   const journal = openJournal(options);
   journal.lock.onTaken(() => {
     recoverImport(journal, dataDir);
+    // A failure must not block a recovery. The kit's status reports it.
+    attempt(() => adoptKit(journal, dataDir));
     recoverKeyChange(journal, dataDir);
     recoverCopies(journal, dataDir);
   });
@@ -253,6 +251,8 @@ function openKits(
         return { ...trust, added: listAddedEntries({ ...trust, journal, dataDir }) };
       },
       runbooks: () => library.inUse.runbooks(),
+      beforeActivation: (kit: string, signal: AbortSignal | undefined) => prepareAdoption(dataDir, kit, signal),
+      afterImport: () => adoptKit(journal, dataDir),
     }),
   );
 }

@@ -7,7 +7,7 @@ import { readRegister, readVerificationRecord, viewEscrowRegister } from '../../
 import { inspectDeviceKey } from '../../record/journal/inspect-device-key.ts';
 import { findProof, readProofs } from '../../proof/prove/read-proofs.ts';
 import type { BackupProofs } from '../../proof/prove/proofs.ts';
-import { createCredentials, type Credentials } from '../../record/credentials/credentials.ts';
+import type { Credentials } from '../../record/credentials/credentials.ts';
 import type { DataFolderOptions } from './folder-options.ts';
 import { readImportedRuns, type ImportedRuns } from './imported-runs.ts';
 import { viewKit } from './kit-facts.ts';
@@ -18,6 +18,7 @@ import { readDeviceVkey } from './trusted-keys.ts';
 import type { KitOverview } from '../../../contract/kit.ts';
 import { withSystemSets } from '../../escrow/register/backup-sets.ts';
 import { listSystemBackups } from './system-backups.ts';
+import { openCredentials } from './kit-secrets.ts';
 
 export interface DataFolderReader extends SystemsReader {
   readonly proofs: Pick<BackupProofs, 'list' | 'get'>;
@@ -40,13 +41,7 @@ export function readDataFolder(options: DataFolderOptions): DataFolderReader {
   const systems = readSystems(options);
   const { journal: reader, library } = systems;
   const device = readDeviceVkey(dataDir);
-  const credentials = createCredentials({
-    dataDir,
-    journal: { events: (filter) => reader.events(filter) },
-    env: options.env,
-    askVaultPassphrase: options.askVaultPassphrase,
-    libraries: options.keyrings,
-  });
+  const credentials = openCredentials(options, { events: (filter) => reader.events(filter) });
   const source = { reader, dataDir, clock, device };
   return {
     ...systems,

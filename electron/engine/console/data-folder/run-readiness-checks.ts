@@ -1,6 +1,6 @@
 /** Runs a runbook's checks with the user's parameters, secrets and attestations. Shared by the window and the CLI. */
 import { CheckBlock } from '../../../contract/check.ts';
-import type { SecretSource } from '../../../contract/front-matter.ts';
+import type { SecretSource, SecretSpec } from '../../../contract/front-matter.ts';
 import { EngineError, nullIfRefused } from '../../../contract/errors.ts';
 import type { ParamQuestion } from '../../../contract/run-methods.ts';
 import type { ReadinessReport } from '../../../contract/readiness.ts';
@@ -160,6 +160,7 @@ async function fetchSecrets(
 ): Promise<void> {
   const context = {
     store,
+    runbook: runbook.front,
     dead: [],
     folder: runbookFolder(runbook),
     processEnv: options.env,
@@ -169,12 +170,16 @@ async function fetchSecrets(
       wish: { for: `checks of ${runbook.front.id}`, run: null, mode: 'check' as const },
     },
   };
-  for (const [name, spec] of Object.entries(runbook.front.secrets ?? {})) {
-    const sources = spec.sources.flatMap((source): SecretSource[] => {
-      if (source === 'prompt' || !('file' in source)) return [source];
-      const file = nullIfRefused(() => fillTemplate(source.file, values, { in: 'path' }));
-      return file === null ? [] : [{ ...source, file }];
-    });
-    await obtainSecret(name, { ...spec, sources }, context);
-  }
+  for (const [name, spec] of Object.entries(runbook.front.secrets ?? {}))
+    await obtainSecret(name, fillSecretSpec(spec, values), context);
+}
+
+/** Drops a file whose path is only known during a run. */
+export function fillSecretSpec(spec: SecretSpec, values: Readonly<Record<string, string>>): SecretSpec {
+  const sources = spec.sources.flatMap((source): SecretSource[] => {
+    if (source === 'prompt' || !('file' in source)) return [source];
+    const file = nullIfRefused(() => fillTemplate(source.file, values, { in: 'path' }));
+    return file === null ? [] : [{ ...source, file }];
+  });
+  return { ...spec, sources };
 }

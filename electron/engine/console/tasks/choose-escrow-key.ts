@@ -19,10 +19,11 @@ import { trySheet } from '../../escrow/sheet/read-sheet.ts';
 import { KEY_FILE, type RestoreInstructions } from '../../escrow/sheet/sheet-content.ts';
 import { generateKey, keyOfFile, requirePrintableSize, warnOfWrapping } from '../../escrow/sheet/split-key.ts';
 import { describeStockRestore, type KeyKind } from '../../backup/restore/stock-restore.ts';
-import { requireSnapshotKey } from '../../system/refresh/snapshot-key.ts';
+import { requireSnapshotKey, writeKeySample } from '../../system/refresh/snapshot-key.ts';
 import { SEALED_FILES } from '../../system/snapshot/paths.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { joinPages } from '../../escrow/sheet/join-pages.ts';
+import { accountName } from '../../base/platform/account-name.ts';
 
 export type BackupsPlace = Omit<BackupLocationOptions, 'system'> & { at: string };
 
@@ -39,6 +40,8 @@ export interface KeyChoice {
   isUnused?: boolean | undefined;
   /** Hints name the controls of the window instead of flags. */
   isInWindow?: boolean;
+  /** Recorded if the snapshot key has to be created first. */
+  by?: string;
 }
 
 type Controls = Record<keyof typeof KEY_ACTIONS, string>;
@@ -105,17 +108,18 @@ export async function chooseEscrowKey(folder: DataFolder, choice: KeyChoice): Pr
 }
 
 async function chooseSnapshotKey(folder: DataFolder, choice: KeyChoice): Promise<ChosenKey> {
-  const given = await requireSnapshotKey(folder);
-  const title = choice.title ?? 'System snapshots';
+  const given = await requireSnapshotKey(folder, choice.by ?? accountName());
+  const sample = await writeKeySample(folder.dataDir);
+  const title = choice.title ?? 'Recovery kit and snapshots';
   const chosen = await chooseEscrowKey(folder, { ...choice, title, backups: null, from: { given } });
   const restore = {
     place: null,
     packages: ['age'],
     advice:
-      "Each snapshot is a folder under snapshots/systems in Blackstart's data folder. In it, extract the configuration:",
+      'This key opens the recovery kit. Follow recovery-plan.html in the kit. Each snapshot is a folder under snapshots/systems. In it, extract the configuration:',
     commands: [`mkdir config && age --decrypt -i ${KEY_FILE} ${SEALED_FILES.files} | tar -x -C config`],
   };
-  return { ...chosen, restore, warnings: [] };
+  return { ...chosen, restore, backups: { at: sample }, warnings: [] };
 }
 
 /** Returns the enrolled key that is being reshared or rotated, or null for a new key. */

@@ -241,6 +241,26 @@ export const KeyObtainedEvent = z.object({
   used: z.array(z.int()),
 });
 
+const copied = <Type extends string, Data extends z.ZodType>(type: Type, data: Data) =>
+  z.object({ type: z.literal(type), at: z.iso.datetime().nullable(), data });
+
+/**
+ * A fact from another laptop's register, as the event that would state it. `at` is when it happened there, if that is
+ * known. A copied enrollment does not count as a verification.
+ */
+export const CopiedFact = z.discriminatedUnion('type', [
+  copied('escrow.enrolled', KeyEnrolledEvent).extend({ shown_to_be: z.enum(['right', 'wrong']).nullable() }),
+  copied('escrow.shares', SharesCommittedEvent),
+  copied('escrow.custody', CustodySetEvent).extend({ known_to: Name.nullable() }),
+  copied('escrow.away', CustodianAwayEvent),
+  copied('escrow.custodian-revoked', CustodianRevokedEvent),
+  copied('escrow.lost', ShareLostEvent),
+  copied('escrow.destroyed', SharesDestroyedEvent),
+  copied('escrow.retired', VersionRetiredEvent),
+  copied('escrow.set', BackupSetDefinedEvent),
+]);
+export type CopiedFact = z.infer<typeof CopiedFact>;
+
 /** Maps each event type to its data schema. */
 export const ESCROW_EVENTS = {
   'escrow.printing': SheetsPrintingEvent,
@@ -268,6 +288,7 @@ export const ESCROW_EVENTS = {
   'escrow.combining': KeyCombineStartedEvent,
   'escrow.combined': KeyCombinedEvent,
   'escrow.obtained': KeyObtainedEvent,
+  'escrow.copied': CopiedFact,
 } as const;
 export type EscrowEventType = keyof typeof ESCROW_EVENTS;
 /** The register also consumes this event, because a finished run that used a key is an end-to-end test of it. */

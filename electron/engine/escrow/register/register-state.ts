@@ -15,6 +15,7 @@ import type { JournalEvent } from '../../record/journal/journal.ts';
 import {
   ESCROW_EVENTS,
   RUN_FINISHED,
+  type CopiedFact,
   type KeyCombinedEvent,
   type KeyCombineStartedEvent,
   type KeyEnrolledEvent,
@@ -180,11 +181,16 @@ type EventReducers = {
   ) => void;
 };
 
-function take<T extends EscrowEventType>(register: EscrowRegisterState, type: T, event: JournalEvent): void {
+function take<T extends EscrowEventType>(
+  register: EscrowRegisterState,
+  type: T,
+  event: JournalEvent,
+  data: unknown = event.data,
+): void {
   const schemas: { [K in EscrowEventType]: { parse(data: unknown): z.infer<(typeof ESCROW_EVENTS)[K]> } } =
     ESCROW_EVENTS;
   const taker: EventReducers[T] = TAKERS[type];
-  taker(register, schemas[type].parse(event.data), event);
+  taker(register, schemas[type].parse(data), event);
 }
 
 const TAKERS: EventReducers = {
@@ -204,6 +210,7 @@ const TAKERS: EventReducers = {
     }
   },
   'escrow.custody': takeCustody,
+  'escrow.copied': takeCopied,
   'escrow.away': (registerState, { custodian, away, until, by }, { wall }) => {
     if (away) registerState.away.set(custodian, { by, at: wall, until });
     else registerState.away.delete(custodian);
@@ -363,6 +370,24 @@ function takeCorrection(version: KeyVersion, generation: ShareGeneration): void 
   version.quorumAt = generation.enrolledAt;
   version.quorumFailedAt = null;
   if (version.openedAt === null) for (const results of [version.tried, version.latestTried]) results.clear();
+}
+
+/** An enrollment counts as a verification only on the laptop that saw the shares. */
+function takeCopied(register: EscrowRegisterState, fact: CopiedFact, event: JournalEvent): void {
+  const { data } = fact;
+  const version = (): KeyVersion | null => ('version' in data ? findVersion(register, data.key, data.version) : null);
+  const quorumAt = version()?.quorumAt ?? null;
+  take(register, fact.type, { ...event, wall: fact.at ?? event.wall }, data);
+  const owner = version();
+  const found = owner?.generations.find(({ generation }) => 'generation' in data && generation === data.generation);
+  if (owner === null || found === undefined) return;
+  if (fact.type === 'escrow.enrolled') [owner.quorumAt, found.shownToBe] = [quorumAt, fact.shown_to_be];
+  for (const share of found.shares.values()) {
+    const isNew = fact.type === 'escrow.shares' && fact.data.shares.some(({ commitment }) => commitment.x === share.x);
+    if (isNew || fact.type === 'escrow.enrolled') share.last = null;
+    if (fact.type === 'escrow.custody' && fact.data.x === share.x && fact.known_to !== null)
+      share.knownTo = fact.known_to;
+  }
 }
 
 /** The first assignment of a share does not count as a change of custodian. */

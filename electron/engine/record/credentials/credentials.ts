@@ -28,6 +28,7 @@ import {
   type KeychainLibrary,
   type Keyring,
   type KeyringState,
+  type KitSecrets,
   type WritableKeychain,
 } from '../../base/secrets/keychain.ts';
 import { type AskPassphrase, openCredentialFile, type CredentialFile } from './credential-file.ts';
@@ -45,6 +46,8 @@ export interface CredentialsOptions {
   askVaultPassphrase?: AskPassphrase | undefined;
   /** Defaults to the system keyring, through both libraries. */
   libraries?: Readonly<Record<KeychainLibrary, WritableKeychain>> | undefined;
+  /** Gets this store, because it holds the key of the kit. */
+  openKit?: (store: Keychain) => KitSecrets;
 }
 
 export function createCredentials(options: CredentialsOptions): Credentials {
@@ -55,16 +58,18 @@ export class Credentials implements Keychain {
   readonly vault: CredentialFile;
   /** Direct access to the system keyring, for secrets that must not be stored in the credential file. */
   readonly keyring: Keyring;
+  readonly kit: KitSecrets | undefined;
   readonly #keytar: Keyring;
   readonly #journal: CredentialsOptions['journal'];
   readonly #env: CredentialsOptions['env'];
 
-  constructor({ dataDir, journal, env, askVaultPassphrase, libraries }: CredentialsOptions) {
+  constructor({ dataDir, journal, env, askVaultPassphrase, libraries, openKit }: CredentialsOptions) {
     const both = libraries ?? { keyring: createSystemKeychain(), keytar: createKeytarKeychain() };
     this.vault = openCredentialFile(dataDir, askVaultPassphrase);
     this.keyring = createKeyring(both);
     this.#keytar = createKeyring(both, 'keytar');
     [this.#journal, this.#env] = [journal, env];
+    this.kit = openKit?.(this);
   }
 
   list(): Credential[] {

@@ -6,6 +6,8 @@ import { requireFingerprint } from '../../base/secrets/fingerprint.ts';
 import { readSecretSource, type SecretSourceResult, type SecretSourceContext } from './read-source.ts';
 import type { SecretHandle, SecretStore } from '../../base/secrets/secret.ts';
 
+const KIT = 'recovery kit';
+
 /** `tried` lists each source and why it failed. `prompt` is true if the user may be prompted. */
 export type ObtainedSecret =
   | { kind: 'found'; secret: SecretHandle }
@@ -13,6 +15,8 @@ export type ObtainedSecret =
 
 export interface ObtainContext extends SecretSourceContext {
   store: SecretStore;
+  /** The runbook that declares the secret. Without it, the imported kit is not tried. */
+  runbook?: { id: string; system: string };
   /** Services that are down. Sources that depend on one of them are skipped. */
   dead: readonly string[];
   /** Access to escrowed keys. Without it, escrow sources report the secret as absent. */
@@ -20,7 +24,7 @@ export interface ObtainContext extends SecretSourceContext {
 }
 
 /**
- * Tries the sources in order. A secret that is already in the store is not fetched again.
+ * Tries the sources in order, and then the imported kit. A secret that is already in the store is not fetched again.
  * @throws EngineError `bad` if the value does not match the fingerprint, or `refused` if it is too short
  */
 export async function obtainSecret(name: string, spec: SecretSpec, context: ObtainContext): Promise<ObtainedSecret> {
@@ -34,6 +38,12 @@ export async function obtainSecret(name: string, spec: SecretSpec, context: Obta
       return { kind: 'found', secret: storeSecret(name, spec, answer.bytes, answer.source, context.store) };
     tried.push(answer);
   }
+  const carried = context.runbook && (await context.keychain.kit?.readSecret(context.runbook, name));
+  // The kit has the exact value, which must not be trimmed again.
+  if (carried?.kind === 'found')
+    return { kind: 'found', secret: storeSecret(name, { ...spec, binary: true }, carried.bytes, KIT, context.store) };
+  if (carried !== undefined && 'why' in carried)
+    tried.push({ kind: 'absent', source: KIT, why: carried.why ?? 'locked' });
   return { kind: 'missing', tried, prompt: spec.sources.includes('prompt') };
 }
 

@@ -28,12 +28,12 @@ export async function readSecretSource(
   source: Exclude<SecretSource, 'prompt' | { escrow: string }>,
   context: SecretSourceContext,
 ): Promise<SecretSourceResult> {
-  if ('file' in source) return withVariable(await fromFile(pathOf(source.file, context)), source.variable);
+  if ('file' in source) return withVariable(await fromFile(secretFilePath(source.file, context)), source.variable);
   if ('env' in source) return fromEnvironment(source.env, context.processEnv);
   return fromKeychain(source.keychain, context.keychain);
 }
 
-function pathOf(file: string, { folder, processEnv }: SecretSourceContext): string {
+export function secretFilePath(file: string, { folder, processEnv }: Omit<SecretSourceContext, 'keychain'>): string {
   return file.startsWith('~/') ? resolve(processEnv['HOME'] ?? homedir(), file.slice(2)) : resolve(folder, file);
 }
 

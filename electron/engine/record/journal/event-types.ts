@@ -27,7 +27,18 @@ const BY_TOPIC = {
   proof: ['started', 'ended', 'accepted'],
   nightly: ['untested'],
   restore: ['started', 'ended'],
-  kit: ['pinned', 'signing', 'signed', 'importing', 'imported', 'import-failed'],
+  kit: [
+    'pinned',
+    'signing',
+    'signed',
+    'importing',
+    'imported',
+    'import-failed',
+    'packing',
+    'packed',
+    'adopted',
+    'opened',
+  ],
   program: ['changing', 'changed'],
   snapshot: ['storing', 'refreshed', 'accepted', 'removing', 'rehearsed', 'unrehearsed'],
   escrow: [
@@ -56,6 +67,7 @@ const BY_TOPIC = {
     'combining',
     'combined',
     'obtained',
+    'copied',
   ],
 } as const;
 type Topics = typeof BY_TOPIC;

@@ -37,6 +37,8 @@ export interface LibraryEntry {
   signature: SignatureState;
   /** The exact bytes that were validated. */
   bytes: Uint8Array;
+  /** When a user added it to this laptop. */
+  addedAt?: string;
 }
 
 export interface LibraryOptions {
@@ -44,7 +46,7 @@ export interface LibraryOptions {
   verifiers?: readonly Verifier[];
   verify?: VerifyRunbooksOptions;
   /** The runbook folder of an imported kit, verified against the kit's manifest. */
-  kit?: { folder: string; judged: RunbookSignatures } | null;
+  kit?: { folder: string; judged: RunbookSignatures; importedAt?: string } | null;
   /** Runbooks that users added to this laptop. They are searched after the folders. */
   added?: readonly LibraryEntry[];
 }
@@ -55,12 +57,19 @@ export function runbooksIn({ runbook, parts = [] }: Pick<LibraryEntry, 'runbook'
 }
 
 /**
- * Runbooks from a signed kit are newer than the built-in ones and override them. Any other duplicate id is an error.
+ * Runbooks from a signed kit override all others, except those that were added after its import. Any other duplicate
+ * id is an error.
  * @throws EngineError `not-found` if a folder does not exist.
  */
 export function listRunbooks(folders: readonly string[], options: LibraryOptions = {}): LibraryEntry[] {
-  const entries = searchOrder(folders, options).flatMap((folder) => readFolder(folder, options));
-  entries.push(...(options.added ?? []));
+  const { added = [], kit } = options;
+  const later = added.flatMap(({ id, runbook, addedAt = '' }) =>
+    runbook !== null && addedAt > (kit?.importedAt ?? addedAt) ? id : [],
+  );
+  const entries = searchOrder(folders, options)
+    .flatMap((folder) => readFolder(folder, options))
+    .filter(({ id, path }) => !later.includes(id) || !isOfKit(path, options));
+  entries.push(...added);
   const owners = new Map<string, string>();
   return entries.flatMap((entry) => {
     const owner = entry.id === null || entry.runbook === null ? undefined : owners.get(entry.id);

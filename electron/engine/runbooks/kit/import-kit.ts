@@ -2,7 +2,7 @@
  * Imports a signed recovery kit from a USB drive into the data folder. The previous kit stays active until every copied
  * file has been verified against the manifest, and is then replaced with a single rename.
  */
-import { mkdirSync } from 'node:fs';
+import { existsSync, mkdirSync } from 'node:fs';
 import { mkdir, open, type FileHandle } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
@@ -25,6 +25,7 @@ import { KIT_IMPORT_FAILED, KIT_IMPORTED, KIT_IMPORTING, readKitState, type KitI
 import { readKitFile, requireFilesMatchList } from './kit-files.ts';
 import { openKitManifest, readKitManifestNote, refuseKit, type KitManifest, type SignedKit } from './kit-manifest.ts';
 import { kitsFolder, leftoverKits, activateKit, newKitName, removeKit } from '../../base/files/kit-place.ts';
+import { KIT_PATHS } from './kit-layout.ts';
 
 /** Disk space kept free for the journal. */
 const RESERVE_BYTES = 32 * 1024 * 1024;
@@ -36,6 +37,9 @@ export interface KitImportHost {
   journal: Journal;
   dataDir: string;
   clock: Clock;
+  /** Gets the folder of the verified copy. If it throws, the previous kit stays active. */
+  beforeActivation?: (kit: string, signal: AbortSignal | undefined) => Promise<void>;
+  afterImport?: () => void;
 }
 
 export interface KitImportRequest {
@@ -84,6 +88,7 @@ export async function importKit(place: KitImportHost, request: KitImportRequest)
   await installKit(place, request, kit, name);
   record(journal, KIT_IMPORTED, { name, root: kit.root });
   for (const left of leftoverKits(dataDir)) removeKit(dataDir, left);
+  place.afterImport?.();
 }
 
 function record(journal: Journal, type: NewEvent['type'], data: EventData): void {
@@ -105,7 +110,14 @@ export function olderKitReason(
 }
 
 export function freeSpaceFor({ files }: Pick<KitManifest, 'files'>, dataDir: string): { needed: number; free: number } {
-  return { needed: files.reduce((sum, { size }) => sum + size + FILE_BYTES, RESERVE_BYTES), free: freeBytes(dataDir) };
+  // New snapshots are also copied next to this laptop's own.
+  const again = files.filter(
+    ({ path }) => path.startsWith(`${KIT_PATHS.snapshots}/`) && !existsSync(join(dataDir, path)),
+  );
+  return {
+    needed: [...files, ...again].reduce((sum, { size }) => sum + size + FILE_BYTES, RESERVE_BYTES),
+    free: freeBytes(dataDir),
+  };
 }
 
 function requireRoom(dataDir: string, kit: KitManifest): void {
@@ -122,7 +134,7 @@ function requireRoom(dataDir: string, kit: KitManifest): void {
 
 /** Creating the symlink is the commit point. Until then, the import can be abandoned. */
 async function installKit(
-  { journal, dataDir, clock }: KitImportHost,
+  { journal, dataDir, clock, beforeActivation }: KitImportHost,
   request: KitImportRequest,
   kit: SignedKit,
   name: string,
@@ -135,6 +147,7 @@ async function installKit(
     });
     await copyFiles(request, kit, root, createProgressReporter(clock, kit, request.onProgress));
     await requireFilesMatchList(request.folder, kit.files);
+    await beforeActivation?.(root, request.signal);
     withDiskErrors('activating the kit', () => {
       writeFileDurably(join(root, MANIFEST_FILE), kit.note, 0o644);
       syncFolders(root, kit.files);
@@ -200,7 +213,7 @@ function syncFolders(root: string, files: readonly KitFile[]): void {
 /** Reports progress at most every 100 ms, and on completion. */
 export function createProgressReporter(
   clock: Pick<Clock, 'uptime'>,
-  { files }: Pick<KitManifest, 'files'>,
+  { files }: { files: readonly { size: number }[] },
   onProgress: KitImportRequest['onProgress'],
   doing = 'copying',
 ): (path: string, bytes: number) => void {

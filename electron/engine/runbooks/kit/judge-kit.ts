@@ -47,12 +47,13 @@ export function judgeKitRunbooks(
   dataDir: string,
   state: KitState,
   verifiers: readonly Verifier[],
-): { folder: string; judged: RunbookSignatures } | null {
+): { folder: string; judged: RunbookSignatures; importedAt?: string } | null {
   const folder = join(kitRoot(dataDir), RUNBOOKS);
   const entry = installedKitImport(dataDir, state);
   if (entry === null || !existsSync(folder)) return null;
   try {
-    return { folder, judged: runbooksOfSignedKit(folder, openInstalledKit(dataDir, entry, verifiers)) };
+    const judged = runbooksOfSignedKit(folder, openInstalledKit(dataDir, entry, verifiers));
+    return { folder, judged, importedAt: entry.at };
   } catch (thrown) {
     return {
       folder,

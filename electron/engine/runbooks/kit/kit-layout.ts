@@ -19,6 +19,8 @@ export const KIT_PATHS = {
   /** An OCI image layout. It is not encrypted. */
   images: 'snapshots/images',
   secrets: 'secrets',
+  /** What another laptop needs to continue the snapshots: their salt, and the keys of snapshots from other kits. */
+  snapshotSecrets: 'secrets/snapshots.json.age',
   /** The SSH host keys of the backup stores, in OpenSSH format. */
   knownHosts: 'known_hosts',
   escrow: 'escrow',

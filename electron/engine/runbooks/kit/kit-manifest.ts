@@ -9,11 +9,13 @@
  *     SHA256 SIZE MODIFIED KIND PATH  (one line per file, sorted by path; MODIFIED is Unix time in seconds)
  */
 import { hash } from 'node:crypto';
+import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { KitKind, type KitFile, type KitSummary } from '../../../contract/kit.ts';
-import { isFolder } from '../../base/files/file-access.ts';
+import { isFile, isFolder } from '../../base/files/file-access.ts';
 import { openNote, splitNote, type Verifier } from '../../base/signed-note/note.ts';
 import { MANIFEST_FILE, requireSafePath, parseFileLines, readManifestNote } from '../format/manifest.ts';
+import { KIT_PATHS } from './kit-layout.ts';
 
 const HEADER = 'blackstart/kit/v1';
 const NOT_A_KIT = 'Check the path. If you created this folder yourself, run: blackstart kit sign FOLDER';
@@ -39,6 +41,13 @@ export interface SignedKit extends KitManifest {
 
 export function refuseKit(message: string, hint = 'Fix the folder contents, then sign it again.'): never {
   throw new EngineError('refused', message, { hint });
+}
+
+export function refuseIncompleteKit(folder: string): never {
+  return refuseKit(
+    `The kit in ${folder} is incomplete, because packing it was interrupted.`,
+    'On the laptop that packed it, run: blackstart kit pack FOLDER',
+  );
 }
 
 export function formatKitManifest({ number, made_at, made_with, runbooks, files }: KitManifest): string {
@@ -93,6 +102,7 @@ export function readKitManifestNote(folder: string): string {
     });
   const note = readManifestNote(folder);
   if (note !== null) return note;
+  if (isFile(join(folder, KIT_PATHS.incomplete))) refuseIncompleteKit(folder);
   throw new EngineError('not-found', `${folder} is not signed: it has no ${MANIFEST_FILE}.`, {
     reason: 'not-signed',
     hint: NOT_A_KIT,

@@ -1,4 +1,5 @@
 /** Manages the kits in a data folder: shows the installed kit, previews an import and performs it. */
+import { hash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { EngineError, toEnvelope } from '../../../contract/errors.ts';
@@ -24,6 +25,8 @@ import { signKit } from './sign-kit.ts';
 import { kitRoot } from '../../base/files/kit-place.ts';
 import { compareKits, findRemovedFiles, findMissingItems, type MissingItemSources } from './missing-items.ts';
 import { withoutHiddenExamples } from '../format/examples.ts';
+import { highestKitNumber, KIT_PACKING, readLastPacked } from './kit-events.ts';
+import { readManifestNote } from '../format/manifest.ts';
 
 export interface InstalledKitSources extends Omit<MissingItemSources, 'root' | 'runbooks' | 'files'> {
   journal: Pick<JournalReader, 'events' | 'blobs'>;
@@ -105,9 +108,16 @@ export async function planKit(
   };
 }
 
-/** Returns a number higher than both the folder's current kit number and that of the installed kit. */
+/** Returns a number higher than those of the folder, the installed kit and every kit packed on this laptop. */
 export function nextKitNumber(journal: InstalledKitSources['journal'], folder: string): number {
-  return Math.max(existingKitNumber(folder) ?? 0, readKitState(journal).inPlace?.number ?? 0) + 1;
+  const installed = readKitState(journal).inPlace?.number ?? 0;
+  return Math.max(existingKitNumber(folder) ?? 0, installed, highestKitNumber(journal, KIT_PACKING)) + 1;
+}
+
+/** Packing takes the next number. A script that then signs with `--number` expects that number to be free. */
+export function isSignedByPack(journal: InstalledKitSources['journal'], folder: string): boolean {
+  const note = readManifestNote(folder);
+  return note !== null && hash('sha256', splitNote(note).text) === readLastPacked(journal)?.root;
 }
 
 export interface KitManager {
@@ -145,7 +155,8 @@ export function createKitManager(deps: KitsDeps): KitManager {
       const { journal, clock } = deps;
       const signer = journal.deviceSigner();
       journal.append({ type: 'kit.signing', run: null, actor: 'engine', data: { folder, number, by } });
-      const signed = await signKit(folder, { ...watch, signer, number, now: clock.now() });
+      const mayKeepNumber = isSignedByPack(journal, folder);
+      const signed = await signKit(folder, { ...watch, signer, number, mayKeepNumber, now: clock.now() });
       journal.append({ type: 'kit.signed', run: null, actor: 'engine', data: { folder, number } });
       return signed;
     },

@@ -13,13 +13,17 @@ import {
   MAX_KIT_FILES,
   openKitManifest,
   existingKitNumber,
+  refuseIncompleteKit,
   refuseKit,
   type SignedKit,
 } from './kit-manifest.ts';
+import { KIT_PATHS } from './kit-layout.ts';
 
 export interface SignKitRequest {
   signer: Signer;
   number: number;
+  /** Allows the folder's current number. */
+  mayKeepNumber?: boolean;
   /** Unix time in milliseconds. */
   now: number;
   onBytes?: OnKitBytes;
@@ -35,12 +39,13 @@ export async function signKit(folder: string, request: SignKitRequest): Promise<
   const present = existingKitNumber(folder);
   if (!Number.isSafeInteger(number) || number < 1 || number > 999_999_999)
     refuseKit('The kit number must be a positive integer.');
-  if (present !== null && number <= present)
+  if (present !== null && number < present + (request.mayKeepNumber === true ? 0 : 1))
     refuseKit(
       `Kit number ${number} is not higher than the current number (${present}).`,
       `Sign it as number ${present + 1}.`,
     );
   const paths = listKitPaths(folder).sort((a, b) => (isBefore(a, b) ? -1 : 1));
+  if (paths.includes(KIT_PATHS.incomplete)) refuseIncompleteKit(folder);
   if (paths.length === 0)
     refuseKit(
       `There are no files to sign in ${folder}.`,

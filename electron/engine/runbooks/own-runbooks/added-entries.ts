@@ -30,7 +30,7 @@ export function listAddedEntries(sources: AddedSources): LibraryEntry[] {
       const staysSigned = older.entry.signature.state === 'signed' && older.entry.sha256 === newer.entry.sha256;
       listed.set(original, staysSigned && newer.entry.signature.state !== 'signed' ? older : newer);
     }
-  return [...listed.values()].map(({ entry }) => entry);
+  return [...listed.values()].map(({ entry, at }) => ({ ...entry, addedAt: at }));
 }
 
 /** Never returns an empty array. A missing runbook is listed with an error, so it is noticed before an incident. */

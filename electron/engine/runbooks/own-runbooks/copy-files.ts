@@ -15,7 +15,11 @@ import type { Survey } from './survey.ts';
  * The files are durable once this resolves. Preserves timestamps, which can indicate a backup's age, and the executable
  * bit.
  */
-export async function stageFiles(from: string, { files, bytes }: Survey, staging: string): Promise<void> {
+export async function stageFiles(
+  from: string,
+  { files, bytes }: Pick<Survey, 'files' | 'bytes'>,
+  staging: string,
+): Promise<void> {
   for (const { path } of files) {
     const [source, target, content] = [join(from, path), join(staging, path), bytes.get(path)];
     const { mode, atime, mtime } = await stat(source);

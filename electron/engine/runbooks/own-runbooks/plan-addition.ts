@@ -23,6 +23,7 @@ import {
   type RunbookPlace,
   type Survey,
 } from './survey.ts';
+import { kitRoot } from '../../base/files/kit-place.ts';
 
 const SHOWN_CHARACTERS = 200;
 
@@ -54,7 +55,9 @@ export function planAddition(
     ...again,
     ...(former === undefined ? [] : entriesOfAddition(former, sources).map(({ path }) => path)),
   ];
-  const others = sources.available().filter(({ path, runbook }) => runbook !== null && !replaced.includes(path));
+  const others = sources
+    .available()
+    .filter(({ path, runbook }) => runbook !== null && !replaced.includes(path) && !path.startsWith(kitRoot(dataDir)));
   const runbooks = linted.map(({ path, findings }) => {
     const entry = entries.find((one) => one.path === path);
     const decoded = decodeText(entry?.bytes ?? new Uint8Array());

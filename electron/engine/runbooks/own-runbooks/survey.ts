@@ -38,6 +38,8 @@ export interface Survey {
   /** The exact bytes that were hashed, keyed by relative path. */
   bytes: Map<string, Uint8Array>;
   linkOnly: string | null;
+  /** Like `linkOnly`, but for a kit, which carries the secrets separately. */
+  notPortable: string | null;
 }
 
 export function relativePath(folder: string, path: string): string {
@@ -117,7 +119,12 @@ export function surveyFiles({ folder, file }: RunbookPlace, entries: readonly Li
       return { path, size: content.length, sha256: hash('sha256', content) };
     })
     .sort((a, b) => compareCodeUnits(a.path, b.path));
-  return { files, bytes, linkOnly: whyLinkOnly(folder, files, [...secrets], live) };
+  return {
+    files,
+    bytes,
+    linkOnly: whyLinkOnly(folder, files, [...secrets], live),
+    notPortable: whyLinkOnly(folder, files, [], live),
+  };
 }
 
 function whyLinkOnly(

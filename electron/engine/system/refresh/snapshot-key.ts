@@ -2,7 +2,17 @@
 import { EngineError } from '../../../contract/errors.ts';
 import { SNAPSHOT_CREDENTIAL } from '../../../contract/snapshot.ts';
 import type { DataFolder } from '../../console/data-folder/open-data-folder.ts';
-import { generateSnapshotKey, recipientOfKey, saveSnapshotRecipient, snapshotRecipient } from '../snapshot/key.ts';
+import {
+  encryptTo,
+  findIdentity,
+  generateSnapshotKey,
+  recipientOfKey,
+  saveSnapshotRecipient,
+  snapshotRecipient,
+} from '../snapshot/key.ts';
+import { tarOfFiles } from '../../backup/restore/write-tar.ts';
+import { withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
+import { keySamplePath } from '../snapshot/paths.ts';
 
 type Folder = Pick<DataFolder, 'dataDir' | 'credentials'>;
 
@@ -13,15 +23,16 @@ export async function readSnapshotKey({ credentials }: Folder): Promise<Uint8Arr
   return answer.kind === 'found' ? answer.bytes : null;
 }
 
-/** @throws EngineError unless the credential store has the key that this folder's snapshots are encrypted to */
-export async function requireSnapshotKey(folder: Folder): Promise<Uint8Array> {
-  const recipient = snapshotRecipient(folder.dataDir);
-  if (recipient === null)
-    throw new EngineError('not-found', 'This laptop has no snapshots yet.', {
-      hint: 'To add a system, run: blackstart system add NAME --from ssh://USER@HOST',
-    });
-  const key = await readSnapshotKey(folder);
-  if (key !== null && (await recipientOfKey(key)) === recipient) return key;
+/**
+ * Returns the key that this folder's snapshots and kits are encrypted to, and creates it if there is none yet.
+ * @throws EngineError `waiting` unless the credential store has it
+ */
+export async function requireSnapshotKey(folder: Folder, by: string): Promise<Uint8Array> {
+  const recipient = await ensureSnapshotKey(folder, by);
+  const stored = await readSnapshotKey(folder);
+  const identity = stored && (await findIdentity(stored, recipient));
+  stored?.fill(0);
+  if (identity !== null) return Buffer.from(identity);
   throw new EngineError('waiting', `Credential ${SNAPSHOT_CREDENTIAL} is locked, missing or not the snapshot key.`, {
     hint: 'Unlock the keyring or the credential file, then try again.',
   });
@@ -46,4 +57,16 @@ export async function ensureSnapshotKey(folder: Folder, by: string): Promise<str
   key.fill(0);
   saveSnapshotRecipient(folder.dataDir, recipient);
   return recipient;
+}
+
+/**
+ * Encrypts a sample to the public key that snapshots and kits use. Shares that decrypt it also decrypt those.
+ * @returns Its path.
+ */
+export async function writeKeySample(dataDir: string): Promise<string> {
+  const text = Buffer.from('This sample is encrypted to the snapshot key. It is used to test key shares.\n');
+  const archive = Buffer.concat([...tarOfFiles([{ name: 'README', size: text.length, content: [text] }])]);
+  const sample = await encryptTo(snapshotRecipient(dataDir) ?? '', archive);
+  withDiskErrors('saving the key sample', () => writeFileDurably(keySamplePath(dataDir), sample));
+  return keySamplePath(dataDir);
 }

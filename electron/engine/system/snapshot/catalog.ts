@@ -19,6 +19,7 @@ const NOTES = {
   fits: z.array(z.object({ made_at: z.number(), id: SnapshotId })),
   rebuilt: z.object({ at: z.number(), cluster_id: z.string().nullable() }),
 };
+export const NOTE_FILES = Object.keys(NOTES).map((note) => `${note}.json`);
 const MOST_FITS = 1_000;
 
 export interface SnapshotHistory {
@@ -167,6 +168,24 @@ export class SnapshotCatalog {
     // A later refresh shows where production really is, also if the rebuild was abandoned.
     if (rebuilt === undefined || seen.some(({ at }) => at > rebuilt.at)) return ids.length === 0 ? null : ids;
     return rebuilt.cluster_id === null ? null : [...ids, rebuilt.cluster_id];
+  }
+
+  /** Adds what another laptop knew about the system's snapshots. Where both know something, the later entry wins. */
+  mergeHistory(system: string, other: SnapshotCatalog): void {
+    const [own, theirs] = [this.history(system), other.history(system)];
+    const last = own.last === null || (theirs.last?.at ?? '') > own.last.at ? theirs.last : own.last;
+    const times = [own, theirs].flatMap(({ confirmed }) => Object.entries(confirmed));
+    const confirmed = Object.fromEntries(times.toSorted(([, a], [, b]) => Date.parse(a) - Date.parse(b)));
+    if (last !== null) this.#write(system, 'refresh', { last, confirmed });
+    if (theirs.accepted !== null && theirs.accepted > (own.accepted ?? ''))
+      this.recordAccepted(system, theirs.accepted);
+    const fits = new Map([...other.#fits(system), ...this.#fits(system)].map((one) => [one.made_at, one]));
+    if (fits.size > 0) this.#write(system, 'fits', [...fits.values()].slice(-MOST_FITS));
+    const [rebuilt, rebuiltThere] = [this, other].map(
+      (one) => NOTES.rebuilt.safeParse(one.#read(system, 'rebuilt')).data,
+    );
+    if (rebuiltThere !== undefined && rebuiltThere.at > (rebuilt?.at ?? 0))
+      this.#write(system, 'rebuilt', rebuiltThere);
   }
 
   #fits(system: string): z.infer<typeof NOTES.fits> {

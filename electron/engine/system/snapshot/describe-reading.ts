@@ -1,13 +1,13 @@
 /** Validates what a source has read, and describes it without its secrets. */
 import { randomBytes } from 'node:crypto';
-import { join, posix } from 'node:path';
+import { posix } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { SNAPSHOT_LIMITS, SnapshotManifest } from '../../../contract/snapshot.ts';
 import { formatBytes } from '../../../contract/wording.ts';
 import { createPrivateFolder, withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
 import { tryReadText } from '../../base/files/file-access.ts';
 import { digestReading, sortedByPath } from './digest-reading.ts';
-import { snapshotsFolder } from './paths.ts';
+import { saltPath, snapshotsFolder } from './paths.ts';
 import type { ConfigFile, Reading } from './source.ts';
 
 /** The part of a manifest that depends only on the state of production. */
@@ -60,7 +60,7 @@ function requireInstallable(files: readonly ConfigFile[]): void {
 
 /** Production does not know the salt, so it cannot craft a change that keeps a hint the same. */
 function readSalt(dataDir: string): Buffer {
-  const path = join(snapshotsFolder(dataDir), 'salt');
+  const path = saltPath(dataDir);
   const stored = Buffer.from(tryReadText(path) ?? '', 'hex');
   if (stored.length > 0) return stored;
   const salt = randomBytes(32);

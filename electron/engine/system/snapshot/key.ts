@@ -12,7 +12,7 @@ const recipientPath = (dataDir: string): string => join(snapshotsFolder(dataDir)
 /** The library is large, and a refresh that finds no change does not need it. */
 const loadAge = () => import('age-encryption');
 
-/** Returns null until the first system with snapshots is added. */
+/** Returns null until the key is first needed. */
 export function snapshotRecipient(dataDir: string): string | null {
   return /^age1[a-z0-9]+$/mu.exec(tryReadText(recipientPath(dataDir)) ?? '')?.[0] ?? null;
 }
@@ -28,15 +28,27 @@ export async function generateSnapshotKey(): Promise<string> {
   return (await loadAge()).generateX25519Identity();
 }
 
-/** Accepts the key alone, in any letter case, or an identity file. */
-function identityIn(key: Uint8Array | string): string {
-  return /AGE-SECRET-KEY-1\w+/iu.exec(Buffer.from(key).toString('utf8'))?.[0].toUpperCase() ?? '';
+/**
+ * Accepts a key alone, in any letter case, or an identity file. The credential has the own snapshot key first, followed by
+ * the keys of opened kits.
+ */
+export function identitiesIn(key: Uint8Array | string): string[] {
+  const found =
+    Buffer.from(key)
+      .toString('utf8')
+      .match(/AGE-SECRET-KEY-1\w+/giu) ?? [];
+  return found.map((identity) => identity.toUpperCase());
 }
 
-/** Returns null if this is not an age key. */
+/** Returns the public key of the first identity, or null if this is not an age key. */
 export async function recipientOfKey(key: Uint8Array | string): Promise<string | null> {
   const { identityToRecipient } = await loadAge();
-  return identityToRecipient(identityIn(key)).catch(() => null);
+  return identityToRecipient(identitiesIn(key)[0] ?? '').catch(() => null);
+}
+
+export async function findIdentity(key: Uint8Array | string, recipient: string): Promise<string | null> {
+  for (const identity of identitiesIn(key)) if ((await recipientOfKey(identity)) === recipient) return identity;
+  return null;
 }
 
 export async function encryptTo(recipient: string, plaintext: Uint8Array): Promise<Uint8Array> {
@@ -51,11 +63,12 @@ export async function decryptWithKey(
   key: Uint8Array | string,
   recipient: string,
 ): Promise<Buffer> {
-  if ((await recipientOfKey(key)) !== recipient)
+  const identity = await findIdentity(key, recipient);
+  if (identity === null)
     throw new EngineError('bad', 'The snapshot key does not decrypt this snapshot.', {
       hint: `Provide the age key whose public key is ${recipient}.`,
     });
   const decrypter = new (await loadAge()).Decrypter();
-  decrypter.addIdentity(identityIn(key));
+  decrypter.addIdentity(identity);
   return Buffer.from(await decrypter.decrypt(ciphertext));
 }

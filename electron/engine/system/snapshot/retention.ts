@@ -52,6 +52,13 @@ function removeUnusedBlobs(store: SnapshotStore, snapshots: readonly Snapshot[])
 
 /** Only other tools read the index. Blackstart finds images through the snapshots. */
 export function writeImageIndex(store: SnapshotStore, snapshots: readonly Snapshot[]): void {
+  createPrivateFolder(store.images.folder);
+  for (const [name, text] of Object.entries(formatImageIndex(store, snapshots)))
+    writeFileDurably(join(store.images.folder, name), text);
+}
+
+/** Returns the content of each index file, keyed by its name. */
+export function formatImageIndex(store: SnapshotStore, snapshots: readonly Snapshot[]): Record<string, string> {
   const named = new Map(
     snapshots.flatMap(({ system, stored_images: images }) =>
       images.map((image) => [storedImageName(system, image.id), image] as const),
@@ -61,7 +68,5 @@ export function writeImageIndex(store: SnapshotStore, snapshots: readonly Snapsh
     const image = store.images.read(stored);
     return image === null ? [] : [{ ...image, names: [name] }];
   });
-  createPrivateFolder(store.images.folder);
-  for (const [name, text] of Object.entries(indexFiles(images)))
-    writeFileDurably(join(store.images.folder, name), text);
+  return indexFiles(images);
 }

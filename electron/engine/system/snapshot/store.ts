@@ -29,6 +29,10 @@ export class SnapshotStore extends SnapshotCatalog {
     ];
   }
 
+  hasIntactFiles(snapshot: Snapshot): boolean {
+    return this.#ciphertext(snapshot, 'files') !== null && this.#ciphertext(snapshot, 'values') !== null;
+  }
+
   /** @throws EngineError `bad` if the key is wrong or the snapshot is corrupt */
   async open(snapshot: Snapshot, key: Uint8Array | string): Promise<OpenedSnapshot> {
     const decrypt = async (part: SealedPart): Promise<Buffer> => {

@@ -19,7 +19,7 @@ export interface EscrowedKey {
 }
 
 export const hasEnrolledKey = (journal: Pick<JournalReader, 'events'>): boolean =>
-  [...journal.events({ types: ['escrow.enrolled'] })].length > 0;
+  [...journal.events({ types: ['escrow.enrolled', 'escrow.copied'] })].length > 0;
 
 export const hasEnoughShares = ({ paper }: EscrowedKey): boolean =>
   paper === null || paper.shares.length >= paper.threshold;

@@ -53,6 +53,7 @@ export function createHomeView(facts: HomeFacts): HomeView {
       ...(own.some(needsKey) ? { has_key_shares: facts.hasKeyShares } : {}),
       has_kit: facts.hasKit,
     },
+    ...(facts.kitStatus === undefined ? {} : { kit_status: facts.kitStatus(own, facts.now) }),
     systems,
     invalid_runbooks: facts.invalidRunbooks ?? 0,
     demo: viewDemo(facts),

@@ -35,6 +35,8 @@ export interface VerdictFacts extends PrerequisiteFacts {
   isFromLocalFile: boolean;
   /** It runs in a cluster and names no other one, so a rehearsal can only restore its data. */
   lacksSandbox: boolean;
+  /** The systems of an imported kit that has not been opened yet. */
+  lockedSystems?: readonly string[] | undefined;
   /** Latest first. */
   attempts: readonly Attempt[];
   recoveryTime: RecoveryTime | null;
@@ -59,7 +61,8 @@ export function judgeSystem(facts: VerdictFacts): Judgement {
   const alarm = (backups.ransomware ?? backups.suspicion) === undefined ? '' : prerequisites.backups.summary;
   const found: Finding =
     down === null
-      ? (findFailure(facts, prerequisites) ??
+      ? (findLockedKit(facts, prerequisites) ??
+        findFailure(facts, prerequisites) ??
         findRisk(facts, prerequisites) ??
         findUnrehearsedChange(facts) ??
         findUnchecked(facts, prerequisites) ??
@@ -86,6 +89,16 @@ function fixOfCheck(
   const { evidence } = check;
   if ('uncovered' in evidence) return { title: `Add the missing backups of ${name}`, action: 'add-backup' };
   return evidence['is_fixed_by_refresh'] === true ? refresh(name) : null;
+}
+
+/** A backup that failed its test is worse news, and opening the kit would not fix it. */
+function findLockedKit({ system, lockedSystems = [] }: VerdictFacts, { backups }: Prerequisites): Finding | null {
+  if (!lockedSystems.includes(system) || backups.state === 'failed') return null;
+  return {
+    verdict: 'not-checked',
+    because: 'The recovery kit must be opened with key shares before its snapshots and secrets can be used.',
+    fix: { title: 'Open the recovery kit', action: 'open-kit' },
+  };
 }
 
 function findFailure(facts: VerdictFacts, prerequisites: Prerequisites): Finding | null {

@@ -10,6 +10,8 @@ import { type EscrowedKey, hasEnoughShares } from './escrow-facts.ts';
 import { fillRunbook } from './filled-runbook.ts';
 import { findSinglePoints } from './find-single-points.ts';
 import { type NightlyRehearsal, readMissedRehearsals, readNightlyRehearsals } from './rehearsals.ts';
+import type { KitStatus } from '../../../contract/kit.ts';
+import { readImportedKit, readKitStatus } from '../../console/data-folder/kit-status.ts';
 
 export interface SnapshotFacts {
   latest: string | null;
@@ -28,10 +30,13 @@ export interface LaptopFacts {
   hasKeyShares: boolean;
   /** A recovery kit was signed or imported on this laptop. */
   hasKit: boolean;
+  /** The systems of an imported kit that has not been opened yet. */
+  lockedSystems?: readonly string[];
+  kitStatus?(runbooks: readonly Runbook[], now: number): KitStatus;
 }
 
 export function readLaptopFacts(
-  journal: Pick<JournalReader, 'events'>,
+  journal: Pick<JournalReader, 'events' | 'blobs'>,
   dataDir: string,
   escrowed: readonly EscrowedKey[],
 ): LaptopFacts {
@@ -39,6 +44,7 @@ export function readLaptopFacts(
   const rehearsals = readNightlyRehearsals(journal);
   const missed = readMissedRehearsals(journal);
   const { credentials } = readCredentialsState(journal);
+  const kit = readImportedKit({ journal, dataDir }, 0);
   const known = {
     mounts: readMountTable(),
     escrowed: escrowed.filter(hasEnoughShares),
@@ -48,6 +54,8 @@ export function readLaptopFacts(
   return {
     hasKeyShares: escrowed.some(({ paper }) => paper?.doubt === null),
     hasKit: [...journal.events({ types: ['kit.signed', 'kit.imported'] })].length > 0,
+    lockedSystems: kit?.is_locked === true ? kit.systems : [],
+    kitStatus: (runbooks, now) => readKitStatus({ journal, dataDir }, runbooks, now),
     snapshotOf(system) {
       const [latest, last] = [catalog.ids(system).at(-1) ?? null, missed.get(system)];
       return {

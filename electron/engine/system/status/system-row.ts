@@ -86,6 +86,7 @@ export function systemRow(system: string, facts: SystemFacts): SystemRow {
     isFromLocalFile: settings !== undefined && 'compose' in settings && settings.file !== undefined,
     lacksSandbox: isOnCluster(settings) && sandboxOf(inherited?.definition) === null,
     recoveryTime: time,
+    lockedSystems: facts.lockedSystems,
   });
   // The check results may predate the failed restore test.
   const isOutdated = isReadyToRun(state) && judged.recoverable === 'no';

@@ -4,7 +4,7 @@
  *
  * Otherwise, the order is the environment, the keyring and the credential file (`blackstart-s3/BUCKET`,
  * `blackstart-s3/default`), and then the profile, which can specify a login, a helper program or a role. The values are
- * only passed to the S3 client.
+ * only passed to the S3 client. The imported kit stands in for a source that this laptop does not have.
  */
 import { join } from 'node:path';
 import { SIZE_LIMITS } from '../../../../contract/limits.ts';
@@ -17,6 +17,7 @@ import { findKeyPair, type KeyPair } from './key-pair.ts';
 import type { S3Login } from './s3-login.ts';
 import { parseKeychainEntry } from './stored-credentials.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
+import { KIT_ENTRY, readFromKit } from '../../core/credential-lookup.ts';
 
 export interface S3Access {
   /** If null, requests are unsigned unless `login` provides the keys. */
@@ -30,6 +31,9 @@ export interface S3Access {
   addressing?: 'path' | 'virtual';
 }
 
+/** A single quote inside single quotes, for a shell. */
+const QUOTE = "'\\''";
+
 type Env = Readonly<Record<string, string | undefined>>;
 type AsksStore = Pick<BackupContext, 'env' | 'credentialsEnv' | 'stored' | 'secrets' | 'resolve'>;
 
@@ -39,6 +43,16 @@ type AsksStore = Pick<BackupContext, 'env' | 'credentialsEnv' | 'stored' | 'secr
  * @throws InconclusiveError `credentials-missing` if none are found, or `unsupported` for an unknown scheme.
  */
 export function findS3Access(named: string | undefined, context: AsksStore): S3Access {
+  try {
+    return findOwnAccess(named, context);
+  } catch (thrown) {
+    const hasKitEntry = context.stored?.some(({ entry }) => entry === KIT_ENTRY) === true;
+    if (!hasKitEntry || !(thrown instanceof InconclusiveError)) throw thrown;
+    return fromStored(context, context.credentialsEnv ?? context.env);
+  }
+}
+
+function findOwnAccess(named: string | undefined, context: AsksStore): S3Access {
   const env: Env = context.credentialsEnv ?? context.env;
   if (named === undefined || named === 'env') return fromEnvironment(env, context);
   if (named === 'none') return withKeys(null, 'none', env);
@@ -60,14 +74,51 @@ export function findS3Access(named: string | undefined, context: AsksStore): S3A
 }
 
 /** Throws InconclusiveError `credentials-missing` with the reason from the keyring or the credential file. */
-function fromStored({ stored = [], secrets }: AsksStore, env: Env): S3Access {
+function fromStored(context: AsksStore, env: Env): S3Access {
+  const { stored = [], secrets } = context;
+  const carried = readFromKit(context);
+  if (carried !== null) return parseKitAccess(carried);
   for (const answer of stored) {
     const secret = 'handle' in answer ? secrets.get(answer.handle) : null;
     if (secret !== null)
       return withKeys(pairIn(textOfSecret(secret.bytes()), `The entry ${answer.entry}`), secret.source, env);
   }
-  const [why] = stored.flatMap((answer) => ('why' in answer ? `${answer.entry}: ${answer.why}` : []));
+  const kitFirst = stored.toSorted((a, b) => Number(b.entry === KIT_ENTRY) - Number(a.entry === KIT_ENTRY));
+  const [why] = kitFirst.flatMap((answer) => ('why' in answer ? `${answer.entry}: ${answer.why}` : []));
   throw noCredentials(`The object store credentials are not available. ${why ?? 'No credential store is accessible'}.`);
+}
+
+/** Returns the shell assignments that a kit carries. */
+export function formatKitAccess(keys: KeyPair, { region, endpoint, addressing }: S3Access): string {
+  const variables = {
+    AWS_ACCESS_KEY_ID: keys.accessKeyId,
+    AWS_SECRET_ACCESS_KEY: keys.secretAccessKey,
+    AWS_REGION: region,
+    AWS_ENDPOINT_URL: endpoint,
+    S3_ADDRESSING_STYLE: addressing,
+  };
+  return Object.entries(variables)
+    .flatMap(([name, value]) => (value == null ? [] : `${name}='${value.replaceAll("'", QUOTE)}'\n`))
+    .join('');
+}
+
+export function parseKitAccess(text: string): S3Access {
+  const values = new Map(
+    [...text.matchAll(/^(\w+)='(.*)'$/gmu)].map(([, name = '', value = '']) => [
+      name.toLowerCase(),
+      value.replaceAll(QUOTE, "'"),
+    ]),
+  );
+  const credentials = pairOf((name) => values.get(name));
+  if (credentials === null) throw noCredentials('The recovery kit does not contain a complete key pair.');
+  const addressing = values.get('s3_addressing_style');
+  return {
+    credentials,
+    source: KIT_ENTRY,
+    region: values.get('aws_region') ?? null,
+    endpoint: values.get('aws_endpoint_url') ?? null,
+    ...(addressing === 'path' || addressing === 'virtual' ? { addressing } : {}),
+  };
 }
 
 function fromEnvironment(env: Env, context: AsksStore): S3Access {
@@ -146,7 +197,7 @@ function profileValues(profile: string, env: Env): Map<string, string> | null {
   return own === undefined ? values : values.set('s3.endpoint_url', own);
 }
 
-function profileFiles(env: Env): [config: string, credentials: string] {
+export function profileFiles(env: Env): [config: string, credentials: string] {
   const home = env['HOME'] ?? env['USERPROFILE'] ?? '/';
   return [
     env['AWS_CONFIG_FILE'] ?? join(home, '.aws', 'config'),

@@ -1,8 +1,8 @@
 /**
- * Loads object store credentials from the local keyring or credential file. They are loaded before a check starts, so
- * they can be masked in all of its output, and are discarded when it ends.
+ * Loads storage credentials from the keyring, the credential file or the imported kit. They are loaded before a check
+ * starts, so they can be masked in all of its output, and are discarded when it ends.
  */
-import { createHash } from 'node:crypto';
+import { createHash, randomUUID } from 'node:crypto';
 import type { Probe } from '../../../../contract/check.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 import type { KeychainResult } from '../../../base/secrets/keychain.ts';
@@ -12,9 +12,10 @@ import { decodeText } from '../../../base/files/decode-text.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { findKeyPair } from './key-pair.ts';
 import { isS3Address, readS3Address } from './s3-address.ts';
-import type { StoredCredentials } from '../../core/credential-lookup.ts';
+import { KIT_ENTRY, type StoredCredentials } from '../../core/credential-lookup.ts';
+import { isRemoteAddress } from '../remote/remote-address.ts';
 
-/** If a check specifies no credentials, the bucket's entry is tried first and then the default entry. */
+/** If a check specifies no credentials, the order is the bucket's entry, the kit, then the default entry. */
 const SERVICE = 'blackstart-s3';
 const ANY_BUCKET = 'default';
 
@@ -33,15 +34,21 @@ export async function withStoredCredentials<T, C extends AsksKeyring>(
   context: C,
   work: (context: C) => Promise<T>,
 ): Promise<T> {
-  const entries = entriesFor(spec, context);
+  const address = spec.kind === 'backup' ? spec.at : spec.kind === 's3-object' ? spec.url : '';
+  const entries = entriesFor(address, 'credentials' in spec ? spec.credentials : undefined, context);
   if (entries.length === 0 || context.keychain === undefined) return work(context);
   const stored: StoredCredentials[] = [];
   const kept: string[] = [];
   try {
     for (const entry of entries) {
-      stored.push(keep(entry, await ask(entry, context.keychain), context, kept));
+      const answer = await (entry === KIT_ENTRY
+        ? context.keychain.kit?.readStorage(address)
+        : ask(entry, context.keychain));
+      if (answer === undefined || (entry === KIT_ENTRY && answer.kind === 'absent')) continue;
+      stored.push(keep(entry, answer, context, kept));
       if (kept.length > 0) break;
     }
+    if (stored.length === 0) return await work(context);
     if (kept.length === 0) return await work({ ...context, stored });
     const redactor = createRedactor([...context.secrets.all(), ...proxyPasswordSecrets(context.env)]);
     try {
@@ -55,17 +62,16 @@ export async function withStoredCredentials<T, C extends AsksKeyring>(
 }
 
 /** Only queries the keyring if the check needs it, because a query can open a dialog. */
-function entriesFor(spec: Probe, context: AsksKeyring): string[] {
-  if (spec.kind !== 'backup' && spec.kind !== 's3-object') return [];
-  const address = spec.kind === 'backup' ? spec.at : spec.url;
-  if (!isS3Address(address)) return [];
-  const named = parseKeychainEntry(spec.credentials);
-  if (named !== null) return [named];
-  if (spec.credentials !== undefined && spec.credentials !== 'env') return [];
+function entriesFor(address: string, credentials: string | undefined, context: AsksKeyring): string[] {
+  if (isRemoteAddress(address)) return [KIT_ENTRY];
+  if (!isS3Address(address) || credentials === 'none') return [];
+  const named = parseKeychainEntry(credentials);
+  if (named !== null) return [named, KIT_ENTRY];
+  if (credentials !== undefined && credentials !== 'env') return [KIT_ENTRY];
   const env = context.credentialsEnv ?? context.env;
   if ((env['AWS_ACCESS_KEY_ID'] ?? '') !== '' && (env['AWS_SECRET_ACCESS_KEY'] ?? '') !== '') return [];
   // An invalid address is reported by the check itself.
-  return attempt(() => [readS3Address(address).bucket, ANY_BUCKET].map(entryOfBucket)) ?? [];
+  return attempt(() => [entryOfBucket(readS3Address(address).bucket), KIT_ENTRY, entryOfBucket(ANY_BUCKET)]) ?? [];
 }
 
 async function ask(entry: string, keychain: NonNullable<BackupContext['keychain']>): Promise<KeychainResult> {
@@ -100,8 +106,12 @@ function keepFound(
   secrets: BackupContext['secrets'],
   kept: string[],
 ): StoredCredentials {
-  const name = `stored_${createHash('sha256').update(entry).digest('hex').slice(0, 12)}`;
-  const source = `keychain ${entry}${where === undefined ? '' : `, from ${where}`}`;
+  // The kit has different credentials for each address, and lookups can be nested.
+  const name = `stored_${createHash('sha256')
+    .update(entry === KIT_ENTRY ? randomUUID() : entry)
+    .digest('hex')
+    .slice(0, 12)}`;
+  const source = entry === KIT_ENTRY ? entry : `keychain ${entry}${where === undefined ? '' : `, from ${where}`}`;
   try {
     const decoded = decodeText(bytes);
     const secret = decoded.ok ? findKeyPair(decoded.text)?.secretAccessKey : undefined;

@@ -60,6 +60,7 @@ export async function fetchFromSources(
   if (held !== null) return held;
   const obtained = await obtainSecret(name, filledSpec(context, step, findSecretSpec(context, step, name)), {
     store: context.secrets,
+    runbook: runbookOf(context.runState.plan, step.plan.scope).front,
     dead: context.runState.dead,
     keychain: context.keychain,
     processEnv: context.processEnv,

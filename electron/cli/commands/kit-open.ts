@@ -1,0 +1,108 @@
+/** `kit open` reconstructs the key of the imported kit from key shares. */
+import { describeError, EngineError } from '../../contract/errors.ts';
+import { ShareScheme } from '../../contract/escrow.ts';
+import type { KitKey, OpenedKit } from '../../contract/kit.ts';
+import { joinWithAnd, pluralize } from '../../contract/wording.ts';
+import { openKit, type OpenRequest } from '../../engine/console/tasks/set-up-kit.ts';
+import { readImportedKit } from '../../engine/console/data-folder/kit-status.ts';
+import { CliCommand } from '../cli-command.ts';
+import { actorName, readKeyInput, readOrTypeShares } from '../escrow-input.ts';
+import { BY_OPTION } from '../option-values.ts';
+import { QuestionCancelled } from '../question-cancelled.ts';
+import { Questions } from '../run-in-terminal/questions.ts';
+import type { Session } from '../session.ts';
+import { readSealedCopy } from '../type-sheet.ts';
+
+export interface OpenOptions {
+  shares?: string[];
+  secretFile?: string;
+  by?: string;
+}
+
+export const SHARES_OPTION = [
+  '--shares <file...>',
+  'share sheet photos or share files that open the kit, or a folder of them; - to type the shares',
+] as const;
+
+export function kitOpenCommand(): CliCommand {
+  return new CliCommand('open')
+    .description('open the imported kit with key shares, so that its snapshots and secrets can be used')
+    .option(...SHARES_OPTION)
+    .option('--secret-file <file>', 'the snapshot key itself, instead of shares; - reads standard input')
+    .option(...BY_OPTION)
+    .example('blackstart kit open --shares sheet-1.jpg sheet-3.jpg sheet-4.jpg')
+    .handle(async (session, options: OpenOptions) => {
+      if (options.shares !== undefined && options.secretFile !== undefined)
+        throw new EngineError('usage', '--shares and --secret-file cannot be used together.', {
+          hint: 'Specify only one of them.',
+        });
+      const opened = (await openImportedKit(session, options)) ?? (await open(session, options, null));
+      session.terminal.document({ opened });
+    });
+}
+
+export function describeKitKey({ key, threshold, total, custodians }: KitKey): string {
+  const what = total === 1 ? 'the sealed copy' : `any ${threshold} of the ${total} shares`;
+  return `${what} of the key ${key}${custodians.length === 0 ? '' : ` (${joinWithAnd(custodians)})`}`;
+}
+
+/** Uses the options, or asks in a terminal. Returns null if the kit is not locked, or no shares were given. */
+export async function openImportedKit(session: Session, options: OpenOptions): Promise<OpenedKit | null> {
+  const status = readImportedKit(session.writer(), Date.now());
+  const key = status?.opened_by ?? null;
+  const { shares, secretFile } = options;
+  if (secretFile !== undefined)
+    return open(session, options, { whole: await readKeyInput(session, secretFile, 'age') });
+  if (shares !== undefined) return open(session, options, await readShares(session, shares, key));
+  if (status?.is_locked !== true || key === null || !session.terminal.interactive) return null;
+  const questions = new Questions(session.io);
+  questions.say(`The snapshots and secrets are encrypted. To open them, you need ${describeKitKey(key)}.`);
+  for (;;) {
+    const named = await askForShares(session, questions);
+    if (named.length === 0) return null;
+    try {
+      return await open(session, options, await readShares(session, named, key));
+    } catch (thrown) {
+      if (!(thrown instanceof EngineError) || !['bad', 'refused', 'not-found'].includes(thrown.code)) throw thrown;
+      questions.say(describeError(thrown));
+    }
+  }
+}
+
+async function askForShares({ typedPath }: Session, questions: Questions): Promise<string[]> {
+  questions.say('Enter the path of each photo or share file, or of their folder. To type the sheets, enter "-".');
+  const named: string[] = [];
+  for (;;) {
+    const prompt =
+      named.length === 0 ? 'Share sheet (Enter to open the kit later): ' : 'Next sheet (Enter when done): ';
+    const answer = await questions.line(prompt).catch((thrown: unknown) => {
+      if (thrown instanceof QuestionCancelled) return null;
+      throw thrown;
+    });
+    if (answer === null) return [];
+    if (answer.trim() === '') return named;
+    if (answer.trim() === '-') return [...named, '-'];
+    named.push(typedPath(answer));
+  }
+}
+
+async function readShares(
+  session: Session,
+  named: readonly string[],
+  key: KitKey | null,
+): Promise<OpenRequest['brought']> {
+  const sealed = key?.total === 1 ? await readSealedCopy(session, named[0] ?? '-', key.layout ?? undefined) : null;
+  if (sealed !== null) return { whole: sealed };
+  return { shares: await readOrTypeShares(session, named, ShareScheme.safeParse(key?.scheme).data ?? 'ssss') };
+}
+
+async function open(session: Session, { by }: OpenOptions, brought: OpenRequest['brought']): Promise<OpenedKit> {
+  const { terminal } = session;
+  const opened = await openKit(await session.signing(), { by: actorName(by), brought });
+  for (const fault of opened.bad_shares) terminal.line(terminal.paint('amber', `! ${fault}`));
+  terminal.line(
+    `${terminal.paint('green', 'Opened')} kit ${opened.number}: ${joinWithAnd(opened.systems) || 'no systems'}, with ${pluralize(opened.secrets, 'secret', 'secrets')}. Its key is in the credential store.`,
+    `To test the backups on this laptop, run: ${session.command(['prove', '--all'])}`,
+  );
+  return opened;
+}

@@ -1,0 +1,73 @@
+/** `kit pack` writes and signs a complete recovery kit. */
+import { IMAGES_NOT_ENCRYPTED, type PackedKit } from '../../contract/kit.ts';
+import { formatBytes, pluralize } from '../../contract/wording.ts';
+import { findWindowContext, findWindowProblem } from '../../engine/console/installation/find-window.ts';
+import { packKit } from '../../engine/console/tasks/pack-kit.ts';
+import { keyFingerprint } from '../../engine/record/journal/hash-to-words.ts';
+import { CliCommand } from '../cli-command.ts';
+import { actorName } from '../escrow-input.ts';
+import { interruptible } from '../interruptible.ts';
+import { BY_OPTION } from '../option-values.ts';
+import type { Session } from '../session.ts';
+import { describeKitKey } from './kit-open.ts';
+import { createProgressPrinter } from './kit-refresh.ts';
+
+export function kitPackCommand(): CliCommand {
+  return new CliCommand('pack')
+    .description('write and sign a kit with Blackstart, your systems, their snapshots and their encrypted secrets')
+    .argument('<folder>', 'kit folder; created if it does not exist')
+    .option('--no-program', 'do not include Blackstart itself')
+    .option('--kept-at <text>', 'where the drive is kept, for the recovery plan (default: as last time)')
+    .option(...BY_OPTION)
+    .example('blackstart kit pack /media/usb/kit --kept-at "Safe, room 2.14"')
+    .handle(async (session, named: string, options: { program: boolean; keptAt?: string; by?: string }) => {
+      const [folder, to] = [await session.signing(), session.path(named)];
+      const request = { to, by: actorName(options.by), withProgram: options.program, keptAt: options.keptAt };
+      const packed = await interruptible(['SIGINT', 'SIGTERM'], (signal) =>
+        packKit(folder, { ...request, signal, onProgress: createProgressPrinter(session.terminal) }),
+      );
+      session.terminal.document(packed);
+      printContents(session, packed);
+      printGaps(session, packed);
+      printSignature(session, packed, to);
+    });
+}
+
+function printContents({ terminal, io }: Session, { program, systems, runbooks, people, opened_by }: PackedKit): void {
+  if (program !== null) {
+    terminal.line(`Blackstart: ${program.archive}. To set up a new laptop, run ${program.script}.`);
+    const problem = findWindowProblem(findWindowContext(io.env));
+    if (problem !== null) terminal.line(`  ! ${problem}`);
+  }
+  for (const { system, snapshots, secrets } of systems)
+    terminal.line(
+      `System ${system}: ${pluralize(snapshots, 'snapshot', 'snapshots')}, ${pluralize(secrets, 'encrypted secret', 'encrypted secrets')}.`,
+    );
+  terminal.line(`People: ${people.join(', ') || 'none'}.`);
+  if (opened_by !== null) terminal.line(`Opened by ${describeKitKey(opened_by)}.`);
+  terminal.line(
+    `Runbooks (including the files and backups in their folders): ${runbooks.packed.join(', ') || 'none'}.`,
+  );
+}
+
+function printGaps({ terminal, command }: Session, { gaps, has_images }: PackedKit): void {
+  for (const { kind, text, command: args } of gaps) {
+    const line = `! ${text}${args === null ? '' : ` Run: ${command(args)}`}`;
+    terminal.line(`  ${kind === 'key-shares' ? terminal.paint('amber', line) : line}`);
+  }
+  if (has_images) terminal.line(`  ! ${IMAGES_NOT_ENCRYPTED}`);
+}
+
+function printSignature({ terminal, command }: Session, { kit, signer }: PackedKit, folder: string): void {
+  if (kit === null) {
+    terminal.line(
+      'The kit is not signed and has no recovery plan, because the device key is locked. Unlock it and pack again, or run:',
+    );
+    terminal.line(`  ${command(['kit', 'sign', folder])}`);
+    return;
+  }
+  terminal.line(
+    `${terminal.paint('green', 'Signed')} kit ${kit.number} (${pluralize(kit.files, 'file', 'files')}, ${formatBytes(kit.bytes)}).`,
+    `Send these fingerprint words separately from the drive: ${keyFingerprint(signer)}`,
+  );
+}

@@ -1,0 +1,120 @@
+/** Tells how old this laptop's kits are. `status` loads this, so it reads no secret and imports no escrow code. */
+import { hash } from 'node:crypto';
+import { readFileSync, statSync } from 'node:fs';
+import type { KitChange, KitStatus } from '../../../contract/kit.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import { formatAgo, joinWithAnd } from '../../../contract/wording.ts';
+import { activeKitName, kitRoot } from '../../base/files/kit-place.ts';
+import { attempt, parseJson } from '../../base/platform/attempt.ts';
+import { CREDENTIAL_CHANGE_FINISHED } from '../../record/credentials/credentials-state.ts';
+import { readBlobText } from '../../record/journal/blob-text.ts';
+import type { JournalReader } from '../../record/journal/journal.ts';
+import { readKitContents } from '../../runbooks/kit/kit-contents.ts';
+import {
+  hasKitKey,
+  PackedSources,
+  readAdoption,
+  readLastPacked,
+  type SourceFile,
+} from '../../runbooks/kit/kit-events.ts';
+import { readKitState } from '../../runbooks/kit/kit-state.ts';
+import { SnapshotCatalog } from '../../system/snapshot/catalog.ts';
+import { snapshotRecipient } from '../../system/snapshot/key.ts';
+
+interface Folder {
+  journal: Pick<JournalReader, 'events' | 'blobs'>;
+  dataDir: string;
+}
+
+const SHARE_EVENTS = ['enrolled', 'custody', 'custodian-revoked', 'lost', 'destroyed', 'retired', 'copied'].map(
+  (name) => `escrow.${name}`,
+);
+
+/** @param runbooks The user's own runbooks. */
+export function readKitStatus(folder: Folder, runbooks: readonly Runbook[], now: number): KitStatus {
+  return { packed: readPackedKit(folder, runbooks, now), imported: readImportedKit(folder, now) };
+}
+
+export function readImportedKit({ journal, dataDir }: Folder, now: number): KitStatus['imported'] {
+  const { inPlace } = readKitState(journal);
+  if (inPlace === null) return null;
+  const { number, manifest, name } = inPlace;
+  const made_at = /^date (.+)$/mu.exec(readBlobText(journal.blobs, manifest.sha256) ?? '')?.[1] ?? inPlace.at;
+  const contents = activeKitName(dataDir) === name ? readKitContents(kitRoot(dataDir)) : null;
+  const adopted = contents && readAdoption(journal, name);
+  const is_locked = contents?.recipient != null && !hasKitKey(journal, contents.recipient, snapshotRecipient(dataDir));
+  const state =
+    contents !== null && adopted === null
+      ? ' Its snapshots could not be copied to this laptop. Import it again.'
+      : is_locked
+        ? ' It must be opened with key shares.'
+        : '';
+  return {
+    ...{ number, made_at, is_locked, opened_by: adopted?.opened_by ?? null },
+    systems: contents?.systems.map(({ system }) => system) ?? [],
+    summary: `Imported kit ${number} was made ${formatAgo(made_at, now)}, on ${made_at.slice(0, 10)}.${state}`,
+  };
+}
+
+function readPackedKit(folder: Folder, runbooks: readonly Runbook[], now: number): KitStatus['packed'] {
+  const last = readLastPacked(folder.journal);
+  if (last === null) return null;
+  const { number, kept_at, lacks_key_shares, wall: made_at, seq } = last;
+  const sources = PackedSources.safeParse(
+    parseJson(readBlobText(folder.journal.blobs, last.sources.sha256) ?? ''),
+  ).data;
+  const changes: KitChange[] =
+    sources === undefined
+      ? [{ kind: 'systems', text: 'the record of its contents is missing' }]
+      : [...listSystemChanges(folder, sources, runbooks), ...listSecretChanges(folder, sources, seq)];
+  const state =
+    changes.length > 0
+      ? `It is out of date: ${changes.map(({ text }) => text).join('; ')}.`
+      : lacks_key_shares
+        ? 'It cannot be opened without this laptop, because the snapshot key is not on paper.'
+        : 'Nothing has changed since.';
+  return {
+    ...{ number, made_at, folder: last.folder, kept_at, lacks_key_shares, changes },
+    summary: `Kit ${number} was packed ${formatAgo(made_at, now)}, on ${made_at.slice(0, 10)}. ${state}`,
+  };
+}
+
+function describe(kind: KitChange['kind'], names: readonly string[], text: (names: string) => string): KitChange[] {
+  return names.length === 0 ? [] : [{ kind, text: text(joinWithAnd([...new Set(names)])) }];
+}
+
+function listSystemChanges({ dataDir }: Folder, { systems }: PackedSources, runbooks: readonly Runbook[]): KitChange[] {
+  const catalog = new SnapshotCatalog(dataDir);
+  const packed = new Set(systems.flatMap((one) => one.runbooks));
+  const present = systems.filter(({ system }) => runbooks.some(({ front }) => front.system === system));
+  const namesOf = (some: PackedSources['systems']): string[] => some.map(({ system }) => system);
+  const lacking = runbooks.flatMap(({ front: { id, system } }) =>
+    packed.has(id) ? [] : namesOf(systems).includes(system) ? id : system,
+  );
+  const removed = systems.filter((one) => !present.includes(one));
+  const edited = present.filter(({ files }) => files.some(hasChanged));
+  const refreshed = present.filter(({ system, snapshot }) => (catalog.ids(system).at(-1) ?? '') > (snapshot ?? ''));
+  return [
+    ...describe('systems', lacking, (names) => `it lacks ${names}`),
+    ...describe('systems', namesOf(removed), (names) => `it still has ${names}`),
+    ...describe('systems', namesOf(edited), (names) => `the files of ${names} changed`),
+    ...describe('snapshots', namesOf(refreshed), (names) => `it lacks the latest snapshot of ${names}`),
+  ];
+}
+
+function hasChanged({ path, modified, sha256 }: SourceFile): boolean {
+  if (Math.floor(attempt(() => statSync(path).mtimeMs) ?? 0) === modified) return false;
+  return sha256 === null || attempt(() => hash('sha256', readFileSync(path))) !== sha256;
+}
+
+function listSecretChanges({ journal }: Folder, sources: PackedSources, after: number): KitChange[] {
+  const stored = [...journal.events({ after, types: [CREDENTIAL_CHANGE_FINISHED] })].flatMap(({ data }) =>
+    sources.credentials.filter((name) => name === data['name'] && data['outcome'] === 'done'),
+  );
+  const files = sources.secret_files.filter(hasChanged).map(({ path }) => path);
+  const shares = [...journal.events({ after, types: SHARE_EVENTS })];
+  return [
+    ...describe('credentials', [...stored, ...files], (names) => `${names} changed`),
+    ...(shares.length === 0 ? [] : [{ kind: 'key-shares', text: 'key shares or custodians changed' } as const]),
+  ];
+}

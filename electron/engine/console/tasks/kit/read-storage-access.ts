@@ -1,0 +1,133 @@
+/** Finds what this laptop uses to reach a backup's store, in the form that a kit carries. */
+import { resolve } from 'node:path';
+import { toSentence } from '../../../../contract/wording.ts';
+import { readFromKit } from '../../../backup/core/credential-lookup.ts';
+import { InconclusiveError } from '../../../backup/core/outcome.ts';
+import type { NamedBackup } from '../../../backup/recognise/recognise-named.ts';
+import { findKnownHost, knownHostName } from '../../../backup/sources/remote/known-hosts.ts';
+import { findRcloneConfig, formatRemotes, readRemotes } from '../../../backup/sources/remote/rclone-config.ts';
+import { findSftpKey, ownKnownHosts, readSftpAddress } from '../../../backup/sources/remote/remote-address.ts';
+import { findS3Access, formatKitAccess, profileFiles } from '../../../backup/sources/s3/s3-credentials.ts';
+import {
+  entryOfBucket,
+  parseKeychainEntry,
+  withStoredCredentials,
+} from '../../../backup/sources/s3/stored-credentials.ts';
+import { isFile, tryReadText } from '../../../base/files/file-access.ts';
+import { createRedactor } from '../../../base/secrets/create-redactor.ts';
+import type { SecretStore } from '../../../base/secrets/secret.ts';
+import { createHostKeyReader } from '../../../record/journal/host-keys.ts';
+import { storeOf } from '../../../runbooks/kit/kit-layout.ts';
+import type { DataFolder } from '../../data-folder/open-data-folder.ts';
+
+export interface StorageAccess {
+  /** The content of the kit's file. Null if there are no credentials that would work on another laptop. */
+  text: string | null;
+  /** The secrets in `text`. */
+  values: string[];
+  /** The files and the entries of the credential store that it may come from. */
+  files: string[];
+  entries: string[];
+  /** Lines for `known_hosts`. */
+  hostKeys: string[];
+  /** What is missing and what follows from that, as sentences. */
+  problems: string[];
+}
+
+interface Request {
+  backup: NamedBackup;
+  /** The runbook's secrets. */
+  store: SecretStore;
+  /** The runbook's folder. */
+  base: string;
+}
+
+const NOTHING: StorageAccess = { text: null, values: [], files: [], entries: [], hostKeys: [], problems: [] };
+const NEEDS_OWN = 'Another laptop needs its own credentials to read this backup.';
+
+const missing = (why: string): StorageAccess => ({
+  ...NOTHING,
+  problems: [`The storage credentials are not in the kit. ${toSentence(why)} ${NEEDS_OWN}`],
+});
+
+export async function readStorageAccess(folder: DataFolder, request: Request): Promise<StorageAccess> {
+  const { backup, store, base } = request;
+  const given = {
+    ...{ secrets: store, keychain: folder.credentials, redactor: createRedactor([]) },
+    ...{ env: {}, credentialsEnv: folder.options.env, resolve: (path: string) => resolve(base, path) },
+  };
+  const { kind, name = '' } = storeOf(backup.at) ?? {};
+  try {
+    return await withStoredCredentials(backup, given, async (context) => {
+      if (kind === 's3') return readS3(folder, backup, name, context);
+      const carried = readFromKit(context);
+      return kind === 'sftp' ? readSftp(folder, request, carried) : readRclone(folder, name, carried);
+    });
+  } catch (thrown) {
+    if (thrown instanceof InconclusiveError) return missing(thrown.message);
+    throw thrown;
+  }
+}
+
+function readS3(
+  { options }: DataFolder,
+  { credentials: named }: NamedBackup,
+  bucket: string,
+  context: Parameters<typeof findS3Access>[1],
+): StorageAccess {
+  const access = findS3Access(named, context);
+  const { credentials: keys, login, source } = access;
+  if (login !== undefined || keys?.sessionToken !== undefined)
+    return missing(`They are temporary, because they come from a login (${source}).`);
+  if (keys === null) return NOTHING;
+  const file = context.resolve(named ?? '');
+  const entry = parseKeychainEntry(named);
+  return {
+    ...NOTHING,
+    text: formatKitAccess(keys, access),
+    values: [keys.secretAccessKey],
+    files: isFile(file) ? [file] : profileFiles(options.env).filter(isFile),
+    entries: entry === null ? [bucket, 'default'].map(entryOfBucket) : [entry],
+  };
+}
+
+function readSftp(folder: DataFolder, { backup, base }: Request, carried: string | null): StorageAccess {
+  const { env } = folder.options;
+  const { host, port } = readSftpAddress(backup.at);
+  const name = knownHostName(host, port);
+  const accepted = createHostKeyReader(folder.journal)().map((key) => `${key.host} ${key.type} ${key.key}`);
+  const hostKeys =
+    [tryReadText(ownKnownHosts(env)), tryReadText(folder.credentials.kit?.knownHosts ?? ''), accepted.join('\n')]
+      .map((text) => findKnownHost(text ?? '', name))
+      .find((lines) => lines.length > 0) ?? [];
+  const file = findSftpKey(backup.credentials, env, (path) => resolve(base, path));
+  const own = file === undefined ? null : tryReadText(file);
+  const text = backup.credentials === undefined ? (carried ?? own) : (own ?? carried);
+  const why =
+    file === undefined
+      ? 'No key file is named, and a key cannot be read from ssh-agent. Name the key file under credentials.'
+      : `The key file ${file} cannot be read.`;
+  const access = text === null ? missing(why) : { ...NOTHING, text, values: [text] };
+  const unknown = `The host key is not in the kit, because ${name} is not in ~/.ssh/known_hosts.`;
+  const problems = [...access.problems, ...(hostKeys.length === 0 ? [unknown] : [])];
+  return { ...access, files: file === undefined ? [] : [file], hostKeys, problems };
+}
+
+function readRclone({ options: { env } }: DataFolder, name: string, carried: string | null): StorageAccess {
+  const remotes = readRemotes(name, env);
+  const file = findRcloneConfig(env);
+  if (remotes.size === 0 && carried !== null) return { ...NOTHING, text: carried };
+  if (remotes.size === 0) return missing(`The remote ${name} is not defined in ${file}, or that file is encrypted.`);
+  const options = [...remotes.values()].flatMap((remote) => [...remote]);
+  return {
+    ...NOTHING,
+    text: formatRemotes(remotes),
+    values: options.flatMap(([key, value]) => (/pass|secret|token|key$/u.test(key) ? value : [])),
+    files: [file],
+    problems: options.flatMap(([key, value]) =>
+      key.endsWith('_file')
+        ? `The remote uses the file ${value}, which is not in the kit. Another laptop needs it at the same path.`
+        : [],
+    ),
+  };
+}

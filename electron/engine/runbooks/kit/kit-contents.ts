@@ -1,0 +1,72 @@
+/** The index of what `kit pack` put into a kit. It is not encrypted, so it has only names and addresses. */
+import { join } from 'node:path';
+import { z } from 'zod';
+import { KitKey } from '../../../contract/kit.ts';
+import { Id } from '../../../contract/scalars.ts';
+import { tryReadText } from '../../base/files/file-access.ts';
+import { parseJson } from '../../base/platform/attempt.ts';
+import { KIT_PATHS, storeOf } from './kit-layout.ts';
+import { refuseKit } from './kit-manifest.ts';
+
+const SecretFile = z.string().regex(/^secrets\/[a-z][a-z0-9-]*\/\w[\w.-]*\.age$/u);
+
+export const KitContents = z.object({
+  format: z.literal(1),
+  /** The public key of the encrypted files, or null if there are none. */
+  recipient: z
+    .string()
+    .regex(/^age1[a-z0-9]+$/u)
+    .nullable(),
+  opened_by: KitKey.nullable(),
+  systems: z.array(z.object({ system: Id, runbooks: z.array(z.string()) })),
+  /** Two runbooks of a system can use one name for different secrets. */
+  secrets: z.array(z.object({ system: Id, name: z.string(), runbooks: z.array(z.string()), file: SecretFile })),
+  storage: z.array(z.object({ system: Id, at: z.string(), file: SecretFile })),
+  /** The files that the next pack may replace or delete. Image layers are not listed. */
+  files: z.array(z.string()),
+});
+export type KitContents = z.infer<typeof KitContents>;
+
+/** @throws EngineError `refused` */
+export function parseKitContents(text: string): KitContents {
+  return (
+    KitContents.safeParse(parseJson(text)).data ??
+    refuseKit(
+      `${KIT_PATHS.contents} in the kit is corrupt, or is from a later version of Blackstart.`,
+      'Update Blackstart, or pack the kit again.',
+    )
+  );
+}
+
+/** Returns null for a kit without a valid index. Earlier releases wrote none, and a user's file may have its name. */
+export function readKitContents(kit: string): KitContents | null {
+  return KitContents.safeParse(parseJson(tryReadText(join(kit, KIT_PATHS.contents)) ?? '')).data ?? null;
+}
+
+/** A runbook that the kit does not know gets the secret of its system. */
+export function findSecretFile(
+  { systems, secrets }: KitContents,
+  runbook: { id: string; system: string },
+  name: string,
+): string | null {
+  const isKnown = systems.some(({ runbooks }) => runbooks.includes(runbook.id));
+  const found = secrets.find(
+    (one) => one.name === name && one.system === runbook.system && (!isKnown || one.runbooks.includes(runbook.id)),
+  );
+  return found?.file ?? null;
+}
+
+const GLOB = /[*?[{].*$/su;
+const folderOfAddress = (at: string): string =>
+  GLOB.test(at) ? at.replace(GLOB, '').replace(/[^/]*$/u, '') : at.replace(/\/*$/u, '/');
+
+/** Credentials may be limited to a prefix, so the entry with the longest matching prefix wins. */
+export function findStorageFile({ storage }: KitContents, at: string): string | null {
+  if (storeOf(at) === null) return null;
+  const wanted = folderOfAddress(at);
+  const fitting = storage
+    .map(({ at: address, file }) => ({ folder: folderOfAddress(address), file }))
+    .filter(({ folder }) => wanted.startsWith(folder) || folder.startsWith(wanted))
+    .map(({ folder, file }) => ({ file, fit: wanted.startsWith(folder) ? folder.length : 0 }));
+  return fitting.toSorted((a, b) => b.fit - a.fit)[0]?.file ?? null;
+}

@@ -1,0 +1,101 @@
+/** The journal events for packing a kit, and for taking over and opening what an imported kit carries. */
+import { z } from 'zod';
+import { KitKey } from '../../../contract/kit.ts';
+import { SNAPSHOT_CREDENTIAL } from '../../../contract/snapshot.ts';
+import { CREDENTIAL_CHANGE_FINISHED } from '../../record/credentials/credentials-state.ts';
+import type { JournalEvent, JournalReader } from '../../record/journal/journal.ts';
+
+type Events = Pick<JournalReader, 'events'>;
+
+export const KIT_PACKING = 'kit.packing';
+export const KIT_PACKED = 'kit.packed';
+export const KIT_ADOPTED = 'kit.adopted';
+export const KIT_OPENED = 'kit.opened';
+
+/** `modified` is Unix time in milliseconds. A secret's file has no digest, because that would allow guessing. */
+const SourceFile = z.object({ path: z.string(), modified: z.int(), sha256: z.string().nullable() });
+export type SourceFile = z.infer<typeof SourceFile>;
+
+/** What a kit was packed from, to tell later what has changed. */
+export const PackedSources = z.object({
+  systems: z.array(
+    z.object({
+      system: z.string(),
+      runbooks: z.array(z.string()),
+      snapshot: z.string().nullable(),
+      files: z.array(SourceFile),
+    }),
+  ),
+  secret_files: z.array(SourceFile),
+  credentials: z.array(z.string()),
+});
+export type PackedSources = z.infer<typeof PackedSources>;
+
+const KitPacked = z.object({
+  folder: z.string(),
+  number: z.int(),
+  /** Null if the device key was locked. A later `kit.signed` for the folder completes the kit. */
+  root: z.string().nullable(),
+  kept_at: z.string().nullable(),
+  lacks_key_shares: z.boolean(),
+  sources: z.object({ sha256: z.string(), size: z.int() }), // A blob with `PackedSources`.
+});
+export type KitPacked = z.infer<typeof KitPacked>;
+
+/** `opened_by` has the id of the key on this laptop, which differs from the kit's if that id was taken. */
+const KitAdopted = z.object({ name: z.string(), opened_by: KitKey.nullable() });
+export type KitAdopted = z.infer<typeof KitAdopted>;
+
+/** Returns the last kit that was both packed and signed, with the number of its latest signature. */
+export function readLastPacked(journal: Events): (KitPacked & Pick<JournalEvent, 'seq' | 'wall'>) | null {
+  const unsigned = new Map<unknown, KitPacked & Pick<JournalEvent, 'seq' | 'wall'>>();
+  let last = null;
+  for (const { type, data, seq, wall } of journal.events({ types: [KIT_PACKING, KIT_PACKED, 'kit.signed'] })) {
+    const { folder, number } = data;
+    if (type === KIT_PACKED) {
+      const packed = { ...KitPacked.parse(data), seq, wall };
+      unsigned.set(folder, packed);
+      if (packed.root !== null) last = packed;
+    } else if (type === KIT_PACKING) {
+      unsigned.delete(folder);
+      // Packing removes the signature, so the earlier kit in that folder is gone even if this one is never finished.
+      if (last?.folder === folder) last = null;
+    } else {
+      const packed = unsigned.get(folder);
+      if (packed !== undefined && typeof number === 'number' && packed.seq >= (last?.seq ?? 0))
+        last = { ...packed, number };
+    }
+  }
+  return last;
+}
+
+/** Returns where the user last said that the kit is kept. */
+export function readKeptAt(journal: Events): string | null {
+  const last = [...journal.events({ types: [KIT_PACKED] })].at(-1);
+  return last === undefined ? null : KitPacked.parse(last.data).kept_at;
+}
+
+export function highestKitNumber(journal: Events, type: typeof KIT_PACKING | 'kit.signed'): number {
+  const numbers = [...journal.events({ types: [type] })].map(({ data }) => data['number']);
+  return Math.max(0, ...numbers.filter((number) => typeof number === 'number'));
+}
+
+/** @param name The folder of the imported kit. */
+export function readAdoption(journal: Events, name: string): KitAdopted | null {
+  const event = [...journal.events({ types: [KIT_ADOPTED] })].findLast(({ data }) => data['name'] === name);
+  return event === undefined ? null : KitAdopted.parse(event.data);
+}
+
+/**
+ * Returns true if the credential store should have the key for `recipient`. It does not open the store.
+ * @param own The recipient of the snapshots that are taken here.
+ */
+export function hasKitKey(journal: Events, recipient: string, own: string | null): boolean {
+  let hasKey = recipient === own;
+  for (const { type, data } of journal.events({ types: [KIT_OPENED, CREDENTIAL_CHANGE_FINISHED] })) {
+    if (type === KIT_OPENED) hasKey ||= data['recipient'] === recipient;
+    else if (data['name'] === SNAPSHOT_CREDENTIAL && data['outcome'] === 'done')
+      hasKey = data['action'] === 'set' && (hasKey || recipient === own);
+  }
+  return hasKey;
+}

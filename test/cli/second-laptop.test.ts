@@ -1,0 +1,275 @@
+// @needs ssss
+/** Packs a kit, deletes the laptop that packed it, and continues on another one with three share sheets. */
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { z } from 'zod';
+import { EscrowView } from '../../electron/contract/escrow-register.ts';
+import { SystemRow } from '../../electron/contract/home.ts';
+import { KitStatus, PackedKit } from '../../electron/contract/kit.ts';
+import { SnapshotStore } from '../../electron/engine/system/snapshot/store.ts';
+import { spawnInTerminal } from '../support/at-terminal.ts';
+import { type CommandFolder, commandFolder, errorOf } from '../support/command-folder.ts';
+import { ageBackup } from '../support/paper-sheets.ts';
+import { isLongRun } from '../support/property-seed.ts';
+import { CUSTODIANS, printSnapshotKey, writeSheets } from '../support/second-laptop.ts';
+import { filesWith } from '../support/secret-traces.ts';
+import { SAMPLE_APP_KEY, SAMPLE_KEY, sampleImage, sampleReading, storeSnapshot } from '../support/snapshots.ts';
+
+const SLOW = 240_000;
+const TOKEN = 'token-from-a-variable-5d1c7e';
+const PASSWORD = 'password-from-the-store-90ab3f';
+const VAULT = ['--vault-passphrase-env', 'VAULT'];
+
+/** It has no keyring, and its own home folder. */
+function laptop(env: Record<string, string> = {}): CommandFolder {
+  const home = commandFolder();
+  const cli = commandFolder({
+    HOME: home.folder,
+    VAULT: 'four unrelated words here',
+    BLACKSTART_CREDENTIALS: 'vault',
+    ...env,
+  });
+  return {
+    ...cli,
+    run: (...words) => cli.run(...words, ...VAULT),
+    remove: () => [cli, home].forEach((one) => one.remove()),
+  };
+}
+
+function freshLaptop(): CommandFolder {
+  const fresh = laptop();
+  onTestFinished(fresh.remove);
+  return fresh;
+}
+
+const outside = commandFolder();
+const [nas, drive, earlier] = [
+  join(outside.folder, 'nas'),
+  join(outside.folder, 'kit'),
+  join(outside.folder, 'earlier'),
+];
+const trust = (kit = drive): string[] => [kit, '--trust', join(kit, 'signer.vkey')];
+const Status = z.object({ systems: z.array(SystemRow), kit: KitStatus });
+const statusOf = async (one: CommandFolder) => Status.parse((await one.run('status', '--json')).json());
+const keysOf = async (one: CommandFolder) =>
+  EscrowView.omit({ ceremony: true }).parse((await one.run('keys', 'status', '--json')).json());
+
+async function pack(from: CommandFolder, to: string, ...more: string[]): Promise<PackedKit> {
+  const result = await from.run('kit', 'pack', to, '--no-program', '--json', ...more);
+  expect(result.status, result.stderr).toBe(0);
+  return PackedKit.parse(result.json());
+}
+
+const systemFile = (keyFile: string): string => `blackstart: 1
+system: shop
+title: Shop
+owner: platform
+reviewed: 2026-10-01
+targets: { rto: 1h, rpo: 2d }
+secrets:
+  backup_key: { sources: [{ file: ${keyFile} }, prompt] }
+  api_token: { sources: [{ env: SHOP_TOKEN }] }
+  db_password: { sources: [{ keychain: shop/db }] }
+backups:
+  files: { at: '${nas}/shop-*.tar.gz.age', key: backup_key }
+`;
+const RUNBOOK = `---
+blackstart: 1
+id: shop-restore
+title: Restore the shop
+system: shop
+severity: high
+scenario: The shop's files are gone.
+---
+
+## Restore
+
+### Say hello
+
+\`\`\`yaml step
+id: greet
+kind: run
+budget: 1m
+run: [echo, hello]
+verify: [{ stdout: { equals: hello } }]
+\`\`\`
+`;
+
+const seen: { unshared?: PackedKit; first?: PackedKit; second?: PackedKit; outdated?: KitStatus; current?: KitStatus } =
+  {};
+let [backupKey, sheets, oldSheets, snapshots]: [string, string[], string[], string[]] = ['', [], [], []];
+
+beforeAll(async () => {
+  const first = laptop({ SHOP_TOKEN: TOKEN });
+  const folder = join(first.folder, 'shop');
+  for (const one of [folder, nas]) mkdirSync(one);
+  backupKey = await ageBackup(nas);
+  const keyFile = first.write('shop/backup.key', `${backupKey}\n`);
+  first.write('shop/system.yaml', systemFile(keyFile));
+  first.write('shop/restore.runbook.md', RUNBOOK);
+  first.write('shop/notes.txt', `The token is ${TOKEN}.\n`);
+  for (const [name, value] of [
+    ['shop/db', PASSWORD],
+    ['blackstart/snapshot-key', SAMPLE_KEY],
+  ] as const)
+    await first.run('credentials', 'set', name, '--value-file', first.write('value', value));
+  const added = await first.run('runbook', 'add', folder, '--link', '--sign');
+  expect(added.status, added.stdout + added.stderr).toBe(0);
+  await storeSnapshot(first.data, await sampleReading(), { now: Date.now() - 60_000 });
+  seen.unshared = await pack(first, drive, '--kept-at', 'Safe, room 2');
+  oldSheets = await printSnapshotKey(first);
+  seen.first = await pack(first, drive);
+  cpSync(drive, earlier, { recursive: true });
+
+  sheets = await printSnapshotKey(first, '--reshare');
+  await storeSnapshot(first.data, await sampleReading({ images: { web: await sampleImage('shop/web:2') } }));
+  utimesSync(keyFile, 1, 1);
+  first.write('shop/notes.txt', `The token is still ${TOKEN}.\n`);
+  first.write('shop/restore.runbook.md', `${RUNBOOK}\nCall the customers.\n`);
+  await first.run('runbook', 'add', folder, '--link', '--sign');
+  seen.outdated = (await statusOf(first)).kit;
+  seen.second = await pack(first, drive);
+  seen.current = (await statusOf(first)).kit;
+  snapshots = new SnapshotStore(first.data).ids('shop');
+  first.remove();
+}, SLOW);
+afterAll(() => outside.remove());
+
+it('says that a kit cannot be opened until the snapshot key is on paper', () => {
+  expect(seen.unshared).toMatchObject({ opened_by: null, has_images: true, kit: { number: 1 } });
+  expect(seen.unshared?.gaps).toContainEqual(
+    expect.objectContaining({ kind: 'key-shares', command: ['keys', 'create', '--snapshot-key'] }),
+  );
+  expect(seen.first).toMatchObject({
+    opened_by: { key: 'snapshots', threshold: 3, custodians: CUSTODIANS },
+    systems: [{ system: 'shop', snapshots: 1, secrets: 3 }],
+    kept_at: 'Safe, room 2',
+  });
+  expect(seen.first?.gaps.map(({ kind }) => kind)).not.toContain('key-shares');
+  expect(readFileSync(join(drive, 'recovery-plan.html'), 'utf8')).toContain('Safe, room 2');
+});
+
+it('writes no secret in plain text, and names the file that it withholds', () => {
+  for (const secret of [backupKey, TOKEN, PASSWORD, SAMPLE_KEY, SAMPLE_APP_KEY])
+    expect(filesWith(drive, secret)).toEqual([]);
+  expect(seen.second?.gaps.filter(({ kind }) => kind === 'secret').map(({ text }) => text)).toEqual([
+    expect.stringContaining('notes.txt'),
+  ]);
+});
+
+it('tells what changed since the last kit, and copies only what is new', () => {
+  expect(seen.outdated?.packed?.changes.map(({ kind }) => kind)).toEqual([
+    'systems',
+    'snapshots',
+    'credentials',
+    'key-shares',
+  ]);
+  expect(seen.current?.packed).toMatchObject({ number: 3, changes: [], lacks_key_shares: false });
+  expect(seen.first?.copied_bytes).toBe(0);
+  expect(seen.second?.copied_bytes).toBeGreaterThan(0);
+});
+
+it('continues on a fresh laptop with three share sheets', { timeout: SLOW }, async () => {
+  const second = freshLaptop();
+  const setUp = await second.run('kit', 'setup', ...trust());
+  expect(setUp.stdout, setUp.stderr).toContain('kit open');
+  expect(await statusOf(second)).toMatchObject({
+    systems: [{ system: 'shop', verdict: 'not-checked', fix: { action: 'open-kit' }, checked: false }],
+    kit: { packed: null, imported: { number: 3, is_locked: true } },
+  });
+  const before = await keysOf(second);
+  expect(before.history).toEqual([]);
+  expect(before.keys[0]?.versions[0]?.shares.map(({ state, custody }) => [state, custody?.custodian])).toEqual(
+    CUSTODIANS.map((name) => ['never', name]),
+  );
+  await second.run('prove', '--all');
+  expect((await statusOf(second)).systems[0]?.prerequisites.backups.state).toBe('not-checked');
+
+  const mixed = writeSheets(second, [...sheets.slice(0, 2), ...oldSheets.slice(2, 3)]);
+  const refused = errorOf(await second.run('kit', 'open', '--json', '--shares', ...mixed));
+  expect(refused).toMatchObject({ code: 'bad', message: expect.stringMatching(/typed-3\.txt \(.*Aylin\)/u) });
+  const opened = await second.run('kit', 'open', '--json', '--shares', ...writeSheets(second, sheets.slice(2)));
+  expect(opened.json(), opened.stderr).toMatchObject({ opened: { systems: ['shop'], secrets: 3, bad_shares: [] } });
+
+  const proved = await second.run('prove', '--all');
+  expect((await statusOf(second)).systems[0]?.prerequisites.backups, proved.stdout).toMatchObject({ state: 'ok' });
+  const store = new SnapshotStore(second.data);
+  expect(store.ids('shop')).toEqual(snapshots);
+  for (const snapshot of store.list('shop')) expect(await store.images.verify(snapshot)).toEqual([]);
+  for (const secret of [backupKey, TOKEN, PASSWORD, SAMPLE_KEY]) expect(filesWith(second.data, secret)).toEqual([]);
+  expect(await second.run('audit-log', 'verify')).toMatchObject({ status: 0 });
+
+  // It is now the only laptop, so it must be able to pack the next kit.
+  expect(await pack(second, join(second.folder, 'next'))).toMatchObject({
+    kit: { number: 4 },
+    opened_by: { key: 'snapshots' },
+    systems: [{ system: 'shop', snapshots: 2, secrets: 3 }],
+  });
+});
+
+it('keeps the key of a laptop that has its own, and updates without shares', { timeout: SLOW }, async () => {
+  const second = freshLaptop();
+  await printSnapshotKey(second);
+  const recipient = readFileSync(join(second.data, 'snapshots/recipient.txt'), 'utf8');
+  const setUp = await second.run(
+    'kit',
+    'setup',
+    ...trust(earlier),
+    '--shares',
+    ...writeSheets(second, oldSheets.slice(2)),
+  );
+  expect(setUp.status, setUp.stderr).toBe(0);
+  await second.run('kit', 'import', ...trust());
+  expect((await statusOf(second)).kit.imported).toMatchObject({
+    is_locked: false,
+    opened_by: { key: 'snapshots-kit' },
+  });
+  expect((await keysOf(second)).keys.map(({ key, versions }) => [key, versions[0]?.generation]).toSorted()).toEqual([
+    ['snapshots', 1],
+    ['snapshots-kit', 2],
+  ]);
+  expect(readFileSync(join(second.data, 'snapshots/recipient.txt'), 'utf8')).toBe(recipient);
+  const next = await pack(second, join(second.folder, 'next'));
+  expect(next).toMatchObject({ opened_by: { key: 'snapshots' }, systems: [{ snapshots: 2, secrets: 3 }] });
+  expect(next.gaps.map(({ kind }) => kind)).not.toContain('snapshot');
+});
+
+it('does not sign or import a kit whose packing was interrupted, and keeps the files of the user', async () => {
+  const one = freshLaptop();
+  const kit = join(one.folder, 'kit');
+  await pack(one, kit);
+  writeFileSync(join(kit, 'escrow', 'mine.txt'), 'mine');
+  // A folder in the place of a file makes the next pack fail halfway.
+  rmSync(join(kit, 'people.json'));
+  mkdirSync(join(kit, 'people.json'));
+  expect((await one.run('kit', 'pack', kit, '--no-program')).status).not.toBe(0);
+  expect(existsSync(join(kit, 'MANIFEST'))).toBe(false);
+  expect((await statusOf(one)).kit.packed).toBeNull();
+  for (const command of ['sign', 'import'])
+    expect(errorOf(await one.run('kit', command, kit, '--json')).message).toContain('incomplete');
+  rmSync(join(kit, 'people.json'), { recursive: true });
+  expect((await pack(one, kit)).kit?.number).toBe(3);
+  expect(statSync(join(kit, 'escrow', 'mine.txt')).size).toBe(4);
+  expect(await one.run('kit', 'sign', kit, '--number', '3')).toMatchObject({ status: 0 });
+});
+
+it.runIf(isLongRun)('asks for the sheets during setup, until they open the kit', { timeout: SLOW }, async () => {
+  const second = freshLaptop();
+  const person = spawnInTerminal(['kit', 'setup', ...trust(), '--data-dir', second.data, ...VAULT], {
+    env: {
+      PATH: process.env['PATH'] ?? '',
+      HOME: second.folder,
+      VAULT: 'four unrelated words here',
+      BLACKSTART_CREDENTIALS: 'vault',
+    },
+    cwd: second.folder,
+  });
+  const [one = '', two = '', three = ''] = writeSheets(second, sheets);
+  for (const files of [[one], [one, two, three]]) {
+    await person.at('open the kit later): ', files[0]);
+    for (const file of [...files.slice(1), '']) await person.at('when done): ', file);
+  }
+  expect(await person.end()).toMatchObject({ status: 0 });
+  expect((await statusOf(second)).kit.imported?.is_locked).toBe(false);
+});
