@@ -61,6 +61,9 @@ export function withNewAddresses(file: ConfigFile, map: AddressMap): ConfigFile 
   return replaced === text ? file : { ...file, content: Buffer.from(replaced, 'latin1') };
 }
 
+export const filesWithAddress = (files: readonly ConfigFile[], address: string): string[] =>
+  files.filter((file) => patternOf([address]).test(textOf(file) ?? '')).map(({ path }) => path);
+
 /** The gateways of container networks come back with their networks. */
 export function ownAddresses({ host, runtime }: Snapshot): string[] {
   const networks = new BlockList();
@@ -106,10 +109,9 @@ export function planAddresses(
       ],
     };
   const own = ownAddresses(snapshot);
-  const texts = files.map((file) => ({ path: file.path, text: textOf(file) ?? '' }));
   const map: AddressMap = {};
   const findings = [...new Set([...own, ...Object.keys(chosen)])].flatMap((old) => {
-    const paths = texts.filter(({ text }) => patternOf([old]).test(text)).map(({ path }) => path);
+    const paths = filesWithAddress(files, old);
     const now = chosen[old] ?? (facts.hasAddress(old) ? old : follow(old, own, facts));
     if (paths.length === 0 || now === old) return [];
     const where = paths.slice(0, 5).join(', ');

@@ -1,7 +1,7 @@
 /** The tasks of `health-check` for a URL. */
 import { rootCertificates } from 'node:tls';
 import { durationSeconds } from '../../../contract/scalars.ts';
-import { TLS_PORTS, type Workload } from '../../../contract/snapshot.ts';
+import { type Snapshot, TLS_PORTS, type Workload } from '../../../contract/snapshot.ts';
 import { parseAddressMap } from './addresses.ts';
 import { isInstallerPage } from './installer-pages.ts';
 import { isWildcard } from './judge-host.ts';
@@ -11,11 +11,9 @@ const SERVES_PAGES: readonly Workload['role'][] = ['proxy', 'application'];
 /** Ports that an application publishes for something other than HTTP. */
 const OTHER_PORTS = [22, 25, 465, 587, 2222];
 
-export const findEndpoint: RebuildTask = async ({ args, values, snapshot, print }) => {
-  const url = URL.parse(args['url'] ?? '');
-  if (url === null) return { problem: 'The address of the health check is not a URL. Correct it in the system file.' };
-  const { workloads } = snapshot();
-  const wanted = Number(url.port || (url.protocol === 'https:' ? 443 : 80));
+/** Returns the published port that serves the URL, and the URL with the scheme of that port. */
+export function endpointOf({ workloads }: Snapshot, given: URL) {
+  const wanted = Number(given.port || (given.protocol === 'https:' ? 443 : 80));
   const ports = SERVES_PAGES.flatMap((role) => workloads.filter((one) => one.role === role && one.is_running))
     .flatMap((one) => one.ports)
     .filter(({ protocol, inner_port }) => protocol === 'tcp' && !OTHER_PORTS.includes(inner_port))
@@ -28,19 +26,31 @@ export const findEndpoint: RebuildTask = async ({ args, values, snapshot, print 
       ? undefined
       : (ports.find(({ inner_port }) => inner_port === wanted) ?? ports[0]);
   const { address = '', port = wanted } = same ?? other ?? {};
+  const url = new URL(given);
+  if (other !== undefined) url.protocol = TLS_PORTS.includes(other.inner_port) ? 'https:' : 'http:';
+  return { address, port, wanted, url };
+}
+
+export const findEndpoint: RebuildTask = async ({ args, values, snapshot, print }) => {
+  const given = URL.parse(args['url'] ?? '');
+  if (given === null)
+    return { problem: 'The address of the health check is not a URL. Correct it in the system file.' };
+  const { address, port, wanted, url } = endpointOf(snapshot(), given);
   const bound = isWildcard(address)
     ? '127.0.0.1'
     : (parseAddressMap(values['address_map'] ?? '')?.[address] ?? address);
-  const scheme = url.protocol.slice(0, -1);
-  if (other !== undefined) {
-    url.protocol = TLS_PORTS.includes(other.inner_port) ? 'https:' : 'http:';
+  const scheme = given.protocol.slice(0, -1);
+  if (port !== wanted)
     print(
       `The system does not publish port ${wanted}, so the check uses ${url.protocol.slice(0, -1)} on port ${port}.`,
     );
-  }
   const endpoint = `${bound.includes(':') ? `[${bound}]` : bound}:${port}`;
   return { captures: { health_endpoint: endpoint, health_scheme: scheme, health_url: url.href } };
 };
+
+/** The snapshot's chains are trust anchors for a private CA. The name and the dates are verified all the same. */
+export const trustAnchorsOf = ({ certificates }: Snapshot): string =>
+  [...certificates.map(({ chain }) => chain), ...rootCertificates].join('\n');
 
 export function findFault(
   { ok, stdout, stderr, error }: CommandResult,
@@ -57,9 +67,7 @@ export function findFault(
 
 export const requestPage: RebuildTask = async (context) => {
   const { status = '', contains = '', within = '' } = context.args;
-  // The snapshot's chains are trust anchors for a private CA. The name and the dates are verified all the same.
-  const anchors = [...context.snapshot().certificates.map(({ chain }) => chain), ...rootCertificates];
-  const bytes = Buffer.from(anchors.join('\n'));
+  const bytes = Buffer.from(trustAnchorsOf(context.snapshot()));
   const fault = await waitUntil(context, durationSeconds(within), async () =>
     findFault(await context.run({ bytes }), status, contains),
   );

@@ -2,6 +2,7 @@
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import type { SiteHandover } from '../../../contract/rebuild.ts';
+import type { Snapshot } from '../../../contract/snapshot.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { isPrivate, ownAddresses } from './addresses.ts';
 import { findEndpoint, requestPage } from './health-tasks.ts';
@@ -28,10 +29,11 @@ export function onHost(platform: HostPlatform): RebuildPlatform {
 
 const MOST_NAMES = 12;
 
-function hostNames({ system: { works }, snapshot, values }: TaskContext): string[] {
-  const checked = works !== undefined && 'http' in works ? URL.parse(values['health_url'] ?? '')?.hostname : undefined;
-  const certified = snapshot()
-    .certificates.filter(({ key_path }) => key_path !== null)
+/** @param healthUrl Empty if the health check is not a URL. */
+export function hostNames({ certificates }: Snapshot, healthUrl: string): string[] {
+  const checked = URL.parse(healthUrl)?.hostname;
+  const certified = certificates
+    .filter(({ key_path }) => key_path !== null)
     .flatMap(({ chain }) => attempt(() => new X509Certificate(chain).subjectAltName)?.split(', ') ?? [])
     .flatMap((entry) => /^DNS:(.+)/u.exec(entry)?.[1] ?? []);
   return [...new Set([checked ?? '', ...certified])]
@@ -46,7 +48,8 @@ function listDnsRecords(context: TaskContext): SiteHandover['dns'] {
   const type = isIP(now) === 6 ? 'AAAA' : 'A';
   // A forgotten AAAA record keeps sending IPv6 clients to the old host.
   const stale = type === 'A' ? known.find((one) => isIP(one) === 6 && !isPrivate(one)) : undefined;
-  return (old === now ? [] : hostNames(context)).flatMap((name): SiteHandover['dns'] => [
+  const names = old === now ? [] : hostNames(context.snapshot(), context.values['health_url'] ?? '');
+  return names.flatMap((name): SiteHandover['dns'] => [
     { name, type, old, new: now },
     ...(stale === undefined ? [] : [{ name, type: 'AAAA' as const, old: stale, new: '' }]),
   ]);

@@ -21,6 +21,11 @@ export interface ImageProblem {
   text: string;
 }
 
+export interface TaggedImage {
+  id: string;
+  tags: readonly string[];
+}
+
 interface VerifyOptions {
   /**
    * `digests`, the default, hashes every blob. `changed` skips the blobs that were hashed in the last 24 hours and have
@@ -133,10 +138,26 @@ export class ImageStore {
    * Streams an archive for `docker load` or `podman load`. Each image also gets the name from `storedImageName`. A chunk
    * is only valid until the next one is read.
    */
-  async *archive(
+  async *archive(snapshot: HasImages, wanted: readonly TaggedImage[]): AsyncGenerator<Buffer> {
+    const { index, blobs } = this.archiveParts(snapshot, wanted);
+    const texts = Object.entries(index).map(([name, text]) => ({
+      name,
+      size: Buffer.byteLength(text),
+      content: [Buffer.from(text)],
+    }));
+    const files = blobs.map(({ digest, size }) => ({
+      name: blobName(digest),
+      size,
+      content: readChunks(this.blobPath(digest)),
+    }));
+    yield* tarOfFiles([...texts, ...files]);
+  }
+
+  /** Returns the index files of `archive`, keyed by name, and its blobs. */
+  archiveParts(
     snapshot: HasImages,
-    wanted: readonly { id: string; tags: readonly string[] }[],
-  ): AsyncGenerator<Buffer> {
+    wanted: readonly TaggedImage[],
+  ): { index: Record<string, string>; blobs: BlobRef[] } {
     const images = wanted.map(({ id, tags }) => ({
       ...this.#require(snapshot, id),
       names: [...new Set([...tags, storedImageName(snapshot.system, id)])],
@@ -144,17 +165,7 @@ export class ImageStore {
     const blobs = new Map(
       images.flatMap(({ manifest, content }) => [manifest, ...blobsOf(content)]).map((blob) => [blob.digest, blob]),
     );
-    const index = Object.entries(indexFiles(images)).map(([name, text]) => ({
-      name,
-      size: Buffer.byteLength(text),
-      content: [Buffer.from(text)],
-    }));
-    const files = [...blobs.values()].map(({ digest, size }) => ({
-      name: blobName(digest),
-      size,
-      content: readChunks(this.blobPath(digest)),
-    }));
-    yield* tarOfFiles([...index, ...files]);
+    return { index: indexFiles(images), blobs: [...blobs.values()] };
   }
 
   /** Returns the size of `archive`, without its headers and index files. */

@@ -81,15 +81,27 @@ function asOciManifest({ config, layers }: OciManifest): object {
  * @throws EngineError `bad` if the image is incomplete or did not come from a registry
  */
 export function writeSkopeoFolder(images: ImageStore, snapshot: HasImages, id: string, folder: string): void {
-  const { manifests, blobs } = images.originalOf(snapshot, id);
+  const files = skopeoFiles(images, snapshot, id);
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true, mode: 0o700 });
-  const link = (digest: string, name: string): void => {
+  writeFileSync(join(folder, 'version'), `${SKOPEO_FOLDER_VERSION}\n`);
+  for (const { digest, name } of files) {
     const [from, to] = [images.blobPath(digest), join(folder, name)];
     // exFAT has no links.
     if (attempt(() => linkSync(from, to)) === null) copyFileSync(from, to);
-  };
-  writeFileSync(join(folder, 'version'), 'Directory Transport Version: 1.1\n');
-  for (const { digest } of manifests) link(digest, digest === id ? 'manifest.json' : `${hexOf(digest)}.manifest.json`);
-  for (const { digest } of blobs) link(digest, hexOf(digest));
+  }
+}
+
+export const SKOPEO_FOLDER_VERSION = 'Directory Transport Version: 1.1';
+
+/** Returns the name that each blob has in such a folder. */
+export function skopeoFiles(images: ImageStore, snapshot: HasImages, id: string): { digest: string; name: string }[] {
+  const { manifests, blobs } = images.originalOf(snapshot, id);
+  return [
+    ...manifests.map(({ digest }) => ({
+      digest,
+      name: digest === id ? 'manifest.json' : `${hexOf(digest)}.manifest.json`,
+    })),
+    ...blobs.map(({ digest }) => ({ digest, name: hexOf(digest) })),
+  ];
 }

@@ -47,3 +47,48 @@ export const stockStep = (title: string, fields: Partial<StockStep>): StockStep 
   ...{ title, where: null, prose: '', text: [], commands: [], expect: null, variables: [] },
   ...fields,
 });
+
+/** Collects commands into steps. A new step begins after each value that the operator has to set. */
+export class StepList {
+  readonly steps: StockStep[];
+  #current: StockStep;
+
+  constructor(title: string, fields: Partial<StockStep> = {}) {
+    this.#current = stockStep(title, fields);
+    this.steps = [this.#current];
+  }
+
+  say(...text: string[]): this {
+    this.#open().text.push(...text);
+    return this;
+  }
+
+  run(...lines: string[]): this {
+    if (lines.length > 0) this.#open().commands.push(...lines);
+    return this;
+  }
+
+  expect(text: string): this {
+    const { expect: earlier } = this.#current;
+    this.#current.expect = earlier === null ? text : `${earlier} ${text}`;
+    return this;
+  }
+
+  ask(name: string, meaning: string, example: string | null = null): this {
+    this.#current.variables.push({ name, meaning, example });
+    return this;
+  }
+
+  #open(): StockStep {
+    const { where, variables } = this.#current;
+    if (variables.length === 0) return this.#current;
+    this.#current = stockStep(`${this.steps[0]?.title ?? ''} (continued)`, { where });
+    this.steps.push(this.#current);
+    return this.#current;
+  }
+}
+
+/** Thrown for a step that has no correct standard command. The message says why, and what to do instead. */
+export class NoStockCommand extends Error {
+  override readonly name = 'NoStockCommand';
+}

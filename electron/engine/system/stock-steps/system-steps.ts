@@ -3,8 +3,14 @@ import type { Runbook } from '../../../contract/runbook.ts';
 import { isRebuild } from '../../../contract/step.ts';
 import type { Suspicion } from '../../../contract/suspicion.ts';
 import type { JournalReader } from '../../record/journal/journal.ts';
+import type { OpenedSnapshot } from '../snapshot/source.ts';
+import { SnapshotStore } from '../snapshot/store.ts';
+import { readShapes } from './backup-shape.ts';
+import { prepareSteps } from './prepare-steps.ts';
+import { Procedure } from './procedure.ts';
+import { stepsOf } from './runbook-steps.ts';
 import { SHARED_PROGRAMS } from './shared-steps.ts';
-import { type StockFile, type StockProcedure, stockStep } from './stock-step.ts';
+import type { StockFile, StockProcedure } from './stock-step.ts';
 
 export interface StepSources {
   dataDir: string;
@@ -32,14 +38,49 @@ export interface SystemSteps {
  * Needs no key and no network.
  * @param runbooks All runbooks of one system.
  */
-export function systemSteps(_sources: StepSources, runbooks: readonly Runbook[]): SystemSteps {
-  const procedures = runbooks.map((runbook) => ({
-    ...{ runbook: runbook.front.id, title: runbook.front.title, scenario: runbook.front.scenario },
-    isRebuild: isRebuild(runbook),
-    stages: runbook.phases.map(({ id, title }) => ({
-      title,
-      steps: runbook.steps.filter(({ phase }) => phase === id).map((step) => stockStep(step.title, { prose: step.prose })),
-    })),
+export function systemSteps(
+  { dataDir, journal, suspicions = [] }: StepSources,
+  runbooks: readonly Runbook[],
+): SystemSteps {
+  const store = new SnapshotStore(dataDir);
+  const system = runbooks.find((one) => one.system?.definition.snapshot !== undefined)?.front.system;
+  // This is the latest snapshot that is not suspect.
+  const [clean] = system === undefined ? [] : store.forBackup(system, Infinity, suspicions);
+  const snapshot = clean ?? (system === undefined ? null : store.latest(system));
+  const facts = { store, snapshot, shapes: readShapes(journal) };
+  const all = runbooks
+    .toSorted((a, b) => Number(isRebuild(b)) - Number(isRebuild(a)))
+    .map((runbook) => describeRunbook(new Procedure(runbook, facts)));
+  return {
+    procedures: all.map(({ printed }) => printed),
+    programs: [...new Set([...SHARED_PROGRAMS, ...all.flatMap(({ procedure }) => procedure.programs)])],
+    snapshot: snapshot?.id ?? null,
+    async files(key) {
+      let opened: Promise<OpenedSnapshot> | undefined;
+      const open = (): Promise<OpenedSnapshot> => {
+        if (snapshot === null) throw new Error('a file was generated from a snapshot that does not exist');
+        return (opened ??= store.open(snapshot, key));
+      };
+      const files: StockFile[] = [];
+      for (const { procedure, printed } of all) files.push(...(await procedure.generate(open, variablesOf(printed))));
+      return files;
+    },
+  };
+}
+
+const variablesOf = ({ stages }: StockProcedure): string[] => [
+  ...new Set(stages.flatMap(({ steps }) => steps.flatMap(({ variables }) => variables.map(({ name }) => name)))),
+];
+
+function describeRunbook(procedure: Procedure): { procedure: Procedure; printed: StockProcedure } {
+  const { runbook, values } = procedure;
+  const { id, title, scenario } = runbook.front;
+  const ofPhases = runbook.phases.map((phase) => ({
+    title: values.show(phase.title),
+    steps: runbook.steps.filter((step) => step.phase === phase.id).flatMap((step) => stepsOf(procedure, step)),
   }));
-  return { procedures, programs: [...SHARED_PROGRAMS], snapshot: null, files: async () => [] };
+  const stages = [{ title: 'Prepare', steps: prepareSteps(procedure) }, ...ofPhases].filter(
+    ({ steps }) => steps.length > 0,
+  );
+  return { procedure, printed: { runbook: id, title, scenario, isRebuild: procedure.isRebuild, stages } };
 }

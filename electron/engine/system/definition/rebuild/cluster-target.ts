@@ -17,7 +17,15 @@ import {
 } from './rebuild-target.ts';
 
 /** A signature policy decides what may run. Here images are only copied, by their digest. */
-const PUSH = ['skopeo', '--insecure-policy', 'copy', '--quiet', '--all', '--preserve-digests', '--retry-times=2'];
+export const PUSH = [
+  'skopeo',
+  '--insecure-policy',
+  'copy',
+  '--quiet',
+  '--all',
+  '--preserve-digests',
+  '--retry-times=2',
+];
 
 /** Each query returns 0 if no table has data. */
 export const FIND_DATA = {

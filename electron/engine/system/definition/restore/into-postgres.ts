@@ -28,7 +28,7 @@ const text = (template: string): string => `'${quoteTemplate(template, '|sql')}'
 const [LIVE, NEW, KEPT] = ['live', 'new', 'kept'].map((name) => `current_setting('restore.${name}')`);
 
 /** Copies privileges and `ALTER DATABASE … SET` settings, which would otherwise stay with the renamed old database. */
-const COPY_SETTINGS = inOneLine(`DO $$ DECLARE r record; old pg_database; BEGIN
+export const COPY_SETTINGS = inOneLine(`DO $$ DECLARE r record; old pg_database; BEGIN
   SELECT * INTO old FROM pg_database WHERE datname = ${LIVE};
   IF old.datacl IS NOT NULL THEN EXECUTE format('REVOKE ALL ON DATABASE %I FROM PUBLIC', ${NEW}); END IF;
   FOR r IN SELECT * FROM aclexplode(old.datacl) LOOP
@@ -41,7 +41,7 @@ const COPY_SETTINGS = inOneLine(`DO $$ DECLARE r record; old pg_database; BEGIN
   END LOOP; END $$`);
 
 /** Skips objects that belong to an extension or another object. They keep their owner or follow their parent. */
-const GIVE_TO_OWNER = inOneLine(`DO $$ DECLARE r record; BEGIN
+export const GIVE_TO_OWNER = inOneLine(`DO $$ DECLARE r record; BEGIN
   FOR r IN SELECT (pg_identify_object(class, o.oid, 0)).* FROM (
     SELECT tableoid AS class, oid FROM pg_namespace WHERE nspname !~ '^pg_' UNION ALL SELECT tableoid, oid FROM pg_proc
     UNION ALL SELECT tableoid, oid FROM pg_type UNION ALL SELECT tableoid, oid FROM pg_class WHERE relkind IN ('r', 'p', 'v', 'm', 'f', 'S')
@@ -52,7 +52,7 @@ const GIVE_TO_OWNER = inOneLine(`DO $$ DECLARE r record; BEGIN
   END LOOP; END $$`);
 
 /** A client that reconnects immediately makes the rename fail, so it is attempted up to five times. */
-const SWAP = inOneLine(`DO $$ BEGIN FOR try IN 1..5 LOOP BEGIN
+export const SWAP = inOneLine(`DO $$ BEGIN FOR try IN 1..5 LOOP BEGIN
   PERFORM pg_stat_clear_snapshot();
   PERFORM pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname IN (${LIVE}, ${NEW}) AND usename IS NOT NULL;
   IF EXISTS (SELECT FROM pg_database WHERE datname = ${LIVE}) THEN EXECUTE format('ALTER DATABASE %I RENAME TO %I', ${LIVE}, ${KEPT}); END IF;
@@ -60,7 +60,7 @@ const SWAP = inOneLine(`DO $$ BEGIN FOR try IN 1..5 LOOP BEGIN
   RETURN; EXCEPTION WHEN object_in_use THEN IF try = 5 THEN RAISE; END IF; END; END LOOP; END $$`);
 
 /** Uses the options of the existing database. If it was lost, only the encoding is available from the dump. */
-function askOptions({ name, owner = '', fact }: LoadTarget): string {
+export function askOptions({ name, owner = '', fact }: LoadTarget): string {
   const [live, encoding] = [text(name), `nullif(${text(fact('encoding'))}, '')`];
   return inOneLine(`SELECT format('OWNER %I ', coalesce(nullif(${text(owner)}, ''), CASE WHEN datname = ${live} THEN pg_get_userbyid(datdba) END,
       nullif(${text(fact('main_owner'))}, ''), current_user))

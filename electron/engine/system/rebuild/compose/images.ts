@@ -1,6 +1,7 @@
 /** Names, loads and verifies the images of a Compose project. */
 import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { formatBytes } from '../../../../contract/wording.ts';
+import type { TaggedImage } from '../../snapshot/images.ts';
 import { storedImageName } from '../../snapshot/paths.ts';
 import { nulSeparated, type RebuildTask, resultOf, type TaskContext } from '../task.ts';
 import { withProgress } from '../transfer.ts';
@@ -28,7 +29,7 @@ export function serviceImages({ system, workloads }: Snapshot): { service: strin
 }
 
 /** The database's image is loaded first with all its names, and is not sent again. */
-function selectImages({ args, snapshot }: TaskContext): { id: string; tags: string[] }[] {
+export function selectImages({ args, snapshot }: Pick<TaskContext, 'args' | 'snapshot'>): TaggedImage[] {
   const all = serviceImages(snapshot());
   const databases = (args['databases'] ?? '').split(' ');
   const early = new Set(all.filter(({ service }) => databases.includes(service)).map(({ id }) => id));

@@ -19,8 +19,8 @@ import { podsOf, waitForPods, waitUntilGone } from './wait-for-pods.ts';
 const asResult = (problem: string | null): TaskResult => (problem === null ? {} : { problem });
 
 /** Returns the objects with WAL archiving off. */
-async function planQuietly(context: TaskContext): Promise<PlannedObject[]> {
-  const planned = await planObjects(context);
+export async function planQuietly(context: TaskContext, hasCluster = true): Promise<PlannedObject[]> {
+  const planned = await planObjects(context, hasCluster);
   const replacements = new Map(quietDatabases(context, planned).flatMap((one) => [...one.replacements]));
   return planned.map((one) => ({ ...one, content: replacements.get(one.id) ?? one.content }));
 }
@@ -83,7 +83,7 @@ export const removeObstacles: RebuildTask = async (context) => {
 };
 
 /** A bare pod cannot exist without running, and the template of a Job cannot be changed later. */
-const canStop = ({ kind }: PlannedObject): boolean => kind !== 'Pod' && kind !== 'Job';
+export const canStop = ({ kind }: PlannedObject): boolean => kind !== 'Pod' && kind !== 'Job';
 
 export const applyStopped: RebuildTask = async (context) => {
   const planned = await planQuietly(context);

@@ -59,13 +59,14 @@ const FIRST_KINDS = [
 export const inPhase = (all: readonly PlannedObject[], ...phases: Phase[]): PlannedObject[] =>
   all.filter(({ phase }) => phases.includes(phase));
 
-export async function planObjects(context: TaskContext): Promise<PlannedObject[]> {
+/** @param hasCluster If false, no cluster is asked, and every object of a release is assumed to be supported. */
+export async function planObjects(context: TaskContext, hasCluster = true): Promise<PlannedObject[]> {
   const [snapshot, { settings, isLive }] = [context.snapshot(), context];
   const { objects, releases } = readNamespace(namespaceOf(snapshot), await context.open());
   const paused = pausedServices(snapshot, settings);
   const rank = ({ kind }: Entry): number => FIRST_KINDS.indexOf(kind) + 1 || FIRST_KINDS.length + 1;
   const localise = localiser(context);
-  return [...objects, ...(await findRenderedOnly(context, objects, releases))]
+  return [...objects, ...(await findRenderedOnly(context, objects, releases, hasCluster))]
     .filter(({ content }) => content.metadata.labels?.[TEMPORARY_LABEL] === undefined)
     .toSorted((a, b) => rank(a) - rank(b))
     .map(({ content: stored, ...entry }) => {
@@ -113,6 +114,7 @@ async function findRenderedOnly(
   context: TaskContext,
   stored: readonly StoredObject[],
   releases: readonly StoredRelease[],
+  hasCluster: boolean,
 ): Promise<StoredObject[]> {
   const { namespace } = namespaceOf(context.snapshot());
   const known = new Set(stored.map(({ id }) => id));
@@ -128,10 +130,10 @@ async function findRenderedOnly(
       .map((content) => ({ release, content, api_version: content.apiVersion, kind: content.kind }))
       .filter((one) => !isWorkloadKind(one) && !['Namespace', 'PersistentVolumeClaim'].includes(one.kind)),
   );
-  const resources = missing.length === 0 ? [] : await new Cluster(context).resources();
+  const resources = missing.length === 0 || !hasCluster ? [] : await new Cluster(context).resources();
   return missing.flatMap(({ content, ...one }) => {
     const resource = findResource(resources, one.api_version, one.kind);
-    if (resource === undefined) return [];
+    if (resource === undefined && hasCluster) return [];
     fieldsAt(content, 'metadata', 'labels')['app.kubernetes.io/managed-by'] = 'Helm';
     Object.assign(fieldsAt(content, 'metadata', 'annotations'), {
       'meta.helm.sh/release-name': one.release,
@@ -142,7 +144,7 @@ async function findRenderedOnly(
       content,
       id: idOf(content),
       name: content.metadata.name,
-      is_cluster_wide: !resource.isNamespaced,
+      is_cluster_wide: resource?.isNamespaced === false,
       path: '',
     };
   });

@@ -1,0 +1,91 @@
+/** The health check of a rebuild. It connects to the new site, whatever DNS says. */
+import { isIP } from 'node:net';
+import type { Works } from '../../../contract/application.ts';
+import { describeAssertion } from '../../../contract/describe-assertion.ts';
+import { DEFAULT_HEALTH_CHECK_TIMEOUT } from '../definition/works.ts';
+import { expectations } from '../definition/step-placer.ts';
+import { endpointOf, trustAnchorsOf } from '../rebuild/health-tasks.ts';
+import type { Procedure } from './procedure.ts';
+import type { Rebuild } from './recorder.ts';
+import { hasVariable, quote, quoteAll, shellScript, variable } from './shell-words.ts';
+import { NoStockCommand, type StepList } from './stock-step.ts';
+
+type PageCheck = Extract<Works, { http: string }>;
+
+export const ADDRESS = 'ADDRESS';
+
+/** Adds the test of the page or its status to a request. */
+function expectPage(procedure: Procedure, list: StepList, works: PageCheck, curl: readonly string[]): string {
+  const { status = 200, contains, within = DEFAULT_HEALTH_CHECK_TIMEOUT } = works;
+  const waiting = `The application may need up to ${within} to start.`;
+  if (contains === undefined) {
+    list.expect(`${status}. ${waiting}`);
+    return procedure.line([...curl, '-o', '/dev/null', '-w', String.raw`%{http_code}\n`]);
+  }
+  list.expect(`A number above 0, because the page shows this text. ${waiting}`);
+  return procedure.line({ pipe: [[...curl], ['grep', '-cFe', procedure.values.fill(contains)]] });
+}
+
+/** For a system that stays at its address. */
+export function addHealthCheck(procedure: Procedure, list: StepList, works: Works): void {
+  const { values, scene, targets } = procedure;
+  if ('http' in works) {
+    list.run(expectPage(procedure, list, works, ['curl', '-gsS', values.fill(works.http)]));
+    return;
+  }
+  list.run(
+    procedure.line(targets.on(works.on === undefined ? null : scene.place(works.on), values.fillAll(works.run))),
+  );
+  const expected = expectations(works.expect ?? {}).map((one) => values.show(describeAssertion(one)));
+  list.expect(`Repeat it until ${expected.join(', and ') || 'it succeeds'}.`);
+}
+
+export function addRebuildHealthCheck({ procedure, system, settings, snapshot }: Rebuild, list: StepList): void {
+  const { works } = system;
+  if (works === undefined) return;
+  if ('run' in works) return addHealthCheck(procedure, list, works);
+  const address = procedure.values.fill(works.http);
+  const given = hasVariable(address) ? null : URL.parse(address);
+  if (given === null)
+    throw new NoStockCommand(
+      'Request a page with stored data from the new site, using curl --resolve or a hosts file.',
+    );
+  const isCluster = snapshot.runtime.kind === 'kubernetes';
+  const endpoint = endpointOf(isCluster ? { ...snapshot, workloads: [] } : snapshot, given);
+  const { url, port, wanted } = endpoint;
+  const settingsOfCurl = [
+    // A proxy would ask DNS, and reach the old site.
+    ...['silent', 'show-error', 'globoff', 'noproxy = "*"', 'max-time = 20'],
+    ...['retry = 60', 'retry-delay = 3', 'retry-all-errors', ...((works.status ?? 200) < 400 ? ['fail'] : [])],
+    `header = "X-Forwarded-Proto: ${given.protocol.slice(0, -1)}"`,
+  ].join('\n');
+  list.say('The request goes to the new site, with the real host name. It is repeated while the application starts.');
+  if (/^127\.|^\[?::1\]?$/u.test(endpoint.address)) {
+    // Only the server itself reaches such a port.
+    const target = `::${endpoint.address.includes(':') ? '[::1]' : endpoint.address}:${port}`;
+    const curl = ['curl', '-K', variable('settings'), '--cacert', variable('ca'), '--connect-to', target, url.href];
+    const request = expectPage(procedure, list, works, curl);
+    const script = procedure.file('health-check.sh', () =>
+      shellScript([
+        `settings=$(mktemp) ca=$(mktemp); trap 'rm -f "$settings" "$ca"' EXIT`,
+        `printf '%s\\n' ${quote(settingsOfCurl)} > "$settings"`,
+        `printf '%s\\n' ${quoteAll([trustAnchorsOf(snapshot)])} > "$ca"`,
+        request,
+      ]),
+    );
+    const run = procedure.targets.on(procedure.scene.place(settings.on), ['sh']);
+    list.run(procedure.line({ run, stdin: { file: script } }));
+    return;
+  }
+  const curl = [
+    ...['curl', '-K', procedure.file('curl.conf', () => `${settingsOfCurl}\n`)],
+    ...(url.protocol === 'https:' ? ['--cacert', procedure.file('ca.pem', () => trustAnchorsOf(snapshot))] : []),
+    ...(port === wanted && isIP(url.hostname.replace(/[[\]]/gu, '')) === 0
+      ? ['--resolve', `${url.hostname}:${port}:${variable(ADDRESS)}`]
+      : ['--connect-to', `::${variable(ADDRESS)}:${port}`]),
+    url.href,
+  ];
+  // With an empty address, --connect-to would request the old site.
+  const guard = curl.includes('--connect-to') ? `[ -n "$${ADDRESS}" ] && ` : '';
+  list.run(`${guard}${expectPage(procedure, list, works, curl)}`);
+}

@@ -1,0 +1,146 @@
+/** The commands that load a dump into a database server. */
+import type { StageRequest } from '../../../contract/stage-request.ts';
+import { FORMATS } from '../../backup/formats/formats.ts';
+import { through } from '../../backup/stock/layer-commands.ts';
+import type { StockDump } from '../../backup/stock/load-commands.ts';
+import { feed, type StockInput } from '../../backup/stock/stock-command.ts';
+import type { ResolvedPlace } from '../definition/places/place-kind.ts';
+import { MONGORESTORE_OPTIONS } from '../definition/restore/clients.ts';
+import {
+  createScript,
+  emptyMysqlScript,
+  maintenanceDatabase,
+  mysqlFilter,
+  NEW_DATABASE,
+  postgresFilter,
+  swapScript,
+} from './database-scripts.ts';
+import type { BackupOpener, OpenLevel } from './open-backup.ts';
+import type { Procedure } from './procedure.ts';
+import { hasVariable, variable } from './shell-words.ts';
+import { NoStockCommand, type StepList } from './stock-step.ts';
+
+export interface Restore {
+  procedure: Procedure;
+  list: StepList;
+  opener: BackupOpener;
+  place: ResolvedPlace;
+  /** The name of the database, or the path. */
+  target: string;
+  /** Empty if the target has none. */
+  owner: string;
+  request: StageRequest;
+}
+
+type Dump = Pick<StockDump, 'input' | 'form'> & { isWholeServer: boolean };
+
+export const mysqlClientOf = ({ definition }: ResolvedPlace): string =>
+  (typeof definition === 'object' && 'mysql' in definition ? definition.client : undefined) ?? 'mariadb';
+
+const MYSQL_LOAD = ['--binary-mode', '--max-allowed-packet=1G'];
+const PSQL_LOAD = ['-v', 'ON_ERROR_STOP=1', '-o', '/dev/null', '-f', '-'];
+
+/** @throws NoStockCommand */
+export function loadDatabase(restore: Restore, opened: OpenLevel, depth: number): void {
+  const { request, target, owner } = restore;
+  const { level, places } = opened;
+  const isMongoArchive = request.into === 'mongodb' && !level.isFolder;
+  const dump: StockDump | undefined = isMongoArchive
+    ? { into: 'mongodb', form: 'archive', input: places.input }
+    : FORMATS[level.engine].stockDump?.(places);
+  if (request.all_databases === true) return loadServer(restore, dump);
+  if (hasVariable(`${target}${owner}${restore.opener.database ?? ''}`))
+    throw new NoStockCommand(
+      "The name or owner of this database is only known in the incident. Load the backup with the database's own client.",
+    );
+  const isWholeServer = dump?.isWholeServer === true;
+  // The filter in the kit replaces that of the format.
+  const source =
+    dump === undefined
+      ? dumpFromFiles(restore, opened, depth)
+      : { form: dump.form, input: level.isFolder ? dump.input : places.input, isWholeServer };
+  if (request.into === 'postgres') loadPostgres(restore, source);
+  else loadMysql(restore, source);
+}
+
+/** A physical backup is not a dump, and cannot be loaded into a server that runs. */
+function dumpFromFiles({ list, opener, request, target }: Restore, opened: OpenLevel, depth: number): Dump {
+  const isPostgres = request.into === 'postgres';
+  const name = opener.database ?? target;
+  const tool = isPostgres ? 'pg_dump -Fc' : 'mariadb-dump --routines --events';
+  list.say(
+    `This backup is not a dump. After these commands, start a temporary server of the same major version on its files, as an account other than root. Wait until it has recovered, and dump the database ${name} from it with ${tool}.`,
+  );
+  opener.unpack(list, opened, depth);
+  list.ask('DUMP', 'the path of that dump');
+  return { form: isPostgres ? 'archive' : 'sql', input: { file: variable('DUMP'), stages: [] }, isWholeServer: false };
+}
+
+const filtered = ({ procedure, request }: Restore, input: StockInput, script: string): StockInput =>
+  through(input, ['env', 'LC_ALL=C', 'sed', '-Ef', procedure.file(`${request.prefix}.sed`, () => script)]);
+
+function loadPostgres(restore: Restore, { input, form, isWholeServer }: Dump): void {
+  const { procedure, list, opener, place, target, owner, request } = restore;
+  const on = (...argv: string[]): string[] => procedure.targets.on(place, argv);
+  const script = (database: string, name: string, sql: string): string =>
+    procedure.line({
+      run: on('psql', '-Xq', '-d', database),
+      stdin: { file: procedure.file(`${request.prefix}-${name}.sql`, () => sql) },
+    });
+  const load =
+    form === 'archive'
+      ? feed(input, on('pg_restore', '-e1', '--no-tablespaces', '-d', NEW_DATABASE))
+      : feed(
+          filtered(restore, input, postgresFilter(isWholeServer ? (opener.database ?? target) : null)),
+          on('psql', '-Xq1', '-d', NEW_DATABASE, ...PSQL_LOAD),
+        );
+  list.say(
+    `The dump is loaded into a new database, which the last command renames to ${target}. If the load fails, start again at the command that runs ${request.prefix}-create.sql.${procedure.isRebuild ? '' : ' Create any role that it reports as missing first.'}`,
+  );
+  list.run(
+    script(maintenanceDatabase(target), 'create', createScript(target, owner)),
+    procedure.line(load),
+    script(NEW_DATABASE, 'swap', swapScript(target)),
+  );
+  list.expect('“The database is restored.”');
+}
+
+function loadMysql(restore: Restore, { input }: Dump): void {
+  const { procedure, list, opener, place, target, request } = restore;
+  const on = (...argv: string[]): string[] => procedure.targets.on(place, argv);
+  const client = mysqlClientOf(place);
+  if (!procedure.isRebuild) {
+    const dump = on(client === 'mysql' ? 'mysqldump' : 'mariadb-dump', '--hex-blob', '--routines', '--', target);
+    const kept = `${procedure.runbook.front.system}-${place.name}-before`;
+    list.say(
+      'The command that writes to your home folder saves the current data, which the next one deletes. Skip it only if the database no longer exists.',
+    );
+    list.run(`${procedure.line(dump)} > ~/${kept}-$(date +%s).sql`);
+  }
+  const only = opener.database ?? (opener.shape.databases.length > 1 ? target : null);
+  const empty = procedure.file(`${request.prefix}-empty.sql`, () => emptyMysqlScript(target));
+  list.run(
+    procedure.line({ run: on(client, '-D', 'information_schema'), stdin: { file: empty } }),
+    procedure.line(feed(filtered(restore, input, mysqlFilter(only)), on(client, ...MYSQL_LOAD))),
+    procedure.line(on(client, '-e', 'SHOW TABLES')),
+  );
+  list.expect("The application's tables.");
+}
+
+function loadServer({ procedure, list, place, request }: Restore, dump: StockDump | undefined): void {
+  if (dump === undefined)
+    throw new NoStockCommand(
+      'Copy the backup to the new database server, and restore it with the tool that created it.',
+    );
+  const on = (...argv: string[]): string[] => procedure.targets.on(place, argv);
+  const client = mysqlClientOf(place);
+  list.say('The dump overwrites the databases that it names, so the server must be empty.');
+  if (request.into === 'postgres')
+    list.run(procedure.line(feed(dump.input, on('psql', '-Xq', '-d', 'postgres', ...PSQL_LOAD))));
+  else if (request.into === 'mysql')
+    list.run(
+      procedure.line(feed(dump.input, on(client, '-D', 'information_schema', ...MYSQL_LOAD))),
+      procedure.line(on(client, '-D', 'information_schema', '-e', 'FLUSH PRIVILEGES')),
+    );
+  else list.run(procedure.line(feed(dump.input, on('mongorestore', ...MONGORESTORE_OPTIONS, '--archive'))));
+}

@@ -1,0 +1,287 @@
+/** The steps that list the restore points of a backup, and that download and unpack the selected one. */
+import { readFileSync } from 'node:fs';
+import { dirname, posix, resolve } from 'node:path';
+import type { BackupEngine } from '../../../contract/check.ts';
+import type { BackupSource } from '../../../contract/prove.ts';
+import type { StageRequest } from '../../../contract/stage-request.ts';
+import type { Backup } from '../../../contract/system.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+import { repositoryOf } from '../../backup/formats/formats.ts';
+import type { Level } from '../../backup/plan/opened-path.ts';
+import { type LastLevel, planOpen, unpack } from '../../backup/plan/plan-open.ts';
+import { awsCommand, rcloneTarget, scpAddress } from '../../backup/stock/fetch-commands.ts';
+import { hasAgeIdentity } from '../../backup/stock/layer-commands.ts';
+import type { StockCommand, StockCommandInputs } from '../../backup/stock/stock-command.ts';
+import { KIT_PATHS, storageSecretPath, storeOf } from '../../runbooks/kit/kit-layout.ts';
+import { type BackupShape, findTestedShape, guessShape } from './backup-shape.ts';
+import { decrypt, type Procedure } from './procedure.ts';
+import {
+  hasVariable,
+  isPattern,
+  KIT,
+  quote,
+  quotePattern,
+  RAM,
+  showWord,
+  toIdentifier,
+  variable,
+} from './shell-words.ts';
+import { NoStockCommand, StepList } from './stock-step.ts';
+
+/** A level of a backup that is ready to be read. */
+export type OpenLevel = Omit<LastLevel, 'commands'>;
+
+/** What the commands of the formats write where a credential belongs. */
+const CREDENTIALS = new Map([
+  ['PASSPHRASE', variable('PASSPHRASE')],
+  ['ACCESS_KEY_ID', variable('AWS_ACCESS_KEY_ID')],
+  ['SECRET_ACCESS_KEY', variable('AWS_SECRET_ACCESS_KEY')],
+]);
+
+const RESTORE_POINTS: Partial<Record<BackupEngine, string>> = {
+  restic: 'the ID of the snapshot',
+  borg: 'the name of the archive',
+  duplicity: 'the time of the backup set as 2030-01-31T02:00:00, or now',
+  pgbackrest: 'the label of the backup set',
+  barman: 'the ID of the backup, or latest',
+};
+
+export class BackupOpener {
+  readonly shape: BackupShape;
+  /** The database to take from a dump of several. */
+  readonly database: string | undefined;
+  readonly #procedure: Procedure;
+  readonly #name: string;
+  readonly #backup: Backup;
+  readonly #source: BackupSource;
+  readonly #isTested: boolean;
+  readonly #selected: string;
+
+  /** @throws NoStockCommand if the format is unknown */
+  constructor(procedure: Procedure, name: string, into: StageRequest['into']) {
+    const { values, system, runbook, facts } = procedure;
+    const backup = system?.backups?.[name] ?? { at: '' };
+    const fill = (text = ''): string | undefined => values.fill(text) || undefined;
+    const absolute = (path: string): string =>
+      /^\/|:\/\//u.test(path) || hasVariable(path) ? path : resolve(dirname(runbook.path), path);
+    const [at, ca, wal] = [backup.at, backup.ca, backup.wal].map(fill).map((path) => path && absolute(path));
+    if (at === undefined) throw new NoStockCommand(`The system file has no address for the backup ${name}.`);
+    const stanza = fill(backup.stanza);
+    const tested = findTestedShape(facts.shapes, { at, stanza });
+    const shape = tested ?? guessShape({ ...backup, at }, into);
+    if (shape === undefined)
+      throw new NoStockCommand(
+        `The format of the backup at ${showWord(at)} is unknown, because it had no restore test when this plan was made. Restore it with the tool that created it. To get the commands, run blackstart prove on it, and make a new plan.`,
+      );
+    const key = backup.key === undefined ? undefined : values.secretFile(backup.key);
+    const pem = ca === undefined ? null : attempt(() => readFileSync(ca));
+    this.#source = {
+      ...{ at: shape.pattern, stanza, wal, endpoint: fill(backup.endpoint), region: fill(backup.region) },
+      ca: pem === null ? ca : procedure.file(`${name}-ca.pem`, () => pem),
+      ...(shape.hasPrivateKey ? { key_file: key } : { passphrase_file: key }),
+    };
+    this.shape = shape;
+    this.database = fill(backup.database);
+    this.#procedure = procedure;
+    this.#name = name;
+    this.#backup = backup;
+    this.#isTested = tested !== undefined;
+    this.#selected = `BACKUP_${toIdentifier(name).toUpperCase()}`;
+  }
+
+  /** Adds the commands that make the selected restore point readable. */
+  open(list: StepList): OpenLevel {
+    const { selections } = this.#procedure;
+    if (!selections.has(this.#name)) selections.set(this.#name, this.#select().steps);
+    const { commands, ...opened } = this.#plan();
+    const { layers, cipher, engine } = opened.level;
+    const { key } = this.#backup;
+    const isPrompted = engine === 'zip' || engine === '7z' || (layers.includes('age') && !hasAgeIdentity(cipher));
+    if (key !== undefined && isPrompted)
+      list.say(`A command prompts for the passphrase. To see it, run: cat "$RAM"/${key}`);
+    // The credentials of another backup may have replaced these in the meantime.
+    if (!this.#sharesLogin()) list.run(...this.#login(), ...this.#unlock());
+    if (repositoryOf(engine) === null) this.#once(list, this.#lines(commands));
+    return opened;
+  }
+
+  /** Opens a nested backup at a path that has been unpacked. */
+  openPart(level: Level, path: string): OpenLevel {
+    const { commands: _, ...opened } = this.#planLevel({ ...level, cipher: this.shape.level.cipher }, path);
+    return opened;
+  }
+
+  /** Unpacks a level, and returns the folder that has its content. */
+  unpack(list: StepList, { level, places }: OpenLevel, depth: number): string {
+    if (level.engine === 'folder') return places.input.file;
+    const folder = `${this.#procedure.runbook.front.system}-${this.#name}${depth === 0 ? '' : `-${depth}`}`;
+    const commands = unpack(level, { ...places, folder, database: `${folder}.db` })
+      // A server must not run as root, so the step's text says how to start it.
+      .filter((command) => !('run' in command) || !['pg_ctl', 'redis-server'].includes(command.run?.[0] ?? ''));
+    const lines = this.#lines(commands.map((command) => this.#withOwners(command)));
+    if (this.shape.isChained && depth === 0)
+      list.say(
+        `This backup can be incremental. Set ${this.#selected} to the last full backup first. Then repeat the commands up to the one that unpacks it, except rm, for each later backup up to the restore point, oldest first.`,
+      );
+    const result = isFile(level) ? `${folder}.db` : folder;
+    this.#once(list, [`rm -rf ${quote(result)}`, ...lines]);
+    return result;
+  }
+
+  /** A branch of a runbook may not have run the earlier step. */
+  #once(list: StepList, lines: readonly string[]): void {
+    const { unpacked, runbook, isRebuild } = this.#procedure;
+    const isLinear =
+      isRebuild || runbook.steps.every(({ block }) => block.when === undefined && block.kind !== 'decide');
+    if (!isLinear || !unpacked.has(lines.join('\n'))) list.run(...lines);
+    unpacked.add(lines.join('\n'));
+  }
+
+  /** Without these options, the owners would be mapped to the accounts of the operator's computer. */
+  #withOwners(command: StockCommand): StockCommand {
+    if ('comment' in command || 'variables' in command) return command;
+    const incremental = this.shape.isChained ? ['--listed-incremental=/dev/null'] : [];
+    const adapt = (argv: string[]): string[] => {
+      if (argv[0] === 'borg') return argv.toSpliced(2, 0, '--numeric-ids');
+      return argv[0] === 'tar' ? [...argv, '--numeric-owner', ...incremental] : argv;
+    };
+    const { run, pipe } = command;
+    return { ...command, ...(run && { run: adapt(run) }), ...(pipe && { pipe: pipe.map(adapt) }) };
+  }
+
+  #lines(commands: readonly StockCommand[]): string[] {
+    return commands.map((command) => {
+      if (!('variables' in command)) return this.#procedure.line(command);
+      const filled = Object.entries(command.variables).map(
+        ([name, one]) => [name, CREDENTIALS.get(one) ?? one] as const,
+      );
+      return this.#procedure.line({ variables: Object.fromEntries(filled) });
+    });
+  }
+
+  /** Returns the part of the address before its first wildcard. */
+  get #folder(): string {
+    const { at } = this.#source;
+    return at.slice(0, at.lastIndexOf('/', at.search(/[*?[]|$/u)));
+  }
+
+  #plan(): LastLevel {
+    const [{ at }, { level }, selected] = [this.#source, this.shape, variable(this.#selected)];
+    if (repositoryOf(level.engine) !== null) return this.#planLevel({ ...level, name: selected }, at);
+    if (level.layers.includes('split'))
+      return this.#planLevel({ ...level, layers: level.layers.filter((one) => one !== 'split') }, selected);
+    if (!isPattern(at)) return this.#planLevel(level, at);
+    return this.#planLevel(level, storeOf(at) === null ? selected : `${this.#folder}/${selected}`);
+  }
+
+  #planLevel(level: Level, at: string): LastLevel {
+    const isLocked = level.layers.some((layer) => ['age', 'gpg', 'openssl'].includes(layer));
+    const hasCipher = level.cipher?.kind === 'openssl-enc' || !level.layers.includes('openssl');
+    const planned = planOpen({ at, source: this.#source, hasPassphrase: false, way: [level], taken: null });
+    const needsKey = isLocked || repositoryOf(level.engine)?.isAlwaysEncrypted === true;
+    if (planned === null || !hasCipher || (needsKey && this.#backup.key === undefined))
+      throw new NoStockCommand(
+        `The backup at ${showWord(this.#source.at)} is encrypted, and the system file does not say how. Restore it with the tool that created it.`,
+      );
+    return planned;
+  }
+
+  #select(): StepList {
+    const [{ at, stanza, wal }, { level }, { or_at: other }] = [this.#source, this.shape, this.#backup];
+    const list = new StepList(`Select a restore point of ${this.#name}`);
+    const isLocal = storeOf(at) === null;
+    list.say(
+      `The backup is at ${showWord(at)}${stanza === undefined ? '' : `, as the series ${showWord(stanza)}`}. ${isLocal ? 'Mount its storage. If it is at another path now, use that path in the commands.' : 'If the kit has no credentials for it, provide your own.'}`,
+      ...(other === undefined
+        ? []
+        : [`A second location is ${this.#procedure.values.show(typeof other === 'string' ? other : other.at)}.`]),
+      'Use the latest restore point from before the damage began. After an attack, that may not be the latest one.',
+      ...(this.#isTested ? [] : ['This backup had no restore test, so its format is inferred from its name.']),
+      ...(wal !== undefined || ['pgbackrest', 'barman'].includes(level.engine)
+        ? [
+            'The commands replay the whole WAL archive. To stop earlier, set recovery_target_time before the server starts.',
+          ]
+        : []),
+    );
+    list.run(...this.#login(), ...this.#unlock());
+    const restorePoint = RESTORE_POINTS[level.engine];
+    if (restorePoint !== undefined) {
+      const { commands, places } = this.#plan();
+      return list
+        .run(...this.#lines([...commands, ...listRepository(level, places)]))
+        .ask(this.#selected, restorePoint);
+    }
+    list.run(this.#listFiles());
+    if (level.layers.includes('split'))
+      return list.ask(this.#selected, 'a local file in which you have joined the pieces of the restore point with cat');
+    if (!isPattern(at)) return list;
+    return list.ask(
+      this.#selected,
+      isLocal ? 'the path of the restore point' : `its name in ${showWord(this.#folder)}/`,
+    );
+  }
+
+  #listFiles(): string {
+    const [procedure, { at }, folder] = [this.#procedure, this.#source, this.#folder];
+    switch (storeOf(at)?.kind) {
+      case 's3':
+        return procedure.line([...awsCommand(this.#source), 's3', 'ls', `${folder}/`]);
+      case 'rclone':
+        return procedure.line(['rclone', 'lsl', rcloneTarget(`${folder}/`)]);
+      case 'sftp':
+        return `echo 'ls -l' | sftp ${quote(scpAddress(`${folder}/`).replace(/^scp/u, 'sftp'))}`;
+      case undefined:
+        return `ls -ld ${quotePattern(at)}`;
+    }
+  }
+
+  #sharesLogin(): boolean {
+    const all = Object.values(this.#procedure.system?.backups ?? {});
+    return new Set(all.map(({ at, key }) => JSON.stringify([storeOf(at), key]))).size === 1;
+  }
+
+  #login(): string[] {
+    const { at } = this.#source;
+    const path = storageSecretPath(this.#procedure.runbook.front.system, at);
+    const print = this.#procedure.line(decrypt(`${KIT}/${path ?? ''}`));
+    switch (storeOf(at)?.kind) {
+      case 's3':
+        return [`${print} > "$RAM"/s3.env`, 'set -a; . "$RAM"/s3.env; set +a'];
+      case 'rclone':
+        this.#procedure.needs('rclone');
+        return [`${print} > "$RAM"/rclone.conf`, 'export RCLONE_CONFIG="$RAM"/rclone.conf'];
+      case 'sftp':
+        return [
+          `mkdir -p ~/.ssh && cat "$KIT"/${KIT_PATHS.knownHosts} >> ~/.ssh/known_hosts`,
+          '[ -n "$SSH_AUTH_SOCK" ] || eval "$(ssh-agent)"',
+          `${print} | ssh-add -`,
+        ];
+      case undefined:
+        return [];
+    }
+  }
+
+  /** These tools only take a passphrase from the environment. */
+  #unlock(): string[] {
+    const [{ key }, { engine }] = [this.#backup, this.shape.level];
+    if (key === undefined || !['borg', 'duplicity', 'pgbackrest'].includes(engine)) return [];
+    return [`export ${engine === 'borg' ? 'BORG_' : ''}PASSPHRASE="$(cat ${quote(`${RAM}/${key}`)})"`];
+  }
+}
+
+/** These formats restore to one SQLite file. */
+const isFile = ({ engine }: Level): boolean => ['sqlite', 'sqlite-text', 'litestream'].includes(engine);
+
+/** Takes the options for the repository from the format's restore command. */
+function listRepository(level: Level, places: StockCommandInputs): StockCommand[] {
+  const { file } = places.input;
+  const commands = unpack(level, places);
+  const restore = commands.flatMap((one) => ('run' in one && one.run?.[0] === level.engine ? one.run : []));
+  if (level.engine === 'restic') return [{ run: [...restore.slice(0, restore.indexOf('restore')), 'snapshots'] }];
+  if (level.engine === 'borg') return [{ run: ['borg', 'list', file] }];
+  if (level.engine === 'duplicity') return [{ run: ['duplicity', 'collection-status', `file://${file}`] }];
+  if (level.engine === 'barman')
+    return restore.length === 0 ? [] : [{ run: ['barman', 'list-backups', posix.basename(file)] }];
+  const options = restore.filter((word) => /^--(?:no-config|repo1-|stanza=)/u.test(word));
+  return [...commands.filter((one) => 'variables' in one), { run: ['pgbackrest', ...options, 'info'] }];
+}

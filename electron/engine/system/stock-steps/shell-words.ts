@@ -1,0 +1,51 @@
+/** Words of a command that refer to shell variables. Everything else in a word is quoted. */
+import { shellWord } from '../../../contract/quoting.ts';
+
+/** It is random, so that no name from a snapshot or a backup can pose as a variable. */
+const MARK = `\uFDD0${crypto.randomUUID()}`;
+
+/** @param name A variable name, or `@` for the arguments. */
+export const variable = (name: string): string => `${MARK}${name}${MARK}`;
+
+export const hasVariable = (text: string): boolean => text.includes(MARK);
+
+export const [KIT, KEY, RAM, ARGUMENTS] = [variable('KIT'), variable('KEY'), variable('RAM'), variable('@')];
+
+/** The kit's folder for the current runbook. */
+export const FILES = variable('R');
+
+function mapParts(word: string, literal: (text: string) => string, named: (name: string) => string): string {
+  return word
+    .split(MARK)
+    .map((part, index) => (index % 2 === 1 ? named(part) : part === '' ? '' : literal(part)))
+    .join('');
+}
+
+export const quote = (word: string): string => mapParts(word, shellWord, (name) => `"$${name}"`) || "''";
+
+export const quoteAll = (argv: readonly string[]): string => argv.map(quote).join(' ');
+
+/** Leaves `*` and `?` for the shell to expand. */
+export const quotePattern = (pattern: string): string =>
+  pattern
+    .split(/([*?]+|\[[\w-]+\])/u)
+    .map((part, index) => (index % 2 === 1 || part === '' ? part : quote(part)))
+    .join('');
+
+export const isPattern = (text: string): boolean => /[*?[]/u.test(text);
+
+/** For a sentence. */
+export const showWord = (word: string): string =>
+  mapParts(
+    word,
+    (text) => text,
+    (name) => `$${name}`,
+  );
+
+export const toIdentifier = (name: string): string => name.replace(/\W/gu, '_');
+
+/** Returns a line that prints the message and ends a script. */
+export const failWith = (message: string): string => `{ printf '%s\\n' ${quote(message)} >&2; exit 1; }`;
+
+/** The braces make the shell read the whole script before any command can consume its input. */
+export const shellScript = (lines: readonly string[]): string => ['{', 'set -e', ...lines, '} </dev/null\n'].join('\n');

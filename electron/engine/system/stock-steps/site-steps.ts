@@ -1,0 +1,16 @@
+import type { StepList } from './stock-step.ts';
+
+/** The steps of a rebuild that differ between a server and a cluster. Each adds its text and commands to the list. */
+export interface SiteSteps {
+  /** Changes nothing. */
+  check(list: StepList): void;
+  checkOldSite(list: StepList): void;
+  /** Loads all images or programs. */
+  load(list: StepList): void;
+  install(list: StepList): void;
+  /** Only starts the servers. */
+  startDatabase(list: StepList): void;
+  start(list: StepList): void;
+  /** Returns what stays paused, with the command that releases it. */
+  releases(): { name: string; line: string }[];
+}
