@@ -354,6 +354,8 @@ export const VerificationRecord = z.object({
   ok: z.boolean(),
   result: z.string(), // one sentence
   deviations: z.array(z.string()),
+  /** Why the key may not decrypt the backups, as known from other tests. Absent if there is no such doubt. */
+  doubts: z.array(z.string()).optional(),
   network: NetworkStatus.nullable(),
   operator: z.string().nullable(),
   witnesses: z.array(z.object({ id: z.string(), name: z.string() })),

@@ -74,6 +74,8 @@ export const NightlyResult = z.object({
   not_included: z.array(z.string()),
   /** Absent if the run did not finish. */
   systems: z.array(NightlySystem).optional(),
+  /** Escrowed keys that are not reliable, or may not decrypt the backups. Absent if there are none. */
+  keys: z.array(z.object({ key: z.string(), text: z.string() })).optional(),
 });
 export type NightlyResult = z.infer<typeof NightlyResult>;
 

@@ -66,7 +66,9 @@ export function combineSinglePoints(rows: readonly { single_points: readonly Sin
       const [first] = same;
       if (first === undefined || same.length === 1) return same;
       const systems = same.flatMap((point) => point.systems).sort();
-      return [createSinglePoint(first.code, systems, first.place, first.code === 'key-on-laptop' ? 'keys' : 'backups')];
+      const what = first.code === 'key-on-laptop' ? 'keys' : 'backups';
+      const fix = [...new Set(same.map((point) => point.fix))].join(' ');
+      return [{ ...createSinglePoint(first.code, systems, first.place, what), fix }];
     }),
   );
 }

@@ -189,7 +189,7 @@ describe.runIf(isLongRun)('making an escrow', { timeout: 600_000 }, () => {
     await heading(PROVE.doneTitle);
     await look('8-finished');
     await button(MAKE.done).click();
-    await heading('The escrowed key is verified and up to date');
+    await heading('The escrowed key is verified, and no check is overdue');
     for (const secret of [PASSWORD, linesOf(1)[0]?.groups.replaceAll(' ', '') ?? ''])
       expect(filesWith(at('data'), secret)).toEqual([]);
   });

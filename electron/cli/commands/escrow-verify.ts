@@ -249,7 +249,8 @@ function printVerified({ terminal }: Session, { record }: VerificationOutcome): 
     const answer = verdict === 'opens' ? `decrypts (${strength})` : TRIAL_VERDICTS[verdict];
     terminal.line(`  ${sign} ${describeCopy(proof, Date.parse(record.ended_at))} ${answer}: ${detail}`);
   }
-  for (const deviation of record.deviations) terminal.line(`  ${terminal.paint('amber', '!')} ${deviation}`);
+  for (const warning of [...(record.doubts ?? []), ...record.deviations])
+    terminal.line(`  ${terminal.paint('amber', '!')} ${warning}`);
   if (record.witnesses.length > 0) terminal.line(`  witnesses: ${record.witnesses.map(({ name }) => name).join(', ')}`);
   terminal.line(`Recorded as ${record.id}.`);
 }

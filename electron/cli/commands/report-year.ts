@@ -2,6 +2,7 @@ import { EngineError } from '../../contract/errors.ts';
 import { writeReport } from '../../engine/reports/run-report/write-report.ts';
 import { buildYear, type ReportPeriod } from '../../engine/console/year/build-year.ts';
 import { readRecordedTests } from '../../engine/console/year/recorded-tests.ts';
+import { withKeyGaps } from '../../engine/console/year/key-gaps.ts';
 import { NO_CLAIM } from '../../engine/console/year/requirements.ts';
 import { yearCsv } from '../../engine/console/year/year-csv.ts';
 import { listOverdueItems } from '../../engine/console/year/overdue-items.ts';
@@ -28,7 +29,10 @@ export function reportYearCommand(): CliCommand {
         });
       const period = periodOf(named, days, new Date(folderOptions.clock.now()).toISOString().slice(0, 10));
       const sources = readYearSources(session.reader(), folderOptions.clock);
-      const year = buildYear(readRecordedTests(sources), sources.own, period, listOverdueItems(sources, period.to));
+      const year = withKeyGaps(
+        buildYear(readRecordedTests(sources), sources.own, period, listOverdueItems(sources, period.to)),
+        sources,
+      );
       const isCsv = format === 'csv' || /\.csv$/iu.test(output ?? '');
       const path = output === undefined ? null : session.path(output);
       if (path !== null)

@@ -40,6 +40,7 @@ export function printNightlyResult(terminal: Terminal, result: DeliveredResult):
   terminal.line(`${outcomeSign(terminal, result.outcome)} ${result.summary}`);
   for (const item of result.backups)
     terminal.line(`  ${outcomeSign(terminal, item.outcome)} ${nameItem(item)}`, `      ${item.summary}`);
+  for (const { key, text } of result.keys ?? []) terminal.line(`  ${terminal.paint('amber', '!')} Key ${key}: ${text}`);
   for (const at of result.not_included) terminal.line(`  Not included: ${at}`);
   for (const system of result.systems ?? []) printSystem(terminal, system);
   for (const { channel, problem } of result.deliveries)

@@ -22,7 +22,8 @@ import { openCredentials } from './kit-secrets.ts';
 
 export interface DataFolderReader extends SystemsReader {
   readonly proofs: Pick<BackupProofs, 'list' | 'get'>;
-  escrow(): {
+  /** @param asOf Returns the register as it was at this time. */
+  escrow(asOf?: number): {
     registerState: EscrowRegisterState;
     view: Omit<EscrowView, 'ceremony'>;
     record(id: string): VerificationRecord;
@@ -46,14 +47,14 @@ export function readDataFolder(options: DataFolderOptions): DataFolderReader {
   return {
     ...systems,
     proofs: { list: () => readProofs(reader), get: (id) => findProof(readProofs(reader), id) },
-    escrow: () => {
-      const registerState = readRegister(reader);
+    escrow: (asOf) => {
+      const registerState = readRegister(reader, asOf);
       return {
         registerState,
         view: viewEscrowRegister(
           withSystemSets(registerState, () => listSystemBackups({ dataDir, options, library })),
           reader,
-          clock.now(),
+          asOf ?? clock.now(),
         ),
         record: (id) => readVerificationRecord(registerState, reader, id),
       };

@@ -66,11 +66,12 @@ function describeSystem({ system, verdict, prerequisites, refresh, rehearsal, pr
   ].map((line) => `- ${systemName(system)}: ${line}`);
 }
 
-function listLines({ summary, backups, not_included, systems = [] }: NightlyResult): string[] {
+function listLines({ summary, backups, not_included, systems = [], keys = [] }: NightlyResult): string[] {
   const alarms = systems.filter((one) => alarmOf(one) !== 'pass');
   return [
     summary,
     ...alarms.flatMap(describeSystem),
+    ...keys.map(({ key, text }) => `- Key ${key}: ${text}`),
     ...backups.map((item) => `- ${nameItem(item)}: ${item.brief}`),
     ...not_included.map((at) => `- Not included: ${at}`),
     ...systems.filter((one) => !alarms.includes(one)).flatMap(describeSystem),

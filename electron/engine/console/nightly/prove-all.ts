@@ -43,6 +43,7 @@ import {
   rehearseSnapshot,
 } from './night-snapshots.ts';
 import { readNightlySystems, type SnapshotWork, withSystems } from './night-systems.ts';
+import { withEscrowedKeys } from './night-keys.ts';
 import { refreshSystem } from '../../system/refresh/refresh-system.ts';
 import { SnapshotChecks } from '../../system/checks/snapshot-checks.ts';
 import { locationOf } from '../../../contract/prove.ts';
@@ -126,7 +127,7 @@ export async function proveAll(folder: DataFolder, given: NightRequest): Promise
     ...summarize(folder.options.clock, markSuspect(folder, items)),
     not_included: [...skipped, ...new Set(loose)],
   };
-  return withSystems(result, await readNightlySystems(folder, work));
+  return withEscrowedKeys(withSystems(result, await readNightlySystems(folder, work)), folder);
 }
 
 async function examineSnapshots(

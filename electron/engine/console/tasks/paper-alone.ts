@@ -5,6 +5,7 @@
 import { EngineError } from '../../../contract/errors.ts';
 import type { PaperAlone } from '../../../contract/paper-alone.ts';
 import { readWhereabouts, saveWhereabouts, type Whereabouts } from '../../record/credentials/whereabouts.ts';
+import { readProofMarks } from '../../recovery/copies/proof-marks.ts';
 import { ownRunbooksIn } from '../../runbooks/format/examples.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import type { DataFolderReader } from '../data-folder/read-data-folder.ts';
@@ -19,12 +20,16 @@ type Folder = Pick<DataFolderReader, 'dataDir' | 'journal' | 'library' | 'creden
 export function viewPaperAlone({ dataDir, journal, library, credentials }: Folder, now: number): PaperAlone {
   const escrowed = readEscrowedKeys(journal, now).filter(({ paper }) => paper !== null);
   const stored = credentials.list();
+  const marks = readProofMarks(journal);
   // Exclude examples, because users cannot record a location for their secrets.
   const runbooks = ownRunbooksIn(library.list()).map((runbook) => fillRunbook(runbook, dataDir));
   const systems = listRecoveryNeeds(runbooks, {
     mounts: readMountTable(),
     escrowed,
     isInKeychain: (name) => stored.some((one) => one.name === name),
+    isLaptopKeyInDoubt: (backup) =>
+      marks.findLast(({ runbook, check }) => `${runbook}/${check}` === backup.id)?.fault === 'wrong-key' ||
+      escrowed.map(({ judge }) => judge(backup)).some(({ isOnLaptop, isOutdated }) => isOnLaptop && isOutdated),
     keptOf: readWhereabouts(journal),
   });
   return judgePaperAlone({ systems, keys: escrowed.flatMap(({ paper }) => paper ?? []) });

@@ -45,7 +45,8 @@ export function buildYear(
   const results = tests.filter((test) => isCounted(test) || isRead(test));
   const gaps = [
     ...untested,
-    ...openFailures(results),
+    // A later pass may test less than the verification that failed, so the gaps of keys come from their register.
+    ...openFailures(results.filter(({ kind }) => kind !== 'key')),
     ...stalledChecks(results),
     ...own.flatMap((runbook) => missedDrills(runbook, passed, period)),
   ];

@@ -89,14 +89,20 @@ function findOtherKeyUse(key: RegisteredKey, version: KeyVersion, id: string): O
 }
 
 /** A repository can have several passwords, so only a test with the shares can tell whether they are outdated. */
-export function otherKeyAlarms(key: RegisteredKey): EscrowAlarm[] {
+export function listOtherKeyUses(key: RegisteredKey): { set: BackupSetView; usedAt: string }[] {
   const version = currentVersion(key);
   if (version.retired !== null) return [];
-  return backupSetsOf(key).flatMap(({ id, title }): EscrowAlarm[] => {
-    const use = findOtherKeyUse(key, version, id);
-    if (use === undefined) return [];
-    const words = `On ${use.usedAt.slice(0, 10)}, a restore test decrypted the latest backup of “${title}” with a key that is not in escrow. The key may have been changed. Verify the escrowed key against the backups, and rotate it if that fails`;
-    return [{ kind: 'other-key', severity: 'warning', version: version.version, set: id, words }];
+  return backupSetsOf(key).flatMap((set) => {
+    const use = findOtherKeyUse(key, version, set.id);
+    return use === undefined ? [] : [{ set, usedAt: use.usedAt }];
+  });
+}
+
+export function otherKeyAlarms(key: RegisteredKey): EscrowAlarm[] {
+  const { version } = currentVersion(key);
+  return listOtherKeyUses(key).map(({ set: { id, title }, usedAt }) => {
+    const words = `On ${usedAt.slice(0, 10)}, a restore test decrypted the latest backup of “${title}” with a key that is not in escrow. The key may have been changed. Verify the escrowed key against the backups, and rotate it if that fails`;
+    return { kind: 'other-key', severity: 'warning', version, set: id, words };
   });
 }
 
@@ -112,7 +118,7 @@ function withUses(cell: CoverageCell, uses: readonly KeyUse[], now: number): Cov
   const later = uses.filter(({ usedAt }) => usedAt > (cell.at ?? ''));
   const use = later.find(({ opens }) => !opens) ?? later[0];
   if (use === undefined) return cell;
-  const seen = `this laptop's copy of the key ${use.opens ? 'decrypts' : 'does not decrypt'} ${describeCopy(use, now)}`;
+  const seen = `on ${use.usedAt.slice(0, 10)}, this laptop's copy of the key ${use.opens ? 'decrypted' : 'did not decrypt'} ${describeCopy(use, now)}`;
   const state = use.opens ? (cell.state === 'none' ? 'warning' : cell.state) : 'bad';
   const samples = use.opens
     ? cell.samples
@@ -222,7 +228,7 @@ function rotationOf(key: RegisteredKey, set: string, title: string): EscrowAlarm
       rotationAlarm(
         set,
         'bad',
-        `No enrolled key decrypts the latest backup of “${title}” (${unopened}).${opensOldest.length > 0 ? ` Version ${opensOldest.join(' and ')} decrypts the oldest, so the key may have been rotated.` : ''} Identify the key it was encrypted with and enroll that key.`,
+        `No enrolled key decrypts the latest backup of “${title}” (${unopened}).${opensOldest.length > 0 ? ` Version ${opensOldest.join(' and ')} decrypted the oldest when it was last tested, so the key or password may have been changed.` : ''} Find the current key, and rotate the escrowed key to it.`,
       ),
     ];
   }
@@ -308,7 +314,7 @@ function fingerprintAlarms(key: RegisteredKey): EscrowAlarm[] {
       rotationAlarm(
         set,
         'bad',
-        `The latest backup of “${key.sets.get(set)?.title ?? set}” was encrypted with key ${fingerprint}, which is not enrolled. Enroll that key.`,
+        `The latest backup of “${key.sets.get(set)?.title ?? set}” was encrypted with key ${fingerprint}, which is not enrolled. Rotate the escrowed key to it.`,
       ),
     ];
   });

@@ -13,12 +13,15 @@ import {
   type KeyVersion,
   type EscrowRegisterState,
 } from './register-state.ts';
+import { listOtherKeyUses } from './coverage-matrix.ts';
 import { isWholeKeyFormat } from '../../../contract/escrow.ts';
 
 /** Days allowed to re-verify the quorum and backups after a rotation, re-split or change of custodian. */
 const GRACE_DAYS = 30;
 /** After an exercise uses the key, a backup decryption test is due by the end of the next day. */
 const DRILL_DAYS = 1;
+/** Days allowed to test the shares after a restore test used another key. They may be useless until then. */
+const OTHER_KEY_DAYS = 7;
 
 type Item = Pick<DueVerification, 'version' | 'x' | 'level' | 'what'> & { at: Date };
 
@@ -135,7 +138,13 @@ function backupsDue(key: RegisteredKey, version: KeyVersion): Item[] {
     version.drilledAt !== null && version.drilledAt > version.openedAt
       ? [item('decrypt a backup, because the key was used in an exercise', addDays(version.drilledAt, DRILL_DAYS))]
       : [];
-  return [due, ...owed];
+  const doubted = (isCurrent ? listOtherKeyUses(key) : []).map(({ set, usedAt }) =>
+    item(
+      `decrypt the latest backup of “${set.title}”, because a restore test used another key`,
+      addDays(usedAt, OTHER_KEY_DAYS),
+    ),
+  );
+  return [due, ...owed, ...doubted];
 }
 
 /**

@@ -59,10 +59,14 @@ const WRONG: ReadonlySet<VerifiedShare['result']> = new Set(['no-match', 'supers
  * If the key is reconstructed despite a bad share, the result is partial: recovery works, but the custodian needs a
  * follow-up.
  */
-function verdictOf({ ok, result, shares, quorum, proofs, ended_at }: VerificationRecord): ReportSheet['verdict'] {
+function verdictOf(record: VerificationRecord): ReportSheet['verdict'] {
+  const { ok, result, shares, quorum, proofs, ended_at, doubts } = record;
+  if (doubts !== undefined) return { met: null, answer: 'Key in doubt', sentence: [result, ...doubts].join(' ') };
   const old = warnOfOldCopies(proofs, Date.parse(ended_at));
   if (ok && old.length > 0)
     return { met: null, answer: 'Verified against a stale backup', sentence: `${result} ${old.join('. ')}.` };
+  if (ok && proofs.length === 0)
+    return { met: true, answer: 'Verified', sentence: `${result} The key was not tested against a backup.` };
   if (ok) return { met: true, answer: 'Verified', sentence: result };
   const bad = shares.filter((share) => WRONG.has(share.result)).map(({ slot, label }) => slot ?? label);
   const sentence =
@@ -73,9 +77,10 @@ function verdictOf({ ok, result, shares, quorum, proofs, ended_at }: Verificatio
     shares.some((share) => share.result !== 'match' && share.result !== 'not-entered') &&
     (quorum?.state === 'match' || quorum?.state === 'self-proven') &&
     proofs.every(({ verdict }) => verdict === 'opens');
-  return works
-    ? { met: null, answer: 'Partially verified', sentence }
-    : { met: false, answer: 'Not verified', sentence };
+  if (works) return { met: null, answer: 'Partially verified', sentence };
+  const hasFailed =
+    bad.length > 0 || quorum?.state === 'mismatch' || proofs.some(({ verdict }) => verdict === 'refused');
+  return { met: false, answer: hasFailed ? 'Failed' : 'Not verified', sentence };
 }
 
 function keyPart(record: VerificationRecord): ReportPart {

@@ -15,6 +15,8 @@ export interface KeyOnBackup {
   hasOpened: boolean;
   /** The latest test failed, or used a different key. */
   isOutdated: boolean;
+  /** The latest restore test used this key, so it is also the one on this laptop. */
+  isOnLaptop: boolean;
 }
 
 interface Observation {
@@ -34,7 +36,10 @@ export function judgeKeyOnBackup(key: RegisteredKey, backup: LocatedBackup): Key
       .at(-1);
   const history = histories.findLast((one) => lastOpened(one) !== undefined) ?? histories.at(-1) ?? [];
   const openedAt = lastOpened(history);
+  const isUsed = ({ used, otherKeyUses }: KeyVersion): boolean =>
+    [...used.values()].some((use) => isAt(backup, use.at) && !otherKeyUses.has(use.backup));
   return {
+    isOnLaptop: key.versions.some(isUsed),
     hasOpened: openedAt !== undefined,
     isOutdated: history.some(({ at, opens }) => !opens && at >= (openedAt ?? '')),
   };

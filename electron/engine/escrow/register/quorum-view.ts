@@ -127,7 +127,7 @@ export function quorumSentences({ threshold, total, ...shares }: QuorumView): st
   if (verified === threshold) return `${counts} If one is lost, recovery is impossible`;
   if (reachable === threshold)
     return `${counts} Only ${reachable} are currently available because a custodian is away. There are no spare shares until they return`;
-  return `${counts} Recovery is still possible if ${pluralize(verified - threshold, 'share is', 'shares are')} lost`;
+  return `${counts} The key can still be reconstructed if ${pluralize(verified - threshold, 'share is', 'shares are')} lost`;
 }
 
 /**

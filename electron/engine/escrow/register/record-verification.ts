@@ -9,12 +9,13 @@ import { canonicalJson } from '../../record/journal/canonical.ts';
 import type { NewEvent } from '../../record/journal/journal.ts';
 import { hashToWords } from '../../record/journal/hash-to-words.ts';
 import { commitmentToWords } from '../quorum/ask-quorum.ts';
-import { dueVerifications } from './due-verifications.ts';
 import { inChunks } from './events.ts';
+import { isAboutDecryption, listKeyProblems } from './key-problems.ts';
 import { withoutAddresses } from './network.ts';
 import { findGeneration, findVersion, isUnchecked, reduceRegisterEvents } from './register-state.ts';
 import { toEscrowEvent, requireKey, requireVerification, type EscrowRegisterHost } from './register.ts';
 import { signRecord } from './sign-record.ts';
+import { keyView } from './view-register.ts';
 
 /** The results of a verification before they are recorded. */
 export interface VerificationFindings
@@ -39,7 +40,7 @@ export function recordVerification(
   findings: VerificationFindings,
   more: readonly NewEvent[] = [],
 ): { record: VerificationRecord; sha256: string } {
-  const record = buildRecord(host, findings, dueAfterwards(host, findings));
+  const record = buildRecord(host, findings, stateAfterwards(host, findings));
   const { sha256, size } = host.journal.blobs.put(
     Buffer.from(canonicalJson(Json.parse(JSON.parse(JSON.stringify(record))))),
   );
@@ -72,8 +73,10 @@ function eventsOf(
   ].map((event) => ({ ...event, run }));
 }
 
-/** Computes the next due dates by applying the results to a copy of the register. */
-function dueAfterwards(host: EscrowRegisterHost, findings: VerificationFindings): VerificationRecord['next_due'] {
+type StateAfterwards = Pick<VerificationRecord, 'next_due' | 'doubts'>;
+
+/** Computes the next due dates and the remaining doubts by applying the results to a copy of the register. */
+function stateAfterwards(host: EscrowRegisterHost, findings: VerificationFindings): StateAfterwards {
   const now = host.clock.now();
   const wall = new Date(now).toISOString();
   const events = eventsOf(host, findings, { sha256: '', size: 0 }).map((event) => ({
@@ -87,15 +90,18 @@ function dueAfterwards(host: EscrowRegisterHost, findings: VerificationFindings)
     up: 0,
   }));
   const registerState = reduceRegisterEvents(events, structuredClone(host.registerState()));
-  return dueVerifications(registerState, requireKey(registerState, findings.key), now)
-    .filter(({ version }) => version === findings.version)
-    .map(({ what, at }) => ({ what, at }));
+  const view = keyView(registerState, requireKey(registerState, findings.key), now);
+  const due = view.due.filter(({ version }) => version === findings.version).map(({ what, at }) => ({ what, at }));
+  const doubts = listKeyProblems([view])
+    .filter((problem) => findings.ok && isAboutDecryption(problem))
+    .map(({ text }) => text);
+  return { next_due: due, ...(doubts.length === 0 ? {} : { doubts }) };
 }
 
 function buildRecord(
   host: EscrowRegisterHost,
   findings: VerificationFindings,
-  nextDue: VerificationRecord['next_due'],
+  afterwards: StateAfterwards,
 ): VerificationRecord {
   const registerState = host.registerState();
   const key = requireKey(registerState, findings.key);
@@ -120,7 +126,8 @@ function buildRecord(
     threshold: enrolled.threshold,
     total: enrolled.total,
     journal: { size, hash, words: size === 0 ? null : hashToWords(hash) },
-    next_due: nextDue,
+    next_due: afterwards.next_due,
+    doubts: afterwards.doubts,
     supersedes:
       registerState.verifications.findLast((one) => one.key === findings.key && one.version === findings.version)?.id ??
       null,

@@ -53,8 +53,10 @@ export function createRegisterReader(journal: Pick<JournalReader, 'events' | 'he
   };
 }
 
-export function readRegister(journal: Pick<JournalReader, 'events'>): EscrowRegisterState {
-  return reduceRegisterEvents(journal.events({ types: ESCROW_EVENT_TYPES }));
+export function readRegister(journal: Pick<JournalReader, 'events'>, asOf = Infinity): EscrowRegisterState {
+  const events = [...journal.events({ types: ESCROW_EVENT_TYPES })];
+  // The clock may have been set back, so the log is cut at one entry instead of being filtered.
+  return reduceRegisterEvents(events.slice(0, events.findLastIndex(({ wall }) => Date.parse(wall) <= asOf) + 1));
 }
 
 export function viewEscrowRegister(

@@ -103,7 +103,7 @@ function headline(keys: readonly EscrowKeyView[]): Pick<EscrowView, 'headline' |
   switch (worst.state) {
     case 'good':
       return {
-        headline: `${keys.length === 1 ? 'The escrowed key is' : `All ${keys.length} escrowed keys are`} verified and up to date`,
+        headline: `${keys.length === 1 ? 'The escrowed key is' : `All ${keys.length} escrowed keys are`} verified, and no check is overdue`,
         detail: worst.why,
         state: 'good',
       };
@@ -127,11 +127,11 @@ export function keyView(register: EscrowRegisterState, key: RegisteredKey, now: 
   const versions = key.versions.toReversed().map((version) => versionView(register, key, version, now));
   const current = versions.find((view) => view.state === 'current');
   const alarms = [
+    ...otherKeyAlarms(key),
     ...versions.flatMap((view) =>
       view.state === 'retired' ? [] : withUnfinished(view, [...versionAlarms(register, key, view)]),
     ),
     ...rotationAlarms(key),
-    ...otherKeyAlarms(key),
     ...overdueAlarms(due, versions),
     ...unprovenSetAlarms(key),
   ].sort((a, b) => Number(a.severity === 'warning') - Number(b.severity === 'warning'));

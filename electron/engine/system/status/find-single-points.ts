@@ -6,6 +6,9 @@ import { type BackupPlace, placeBackups, type PlacedBackup } from './backup-plac
 import type { FilledRunbook } from './filled-runbook.ts';
 import { type KnownWays, listRecoveryNeeds, THIS_LAPTOP } from './recovery-needs.ts';
 
+const OUTDATED_SHARES =
+  'Its key shares may hold an old key. Verify them against the backups, and rotate the escrowed key if that fails.';
+
 /** @param runbooks The runbooks of one system. */
 export function findSinglePoints(runbooks: readonly FilledRunbook[], known: KnownWays): SinglePoint[] {
   const [own] = listRecoveryNeeds(runbooks, known);
@@ -14,8 +17,9 @@ export function findSinglePoints(runbooks: readonly FilledRunbook[], known: Know
   const keys = own.needs.filter(({ ways }) => ways.length > 0 && ways.every((way) => way === THIS_LAPTOP));
   const what = joinWithAnd(keys.map((need) => need.what));
   const sites = listSitesOfSystem(runbooks.map(({ runbook }) => runbook));
+  const advice = keys.some(({ hasOutdatedShares }) => hasOutdatedShares) ? { fix: OUTDATED_SHARES } : {};
   return worstFirst([
-    ...(keys.length === 0 ? [] : [createSinglePoint('key-on-laptop', systems, LAPTOP_SITE, what)]),
+    ...(keys.length === 0 ? [] : [{ ...createSinglePoint('key-on-laptop', systems, LAPTOP_SITE, what), ...advice }]),
     ...judgeBackups(systems, sites, placeBackups(runbooks, known.mounts)),
   ]);
 }

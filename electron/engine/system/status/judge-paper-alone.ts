@@ -41,12 +41,10 @@ function isOpen(
   back: ReadonlySet<SystemNeeds>,
   { lost, isStrict }: Assumed,
 ): boolean {
+  if (isStrict === true && way.isOutdated === true) return false;
   if (way.kind === 'paper')
     return graph.keys.some(
-      (key) =>
-        key.key === way.name &&
-        hasQuorum(key, lost) &&
-        (isStrict !== true || (key.doubt === null && way.isOutdated !== true)),
+      (key) => key.key === way.name && hasQuorum(key, lost) && (isStrict !== true || key.doubt === null),
     );
   if (way.kind !== 'system') return way.kind !== lost?.kind || !isSame(way.name, lost.name);
   const other = findSystem(graph, way.name);

@@ -22,6 +22,8 @@ export interface Need {
   ways: NeedSource[];
   isBackup?: true;
   secret?: string;
+  /** Its key shares are left out of `ways`, because they may no longer decrypt the backups. */
+  hasOutdatedShares?: boolean;
   /** Set for a secret that Blackstart cannot locate itself, or whose location the user has recorded. */
   asked?: { secret: string; title: string; kept: Keeper[] };
 }
@@ -36,6 +38,8 @@ export interface KnownWays {
   mounts: readonly Mount[];
   escrowed: readonly EscrowedKey[];
   isInKeychain(name: string): boolean;
+  /** True if the key on this laptop may no longer decrypt the backup. */
+  isLaptopKeyInDoubt?(backup: LocatedBackup): boolean;
   keptOf(system: string, secret: string): Keeper[];
 }
 
@@ -56,9 +60,12 @@ function needsOf({ runbook, fill, pathOf }: FilledRunbook, own: readonly FilledR
   );
   return [
     ...secrets.map(([secret, { sources, prompt = secret }]): Need => {
-      const found = sources.flatMap((source) => waysOfSource(source, known, (file) => pathOf(fill(file))));
       const kept = known.keptOf(runbook.front.system, secret);
       const backups = own.flatMap((filled) => backupsDecryptedBy(filled, secret));
+      const isInDoubt = backups.some((backup) => known.isLaptopKeyInDoubt?.(backup));
+      const found = sources
+        .flatMap((source) => waysOfSource(source, known, (file) => pathOf(fill(file))))
+        .map((way) => (way === THIS_LAPTOP && isInDoubt ? { ...way, isOutdated: true } : way));
       const all: NeedSource[] = [...found, ...waysOfEscrow(sources, backups, known.escrowed), ...kept];
       const current = all.filter(({ isOutdated }) => isOutdated !== true);
       const isAsked = kept.length > 0 || !current.some(({ kind }) => kind === 'paper');
@@ -67,6 +74,7 @@ function needsOf({ runbook, fill, pathOf }: FilledRunbook, own: readonly FilledR
         what: secret === SNAPSHOT_KEY ? 'the snapshot key' : `secret ${secret}`,
         // An outdated key must not hide that another source is the only one left.
         ways: current.length > 0 ? current : all,
+        hasOutdatedShares: all.some(({ kind, isOutdated }) => kind === 'paper' && isOutdated === true),
         ...(isAsked ? { asked: { secret, title: fill(prompt), kept } } : {}),
       };
     }),

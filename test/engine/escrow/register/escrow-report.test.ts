@@ -84,7 +84,7 @@ describe('the report of a verification', () => {
       { ok: false, shares: [share(1, 'match'), share(2, 'no-match'), share(3, 'not-entered')] },
       /Partially verified.*A quorum rebuilds the key\. The following failed and must be verified again: share 2\./u,
     ],
-    ['a key that does not open a backup', { ok: false, proofs: [proof('refused')] }, /Not verified/u],
+    ['a key that does not open a backup', { ok: false, proofs: [proof('refused')] }, /Failed/u],
     ['no quorum', { ok: false, quorum: null, proofs: [] }, /Not verified/u],
   ])('says first what it is worth: %s', (_, more, words) => {
     expect(renderVerificationReport(record(more), [], 'md').replaceAll('\n', ' ')).toMatch(words);

@@ -6,8 +6,10 @@ import { Encrypter, generateIdentity, identityToRecipient } from 'age-encryption
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { z } from 'zod';
 import { EscrowView, VerificationRecord } from '../../../../electron/contract/escrow-register.ts';
+import { NightlyResult } from '../../../../electron/contract/nightly.ts';
 import { PaperAlone } from '../../../../electron/contract/paper-alone.ts';
 import { SinglePoint } from '../../../../electron/contract/single-points.ts';
+import { YearReport } from '../../../../electron/contract/year.ts';
 import { type CommandFolder, commandFolder, errorOf } from '../../../support/command-folder.ts';
 import { vaultShares } from '../../../support/escrow-material.ts';
 import { ageBackup, typedPage } from '../../../support/paper-sheets.ts';
@@ -45,6 +47,8 @@ async function keys() {
     alarms: key?.alarms.map(({ kind, severity }) => `${kind} ${severity}`),
     cells: key?.matrix.map(({ level, state }) => `${level ?? 'none'} ${state}`),
     verified: key?.versions[0]?.quorum.verified.length,
+    answers: paper.systems.map(({ answer }) => answer),
+    due: key?.due.map(({ level, days }) => `${level} ${days}`),
     escrowed: paper.escrowed.map(({ system }) => system),
     atRisk: paper.warnings.filter(({ same_as }) => same_as === 'key-on-laptop').flatMap(({ systems }) => systems),
   };
@@ -124,6 +128,45 @@ it('links a key to the system whose backup it decrypts, until the password chang
   await markLost(shares[1]);
   expect(await keys()).toMatchObject({ verified: 1, escrowed: [], atRisk: ['shop', 'wiki'] });
   expect(await keysOnLaptop()).toEqual(['shop', 'wiki']);
+});
+
+async function keyGaps(...period: string[]): Promise<string[]> {
+  const { gaps } = YearReport.parse((await here.run('report', 'year', '--json', ...period)).json());
+  return gaps.flatMap(({ kind, text }) => (kind === 'key' ? text : []));
+}
+
+it('reports shares that hold an old password everywhere, until the key is rotated', LONG, async () => {
+  const [first, second] = [await generateIdentity(), await generateIdentity()];
+  await backUp('shop', first);
+  await addSystem('shop');
+  await enroll('one', first, '--backups', 'nas');
+  await good('prove --all');
+  expect(await keyGaps()).toEqual([]);
+
+  // The backups change before this laptop gets the new key.
+  await backUp('shop', second);
+  here.write('shop.key', first);
+  await here.run('prove', '--all');
+  expect((await keys()).answers).toEqual(['unknown']);
+  expect(await keyGaps()).toEqual([expect.stringContaining('No enrolled key decrypts')]);
+
+  here.write('shop.key', second);
+  const night = NightlyResult.parse((await good('prove --all --json')).json());
+  expect([night.outcome, night.keys?.[0]?.key]).toEqual(['warn', 'k']);
+  expect(await keys()).toMatchObject({ answers: ['yes'], atRisk: ['shop'], due: expect.arrayContaining(['L4 6']) });
+
+  // Intact shares say nothing about the backups.
+  await good('keys verify --key k --shares one');
+  expect(VerificationRecord.parse((await good('keys record last --json')).json()).doubts).toBeDefined();
+  await here.run('keys', 'verify', '--key', 'k', '--shares', 'one', '--backups');
+  await good('keys verify --key k --shares one');
+  expect(await keyGaps()).toEqual([expect.stringContaining('No enrolled key decrypts')]);
+  expect(await keyGaps('2020')).toEqual([]);
+
+  await enroll('two', second, '--rotate');
+  await good('keys verify --key k --shares two --backups');
+  expect(await keyGaps()).toEqual([]);
+  expect(NightlyResult.parse((await good('prove --all --json')).json()).keys).toBeUndefined();
 });
 
 it('treats lost shares and those of former custodians as exposed, also after a re-split', LONG, async () => {

@@ -5,7 +5,7 @@ import { quorumSentences } from '../../../../electron/engine/escrow/register/quo
 const some = (count: number): number[] => Array.from({ length: count }, (_, index) => index + 1);
 
 it.each([
-  [5, 5, 'Recovery is still possible if 2 shares are lost'],
+  [5, 5, 'The key can still be reconstructed if 2 shares are lost'],
   [4, 3, 'Only 3 are currently available because a custodian is away. There are no spare shares until they return'],
   [3, 3, 'If one is lost, recovery is impossible'],
   [4, 1, 'Too many custodians are away: 1 share is currently available'],

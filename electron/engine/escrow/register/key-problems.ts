@@ -1,0 +1,21 @@
+/** The alarms of escrowed keys, for reports outside the Keys screen. */
+import type { EscrowAlarm, EscrowKeyView } from '../../../contract/escrow-register.ts';
+import { toSentence } from '../../../contract/wording.ts';
+import { formatRegisterForDisplay } from './view-register.ts';
+
+export interface KeyProblem extends Pick<EscrowAlarm, 'kind' | 'severity'> {
+  key: string;
+  text: string;
+}
+
+export function listKeyProblems(keys: EscrowKeyView[]): KeyProblem[] {
+  return formatRegisterForDisplay({ keys, detail: '' }).keys.flatMap(({ key, alarms }) =>
+    alarms
+      // This warning only advises keeping the previous version after a rotation.
+      .filter(({ kind, severity }) => kind !== 'silent-rotation' || severity === 'bad')
+      .map(({ kind, severity, words }) => ({ key, kind, severity, text: toSentence(words) })),
+  );
+}
+
+/** Intact shares cannot clear these problems, because the backups may now use another key. */
+export const isAboutDecryption = ({ kind }: KeyProblem): boolean => kind === 'other-key' || kind === 'silent-rotation';
