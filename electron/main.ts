@@ -25,6 +25,7 @@ import { FAILURE_PAGE_URL, failurePage, RETRY_URL } from './failure-page.ts';
 import { commandLine, handOverToChosenVersion } from './installed-program.ts';
 import { servePageCalls } from './page-calls.ts';
 import { ParticipantsWindow } from './participants.ts';
+import { printOnly } from './print-only.ts';
 import { savePreferences, readPreferences } from './preferences.ts';
 import {
   restrictNavigation,
@@ -267,5 +268,7 @@ const dataDir = dataDirFromCommandLine();
 settleUserData(dataDir);
 configureChromium();
 protocol.registerSchemesAsPrivileged([{ scheme: 'app', privileges: { standard: true, secure: true } }]);
-if (!handOverToChosenVersion(dataDir) && app.requestSingleInstanceLock()) start(dataDir);
+const pageToPrint = app.commandLine.getSwitchValue('print-page');
+if (pageToPrint !== '') void printOnly(pageToPrint, app.commandLine.getSwitchValue('print-to'));
+else if (!handOverToChosenVersion(dataDir) && app.requestSingleInstanceLock()) start(dataDir);
 else app.exit(0);

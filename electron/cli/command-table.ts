@@ -164,6 +164,12 @@ export const COMMANDS: readonly CommandRow[] = [
     load: async () => (await import('./commands/credentials.ts')).credentialsCommand(),
   },
   {
+    name: 'plan',
+    group: 'Reports:',
+    summary: 'save the disaster recovery plan for printing',
+    load: async () => (await import('./commands/plan.ts')).planCommand(),
+  },
+  {
     name: 'report',
     group: 'Reports:',
     summary: 'export, sign and verify reports',

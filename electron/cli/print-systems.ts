@@ -126,6 +126,11 @@ export async function printSystem(output: Output, folder: SystemsReader, named: 
   return system.ransomware === undefined ? EXIT.good : EXIT.bad;
 }
 
+function printOutdatedPlan({ terminal, command }: Output, plan: HomeView['plan']): void {
+  if (plan?.state === 'outdated')
+    terminal.line('', terminal.paint('amber', plan.summary), 'To print a new one, run:', `  ${command(['plan'])}`);
+}
+
 function printOpenRuns({ terminal, command }: Output, open: HomeView['open_runs']): void {
   for (const { id, title } of open)
     terminal.line(`\n“${title}” is not finished. To resume, run:`, `  ${command(['resume', id])}`);
@@ -142,6 +147,7 @@ export function printSystems({ terminal, command }: Output, home: HomeView): Exi
     open_runs: open,
     last_tested: home.last_tested ?? null,
     kit: home.kit_status ?? null,
+    plan: home.plan ?? null,
   });
   const pause = describeLongPause(home, Date.now());
   const alarms = systems.flatMap(({ ransomware }) => ransomware ?? []);
@@ -161,6 +167,7 @@ export function printSystems({ terminal, command }: Output, home: HomeView): Exi
   }
   printSinglePoints(terminal, single_points);
   printKitStatus({ terminal, command }, home.kit_status);
+  printOutdatedPlan({ terminal, command }, home.plan);
   printNextSteps({ terminal, command }, systems);
   printOpenRuns({ terminal, command }, open);
   if (systems[0] !== undefined && open.length + incidents.length === 0) printFix({ terminal, command }, systems[0]);

@@ -1,13 +1,20 @@
 /** `status` for systems. It is imported on demand, because the status of a run does not need the runbook parser. */
 import type { ExitStatus } from '../contract/exit-codes.ts';
 import { readSystems } from '../engine/console/data-folder/systems-reader.ts';
+import { readPlanStatus } from '../engine/console/recovery-plan/plan-status.ts';
 import { loadHome } from '../engine/system/status/collect-home.ts';
 import { printSystem, printSystems } from './print-systems.ts';
 import type { BasicSession } from './session.ts';
 import { requireSystem } from './system-argument.ts';
 
 export async function showSystems(session: BasicSession): Promise<ExitStatus> {
-  return printSystems(session, await loadHome(session.keep(readSystems(session.folderOptions)), Date.now()));
+  const folder = session.keep(readSystems(session.folderOptions));
+  const now = Date.now();
+  const home = await folder.library.withOneListing(async () => ({
+    ...(await loadHome(folder, now)),
+    plan: await readPlanStatus(folder, now),
+  }));
+  return printSystems(session, home);
 }
 
 /** @param asRun The error from looking up the name as a run. */

@@ -28,6 +28,7 @@ import { RECORD_METHODS } from './record-methods.ts';
 import { INCIDENT_START_METHODS } from './incident-start.ts';
 import { RUN_METHODS } from './run-methods.ts';
 import { SCENARIO_METHODS } from './scenario/scenario.ts';
+import { RECOVERY_PLAN_METHODS } from './recovery-plan.ts';
 import { SYSTEM_METHODS } from './system-view.ts';
 
 const RunbookRow = z.object({
@@ -226,6 +227,7 @@ export const METHODS = {
   ...INCIDENT_START_METHODS,
   ...SCENARIO_METHODS,
   ...SYSTEM_METHODS,
+  ...RECOVERY_PLAN_METHODS,
   ...RECORD_METHODS,
 } as const;
 export type MethodName = keyof typeof METHODS;

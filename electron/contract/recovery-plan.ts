@@ -40,7 +40,7 @@ const NewPlan = z.strictObject({ organisation: z.string().optional() });
 export const RECOVERY_PLAN_METHODS = {
   'recovery-plan.view': {
     params: z.strictObject({}),
-    result: z.object({ status: PlanStatus, organisation: z.string().nullable(), systems: z.int() }),
+    result: z.object({ status: PlanStatus, organisation: z.string().nullable(), has_systems: z.boolean() }),
   },
   /** The plan only counts as printed after `recovery-plan.printed`, because the user may cancel the save dialog. */
   'recovery-plan.build': {

@@ -22,7 +22,7 @@ const NO_AUTO_REFETCH: ReadonlySet<MethodName> = new Set<MethodName>([
 /** Methods whose result contains an age, or a state that depends on one, such as expired, overdue or RPO exceeded. */
 const TIME_DEPENDENT: ReadonlySet<MethodName> = new Set<MethodName>([
   ...(['home.view', 'system.view', 'system.paper-alone', 'readiness.view'] as const),
-  ...(['drill.calendar', 'finding.plan', 'escrow.view', 'kit.view', 'contacts.view'] as const),
+  ...(['drill.calendar', 'finding.plan', 'escrow.view', 'kit.view', 'contacts.view', 'recovery-plan.view'] as const),
 ]);
 
 export function needsRefetch(method: MethodName, { event }: EngineEvent): boolean {

@@ -1,5 +1,5 @@
 // @long
-/** Adds, corrects, signs, prints and removes a user's runbook in a single window session. */
+/** Adds, corrects, signs, reads and removes a user's runbook in a single window session. */
 import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -91,15 +91,11 @@ it('never signs a text that changed after the person gave their word', async () 
   await look('unsigned');
 });
 
-it('on paper it begins with at most half a page', async () => {
+it('the runbook begins with a summary', async () => {
   await page.getByRole('button', { name: 'Restore the wiki', exact: true }).press('Enter');
   const summary = page.getByRole('region', { name: SUMMARY.title });
   expect(await summary.innerText()).toMatch(/Latest backup can be restored.*Restore \(irreversible\)\s+1–3/su);
   await look('runbook');
-  await page.emulateMedia({ media: 'print' });
-  const box = await summary.boundingBox();
-  await page.emulateMedia({ media: 'screen' });
-  expect(box === null ? Infinity : box.y + box.height).toBeLessThan(500);
 });
 
 it('the top bar is in reach again after zooming in, scrolling and zooming out', async () => {

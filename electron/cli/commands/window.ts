@@ -5,6 +5,7 @@ import {
   findWindowProblem,
   findWindowProgram,
   hasDisplay,
+  listWindowArguments,
   type WindowContext,
 } from '../../engine/console/installation/find-window.ts';
 import { toolEnvironment } from '../../engine/base/tool/environment.ts';
@@ -40,11 +41,9 @@ export function windowCommand(): CliCommand {
           hint: 'You can use the command line instead. To list the commands, run: blackstart --help',
         });
       const program = await requireWindow(session, place, {});
-      const { kind, root, node } = place.installation;
+      const { kind, node } = place.installation;
       const { NODE_OPTIONS: _options, ELECTRON_RUN_AS_NODE: _asNode, ...env } = place.env;
-      // Chromium does not support its sandbox as root, and refuses to start without --no-sandbox.
-      const asRoot = process.platform === 'linux' && process.getuid?.() === 0 ? ['--no-sandbox'] : [];
-      const args = [...asRoot, ...(kind === 'npm' ? [root] : []), `--data-dir=${session.dataDir}`, ...switches];
+      const args = [...listWindowArguments(place, session.dataDir), ...switches];
       replaceProcess(program, args, kind === 'npm' ? { ...env, BLACKSTART_CHILD_NODE: node } : env);
     });
 }

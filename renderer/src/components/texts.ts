@@ -41,7 +41,6 @@ export const FIELDS = {
 export const CONTENT = {
   bytesLeftOut: (bytes: number) =>
     `\r\n[${bytes.toLocaleString('en')} bytes omitted; open the full output to see them]\r\n`,
-  picture: (alt: string) => `[image: ${alt}]`,
   saved: 'Saved:',
 };
 

@@ -51,6 +51,12 @@ export function findWindowProgram(place: WindowContext): string | null {
   return folder === null ? null : join(folder, electronExecutable(process.platform));
 }
 
+export function listWindowArguments({ installation: { kind, root } }: WindowContext, dataDir: string): string[] {
+  // Chromium does not support its sandbox as root, and refuses to start without --no-sandbox.
+  const asRoot = process.platform === 'linux' && process.getuid?.() === 0 ? ['--no-sandbox'] : [];
+  return [...asRoot, ...(kind === 'app' ? [] : [root]), `--data-dir=${dataDir}`];
+}
+
 /** Returns null if there is no known problem. In a source checkout, `npm start` provides the window. */
 export function findWindowProblem(place: WindowContext): string | null {
   if (place.installation.kind === 'checkout') return null;

@@ -5,7 +5,7 @@ import type { PlanGap } from '../../../contract/recovery-plan.ts';
 import { formatUtcDateTime, joinWithAnd, pluralize } from '../../../contract/wording.ts';
 import { sheetHeader } from '../../base/document/sheet.ts';
 import type { PlanFacts } from './plan-facts.ts';
-import { describeKit, describeQuorum, OVERVIEW, sectionNumber, sectionOfSystem } from './shared-parts.ts';
+import { describeKit, describeQuorum, LAST_SECTION, OVERVIEW, sectionNumber, sectionOfSystem } from './shared-parts.ts';
 
 /** A longer list would push the signature off the page. */
 const MOST_NAMED = 3;
@@ -38,9 +38,10 @@ function describeOrder(facts: PlanFacts): string {
   const [first] = facts.systems;
   if (first === undefined) return 'This plan has no systems.';
   const start = `${first.title} in section ${sectionOfSystem(facts, first.id)}`;
+  const prepare = `Prepare a computer with section ${sectionNumber('prepare')}.`;
   return facts.systems.length === 1
-    ? `Follow the steps for ${start}.`
-    : `Follow the order in section ${sectionNumber('order')}, and skip what still works. It starts with ${start}.`;
+    ? `${prepare} Then follow the steps for ${start}.`
+    : `${prepare} Then follow the order in section ${sectionNumber('order')}, and skip what still works. It starts with ${start}.`;
 }
 
 function listFirstActions(facts: PlanFacts): Element[] {
@@ -62,7 +63,7 @@ function listFirstActions(facts: PlanFacts): Element[] {
 }
 
 export function renderFirstPage(facts: PlanFacts, title: string, id: string, gaps: readonly PlanGap[]): Element[] {
-  const titles = [...Object.values(OVERVIEW), ...facts.systems.map((system) => system.title)];
+  const titles = [...Object.values(OVERVIEW), ...facts.systems.map((system) => system.title), LAST_SECTION];
   const warning = `This plan has ${pluralize(gaps.length, 'known gap', 'known gaps')}.`;
   return [
     sheetHeader(

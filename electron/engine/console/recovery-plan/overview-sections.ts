@@ -2,16 +2,20 @@
 import type { Element } from 'hast';
 import { h } from 'hastscript';
 import type { PlanGap } from '../../../contract/recovery-plan.ts';
+import { SNAPSHOT_KEY } from '../../../contract/snapshot.ts';
 import type { SourceKind } from '../../../contract/system.ts';
 import { capitalize, joinWithAnd, SPELLED_OUT } from '../../../contract/wording.ts';
 import { renderTable } from '../../base/document/render-part.ts';
+import { firstSteps, lastSteps } from '../../system/stock-steps/shared-steps.ts';
 import type { PlannedPerson } from './plan-contacts.ts';
 import type { PlanFacts } from './plan-facts.ts';
+import { HOW_TO_TYPE, renderSteps } from './render-steps.ts';
 import {
   describeDataLoss,
   describeKit,
   describeRecoveryTime,
   formatObjective,
+  LAST_SECTION,
   OVERVIEW,
   renderGap,
   renderKey,
@@ -116,6 +120,25 @@ function renderKeys({ kit, keys }: PlanFacts): Element[] {
   ];
 }
 
+function renderPreparation({ systems, keys }: PlanFacts): Element[] {
+  const ids = systems.flatMap(({ secrets }) =>
+    secrets.flatMap(({ name, escrowed }) => (name === SNAPSHOT_KEY ? escrowed : [])),
+  );
+  const threshold = keys.find(({ key }) => ids.includes(key))?.versions[0]?.threshold ?? null;
+  return [
+    h('p', `Do this once, before the steps of any system. ${HOW_TO_TYPE}`),
+    ...renderSteps(firstSteps({ threshold }), sectionNumber('prepare')),
+  ];
+}
+
+export function renderLastSection({ systems }: PlanFacts): Element {
+  const number = Object.keys(OVERVIEW).length + systems.length + 1;
+  return h('section', { id: `section-${number}` }, [
+    h('h2', `${number}. ${LAST_SECTION}`),
+    ...renderSteps(lastSteps(), number),
+  ]);
+}
+
 export function renderOverview(facts: PlanFacts, gaps: readonly PlanGap[]): Element[] {
   const section = (name: keyof typeof OVERVIEW, content: Element[]): Element => {
     const number = sectionNumber(name);
@@ -128,5 +151,6 @@ export function renderOverview(facts: PlanFacts, gaps: readonly PlanGap[]): Elem
     section('order', renderOrder(facts)),
     section('keys', renderKeys(facts)),
     section('gaps', gaps.length === 0 ? [h('p', 'Blackstart knows of no gaps.')] : gaps.map(renderGap)),
+    section('prepare', renderPreparation(facts)),
   ];
 }

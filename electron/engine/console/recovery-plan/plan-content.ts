@@ -1,5 +1,6 @@
 /** Reads what the plan says until someone changes it. Measurements are not part of this, so they never outdate it. */
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
+import { describeError } from '../../../contract/errors.ts';
 import type { Keeper } from '../../../contract/paper-alone.ts';
 import { dependenciesOf, recoveryOrder } from '../../../contract/recovery-order.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
@@ -14,14 +15,16 @@ import { siteOfSystem } from '../../system/definition/site-of.ts';
 import type { FilledRunbook } from '../../system/status/filled-runbook.ts';
 import { readEscrowedKeys } from '../../system/status/read-escrowed-keys.ts';
 import { listRecoveryNeeds, type Need } from '../../system/status/recovery-needs.ts';
-import type { SystemsReader } from '../data-folder/systems-reader.ts';
+import type { StockProcedure } from '../../system/stock-steps/stock-step.ts';
+import { type StepSources, systemSteps } from '../../system/stock-steps/system-steps.ts';
+import { readSuspicions, type SuspicionSources } from '../data-folder/read-suspicions.ts';
 import { readDeviceVkey } from '../data-folder/trusted-keys.ts';
 import { fillLastingValues, listPlannedBackups, type PlannedBackup } from './plan-backups.ts';
 import { listPlannedAudiences, type PlannedAudience } from './plan-contacts.ts';
 import { listPlannedKeys, type PlannedKey } from './plan-keys.ts';
 import { type PlanKit, readPlanKit } from './plan-kit.ts';
 
-export type PlanSources = Pick<SystemsReader, 'dataDir' | 'journal' | 'library'>;
+export type PlanSources = SuspicionSources & { readonly dataDir: string };
 
 export interface PlannedSecret {
   name: string;
@@ -46,7 +49,9 @@ export interface PlannedSystem {
   backups: PlannedBackup[];
   secrets: PlannedSecret[];
   audiences: PlannedAudience[];
-  procedures: string[];
+  procedures: StockProcedure[];
+  /** Why the steps could not be generated. */
+  stepsProblem: string | null;
 }
 
 export interface PlanContent {
@@ -78,7 +83,25 @@ function toSecret({ secret: name, ways }: Need, runbooks: readonly FilledRunbook
   ];
 }
 
-function planSystem(id: string, filled: readonly FilledRunbook[], needs: readonly Need[], now: number): PlannedSystem {
+/** One system must not take down the whole plan, or the start page that checks it. */
+function planSteps(
+  sources: StepSources,
+  runbooks: readonly Runbook[],
+): Pick<PlannedSystem, 'procedures' | 'stepsProblem'> {
+  try {
+    return { procedures: systemSteps(sources, runbooks).procedures, stepsProblem: null };
+  } catch (thrown) {
+    return { procedures: [], stepsProblem: describeError(thrown) };
+  }
+}
+
+function planSystem(
+  id: string,
+  filled: readonly FilledRunbook[],
+  needs: readonly Need[],
+  sources: StepSources,
+  now: number,
+): PlannedSystem {
   const runbooks = filled.map(({ runbook }) => runbook);
   const definition = runbooks.find(({ system }) => system !== undefined)?.system?.definition;
   return {
@@ -95,7 +118,7 @@ function planSystem(id: string, filled: readonly FilledRunbook[], needs: readonl
     backups: listPlannedBackups(filled),
     secrets: needs.flatMap((need) => toSecret(need, filled)),
     audiences: listPlannedAudiences(filled, now),
-    procedures: runbooks.map(({ sha256 }) => sha256),
+    ...planSteps(sources, runbooks),
   };
 }
 
@@ -108,10 +131,10 @@ function inRecoveryOrder(systems: readonly PlannedSystem[]): PlannedSystem[] {
   return recoveryOrder(graph).flatMap((id) => systems.filter((system) => system.id === id));
 }
 
-export const listPlannedRunbooks = ({ library }: PlanSources): Runbook[] =>
+export const listPlannedRunbooks = ({ library }: Pick<PlanSources, 'library'>): Runbook[] =>
   ownRunbooksIn(library.list()).sort((a, b) => compareCodeUnits(a.front.id, b.front.id));
 
-export async function readPlanContent(folder: PlanSources, now: number): Promise<PlanContent> {
+export function readPlanContent(folder: PlanSources, now: number): PlanContent {
   const { dataDir, journal } = folder;
   const filled = listPlannedRunbooks(folder).map((runbook) => fillLastingValues(runbook, dataDir));
   // The laptop's own storage is left out, because the plan is for the day on which it is gone.
@@ -121,8 +144,15 @@ export async function readPlanContent(folder: PlanSources, now: number): Promise
     isInKeychain: () => false,
     keptOf: readWhereabouts(journal),
   });
+  const suspicions = readSuspicions(folder);
   const systems = [...Map.groupBy(filled, ({ runbook }) => runbook.front.system)].map(([id, own]) =>
-    planSystem(id, own, needs.find(({ system }) => system === id)?.needs ?? [], now),
+    planSystem(
+      id,
+      own,
+      needs.find(({ system }) => system === id)?.needs ?? [],
+      { dataDir, journal, suspicions: suspicions.get(id) },
+      now,
+    ),
   );
   const vkey = readDeviceVkey(dataDir);
   return {

@@ -36,7 +36,7 @@ export async function readPlanFacts(
   const entries = folder.library.list().filter((entry) => !isExample(entry));
   const { systems } = await loadHome(folder, now);
   return {
-    ...(await readPlanContent(folder, now)),
+    ...readPlanContent(folder, now),
     at: iso(now),
     organisation: readOrganisation(folder),
     hostname: hostname(),

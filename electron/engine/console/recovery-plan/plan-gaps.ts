@@ -149,6 +149,12 @@ function listSystemGaps(system: PlannedSystem, facts: PlanFacts): Finding[] {
         const text = `Runbook “${runbook.title}” was changed after it was signed, so its steps may not be trustworthy.`;
         return { code: 'runbook', text, fix: 'Review the change, and sign the runbook again.' };
       }),
+    ...gapIf(
+      system.stepsProblem !== null,
+      'steps',
+      `The steps of ${title} could not be generated. ${system.stepsProblem ?? ''}`,
+      'Fix the cause, then create the plan again.',
+    ),
     ...listLocationGaps(system, facts),
     ...(row === undefined ? [] : listResultGaps(system, row)),
     ...gapIf(

@@ -13,5 +13,5 @@ export async function readPlanStatus(folder: PlanSources, now: number): Promise<
     import('./plan-content.ts'),
     import('./compare-plans.ts'),
   ]);
-  return comparePlans(printed, digestPlan(await readPlanContent(folder, now)), now);
+  return comparePlans(printed, digestPlan(readPlanContent(folder, now)), now);
 }

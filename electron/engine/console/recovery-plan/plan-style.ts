@@ -8,7 +8,12 @@ const PLAN_CSS = `
 .first{font-size:13px;margin:.3rem 0;padding-left:1.4rem} .first li{margin:.35rem 0} .first li::marker{font-weight:700}
 .contents{columns:2;column-gap:2rem;list-style:none;margin:0 0 .8rem;padding:0} .contents li{break-inside:avoid;padding:1px 0} .contents a{color:inherit;text-decoration:none}
 .gap{border:1.5px solid var(--t1);border-left-width:5px;padding:.25rem .6rem;margin:.4rem 0;break-inside:avoid}
-.plan :is(code,pre){font-variant-ligatures:none;font-size:11px}
+.plan :is(code,pre){font-variant-ligatures:none;font-size:11px;overflow-wrap:anywhere} .before{margin-top:1rem;font-weight:600;break-after:avoid}
+.plan h3.procedure{font-size:16px;margin-top:1.2rem;padding-bottom:3px;border-bottom:1.5px solid var(--t1)} .plan h4{text-transform:uppercase;letter-spacing:.04em;font-size:11.5px}
+.step{margin:.7rem 0;padding-left:1.3rem;break-inside:avoid} .step h5{font-size:12.5px;margin:0 0 .15rem -1.3rem;white-space:pre-wrap;overflow-wrap:anywhere;break-after:avoid} .where{font-weight:400}
+.tick{display:inline-block;width:11px;height:11px;margin-right:calc(1.3rem - 11px);border:1.5px solid var(--t1);vertical-align:-1px}
+.step pre{background:none;border:1px solid var(--t2);border-radius:0;padding:3px 6px;margin:3px 0;break-inside:avoid} .step pre.advice{border-color:transparent;font-style:italic}
+.space{box-shadow:inset 0 -1.5px var(--t1);clip-path:inset(0 1px)} .prose :is(h1,h2,h3,h4,h5,h6){font-size:inherit;margin:.4rem 0 .1rem;border:0} .prose :is(ul,ol){margin:.2rem 0;padding-left:1.2rem}
 @media screen{.plan .system{margin-top:3.5rem}}
 `;
 

@@ -19,7 +19,11 @@ export const OVERVIEW = {
   order: 'Recovery order',
   keys: 'Recovery kit and key shares',
   gaps: 'Known gaps',
+  prepare: 'Prepare to recover without Blackstart',
 } as const;
+
+/** The section after those of the systems. */
+export const LAST_SECTION = 'Clean up';
 
 export const sectionNumber = (name: keyof typeof OVERVIEW): number => Object.keys(OVERVIEW).indexOf(name) + 1;
 

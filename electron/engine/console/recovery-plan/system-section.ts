@@ -9,6 +9,7 @@ import { secretPath } from '../../runbooks/kit/kit-layout.ts';
 import { describeAddress } from './plan-backups.ts';
 import type { PlannedSecret, PlannedSystem } from './plan-content.ts';
 import type { PlanFacts } from './plan-facts.ts';
+import { renderProcedures } from './render-steps.ts';
 import {
   describeDataLoss,
   describeKit,
@@ -16,6 +17,7 @@ import {
   formatObjective,
   renderGap,
   renderKey,
+  sectionNumber,
   sectionOfSystem,
   titleOf,
 } from './shared-parts.ts';
@@ -62,6 +64,8 @@ function renderSecrets({ id, secrets }: PlannedSystem, facts: PlanFacts): Elemen
 export function renderSystem(system: PlannedSystem, facts: PlanFacts, gaps: readonly PlanGap[]): Element {
   const number = sectionOfSystem(facts, system.id);
   const own = gaps.filter(({ systems }) => systems.includes(system.id));
+  const titles = system.procedures.map(({ title }) => `“${title}”`);
+  const choice = titles.length < 2 ? '' : ` Follow only the procedure that fits the incident: ${titles.join(' or ')}.`;
   return h('section.system', { id: `section-${number}` }, [
     h('h2', `${number}. ${system.title}`),
     renderSummary(system, facts),
@@ -70,5 +74,7 @@ export function renderSystem(system: PlannedSystem, facts: PlanFacts, gaps: read
     h('h3', 'Keys'),
     ...renderSecrets(system, facts),
     ...(own.length === 0 ? [] : [h('h3', 'Known gaps'), ...own.map(renderGap)]),
+    h('p.before', `The steps below need the shell from section ${sectionNumber('prepare')}.${choice}`),
+    ...renderProcedures(system.procedures, number),
   ]);
 }

@@ -1,15 +1,19 @@
 /** Builds the disaster recovery plan, for the command line, the window, a kit and an audit pack. */
+import { EngineError } from '../../../contract/errors.ts';
 import type { PlanGap } from '../../../contract/recovery-plan.ts';
 import type { Paper } from '../../base/document/paper.ts';
 import { signPaper } from '../../reports/signed-pages/paper.ts';
+import { writeReport } from '../../reports/run-report/write-report.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { readDataFolder } from '../data-folder/read-data-folder.ts';
 import { digestPlan } from '../recovery-plan/compare-plans.ts';
+import { saveOrganisation } from '../recovery-plan/organisation.ts';
+import { listPlannedRunbooks, type PlanSources } from '../recovery-plan/plan-content.ts';
 import { readPlanFacts } from '../recovery-plan/plan-facts.ts';
 import { listGaps } from '../recovery-plan/plan-gaps.ts';
 import type { PlanKit } from '../recovery-plan/plan-kit.ts';
 import { planPaper } from '../recovery-plan/plan-paper.ts';
-import type { PlanDigests } from '../recovery-plan/printed-plan.ts';
+import { type PlanDigests, recordPrintedPlan } from '../recovery-plan/printed-plan.ts';
 import { viewPaperAlone } from './paper-alone.ts';
 
 interface PlanOptions {
@@ -57,4 +61,41 @@ export async function signRecoveryPlan(
 ): Promise<RecoveryPlan & { html: string }> {
   const plan = await buildRecoveryPlan(folder, options);
   return { ...plan, html: signPaper(folder.journal, plan.paper) };
+}
+
+/** @throws EngineError `not-found` */
+export function requireOwnSystem(folder: Pick<PlanSources, 'library'>): void {
+  if (listPlannedRunbooks(folder).length === 0)
+    throw new EngineError(
+      'not-found',
+      'There are no systems to plan for. Built-in examples are not part of the plan.',
+      {
+        hint: 'Add a system first. To see how, run: blackstart status',
+      },
+    );
+}
+
+/** @param organisation Is remembered for later plans. */
+export async function signPlanForPrinting(
+  folder: DataFolder,
+  organisation: string | undefined,
+): Promise<RecoveryPlan & { html: string }> {
+  requireOwnSystem(folder);
+  if (organisation !== undefined) saveOrganisation(folder, organisation);
+  return signRecoveryPlan(folder);
+}
+
+interface SaveRequest {
+  path: string;
+  organisation?: string | undefined;
+  /** Converts the page to the file's format. */
+  convert?(html: string): Promise<string | Uint8Array>;
+}
+
+/** Records the plan as printed only after its file is written, so that a failure never hides an outdated copy. */
+export async function savePlanForPrinting(folder: DataFolder, request: SaveRequest): Promise<RecoveryPlan> {
+  const plan = await signPlanForPrinting(folder, request.organisation);
+  writeReport(request.path, (await request.convert?.(plan.html)) ?? plan.html);
+  recordPrintedPlan(folder.journal, plan.digests);
+  return plan;
 }

@@ -38,6 +38,8 @@ import { proveHandlers } from './prove-handlers.ts';
 import { timerHandlers } from './timer-handlers.ts';
 import { keepSecret, readinessHandlers } from './readiness-handlers.ts';
 import { recordHandlers } from './record-handlers.ts';
+import { recoveryPlanHandlers } from './recovery-plan-handlers.ts';
+import { readPlanStatus } from '../recovery-plan/plan-status.ts';
 import { refreshHandlers } from './refresh-handlers.ts';
 import { peopleHandlers, runHandlers } from './run-handlers.ts';
 import { createPageRunView } from './resume-run.ts';
@@ -202,6 +204,7 @@ export class ConsoleEngine implements PageEngine {
       ...runHandlers(folders, runbookDirs),
       ...demoHandlers(folders),
       ...scenarioHandlers(real),
+      ...recoveryPlanHandlers(real, changedHome),
       ...refreshHandlers(real, this.#publisher, this.#closing.signal),
       ...peopleHandlers(folders, changedHome),
       ...this.#escrow.handlers,
@@ -336,10 +339,11 @@ export class ConsoleEngine implements PageEngine {
     return library.withOneListing(async () => {
       const all = library.list();
       const examples = all.filter(isExample).flatMap(({ runbook }) => runbook ?? []);
-      return createHomeView({
+      const home = createHomeView({
         ...(await this.#homeFacts(withoutHiddenExamples(dataDir, all))),
         examples: { hidden: areExamplesHidden(dataDir), runbooks: examples },
       });
+      return { ...home, plan: await readPlanStatus(this.#folders.real, this.#options.clock.now()) };
     });
   }
 

@@ -12,7 +12,7 @@ import { errorCode } from '../../base/platform/attempt.ts';
 const CANNOT_REPLACE = ['EACCES', 'EPERM', 'EROFS', 'EBUSY', 'EINVAL', 'ENOTSUP'];
 
 /** @throws EngineError `disk` if the file cannot be written. */
-export function writeReport(file: string, content: string): void {
+export function writeReport(file: string, content: string | Uint8Array): void {
   try {
     if (!tryReplace(file, content)) writeFileSync(file, content, { flush: isFile(file) });
   } catch (cause) {
@@ -26,7 +26,7 @@ export function writeReport(file: string, content: string): void {
 /**
  * Returns false if the file must be written in place, which includes symlinks, pipes and devices such as `/dev/stdout`.
  */
-function tryReplace(file: string, content: string): boolean {
+function tryReplace(file: string, content: string | Uint8Array): boolean {
   const old = lstatSync(file, { throwIfNoEntry: false });
   if (old?.isFile() === false) return false;
   try {

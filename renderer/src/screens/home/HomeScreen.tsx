@@ -109,6 +109,7 @@ export function HomeScreen({ home: view }: ScreenProps<'home'>) {
       )}
       <ErrorMessage error={openDropped.error} />
       <InvalidRunbooks count={view.invalid_runbooks} />
+      {isCalm && <OutdatedPlan plan={view.plan} />}
       {otherRuns.length > 0 && <OpenRuns runs={otherRuns} />}
       {below && <ActivityLine />}
       {systems.length > 0 && <Systems label={SYSTEMS.label} systems={systems} />}
@@ -130,6 +131,17 @@ function InvalidRunbooks({ count = 0 }: { count: number | undefined }) {
       {HOME.invalid(count)}{' '}
       <ScreenLink className="link" to={{ screen: 'runbooks' }}>
         {HOME.viewErrors}
+      </ScreenLink>
+    </Notice>
+  );
+}
+
+function OutdatedPlan({ plan }: { plan: HomeView['plan'] }) {
+  return plan?.state !== 'outdated' ? null : (
+    <Notice tone="amber">
+      {plan.summary}{' '}
+      <ScreenLink className="link" to={{ screen: 'reports' }}>
+        {HOME.printPlan}
       </ScreenLink>
     </Notice>
   );

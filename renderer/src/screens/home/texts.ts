@@ -25,6 +25,7 @@ export const HOME = {
   allRunbooks: 'All runbooks',
   invalid: (count: number) => `${pluralize(count, 'runbook has', 'runbooks have')} errors and cannot be run.`,
   viewErrors: 'View errors',
+  printPlan: 'Print a new plan',
 };
 
 const named = (system: string): string => systemName(system);

@@ -1,6 +1,5 @@
 /** Shows a runbook's steps, prerequisites and lint results. */
 import type { ScreenProps } from '../../app/route.ts';
-import { Printer } from 'lucide-react';
 import { Fragment, useState, type ReactNode } from 'react';
 import type { MethodResult } from '../../../../electron/contract/methods.ts';
 import type { Runbook, Step } from '../../../../electron/contract/runbook.ts';
@@ -27,7 +26,7 @@ function goTo(id: string): void {
 
 function Contents({ runbook, numbers }: { runbook: Runbook; numbers: ReadonlyMap<string, number> }) {
   return (
-    <nav className="toc no-print" aria-label={RUNBOOK.steps}>
+    <nav className="toc" aria-label={RUNBOOK.steps}>
       {runbook.phases
         .filter((phase) => phase.steps.length > 0)
         .map((phase) => (
@@ -52,7 +51,7 @@ function Parts({ runbook: { parts = [], part_of } }: { runbook: Runbook }) {
   const others = part_of === undefined ? parts : [{ id: part_of, title: RUNBOOK.whole }];
   if (others.length === 0) return null;
   return (
-    <nav className="runbook-parts no-print" aria-label={RUNBOOK.parts}>
+    <nav className="runbook-parts" aria-label={RUNBOOK.parts}>
       {part_of === undefined && <span className="t2">{RUNBOOK.parts}:</span>}
       {others.map(({ id, title }) => (
         <Button key={id} to={{ screen: 'runbook', id }}>
@@ -136,10 +135,6 @@ function Reading({
     <Page>
       <Breadcrumbs via={runbook.front} current={RUNBOOK.title} />
       <PageHead title={runbook.front.title}>
-        <Button onPress={() => window.print()}>
-          <Printer size={16} strokeWidth={1.75} aria-hidden="true" />
-          {RUNBOOK.print}
-        </Button>
         <Button letter="E" onPress={edit}>
           {RUNBOOKS.edit}
         </Button>

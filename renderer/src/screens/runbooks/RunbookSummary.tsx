@@ -22,7 +22,7 @@ export function RunbookSummary({ runbook, called }: { runbook: Runbook; called: 
     [SUMMARY.values]: values.join('; '),
     [SUMMARY.people]: people.join(', '),
   }).flatMap(([name, text]): [string, string][] => (text === '' ? [] : [[name, text]]));
-  const alsoPrint = called.filter(({ path }) => path !== runbook.path).map(({ front }) => front.title);
+  const others = called.filter(({ path }) => path !== runbook.path).map(({ front }) => front.title);
   return (
     <section className="card in-short" aria-label={SUMMARY.title}>
       <div>
@@ -51,7 +51,7 @@ export function RunbookSummary({ runbook, called }: { runbook: Runbook; called: 
               </tr>
             ))}
           </Table>
-          {alsoPrint.length > 0 && <p className="t2">{SUMMARY.calls(alsoPrint)}</p>}
+          {others.length > 0 && <p className="t2">{SUMMARY.calls(others)}</p>}
           {missingCalls.map((id) => (
             <p key={id} className="tx c-red">
               {SUMMARY.missingCall(id)}

@@ -1,4 +1,4 @@
-/** Renders one runbook step for screen and print. */
+/** Renders one runbook step. */
 import { Pairs } from '../../components/SideSection.tsx';
 import type { Probe } from '../../../../electron/contract/check.ts';
 import { describeAssertion } from '../../../../electron/contract/describe-assertion.ts';

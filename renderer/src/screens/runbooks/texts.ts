@@ -1,4 +1,4 @@
-/** UI strings for the Runbooks screen and for the on-screen and printed runbook. */
+/** UI strings for the Runbooks screen and for a single runbook. */
 import type { AddedRunbooks } from '../../../../electron/contract/added-runbooks.ts';
 import type { KitChanges } from '../../../../electron/contract/kit.ts';
 import { durationSeconds } from '../../../../electron/contract/scalars.ts';
@@ -103,8 +103,7 @@ export const RUNBOOK = {
   title: 'Runbook',
   loading: 'Loading…',
   all: 'All runbooks',
-  print: 'Print',
-  parts: 'View, print or run a single part',
+  parts: 'View or run a single part',
   whole: 'Open full runbook',
   lint: 'Run linter',
   steps: 'Steps',
@@ -133,7 +132,7 @@ export const SUMMARY = {
   lines: 'Stages',
   columns: ['Stage', 'Description', 'Steps', { numeric: 'Planned' }],
   noReturn: 'irreversible',
-  calls: (titles: readonly string[]) => `Also print: ${titles.join('; ')}.`,
+  calls: (titles: readonly string[]) => `Also runs: ${titles.join('; ')}.`,
   missingCall: (id: string) => `This summary is incomplete: the called runbook ${id} was not found.`,
   approves: 'Approvers',
   nobody: 'No steps require approval.',

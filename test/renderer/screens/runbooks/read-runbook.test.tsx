@@ -7,7 +7,7 @@ import { RunbookDocument } from '../../../../renderer/src/screens/runbooks/Runbo
 
 const ROOT = join(import.meta.dirname, '..', '..', '..', '..');
 
-/** Returns the visible text of a runbook, on screen and in print, as a single line. */
+/** Returns the visible text of a runbook as a single line. */
 function readAloud(file: string, folder = join(ROOT, 'runbooks', 'ampora')): string {
   const runbook = loadRunbook(join(folder, file));
   const numbers = new Map(runbook.steps.map((step, index) => [step.id, index + 1]));

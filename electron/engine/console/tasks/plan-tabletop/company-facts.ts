@@ -22,6 +22,7 @@ import { valuesFor } from '../../data-folder/run-readiness-checks.ts';
 import { listSystemBackups, type PlacedSystemBackup } from '../../data-folder/system-backups.ts';
 import { isEmulatedRun } from '../../drill/due-drills.ts';
 import { loadHome } from '../../../system/status/collect-home.ts';
+import { readOrganisation } from '../../recovery-plan/organisation.ts';
 import { findOnlyPerson, type RecordedTask } from './only-person.ts';
 import { readPreparation } from '../../../recovery/tabletop/scenario/preparation.ts';
 import { movesDueDate } from '../../../../contract/tabletop/result.ts';
@@ -62,6 +63,7 @@ export async function readCompany(options: DataFolderOptions, more: GivenFacts =
       ...only,
       ...describeKey(keys, backups),
       ...(main === undefined ? {} : describeSystem(main, backups, options)),
+      organisation: readOrganisation(folder) ?? undefined,
       administrator: only.only_person,
       open_items: describeOpenItems(folder, examples),
       ...given,
