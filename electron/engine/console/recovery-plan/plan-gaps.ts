@@ -66,7 +66,7 @@ function listKeyGaps({ keys, keyViews, keyWarnings, systems }: PlanFacts): PlanG
         lacks,
         'key',
         `${title}: the custodian or the location of a share is not recorded.`,
-        'Record them on the Keys screen, or with: blackstart keys custody',
+        'Record them on the Keys screen, or with: blackstart keys custodian set',
       ),
     ].map((gap) => ({ ...gap, systems: usersOf(key) }));
   });

@@ -1,0 +1,182 @@
+/** Tests the recovery plan on the command line: its content, and when its printed copy is out of date. */
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { join } from 'node:path';
+import { fromHtml } from 'hast-util-from-html';
+import type { Nodes } from 'hast';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { z } from 'zod';
+import { PlanGap, PlanStatus } from '../../electron/contract/recovery-plan.ts';
+import { DAY_MS } from '../../electron/contract/wording.ts';
+import { readPlanStatus } from '../../electron/engine/console/recovery-plan/plan-status.ts';
+import { signRecoveryPlan } from '../../electron/engine/console/tasks/recovery-plan.ts';
+import { keyFingerprint } from '../../electron/engine/record/journal/hash-to-words.ts';
+import { recordNightlyRehearsal } from '../../electron/engine/system/status/rehearsals.ts';
+import { commandFolder, errorOf } from '../support/command-folder.ts';
+import { addCompany, linkSystem, PLANTED, runWell, SHOP_TITLE } from '../support/planned-company.ts';
+import { REBUILT } from '../support/system-row.ts';
+import { openFolder } from '../support/till.ts';
+
+const cli = commandFolder();
+const Saved = z.object({ path: z.string(), id: z.string(), systems: z.array(z.string()), gaps: z.array(PlanGap) });
+const SNAPSHOT_SHARE = ['--key', 'snapshots', '--share', '1', '--by', 'Kim Lee'];
+
+function textOf(node: Nodes): string {
+  if (node.type === 'text') return node.value;
+  if (!('children' in node) || (node.type === 'element' && node.tagName === 'style')) return '';
+  const isInline = node.type === 'element' && ['b', 'span', 'code', 'strong', 'a'].includes(node.tagName);
+  return node.children.map(textOf).join('') + (isInline ? '' : '\n');
+}
+
+async function print(...args: string[]) {
+  const saved = Saved.parse(JSON.parse(await runWell(cli, 'plan', '-o', 'plan.html', '--json', ...args)));
+  const html = readFileSync(saved.path, 'utf8');
+  return { ...saved, html, text: textOf(fromHtml(html)) };
+}
+
+async function check() {
+  const result = await cli.run('plan', '--check', '--json');
+  const status = PlanStatus.parse(result.json());
+  expect(result.status).toBe(status.state === 'current' ? 0 : 1);
+  return status;
+}
+
+async function edit(file: string, from: string, to: string): Promise<void> {
+  const path = join(cli.folder, file);
+  const text = readFileSync(path, 'utf8');
+  expect(text).toContain(from);
+  writeFileSync(path, text.replace(from, to));
+  await linkSystem(cli, file.split('/')[0] ?? '');
+}
+
+beforeAll(() => addCompany(cli), 60_000);
+afterAll(() => cli.remove());
+
+it('has nothing to plan for the built-in examples', async () => {
+  const fresh = commandFolder();
+  onTestFinished(() => fresh.remove());
+  await runWell(fresh, 'examples', 'show');
+  expect(errorOf(await fresh.run('plan', '--json')).code).toBe('not-found');
+});
+
+it('does not count a failure, or a plan for a kit, as printed', async () => {
+  for (const [status, ...args] of [
+    [2, '-o', 'plan.docx'],
+    [2, '--organisation', 'Two\nlines'],
+    [2, '--check', '-o', 'plan.html'],
+    [7, '-o', 'missing/plan.html'],
+    [3, '-o', 'plan.pdf'],
+  ] as const)
+    expect((await cli.run('plan', ...args)).status, args.join(' ')).toBe(status);
+  expect(existsSync(join(cli.folder, 'plan.pdf'))).toBe(false);
+  const folder = openFolder(cli);
+  const kit = { number: 7, signed_at: '2026-11-02T10:00:00.000Z', place: 'The safe in room 2' };
+  const { html, gaps } = await signRecoveryPlan(folder, { kit });
+  await folder.close();
+  expect(html).toContain('Use kit 7 of 2026-11-02, or a later one. Location: The safe in room 2.');
+  expect(gaps.filter(({ code }) => code === 'kit')).toEqual([]);
+  expect((await check()).state).toBe('never-printed');
+});
+
+describe('the plan', () => {
+  let plan: Awaited<ReturnType<typeof print>>;
+  beforeAll(async () => {
+    plan = await print('--organisation', 'Åcme & Söhne');
+  });
+
+  it('is signed, and shows the key fingerprint', async () => {
+    await runWell(cli, 'report', 'verify', 'plan.html');
+    cli.write('changed.html', plan.html.replace('960201', '960202'));
+    expect((await cli.run('report', 'verify', 'changed.html')).status).toBe(1);
+    expect(plan.text).toContain(keyFingerprint(readFileSync(join(cli.data, 'keys/device.vkey'), 'utf8').trim()));
+  });
+
+  it('puts a dependency first, although its RTO is longer', () => {
+    expect(plan.systems).toEqual(['login', 'shop', 'wiki']);
+  });
+
+  it('has the real values, and keeps people’s text as text', () => {
+    for (const text of [
+      'Disaster recovery plan: Åcme & Söhne',
+      `9. ${SHOP_TITLE}`,
+      'Nina Berg (+44 1632 960201)',
+      'ليلى حداد, Hosting <i>& Co</i>',
+      's3://acme-backups/shop/uploads-*.tar.gz.age, endpoint https://s3.example.com',
+      'sftp://wiki@nas.example.com/wiki',
+      'Open the start page. <script>alert(1)</script>',
+    ])
+      expect(plan.text).toContain(text);
+    expect(plan.html).not.toMatch(/<script|<i>&/u);
+    expect(plan.html.match(/<\/style>/gu)).toHaveLength(1);
+  });
+
+  it('has no placeholder, secret, generated SQL or file of the laptop', () => {
+    // A command is checked as the shell reads it, without its line continuations.
+    const text = plan.text.replace(/'\\\n'|\\\n/gu, '');
+    expect(text.match(/.*(?:\{\{(?!\s*(?:\.|json|range|end|index))|‹|\bTODO\b|<[a-z_-]+>(?!alert|"|&)).*/gu)).toBeNull();
+    expect(text.match(/.*(?:\bDO \$|\\gexec|\bpg_catalog\b|\binformation_schema\b).*/giu)).toBeNull();
+    for (const absent of [...Object.values(PLANTED), cli.folder, `${homedir()}/`, 'system.yaml', 'contacts.yaml'])
+      expect(text.split('\n').filter((line) => line.includes(absent))).toEqual([]);
+  });
+
+  it('states what is unknown or missing, with a fix', () => {
+    expect(plan.text).toMatch(/Not measured\n24 h\nUnknown: no verified backup/u);
+    expect(plan.text).not.toContain('Within the R');
+    expect(plan.text).toContain('On this laptop, and lost with it');
+    expect(plan.gaps).toEqual(
+      expect.arrayContaining([
+        expect.objectContaining({ code: 'kit', systems: [] }),
+        expect.objectContaining({ code: 'single-point', text: expect.stringContaining('secret backup_key') }),
+        expect.objectContaining({ systems: ['wiki'], text: expect.stringContaining('backup pages') }),
+        expect.objectContaining({ code: 'key', text: expect.stringContaining('snapshot key of Login') }),
+        expect.objectContaining({ code: 'not-rehearsed', systems: ['shop'] }),
+        expect.objectContaining({ code: 'contacts', systems: ['login'] }),
+      ]),
+    );
+    for (const { text, fix } of plan.gaps) expect(plan.text).toContain(`Gap: ${text}\nFix: ${fix}`);
+  });
+});
+
+describe('the printed copy', () => {
+  it('stays current after a newer backup and a nightly rehearsal, but not for more than a year', async () => {
+    const before = await print();
+    cli.write('wiki/backups/wiki-2026-10-02.tar', 'A newer backup.');
+    const folder = openFolder(cli);
+    recordNightlyRehearsal(folder.journal, { system: 'shop', outcome: 'pass', coverage: REBUILT, seconds: 4000 });
+    const later = async (days: number) => (await readPlanStatus(folder, Date.now() + days * DAY_MS)).changes;
+    expect([await later(364), await later(366)]).toEqual([[], [{ topic: 'age', system: null }]]);
+    await folder.close();
+    expect(await check()).toMatchObject({ state: 'current', id: before.id });
+    expect(await runWell(cli, 'status')).not.toContain('recovery plan');
+    const after = await print();
+    expect(after.id).toBe(before.id);
+    expect(after.text).toContain('Åcme & Söhne');
+    expect(after.text).toContain('full rehearsal on this laptop. Exceeds the RTO.');
+  });
+
+  it('names what has changed, also in the status', async () => {
+    await edit('wiki/wiki.runbook.md', '@nas.example.com', '@vault.example.com');
+    await edit('shop/contacts.yaml', '960201', '960999');
+    const { summary } = await check();
+    expect(summary).toMatch(/is out of date\. The backups of Wiki and the contacts changed\.$/u);
+    expect(await runWell(cli, 'status')).toContain(summary);
+  });
+
+  it.each([
+    ['steps', () => edit('wiki/wiki.runbook.md', '/srv/wiki', '/srv/pages')],
+    ['objectives', () => edit('login/system.yaml', 'rpo: 24h', 'rpo: 12h')],
+    ['order', () => edit('shop/system.yaml', 'login', 'wiki')],
+    ['secrets', () => runWell(cli, 'keys', 'enroll', '--key', 'snapshots', '--scheme', 'ssss', '--threshold', '2', '--shares', '3')],
+    ['keys', () => runWell(cli, 'keys', 'custodian', 'set', ...SNAPSHOT_SHARE, '--name', 'Ολυμπία', '--location', 'Bank')],
+    ['keys', () => runWell(cli, 'keys', 'mark-lost', ...SNAPSHOT_SHARE, '--reason', 'Moved house')],
+    ['removed', async () => rmSync(join(cli.folder, 'wiki/wiki.runbook.md'))],
+  ])('is out of date after a change of topic %s', async (topic, change) => {
+    await print();
+    await change();
+    expect((await check()).changes.map((one) => one.topic)).toContain(topic);
+  });
+
+  it('then says whose share must not be used', async () => {
+    expect((await print()).text).toMatch(/any 2 of 3 shares\.\nShare\nCustodian\nLocation\s+Share 1\nΟλυμπία\nDo not use: lost/u);
+  });
+});
