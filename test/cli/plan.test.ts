@@ -113,7 +113,9 @@ describe('the plan', () => {
   it('has no placeholder, secret, generated SQL or file of the laptop', () => {
     // A command is checked as the shell reads it, without its line continuations.
     const text = plan.text.replace(/'\\\n'|\\\n/gu, '');
-    expect(text.match(/.*(?:\{\{(?!\s*(?:\.|json|range|end|index))|‹|\bTODO\b|<[a-z_-]+>(?!alert|"|&)).*/gu)).toBeNull();
+    expect(
+      text.match(/.*(?:\{\{(?!\s*(?:\.|json|range|end|index))|‹|\bTODO\b|<[a-z_-]+>(?!alert|"|&)).*/gu),
+    ).toBeNull();
     expect(text.match(/.*(?:\bDO \$|\\gexec|\bpg_catalog\b|\binformation_schema\b).*/giu)).toBeNull();
     for (const absent of [...Object.values(PLANTED), cli.folder, `${homedir()}/`, 'system.yaml', 'contacts.yaml'])
       expect(text.split('\n').filter((line) => line.includes(absent))).toEqual([]);
@@ -166,8 +168,15 @@ describe('the printed copy', () => {
     ['steps', () => edit('wiki/wiki.runbook.md', '/srv/wiki', '/srv/pages')],
     ['objectives', () => edit('login/system.yaml', 'rpo: 24h', 'rpo: 12h')],
     ['order', () => edit('shop/system.yaml', 'login', 'wiki')],
-    ['secrets', () => runWell(cli, 'keys', 'enroll', '--key', 'snapshots', '--scheme', 'ssss', '--threshold', '2', '--shares', '3')],
-    ['keys', () => runWell(cli, 'keys', 'custodian', 'set', ...SNAPSHOT_SHARE, '--name', 'Ολυμπία', '--location', 'Bank')],
+    [
+      'secrets',
+      () =>
+        runWell(cli, 'keys', 'enroll', '--key', 'snapshots', '--scheme', 'ssss', '--threshold', '2', '--shares', '3'),
+    ],
+    [
+      'keys',
+      () => runWell(cli, 'keys', 'custodian', 'set', ...SNAPSHOT_SHARE, '--name', 'Ολυμπία', '--location', 'Bank'),
+    ],
     ['keys', () => runWell(cli, 'keys', 'mark-lost', ...SNAPSHOT_SHARE, '--reason', 'Moved house')],
     ['removed', async () => rmSync(join(cli.folder, 'wiki/wiki.runbook.md'))],
   ])('is out of date after a change of topic %s', async (topic, change) => {
@@ -177,6 +186,8 @@ describe('the printed copy', () => {
   });
 
   it('then says whose share must not be used', async () => {
-    expect((await print()).text).toMatch(/any 2 of 3 shares\.\nShare\nCustodian\nLocation\s+Share 1\nΟλυμπία\nDo not use: lost/u);
+    expect((await print()).text).toMatch(
+      /any 2 of 3 shares\.\nShare\nCustodian\nLocation\s+Share 1\nΟλυμπία\nDo not use: lost/u,
+    );
   });
 });

@@ -18,7 +18,9 @@ const cli = commandFolder({ ELECTRON_OVERRIDE_DIST_PATH: (await ensureElectron()
 const pictures = join(ROOT, 'screenshots', 'recovery-plan');
 
 const pagesOf = (name: string): string[] =>
-  execFileSync('pdftotext', ['-layout', join(cli.folder, name), '-'], { encoding: 'utf8' }).split('\f').slice(0, -1);
+  execFileSync('pdftotext', ['-layout', join(cli.folder, name), '-'], { encoding: 'utf8' })
+    .split('\f')
+    .slice(0, -1);
 
 beforeAll(async () => {
   await addCompany(cli);
@@ -40,7 +42,9 @@ it('the command line prints numbered pages, with each system on a new one', asyn
   for (const [index, page] of pages.entries()) expect(page).toContain(`Page ${index + 1} of ${pages.length}`);
   // The running header precedes the heading.
   for (const heading of ['8. Login', '10. Wiki'])
-    expect(pages.filter((page) => page.replace(/\s+/gu, ' ').trim().startsWith(`${heading} ${heading}`))).toHaveLength(1);
+    expect(pages.filter((page) => page.replace(/\s+/gu, ' ').trim().startsWith(`${heading} ${heading}`))).toHaveLength(
+      1,
+    );
   // A line that the layout wrapped would end without the shell's continuation.
   expect(pages.join('')).not.toMatch(/^\s*\\$/mu);
 });

@@ -53,7 +53,9 @@ async function writeSystem(
   backup: (kind: string) => NonNullable<SystemFile['backups']>[string],
 ): Promise<void> {
   const { deployment } = reading;
-  const restores = deployment.data.flatMap(({ id, kind, files_of }) => (files_of === null ? { backup: kind, item: id } : []));
+  const restores = deployment.data.flatMap(({ id, kind, files_of }) =>
+    files_of === null ? { backup: kind, item: id } : [],
+  );
   const backups = Object.fromEntries(restores.map((one) => [one.backup, backup(one.backup)]));
   mkdirSync(join(cli.folder, fields.system));
   for (const [name, text] of Object.entries(rebuildFiles(deployment, { ...fields, backups }, restores)))
@@ -102,7 +104,7 @@ async function addLogin(cli: CommandFolder): Promise<void> {
 function addWiki(cli: CommandFolder): void {
   mkdirSync(join(cli.folder, 'wiki', 'backups'), { recursive: true });
   cli.write('wiki/backups/wiki-2026-10-01.tar', 'Only the name of this backup is read.');
-  const check = (yaml: string): string => `\n\`\`\`yaml check\n{ kind: backup, level: restored, ${yaml} }\n\`\`\`\n`;
+  const check = (yaml: string): string => `\n\`\`\`yaml check\n{ kind: backup, title: Backup, severity: blocker, expires: 90d, level: restored, ${yaml} }\n\`\`\`\n`;
   cli.write(
     'wiki/wiki.runbook.md',
     wikiRunbook(
@@ -112,7 +114,7 @@ function addWiki(cli: CommandFolder): void {
         check(`id: mirror, at: 'sftp://wiki:${PLANTED.urlPassword}@nas.example.com/wiki'`),
         '\n## Restore\n',
         wikiStep('unpack', `kind: run\nrun: [tar, -xf, '{{archive}}', -C, /srv/wiki]`),
-        wikiStep('look', 'kind: manual').replace('Prose.', 'Open **the start page**. <script>alert(1)</script>'),
+        wikiStep('look', 'kind: manual\nconfirm: The start page opens.').replace('Prose.', 'Open **the start page**. <script>alert(1)</script>'),
       ].join(''),
       `params:\n  archive: { type: file, glob: '{{runbook_dir}}/backups/wiki-*.tar', pick: newest }\n`,
     ),

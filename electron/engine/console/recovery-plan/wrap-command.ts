@@ -69,7 +69,7 @@ function scan(open: Context[], ahead: string): number {
 function listBreaks(characters: readonly string[]): Break[] {
   const breaks: Break[] = [];
   const open: Context[] = [];
-  for (let at = 0; at < characters.length; ) {
+  for (let at = 0; at < characters.length;) {
     const [context, ahead] = [open.at(-1) ?? 'plain', characters.slice(at, at + LOOK_AHEAD).join('')];
     if (UNTRACKED[context].test(ahead)) break;
     const rank = at === 0 ? null : rankOf(context, characters[at - 1] ?? '', ahead);
@@ -103,7 +103,8 @@ export function wrapCommand(command: string, columns: number): string[] {
     const scoreOf = ({ at, rank }: Break): number =>
       rank === RANK.operator && widthTo(at) < columns / 3 ? RANK.word : rank;
     const best = fitting.toSorted((a, b) => scoreOf(b) - scoreOf(a) || b.at - a.at)[0];
-    if (best === undefined) break;
+    // A word is only split if it fills the line.
+    if (best === undefined || (best.rank === RANK.anywhere && widthTo(best.at) < columns / 2)) break;
     const isSpace = best.rank >= RANK.word;
     const quote = best.context === 'single' ? "'" : '';
     lines.push(`${prefix}${characters.slice(start, best.at).join('')}${isSpace ? ' ' : quote}\\`);

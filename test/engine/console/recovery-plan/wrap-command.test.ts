@@ -4,20 +4,25 @@ import { expect, it } from 'vitest';
 import { wrapCommand } from '../../../../electron/engine/console/recovery-plan/wrap-command.ts';
 
 const text = (...units: string[]) =>
-  fc.array(fc.constantFrom('abc', 'Straße', '東京', '/', ',', '-', ...units), { minLength: 1, maxLength: 12 }).map((parts) => parts.join(''));
+  fc
+    .array(fc.constantFrom('abc', 'Straße', '東京', '/', ',', '-', ...units), { minLength: 1, maxLength: 12 })
+    .map((parts) => parts.join(''));
 const single = text(' ', '  ', '"', '\\', '$V', ' #', '(', ')', '`').map((inner) => `'${inner}'`);
 const substitution = single.map((inner) => `$(printf %s ${inner})`);
 const double = fc
   .array(fc.oneof(text(' ', '  ', "'", '\\"', '\\\\', '${V}', '${U:-a b}', ')'), substitution), { maxLength: 3 })
   .map((parts) => `"${parts.join('')}"`);
-const word = fc.array(fc.oneof(text('\\ ', "\\'", '${V}'), single, double), { minLength: 1, maxLength: 3 }).map((parts) => parts.join(''));
+const word = fc
+  .array(fc.oneof(text('\\ ', "\\'", '${V}'), single, double), { minLength: 1, maxLength: 3 })
+  .map((parts) => parts.join(''));
 
 it('a wrapped command means the same to the shell', () => {
   const commands = fc
     .sample(fc.array(word, { minLength: 1, maxLength: 5 }), 300)
     .map((words) => `printf '[%s]' ${words.join(' ')} && echo`);
   const wrapped = commands.flatMap((command, index) => wrapCommand(command, 20 + (index % 40)));
-  const run = (lines: string[]) => execFileSync('sh', { input: ['V=value', ...lines, ''].join('\n'), encoding: 'utf8' });
+  const run = (lines: string[]) =>
+    execFileSync('sh', { input: ['V=value', ...lines, ''].join('\n'), encoding: 'utf8' });
   expect(wrapped.length).toBeGreaterThan(2 * commands.length);
   expect(run(wrapped).split('\n')).toEqual(run(commands).split('\n'));
 });
