@@ -88,9 +88,8 @@ export const HomeView = z.object({
   setup: z.object({
     people: z.array(z.string()),
     has_proven_backup: z.boolean().optional(),
-    /** Absent if no system has an encrypted backup or a snapshot. */
-    has_key_shares: z.boolean().optional(),
-    has_kit: z.boolean().optional(),
+    /** The escrowed key that opens the kit, and why its shares may not. Absent if it is not on paper. */
+    kit_key: z.object({ key: z.string(), doubt: z.string().nullable() }).optional(),
   }),
   kit_status: KitStatus.optional(),
   systems: z.array(SystemRow), // the user's own systems, without the examples

@@ -9,7 +9,8 @@ import { AudienceContacts, ContactBook, OutgoingMessage } from './comms.ts';
 import { CredentialName, CredentialStore, CredentialsView, DeviceKeyView } from './credentials.ts';
 import { DrillCalendar } from './drill.ts';
 import { EscrowView } from './escrow-register.ts';
-import { KitOverview, InstalledKit, KitImportPlan, KitImportProgress } from './kit.ts';
+import { KitImportProgress } from './kit.ts';
+import { KIT_METHODS } from './kit-methods.ts';
 import { OutageView } from './outage.ts';
 import { Person } from './record.ts';
 import { ReplicationProgress } from './replication.ts';
@@ -121,28 +122,6 @@ export const METHODS = {
   'readiness.secrets': { params: id, result: held },
   /** Forgets one secret, or all secrets of this runbook. */
   'readiness.forget': { params: z.strictObject({ id: z.string(), secret: z.string().optional() }), result: held },
-  'kit.view': { params: none, result: KitOverview },
-  /**
-   * Reads a kit's signed manifest and previews the import without changing anything. `trust` is a verifier key that the
-   * user trusts.
-   */
-  'kit.look': { params: z.strictObject({ folder: z.string(), trust: z.string().optional() }), result: KitImportPlan },
-  /**
-   * Resolves when the kit is installed. Progress arrives as events. `older` is the reason for downgrading to an older
-   * kit.
-   */
-  'kit.import': {
-    params: z.strictObject({
-      folder: z.string(),
-      by: z.string(),
-      trust: z.string().optional(),
-      older: z.string().optional(),
-    }),
-    result: InstalledKit,
-  },
-  /** Signs a folder as a kit with the device key and assigns it the next kit number. */
-  'kit.sign': { params: z.strictObject({ folder: z.string(), by: z.string().trim().min(1) }), result: none },
-  'kit.cancel': { params: none, result: none },
   'outage.view': { params: none, result: OutageView },
   /** Replaces the full set of services that are down. An empty list marks everything as up. */
   'outage.mark': { params: z.strictObject({ dead: z.array(z.string()), by: z.string() }), result: OutageView },
@@ -221,6 +200,7 @@ export const METHODS = {
   ...DEMO_METHODS,
   ...ESCROW_METHODS,
   ...SHEET_METHODS,
+  ...KIT_METHODS,
   ...PROVE_METHODS,
   ...ADD_SYSTEM_METHODS,
   ...RUN_METHODS,

@@ -6,7 +6,7 @@ import { none } from './method-shapes.ts';
 
 const Bytes = z.instanceof(Uint8Array);
 const Line = z.string().min(1).max(100);
-const Share = z.strictObject({ label: z.string().max(200), bytes: Bytes });
+export const LabelledShare = z.strictObject({ label: z.string().max(200), bytes: Bytes });
 const Place = StoreOptions.extend({ at: z.string().min(1).max(1000) });
 /** Number of the sheet to reprint. Defaults to all sheets. */
 const only = z.int().min(1).optional();
@@ -49,7 +49,6 @@ export const SHEET_METHODS = {
     result: z.object({
       printers: z.array(z.string()),
       split_problem: z.string().nullable(),
-      has_snapshot_key: z.boolean(),
     }),
   },
   'sheets.sample': { params: none, result: z.object({ html: z.string() }) },
@@ -63,7 +62,7 @@ export const SHEET_METHODS = {
         z.strictObject({ given: Bytes }),
         z.strictObject({ generate: NewKeyKind }),
         z.strictObject({ snapshots: z.literal(true) }),
-        z.strictObject({ shares: z.array(Share).max(255) }),
+        z.strictObject({ shares: z.array(LabelledShare).max(255) }),
       ]),
       backups: Place.nullable(),
       is_unused: z.boolean(),
@@ -85,7 +84,7 @@ export const SHEET_METHODS = {
   /** Called after printing. A newly generated key is returned in this response only. */
   'sheets.enroll': { params: none, result: z.object({ making: EscrowSetupView, new_key: NewKey.nullable() }) },
   'sheets.read': {
-    params: z.strictObject({ key: EscrowKeyId, sheet: Share }),
+    params: z.strictObject({ key: EscrowKeyId, sheet: LabelledShare }),
     result: z.object({ making: EscrowSetupView, x: z.int().nullable(), result: ShareResult, detail: z.string() }),
   },
   /** `backups` is for a key that has no backup set yet. */

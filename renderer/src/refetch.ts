@@ -6,7 +6,15 @@ import type { EngineEvent, MethodName } from '../../electron/contract/methods.ts
  * effects, or populate a form that is being edited.
  */
 const NO_AUTO_REFETCH: ReadonlySet<MethodName> = new Set<MethodName>([
-  ...(['record.verify', 'record.imported', 'kit.look', 'prove.recognise', 'prove.dismiss', 'prove.page'] as const),
+  ...([
+    'record.verify',
+    'record.imported',
+    'kit.look',
+    'kit.signer',
+    'prove.recognise',
+    'prove.dismiss',
+    'prove.page',
+  ] as const),
   ...(['report.html', 'escrow.card', 'escrow.report', 'escrow.samples', 'escrow.network', 'tabletop.paper'] as const),
   ...(['runbook.open', 'runbook.look', 'runbook.identify', 'run.output', 'run.hot-wash'] as const),
   ...([

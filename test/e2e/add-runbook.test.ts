@@ -7,7 +7,7 @@ import type { Page } from 'playwright';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { FIELDS, SIGNATURE_LABELS } from '../../renderer/src/components/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
-import { BOARD, IMPORT, SIGN } from '../../renderer/src/screens/kit/texts.ts';
+import { BOARD, IMPORT } from '../../renderer/src/screens/kit/texts.ts';
 import { ENROL } from '../../renderer/src/screens/people/texts.ts';
 import { ADD, ADDED, RUNBOOKS, SUMMARY } from '../../renderer/src/screens/runbooks/texts.ts';
 import { enterUntil, goAnywhere, pressUntil, tabTo, typeHere } from '../support/drive-console.ts';
@@ -133,16 +133,10 @@ it('is removed again', async () => {
   await page.getByRole('button', { name: 'Restore the wiki', exact: true }).waitFor({ state: 'detached' });
 });
 
-it('an unsigned folder is signed and imported as a kit, without the problems of other systems in the way', async () => {
+it('an unsigned folder is not imported as a kit, but its runbooks can be added', async () => {
   await willChoose(join(folder, 'kit'));
-  rmSync(join(folder, 'kit', 'runbooks', 'backup'), { recursive: true });
   await goAnywhere(page, 'Recovery kit');
-  await enterUntil(page, () => dialog().getByText(SIGN.notAKit).isVisible());
-  await tick(SIGN.confirm);
-  await look('kit-sign');
-  await enterUntil(page, async () => !(await page.getByLabel(SIGN.confirm).isVisible()));
-  await dialog().getByText(IMPORT.number(1), { exact: true }).waitFor();
-  expect(await dialog().locator('tbody tr:visible').allInnerTexts()).toEqual([expect.stringContaining('*.tar.gz')]);
-  await look('kit-plan');
-  await enterUntil(page, () => page.getByRole('heading', { name: IMPORT.inPlace(1) }).isVisible());
+  await enterUntil(page, () => dialog().getByText(IMPORT.notAKit).isVisible());
+  await look('kit-unsigned');
+  await dialog().getByRole('button', { name: IMPORT.onlyRunbooks }).waitFor();
 });

@@ -21,7 +21,7 @@ import {
   LINES,
   MAKE,
   NEW_KEY,
-  OLD_SHEETS,
+  QUORUM,
   PEOPLE,
   PRINT,
   PROVE,
@@ -199,9 +199,9 @@ describe.runIf(isLongRun)('making an escrow', { timeout: 600_000 }, () => {
     await page.getByRole('button', { name: ESCROW_HEAD.change }).first().click();
     await page.getByRole('menuitem', { name: ESCROW_HEAD.splitAgain }).click();
     await page.getByText(OLD_SHEETS_STILL_WORK).waitFor();
-    await page.locator('[data-picker=old-sheets]').setInputFiles([at('3.jpg'), at('4.jpg')]);
-    await page.getByText(OLD_SHEETS.added(['3.jpg', '4.jpg'], 3)).waitFor();
-    await button(OLD_SHEETS.type).click();
+    await page.locator('[data-picker=sheets]').setInputFiles([at('3.jpg'), at('4.jpg')]);
+    await page.getByText(QUORUM.added(['3.jpg', '4.jpg'], 3)).waitFor();
+    await button(QUORUM.type).click();
     for (const [index, { groups, check }] of linesOf(1).entries()) await typeLine(index + 1, groups, check);
     await look('9-old-sheet');
     await page.getByRole('dialog').locator('[data-primary]').click();

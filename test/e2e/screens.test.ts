@@ -24,7 +24,7 @@ import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { expectAccessible, resize, takePictures } from '../support/look.ts';
 import { makeStick } from '../support/kit-stick.ts';
 import { TEXTS } from '../support/texts.ts';
-import { IMPORT } from '../../renderer/src/screens/kit/texts.ts';
+import { IMPORT, KIT } from '../../renderer/src/screens/kit/texts.ts';
 import { SERVICES } from '../../renderer/src/screens/services/texts.ts';
 import { PEOPLE, ENDORSE } from '../../renderer/src/screens/people/texts.ts';
 import { READINESS } from '../../renderer/src/screens/readiness/texts.ts';
@@ -33,7 +33,7 @@ import { FAILED_SCREEN } from '../../renderer/src/app/texts.ts';
 import { confirmDemoCard, showExamples } from '../support/start-run.ts';
 import { goTo, goToChecks, goToRunbooks } from '../support/go-to.ts';
 import { LINES } from '../../renderer/src/screens/run/lines/texts.ts';
-import { press } from '../support/fill-in.ts';
+import { press, write } from '../support/fill-in.ts';
 
 const dataDir = mkdtempSync(join(tmpdir(), 'blackstart-screens-'));
 const pictures = join(ROOT, 'screenshots', 'screens');
@@ -197,13 +197,13 @@ describe('the quiet screens', () => {
     await goTo(page, 'Recovery kit');
     await page.getByRole('region', { name: 'Kit summary' }).waitFor();
     const dialog = page.getByRole('dialog');
-    await enterUntil(page, () => dialog.isVisible());
+    const importKit = () => page.getByRole('button', { name: KIT.import }).press('Enter');
+    await importKit();
     await dialog.getByText(TEXTS.noKnownKey).waitFor();
     await look('kit-stranger');
     await typeHere(page, stick.signer.vkey);
     await enterUntil(page, () => dialog.getByText('Kit 7', { exact: true }).isVisible());
-    await tabTo(page, dialog.getByLabel('Imported by'));
-    await page.keyboard.type('Jonas Weidmann');
+    await write(page, dialog.getByLabel('Imported by'), 'Jonas Weidmann');
     await look('kit-plan');
     await enterUntil(page, () => page.getByRole('heading', { name: IMPORT.inPlace(7) }).isVisible());
     await look('kit-imported');
@@ -216,14 +216,13 @@ describe('the quiet screens', () => {
     stick.take('MANIFEST');
     stick.take('toolbox');
     await stick.sign(6);
-    await enterUntil(page, () => dialog.isVisible());
+    await importKit();
     await typeHere(page, stick.signer.vkey);
     await enterUntil(page, () =>
       dialog.getByText('Kit 6 is older than the installed kit: kit 7 was imported on').isVisible(),
     );
     await dialog.getByText('toolbox/bell').first().waitFor();
-    await tabTo(page, dialog.getByLabel('Imported by'));
-    await page.keyboard.type('Jonas Weidmann');
+    await write(page, dialog.getByLabel('Imported by'), 'Jonas Weidmann');
     await look('kit-older');
     await dialog.getByText('Enter a reason for importing an older kit.').waitFor();
     await page.keyboard.press('Escape');

@@ -3,6 +3,8 @@ import type { HomeView } from '../../../electron/contract/home.ts';
 import type { BackupSource } from '../../../electron/contract/prove.ts';
 import type { Mode } from '../../../electron/contract/vocabulary.ts';
 
+export type KitDialog = { kind: 'pack' | 'open' } | { kind: 'import'; folder: string };
+
 /** Route parameters of every screen. The rest of each screen's definition is in `screens.tsx`. */
 export interface ScreenParams {
   home: object;
@@ -28,7 +30,7 @@ export interface ScreenParams {
   laptop: object;
   report: { run: string; ask?: 'hot-wash' }; // `ask` opens that dialog on arrival.
   people: object;
-  kit: object;
+  kit: { ask?: KitDialog }; // `ask` opens that dialog on arrival.
   start: StartRequest & { from: Route }; // Esc returns to `from`.
   run: { run: string };
   closing: { id: string }; // The incident ID.

@@ -143,3 +143,14 @@ export const SIGNATURE_LABELS: Readonly<Record<SignatureState['state'], StatusLa
   outdated: { word: 'Outdated version', shape: 'stale', tone: 'amber' },
   altered: { word: 'Modified', shape: 'failed', tone: 'red' },
 };
+
+export const STORE = {
+  title: (isNew: boolean) => (isNew ? 'Protect the snapshot key' : 'Unlock the credential file'),
+  why: (isNew: boolean) =>
+    isNew
+      ? 'The snapshot key encrypts config files and secrets. This laptop has no keyring, so the key is stored in a credential file. Choose its passphrase.'
+      : 'The key that encrypts the snapshots is stored in the credential file.',
+  passphrase: 'Passphrase',
+  missing: 'Enter the passphrase',
+  submit: 'Continue',
+};

@@ -1,21 +1,48 @@
 import { expect, it } from 'vitest';
 import type { HomeView } from '../../../electron/contract/home.ts';
-import { createSinglePoint } from '../../../electron/contract/single-points.ts';
+import type { KitStatus } from '../../../electron/contract/kit.ts';
 import { listFirstSteps } from '../../../renderer/src/screens/home/first-steps.ts';
 import { sampleRow } from '../../support/system-row.ts';
 
-function doneOf(setup: Partial<HomeView['setup']>, row = sampleRow('shop')) {
-  const steps = listFirstSteps({ setup: { people: [], ...setup }, systems: [row], demo: { stages: [], result: null } });
-  return ['shares', 'kit'].map((wanted) => steps.find(({ id }) => id === wanted)?.isDone);
+const KIT = { number: 1, made_at: '2026-03-01T00:00:00.000Z', summary: '' };
+const PACKED = { ...KIT, folder: '/media/usb', kept_at: null, lacks_key_shares: false, changes: [] };
+const KEY = { key: 'snapshots', scheme: 'ssss' as const, threshold: 2, total: 3, custodians: [], layout: null };
+const IMPORTED = { ...KIT, systems: ['shop'], is_locked: false, opened_by: KEY };
+
+function doneOf(
+  { key, ...kits }: Partial<KitStatus> & { key?: HomeView['setup']['kit_key'] },
+  plan?: HomeView['plan'],
+): string[] {
+  const kit_status = { packed: null, imported: null, ...kits };
+  const view = {
+    setup: { people: [], kit_key: key },
+    systems: [sampleRow('shop')],
+    demo: { stages: [], result: null },
+  };
+  const steps = listFirstSteps({ ...view, kit_status, plan }).slice(-3);
+  expect(steps.map(({ id }) => id)).toEqual(['shares', 'kit', 'plan']);
+  return steps.filter(({ isDone }) => isDone).map(({ id }) => id);
 }
 
-it('asks for a kit, and for key shares if a system needs a key', () => {
-  expect(doneOf({})).toEqual([undefined, false]);
-  expect(doneOf({ has_key_shares: false, has_kit: true })).toEqual([false, true]);
-  expect(doneOf({ has_key_shares: true })).toEqual([true, false]);
+it('ticks the key shares only while they are verified', () => {
+  expect(doneOf({})).toEqual([]);
+  expect(doneOf({ key: { key: 'snapshots', doubt: null } })).toEqual(['shares']);
+  expect(doneOf({ key: { key: 'snapshots', doubt: 'too few of its shares are verified' } })).toEqual([]);
 });
 
-it('asks for key shares again while a key is only on this laptop', () => {
-  const single_points = [createSinglePoint('key-on-laptop', ['shop'], 'this laptop', 'secret backup_key')];
-  expect(doneOf({ has_key_shares: true }, sampleRow('shop', { single_points }))).toEqual([false, false]);
+it('ticks the kit only while it is current and key shares open it', () => {
+  expect([doneOf({ packed: PACKED }), doneOf({ imported: IMPORTED })]).toEqual([['kit'], ['kit']]);
+  const lacking: Partial<KitStatus>[] = [
+    { packed: { ...PACKED, lacks_key_shares: true } },
+    { packed: { ...PACKED, changes: [{ kind: 'snapshots', text: 'shop has a newer snapshot' }] } },
+    { imported: { ...IMPORTED, systems: ['wiki'] } },
+    { imported: { ...IMPORTED, opened_by: null } },
+  ];
+  expect(lacking.flatMap((kits) => doneOf(kits))).toEqual([]);
+});
+
+it('ticks the plan only while its printed copy is current', () => {
+  const plan = { printed_at: KIT.made_at, id: 'a1', summary: '', changes: [] };
+  expect(doneOf({}, { ...plan, state: 'current' })).toEqual(['plan']);
+  expect(doneOf({}, { ...plan, state: 'outdated' })).toEqual([]);
 });

@@ -1,42 +1,35 @@
-/** IPC handlers for the recovery kit: overview, preview and import. */
+/** IPC handlers for the recovery kit: overview, packing, import and opening. */
 import { EngineError } from '../../../contract/errors.ts';
-import type { InstalledKit } from '../../../contract/kit.ts';
+import type { KitImportProgress } from '../../../contract/kit.ts';
+import { parseVerifier } from '../../base/signed-note/note.ts';
+import { keyFingerprint } from '../../record/journal/hash-to-words.ts';
 import { viewKit } from '../data-folder/kit-facts.ts';
-import type { DataFolder } from '../data-folder/open-data-folder.ts';
+import { addTrustedKey } from '../data-folder/trusted-keys.ts';
+import { canPackProgram } from '../installation/pack-kit.ts';
+import { packKit } from '../tasks/pack-kit.ts';
+import { findUnknownSigner, openKit, setUpKit } from '../tasks/set-up-kit.ts';
 import type { EventPublisher, Handlers } from './serve-page.ts';
 import type { RealAndDemoFolders } from './real-and-demo-folders.ts';
 
-type Request = Pick<Parameters<DataFolder['kits']['import']>[0], 'folder' | 'by' | 'older' | 'trust'>;
+interface Watch {
+  signal: AbortSignal;
+  onProgress(progress: KitImportProgress): void;
+}
 
-/** Allows only one import at a time. */
-class KitImport {
-  readonly #folders: RealAndDemoFolders;
+/** Packs or imports one kit at a time. */
+class KitCopy {
   readonly #say: EventPublisher;
-  #now: { stop: AbortController; done: Promise<InstalledKit> } | null = null;
+  #now: { stop: AbortController; done: Promise<unknown> } | null = null;
 
-  constructor(folders: RealAndDemoFolders, say: EventPublisher) {
-    this.#folders = folders;
+  constructor(say: EventPublisher) {
     this.#say = say;
   }
 
-  /** Rejects the import while a run is active, because running steps may be reading from the current kit. */
-  async import(request: Request): Promise<InstalledKit> {
-    const live = this.#folders.liveRuns().map(({ id }) => id);
-    if (live.length > 0)
-      throw new EngineError(
-        'refused',
-        `Cannot import a recovery kit while a run is in progress (${live.join(', ')}).`,
-        {
-          hint: 'Finish the run first, then import the kit.',
-        },
-      );
+  async run<T>(work: (watch: Watch) => Promise<T>): Promise<T> {
     if (this.#now !== null)
-      throw new EngineError('refused', 'Another kit import is in progress.', {
-        hint: 'Wait for it to finish, or cancel it.',
-      });
+      throw new EngineError('refused', 'Another kit is still being copied.', { hint: 'Wait for it to finish.' });
     const stop = new AbortController();
-    const done = this.#folders.real.kits.import({
-      ...request,
+    const done = work({
       signal: stop.signal,
       onProgress: (progress) => this.#say.emit({ event: 'kit.progress', progress }),
     });
@@ -45,8 +38,7 @@ class KitImport {
       return await done;
     } finally {
       this.#now = null;
-      this.#say.emit({ event: 'runbooks.changed' });
-      this.#say.emit({ event: 'home.changed' });
+      this.#say.emitWithHomeChange({ event: 'runbooks.changed' });
     }
   }
 
@@ -59,27 +51,44 @@ class KitImport {
   }
 }
 
-/** Returns the handlers and a function that cancels a running import. */
+/** Running steps may be reading from the current kit. */
+function refuseDuringRuns(folders: RealAndDemoFolders): void {
+  const live = folders.liveRuns().map(({ id }) => id);
+  if (live.length > 0)
+    throw new EngineError('refused', `Cannot import a recovery kit while a run is in progress (${live.join(', ')}).`, {
+      hint: 'Finish the run first, then import the kit.',
+    });
+}
+
+/** Returns the handlers, and the copy that must be cancelled when the engine closes. */
 export function kitHandlers(folders: RealAndDemoFolders, say: EventPublisher) {
   const { real } = folders;
-  const importing = new KitImport(folders, say);
+  const copy = new KitCopy(say);
   return {
-    importing,
+    copy,
     handlers: {
       'kit.view': () =>
         viewKit(real.options, real, (runbook) => folders.ofRunbook(runbook.front.id).readiness.view(runbook)),
+      'kit.pack': async ({ to, by, kept_at: keptAt }) => {
+        const withProgram = canPackProgram(real.options.env);
+        const packed = await copy.run((watch) => packKit(real, { to, by, keptAt, withProgram, ...watch }));
+        return { packed, fingerprint: keyFingerprint(packed.signer) };
+      },
+      'kit.signer': ({ folder }) => ({ signer: findUnknownSigner(real, folder) }),
       'kit.look': async ({ folder, trust }) => real.kits.plan(folder, trust === undefined ? [] : [trust]),
-      'kit.import': async ({ folder, by, trust, older }) =>
-        importing.import({ folder, by, older, trust: trust === undefined ? [] : [trust] }),
-      'kit.sign': async ({ folder, by }) => {
-        await real.kits.sign(folder, by);
-        say.emit({ event: 'home.changed' });
-        return {};
+      'kit.import': async ({ trust, keeps_trust, ...request }) => {
+        refuseDuringRuns(folders);
+        if (trust !== undefined && keeps_trust === true) addTrustedKey(real.dataDir, parseVerifier(trust));
+        const { kit, overridden } = await copy.run((watch) =>
+          setUpKit(real, { ...request, trust: trust === undefined ? [] : [trust], ...watch }),
+        );
+        return { kit, overridden };
       },
       'kit.cancel': () => {
-        importing.stop();
+        copy.stop();
         return {};
       },
+      'kit.open': (request) => openKit(real, request).finally(() => say.emit({ event: 'home.changed' })),
     } satisfies Partial<Handlers>,
   };
 }

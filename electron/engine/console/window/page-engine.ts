@@ -170,7 +170,7 @@ export class ConsoleEngine implements PageEngine {
   }
 
   async close(): Promise<void> {
-    this.#kit.importing.stop();
+    this.#kit.copy.stop();
     this.#closing.abort();
     this.#runPublisher.close();
     this.#stopSurvivorWatch();
@@ -183,7 +183,7 @@ export class ConsoleEngine implements PageEngine {
     await this.#conductor.close();
     await this.#prove.worker.stop();
     await this.#addSystem.close();
-    await this.#kit.importing.ended();
+    await this.#kit.copy.ended();
     await this.#replicating?.catch(() => undefined);
     await this.#folders.close();
   }

@@ -10,7 +10,6 @@ import { SheetReadBack } from '../../escrow/register/read-back.ts';
 import { listPrinters } from '../../escrow/sheet/print-sheets.ts';
 import { requireSplitProgram } from '../../escrow/sheet/split-key.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
-import { snapshotRecipient } from '../../system/snapshot/key.ts';
 import { chooseEscrowKey, type ChosenKey } from '../tasks/choose-escrow-key.ts';
 import { draftEscrow, type EscrowDraft, sampleSheetHtml } from '../tasks/escrow-draft.ts';
 import type { Handlers } from './serve-page.ts';
@@ -34,7 +33,6 @@ export class SheetHandlers {
       'sheets.programs': () => ({
         printers: listPrinters(host.env),
         split_problem: splitProblem(host.env),
-        has_snapshot_key: snapshotRecipient(folder.dataDir) !== null,
       }),
       'sheets.sample': () => ({ html: sampleSheetHtml(host.clock.now()) }),
       'sheets.choose-key': async ({ is_unused: isUnused, ...choice }) => {

@@ -12,7 +12,6 @@ import { Verdict } from '../../../contract/prerequisites.ts';
 import { linesOfRunbook } from '../../../contract/run/lines.ts';
 import type { RunSummary } from '../../../contract/run/summary.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
-import { SNAPSHOT_KEY } from '../../../contract/snapshot.ts';
 import { joinWithAnd, systemName, pluralize, formatDuration, formatUtcDateTime } from '../../../contract/wording.ts';
 import { idsByTitle, lastDrill, runbooksOf, type SystemFacts, systemRow } from './system-row.ts';
 
@@ -50,8 +49,7 @@ export function createHomeView(facts: HomeFacts): HomeView {
     setup: {
       people: [...facts.people],
       has_proven_backup: facts.hasProvenBackup,
-      ...(own.some(needsKey) ? { has_key_shares: facts.hasKeyShares } : {}),
-      has_kit: facts.hasKit,
+      ...(facts.kitKey === undefined ? {} : { kit_key: facts.kitKey }),
     },
     ...(facts.kitStatus === undefined ? {} : { kit_status: facts.kitStatus(own, facts.now) }),
     systems,
@@ -85,11 +83,6 @@ export function createHomeView(facts: HomeFacts): HomeView {
     open_runs: open,
     incidents,
   };
-}
-
-function needsKey({ front, checks }: Runbook): boolean {
-  const isEncrypted = checks.some(({ block }) => block.kind === 'backup' && block.cipher !== undefined);
-  return isEncrypted || front.secrets?.[SNAPSHOT_KEY] !== undefined;
 }
 
 function systemsOf(runbooks: readonly Runbook[]): string[] {

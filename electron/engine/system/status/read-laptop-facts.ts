@@ -1,6 +1,8 @@
 /** Reads what the verdict needs besides check results and runs. `status` loads this, so it must not import escrow code. */
+import type { HomeView } from '../../../contract/home.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { SinglePoint } from '../../../contract/single-points.ts';
+import { SNAPSHOT_ESCROW } from '../../../contract/snapshot.ts';
 import { readMountTable } from '../../base/files/mount-table.ts';
 import { readCredentialsState } from '../../record/credentials/credentials-state.ts';
 import { readWhereabouts } from '../../record/credentials/whereabouts.ts';
@@ -26,13 +28,17 @@ export interface LaptopFacts {
   nightlyRehearsals(system: string): NightlyRehearsal[];
   /** @param runbooks The runbooks of one system. */
   singlePoints(runbooks: readonly Runbook[]): SinglePoint[];
-  /** Enough shares of some key are verified, and that key has decrypted a backup. */
-  hasKeyShares: boolean;
-  /** A recovery kit was signed or imported on this laptop. */
-  hasKit: boolean;
+  kitKey?: HomeView['setup']['kit_key'];
   /** The systems of an imported kit that has not been opened yet. */
   lockedSystems?: readonly string[];
   kitStatus?(runbooks: readonly Runbook[], now: number): KitStatus;
+}
+
+/** A laptop that has opened a kit continues with that kit's key, whatever its id is. */
+function judgeKitKey(escrowed: readonly EscrowedKey[], imported: KitStatus['imported']): LaptopFacts['kitKey'] {
+  const [found] = [SNAPSHOT_ESCROW, imported?.opened_by?.key].flatMap((id) => escrowed.filter(({ key }) => key === id));
+  if (found?.paper == null) return undefined;
+  return { key: found.key, doubt: hasEnoughShares(found) ? found.paper.doubt : 'too few of its shares are left' };
 }
 
 export function readLaptopFacts(
@@ -52,8 +58,7 @@ export function readLaptopFacts(
     keptOf: readWhereabouts(journal),
   };
   return {
-    hasKeyShares: escrowed.some(({ paper }) => paper?.doubt === null),
-    hasKit: [...journal.events({ types: ['kit.signed', 'kit.imported'] })].length > 0,
+    kitKey: judgeKitKey(escrowed, kit),
     lockedSystems: kit?.is_locked === true ? kit.systems : [],
     kitStatus: (runbooks, now) => readKitStatus({ journal, dataDir }, runbooks, now),
     snapshotOf(system) {

@@ -23,12 +23,12 @@ import { memberOf } from '../../components/Fields.tsx';
 import { firstMissing, FormDialog } from '../../components/FormDialog.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
+import { useCredentialFile } from '../../components/use-credential-file.tsx';
 import { useAction, useCall, useEngine } from '../../engine-context.ts';
 import { useBackupLocation } from './BackupLocation.tsx';
 import { DataCard } from './DataCard.tsx';
 import type { FormProps } from './form-props.ts';
 import { SettingsCard } from './SettingsCard.tsx';
-import { StoreDialog } from './StoreDialog.tsx';
 import { ADD_SYSTEM, DATA, SECRETS, SERVICES, SETTINGS } from './texts.ts';
 import { WorkLine } from './WorkLine.tsx';
 
@@ -45,7 +45,7 @@ export function ProposalForm({ view, proposal, saved, onStarted }: Props) {
   const { go } = useNavigation();
   const { work, request, by } = view;
   const [edited, setEdited] = useState<AddSettings | null>(null);
-  const [lockedStore, setLockedStore] = useState<'none' | 'locked' | null>(null);
+  const store = useCredentialFile();
   const [isDoubtDismissed, setDoubtDismissed] = useState(false);
   const settings = edited ?? saved;
   const edit = (next: AddSettings): void => {
@@ -59,10 +59,7 @@ export function ProposalForm({ view, proposal, saved, onStarted }: Props) {
     setDoubtDismissed(false);
   };
   const confirm = useAction(async (confirmed: AddSettings) => {
-    const { place, vault } = await client.call('credentials.view', {});
-    const state = place === 'vault' && (vault.state === 'none' || vault.state === 'locked') ? vault.state : null;
-    setLockedStore(state);
-    if (state !== null) return;
+    if (!(await store.open())) return;
     await client.call('add.confirm', { settings: confirmed });
     started();
   });
@@ -138,13 +135,7 @@ export function ProposalForm({ view, proposal, saved, onStarted }: Props) {
           </div>
         )}
       </div>
-      {lockedStore !== null && (
-        <StoreDialog
-          isNew={lockedStore === 'none'}
-          onOpened={() => confirm.run(settings)}
-          onClose={() => setLockedStore(null)}
-        />
-      )}
+      {store.dialog}
       {doubt !== null && !isDoubtDismissed && (
         <FormDialog
           id="accept unverified text"

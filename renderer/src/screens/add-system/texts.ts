@@ -136,17 +136,6 @@ export const SETTINGS = {
   changeCheck: 'change it',
 };
 
-export const STORE = {
-  title: (isNew: boolean) => (isNew ? 'Protect the snapshot key' : 'Unlock the credential file'),
-  why: (isNew: boolean) =>
-    isNew
-      ? 'Config files and secrets are encrypted with a new key. This laptop has no keyring, so the key is stored in a credential file. Choose its passphrase.'
-      : 'The key that encrypts the snapshots is stored in the credential file.',
-  passphrase: 'Passphrase',
-  missing: 'Enter the passphrase',
-  submit: 'Continue',
-};
-
 export const ADDED = {
   saved: (name: string) => `${name} is saved.`,
   headline: (name: string, answer: string) => `${name}: ${answer}`,

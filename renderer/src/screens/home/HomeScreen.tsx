@@ -15,6 +15,8 @@ import { describeLongPause } from '../../../../electron/contract/long-pause.ts';
 import { DemoCard } from './DemoCard.tsx';
 import { ExampleSection } from './Examples.tsx';
 import { GetStarted } from './GetStarted.tsx';
+import { ImportKitOffer } from './ImportKitOffer.tsx';
+import { KitAge } from './KitAge.tsx';
 import {
   findUrgentFix,
   isFirstLaunch,
@@ -83,6 +85,7 @@ export function HomeScreen({ home: view }: ScreenProps<'home'>) {
         <InvalidRunbooks count={view.invalid_runbooks} />
         {runs.length > 0 && <OpenRuns runs={runs} />}
         {below && <ActivityLine />}
+        {view.kit_status?.imported == null ? <ImportKitOffer /> : <KitAge status={view.kit_status} />}
         <GetStarted />
         <ExampleSection examples={view.examples} isCompact={false} />
         {runs.length + view.examples.systems.length > 0 && <p className="s12 t3">{SYSTEMS.objectives}</p>}
@@ -117,6 +120,7 @@ export function HomeScreen({ home: view }: ScreenProps<'home'>) {
         <p className="s12 t3 grow">{SYSTEMS.objectives}</p>
         <Button to={{ screen: 'runbooks' }}>{HOME.allRunbooks}</Button>
       </div>
+      {outage === null && view.kit_status !== undefined && <KitAge status={view.kit_status} />}
       <DropZone />
       {hasStepsLeft && <FirstSteps steps={steps} next={next} />}
       {below && <ExampleSection examples={view.examples} isCompact />}

@@ -1,12 +1,15 @@
 /** The onboarding checklist. The completion of each step is derived independently from the audit log. */
 import { DEMO_ID } from '../../../../electron/contract/demo.ts';
 import { type HomeView, isRehearsed } from '../../../../electron/contract/home.ts';
+import type { KitStatus } from '../../../../electron/contract/kit.ts';
 import type { Navigation } from '../../app/route.ts';
 import { countsAsBackup } from '../../components/Measures.tsx';
+import { OPEN_KIT, PACK_KIT, PRINT_KIT_KEY } from '../kit/kit-routes.ts';
+import { KIT } from '../kit/texts.ts';
 import { DEMO, FIRST_STEPS, HOME } from './texts.ts';
 
 export interface FirstStep {
-  id: 'prove' | 'drill' | 'runbook' | 'people' | 'check' | 'rehearse' | 'shares' | 'kit';
+  id: 'prove' | 'drill' | 'runbook' | 'people' | 'check' | 'rehearse' | 'shares' | 'kit' | 'plan';
   isDone: boolean;
   detail: string;
   /** Null while the step's prerequisites are missing. */
@@ -22,8 +25,11 @@ export function isFirstLaunch({ systems, incidents = [], open_runs: runs }: Home
   return systems.length === 0 && incidents.length === 0 && runs.every(({ mode }) => mode !== 'live');
 }
 
-export function listFirstSteps({ setup, systems, demo }: Pick<HomeView, 'setup' | 'systems' | 'demo'>): FirstStep[] {
-  const { prove, drill, runbook, people, check, rehearse, kit } = FIRST_STEPS;
+export function listFirstSteps(
+  view: Pick<HomeView, 'setup' | 'systems' | 'demo' | 'kit_status' | 'plan'>,
+): FirstStep[] {
+  const { setup, systems, demo, kit_status, plan: printed } = view;
+  const { prove, drill, runbook, people, check, rehearse, plan } = FIRST_STEPS;
   const hasSystems = systems.length > 0;
   const unchecked = systems.find(({ checked }) => !checked);
   const untried = systems.find((system) => !isRehearsed(system));
@@ -79,31 +85,43 @@ export function listFirstSteps({ setup, systems, demo }: Pick<HomeView, 'setup' 
               run: ({ start }) => start({ runbook: untried.main_runbook, mode: 'rehearsal' }),
             },
     },
-    ...listKeyShareSteps(setup, systems),
+    sharesStep(setup.kit_key ?? null),
+    kitStep(kit_status, systems),
     {
-      id: 'kit',
-      isDone: setup.has_kit === true,
-      detail: kit.detail,
-      action: { label: kit.action, run: ({ go }) => go({ screen: 'kit' }) },
+      id: 'plan',
+      isDone: printed?.state === 'current',
+      detail: printed?.state === 'outdated' ? plan.outdated : plan.detail,
+      action: { label: plan.action, run: ({ go }) => go({ screen: 'reports' }) },
     },
   ];
 }
 
-/** Returns no step if no system needs a key. */
-function listKeyShareSteps(
-  { has_key_shares: hasShares }: HomeView['setup'],
-  systems: HomeView['systems'],
-): FirstStep[] {
-  if (hasShares === undefined) return [];
-  const exposed = systems.find(({ single_points }) => single_points.some(({ code }) => code === 'key-on-laptop'));
-  return [
-    {
-      id: 'shares',
-      isDone: hasShares && exposed === undefined,
-      detail: FIRST_STEPS.shares.detail(exposed?.system),
-      action: { label: FIRST_STEPS.shares.action, run: ({ go }) => go({ screen: 'escrow', id: null }) },
+function sharesStep(key: NonNullable<HomeView['setup']['kit_key']> | null): FirstStep {
+  return {
+    id: 'shares',
+    isDone: key?.doubt === null,
+    detail: FIRST_STEPS.shares.detail(key?.doubt ?? null),
+    action: {
+      label: KIT.shares(key !== null),
+      run: ({ go }) => go(key === null ? PRINT_KIT_KEY : { screen: 'escrow', id: key.key }),
     },
-  ];
+  };
+}
+
+/** An imported kit counts while key shares open it and it has all systems. */
+function kitStep(status: KitStatus | undefined, systems: HomeView['systems']): FirstStep {
+  const { packed = null, imported = null } = status ?? {};
+  const { detail, outdated } = FIRST_STEPS.kit;
+  const isDone =
+    packed === null
+      ? imported?.opened_by != null && systems.every(({ system }) => imported.systems.includes(system))
+      : packed.changes.length === 0 && !packed.lacks_key_shares;
+  return {
+    id: 'kit',
+    isDone,
+    detail: packed === null || isDone ? detail : outdated,
+    action: { label: KIT.pack(packed !== null), run: ({ go }) => go(PACK_KIT) },
+  };
 }
 
 /** Returns the step bound to Enter. Only checking and rehearsing a system take priority over "Start recovery". */
@@ -118,6 +136,8 @@ export interface NextAction {
 
 /** Returns the action that the headline asks for, if the worst system needs more than routine work. */
 export function findUrgentFix([worst]: HomeView['systems']): NextAction | undefined {
+  if (worst?.fix?.action === 'open-kit')
+    return { id: 'open kit', action: { label: KIT.open, run: ({ go }) => go(OPEN_KIT) } };
   if (worst === undefined || !['not-ready', 'at-risk', 'not-rehearsed'].includes(worst.verdict)) return undefined;
   const runbook = worst.main_runbook;
   const run = ({ go, start }: Navigation): void =>

@@ -75,14 +75,21 @@ export const FIRST_STEPS = {
   },
   shares: {
     title: 'Print key shares',
-    detail: (exposed: string | undefined) =>
-      `Split your keys among custodians, and verify that the shares decrypt a backup.${exposed === undefined ? '' : ` A key of ${named(exposed)} is only on this laptop.`}`,
-    action: 'Open Keys',
+    detail: (doubt: string | null) =>
+      doubt === null
+        ? 'Split the key that opens the recovery kit among custodians.'
+        : `The key that opens the recovery kit needs attention: ${doubt}.`,
   },
   kit: {
     title: 'Create a recovery kit',
-    detail: 'Sign a kit on a USB drive, so that you can recover if this laptop is lost.',
-    action: 'Open recovery kit',
+    detail: 'Put your systems on a USB drive, so that you can recover if this laptop is lost.',
+    outdated: 'The kit does not cover the current systems and keys.',
+  },
+  plan: {
+    title: 'Print the recovery plan',
+    detail: 'Keep a copy on paper, so that you can recover without Blackstart.',
+    outdated: 'The printed plan is out of date.',
+    action: 'Print plan…',
   },
 };
 
@@ -110,6 +117,7 @@ export const GET_STARTED = {
   cluster: { title: 'From Kubernetes', detail: 'Read Helm releases and manifests from a cluster.' },
   file: { title: 'From a Compose file', detail: 'Use a local file. No access to production needed.' },
   add: { title: 'Start from a runbook', detail: 'Write one, or import a wiki page or script.' },
+  kit: { title: 'Import a recovery kit…', detail: 'Set up this laptop with the systems of another one.' },
   drop: { title: 'Test a backup', detail: 'Run a one-off restore test', typed: 'Enter a path or URL' },
 };
 

@@ -1,21 +1,20 @@
 /** The kit import dialog: a preview of the kit's contents and changes, then progress, then the result. */
-import { NameField } from '../../components/NameField.tsx';
-import { type ReactNode, useState } from 'react';
-import type { InstalledKit, KitImportPlan, KitImportProgress } from '../../../../electron/contract/kit.ts';
-import { useFocusOnMount } from '../../app/Page.tsx';
-import { Button, PrimaryButton } from '../../components/Buttons.tsx';
+import { useState } from 'react';
+import type { InstalledKit, KitImportPlan } from '../../../../electron/contract/kit.ts';
+import { PrimaryButton } from '../../components/Buttons.tsx';
 import { DialogBox } from '../../components/DialogBox.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { TextField } from '../../components/Fields.tsx';
-import { Meter } from '../../components/Measures.tsx';
+import { NameField, useYourName } from '../../components/NameField.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { CONTROLS, FORM } from '../../components/texts.ts';
-import { useAction, useEngine, useEngineEvents, useQuery } from '../../engine-context.ts';
+import { useAction, useEngine, useQuery } from '../../engine-context.ts';
 import { useNow } from '../../use-now.ts';
 import { formatShortDay } from '../../wording.ts';
+import { FocusedStatus, KitProgress } from './KitProgress.tsx';
 import { RemovedFiles, MissingItems } from './MissingItems.tsx';
-import { OnlyRunbooks, SignKitDialog } from './SignKitDialog.tsx';
-import { IMPORT, shortList } from './texts.ts';
+import { IMPORT, KIT, shortList } from './texts.ts';
+import { type Trust, TrustDialog } from './TrustDialog.tsx';
 
 /** Maximum number of paths to list. The rest are shown as a count. */
 const MAX_LISTED_PATHS = 6;
@@ -67,63 +66,43 @@ function PlanFacts({ plan, folder }: { plan: KitImportPlan; folder: string }) {
   );
 }
 
-/** Takes the focus when the previous field unmounts. Otherwise a second Enter would activate the first button. */
-function FocusedStatus({ children }: { children: ReactNode }) {
-  const place = useFocusOnMount<HTMLDivElement>();
-  return (
-    <div ref={place} tabIndex={-1} role="status" className="holder">
-      {children}
-    </div>
-  );
-}
-
-function Copying({ progress }: { progress: KitImportProgress | null }) {
-  return (
-    <FocusedStatus>
-      {progress === null ? <p className="t2">{IMPORT.preparing}</p> : <ImportProgress progress={progress} />}
-    </FocusedStatus>
-  );
-}
-
-function ImportProgress({ progress: { doing, done, total, eta_s } }: { progress: KitImportProgress }) {
-  return (
-    <>
-      <div className="tn">
-        <b className="med">{IMPORT.progress(done, total)}</b>
-        <span className="t2">{eta_s === null ? '' : IMPORT.timeLeft(eta_s)}</span>
-      </div>
-      <Meter value={done} target={total} tone="blue" />
-      <div className="s12 t2 mono anywhere">{doing}</div>
-      <p className="t2">{IMPORT.formerStays}</p>
-    </>
-  );
-}
-
-interface Asked {
-  by: string;
-  older: string;
-}
-
-function whatIsMissing(plan: KitImportPlan | null, { by, older }: Asked): string | undefined {
+function whatIsMissing(plan: KitImportPlan | null, by: string, older: string): string | undefined {
   if (plan === null) return IMPORT.reading;
   if (plan.room.free < plan.room.needed) return IMPORT.noSpace;
   if (by.trim() === '') return FORM.needName;
   return plan.older !== null && older.trim() === '' ? IMPORT.needReason : undefined;
 }
 
-function Result({ kit, onClose }: { kit: InstalledKit; onClose(): void }) {
+interface ImportKitProps {
+  folder: string;
+  /** Continues with the key shares. */
+  onOpen(): void;
+  onClose(): void;
+}
+
+interface Imported {
+  kit: InstalledKit;
+  overridden: string[];
+  isLocked: boolean;
+}
+
+function Result({ kit, overridden, isLocked, onOpen, onClose }: Imported & Omit<ImportKitProps, 'folder'>) {
   return (
     <DialogBox
       wide
       title={IMPORT.inPlace(kit.sheet.number)}
       onClose={onClose}
-      actions={<PrimaryButton id="kit done" label={IMPORT.done} onPress={onClose} />}
+      actions={
+        <PrimaryButton id="kit done" label={isLocked ? KIT.open : KIT.done} onPress={isLocked ? onOpen : onClose} />
+      }
     >
       <div className="stack">
         <FocusedStatus>
           <Notice tone="green">
             <b className="med">{IMPORT.checked(kit.sheet)}</b> {IMPORT.recorded(kit.sheet.root)}
           </Notice>
+          {overridden.length > 0 && <Notice tone="amber">{IMPORT.overridden(overridden)}</Notice>}
+          {isLocked && <Notice tone="amber">{IMPORT.locked}</Notice>}
         </FocusedStatus>
         <MissingItems lacks={kit.lacks} number={kit.sheet.number} />
         <RemovedFiles gone={kit.gone} />
@@ -132,72 +111,40 @@ function Result({ kit, onClose }: { kit: InstalledKit; onClose(): void }) {
   );
 }
 
-/**
- * Lets the user trust an unknown signer by entering its public key. No other verification failure can be overridden.
- */
-function TrustQuestion({ vkey, onChange }: { vkey: string; onChange(vkey: string): void }) {
+function NotAKit({ folder, onClose }: Omit<ImportKitProps, 'onOpen'>) {
+  const add = (
+    <PrimaryButton id="only runbooks" label={IMPORT.onlyRunbooks} to={{ screen: 'runbooks', add: [folder] }} />
+  );
   return (
-    <>
-      <p className="t2">{IMPORT.trust}</p>
-      <TextField mono {...IMPORT.key} value={vkey} onChange={onChange} autoFocus />
-    </>
+    <DialogBox title={IMPORT.notAKit} actions={add} onClose={onClose}>
+      <FocusedStatus>
+        <p className="mono s12 t2 anywhere">{folder}</p>
+        <p>{IMPORT.howToSign}</p>
+      </FocusedStatus>
+    </DialogBox>
   );
 }
 
-export function ImportKitDialog({ folder, toSign, onClose }: { folder: string; toSign: boolean; onClose(): void }) {
-  const [signedBy, setSignedBy] = useState<string | null>(null);
-  const signing = <SignKitDialog folder={folder} wasRefused={!toSign} onSigned={setSignedBy} onClose={onClose} />;
-  if (toSign && signedBy === null) return signing;
-  return <Import key={signedBy} folder={folder} by={signedBy ?? ''} signing={signing} onClose={onClose} />;
-}
-
-function Import({ folder, by, signing, onClose }: { folder: string; by: string; signing: ReactNode; onClose(): void }) {
+export function ImportKitDialog({ folder, onOpen, onClose }: ImportKitProps) {
   const { client } = useEngine();
-  const [trust, setTrust] = useState<string | null>(null);
-  const [vkey, setVkey] = useState('');
-  const [asked, setAsked] = useState<Asked>({ by, older: '' });
-  const [progress, setProgress] = useState<KitImportProgress | null>(null);
-  const [placed, setPlaced] = useState<InstalledKit | null>(null);
-  const given = { folder, ...(trust === null ? {} : { trust }) };
-  const look = useQuery('kit.look', given);
-  useEngineEvents((event) => {
-    if (event.event === 'kit.progress') setProgress(event.progress);
-  });
-  const plan = look.result;
+  const [trust, setTrust] = useState<Trust | null>(null);
+  const [by, setBy] = useYourName();
+  const [older, setOlder] = useState('');
+  const [imported, setImported] = useState<Imported | null>(null);
+  const { result: plan, error } = useQuery('kit.look', { folder, ...(trust && { trust: trust.trust }) });
   const bring = useAction(async () => {
-    setProgress(null);
-    setPlaced(
-      await client.call('kit.import', {
-        ...given,
-        by: asked.by,
-        ...(plan?.older == null ? {} : { older: asked.older }),
-      }),
-    );
+    const done = await client.call('kit.import', { folder, by, ...trust, ...(plan?.older == null ? {} : { older }) });
+    const { status } = await client.call('kit.view', {});
+    setImported({ ...done, isLocked: status?.imported?.is_locked === true });
   });
-  // Signing is never offered for a kit that was modified after it was signed.
-  if (look.error?.reason === 'not-signed') return signing;
-  if (look.error?.reason === 'not-a-kit') return <OnlyRunbooks folder={folder} onClose={onClose} />;
-  if (placed !== null) return <Result kit={placed} onClose={onClose} />;
-  if (bring.busy) {
-    return (
-      <DialogBox
-        wide
-        title={IMPORT.copyingKit(plan?.sheet.number)}
-        onClose={onClose}
-        escape={IMPORT.continue}
-        actions={
-          <>
-            <Button onPress={() => client.call('kit.cancel', {})}>{IMPORT.stop}</Button>
-            <PrimaryButton id="kit copying" label={IMPORT.copying} busy onPress={() => undefined} />
-          </>
-        }
-      >
-        <Copying progress={progress} />
-      </DialogBox>
-    );
-  }
-  // Prompt again if the key that was entered is invalid.
-  const isUnknownSigner = look.error !== null && (trust !== null || look.error.reason === 'unknown-signer');
+  if (imported !== null) return <Result {...imported} onOpen={onOpen} onClose={onClose} />;
+  if (error?.reason === 'not-signed' || error?.reason === 'not-a-kit')
+    return <NotAKit folder={folder} onClose={onClose} />;
+  // A typed key may be invalid, and is then asked for again.
+  if (error !== null && (error.reason === 'unknown-signer' || trust?.keeps_trust === false))
+    return <TrustDialog folder={folder} refusal={error} onTrust={setTrust} onClose={onClose} />;
+  if (bring.busy)
+    return <KitProgress title={IMPORT.copyingKit(plan?.sheet.number)} note={IMPORT.formerStays} onClose={onClose} />;
   return (
     <DialogBox
       wide
@@ -206,29 +153,19 @@ function Import({ folder, by, signing, onClose }: { folder: string; by: string; 
       escape={CONTROLS.escapeCancels}
       error={bring.error}
       actions={
-        isUnknownSigner ? (
+        error === null && (
           <PrimaryButton
-            id={`kit trust ${folder}`}
-            label={IMPORT.checkWithKey}
-            missing={vkey.trim() === '' || vkey.trim() === trust ? IMPORT.needKey : undefined}
-            onPress={() => setTrust(vkey.trim())}
+            id={`kit import ${folder}`}
+            label={IMPORT.submit(plan?.sheet.number)}
+            missing={whatIsMissing(plan, by, older)}
+            onPress={bring.run}
           />
-        ) : (
-          look.error === null && (
-            <PrimaryButton
-              id={`kit import ${folder}`}
-              label={IMPORT.submit(plan?.sheet.number)}
-              missing={whatIsMissing(plan, asked)}
-              onPress={bring.run}
-            />
-          )
         )
       }
     >
       <div className="stack">
-        <ErrorMessage error={look.error} />
-        {isUnknownSigner && <TrustQuestion vkey={vkey} onChange={setVkey} />}
-        {plan === null && look.error === null && (
+        <ErrorMessage error={error} />
+        {plan === null && error === null && (
           <FocusedStatus>
             <p className="t2">{IMPORT.reading}</p>
           </FocusedStatus>
@@ -237,18 +174,14 @@ function Import({ folder, by, signing, onClose }: { folder: string; by: string; 
           <>
             <PlanFacts plan={plan} folder={folder} />
             {plan.older !== null && (
-              <Notice tone="amber">
-                <b className="med">{plan.older}</b> {IMPORT.older}
-              </Notice>
+              <>
+                <Notice tone="amber">
+                  <b className="med">{plan.older}</b> {IMPORT.older}
+                </Notice>
+                <TextField label={IMPORT.whyOlder} value={older} onChange={setOlder} />
+              </>
             )}
-            {plan.older !== null && (
-              <TextField
-                label={IMPORT.whyOlder}
-                value={asked.older}
-                onChange={(older) => setAsked({ ...asked, older })}
-              />
-            )}
-            <NameField label={IMPORT.who} value={asked.by} onChange={(by) => setAsked({ ...asked, by })} autoFocus />
+            <NameField label={IMPORT.who} value={by} onChange={setBy} autoFocus />
             <MissingItems lacks={plan.lacks} number={plan.sheet.number} />
             <RemovedFiles gone={plan.gone} />
           </>

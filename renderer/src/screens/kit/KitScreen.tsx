@@ -1,19 +1,23 @@
-/** A one-page status summary of the recovery kit, meant to be printed and kept in the laptop's case. */
+/** Creates, imports and opens recovery kits. Its summary is meant to be printed and kept in the laptop's case. */
 import { TableHead } from '../../components/Table.tsx';
-import { HardDriveDownload } from 'lucide-react';
 import { useState } from 'react';
-import type { KitOverview, KitRow } from '../../../../electron/contract/kit.ts';
+import type { KitOverview, KitRow, KitStatus } from '../../../../electron/contract/kit.ts';
 import { Page, PageHead } from '../../app/Page.tsx';
+import type { KitDialog, ScreenProps } from '../../app/route.ts';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { QrCode } from '../../components/QrCode.tsx';
 import { StatusIcon, StatusWord } from '../../components/StatusLabels.tsx';
-import { useAction, useEngine, useQuery, useReloadOnHomeChange } from '../../engine-context.ts';
+import { useQuery, useReloadOnHomeChange } from '../../engine-context.ts';
 import { useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
 import { formatShortDay } from '../../wording.ts';
 import { RemovedFiles, MissingItems } from './MissingItems.tsx';
 import { ImportKitDialog } from './ImportKitDialog.tsx';
+import { KitCards } from './KitCards.tsx';
+import { OpenKitDialog } from './OpenKitDialog.tsx';
+import { PackKitDialog } from './PackKitDialog.tsx';
 import { BOARD, KIT, STATES } from './texts.ts';
+import { useKitFolder } from './use-kit-folder.ts';
 import './kit.css';
 
 const LEGEND = Object.values(STATES);
@@ -102,47 +106,58 @@ function Sheet({ board }: { board: KitOverview }) {
   );
 }
 
-/** Prompts for the kit folder on the USB drive. `folder` is null until one is selected. */
-function useChosenFolder() {
-  const { dialogs } = useEngine();
-  const [folder, setFolder] = useState<{ path: string; toSign: boolean } | null>(null);
-  const choose = useAction(async (toSign: boolean) => {
-    const path = await dialogs.chooseOpen(KIT.chooseFolder);
-    if (path !== null) setFolder({ path, toSign });
-  });
-  return {
-    folder,
-    choose,
-    forget: () => setFolder(null),
-  };
+type Step = 'pack' | 'import' | 'open';
+
+/** A laptop without systems has nothing to pack, and one that only imports kits receives the next one. */
+function findNextStep({ packed, imported }: KitStatus, hasSystems: boolean): Step {
+  if (imported?.is_locked === true) return 'open';
+  return packed !== null || (hasSystems && imported === null) ? 'pack' : 'import';
 }
 
-export function KitScreen() {
+function Actions({ status, next, onStep }: { status: KitStatus; next: Step; onStep(step: Step): void }) {
+  const labels = { pack: KIT.pack(status.packed !== null), import: KIT.import, open: KIT.open };
+  return (
+    <>
+      {(['import', 'pack'] as const)
+        .filter((step) => step !== next)
+        .map((step) => (
+          <Button key={step} onPress={() => onStep(step)}>
+            {labels[step]}
+          </Button>
+        ))}
+      <PrimaryButton id={`kit ${next}`} label={labels[next]} onPress={() => onStep(next)} />
+    </>
+  );
+}
+
+export function KitScreen({ route, home }: ScreenProps<'kit'>) {
   const board = useQuery('kit.view', {});
-  const { folder, choose, forget } = useChosenFolder();
+  const [dialog, setDialog] = useState<KitDialog | null>(route.ask ?? null);
+  const choose = useKitFolder(setDialog);
   useReloadOnHomeChange(board);
   const print = (): void => {
     if (board.result !== null) window.print();
   };
   useShortcuts([{ key: 'p', label: KIT.print, run: print }]);
-  const imported = board.result?.imported ?? null;
+  const { imported = null, status } = board.result ?? {};
+  const hasKey = home?.setup.kit_key !== undefined;
+  const close = (): void => setDialog(null);
   return (
     <Page>
       <PageHead title={KIT.title} detail={KIT.introduction}>
         <Button letter="P" disabled={board.result === null} onPress={print}>
           {KIT.print}
         </Button>
-        <Button onPress={() => choose.run(true)}>{KIT.sign}</Button>
-        <PrimaryButton
-          id="refresh the kit"
-          label={KIT.import}
-          icon={<HardDriveDownload size={16} strokeWidth={1.75} aria-hidden="true" />}
-          busy={choose.busy}
-          onPress={() => choose.run(false)}
-        />
+        {status !== undefined && (
+          <Actions
+            status={status}
+            next={findNextStep(status, (home?.systems.length ?? 0) > 0)}
+            onStep={(kind) => (kind === 'import' ? void choose.run() : setDialog({ kind }))}
+          />
+        )}
       </PageHead>
-      <ErrorMessage error={board.error} />
-      <ErrorMessage error={choose.error} />
+      <ErrorMessage error={board.error ?? choose.error} />
+      {status !== undefined && <KitCards status={status} hasKey={hasKey} />}
       {board.result !== null && <Sheet board={board.result} />}
       {imported !== null && (
         <div className="card after-board">
@@ -150,7 +165,13 @@ export function KitScreen() {
           <RemovedFiles gone={imported.gone} />
         </div>
       )}
-      {folder !== null && <ImportKitDialog folder={folder.path} toSign={folder.toSign} onClose={forget} />}
+      {dialog?.kind === 'pack' && status !== undefined && (
+        <PackKitDialog last={status.packed} hasKey={hasKey} onClose={close} />
+      )}
+      {dialog?.kind === 'import' && (
+        <ImportKitDialog folder={dialog.folder} onOpen={() => setDialog({ kind: 'open' })} onClose={close} />
+      )}
+      {dialog?.kind === 'open' && status?.imported != null && <OpenKitDialog kit={status.imported} onClose={close} />}
     </Page>
   );
 }

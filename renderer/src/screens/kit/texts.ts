@@ -1,6 +1,13 @@
 /** UI strings for the recovery kit screen. */
-import type { KitRowState, KitSummary } from '../../../../electron/contract/kit.ts';
-import { formatBytes, formatDuration, formatUtcDateTime, pluralize } from '../../../../electron/contract/wording.ts';
+import type { KitKey, KitRowState, KitSummary, OpenedKit, PackedSystem } from '../../../../electron/contract/kit.ts';
+import { shellWord } from '../../../../electron/contract/quoting.ts';
+import {
+  formatBytes,
+  formatDuration,
+  formatUtcDateTime,
+  pluralize,
+  systemName,
+} from '../../../../electron/contract/wording.ts';
 import type { StatusLabel } from '../../components/texts.ts';
 
 const amount = ({ files, bytes }: KitSummary): string => `${pluralize(files, 'file', 'files')}, ${formatBytes(bytes)}`;
@@ -9,14 +16,113 @@ export function shortList(names: readonly string[], most: number): string {
   return `${names.slice(0, most).join(', ')}${names.length > most ? ` and ${names.length - most} more` : ''}`;
 }
 
+export const FINGERPRINT = 'Key fingerprint';
+
+export function describeKitKey({ threshold, total, custodians }: KitKey): string {
+  const sheets = total === 1 ? 'the sealed key sheet' : `${threshold} of ${total} share sheets`;
+  return custodians.length === 0 ? sheets : `${sheets} (${custodians.join(', ')})`;
+}
+
 export const KIT = {
   title: 'Recovery kit',
-  introduction:
-    'The runbooks, tools and backups stored on this laptop for a recovery. Run the readiness checks, then print and sign this summary and keep it with the laptop.',
+  introduction: 'A signed folder on a USB drive. With it and the key shares, another laptop can recover your systems.',
   print: 'Print summary',
-  sign: 'Sign folder as kit…',
+  pack: (isUpdate: boolean): string => (isUpdate ? 'Update kit…' : 'Create kit…'),
   import: 'Import kit…',
+  open: 'Open kit…',
+  shares: (isPrinted: boolean): string => (isPrinted ? 'Open Keys' : 'Print key shares…'),
   chooseFolder: { title: 'Select the kit folder', kinds: [], folder: true },
+  systems: 'Systems',
+  openedBy: 'Opened by',
+  keptAt: 'Kept at',
+  notRecorded: 'not recorded',
+  done: 'Done',
+};
+
+export const STATUS = {
+  noKit: 'This laptop has no recovery kit. If it is lost, its snapshots and stored credentials are lost with it.',
+  packed: 'Created on this laptop',
+  imported: 'Imported',
+  current: { word: 'Current', shape: 'sensed', tone: 'green' },
+  outdated: { word: 'Out of date', shape: 'stale', tone: 'amber' },
+  noShares: { word: 'No key shares', shape: 'needs', tone: 'amber' },
+  locked: { word: 'Locked', shape: 'needs', tone: 'amber' },
+  folder: 'Folder',
+} as const;
+
+export const PROGRESS = {
+  preparing: 'Preparing…',
+  amount: (done: number, total: number) => `${formatBytes(done)} of ${formatBytes(total)}`,
+  timeLeft: (seconds: number) => `, about ${formatDuration(seconds)} left`,
+  busy: 'Copying…',
+  continue: 'continue in the background',
+  cancel: 'Cancel',
+};
+
+export const PACK = {
+  title: (isUpdate: boolean): string => (isUpdate ? 'Update the recovery kit' : 'Create a recovery kit'),
+  explanation:
+    'The kit gets your systems, their snapshots, the recovery plan and the programs that open it. Secrets and backup credentials are encrypted with the snapshot key.',
+  folder: {
+    label: 'Kit folder',
+    placeholder: '/media/usb/kit',
+    hint: 'Files that you have put in this folder, such as backups, are signed as part of the kit.',
+  },
+  keptAt: { label: 'Storage location', placeholder: 'Safe in the main office', hint: 'The recovery plan names it.' },
+  needFolder: 'Select a folder.',
+  submit: (isUpdate: boolean): string => (isUpdate ? 'Update kit' : 'Create kit'),
+  packing: 'Writing the kit',
+  keepConnected: 'Keep the drive connected until the kit is signed.',
+};
+
+export const PACKED = {
+  title: (number: number, gaps: number) =>
+    gaps === 0 ? `Kit ${number} is complete` : `Kit ${number} is missing ${pluralize(gaps, 'item', 'items')}`,
+  unsignedTitle: 'The kit is not signed',
+  unsigned: 'The device key is locked, so no laptop can import this kit. Unlock the key in Settings, then try again.',
+  signed: (kit: KitSummary) => `Signed ${amount(kit)}.`,
+  system: ({ system, snapshots, secrets }: PackedSystem) =>
+    `${systemName(system)}: ${pluralize(snapshots, 'snapshot', 'snapshots')}, ${pluralize(secrets, 'secret', 'secrets')}`,
+  none: 'none',
+  people: 'People',
+  program: 'Blackstart',
+  installs: (script: string) => `included; ${script} installs it`,
+  noProgram: 'not included, because this copy runs from a source checkout',
+  passOn: 'Whoever imports the kit compares these words. Keep them apart from the drive.',
+  gaps: 'Not in the kit',
+  command: (args: readonly string[]) => ['blackstart', ...args.map(shellWord)].join(' '),
+};
+
+export const TRUST = {
+  title: 'Verify the kit’s signer',
+  compare:
+    'This laptop does not know the key that signed the kit. Compare its fingerprint with the one on the printed recovery plan, or ask the person who created the kit. Do not use a copy from the same drive.',
+  isSame: 'All twelve words match.',
+  ifDifferent: 'If they differ, someone else signed this kit. Do not import it.',
+  needComparison: 'Compare the fingerprint.',
+  submit: 'Trust this key',
+  askForKey:
+    'Ask the signer for their public key (keys/device.vkey in their data folder). Do not use a key that was delivered with this kit.',
+  key: { label: 'Signer’s public key', placeholder: 'name+keyid+base64' },
+  needKey: 'Enter the signer’s public key.',
+  checkWithKey: 'Verify with this key',
+};
+
+export const OPEN = {
+  title: (number: number) => `Open kit ${number}`,
+  explanation: (key: KitKey) =>
+    `The kit’s snapshots and secrets are encrypted. Opening it takes ${describeKitKey(key)}.`,
+  withoutShares:
+    'No key shares were printed for this kit. Only the snapshot key of the laptop that created it opens it.',
+  key: 'Snapshot key',
+  needKey: 'Enter the snapshot key.',
+  needShares: (count: number) => `Add ${pluralize(count, 'more sheet', 'more sheets')}.`,
+  submit: 'Open kit',
+  busy: 'Opening…',
+  doneTitle: (number: number) => `Kit ${number} is open`,
+  done: ({ systems, secrets }: OpenedKit) =>
+    `This laptop can now use ${pluralize(systems.length, 'system', 'systems')} and ${pluralize(secrets, 'secret', 'secrets')} from the kit. It keeps the key, but not the shares.`,
+  showSystems: 'Show systems',
 };
 
 export const STATES: Readonly<Record<KitRowState, StatusLabel>> = {
@@ -86,33 +192,16 @@ export const IMPORT = {
   needReason: 'Enter a reason for importing an older kit.',
   who: 'Imported by',
   submit: (number: number | undefined) => (number === undefined ? 'Import kit' : `Import kit ${number}`),
-  trust:
-    'Ask the signer for their public key (keys/device.vkey in their data folder). Do not use a key that was delivered with this kit.',
-  key: { label: 'Signer’s public key', placeholder: 'name+keyid+base64' },
-  needKey: 'Enter the signer’s public key.',
-  checkWithKey: 'Verify with this key',
   copyingKit: (number: number | undefined) => `Copying kit ${number ?? ''}`,
-  copying: 'Copying…',
-  continue: 'continue in the background',
-  stop: 'Cancel import',
-  preparing: 'Checking the manifest and disk space…',
-  progress: (done: number, total: number) => `${formatBytes(done)} of ${formatBytes(total)}`,
-  timeLeft: (seconds: number) => `, about ${formatDuration(seconds)} left`,
   formerStays: 'The previous kit is kept until the new one is fully verified.',
   inPlace: (number: number) => `Kit ${number} imported`,
   checked: (sheet: KitSummary) => `${amount(sheet)}, all verified.`,
   recorded: (root: string) => `Your name and the kit checksum (${root.slice(0, 12)}…) were recorded in the audit log.`,
-  done: 'Done',
-};
-
-export const SIGN = {
-  title: 'Sign folder as kit',
-  holdsRunbooks: 'This folder contains signed runbooks',
-  notAKit: 'This folder is not a signed kit.',
-  explanation:
-    'A kit contains runbooks/, toolbox/, backups and contacts. Signing writes a MANIFEST file to the folder. You can then review the changes before importing.',
-  confirm: 'I know the source of these files and trust them.',
-  needConfirmation: 'Confirm that you trust these files.',
+  overridden: (ids: readonly string[]) =>
+    `The kit’s runbooks are now used instead of this laptop’s own: ${ids.join(', ')}. Your files were not changed.`,
+  locked: 'The kit’s snapshots and secrets stay encrypted until you open it.',
+  notAKit: 'This folder is not a signed kit',
+  howToSign:
+    'Select the folder that contains the kit’s MANIFEST file. To use only the runbooks in this folder, add them.',
   onlyRunbooks: 'Add runbooks only…',
-  submit: 'Sign with device key',
 };

@@ -22,6 +22,8 @@ import { CARDS, SNAPSHOT, SYSTEM } from './texts.ts';
 import './system.css';
 import { ValuesDialog } from '../readiness/ReadinessDialogs.tsx';
 import { MarkUpButton } from '../home/MarkUpButton.tsx';
+import { OPEN_KIT } from '../kit/kit-routes.ts';
+import { KIT } from '../kit/texts.ts';
 import { AcceptChanges } from '../prove/AcceptChanges.tsx';
 import { Breadcrumbs } from '../../app/Breadcrumbs.tsx';
 import { EXAMPLES } from '../home/texts.ts';
@@ -109,6 +111,7 @@ function System({ system, first, runbooks, row, systems }: SystemProps) {
         {action === 'add-sandbox' && view?.fixed === null && (
           <Button to={{ screen: 'add-system', source: 'own', name: system }}>{SYSTEM.addSandbox}</Button>
         )}
+        {action === 'open-kit' && <Button to={OPEN_KIT}>{KIT.open}</Button>}
         {row !== undefined && <RecoverButton row={row} runbooks={runbooks} />}
         {report !== null && <CheckAllButton readiness={readiness} report={report} isPrimary={fix === null} />}
         {fix === 'rehearse' && <PrimaryButton id={`rehearse ${system}`} label={CARDS.rehearse} onPress={rehearse} />}

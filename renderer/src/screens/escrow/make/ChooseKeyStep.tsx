@@ -4,6 +4,7 @@ import { EngineError } from '../../../../../electron/contract/errors.ts';
 import {
   type BackupSetView,
   type EscrowKeyView,
+  type KeyVersionView,
   StoreOptions,
 } from '../../../../../electron/contract/escrow-register.ts';
 import { OLD_SHEETS_STILL_WORK } from '../../../../../electron/contract/escrow-sheets.ts';
@@ -16,11 +17,12 @@ import { FileButton } from '../../../components/FileButton.tsx';
 import { emptyToNull, firstMissing, useForm } from '../../../components/FormDialog.tsx';
 import { PathField } from '../../../components/PathField.tsx';
 import { Notice } from '../../../components/StatusLabels.tsx';
-import { useAction, useEngine, useQuery } from '../../../engine-context.ts';
+import { useCredentialFile } from '../../../components/use-credential-file.tsx';
+import { useAction, useEngine } from '../../../engine-context.ts';
 import { readChosenShareFile } from '../ceremony/read-file.ts';
 import { SystemChoice } from '../dialogs/BackupSetDialog.tsx';
 import { MakeFrame, type WizardState } from './MakeFrame.tsx';
-import { OldSheets, useOldSheets } from './OldSheets.tsx';
+import { type Quorum, QuorumEntry, useHeldShares } from './QuorumEntry.tsx';
 import { CHOOSE_KEY } from './texts.ts';
 
 type Source = keyof typeof CHOOSE_KEY.sources;
@@ -30,16 +32,23 @@ interface Props {
   way: WizardState;
   as: ChosenKeyView['as'];
   before: EscrowKeyView | null;
+  /** Preselects the snapshot key. */
+  isForKit: boolean;
   onDone(making: EscrowSetupView): void;
 }
 
 const backupsHint = (before: Props['before']): string =>
   (before?.sets.length ?? 0) > 0 ? CHOOSE_KEY.knownBackups : CHOOSE_KEY.backups.hint;
 
-function sourcesFor(as: Props['as'], shares: number, hasSnapshotKey: boolean): [Source, ...Source[]] {
+const quorumOf = ({ scheme, threshold, sheets, shares }: KeyVersionView): Quorum => ({
+  ...{ scheme, threshold, layout: sheets?.layout ?? null },
+  sheets: shares.map(({ x, custody }) => ({ x, custodian: custody?.custodian ?? null })),
+});
+
+function sourcesFor(as: Props['as'], shares: number): [Source, ...Source[]] {
   if (as === 'reshare') return shares > 1 ? ['shares', 'typed', 'file'] : ['typed', 'file'];
   const sources: [Source, ...Source[]] = ['typed', 'file', 'passphrase', 'age'];
-  return as === 'new' && hasSnapshotKey ? [...sources, 'snapshots'] : sources;
+  return as === 'new' ? [...sources, 'snapshots'] : sources;
 }
 
 /** Editing the location discards the endpoint and credentials of the selected system. */
@@ -53,22 +62,22 @@ function useSystemBackup(location: string, setLocation: (location: string) => vo
   return { id: current?.id ?? '', options: StoreOptions.parse(current?.definition ?? {}), pick };
 }
 
-export function ChooseKeyStep({ way, as, before, onDone }: Props) {
+export function ChooseKeyStep({ way, as, before, isForKit, onDone }: Props) {
   const { client } = useEngine();
-  const hasSnapshotKey = useQuery('sheets.programs', {}).result?.has_snapshot_key === true;
+  const store = useCredentialFile();
   const version = before?.versions.find(({ state }) => state === 'current');
-  const sources = sourcesFor(as, version?.total ?? 1, hasSnapshotKey);
+  const sources = sourcesFor(as, version?.total ?? 1);
   const { form, put, field } = useForm({
     backups: '',
     id: before?.key ?? '',
     title: before?.title ?? '',
-    source: sources[0],
+    source: sources.find((one) => isForKit && one === 'snapshots') ?? sources[0],
     isUnused: false,
   });
   const [typed, repeated] = [usePassphrase(), usePassphrase()];
   const [file, setFile] = useState<File | null>(null);
   const system = useSystemBackup(form.backups, (backups) => put({ backups }));
-  const old = useOldSheets();
+  const old = useHeldShares();
   const { source } = form;
   const isMade = source === 'passphrase' || source === 'age';
   const isForSnapshots = source === 'snapshots';
@@ -77,7 +86,7 @@ export function ChooseKeyStep({ way, as, before, onDone }: Props) {
   const take = async (): Promise<From> => {
     if (isMade) return { generate: source };
     if (source === 'snapshots') return { snapshots: true };
-    if (source === 'shares') return { shares: old.take() };
+    if (source === 'shares') return { shares: old.copy() };
     if (source === 'file' && file !== null)
       return {
         given: await readChosenShareFile(
@@ -90,6 +99,7 @@ export function ChooseKeyStep({ way, as, before, onDone }: Props) {
     return { given: new TextEncoder().encode(first) };
   };
   const choose = useAction(async () => {
+    if (isForSnapshots && !(await store.open())) return;
     const [from, at, title] = [
       await take(),
       emptyToNull(form.backups),
@@ -161,10 +171,11 @@ export function ChooseKeyStep({ way, as, before, onDone }: Props) {
             <span className="s13 t2">{file?.name ?? ''}</span>
           </div>
         )}
-        {source === 'shares' && version !== undefined && <OldSheets version={version} old={old} />}
+        {source === 'shares' && version !== undefined && <QuorumEntry quorum={quorumOf(version)} shares={old} />}
         {isMade && <p className="t2">{CHOOSE_KEY.shownOnce}</p>}
         {isOwnKey && as === 'new' && <CheckField label={CHOOSE_KEY.isUnused} {...field('isUnused')} />}
       </div>
+      {store.dialog}
     </MakeFrame>
   );
 }

@@ -5,6 +5,7 @@
 import { useEffect, useState } from 'react';
 import type { EscrowKeyView } from '../../../../../electron/contract/escrow-register.ts';
 import type { EscrowSetupView, NewKey } from '../../../../../electron/contract/sheet-methods.ts';
+import { SNAPSHOT_ESCROW } from '../../../../../electron/contract/snapshot.ts';
 import { LoadingPage, Page } from '../../../app/Page.tsx';
 import { useNavigation } from '../../../app/navigation.ts';
 import type { ScreenProps } from '../../../app/route.ts';
@@ -59,7 +60,7 @@ function Steps({ route, keys }: Pick<ScreenProps<'make-escrow'>, 'route'> & { ke
   const key = keys.find((one) => one.key === id) ?? null;
   const [plan, setPlan] = useState(() => firstPlan(key));
   const version = key?.versions.find(({ state }) => state === 'current');
-  const leave = (): void => go({ screen: 'escrow', id });
+  const leave = (): void => go({ screen: 'escrow', id: key?.key ?? null });
   if ((route.as === 'finish' || making.draft?.is_enrolled === true) && key !== null && version?.sheets !== undefined) {
     const { threshold, total, shares, sheets } = version;
     const way: WizardState = {
@@ -117,6 +118,12 @@ function Steps({ route, keys }: Pick<ScreenProps<'make-escrow'>, 'route'> & { ke
       />
     );
   return (
-    <ChooseKeyStep way={way} as={route.as === 'finish' ? 'reshare' : route.as} before={key} onDone={after('count')} />
+    <ChooseKeyStep
+      way={way}
+      as={route.as === 'finish' ? 'reshare' : route.as}
+      before={key}
+      isForKit={route.key === SNAPSHOT_ESCROW}
+      onDone={after('count')}
+    />
   );
 }

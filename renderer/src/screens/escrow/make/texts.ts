@@ -61,7 +61,7 @@ export const CHOOSE_KEY = {
     shares: 'Reconstruct from the old sheets',
     passphrase: 'Generate a passphrase',
     age: 'Generate an age identity',
-    snapshots: 'Use the snapshot key',
+    snapshots: 'Use the snapshot key, which opens the recovery kit',
   },
   passphrase: 'Passphrase',
   repeat: 'Confirm passphrase',
@@ -76,13 +76,13 @@ export const CHOOSE_KEY = {
   busy: 'Checking the key…',
 };
 
-export const OLD_SHEETS = {
+export const QUORUM = {
   added: (labels: readonly string[], threshold: number) =>
     `${labels.length} of ${threshold} added${labels.length === 0 ? '' : `: ${labels.join(', ')}`}`,
   choose: 'Add photos or files…',
   type: 'Type a sheet…',
   clear: 'Remove all',
-  title: 'Type an old sheet',
+  title: 'Type a share sheet',
   which: 'Sheet',
   share: 'Share',
   needShare: 'Enter the share',

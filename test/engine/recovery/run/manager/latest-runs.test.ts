@@ -38,8 +38,6 @@ describe('the latest runs', () => {
         snapshotOf: () => ({ latest: null, isBehind: false }),
         nightlyRehearsals: () => [],
         singlePoints: () => [],
-        hasKeyShares: false,
-        hasKit: false,
         runbooks,
         runs,
         drills: listDueDrills(runbooks, runs, NOW),

@@ -1,0 +1,44 @@
+/** RPC methods that create, import and open a recovery kit. Progress arrives as `kit.progress` events. */
+import { z } from 'zod';
+import { InstalledKit, KitImportPlan, KitOverview, OpenedKit, PackedKit } from './kit.ts';
+import { none } from './method-shapes.ts';
+import { LabelledShare } from './sheet-methods.ts';
+
+const Name = z.string().trim().min(1).max(200);
+/** `trust` is a verifier key that the user has accepted for this kit. */
+const KitSource = z.strictObject({ folder: z.string(), trust: z.string().optional() });
+
+export const KIT_METHODS = {
+  'kit.view': { params: none, result: KitOverview },
+  /** Creates or updates the kit in a folder, and signs it. */
+  'kit.pack': {
+    params: z.strictObject({ to: z.string().min(1), by: Name, kept_at: z.string().max(200) }),
+    result: z.object({ packed: PackedKit, fingerprint: z.string() }),
+  },
+  /** The key that came with the kit, if it signed the kit and is not trusted yet. */
+  'kit.signer': {
+    params: z.strictObject({ folder: z.string() }),
+    result: z.object({ signer: z.object({ vkey: z.string(), fingerprint: z.string() }).nullable() }),
+  },
+  /** Reads the signed manifest and previews the import. */
+  'kit.look': { params: KitSource, result: KitImportPlan },
+  /** `older` is the reason for importing an older kit. With `keeps_trust`, the key in `trust` stays trusted. */
+  'kit.import': {
+    params: KitSource.extend({ by: Name, older: z.string().optional(), keeps_trust: z.boolean().optional() }),
+    /** `overridden` lists this laptop's own runbooks that the kit replaces. */
+    result: z.object({ kit: InstalledKit, overridden: z.array(z.string()) }),
+  },
+  /** Cancels `kit.pack` or `kit.import`. */
+  'kit.cancel': { params: none, result: none },
+  /** Opens the imported kit. The bytes are overwritten after use. */
+  'kit.open': {
+    params: z.strictObject({
+      by: Name,
+      brought: z.union([
+        z.strictObject({ shares: z.array(LabelledShare).max(255) }),
+        z.strictObject({ whole: z.instanceof(Uint8Array) }),
+      ]),
+    }),
+    result: OpenedKit,
+  },
+} as const;
