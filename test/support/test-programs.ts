@@ -28,6 +28,8 @@ const HELPERS = [
   'test/support/paper-sheets.ts',
   'test/support/day/messages.ts',
   'test/support/record/kept-work.ts',
+  'test/support/record/snapshot-work.ts',
+  'test/support/snapshots.ts',
 ];
 
 const ENGINE = join(BUILD, 'engine');

@@ -22,6 +22,7 @@ import type { RunCommand } from '../../../electron/contract/run.ts';
 import { typedPage } from '../paper-sheets.ts';
 import { startS3StandIn } from '../s3-stand-in.ts';
 import { BY as by, closeLastOutage, CUSTODIANS, OPERATOR, SYSTEM_EDIT } from './kept-work.ts';
+import { keepSnapshots } from './snapshot-work.ts';
 
 const [, , work = '', disk = '', ...args] = process.argv;
 const say = (line: string): void => void writeSync(1, `${line}\n`);
@@ -207,6 +208,7 @@ const WORK = new Map([
   ['system', keepSystem],
   ['outage', leadOutage],
   ['escrow', makeEscrow],
+  ['snapshots', () => keepSnapshots(folder, disk, say)],
 ]);
 await WORK.get(work)?.(args);
 await folder.close();

@@ -1,10 +1,11 @@
 /** Reads and verifies the images of snapshots. They share one OCI layout, in which each layer is stored once. */
 import { hash } from 'node:crypto';
-import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import type { Snapshot, SnapshotImage, StoredImage } from '../../../contract/snapshot.ts';
 import { tarOfFiles } from '../../backup/restore/write-tar.ts';
+import { createPrivateFolder, writeFileDurably } from '../../base/files/durable-file.ts';
 import { readChunks } from '../../base/files/file-access.ts';
 import { hashFile } from '../../base/files/hash-file.ts';
 import { attempt, parseJson } from '../../base/platform/attempt.ts';
@@ -118,8 +119,8 @@ export class ImageStore {
     if (isIntact) return true;
     const marker = this.corruptionMarker(blob.digest);
     attempt(() => {
-      mkdirSync(dirname(marker), { recursive: true });
-      writeFileSync(marker, '');
+      createPrivateFolder(dirname(marker));
+      writeFileDurably(marker, '');
     });
     return false;
   }

@@ -4,7 +4,7 @@
  */
 import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
-import { createPrivateFolder, withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
+import { createPrivateFolder, syncFolder, withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
 import { tryReadText } from '../../base/files/file-access.ts';
 import { snapshotsFolder } from './paths.ts';
 
@@ -20,6 +20,8 @@ export function snapshotRecipient(dataDir: string): string | null {
 export function saveSnapshotRecipient(dataDir: string, recipient: string): void {
   withDiskErrors('saving the snapshot key', () => {
     createPrivateFolder(snapshotsFolder(dataDir));
+    // Reading a cluster may have created the folder for its temporary files, without a sync.
+    syncFolder(dataDir);
     writeFileDurably(recipientPath(dataDir), `${recipient}\n`);
   });
 }

@@ -28,6 +28,8 @@ export function removeSnapshots(store: SnapshotStore, system: string, ids: reado
   // Moving a snapshot away is atomic. Deleting it in place could leave half of it after a crash.
   const trash = createTemporaryFolder(incomingFolder(store.dataDir));
   for (const id of ids) renameWithRetry(store.folderOf({ system, id }), join(trash, id));
+  // The move must be on disk in both folders before any of the snapshot's files are deleted.
+  syncFolder(trash);
   syncFolder(systemFolder(store.dataDir, system));
   rmSync(trash, { recursive: true });
   const snapshots = store.listAll();

@@ -94,11 +94,12 @@ export async function stageSnapshot(store: SnapshotStore, request: SnapshotReque
         throw new EngineError('refused', 'An image was removed from this laptop while the snapshot was being taken.', {
           hint: 'Try again.',
         });
+      // The index comes first, because a refresh that finds no change would never add the missing images to it.
+      writeImageIndex(store, [...store.listAll(), snapshot]);
       const target = store.folderOf(snapshot);
       createPrivateFolder(dirname(target));
       renameWithRetry(folder, target);
       syncFolder(dirname(target));
-      writeImageIndex(store, store.listAll());
     },
   };
 }
@@ -182,5 +183,9 @@ function moveBlobs({ images }: SnapshotStore, fetched: readonly FetchedBlob[]): 
   createPrivateFolder(folder);
   for (const { digest, path } of fetched) renameWithRetry(path, images.blobPath(digest));
   syncFolder(folder);
-  for (const { digest } of fetched) rmSync(images.corruptionMarker(digest), { force: true });
+  // A marker that came back after a power loss would make the repaired blob unusable.
+  for (const marker of fetched.map(({ digest }) => images.corruptionMarker(digest)).filter(existsSync)) {
+    rmSync(marker, { force: true });
+    syncFolder(dirname(marker));
+  }
 }
