@@ -3,7 +3,7 @@ import { hash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
-import type { Snapshot } from '../../../contract/snapshot.ts';
+import type { Snapshot, SnapshotFile } from '../../../contract/snapshot.ts';
 import { attempt, parseJson } from '../../base/platform/attempt.ts';
 import { SnapshotCatalog } from './catalog.ts';
 import { filesOfArchive } from './files-archive.ts';
@@ -13,6 +13,9 @@ import { SEALED_FILES } from './paths.ts';
 import { type OpenedSnapshot, PrivateValues } from './source.ts';
 
 type SealedPart = keyof typeof SEALED_FILES;
+
+const listOf = (files: readonly Pick<SnapshotFile, 'kind' | 'path'>[]): string =>
+  files.map(({ kind, path }) => `${kind} ${path}`).join('\0');
 
 export class SnapshotStore extends SnapshotCatalog {
   readonly images = new ImageStore(this.dataDir);
@@ -35,16 +38,19 @@ export class SnapshotStore extends SnapshotCatalog {
 
   /** @throws EngineError `bad` if the key is wrong or the snapshot is corrupt */
   async open(snapshot: Snapshot, key: Uint8Array | string): Promise<OpenedSnapshot> {
-    const decrypt = async (part: SealedPart): Promise<Buffer> => {
-      const ciphertext = this.#ciphertext(snapshot, part);
-      if (ciphertext !== null) return decryptWithKey(ciphertext, key, snapshot.sealed.recipient);
+    const corrupt = (part: SealedPart): never => {
       throw new EngineError('bad', `${SEALED_FILES[part]} in snapshot ${snapshot.id} is missing or corrupt.`, {
         hint: `Use another snapshot, or run: blackstart system refresh ${snapshot.system}`,
       });
     };
+    const decrypt = async (part: SealedPart): Promise<Buffer> =>
+      decryptWithKey(this.#ciphertext(snapshot, part) ?? corrupt(part), key, snapshot.sealed.recipient);
+    const files = await filesOfArchive(await decrypt('files'));
+    const values = PrivateValues.safeParse(parseJson((await decrypt('values')).toString('utf8'))).data;
     return {
-      files: await filesOfArchive(await decrypt('files')),
-      values: PrivateValues.parse(parseJson((await decrypt('values')).toString('utf8'))),
+      // A person reviews the manifest, so nothing else may be installed.
+      files: files !== null && listOf(files) === listOf(snapshot.files) ? files : corrupt('files'),
+      values: values ?? corrupt('values'),
     };
   }
 
