@@ -3,4 +3,4 @@ export const formatIdMap = (ids: ReadonlyMap<number, number>): string =>
   [...ids].map((pair) => pair.join('=')).join(',');
 
 export const parseIdMap = (text: string): Map<number, number> =>
-  new Map([...text.matchAll(/(\d+)=(\d+)/gu)].map(([, old, now]) => [Number(old), Number(now)]));
+  new Map([...text.matchAll(/\b(\d{1,10})=(\d{1,10})\b/gu)].map(([, old, now]) => [Number(old), Number(now)]));

@@ -53,7 +53,7 @@ export function parseTypedTime(text: string, now: number | null): TypedTime {
   const digits = /^\d+(?:\.\d+)?$/u.test(plain) ? readDigits(plain) : undefined;
   if (digits !== undefined) return digits ?? unknown(text);
   const ago = now === null ? null : readAgo(plain);
-  if (ago !== null && now !== null) return { at: now - ago };
+  if (ago !== null && now !== null) return ago > now ? unknown(text) : { at: now - ago };
   const [clock, rest] = takeClock(plain);
   const [offset, dayText] = takeZone(rest);
   // "Yesterday" without a time of day is not specific enough.

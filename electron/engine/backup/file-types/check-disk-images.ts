@@ -19,7 +19,7 @@ interface Tables {
 
 /** Returns the table's offsets in ascending order, or null if the file ends inside the table. */
 function* readOffsets({ at, length, entryBytes, read }: Tables): RangeReader<number[] | null> {
-  if (length === 0 || length > MOST_TABLE_BYTES) return [];
+  if (length <= 0 || length > MOST_TABLE_BYTES) return [];
   const table = yield { at, length };
   if (table === null) return [];
   if (table.length < length) return null;
@@ -32,8 +32,11 @@ function* readOffsets({ at, length, entryBytes, read }: Tables): RangeReader<num
 function* pointsBeyondEnd(first: Tables, second: Omit<Tables, 'at'>): RangeReader<boolean> {
   const tables = yield* readOffsets(first);
   if (tables === null) return true;
-  let last = 0;
+  let [last, end] = [0, 0];
   for (const at of tables) {
+    // Tables only overlap in a corrupt image, which could have the same bytes read millions of times.
+    if (at < end) continue;
+    end = at + second.length;
     const offsets = yield* readOffsets({ ...second, at });
     if (offsets === null) return true;
     last = Math.max(last, offsets.at(-1) ?? 0);

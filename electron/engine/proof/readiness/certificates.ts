@@ -40,7 +40,10 @@ async function readDer(bytes: Buffer): Promise<X509Certificate[]> {
 
 function readOne(bytes: Buffer | string): X509Certificate | null {
   // node:crypto throws if the input is not a certificate.
-  return attempt(() => new X509Certificate(bytes));
+  const certificate = attempt(() => new X509Certificate(bytes));
+  // It accepts dates that are not times, and such a certificate would never expire.
+  const isDated = certificate !== null && Object.values(validityOf(certificate, 0)).every(Number.isFinite);
+  return isDated ? certificate : null;
 }
 
 export interface CertificateValidity {

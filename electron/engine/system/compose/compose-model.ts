@@ -229,7 +229,11 @@ export function portsOf(
 
 /** A colon in `${NAME:-default}` does not separate fields. */
 function splitAtColons(text: string): string[] {
-  return text.split(/:(?![^{}]*\})/u);
+  const fields = [''];
+  for (const run of text.match(/[^{}]*[{}]|[^{}]+/gu) ?? [])
+    for (const [index, part] of (run.endsWith('}') ? [run] : run.split(':')).entries())
+      fields.push(index === 0 ? `${fields.pop() ?? ''}${part}` : part);
+  return fields;
 }
 
 function splitWords(line: string): string[] {

@@ -80,8 +80,9 @@ export class HostFacts {
 
   get listeners(): Listener[] {
     return (['tcp', 'udp'] as const).flatMap((protocol) =>
-      this.all(protocol).map(([socket = '']) => {
-        const [hex = '', port = ''] = socket.split(':');
+      this.all(protocol).flatMap(([socket = '']) => {
+        const [, hex, port = ''] = /^([\dA-F]+):([\dA-F]{4})$/u.exec(socket) ?? [];
+        if (hex === undefined) return [];
         const address = hex.length === 8 ? [...Buffer.from(hex, 'hex')].toReversed().join('.') : hex;
         return { protocol, port: Number.parseInt(port, 16), address: /^0+$/u.test(hex) ? '' : address };
       }),

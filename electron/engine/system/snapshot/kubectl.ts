@@ -1,5 +1,6 @@
 /** Runs kubectl outside any step, and parses its answers. Both the source and the rebuild read a cluster through it. */
 import { tmpdir } from 'node:os';
+import { isNestedTooDeeply } from '../../../contract/nesting.ts';
 import { nonEmptyLines } from '../../base/files/characters.ts';
 import { listAt } from '../../base/files/foreign-yaml.ts';
 import { isRecord } from '../../base/files/plain-data.ts';
@@ -62,7 +63,7 @@ export class Kubectl {
 /** Parses the output of `GET_OBJECTS`, which is a list, one object or nothing. Returns null for anything else. */
 export function parseObjects(stdout: string): Record<string, unknown>[] | null {
   const found = stdout === '' ? { items: [] } : parseJson(stdout);
-  if (!isRecord(found)) return null;
+  if (!isRecord(found) || isNestedTooDeeply(found)) return null;
   return 'items' in found ? listAt(found, 'items').filter(isRecord) : [found];
 }
 

@@ -57,7 +57,7 @@ export function parseEntries(stdout: Buffer): HostEntry[] {
       const [, hex = '', uid, gid, size, time, path] =
         /^([\da-f]{1,8}) (\d{1,10}) (\d{1,10}) (\d{1,15}) (-?\d+) (\/.*)$/su.exec(text) ?? [];
       const bits = Number.parseInt(hex, 16);
-      if (path === undefined || /\/\.{0,2}(?:\/|$)/u.test(path)) return [];
+      if (path === undefined || /\0|\/\.{0,2}(?:\/|$)/u.test(path)) return [];
       const owner = { uid: Number(uid), gid: Number(gid), mode: bits & 0o7777 };
       return [
         { path, kind: KINDS[bits >> 12] ?? 'other', ...owner, size: Number(size), modifiedMs: Number(time) * 1000 },

@@ -34,7 +34,8 @@ export async function* filterPsqlInput(
 ): AsyncGenerator<Buffer> {
   const key = randomBytes(16).toString('hex');
   const [restrict, unrestrict] = canRestrict ? [`\\restrict ${key}\n`, `\\unrestrict ${key}\n`] : ['', ''];
-  let endOfRows = '\\.\n';
+  // The end marker must have the line ending of the rows, and a chunk can end between CR and LF.
+  let lastOfRows = '';
   const rewrite = (piece: SqlPiece): Buffer[] => {
     if (!canRestrict) refuseVariables(piece);
     switch (piece.type) {
@@ -45,10 +46,10 @@ export async function* filterPsqlInput(
       case 'copy':
         return [piece.sql, END_OF_STATEMENT];
       case 'rows':
-        if (piece.bytes.length > 1) endOfRows = piece.bytes.at(-2) === 0x0d ? '\\.\r\n' : '\\.\n';
+        lastOfRows = `${lastOfRows}${piece.bytes.subarray(-2).toString('latin1')}`.slice(-2);
         return [piece.bytes];
       case 'rows-end':
-        return [Buffer.from(endOfRows)];
+        return [Buffer.from(lastOfRows === '\r\n' ? '\\.\r\n' : '\\.\n')];
       case 'command':
         return /^\\(?:un)?restrict\b/u.test(piece.text)
           ? []

@@ -69,7 +69,7 @@ function accountsIn(rows: readonly string[][]): Account[] {
     else if (first === 'role') accounts.push({ name: user, create: [], grants: [] });
     else if (first.startsWith('CREATE USER ')) {
       // MySQL names default roles here, before they can have been granted.
-      const [roles = '', names] = / DEFAULT ROLE (.+?)(?= REQUIRE )/u.exec(first) ?? [];
+      const [roles = '', names] = / DEFAULT ROLE (.+)/su.exec(/^(.*) REQUIRE /su.exec(first)?.[1] ?? '') ?? [];
       const definition = first.replace(roles, '').slice('CREATE USER '.length);
       account?.create.push(`CREATE USER IF NOT EXISTS ${definition}`, `ALTER USER ${definition}`);
       const who = definition.split(' IDENTIFIED ')[0] ?? '';

@@ -1,6 +1,7 @@
 /** Reads Helm's releases from the Secrets or ConfigMaps in which it stores them. That needs no Helm. */
 import { gunzipSync } from 'node:zlib';
 import { compareCodeUnits } from '../../../../contract/compare-code-units.ts';
+import { isNestedTooDeeply } from '../../../../contract/nesting.ts';
 import { type HelmRelease, SNAPSHOT_LIMITS, type SnapshotGap } from '../../../../contract/snapshot.ts';
 import { listAt, parseDocuments, textAt } from '../../../base/files/foreign-yaml.ts';
 import { attempt, parseJson } from '../../../base/platform/attempt.ts';
@@ -27,7 +28,8 @@ const labelOf = ({ metadata }: LiveObject, name: string): string => metadata.lab
 function decode(object: LiveObject): HelmRecord | undefined {
   const stored = Buffer.from(new Map(dataOf(object)).get('release')?.toString() ?? '', 'base64');
   const json = attempt(() => gunzipSync(stored, { maxOutputLength: LARGEST_RECORD })) ?? stored;
-  return HelmRecord.safeParse(parseJson(json.toString())).data;
+  const record = parseJson(json.toString());
+  return isNestedTooDeeply(record) ? undefined : HelmRecord.safeParse(record).data;
 }
 
 function describe(record: HelmRecord, namespace: string): LiveRelease & { gaps: SnapshotGap[] } {
