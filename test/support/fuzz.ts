@@ -76,6 +76,10 @@ export function damaged(sample: Buffer, words: readonly string[] = []): fc.Arbit
   );
 }
 
+/** Like `damaged`, for a parser that takes text. */
+export const damagedText = (sample: string, words?: readonly string[]): fc.Arbitrary<string> =>
+  damaged(Buffer.from(sample), words).map(String);
+
 /** Picks one of several parts, such as the files in a folder, and mutates it. */
 export function oneDamaged<K>(
   parts: Iterable<readonly [K, Buffer]>,
@@ -146,6 +150,40 @@ export function withOtherValue(text: string, names: readonly string[] = []): fc.
     );
 }
 
+/** `undefined` removes the field. */
+const JSON_VALUES = [
+  ...[undefined, null, true, 0, -1, 1.5, 2 ** 53, [], {}, [[]], [{}], [null], { a: null }],
+  ...['', ' ', '__proto__', 'constructor', '/', '..', '../../x', '/a/../b', 'a\0b', 'a\nb', '(', '$&', '-x', '%'],
+];
+
+function pathsIn(value: unknown): string[][] {
+  if (typeof value !== 'object' || value === null) return [];
+  return Object.entries(value).flatMap(([key, inner]) => [[key], ...pathsIn(inner).map((path) => [key, ...path])]);
+}
+
+function withValueAt(value: unknown, [first, ...rest]: readonly string[], other: unknown): unknown {
+  if (first === undefined || typeof value !== 'object' || value === null) return other;
+  const entries = Object.entries(value).map(([key, inner]): [string, unknown] => [
+    key,
+    key === first ? withValueAt(inner, rest, other) : inner,
+  ]);
+  return Array.isArray(value) ? entries.map(([, inner]) => inner) : Object.fromEntries(entries);
+}
+
+/**
+ * Generates JSON that is still valid, but has up to three values replaced or removed.
+ * @param values extra values that are meaningful in this document
+ */
+export function withOtherJson(sample: unknown, values: readonly unknown[] = []): fc.Arbitrary<Buffer> {
+  const edit = fc.noBias(fc.tuple(fc.constantFrom(...pathsIn(sample)), fc.constantFrom(...JSON_VALUES, ...values)));
+  return fc.array(edit, { minLength: 1, maxLength: 3 }).map((edits) => {
+    const changed = edits.reduce<unknown>((value, [path, other]) => withValueAt(value, path, other), sample);
+    return Object.defineProperty(Buffer.from(JSON.stringify(changed)), fc.toStringMethod, {
+      value: () => fc.stringify(edits),
+    });
+  });
+}
+
 /** @param name path relative to `test/fixtures/fuzz` */
 export const readSample = (name: string): Buffer => readFileSync(new URL(`../fixtures/fuzz/${name}`, import.meta.url));
 
@@ -168,6 +206,18 @@ export async function inFolder<T>(
 
 /** Matches signs that an unexpected value leaked into a message. */
 export const STRAY_VALUE = /\b(?:undefined|NaN)\b|\[object /u;
+
+/** Fails if a result contains a number that JSON cannot store, or a text into which an unexpected value leaked. */
+export function expectNoStrayValue(result: unknown): void {
+  JSON.stringify(result, (key, value: unknown) => {
+    const isStray =
+      typeof value === 'function' ||
+      (typeof value === 'number' && !Number.isFinite(value)) ||
+      (typeof value === 'string' && STRAY_VALUE.test(value));
+    if (isStray) expect.fail(`The field "${key}" has the value ${String(value)}.`);
+    return value instanceof Map || value instanceof Set ? [...value] : value;
+  });
+}
 
 export function* chunksOf(bytes: Buffer, size: number): Generator<Buffer> {
   for (let at = 0; at < bytes.length; at += size) yield bytes.subarray(at, at + size);

@@ -1,9 +1,11 @@
 // @needs 7z, zip
 /** Regression tests for bugs found by fuzzing, each with a minimal input. */
 import { execFileSync } from 'node:child_process';
+import { hash, X509Certificate } from 'node:crypto';
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { buffer } from 'node:stream/consumers';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeEach, describe, expect, it } from 'vitest';
 import { BsonFault, readDocument } from '../../../electron/engine/backup/formats/mongodump/bson.ts';
@@ -22,9 +24,25 @@ import { exampleForField } from '../../../electron/engine/base/files/example-val
 import { SystemFile } from '../../../electron/contract/system.ts';
 import { placeSparseContent } from '../../../electron/engine/backup/formats/tar/sparse-content.ts';
 import { TarFault } from '../../../electron/engine/backup/formats/tar/tar-fault.ts';
+import { parseIdMap } from '../../../electron/contract/id-map.ts';
+import { filterPsqlInput } from '../../../electron/engine/backup/formats/postgres-dump/filter-psql-input.ts';
+import { parseRecoveryTime } from '../../../electron/contract/point-in-time.ts';
+import { scanOnDisk } from '../../../electron/engine/backup/file-types/run-scan.ts';
+import { readCertificates } from '../../../electron/engine/proof/readiness/certificates.ts';
+import { portsOf } from '../../../electron/engine/system/compose/compose-model.ts';
+import { HostFacts } from '../../../electron/engine/system/rebuild/host-facts.ts';
+import { archiveOf, filesOfArchive } from '../../../electron/engine/system/snapshot/files-archive.ts';
+import { encryptTo } from '../../../electron/engine/system/snapshot/key.ts';
+import { parseObjects } from '../../../electron/engine/system/snapshot/kubectl.ts';
+import { SnapshotStore } from '../../../electron/engine/system/snapshot/store.ts';
+import { parseMysql } from '../../../electron/engine/system/sources/databases/mysql.ts';
+import { parseEntries } from '../../../electron/engine/system/sources/host-files.ts';
+import { readReleases } from '../../../electron/engine/system/sources/kubernetes/helm-releases.ts';
+import { qcow2, sparseVmdk } from '../../support/disk-images.ts';
 import { chunksOf, inFolder, readSample, streamOf } from '../../support/fuzz.ts';
 import { makeBench } from '../../support/probe.ts';
 import { PYTHON } from '../../support/python.ts';
+import { SAMPLE_KEY, SAMPLE_RECIPIENT, sampleFile, sampleReading, storeSnapshot } from '../../support/snapshots.ts';
 
 const SAMPLES = fileURLToPath(new URL('../../fixtures/pg-dump', import.meta.url));
 const bench = makeBench();
@@ -181,4 +199,94 @@ it.each([
   await expect(inFolder({ 'toc.dat': toc }, (folder) => openArchive(folder, null, bench.context()))).rejects.toThrow(
     'does not match its data',
   );
+});
+
+describe('the configuration files of a snapshot', () => {
+  it('keep a mode of 0 and an id from a directory service, also for a stock program', async () => {
+    const file = sampleFile('/etc/key', 'a', { mode: 0, uid: 1_600_001_234, gid: 262_144 });
+    const input = await archiveOf([file]);
+    expect(await filesOfArchive(input)).toEqual([file]);
+    const list =
+      'import sys, tarfile\nfor m in tarfile.open(fileobj=sys.stdin.buffer, mode="r|"): print(m.mode, m.uid, m.gid)';
+    expect(execFileSync(PYTHON, ['-c', list], { input }).toString().trim()).toBe('0 1600001234 262144');
+  });
+
+  it.each<[string, 'files.tar.age' | 'values.json.age', () => Promise<Buffer>]>([
+    ['a path that leaves the root', 'files.tar.age', () => archiveOf([sampleFile('/../etc/passwd', 'a')])],
+    ['a file that the manifest does not list', 'files.tar.age', () => archiveOf([sampleFile('/etc/passwd', 'a')])],
+    ['a truncated archive', 'files.tar.age', async () => Buffer.from('srv')],
+    ['values of another type', 'values.json.age', async () => Buffer.from('{}')],
+  ])('are refused with %s, although the digest matches', (_, name, content) =>
+    inFolder({}, async (home) => {
+      const [store, snapshot] = [new SnapshotStore(home), await storeSnapshot(home, await sampleReading())];
+      const ciphertext = await encryptTo(SAMPLE_RECIPIENT, await content());
+      writeFileSync(join(store.folderOf(snapshot), name), ciphertext);
+      const sealed = { ...snapshot.sealed, [name.split('.')[0] ?? '']: `sha256:${hash('sha256', ciphertext)}` };
+      await expect(store.open({ ...snapshot, sealed }, SAMPLE_KEY)).rejects.toMatchObject({ code: 'bad' });
+    }),
+  );
+});
+
+it.each([0, 1])('a certificate is corrupt if date %i of its validity is not a time', async (which) => {
+  const der = Buffer.from(new X509Certificate(readSample('server.pem')).raw);
+  expect(await readCertificates(der)).toHaveLength(1);
+  der.write('x', [...der.toString('latin1').matchAll(/\d{12}Z/gu)][which]?.index ?? 0);
+  expect(await readCertificates(der)).toEqual([]);
+});
+
+it('a host lists no path with a NUL, and no socket without a port', () => {
+  expect(parseEntries(Buffer.from('//81a4 0 0 1 1 /a\0b\n'))).toEqual([]);
+  expect(new HostFacts('tcp 0100007F\n').listeners).toEqual([]);
+});
+
+it('a restore point cannot be further back than a date can', () => {
+  expect(parseRecoveryTime('999999999999 weeks ago', Date.UTC(2026, 9, 1))).toHaveProperty('problem');
+});
+
+it('a map of user ids has no number that is too large for an id', () => {
+  expect([...parseIdMap(`0=1,${'9'.repeat(21)}=998`)]).toEqual([[0, 1]]);
+});
+
+it('a VMDK image with a negative capacity is scanned', () => {
+  const image = sparseVmdk().fill(0x80, 19, 20);
+  return inFolder({ image }, (folder) => {
+    expect(scanOnDisk(join(folder, 'image'), 'a.vmdk', image.length).checkedAs).toBe('disk-image');
+  });
+});
+
+it('rows with CRLF reach psql with a matching end marker, wherever a chunk ends', async () => {
+  const dump = Buffer.from('COPY a FROM stdin;\r\nlamp\r\nferry\r\n\\.\r\n');
+  for (let size = 1; size <= dump.length; size += 1) {
+    const chunks = filterPsqlInput(streamOf(dump, size), { canRestrict: false, isSuperuser: true });
+    expect((await buffer(chunks)).toString()).toContain('ferry\r\n\\.\r\n');
+  }
+});
+
+it('JSON from a cluster is refused if it is too deep to be stored', () => {
+  const deep = `${'['.repeat(20_000)}${']'.repeat(20_000)}`;
+  expect(parseObjects(`{"spec":${deep}}`)).toBeNull();
+  const record = `{"name":"a","version":1,"chart":{"metadata":{"name":"a","version":"1"}},"config":{"a":${deep}}}`;
+  const metadata = { name: 'sh.helm.release.v1.a.v1', labels: { name: 'a', status: 'deployed' } };
+  const storage = { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { release: btoa(record) } };
+  expect(readReleases([storage], 'shop', () => false)).toMatchObject({ releases: [], gaps: [{ severity: 'fail' }] });
+});
+
+// In quadratic time, each of these would exceed the test's time limit.
+describe('repetitive input is read in linear time', () => {
+  it('in the tables of a disk image', () => {
+    const image = qcow2({ bits: 21, entries: 50_000 });
+    return inFolder({ image }, (folder) => {
+      expect(scanOnDisk(join(folder, 'image'), 'a.qcow2', image.length).checkedAs).toBe('disk-image');
+    });
+  });
+
+  it('in a port of a Compose file', () => {
+    const ports = [`${':'.repeat(600_000)}\${PORT:-80}`];
+    expect(portsOf([{ file: 'compose.yaml', value: { ports } }])[0]?.target).toBe('${PORT:-80}');
+  });
+
+  it('in an account of MySQL', () => {
+    const output = `server\t8.4\t3306\troot\naccount\ta\t%\nCREATE USER${' DEFAULT ROLE a'.repeat(100_000)}`;
+    expect(parseMysql('db', output)?.server.accounts).toEqual(['a@%']);
+  });
 });

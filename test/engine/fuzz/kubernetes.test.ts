@@ -1,0 +1,101 @@
+import { gunzipSync, gzipSync } from 'node:zlib';
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { z } from 'zod';
+import { EngineError } from '../../../electron/contract/errors.ts';
+import { KubernetesNamespace, type Snapshot } from '../../../electron/contract/snapshot.ts';
+import { textAt } from '../../../electron/engine/base/files/foreign-yaml.ts';
+import { parseJson } from '../../../electron/engine/base/platform/attempt.ts';
+import { systemClock } from '../../../electron/engine/base/platform/clock.ts';
+import { planObjects } from '../../../electron/engine/system/rebuild/kubernetes/planned-objects.ts';
+import { parseObjects, parseResources } from '../../../electron/engine/system/snapshot/kubectl.ts';
+import { readNamespace } from '../../../electron/engine/system/snapshot/kubernetes-files.ts';
+import type { OpenedSnapshot } from '../../../electron/engine/system/snapshot/source.ts';
+import { SnapshotStore } from '../../../electron/engine/system/snapshot/store.ts';
+import { describeNamespace } from '../../../electron/engine/system/sources/kubernetes/describe-namespace.ts';
+import { isHelmStorage, readReleases } from '../../../electron/engine/system/sources/kubernetes/helm-releases.ts';
+import { LiveObject } from '../../../electron/engine/system/sources/kubernetes/kubectl.ts';
+import {
+  damaged,
+  damagedText,
+  expectNoStrayValue,
+  fuzz,
+  inFolder,
+  oneDamaged,
+  withOtherJson,
+} from '../../support/fuzz.ts';
+import { sampleReading, storeSnapshot } from '../../support/snapshots.ts';
+import { CAPTURED, readCaptured } from '../system/sources/kubernetes/captured-namespace.ts';
+
+const settings = { kubernetes: 'shop', on: 'cluster' };
+const storage = CAPTURED.items.findLast(isHelmStorage) ?? expect.fail();
+
+/** Without a Helm release, planning asks no cluster. */
+function planRebuild(snapshot: Snapshot, opened: OpenedSnapshot, isLive: boolean) {
+  return planObjects({
+    ...{ args: { context: 'dr', namespace: 'dr' }, values: { address_map: 'db=db2' }, defaults: {}, isLive },
+    ...{ system: { system: 'shop' }, settings, hosts: null, store: new SnapshotStore('/nonexistent'), records: null },
+    ...{ env: {}, runDir: '/nonexistent', clock: systemClock(), signal: new AbortController().signal },
+    ...{ print: () => undefined, findRestorePoint: async () => null, run: () => expect.fail('It ran a command.') },
+    ...{ snapshot: () => snapshot, measure: async () => snapshot, open: async () => opened },
+  });
+}
+
+it('a namespace is read and its rebuild is planned, or it is refused, whatever its objects say', async () => {
+  const stored = await inFolder({}, async (home) => storeSnapshot(home, await sampleReading()));
+  // Without Helm's record, whose YAML would take most of the time. Field ownership would take most of the edits.
+  const objects = CAPTURED.items
+    .filter((one) => !isHelmStorage(one))
+    .map((one) => ({ ...one, metadata: { ...one.metadata, managedFields: undefined } }));
+  const uids = objects.slice(0, 5).map(({ metadata }) => metadata.uid);
+  const inputs = withOtherJson(objects, ['Pod', 'Secret', 'StatefulSet', 'db', '$(A)', '1Ei', ...uids]);
+  const plan = async (json: string) => {
+    const items = z.array(LiveObject).safeParse(parseObjects(`{"items":${json}}`)).data;
+    if (items === undefined) return [];
+    const images = { images: [], idOf: () => `sha256:${'a'.repeat(64)}`, gaps: [] };
+    const reading = await describeNamespace({ ...CAPTURED, items }, settings, async () => images);
+    expectNoStrayValue([reading.deployment, reading.values]);
+    const snapshot = { ...stored, ...reading.deployment };
+    return [...(await planRebuild(snapshot, reading, true)), ...(await planRebuild(snapshot, reading, false))];
+  };
+  expect((await plan(JSON.stringify(objects))).length).toBeGreaterThan(20);
+  await fuzz(inputs, { rounds: 40, refusals: [EngineError] }, async (bytes) =>
+    expectNoStrayValue(await plan(String(bytes))),
+  );
+});
+
+it('a corrupt Helm record gives a release or a gap', () => {
+  const compressed = Buffer.from(atob(textAt(storage, 'data', 'release') ?? ''), 'base64');
+  const record = gunzipSync(compressed);
+  const read = (bytes: Buffer) =>
+    readReleases([{ ...storage, data: { release: btoa(bytes.toString('base64')) } }], 'shop', () => false);
+  expect(read(compressed).releases).toHaveLength(1);
+  const changed = fc.oneof(damaged(record, ['\\n', ': ', '*a', '---']), withOtherJson(parseJson(String(record))));
+  const inputs = fc.oneof(
+    damaged(compressed),
+    changed.map((bytes) => gzipSync(bytes)),
+  );
+  return fuzz(inputs, { rounds: 30 }, (bytes) => {
+    const { releases, gaps } = read(bytes);
+    expect(releases.length + gaps.filter(({ severity }) => severity === 'fail').length).toBe(1);
+    expectNoStrayValue([gaps, releases.map(({ summary, images }) => [summary, images])]);
+  });
+});
+
+it('the stored objects of a namespace are those that the manifest lists, or are refused', async () => {
+  const { reading, ids } = await readCaptured();
+  const runtime = KubernetesNamespace.parse(reading.deployment.runtime);
+  const inputs = oneDamaged(reading.files.map(({ path, content }) => [path, Buffer.from(content)] as const));
+  await fuzz(inputs, { rounds: 40, refusals: [EngineError] }, ([path, content]) => {
+    const files = reading.files.map((file) => (file.path === path ? { ...file, content } : file));
+    expect(readNamespace(runtime, { files }).objects.map(({ id }) => id)).toEqual(ids);
+  });
+});
+
+it('the table of API resources gives no name that kubectl would take as an option or a list', () => {
+  const sample = 'configmaps   cm   v1   true   ConfigMap\nclusters        postgresql.cnpg.io/v1   true   Cluster\n';
+  expect(parseResources(sample)).toHaveLength(2);
+  return fuzz(damagedText(sample, ['-', ',', 'true']), { rounds: 100 }, (text) => {
+    for (const { plural, apiVersion } of parseResources(text)) expect(plural + apiVersion).toMatch(/^\w[\w./-]*$/u);
+  });
+});
