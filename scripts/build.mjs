@@ -13,7 +13,14 @@ const TARGETS = {
   engine: {
     config: 'vite.engine.config.ts',
     modes: ['production'],
-    sources: ['electron/contract', 'electron/engine', 'electron/cli', 'runbooks'],
+    sources: [
+      'electron/contract',
+      'electron/verifier',
+      'electron/engine',
+      'electron/cli',
+      'renderer/src/theme',
+      'runbooks',
+    ],
   },
   shell: {
     config: 'vite.shell.config.ts',

@@ -20,21 +20,23 @@ const LAYERS = [
   ['reports', 'signed-pages run-report imported-runs replicate'],
   ['console', 'installation data-folder drill'],
   ['system', 'cover sources refresh plan status stock-steps'],
-  ['console', 'recovery-plan nightly demo year tasks window'],
+  ['console', 'recovery-plan nightly demo year audit-pack tasks window'],
 ];
 export const FLOORS = LAYERS.flatMap(([room, folders]) =>
   folders === '' ? room : folders.split(' ').map((folder) => `${room}/${folder}`),
 );
 
 const CONTRACT = 'electron/contract/';
+const VERIFIER = 'electron/verifier/';
 const ENGINE = 'electron/engine/';
 const PLATFORM = `${ENGINE}base/platform/`;
 const SHELL = 'electron/[^/]+\\.ts$';
 /** The top-level components, and what each may import besides itself. */
 const PARTS = {
   contract: [CONTRACT, []],
-  engine: [ENGINE, [CONTRACT]],
-  cli: ['electron/cli/', [CONTRACT, ENGINE]],
+  verifier: [VERIFIER, [CONTRACT]],
+  engine: [ENGINE, [CONTRACT, VERIFIER]],
+  cli: ['electron/cli/', [CONTRACT, VERIFIER, ENGINE]],
   scripts: ['(scripts|electron/setup)/', [CONTRACT, ENGINE]],
   shell: [SHELL, [CONTRACT, PLATFORM]],
   renderer: ['renderer/', [CONTRACT]],
@@ -101,8 +103,8 @@ export const config = {
     ),
     rule(
       'no-node-in-the-page',
-      'The renderer is sandboxed, and the contract also runs in the renderer.',
-      { path: at([CONTRACT, 'renderer/src/']) },
+      'The renderer is sandboxed, the contract also runs in the renderer, and the verifier runs in a browser.',
+      { path: at([CONTRACT, VERIFIER, 'renderer/src/']) },
       { dependencyTypes: ['core'] },
     ),
     ...Object.entries(PACKAGES).map(([name, [packages, allowed]]) =>

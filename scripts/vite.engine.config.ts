@@ -6,6 +6,7 @@ import { defineConfig, type Plugin } from 'vite';
 import { prepareRunbooks } from '../electron/engine/runbooks/format/prepare-runbooks.ts';
 import { engineChunks } from './engine-chunks.ts';
 import { OUTSIDE_BUNDLES } from './outside-bundles.mjs';
+import { verifierPage } from './verifier-page.ts';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 /** The output folder, relative to the root. It is the same in a checkout and in the package. */
@@ -79,7 +80,7 @@ function runbookKeeper(): Plugin {
 
 export default defineConfig({
   root: ROOT,
-  plugins: [placeKeeper(), runbookKeeper()],
+  plugins: [placeKeeper(), runbookKeeper(), verifierPage()],
   publicDir: false,
   // Verifier keys for the runbooks shipped with this build. They are not stored in git.
   define: {

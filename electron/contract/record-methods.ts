@@ -1,10 +1,12 @@
 /** RPC methods for the audit log and reports. */
 import { z } from 'zod';
+import { ExportedPack, PackVerification } from './audit-pack.ts';
 import { Checkpoint, ImportedRun, RecordMatch, RecordVerification } from './record.ts';
 import { Replication, ReplicationRequest } from './replication.ts';
 import { ReportFacts } from './report-facts.ts';
 import { ReportStatus, ReportVerification } from './report-signature.ts';
 import { none } from './method-shapes.ts';
+import { PeriodRequest } from './year.ts';
 
 export const RECORD_METHODS = {
   /** Verifies this laptop's audit log, or the log that contains `run`, because the demo has its own log. */
@@ -56,4 +58,13 @@ export const RECORD_METHODS = {
     params: z.strictObject({ run: z.string(), format: z.enum(['html', 'json', 'csv', 'md']), path: z.string() }),
     result: z.object({ path: z.string() }),
   },
+  /** Returns the signed summary of a period. */
+  'summary.html': { params: PeriodRequest, result: z.object({ from: z.string(), to: z.string(), html: z.string() }) },
+  'summary.write': {
+    params: z.strictObject({ period: PeriodRequest, format: z.enum(['html', 'csv']), path: z.string() }),
+    result: z.object({ path: z.string() }),
+  },
+  'pack.export': { params: z.strictObject({ period: PeriodRequest, path: z.string() }), result: ExportedPack },
+  /** Verifies an audit pack against the keys that this laptop trusts. */
+  'pack.verify': { params: z.strictObject({ path: z.string() }), result: PackVerification },
 } as const;

@@ -20,6 +20,9 @@ export const RecordedTest = z.object({
   detail: z.string(),
   /** Reference to the entry in the audit log. */
   reference: z.string(),
+  /** The ID of the run or restore test, which has a report of its own. */
+  run: z.string().optional(),
+  restore_test: z.string().optional(),
   /** Set for the backup check of a runbook, which the nightly run repeats. */
   is_check: z.literal(true).optional(),
   not_counted: z
@@ -41,6 +44,14 @@ export const OverdueItem = z.object({
   reference: z.string(),
 });
 export type OverdueItem = z.infer<typeof OverdueItem>;
+
+/** A calendar year, or the first and last day as typed. The default is the last twelve months. */
+export const PeriodRequest = z.strictObject({
+  year: z.string().optional(),
+  from: z.string().optional(),
+  to: z.string().optional(),
+});
+export type PeriodRequest = z.infer<typeof PeriodRequest>;
 
 export const YearReport = z.object({
   /** Both dates are inclusive and in UTC. */

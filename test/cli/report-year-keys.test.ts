@@ -3,22 +3,34 @@ import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { YearReport } from '../../electron/contract/year.ts';
+import { unzip } from '../support/audit-pack.ts';
 import { commandFolder } from '../support/command-folder.ts';
 import { ageBackup, typedPage } from '../support/paper-sheets.ts';
 
-test('a read-back is one test in the annual summary, and names its operator', { timeout: 120_000 }, async () => {
-  const here = commandFolder();
-  onTestFinished(() => here.remove());
-  mkdirSync(join(here.folder, 'backups'));
-  here.write('identity.txt', `${await ageBackup(join(here.folder, 'backups'))}\n`);
-  await here.run(
-    ...['keys', 'create', '--key', 'shop', '--backups', 'backups', '--secret-file', 'identity.txt'],
-    ...['--people', 'Nina,Tomas', '--threshold', '2', '--folder', 'sheets'],
-  );
-  const sheets = [1, 2].map((x) =>
-    here.write(`${x}.txt`, typedPage(x, readFileSync(join(here.folder, `sheets/sheet-${x}.html`), 'utf8'))),
-  );
-  await here.run('keys', 'read-back', '--key', 'shop', '--by', 'Kim Lee', '--sheets', ...sheets);
-  const { tests } = YearReport.parse((await here.run('report', 'year', '--json')).json());
-  expect(tests).toMatchObject([{ kind: 'key', result: 'passed', by: 'Kim Lee' }]);
-});
+test(
+  'a read-back is one test in the summary, and has its records in the audit pack',
+  { timeout: 120_000 },
+  async () => {
+    const here = commandFolder();
+    onTestFinished(() => here.remove());
+    mkdirSync(join(here.folder, 'backups'));
+    const identity = await ageBackup(join(here.folder, 'backups'));
+    here.write('identity.txt', `${identity}\n`);
+    await here.run(
+      ...['keys', 'create', '--key', 'shop', '--backups', 'backups', '--secret-file', 'identity.txt'],
+      ...['--people', 'Nina,Tomas', '--threshold', '2', '--folder', 'sheets'],
+    );
+    const sheets = [1, 2].map((x) =>
+      here.write(`${x}.txt`, typedPage(x, readFileSync(join(here.folder, `sheets/sheet-${x}.html`), 'utf8'))),
+    );
+    await here.run('keys', 'read-back', '--key', 'shop', '--by', 'Kim Lee', '--sheets', ...sheets);
+    const { tests } = YearReport.parse((await here.run('report', 'year', '--json')).json());
+    expect(tests).toMatchObject([{ kind: 'key', result: 'passed', by: 'Kim Lee' }]);
+
+    await here.run('report', 'pack', '-o', 'pack.zip');
+    const files = await unzip(join(here.folder, 'pack.zip'));
+    // Each sheet has its own record, and so has the key that they open together.
+    expect([...files.keys()].filter((path) => /^keys\/.*-passed-shop/u.test(path))).toHaveLength(3);
+    expect(Buffer.concat([...files.values()]).includes(identity)).toBe(false);
+  },
+);

@@ -54,7 +54,7 @@ it('describes the five examples, and lists the runbooks of one on its page', asy
 it.each([
   ['Exercises', PLANNER.detail],
   ['Keys', ESCROW_HEAD.noKey],
-  ['Reports', REPORTS.count(0, 0)],
+  ['Reports', REPORTS.introduction],
   ['Settings', KEYS.signingKey],
   ['Action items', ACTION_ITEMS.noneOpen.title],
   ['People', PEOPLE.enrolled(0)],

@@ -14,7 +14,6 @@ import {
   CHOOSE,
   CHOSEN,
   COMPARED,
-  EARLIER,
   KEEP,
   KEPT,
   NIGHTLY,
@@ -26,6 +25,7 @@ import {
   TABLES,
   TREE,
 } from '../../renderer/src/screens/prove/texts.ts';
+import { RESTORE_TESTS } from '../../renderer/src/screens/reports/texts.ts';
 import { blackstart } from '../integration/command-line.ts';
 import { enterUntil } from '../support/drive-console.ts';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
@@ -300,7 +300,7 @@ describe('proving a backup in the window', { retry: 0, timeout: 180_000 }, () =>
     expect(await stopped.innerText()).toMatch(/slow\.sql\s+Not verified/u);
     await look('earlier');
     expect((await blackstart(['prove', at('2.db'), '--no-save'], place)).status).toBe(0);
-    await page.getByRole('region', { name: EARLIER.title }).getByRole('button', { name: '2.db' }).waitFor();
+    await page.getByRole('region', { name: RESTORE_TESTS.title }).getByRole('button', { name: '2.db' }).waitFor();
     await stopped.getByRole('button').click();
     await page.getByText(RESULT.unknown).waitFor();
     await look('unknown');

@@ -2,6 +2,7 @@ import { HOT_WASH_PARTS, HOT_WASH_QUESTIONS, type RecordedHotWash, HotWash } fro
 import { EngineError } from '../../contract/errors.ts';
 import { type ReportStatus, type ReportVerification, summariseVerification } from '../../contract/report-signature.ts';
 import { formatUtcDateTime } from '../../contract/wording.ts';
+import { isPack, verifyPack } from '../../engine/console/audit-pack/verify-pack.ts';
 import { exportReport } from '../../engine/console/tasks/export-report.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
 import { SIZE_LIMITS } from '../../contract/limits.ts';
@@ -14,6 +15,7 @@ import { parseYamlOrThrow } from '../../engine/base/files/read-yaml.ts';
 import { CliCommand } from '../cli-command.ts';
 import { readVerifierKey } from '../signing-keys.ts';
 import type { ReportFormat } from '../../engine/reports/run-report/render-report.ts';
+import { printPackVerification, reportPackCommand } from './report-pack.ts';
 import { reportProofCommand } from './report-proof.ts';
 import { reportYearCommand } from './report-year.ts';
 import { wholeNumber } from '../option-values.ts';
@@ -68,6 +70,7 @@ export function reportCommand(): CliCommand {
     })
     .addCommand(completeCommand())
     .addCommand(debriefCommand())
+    .addCommand(reportPackCommand())
     .addCommand(reportProofCommand())
     .addCommand(reportYearCommand())
     .addCommand(signCommand())
@@ -208,19 +211,21 @@ function onlyRole({ roles }: ReportStatus, person: string): string {
 
 function verifyCommand(): CliCommand {
   return new CliCommand('verify')
-    .description('verify the signatures and integrity of a saved report')
+    .description('verify the signatures and integrity of a saved report or audit pack')
     .argument(
       '<file>',
-      'exported HTML page or JSON report; Markdown and CSV reports are compared with the local audit log',
+      'audit pack (zip or folder), exported HTML page or JSON report; Markdown and CSV reports are compared with the local audit log',
     )
     .repeatableOption(
       '--trust <vkey>',
       'signer’s public key, key file or device key fingerprint, obtained separately from the report',
     )
     .example('blackstart report verify report.html')
-    .handle((session, file: string, { trust }: { trust: string[] }) => {
-      const bytes = session.read(file, SIZE_LIMITS.report);
+    .handle(async (session, file: string, { trust }: { trust: string[] }) => {
       const keys = trust.map((given) => readVerifierKey(session, given));
+      if (await isPack(session.path(file)))
+        return printPackVerification(session.terminal, await verifyPack(session.dataDir, session.path(file), keys));
+      const bytes = session.read(file, SIZE_LIMITS.report);
       return printVerification(session.terminal, session.reader().reports.verify(bytes, keys));
     });
 }

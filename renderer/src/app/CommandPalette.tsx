@@ -48,6 +48,9 @@ function usePaletteItems(home: HomeView | null, runbooks: readonly RunbookRow[])
     to('runbooks', SEARCH.runbooks, ENTRY_TITLES.systems, { screen: 'runbooks' }),
     to('add-system', SEARCH.addSystem, SEARCH.action, { screen: 'add-system', source: 'ssh' }),
     to('prove', SEARCH.prove, SEARCH.action, { screen: 'prove' }),
+    to('audit-pack', SEARCH.auditPack, ENTRY_TITLES.reports, { screen: 'reports' }),
+    to('recovery-plan', SEARCH.recoveryPlan, ENTRY_TITLES.reports, { screen: 'reports' }),
+    to('summary', SEARCH.summary, ENTRY_TITLES.reports, { screen: 'summary', period: {} }),
     { id: 'theme', label: SEARCH.switchTheme, group: SEARCH.action, go: switchTheme },
     ...(home?.systems ?? []).map(({ system, runbooks: [runbook = ''] }) =>
       to(`system ${system}`, systemName(system), SEARCH.system, { screen: 'system', runbook }),

@@ -59,7 +59,7 @@ export function listEntries(home: HomeView | null): Entry[] {
     entry('exercises', Presentation, DrillsBadge, { screen: 'drills' }),
     entry('keys', KeyRound, EscrowBadge, { screen: 'escrow', id: null }),
     entry('reports', ScrollText, ActionItemsBadge, [
-      { title: PART_TITLES.runs, route: { screen: 'reports' } },
+      { title: PART_TITLES.reports, route: { screen: 'reports' } },
       { title: PART_TITLES.actionItems, route: { screen: 'findings' } },
     ]),
     entry('laptop', Settings2, LaptopBadge, [

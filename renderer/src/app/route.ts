@@ -2,6 +2,7 @@ import type { Example } from '../../../electron/contract/demo.ts';
 import type { HomeView } from '../../../electron/contract/home.ts';
 import type { BackupSource } from '../../../electron/contract/prove.ts';
 import type { Mode } from '../../../electron/contract/vocabulary.ts';
+import type { PeriodRequest } from '../../../electron/contract/year.ts';
 
 export type KitDialog = { kind: 'pack' | 'open' } | { kind: 'import'; folder: string };
 
@@ -27,6 +28,7 @@ export interface ScreenParams {
   ceremony: object;
   'make-escrow': { key: string | null; as: 'new' | 'rotate' | 'reshare' | 'finish' };
   reports: object;
+  summary: { period: PeriodRequest };
   laptop: object;
   report: { run: string; ask?: 'hot-wash' }; // `ask` opens that dialog on arrival.
   people: object;

@@ -96,6 +96,10 @@ export const SCREENS: { readonly [S in ScreenName]: Screen<S> } = {
     component: lazyScreen(async () => (await import('../screens/reports/ReportsScreen.tsx')).ReportsScreen),
     entry: 'reports',
   },
+  summary: {
+    component: lazyScreen(async () => (await import('../screens/reports/SummaryScreen.tsx')).SummaryScreen),
+    entry: 'reports',
+  },
   report: {
     component: lazyScreen(async () => (await import('../screens/record/ReportScreen.tsx')).ReportScreen),
     entry: 'reports',

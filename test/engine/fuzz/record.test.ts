@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
-import { openPromise } from 'yauzl';
 import { ZipFile } from 'yazl';
 import { EngineError } from '../../../electron/contract/errors.ts';
 import { openNote, parseVerifier, signerFromSeed, signNote } from '../../../electron/engine/base/signed-note/note.ts';
 import { checkSignature, readPublicKey, readSignedText } from '../../../electron/engine/record/verify/signed-text.ts';
 import { verifyBundle } from '../../../electron/engine/record/verify/verify-bundle.ts';
+import { unzip } from '../../support/audit-pack.ts';
 import { damaged, fuzz, oneDamaged } from '../../support/fuzz.ts';
 
 const WORDS = ['\n\n', '— ', '+', '=', '"', '{', '[', '\\', '../'];
@@ -39,15 +39,6 @@ describe('a damaged note', () => {
       expect(parseVerifier(vkey.toString()).publicKey).toBe(parseVerifier(signer.vkey).publicKey);
     }));
 });
-
-async function unzip(path: string): Promise<Map<string, Buffer>> {
-  const zip = await openPromise(path, { lazyEntries: true, autoClose: false });
-  const files = new Map<string, Buffer>();
-  for await (const entry of zip.eachEntry())
-    files.set(entry.fileName, await buffer(await zip.openReadStreamPromise(entry)));
-  zip.close();
-  return files;
-}
 
 function zipOf(files: ReadonlyMap<string, Buffer>): Promise<Buffer> {
   const zip = new ZipFile();

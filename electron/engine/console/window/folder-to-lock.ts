@@ -31,6 +31,7 @@ const WITHOUT_LOCK: ReadonlySet<MethodName> = new Set<MethodName>([
   ...(['record.verify', 'record.checkpoint', 'record.export', 'record.match', 'record.imported'] as const),
   ...(['record.replications', 'record.replicate', 'record.replicate.stop'] as const),
   ...(['report.status', 'report.verify', 'report.html', 'report.write'] as const),
+  ...(['summary.html', 'summary.write', 'pack.export', 'pack.verify'] as const),
   ...(['run.prepare', 'run.list', 'run.view', 'run.output', 'run.hot-wash'] as const),
   ...(['incident.prepare', 'incident.check'] as const),
   ...(['run.snapshots', 'incident.timeline', 'cluster.contexts'] as const),

@@ -28,6 +28,7 @@ import { lintPaths } from '../../runbooks/format/lint.ts';
 import type { LibraryEntry } from '../../runbooks/format/library.ts';
 import { AddSystemHandlers } from './add-system-handlers.ts';
 import { addedRunbookHandlers, authoringHandlers } from './authoring-handlers.ts';
+import { auditHandlers } from './audit-handlers.ts';
 import { commsHandlers } from './comms-handlers.ts';
 import { actionItemHandlers, createCombinedPlan } from './action-item-handlers.ts';
 import { credentialHandlers } from './credential-handlers.ts';
@@ -221,6 +222,7 @@ export class ConsoleEngine implements PageEngine {
           this.#replicating = work;
         },
       }),
+      ...auditHandlers(real),
       ...commsHandlers({
         clock,
         exportPaper: real.exportPaper,

@@ -4,10 +4,10 @@ import { addPeriod } from '../../../contract/scalars.ts';
 import { pluralize } from '../../../contract/wording.ts';
 import type { OverdueItem, RecordedTest, TestKind, YearReport } from '../../../contract/year.ts';
 import { KIND_OF_DRILL } from './recorded-tests.ts';
+import type { ReportPeriod } from './report-period.ts';
 import { REQUIREMENTS, TEST_NAMES } from './requirements.ts';
 import { isHeldByScenario } from '../drill/due-drills.ts';
 
-export type ReportPeriod = Pick<YearReport, 'from' | 'to'>;
 type Gap = YearReport['gaps'][number];
 
 export const REQUIRED_KINDS = ['restore', 'recovery', 'exercise'] as const;

@@ -50,6 +50,7 @@ function ofRun(view: RunView, { folder, clock, exampleIds, nameOf }: YearSources
     by: report.people.flatMap(({ part, name }) => (part === 'operator' ? nameOf(name) : [])).join(', ') || NOBODY,
     ...(tabletop === undefined ? judgeRecovery(view, report) : judgeTabletop(tabletop)),
     reference: `run ${view.id}`,
+    run: view.id,
     not_counted:
       systems === undefined && (exampleIds.has(front.id) || isExample({ path, runbook }) || isOfManual(path))
         ? 'example'

@@ -132,6 +132,7 @@ function ofProof(
     ...judge(proof?.outcome, proof?.level, proof?.evidence),
     detail: proof?.summary ?? 'The audit log has no result for this test.',
     reference: `restore test ${id}`,
+    restore_test: id,
     ...(isRepeated ? { not_counted: 'repeated' } : {}),
     ...(isOfManual(at) || sources.exampleIds.has(runbook ?? '') ? { not_counted: 'example' } : {}),
   };

@@ -117,7 +117,7 @@ function requirementRow({ requirements, tests, gaps }: YearReport, kind: TestKin
   return [capitalize(TEST_NAMES[kind]), h('div', clauses), h('div', found)];
 }
 
-function resultMark(result: RecordedTest['result'], text: string): StatusMark {
+export function resultMark(result: RecordedTest['result'], text: string): StatusMark {
   return result === 'inconclusive' ? statusMark(TONES[result], text, '?') : statusMark(TONES[result], text);
 }
 

@@ -6,7 +6,8 @@ import type { Clock } from '../../base/platform/clock.ts';
 import { findInstallation } from '../../base/tool/installation.ts';
 import { isExample } from '../../runbooks/format/examples.ts';
 import { runbooksIn } from '../../runbooks/format/library.ts';
-import type { DataFolderReader } from '../data-folder/read-data-folder.ts';
+import type { DataFolderOptions } from '../data-folder/folder-options.ts';
+import { readDataFolder, type DataFolderReader } from '../data-folder/read-data-folder.ts';
 import { testerNames } from './testers.ts';
 
 export interface YearSources {
@@ -24,6 +25,19 @@ export function readYearSources(folder: DataFolderReader, clock: Clock): YearSou
   const own = entries.filter((entry) => !examples.includes(entry)).flatMap(runbooksIn);
   const exampleIds = new Set([DEMO_ID, ...examples.flatMap(runbooksIn).map(({ front }) => front.id)]);
   return { folder, clock, own, exampleIds, nameOf: testerNames(folder.people()) };
+}
+
+/** Opens the data folder for reading while `use` runs. */
+export async function withYearSources<T>(
+  options: DataFolderOptions,
+  use: (sources: YearSources) => T | Promise<T>,
+): Promise<T> {
+  const folder = readDataFolder(options);
+  try {
+    return await use(readYearSources(folder, options.clock));
+  } finally {
+    folder.close();
+  }
 }
 
 export function isOfManual(path: unknown): boolean {

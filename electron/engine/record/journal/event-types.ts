@@ -8,6 +8,7 @@ const BY_TOPIC = {
   clock: ['jump', 'rollback'],
   report: ['completed', 'issued', 'signed'],
   page: ['signed'],
+  pack: ['exported'],
   plan: ['printed'],
   organisation: ['named'],
   finding: ['raised', 'changed', 'secrets-listed'],

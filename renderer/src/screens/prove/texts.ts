@@ -56,12 +56,6 @@ export const CHOOSE = {
   open: 'Open backup',
 };
 
-export const EARLIER = {
-  title: 'Past restore tests',
-  columns: ['Backup', 'Result', 'Details', { numeric: 'Tested, UTC' }],
-  more: 'Show older tests',
-};
-
 export const LEVEL_QUESTIONS = {
   listed: 'List the contents',
   intact: 'Verify file integrity',

@@ -5,11 +5,11 @@ import { metRpo, metRto, summariseOutage } from '../../../../electron/contract/o
 import type { RunView } from '../../../../electron/contract/run.ts';
 import { Button, ScreenLink } from '../../components/Buttons.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
-import { Table } from '../../components/Table.tsx';
 import { RUN_LABELS } from '../../components/texts.ts';
 import { useNow } from '../../use-now.ts';
 import { formatDayTime } from '../../wording.ts';
 import { RUNS } from '../record/texts.ts';
+import { ListCard } from './ListCard.tsx';
 import { Figure } from './RunsTable.tsx';
 import { OUTAGE_LABELS, OUTAGES } from './texts.ts';
 
@@ -87,17 +87,14 @@ function Row({ outage, attempts, onExport }: RowProps) {
 
 interface OutagesTableProps extends Pick<RowProps, 'attempts' | 'onExport'> {
   outages: readonly IncidentView[];
+  shown: number;
 }
 
-export function OutagesTable({ outages, attempts, onExport }: OutagesTableProps) {
+export function OutagesTable({ outages, attempts, shown, onExport }: OutagesTableProps) {
   const byOutage = Map.groupBy(attempts, ({ incident }) => incident?.id);
   return (
-    <section className="card scroll-x" aria-label={OUTAGES.label}>
-      <Table className="runs" columns={OUTAGES.columns}>
-        {outages.map((outage) => (
-          <Row key={outage.id} outage={outage} attempts={byOutage.get(outage.id) ?? []} onExport={onExport} />
-        ))}
-      </Table>
-    </section>
+    <ListCard className="runs" texts={OUTAGES} items={outages} shown={shown}>
+      {(outage) => <Row key={outage.id} outage={outage} attempts={byOutage.get(outage.id) ?? []} onExport={onExport} />}
+    </ListCard>
   );
 }

@@ -1,5 +1,6 @@
-/** The Reports screen, which lists incidents and other runs, both local and imported. */
+/** The Reports screen: the audit pack, the recovery plan, and every report that they draw on. */
 import { useState } from 'react';
+import type { PackVerification } from '../../../../electron/contract/audit-pack.ts';
 import type { ImportedRun } from '../../../../electron/contract/record.ts';
 import type { ReportVerification } from '../../../../electron/contract/report-signature.ts';
 import { LoadingPage, Page, PageHead } from '../../app/Page.tsx';
@@ -10,17 +11,25 @@ import { useAction, useEngine, useQuery, useReloadOnHomeChange } from '../../eng
 import { ImportedTable } from '../record/ImportedTable.tsx';
 import { RUNS } from '../record/texts.ts';
 import { useBundleExport } from '../record/use-bundle-export.ts';
+import { PlanCard } from '../recovery-plan/PlanCard.tsx';
+import { AuditPackCard } from './AuditPackCard.tsx';
+import { KeyVerifications } from './KeyVerifications.tsx';
 import { OutagesTable } from './OutagesTable.tsx';
+import { PackVerificationResult } from './PackVerificationResult.tsx';
 import { ReportVerificationResult } from './ReportVerificationResult.tsx';
+import { RestoreTests } from './RestoreTests.tsx';
 import { RunsTable } from './RunsTable.tsx';
-import { REPORTS } from './texts.ts';
+import { REPORTS, RUN_LISTS } from './texts.ts';
 import '../record/record.css';
+import './reports.css';
+
+const SHOWN_ROWS = 5;
 
 /** Provides the import, verify and export actions, with the latest result of each. */
 function useFiles(onImported: () => void) {
   const { client, dialogs } = useEngine();
   const [imported, setImported] = useState<ImportedRun | null>(null);
-  const [report, setReport] = useState<ReportVerification | null>(null);
+  const [report, setReport] = useState<ReportVerification | PackVerification | null>(null);
   const choose = (title: string, ...extensions: string[]): Promise<string | null> =>
     dialogs.chooseOpen({ title, kinds: [{ name: title, extensions }] });
   const importBundle = useAction(async () => {
@@ -30,8 +39,10 @@ function useFiles(onImported: () => void) {
     onImported();
   });
   const verifyReport = useAction(async () => {
-    const path = await choose(REPORTS.reportToVerify, 'html', 'json', 'md', 'csv');
-    if (path !== null) setReport(await client.call('report.verify', { path }));
+    const path = await choose(REPORTS.reportToVerify, 'html', 'json', 'md', 'csv', 'zip');
+    if (path === null) return;
+    setReport(null);
+    setReport(await client.call(/\.zip$/iu.test(path) ? 'pack.verify' : 'report.verify', { path }));
   });
   return { imported, report, importBundle, verifyReport, bundle: useBundleExport() };
 }
@@ -56,7 +67,7 @@ function FileResults({ imported, report, importBundle, verifyReport, bundle }: R
       )}
       {report !== null && (
         <div role="status">
-          <ReportVerificationResult {...report} />
+          {'verdict' in report ? <PackVerificationResult {...report} /> : <ReportVerificationResult {...report} />}
         </div>
       )}
     </>
@@ -78,20 +89,27 @@ export function ReportsScreen() {
   const { runs } = list.result;
   // A rehearsal always has its own report, even when it is part of a rehearsed incident.
   const others = runs.filter(({ mode, incident }) => mode !== 'live' || !outages.some(({ id }) => id === incident?.id));
+  const tabletops = others.filter(({ mode }) => mode === 'tabletop');
+  const recoveries = others.filter(({ mode }) => mode !== 'tabletop');
   const onExport = (run: string): void => void files.bundle.write(run);
   return (
     <Page>
-      <PageHead title={REPORTS.count(outages.length, others.length)} detail={REPORTS.introduction}>
+      <PageHead title={REPORTS.title} detail={REPORTS.introduction}>
         <Button onPress={files.verifyReport.run}>{REPORTS.verifySavedReport}</Button>
         <Button onPress={files.importBundle.run}>{REPORTS.importEvidenceBundle}</Button>
       </PageHead>
       <div className="stack loose">
         <ErrorMessage error={list.error ?? incidents.error ?? attempts.error ?? imported.error} />
         <FileResults {...files} />
+        <AuditPackCard />
+        <PlanCard />
         {attempts.result !== null && (
-          <OutagesTable outages={outages} attempts={attempts.result.runs} onExport={onExport} />
+          <OutagesTable outages={outages} attempts={attempts.result.runs} shown={SHOWN_ROWS} onExport={onExport} />
         )}
-        {others.length > 0 && <RunsTable runs={others} onExport={onExport} />}
+        <RunsTable texts={RUN_LISTS.recoveries} runs={recoveries} shown={SHOWN_ROWS} onExport={onExport} />
+        <RunsTable texts={RUN_LISTS.tabletops} runs={tabletops} shown={SHOWN_ROWS} onExport={onExport} />
+        <RestoreTests shown={SHOWN_ROWS} />
+        <KeyVerifications shown={SHOWN_ROWS} />
         {imported.result !== null && imported.result.runs.length > 0 && (
           <ImportedTable runs={imported.result.runs} own={runs} />
         )}

@@ -1,10 +1,10 @@
 import type { RunSummary } from '../../../../electron/contract/run/summary.ts';
 import { Button, ScreenLink } from '../../components/Buttons.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
-import { Table } from '../../components/Table.tsx';
 import { MODE_LABELS, formatAgainstTarget, formatDayTime } from '../../wording.ts';
 import { useNow } from '../../use-now.ts';
 import { RUNS } from '../record/texts.ts';
+import { ListCard } from './ListCard.tsx';
 import { runLabel, runTitle } from './texts.ts';
 import {
   describeCoverage,
@@ -37,58 +37,63 @@ function RecoveryTimeFigure({ run }: { run: RunSummary }) {
   );
 }
 
-export function RunsTable({ runs, onExport }: { runs: readonly RunSummary[]; onExport(run: string): void }) {
+interface RunsTableProps {
+  texts: { title: string; more: string };
+  runs: readonly RunSummary[];
+  shown: number;
+  onExport(run: string): void;
+}
+
+export function RunsTable({ texts, runs, shown, onExport }: RunsTableProps) {
   const now = useNow();
   return (
-    <section className="card scroll-x">
-      <Table className="runs" columns={RUNS.columns}>
-        {runs.map((run) => {
-          const since = run.outage_at ?? run.declared_at ?? run.finished_at;
-          return (
-            <tr key={run.id}>
-              <td>
-                <ScreenLink className="semi" to={{ screen: 'run', run: run.id }}>
-                  {runTitle(run)}
-                </ScreenLink>
-                <div className="t3 s12">
-                  {MODE_LABELS[run.mode]}, <span className="mono">{run.id}</span>
-                </div>
-              </td>
-              <td>
-                <StatusWord state={runLabel(run)} />
-              </td>
-              <td className="nw tn">
-                {since === null ? '–' : formatDayTime(since, now)}
-                {run.tabletop !== undefined && <div className="t3 s12">{RUNS.simulated}</div>}
-              </td>
-              {run.tabletop === undefined ? (
-                <>
-                  <td>
-                    <RecoveryTimeFigure run={run} />
-                  </td>
-                  <td>
-                    <Figure figure={run.rpo} />
-                  </td>
-                </>
-              ) : (
-                <td colSpan={2} className="t2">
-                  {run.tabletop.summary}
+    <ListCard className="runs" texts={{ ...texts, columns: RUNS.columns }} items={runs} shown={shown}>
+      {(run) => {
+        const since = run.outage_at ?? run.declared_at ?? run.finished_at;
+        return (
+          <tr key={run.id}>
+            <td>
+              <ScreenLink className="semi" to={{ screen: 'run', run: run.id }}>
+                {runTitle(run)}
+              </ScreenLink>
+              <div className="t3 s12">
+                {MODE_LABELS[run.mode]}, <span className="mono">{run.id}</span>
+              </div>
+            </td>
+            <td>
+              <StatusWord state={runLabel(run)} />
+            </td>
+            <td className="nw tn">
+              {since === null ? '–' : formatDayTime(since, now)}
+              {run.tabletop !== undefined && <div className="t3 s12">{RUNS.simulated}</div>}
+            </td>
+            {run.tabletop === undefined ? (
+              <>
+                <td>
+                  <RecoveryTimeFigure run={run} />
                 </td>
-              )}
-              <td className="num nw">
-                <span className="row end">
-                  <Button label={RUNS.reportOf(run.title, run.id)} to={{ screen: 'report', run: run.id }}>
-                    {RUNS.report}
-                  </Button>
-                  <Button label={RUNS.exportOf(run.title, run.id)} onPress={() => onExport(run.id)}>
-                    {RUNS.export}
-                  </Button>
-                </span>
+                <td>
+                  <Figure figure={run.rpo} />
+                </td>
+              </>
+            ) : (
+              <td colSpan={2} className="t2">
+                {run.tabletop.summary}
               </td>
-            </tr>
-          );
-        })}
-      </Table>
-    </section>
+            )}
+            <td className="num nw">
+              <span className="row end">
+                <Button label={RUNS.reportOf(run.title, run.id)} to={{ screen: 'report', run: run.id }}>
+                  {RUNS.report}
+                </Button>
+                <Button label={RUNS.exportOf(run.title, run.id)} onPress={() => onExport(run.id)}>
+                  {RUNS.export}
+                </Button>
+              </span>
+            </td>
+          </tr>
+        );
+      }}
+    </ListCard>
   );
 }

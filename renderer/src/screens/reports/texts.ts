@@ -1,7 +1,8 @@
 /** UI strings for the Reports screen. */
 import type { ReactNode } from 'react';
+import type { ExportedPack } from '../../../../electron/contract/audit-pack.ts';
 import type { IncidentView } from '../../../../electron/contract/incident-view.ts';
-import { pluralize } from '../../../../electron/contract/wording.ts';
+import { formatBytes, pluralize } from '../../../../electron/contract/wording.ts';
 import type { RunSummary } from '../../../../electron/contract/run/summary.ts';
 import { OUTCOME_WORDS, type ExerciseOutcome } from '../../../../electron/contract/tabletop/result.ts';
 import { RUN_LABELS, type StatusLabel } from '../../components/texts.ts';
@@ -10,19 +11,9 @@ import { rich } from '../../rich.ts';
 export const REPORTS = {
   title: 'Reports',
   loading: 'Loading reports…',
-  count: (outages: number, runs: number) => {
-    if (outages + runs === 0) return 'No reports yet';
-    const others = outages === 0 ? pluralize(runs, 'run', 'runs') : pluralize(runs, 'other run', 'other runs');
-    const parts = [
-      ...(outages === 0 ? [] : [pluralize(outages, 'incident', 'incidents')]),
-      ...(runs === 0 ? [] : [others]),
-    ];
-    return `${parts.join(' and ')} ${outages + runs === 1 ? 'is' : 'are'} recorded`;
-  },
-  introduction:
-    'Each incident has one report that covers all attempts. Each rehearsal and tabletop exercise has its own report.',
+  introduction: 'The recovery plan, and a signed report of every incident, exercise, restore test and key ceremony.',
   chooseBundle: 'Evidence bundle from another laptop',
-  reportToVerify: 'Report to verify',
+  reportToVerify: 'Report or audit pack to verify',
   importedReadOnly: 'Imported (read-only):',
   imported: (run: string, device: ReactNode, isKnown: boolean) =>
     rich`run ${run} from ${device}${isKnown ? '.' : '. The device is unknown. To trust it, get keys/device.vkey from the sender and copy it to trust/ in your data folder.'}`,
@@ -30,8 +21,62 @@ export const REPORTS = {
   verifySavedReport: 'Verify saved report…',
 };
 
+export const AUDIT_PACK = {
+  title: 'Audit pack',
+  about:
+    'One signed zip for an auditor: the recovery plan, the summary against DORA, NIS2, ISO 27001 and SOC 2, the reports of a period, and open action items.',
+  period: 'Period',
+  recent: 'Last 12 months',
+  custom: 'Custom',
+  from: 'Start date',
+  to: 'End date',
+  export: 'Export audit pack…',
+  exporting: 'Exporting…',
+  openSummary: 'Open summary',
+  saveTitle: 'Save audit pack',
+  saved: ({ from, to, files, size }: ExportedPack) =>
+    `Saved ${from} to ${to} (${pluralize(files, 'file', 'files')}, ${formatBytes(size)}):`,
+  sendSeparately:
+    'Give the auditor these two by another channel than the zip, because a forged pack can bring its own:',
+  verifier: 'Verifier page',
+  fingerprint: 'Key fingerprint',
+  copy: 'Copy',
+  copied: 'Copied',
+  absent: 'Not in the pack',
+  useVerifier: 'Open the sender’s verifier page in a browser, and enter their fingerprint there.',
+};
+
+export const SUMMARY = {
+  title: (from: string, to: string) => `Summary, ${from} to ${to}`,
+  formats: { html: 'Signed HTML', csv: 'CSV' },
+  back: 'Back to reports',
+};
+
+export const RESTORE_TESTS = {
+  title: 'Restore tests',
+  columns: ['Backup', 'Result', 'Details', { numeric: 'Tested, UTC' }, { hidden: 'Actions' }],
+  more: 'Show older tests',
+  report: 'Report',
+  reportOf: (id: string) => `Report for restore test ${id}`,
+};
+
+export const KEY_VERIFICATIONS = {
+  title: 'Key ceremonies and verifications',
+  columns: ['Key', 'Result', 'Details', { numeric: 'Verified, UTC' }, { hidden: 'Actions' }],
+  more: 'Show older verifications',
+  about: (purpose: string, version: number) => `${purpose}, version ${version}`,
+  record: 'Report',
+  recordOf: (key: string, id: string) => `Report for verification ${id} of ${key}`,
+};
+
+export const RUN_LISTS = {
+  recoveries: { title: 'Rehearsals and other runs', more: 'Show older runs' },
+  tabletops: { title: 'Tabletop exercises', more: 'Show older exercises' },
+};
+
 export const OUTAGES = {
-  label: 'Incidents',
+  title: 'Incidents',
+  more: 'Show older incidents',
   columns: ['Incident', 'Status', 'Started, UTC', 'Recovery time (RTO)', 'Data loss (RPO)', { hidden: 'Actions' }],
   rehearsed: 'Rehearsal',
   attempts: (count: number) => (count === 0 ? 'No attempts' : pluralize(count, 'attempt', 'attempts')),

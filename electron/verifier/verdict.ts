@@ -1,0 +1,42 @@
+/** Decides the result from what was found in the files, and from the fingerprints that the reader trusts. */
+import type { PackProblem, PackVerification } from '../contract/audit-pack.ts';
+import { fingerprintOf } from './fingerprint.ts';
+
+export interface Inspection extends Pick<PackVerification, 'signed' | 'problems' | 'ignored'> {
+  subject: 'audit pack' | 'report';
+  /** The key of the signature. Null if there is no valid signature. */
+  vkey: string | null;
+}
+
+/** Does not show the other fingerprint, which a reader could paste to get a green result. */
+const OTHER_KEY: PackProblem = {
+  kind: 'signature.other-key',
+  path: null,
+  message:
+    'The signing key does not match the fingerprint. Check the words with the sender. If they are correct, the signature is not the sender’s.',
+};
+
+export function rejected(subject: Inspection['subject'], problem: PackProblem): Inspection {
+  return { subject, vkey: null, signed: null, problems: [problem], ignored: [] };
+}
+
+/**
+ * @param expected The fingerprints that the reader entered. No other key is accepted then.
+ * @param trusted Verifier keys that are accepted if the reader entered none.
+ */
+export function decideVerdict(
+  { subject, vkey, signed, problems: found, ignored }: Inspection,
+  expected: readonly string[],
+  trusted: readonly string[] = [],
+): PackVerification {
+  const isEntered = expected.length > 0;
+  const isKnown = vkey !== null && (isEntered ? expected.includes(fingerprintOf(vkey)) : trusted.includes(vkey));
+  const problems = vkey !== null && isEntered && !isKnown ? [OTHER_KEY, ...found] : found;
+  const verdict = problems.length > 0 ? 'failed' : isKnown ? 'verified' : 'unconfirmed';
+  const headline = {
+    verified: `Verified: the ${subject} is unchanged, and was signed with the ${isEntered ? 'key that has this fingerprint' : 'key of a trusted laptop'}.`,
+    unconfirmed: `Not verified: the ${subject} matches its signature, but without the key fingerprint the signer is unknown.`,
+    failed: `Failed: do not rely on this ${subject}.`,
+  }[verdict];
+  return { ok: verdict === 'verified', verdict, headline, signed, problems, ignored };
+}
