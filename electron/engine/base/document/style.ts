@@ -38,7 +38,7 @@ h1,.sub,.finding{overflow-wrap:anywhere} .finding{border-left:3px solid;padding:
 :where(.part)>h2{font-size:13px;margin:1rem 0 .3rem} .part table{font-variant-numeric:normal}
 .unsigned{border:2px solid;color:var(--red);font-weight:600;padding:.2rem .75rem;margin:0 0 .75rem}
 .two{display:grid;grid-template-columns:1fr 1fr;gap:0 2rem} .two dl{grid-template-columns:6.5rem 1fr}
-code,pre{font-family:"JetBrains Mono Variable","JetBrains Mono",ui-monospace,"Liberation Mono",monospace;font-size:10.5px}
+code,pre{font-family:"JetBrains Mono Variable","JetBrains Mono",ui-monospace,"Liberation Mono",monospace;font-size:10.5px;font-variant-ligatures:none}
 pre{white-space:pre-wrap;overflow-wrap:anywhere;background:#f8f9fa;border:1px solid var(--line1);border-radius:4px;padding:5px 8px;margin:.3rem 0}
 .timeline{width:100%;height:auto;font-size:15px} .timeline text{fill:var(--t2)} .timeline .lane{fill:var(--t3)} .timeline .number{text-anchor:middle;font-weight:600;fill:var(--t1);paint-order:stroke;stroke:#fff;stroke-width:4px}
 .timeline .on-tool{fill:#fff;stroke:none} .timeline .bar.tool{fill:var(--blue)} .timeline .bar{stroke:var(--t2);stroke-width:.5}
