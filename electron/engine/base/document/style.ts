@@ -53,6 +53,6 @@ pre{white-space:pre-wrap;overflow-wrap:anywhere;background:#f8f9fa;border:1px so
 .words{font-weight:600} .code{display:flex;gap:1.25rem;align-items:center;break-inside:avoid} .code .qr{width:42mm;height:42mm;flex:none;margin-left:-3mm} .code .words{font-size:15px;line-height:1.5}
 @page{size:A4;margin:14mm 14mm 16mm;@bottom-right{content:"Page " counter(page) " of " counter(pages);font:10px Inter,"Liberation Sans",sans-serif;color:#59636e}}
 @media screen{.sheet>.foot{margin-top:1.4rem} .page{margin-top:3rem}}
-@media print{main{padding:0;max-width:none} .sheet{min-height:263mm} .page{break-before:page} .page>h2:first-child{margin-top:0}}
+@media print{main{padding:0;max-width:none} .outage.dense{font-size:11.5px;line-height:1.34} .sheet{min-height:263mm} .page{break-before:page} .page>h2:first-child{margin-top:0}}
 @media screen and (max-width:640px){.two,.results,.signatures{grid-template-columns:1fr} .results>div{border-left:0;border-top:1px solid var(--line)} .seal{flex-direction:column;align-items:stretch} dl{grid-template-columns:1fr} dd{margin-bottom:4px}}
 `;
