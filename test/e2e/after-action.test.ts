@@ -144,6 +144,7 @@ describe.runIf(isLongRun)('the report of a tabletop', { timeout: 600_000 }, () =
     const passphrases = page.getByRole('dialog').locator('input[type=password]');
     for (const index of [0, 1]) await passphrases.nth(index).fill('three wet gulls on a post');
     await page.getByRole('button', { name: ENROL.submit('Jonas Reuter') }).click();
+    await page.getByRole('button', { name: REPORT.enrolToSign }).waitFor({ state: 'hidden' });
     await page.getByRole('button', { name: REPORT.sign }).click();
     await passphrases.fill('three wet gulls on a post');
     await page.getByRole('button', { name: SIGN_REPORT.dialog.label }).click();
