@@ -48,7 +48,7 @@ const enterTo = (title: string | RegExp) =>
   enterUntil(page, () => page.getByRole('heading', { name: title, level: 1 }).isVisible());
 const step = (id: 'shares' | 'kit' | 'plan') => page.locator('.first-steps li', { hasText: FIRST_STEPS[id].title });
 const expectDone = (id: 'shares' | 'kit' | 'plan', isDone: boolean) =>
-  expect.poll(async () => (await step(id).innerText()).endsWith(FIRST_STEPS.done)).toBe(isDone);
+  expect.poll(async () => (await step(id).innerText()).trim().endsWith(FIRST_STEPS.done)).toBe(isDone);
 
 async function look(name: string): Promise<void> {
   await takePictures(opened, PICTURES, name);
@@ -117,8 +117,8 @@ it('prints the key that opens the kit, from the first steps', SLOW, async () => 
     await page.getByRole('heading', { name: READ.title(name, true, null) }).waitFor();
     await page.locator('[data-picker=sheet]').setInputFiles(sheetFile(index + 1));
   }
-  await press(page, button(PROVE.submit(false)));
-  await page.getByRole('heading', { name: PROVE.doneTitle }).waitFor();
+  await tabTo(page, button(PROVE.submit(false)));
+  await enterTo(PROVE.doneTitle);
   await goTo(page, 'Systems');
   await expectDone('shares', true);
   await expectDone('kit', false);
@@ -135,7 +135,7 @@ it('creates a kit with one button, and says when it is out of date', SLOW, async
   await enterUntil(page, async () => !(await dialog().getByText(PACK.explanation).isVisible()));
   await dialog().getByText(PACKED.passOn).waitFor();
   fingerprint = await page.locator('.fingerprint li').allInnerTexts();
-  expect((await first.run('audit-log', 'key')).stdout.replace(/\s+/gu, ' ')).toContain(fingerprint.join(' '));
+  expect.soft((await first.run('audit-log', 'key')).stdout.replace(/\s+/gu, ' ')).toContain(fingerprint.join(' '));
   for (const text of [IMAGES_NOT_ENCRYPTED, 'Shop: 1 snapshot', '3 of 5 share sheets', '/mnt/nas'])
     expect.soft(await dialog().innerText()).toContain(text);
   await look('3-created');
@@ -151,7 +151,7 @@ it('creates a kit with one button, and says when it is out of date', SLOW, async
   await look('4-outdated');
   await goTo(page, 'Systems');
   await expectDone('kit', false);
-  await page.getByText('the files of shop changed').scrollIntoViewIfNeeded();
+  await page.getByText('the files of shop changed').first().scrollIntoViewIfNeeded();
   await look('5-home-outdated');
   expect(opened.complaints).toEqual([]);
 });
@@ -192,14 +192,14 @@ it('imports the kit on a fresh laptop, opens it with three sheets, and shows the
   for (const label of [FIELDS.newPassphrase, FIELDS.repeatPassphrase])
     await write(page, dialog().getByLabel(label, { exact: true }), VAULT);
   await enterUntil(page, () => dialog().getByRole('alert').isVisible());
-  expect(await dialog().getByRole('alert').innerText()).toContain('other.txt');
+  expect.soft(await dialog().getByRole('alert').innerText()).toContain('other.txt');
   await look('10-wrong-share');
   await page.locator('[data-picker=sheets]').setInputFiles(sheetFile(5));
   await tabTo(page, dialog().getByLabel(FIELDS.yourName));
   await enterTo(OPEN.doneTitle(1));
   await look('11-opened');
   await enterUntil(page, () => page.locator('.homepage').isVisible());
-  await page.getByRole('button', { name: 'Shop', exact: true }).waitFor();
+  await page.getByRole('button', { name: 'Shop', exact: true }).first().waitFor();
   await page.getByText('Imported kit 1 was made').waitFor();
   expect(await button(KIT.open).count()).toBe(0);
   await look('12-same-systems');

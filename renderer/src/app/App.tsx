@@ -6,6 +6,7 @@ import { useEngineEvents, useEngineState, useQuery, useReloadOnHomeChange } from
 import { ShortcutProvider, useShortcuts } from '../shortcuts/use-shortcuts.tsx';
 import { Boundary } from './Boundary.tsx';
 import { TopBar, Brand, NetworkBadge, Today } from './TopBar.tsx';
+import { useReloadOnReturn } from '../use-reload-on-return.ts';
 import type { GreetingHome } from './greeting-home.ts';
 import { NavigationContext } from './navigation.ts';
 import { type NoticeLine, Notices } from './Notices.tsx';
@@ -50,6 +51,7 @@ function Window({ firstHome }: { firstHome: GreetingHome | null }) {
   const home = useQuery('home.view', {}, firstHome);
   const notices = useNotices();
   useReloadOnHomeChange(home);
+  useReloadOnReturn(home); // An edited system file makes the kit and the printed plan out of date.
   // The initial route is derived once, from the first response. After that, only the user navigates.
   if (route === null && home.result !== null) setRoute(openingRoute(home.result));
   const settled = useIsFirstScreenSettled(home.result !== null);

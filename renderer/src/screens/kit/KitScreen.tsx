@@ -10,6 +10,7 @@ import { QrCode } from '../../components/QrCode.tsx';
 import { StatusIcon, StatusWord } from '../../components/StatusLabels.tsx';
 import { useQuery, useReloadOnHomeChange } from '../../engine-context.ts';
 import { useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
+import { useReloadOnReturn } from '../../use-reload-on-return.ts';
 import { formatShortDay } from '../../wording.ts';
 import { RemovedFiles, MissingItems } from './MissingItems.tsx';
 import { ImportKitDialog } from './ImportKitDialog.tsx';
@@ -135,6 +136,7 @@ export function KitScreen({ route, home }: ScreenProps<'kit'>) {
   const [dialog, setDialog] = useState<KitDialog | null>(route.ask ?? null);
   const choose = useKitFolder(setDialog);
   useReloadOnHomeChange(board);
+  useReloadOnReturn(board);
   const print = (): void => {
     if (board.result !== null) window.print();
   };

@@ -16,7 +16,7 @@ import { CONTROLS, FORM } from '../../components/texts.ts';
 import { useCall, useQuery } from '../../engine-context.ts';
 import { LintFindings } from './LintDialog.tsx';
 import { ADD, LINTER } from './texts.ts';
-import { useReloadOnReturn } from './use-reload-on-return.ts';
+import { useReloadOnReturn } from '../../use-reload-on-return.ts';
 
 function Linted({ file, title, findings }: AddPlan['runbooks'][number]) {
   const errors = findings.filter(({ severity }) => severity === 'error');

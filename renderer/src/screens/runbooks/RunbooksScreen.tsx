@@ -17,7 +17,7 @@ import { useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
 import { AddedTable } from './AddedTable.tsx';
 import { AddRunbookDialog } from './AddRunbookDialog.tsx';
 import { ADDED, RUNBOOKS } from './texts.ts';
-import { useReloadOnReturn } from './use-reload-on-return.ts';
+import { useReloadOnReturn } from '../../use-reload-on-return.ts';
 import './runbooks.css';
 import { systemName } from '../../wording.ts';
 import { Breadcrumbs } from '../../app/Breadcrumbs.tsx';

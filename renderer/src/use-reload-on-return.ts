@@ -1,5 +1,5 @@
 import { useEffect } from 'react';
-import type { Query } from '../../engine-context.ts';
+import type { Query } from './engine-context.ts';
 
 /** Refetches when the window regains focus, for example after the user edits the file in another editor. */
 export function useReloadOnReturn({ reload }: Pick<Query<unknown>, 'reload'>): void {
