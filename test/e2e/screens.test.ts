@@ -197,7 +197,10 @@ describe('the quiet screens', () => {
     await goTo(page, 'Recovery kit');
     await page.getByRole('region', { name: 'Kit summary' }).waitFor();
     const dialog = page.getByRole('dialog');
-    const importKit = () => page.getByRole('button', { name: KIT.import }).press('Enter');
+    const importKit = async (): Promise<void> => {
+      await tabTo(page, page.getByRole('button', { name: KIT.import }));
+      await enterUntil(page, () => dialog.isVisible());
+    };
     await importKit();
     await dialog.getByText(TEXTS.noKnownKey).waitFor();
     await look('kit-stranger');

@@ -38,8 +38,8 @@ function Rows({ title, rows, now }: { title: string; rows: readonly KitRow[]; no
           {title}
         </th>
       </tr>
-      {rows.map((row) => (
-        <tr key={row.what}>
+      {rows.map((row, index) => (
+        <tr key={index}>
           <td>
             <StatusIcon state={STATES[row.state]} />
           </td>

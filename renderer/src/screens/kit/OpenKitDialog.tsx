@@ -32,7 +32,7 @@ function Opened({ opened, onClose }: { opened: OpenedKit; onClose(): void }) {
         <Notice tone="green">{OPEN.done(opened)}</Notice>
         {opened.bad_shares.map((text) => (
           <Notice key={text} tone="amber">
-            {text}
+            {OPEN.unused(text)}
           </Notice>
         ))}
       </FocusedStatus>

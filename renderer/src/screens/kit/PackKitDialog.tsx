@@ -8,7 +8,7 @@ import { NameField, useYourName } from '../../components/NameField.tsx';
 import { PathField } from '../../components/PathField.tsx';
 import { FORM } from '../../components/texts.ts';
 import { useCredentialFile } from '../../components/use-credential-file.tsx';
-import { useAction, useEngine } from '../../engine-context.ts';
+import { useAction, useCall } from '../../engine-context.ts';
 import { KitProgress } from './KitProgress.tsx';
 import { PackResult } from './PackResult.tsx';
 import { PACK } from './texts.ts';
@@ -22,12 +22,11 @@ export function PackKitDialog({
   hasKey: boolean;
   onClose(): void;
 }) {
-  const { client } = useEngine();
   const store = useCredentialFile();
   const [by, setBy] = useYourName();
   const { form, field } = useForm({ to: last?.folder ?? '', kept_at: last?.kept_at ?? '' });
   const [result, setResult] = useState<MethodResult<'kit.pack'> | null>(null);
-  const pack = useAction(async () => setResult(await client.call('kit.pack', { ...form, to: form.to.trim(), by })));
+  const pack = useCall('kit.pack', { ...form, to: form.to.trim(), by }, setResult);
   const begin = useAction(async () => {
     if (await store.open()) await pack.run();
   });
@@ -45,7 +44,10 @@ export function PackKitDialog({
       onClose={onClose}
     >
       <p>{PACK.explanation}</p>
-      <PathField folder required autoFocus {...PACK.folder} {...field('to')} />
+      <div className="stack">
+        <PathField folder required autoFocus {...PACK.folder} {...field('to')} />
+        <span className="s12 t3">{PACK.ownFiles}</span>
+      </div>
       <TextField {...PACK.keptAt} {...field('kept_at')} />
       <NameField required value={by} onChange={setBy} />
       {store.dialog}

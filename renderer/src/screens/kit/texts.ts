@@ -25,7 +25,7 @@ export function describeKitKey({ threshold, total, custodians }: KitKey): string
 
 export const KIT = {
   title: 'Recovery kit',
-  introduction: 'A signed folder on a USB drive. With it and the key shares, another laptop can recover your systems.',
+  introduction: 'With a kit and key shares, another laptop can recover your systems.',
   print: 'Print summary',
   pack: (isUpdate: boolean): string => (isUpdate ? 'Update kit…' : 'Create kit…'),
   import: 'Import kit…',
@@ -66,9 +66,13 @@ export const PACK = {
   folder: {
     label: 'Kit folder',
     placeholder: '/media/usb/kit',
-    hint: 'Files that you have put in this folder, such as backups, are signed as part of the kit.',
   },
-  keptAt: { label: 'Storage location', placeholder: 'Safe in the main office', hint: 'The recovery plan names it.' },
+  ownFiles: 'Files that you have put in this folder, such as backups, are signed as part of the kit.',
+  keptAt: {
+    label: KIT.keptAt,
+    placeholder: 'Safe in the main office',
+    hint: 'The recovery plan tells the operator where to find the drive.',
+  },
   needFolder: 'Select a folder.',
   submit: (isUpdate: boolean): string => (isUpdate ? 'Update kit' : 'Create kit'),
   packing: 'Writing the kit',
@@ -77,7 +81,7 @@ export const PACK = {
 
 export const PACKED = {
   title: (number: number, gaps: number) =>
-    gaps === 0 ? `Kit ${number} is complete` : `Kit ${number} is missing ${pluralize(gaps, 'item', 'items')}`,
+    gaps === 0 ? `Kit ${number} created` : `Kit ${number} is missing ${pluralize(gaps, 'item', 'items')}`,
   unsignedTitle: 'The kit is not signed',
   unsigned: 'The device key is locked, so no laptop can import this kit. Unlock the key in Settings, then try again.',
   signed: (kit: KitSummary) => `Signed ${amount(kit)}.`,
@@ -122,6 +126,7 @@ export const OPEN = {
   doneTitle: (number: number) => `Kit ${number} is open`,
   done: ({ systems, secrets }: OpenedKit) =>
     `This laptop can now use ${pluralize(systems.length, 'system', 'systems')} and ${pluralize(secrets, 'secret', 'secrets')} from the kit. It keeps the key, but not the shares.`,
+  unused: (fault: string) => `This share was not used. ${fault}`,
   showSystems: 'Show systems',
 };
 
@@ -159,7 +164,7 @@ export const MISSING = {
   label: (number: number) => `Items missing from kit ${number}`,
   none: (number: number) => `Kit ${number} contains everything the runbooks need.`,
   own: (count: number, number: number) =>
-    `Kit ${number} is missing ${pluralize(count, 'item', 'items')} required by its systems. You can still import it. Ask the kit’s author for a complete kit.`,
+    `Kit ${number} is missing ${pluralize(count, 'item', 'items')} required by its systems. Provide ${count === 1 ? 'it' : 'them'} on this laptop, or ask for a complete kit.`,
   others: (count: number) =>
     `Runbooks for systems outside this kit require ${pluralize(count, 'more item', 'more items')}`,
   columns: ['Status', 'Type', 'Item', 'Required by'],
