@@ -1,5 +1,5 @@
 /** Tests the recovery plan on the command line: its content, and when its printed copy is out of date. */
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { fromHtml } from 'hast-util-from-html';
@@ -12,14 +12,23 @@ import { readPlanStatus } from '../../electron/engine/console/recovery-plan/plan
 import { signRecoveryPlan } from '../../electron/engine/console/tasks/recovery-plan.ts';
 import { keyFingerprint } from '../../electron/engine/record/journal/hash-to-words.ts';
 import { recordNightlyRehearsal } from '../../electron/engine/system/status/rehearsals.ts';
-import { commandFolder, errorOf } from '../support/command-folder.ts';
+import { commandFolder, errorOf, wikiRunbook, wikiStep } from '../support/command-folder.ts';
 import { addCompany, linkSystem, PLANTED, runWell, SHOP_TITLE } from '../support/planned-company.ts';
+import { tarOf } from '../support/snapshots.ts';
 import { REBUILT } from '../support/system-row.ts';
 import { openFolder } from '../support/till.ts';
 
 const cli = commandFolder();
 const Saved = z.object({ path: z.string(), id: z.string(), systems: z.array(z.string()), gaps: z.array(PlanGap) });
 const SNAPSHOT_SHARE = ['--key', 'snapshots', '--share', '1', '--by', 'Kim Lee'];
+
+const NOTES = `blackstart: 1
+system: wiki
+title: Notes
+secrets: { token: { sources: [{ file: FOLDER/token.txt }] } }
+backups: { pages: { at: FOLDER/backups/pages-*.tar } }
+places: { files: { folder: /srv/wiki } }
+`;
 
 function textOf(node: Nodes): string {
   if (node.type === 'text') return node.value;
@@ -59,7 +68,7 @@ it('has nothing to plan for the built-in examples', async () => {
   expect(errorOf(await fresh.run('plan', '--json')).code).toBe('not-found');
 });
 
-it('does not count a failure, or a plan for a kit, as printed', async () => {
+it('does not count a failure, or a plan for a kit or an audit pack, as printed', async () => {
   for (const [status, ...args] of [
     [2, '-o', 'plan.docx'],
     [2, '--organisation', 'Two\nlines'],
@@ -70,11 +79,8 @@ it('does not count a failure, or a plan for a kit, as printed', async () => {
     expect((await cli.run('plan', ...args)).status, args.join(' ')).toBe(status);
   expect(existsSync(join(cli.folder, 'plan.pdf'))).toBe(false);
   const folder = openFolder(cli);
-  const kit = { number: 7, signed_at: '2026-11-02T10:00:00.000Z', place: 'The safe in room 2' };
-  const { html, gaps } = await signRecoveryPlan(folder, { kit });
+  await signRecoveryPlan(folder);
   await folder.close();
-  expect(html).toContain('Use kit 7 of 2026-11-02, or a later one. Location: The safe in room 2.');
-  expect(gaps.filter(({ code }) => code === 'kit')).toEqual([]);
   expect((await check()).state).toBe('never-printed');
 });
 
@@ -128,7 +134,7 @@ describe('the plan', () => {
     expect(plan.gaps).toEqual(
       expect.arrayContaining([
         expect.objectContaining({ code: 'kit', systems: [] }),
-        expect.objectContaining({ code: 'single-point', text: expect.stringContaining('secret backup_key') }),
+        expect.objectContaining({ code: 'key', text: expect.stringContaining('secret backup_key') }),
         expect.objectContaining({ systems: ['wiki'], text: expect.stringContaining('backup pages') }),
         expect.objectContaining({ code: 'key', text: expect.stringContaining('snapshot key of Login') }),
         expect.objectContaining({ code: 'not-rehearsed', systems: ['shop'] }),
@@ -191,3 +197,39 @@ describe('the printed copy', () => {
     );
   });
 });
+
+it('names the kit and the secrets that it carries, and outlasts later kits and restore tests', async () => {
+  const own = commandFolder();
+  onTestFinished(() => own.remove());
+  for (const name of ['notes', 'backups']) mkdirSync(join(own.folder, name));
+  own.write('notes/system.yaml', NOTES.replaceAll('FOLDER', own.folder));
+  own.write('token.txt', PLANTED.backupKey);
+  own.write(
+    'notes/wiki.runbook.md',
+    wikiRunbook(
+      `## Restore\n${wikiStep('restore', 'kind: restore\nbackup: pages\non: files')}${wikiStep('announce', 'kind: run\nrun: [announce]\nenv: { TOKEN: { secret: token } }')}`,
+    ),
+  );
+  await linkSystem(own, 'notes');
+  const night = async (day: string): Promise<void> => {
+    writeFileSync(join(own.folder, 'backups', `pages-${day}.tar`), await tarOf({ 'pages/start.md': day }));
+    await runWell(own, 'prove', '--all');
+  };
+  const pack = (...args: string[]) => own.run('kit', 'pack', 'usb', '--no-program', '--by', 'Kim Lee', ...args);
+  await night('2026-10-01');
+  await pack('--kept-at', 'The safe in room 2');
+  const saved = Saved.parse(JSON.parse(await runWell(own, 'plan', '--json')));
+  for (const path of [saved.path, join(own.folder, 'usb', 'recovery-plan.html')]) {
+    const text = textOf(fromHtml(readFileSync(path, 'utf8')));
+    expect(text).toMatch(/Use kit 1 of [\d-]+, or a later one\. Location: The safe in room 2\./u);
+    expect(text).toContain('In the kit (secrets/wiki/token.age)');
+    expect(text).toContain('No key shares open kit 1');
+    expect(text).toContain(`Plan ID ${saved.id}`);
+    expect(text).not.toContain(own.folder);
+  }
+  await night('2026-10-02');
+  await pack();
+  await runWell(own, 'plan', '--check');
+  await pack('--kept-at', 'The bank');
+  expect((await own.run('plan', '--check')).stdout).toContain('The recovery kit’s location or keys changed.');
+}, 60_000);

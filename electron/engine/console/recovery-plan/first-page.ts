@@ -5,7 +5,7 @@ import type { PlanGap } from '../../../contract/recovery-plan.ts';
 import { formatUtcDateTime, joinWithAnd, pluralize } from '../../../contract/wording.ts';
 import { sheetHeader } from '../../base/document/sheet.ts';
 import type { PlanFacts } from './plan-facts.ts';
-import { describeKit, describeQuorum, LAST_SECTION, OVERVIEW, sectionNumber, sectionOfSystem } from './shared-parts.ts';
+import { describeKit, describeQuorum, LAST_SECTION, listKeysOf, OVERVIEW, sectionNumber, sectionOfSystem } from './shared-parts.ts';
 
 /** A longer list would push the signature off the page. */
 const MOST_NAMED = 3;
@@ -19,10 +19,8 @@ function describeCall({ systems }: PlanFacts): string {
   return phones.length === 0 ? rest : `Start with ${joinWithAnd(phones.slice(0, MOST_NAMED))}. ${rest}`;
 }
 
-function describeShares({ keys, systems }: PlanFacts): string {
-  const used = keys.filter(({ key }) =>
-    systems.some(({ secrets }) => secrets.some((one) => one.escrowed.includes(key))),
-  );
+function describeShares(facts: PlanFacts): string {
+  const used = [...new Set(facts.systems.flatMap((system) => listKeysOf(system, facts)))];
   const named = used.slice(0, MOST_NAMED).flatMap(({ title, versions }) =>
     versions.slice(0, 1).map((version) => {
       const holders = version.shares.flatMap(({ custodian, unusable }) => (unusable === null ? (custodian ?? []) : []));
@@ -56,7 +54,9 @@ function listFirstActions(facts: PlanFacts): Element[] {
     item(
       'If you have Blackstart, let it run the recovery:',
       h('code', 'blackstart recover'),
-      '. On another laptop, import the kit first. Trust the kit only if Blackstart shows the key fingerprint at the bottom of this page.',
+      '. On another laptop, first run ',
+      h('code', 'blackstart kit setup'),
+      ' with the kit’s folder, or the kit’s install-linux.sh. Continue only if it shows the device key fingerprint at the bottom of this page.',
     ),
     item('Otherwise, recover with standard commands.', describeOrder(facts)),
   ];

@@ -2,7 +2,7 @@
 import type { Element } from 'hast';
 import { h } from 'hastscript';
 import type { PlanGap } from '../../../contract/recovery-plan.ts';
-import { SNAPSHOT_KEY } from '../../../contract/snapshot.ts';
+import { SNAPSHOT_ESCROW } from '../../../contract/snapshot.ts';
 import type { SourceKind } from '../../../contract/system.ts';
 import { capitalize, joinWithAnd, SPELLED_OUT } from '../../../contract/wording.ts';
 import { renderTable } from '../../base/document/render-part.ts';
@@ -120,11 +120,8 @@ function renderKeys({ kit, keys }: PlanFacts): Element[] {
   ];
 }
 
-function renderPreparation({ systems, keys }: PlanFacts): Element[] {
-  const ids = systems.flatMap(({ secrets }) =>
-    secrets.flatMap(({ name, escrowed }) => (name === SNAPSHOT_KEY ? escrowed : [])),
-  );
-  const threshold = keys.find(({ key }) => ids.includes(key))?.versions[0]?.threshold ?? null;
+function renderPreparation({ keys, kit }: PlanFacts): Element[] {
+  const threshold = keys.find(({ key }) => key === (kit?.key ?? SNAPSHOT_ESCROW))?.versions[0]?.threshold ?? null;
   return [
     h('p', `Do this once, before the steps of any system. ${HOW_TO_TYPE}`),
     ...renderSteps(firstSteps({ threshold }), sectionNumber('prepare')),

@@ -32,8 +32,7 @@ export interface PlannedSecret {
   /** The ids of the escrowed keys that give it. */
   escrowed: string[];
   kept: Keeper[];
-  /** A kit carries it, because this laptop can read it without asking. */
-  isForKit: boolean;
+  hasOutdatedShares: boolean;
 }
 
 export interface PlannedSystem {
@@ -63,22 +62,20 @@ export interface PlanContent {
   fingerprint: string | null;
 }
 
-function toSecret({ secret: name, ways }: Need, runbooks: readonly FilledRunbook[]): PlannedSecret[] {
+function toSecret({ secret: name, ways, hasOutdatedShares = false }: Need, runbooks: readonly FilledRunbook[]): PlannedSecret[] {
   if (name === undefined) return [];
   const specs = runbooks.flatMap(({ runbook, fill }) => {
     const spec = runbook.front.secrets?.[name];
     return spec === undefined ? [] : { ...spec, prompt: fill(spec.prompt ?? name) };
   });
   const title = name === SNAPSHOT_KEY ? 'Snapshot key' : specs.find(({ prompt }) => !prompt.includes('{{'))?.prompt;
-  const isStored = specs.some(({ sources }) => sources.some((source) => source !== 'prompt' && !('escrow' in source)));
   return [
     {
       name,
       title: title ?? name,
       escrowed: ways.flatMap((way) => (way.kind === 'paper' ? way.name : [])),
       kept: ways.flatMap(({ kind, name: at }) => (kind === 'paper' || kind === 'laptop' ? [] : { kind, name: at })),
-      // The snapshot key opens the kit, so it cannot be in it.
-      isForKit: isStored && name !== SNAPSHOT_KEY,
+      hasOutdatedShares,
     },
   ];
 }
@@ -136,7 +133,8 @@ export const listPlannedRunbooks = ({ library }: Pick<PlanSources, 'library'>): 
 
 export function readPlanContent(folder: PlanSources, now: number): PlanContent {
   const { dataDir, journal } = folder;
-  const filled = listPlannedRunbooks(folder).map((runbook) => fillLastingValues(runbook, dataDir));
+  const runbooks = listPlannedRunbooks(folder);
+  const filled = runbooks.map((runbook) => fillLastingValues(runbook, dataDir));
   // The laptop's own storage is left out, because the plan is for the day on which it is gone.
   const needs = listRecoveryNeeds(filled, {
     mounts: [],
@@ -158,7 +156,7 @@ export function readPlanContent(folder: PlanSources, now: number): PlanContent {
   return {
     systems: inRecoveryOrder(systems),
     keys: listPlannedKeys(journal, now),
-    kit: readPlanKit(folder),
+    kit: readPlanKit(folder, runbooks, now),
     fingerprint: vkey === null ? null : keyFingerprint(vkey),
   };
 }

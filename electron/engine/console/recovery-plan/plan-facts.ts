@@ -1,11 +1,10 @@
 /** Adds today's measurements and warnings to the plan's content. */
 import { hostname } from 'node:os';
-import type { EscrowKeyView } from '../../../contract/escrow-register.ts';
 import type { SystemRow } from '../../../contract/home.ts';
 import type { PaperWarning } from '../../../contract/paper-alone.ts';
 import { iso } from '../../../contract/wording.ts';
 import { readMountTable } from '../../base/files/mount-table.ts';
-import { formatRegisterForDisplay } from '../../escrow/register/view-register.ts';
+import { type KeyProblem, listKeyProblems } from '../../escrow/register/key-problems.ts';
 import { isExample } from '../../runbooks/format/examples.ts';
 import { loadHome } from '../../system/status/collect-home.ts';
 import type { DataFolderReader } from '../data-folder/read-data-folder.ts';
@@ -21,7 +20,7 @@ export interface PlanFacts extends PlanContent {
   laptop: LaptopStorage;
   /** Keyed by system. */
   rows: ReadonlyMap<string, SystemRow>;
-  keyViews: readonly EscrowKeyView[];
+  keyProblems: readonly KeyProblem[];
   keyWarnings: readonly PaperWarning[];
   /** The number of runbooks that have errors, and are therefore not in the plan. */
   invalidRunbooks: number;
@@ -42,7 +41,7 @@ export async function readPlanFacts(
     hostname: hostname(),
     laptop: { mounts: readMountTable(), folders: listLaptopFolders(folder.dataDir, listPlannedRunbooks(folder)) },
     rows: new Map(systems.map((row) => [row.system, row])),
-    keyViews: formatRegisterForDisplay(folder.escrow().view).keys,
+    keyProblems: listKeyProblems(folder.escrow().view.keys),
     keyWarnings,
     invalidRunbooks: entries.filter(({ runbook }) => runbook === null).length,
     alteredRunbooks: entries.flatMap(({ runbook, signature }) => {

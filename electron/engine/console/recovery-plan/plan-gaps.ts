@@ -4,13 +4,17 @@ import type { PlanGap } from '../../../contract/recovery-plan.ts';
 import { formatRecoveryTime, isComplete, isWithinRto } from '../../../contract/recovery-time.ts';
 import { combineSinglePoints } from '../../../contract/single-points.ts';
 import { SNAPSHOT_KEY } from '../../../contract/snapshot.ts';
-import { formatDuration, joinWithAnd, pluralize, toSentence } from '../../../contract/wording.ts';
+import { formatDuration, joinWithAnd, pluralize } from '../../../contract/wording.ts';
 import { isOnLaptop } from './plan-backups.ts';
-import type { PlannedSystem } from './plan-content.ts';
+import type { PlannedSecret, PlannedSystem } from './plan-content.ts';
 import type { PlanFacts } from './plan-facts.ts';
+import type { PlanKit } from './plan-kit.ts';
 import { withoutLaptopPaths } from './safe-text.ts';
+import { listKeysOf, listKitFiles } from './shared-parts.ts';
 
 type Finding = Omit<PlanGap, 'systems'>;
+
+const SEE_KEY_STATUS = 'For the next step, run: blackstart keys status';
 
 const gapIf = (isThere: boolean, code: PlanGap['code'], text: string, fix: string): Finding[] =>
   isThere ? [{ code, text, fix }] : [];
@@ -29,14 +33,27 @@ function listSharedGaps({ systems, kit, invalidRunbooks }: PlanFacts): Finding[]
       `This plan leaves out ${pluralize(invalidRunbooks, 'runbook that has', 'runbooks that have')} errors.`,
       'To list the errors, run: blackstart runbook list',
     ),
+    ...listKitGaps(kit),
+  ];
+}
+
+function listKitGaps(kit: PlanKit | null): Finding[] {
+  if (kit === null) {
+    const text = 'No recovery kit has been packed. The steps in this plan need one.';
+    return [{ code: 'kit', text, fix: 'Pack a recovery kit on a USB drive, and store it away from this laptop.' }];
+  }
+  // This change names the files of the secrets.
+  const changes = kit.changes.map(({ kind, text }) => (kind === 'credentials' ? 'a stored secret changed' : text));
+  return [
     ...gapIf(
-      kit === null,
+      kit.lacksKeyShares,
       'kit',
-      'There is no recovery kit. The snapshots, runbooks and stored credentials are lost with this laptop.',
-      'Pack a recovery kit on a USB drive, and store it away from this laptop.',
+      `No key shares open kit ${kit.number}, so it cannot be decrypted without this laptop.`,
+      'Print key shares, then pack the kit again. To print them, run: blackstart keys create --snapshot-key',
     ),
+    ...gapIf(changes.length > 0, 'kit', `Kit ${kit.number} is out of date: ${changes.join('; ')}.`, 'Pack it again.'),
     ...gapIf(
-      kit?.place === null,
+      kit.place === null,
       'kit',
       'The location of the recovery kit is not recorded.',
       'Pack the kit again, and enter where it is stored.',
@@ -44,11 +61,12 @@ function listSharedGaps({ systems, kit, invalidRunbooks }: PlanFacts): Finding[]
   ];
 }
 
-function listKeyGaps({ keys, keyViews, keyWarnings, systems }: PlanFacts): PlanGap[] {
+function listKeyGaps(facts: PlanFacts): PlanGap[] {
+  const { keys, keyProblems, keyWarnings, systems } = facts;
   const usersOf = (key: string): string[] =>
-    systems.filter(({ secrets }) => secrets.some(({ escrowed }) => escrowed.includes(key))).map(({ id }) => id);
+    systems.filter((system) => listKeysOf(system, facts).some((one) => one.key === key)).map(({ id }) => id);
   const ofKeys = keys.flatMap(({ key, title, versions }) => {
-    const view = keyViews.find((one) => one.key === key);
+    const problems = keyProblems.filter((one) => one.key === key).map(({ text }) => text);
     const lacks = versions.some(
       ({ isInKms, shares, total }) =>
         !isInKms &&
@@ -57,10 +75,10 @@ function listKeyGaps({ keys, keyViews, keyWarnings, systems }: PlanFacts): PlanG
     );
     return [
       ...gapIf(
-        view !== undefined && view.state !== 'good',
+        problems.length > 0,
         'key',
-        `${title}: ${toSentence(view?.why ?? '')}`,
-        'For the next step, run: blackstart keys status',
+        `${title}: ${problems.join(' ')}`,
+        SEE_KEY_STATUS,
       ),
       ...gapIf(
         lacks,
@@ -71,22 +89,25 @@ function listKeyGaps({ keys, keyViews, keyWarnings, systems }: PlanFacts): PlanG
     ].map((gap) => ({ ...gap, systems: usersOf(key) }));
   });
   const ofWarnings = keyWarnings
-    .filter(({ same_as, kind }) => same_as === undefined && kind !== 'unproven')
-    .map(({ systems: ids, words }): PlanGap => {
-      return { code: 'key', systems: ids, text: words, fix: 'Keep the key or its shares in more than one place.' };
+    .filter(({ same_as }) => same_as === undefined)
+    .filter(({ kind, keys: ids }) => kind !== 'unproven' || !keyProblems.some(({ key }) => ids.includes(key)))
+    .map(({ kind, systems: ids, words }): PlanGap => {
+      const fix = kind === 'unproven' ? SEE_KEY_STATUS : 'Keep the key or its shares in more than one place.';
+      return { code: 'key', systems: ids, text: words, fix };
     });
   return [...ofWarnings, ...ofKeys];
 }
 
+const nounOf = ({ name }: PlannedSecret): string => (name === SNAPSHOT_KEY ? 'the snapshot key' : `secret ${name}`);
+
 function listLocationGaps({ id, title, backups, secrets }: PlannedSystem, facts: PlanFacts): Finding[] {
-  const isReported = (code: string): boolean =>
-    facts.rows.get(id)?.single_points.some((point) => point.code === code) === true;
+  const isReported = facts.rows.get(id)?.single_points.some(({ code }) => code === 'backups-on-laptop') === true;
   const unplaced = backups.filter(({ addresses }) =>
-    addresses.every((one) => one.at === null || (isOnLaptop(one, facts.laptop) && !isReported('backups-on-laptop'))),
+    addresses.every((one) => one.at === null || (isOnLaptop(one, facts.laptop) && !isReported)),
   );
   const unknown = secrets.filter(
-    ({ escrowed, kept, isForKit }) =>
-      escrowed.length + kept.length === 0 && (!isForKit || facts.kit === null) && !isReported('key-on-laptop'),
+    ({ name, escrowed, kept }) =>
+      escrowed.length + kept.length + listKitFiles(facts, id, name).length === 0,
   );
   return [
     ...gapIf(backups.length === 0, 'backup', `No backup of ${title} is recorded.`, 'Add its backups to the system.'),
@@ -96,11 +117,12 @@ function listLocationGaps({ id, title, backups, secrets }: PlannedSystem, facts:
       `No location outside this laptop is recorded for backup ${joinWithAnd(unplaced.map(({ name }) => name))} of ${title}.`,
       'Enter the location of the backup in the system file or the runbook.',
     ),
-    ...unknown.map(({ name }): Finding => {
-      const what = name === SNAPSHOT_KEY ? 'the snapshot key' : `secret ${name}`;
-      const text = `No location outside this laptop is recorded for ${what} of ${title}.`;
-      return { code: 'key', text, fix: 'Create key shares, or record on the system’s page where it is stored.' };
-    }),
+    ...gapIf(
+      unknown.length > 0,
+      'key',
+      `No location outside this laptop is recorded for ${joinWithAnd(unknown.map(nounOf))} of ${title}. If this laptop is lost, recovery may not be possible.`,
+      'Create key shares, pack a kit, or record on the system’s page where it is stored.',
+    ),
   ];
 }
 
@@ -174,11 +196,12 @@ function listSystemGaps(system: PlannedSystem, facts: PlanFacts): Finding[] {
   ];
 }
 
-/** What makes a recovery impossible comes first. */
 export function listGaps(facts: PlanFacts): PlanGap[] {
   const gaps: PlanGap[] = [
     ...listSharedGaps(facts).map((gap) => ({ ...gap, systems: [] })),
-    ...combineSinglePoints([...facts.rows.values()]).map(({ systems, text, fix }) => {
+    ...combineSinglePoints([...facts.rows.values()])
+      // Unlike this warning, the gaps of each system know which keys are in the kit.
+      .filter(({ code }) => code !== 'key-on-laptop').map(({ systems, text, fix }) => {
       return { code: 'single-point', systems, text, fix } as const;
     }),
     ...listKeyGaps(facts),

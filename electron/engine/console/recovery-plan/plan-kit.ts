@@ -1,18 +1,44 @@
 /** The recovery kit that the plan refers to. */
-import { z } from 'zod';
+import type { KitChange } from '../../../contract/kit.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import { kitRoot } from '../../base/files/kit-place.ts';
 import type { JournalReader } from '../../record/journal/journal.ts';
-import { readKeptAt } from '../../runbooks/kit/kit-events.ts';
+import { type KitContents, readKitContents } from '../../runbooks/kit/kit-contents.ts';
+import { readLastPacked } from '../../runbooks/kit/kit-events.ts';
+import { readKitStatus } from '../data-folder/kit-status.ts';
 
 export interface PlanKit {
   number: number;
   signed_at: string;
   /** Where the drive is stored. */
   place: string | null;
+  /** The id of the escrowed key whose shares open it. */
+  key: string | null;
+  /** It has encrypted content, but no key shares open it. */
+  lacksKeyShares: boolean;
+  secrets: readonly Pick<KitContents['secrets'][number], 'system' | 'name' | 'file'>[];
+  /** What has changed on this laptop since it was packed. */
+  changes: readonly KitChange[];
 }
 
-export function readPlanKit({ journal }: { journal: Pick<JournalReader, 'events'> }): PlanKit | null {
-  const last = [...journal.events({ types: ['kit.signed'] })].at(-1);
-  return last === undefined
-    ? null
-    : { number: z.int().parse(last.data['number']), signed_at: last.wall, place: readKeptAt(journal) };
+/** Returns the last kit that was packed here, or else the imported one. */
+export function readPlanKit(
+  folder: { dataDir: string; journal: Pick<JournalReader, 'events' | 'blobs'> },
+  runbooks: readonly Runbook[],
+  now: number,
+): PlanKit | null {
+  const { packed, imported } = readKitStatus(folder, runbooks, now);
+  if (packed !== null) {
+    const { key = null, secrets = [] } = readLastPacked(folder.journal) ?? {};
+    const { number, made_at: signed_at, kept_at: place, lacks_key_shares: lacksKeyShares, changes } = packed;
+    return { number, signed_at, place, key, lacksKeyShares, secrets, changes };
+  }
+  const contents = imported && readKitContents(kitRoot(folder.dataDir));
+  if (imported === null || contents === null) return null;
+  return {
+    ...{ number: imported.number, signed_at: imported.made_at, place: null, key: imported.opened_by?.key ?? null },
+    lacksKeyShares: contents.recipient !== null && imported.opened_by === null,
+    secrets: contents.secrets,
+    changes: [],
+  };
 }

@@ -7,6 +7,7 @@ import type { PlanGap } from '../../../contract/recovery-plan.ts';
 import { formatRecoveryTime, isWithinRto } from '../../../contract/recovery-time.ts';
 import { capitalize, formatDuration } from '../../../contract/wording.ts';
 import { renderTable } from '../../base/document/render-part.ts';
+import type { PlannedSystem } from './plan-content.ts';
 import type { PlanFacts } from './plan-facts.ts';
 import type { PlannedKey, PlannedKeyVersion, PlannedShare } from './plan-keys.ts';
 import type { PlanKit } from './plan-kit.ts';
@@ -33,6 +34,14 @@ export const sectionOfSystem = ({ systems }: PlanFacts, system: string): number 
 export const titleOf = ({ systems }: PlanFacts, system: string): string =>
   systems.find(({ id }) => id === system)?.title ?? system;
 
+export const listKitFiles = ({ kit }: PlanFacts, system: string, secret: string): string[] => [
+  ...new Set(kit?.secrets.flatMap((one) => (one.system === system && one.name === secret ? one.file : []))),
+];
+
+/** The steps of every system read from the kit, so they all need the key that opens it. */
+export const listKeysOf = ({ secrets }: PlannedSystem, { keys, kit }: PlanFacts): PlannedKey[] =>
+  keys.filter(({ key }) => key === kit?.key || secrets.some(({ escrowed }) => escrowed.includes(key)));
+
 export const formatObjective = (seconds: number | null | undefined): string =>
   seconds == null ? 'Not set' : formatDuration(seconds);
 
@@ -51,7 +60,7 @@ export function describeDataLoss(row: SystemRow | undefined): string {
 }
 
 export function describeKit(kit: PlanKit | null): string {
-  if (kit === null) return 'There is no recovery kit.';
+  if (kit === null) return 'No kit had been packed when this plan was created.';
   const place = kit.place === null ? 'Its location is not recorded.' : `Location: ${kit.place.replace(/\.$/u, '')}.`;
   return `Use kit ${kit.number} of ${kit.signed_at.slice(0, 10)}, or a later one. ${place}`;
 }

@@ -5,7 +5,6 @@ import { describeKeepers } from '../../../contract/paper-alone.ts';
 import type { PlanGap } from '../../../contract/recovery-plan.ts';
 import { joinWithAnd } from '../../../contract/wording.ts';
 import { renderPairs, renderTable } from '../../base/document/render-part.ts';
-import { secretPath } from '../../runbooks/kit/kit-layout.ts';
 import { describeAddress } from './plan-backups.ts';
 import type { PlannedSecret, PlannedSystem } from './plan-content.ts';
 import type { PlanFacts } from './plan-facts.ts';
@@ -15,6 +14,8 @@ import {
   describeKit,
   describeRecoveryTime,
   formatObjective,
+  listKeysOf,
+  listKitFiles,
   renderGap,
   renderKey,
   sectionNumber,
@@ -45,20 +46,22 @@ function renderBackups({ backups, secrets }: PlannedSystem, { laptop }: PlanFact
   return renderTable(['Backup', 'Location', 'Key'], rows);
 }
 
-function describeSecret(system: string, { name, escrowed, kept, isForKit }: PlannedSecret, facts: PlanFacts): string {
+function describeSecret(system: string, { name, escrowed, kept, hasOutdatedShares }: PlannedSecret, facts: PlanFacts): string {
   const places = [
     ...escrowed.map((key) => `In the key shares of “${facts.keys.find((one) => one.key === key)?.title ?? key}”.`),
-    ...(isForKit && facts.kit !== null ? [`In the kit, encrypted: ${secretPath(system, name)}`] : []),
+    ...listKitFiles(facts, system, name).map((file) => `In the kit (${file}), encrypted with the snapshot key.`),
     ...(kept.length === 0 ? [] : [`Stored ${describeKeepers(kept)}.`]),
   ];
-  return places.join(' ') || 'No location outside this laptop is recorded.';
+  const doubt = hasOutdatedShares ? ' Its key shares may no longer decrypt the backups.' : '';
+  return `${places.join(' ') || 'No location outside this laptop is recorded.'}${doubt}`;
 }
 
-function renderSecrets({ id, secrets }: PlannedSystem, facts: PlanFacts): Element[] {
-  if (secrets.length === 0) return [h('p', 'This system needs no key or password.')];
-  const rows = secrets.map((secret) => [secret.title, describeSecret(id, secret, facts)]);
-  const keys = facts.keys.filter(({ key }) => secrets.some(({ escrowed }) => escrowed.includes(key)));
-  return [renderTable(['Key or password', 'Location'], rows), ...keys.flatMap(renderKey)];
+function renderSecrets(system: PlannedSystem, facts: PlanFacts): Element[] {
+  const rows = system.secrets.map((secret) => [secret.title, describeSecret(system.id, secret, facts)]);
+  return [
+    rows.length === 0 ? h('p', 'Its runbooks name no key or password.') : renderTable(['Key or password', 'Location'], rows),
+    ...listKeysOf(system, facts).flatMap(renderKey),
+  ];
 }
 
 export function renderSystem(system: PlannedSystem, facts: PlanFacts, gaps: readonly PlanGap[]): Element {

@@ -185,7 +185,12 @@ async function writeKit(
   const number = Math.max(nextKitNumber(journal, kit), highestKitNumber(journal, 'kit.signed') + 1);
   const canSign = journal.device.locked === null;
   addRegister(folder, draft, canSign);
-  const described = { number, signed_at: iso(clock.now()), place: keptAt };
+  const lacksKeyShares = contents.recipient !== null && contents.opened_by === null;
+  const carried = {
+    key: contents.opened_by?.key ?? null,
+    secrets: contents.secrets.map(({ system, name, file }) => ({ system, name, file })),
+  };
+  const described = { number, signed_at: iso(clock.now()), place: keptAt, ...carried, lacksKeyShares, changes: [] };
   if (canSign) draft.written.set(KIT_PATHS.plan, (await signRecoveryPlan(folder, { kit: described })).html);
   draft.written.set(KIT_PATHS.contents, `${JSON.stringify({ ...contents, files: draft.paths }, null, 1)}\n`);
 
@@ -213,7 +218,7 @@ async function writeKit(
     : null;
   const packed: KitPacked = {
     ...{ folder: kit, number, root: signed?.root ?? null, kept_at: keptAt },
-    lacks_key_shares: contents.recipient !== null && contents.opened_by === null,
+    ...{ lacks_key_shares: lacksKeyShares, ...carried },
     sources: { ...journal.blobs.put(Buffer.from(JSON.stringify(sources))) },
   };
   journal.appendAll([

@@ -38,6 +38,9 @@ const KitPacked = z.object({
   root: z.string().nullable(),
   kept_at: z.string().nullable(),
   lacks_key_shares: z.boolean(),
+  /** The escrowed key that opens it, and the secrets that it carries. The recovery plan names both. */
+  key: z.string().nullable().default(null),
+  secrets: z.array(z.object({ system: z.string(), name: z.string(), file: z.string() })).default([]),
   sources: z.object({ sha256: z.string(), size: z.int() }), // A blob with `PackedSources`.
 });
 export type KitPacked = z.infer<typeof KitPacked>;
