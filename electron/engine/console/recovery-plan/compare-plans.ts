@@ -42,7 +42,11 @@ function digestSystem(system: PlannedSystem): Record<(typeof SYSTEM_TOPICS)[numb
 /** The number and date of the kit are left out, because the plan also works with a later kit. */
 export function digestPlan({ systems, keys, kit, fingerprint }: PlanContent): PlanDigests {
   const all = {
-    shared: { keys: digest(keys), kit: digest(kit && [kit.place, kit.key, kit.secrets.map(({ file }) => file).sort()]), fingerprint: digest(fingerprint) },
+    shared: {
+      keys: digest(keys),
+      kit: digest(kit && [kit.place, kit.key, kit.secrets.map(({ file }) => file).sort()]),
+      fingerprint: digest(fingerprint),
+    },
     systems: systems.map((one) => ({ system: one.id, title: one.title, digests: digestSystem(one) })),
   };
   const id = digest(all).toUpperCase();

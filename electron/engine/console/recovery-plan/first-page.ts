@@ -5,7 +5,15 @@ import type { PlanGap } from '../../../contract/recovery-plan.ts';
 import { formatUtcDateTime, joinWithAnd, pluralize } from '../../../contract/wording.ts';
 import { sheetHeader } from '../../base/document/sheet.ts';
 import type { PlanFacts } from './plan-facts.ts';
-import { describeKit, describeQuorum, LAST_SECTION, listKeysOf, OVERVIEW, sectionNumber, sectionOfSystem } from './shared-parts.ts';
+import {
+  describeKit,
+  describeQuorum,
+  LAST_SECTION,
+  listKeysOf,
+  OVERVIEW,
+  sectionNumber,
+  sectionOfSystem,
+} from './shared-parts.ts';
 
 /** A longer list would push the signature off the page. */
 const MOST_NAMED = 3;

@@ -62,7 +62,10 @@ export interface PlanContent {
   fingerprint: string | null;
 }
 
-function toSecret({ secret: name, ways, hasOutdatedShares = false }: Need, runbooks: readonly FilledRunbook[]): PlannedSecret[] {
+function toSecret(
+  { secret: name, ways, hasOutdatedShares = false }: Need,
+  runbooks: readonly FilledRunbook[],
+): PlannedSecret[] {
   if (name === undefined) return [];
   const specs = runbooks.flatMap(({ runbook, fill }) => {
     const spec = runbook.front.secrets?.[name];

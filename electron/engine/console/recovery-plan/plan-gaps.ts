@@ -74,12 +74,7 @@ function listKeyGaps(facts: PlanFacts): PlanGap[] {
           shares.some(({ custodian, place, unusable }) => unusable === null && (custodian === null || place === null))),
     );
     return [
-      ...gapIf(
-        problems.length > 0,
-        'key',
-        `${title}: ${problems.join(' ')}`,
-        SEE_KEY_STATUS,
-      ),
+      ...gapIf(problems.length > 0, 'key', `${title}: ${problems.join(' ')}`, SEE_KEY_STATUS),
       ...gapIf(
         lacks,
         'key',
@@ -106,8 +101,7 @@ function listLocationGaps({ id, title, backups, secrets }: PlannedSystem, facts:
     addresses.every((one) => one.at === null || (isOnLaptop(one, facts.laptop) && !isReported)),
   );
   const unknown = secrets.filter(
-    ({ name, escrowed, kept }) =>
-      escrowed.length + kept.length + listKitFiles(facts, id, name).length === 0,
+    ({ name, escrowed, kept }) => escrowed.length + kept.length + listKitFiles(facts, id, name).length === 0,
   );
   return [
     ...gapIf(backups.length === 0, 'backup', `No backup of ${title} is recorded.`, 'Add its backups to the system.'),
@@ -201,9 +195,10 @@ export function listGaps(facts: PlanFacts): PlanGap[] {
     ...listSharedGaps(facts).map((gap) => ({ ...gap, systems: [] })),
     ...combineSinglePoints([...facts.rows.values()])
       // Unlike this warning, the gaps of each system know which keys are in the kit.
-      .filter(({ code }) => code !== 'key-on-laptop').map(({ systems, text, fix }) => {
-      return { code: 'single-point', systems, text, fix } as const;
-    }),
+      .filter(({ code }) => code !== 'key-on-laptop')
+      .map(({ systems, text, fix }) => {
+        return { code: 'single-point', systems, text, fix } as const;
+      }),
     ...listKeyGaps(facts),
     ...facts.systems.flatMap((system) =>
       listSystemGaps(system, facts).map((gap) => ({ ...gap, systems: [system.id] })),

@@ -46,7 +46,11 @@ function renderBackups({ backups, secrets }: PlannedSystem, { laptop }: PlanFact
   return renderTable(['Backup', 'Location', 'Key'], rows);
 }
 
-function describeSecret(system: string, { name, escrowed, kept, hasOutdatedShares }: PlannedSecret, facts: PlanFacts): string {
+function describeSecret(
+  system: string,
+  { name, escrowed, kept, hasOutdatedShares }: PlannedSecret,
+  facts: PlanFacts,
+): string {
   const places = [
     ...escrowed.map((key) => `In the key shares of “${facts.keys.find((one) => one.key === key)?.title ?? key}”.`),
     ...listKitFiles(facts, system, name).map((file) => `In the kit (${file}), encrypted with the snapshot key.`),
@@ -59,7 +63,9 @@ function describeSecret(system: string, { name, escrowed, kept, hasOutdatedShare
 function renderSecrets(system: PlannedSystem, facts: PlanFacts): Element[] {
   const rows = system.secrets.map((secret) => [secret.title, describeSecret(system.id, secret, facts)]);
   return [
-    rows.length === 0 ? h('p', 'Its runbooks name no key or password.') : renderTable(['Key or password', 'Location'], rows),
+    rows.length === 0
+      ? h('p', 'Its runbooks name no key or password.')
+      : renderTable(['Key or password', 'Location'], rows),
     ...listKeysOf(system, facts).flatMap(renderKey),
   ];
 }
