@@ -7,8 +7,6 @@ import { printTargetOf, printToFile } from './windows.ts';
 
 export async function printOnly(page: string, file: string): Promise<void> {
   restrictNavigation(app, () => false);
-  // By default, Electron would exit with status 0 when the hidden window closes, even after a failure.
-  app.on('window-all-closed', () => undefined);
   app.dock?.hide();
   try {
     await app.whenReady();

@@ -1,8 +1,8 @@
-/** Creates the console window and the hidden print window, and holds the settings that all windows share. */
+/** Creates the console window, prints documents, and holds the settings that all windows share. */
 import { randomUUID } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { BrowserWindow, Menu, screen, type Session } from 'electron';
+import { BrowserWindow, Menu, screen, type Session, WebContentsView } from 'electron';
 import type { Preferences } from './contract/preferences.ts';
 import { ORIGIN } from './security.ts';
 
@@ -85,30 +85,30 @@ export function setMenu(development: boolean): void {
   );
 }
 
-/** Documents queued for the print window, keyed by URL path. */
+/** Documents queued for printing, keyed by URL path. */
 const toPrint = new Map<string, string>();
 
 export function printTargetOf(path: string): string | null {
   return toPrint.get(path) ?? null;
 }
 
-/** Prints a self-contained document to a file, using a hidden window with no scripts or network access. */
+/** Prints a self-contained document to a file, with no scripts or network access. It opens no window, so it needs no display. */
 export async function printToFile(html: string, file: string, session: Session, isSecret = false): Promise<void> {
   const path = `/print/${randomUUID()}`;
-  const window = new BrowserWindow({
-    show: false,
+  // Creating a BrowserWindow crashes Electron on Linux if there is no display.
+  const view = new WebContentsView({
     webPreferences: { session, sandbox: true, contextIsolation: true, javascript: false },
   });
   toPrint.set(path, html);
   try {
-    await window.loadURL(`${ORIGIN}${path}`);
+    await view.webContents.loadURL(`${ORIGIN}${path}`);
     await writeFile(
       file,
-      await window.webContents.printToPDF({ pageSize: 'A4', printBackground: true, preferCSSPageSize: true }),
+      await view.webContents.printToPDF({ pageSize: 'A4', printBackground: true, preferCSSPageSize: true }),
       { flush: true, mode: isSecret ? 0o600 : 0o666 }, // All accounts can list the RAM disk.
     );
   } finally {
     toPrint.delete(path);
-    window.destroy();
+    view.webContents.close();
   }
 }

@@ -58,6 +58,12 @@ async function edit(file: string, from: string, to: string): Promise<void> {
   await linkSystem(cli, file.split('/')[0] ?? '');
 }
 
+function sealSnapshotKey(): Promise<string> {
+  cli.write('snapshot.key', `${PLANTED.snapshotKey}\n`);
+  const key = ['--key', 'snapshots', '--secret-file', 'snapshot.key', '--unused-key'];
+  return runWell(cli, 'keys', 'create', ...key, '--people', 'Nina Berg', '--folder', 'sheets');
+}
+
 beforeAll(() => addCompany(cli), 60_000);
 afterAll(() => cli.remove());
 
@@ -128,7 +134,7 @@ describe('the plan', () => {
   });
 
   it('states what is unknown or missing, with a fix', () => {
-    expect(plan.text).toMatch(/Not measured\n24 h\nUnknown: no verified backup/u);
+    expect(plan.text).toMatch(/Not measured\n1 d\nUnknown: no verified backup/u);
     expect(plan.text).not.toContain('Within the R');
     expect(plan.text).toContain('On this laptop, and lost with it');
     expect(plan.gaps).toEqual(
@@ -176,8 +182,7 @@ describe('the printed copy', () => {
     ['order', () => edit('shop/system.yaml', 'login', 'wiki')],
     [
       'secrets',
-      () =>
-        runWell(cli, 'keys', 'enroll', '--key', 'snapshots', '--scheme', 'ssss', '--threshold', '2', '--shares', '3'),
+      sealSnapshotKey,
     ],
     [
       'keys',
@@ -193,13 +198,13 @@ describe('the printed copy', () => {
 
   it('then says whose share must not be used', async () => {
     expect((await print()).text).toMatch(
-      /any 2 of 3 shares\.\nShare\nCustodian\nLocation\s+Share 1\nΟλυμπία\nDo not use: lost/u,
+      /one sealed copy\.\nShare\nCustodian\nLocation\s+.*\nΟλυμπία\nDo not use: lost/u,
     );
   });
 });
 
 it('names the kit and the secrets that it carries, and outlasts later kits and restore tests', async () => {
-  const own = commandFolder();
+  const own = commandFolder({ BLACKSTART_CREDENTIALS: 'vault', VAULT: 'seven amber buoys drift slowly' });
   onTestFinished(() => own.remove());
   for (const name of ['notes', 'backups']) mkdirSync(join(own.folder, name));
   own.write('notes/system.yaml', NOTES.replaceAll('FOLDER', own.folder));
@@ -215,7 +220,7 @@ it('names the kit and the secrets that it carries, and outlasts later kits and r
     writeFileSync(join(own.folder, 'backups', `pages-${day}.tar`), await tarOf({ 'pages/start.md': day }));
     await runWell(own, 'prove', '--all');
   };
-  const pack = (...args: string[]) => own.run('kit', 'pack', 'usb', '--no-program', '--by', 'Kim Lee', ...args);
+  const pack = (...args: string[]) => own.run('kit', 'pack', 'usb', '--no-program', '--vault-passphrase-env', 'VAULT', '--by', 'Kim Lee', ...args);
   await night('2026-10-01');
   await pack('--kept-at', 'The safe in room 2');
   const saved = Saved.parse(JSON.parse(await runWell(own, 'plan', '--json')));
@@ -225,6 +230,7 @@ it('names the kit and the secrets that it carries, and outlasts later kits and r
     expect(text).toContain('In the kit (secrets/wiki/token.age)');
     expect(text).toContain('No key shares open kit 1');
     expect(text).toContain(`Plan ID ${saved.id}`);
+    expect(text).toContain('Set COPY_OF_PAGES to a folder with a copy of pages-*.tar');
     expect(text).not.toContain(own.folder);
   }
   await night('2026-10-02');

@@ -33,7 +33,8 @@ export function requirePdfPrinter(place: WindowContext): (html: string, signal?:
       withDiskErrors('printing', () => writeFileSync(page, html));
       const headless = process.platform === 'linux' ? ['--ozone-platform=headless'] : [];
       const { problem: failure } = await runQuietly(
-        [program, ...listWindowArguments(place, folder), ...headless, `--print-page=${page}`, `--print-to=${pdf}`],
+        // Chromium's log would hide the cause of a failure.
+        [program, ...listWindowArguments(place, folder), ...headless, '--log-level=3', `--print-page=${page}`, `--print-to=${pdf}`],
         {
           ...{ cwd: folder, env: toolEnvironment(place.env, []), marker: 'pdf', timeoutMs: TIMEOUT_MS },
           ...(signal === undefined ? {} : { signal }),

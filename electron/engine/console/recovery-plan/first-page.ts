@@ -76,7 +76,7 @@ export function renderFirstPage(facts: PlanFacts, title: string, id: string, gap
   return [
     sheetHeader(
       title,
-      `Created ${formatUtcDateTime(facts.at)} on ${facts.hostname} (“this laptop”). Plan ID ${id}. It contains no secrets, but names people and hosts.`,
+      `Created ${formatUtcDateTime(facts.at)} on ${facts.hostname} (“this laptop”). Plan ID ${id}. It names people and hosts, so store it securely.`,
     ),
     h('div.plan', [
       h('h2', 'What to do first'),

@@ -69,7 +69,7 @@ export interface LaptopStorage {
 }
 
 /** A path that is missing now may be an unmounted share, unless it is in one of the laptop's own folders. */
-export function isOnLaptop({ at }: BackupAddress, { mounts, folders }: LaptopStorage): boolean {
+export function isOnLaptop({ at }: Pick<BackupAddress, 'at'>, { mounts, folders }: LaptopStorage): boolean {
   if (at === null || isUrl(at)) return false;
   const storage = findStorage(at, mounts);
   return storage === null ? isInFolders(at, folders) : storage.kind === 'laptop';

@@ -1,4 +1,5 @@
 /** Reads what the plan says until someone changes it. Measurements are not part of this, so they never outdate it. */
+import { isAbsolute } from 'node:path';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import { describeError } from '../../../contract/errors.ts';
 import type { Keeper } from '../../../contract/paper-alone.ts';
@@ -8,6 +9,7 @@ import { optionalSeconds } from '../../../contract/scalars.ts';
 import { SNAPSHOT_KEY } from '../../../contract/snapshot.ts';
 import { type SourceKind, sourceKindOf } from '../../../contract/system.ts';
 import { systemName } from '../../../contract/wording.ts';
+import { readMountTable } from '../../base/files/mount-table.ts';
 import { readWhereabouts } from '../../record/credentials/whereabouts.ts';
 import { keyFingerprint } from '../../record/journal/hash-to-words.ts';
 import { ownRunbooksIn } from '../../runbooks/format/examples.ts';
@@ -19,10 +21,11 @@ import type { StockProcedure } from '../../system/stock-steps/stock-step.ts';
 import { type StepSources, systemSteps } from '../../system/stock-steps/system-steps.ts';
 import { readSuspicions, type SuspicionSources } from '../data-folder/read-suspicions.ts';
 import { readDeviceVkey } from '../data-folder/trusted-keys.ts';
-import { fillLastingValues, listPlannedBackups, type PlannedBackup } from './plan-backups.ts';
+import { fillLastingValues, isOnLaptop, type LaptopStorage, listPlannedBackups, type PlannedBackup } from './plan-backups.ts';
 import { listPlannedAudiences, type PlannedAudience } from './plan-contacts.ts';
 import { listPlannedKeys, type PlannedKey } from './plan-keys.ts';
 import { type PlanKit, readPlanKit } from './plan-kit.ts';
+import { listLaptopFolders } from './safe-text.ts';
 
 export type PlanSources = SuspicionSources & { readonly dataDir: string };
 
@@ -58,6 +61,7 @@ export interface PlanContent {
   systems: PlannedSystem[];
   keys: PlannedKey[];
   kit: PlanKit | null;
+  laptop: LaptopStorage;
   /** Null before the first start. */
   fingerprint: string | null;
 }
@@ -146,12 +150,14 @@ export function readPlanContent(folder: PlanSources, now: number): PlanContent {
     keptOf: readWhereabouts(journal),
   });
   const suspicions = readSuspicions(folder);
+  const laptop = { mounts: readMountTable(), folders: listLaptopFolders(dataDir, runbooks) };
+  const isLost = (at: string): boolean => isAbsolute(at) && isOnLaptop({ at }, laptop);
   const systems = [...Map.groupBy(filled, ({ runbook }) => runbook.front.system)].map(([id, own]) =>
     planSystem(
       id,
       own,
       needs.find(({ system }) => system === id)?.needs ?? [],
-      { dataDir, journal, suspicions: suspicions.get(id) },
+      { dataDir, journal, isLost, suspicions: suspicions.get(id) },
       now,
     ),
   );
@@ -159,6 +165,7 @@ export function readPlanContent(folder: PlanSources, now: number): PlanContent {
   return {
     systems: inRecoveryOrder(systems),
     keys: listPlannedKeys(journal, now),
+    laptop,
     kit: readPlanKit(folder, runbooks, now),
     fingerprint: vkey === null ? null : keyFingerprint(vkey),
   };

@@ -3,21 +3,17 @@ import { hostname } from 'node:os';
 import type { SystemRow } from '../../../contract/home.ts';
 import type { PaperWarning } from '../../../contract/paper-alone.ts';
 import { iso } from '../../../contract/wording.ts';
-import { readMountTable } from '../../base/files/mount-table.ts';
 import { type KeyProblem, listKeyProblems } from '../../escrow/register/key-problems.ts';
 import { isExample } from '../../runbooks/format/examples.ts';
 import { loadHome } from '../../system/status/collect-home.ts';
 import type { DataFolderReader } from '../data-folder/read-data-folder.ts';
 import { readOrganisation } from './organisation.ts';
-import type { LaptopStorage } from './plan-backups.ts';
-import { listPlannedRunbooks, type PlanContent, readPlanContent } from './plan-content.ts';
-import { listLaptopFolders } from './safe-text.ts';
+import { type PlanContent, readPlanContent } from './plan-content.ts';
 
 export interface PlanFacts extends PlanContent {
   at: string;
   organisation: string | null;
   hostname: string;
-  laptop: LaptopStorage;
   /** Keyed by system. */
   rows: ReadonlyMap<string, SystemRow>;
   keyProblems: readonly KeyProblem[];
@@ -39,7 +35,6 @@ export async function readPlanFacts(
     at: iso(now),
     organisation: readOrganisation(folder),
     hostname: hostname(),
-    laptop: { mounts: readMountTable(), folders: listLaptopFolders(folder.dataDir, listPlannedRunbooks(folder)) },
     rows: new Map(systems.map((row) => [row.system, row])),
     keyProblems: listKeyProblems(folder.escrow().view.keys),
     keyWarnings,

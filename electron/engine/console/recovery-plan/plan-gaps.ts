@@ -115,7 +115,9 @@ function listLocationGaps({ id, title, backups, secrets }: PlannedSystem, facts:
       unknown.length > 0,
       'key',
       `No location outside this laptop is recorded for ${joinWithAnd(unknown.map(nounOf))} of ${title}. If this laptop is lost, recovery may not be possible.`,
-      'Create key shares, pack a kit, or record on the system’s page where it is stored.',
+      unknown.some(({ name }) => name === SNAPSHOT_KEY)
+        ? 'Print key shares, then pack a kit. To print them, run: blackstart keys create --snapshot-key'
+        : 'Pack a kit that has it, create key shares, or record on the system’s page where it is stored.',
     ),
   ];
 }

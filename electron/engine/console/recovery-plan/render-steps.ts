@@ -47,7 +47,7 @@ function renderProse(markdown: string): ElementContent[] {
 
 function renderStep({ title, where, prose, text, commands, expect, variables }: StockStep, number: string): Element {
   return h('div.step', [
-    h('h5', [h('span.tick'), `${number}  ${title}`, ...(where === null ? [] : [h('span.where', ` (${where})`)])]),
+    h('h5', [h('span.tick'), `${number}  ${title}`, ...(where === null ? [] : [h('span.where', ` · ${where}`)])]),
     ...renderProse(prose),
     ...text.map((paragraph) => h('p', paragraph)),
     ...commands.map(renderCommand),

@@ -67,16 +67,18 @@ export class BackupOpener {
     const [at, ca, wal] = [backup.at, backup.ca, backup.wal].map(fill).map((path) => path && absolute(path));
     if (at === undefined) throw new NoStockCommand(`The system file has no address for the backup ${name}.`);
     const stanza = fill(backup.stanza);
+    const reachable = (path: string, what = name): string => (facts.isLost(path) ? askForCopy(procedure, what, path) : path);
     const tested = findTestedShape(facts.shapes, { at, stanza });
     const shape = tested ?? guessShape({ ...backup, at }, into);
     if (shape === undefined)
       throw new NoStockCommand(
-        `The format of the backup at ${showWord(at)} is unknown, because it had no restore test when this plan was made. Restore it with the tool that created it. To get the commands, run blackstart prove on it, and make a new plan.`,
+        `The format of the backup at ${showWord(reachable(at))} is unknown, because it had no restore test when this plan was made. Restore it with the tool that created it. To get the commands, run blackstart prove on it, and make a new plan.`,
       );
     const key = backup.key === undefined ? undefined : values.secretFile(backup.key);
     const pem = ca === undefined ? null : attempt(() => readFileSync(ca));
     this.#source = {
-      ...{ at: shape.pattern, stanza, wal, endpoint: fill(backup.endpoint), region: fill(backup.region) },
+      ...{ at: reachable(shape.pattern), wal: wal && reachable(wal, `${name}-wal`) },
+      ...{ stanza, endpoint: fill(backup.endpoint), region: fill(backup.region) },
       ca: pem === null ? ca : procedure.file(`${name}-ca.pem`, () => pem),
       ...(shape.hasPrivateKey ? { key_file: key } : { passphrase_file: key }),
     };
@@ -190,11 +192,10 @@ export class BackupOpener {
     const [{ at, stanza, wal }, { level }, { or_at: other }] = [this.#source, this.shape, this.#backup];
     const list = new StepList(`Select a restore point of ${this.#name}`);
     const isLocal = storeOf(at) === null;
+    const second = this.#procedure.values.show(typeof other === 'string' ? other : (other?.at ?? ''));
     list.say(
       `The backup is at ${showWord(at)}${stanza === undefined ? '' : `, as the series ${showWord(stanza)}`}. ${isLocal ? 'Mount its storage. If it is at another path now, use that path in the commands.' : 'If the kit has no credentials for it, provide your own.'}`,
-      ...(other === undefined
-        ? []
-        : [`A second location is ${this.#procedure.values.show(typeof other === 'string' ? other : other.at)}.`]),
+      ...(second === '' || this.#procedure.facts.isLost(second) ? [] : [`A second location is ${second}.`]),
       'Use the latest restore point from before the damage began. After an attack, that may not be the latest one.',
       ...(this.#isTested ? [] : ['This backup had no restore test, so its format is inferred from its name.']),
       ...(wal !== undefined || ['pgbackrest', 'barman'].includes(level.engine)
@@ -267,6 +268,15 @@ export class BackupOpener {
     if (key === undefined || !['borg', 'duplicity', 'pgbackrest'].includes(engine)) return [];
     return [`export ${engine === 'borg' ? 'BORG_' : ''}PASSPHRASE="$(cat ${quote(`${RAM}/${key}`)})"`];
   }
+}
+
+/** Replaces the folder of a backup that is lost with the laptop by a variable. */
+function askForCopy({ values }: Procedure, backup: string, path: string): string {
+  const name = `COPY_OF_${toIdentifier(backup).toUpperCase()}`;
+  const rest = path.slice(path.lastIndexOf('/', path.search(/[*?[]|.$/u)));
+  const meaning = `a folder with a copy of ${showWord(rest.slice(1))}, which was stored on the laptop`;
+  values.asked.set(name, { name, meaning, example: null });
+  return `${variable(name)}${rest}`;
 }
 
 /** These formats restore to one SQLite file. */

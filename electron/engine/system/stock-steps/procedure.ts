@@ -23,6 +23,7 @@ export interface SystemFacts {
   snapshot: Snapshot | null;
   /** Oldest first. */
   shapes: readonly TestedShape[];
+  isLost: (at: string) => boolean;
 }
 
 export const FUNCTIONS_FILE = 'functions.sh';

@@ -17,6 +17,8 @@ export interface StepSources {
   journal: Pick<JournalReader, 'events' | 'blobs'>;
   /** The periods in which this system's snapshots are suspect. */
   suspicions?: readonly Suspicion[] | undefined;
+  /** True for the address of a backup that is lost with the laptop. The steps then ask for a copy of it. */
+  isLost?: (at: string) => boolean;
 }
 
 export interface SystemSteps {
@@ -39,7 +41,7 @@ export interface SystemSteps {
  * @param runbooks All runbooks of one system.
  */
 export function systemSteps(
-  { dataDir, journal, suspicions = [] }: StepSources,
+  { dataDir, journal, suspicions = [], isLost = () => false }: StepSources,
   runbooks: readonly Runbook[],
 ): SystemSteps {
   const store = new SnapshotStore(dataDir);
@@ -47,7 +49,7 @@ export function systemSteps(
   // This is the latest snapshot that is not suspect.
   const [clean] = system === undefined ? [] : store.forBackup(system, Infinity, suspicions);
   const snapshot = clean ?? (system === undefined ? null : store.latest(system));
-  const facts = { store, snapshot, shapes: readShapes(journal) };
+  const facts = { store, snapshot, shapes: readShapes(journal), isLost };
   const all = runbooks
     .toSorted((a, b) => Number(isRebuild(b)) - Number(isRebuild(a)))
     .map((runbook) => describeRunbook(new Procedure(runbook, facts)));
