@@ -180,10 +180,7 @@ describe('the printed copy', () => {
     ['steps', () => edit('wiki/wiki.runbook.md', '/srv/wiki', '/srv/pages')],
     ['objectives', () => edit('login/system.yaml', 'rpo: 24h', 'rpo: 12h')],
     ['order', () => edit('shop/system.yaml', 'login', 'wiki')],
-    [
-      'secrets',
-      sealSnapshotKey,
-    ],
+    ['secrets', sealSnapshotKey],
     [
       'keys',
       () => runWell(cli, 'keys', 'custodian', 'set', ...SNAPSHOT_SHARE, '--name', 'Ολυμπία', '--location', 'Bank'),
@@ -220,8 +217,11 @@ it('names the kit and the secrets that it carries, and outlasts later kits and r
     writeFileSync(join(own.folder, 'backups', `pages-${day}.tar`), await tarOf({ 'pages/start.md': day }));
     await runWell(own, 'prove', '--all');
   };
-  const pack = (...args: string[]) => own.run('kit', 'pack', 'usb', '--no-program', '--vault-passphrase-env', 'VAULT', '--by', 'Kim Lee', ...args);
+  const pack = (...args: string[]) =>
+    own.run('kit', 'pack', 'usb', '--no-program', '--vault-passphrase-env', 'VAULT', '--by', 'Kim Lee', ...args);
+  // The steps are final once a restore test has recorded the format, which a nightly run does for an older backup.
   await night('2026-10-01');
+  await night('2026-10-02');
   await pack('--kept-at', 'The safe in room 2');
   const saved = Saved.parse(JSON.parse(await runWell(own, 'plan', '--json')));
   for (const path of [saved.path, join(own.folder, 'usb', 'recovery-plan.html')]) {
@@ -233,7 +233,7 @@ it('names the kit and the secrets that it carries, and outlasts later kits and r
     expect(text).toContain('Set COPY_OF_PAGES to a folder with a copy of pages-*.tar');
     expect(text).not.toContain(own.folder);
   }
-  await night('2026-10-02');
+  await night('2026-10-03');
   await pack();
   await runWell(own, 'plan', '--check');
   await pack('--kept-at', 'The bank');

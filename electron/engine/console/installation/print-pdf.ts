@@ -34,7 +34,14 @@ export function requirePdfPrinter(place: WindowContext): (html: string, signal?:
       const headless = process.platform === 'linux' ? ['--ozone-platform=headless'] : [];
       const { problem: failure } = await runQuietly(
         // Chromium's log would hide the cause of a failure.
-        [program, ...listWindowArguments(place, folder), ...headless, '--log-level=3', `--print-page=${page}`, `--print-to=${pdf}`],
+        [
+          program,
+          ...listWindowArguments(place, folder),
+          ...headless,
+          '--log-level=3',
+          `--print-page=${page}`,
+          `--print-to=${pdf}`,
+        ],
         {
           ...{ cwd: folder, env: toolEnvironment(place.env, []), marker: 'pdf', timeoutMs: TIMEOUT_MS },
           ...(signal === undefined ? {} : { signal }),

@@ -21,7 +21,13 @@ import type { StockProcedure } from '../../system/stock-steps/stock-step.ts';
 import { type StepSources, systemSteps } from '../../system/stock-steps/system-steps.ts';
 import { readSuspicions, type SuspicionSources } from '../data-folder/read-suspicions.ts';
 import { readDeviceVkey } from '../data-folder/trusted-keys.ts';
-import { fillLastingValues, isOnLaptop, type LaptopStorage, listPlannedBackups, type PlannedBackup } from './plan-backups.ts';
+import {
+  fillLastingValues,
+  isOnLaptop,
+  type LaptopStorage,
+  listPlannedBackups,
+  type PlannedBackup,
+} from './plan-backups.ts';
 import { listPlannedAudiences, type PlannedAudience } from './plan-contacts.ts';
 import { listPlannedKeys, type PlannedKey } from './plan-keys.ts';
 import { type PlanKit, readPlanKit } from './plan-kit.ts';

@@ -67,7 +67,8 @@ export class BackupOpener {
     const [at, ca, wal] = [backup.at, backup.ca, backup.wal].map(fill).map((path) => path && absolute(path));
     if (at === undefined) throw new NoStockCommand(`The system file has no address for the backup ${name}.`);
     const stanza = fill(backup.stanza);
-    const reachable = (path: string, what = name): string => (facts.isLost(path) ? askForCopy(procedure, what, path) : path);
+    const reachable = (path: string, what = name): string =>
+      facts.isLost(path) ? askForCopy(procedure, what, path) : path;
     const tested = findTestedShape(facts.shapes, { at, stanza });
     const shape = tested ?? guessShape({ ...backup, at }, into);
     if (shape === undefined)
