@@ -33,7 +33,7 @@ places: { files: { folder: /srv/wiki } }
 function textOf(node: Nodes): string {
   if (node.type === 'text') return node.value;
   if (!('children' in node) || (node.type === 'element' && node.tagName === 'style')) return '';
-  const isInline = node.type === 'element' && ['b', 'span', 'code', 'strong', 'a'].includes(node.tagName);
+  const isInline = node.type === 'element' && ['b', 'bdi', 'span', 'code', 'strong', 'a'].includes(node.tagName);
   return node.children.map(textOf).join('') + (isInline ? '' : '\n');
 }
 

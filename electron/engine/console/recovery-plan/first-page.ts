@@ -20,11 +20,14 @@ const MOST_NAMED = 3;
 
 const item = (command: string, ...rest: (string | Element)[]): Element => h('li', [h('b', command), ' ', ...rest]);
 
-function describeCall({ systems }: PlanFacts): string {
+/** Unless it is isolated, a name in a right-to-left script reverses the groups of the number after it. */
+function describeCall({ systems }: PlanFacts): (string | Element)[] {
   const people = systems.flatMap(({ audiences }) => audiences.flatMap((one) => one.people));
-  const phones = [...new Set(people.flatMap(({ name, phone }) => (phone === null ? [] : `${name} (${phone})`)))];
-  const rest = `The contacts are in section ${sectionNumber('contacts')}.`;
-  return phones.length === 0 ? rest : `Start with ${joinWithAnd(phones.slice(0, MOST_NAMED))}. ${rest}`;
+  const phones = new Map(people.flatMap(({ name, phone }) => (phone === null ? [] : [[name, phone] as const])));
+  const first = [...phones]
+    .slice(0, MOST_NAMED)
+    .flatMap(([name, phone], index) => [index === 0 ? 'Start with ' : ', ', h('bdi', name), ` (${phone})`]);
+  return [...first, `${first.length === 0 ? '' : '. '}The contacts are in section ${sectionNumber('contacts')}.`];
 }
 
 function describeShares(facts: PlanFacts): string {
@@ -52,7 +55,7 @@ function describeOrder(facts: PlanFacts): string {
 
 function listFirstActions(facts: PlanFacts): Element[] {
   return [
-    item('Note the time, and call for help.', `Agree on who leads the recovery. ${describeCall(facts)}`),
+    item('Note the time, and call for help.', 'Agree on who leads the recovery. ', ...describeCall(facts)),
     item(
       'If an attack is possible, disconnect the affected hosts.',
       'Do not wipe them. Recover onto a new host, from a backup that is older than the first sign of the attack.',

@@ -9,7 +9,7 @@ import { wrapCommand } from './wrap-command.ts';
 const COLUMNS = 94;
 
 export const HOW_TO_TYPE =
-  'Each box is one command. Type it exactly as printed: if a line ends with a backslash, type that too, press Enter and continue. Where several spaces follow each other, each is underlined. Lines that start with # are advice.';
+  'Each box is one command. Type it exactly as printed: if a line ends with a backslash, type that too, press Enter and continue. Where several spaces follow each other, each is shown as a grey block. Lines that start with # are advice.';
 
 /** Repeated spaces cannot be counted on paper unless each is marked. */
 function markSpaces(line: string): (string | Element)[] {
