@@ -2,7 +2,7 @@
 // @long
 /** Types the commands of the recovery plan into bash, after the old site and the laptop are gone. */
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { SNAPSHOT_CREDENTIAL } from '../../electron/contract/snapshot.ts';
@@ -22,7 +22,7 @@ import { startRegistry } from '../support/hosts/registry.ts';
 import { filesWith } from '../support/secret-traces.ts';
 import { ssssShares } from '../support/shares.ts';
 import { SAMPLE_KEY } from '../support/snapshots.ts';
-import { finishKit, flatSteps, followSteps, stepsIn, writeStepFiles } from '../support/stock-steps.ts';
+import { flatSteps, followSteps, stepsIn } from '../support/stock-steps.ts';
 
 const OPTIONS = { timeout: FIRST_START_MS };
 const BACKUP_PASSPHRASE = "the backup's passphrase";
@@ -42,23 +42,21 @@ async function openLaptop(lab: HostLab, system: string, env = {}): Promise<Lapto
 }
 
 /** Makes the kit and the steps, and deletes the laptop's data. */
-async function loseLaptop(lab: HostLab, laptop: Laptop, system: string, env = {}) {
+async function loseLaptop(lab: HostLab, laptop: Laptop, env = {}) {
   const kit = join(lab.folder, 'the kit');
   const steps = stepsIn(laptop.folder, laptop.data);
-  await writeStepFiles(kit, system, steps, { backup_passphrase: BACKUP_PASSPHRASE, backup_key: BACKUP_PASSPHRASE });
-  finishKit(kit, laptop.data);
+  const packed = await laptop.run('kit', 'pack', kit, '--no-program');
+  expect(existsSync(join(kit, 'MANIFEST')), packed.stdout + packed.stderr).toBe(true);
   rmSync(laptop.data, { recursive: true });
   const [all, inPlace] = [flatSteps(steps.procedures[0]), flatSteps(steps.procedures[1])];
   const isRelease = ({ title }: StockStep): boolean => title.startsWith('Release');
   const latest = (name: string): string => `$(ls ${laptop.nas}/*-${name}-*)`;
-  const follow = async (own: readonly StockStep[], values: Record<string, string>) => {
-    const result = await followSteps([...firstSteps({ threshold: 3 }), ...own, ...lastSteps()], {
+  const follow = (own: readonly StockStep[], values: Record<string, string>) =>
+    followSteps([...firstSteps({ threshold: 3 }), ...own, ...lastSteps()], {
       ...{ folder: lab.folder, env: { SSH_OPTIONS: `-F ${lab.sshConfig}`, ...env } },
       typed: ssssShares(SAMPLE_KEY, 5, 3, ['-s', '640']).slice(1, 4).join(''),
       values: { KIT: `'${kit}'`, BACKUP_DB: latest('db'), BACKUP_FILES: latest('files'), ...values },
     });
-    return result;
-  };
   const succeed = async (...args: Parameters<typeof follow>): Promise<void> => {
     const { isDone, output } = await follow(...args);
     expect(isDone, output).toBe(true);
@@ -94,15 +92,14 @@ it.each(['docker', 'podman'] as const)('rebuilds the shop from restic with %s', 
   const staging = join(lab.folder, 'staging');
   backUpWithRestic(staging, laptop.nas, await shop.backUp(staging));
   await laptop.add(old, '--no-rehearse', '--passphrase-env', 'BACKUP_PASSPHRASE');
-  const { kit, follow, succeed, rebuild, release, inPlace } = await loseLaptop(lab, laptop, 'shop');
+  const { kit, follow, succeed, rebuild, release, inPlace } = await loseLaptop(lab, laptop);
   for (const secret of [SHOP.databasePassword, SHOP.appKey, BACKUP_PASSPHRASE, 'SCRAM-SHA-256$']) {
     expect(filesWith(join(kit, 'rebuild'), secret)).toEqual([]);
     expect(JSON.stringify(rebuild)).not.toContain(secret);
   }
 
   const empty = await lab.startHost({ engine });
-  const chosen = { BACKUP_NAS: 'latest', PART: `$(find . -name 'shop-db-*')`, FOLDER: '$(find . -name uploads)' };
-  const values = { ...on(empty), ...chosen };
+  const values = { ...on(empty), BACKUP_NAS: 'latest' };
   expect((await follow(rebuild, { ...values, ...on(old) })).output).toMatch(/already holds this system[^$]*FAILED\n$/u);
   expect((await follow(rebuild, values)).output).toMatch(/still answers.*\nFAILED\n$/u);
   await old.destroy();
@@ -137,7 +134,7 @@ it.each([
   await project.backUp(laptop.nas);
   await laptop.add(old, '--no-rehearse');
   await Promise.all([old.destroy(), registry.host.destroy()]);
-  const { succeed, rebuild } = await loseLaptop(lab, laptop, name);
+  const { succeed, rebuild } = await loseLaptop(lab, laptop);
   const daemon = { features: { 'containerd-snapshotter': name === 'gitea' } };
   const empty = await lab.startHost({ engine: 'docker', debian: 13, daemon });
   await succeed(rebuild, on(empty));
@@ -152,7 +149,7 @@ it('rebuilds a systemd service on a host where its uid is taken', OPTIONS, async
   await billing.backUp(laptop.nas);
   await laptop.add(old, '--no-rehearse');
   await old.destroy();
-  const { succeed, rebuild, release } = await loseLaptop(lab, laptop, 'billing');
+  const { succeed, rebuild, release } = await loseLaptop(lab, laptop);
   const empty = await lab.startHost({ systemd: true });
   await takeBillingUid(empty);
   const mails = lab.mail.messages.length;
@@ -172,7 +169,7 @@ it('rebuilds a Helm release on a cluster with other classes', OPTIONS, async () 
   await shop.backUp(laptop.nas);
   await laptop.add({ url: `kubernetes://prod/${NAMESPACE}` }, '--backup-for', `uploads=${laptop.nas}`, '--no-rehearse');
   await shop.destroy();
-  const { succeed, rebuild, release } = await loseLaptop(lab, laptop, 'shop', prod.env);
+  const { succeed, rebuild, release } = await loseLaptop(lab, laptop, prod.env);
   const [target, registry] = await Promise.all([
     startCluster(lab, { context: 'dr', storageClass: 'disk', ingressClass: 'traefik' }),
     startRegistry(lab),

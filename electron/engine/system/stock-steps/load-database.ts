@@ -29,6 +29,8 @@ export interface Restore {
   target: string;
   /** Empty if the target has none. */
   owner: string;
+  /** Names the step's files and functions. */
+  label: string;
   request: StageRequest;
 }
 
@@ -76,16 +78,16 @@ function dumpFromFiles({ list, opener, request, target }: Restore, opened: OpenL
   return { form: isPostgres ? 'archive' : 'sql', input: { file: variable('DUMP'), stages: [] }, isWholeServer: false };
 }
 
-const filtered = ({ procedure, request }: Restore, input: StockInput, script: string): StockInput =>
-  through(input, ['env', 'LC_ALL=C', 'sed', '-Ef', procedure.file(`${request.prefix}.sed`, () => script)]);
+const filtered = ({ procedure, label }: Restore, input: StockInput, script: string): StockInput =>
+  through(input, ['env', 'LC_ALL=C', 'sed', '-Ef', procedure.file(`${label}.sed`, () => script)]);
 
 function loadPostgres(restore: Restore, { input, form, isWholeServer }: Dump): void {
-  const { procedure, list, opener, place, target, owner, request } = restore;
+  const { procedure, list, opener, place, target, owner, label } = restore;
   const on = (...argv: string[]): string[] => procedure.targets.on(place, argv);
   const script = (database: string, name: string, sql: string): string =>
     procedure.line({
       run: on('psql', '-Xq', '-d', database),
-      stdin: { file: procedure.file(`${request.prefix}-${name}.sql`, () => sql) },
+      stdin: { file: procedure.file(`${label}-${name}.sql`, () => sql) },
     });
   const load =
     form === 'archive'
@@ -95,7 +97,7 @@ function loadPostgres(restore: Restore, { input, form, isWholeServer }: Dump): v
           on('psql', '-Xq1', '-d', NEW_DATABASE, ...PSQL_LOAD),
         );
   list.say(
-    `The dump is loaded into a new database, which the last command renames to ${target}. If the load fails, start again at the command that runs ${request.prefix}-create.sql.${procedure.isRebuild ? '' : ' Create any role that it reports as missing first.'}`,
+    `The dump is loaded into a new database, which the last command renames to ${target}. If the load fails, start again at the command that runs ${label}-create.sql.${procedure.isRebuild ? '' : ' Create any role that it reports as missing first.'}`,
   );
   list.run(
     script(maintenanceDatabase(target), 'create', createScript(target, owner)),
@@ -106,7 +108,7 @@ function loadPostgres(restore: Restore, { input, form, isWholeServer }: Dump): v
 }
 
 function loadMysql(restore: Restore, { input }: Dump): void {
-  const { procedure, list, opener, place, target, request } = restore;
+  const { procedure, list, opener, place, target, label } = restore;
   const on = (...argv: string[]): string[] => procedure.targets.on(place, argv);
   const client = mysqlClientOf(place);
   if (!procedure.isRebuild) {
@@ -118,7 +120,7 @@ function loadMysql(restore: Restore, { input }: Dump): void {
     list.run(`${procedure.line(dump)} > ~/${kept}-$(date +%s).sql`);
   }
   const only = opener.database ?? (opener.shape.databases.length > 1 ? target : null);
-  const empty = procedure.file(`${request.prefix}-empty.sql`, () => emptyMysqlScript(target));
+  const empty = procedure.file(`${label}-empty.sql`, () => emptyMysqlScript(target));
   list.run(
     procedure.line({ run: on(client, '-D', 'information_schema'), stdin: { file: empty } }),
     procedure.line(feed(filtered(restore, input, mysqlFilter(only)), on(client, ...MYSQL_LOAD))),

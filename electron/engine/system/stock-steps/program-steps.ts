@@ -39,7 +39,7 @@ export class ProgramSteps {
     const { scene, targets, values } = this.#procedure;
     const place =
       on === undefined ? (this.#place?.behaviour.takes(argv) === true ? this.#place : null) : scene.place(on);
-    return targets.on(place, values.fillAll(argv, row), settings);
+    return targets.on(place, values.fillCommand(argv, row), settings);
   }
 
   #question(question: Question, row: Row): { line: string; expected: string[] } {
@@ -54,7 +54,7 @@ export class ProgramSteps {
     const place = question.on === undefined ? this.#place : procedure.scene.place(question.on);
     const argv = place?.behaviour.ask?.([question.sql].flat()) ?? [];
     return {
-      line: procedure.line(procedure.targets.on(place, procedure.values.fillAll(argv, row))),
+      line: procedure.line(procedure.targets.on(place, procedure.values.fillCommand(argv, row))),
       expected: describe(expectations(question.expect ?? {})),
     };
   }
@@ -74,7 +74,7 @@ export class ProgramSteps {
               ? this.#beside(stage, undefined, row, settings)
               : this.#beside(stage.run, stage.on, row),
           )
-        : [targets.on(this.#place, values.fillAll(run, row), settings)];
+        : [targets.on(this.#place, values.fillCommand(run, row), settings)];
     if (stdin !== undefined && 'text' in stdin)
       stages.unshift(['printf', String.raw`%s\n`, ...values.fill(stdin.text, row).replace(/\n$/u, '').split('\n')]);
     const file =

@@ -42,7 +42,9 @@ export function addRestore(
   const { database, path, owner = '' } = place.behaviour.fields;
   const opener = new BackupOpener(procedure, step.backup, request.into);
   const target = values.fill(database ?? path ?? '');
-  const restore = { procedure, list, opener, place, target, owner: values.fill(owner), request };
+  const short = step.id.replace(/^restore-/u, '');
+  const label = procedure.runbook.steps.some(({ id }) => id === short) ? step.id : short;
+  const restore = { procedure, list, opener, place, target, owner: values.fill(owner), label, request };
   const only = values.fill(request.backup.only ?? '').replace(/^\.?\/+(?=.)|\/+$/gu, '');
   if (request.into === 'folder') return withClaimPod(procedure, list, place, () => restoreFiles(restore, only));
   const { opened, depth } = openDatabase(restore, only);
@@ -60,18 +62,17 @@ function listParts(nodes: readonly ProofNode[], above: Part = { path: '', way: [
 }
 
 /** A name with a date differs in each restore point. */
-function choosePath(list: StepList, folder: string, name: string, asked: string): string {
+function choosePath(list: StepList, folder: string, name: string): string {
   if (!isPattern(name)) return posix.join(folder, name);
-  list
-    .run(`ls -d ${quote(folder)}/${quotePattern(name)}`)
-    .ask(asked, 'the path that ls prints, or the latest of several');
-  return variable(asked);
+  list.say('If ls prints several paths, the last one is used.');
+  list.run(`ls -d ${quote(folder)}/${quotePattern(name)} | tee found.txt && PART=$(tail -n 1 found.txt)`);
+  return variable('PART');
 }
 
 function descend({ list, opener }: Restore, way: readonly Level[]): OpenLevel {
   return way.reduce(
     (opened, level, depth) =>
-      opener.openPart(level, choosePath(list, opener.unpack(list, opened, depth), level.name, 'PART')),
+      opener.openPart(level, choosePath(list, opener.unpack(list, opened, depth), level.name)),
     opener.open(list),
   );
 }
@@ -135,7 +136,7 @@ function putSelected(restore: Restore, folder: string, only: string): void {
     return putFiles(restore, packed(variable('FOLDER'), '.'), 'folder');
   }
   if (!opener.shape.roots.some((root) => !root.endsWith('/') && toOnly(root) === only))
-    return putFiles(restore, packed(choosePath(list, folder, only, 'FOLDER'), '.'), 'folder');
+    return putFiles(restore, packed(choosePath(list, folder, only), '.'), 'folder');
   if (isPattern(only))
     throw new NoStockCommand(`Unpack ${showWord(opener.shape.pattern)}, and copy ${only} from it into this folder.`);
   putFiles(restore, packed(posix.join(folder, posix.dirname(only)), `./${posix.basename(only)}`), 'files');
@@ -174,7 +175,7 @@ function replaceFiles(restore: Restore, input: StockInput, form: 'folder' | 'fil
       if (verify !== undefined) return `[ "$(${line})" -eq 0 ] || { echo 'The target is not empty.' >&2; exit 1; }`;
       return 'room' in capture ? `_room=$(${line})` : line;
     });
-  const name = procedure.define(`replace_${toIdentifier(request.prefix)}`, () => [
+  const name = procedure.define(`replace_${toIdentifier(restore.label)}`, () => [
     '_time=$(date +%Y%m%d-%H%M%S)',
     ...lines,
   ]);

@@ -31,7 +31,7 @@ export function stepsOf(procedure: Procedure, step: Step): StockStep[] {
     block.at === undefined || block.kind === 'manual' || scene.place(block.at.name).definition === 'laptop';
   const where = isLocal ? null : procedure.describe(scene.place(block.at?.name ?? ''));
   const text = [
-    ...(block.when === undefined || fixed === true ? [] : [`Only if this holds: ${block.when}`]),
+    ...(block.when === undefined || fixed === true ? [] : [`Only if this holds: ${values.showCondition(block.when)}`]),
     ...describeRules(procedure, block),
   ];
   const head = { where, prose: values.show(step.prose) };
@@ -45,6 +45,8 @@ export function stepsOf(procedure: Procedure, step: Step): StockStep[] {
     // A name in a snapshot or a target can make a command impossible, which must not prevent the rest of the plan.
     const isKnown = thrown instanceof NoStockCommand || thrown instanceof EngineError || thrown instanceof TargetError;
     if (!isKnown) throw thrown;
+    // Its commands are dropped, so a later step cannot rely on what they unpack.
+    procedure.unpacked.clear();
     const why = thrown instanceof NoStockCommand ? thrown.message : `This step has no command. ${thrown.message}`;
     return [stockStep(title, { ...head, text: [...text, why] })];
   }

@@ -1,9 +1,11 @@
 /** Fills a runbook's templates. A value that is unknown before the incident becomes a shell variable of the same name. */
+import { basename } from 'node:path';
 import type { Param } from '../../../contract/front-matter.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { capturesOf } from '../../../contract/step.ts';
 import { fillForDisplay } from '../../recovery/run/rules/template-variables.ts';
 import { fillTemplate, secretNameIn, variablesIn, withoutEmptyOptions } from '../../runbooks/format/template.ts';
+import { KIT_PATHS } from '../../runbooks/kit/kit-layout.ts';
 import type { ResolvedTargets } from '../definition/resolved-targets.ts';
 import { KIT, RAM, variable } from './shell-words.ts';
 import { NoStockCommand, type StockVariable } from './stock-step.ts';
@@ -38,8 +40,10 @@ export class RunbookValues {
   readonly #captured: ReadonlySet<string>;
   readonly #known: Values;
   readonly #scene: ResolvedTargets;
+  readonly #file: string;
 
-  constructor({ front, system, steps }: Runbook, scene: ResolvedTargets) {
+  constructor({ front, system, steps, path }: Runbook, scene: ResolvedTargets) {
+    this.#file = basename(path);
     this.#scene = scene;
     this.#params = new Map(Object.entries({ ...system?.unasked, ...front.params }));
     this.#captured = new Set(
@@ -70,6 +74,27 @@ export class RunbookValues {
     return withoutEmptyOptions(argv, this.#known).map((word) => this.fill(word, more));
   }
 
+  /**
+   * For a step's own command. A parameter that is empty by default is there to be given in the incident.
+   * @throws NoStockCommand
+   */
+  fillCommand(argv: readonly string[], more: Values): string[] {
+    const words = withoutEmptyOptions(argv, this.#known);
+    const empty = words.flatMap(variablesIn).flatMap((name) => {
+      const param = this.#known[name] === '' ? this.#params.get(name) : undefined;
+      return param === undefined ? [] : [[name, this.#ask(name, `${describeParam(name, param)}, or nothing`)] as const];
+    });
+    return words.map((word) => this.fill(word, { ...Object.fromEntries(empty), ...more }));
+  }
+
+  /** Adds the defaults of the parameters that a condition tests. */
+  showCondition(condition: string): string {
+    const defaults = [...new Set(condition.split(/\W+/u))]
+      .filter((name) => Object.hasOwn(this.#known, name))
+      .map((name) => `${name} is ${JSON.stringify(this.#known[name])}`);
+    return defaults.length === 0 ? condition : `${condition} (by default, ${defaults.join(' and ')})`;
+  }
+
   /** For a sentence. An unknown value is shown by its name. */
   show(text: string): string {
     return fillForDisplay(text, { values: this.#known, captures: new Set(), samples: new Map() });
@@ -80,7 +105,7 @@ export class RunbookValues {
     if (secret !== null) return this.secretFile(secret);
     if (name === 'run_dir') return variable('PWD');
     if (name === 'runbook_dir')
-      return this.#ask(name, "the folder with the runbook's own files, in the kit or in a copy");
+      return this.#ask(name, `the folder in "$KIT"/${KIT_PATHS.addedRunbooks} that has ${this.#file}`);
     if (this.#captured.has(name)) return variable(name);
     if (param === undefined)
       throw new NoStockCommand('Only Blackstart can run this step, because it uses Blackstart itself or its files.');

@@ -16,6 +16,7 @@ export function firstSteps({ threshold }: SharedFacts): StockStep[] {
       text: [
         'Use a Linux computer that can reach the backups and the new servers. Open bash as root, so that restored files keep their owners, and type all commands of this plan into that one shell.',
         'After these commands, the shell prints FAILED whenever a command fails. Fix the cause and repeat the command before you continue.',
+        'If you lose the shell, repeat these first steps and the stage “Prepare” of your system, and set its other variables again. Then continue where you were.',
       ],
       commands: ['set -o pipefail', "trap 'echo FAILED' ERR", 'mkdir -p -m 700 ~/recovery && cd ~/recovery'],
       variables: [{ name: 'KIT', meaning: 'the absolute path of the recovery kit', example: '/media/usb/kit' }],
@@ -27,9 +28,10 @@ export function firstSteps({ threshold }: SharedFacts): StockStep[] {
     }),
     stockStep("Install the kit's tools", {
       text: [
-        `If the kit has no tools for this computer, install the packages ssss and age instead, and any other program that a later command lacks.`,
+        'If the kit has no tools for this computer, install the packages ssss and age instead, and any other program that a later command lacks.',
       ],
       commands: [
+        // A USB drive may not keep the permission to execute.
         `cp -R "$KIT"/${KIT_PATHS.tools} . && chmod -R u+x ${KIT_PATHS.tools}`,
         `PATH=$PATH:$(echo "$PWD"/${KIT_PATHS.tools}/linux-*/bin)`,
       ],
