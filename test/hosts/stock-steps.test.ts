@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { SNAPSHOT_CREDENTIAL } from '../../electron/contract/snapshot.ts';
 import { firstSteps, lastSteps } from '../../electron/engine/system/stock-steps/shared-steps.ts';
-import type { StockStep } from '../../electron/engine/system/stock-steps/stock-step.ts';
+import { type StockStep, stockStep } from '../../electron/engine/system/stock-steps/stock-step.ts';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';
 import type { Host } from '../support/hosts/host.ts';
 import { startCluster } from '../support/hosts/kubernetes/cluster.ts';
@@ -22,7 +22,8 @@ import { startRegistry } from '../support/hosts/registry.ts';
 import { filesWith } from '../support/secret-traces.ts';
 import { ssssShares } from '../support/shares.ts';
 import { SAMPLE_KEY } from '../support/snapshots.ts';
-import { flatSteps, followSteps, stepsIn } from '../support/stock-steps.ts';
+import { flatSteps, followSteps, stepsIn, writeStepFiles } from '../support/stock-steps.ts';
+import { runbookText, writeSystem } from '../support/system-folder.ts';
 
 const OPTIONS = { timeout: FIRST_START_MS };
 const BACKUP_PASSPHRASE = "the backup's passphrase";
@@ -83,7 +84,10 @@ it.each(['docker', 'podman'] as const)('rebuilds the shop from restic with %s', 
   const old = await lab.startHost({ engine });
   const shop = await installShop(lab, old);
   // Production archives WAL, and binds its proxy to its own address.
-  await old.write('/tmp/db.yaml', "    command: [postgres, -c, archive_mode=on, -c, 'archive_command=cp %p /wal/%f']\n");
+  await old.write(
+    '/tmp/db.yaml',
+    "    command: [postgres, -c, archive_mode=on, -c, 'archive_command=cp %p /wal/%f']\n",
+  );
   await old.run(`cd ${SHOP.folder}; install -d -m 777 ${ARCHIVE}
     sed -i "s/'443:443'/'${old.address}:443:443'/; /image: postgres/r /tmp/db.yaml" compose.yaml
     sed -i '/- db-data:/a\\      - ${ARCHIVE}:/wal' compose.yaml
@@ -195,4 +199,38 @@ it('rebuilds a Helm release on a cluster with other classes', OPTIONS, async () 
   const [first, ...rest] = release;
   await succeed(first === undefined ? [] : [{ ...first, variables: assignments }, ...rest], values);
   expect(await target.kubectl(suspended)).toBe('false');
+});
+
+it('passes a secret to a remote step in a file, and removes it', OPTIONS, async () => {
+  const lab = await start();
+  const host = await lab.startHost();
+  const run = ['sh', '-c', 'echo "$PWD $TOKEN" > /tmp/seen'];
+  const step = {
+    id: 'use',
+    kind: 'run',
+    on: 'server',
+    run,
+    cwd: '/etc',
+    env: { TOKEN: { secret: 'token' } },
+    budget: '1m',
+  };
+  const fields = { places: { server: { ssh: `root@${host.address}` } }, secrets: { token: { sources: ['prompt'] } } };
+  const folder = writeSystem(join(lab.folder, 'shop'), fields, { 'shop-use': runbookText('shop-use', [step]) });
+  const steps = stepsIn(folder, join(lab.folder, 'data'));
+  await writeStepFiles(folder, 'shop', steps);
+  // The connection test would consume the typed secret, because stdin is not a terminal here.
+  const own = flatSteps(steps.procedures[0]).map((one) => ({
+    ...one,
+    commands: one.commands.filter((line) => !line.includes('uname')),
+  }));
+  const setUp = stockStep('', { commands: [`KIT=${folder} RAM=$(mktemp -d -p /dev/shm)`] });
+  const operator = {
+    folder: lab.folder,
+    values: {},
+    env: { SSH_OPTIONS: `-F ${lab.sshConfig}` },
+    typed: "it's secret",
+  };
+  const { isDone, output } = await followSteps([setUp, ...own], operator);
+  expect(isDone, output).toBe(true);
+  expect(await host.run('cat /tmp/seen; ls /dev/shm')).toBe("/etc it's secret\n");
 });

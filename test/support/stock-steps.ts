@@ -64,7 +64,10 @@ export async function followSteps(
   // `||` would turn off `set -e` inside the functions.
   const script = lines.map((line) => `printf '%s\\n' ${shown(line)}\n${line}\n[ $? = 0 ] || exit 1\n`);
   writeFileSync(join(home, 'typed.sh'), [START, ...script].join(''));
-  const child = spawn('bash', ['typed.sh'], { cwd: home, env: { PATH: '/usr/bin:/bin:/usr/sbin', ...env, HOME: home } });
+  const child = spawn('bash', ['typed.sh'], {
+    cwd: home,
+    env: { PATH: '/usr/bin:/bin:/usr/sbin', ...env, HOME: home },
+  });
   child.stdin.on('error', () => undefined);
   child.stdin.end(typed);
   const [output] = await Promise.all([text(child.stdout), once(child, 'close')]);

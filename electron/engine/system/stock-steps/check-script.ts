@@ -1,5 +1,5 @@
 /** The scripts that check the new server and the old one before a rebuild changes anything. */
-import type { Snapshot } from '../../../contract/snapshot.ts';
+import type { Snapshot, Workload } from '../../../contract/snapshot.ts';
 import { dataFolders, HostFacts, inspectionScript } from '../rebuild/host-facts.ts';
 import type { HostPlatform } from '../rebuild/platform.ts';
 import { unitsOf } from '../rebuild/systemd/units.ts';
@@ -10,7 +10,7 @@ import { failWith, quote, quoteAll, shellScript } from './shell-words.ts';
 
 export const SERVER_IS_READY = 'The server is ready.';
 
-export const publishedPorts = ({ workloads }: Snapshot): Snapshot['workloads'][number]['ports'] =>
+export const publishedPorts = ({ workloads }: Pick<Snapshot, 'workloads'>): Workload['ports'] =>
   workloads.flatMap(({ ports, is_running }) => (is_running ? ports : []));
 
 const problem = (text: string): string => `problem ${quote(text)}`;

@@ -1,4 +1,5 @@
 /** The printed steps that rebuild a namespace on a new cluster. */
+import { isDeepStrictEqual } from 'node:util';
 import type { KubernetesNamespace } from '../../../contract/snapshot.ts';
 import { KIT_PATHS } from '../../runbooks/kit/kit-layout.ts';
 import { PUSH } from '../definition/rebuild/cluster-target.ts';
@@ -27,6 +28,8 @@ import type { SiteSteps } from './site-steps.ts';
 import type { StepList } from './stock-step.ts';
 
 type Select = (planned: PlannedObject[], context: TaskContext) => Fields[] | Promise<Fields[]>;
+
+const APPLIED = ['config', 'workload', 'custom', 'expose'];
 
 const contentsOf = (objects: readonly PlannedObject[]): Fields[] => objects.map(({ content }) => content);
 const listed = (what: string, names: readonly string[]): string[] =>
@@ -189,10 +192,15 @@ export class ClusterSteps implements SiteSteps {
   releases(): { name: string; line: string }[] {
     const { snapshot, settings } = this.#rebuild;
     const paused = pausedServices(snapshot, settings);
-    const original = (name: string, isWanted: (one: PlannedObject) => boolean): string =>
-      applyObjects(this.#rebuild, name, async (open) =>
-        contentsOf((await planObjects(clusterContext(this.#rebuild, open, true), false)).filter(isWanted)),
-      );
+    const original = (name: string, isWanted: (one: PlannedObject, isChanged: boolean) => boolean): string =>
+      applyObjects(this.#rebuild, name, async (open) => {
+        const context = clusterContext(this.#rebuild, open, true);
+        const applied = new Map(
+          (await planQuietly(context, false)).map((one) => [one.id, withoutDns(withoutAcme(one))]),
+        );
+        const planned = await planObjects(context, false);
+        return contentsOf(planned.filter((one) => isWanted(one, !isDeepStrictEqual(one.content, applied.get(one.id)))));
+      });
     // A Job would run again.
     const resumable = snapshot.workloads.filter(
       ({ name, is_running }) => is_running && paused.includes(name) && !name.startsWith('job/'),
@@ -206,7 +214,8 @@ export class ClusterSteps implements SiteSteps {
         name: 'the rest, such as WAL archiving, backup schedules, GitOps, certificate renewal and external-dns',
         line: original(
           'release-all',
-          ({ phase, kind }) => kind !== 'Job' && ['config', 'workload', 'custom', 'expose', 'held'].includes(phase),
+          ({ id, phase }, isChanged) =>
+            phase === 'held' || (isChanged && !paused.includes(id) && APPLIED.includes(phase)),
         ),
       },
     ];

@@ -12,7 +12,7 @@ import { selectImages } from '../rebuild/compose/images.ts';
 import { composeOptions, projectOf } from '../rebuild/compose/project.ts';
 import { pausedServices } from '../rebuild/paused-workloads.ts';
 import { blobName } from '../snapshot/oci.ts';
-import { installCommand } from '../snapshot/packages.ts';
+import { installCommand, isPackageName } from '../snapshot/packages.ts';
 import { processorOfPlatform } from '../snapshot/processors.ts';
 import { checkScript, OLD_SITE_IS_SILENT, oldSiteScript, publishedPorts, SERVER_IS_READY } from './check-script.ts';
 import { databasesOf } from './database-steps.ts';
@@ -61,10 +61,13 @@ export class HostSteps implements SiteSteps {
     const rebuild = this.#rebuild;
     const { runtime, host } = rebuild.snapshot;
     const processor = processorOfPlatform(host?.platform ?? '');
-    const ports = [...new Set(publishedPorts(rebuild.snapshot).map(({ port }) => String(port)))];
+    // The package of a database server starts it, so its port is not free.
+    const workloads = rebuild.snapshot.workloads.filter(({ role }) => this.#project !== null || role !== 'database');
+    const ports = [...new Set(publishedPorts({ workloads }).map(({ port }) => String(port)))];
+    const optional = runtime.kind === 'systemd' ? runtime.other_packages.filter(isPackageName) : [];
     const software =
       runtime.kind === 'systemd'
-        ? `systemd, and these packages: ${installCommand(runtime.package_manager ?? '', runtime.packages)}`
+        ? `systemd${runtime.packages.length === 0 ? '' : `, with the packages from “${installCommand(runtime.package_manager ?? '', runtime.packages)}”`}`
         : this.#project?.engine === 'podman'
           ? 'Podman with podman-compose'
           : 'Docker with the Compose plugin';
@@ -72,10 +75,11 @@ export class HostSteps implements SiteSteps {
       kind === undefined ? [] : `${name} (${kind})`,
     );
     list.say(
-      `You need an empty Linux server${processor === '' ? '' : ` with an ${processor} processor`}${ports.length === 0 ? '' : `, free ports (${ports.join(', ')})`}, and ${software}. It needs no registry and no internet.${host === null ? '' : ` Production ran ${host.os}.`}`,
+      `You need an empty Linux server${processor === '' ? '' : ` with an ${processor} processor`}${ports.length === 0 ? '' : `, free ports (${ports.join(', ')})`}, and ${software}. The rebuild itself needs no internet.${host === null ? '' : ` Production ran ${host.os}.`}`,
       ...(remote.length === 0
         ? []
         : [`These volumes were on network storage, which may still hold the old site's data: ${remote.join(', ')}.`]),
+      ...(optional.length === 0 ? [] : [`The services may also call these packages: ${optional.join(', ')}.`]),
       'The script changes nothing, and lists every problem.',
     );
     list.run(this.#script('check.sh', () => checkScript(rebuild, hostPlatformOf(rebuild))));

@@ -38,7 +38,8 @@ function withoutLaptop({ places = {}, ...system }: SystemFile, isNewSite: boolea
   const adapt = (name: string, place: Place): Place => {
     if (typeof place !== 'object' || !('kubernetes' in place) || place.on !== undefined) return place;
     const isNew = isNewSite && name === system.snapshot?.on;
-    return { ...place, kubeconfig: undefined, kubernetes: isNew ? variable(CONTEXT) : place.kubernetes };
+    // With an empty context, kubectl would use the current one, which may be production.
+    return { ...place, kubeconfig: undefined, kubernetes: isNew ? variable(`{${CONTEXT}:?}`) : place.kubernetes };
   };
   return {
     ...system,

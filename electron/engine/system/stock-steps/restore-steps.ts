@@ -71,8 +71,7 @@ function choosePath(list: StepList, folder: string, name: string): string {
 
 function descend({ list, opener }: Restore, way: readonly Level[]): OpenLevel {
   return way.reduce(
-    (opened, level, depth) =>
-      opener.openPart(level, choosePath(list, opener.unpack(list, opened, depth), level.name)),
+    (opened, level, depth) => opener.openPart(level, choosePath(list, opener.unpack(list, opened, depth), level.name)),
     opener.open(list),
   );
 }

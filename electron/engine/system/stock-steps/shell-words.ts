@@ -4,7 +4,7 @@ import { shellWord } from '../../../contract/quoting.ts';
 /** It is random, so that no name from a snapshot or a backup can pose as a variable. */
 const MARK = `\uFDD0${crypto.randomUUID()}`;
 
-/** @param name A variable name, or `@` for the arguments. */
+/** @param name What follows the dollar sign, such as a variable name or `@`. */
 export const variable = (name: string): string => `${MARK}${name}${MARK}`;
 
 export const hasVariable = (text: string): boolean => text.includes(MARK);
