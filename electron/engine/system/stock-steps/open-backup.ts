@@ -12,20 +12,11 @@ import { type LastLevel, planOpen, unpack } from '../../backup/plan/plan-open.ts
 import { awsCommand, rcloneTarget, scpAddress } from '../../backup/stock/fetch-commands.ts';
 import { hasAgeIdentity } from '../../backup/stock/layer-commands.ts';
 import type { StockCommand, StockCommandInputs } from '../../backup/stock/stock-command.ts';
-import { KIT_PATHS, storageSecretPath, storeOf } from '../../runbooks/kit/kit-layout.ts';
+import { KIT_PATHS, storeOf } from '../../runbooks/kit/kit-layout.ts';
 import { type BackupShape, findTestedShape, guessShape } from './backup-shape.ts';
-import { decrypt, type Procedure } from './procedure.ts';
-import {
-  hasVariable,
-  isPattern,
-  KIT,
-  quote,
-  quotePattern,
-  RAM,
-  showWord,
-  toIdentifier,
-  variable,
-} from './shell-words.ts';
+import { printStorageSecret } from './kit-secrets.ts';
+import type { Procedure } from './procedure.ts';
+import { hasVariable, isPattern, quote, quotePattern, RAM, showWord, toIdentifier, variable } from './shell-words.ts';
 import { NoStockCommand, StepList } from './stock-step.ts';
 
 /** A level of a backup that is ready to be read. */
@@ -53,6 +44,8 @@ export class BackupOpener {
   readonly #procedure: Procedure;
   readonly #name: string;
   readonly #backup: Backup;
+  /** The address in the system file. */
+  readonly #at: string;
   readonly #source: BackupSource;
   readonly #isTested: boolean;
   readonly #selected: string;
@@ -88,6 +81,7 @@ export class BackupOpener {
     this.#procedure = procedure;
     this.#name = name;
     this.#backup = backup;
+    this.#at = at;
     this.#isTested = tested !== undefined;
     this.#selected = `BACKUP_${toIdentifier(name).toUpperCase()}`;
   }
@@ -239,13 +233,16 @@ export class BackupOpener {
 
   #sharesLogin(): boolean {
     const all = Object.values(this.#procedure.system?.backups ?? {});
-    return new Set(all.map(({ at, key }) => JSON.stringify([storeOf(at), key]))).size === 1;
+    return (
+      new Set(
+        all.map(({ at, key, credentials, endpoint }) => JSON.stringify([storeOf(at), key, credentials, endpoint])),
+      ).size === 1
+    );
   }
 
   #login(): string[] {
     const { at } = this.#source;
-    const path = storageSecretPath(this.#procedure.runbook.front.system, at);
-    const print = this.#procedure.line(decrypt(`${KIT}/${path ?? ''}`));
+    const print = storeOf(at) === null ? '' : printStorageSecret(this.#procedure, this.#at);
     switch (storeOf(at)?.kind) {
       case 's3':
         return [`${print} > "$RAM"/s3.env`, 'set -a; . "$RAM"/s3.env; set +a'];

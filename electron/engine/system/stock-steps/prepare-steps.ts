@@ -1,8 +1,9 @@
 /** The first stage of a runbook. It provides what the commands of the other stages have used. */
 import type { SecretSpec } from '../../../contract/front-matter.ts';
-import { rebuildPath, secretPath } from '../../runbooks/kit/kit-layout.ts';
+import { rebuildPath } from '../../runbooks/kit/kit-layout.ts';
 import { describePlace } from '../definition/resolved-targets.ts';
-import { decrypt, FUNCTIONS_FILE, type Procedure } from './procedure.ts';
+import { printSecret } from './kit-secrets.ts';
+import { FUNCTIONS_FILE, type Procedure } from './procedure.ts';
 import { KIT, quote, RAM } from './shell-words.ts';
 import { StepList, type StockStep } from './stock-step.ts';
 
@@ -77,11 +78,7 @@ function secretSteps(procedure: Procedure): StockStep[] {
     .say(
       'They are stored in memory. If the kit lacks one, get it from its share sheets or its keeper, and save it there.',
     )
-    .run(
-      ...stored.map(({ name }) =>
-        procedure.line({ run: decrypt(`${KIT}/${secretPath(front.system, name)}`), stdout: `${RAM}/${name}` }),
-      ),
-    );
+    .run(...stored.map(({ name }) => `${printSecret(procedure, name)} > ${quote(`${RAM}/${name}`)}`));
   const typed = new StepList('Enter the other secrets')
     .say(...others.map(({ name, spec }) => describeSources(procedure, name, spec)))
     .say(

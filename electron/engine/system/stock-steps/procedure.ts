@@ -19,6 +19,7 @@ export type OpenSnapshot = () => Promise<OpenedSnapshot>;
 export type Generated<T> = (open: OpenSnapshot) => T | Promise<T>;
 
 export interface SystemFacts {
+  runbooks: readonly Runbook[];
   store: SnapshotStore;
   snapshot: Snapshot | null;
   /** Oldest first. */

@@ -111,7 +111,7 @@ function addCheck(
   const named = runbook.checks.find(({ id }) => id === check);
   const probe = typeof check === 'string' ? (named?.written ?? named?.block) : check;
   if (probe?.kind === 'command') {
-    list.run(programs.lineOf(probe.run, named?.written?.kind === 'command' ? named.written.on : undefined));
+    list.run(programs.lineOf(probe.run, 'on' in probe && typeof probe.on === 'string' ? probe.on : undefined));
     const expected = probe.verify.flatMap((one) => ('run' in one || 'sql' in one ? [] : describeExpectation(one)));
     if (expected.length > 0) list.expect(toSentence(values.show(expected.join(', and '))));
   } else if (probe?.kind === 'http') {

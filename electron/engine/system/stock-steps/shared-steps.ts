@@ -14,11 +14,11 @@ export function firstSteps({ threshold }: SharedFacts): StockStep[] {
   return [
     stockStep('Open a shell', {
       text: [
-        'Use a Linux computer that can reach the backups and the new servers. Open bash as root, so that restored files keep their owners, and type all commands of this plan into that one shell.',
+        'Use a Linux computer that can reach the backups and the new servers. Open bash as root, so that restored files keep their owners, and type all commands of this plan into that one shell. Backups are unpacked in a new folder in your home folder, so it needs room for them.',
         'After these commands, the shell prints FAILED whenever a command fails. Fix the cause and repeat the command before you continue.',
         'If you lose the shell, repeat these first steps and the stage “Prepare” of your system, and set its other variables again. Then continue where you were.',
       ],
-      commands: ['set -o pipefail', "trap 'echo FAILED' ERR", 'mkdir -p -m 700 ~/recovery && cd ~/recovery'],
+      commands: ['set -o pipefail', "trap 'echo FAILED' ERR", 'WORK=$(mktemp -d ~/recovery.XXXXXX) && cd "$WORK"'],
       variables: [{ name: 'KIT', meaning: 'the absolute path of the recovery kit', example: '/media/usb/kit' }],
     }),
     stockStep("Verify the kit's files", {
@@ -51,7 +51,7 @@ function keyStep(threshold: number | null): StockStep {
   return stockStep(isShared ? 'Reconstruct the key' : 'Enter the key', {
     text: [advice, 'The key is stored in memory, in the file that KEY names. It decrypts everything else in the kit.'],
     commands: [
-      'RAM=$(mktemp -d -p /dev/shm) && KEY=$RAM/kit.key',
+      'RAM=$(mktemp -d /dev/shm/keys.XXXXXX) && KEY=$RAM/kit.key',
       ...(isShared
         ? [`ssss-combine -t ${threshold} 2> "$RAM"/combined`, `grep -ao 'AGE-SECRET-KEY.*' "$RAM"/combined > "$KEY"`]
         : ['cat > "$KEY"']),
@@ -64,8 +64,10 @@ function keyStep(threshold: number | null): StockStep {
 export function lastSteps(): StockStep[] {
   return [
     stockStep('Remove the keys and the unpacked backups', {
-      text: ['Do this when all systems are recovered. Then return the share sheets to their custodians.'],
-      commands: ['cd && rm -r "$RAM" ~/recovery && exit'],
+      text: [
+        'Do this when all systems are recovered. If you lost a shell, also remove its folders /dev/shm/keys.* and ~/recovery.*. Then return the share sheets to their custodians.',
+      ],
+      commands: ['cd && rm -r --one-file-system "$RAM" "$WORK" && exit'],
     }),
   ];
 }

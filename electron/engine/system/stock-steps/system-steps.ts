@@ -49,7 +49,7 @@ export function systemSteps(
   // This is the latest snapshot that is not suspect.
   const [clean] = system === undefined ? [] : store.forBackup(system, Infinity, suspicions);
   const snapshot = clean ?? (system === undefined ? null : store.latest(system));
-  const facts = { store, snapshot, shapes: readShapes(journal), isLost };
+  const facts = { runbooks, store, snapshot, shapes: readShapes(journal), isLost };
   const all = runbooks
     .toSorted((a, b) => Number(isRebuild(b)) - Number(isRebuild(a)))
     .map((runbook) => describeRunbook(new Procedure(runbook, facts)));

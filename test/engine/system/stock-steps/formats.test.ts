@@ -23,7 +23,7 @@ it.each([
   },
   {
     name: 'gpg',
-    make: `mkdir nas; ${ARCHIVE} | gpg --batch --no-keyring --pinentry-mode=loopback --passphrase-file key -c > nas/shop-2026-10-01.tar.gz.gpg`,
+    make: `mkdir nas; ${ARCHIVE} | gpg --batch --no-keyring --no-symkey-cache --no-random-seed-file --s2k-count=65536 --pinentry-mode=loopback --passphrase-file key -c > nas/shop-2026-10-01.tar.gz.gpg`,
     ...{
       at: 'nas/shop-*.tar.gz.gpg',
       secret: PASSPHRASE,
@@ -43,6 +43,7 @@ it.each([
   const shell = (line: string): string =>
     execFileSync('sh', ['-ec', line], {
       cwd: cli.folder,
+      stdio: 'pipe',
       env: { PATH: process.env['PATH'], HOME: cli.folder },
     }).toString();
   cli.write('key', row.secret);

@@ -1,9 +1,11 @@
+// @needs jq
 /** The printed steps, without a host. `test/hosts/stock-steps.test.ts` follows those of a rebuild. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { mysqlFilter, postgresFilter } from '../../../../electron/engine/system/stock-steps/database-scripts.ts';
+import { firstSteps, lastSteps } from '../../../../electron/engine/system/stock-steps/shared-steps.ts';
 import { stockStep } from '../../../../electron/engine/system/stock-steps/stock-step.ts';
 import { type CommandFolder, commandFolder } from '../../../support/command-folder.ts';
 import { rebuildFiles } from '../../../support/rebuild-files.ts';
@@ -39,7 +41,12 @@ describe('a runbook', () => {
     const steps = printed(
       {},
       [
-        { id: 'say', kind: 'run', run: ['echo', '{{shop}} on {{day}}'], capture: { said: { stdout: true, type: 'string' } } },
+        {
+          id: 'say',
+          kind: 'run',
+          run: ['echo', '{{shop}} on {{day}}'],
+          capture: { said: { stdout: true, type: 'string' } },
+        },
         { id: 'rows', kind: 'run', run: ['echo', '{{row.n}}-{{said}}'], for_each: [{ n: 'one' }, { n: 'two' }] },
         { id: 'use', kind: 'run', run: ['sh', '-c', 'echo "length ${#TOKEN}"'], env: { TOKEN: { secret: 'token' } } },
         { id: 'own', kind: 'run', run: ['{{blackstart}}', 'status'] },
@@ -60,7 +67,10 @@ describe('a runbook', () => {
       expect(JSON.stringify(all)).not.toMatch(/\{\{(?!json|range|end|if|or|index|println)[a-z]|\uFDD0/u);
       expect(JSON.stringify(all)).not.toContain(runbooks[0]?.path.replace(/\/[^/]*$/u, ''));
       const functions = (await steps.files(SAMPLE_KEY)).filter(({ name }) => name.endsWith('.sh'));
-      const input = [...functions.map(({ bytes }) => Buffer.from(bytes).toString()), ...all.flatMap((one) => one.commands)];
+      const input = [
+        ...functions.map(({ bytes }) => Buffer.from(bytes).toString()),
+        ...all.flatMap((one) => one.commands),
+      ];
       execFileSync('sh', ['-n'], { input: input.join('\n') });
     }
   });
@@ -90,12 +100,16 @@ describe('a restore in place', () => {
   });
 
   it('gives no command for a backup whose format is unknown', () => {
-    const steps = printed({ backups: { files: { at: '/mnt/nas/files' } }, places: { files: { folder: '/srv' } } }, [restore]);
+    const steps = printed({ backups: { files: { at: '/mnt/nas/files' } }, places: { files: { folder: '/srv' } } }, [
+      restore,
+    ]);
     expect(flatSteps(steps.procedures[0])).toMatchObject([{ commands: [] }]);
   });
 
   it('reads the credentials of a bucket from the kit', () => {
-    const backups = { files: { at: 's3://backups/shop/files-*.tar.zst', endpoint: 'https://s3.example.com', only: '.' } };
+    const backups = {
+      files: { at: 's3://backups/shop/files-*.tar.zst', endpoint: 'https://s3.example.com', only: '.' },
+    };
     const places = { server: { ssh: 'root@shop.example.com', port: 2222 }, files: { folder: '/srv', on: 'server' } };
     const steps = printed({ backups, places }, [restore]);
     expect(flatSteps(steps.procedures[0]).flatMap(({ commands }) => commands)).toEqual(
@@ -110,11 +124,48 @@ describe('a restore in place', () => {
   });
 });
 
+describe('the kit', () => {
+  it('is asked for the file if a bucket has two logins', () => {
+    const login = (name: string) => ({
+      at: `s3://backups/${name}-*.tar`,
+      credentials: `keychain:s3/${name}`,
+      only: '.',
+    });
+    const fields = { backups: { logs: login('logs'), files: login('files') }, places: { files: { folder: '/srv' } } };
+    const restores = ['logs', 'files'].map((backup) => ({
+      ...{ id: backup, kind: 'restore', backup, on: 'files', point_of_no_return: true },
+    }));
+    const lines = flatSteps(printed(fields, restores).procedures[0]).flatMap(({ commands }) => commands);
+    const storage = [
+      { system: 'shop', at: 's3://backups/logs-*.tar', file: 'first.age' },
+      { system: 'shop', at: 's3://backups/files-*.tar', file: 'first.2.age' },
+    ];
+    cli.write('contents.json', JSON.stringify({ storage }));
+    const last = lines.findLast((line) => line.startsWith('age ')) ?? '';
+    const script = `KIT=${cli.folder} RAM=${cli.folder}; age() { echo "$4"; }; ${last}`;
+    execFileSync('sh', ['-ec', script]);
+    expect(readFileSync(at('s3.env'), 'utf8')).toBe(`${at('first.2.age')}\n`);
+  });
+
+  it('is cleaned up without touching what the operator had', async () => {
+    const before = stockStep('', { commands: ['mkdir ~/recovery && touch ~/recovery/backup'] });
+    const [open] = firstSteps({ threshold: 3 });
+    const keys = stockStep('', { commands: ['RAM=$(mktemp -d -p "$HOME") && touch "$RAM"/kit.key unpacked'] });
+    const steps = [before, ...(open === undefined ? [] : [open]), keys, ...lastSteps()];
+    const { home, output } = await followSteps(steps, { folder: cli.folder, values: { KIT: '/media/kit' } });
+    expect(globSync('**/*', { cwd: home }).toSorted(), output).toEqual(['recovery', 'recovery/backup', 'typed.sh']);
+  });
+});
+
 describe('a rebuild', () => {
   async function store(version: string, now: number) {
     const reading = await sampleReading({ images: { web: await sampleImage(`shop/web:${version}`) } });
     const snapshot = await storeSnapshot(cli.data, reading, { now });
-    const fields = { system: 'shop', places: { server: { ssh: 'root@old' } }, snapshot: { compose: 'shop', on: 'server' } };
+    const fields = {
+      system: 'shop',
+      places: { server: { ssh: 'root@old' } },
+      snapshot: { compose: 'shop', on: 'server' },
+    };
     const files = rebuildFiles(snapshot, fields, []);
     for (const name of ['system.yaml', 'shop-rebuild.runbook.md']) cli.write(name, files[name] ?? '');
     return { id: snapshot.id, steps: stepsIn(cli.folder, cli.data) };
@@ -130,7 +181,11 @@ describe('a rebuild', () => {
     expect(namesWith(SAMPLE_APP_KEY)).toEqual(['shop-rebuild/config.tar.age']);
     expect(namesWith('shop/web:2.0')).toContain('shop-rebuild/index/manifest.json');
     const named = JSON.stringify(second.steps.procedures).matchAll(/\$R\\"\/([\w.-]+)/gu);
-    for (const [, name] of named) expect(files.some((one) => one.name.startsWith(`shop-rebuild/${name}`)), name).toBe(true);
+    for (const [, name] of named)
+      expect(
+        files.some((one) => one.name.startsWith(`shop-rebuild/${name}`)),
+        name,
+      ).toBe(true);
   });
 });
 
@@ -145,7 +200,13 @@ describe('the filter for a dump', () => {
     const rows = ['COPY public.notes (text) FROM stdin;', 'CREATE DATABASE kept;', String.raw`\.`];
     const dump = [
       ...['CREATE ROLE shop;', 'CREATE DATABASE other;', String.raw`\connect other`, 'CREATE TABLE a ();', ...rows],
-      ...['CREATE DATABASE shop;', String.raw`\connect shop`, String.raw`\restrict x`, 'CREATE TABLE notes ();', ...rows],
+      ...[
+        'CREATE DATABASE shop;',
+        String.raw`\connect shop`,
+        String.raw`\restrict x`,
+        'CREATE TABLE notes ();',
+        ...rows,
+      ],
       ...[String.raw`\connect shop2`, 'CREATE TABLE b ();'],
     ];
     expect(sed(postgresFilter('shop'), dump)).toEqual(['CREATE TABLE notes ();', ...rows]);

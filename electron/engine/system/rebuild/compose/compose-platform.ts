@@ -121,7 +121,11 @@ function listPaused({ snapshot: get, settings, system, values }: TaskContext): S
       name,
       release: `${start(name, false)} && ${unmark(name)}`,
     })),
-    ...archiving.map((name) => ({ name: `WAL archiving of ${name}`, release: start(shellWord(name), true) })),
+    // podman-compose 1.0 does not notice that the command has changed, and would keep the container.
+    ...archiving.map((name) => ({
+      name: `WAL archiving of ${name}`,
+      release: start(`${project.engine === 'podman' ? '--force-recreate ' : ''}${shellWord(name)}`, true),
+    })),
   ];
 }
 
