@@ -7,6 +7,7 @@ import { EscrowFormat, EscrowLevel, KmsKeyRecord } from './escrow.ts';
 import { ProofStrength } from './known-answer.ts';
 import { Day } from './scalars.ts';
 import { SheetLayout, SheetProgress } from './escrow-sheets.ts';
+import { toSentence } from './wording.ts';
 
 /** The id of an escrowed key, as used in runbooks: `{ escrow: ID }`. */
 export const EscrowKeyId = z
@@ -376,6 +377,8 @@ export const VerificationRow = z.object({
   level: EscrowLevel.nullable(),
   ok: z.boolean(),
   result: z.string(),
+  /** Set if other tests suggest that the key does not decrypt the backups. */
+  in_doubt: z.literal(true).optional(),
   /** The name of the person who ran it. Absent if the audit log entry has none. */
   operator: z.string().optional(),
   record: Blob,
@@ -390,6 +393,20 @@ export const VerificationRow = z.object({
   ),
 });
 export type VerificationRow = z.infer<typeof VerificationRow>;
+
+/** Shares that match do not pass while the key itself is in doubt. */
+export function judgeVerification({
+  ok,
+  in_doubt,
+}: Pick<VerificationRow, 'ok' | 'in_doubt'>): 'passed' | 'failed' | 'inconclusive' {
+  return ok ? (in_doubt === true ? 'inconclusive' : 'passed') : 'failed';
+}
+
+export function describeVerification({ result, in_doubt }: Pick<VerificationRow, 'result' | 'in_doubt'>): string {
+  return in_doubt === true
+    ? `${toSentence(result)} Other tests suggest that the key may not decrypt the backups.`
+    : result;
+}
 
 /** The progress of one share in a ceremony. */
 export const CeremonyShare = z.object({

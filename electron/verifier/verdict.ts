@@ -6,10 +6,12 @@ export interface Inspection extends Pick<PackVerification, 'signed' | 'problems'
   subject: 'audit pack' | 'report';
   /** The key of the signature. Null if there is no valid signature. */
   vkey: string | null;
+  /** Why the file cannot be called verified, whoever signed it. */
+  caveat?: string;
 }
 
 /** Does not show the other fingerprint, which a reader could paste to get a green result. */
-const OTHER_KEY: PackProblem = {
+export const OTHER_KEY: PackProblem = {
   kind: 'signature.other-key',
   path: null,
   message:
@@ -25,17 +27,20 @@ export function rejected(subject: Inspection['subject'], problem: PackProblem): 
  * @param trusted Verifier keys that are accepted if the reader entered none.
  */
 export function decideVerdict(
-  { subject, vkey, signed, problems: found, ignored }: Inspection,
+  { subject, vkey, signed, problems: found, ignored, caveat }: Inspection,
   expected: readonly string[],
   trusted: readonly string[] = [],
 ): PackVerification {
   const isEntered = expected.length > 0;
   const isKnown = vkey !== null && (isEntered ? expected.includes(fingerprintOf(vkey)) : trusted.includes(vkey));
   const problems = vkey !== null && isEntered && !isKnown ? [OTHER_KEY, ...found] : found;
-  const verdict = problems.length > 0 ? 'failed' : isKnown ? 'verified' : 'unconfirmed';
+  const verdict = problems.length > 0 ? 'failed' : isKnown && caveat === undefined ? 'verified' : 'unconfirmed';
   const headline = {
     verified: `Verified: the ${subject} is unchanged, and was signed with the ${isEntered ? 'key that has this fingerprint' : 'key of a trusted laptop'}.`,
-    unconfirmed: `Not verified: the ${subject} matches its signature, but without the key fingerprint the signer is unknown.`,
+    unconfirmed:
+      caveat !== undefined && (isKnown || vkey === null)
+        ? caveat
+        : `Not verified: the ${subject} matches its signature, but without the key fingerprint the signer is unknown.`,
     failed: `Failed: do not rely on this ${subject}.`,
   }[verdict];
   return { ok: verdict === 'verified', verdict, headline, signed, problems, ignored };

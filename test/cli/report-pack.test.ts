@@ -5,6 +5,8 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { ExportedPack, PackVerification } from '../../electron/contract/audit-pack.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { openJournal } from '../../electron/engine/record/journal/open-journal.ts';
+import { inspectFile } from '../../electron/verifier/inspect-file.ts';
+import { decideVerdict } from '../../electron/verifier/verdict.ts';
 import { FINGERPRINT, unzip } from '../support/audit-pack.ts';
 import { commandFolder, errorOf, wikiRunbook, wikiStep } from '../support/command-folder.ts';
 import { PYTHON } from '../support/python.ts';
@@ -143,6 +145,43 @@ test('each page has its own signature, and a changed, missing or added file in t
       { kind: 'file.added', path: 'start.html' },
     ],
   });
+});
+
+test('the browser does not call a report forged that has only personal signatures, as early releases wrote', async () => {
+  const signed = [...files.values()].map(String).find((html) => /Operator, signed/iu.test(html)) ?? '';
+  const verdictOf = async (html: string) =>
+    decideVerdict(await inspectFile(new Blob([html]), 'report.html'), [pack.fingerprint]);
+  expect(await verdictOf(signed.slice(0, signed.lastIndexOf('<!--')))).toMatchObject({
+    verdict: 'unconfirmed',
+    headline: expect.stringContaining('older format'),
+  });
+  expect((await verdictOf(`${signed}<p>Approved</p>`)).verdict).toBe('failed');
+});
+
+test('a signed revision is kept beside its later draft, and an incident without a run is included', async () => {
+  for (const argv of [
+    ['report', 'sign', 'last', '--as', 'kim-lee', '--passphrase-env', 'PASS'],
+    ['report', 'complete', 'last', '--by', 'Kim Lee', '--answers', here.write('facts.yaml', 'retention: 7 years\n')],
+    [
+      'incident',
+      'open',
+      'Fire',
+      '--incident-start',
+      new Date().toISOString(),
+      '--runbook',
+      'wiki-restore',
+      '--by',
+      'Kim Lee',
+    ],
+  ]) {
+    const { status, stderr } = await run(...argv);
+    expect(status, stderr).toBe(0);
+  }
+  const later = await unzip((await exportPack('-o', 'later.zip')).path);
+  expect(textOf(later.get('index.html'))).toMatch(
+    /✓ 2 passed \(4 entries below\).*\(revision 1\).*\(with later entries\).*Incident: Fire No recovery was started/su,
+  );
+  expect([...later.keys()].filter((path) => path.startsWith('recoveries/'))).toHaveLength(4);
 });
 
 test('an earlier period has nothing that happened later', async () => {

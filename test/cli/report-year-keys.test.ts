@@ -31,6 +31,7 @@ test(
     const files = await unzip(join(here.folder, 'pack.zip'));
     // Each sheet has its own record, and so has the key that they open together.
     expect([...files.keys()].filter((path) => /^keys\/.*-passed-shop/u.test(path))).toHaveLength(3);
+    expect(String(files.get('index.html'))).toMatch(/✓ 1 passed<.*\(3 entries below\)/u);
     expect(Buffer.concat([...files.values()]).includes(identity)).toBe(false);
   },
 );

@@ -10,6 +10,8 @@ import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { generateSigner } from '../../electron/engine/base/signed-note/note.ts';
 import { keyFingerprint } from '../../electron/engine/record/journal/hash-to-words.ts';
 import { openJournal } from '../../electron/engine/record/journal/open-journal.ts';
+import { inspectFile } from '../../electron/verifier/inspect-file.ts';
+import { decideVerdict } from '../../electron/verifier/verdict.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { commandFolder, wikiRunbook, wikiStep, type CommandFolder } from '../support/command-folder.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
@@ -107,8 +109,15 @@ describe.each(Object.entries(PAGES))('the %s', (name, command) => {
     expect(page.slice(page.indexOf('<body>'))).not.toMatch(/UNSIGNED|✓ valid/u);
     const intact = name.startsWith('draft') ? { status: 1, kinds: ['report.unsigned'] } : { status: 0, kinds: [] };
     const device = { name: key.name, known: true, fingerprint: key.fingerprint };
-    for (const trust of [key.vkey, key.fingerprint]) expect(await verify(page, trust)).toEqual({ ...intact, device });
-    expect((await verify(page, keyFingerprint(generateSigner(key.name).vkey))).device?.known).toBe(false);
+    for (const trust of [key.vkey, key.fingerprint.toUpperCase().replaceAll(' ', ', ')])
+      expect(await verify(page, trust)).toEqual({ ...intact, device });
+    expect(await verify(page, keyFingerprint(generateSigner(key.name).vkey))).toEqual({
+      status: 1,
+      kinds: ['signature.other-key', ...intact.kinds],
+      device: { name: key.name, known: false },
+    });
+    const inBrowser = decideVerdict(await inspectFile(new Blob([page]), 'page.html'), [key.fingerprint]);
+    expect(inBrowser.verdict).toBe(intact.status === 0 ? 'verified' : 'unconfirmed');
     expect(await verify(page.replace('<h1>', '<h2>'), key.vkey)).toMatchObject({
       status: 1,
       kinds: ['file.changed', ...intact.kinds],
@@ -122,7 +131,7 @@ it('tells an intact draft from a modified one, and calls neither valid', async (
     (await auditor.run('report', 'verify', auditor.write('draft.html', text), ...trust)).stdout;
   expect(await say(page, '--trust', key.vkey)).toMatch(/^The draft is intact, but NO person has signed it/u);
   expect(await say(page)).toMatch(/^The draft is intact, but its signer is NOT verified/u);
-  expect(await say(page)).toContain(key.fingerprint);
+  expect(await say(page)).not.toContain(key.fingerprint);
   for (const changed of [`${page}<p>Approved</p>`, page.slice(0, page.lastIndexOf('<!--'))])
     expect(await say(changed, '--trust', key.vkey)).toMatch(/^The report is NOT valid/u);
 });

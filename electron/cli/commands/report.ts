@@ -1,8 +1,14 @@
 import { HOT_WASH_PARTS, HOT_WASH_QUESTIONS, type RecordedHotWash, HotWash } from '../../contract/after-action.ts';
 import { EngineError } from '../../contract/errors.ts';
-import { type ReportStatus, type ReportVerification, summariseVerification } from '../../contract/report-signature.ts';
+import {
+  type ReportStatus,
+  type ReportVerification,
+  summariseVerification,
+  UNKNOWN_KEY,
+} from '../../contract/report-signature.ts';
 import { formatUtcDateTime } from '../../contract/wording.ts';
-import { isPack, verifyPack } from '../../engine/console/audit-pack/verify-pack.ts';
+import { OTHER_KEY } from '../../verifier/verdict.ts';
+import { isPack, requireFingerprint, verifyPack } from '../../engine/console/audit-pack/verify-pack.ts';
 import { exportReport } from '../../engine/console/tasks/export-report.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
 import { SIZE_LIMITS } from '../../contract/limits.ts';
@@ -226,8 +232,23 @@ function verifyCommand(): CliCommand {
       if (await isPack(session.path(file)))
         return printPackVerification(session.terminal, await verifyPack(session.dataDir, session.path(file), keys));
       const bytes = session.read(file, SIZE_LIMITS.report);
-      return printVerification(session.terminal, session.reader().reports.verify(bytes, keys));
+      const fingerprints = keys.filter(isWords).map(requireFingerprint);
+      const trusted = [...keys.filter((key) => !isWords(key)), ...fingerprints];
+      const verification = session.reader().reports.verify(bytes, trusted);
+      return printVerification(session.terminal, requireSigner(verification, fingerprints));
     });
+}
+
+/** Tells a fingerprint from a verifier key, and from the path of a key file that was not found. */
+const isWords = (given: string): boolean => /^[^+/\\]*[\s,][^+/\\]*$/u.test(given);
+
+/** As for an audit pack, a given fingerprint excludes every other device key. */
+function requireSigner(verification: ReportVerification, fingerprints: readonly string[]): ReportVerification {
+  const { device, problems } = verification;
+  if (fingerprints.length === 0 || device === null || fingerprints.includes(device.fingerprint ?? ''))
+    return verification;
+  const others = problems.filter(({ kind }) => kind !== UNKNOWN_KEY.kind);
+  return { ...verification, ok: false, problems: [{ kind: OTHER_KEY.kind, message: OTHER_KEY.message }, ...others] };
 }
 
 function printVerification(terminal: Terminal, verification: ReportVerification): ExitStatus {

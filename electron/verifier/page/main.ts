@@ -1,6 +1,6 @@
 /** The verifier page. It inspects the selected files once, and decides again whenever the fingerprint changes. */
 import { parseFingerprint } from '../fingerprint.ts';
-import { decideVerdict, type Inspection } from '../verdict.ts';
+import type { Inspection } from '../verdict.ts';
 import { inspectSelection, listChosen, listDropped, type SelectedFile } from './selected-files.ts';
 import { renderNotice, renderResult } from './show-result.ts';
 
@@ -28,8 +28,8 @@ function update(): void {
   note.classList.toggle('mistake', mistake !== null);
   field.setAttribute('aria-invalid', String(mistake !== null));
   if (inspected === null) return;
-  const verification = decideVerdict(inspected.inspection, 'fingerprint' in parsed ? [parsed.fingerprint] : []);
-  result.replaceChildren(renderResult(inspected.name, verification));
+  const expected = 'fingerprint' in parsed ? [parsed.fingerprint] : [];
+  result.replaceChildren(renderResult(inspected.name, inspected.inspection, expected));
 }
 
 /** A slow earlier selection must not replace the result of a later one. */

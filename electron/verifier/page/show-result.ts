@@ -1,6 +1,7 @@
 /** Renders the result. File names come from an untrusted zip, so they are only ever inserted as text. */
 import type { PackVerification } from '../../contract/audit-pack.ts';
 import { escapeInvisible } from '../../contract/escape-invisible.ts';
+import { decideVerdict, type Inspection } from '../verdict.ts';
 
 const SYMBOLS = { verified: '✓', unconfirmed: '?', failed: '×' } as const;
 
@@ -32,8 +33,9 @@ const ADVICE = {
   failed: 'Tell the sender, and ask for a new copy.',
 } as const;
 
-export function renderResult(selection: string, verification: PackVerification): HTMLElement {
-  const { verdict, headline, signed, problems, ignored } = verification;
+export function renderResult(selection: string, inspection: Inspection, expected: readonly string[]): HTMLElement {
+  const { verdict, headline, signed, problems, ignored } = decideVerdict(inspection, expected);
+  const needsAdvice = verdict !== 'unconfirmed' || (expected.length === 0 && inspection.vkey !== null);
   const summary = `Ignored files that Windows or macOS added: ${ignored.length}`;
   return element(
     'section',
@@ -43,7 +45,7 @@ export function renderResult(selection: string, verification: PackVerification):
     element('p', '', `Selected: ${selection}`),
     // A forger writes the title too, so it is only shown once the key is confirmed.
     ...(signed === null || verdict !== 'verified' ? [] : [element('p', '', describeSigned(signed))]),
-    element('p', 'note', ADVICE[verdict]),
+    ...(needsAdvice ? [element('p', 'note', ADVICE[verdict])] : []),
     ...(ignored.length === 0 ? [] : [element('details', 'note', element('summary', '', summary), list(ignored))]),
   );
 }

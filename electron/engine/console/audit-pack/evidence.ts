@@ -1,10 +1,17 @@
 /** One row of the pack's index, and the rule that keeps a year of nightly tests small enough to send. */
 import type { BackupProof } from '../../../contract/prove.ts';
-import type { RecordedTest } from '../../../contract/year.ts';
+import type { RecordedTest, TestKind } from '../../../contract/year.ts';
 
 /** The folders of the pack, in the order of the index. */
 export const SECTIONS = ['restore-tests', 'recoveries', 'exercises', 'keys'] as const;
 export type Section = (typeof SECTIONS)[number];
+
+export const SECTION_OF_TEST: Readonly<Record<TestKind, Section>> = {
+  restore: 'restore-tests',
+  recovery: 'recoveries',
+  exercise: 'exercises',
+  key: 'keys',
+};
 
 export type EvidenceReport =
   | { kind: 'restore-test'; proof: BackupProof }

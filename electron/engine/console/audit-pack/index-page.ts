@@ -10,7 +10,7 @@ import { sheetHeader } from '../../base/document/sheet.ts';
 import { section } from '../../reports/signed-pages/paper.ts';
 import { NO_CLAIM } from '../year/requirements.ts';
 import { resultMark } from '../year/year-page.ts';
-import { SECTIONS, type Grouping, type Section, type SelectedEvidence } from './evidence.ts';
+import { SECTION_OF_TEST, SECTIONS, type Grouping, type Section, type SelectedEvidence } from './evidence.ts';
 
 /** A file in the pack, or the reason why there is none. */
 export type Included = { path: string } | { reason: string };
@@ -80,7 +80,7 @@ export function indexPaper(index: PackIndex): Paper {
     ...sections.map(({ name, rows }) =>
       rows.length === 0
         ? [SECTION_TITLES[name], statusMark('care', 'None recorded')]
-        : [h('a', { href: `#${name}` }, SECTION_TITLES[name]), countResults(rows)],
+        : [h('a', { href: `#${name}` }, SECTION_TITLES[name]), countResults(summary, name, rows)],
     ),
   ];
   const absent = listAbsent(index);
@@ -110,16 +110,19 @@ export function indexPaper(index: PackIndex): Paper {
   return { title, body, appendix, css: CSS };
 }
 
-/** As in the summary, a test that is not counted is never added to those that passed. */
-function countResults(rows: readonly IndexedEvidence[]): Element {
-  // A run with a signed revision and a later draft has two rows.
-  const distinct = rows.filter(({ report }) => report.kind !== 'run' || report.revision === undefined);
+/**
+ * Counts the summary's tests instead of the rows, because one test can have several reports: a read-back has one for
+ * each share sheet, and a run has its signed revision and a later draft.
+ */
+function countResults({ tests }: YearReport, name: Section, rows: readonly IndexedEvidence[]): Element {
+  const own = tests.filter((test) => SECTION_OF_TEST[test.kind] === name && test.not_counted !== 'example');
   const marks = (['passed', 'failed', 'inconclusive', null] as const).flatMap((result) => {
-    const count = countTests(distinct.filter((row) => (row.not_counted === null ? row.result : null) === result));
+    const count = own.filter((test) => (test.not_counted === null ? test.result : null) === result).length;
     if (count === 0) return [];
     return result === null ? statusMark('quiet', `${count} not counted`) : resultMark(result, `${count} ${result}`);
   });
-  return h('div', marks.map(renderStatus));
+  const listed = statusMark('quiet', `(${pluralize(rows.length, 'entry', 'entries')} below)`);
+  return h('div', [...marks, ...(rows.length === own.length ? [] : [listed])].map(renderStatus));
 }
 
 function evidenceRow(row: IndexedEvidence): TableCell[] {

@@ -1,13 +1,13 @@
 /** Lists what happened in a period, whether it passed or failed. Examples are not evidence, and are left out. */
+import { describeVerification, judgeVerification } from '../../../contract/escrow-register.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
 import type { RecordedTest, YearReport } from '../../../contract/year.ts';
-import { attempt } from '../../base/platform/attempt.ts';
 import { CeremonyBegunEvent, CeremonyEndedEvent } from '../../escrow/register/events.ts';
 import type { DataFolderReader } from '../data-folder/read-data-folder.ts';
 import { isInPeriod } from '../year/report-period.ts';
 import { nameSystems } from '../year/year-page.ts';
 import type { YearSources } from '../year/year-sources.ts';
-import type { Evidence } from './evidence.ts';
+import { SECTION_OF_TEST, type Evidence } from './evidence.ts';
 
 const NO_RESULT = 'The audit log has no result: the test was interrupted, or its stored result is missing or corrupt.';
 const NO_REPORT = 'The audit log has the result of a backup check, but Blackstart writes no report for it.';
@@ -27,12 +27,8 @@ export function listEvidence(sources: YearSources, summary: YearReport): Evidenc
     .sort((a, b) => Date.parse(a.at) - Date.parse(b.at));
 }
 
-function sectionOf({ kind }: RecordedTest): Evidence['section'] {
-  return kind === 'exercise' ? 'exercises' : kind === 'recovery' ? 'recoveries' : 'restore-tests';
-}
-
 function ofTest(test: RecordedTest, proof: BackupProof | undefined): Evidence {
-  const row = { ...test, section: sectionOf(test) };
+  const row = { ...test, section: SECTION_OF_TEST[test.kind] };
   if (test.not_counted === 'entered in a runbook')
     return { ...row, report: { kind: 'none', reason: 'Blackstart did not run this test.' } };
   if (proof === undefined) {
@@ -47,7 +43,7 @@ function ofTest(test: RecordedTest, proof: BackupProof | undefined): Evidence {
 function ofRun({ reports, runs }: DataFolderReader, test: RecordedTest, id: string): Evidence[] {
   const { issued } = reports.statusOfRun(id);
   const signers = issued?.signatures.map(({ name }) => name) ?? [];
-  const row = { ...test, section: sectionOf(test), report: { kind: 'run', id } } as const;
+  const row = { ...test, section: SECTION_OF_TEST[test.kind], report: { kind: 'run', id } } as const;
   if (issued === null || signers.length === 0) {
     const series = runs.view(id).mode === 'rehearsal' ? { series: `rehearsal ${test.subject}` } : {};
     return [{ ...row, ...series, signers }];
@@ -78,18 +74,17 @@ function incidentsWithoutRun({ folder, exampleIds }: YearSources): Evidence[] {
     }));
 }
 
-/** Shares that match do not pass if other tests put the key itself in doubt. */
 function verifications(folder: DataFolderReader): Evidence[] {
-  const escrow = folder.escrow();
-  return escrow.view.history.toReversed().map(({ id, at, key, version, ok, result, signatures }): Evidence => {
-    const doubts = attempt(() => escrow.record(id))?.doubts ?? [];
+  const { history } = folder.escrow().view;
+  return history.toReversed().map((row): Evidence => {
+    const { id, at, key, version, signatures } = row;
     return {
       section: 'keys',
       at,
       system: key,
       title: `Verification of key ${key}, version ${version}`,
-      result: ok ? (doubts.length === 0 ? 'passed' : 'inconclusive') : 'failed',
-      detail: [result, ...doubts].join(' '),
+      result: judgeVerification(row),
+      detail: describeVerification(row),
       not_counted: null,
       report: { kind: 'verification', id },
       ...(signatures.length === 0 ? {} : { signers: signatures.filter(({ holds }) => holds).map(({ name }) => name) }),

@@ -42,16 +42,19 @@ async function inspect(path: string): Promise<Inspection> {
   }
 }
 
+/** @throws EngineError `usage` */
+export function requireFingerprint(typed: string): string {
+  const parsed = parseFingerprint(typed);
+  if ('fingerprint' in parsed) return parsed.fingerprint;
+  throw new EngineError('usage', 'The key fingerprint is invalid.', { hint: parsed.mistake });
+}
+
 /**
  * @param given Key fingerprints or verifier keys, as typed. If there are none, the keys that this laptop trusts count.
  * @throws EngineError `usage` if a fingerprint is mistyped, or `not-found` if the pack cannot be read.
  */
 export async function verifyPack(dataDir: string, path: string, given: readonly string[]): Promise<PackVerification> {
-  const expected = given.map((typed) => {
-    const parsed = parseFingerprint(typed);
-    if ('fingerprint' in parsed) return parsed.fingerprint;
-    throw new EngineError('usage', 'The key fingerprint is invalid.', { hint: parsed.mistake });
-  });
+  const expected = given.map(requireFingerprint);
   const trusted = readTrustedKeys(dataDir, readDeviceVkey(dataDir)).map(({ vkey }) => vkey);
   return decideVerdict(await inspect(path), expected, trusted);
 }

@@ -1,10 +1,18 @@
 /** Turns key verifications into tests. Reading back five share sheets records six verifications, but is one test. */
-import type { VerificationRecord, VerificationRow } from '../../../contract/escrow-register.ts';
+import {
+  describeVerification,
+  judgeVerification,
+  type VerificationRecord,
+  type VerificationRow,
+} from '../../../contract/escrow-register.ts';
 import { HOUR_MS, pluralize, toSentence } from '../../../contract/wording.ts';
 import type { RecordedTest } from '../../../contract/year.ts';
 import { NOBODY } from './testers.ts';
 
-export interface KeyVerification extends Pick<VerificationRow, 'id' | 'at' | 'key' | 'version' | 'ok' | 'result'> {
+export interface KeyVerification extends Pick<
+  VerificationRow,
+  'id' | 'at' | 'key' | 'version' | 'ok' | 'in_doubt' | 'result'
+> {
   /** The operator and those who signed. */
   people: string[];
   shares: readonly Pick<VerificationRecord['shares'][number], 'x' | 'result'>[];
@@ -56,7 +64,8 @@ function ofSession(session: readonly KeyVerification[]): RecordedTest[] {
     session.findLast((one) => one.ok && isOfWholeKey(one)) ??
     session.at(-1);
   if (deciding === undefined) return [];
-  const { id, key, ok, result } = deciding;
+  const { id, key } = deciding;
+  const result = describeVerification(deciding);
   const failed = session.filter((one) => !one.ok).length;
   const counts = `This session had ${pluralize(session.length, 'verification', 'verifications')}${failed === 0 ? '' : `, of which ${failed} failed`}.`;
   return [
@@ -67,7 +76,7 @@ function ofSession(session: readonly KeyVerification[]): RecordedTest[] {
       title: `Verification of key ${key}`,
       at: session.at(-1)?.at ?? deciding.at,
       by: [...new Set(session.flatMap(({ people }) => people))].join(', ') || NOBODY,
-      result: ok ? 'passed' : 'failed',
+      result: judgeVerification(deciding),
       detail: session.length === 1 ? result : `${toSentence(result)} ${counts}`,
       reference: `verification ${id}`,
       not_counted: null,

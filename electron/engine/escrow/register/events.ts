@@ -127,6 +127,8 @@ export const KeyVerifiedEvent = z.object({
   register_wrong: z.boolean().optional(),
   /** True if the enrollment was still unverified, in which case a matching quorum alone confirms nothing. */
   unchecked: z.boolean().optional(),
+  /** True if other tests put the key in doubt. */
+  in_doubt: z.boolean().optional(),
   /** The ID of an enrolled person, or a name. Earlier releases stored it only in the blob. */
   operator: z.string().nullable().optional(),
   run: z.string().nullable(),

@@ -44,7 +44,8 @@ export function recordVerification(
   const { sha256, size } = host.journal.blobs.put(
     Buffer.from(canonicalJson(Json.parse(JSON.parse(JSON.stringify(record))))),
   );
-  host.journal.appendAll([...eventsOf(host, findings, { sha256, size }), ...more]);
+  const doubt = record.doubts === undefined ? {} : { in_doubt: true };
+  host.journal.appendAll([...eventsOf(host, { ...findings, ...doubt }, { sha256, size }), ...more]);
   if (findings.shares.length > 1 && findings.run === null)
     host.journal.checkpoint(`escrow verification ${findings.id}`);
   return { record, sha256 };
@@ -52,7 +53,7 @@ export function recordVerification(
 
 function eventsOf(
   host: EscrowRegisterHost,
-  findings: VerificationFindings,
+  findings: VerificationFindings & { in_doubt?: boolean },
   record: { sha256: string; size: number },
 ): NewEvent[] {
   const { id, key, version, generation, result, quorum, run, proofs } = findings;

@@ -71,7 +71,7 @@ export function viewEscrowRegister(
 function historyOf(register: EscrowRegisterState, people: ReadonlyMap<string, EnrolledPerson>): VerificationRow[] {
   return register.verifications
     .toReversed()
-    .map(({ id, at, key, version, purpose, level, ok, result, operator, record, signatures }) => ({
+    .map(({ id, at, key, version, purpose, level, ok, in_doubt, result, operator, record, signatures }) => ({
       id,
       at,
       key,
@@ -79,6 +79,7 @@ function historyOf(register: EscrowRegisterState, people: ReadonlyMap<string, En
       purpose,
       level,
       ok,
+      ...(in_doubt === true ? { in_doubt } : {}),
       result,
       ...(operator == null ? {} : { operator: people.get(operator)?.name ?? operator }),
       record,

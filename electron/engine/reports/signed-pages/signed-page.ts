@@ -61,16 +61,17 @@ export function splitSignedPage(file: string): SignedFile | null {
   return addPageSignature(signed) === file ? signed : null;
 }
 
-/** @param trusted Verifier keys, or their fingerprints. */
+/**
+ * Omits the fingerprint of an unknown key, because a reader could paste it and so trust a forger.
+ * @param trusted Verifier keys, or their fingerprints.
+ */
 export function describeDevice(
   { name, vkey }: Verifier,
   trusted: readonly string[],
 ): NonNullable<ReportVerification['device']> {
   const fingerprint = keyFingerprint(vkey);
-  const known = trusted.some(
-    (key) => key.trim() === vkey || key.toLowerCase().match(/\S+/gu)?.join(' ') === fingerprint,
-  );
-  return { name, known, fingerprint };
+  const known = trusted.some((key) => key.trim() === vkey || key === fingerprint);
+  return { name, known, ...(known ? { fingerprint } : {}) };
 }
 
 /** Returns null for any other kind of file, which includes run reports. */

@@ -1,5 +1,11 @@
 /** Lists upcoming and past verifications. */
-import type { DueVerification, EscrowKeyView, VerificationRow } from '../../../../electron/contract/escrow-register.ts';
+import {
+  describeVerification,
+  judgeVerification,
+  type DueVerification,
+  type EscrowKeyView,
+  type VerificationRow,
+} from '../../../../electron/contract/escrow-register.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { Glyph } from '../../components/Glyph.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
@@ -79,8 +85,8 @@ export function History({
                 </div>
               </td>
               <td>
-                <StatusWord state={row.ok ? HISTORY.passed : HISTORY.failed} />
-                <div>{row.result}</div>
+                <StatusWord state={HISTORY[judgeVerification(row)]} />
+                <div>{describeVerification(row)}</div>
               </td>
               <td className="t2">
                 <Signed row={row} />

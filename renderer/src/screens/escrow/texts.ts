@@ -159,6 +159,7 @@ export const HISTORY = {
   columns: ['Date', 'Result', 'Signed by', { hidden: 'Actions' }],
   passed: { word: 'Passed', shape: 'sensed', tone: 'green' } as const,
   failed: { word: 'Not all passed', shape: 'failed', tone: 'red' } as const,
+  inconclusive: { word: 'Key in doubt', shape: 'unknown', tone: 'amber' } as const,
   openRecord: (at: string) => `Open verification record from ${at}`,
   open: 'Open',
 };

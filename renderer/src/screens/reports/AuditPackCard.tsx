@@ -25,7 +25,7 @@ function Handover({ pack }: { pack: ExportedPack }) {
         <dd className="mono s12 anywhere">{pack.verifier}</dd>
         <dt>{AUDIT_PACK.fingerprint}</dt>
         <dd className="row">
-          <b className="fingerprint semi">{pack.fingerprint}</b>
+          <b className="semi">{pack.fingerprint}</b>
           <CopyButton text={pack.fingerprint} onCopied={() => setCopied(true)}>
             {isCopied ? AUDIT_PACK.copied : AUDIT_PACK.copy}
           </CopyButton>

@@ -1,5 +1,6 @@
 /** Lists the key ceremonies and verifications of all keys, latest first. */
 import { useState } from 'react';
+import { describeVerification, judgeVerification } from '../../../../electron/contract/escrow-register.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
@@ -17,16 +18,16 @@ export function KeyVerifications({ shown }: { shown: number }) {
     <>
       <ErrorMessage error={escrow.error} />
       <ListCard texts={KEY_VERIFICATIONS} items={escrow.result?.history ?? []} shown={shown}>
-        {({ id, key, version, purpose, ok, result, at }) => (
+        {({ id, key, version, purpose, at, ...outcome }) => (
           <tr key={id}>
             <td>
               <span className="med">{key}</span>
               <div className="t3 s12">{KEY_VERIFICATIONS.about(PURPOSE_LABELS[purpose], version)}</div>
             </td>
             <td>
-              <StatusWord state={ok ? HISTORY.passed : HISTORY.failed} />
+              <StatusWord state={HISTORY[judgeVerification(outcome)]} />
             </td>
-            <td className="t2 anywhere">{result}</td>
+            <td className="t2 anywhere">{describeVerification(outcome)}</td>
             <td className="num nw t2">{formatMoment(at)}</td>
             <td className="num nw">
               <Button label={KEY_VERIFICATIONS.recordOf(key, id)} onPress={() => setOpen(id)}>

@@ -14,6 +14,7 @@ import { useBundleExport } from '../record/use-bundle-export.ts';
 import { PlanCard } from '../recovery-plan/PlanCard.tsx';
 import { AuditPackCard } from './AuditPackCard.tsx';
 import { KeyVerifications } from './KeyVerifications.tsx';
+import { OpenItemsCard } from './OpenItemsCard.tsx';
 import { OutagesTable } from './OutagesTable.tsx';
 import { PackVerificationResult } from './PackVerificationResult.tsx';
 import { ReportVerificationResult } from './ReportVerificationResult.tsx';
@@ -110,6 +111,7 @@ export function ReportsScreen() {
         <RunsTable texts={RUN_LISTS.tabletops} runs={tabletops} shown={SHOWN_ROWS} onExport={onExport} />
         <RestoreTests shown={SHOWN_ROWS} />
         <KeyVerifications shown={SHOWN_ROWS} />
+        <OpenItemsCard />
         {imported.result !== null && imported.result.runs.length > 0 && (
           <ImportedTable runs={imported.result.runs} own={runs} />
         )}

@@ -47,7 +47,7 @@ export const AUDIT_PACK = {
 };
 
 export const SUMMARY = {
-  title: (from: string, to: string) => `Summary, ${from} to ${to}`,
+  title: (from: string, to: string) => `recovery tests from ${from} to ${to}`,
   formats: { html: 'Signed HTML', csv: 'CSV' },
   back: 'Back to reports',
 };
@@ -67,6 +67,12 @@ export const KEY_VERIFICATIONS = {
   about: (purpose: string, version: number) => `${purpose}, version ${version}`,
   record: 'Report',
   recordOf: (key: string, id: string) => `Report for verification ${id} of ${key}`,
+};
+
+export const OPEN_ITEMS = {
+  title: 'Action items',
+  count: (open: number, overdue: number) => (open === 0 ? 'None are open.' : `${open} open, ${overdue} overdue.`),
+  show: 'Show action items',
 };
 
 export const RUN_LISTS = {

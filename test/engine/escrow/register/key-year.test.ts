@@ -158,6 +158,7 @@ it('reports shares that hold an old password everywhere, until the key is rotate
   // Intact shares say nothing about the backups.
   await good('keys verify --key k --shares one');
   expect(VerificationRecord.parse((await good('keys record last --json')).json()).doubts).toBeDefined();
+  expect((await good('report year --format csv')).stdout).toMatch(/,key,k,.*,inconclusive,.*may not decrypt/u);
   await here.run('keys', 'verify', '--key', 'k', '--shares', 'one', '--backups');
   await good('keys verify --key k --shares one');
   expect(await keyGaps()).toEqual([expect.stringContaining('No enrolled key decrypts')]);
