@@ -84,8 +84,8 @@ describe.runIf(canMakeRoots)('a dump of TimescaleDB', () => {
   });
 
   it.each([
-    ['--schema=public --extension=timescaledb', 'fail', 'lacks 5 chunks'],
-    ['--exclude-table=_timescaledb_internal._hyper_1_2_chunk', 'fail', 'lacks 1 chunk'],
+    ['--schema=public --extension=timescaledb', 'fail', 'missing 5 chunks'],
+    ['--exclude-table=_timescaledb_internal._hyper_1_2_chunk', 'fail', 'missing 1 chunk'],
     ["'--exclude-table-data=_timescaledb_catalog.*'", 'unknown', 'not the catalog'],
     ['--table=readings --table=sensors', 'unknown', 'whole database'],
   ])('made with %s is not proven', async (options, outcome, words) => {
