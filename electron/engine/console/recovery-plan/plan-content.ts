@@ -17,7 +17,6 @@ import { siteOfSystem } from '../../system/definition/site-of.ts';
 import type { FilledRunbook } from '../../system/status/filled-runbook.ts';
 import { readEscrowedKeys } from '../../system/status/read-escrowed-keys.ts';
 import { listRecoveryNeeds, type Need } from '../../system/status/recovery-needs.ts';
-import type { StockProcedure } from '../../system/stock-steps/stock-step.ts';
 import { type StepSources, systemSteps } from '../../system/stock-steps/system-steps.ts';
 import { readSuspicions, type SuspicionSources } from '../data-folder/read-suspicions.ts';
 import { readDeviceVkey } from '../data-folder/trusted-keys.ts';
@@ -32,6 +31,7 @@ import { listPlannedAudiences, type PlannedAudience } from './plan-contacts.ts';
 import { listPlannedKeys, type PlannedKey } from './plan-keys.ts';
 import { type PlanKit, readPlanKit } from './plan-kit.ts';
 import { listLaptopFolders } from './safe-text.ts';
+import { type ScreenedSteps, screenSteps } from './screen-steps.ts';
 
 export type PlanSources = SuspicionSources & { readonly dataDir: string };
 
@@ -44,7 +44,7 @@ export interface PlannedSecret {
   hasOutdatedShares: boolean;
 }
 
-export interface PlannedSystem {
+export interface PlannedSystem extends ScreenedSteps {
   id: string;
   title: string;
   owner: string;
@@ -57,7 +57,6 @@ export interface PlannedSystem {
   backups: PlannedBackup[];
   secrets: PlannedSecret[];
   audiences: PlannedAudience[];
-  procedures: StockProcedure[];
   /** Why the steps could not be generated. */
   stepsProblem: string | null;
 }
@@ -93,15 +92,17 @@ function toSecret(
   ];
 }
 
+type PlanStepSources = StepSources & Pick<LaptopStorage, 'folders'>;
+
 /** One system must not take down the whole plan, or the start page that checks it. */
 function planSteps(
-  sources: StepSources,
+  sources: PlanStepSources,
   runbooks: readonly Runbook[],
-): Pick<PlannedSystem, 'procedures' | 'stepsProblem'> {
+): ScreenedSteps & Pick<PlannedSystem, 'stepsProblem'> {
   try {
-    return { procedures: systemSteps(sources, runbooks).procedures, stepsProblem: null };
+    return { ...screenSteps(systemSteps(sources, runbooks).procedures, sources.folders), stepsProblem: null };
   } catch (thrown) {
-    return { procedures: [], stepsProblem: describeError(thrown) };
+    return { ...screenSteps([], []), stepsProblem: describeError(thrown) };
   }
 }
 
@@ -109,7 +110,7 @@ function planSystem(
   id: string,
   filled: readonly FilledRunbook[],
   needs: readonly Need[],
-  sources: StepSources,
+  sources: PlanStepSources,
   now: number,
 ): PlannedSystem {
   const runbooks = filled.map(({ runbook }) => runbook);
@@ -163,7 +164,7 @@ export function readPlanContent(folder: PlanSources, now: number): PlanContent {
       id,
       own,
       needs.find(({ system }) => system === id)?.needs ?? [],
-      { dataDir, journal, isLost, suspicions: suspicions.get(id) },
+      { dataDir, journal, isLost, folders: laptop.folders, suspicions: suspicions.get(id) },
       now,
     ),
   );

@@ -151,6 +151,30 @@ function listResultGaps({ title }: PlannedSystem, row: SystemRow): Finding[] {
   ];
 }
 
+function listStepGaps({ title, stepsProblem, stepsWithSecrets, stepsWithLaptopFiles }: PlannedSystem): Finding[] {
+  const name = (steps: readonly string[]): string => joinWithAnd([...new Set(steps)].map((step) => `“${step}”`));
+  return [
+    ...gapIf(
+      stepsProblem !== null,
+      'steps',
+      `The steps of ${title} could not be generated. ${stepsProblem ?? ''}`,
+      'Fix the cause, then create the plan again.',
+    ),
+    ...gapIf(
+      stepsWithSecrets.length > 0,
+      'steps',
+      `The runbook of ${title} contains a password or token in ${name(stepsWithSecrets)}. This plan leaves it out.`,
+      'Declare it as a secret of the runbook, and pack the kit again.',
+    ),
+    ...gapIf(
+      stepsWithLaptopFiles.length > 0,
+      'steps',
+      `${title} needs a file on this laptop for ${name(stepsWithLaptopFiles)}. That file is lost with the laptop.`,
+      'Move the file next to the runbook, refer to it through runbook_dir, and pack the kit again.',
+    ),
+  ];
+}
+
 function listSystemGaps(system: PlannedSystem, facts: PlanFacts): Finding[] {
   const { id, title, audiences, dependsOn } = system;
   const row = facts.rows.get(id);
@@ -167,12 +191,7 @@ function listSystemGaps(system: PlannedSystem, facts: PlanFacts): Finding[] {
         const text = `Runbook “${runbook.title}” was changed after it was signed, so its steps may not be trustworthy.`;
         return { code: 'runbook', text, fix: 'Review the change, and sign the runbook again.' };
       }),
-    ...gapIf(
-      system.stepsProblem !== null,
-      'steps',
-      `The steps of ${title} could not be generated. ${system.stepsProblem ?? ''}`,
-      'Fix the cause, then create the plan again.',
-    ),
+    ...listStepGaps(system),
     ...listLocationGaps(system, facts),
     ...(row === undefined ? [] : listResultGaps(system, row)),
     ...gapIf(
