@@ -104,7 +104,7 @@ describe.runIf(process.getuid?.() === 0).each([
     const sql = `CREATE EXTENSION vector; CREATE TABLE words AS SELECT '[1,2]'::vector(2) AS meaning; CREATE INDEX ON words USING hnsw (meaning vector_l2_ops)`;
     writeFileSync(join(laptop.folder, 'words.dump'), dumpInImage(laptop, PGVECTOR, sql, '--format=custom'));
     await add(postgresIn(POSTGIS));
-    expect((await expectProof('words.dump', 'unknown')).text).toContain(`${POSTGIS} lacks`);
+    expect((await expectProof('words.dump', 'unknown')).text).toContain(`${POSTGIS} does not have`);
     await add(postgresIn(PGVECTOR));
     expect((await expectProof('words.dump', 'pass')).rows).toEqual({ words: 1 });
     await expectProof('map.sql', 'pass');

@@ -93,7 +93,7 @@ describe.runIf(canMakeRoots)('the timer', () => {
       expect(await night.delivered()).toMatch(/^2 Backups verified/u);
       await expect.poll(() => systemctl(`show -P ActiveState ${unit}`), SLOWLY).toBe('inactive\n');
       await expect.poll(() => laptop.must('cat /var/mail/kim'), SLOWLY).toContain('Subject: Backups verified');
-      expect(night.run('timer status')).toContain('systemd runs');
+      expect(night.run('timer status')).toMatch(/^Scheduled daily at \S+ \(systemd\)/u);
       systemctl(`stop ${unit}.timer`);
       laptop.must(`touch -d '30 days ago' .local/share/systemd/timers/stamp-${unit}.timer`);
       systemctl(`start ${unit}.timer`);

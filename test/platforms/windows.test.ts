@@ -93,7 +93,7 @@ describe.runIf(hasPinnedNode)('on Windows under Wine', () => {
     // The warning shows that the scheduled command started and read the data folder.
     expect(await answerOf(0, 'timer', 'set', '--at', '04:08')).toMatchObject({
       timer: { system: 'task-scheduler' },
-      warnings: expect.arrayContaining([expect.stringContaining('No runbooks added')]),
+      warnings: expect.arrayContaining([expect.stringContaining('None of your runbooks has a backup')]),
     });
     expect(tasks().map((file) => readFileSync(file, 'utf8'))).toEqual([expect.stringContaining('>PT79500S<')]);
     await answerOf(0, 'timer', 'remove');

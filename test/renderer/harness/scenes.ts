@@ -484,7 +484,7 @@ const HOME: HomeView = {
   headline: 'Refresh the snapshot of AKKO',
   detail: 'Production runs web:1.5.0; this laptop has web:1.4.1.',
   dead: [],
-  setup: { people: [], has_key_shares: false },
+  setup: { people: [] },
   demo: { stages: [], result: null },
   examples: { hidden: true, all: [], systems: [] },
   open_runs: [],

@@ -95,7 +95,7 @@ const takesNextRefresh = (image: Image): Promise<void> =>
     const removed = await pruneSnapshots(folder, 'shop', Infinity);
     expect(store.ids('shop')).toEqual([snapshot.id]);
     expect(await store.images.verify(snapshot)).toEqual([]);
-    expect((await store.open(snapshot, await requireSnapshotKey(keys))).files).toHaveLength(2);
+    expect((await store.open(snapshot, await requireSnapshotKey(keys, BY))).files).toHaveLength(2);
     expect(namesInFolder(incomingFolder(folder.dataDir)), 'an unfinished snapshot remains').toEqual([]);
     // One manifest, one config and two layers.
     if (removed.length > 0) expect(blobsOf(store), 'an unused blob remains').toHaveLength(4);
