@@ -2,46 +2,24 @@
 /** Packs a kit, deletes the laptop that packed it, and continues on another one with three share sheets. */
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, expect, it } from 'vitest';
 import { z } from 'zod';
 import { EscrowView } from '../../electron/contract/escrow-register.ts';
 import { SystemRow } from '../../electron/contract/home.ts';
-import { KitStatus, PackedKit } from '../../electron/contract/kit.ts';
+import { KitStatus, type PackedKit } from '../../electron/contract/kit.ts';
 import { SnapshotStore } from '../../electron/engine/system/snapshot/store.ts';
 import { spawnInTerminal } from '../support/at-terminal.ts';
 import { type CommandFolder, commandFolder, errorOf } from '../support/command-folder.ts';
+import { OPERATOR_ENV, UNLOCK } from '../support/hosts/operator.ts';
 import { ageBackup } from '../support/paper-sheets.ts';
 import { isLongRun } from '../support/property-seed.ts';
-import { CUSTODIANS, printSnapshotKey, writeSheets } from '../support/second-laptop.ts';
+import { bareLaptop, CUSTODIANS, freshLaptop, pack, printSnapshotKey, writeSheets } from '../support/second-laptop.ts';
 import { filesWith } from '../support/secret-traces.ts';
 import { SAMPLE_APP_KEY, SAMPLE_KEY, sampleImage, sampleReading, storeSnapshot } from '../support/snapshots.ts';
 
 const SLOW = 240_000;
 const TOKEN = 'token-from-a-variable-5d1c7e';
 const PASSWORD = 'password-from-the-store-90ab3f';
-const VAULT = ['--vault-passphrase-env', 'VAULT'];
-
-/** It has no keyring, and its own home folder. */
-function laptop(env: Record<string, string> = {}): CommandFolder {
-  const home = commandFolder();
-  const cli = commandFolder({
-    HOME: home.folder,
-    VAULT: 'four unrelated words here',
-    BLACKSTART_CREDENTIALS: 'vault',
-    ...env,
-  });
-  return {
-    ...cli,
-    run: (...words) => cli.run(...words, ...VAULT),
-    remove: () => [cli, home].forEach((one) => one.remove()),
-  };
-}
-
-function freshLaptop(): CommandFolder {
-  const fresh = laptop();
-  onTestFinished(fresh.remove);
-  return fresh;
-}
 
 const outside = commandFolder();
 const [nas, drive, earlier] = [
@@ -54,12 +32,6 @@ const Status = z.object({ systems: z.array(SystemRow), kit: KitStatus });
 const statusOf = async (one: CommandFolder) => Status.parse((await one.run('status', '--json')).json());
 const keysOf = async (one: CommandFolder) =>
   EscrowView.omit({ ceremony: true }).parse((await one.run('keys', 'status', '--json')).json());
-
-async function pack(from: CommandFolder, to: string, ...more: string[]): Promise<PackedKit> {
-  const result = await from.run('kit', 'pack', to, '--no-program', '--json', ...more);
-  expect(result.status, result.stderr).toBe(0);
-  return PackedKit.parse(result.json());
-}
 
 const systemFile = (keyFile: string): string => `blackstart: 1
 system: shop
@@ -85,14 +57,13 @@ scenario: The shop's files are gone.
 
 ## Restore
 
-### Say hello
+### Verify the backup
 
 \`\`\`yaml step
-id: greet
-kind: run
+id: verify
+kind: check
 budget: 1m
-run: [echo, hello]
-verify: [{ stdout: { equals: hello } }]
+check: backup-files
 \`\`\`
 `;
 
@@ -101,7 +72,7 @@ const seen: { unshared?: PackedKit; first?: PackedKit; second?: PackedKit; outda
 let [backupKey, sheets, oldSheets, snapshots]: [string, string[], string[], string[]] = ['', [], [], []];
 
 beforeAll(async () => {
-  const first = laptop({ SHOP_TOKEN: TOKEN });
+  const first = bareLaptop({ SHOP_TOKEN: TOKEN });
   const folder = join(first.folder, 'shop');
   for (const one of [folder, nas]) mkdirSync(one);
   backupKey = await ageBackup(nas);
@@ -256,13 +227,8 @@ it('does not sign or import a kit whose packing was interrupted, and keeps the f
 
 it.runIf(isLongRun)('asks for the sheets during setup, until they open the kit', { timeout: SLOW }, async () => {
   const second = freshLaptop();
-  const person = spawnInTerminal(['kit', 'setup', ...trust(), '--data-dir', second.data, ...VAULT], {
-    env: {
-      PATH: process.env['PATH'] ?? '',
-      HOME: second.folder,
-      VAULT: 'four unrelated words here',
-      BLACKSTART_CREDENTIALS: 'vault',
-    },
+  const person = spawnInTerminal(['kit', 'setup', ...trust(), '--data-dir', second.data, ...UNLOCK], {
+    env: { PATH: process.env['PATH'] ?? '', HOME: second.folder, ...OPERATOR_ENV },
     cwd: second.folder,
   });
   const [one = '', two = '', three = ''] = writeSheets(second, sheets);

@@ -1,8 +1,10 @@
 /** Helpers for moving systems to another laptop with a kit. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect } from 'vitest';
-import type { CommandFolder } from './command-folder.ts';
+import { expect, onTestFinished } from 'vitest';
+import { PackedKit } from '../../electron/contract/kit.ts';
+import { type CommandFolder, commandFolder } from './command-folder.ts';
+import { OPERATOR_ENV, UNLOCK } from './hosts/operator.ts';
 import { typedPage } from './paper-sheets.ts';
 
 export const CUSTODIANS = ['Nina', 'Tomas', 'Aylin', 'Jonas', 'Mira'];
@@ -29,3 +31,27 @@ export async function printSnapshotKey(
 
 export const writeSheets = ({ write }: Pick<CommandFolder, 'write'>, sheets: readonly string[]): string[] =>
   sheets.map((text, at) => write(`typed-${at + 1}.txt`, text));
+
+/** It has no keyring, and its own home folder. */
+export function bareLaptop(env: Record<string, string> = {}): CommandFolder & { home: string } {
+  const home = commandFolder();
+  const cli = commandFolder({ HOME: home.folder, ...OPERATOR_ENV, ...env });
+  return {
+    ...cli,
+    home: home.folder,
+    run: (...args) => cli.run(...args, ...UNLOCK),
+    remove: () => [cli, home].forEach((one) => one.remove()),
+  };
+}
+
+export function freshLaptop(env: Record<string, string> = {}): ReturnType<typeof bareLaptop> {
+  const fresh = bareLaptop(env);
+  onTestFinished(() => fresh.remove());
+  return fresh;
+}
+
+export async function pack(from: Pick<CommandFolder, 'run'>, to: string, ...more: string[]): Promise<PackedKit> {
+  const result = await from.run('kit', 'pack', to, '--no-program', '--json', ...more);
+  expect(result.status, result.stderr).toBe(0);
+  return PackedKit.parse(result.json());
+}

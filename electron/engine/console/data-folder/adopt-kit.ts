@@ -17,6 +17,7 @@ import { KIT_PATHS } from '../../runbooks/kit/kit-layout.ts';
 import { incomingFolder, MANIFEST_FILE, SEALED_FILES, systemFolder } from '../../system/snapshot/paths.ts';
 import { writeImageIndex } from '../../system/snapshot/retention.ts';
 import { SnapshotStore } from '../../system/snapshot/store.ts';
+import { ESCROW_EVENT_TYPES } from '../../escrow/register/events.ts';
 
 /**
  * Does the slow and the fallible part before the kit is activated. Layers that no snapshot uses are removed later.
@@ -46,7 +47,9 @@ export function adoptKit(journal: Journal, dataDir: string): void {
   withDiskErrors('copying the snapshots of the kit', () => {
     copySnapshots(new SnapshotStore(kit), new SnapshotStore(dataDir));
   });
-  const { events, ids } = planRegisterCopy(journal, readRegisterCopy(kit));
+  const copy = readRegisterCopy(kit);
+  for (const publicKey of copy.public_keys) journal.blobs.put(Buffer.from(publicKey, 'base64'));
+  const { events, ids } = planRegisterCopy([...journal.events({ types: ESCROW_EVENT_TYPES })], copy);
   const key = contents.opened_by;
   const data: KitAdopted = { name, opened_by: key && { ...key, key: ids.get(key.key) ?? key.key } };
   journal.appendAll([...events, { type: KIT_ADOPTED, run: null, actor: 'engine', data }]);

@@ -6,7 +6,7 @@ import { hash } from 'node:crypto';
 import { z } from 'zod';
 import { EngineError } from '../../../contract/errors.ts';
 import { parseJson } from '../../base/platform/attempt.ts';
-import type { Journal, JournalReader, NewEvent } from '../../record/journal/journal.ts';
+import type { JournalEvent, JournalReader, NewEvent } from '../../record/journal/journal.ts';
 import { CopiedFact, type RegisteredBackupSet } from './events.ts';
 import {
   currentGeneration,
@@ -14,6 +14,7 @@ import {
   findGeneration,
   isUnchecked,
   type KeyVersion,
+  reduceRegisterEvents,
   type RegisteredKey,
   type ShareGeneration,
 } from './register-state.ts';
@@ -112,19 +113,20 @@ function factsOfGeneration(of: KeyVersion, current: ShareGeneration): CopiedFact
 /**
  * Returns the events that bring this laptop's register up to date. A change made on this laptop stays until the other
  * laptop changes the same thing.
+ * @param history The escrow events of this laptop.
  * @returns `ids` maps the id of each copied key to its id here.
  */
 export function planRegisterCopy(
-  journal: Pick<Journal, 'events' | 'blobs'>,
-  { facts, public_keys }: RegisterCopy,
+  history: readonly JournalEvent[],
+  { facts }: RegisterCopy,
 ): { events: NewEvent[]; ids: Map<string, string> } {
-  const register = readRegister(journal);
+  const register = reduceRegisterEvents(history);
   const ids = new Map<string, string>();
   for (const { data } of facts)
     if ('key' in data && !ids.has(data.key)) ids.set(data.key, chooseId(register, data.key, facts));
   const own = new Set(listFacts(register).map(toText));
   const copied = new Map(
-    [...journal.events({ types: ['escrow.copied'] })]
+    history.filter(({ type }) => type === 'escrow.copied')
       .map(({ data }) => CopiedFact.parse(data))
       .map((fact) => [subjectOf(fact), toText(fact)]),
   );
@@ -138,7 +140,6 @@ export function planRegisterCopy(
     )
     .filter(isNew)
     .map((fact) => toEscrowEvent('escrow.copied', fact));
-  for (const key of public_keys) journal.blobs.put(Buffer.from(key, 'base64'));
   return { events, ids };
 }
 

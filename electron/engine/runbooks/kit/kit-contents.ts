@@ -6,7 +6,6 @@ import { Id } from '../../../contract/scalars.ts';
 import { tryReadText } from '../../base/files/file-access.ts';
 import { parseJson } from '../../base/platform/attempt.ts';
 import { KIT_PATHS, storeOf } from './kit-layout.ts';
-import { refuseKit } from './kit-manifest.ts';
 
 const SecretFile = z.string().regex(/^secrets\/[a-z][a-z0-9-]*\/\w[\w.-]*\.age$/u);
 
@@ -27,20 +26,11 @@ export const KitContents = z.object({
 });
 export type KitContents = z.infer<typeof KitContents>;
 
-/** @throws EngineError `refused` */
-export function parseKitContents(text: string): KitContents {
-  return (
-    KitContents.safeParse(parseJson(text)).data ??
-    refuseKit(
-      `${KIT_PATHS.contents} in the kit is corrupt, or is from a later version of Blackstart.`,
-      'Update Blackstart, or pack the kit again.',
-    )
-  );
-}
+export const parseKitContents = (text: string): KitContents | null => KitContents.safeParse(parseJson(text)).data ?? null;
 
 /** Returns null for a kit without a valid index. Earlier releases wrote none, and a user's file may have its name. */
 export function readKitContents(kit: string): KitContents | null {
-  return KitContents.safeParse(parseJson(tryReadText(join(kit, KIT_PATHS.contents)) ?? '')).data ?? null;
+  return parseKitContents(tryReadText(join(kit, KIT_PATHS.contents)) ?? '');
 }
 
 /** A runbook that the kit does not know gets the secret of its system. */
