@@ -37,7 +37,12 @@ function serve(home: string, ...args: string[]): Promise<string> {
 /** Refuses every request, and records whose key signed it. */
 async function serveS3(signers: string[]): Promise<string> {
   const server = createServer(({ headers }, response) => {
-    signers.push(/Credential=(\w+)\/\d+\/([\w-]+)/u.exec(headers.authorization ?? '')?.slice(1).join(' ') ?? 'nobody');
+    signers.push(
+      /Credential=(\w+)\/\d+\/([\w-]+)/u
+        .exec(headers.authorization ?? '')
+        ?.slice(1)
+        .join(' ') ?? 'nobody',
+    );
     response.writeHead(403, { connection: 'close' }).end('<Error><Code>AccessDenied</Code></Error>');
   }).listen(0, '127.0.0.1');
   await once(server, 'listening');
@@ -84,23 +89,33 @@ it('carries an SSH key with its host key, an rclone remote and an AWS profile', 
   await first.run('credentials', 'set', 'blackstart/snapshot-key', '--value-file', first.write('key', SAMPLE_KEY));
 
   const { gaps } = await pack(first, kit);
-  expect(gaps.filter(({ kind }) => kind === 'storage').map(({ text }) => text)).toEqual([expect.stringContaining('nowhere')]);
+  expect(gaps.filter(({ kind }) => kind === 'storage').map(({ text }) => text)).toEqual([
+    expect.stringContaining('nowhere'),
+  ]);
   for (const secret of [S3_SECRET, obscured, readFileSync(key, 'utf8').split('\n')[3] ?? ''])
     expect(filesWith(kit, secret)).toEqual([]);
-  const assignments = await decryptWithKey(readFileSync(join(kit, 'secrets/wiki/s3-wiki-backups.age')), SAMPLE_KEY, SAMPLE_RECIPIENT);
+  const assignments = await decryptWithKey(
+    readFileSync(join(kit, 'secrets/wiki/s3-wiki-backups.age')),
+    SAMPLE_KEY,
+    SAMPLE_RECIPIENT,
+  );
   const script = `${assignments.toString()}printf %s "$AWS_SECRET_ACCESS_KEY"`;
   expect(execFileSync('sh', { input: script, encoding: 'utf8' })).toBe(S3_SECRET);
   first.remove();
 
   const outcomes = async (): Promise<Record<string, string>> => {
     const { stdout } = await second.run('ready', 'wiki-restore', '--json');
-    const found = z.object({ checks: z.array(CheckResult.pick({ id: true, outcome: true })) }).parse(JSON.parse(stdout));
+    const found = z
+      .object({ checks: z.array(CheckResult.pick({ id: true, outcome: true })) })
+      .parse(JSON.parse(stdout));
     return Object.fromEntries(found.checks.map(({ id, outcome }) => [id, outcome]));
   };
   await second.run('kit', 'setup', kit, '--trust', join(kit, 'signer.vkey'));
   expect(await outcomes()).toMatchObject({ sftp: 'unknown', dav: 'unknown', bucket: 'unknown' });
   expect(signers).toEqual([]);
-  expect(await second.run('kit', 'open', '--secret-file', second.write('key', SAMPLE_KEY))).toMatchObject({ status: 0 });
+  expect(await second.run('kit', 'open', '--secret-file', second.write('key', SAMPLE_KEY))).toMatchObject({
+    status: 0,
+  });
   expect(await outcomes()).toMatchObject({ sftp: 'pass', dav: 'pass', lost: 'unknown' });
   expect(new Set(signers)).toEqual(new Set(['AKIAMADEUP eu-north-1']));
   for (const secret of [S3_SECRET, obscured]) expect(filesWith(second.data, secret)).toEqual([]);

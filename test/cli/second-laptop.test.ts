@@ -67,8 +67,13 @@ check: backup-files
 \`\`\`
 `;
 
-const seen: { unshared?: PackedKit; first?: PackedKit; second?: PackedKit; outdated?: KitStatus; current?: KitStatus } =
-  {};
+const seen: {
+  unshared?: PackedKit;
+  first?: PackedKit;
+  second?: PackedKit;
+  outdated?: z.infer<typeof Status>;
+  current?: z.infer<typeof Status>;
+} = {};
 let [backupKey, sheets, oldSheets, snapshots]: [string, string[], string[], string[]] = ['', [], [], []];
 
 beforeAll(async () => {
@@ -99,9 +104,9 @@ beforeAll(async () => {
   first.write('shop/notes.txt', `The token is still ${TOKEN}.\n`);
   first.write('shop/restore.runbook.md', `${RUNBOOK}\nCall the customers.\n`);
   await first.run('runbook', 'add', folder, '--link', '--sign');
-  seen.outdated = (await statusOf(first)).kit;
+  seen.outdated = await statusOf(first);
   seen.second = await pack(first, drive);
-  seen.current = (await statusOf(first)).kit;
+  seen.current = await statusOf(first);
   snapshots = new SnapshotStore(first.data).ids('shop');
   first.remove();
 }, SLOW);
@@ -130,15 +135,22 @@ it('writes no secret in plain text, and names the file that it withholds', () =>
 });
 
 it('tells what changed since the last kit, and copies only what is new', () => {
-  expect(seen.outdated?.packed?.changes.map(({ kind }) => kind)).toEqual([
+  expect(seen.outdated?.kit.packed?.changes.map(({ kind }) => kind)).toEqual([
     'systems',
     'snapshots',
     'credentials',
     'key-shares',
   ]);
-  expect(seen.current?.packed).toMatchObject({ number: 3, changes: [], lacks_key_shares: false });
+  expect(seen.current?.kit.packed).toMatchObject({ number: 3, changes: [], lacks_key_shares: false });
   expect(seen.first?.copied_bytes).toBe(0);
   expect(seen.second?.copied_bytes).toBeGreaterThan(0);
+});
+
+it('counts a secret as being only on this laptop unless the kit has its current value', () => {
+  const onLaptop = [seen.outdated, seen.current].map((status) =>
+    status?.systems[0]?.single_points.some(({ code }) => code === 'key-on-laptop'),
+  );
+  expect(onLaptop).toEqual([true, false]);
 });
 
 it('continues on a fresh laptop with three share sheets', { timeout: SLOW }, async () => {
@@ -170,6 +182,9 @@ it('continues on a fresh laptop with three share sheets', { timeout: SLOW }, asy
   for (const snapshot of store.list('shop')) expect(await store.images.verify(snapshot)).toEqual([]);
   for (const secret of [backupKey, TOKEN, PASSWORD, SAMPLE_KEY]) expect(filesWith(second.data, secret)).toEqual([]);
   expect(await second.run('audit-log', 'verify')).toMatchObject({ status: 0 });
+
+  const readBack = ['keys', 'read-back', '--key', 'snapshots', '--sheets', ...writeSheets(second, sheets)];
+  expect(await second.run(...readBack)).toMatchObject({ status: 0 });
 
   // It is now the only laptop, so it must be able to pack the next kit.
   expect(await pack(second, join(second.folder, 'next'))).toMatchObject({

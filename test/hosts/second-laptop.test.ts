@@ -35,7 +35,8 @@ it('rebuilds a Compose system on an empty host', { timeout: FIRST_START_MS }, as
   expect(added.stdout, added.stderr).toContain('Stored snapshot');
   const sheets = await printSnapshotKey(first);
   expect(await pack(first, kit)).toMatchObject({ systems: [{ system: 'shop', snapshots: 1, secrets: 1 }] });
-  for (const secret of [BACKUP_PASSPHRASE, SHOP.appKey, SHOP.databasePassword]) expect(filesWith(kit, secret)).toEqual([]);
+  for (const secret of [BACKUP_PASSPHRASE, SHOP.appKey, SHOP.databasePassword])
+    expect(filesWith(kit, secret)).toEqual([]);
   first.remove();
   await old.destroy();
 
@@ -53,11 +54,17 @@ it('rebuilds a Compose system on an empty host', { timeout: FIRST_START_MS }, as
 
   // The system now belongs to the second laptop, which follows it to the new host.
   const refreshed = await second.run('system', 'refresh', 'shop');
-  expect(refreshed.stdout, refreshed.stderr).toContain('Stored snapshot');
+  expect(refreshed.status, refreshed.stderr).toBe(0);
   expect(await pack(second, kit)).toMatchObject({
     opened_by: { key: 'snapshots' },
     systems: [{ system: 'shop', snapshots: 2, secrets: 1 }],
   });
   expect(existsSync(join(kit, 'recovery-plan.html'))).toBe(true);
-  console.log(setUp.stdout, proved.stdout, (await second.run('status')).stdout, (await second.run('kit', 'pack', kit, '--no-program')).stdout, (await second.run('keys', 'status')).stdout);
+  console.log(
+    setUp.stdout,
+    proved.stdout,
+    (await second.run('status')).stdout,
+    (await second.run('kit', 'pack', kit, '--no-program')).stdout,
+    (await second.run('keys', 'status')).stdout,
+  );
 });

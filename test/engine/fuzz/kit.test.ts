@@ -2,13 +2,21 @@ import { describe, expect, it } from 'vitest';
 import { EngineError } from '../../../electron/contract/errors.ts';
 import { InconclusiveError } from '../../../electron/engine/backup/core/outcome.ts';
 import { findKnownHost } from '../../../electron/engine/backup/sources/remote/known-hosts.ts';
-import { formatRemotes, readRemotes, remotesAsVariables } from '../../../electron/engine/backup/sources/remote/rclone-config.ts';
+import {
+  formatRemotes,
+  readRemotes,
+  remotesAsVariables,
+} from '../../../electron/engine/backup/sources/remote/rclone-config.ts';
 import { parseKitAccess } from '../../../electron/engine/backup/sources/s3/s3-credentials.ts';
 import { parseRegisterCopy, planRegisterCopy } from '../../../electron/engine/escrow/register/copy-register.ts';
 import { reduceRegisterEvents } from '../../../electron/engine/escrow/register/register-state.ts';
 import { escrowView } from '../../../electron/engine/escrow/register/view-register.ts';
 import type { JournalEvent } from '../../../electron/engine/record/journal/journal.ts';
-import { findSecretFile, findStorageFile, parseKitContents } from '../../../electron/engine/runbooks/kit/kit-contents.ts';
+import {
+  findSecretFile,
+  findStorageFile,
+  parseKitContents,
+} from '../../../electron/engine/runbooks/kit/kit-contents.ts';
 import { damaged, fuzz } from '../../support/fuzz.ts';
 
 const JSON_MARKS = ['"', '{', '[', ',', 'null', '0', '-1', '../', '\\'];
@@ -24,12 +32,17 @@ describe('a corrupt file of a kit', () => {
       storage: [{ system: 'shop', at: 's3://bucket/shop/*.tar', file: 'secrets/shop/s3-bucket.age' }],
     });
     const intact = parseKitContents(sample.toString());
-    expect(['shop', 'shopping'].map((folder) => intact && findStorageFile(intact, `s3://bucket/${folder}/a.tar`))).toEqual(['secrets/shop/s3-bucket.age', null]);
+    expect(
+      ['shop', 'shopping'].map((folder) => intact && findStorageFile(intact, `s3://bucket/${folder}/a.tar`)),
+    ).toEqual(['secrets/shop/s3-bucket.age', null]);
     return fuzz(damaged(sample, JSON_MARKS), { rounds: 300 }, (bytes) => {
       const contents = parseKitContents(bytes.toString());
       if (contents === null) return;
       const runbook = { id: 'shop-rebuild', system: 'shop' };
-      for (const file of [findSecretFile(contents, runbook, 'key'), findStorageFile(contents, 's3://bucket/shop/a.tar')])
+      for (const file of [
+        findSecretFile(contents, runbook, 'key'),
+        findStorageFile(contents, 's3://bucket/shop/a.tar'),
+      ])
         expect(file ?? 'secrets/shop/none').toMatch(/^secrets\/[^./][^/]*\/[^./][^/]*$/u);
     });
   });
@@ -37,8 +50,23 @@ describe('a corrupt file of a kit', () => {
   it('verifies no share, and leaves a register that can be shown', () => {
     const [place, digest] = [{ key: 'snapshots', version: 1, generation: 1 }, 'ab'.repeat(32)];
     const enrolled = {
-      ...{ ...place, why: 'first', title: 'Kit', purpose: 'Kit', algorithm: 'age', scheme: 'ssss', threshold: 2, total: 3 },
-      ...{ diffusion: true, commitment: { v: 1, salt: digest, digest }, secret_bytes: null, fingerprint: null, kms: null },
+      ...{
+        ...place,
+        why: 'first',
+        title: 'Kit',
+        purpose: 'Kit',
+        algorithm: 'age',
+        scheme: 'ssss',
+        threshold: 2,
+        total: 3,
+      },
+      ...{
+        diffusion: true,
+        commitment: { v: 1, salt: digest, digest },
+        secret_bytes: null,
+        fingerprint: null,
+        kms: null,
+      },
       ...{ witnesses: 0, periods: { share: '6mo', quorum: '1y' }, by: 'Ada' },
     };
     const commitment = { v: 1, scheme: 'ssss', x: 1, method: 'sha256', salt: digest, digest };
@@ -84,12 +112,15 @@ describe('a corrupt file of the user', () => {
   });
 
   it('gives remotes that can be written and read again, also if they refer to each other', () => {
-    const sample = Buffer.from('[a]\ntype = crypt\nremote = b:x\n[b]\ntype = union\nupstreams = a:y c:z\n[d]\ntype = local\n');
+    const sample = Buffer.from(
+      '[a]\ntype = crypt\nremote = b:x\n[b]\ntype = union\nupstreams = a:y c:z\n[d]\ntype = local\n',
+    );
     expect([...readRemotes('a', {}, sample.toString()).keys()]).toEqual(['a', 'b']);
     return fuzz(damaged(sample, ['[', ']', '=', ':', '\n', 'a:']), { rounds: 300 }, (bytes) => {
       const remotes = readRemotes('a', {}, bytes.toString());
       expect([...readRemotes('a', {}, formatRemotes(remotes)).keys()]).toEqual([...remotes.keys()]);
-      for (const name of Object.keys(remotesAsVariables(remotes).env)) expect(name).toMatch(/^RCLONE_CONFIG_BLACKSTARTKIT\d/u);
+      for (const name of Object.keys(remotesAsVariables(remotes).env))
+        expect(name).toMatch(/^RCLONE_CONFIG_BLACKSTARTKIT\d/u);
     });
   });
 });

@@ -12,6 +12,7 @@ import type { JournalReader } from '../../record/journal/journal.ts';
 import { readKitContents } from '../../runbooks/kit/kit-contents.ts';
 import {
   hasKitKey,
+  type KitPacked,
   PackedSources,
   readAdoption,
   readLastPacked,
@@ -60,9 +61,7 @@ function readPackedKit(folder: Folder, runbooks: readonly Runbook[], now: number
   const last = readLastPacked(folder.journal);
   if (last === null) return null;
   const { number, kept_at, lacks_key_shares, wall: made_at, seq } = last;
-  const sources = PackedSources.safeParse(
-    parseJson(readBlobText(folder.journal.blobs, last.sources.sha256) ?? ''),
-  ).data;
+  const sources = readSources(folder, last);
   const changes: KitChange[] =
     sources === undefined
       ? [{ kind: 'systems', text: 'the record of its contents is missing' }]
@@ -77,6 +76,30 @@ function readPackedKit(folder: Folder, runbooks: readonly Runbook[], now: number
     ...{ number, made_at, folder: last.folder, kept_at, lacks_key_shares, changes },
     summary: `Kit ${number} was packed ${formatAgo(made_at, now)}, on ${made_at.slice(0, 10)}. ${state}`,
   };
+}
+
+const readSources = ({ journal }: Folder, { sources }: KitPacked): PackedSources | undefined =>
+  PackedSources.safeParse(parseJson(readBlobText(journal.blobs, sources.sha256) ?? '')).data;
+
+/**
+ * Returns a function that tells whether a kit has a secret, and can be opened without this laptop.
+ * @param usableKeys The escrowed keys that have enough shares left.
+ */
+export function readSecretsInKits(
+  folder: Folder,
+  usableKeys: readonly string[],
+): (system: string, secret: string) => boolean {
+  const { journal, dataDir } = folder;
+  const last = readLastPacked(journal);
+  const sources = last && readSources(folder, last);
+  const isCurrent =
+    last !== null &&
+    sources != null &&
+    !listSecretChanges(folder, sources, last.seq).some(({ kind }) => kind === 'credentials');
+  const packed = isCurrent && usableKeys.includes(sources.key ?? '') ? sources.secrets : [];
+  const opener = readAdoption(journal, activeKitName(dataDir) ?? '')?.opened_by?.key ?? '';
+  const imported = usableKeys.includes(opener) ? (readKitContents(kitRoot(dataDir))?.secrets ?? []) : [];
+  return (system, secret) => [...packed, ...imported].some((one) => one.system === system && one.name === secret);
 }
 
 function describe(kind: KitChange['kind'], names: readonly string[], text: (names: string) => string): KitChange[] {

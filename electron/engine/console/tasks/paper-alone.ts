@@ -14,6 +14,8 @@ import { readEscrowedKeys } from '../../system/status/read-escrowed-keys.ts';
 import { listRecoveryNeeds } from '../../system/status/recovery-needs.ts';
 import { fillRunbook } from '../../system/status/filled-runbook.ts';
 import { readMountTable } from '../../base/files/mount-table.ts';
+import { hasEnoughShares } from '../../system/status/escrow-facts.ts';
+import { readSecretsInKits } from '../data-folder/kit-status.ts';
 
 type Folder = Pick<DataFolderReader, 'dataDir' | 'journal' | 'library' | 'credentials'>;
 
@@ -31,6 +33,10 @@ export function viewPaperAlone({ dataDir, journal, library, credentials }: Folde
       marks.findLast(({ runbook, check }) => `${runbook}/${check}` === backup.id)?.fault === 'wrong-key' ||
       escrowed.map(({ judge }) => judge(backup)).some(({ isOnLaptop, isOutdated }) => isOnLaptop && isOutdated),
     keptOf: readWhereabouts(journal),
+    isInKit: readSecretsInKits(
+      { journal, dataDir },
+      escrowed.filter(hasEnoughShares).map(({ key }) => key),
+    ),
   });
   return judgePaperAlone({ systems, keys: escrowed.flatMap(({ paper }) => paper ?? []) });
 }

@@ -14,6 +14,7 @@ import { readTextFile } from '../../base/files/read-text-file.ts';
 import { attempt, parseJson } from '../../base/platform/attempt.ts';
 import { parseVerifier } from '../../base/signed-note/note.ts';
 import type { ShareInput } from '../../escrow/quorum/quorum.ts';
+import { defineBackupSet } from '../../escrow/register/backup-sets.ts';
 import { inspectNetwork } from '../../escrow/register/network.ts';
 import { obtainVerifiedKey } from '../../escrow/register/verify.ts';
 import { joinPages } from '../../escrow/sheet/join-pages.ts';
@@ -34,6 +35,7 @@ import {
   saveSnapshotRecipient,
   snapshotRecipient,
 } from '../../system/snapshot/key.ts';
+import { writeKeySample } from '../../system/refresh/snapshot-key.ts';
 import { saltPath, snapshotsFolder } from '../../system/snapshot/paths.ts';
 import { adoptKit } from '../data-folder/adopt-kit.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
@@ -126,6 +128,7 @@ export async function openKit(folder: DataFolder, { by, brought }: OpenRequest):
     const identity = await findIdentity(key, recipient).finally(() => key.fill(0));
     if (identity === null) throw wrongKey(brought, recipient);
     await keepKeys(folder, { identity, recipient, stored, by });
+    if (opener !== null && snapshotRecipient(dataDir) === recipient) await addKeySample(folder, opener.key, by);
     journal.append({ type: KIT_OPENED, run: null, actor: 'engine', data: { number, recipient, by } });
     return {
       ...{ number, systems: contents.systems.map(({ system }) => system), bad_shares: badShares },
@@ -135,6 +138,12 @@ export async function openKit(folder: DataFolder, { by, brought }: OpenRequest):
     if (brought !== null)
       for (const bytes of 'whole' in brought ? [brought.whole] : brought.shares.map((one) => one.bytes)) bytes.fill(0);
   }
+}
+
+/** The other laptop's sample is not in the kit, and without one the shares could never be fully verified here. */
+async function addKeySample({ dataDir, escrow: { host } }: DataFolder, key: string, by: string): Promise<void> {
+  if (host.registerState().keys.get(key)?.sets.size === 0)
+    defineBackupSet(host, key, { samples: await writeKeySample(dataDir) }, by);
 }
 
 function wrongKey(brought: OpenRequest['brought'], recipient: string): EngineError {

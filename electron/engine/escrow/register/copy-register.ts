@@ -126,7 +126,8 @@ export function planRegisterCopy(
     if ('key' in data && !ids.has(data.key)) ids.set(data.key, chooseId(register, data.key, facts));
   const own = new Set(listFacts(register).map(toText));
   const copied = new Map(
-    history.filter(({ type }) => type === 'escrow.copied')
+    history
+      .filter(({ type }) => type === 'escrow.copied')
       .map(({ data }) => CopiedFact.parse(data))
       .map((fact) => [subjectOf(fact), toText(fact)]),
   );

@@ -26,7 +26,8 @@ export const KitContents = z.object({
 });
 export type KitContents = z.infer<typeof KitContents>;
 
-export const parseKitContents = (text: string): KitContents | null => KitContents.safeParse(parseJson(text)).data ?? null;
+export const parseKitContents = (text: string): KitContents | null =>
+  KitContents.safeParse(parseJson(text)).data ?? null;
 
 /** Returns null for a kit without a valid index. Earlier releases wrote none, and a user's file may have its name. */
 export function readKitContents(kit: string): KitContents | null {

@@ -13,7 +13,7 @@ import { fillRunbook } from './filled-runbook.ts';
 import { findSinglePoints } from './find-single-points.ts';
 import { type NightlyRehearsal, readMissedRehearsals, readNightlyRehearsals } from './rehearsals.ts';
 import type { KitStatus } from '../../../contract/kit.ts';
-import { readImportedKit, readKitStatus } from '../../console/data-folder/kit-status.ts';
+import { readImportedKit, readKitStatus, readSecretsInKits } from '../../console/data-folder/kit-status.ts';
 
 export interface SnapshotFacts {
   latest: string | null;
@@ -56,6 +56,10 @@ export function readLaptopFacts(
     escrowed: escrowed.filter(hasEnoughShares),
     isInKeychain: (name: string) => credentials.some((one) => one.name === name),
     keptOf: readWhereabouts(journal),
+    isInKit: readSecretsInKits(
+      { journal, dataDir },
+      escrowed.filter(hasEnoughShares).map(({ key }) => key),
+    ),
   };
   return {
     kitKey: judgeKitKey(escrowed, kit),

@@ -41,9 +41,13 @@ export interface KnownWays {
   /** True if the key on this laptop may no longer decrypt the backup. */
   isLaptopKeyInDoubt?(backup: LocatedBackup): boolean;
   keptOf(system: string, secret: string): Keeper[];
+  /** True if a recovery kit that key shares open has the secret. */
+  isInKit?(system: string, secret: string): boolean;
 }
 
 export const THIS_LAPTOP: NeedSource = { kind: 'laptop', name: 'this laptop' };
+
+const RECOVERY_KIT: NeedSource = { kind: 'place', name: 'the recovery kit' };
 
 export function listRecoveryNeeds(runbooks: readonly FilledRunbook[], known: KnownWays): SystemNeeds[] {
   return [...Map.groupBy(runbooks, ({ runbook }) => runbook.front.system)].map(([system, own]) => {
@@ -63,12 +67,15 @@ function needsOf({ runbook, fill, pathOf }: FilledRunbook, own: readonly FilledR
       const kept = known.keptOf(runbook.front.system, secret);
       const backups = own.flatMap((filled) => backupsDecryptedBy(filled, secret));
       const isInDoubt = backups.some((backup) => known.isLaptopKeyInDoubt?.(backup));
-      const found = sources
-        .flatMap((source) => waysOfSource(source, known, (file) => pathOf(fill(file))))
-        .map((way) => (way === THIS_LAPTOP && isInDoubt ? { ...way, isOutdated: true } : way));
+      // A kit has the value that this laptop uses.
+      const copies = known.isInKit?.(runbook.front.system, secret) === true ? [THIS_LAPTOP, RECOVERY_KIT] : [];
+      const ofSources = sources.flatMap((source) => waysOfSource(source, known, (file) => pathOf(fill(file))));
+      const found = [...new Set([...ofSources, ...copies])].map((way) =>
+        (way === THIS_LAPTOP || way === RECOVERY_KIT) && isInDoubt ? { ...way, isOutdated: true } : way,
+      );
       const all: NeedSource[] = [...found, ...waysOfEscrow(sources, backups, known.escrowed), ...kept];
       const current = all.filter(({ isOutdated }) => isOutdated !== true);
-      const isAsked = kept.length > 0 || !current.some(({ kind }) => kind === 'paper');
+      const isAsked = kept.length > 0 || !current.some((way) => way.kind === 'paper' || way === RECOVERY_KIT);
       return {
         secret,
         what: secret === SNAPSHOT_KEY ? 'the snapshot key' : `secret ${secret}`,
