@@ -60,11 +60,4 @@ it('rebuilds a Compose system on an empty host', { timeout: FIRST_START_MS }, as
     systems: [{ system: 'shop', snapshots: 2, secrets: 1 }],
   });
   expect(existsSync(join(kit, 'recovery-plan.html'))).toBe(true);
-  console.log(
-    setUp.stdout,
-    proved.stdout,
-    (await second.run('status')).stdout,
-    (await second.run('kit', 'pack', kit, '--no-program')).stdout,
-    (await second.run('keys', 'status')).stdout,
-  );
 });
