@@ -96,7 +96,7 @@ export function readSecretsInKits(
     last !== null &&
     sources != null &&
     !listSecretChanges(folder, sources, last.seq).some(({ kind }) => kind === 'credentials');
-  const packed = isCurrent && usableKeys.includes(sources.key ?? '') ? sources.secrets : [];
+  const packed = isCurrent && usableKeys.includes(last.key ?? '') ? last.secrets : [];
   const opener = readAdoption(journal, activeKitName(dataDir) ?? '')?.opened_by?.key ?? '';
   const imported = usableKeys.includes(opener) ? (readKitContents(kitRoot(dataDir))?.secrets ?? []) : [];
   return (system, secret) => [...packed, ...imported].some((one) => one.system === system && one.name === secret);

@@ -151,8 +151,6 @@ async function gather(
         snapshot: snapshotsOf(one.system).at(-1)?.id ?? null,
         files: listSourceFiles(groups, one.system),
       })),
-      secrets: carried.secrets.map(({ system, name }) => ({ system, name })),
-      key: opener.key?.key ?? null,
       secret_files: [...secrets.sourceFiles].map((path) => toSourceFile(path, null)),
       credentials: [...secrets.credentials],
     },

@@ -26,9 +26,6 @@ export const PackedSources = z.object({
       files: z.array(SourceFile),
     }),
   ),
-  secrets: z.array(z.object({ system: z.string(), name: z.string() })),
-  /** The id of the escrowed key that opens the kit. */
-  key: z.string().nullable(),
   secret_files: z.array(SourceFile),
   credentials: z.array(z.string()),
 });
