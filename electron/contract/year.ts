@@ -9,7 +9,7 @@ export type TestKind = z.infer<typeof TestKind>;
 export const RecordedTest = z.object({
   kind: TestKind,
   system: z.string(),
-  /** For a scenario-based tabletop, the systems that it covered. `system` then lists all of them. */
+  /** The systems that a scenario covered, or that share a backup. `system` then lists all of them. */
   systems: z.array(z.string()).optional(),
   /** The backup, runbook or key that was tested. Only a later test of the same subject resolves a failure. */
   subject: z.string(),

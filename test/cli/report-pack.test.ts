@@ -97,7 +97,7 @@ test('the index says what the pack lacks', () => {
   expect(pack.absent).toEqual([
     'Tabletop exercises: none are recorded in this period.',
     'Key ceremonies and verifications: none are recorded in this period.',
-    '1 report is signed only by the device key, and by no person.',
+    '1 run report lacks personal signatures. Like the test reports, each is signed only by the device key.',
     '1 test of a built-in example is not included.',
   ]);
   for (const text of pack.absent) expect(textOf(files.get('index.html'))).toContain(text);

@@ -47,6 +47,16 @@ test('a rehearsal of an emulation or a draft closes no gap, also after the runbo
   ]);
 });
 
+test('the test of a backup counts for every system that shares it', async () => {
+  const { run, year, archive } = place();
+  archive();
+  for (const name of ['blog', 'shop'])
+    expect((await run('prove', 'site.tgz', '--save', '--name', name, '--full-size', '1MB')).status).toBe(0);
+  const { systems, gaps } = await year();
+  expect(systems).toEqual(['blog', 'shop']);
+  expect(gaps.filter(({ kind }) => kind === 'restore')).toEqual([]);
+});
+
 test('proofs stand under each requirement, a failure stays a gap, and an example does not count', async () => {
   const { run, write, year, archive } = place();
   expect((await year()).gaps).toHaveLength(3);

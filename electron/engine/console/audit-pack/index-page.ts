@@ -60,8 +60,8 @@ export function listAbsent({ summary, documents, evidence, grouping }: PackIndex
     ...counted(withoutReport, 'entry has', 'entries have').map(
       (subject) => `${subject} no report. The lists give each reason.`,
     ),
-    ...counted(unsigned, 'report is', 'reports are').map(
-      (subject) => `${subject} signed only by the device key, and by no person.`,
+    ...counted(unsigned, 'run report lacks', 'run reports lack').map(
+      (subject) => `${subject} personal signatures. Like the test reports, each is signed only by the device key.`,
     ),
     ...counted(examples, 'test of a built-in example is', 'tests of built-in examples are').map(
       (subject) => `${subject} not included.`,

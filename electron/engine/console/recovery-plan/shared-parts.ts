@@ -54,7 +54,8 @@ export function describeRecoveryTime(row: SystemRow | undefined): string {
 }
 
 export function describeDataLoss(row: SystemRow | undefined): string {
-  if (row?.lost_s == null) return 'Unknown: no verified backup';
+  if (row?.lost_s == null)
+    return row?.prerequisites.backups.state === 'ok' ? 'Not measured' : 'Unknown: no verified backup';
   const verdict = row.rpo_s === null ? '' : row.lost_s > row.rpo_s ? ' Exceeds the RPO.' : ' Within the RPO.';
   return `${roundedDuration(row.lost_s)}.${verdict}`;
 }

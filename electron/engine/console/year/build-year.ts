@@ -37,7 +37,7 @@ export function buildYear(
           !passed.some((test) => test.kind === kind && (systems.length === 0 || systemsOf(test).includes(system))),
       )
       .map((system) => {
-        const wasRead = tests.some((test) => test.kind === kind && test.system === system && isRead(test));
+        const wasRead = tests.some((test) => test.kind === kind && systemsOf(test).includes(system) && isRead(test));
         return { kind, system, text: `No ${TEST_NAMES[kind]} passed.${wasRead ? ' The backup was only read.' : ''}` };
       }),
   );
@@ -89,9 +89,9 @@ function missedDrills(runbook: Runbook, passed: readonly RecordedTest[], { from,
     // As in the exercise schedule, a rehearsal also counts as a restore test.
     const held = passed.filter(
       (test) =>
-        (test.kind === 'restore' && kind === 'restore' && test.system === front.system) ||
+        (test.kind === 'restore' && kind === 'restore' && systemsOf(test).includes(front.system)) ||
         (test.subject === front.id && (test.kind === 'exercise') === (kind === 'exercise')) ||
-        isHeldByScenario(runbook, drill, test.systems),
+        (test.kind === 'exercise' && isHeldByScenario(runbook, drill, test.systems)),
     );
     const days = [from, ...held.map(dayOf)];
     const spans = days.flatMap((day, index) => {

@@ -31,4 +31,4 @@ export const TEST_NAMES: Readonly<Record<TestKind, string>> = {
 export const NO_CLAIM =
   'This report lists the tests recorded on one laptop. It is not a statement of compliance. Your auditor determines which requirements apply and whether the tests are sufficient.';
 export const EDITIONS =
-  'DORA: Regulation (EU) 2022/2554. NIS2: Directive (EU) 2022/2555; "Annex" refers to Regulation (EU) 2024/2690, which applies only to certain digital providers. ISO/IEC 27001:2022. SOC 2: Trust Services Criteria.';
+  'DORA: Regulation (EU) 2022/2554. NIS2: Directive (EU) 2022/2555; "Annex" refers to Regulation (EU) 2024/2690, which applies only to certain digital providers. ISO/IEC 27001:2022. SOC 2: Trust Services Criteria. The mapping is model-generated.';

@@ -63,14 +63,17 @@ export function listRestoreTests(sources: YearSources): RecordedTest[] {
     seq,
   }));
   // The first restore test of a backup predates its runbook.
-  const runbookOf = new Map(starts.flatMap(({ at, runbook }) => (runbook === null ? [] : [[at, runbook] as const])));
+  const uses = starts.flatMap(({ at, runbook }) => (runbook === null ? [] : [{ at, runbook }]));
   const patternOf = new Map<string, string>();
   for (const one of checks) {
     const pattern = proofs.get(factsOf(one.evidence).proof ?? '')?.backup.pattern;
     if (pattern === undefined) continue;
-    runbookOf.set(pattern, one.runbook);
+    uses.push({ at: pattern, runbook: one.runbook });
     patternOf.set(keyOf(one), pattern);
   }
+  const runbooksOf = new Map(
+    [...Map.groupBy(uses, ({ at }) => at)].map(([at, same]) => [at, [...new Set(same.map(({ runbook }) => runbook))]]),
+  );
   const repeated = findRepeated(starts);
   const aboutCheck = (name: CheckName) =>
     ({
@@ -97,7 +100,7 @@ export function listRestoreTests(sources: YearSources): RecordedTest[] {
     reference: `entry ${seq}`,
     not_counted: null,
   }));
-  const proven = starts.map((one) => ofProof(one, runbookOf.get(one.at), repeated.has(one), sources));
+  const proven = starts.map((one) => ofProof(one, runbooksOf.get(one.at) ?? [], repeated.has(one), sources));
   return [...proven, ...checked, ...untested];
 }
 
@@ -115,16 +118,20 @@ function aboutNight(
   };
 }
 
+/** @param runbooks Several systems can share a backup, and its test counts for each of them. */
 function ofProof(
   { id, name, copy, at, by, wall, proof }: Started,
-  runbook: string | undefined,
+  runbooks: readonly string[],
   isRepeated: boolean,
   sources: YearSources,
 ): RecordedTest {
   const chosenBy = proof?.choice.by ?? 'newest';
+  const systems = [...new Set(runbooks.flatMap((runbook) => systemOf(sources, runbook) ?? []))].sort();
+  const isExample = systems.length === 0 && runbooks.some((runbook) => sources.exampleIds.has(runbook));
   return {
     kind: 'restore',
-    system: systemOf(sources, runbook) ?? name,
+    system: systems.join(', ') || name,
+    ...(systems.length > 1 ? { systems } : {}),
     subject: chosenBy === 'newest' ? at : `${at} ${copy}`,
     title: `${isRead(proof?.evidence) ? 'Read' : 'Restore'} of ${copy}${chosenBy === 'auditor' ? ', selected by the auditor' : ''}`,
     at: wall,
@@ -134,7 +141,7 @@ function ofProof(
     reference: `restore test ${id}`,
     restore_test: id,
     ...(isRepeated ? { not_counted: 'repeated' } : {}),
-    ...(isOfManual(at) || sources.exampleIds.has(runbook ?? '') ? { not_counted: 'example' } : {}),
+    ...(isOfManual(at) || isExample ? { not_counted: 'example' } : {}),
   };
 }
 

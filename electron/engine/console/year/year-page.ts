@@ -27,6 +27,9 @@ const MOST_GAPS = 7;
 const MOST_MONTHS = 13;
 
 /** Replaces system ids, which may be a list, with the names that the window shows. */
+const ABOUT_DRAFTS =
+  'A draft runbook is one that its owner has not finished. Rehearsing it does not count as testing the recovery plan.';
+
 export function nameSystems({ systems }: YearReport, ids: string): string {
   return ids
     .split(', ')
@@ -83,6 +86,7 @@ export function yearPaper(year: YearReport): Paper {
       'Not counted',
       year.tests.filter((test) => !isCounted(test)),
     ),
+    ...(year.tests.some(({ not_counted }) => not_counted === 'draft runbook') ? [h('p.quiet', ABOUT_DRAFTS)] : []),
   ];
   return { title, body, appendix, css: CSS, signers: SIGN_BY_HAND };
 }
