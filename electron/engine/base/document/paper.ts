@@ -73,6 +73,9 @@ function sealText({ checkpoint, fingerprint }: DeviceSeal): Element[] {
   return [
     ...(checkpoint === null ? [] : [line('Audit log checkpoint', `${checkpoint.size} ${checkpoint.words}`)]),
     line('Device key fingerprint', fingerprint),
-    h('p.quiet', 'Verify the HTML file with the verifier page or “blackstart report verify”. Get the fingerprint separately.'),
+    h(
+      'p.quiet',
+      'Verify the HTML file with the verifier page or “blackstart report verify”. Get the fingerprint separately.',
+    ),
   ];
 }
