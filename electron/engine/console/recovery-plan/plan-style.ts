@@ -13,6 +13,7 @@ const PLAN_CSS = `
 .step{margin:.7rem 0;padding-left:1.3rem;break-inside:avoid} .step h5{font-size:12.5px;margin:0 0 .15rem -1.3rem;white-space:pre-wrap;overflow-wrap:anywhere;break-after:avoid} .where{font-weight:400}
 .tick{display:inline-block;width:11px;height:11px;margin-right:calc(1.3rem - 11px);border:1.5px solid var(--t1);vertical-align:-1px}
 .step pre{background:none;border:1px solid var(--t2);border-radius:0;padding:3px 6px;margin:3px 0;break-inside:avoid} .step pre.advice{border-color:transparent;font-style:italic}
+.plan .step+h3.procedure{break-before:page} .step .set{border:1px dashed var(--t2);padding:3px 6px;margin:3px 0}
 .space{background:#b4b4b4;clip-path:inset(2px 1px)} .prose :is(h1,h2,h3,h4,h5,h6){font-size:inherit;margin:.4rem 0 .1rem;border:0} .prose :is(ul,ol){margin:.2rem 0;padding-left:1.2rem}
 @media screen{.plan .system{margin-top:3.5rem}}
 `;

@@ -12,6 +12,8 @@ const COMMAND_COLUMNS = 88;
 
 /** Instructions for restoring the backups with standard tools and the key in `KEY_FILE`. */
 export interface RestoreInstructions {
+  /** Names other instructions that take precedence over the sheet's own. */
+  preferred?: string;
   /** The backup location, or null if unknown. */
   place: string | null;
   /** Debian package names. */
@@ -66,7 +68,7 @@ export interface SheetContent {
 export const CODE_CAPTION = 'Same data as QR code';
 
 export function sheetContent(facts: SheetFacts, number: number, secret: SheetSecret): SheetContent {
-  const { organisation, people, printedAt } = facts;
+  const { organisation, people, printedAt, restore } = facts;
   const day = new Date(printedAt).toLocaleDateString('en-GB', { dateStyle: 'medium', timeZone: 'UTC' });
   const isShare = 'share' in secret;
   const tables = isShare ? shareTables(number, secret) : keyTables('K', secret.key);
@@ -79,7 +81,7 @@ export function sheetContent(facts: SheetFacts, number: number, secret: SheetSec
     top: organisation === null ? `Printed on ${day}` : `${organisation} · printed on ${day}`,
     number: label,
     title: `Recovery key sheet for ${custodian}`,
-    lead: leadOf(facts, secret),
+    lead: [...leadOf(facts, secret), ...(restore.preferred === undefined ? [] : [{ runs: [restore.preferred] }])],
     tables,
     sections: [
       {

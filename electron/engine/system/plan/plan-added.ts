@@ -217,7 +217,7 @@ function setFields(plan: SystemPlan, request: AddedSystemRequest, on: string): v
 
 function fillRebuild(plan: SystemPlan, { title, site }: Names, before: RebuildPlan, after: RebuildPlan): void {
   if (typeof plan.runbook !== 'string' || plan.replaces === null) {
-    const scenario = `The ${site} of ${title} is lost. The backups and this laptop are available.`;
+    const scenario = `The ${site} of ${title} is lost. Its backups are available.`;
     plan.runbook = {
       front: { title: `Rebuild ${title}`, scenario, pace: 'lines', draft: undefined },
       body: [formatStages(after.stages)],

@@ -91,7 +91,7 @@ function loadPostgres(restore: Restore, { input, form, isWholeServer }: Dump): v
     });
   const load =
     form === 'archive'
-      ? feed(input, on('pg_restore', '-e1', '--no-tablespaces', '-d', NEW_DATABASE))
+      ? feed(input, on('pg_restore', '--single-transaction', '--no-tablespaces', '-d', NEW_DATABASE))
       : feed(
           filtered(restore, input, postgresFilter(isWholeServer ? (opener.database ?? target) : null)),
           on('psql', '-Xq1', '-d', NEW_DATABASE, ...PSQL_LOAD),

@@ -115,7 +115,7 @@ function changeDns({ procedure, system: { works }, snapshot }: Rebuild): StockSt
 
 function releaseSteps(site: SiteSteps, where: string | null): StockStep[] {
   const caution =
-    'Do this only when users are on the new site. A job can send old mail, and a backup job or WAL archiving must first get a new location, or it writes into the old backups.';
+    'Do this only when users are on the new site. A job or worker may repeat work that the old site did after the backup, such as sending mail, so check its queue first. A backup job or WAL archiving must first get a new location, or it writes into the old backups.';
   return [
     ...site
       .releases()

@@ -44,7 +44,7 @@ function keyStep(threshold: number | null): StockStep {
   const isShared = threshold !== null && threshold > 1;
   const typed = 'When cat waits for input, type the key, which starts with AGE-SECRET-KEY. Press Enter, then Ctrl+D.';
   const advice = isShared
-    ? `Collect ${threshold} share sheets of the snapshot key. When ssss-combine prompts, type each share on one line: its number, a hyphen, then the digits of all its lines. Omit the spaces and the Check column.`
+    ? `Collect ${threshold} share sheets of the snapshot key. When ssss-combine prompts, type each share on one line: its number, a hyphen, then all its lines (0–9 and a–f). Omit the spaces and the Check column.`
     : threshold === null
       ? `The snapshot key had no share sheets when this plan was made. The kit cannot be opened without that key. ${typed}`
       : `Open the sealed copy of the snapshot key. ${typed}`;
