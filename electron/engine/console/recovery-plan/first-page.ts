@@ -39,7 +39,7 @@ function describeShares(facts: PlanFacts): string {
     }),
   );
   return used.length === 0
-    ? `${keys.length === 0 ? 'There are no key shares' : `No system is known to need those in section ${sectionNumber('keys')}`}. The section of each system says where its keys are.`
+    ? `${facts.keys.length === 0 ? 'There are no key shares' : `No system is known to need those in section ${sectionNumber('keys')}`}. The section of each system says where its keys are.`
     : `${named.join(' ')} Section ${sectionNumber('keys')} lists every share and its location.`;
 }
 
