@@ -43,6 +43,11 @@ export interface WritableKeychain extends Keychain {
   remove(service: string, account: string): Promise<KeychainChangeResult>;
 }
 
+export function partsOfCredential(name: string): [service: string, account: string] {
+  const at = name.indexOf('/');
+  return [name.slice(0, at), name.slice(at + 1)];
+}
+
 /** A locked keychain may show an unlock dialog that the user never sees. */
 const LIMIT_MS = 20_000;
 

@@ -4,12 +4,11 @@
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { SNAPSHOT_CREDENTIAL } from '../../../contract/snapshot.ts';
 import { kitRoot } from '../../base/files/kit-place.ts';
 import type { Keychain, KeychainResult, KitSecrets } from '../../base/secrets/keychain.ts';
 import { findSecretFile, findStorageFile, type KitContents, readKitContents } from '../../runbooks/kit/kit-contents.ts';
 import { KIT_PATHS } from '../../runbooks/kit/kit-layout.ts';
-import { decryptWithKey, findIdentity } from '../../system/snapshot/key.ts';
+import { decryptWithKey, findIdentity, readSnapshotCredential } from '../../system/snapshot/key.ts';
 import { createCredentials, type Credentials, type CredentialsOptions } from '../../record/credentials/credentials.ts';
 import type { DataFolderOptions } from './folder-options.ts';
 
@@ -30,8 +29,7 @@ function createKitSecrets(dataDir: string, store: Keychain): KitSecrets {
     return file === null || contents?.recipient == null ? { kind: 'absent' } : decrypt(file, contents.recipient);
   };
   const decrypt = async (file: string, recipient: string): Promise<KeychainResult> => {
-    const [service = '', account = ''] = SNAPSHOT_CREDENTIAL.split('/');
-    const stored = await store.read(service, account);
+    const stored = await readSnapshotCredential(store);
     if (stored.kind !== 'found') return stored.kind === 'locked' ? stored : { kind: 'locked', why: NOT_OPENED };
     try {
       if ((await findIdentity(stored.bytes, recipient)) === null) return { kind: 'locked', why: NOT_OPENED };

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
-import type { InstalledKit, KitKey, OpenedKit } from '../../../contract/kit.ts';
+import type { InstalledKit, OpenedKit } from '../../../contract/kit.ts';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
 import { SNAPSHOT_CREDENTIAL } from '../../../contract/snapshot.ts';
 import { capitalize, toSentence } from '../../../contract/wording.ts';
@@ -14,14 +14,13 @@ import { readTextFile } from '../../base/files/read-text-file.ts';
 import { attempt, parseJson } from '../../base/platform/attempt.ts';
 import { parseVerifier } from '../../base/signed-note/note.ts';
 import type { ShareInput } from '../../escrow/quorum/quorum.ts';
-import { defineBackupSet } from '../../escrow/register/backup-sets.ts';
 import { inspectNetwork } from '../../escrow/register/network.ts';
 import { obtainVerifiedKey } from '../../escrow/register/verify.ts';
 import { joinPages } from '../../escrow/sheet/join-pages.ts';
 import { trySheet } from '../../escrow/sheet/read-sheet.ts';
 import { keyFingerprint } from '../../record/journal/hash-to-words.ts';
 import { importPeople, PEOPLE_FILE, type PeopleImport } from '../../record/people/people-file.ts';
-import { readKitContents } from '../../runbooks/kit/kit-contents.ts';
+import { type KitContents, readKitContents } from '../../runbooks/kit/kit-contents.ts';
 import { KIT_OPENED, readAdoption } from '../../runbooks/kit/kit-events.ts';
 import { KIT_PATHS } from '../../runbooks/kit/kit-layout.ts';
 import { openKitManifest, readKitManifestNote } from '../../runbooks/kit/kit-manifest.ts';
@@ -32,14 +31,15 @@ import {
   decryptWithKey,
   findIdentity,
   identitiesIn,
+  readSnapshotCredential,
   saveSnapshotRecipient,
   snapshotRecipient,
 } from '../../system/snapshot/key.ts';
-import { writeKeySample } from '../../system/refresh/snapshot-key.ts';
 import { saltPath, snapshotsFolder } from '../../system/snapshot/paths.ts';
 import { adoptKit } from '../data-folder/adopt-kit.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { readDeviceVkey, readTrustedKeys } from '../data-folder/trusted-keys.ts';
+import { addKeySample, planKitTrials } from './kit/kit-trials.ts';
 import { SnapshotSecrets } from './kit/seal-secrets.ts';
 
 export interface UnknownSigner {
@@ -124,7 +124,12 @@ export async function openKit(folder: DataFolder, { by, brought }: OpenRequest):
     adoptKit(journal, dataDir);
     const stored = await readStoredKeys(folder);
     const opener = readAdoption(journal, activeKitName(dataDir) ?? '')?.opened_by ?? null;
-    const { key, badShares } = await obtainKitKey(folder, opener, { by, brought }, stored.identities);
+    const { key, badShares } = await obtainKitKey(
+      folder,
+      { ...contents, opened_by: opener },
+      { by, brought },
+      stored.identities,
+    );
     const identity = await findIdentity(key, recipient).finally(() => key.fill(0));
     if (identity === null) throw wrongKey(brought, recipient);
     await keepKeys(folder, { identity, recipient, stored, by });
@@ -138,12 +143,6 @@ export async function openKit(folder: DataFolder, { by, brought }: OpenRequest):
     if (brought !== null)
       for (const bytes of 'whole' in brought ? [brought.whole] : brought.shares.map((one) => one.bytes)) bytes.fill(0);
   }
-}
-
-/** The other laptop's sample is not in the kit, and without one the shares could never be fully verified here. */
-async function addKeySample({ dataDir, escrow: { host } }: DataFolder, key: string, by: string): Promise<void> {
-  if (host.registerState().keys.get(key)?.sets.size === 0)
-    defineBackupSet(host, key, { samples: await writeKeySample(dataDir) }, by);
 }
 
 function wrongKey(brought: OpenRequest['brought'], recipient: string): EngineError {
@@ -164,8 +163,7 @@ interface StoredKeys {
 
 /** A locked store may hold this laptop's own key, which a write would destroy. */
 async function readStoredKeys({ credentials, dataDir }: DataFolder): Promise<StoredKeys> {
-  const [service = '', account = ''] = SNAPSHOT_CREDENTIAL.split('/');
-  const answer = await credentials.read(service, account);
+  const answer = await readSnapshotCredential(credentials);
   if (answer.kind === 'locked' || (answer.kind === 'absent-or-locked' && snapshotRecipient(dataDir) !== null))
     throw new EngineError('waiting', 'The credential store is locked, so the key of the kit cannot be stored.', {
       hint: 'Unlock the keyring, or provide the passphrase of the credential file. Then open the kit again.',
@@ -181,11 +179,12 @@ async function readStoredKeys({ credentials, dataDir }: DataFolder): Promise<Sto
 }
 
 async function obtainKitKey(
-  { escrow: { host } }: DataFolder,
-  opener: KitKey | null,
+  folder: DataFolder,
+  contents: KitContents,
   { by, brought }: OpenRequest,
   stored: readonly string[],
 ): Promise<{ key: Uint8Array; badShares: string[] }> {
+  const [{ host }, opener] = [folder.escrow, contents.opened_by];
   if (brought === null) return { key: Buffer.from(stored.join('\n')), badShares: [] };
   if ('whole' in brought) return { key: trySheet(brought.whole)?.key ?? brought.whole, badShares: [] };
   const shares = joinPages(brought.shares);
@@ -195,10 +194,11 @@ async function obtainKitKey(
     throw new EngineError('refused', 'The key of this kit had no key shares when the kit was packed.', {
       hint: 'Get a newer kit. If shares were printed later, combine them with "blackstart keys combine", and use --secret-file.',
     });
+  const trials = await planKitTrials(folder, contents, opener.key);
   const network = inspectNetwork(host.clock.now());
   const { key, record } = await obtainVerifiedKey(
     host,
-    { key: opener.key, brought: { shares }, trials: [], purpose: 'transfer', operator: by, network },
+    { key: opener.key, brought: { shares }, trials, purpose: 'transfer', operator: by, network },
     { secret: SNAPSHOT_CREDENTIAL, for: 'opening the recovery kit' },
     false,
   );

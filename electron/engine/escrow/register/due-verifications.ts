@@ -54,12 +54,12 @@ export function compareByDueTime(a: DueVerification, b: DueVerification): number
 /** Returns null if the share has no commitment, is lost, or its custodian has left. */
 export function shareDueDate(register: EscrowRegisterState, version: KeyVersion, share: RegisteredShare): Date | null {
   const generation = currentGeneration(version);
-  const { enrolled, enrolledAt } = generation;
+  const { enrolled, enrolledAt, copiedAt } = generation;
   if (!hasCommitment(generation, share) || share.destroyed !== null || isCustodianRevoked(register, share)) return null;
   if (share.lostAt !== undefined) return null;
   if (share.last !== null && share.last.result !== 'match') return new Date(share.last.at);
   if (isUnchecked(version)) return firstCheckDue(version).at;
-  return addPeriod(new Date(share.last?.at ?? enrolledAt), enrolled.periods.share);
+  return addPeriod(new Date(share.last?.at ?? copiedAt ?? enrolledAt), enrolled.periods.share);
 }
 
 export function isCustodianRevoked(register: EscrowRegisterState, { custody }: RegisteredShare): boolean {
@@ -68,12 +68,13 @@ export function isCustodianRevoked(register: EscrowRegisterState, { custody }: R
 
 /** The regular intervals do not start until the enrollment has been verified. */
 function firstCheckDue(version: KeyVersion): Item {
+  const { enrolledAt, copiedAt } = currentGeneration(version);
   return {
     version: version.version,
     x: null,
     level: 'L4',
     what: `Version ${version.version}: decrypt a backup to verify the enrolled shares for the first time`,
-    at: addDays(currentGeneration(version).enrolledAt, GRACE_DAYS),
+    at: addDays(copiedAt ?? enrolledAt, GRACE_DAYS),
   };
 }
 
@@ -96,14 +97,14 @@ function sharesDue(register: EscrowRegisterState, version: KeyVersion): Item[] {
 }
 
 function quorumDue(version: KeyVersion): Item[] {
-  const { enrolled, enrolledAt } = currentGeneration(version);
+  const { enrolled, enrolledAt, copiedAt } = currentGeneration(version);
   if (enrolled.commitment === null) return []; // A KMS-wrapped key has no commitment to compare with.
   if (isWholeKeyFormat(enrolled.scheme)) return []; // An unsplit key is already covered by the more frequent share check.
   const failed = version.quorumFailedAt !== null && version.quorumFailedAt > (version.quorumAt ?? '');
   const at =
     failed && version.quorumFailedAt !== null
       ? new Date(version.quorumFailedAt)
-      : nextDueDate(version.quorumAt ?? enrolledAt, version, enrolled.periods.quorum);
+      : nextDueDate(version.quorumAt ?? copiedAt ?? enrolledAt, version, enrolled.periods.quorum);
   return [
     {
       version: version.version,
@@ -116,7 +117,7 @@ function quorumDue(version: KeyVersion): Item[] {
 }
 
 function backupsDue(key: RegisteredKey, version: KeyVersion): Item[] {
-  const { enrolled } = currentGeneration(version);
+  const { enrolled, copiedAt } = currentGeneration(version);
   if (enrolled.commitment === null) return [];
   const isCurrent = currentVersion(key).version === version.version;
   if (!isCurrent && version.openedAt === null) return []; // This version was replaced before any backup used it.
@@ -128,7 +129,7 @@ function backupsDue(key: RegisteredKey, version: KeyVersion): Item[] {
     at,
   });
   if (version.openedAt === null)
-    return [item('decrypt a backup for the first time', addDays(version.since, GRACE_DAYS))];
+    return [item('decrypt a backup for the first time', addDays(copiedAt ?? version.since, GRACE_DAYS))];
   const why = reasonOf(version, version.openedAt);
   const due = item(
     `decrypt the oldest and latest backups${why}`,

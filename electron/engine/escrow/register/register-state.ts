@@ -50,6 +50,8 @@ export interface ShareGeneration {
   /** When the key reconstructed from this generation last decrypted a backup. */
   provenAt?: string;
   enrolledAt: string;
+  /** When it came from a kit. Earlier verifications are unknown here, so nothing is due before this. */
+  copiedAt?: string;
   supersededAt: string | null;
   enrolled: z.infer<typeof KeyEnrolledEvent>;
   shares: Map<number, RegisteredShare>;
@@ -381,7 +383,8 @@ function takeCopied(register: EscrowRegisterState, fact: CopiedFact, event: Jour
   const owner = version();
   const found = owner?.generations.find(({ generation }) => 'generation' in data && generation === data.generation);
   if (owner === null || found === undefined) return;
-  if (fact.type === 'escrow.enrolled') [owner.quorumAt, found.shownToBe] = [quorumAt, fact.shown_to_be];
+  if (fact.type === 'escrow.enrolled')
+    [owner.quorumAt, found.shownToBe, found.copiedAt] = [quorumAt, fact.shown_to_be, event.wall];
   for (const share of found.shares.values()) {
     const isNew = fact.type === 'escrow.shares' && fact.data.shares.some(({ commitment }) => commitment.x === share.x);
     if (isNew || fact.type === 'escrow.enrolled') share.last = null;

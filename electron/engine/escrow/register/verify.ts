@@ -80,7 +80,7 @@ export async function obtainVerifiedKey(
   const known = knownCommitments(enrolledKey, set.scheme);
   const { verdict, key } = await obtainKey(
     set,
-    questionFor(version, toShareCommitments(known, version), []),
+    questionFor(version, toShareCommitments(known, version), request.trials),
     {},
     { nodePath: host.nodePath },
   );
@@ -90,7 +90,7 @@ export async function obtainVerifiedKey(
       known,
       inputs: request.brought.shares,
       verdict,
-      proofs: [],
+      proofs: proofsOf(request.trials, verdict),
     });
     const used = findings.quorum?.used ?? [];
     const given = key !== null && !(strict && !sharesHold(findings.shares));

@@ -29,6 +29,7 @@ import {
   type Keyring,
   type KeyringState,
   type KitSecrets,
+  partsOfCredential,
   type WritableKeychain,
 } from '../../base/secrets/keychain.ts';
 import { type AskPassphrase, openCredentialFile, type CredentialFile } from './credential-file.ts';
@@ -118,7 +119,7 @@ export class Credentials implements Keychain {
     try {
       validateCredential(name, bytes);
       const to = place ?? (await this.#placeToWrite());
-      const [service, account] = partsOf(name);
+      const [service, account] = partsOfCredential(name);
       await this.#change({ name, action: 'set', place: to }, actor, async () =>
         this.#at(to).write(service, account, bytes),
       );
@@ -133,7 +134,7 @@ export class Credentials implements Keychain {
    * @throws EngineError `not-found` if no store has it, or `waiting` if a store is locked
    */
   async remove(name: string, actor: string): Promise<void> {
-    const [service, account] = partsOf(name);
+    const [service, account] = partsOfCredential(name);
     let removed = 0;
     for (const place of this.#order()) {
       // Skip a store that does not have the credential, so it does not matter whether that store is locked.
@@ -248,11 +249,6 @@ function validateCredential(name: string, bytes: Uint8Array): void {
       `The credential is only ${bytes.length} bytes long. At least ${MIN_SECRET_BYTES} bytes are required to mask it in tool output.`,
       { hint: 'Check that you entered the correct value.' },
     );
-}
-
-function partsOf(name: string): [service: string, account: string] {
-  const at = name.indexOf('/');
-  return [name.slice(0, at), name.slice(at + 1)];
 }
 
 function selectStore(setting: CredentialStoreSetting, keyring: KeyringState): Pick<CredentialsView, 'place' | 'why'> {

@@ -4,6 +4,7 @@ import { NO_HINT, SNAPSHOT_CREDENTIAL, SNAPSHOT_KEY, type Snapshot } from '../..
 import type { MasterKey } from '../../../contract/system.ts';
 import { iso } from '../../../contract/wording.ts';
 import type { ProbeContext } from '../../proof/readiness/probe.ts';
+import { readSnapshotCredential } from '../snapshot/key.ts';
 import type { CheckNotes } from './check-notes.ts';
 import { type Finding, notChecked, summarize } from './finding.ts';
 
@@ -38,8 +39,7 @@ export async function judgeLockedKeys(
   { keychain }: Pick<ProbeContext, 'keychain'>,
 ): Promise<Finding> {
   const evidence = { missing_secret: SNAPSHOT_KEY };
-  const [service = '', account = ''] = SNAPSHOT_CREDENTIAL.split('/');
-  const stored = await keychain?.read(service, account);
+  const stored = keychain && (await readSnapshotCredential(keychain));
   if (stored?.kind === 'found') stored.bytes.fill(0);
   // An earlier result says nothing about a key that may be lost.
   if (stored?.kind === 'absent')

@@ -6,20 +6,20 @@ import {
   encryptTo,
   findIdentity,
   generateSnapshotKey,
+  readSnapshotCredential,
   recipientOfKey,
   saveSnapshotRecipient,
   snapshotRecipient,
 } from '../snapshot/key.ts';
 import { tarOfFiles } from '../../backup/restore/write-tar.ts';
-import { withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
-import { keySamplePath } from '../snapshot/paths.ts';
+import { createPrivateFolder, withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
+import { keySamplePath, snapshotsFolder } from '../snapshot/paths.ts';
 
 type Folder = Pick<DataFolder, 'dataDir' | 'credentials'>;
 
 /** Returns null if the credential store does not have the key, or is locked. */
 export async function readSnapshotKey({ credentials }: Folder): Promise<Uint8Array | null> {
-  const [service = '', account = ''] = SNAPSHOT_CREDENTIAL.split('/');
-  const answer = await credentials.read(service, account);
+  const answer = await readSnapshotCredential(credentials);
   return answer.kind === 'found' ? answer.bytes : null;
 }
 
@@ -63,10 +63,13 @@ export async function ensureSnapshotKey(folder: Folder, by: string): Promise<str
  * Encrypts a sample to the public key that snapshots and kits use. Shares that decrypt it also decrypt those.
  * @returns Its path.
  */
-export async function writeKeySample(dataDir: string): Promise<string> {
+export async function writeKeySample(dataDir: string, recipient = snapshotRecipient(dataDir)): Promise<string> {
   const text = Buffer.from('This sample is encrypted to the snapshot key. It is used to test key shares.\n');
   const archive = Buffer.concat([...tarOfFiles([{ name: 'README', size: text.length, content: [text] }])]);
-  const sample = await encryptTo(snapshotRecipient(dataDir) ?? '', archive);
-  withDiskErrors('saving the key sample', () => writeFileDurably(keySamplePath(dataDir), sample));
+  const sample = await encryptTo(recipient ?? '', archive);
+  withDiskErrors('saving the key sample', () => {
+    createPrivateFolder(snapshotsFolder(dataDir));
+    writeFileDurably(keySamplePath(dataDir), sample);
+  });
   return keySamplePath(dataDir);
 }

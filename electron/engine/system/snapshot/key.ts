@@ -4,8 +4,10 @@
  */
 import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
+import { SNAPSHOT_CREDENTIAL } from '../../../contract/snapshot.ts';
 import { createPrivateFolder, syncFolder, withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
 import { tryReadText } from '../../base/files/file-access.ts';
+import { type Keychain, type KeychainResult, partsOfCredential } from '../../base/secrets/keychain.ts';
 import { snapshotsFolder } from './paths.ts';
 
 const recipientPath = (dataDir: string): string => join(snapshotsFolder(dataDir), 'recipient.txt');
@@ -25,6 +27,9 @@ export function saveSnapshotRecipient(dataDir: string, recipient: string): void 
     writeFileDurably(recipientPath(dataDir), `${recipient}\n`);
   });
 }
+
+export const readSnapshotCredential = (store: Keychain): Promise<KeychainResult> =>
+  store.read(...partsOfCredential(SNAPSHOT_CREDENTIAL));
 
 export async function generateSnapshotKey(): Promise<string> {
   return (await loadAge()).generateX25519Identity();

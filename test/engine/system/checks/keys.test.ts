@@ -200,8 +200,8 @@ describe('the snapshot key', () => {
     expect((await whileKeyIs('locked')).outcome).toBe('unknown');
   });
 
-  it('fails if it does not open the snapshot', async () => {
+  it('does not blame the snapshot for a key that belongs to other snapshots', async () => {
     await shop.snapshot(await withKey(OLD));
-    expect((await shop.check('keys', { key: await generateSnapshotKey() })).outcome).toBe('fail');
+    expect((await shop.check('keys', { key: await generateSnapshotKey() })).outcome).toBe('unknown');
   });
 });

@@ -4,10 +4,11 @@ import { SNAPSHOT_KEY, type Snapshot } from '../../../../contract/snapshot.ts';
 import type { MasterKey } from '../../../../contract/system.ts';
 import { requireSecret } from '../../../backup/core/context.ts';
 import type { ProbeContext } from '../../../proof/readiness/probe.ts';
+import { findIdentity } from '../../snapshot/key.ts';
 import type { OpenedSnapshot } from '../../snapshot/source.ts';
 import type { SnapshotStore } from '../../snapshot/store.ts';
 import type { CheckNotes } from '../check-notes.ts';
-import { failed, type Finding, rankOf } from '../finding.ts';
+import { failed, type Finding, notChecked, rankOf } from '../finding.ts';
 import { judgeMasterKey } from '../master-key/judge-master-key.ts';
 import type { SampledData } from './backup-samples.ts';
 import { judgePasswords } from './judge-passwords.ts';
@@ -25,8 +26,14 @@ export async function openSnapshot(
   snapshot: Snapshot,
   { store, context }: DataHost,
 ): Promise<OpenedSnapshot | Finding> {
+  const key = requireSecret(context, SNAPSHOT_KEY, 'the snapshot was not opened').bytes();
+  if ((await findIdentity(key, snapshot.sealed.recipient)) === null) {
+    const corrupt = store.verifySealed(snapshot);
+    const text = `Snapshot ${snapshot.id} is encrypted to a key that this laptop does not have. If it came from a recovery kit, open the kit with key shares.`;
+    return corrupt.length > 0 ? failed(corrupt.join(' ')) : notChecked('secret-missing', text);
+  }
   try {
-    return await store.open(snapshot, requireSecret(context, SNAPSHOT_KEY, 'the snapshot was not opened').bytes());
+    return await store.open(snapshot, key);
   } catch (thrown) {
     if (thrown instanceof EngineError && thrown.code === 'bad') return failed(describeError(thrown));
     throw thrown;
@@ -64,7 +71,8 @@ export async function findFittingSnapshot(
   host: DataHost,
 ): Promise<Fit> {
   const { store, context } = host;
-  const hasKey = context.secrets.get(SNAPSHOT_KEY) !== null;
+  const key = context.secrets.get(SNAPSHOT_KEY);
+  const hasKey = key !== null && (await findIdentity(key.bytes(), latest.sealed.recipient)) !== null;
   const judge = async (snapshot: Snapshot): Promise<Fit> => ({
     snapshot,
     keys: hasKey ? await judgeSecrets(snapshot, databases, 'the latest backup', host) : [],
