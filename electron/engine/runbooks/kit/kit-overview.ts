@@ -41,15 +41,12 @@ export function buildKitOverview({
       ),
     ),
   ];
-  const brings_back = runbooks.flatMap(({ runbook, report }) =>
-    report.checks.filter(({ kind }) => checkGroupsOf(kind).kit === 'Restores').map((check) => ownRow(runbook, check)),
-  );
   return {
     laptop,
     at: new Date(now).toISOString(),
     good_until: goodUntil(checks),
     itself,
-    brings_back,
+    brings_back: restoreRows(runbooks),
     pins: [...pins],
     imported,
     words,
@@ -164,6 +161,23 @@ function partRow(what: string, checks: readonly CheckResult[]): KitRow[] {
 function whyNotPassed(check: CheckResult): string {
   if (check.checked_at === null) return `“${check.title}” has not run yet.`;
   return stateOf(check) === 'expired' ? `“${check.title}” has expired.` : `“${check.title}”: ${check.summary}`;
+}
+
+/** Runbooks of one system can share a check. It gets one row, with its latest result. */
+function restoreRows(runbooks: KitOverviewSources['runbooks']): KitRow[] {
+  const all = runbooks.flatMap(({ runbook, report }) =>
+    report.checks.filter(({ kind }) => checkGroupsOf(kind).kit === 'Restores').map((check) => ({ runbook, check })),
+  );
+  return [...Map.groupBy(all, ({ runbook, check }) => subjectOf(runbook, check)).values()].map((same) => {
+    const { runbook, check } = same.reduce((a, b) => ((b.check.checked_at ?? '') > (a.check.checked_at ?? '') ? b : a));
+    return ownRow(runbook, check);
+  });
+}
+
+function subjectOf({ front, checks }: Runbook, { id }: CheckResult): string {
+  const block = JSON.stringify(checks.find((check) => check.id === id)?.block ?? id);
+  const params = Object.entries(front.params ?? {}).filter(([name]) => block.includes(name));
+  return JSON.stringify([front.system, block, params]);
 }
 
 function ownRow({ front }: Runbook, check: CheckResult): KitRow {
