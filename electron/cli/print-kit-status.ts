@@ -1,15 +1,16 @@
 /** Prints the age of this laptop's kits, and the command that each one needs. */
 import { SHARE_SNAPSHOT_KEY } from '../contract/add-system.ts';
-import type { KitStatus } from '../contract/kit.ts';
+import { isKitCurrent, type KitStatus } from '../contract/kit.ts';
 import type { Session } from './session.ts';
 
 export function printKitStatus({ terminal, command }: Pick<Session, 'terminal' | 'command'>, status?: KitStatus): void {
   const { packed, imported } = status ?? {};
-  if (imported != null)
-    terminal.line('', imported.is_locked ? terminal.paint('amber', imported.summary) : imported.summary);
+  if (imported != null) {
+    const isDue = imported.is_locked || imported.missing.length > 0;
+    terminal.line('', isDue ? terminal.paint('amber', imported.summary) : imported.summary);
+  }
   if (packed == null) return;
-  const isCurrent = packed.changes.length === 0 && !packed.lacks_key_shares;
-  terminal.line('', isCurrent ? packed.summary : terminal.paint('amber', packed.summary));
-  if (packed.changes.length > 0) terminal.line(`  ${command(['kit', 'pack', packed.folder])}`);
-  else if (packed.lacks_key_shares) terminal.line(`  ${command(SHARE_SNAPSHOT_KEY)}`);
+  terminal.line('', isKitCurrent(packed) ? packed.summary : terminal.paint('amber', packed.summary));
+  if (packed.changes.length === 0 && packed.lacks_key_shares) terminal.line(`  ${command(SHARE_SNAPSHOT_KEY)}`);
+  else if (!isKitCurrent(packed)) terminal.line(`  ${command(['kit', 'pack', packed.folder])}`);
 }

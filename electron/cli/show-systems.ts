@@ -1,6 +1,7 @@
 /** `status` for systems. It is imported on demand, because the status of a run does not need the runbook parser. */
 import type { ExitStatus } from '../contract/exit-codes.ts';
 import { readSystems } from '../engine/console/data-folder/systems-reader.ts';
+import { loadKitStatus } from '../engine/console/recovery-plan/load-kit-status.ts';
 import { readPlanStatus } from '../engine/console/recovery-plan/plan-status.ts';
 import { loadHome } from '../engine/system/status/collect-home.ts';
 import { printSystem, printSystems } from './print-systems.ts';
@@ -12,6 +13,7 @@ export async function showSystems(session: BasicSession): Promise<ExitStatus> {
   const now = Date.now();
   const home = await folder.library.withOneListing(async () => ({
     ...(await loadHome(folder, now)),
+    kit_status: await loadKitStatus(folder, now),
     plan: await readPlanStatus(folder, now),
   }));
   return printSystems(session, home);

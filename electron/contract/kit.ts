@@ -129,6 +129,8 @@ export const KitGap = z.object({
   text: z.string(),
   /** The arguments of the Blackstart command that fixes it. */
   command: z.array(z.string()).nullable(),
+  /** Set if a recovery from the kit alone can fail for it. A noun phrase without paths, such as "a snapshot of shop". */
+  missing: z.string().optional(),
 });
 export type KitGap = z.infer<typeof KitGap>;
 
@@ -173,7 +175,7 @@ export const IMAGES_NOT_ENCRYPTED =
   'Image layers are not encrypted. Anyone who has the drive can read the programs and files in them.';
 
 export const KitChange = z.object({
-  kind: z.enum(['systems', 'snapshots', 'credentials', 'key-shares']),
+  kind: z.enum(['systems', 'snapshots', 'steps', 'credentials', 'key-shares']),
   /** Such as "shop has a newer snapshot". */
   text: z.string(),
 });
@@ -190,7 +192,9 @@ export const KitStatus = z.object({
       kept_at: z.string().nullable(),
       /** The kit has encrypted content, but no key shares opened it when it was packed. */
       lacks_key_shares: z.boolean(),
-      /** What has changed since. The kit is current if this is empty. */
+      /** The `missing` of each gap. */
+      missing: z.array(z.string()),
+      /** What has changed since. */
       changes: z.array(KitChange),
       summary: z.string(),
     })
@@ -204,11 +208,15 @@ export const KitStatus = z.object({
       is_locked: z.boolean(),
       /** Null if no key shares open it. Only the key itself does then. */
       opened_by: KitKey.nullable(),
+      missing: z.array(z.string()),
       summary: z.string(),
     })
     .nullable(),
 });
 export type KitStatus = z.infer<typeof KitStatus>;
+
+export const isKitCurrent = ({ changes, missing, lacks_key_shares }: NonNullable<KitStatus['packed']>): boolean =>
+  changes.length === 0 && missing.length === 0 && !lacks_key_shares;
 
 /** The result of opening the imported kit. */
 export const OpenedKit = z.object({

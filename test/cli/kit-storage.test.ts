@@ -2,7 +2,7 @@
 /** Reads remote backups on a laptop that has the storage credentials only from a kit. All servers are on loopback. */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -72,12 +72,15 @@ it('carries an SSH key with its host key, an rclone remote and an AWS profile', 
     at('.config/rclone/rclone.conf'),
     `[off-site]\ntype = alias\nremote = dav:\n[dav]\ntype = webdav\nurl = http://127.0.0.1:${dav}\nuser = kim\npass = ${obscured}\n[other]\ntype = local\n`,
   );
-  writeFileSync(
-    at('.aws/credentials'),
-    `[backup]\naws_access_key_id = AKIAMADEUP\naws_secret_access_key = ${S3_SECRET}\nregion = eu-north-1\nendpoint_url = ${await serveS3(signers)}\n`,
-  );
+  const endpoint = await serveS3(signers);
+  const profile = (name: string, id: string): string =>
+    `[${name}]\naws_access_key_id = ${id}\naws_secret_access_key = ${S3_SECRET}\nregion = eu-north-1\nendpoint_url = ${endpoint}\n`;
+  writeFileSync(at('.aws/credentials'), profile('backup', 'AKIAMADEUP') + profile('default', 'AKIAOLD'));
+  copyFileSync(key, at('.ssh/id_ed25519'));
   const checks = [
     check('sftp', `sftp://kim@127.0.0.1:${sftp}/wiki.tar`, 'credentials: nas-key, '),
+    check('personal', `sftp://kim@localhost:${sftp}/wiki.tar`),
+    check('default', 's3://wiki-other/wiki.tar'),
     check('dav', 'rclone://off-site/wiki.tar'),
     check('bucket', 's3://wiki-backups/wiki.tar', 'credentials: backup, '),
     check('lost', 'rclone://nowhere/wiki.tar'),
@@ -90,8 +93,11 @@ it('carries an SSH key with its host key, an rclone remote and an AWS profile', 
 
   const { gaps } = await pack(first, kit);
   expect(gaps.filter(({ kind }) => kind === 'storage').map(({ text }) => text)).toEqual([
+    expect.stringContaining('personal SSH key'),
+    expect.stringContaining('host key'),
     expect.stringContaining('nowhere'),
   ]);
+  expect(existsSync(join(kit, 'secrets/wiki/sftp-localhost.age'))).toBe(false);
   for (const secret of [S3_SECRET, obscured, readFileSync(key, 'utf8').split('\n')[3] ?? ''])
     expect(filesWith(kit, secret)).toEqual([]);
   const assignments = await decryptWithKey(
@@ -117,6 +123,17 @@ it('carries an SSH key with its host key, an rclone remote and an AWS profile', 
     status: 0,
   });
   expect(await outcomes()).toMatchObject({ sftp: 'pass', dav: 'pass', lost: 'unknown' });
-  expect(new Set(signers)).toEqual(new Set(['AKIAMADEUP eu-north-1']));
+  expect(new Set(signers)).toEqual(new Set(['AKIAMADEUP eu-north-1', 'AKIAOLD eu-north-1']));
   for (const secret of [S3_SECRET, obscured]) expect(filesWith(second.data, secret)).toEqual([]);
+
+  // Rotated keys win over those in the kit.
+  mkdirSync(join(second.home, '.aws'));
+  writeFileSync(join(second.home, '.aws/credentials'), profile('default', 'AKIANEW'));
+  signers.length = 0;
+  await outcomes();
+  expect(new Set(signers)).toEqual(new Set(['AKIAMADEUP eu-north-1', 'AKIANEW eu-north-1']));
+  const next = await pack(second, kit);
+  expect(next.gaps.map(({ text }) => text)).toContainEqual(expect.stringContaining('(profile default) replace'));
+  const rotated = readFileSync(join(kit, 'secrets/wiki/s3-wiki-other.age'));
+  expect((await decryptWithKey(rotated, SAMPLE_KEY, SAMPLE_RECIPIENT)).toString()).toContain('AKIANEW');
 });

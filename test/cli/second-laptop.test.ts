@@ -2,11 +2,14 @@
 /** Packs a kit, deletes the laptop that packed it, and continues on another one with three share sheets. */
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
 import { EscrowView } from '../../electron/contract/escrow-register.ts';
 import { SystemRow } from '../../electron/contract/home.ts';
-import { KitStatus, type PackedKit } from '../../electron/contract/kit.ts';
+import { KitOverview, KitStatus, type PackedKit } from '../../electron/contract/kit.ts';
+import { parseRegisterCopy, planRegisterCopy } from '../../electron/engine/escrow/register/copy-register.ts';
+import { dueVerifications } from '../../electron/engine/escrow/register/due-verifications.ts';
+import { reduceRegisterEvents } from '../../electron/engine/escrow/register/register-state.ts';
 import { SnapshotStore } from '../../electron/engine/system/snapshot/store.ts';
 import { spawnInTerminal } from '../support/at-terminal.ts';
 import { type CommandFolder, commandFolder, errorOf } from '../support/command-folder.ts';
@@ -14,6 +17,7 @@ import { OPERATOR_ENV, UNLOCK } from '../support/hosts/operator.ts';
 import { ageBackup } from '../support/paper-sheets.ts';
 import { isLongRun } from '../support/property-seed.ts';
 import { bareLaptop, CUSTODIANS, freshLaptop, pack, printSnapshotKey, writeSheets } from '../support/second-laptop.ts';
+import { mayMount, mountSmallDisk } from '../support/small-disk.ts';
 import { filesWith } from '../support/secret-traces.ts';
 import { SAMPLE_APP_KEY, SAMPLE_KEY, sampleImage, sampleReading, storeSnapshot } from '../support/snapshots.ts';
 
@@ -32,6 +36,15 @@ const Status = z.object({ systems: z.array(SystemRow), kit: KitStatus });
 const statusOf = async (one: CommandFolder) => Status.parse((await one.run('status', '--json')).json());
 const keysOf = async (one: CommandFolder) =>
   EscrowView.omit({ ceremony: true }).parse((await one.run('keys', 'status', '--json')).json());
+
+const manifestOf = (kit: string): string => readFileSync(join(kit, 'MANIFEST'), 'utf8');
+/** Returns the error code, after checking that the kit in the folder is still signed and unchanged. */
+async function refusalOfPack({ run }: Pick<CommandFolder, 'run'>, kit: string): Promise<string> {
+  const before = manifestOf(kit);
+  const { code } = errorOf(await run('kit', 'pack', kit, '--no-program', '--json'));
+  expect(manifestOf(kit)).toBe(before);
+  return code;
+}
 
 const systemFile = (keyFile: string): string => `blackstart: 1
 system: shop
@@ -73,6 +86,7 @@ const seen: {
   second?: PackedKit;
   outdated?: z.infer<typeof Status>;
   current?: z.infer<typeof Status>;
+  whileLocked?: string;
 } = {};
 let [backupKey, sheets, oldSheets, snapshots]: [string, string[], string[], string[]] = ['', [], [], []];
 
@@ -106,6 +120,7 @@ beforeAll(async () => {
   await first.run('runbook', 'add', folder, '--link', '--sign');
   seen.outdated = await statusOf(first);
   seen.second = await pack(first, drive);
+  seen.whileLocked = await refusalOfPack({ run: first.runLocked }, drive);
   seen.current = await statusOf(first);
   snapshots = new SnapshotStore(first.data).ids('shop');
   first.remove();
@@ -141,9 +156,13 @@ it('tells what changed since the last kit, and copies only what is new', () => {
     'credentials',
     'key-shares',
   ]);
-  expect(seen.current?.kit.packed).toMatchObject({ number: 3, changes: [], lacks_key_shares: false });
+  expect(seen.current?.kit.packed).toMatchObject({ number: 3, changes: [], missing: [], lacks_key_shares: false });
   expect(seen.first?.copied_bytes).toBe(0);
   expect(seen.second?.copied_bytes).toBeGreaterThan(0);
+});
+
+it('leaves the kit alone while the credential store is locked', () => {
+  expect(seen.whileLocked).toBe('waiting');
 });
 
 it('counts a secret as being only on this laptop unless the kit has its current value', () => {
@@ -155,7 +174,10 @@ it('counts a secret as being only on this laptop unless the kit has its current 
 
 it('continues on a fresh laptop with three share sheets', { timeout: SLOW }, async () => {
   const second = freshLaptop();
+  expect(await refusalOfPack(second, drive)).toBe('refused');
   const setUp = await second.run('kit', 'setup', ...trust());
+  expect(await refusalOfPack(second, drive)).toBe('waiting');
+  expect(existsSync(join(second.data, 'snapshots/recipient.txt'))).toBe(false);
   expect(setUp.stdout, setUp.stderr).toContain('kit open');
   expect(await statusOf(second)).toMatchObject({
     systems: [{ system: 'shop', verdict: 'not-checked', fix: { action: 'open-kit' }, checked: false }],
@@ -174,6 +196,10 @@ it('continues on a fresh laptop with three share sheets', { timeout: SLOW }, asy
   expect(refused).toMatchObject({ code: 'bad', message: expect.stringMatching(/typed-3\.txt \(.*Aylin\)/u) });
   const opened = await second.run('kit', 'open', '--json', '--shares', ...writeSheets(second, sheets.slice(2)));
   expect(opened.json(), opened.stderr).toMatchObject({ opened: { systems: ['shop'], secrets: 3, bad_shares: [] } });
+  const [key] = (await keysOf(second)).keys;
+  expect(key).toMatchObject({ versions: [{ sheets: { is_proven: true } }], matrix: [{ state: 'good' }] });
+  // Only the old sheets are left to deal with.
+  expect(key?.alarms.map(({ kind }) => kind)).toEqual(['mixed-generations', 'not-destroyed']);
 
   const proved = await second.run('prove', '--all');
   expect((await statusOf(second)).systems[0]?.prerequisites.backups, proved.stdout).toMatchObject({ state: 'ok' });
@@ -206,6 +232,12 @@ it('keeps the key of a laptop that has its own, and updates without shares', { t
     ...writeSheets(second, oldSheets.slice(2)),
   );
   expect(setUp.status, setUp.stderr).toBe(0);
+  // Three sheets have decrypted the kit, and two have not been seen here.
+  expect((await keysOf(second)).keys.find(({ key }) => key === 'snapshots-kit')).toMatchObject({
+    state: 'warning',
+    alarms: [{ kind: 'unfinished' }],
+    versions: [{ sheets: { is_proven: true, unread: [1, 2] } }],
+  });
   await second.run('kit', 'import', ...trust());
   expect((await statusOf(second)).kit.imported).toMatchObject({
     is_locked: false,
@@ -219,6 +251,15 @@ it('keeps the key of a laptop that has its own, and updates without shares', { t
   const next = await pack(second, join(second.folder, 'next'));
   expect(next).toMatchObject({ opened_by: { key: 'snapshots' }, systems: [{ snapshots: 2, secrets: 3 }] });
   expect(next.gaps.map(({ kind }) => kind)).not.toContain('snapshot');
+});
+
+it('counts the verification intervals of an old key from the import', () => {
+  const copy = parseRegisterCopy(readFileSync(join(drive, 'escrow/register.json'), 'utf8'));
+  for (const fact of copy.facts) if (fact.type === 'escrow.enrolled') fact.at = '2020-01-01T00:00:00.000Z';
+  const stamp = { v: 1, seq: 0, prev: '', id: '', wall: new Date().toISOString(), boot: '', up: 0 } as const;
+  const register = reduceRegisterEvents(planRegisterCopy([], copy).events.map((event) => ({ ...event, ...stamp })));
+  const due = [...register.keys.values()].flatMap((key) => dueVerifications(register, key, Date.now()));
+  expect(new Set(due.map(({ overdue }) => overdue))).toEqual(new Set([false]));
 });
 
 it('does not sign or import a kit whose packing was interrupted, and keeps the files of the user', async () => {
@@ -238,6 +279,46 @@ it('does not sign or import a kit whose packing was interrupted, and keeps the f
   expect((await pack(one, kit)).kit?.number).toBe(3);
   expect(statSync(join(kit, 'escrow', 'mine.txt')).size).toBe(4);
   expect(await one.run('kit', 'sign', kit, '--number', '3')).toMatchObject({ status: 0 });
+});
+
+it(
+  'packs without a credential store, and says what the kit lacks and when its steps change',
+  { timeout: SLOW },
+  async () => {
+    const one = freshLaptop();
+    const [folder, kit] = [join(one.folder, 'shop'), join(one.folder, 'kit')];
+    mkdirSync(folder);
+    const places = `places:\n  files: { folder: ${join(one.folder, 'restored')} }\n`;
+    one.write('shop/system.yaml', `${systemFile(one.write('backup.key', backupKey))}${places}`);
+    const restore = RUNBOOK.replace(/kind: check\n.*\n.*/u, 'kind: restore\nbudget: 1m\nbackup: files\non: files');
+    one.write('shop/restore.runbook.md', restore);
+    one.write('shop/other.runbook.md', restore.replace('shop-restore', 'shop-other'));
+    const added = await one.run('runbook', 'add', folder, '--link', '--sign');
+    expect(added.status, added.stdout + added.stderr).toBe(0);
+    await pack({ run: one.runLocked }, kit);
+    expect((await statusOf(one)).kit.packed).toMatchObject({
+      changes: [],
+      missing: ['the secret api_token of shop', 'the secret db_password of shop', 'any secrets'],
+      summary: expect.stringContaining('It is incomplete.'),
+    });
+
+    await one.run('prove', '--all');
+    const { kit: overview } = z.object({ kit: KitOverview }).parse((await one.run('kit', 'status', '--json')).json());
+    expect(overview.status?.packed?.changes).toEqual([{ kind: 'steps', text: 'the recovery steps of shop changed' }]);
+    expect(overview.brings_back.map(({ state }) => state)).toEqual(['measured']);
+  },
+);
+
+it.runIf(mayMount)('keeps the earlier kit if the new one does not fit on the drive', async () => {
+  const [one, disk] = [freshLaptop(), mountSmallDisk('64m')];
+  onTestFinished(() => disk.unmount());
+  const kit = join(disk.path, 'kit');
+  await pack(one, kit);
+  disk.fill();
+  const { message } = errorOf(await one.run('kit', 'pack', kit, '--no-program', '--json'));
+  expect(message).toContain('of free space');
+  expect((await statusOf(one)).kit.packed?.number).toBe(1);
+  expect(await one.run('kit', 'verify', kit)).toMatchObject({ status: 0 });
 });
 
 it.runIf(isLongRun)('asks for the sheets during setup, until they open the kit', { timeout: SLOW }, async () => {

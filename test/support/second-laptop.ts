@@ -33,13 +33,16 @@ export const writeSheets = ({ write }: Pick<CommandFolder, 'write'>, sheets: rea
   sheets.map((text, at) => write(`typed-${at + 1}.txt`, text));
 
 /** It has no keyring, and its own home folder. */
-export function bareLaptop(env: Record<string, string> = {}): CommandFolder & { home: string } {
+export function bareLaptop(
+  env: Record<string, string> = {},
+): CommandFolder & { home: string; runLocked: CommandFolder['run'] } {
   const home = commandFolder();
   const cli = commandFolder({ HOME: home.folder, ...OPERATOR_ENV, ...env });
   return {
     ...cli,
     home: home.folder,
     run: (...args) => cli.run(...args, ...UNLOCK),
+    runLocked: cli.run,
     remove: () => [cli, home].forEach((one) => one.remove()),
   };
 }

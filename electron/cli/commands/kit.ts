@@ -1,4 +1,5 @@
 import type { KitOverview, KitRow, KitRowState } from '../../contract/kit.ts';
+import { loadKitStatus } from '../../engine/console/recovery-plan/load-kit-status.ts';
 import { pinTools } from '../../engine/runbooks/kit/pins.ts';
 import { withToolbox } from '../../engine/proof/readiness/readiness.ts';
 import { toolEnvironment } from '../../engine/base/tool/environment.ts';
@@ -36,8 +37,9 @@ function statusCommand(): CliCommand {
       'show the age of the kit, and what this laptop has for a recovery; exits with 1 if a blocking check has not passed',
     )
     .example('blackstart kit status --json')
-    .handle(({ terminal, reader, command }) => {
-      const board = reader().kit();
+    .handle(async ({ terminal, reader, command, folderOptions }) => {
+      const folder = reader();
+      const board = { ...folder.kit(), status: await loadKitStatus(folder, folderOptions.clock.now()) };
       if (terminal.json) terminal.document({ kit: board });
       else {
         printKitOverview(terminal, board);

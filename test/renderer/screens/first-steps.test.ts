@@ -4,7 +4,7 @@ import type { KitStatus } from '../../../electron/contract/kit.ts';
 import { listFirstSteps } from '../../../renderer/src/screens/home/first-steps.ts';
 import { sampleRow } from '../../support/system-row.ts';
 
-const KIT = { number: 1, made_at: '2026-03-01T00:00:00.000Z', summary: '' };
+const KIT = { number: 1, made_at: '2026-03-01T00:00:00.000Z', summary: '', missing: [] };
 const PACKED = { ...KIT, folder: '/media/usb', kept_at: null, lacks_key_shares: false, changes: [] };
 const KEY = { key: 'snapshots', scheme: 'ssss' as const, threshold: 2, total: 3, custodians: [], layout: null };
 const IMPORTED = { ...KIT, systems: ['shop'], is_locked: false, opened_by: KEY };
@@ -35,6 +35,8 @@ it('ticks the kit only while it is current and key shares open it', () => {
   const lacking: Partial<KitStatus>[] = [
     { packed: { ...PACKED, lacks_key_shares: true } },
     { packed: { ...PACKED, changes: [{ kind: 'snapshots', text: 'shop has a newer snapshot' }] } },
+    { packed: { ...PACKED, missing: ['any secrets'] } },
+    { imported: { ...IMPORTED, missing: ['any secrets'] } },
     { imported: { ...IMPORTED, systems: ['wiki'] } },
     { imported: { ...IMPORTED, opened_by: null } },
   ];

@@ -17,8 +17,6 @@ import { toolEnvironment } from '../../base/tool/environment.ts';
 import type { DataFolderOptions } from './folder-options.ts';
 import { readDeviceVkey, readTrustedKeys } from './trusted-keys.ts';
 import type { RunbookLibrary } from './runbook-library.ts';
-import { ownRunbooksIn } from '../../runbooks/format/examples.ts';
-import { readKitStatus } from './kit-status.ts';
 
 /** Builds the kit overview. */
 export function viewKit(
@@ -44,7 +42,7 @@ export function viewKit(
   ];
   const { dataDir, env, clock } = options;
   const place = kitPlaceFacts(options, journal, readDeviceVkey(dataDir));
-  const overview = buildKitOverview({
+  return buildKitOverview({
     laptop: hostname(),
     now: clock.now(),
     runbooks,
@@ -56,7 +54,6 @@ export function viewKit(
     ),
     words: size === 0 ? null : hashToWords(hash),
   });
-  return { ...overview, status: readKitStatus({ journal, dataDir }, ownRunbooksIn(library.list()), clock.now()) };
 }
 
 /** Called runbooks are listed separately in the overview, so their checks are excluded here. */

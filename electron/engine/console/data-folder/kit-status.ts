@@ -31,10 +31,19 @@ const SHARE_EVENTS = ['enrolled', 'custody', 'custodian-revoked', 'lost', 'destr
   (name) => `escrow.${name}`,
 );
 
-/** @param runbooks The user's own runbooks. */
-export function readKitStatus(folder: Folder, runbooks: readonly Runbook[], now: number): KitStatus {
-  return { packed: readPackedKit(folder, runbooks, now), imported: readImportedKit(folder, now) };
+/** What the kit is compared with. */
+export interface CurrentSystems {
+  /** The user's own runbooks. */
+  runbooks: readonly Runbook[];
+  digestSteps(system: string): string;
 }
+
+export function readKitStatus(folder: Folder, current: CurrentSystems, now: number): KitStatus {
+  return { packed: readPackedKit(folder, current, now), imported: readImportedKit(folder, now) };
+}
+
+const describeMissing = (missing: readonly string[]): string =>
+  missing.length === 0 ? '' : ` It was packed without ${joinWithAnd(missing)}.`;
 
 export function readImportedKit({ journal, dataDir }: Folder, now: number): KitStatus['imported'] {
   const { inPlace } = readKitState(journal);
@@ -50,14 +59,15 @@ export function readImportedKit({ journal, dataDir }: Folder, now: number): KitS
       : is_locked
         ? ' It must be opened with key shares.'
         : '';
+  const missing = contents?.missing ?? [];
   return {
-    ...{ number, made_at, is_locked, opened_by: adopted?.opened_by ?? null },
+    ...{ number, made_at, is_locked, missing, opened_by: adopted?.opened_by ?? null },
     systems: contents?.systems.map(({ system }) => system) ?? [],
-    summary: `Imported kit ${number} was made ${formatAgo(made_at, now)}, on ${made_at.slice(0, 10)}.${state}`,
+    summary: `Imported kit ${number} was made ${formatAgo(made_at, now)}, on ${made_at.slice(0, 10)}.${state}${describeMissing(missing)}`,
   };
 }
 
-function readPackedKit(folder: Folder, runbooks: readonly Runbook[], now: number): KitStatus['packed'] {
+function readPackedKit(folder: Folder, current: CurrentSystems, now: number): KitStatus['packed'] {
   const last = readLastPacked(folder.journal);
   if (last === null) return null;
   const { number, kept_at, lacks_key_shares, wall: made_at, seq } = last;
@@ -65,16 +75,19 @@ function readPackedKit(folder: Folder, runbooks: readonly Runbook[], now: number
   const changes: KitChange[] =
     sources === undefined
       ? [{ kind: 'systems', text: 'the record of its contents is missing' }]
-      : [...listSystemChanges(folder, sources, runbooks), ...listSecretChanges(folder, sources, seq)];
+      : [...listSystemChanges(folder, sources, current), ...listSecretChanges(folder, sources, seq)];
+  const missing = sources?.missing ?? [];
   const state =
     changes.length > 0
       ? `It is out of date: ${changes.map(({ text }) => text).join('; ')}.`
       : lacks_key_shares
         ? 'It cannot be opened without this laptop, because the snapshot key is not on paper.'
-        : 'Nothing has changed since.';
+        : missing.length > 0
+          ? 'It is incomplete.'
+          : 'Nothing has changed since.';
   return {
-    ...{ number, made_at, folder: last.folder, kept_at, lacks_key_shares, changes },
-    summary: `Kit ${number} was packed ${formatAgo(made_at, now)}, on ${made_at.slice(0, 10)}. ${state}`,
+    ...{ number, made_at, folder: last.folder, kept_at, lacks_key_shares, missing, changes },
+    summary: `Kit ${number} was packed ${formatAgo(made_at, now)}, on ${made_at.slice(0, 10)}. ${state}${describeMissing(missing)}`,
   };
 }
 
@@ -106,7 +119,8 @@ function describe(kind: KitChange['kind'], names: readonly string[], text: (name
   return names.length === 0 ? [] : [{ kind, text: text(joinWithAnd([...new Set(names)])) }];
 }
 
-function listSystemChanges({ dataDir }: Folder, { systems }: PackedSources, runbooks: readonly Runbook[]): KitChange[] {
+function listSystemChanges({ dataDir }: Folder, { systems }: PackedSources, current: CurrentSystems): KitChange[] {
+  const { runbooks } = current;
   const catalog = new SnapshotCatalog(dataDir);
   const packed = new Set(systems.flatMap((one) => one.runbooks));
   const present = systems.filter(({ system }) => runbooks.some(({ front }) => front.system === system));
@@ -117,11 +131,16 @@ function listSystemChanges({ dataDir }: Folder, { systems }: PackedSources, runb
   const removed = systems.filter((one) => !present.includes(one));
   const edited = present.filter(({ files }) => files.some(hasChanged));
   const refreshed = present.filter(({ system, snapshot }) => (catalog.ids(system).at(-1) ?? '') > (snapshot ?? ''));
+  // The steps also change with a first restore test, and if the packed snapshot becomes suspect.
+  const revised = present
+    .filter((one) => !edited.includes(one) && !refreshed.includes(one))
+    .filter(({ system, steps }) => steps !== null && steps !== current.digestSteps(system));
   return [
     ...describe('systems', lacking, (names) => `it lacks ${names}`),
     ...describe('systems', namesOf(removed), (names) => `it still has ${names}`),
     ...describe('systems', namesOf(edited), (names) => `the files of ${names} changed`),
     ...describe('snapshots', namesOf(refreshed), (names) => `it lacks the latest snapshot of ${names}`),
+    ...describe('steps', namesOf(revised), (names) => `the recovery steps of ${names} changed`),
   ];
 }
 

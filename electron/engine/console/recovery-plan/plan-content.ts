@@ -173,7 +173,7 @@ export function readPlanContent(folder: PlanSources, now: number): PlanContent {
     systems: inRecoveryOrder(systems),
     keys: listPlannedKeys(journal, now),
     laptop,
-    kit: readPlanKit(folder, runbooks, now),
+    kit: readPlanKit(folder, now),
     fingerprint: vkey === null ? null : keyFingerprint(vkey),
   };
 }

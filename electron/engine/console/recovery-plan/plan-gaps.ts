@@ -51,6 +51,12 @@ function listKitGaps(kit: PlanKit | null): Finding[] {
       `No key shares open kit ${kit.number}, so it cannot be decrypted without this laptop.`,
       'Print key shares, then pack the kit again. To print them, run: blackstart keys create --snapshot-key',
     ),
+    ...gapIf(
+      kit.missing.length > 0,
+      'kit',
+      `Kit ${kit.number} was packed without ${kit.missing.join(', ')}.`,
+      'Pack it again, and fix what the result lists.',
+    ),
     ...gapIf(changes.length > 0, 'kit', `Kit ${kit.number} is out of date: ${changes.join('; ')}.`, 'Pack it again.'),
     ...gapIf(
       kit.place === null,

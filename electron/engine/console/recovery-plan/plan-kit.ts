@@ -1,11 +1,10 @@
 /** The recovery kit that the plan refers to. */
 import type { KitChange } from '../../../contract/kit.ts';
-import type { Runbook } from '../../../contract/runbook.ts';
 import { kitRoot } from '../../base/files/kit-place.ts';
-import type { JournalReader } from '../../record/journal/journal.ts';
 import { type KitContents, readKitContents } from '../../runbooks/kit/kit-contents.ts';
 import { readLastPacked } from '../../runbooks/kit/kit-events.ts';
 import { readKitStatus } from '../data-folder/kit-status.ts';
+import { type KitSources, readCurrentSystems } from './current-systems.ts';
 
 export interface PlanKit {
   number: number;
@@ -17,21 +16,19 @@ export interface PlanKit {
   /** It has encrypted content, but no key shares open it. */
   lacksKeyShares: boolean;
   secrets: readonly Pick<KitContents['secrets'][number], 'system' | 'name' | 'file'>[];
+  /** What a recovery needs and the kit did not get. */
+  missing: readonly string[];
   /** What has changed on this laptop since it was packed. */
   changes: readonly KitChange[];
 }
 
 /** Returns the last kit that was packed here, or else the imported one. */
-export function readPlanKit(
-  folder: { dataDir: string; journal: Pick<JournalReader, 'events' | 'blobs'> },
-  runbooks: readonly Runbook[],
-  now: number,
-): PlanKit | null {
-  const { packed, imported } = readKitStatus(folder, runbooks, now);
+export function readPlanKit(folder: KitSources, now: number): PlanKit | null {
+  const { packed, imported } = readKitStatus(folder, readCurrentSystems(folder), now);
   if (packed !== null) {
     const { key = null, secrets = [] } = readLastPacked(folder.journal) ?? {};
-    const { number, made_at: signed_at, kept_at: place, lacks_key_shares: lacksKeyShares, changes } = packed;
-    return { number, signed_at, place, key, lacksKeyShares, secrets, changes };
+    const { number, made_at: signed_at, kept_at: place, lacks_key_shares: lacksKeyShares, missing, changes } = packed;
+    return { number, signed_at, place, key, lacksKeyShares, secrets, missing, changes };
   }
   const contents = imported && readKitContents(kitRoot(folder.dataDir));
   if (imported === null || contents === null) return null;
@@ -39,6 +36,7 @@ export function readPlanKit(
     ...{ number: imported.number, signed_at: imported.made_at, place: null, key: imported.opened_by?.key ?? null },
     lacksKeyShares: contents.recipient !== null && imported.opened_by === null,
     secrets: contents.secrets,
+    missing: imported.missing,
     changes: [],
   };
 }

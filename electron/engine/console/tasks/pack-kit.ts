@@ -35,12 +35,14 @@ import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { findWindowContext } from '../installation/find-window.ts';
 import { packPeople, packProgram, requirePackableProgram } from '../installation/pack-kit.ts';
 import { packStockTools } from '../installation/stock-tools.ts';
+import { readCurrentSystems } from '../recovery-plan/current-systems.ts';
 import { CollectedSecrets, collectSecrets, isOutsideKit, listBackups } from './kit/collect-secrets.ts';
 import { findKitKey } from './kit/find-kit-key.ts';
 import { KitDraft } from './kit/kit-draft.ts';
 import { listBackupGaps, listRunbookGaps, listServerGaps } from './kit/list-kit-gaps.ts';
 import { listSourceFiles, toSourceFile, withoutSecretFiles, writeRunbooks } from './kit/pack-runbooks.ts';
 import { addSnapshots } from './kit/pack-snapshots.ts';
+import { requireReplaceable, requireUnlockedStore } from './kit/protect-kit.ts';
 import { sealSecrets } from './kit/seal-secrets.ts';
 import { type RunbookGroup, selectRunbooks } from './kit/select-runbooks.ts';
 import { signRecoveryPlan } from './recovery-plan.ts';
@@ -65,7 +67,7 @@ interface Gathered extends Pick<PackedKit, 'runbooks' | 'systems' | 'has_images'
 
 /**
  * What cannot be included is listed in `gaps`, and does not stop the packing.
- * @throws EngineError `usage` or `refused` before the folder is changed, `disk`, or `bad` if it was cancelled
+ * @throws EngineError `usage`, `refused` or `waiting` before the folder is changed, `disk`, or `bad` if it was cancelled
  */
 export async function packKit(folder: DataFolder, request: PackRequest): Promise<PackedKit> {
   const kit = resolve(request.to);
@@ -76,7 +78,7 @@ export async function packKit(folder: DataFolder, request: PackRequest): Promise
     createFolderDurably(kit);
     listKitPaths(kit); // Refuses links, through which the kit would be written elsewhere.
     const draft = new KitDraft(kit);
-    const gathered = await gather(folder, draft, secrets, request);
+    const gathered = await gather(folder, draft, secrets, { ...request, to: kit });
     return await writeKit(folder, { ...request, to: kit }, { draft, gathered, keptAt });
   } catch (thrown) {
     if (request.signal.aborted)
@@ -103,10 +105,16 @@ async function gather(
   folder: DataFolder,
   draft: KitDraft,
   secrets: CollectedSecrets,
-  { by, signal }: PackRequest,
+  { to: kit, by, signal }: PackRequest,
 ): Promise<Gathered> {
   const { dataDir, journal } = folder;
   const selected = selectRunbooks(folder);
+  const current = readCurrentSystems(folder);
+  requireReplaceable(
+    folder,
+    kit,
+    current.runbooks.map(({ front }) => front.system),
+  );
   await collectSecrets(folder, selected.groups, secrets);
   const screened = selected.groups.map((group) => withoutSecretFiles(group, secrets));
   const accepted = screened.filter(({ refusal }) => refusal === null);
@@ -126,6 +134,8 @@ async function gather(
   const wanted = bySystem.map(([system, own]) => ({ system, needsSnapshot: own.some(hasSnapshots) }));
   const { snapshots, ...ofSnapshots } = await addSnapshots(draft, new SnapshotStore(dataDir), wanted, signal);
   const sealed = await sealSecrets(folder, draft, { by, plaintexts: secrets.plaintexts, snapshots, steps });
+  const credentials = [...secrets.credentials];
+  await requireUnlockedStore(folder, kit, { paths: draft.paths, hasSnapshots: snapshots.length > 0, credentials });
   const { recipient } = sealed;
   const opener = recipient === null ? { key: null, gaps: [] } : await findKitKey(folder.escrow.host, sealed.identity);
   if (secrets.knownHosts.size > 0) draft.written.set(KIT_PATHS.knownHosts, `${[...secrets.knownHosts].join('\n')}\n`);
@@ -142,17 +152,25 @@ async function gather(
       .map(({ at }) => ({ runbook: runbook.front.id, at })),
   );
   const snapshotsOf = (system: string) => snapshots.filter((one) => one.system === system);
+  const gaps = [
+    ...listRunbookGaps({ leftOut, unsigned: selected.unsigned }),
+    ...listBackupGaps(folder, runbooks, outside),
+    ...[...accepted, secrets, ofSnapshots, sealed, opener].flatMap((part) => part.gaps),
+  ];
+  const missing = [...new Set(gaps.flatMap((gap) => gap.missing ?? []))];
   return {
     groups,
-    contents: { format: 1, recipient, opened_by: opener.key, systems, ...carried },
+    contents: { format: 1, recipient, opened_by: opener.key, systems, missing, ...carried },
     sources: {
       systems: systems.map((one) => ({
         ...one,
         snapshot: snapshotsOf(one.system).at(-1)?.id ?? null,
         files: listSourceFiles(groups, one.system),
+        steps: current.digestSteps(one.system),
       })),
       secret_files: [...secrets.sourceFiles].map((path) => toSourceFile(path, null)),
-      credentials: [...secrets.credentials],
+      credentials,
+      missing,
     },
     programs: [...steps.values()].flatMap(({ programs }) => programs),
     runbooks: { packed: runbooks.map(({ front }) => front.id), left_out: leftOut, outside },
@@ -164,11 +182,7 @@ async function gather(
       ).size,
     })),
     has_images: snapshots.some(({ stored_images }) => stored_images.length > 0),
-    gaps: [
-      ...listRunbookGaps({ leftOut, unsigned: selected.unsigned }),
-      ...listBackupGaps(folder, runbooks, outside),
-      ...[...accepted, secrets, ofSnapshots, sealed, opener].flatMap(({ gaps }) => gaps),
-    ],
+    gaps,
   };
 }
 
@@ -190,9 +204,14 @@ async function writeKit(
     key: contents.opened_by?.key ?? null,
     secrets: contents.secrets.map(({ system, name, file }) => ({ system, name, file })),
   };
-  const described = { number, signed_at: iso(clock.now()), place: keptAt, ...carried, lacksKeyShares, changes: [] };
+  const described = {
+    ...{ number, signed_at: iso(clock.now()), place: keptAt, ...carried },
+    ...{ lacksKeyShares, missing: contents.missing, changes: [] },
+  };
   if (canSign) draft.written.set(KIT_PATHS.plan, (await signRecoveryPlan(folder, { kit: described })).html);
   draft.written.set(KIT_PATHS.contents, `${JSON.stringify({ ...contents, files: draft.paths }, null, 1)}\n`);
+  const runbookBytes = groups.flatMap(({ survey }) => survey.files).reduce((sum, { size }) => sum + size, 0);
+  draft.requireRoom(runbookBytes, withProgram);
 
   journal.append({ type: KIT_PACKING, run: null, actor: 'engine', data: { folder: kit, number, by } });
   draft.begin();

@@ -6,6 +6,7 @@ import { keyFingerprint } from '../../record/journal/hash-to-words.ts';
 import { viewKit } from '../data-folder/kit-facts.ts';
 import { addTrustedKey } from '../data-folder/trusted-keys.ts';
 import { canPackProgram } from '../installation/pack-kit.ts';
+import { loadKitStatus } from '../recovery-plan/load-kit-status.ts';
 import { packKit } from '../tasks/pack-kit.ts';
 import { findUnknownSigner, openKit, setUpKit } from '../tasks/set-up-kit.ts';
 import type { EventPublisher, Handlers } from './serve-page.ts';
@@ -67,8 +68,10 @@ export function kitHandlers(folders: RealAndDemoFolders, say: EventPublisher) {
   return {
     copy,
     handlers: {
-      'kit.view': () =>
-        viewKit(real.options, real, (runbook) => folders.ofRunbook(runbook.front.id).readiness.view(runbook)),
+      'kit.view': async () => ({
+        ...viewKit(real.options, real, (runbook) => folders.ofRunbook(runbook.front.id).readiness.view(runbook)),
+        status: await loadKitStatus(real, real.options.clock.now()),
+      }),
       'kit.pack': async ({ to, by, kept_at: keptAt }) => {
         const withProgram = canPackProgram(real.options.env);
         const packed = await copy.run((watch) => packKit(real, { to, by, keptAt, withProgram, ...watch }));

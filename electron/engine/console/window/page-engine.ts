@@ -40,6 +40,7 @@ import { timerHandlers } from './timer-handlers.ts';
 import { keepSecret, readinessHandlers } from './readiness-handlers.ts';
 import { recordHandlers } from './record-handlers.ts';
 import { recoveryPlanHandlers } from './recovery-plan-handlers.ts';
+import { loadKitStatus } from '../recovery-plan/load-kit-status.ts';
 import { readPlanStatus } from '../recovery-plan/plan-status.ts';
 import { refreshHandlers } from './refresh-handlers.ts';
 import { peopleHandlers, runHandlers } from './run-handlers.ts';
@@ -345,7 +346,8 @@ export class ConsoleEngine implements PageEngine {
         ...(await this.#homeFacts(withoutHiddenExamples(dataDir, all))),
         examples: { hidden: areExamplesHidden(dataDir), runbooks: examples },
       });
-      return { ...home, plan: await readPlanStatus(this.#folders.real, this.#options.clock.now()) };
+      const [{ real }, now] = [this.#folders, this.#options.clock.now()];
+      return { ...home, kit_status: await loadKitStatus(real, now), plan: await readPlanStatus(real, now) };
     });
   }
 

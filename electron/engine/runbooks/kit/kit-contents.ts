@@ -21,6 +21,8 @@ export const KitContents = z.object({
   /** Two runbooks of a system can use one name for different secrets. */
   secrets: z.array(z.object({ system: Id, name: z.string(), runbooks: z.array(z.string()), file: SecretFile })),
   storage: z.array(z.object({ system: Id, at: z.string(), file: SecretFile })),
+  /** What a recovery needs and the kit did not get. */
+  missing: z.array(z.string()).default([]),
   /** The files that the next pack may replace or delete. Image layers are not listed. */
   files: z.array(z.string()),
 });

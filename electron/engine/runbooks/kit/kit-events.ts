@@ -24,10 +24,14 @@ export const PackedSources = z.object({
       runbooks: z.array(z.string()),
       snapshot: z.string().nullable(),
       files: z.array(SourceFile),
+      /** A digest of the steps that the kit's rebuild files and programs belong to. */
+      steps: z.string().nullable().default(null),
     }),
   ),
   secret_files: z.array(SourceFile),
   credentials: z.array(z.string()),
+  /** What a recovery needs and the kit did not get. */
+  missing: z.array(z.string()).default([]),
 });
 export type PackedSources = z.infer<typeof PackedSources>;
 

@@ -51,7 +51,6 @@ export function createHomeView(facts: HomeFacts): HomeView {
       has_proven_backup: facts.hasProvenBackup,
       ...(facts.kitKey === undefined ? {} : { kit_key: facts.kitKey }),
     },
-    ...(facts.kitStatus === undefined ? {} : { kit_status: facts.kitStatus(own, facts.now) }),
     systems,
     invalid_runbooks: facts.invalidRunbooks ?? 0,
     demo: viewDemo(facts),

@@ -13,7 +13,7 @@ import { fillRunbook } from './filled-runbook.ts';
 import { findSinglePoints } from './find-single-points.ts';
 import { type NightlyRehearsal, readMissedRehearsals, readNightlyRehearsals } from './rehearsals.ts';
 import type { KitStatus } from '../../../contract/kit.ts';
-import { readImportedKit, readKitStatus, readSecretsInKits } from '../../console/data-folder/kit-status.ts';
+import { readImportedKit, readSecretsInKits } from '../../console/data-folder/kit-status.ts';
 
 export interface SnapshotFacts {
   latest: string | null;
@@ -31,7 +31,6 @@ export interface LaptopFacts {
   kitKey?: HomeView['setup']['kit_key'];
   /** The systems of an imported kit that has not been opened yet. */
   lockedSystems?: readonly string[];
-  kitStatus?(runbooks: readonly Runbook[], now: number): KitStatus;
 }
 
 /** A laptop that has opened a kit continues with that kit's key, whatever its id is. */
@@ -64,7 +63,6 @@ export function readLaptopFacts(
   return {
     kitKey: judgeKitKey(escrowed, kit),
     lockedSystems: kit?.is_locked === true ? kit.systems : [],
-    kitStatus: (runbooks, now) => readKitStatus({ journal, dataDir }, runbooks, now),
     snapshotOf(system) {
       const [latest, last] = [catalog.ids(system).at(-1) ?? null, missed.get(system)];
       return {

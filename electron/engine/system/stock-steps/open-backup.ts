@@ -253,7 +253,9 @@ export class BackupOpener {
         return [
           `mkdir -p ~/.ssh && cat "$KIT"/${KIT_PATHS.knownHosts} >> ~/.ssh/known_hosts`,
           '[ -n "$SSH_AUTH_SOCK" ] || eval "$(ssh-agent)"',
-          `${print} | ssh-add -`,
+          this.#backup.credentials === undefined
+            ? '# The kit has no SSH key for this server. Load your own with ssh-add.'
+            : `${print} | ssh-add -`,
         ];
       case undefined:
         return [];

@@ -1,5 +1,5 @@
 /** The age of this laptop's kits, and what they need. */
-import type { KitStatus } from '../../../../electron/contract/kit.ts';
+import { isKitCurrent, type KitStatus } from '../../../../electron/contract/kit.ts';
 import { ScreenLink } from '../../components/Buttons.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { OPEN_KIT, PACK_KIT } from '../kit/kit-routes.ts';
@@ -10,12 +10,12 @@ export function KitAge({ status: { packed, imported } }: { status: KitStatus }) 
   const kits = [
     packed && {
       summary: packed.summary,
-      isDue: packed.changes.length > 0 || packed.lacks_key_shares,
-      ...(packed.changes.length > 0 ? { to: PACK_KIT, label: KIT.pack(true) } : view),
+      isDue: !isKitCurrent(packed),
+      ...(packed.changes.length + packed.missing.length > 0 ? { to: PACK_KIT, label: KIT.pack(true) } : view),
     },
     imported && {
       summary: imported.summary,
-      isDue: imported.is_locked,
+      isDue: imported.is_locked || imported.missing.length > 0,
       ...(imported.is_locked ? { to: OPEN_KIT, label: KIT.open } : view),
     },
   ];

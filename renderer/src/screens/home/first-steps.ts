@@ -1,7 +1,7 @@
 /** The onboarding checklist. The completion of each step is derived independently from the audit log. */
 import { DEMO_ID } from '../../../../electron/contract/demo.ts';
 import { type HomeView, isRehearsed } from '../../../../electron/contract/home.ts';
-import type { KitStatus } from '../../../../electron/contract/kit.ts';
+import { isKitCurrent, type KitStatus } from '../../../../electron/contract/kit.ts';
 import type { Navigation } from '../../app/route.ts';
 import { countsAsBackup } from '../../components/Measures.tsx';
 import { OPEN_KIT, PACK_KIT, PRINT_KIT_KEY } from '../kit/kit-routes.ts';
@@ -108,14 +108,16 @@ function sharesStep(key: NonNullable<HomeView['setup']['kit_key']> | null): Firs
   };
 }
 
-/** An imported kit counts while key shares open it and it has all systems. */
+/** An imported kit counts while key shares open it, it is complete and it has all systems. */
 function kitStep(status: KitStatus | undefined, systems: HomeView['systems']): FirstStep {
   const { packed = null, imported = null } = status ?? {};
   const { detail, outdated } = FIRST_STEPS.kit;
   const isDone =
     packed === null
-      ? imported?.opened_by != null && systems.every(({ system }) => imported.systems.includes(system))
-      : packed.changes.length === 0 && !packed.lacks_key_shares;
+      ? imported?.opened_by != null &&
+        imported.missing.length === 0 &&
+        systems.every(({ system }) => imported.systems.includes(system))
+      : isKitCurrent(packed);
   return {
     id: 'kit',
     isDone,

@@ -7,8 +7,9 @@ import { KeySharesButton } from './KeySharesButton.tsx';
 import { describeKitKey, KIT, STATUS } from './texts.ts';
 
 function PackedCard({ packed, hasKey }: { packed: NonNullable<KitStatus['packed']>; hasKey: boolean }) {
-  const { summary, folder, kept_at, changes, lacks_key_shares } = packed;
-  const state = changes.length > 0 ? STATUS.outdated : lacks_key_shares ? STATUS.noShares : STATUS.current;
+  const { summary, folder, kept_at, changes, missing, lacks_key_shares } = packed;
+  const unchanged = lacks_key_shares ? STATUS.noShares : missing.length > 0 ? STATUS.incomplete : STATUS.current;
+  const state = changes.length > 0 ? STATUS.outdated : unchanged;
   return (
     <Card title={STATUS.packed} action={<StatusWord state={state} />}>
       <div className="body stack">

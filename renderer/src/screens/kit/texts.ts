@@ -45,6 +45,7 @@ export const STATUS = {
   imported: 'Imported',
   current: { word: 'Current', shape: 'sensed', tone: 'green' },
   outdated: { word: 'Out of date', shape: 'stale', tone: 'amber' },
+  incomplete: { word: 'Incomplete', shape: 'needs', tone: 'amber' },
   noShares: { word: 'No key shares', shape: 'needs', tone: 'amber' },
   locked: { word: 'Locked', shape: 'needs', tone: 'amber' },
   folder: 'Folder',

@@ -15,7 +15,7 @@ import { isS3Address, readS3Address } from './s3-address.ts';
 import { KIT_ENTRY, type StoredCredentials } from '../../core/credential-lookup.ts';
 import { isRemoteAddress } from '../remote/remote-address.ts';
 
-/** If a check specifies no credentials, the order is the bucket's entry, the kit, then the default entry. */
+/** If a check specifies no credentials, the order is the bucket's entry, the default entry, then the kit. */
 const SERVICE = 'blackstart-s3';
 const ANY_BUCKET = 'default';
 
@@ -71,7 +71,7 @@ function entriesFor(address: string, credentials: string | undefined, context: A
   const env = context.credentialsEnv ?? context.env;
   if ((env['AWS_ACCESS_KEY_ID'] ?? '') !== '' && (env['AWS_SECRET_ACCESS_KEY'] ?? '') !== '') return [];
   // An invalid address is reported by the check itself.
-  return attempt(() => [entryOfBucket(readS3Address(address).bucket), KIT_ENTRY, entryOfBucket(ANY_BUCKET)]) ?? [];
+  return attempt(() => [entryOfBucket(readS3Address(address).bucket), entryOfBucket(ANY_BUCKET), KIT_ENTRY]) ?? [];
 }
 
 async function ask(entry: string, keychain: NonNullable<BackupContext['keychain']>): Promise<KeychainResult> {

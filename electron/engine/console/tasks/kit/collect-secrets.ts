@@ -107,7 +107,7 @@ async function collectSecret(folder: DataFolder, wanted: WantedSecret, collected
   const report = (why: string): void => {
     const text = `The secret ${name} of ${system} is not in the kit: ${toSentence(why)} Whoever recovers ${system} must know it.`;
     const command = entries[0] === undefined ? null : ['credentials', 'set', entries[0]];
-    collected.gaps.push({ kind: 'secret', system, text, command });
+    collected.gaps.push({ kind: 'secret', system, text, command, missing: `the secret ${name} of ${system}` });
   };
   try {
     const context = { ...place, store, dead: [], keychain: folder.credentials, runbook: runbook.front };
@@ -150,8 +150,9 @@ async function collectStorage(
   for (const line of access.hostKeys) collected.knownHosts.add(line);
   collected.values.push(...access.values.map((value) => Buffer.from(value)));
   if (access.text !== null) collected.storage.push({ system, at, file: collected.put(path, Buffer.from(access.text)) });
+  const missing = access.isUnreadable === true ? { missing: `the storage credentials of ${system}` } : {};
   for (const problem of access.problems)
-    collected.gaps.push({ kind: 'storage', system, text: `${at}: ${problem}`, command: null });
+    collected.gaps.push({ kind: 'storage', system, text: `${at}: ${problem}`, command: null, ...missing });
 }
 
 /** These files give access to production, not to a backup, so a kit does not carry them. */

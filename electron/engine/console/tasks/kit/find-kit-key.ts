@@ -30,14 +30,18 @@ export async function findKitKey(
   const custodians = usable.flatMap(({ custody }) => custody?.custodian ?? []);
   const gaps = [];
   if (identity === null)
-    gaps.push(
-      gap(`The snapshot key is locked, so it was not verified that the shares of ${key} open this kit.`, [
+    gaps.push({
+      ...gap(`The snapshot key is locked or missing, so it was not verified that the shares of ${key} open this kit.`, [
         'credentials',
         'status',
       ]),
-    );
+      missing: 'a check that the key shares open it',
+    });
   if ((view?.quorum.verified.length ?? 0) < threshold)
-    gaps.push(gap(`Too few shares of ${key} are verified, so they may not open this kit.`, ['keys', 'status']));
+    gaps.push({
+      ...gap(`Too few shares of ${key} are verified, so they may not open this kit.`, ['keys', 'status']),
+      missing: 'enough verified key shares',
+    });
   return { key: { key, scheme, threshold, total, custodians, layout: sheets ?? null }, gaps };
 }
 

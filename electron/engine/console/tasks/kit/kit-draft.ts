@@ -2,7 +2,9 @@
 import { chmodSync, existsSync, readdirSync, renameSync, rmdirSync, rmSync, statSync } from 'node:fs';
 import { copyFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { EngineError } from '../../../../contract/errors.ts';
 import type { KitImportProgress } from '../../../../contract/kit.ts';
+import { formatBytes } from '../../../../contract/wording.ts';
 import {
   createFolderDurably,
   isTemporaryName,
@@ -10,7 +12,7 @@ import {
   syncFolder,
   writeFileDurably,
 } from '../../../base/files/durable-file.ts';
-import { tryReadText } from '../../../base/files/file-access.ts';
+import { freeBytes, tryReadText } from '../../../base/files/file-access.ts';
 import { hashFile } from '../../../base/files/hash-file.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 import type { Clock } from '../../../base/platform/clock.ts';
@@ -19,6 +21,7 @@ import { createProgressReporter } from '../../../runbooks/kit/import-kit.ts';
 import { readKitContents } from '../../../runbooks/kit/kit-contents.ts';
 import { listKitPaths } from '../../../runbooks/kit/kit-files.ts';
 import { KIT_PATHS } from '../../../runbooks/kit/kit-layout.ts';
+import { THIS_SYSTEM } from '../../installation/find-kit-program.ts';
 
 export interface CopiedFile {
   from: string;
@@ -34,16 +37,22 @@ interface Watch {
 
 const NOTICE = 'This kit is incomplete. Run "blackstart kit pack" again. It may replace or delete these files:';
 const LAYERS = `${KIT_PATHS.images}/blobs/sha256/`;
+/** For the manifest, block rounding and the temporary copy of a file that is replaced. */
+const RESERVE_BYTES = 1024 * 1024;
+
+const sum = (sizes: readonly number[]): number => sizes.reduce((total, size) => total + size, 0);
 
 export class KitDraft {
   readonly written = new Map<string, Uint8Array | string>();
   /** These are only copied if the drive does not have them yet. */
   readonly copied = new Map<string, CopiedFile>();
   readonly #kit: string;
-  #earlier: string[] = [];
+  readonly #earlier: string[];
 
   constructor(kit: string) {
     this.#kit = kit;
+    const unfinished = tryReadText(join(kit, KIT_PATHS.incomplete))?.split('\n').slice(1) ?? [];
+    this.#earlier = [...(readKitContents(kit)?.files ?? []), ...unfinished];
   }
 
   /** Leaves out the image layers, which are known by their folder. */
@@ -51,11 +60,36 @@ export class KitDraft {
     return [...this.written.keys(), ...this.copied.keys()].filter((path) => !path.startsWith(LAYERS));
   }
 
+  /**
+   * A full drive would leave neither the earlier kit nor the new one.
+   * @param runbookBytes The size of the runbooks and their files, which are not part of the draft.
+   * @throws EngineError `disk`
+   */
+  requireRoom(runbookBytes: number, withProgram: boolean): void {
+    const present = listKitPaths(this.#kit);
+    const sizeOf = (paths: readonly string[]): number => sum(paths.map((path) => statSync(join(this.#kit, path)).size));
+    const isOurs = this.#ownership();
+    const replaced = present.filter(
+      (path) => isOurs(path) || this.#has(path) || path.startsWith(`${KIT_PATHS.addedRunbooks}/`),
+    );
+    const sizes = [
+      ...[...this.copied.values()].map(({ size }) => size),
+      ...[...this.written.values()].map((content) => Buffer.byteLength(content)),
+    ];
+    // The new archive of Blackstart is written next to the earlier one.
+    const archive = present.filter((path) => withProgram && path.endsWith(`-${THIS_SYSTEM}.tar.gz`));
+    const needed = sum(sizes) + runbookBytes + sizeOf(archive) + RESERVE_BYTES - sizeOf(replaced);
+    const free = freeBytes(this.#kit);
+    if (needed > free)
+      throw new EngineError(
+        'disk',
+        `The kit requires at least ${formatBytes(needed)} of free space in ${this.#kit}, but only ${formatBytes(free)} is available.`,
+        { hint: 'Free up space, or use a larger drive. The folder was not changed.' },
+      );
+  }
+
   /** Marks the kit as incomplete, and removes its signature. */
   begin(): void {
-    const marker = join(this.#kit, KIT_PATHS.incomplete);
-    const unfinished = tryReadText(marker)?.split('\n').slice(1) ?? [];
-    this.#earlier = [...(readKitContents(this.#kit)?.files ?? []), ...unfinished];
     this.#mark();
     rmSync(join(this.#kit, MANIFEST_FILE), { force: true });
     syncFolder(this.#kit);
@@ -98,12 +132,20 @@ export class KitDraft {
     writeFileDurably(join(this.#kit, KIT_PATHS.incomplete), `${lines.join('\n')}\n`, 0o644);
   }
 
-  #removeOutdated(): void {
+  #has(path: string): boolean {
+    return this.written.has(path) || this.copied.has(path);
+  }
+
+  /** Returns a function that tells whether an earlier pack wrote a file. */
+  #ownership(): (path: string) => boolean {
     const earlier = new Set(this.#earlier);
-    const isOurs = (path: string): boolean =>
-      earlier.has(path) || path.startsWith(LAYERS) || isTemporaryName(path.split('/').at(-1) ?? '');
+    return (path) => earlier.has(path) || path.startsWith(LAYERS) || isTemporaryName(path.split('/').at(-1) ?? '');
+  }
+
+  #removeOutdated(): void {
+    const isOurs = this.#ownership();
     for (const path of listKitPaths(this.#kit)) {
-      if (!isOurs(path) || this.written.has(path) || this.copied.has(path)) continue;
+      if (!isOurs(path) || this.#has(path)) continue;
       rmSync(join(this.#kit, path));
       for (let at = dirname(path); at !== '.' && readdirSync(join(this.#kit, at)).length === 0; at = dirname(at))
         rmdirSync(join(this.#kit, at));

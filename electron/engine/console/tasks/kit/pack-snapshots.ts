@@ -22,19 +22,23 @@ export async function addSnapshots(
 ): Promise<{ snapshots: Snapshot[]; gaps: KitGap[] }> {
   const [snapshots, gaps]: [Snapshot[], KitGap[]] = [[], []];
   for (const { system, needsSnapshot } of systems) {
-    const report = (text: string): number =>
-      gaps.push({ kind: 'snapshot', system, text, command: ['system', 'refresh', system] });
     const ids = store.ids(system);
+    // A fault in an older snapshot does not stop a rebuild from the latest backup.
+    const report = (text: string, id?: string): number =>
+      gaps.push({
+        ...{ kind: 'snapshot', system, text, command: ['system', 'refresh', system] },
+        ...(id === ids.at(-1) ? { missing: `a complete snapshot of ${system}` } : {}),
+      });
     if (needsSnapshot && ids.length === 0) report(`${system} has no snapshot yet, so the kit cannot rebuild it.`);
     for (const id of ids) {
       const snapshot = store.find(system, id);
       if (snapshot === null || !store.hasIntactFiles(snapshot)) {
-        report(`Snapshot ${id} of ${system} is corrupt, and is not in the kit.`);
+        report(`Snapshot ${id} of ${system} is corrupt, and is not in the kit.`, id);
         continue;
       }
       // Its configuration and secrets are still worth having.
       const [problem] = await store.images.verify(snapshot, { depth: 'changed', signal });
-      if (problem !== undefined) report(`The kit cannot rebuild ${system} from snapshot ${id}. ${problem.text}`);
+      if (problem !== undefined) report(`The kit cannot rebuild ${system} from snapshot ${id}. ${problem.text}`, id);
       addSnapshot(draft, store, snapshot);
       snapshots.push(snapshot);
     }

@@ -1,13 +1,18 @@
 /** Finds what this laptop uses to reach a backup's store, in the form that a kit carries. */
 import { resolve } from 'node:path';
 import { toSentence } from '../../../../contract/wording.ts';
-import { readFromKit } from '../../../backup/core/credential-lookup.ts';
+import { KIT_ENTRY, readFromKit } from '../../../backup/core/credential-lookup.ts';
 import { InconclusiveError } from '../../../backup/core/outcome.ts';
 import type { NamedBackup } from '../../../backup/recognise/recognise-named.ts';
 import { findKnownHost, knownHostName } from '../../../backup/sources/remote/known-hosts.ts';
 import { findRcloneConfig, formatRemotes, readRemotes } from '../../../backup/sources/remote/rclone-config.ts';
 import { findSftpKey, ownKnownHosts, readSftpAddress } from '../../../backup/sources/remote/remote-address.ts';
-import { findS3Access, formatKitAccess, profileFiles } from '../../../backup/sources/s3/s3-credentials.ts';
+import {
+  findS3Access,
+  formatKitAccess,
+  parseKitAccess,
+  profileFiles,
+} from '../../../backup/sources/s3/s3-credentials.ts';
 import {
   entryOfBucket,
   parseKeychainEntry,
@@ -32,6 +37,8 @@ export interface StorageAccess {
   hostKeys: string[];
   /** What is missing and what follows from that, as sentences. */
   problems: string[];
+  /** The credentials could not be read. Personal ones, such as a login, are left out on purpose. */
+  isUnreadable?: true;
 }
 
 interface Request {
@@ -45,10 +52,11 @@ interface Request {
 const NOTHING: StorageAccess = { text: null, values: [], files: [], entries: [], hostKeys: [], problems: [] };
 const NEEDS_OWN = 'Another laptop needs its own credentials to read this backup.';
 
-const missing = (why: string): StorageAccess => ({
+const leftOut = (why: string): StorageAccess => ({
   ...NOTHING,
   problems: [`The storage credentials are not in the kit. ${toSentence(why)} ${NEEDS_OWN}`],
 });
+const missing = (why: string): StorageAccess => ({ ...leftOut(why), isUnreadable: true });
 
 export async function readStorageAccess(folder: DataFolder, request: Request): Promise<StorageAccess> {
   const { backup, store, base } = request;
@@ -75,11 +83,14 @@ function readS3(
   bucket: string,
   context: Parameters<typeof findS3Access>[1],
 ): StorageAccess {
-  const access = findS3Access(named, context);
-  const { credentials: keys, login, source } = access;
-  if (login !== undefined || keys?.sessionToken !== undefined)
-    return missing(`They are temporary, because they come from a login (${source}).`);
+  const [own, text] = [findS3Access(named, context), readFromKit(context)];
+  const carried = text === null ? null : parseKitAccess(text);
+  const isTemporary = own.login !== undefined || own.credentials?.sessionToken !== undefined;
+  const access = isTemporary ? carried : own;
+  if (access === null) return leftOut(`They are temporary, because they come from a login (${own.source}).`);
+  const { credentials: keys, source } = access;
   if (keys === null) return NOTHING;
+  const isReplaced = source !== KIT_ENTRY && carried !== null && carried.credentials?.accessKeyId !== keys.accessKeyId;
   const file = context.resolve(named ?? '');
   const entry = parseKeychainEntry(named);
   return {
@@ -88,6 +99,7 @@ function readS3(
     values: [keys.secretAccessKey],
     files: isFile(file) ? [file] : profileFiles(options.env).filter(isFile),
     entries: entry === null ? [bucket, 'default'].map(entryOfBucket) : [entry],
+    problems: isReplaced ? [`The access keys on this laptop (${source}) replace those of the imported kit.`] : [],
   };
 }
 
@@ -101,16 +113,18 @@ function readSftp(folder: DataFolder, { backup, base }: Request, carried: string
       .map((text) => findKnownHost(text ?? '', name))
       .find((lines) => lines.length > 0) ?? [];
   const file = findSftpKey(backup.credentials, env, (path) => resolve(base, path));
-  const own = file === undefined ? null : tryReadText(file);
-  const text = backup.credentials === undefined ? (carried ?? own) : (own ?? carried);
-  const why =
-    file === undefined
-      ? 'No key file is named, and a key cannot be read from ssh-agent. Name the key file under credentials.'
-      : `The key file ${file} cannot be read.`;
-  const access = text === null ? missing(why) : { ...NOTHING, text, values: [text] };
+  const access =
+    backup.credentials === undefined || file === undefined
+      ? leftOut('No key file is named, and your personal SSH key may open other hosts. Name a key under credentials.')
+      : readKeyFile(file, carried);
   const unknown = `The host key is not in the kit, because ${name} is not in ~/.ssh/known_hosts.`;
   const problems = [...access.problems, ...(hostKeys.length === 0 ? [unknown] : [])];
   return { ...access, files: file === undefined ? [] : [file], hostKeys, problems };
+}
+
+function readKeyFile(file: string, carried: string | null): StorageAccess {
+  const text = tryReadText(file) ?? carried;
+  return text === null ? missing(`The key file ${file} cannot be read.`) : { ...NOTHING, text, values: [text] };
 }
 
 function readRclone({ options: { env } }: DataFolder, name: string, carried: string | null): StorageAccess {

@@ -40,7 +40,7 @@ export async function sealSecrets(folder: DataFolder, draft: KitDraft, request: 
     const recipient = await ensureSnapshotKey(folder, by).catch((thrown: unknown) => {
       if (!(thrown instanceof EngineError) || thrown.code === 'disk') throw thrown;
       const text = `The kit has no secrets, because the key that encrypts them could not be created. ${describeError(thrown)}`;
-      gaps.push({ kind: 'secret', system: null, text, command: null });
+      gaps.push({ kind: 'secret', system: null, text, command: null, missing: 'any secrets' });
       return null;
     });
     if (recipient === null) return { recipient, identity: null, gaps };
@@ -70,8 +70,8 @@ async function addRebuildFiles(
   for (const [system, steps] of all) {
     try {
       if (key === null && steps.snapshot !== null)
-        throw new EngineError('waiting', 'The snapshot key is locked.', {
-          hint: 'Unlock the credential store, then pack the kit again.',
+        throw new EngineError('waiting', 'The snapshot key is not in the credential store.', {
+          hint: 'Store it there, then pack the kit again.',
         });
       for (const { name, bytes } of await steps.files(key ?? '')) {
         if (name.endsWith('.age')) plaintexts.set(rebuildPath(system, name), Buffer.from(bytes));
@@ -80,7 +80,7 @@ async function addRebuildFiles(
     } catch (thrown) {
       if (!(thrown instanceof EngineError)) throw thrown;
       const text = `The files for a rebuild of ${system} without Blackstart are not in the kit. ${describeError(thrown)}`;
-      gaps.push({ kind: 'plan', system, text, command: null });
+      gaps.push({ kind: 'plan', system, text, command: null, missing: `the rebuild files of ${system}` });
     }
   }
   return gaps;
@@ -98,8 +98,9 @@ async function listOtherKeys(
     if (recipient === own || first === undefined) continue;
     const identity = stored && (await findIdentity(stored, recipient));
     const text = `Snapshot ${first.id} of ${first.system} is encrypted to another key, which is not in the kit.`;
+    const missing = `the key of a snapshot of ${first.system}`;
     if (identity !== null) keys.push(identity);
-    else gaps.push({ kind: 'snapshot', system: first.system, text, command: ['kit', 'open'] });
+    else gaps.push({ kind: 'snapshot', system: first.system, text, command: ['kit', 'open'], missing });
   }
   return keys;
 }
