@@ -42,7 +42,7 @@ export interface BasicSession {
   /** Like `path`, for a path entered at a prompt, which no shell has expanded or unquoted. */
   typedPath(typed: string): string;
   /** Formats a command that the user can paste, using the same data and runbook folders. */
-  command(args: readonly string[]): string;
+  command(args: readonly string[], launcher?: string): string;
   /**
    * Reads a user-supplied file. Throws EngineError `not-found` if it is unreadable, or `refused` if it exceeds
    * `largest` bytes.
@@ -118,8 +118,8 @@ export function openSession(io: ProcessContext, given: unknown): BasicSession {
     ...(options.dataDir === undefined && !io.env['BLACKSTART_DATA'] ? [] : ['--data-dir', dataDir]),
     ...options.runbooks.flatMap((dir) => ['--runbooks', path(dir)]),
   ];
-  const command = (args: readonly string[]): string =>
-    formatOwnCommand(io, installation.launcher, [...args, ...folders]);
+  const command = (args: readonly string[], launcher = installation.launcher): string =>
+    formatOwnCommand(io, launcher, [...args, ...folders]);
   const caller = { io, path };
   const open: Closable[] = [];
   const folderOptions: DataFolderOptions = {

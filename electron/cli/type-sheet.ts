@@ -60,6 +60,22 @@ export async function typeSheet(
   return Buffer.from(typedSheetText(number, lines));
 }
 
+/** Prompts for a quorum of sheets. Returns fewer if the user stops early. */
+export async function typeSheets(
+  session: Session,
+  layout: SheetLayout,
+  wanted: number,
+): Promise<{ label: string; bytes: Uint8Array }[]> {
+  const sheets = new Map<number, Uint8Array>();
+  while (sheets.size < wanted) {
+    const answer = await askLine(session, `Sheet number (${sheets.size} of ${wanted} entered; Enter to stop): `);
+    if (answer === '') break;
+    const bytes = /^[1-9]\d{0,2}$/u.test(answer) ? await typeSheet(session, layout, Number(answer)) : null;
+    if (bytes !== null) sheets.set(Number(answer), bytes);
+  }
+  return [...sheets].map(([number, bytes]) => ({ label: `sheet ${number}`, bytes }));
+}
+
 export async function typeShareOrSheet(io: ProcessContext): Promise<Uint8Array> {
   const first = await askHidden(io, 'Share, or line 1 of its sheet including the checksum (input hidden): ');
   return Buffer.from((await typeRestOfSheet(io, first)) ?? first);

@@ -11,7 +11,7 @@ import { BY_OPTION } from '../option-values.ts';
 import { QuestionCancelled } from '../question-cancelled.ts';
 import { Questions } from '../run-in-terminal/questions.ts';
 import type { Session } from '../session.ts';
-import { readSealedCopy } from '../type-sheet.ts';
+import { readSealedCopy, typeSheets } from '../type-sheet.ts';
 
 export interface OpenOptions {
   shares?: string[];
@@ -93,6 +93,8 @@ async function readShares(
 ): Promise<OpenRequest['brought']> {
   const sealed = key?.total === 1 ? await readSealedCopy(session, named[0] ?? '-', key.layout ?? undefined) : null;
   if (sealed !== null) return { whole: sealed };
+  if (key?.layout != null && named.join() === '-' && session.terminal.interactive)
+    return { shares: await typeSheets(session, key.layout, key.threshold) };
   return { shares: await readOrTypeShares(session, named, ShareScheme.safeParse(key?.scheme).data ?? 'ssss') };
 }
 
@@ -103,6 +105,8 @@ async function open(session: Session, { by }: OpenOptions, brought: OpenRequest[
   terminal.line(
     `${terminal.paint('green', 'Opened')} kit ${opened.number}: ${joinWithAnd(opened.systems) || 'no systems'}, with ${pluralize(opened.secrets, 'secret', 'secrets')}. Its key is in the credential store.`,
     `To test the backups on this laptop, run: ${session.command(['prove', '--all'])}`,
+    `A live recovery needs an operator. To enroll yourself, run: ${session.command(['people', 'enroll', 'YOUR NAME', '--role', 'operator'])}`,
+    `To recover, run: ${session.command(['recover'])}`,
   );
   return opened;
 }

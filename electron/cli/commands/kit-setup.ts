@@ -52,9 +52,14 @@ export function kitSetupCommand(): CliCommand {
       const { kit, people, servers } = setup;
       printImported(session, kit);
       printSetup(session, setup);
-      const program = await (options.install === true ? install(session, by) : updateIfNewer(session, by));
-      const opened = await openImportedKit(session, options);
-      printLockedKit(session);
+      const { program, launcher } =
+        options.install === true
+          ? await install(session, by)
+          : { program: await updateIfNewer(session, by), launcher: undefined };
+      // The install script deletes the copy that is running, so advice must name the installed one.
+      const installed: Session = { ...session, command: (args) => session.command(args, launcher) };
+      const opened = await openImportedKit(installed, options);
+      printLockedKit(installed);
       terminal.document({ kit, people, servers: servers.map(({ version }) => version), program, opened });
     });
 }
@@ -107,12 +112,12 @@ async function updateIfNewer(session: Session, by: string): Promise<Program | nu
   return program;
 }
 
-async function install(session: Session, by: string): Promise<Program> {
+async function install(session: Session, by: string): Promise<{ program: Program; launcher: string }> {
   const { io, terminal } = session;
   const program = await changeProgram(session, by, (change) => updateProgram({ ...change, running: null }));
   const command = addCommand(program, homedir());
   const typed = (io.env['PATH'] ?? '').split(delimiter).includes(dirname(command)) ? 'blackstart' : command;
   terminal.line(`Blackstart ${program.version} ran the demo successfully and is installed. To start it, run: ${typed}`);
   if (typed === command) terminal.line(`To run it by name, add ${dirname(command)} to your PATH.`);
-  return program;
+  return { program, launcher: command };
 }

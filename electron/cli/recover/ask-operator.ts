@@ -7,6 +7,8 @@ import { Questions } from '../run-in-terminal/questions.ts';
 import { askPassphrase } from '../run-in-terminal/terminal-prompt.ts';
 import type { Session } from '../session.ts';
 
+const HOW_TO_ENROLL = 'To enroll yourself, run: blackstart people enroll "YOUR NAME" --role operator';
+
 /** @throws QuestionCancelled */
 export async function askLiveOperator(
   questions: Questions,
@@ -27,10 +29,9 @@ async function askOperatorName(questions: Questions, folder: DataFolder): Promis
     throw new EngineError(
       'usage',
       'A live run requires an enrolled operator, but no people are enrolled on this laptop.',
-      {
-        hint: 'To enroll yourself, run: blackstart people enroll "YOUR NAME" --role operator',
-      },
+      { hint: HOW_TO_ENROLL },
     );
+  questions.say(`If you are not listed, press Ctrl-C. ${HOW_TO_ENROLL}`);
   for (;;) {
     const person = await chooseFrom({ questions }, people, 'Operator (number or name): ');
     if (person !== null) return person.id;
@@ -42,7 +43,7 @@ async function passphraseOf(questions: Questions, folder: DataFolder, named: str
   const person = folder.people.findNamed(named);
   if (person === null)
     throw new EngineError('refused', `${named} is not enrolled on this laptop.`, {
-      hint: 'Specify an enrolled person with --operator. To list them, run: blackstart people list',
+      hint: `Check the name with "blackstart people list". ${HOW_TO_ENROLL}`,
     });
   const passphrase = await askPassphrase({ folder, questions }, person);
   if (passphrase === null)
