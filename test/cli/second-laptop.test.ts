@@ -327,10 +327,13 @@ it.runIf(isLongRun)('asks for the sheets during setup, until they open the kit',
     env: { PATH: process.env['PATH'] ?? '', HOME: second.folder, ...OPERATOR_ENV },
     cwd: second.folder,
   });
-  const [one = '', two = '', three = ''] = writeSheets(second, sheets);
-  for (const files of [[one], [one, two, three]]) {
-    await person.at('open the kit later): ', files[0]);
-    for (const file of [...files.slice(1), '']) await person.at('when done): ', file);
+  await person.at('open the kit later): ', writeSheets(second, sheets)[0]);
+  await person.at('when done): ', '');
+  await person.at('open the kit later): ', '-');
+  for (const [entered, sheet] of sheets.slice(0, 3).entries()) {
+    const [heading = '', ...lines] = sheet.trim().split('\n');
+    await person.at(`(${entered} of 3 entered`, heading.replace(/\D/gu, ''));
+    for (const [index, line] of lines.entries()) await person.at(`Line ${index + 1}: `, line);
   }
   expect(await person.end()).toMatchObject({ status: 0 });
   expect((await statusOf(second)).kit.imported?.is_locked).toBe(false);
