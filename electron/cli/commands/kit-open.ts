@@ -3,7 +3,7 @@ import { describeError, EngineError } from '../../contract/errors.ts';
 import { ShareScheme } from '../../contract/escrow.ts';
 import type { KitKey, OpenedKit } from '../../contract/kit.ts';
 import { joinWithAnd, pluralize } from '../../contract/wording.ts';
-import { openKit, type OpenRequest } from '../../engine/console/tasks/set-up-kit.ts';
+import { openKit, type OpenRequest } from '../../engine/console/tasks/kit/set-up-kit.ts';
 import { readImportedKit } from '../../engine/console/data-folder/kit-status.ts';
 import { CliCommand } from '../cli-command.ts';
 import { actorName, readKeyInput, readOrTypeShares } from '../escrow-input.ts';

@@ -19,7 +19,7 @@ import { readVerifierKey } from '../signing-keys.ts';
 import { changeProgram, describeUpdate } from './kit-program.ts';
 import { createProgressPrinter, printImported, printLockedKit } from './kit-refresh.ts';
 import { accountName } from '../../engine/base/platform/account-name.ts';
-import { findUnknownSigner, type KitSetup, setUpKit } from '../../engine/console/tasks/set-up-kit.ts';
+import { findUnknownSigner, type KitSetup, setUpKit } from '../../engine/console/tasks/kit/set-up-kit.ts';
 import { openImportedKit, SHARES_OPTION } from './kit-open.ts';
 
 interface Options {

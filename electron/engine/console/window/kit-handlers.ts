@@ -5,10 +5,10 @@ import { parseVerifier } from '../../base/signed-note/note.ts';
 import { keyFingerprint } from '../../record/journal/hash-to-words.ts';
 import { viewKit } from '../data-folder/kit-facts.ts';
 import { addTrustedKey } from '../data-folder/trusted-keys.ts';
-import { canPackProgram } from '../installation/pack-kit.ts';
+import { canPackProgram } from '../installation/pack-program.ts';
 import { loadKitStatus } from '../recovery-plan/load-kit-status.ts';
-import { packKit } from '../tasks/pack-kit.ts';
-import { findUnknownSigner, openKit, setUpKit } from '../tasks/set-up-kit.ts';
+import { packKit } from '../tasks/kit/pack-kit.ts';
+import { findUnknownSigner, openKit, setUpKit } from '../tasks/kit/set-up-kit.ts';
 import type { EventPublisher, Handlers } from './serve-page.ts';
 import type { RealAndDemoFolders } from './real-and-demo-folders.ts';
 

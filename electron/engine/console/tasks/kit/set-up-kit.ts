@@ -1,32 +1,32 @@
 /** Sets up a laptop from a kit, and opens the kit with key shares. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { EngineError } from '../../../contract/errors.ts';
-import type { InstalledKit, OpenedKit } from '../../../contract/kit.ts';
-import { SIZE_LIMITS } from '../../../contract/limits.ts';
-import { SNAPSHOT_CREDENTIAL } from '../../../contract/snapshot.ts';
-import { capitalize, toSentence } from '../../../contract/wording.ts';
-import { listAddedServers } from '../../backup/servers/added-servers.ts';
-import { listBuildsIn, SERVER_NAMES, SERVERS } from '../../backup/servers/pinned-builds.ts';
-import { createPrivateFolder, withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
-import { activeKitName, kitRoot } from '../../base/files/kit-place.ts';
-import { readTextFile } from '../../base/files/read-text-file.ts';
-import { attempt, parseJson } from '../../base/platform/attempt.ts';
-import { parseVerifier } from '../../base/signed-note/note.ts';
-import type { ShareInput } from '../../escrow/quorum/quorum.ts';
-import { inspectNetwork } from '../../escrow/register/network.ts';
-import { obtainVerifiedKey } from '../../escrow/register/verify.ts';
-import { joinPages } from '../../escrow/sheet/join-pages.ts';
-import { trySheet } from '../../escrow/sheet/read-sheet.ts';
-import { keyFingerprint } from '../../record/journal/hash-to-words.ts';
-import { importPeople, PEOPLE_FILE, type PeopleImport } from '../../record/people/people-file.ts';
-import { type KitContents, readKitContents } from '../../runbooks/kit/kit-contents.ts';
-import { KIT_OPENED, readAdoption } from '../../runbooks/kit/kit-events.ts';
-import { KIT_PATHS } from '../../runbooks/kit/kit-layout.ts';
-import { openKitManifest, readKitManifestNote } from '../../runbooks/kit/kit-manifest.ts';
-import { readKitState } from '../../runbooks/kit/kit-state.ts';
-import type { KitManager } from '../../runbooks/kit/kits.ts';
-import { listAddedEntries } from '../../runbooks/own-runbooks/added-entries.ts';
+import { EngineError } from '../../../../contract/errors.ts';
+import type { InstalledKit, OpenedKit } from '../../../../contract/kit.ts';
+import { SIZE_LIMITS } from '../../../../contract/limits.ts';
+import { SNAPSHOT_CREDENTIAL } from '../../../../contract/snapshot.ts';
+import { capitalize, toSentence } from '../../../../contract/wording.ts';
+import { listAddedServers } from '../../../backup/servers/added-servers.ts';
+import { listBuildsIn, SERVER_NAMES, SERVERS } from '../../../backup/servers/pinned-builds.ts';
+import { createPrivateFolder, withDiskErrors, writeFileDurably } from '../../../base/files/durable-file.ts';
+import { activeKitName, kitRoot } from '../../../base/files/kit-place.ts';
+import { readTextFile } from '../../../base/files/read-text-file.ts';
+import { attempt, parseJson } from '../../../base/platform/attempt.ts';
+import { parseVerifier } from '../../../base/signed-note/note.ts';
+import type { ShareInput } from '../../../escrow/quorum/quorum.ts';
+import { inspectNetwork } from '../../../escrow/register/network.ts';
+import { obtainVerifiedKey } from '../../../escrow/register/verify.ts';
+import { joinPages } from '../../../escrow/sheet/join-pages.ts';
+import { trySheet } from '../../../escrow/sheet/read-sheet.ts';
+import { keyFingerprint } from '../../../record/journal/hash-to-words.ts';
+import { importPeople, PEOPLE_FILE, type PeopleImport } from '../../../record/people/people-file.ts';
+import { type KitContents, readKitContents } from '../../../runbooks/kit/kit-contents.ts';
+import { KIT_OPENED, readAdoption } from '../../../runbooks/kit/kit-events.ts';
+import { KIT_PATHS } from '../../../runbooks/kit/kit-layout.ts';
+import { openKitManifest, readKitManifestNote } from '../../../runbooks/kit/kit-manifest.ts';
+import { readKitState } from '../../../runbooks/kit/kit-state.ts';
+import type { KitManager } from '../../../runbooks/kit/kits.ts';
+import { listAddedEntries } from '../../../runbooks/own-runbooks/added-entries.ts';
 import {
   decryptWithKey,
   findIdentity,
@@ -34,13 +34,13 @@ import {
   readSnapshotCredential,
   saveSnapshotRecipient,
   snapshotRecipient,
-} from '../../system/snapshot/key.ts';
-import { saltPath, snapshotsFolder } from '../../system/snapshot/paths.ts';
-import { adoptKit } from '../data-folder/adopt-kit.ts';
-import type { DataFolder } from '../data-folder/open-data-folder.ts';
-import { readDeviceVkey, readTrustedKeys } from '../data-folder/trusted-keys.ts';
-import { addKeySample, planKitTrials } from './kit/kit-trials.ts';
-import { SnapshotSecrets } from './kit/seal-secrets.ts';
+} from '../../../system/snapshot/key.ts';
+import { saltPath, snapshotsFolder } from '../../../system/snapshot/paths.ts';
+import { adoptKit } from '../../data-folder/adopt-kit.ts';
+import type { DataFolder } from '../../data-folder/open-data-folder.ts';
+import { readDeviceVkey, readTrustedKeys } from '../../data-folder/trusted-keys.ts';
+import { addKeySample, planKitTrials } from './kit-trials.ts';
+import { SnapshotSecrets } from './seal-secrets.ts';
 
 export interface UnknownSigner {
   vkey: string;
@@ -83,7 +83,7 @@ export async function setUpKit(folder: DataFolder, request: Parameters<KitManage
   const present = SERVER_NAMES.flatMap((name) => listAddedServers(dataDir, name)).map(({ version }) => version);
   const builds = listBuildsIn(root).filter(({ version }) => !present.includes(version));
   for (const build of builds) {
-    const { addServer } = await import('../../backup/servers/add-server.ts');
+    const { addServer } = await import('../../../backup/servers/add-server.ts');
     const signal = request.signal ?? new AbortController().signal;
     await addServer(build, {
       dataDir,

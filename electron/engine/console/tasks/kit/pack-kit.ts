@@ -1,20 +1,20 @@
 /** Packs and signs a recovery kit. The folder has no manifest while it is incomplete. */
 import { statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { EngineError } from '../../../contract/errors.ts';
-import { ShareScheme } from '../../../contract/escrow.ts';
-import type { KitGap, KitImportProgress, PackedKit } from '../../../contract/kit.ts';
-import type { Runbook } from '../../../contract/runbook.ts';
-import { iso } from '../../../contract/wording.ts';
-import { createFolderDurably, toDiskError } from '../../base/files/durable-file.ts';
-import { pathBelow } from '../../base/platform/paths.ts';
-import { toolEnvironment } from '../../base/tool/environment.ts';
-import { formatCommitmentsFile } from '../../escrow/register/commitments-file.ts';
-import { formatRegisterCopy } from '../../escrow/register/copy-register.ts';
-import { currentGeneration, currentVersion } from '../../escrow/register/register-state.ts';
-import { withToolbox } from '../../proof/readiness/readiness.ts';
-import { createProgressReporter } from '../../runbooks/kit/import-kit.ts';
-import type { KitContents } from '../../runbooks/kit/kit-contents.ts';
+import { EngineError } from '../../../../contract/errors.ts';
+import { ShareScheme } from '../../../../contract/escrow.ts';
+import type { KitGap, KitImportProgress, PackedKit } from '../../../../contract/kit.ts';
+import type { Runbook } from '../../../../contract/runbook.ts';
+import { iso } from '../../../../contract/wording.ts';
+import { createFolderDurably, toDiskError } from '../../../base/files/durable-file.ts';
+import { pathBelow } from '../../../base/platform/paths.ts';
+import { toolEnvironment } from '../../../base/tool/environment.ts';
+import { formatCommitmentsFile } from '../../../escrow/register/commitments-file.ts';
+import { formatRegisterCopy } from '../../../escrow/register/copy-register.ts';
+import { currentGeneration, currentVersion } from '../../../escrow/register/register-state.ts';
+import { withToolbox } from '../../../proof/readiness/readiness.ts';
+import { createProgressReporter } from '../../../runbooks/kit/import-kit.ts';
+import type { KitContents } from '../../../runbooks/kit/kit-contents.ts';
 import {
   highestKitNumber,
   KIT_PACKED,
@@ -22,30 +22,30 @@ import {
   type KitPacked,
   type PackedSources,
   readKeptAt,
-} from '../../runbooks/kit/kit-events.ts';
-import { listKitPaths } from '../../runbooks/kit/kit-files.ts';
-import { KIT_PATHS, publicHashesPath } from '../../runbooks/kit/kit-layout.ts';
-import { summariseKit } from '../../runbooks/kit/kit-manifest.ts';
-import { nextKitNumber } from '../../runbooks/kit/kits.ts';
-import { signKit } from '../../runbooks/kit/sign-kit.ts';
-import { idsOf } from '../../runbooks/own-runbooks/survey.ts';
-import { SnapshotStore } from '../../system/snapshot/store.ts';
-import { systemSteps } from '../../system/stock-steps/system-steps.ts';
-import type { DataFolder } from '../data-folder/open-data-folder.ts';
-import { findWindowContext } from '../installation/find-window.ts';
-import { packPeople, packProgram, requirePackableProgram } from '../installation/pack-kit.ts';
-import { packStockTools } from '../installation/stock-tools.ts';
-import { readCurrentSystems } from '../recovery-plan/current-systems.ts';
-import { CollectedSecrets, collectSecrets, isOutsideKit, listBackups } from './kit/collect-secrets.ts';
-import { findKitKey } from './kit/find-kit-key.ts';
-import { KitDraft } from './kit/kit-draft.ts';
-import { listBackupGaps, listRunbookGaps, listServerGaps } from './kit/list-kit-gaps.ts';
-import { listSourceFiles, toSourceFile, withoutSecretFiles, writeRunbooks } from './kit/pack-runbooks.ts';
-import { addSnapshots } from './kit/pack-snapshots.ts';
-import { requireReplaceable, requireUnlockedStore } from './kit/protect-kit.ts';
-import { sealSecrets } from './kit/seal-secrets.ts';
-import { type RunbookGroup, selectRunbooks } from './kit/select-runbooks.ts';
-import { signRecoveryPlan } from './recovery-plan.ts';
+} from '../../../runbooks/kit/kit-events.ts';
+import { listKitPaths } from '../../../runbooks/kit/kit-files.ts';
+import { KIT_PATHS, publicHashesPath } from '../../../runbooks/kit/kit-layout.ts';
+import { summariseKit } from '../../../runbooks/kit/kit-manifest.ts';
+import { nextKitNumber } from '../../../runbooks/kit/kits.ts';
+import { signKit } from '../../../runbooks/kit/sign-kit.ts';
+import { idsOf } from '../../../runbooks/own-runbooks/survey.ts';
+import { SnapshotStore } from '../../../system/snapshot/store.ts';
+import { systemSteps } from '../../../system/stock-steps/system-steps.ts';
+import type { DataFolder } from '../../data-folder/open-data-folder.ts';
+import { findWindowContext } from '../../installation/find-window.ts';
+import { packPeople, packProgram, requirePackableProgram } from '../../installation/pack-program.ts';
+import { packStockTools } from '../../installation/stock-tools.ts';
+import { readCurrentSystems } from '../../recovery-plan/current-systems.ts';
+import { CollectedSecrets, collectSecrets, isOutsideKit, listBackups } from './collect-secrets.ts';
+import { findKitKey } from './find-kit-key.ts';
+import { KitDraft } from './kit-draft.ts';
+import { listBackupGaps, listRunbookGaps, listServerGaps } from './list-kit-gaps.ts';
+import { listSourceFiles, toSourceFile, withoutSecretFiles, writeRunbooks } from './pack-runbooks.ts';
+import { addSnapshots } from './pack-snapshots.ts';
+import { requireReplaceable, requireUnlockedStore } from './protect-kit.ts';
+import { sealSecrets } from './seal-secrets.ts';
+import { type RunbookGroup, selectRunbooks } from './select-runbooks.ts';
+import { signRecoveryPlan } from '../recovery-plan.ts';
 
 export interface PackRequest {
   to: string;
