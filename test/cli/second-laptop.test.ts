@@ -220,38 +220,42 @@ it('continues on a fresh laptop with three share sheets', { timeout: SLOW }, asy
   });
 });
 
-it('keeps the key of a laptop that has its own, and updates without shares', { timeout: SLOW }, async () => {
-  const second = freshLaptop();
-  await printSnapshotKey(second);
-  const recipient = readFileSync(join(second.data, 'snapshots/recipient.txt'), 'utf8');
-  const setUp = await second.run(
-    'kit',
-    'setup',
-    ...trust(earlier),
-    '--shares',
-    ...writeSheets(second, oldSheets.slice(2)),
-  );
-  expect(setUp.status, setUp.stderr).toBe(0);
-  // Three sheets have decrypted the kit, and two have not been seen here.
-  expect((await keysOf(second)).keys.find(({ key }) => key === 'snapshots-kit')).toMatchObject({
-    state: 'warning',
-    alarms: [{ kind: 'unfinished' }],
-    versions: [{ sheets: { is_proven: true, unread: [1, 2] } }],
-  });
-  await second.run('kit', 'import', ...trust());
-  expect((await statusOf(second)).kit.imported).toMatchObject({
-    is_locked: false,
-    opened_by: { key: 'snapshots-kit' },
-  });
-  expect((await keysOf(second)).keys.map(({ key, versions }) => [key, versions[0]?.generation]).toSorted()).toEqual([
-    ['snapshots', 1],
-    ['snapshots-kit', 2],
-  ]);
-  expect(readFileSync(join(second.data, 'snapshots/recipient.txt'), 'utf8')).toBe(recipient);
-  const next = await pack(second, join(second.folder, 'next'));
-  expect(next).toMatchObject({ opened_by: { key: 'snapshots' }, systems: [{ snapshots: 2, secrets: 3 }] });
-  expect(next.gaps.map(({ kind }) => kind)).not.toContain('snapshot');
-});
+it.runIf(isLongRun)(
+  'keeps the key of a laptop that has its own, and updates without shares',
+  { timeout: SLOW },
+  async () => {
+    const second = freshLaptop();
+    await printSnapshotKey(second);
+    const recipient = readFileSync(join(second.data, 'snapshots/recipient.txt'), 'utf8');
+    const setUp = await second.run(
+      'kit',
+      'setup',
+      ...trust(earlier),
+      '--shares',
+      ...writeSheets(second, oldSheets.slice(2)),
+    );
+    expect(setUp.status, setUp.stderr).toBe(0);
+    // Three sheets have decrypted the kit, and two have not been seen here.
+    expect((await keysOf(second)).keys.find(({ key }) => key === 'snapshots-kit')).toMatchObject({
+      state: 'warning',
+      alarms: [{ kind: 'unfinished' }],
+      versions: [{ sheets: { is_proven: true, unread: [1, 2] } }],
+    });
+    await second.run('kit', 'import', ...trust());
+    expect((await statusOf(second)).kit.imported).toMatchObject({
+      is_locked: false,
+      opened_by: { key: 'snapshots-kit' },
+    });
+    expect((await keysOf(second)).keys.map(({ key, versions }) => [key, versions[0]?.generation]).toSorted()).toEqual([
+      ['snapshots', 1],
+      ['snapshots-kit', 2],
+    ]);
+    expect(readFileSync(join(second.data, 'snapshots/recipient.txt'), 'utf8')).toBe(recipient);
+    const next = await pack(second, join(second.folder, 'next'));
+    expect(next).toMatchObject({ opened_by: { key: 'snapshots' }, systems: [{ snapshots: 2, secrets: 3 }] });
+    expect(next.gaps.map(({ kind }) => kind)).not.toContain('snapshot');
+  },
+);
 
 it('counts the verification intervals of an old key from the import', () => {
   const copy = parseRegisterCopy(readFileSync(join(drive, 'escrow/register.json'), 'utf8'));

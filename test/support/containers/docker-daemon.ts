@@ -44,6 +44,7 @@ export async function startDocker(laptop: PodmanLaptop, uid: number): Promise<Do
     return execFileSync(program, words, { env, encoding: 'utf8', stdio: 'pipe' });
   };
   await expect.poll(() => daemon.exitCode ?? docker('info'), { interval: 500 }).toBeDefined();
+  expect(daemon.exitCode, 'the exit status of dockerd').toBeNull();
   return {
     docker,
     async stop() {

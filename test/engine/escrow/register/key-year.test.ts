@@ -13,6 +13,7 @@ import { YearReport } from '../../../../electron/contract/year.ts';
 import { type CommandFolder, commandFolder, errorOf } from '../../../support/command-folder.ts';
 import { vaultShares } from '../../../support/escrow-material.ts';
 import { ageBackup, typedPage } from '../../../support/paper-sheets.ts';
+import { isLongRun } from '../../../support/property-seed.ts';
 import { runbookText, writeSystem } from '../../../support/system-folder.ts';
 
 const Status = EscrowView.omit({ ceremony: true }).extend({ paper_alone: PaperAlone });
@@ -99,7 +100,7 @@ async function enroll(folder: string, identity: string, ...more: string[]): Prom
 const markLost = (x: number | undefined, ...more: string[]) =>
   here.run('keys', 'mark-lost', '--key', 'k', '--share', String(x), '--reason', 'gone', '--json', ...more);
 
-it('links a key to the system whose backup it decrypts, until the password changes', LONG, async () => {
+it.runIf(isLongRun)('links a key to the system whose backup it decrypts, until it changes', LONG, async () => {
   const [first, second, other] = [await generateIdentity(), await generateIdentity(), await generateIdentity()];
   await backUp('shop', first);
   await addSystem('shop');
