@@ -104,7 +104,8 @@ async function addLogin(cli: CommandFolder): Promise<void> {
 function addWiki(cli: CommandFolder): void {
   mkdirSync(join(cli.folder, 'wiki', 'backups'), { recursive: true });
   cli.write('wiki/backups/wiki-2026-10-01.tar', 'Only the name of this backup is read.');
-  const check = (yaml: string): string => `\n\`\`\`yaml check\n{ kind: backup, title: Backup, severity: blocker, expires: 90d, level: restored, ${yaml} }\n\`\`\`\n`;
+  const check = (yaml: string): string =>
+    `\n\`\`\`yaml check\n{ kind: backup, title: Backup, severity: blocker, expires: 90d, level: restored, ${yaml} }\n\`\`\`\n`;
   cli.write(
     'wiki/wiki.runbook.md',
     wikiRunbook(
@@ -114,7 +115,10 @@ function addWiki(cli: CommandFolder): void {
         check(`id: mirror, at: 'sftp://wiki:${PLANTED.urlPassword}@nas.example.com/wiki'`),
         '\n## Restore\n',
         wikiStep('unpack', `kind: run\nrun: [tar, -xf, '{{archive}}', -C, /srv/wiki]`),
-        wikiStep('look', 'kind: manual\nconfirm: The start page opens.').replace('Prose.', 'Open **the start page**. <script>alert(1)</script>'),
+        wikiStep('look', 'kind: manual\nconfirm: The start page opens.').replace(
+          'Prose.',
+          'Open **the start page**. <script>alert(1)</script>',
+        ),
       ].join(''),
       `params:\n  archive: { type: file, glob: '{{runbook_dir}}/backups/wiki-*.tar', pick: newest }\n`,
     ),

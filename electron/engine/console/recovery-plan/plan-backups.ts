@@ -1,4 +1,5 @@
 /** Finds where a system's backups are stored, in terms that still help without the laptop. */
+import type { Param } from '../../../contract/front-matter.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { findStorage, type Mount } from '../../base/files/mount-table.ts';
 import { checkIdOfBackup } from '../../system/definition/backups.ts';
@@ -22,11 +23,10 @@ export interface PlannedBackup {
 
 /** A parameter that selects the latest file stands for its pattern, so that a newer backup changes nothing. */
 export function fillLastingValues(runbook: Runbook, dataDir: string): FilledRunbook {
-  const params = Object.entries(runbook.front.params ?? {}).map(([name, param]) =>
-    'glob' in param && param.glob !== undefined
-      ? ([name, { type: 'string', default: param.glob }] as const)
-      : ([name, param] as const),
-  );
+  const params = Object.entries(runbook.front.params ?? {}).map(([name, param]): [string, Param] => [
+    name,
+    'glob' in param && param.glob !== undefined ? { type: 'string', default: param.glob } : param,
+  ]);
   const front = { ...runbook.front, params: Object.fromEntries(params) };
   return { ...fillRunbook({ ...runbook, front }, dataDir), runbook };
 }

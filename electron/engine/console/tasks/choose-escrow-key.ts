@@ -115,9 +115,9 @@ async function chooseSnapshotKey(folder: DataFolder, choice: KeyChoice): Promise
   const restore = {
     place: null,
     packages: ['age'],
-    preferred: 'With the recovery kit, follow the recovery plan (on paper, or recovery-plan.html in the kit) instead of the steps below.',
-    advice:
-      'Each snapshot is a folder under snapshots/systems. In it, extract the configuration:',
+    preferred:
+      'With the recovery kit, follow the recovery plan (on paper, or recovery-plan.html in the kit) instead of the steps below.',
+    advice: 'Each snapshot is a folder under snapshots/systems. In it, extract the configuration:',
     commands: [`mkdir config && age --decrypt -i ${KEY_FILE} ${SEALED_FILES.files} | tar -x -C config`],
   };
   return { ...chosen, restore, backups: { at: sample }, warnings: [] };

@@ -41,7 +41,9 @@ function pointsOf(backups: object[], more: object = {}, system = 'shop'): Single
   const { runbook, findings } = parseRunbook(text, join(root, 'restore.runbook.md'), read);
   const known = {
     mounts,
-    escrowed: [{ key: 'shared', paper: null, judge: () => ({ hasOpened: false, isOutdated: false, isOnLaptop: false }) }],
+    escrowed: [
+      { key: 'shared', paper: null, judge: () => ({ hasOpened: false, isOutdated: false, isOnLaptop: false }) },
+    ],
     isInKeychain: () => true,
     keptOf: () => [],
   };
