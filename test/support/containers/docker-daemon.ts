@@ -33,6 +33,7 @@ export async function startDocker(laptop: PodmanLaptop, uid: number): Promise<Do
     'storage-driver': 'vfs',
     bridge: 'none',
     iptables: false,
+    'ip-forward': false,
   };
   const daemon = laptop.spawn(
     ...['env', `XDG_RUNTIME_DIR=${runtime}`, ...(uid === 0 ? [] : ['rootlesskit', '--copy-up=/etc', '--copy-up=/run'])],
