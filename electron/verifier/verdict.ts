@@ -6,7 +6,7 @@ export interface Inspection extends Pick<PackVerification, 'signed' | 'problems'
   subject: 'audit pack' | 'report';
   /** The key of the signature. Null if there is no valid signature. */
   vkey: string | null;
-  /** Why the file cannot be called verified, whoever signed it. */
+  /** Why the file is not verified, even if its signer is trusted. */
   caveat?: string;
 }
 

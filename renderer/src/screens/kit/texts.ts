@@ -93,7 +93,7 @@ export const PACKED = {
   program: 'Blackstart',
   installs: (script: string) => `included; ${script} installs it`,
   noProgram: 'not included, because this copy runs from a source checkout',
-  passOn: 'Whoever imports the kit compares these words. Keep them apart from the drive.',
+  passOn: 'Compare these words when you import the kit. Store them separately from the drive.',
   gaps: 'Not in the kit',
   command: (args: readonly string[]) => ['blackstart', ...args.map(shellWord)].join(' '),
 };

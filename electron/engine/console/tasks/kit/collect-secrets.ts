@@ -105,7 +105,7 @@ async function collectSecret(folder: DataFolder, wanted: WantedSecret, collected
     collected.sourceFiles.add(file);
   }
   const report = (why: string): void => {
-    const text = `The secret ${name} of ${system} is not in the kit: ${toSentence(why)} Whoever recovers ${system} must know it.`;
+    const text = `The secret ${name} of ${system} is not in the kit: ${toSentence(why)} The operator must enter it during a recovery.`;
     const command = entries[0] === undefined ? null : ['credentials', 'set', entries[0]];
     collected.gaps.push({ kind: 'secret', system, text, command, missing: `the secret ${name} of ${system}` });
   };
@@ -169,7 +169,7 @@ function noteTargetKeys({ dataDir }: DataFolder, runbook: Runbook, collected: Co
     collected.files.add(join(dirname(pathOf(fill(snapshot.file))), '.env'));
   for (const file of (runbook.system?.files.keys ?? []).map((key) => pathOf(fill(key))).filter(isFile)) {
     collected.files.add(file);
-    const text = `${file} gives access to a target of ${system}, and is not in the kit. Whoever recovers ${system} needs their own access to the target.`;
+    const text = `${file} gives access to a target of ${system}, and is not in the kit. The operator needs separate credentials for that target.`;
     collected.gaps.push({ kind: 'secret', system, text, command: null });
   }
 }

@@ -15,6 +15,10 @@ const PRIVATE_KEY = /^(?:-----BEGIN [A-Z ]*PRIVATE KEY(?: BLOCK)?-----\r?\n[^-]{
 
 const realPath = (path: string): string => attempt(() => realpathSync(path)) ?? path;
 
+function listTextFiles({ path, included = [] }: RunbookGroup['entries'][number]): string[] {
+  return [path, ...included.map((name) => join(path, '..', name))];
+}
+
 /** @returns `refusal` is set if the text of a runbook itself contains a secret. */
 export function withoutSecretFiles(
   group: RunbookGroup,
@@ -23,9 +27,7 @@ export function withoutSecretFiles(
   const { folder, original, entries, survey } = group;
   const named = new Set([...secretFiles].map(realPath));
   const isNamed = (path: string): boolean => [folder, original].some((one) => named.has(realPath(join(one, path))));
-  const texts = new Set(
-    entries.flatMap(({ path, included = [] }) => [path, ...included.map((name) => join(path, '..', name))]),
-  );
+  const texts = new Set(entries.flatMap(listTextFiles));
   const leaking = survey.files
     .map(({ path }) => path)
     .filter((path) => {
@@ -59,7 +61,7 @@ export function listSourceFiles(groups: readonly RunbookGroup[], system: string)
     const pathsOf = (isOwn: boolean): string[] =>
       entries
         .filter(({ runbook }) => (runbook.front.system === system) === isOwn)
-        .flatMap(({ path, included = [] }) => [path, ...included.map((name) => join(path, '..', name))])
+        .flatMap(listTextFiles)
         .map((path) => relative(folder, path));
     const [own, others] = [pathsOf(true), pathsOf(false)];
     return survey.files
