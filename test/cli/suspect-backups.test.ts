@@ -83,7 +83,7 @@ it('marks the later backups of both systems everywhere, and proposes the last cl
   const suspicion = { system: 'shop', backup: 'uploads', last_clean_at: at('02:00'), first_sign_at: at('04:00') };
   expect(shop).toMatchObject({ verdict: 'not-ready', suspicion, ransomware: { last_clean_at: at('02:00') } });
   expect(wiki).toMatchObject({ verdict: 'at-risk', suspicion, prerequisites: { backups: { state: 'warning' } } });
-  expect(Math.round((Date.now() - Date.parse(at('02:03')) - (wiki.lost_s ?? 0) * 1000) / 300_000)).toBe(0);
+  expect(Math.abs((Date.now() - Date.parse(at('02:03'))) / 1000 - (wiki.lost_s ?? 0))).toBeLessThan(150);
   expect((await cli.run('status')).stdout).toMatch(/02:00.*first signs.*04:00.*Later backups of Wiki/u);
   expect((await cli.run('status', 'wiki')).stdout).toContain('shares a host with Shop');
 
