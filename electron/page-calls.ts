@@ -1,11 +1,13 @@
 /** Handles the `ShellBridge` calls that need a window. Renderer input is untrusted and is always validated. */
+import { writeFile } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { BrowserWindow, dialog, ipcMain, type IpcMainInvokeEvent, type Session } from 'electron';
-import { OpenFileRequest, SaveFileRequest, PrintPdfRequest, type ChosenPath } from './contract/bridge.ts';
+import { OpenFileRequest, SaveFileRequest, SavePageRequest, type ChosenPath } from './contract/bridge.ts';
 import { suggestPathInMemory } from './engine/base/platform/path-in-memory.ts';
 import { printToFile } from './windows.ts';
 
-type Kinds = SaveFileRequest['kinds'];
+const PDF = { name: 'PDF, for printing', extensions: ['pdf'] };
+const HTML = { name: 'HTML, with the signature', extensions: ['html'] };
 
 async function showSaveDialog(window: BrowserWindow, question: SaveFileRequest, isSecret = false): Promise<ChosenPath> {
   const name = basename(question.name);
@@ -26,10 +28,13 @@ async function showOpenDialog(window: BrowserWindow, question: OpenFileRequest):
   return answer.canceled ? null : (answer.filePaths[0] ?? null);
 }
 
-async function print(window: BrowserWindow, document: PrintPdfRequest, session: Session): Promise<ChosenPath> {
-  const kinds: Kinds = [{ name: 'PDF', extensions: ['pdf'] }];
-  const path = await showSaveDialog(window, { title: 'Save as PDF', name: document.name, kinds }, document.is_secret);
-  if (path !== null) await printToFile(document.html, path, session, document.is_secret);
+async function savePage(window: BrowserWindow, page: SavePageRequest, session: Session): Promise<ChosenPath> {
+  const { html, name, is_secret: isSecret = false } = page;
+  const kinds = isSecret ? [PDF] : [PDF, HTML];
+  const path = await showSaveDialog(window, { title: 'Save page', name, kinds }, isSecret);
+  if (path === null) return null;
+  if (!isSecret && /\.html?$/iu.test(path)) await writeFile(path, html, { flush: true });
+  else await printToFile(html, path, session, isSecret);
   return path;
 }
 
@@ -49,8 +54,8 @@ export function servePageCalls(isOurs: (event: IpcMainInvokeEvent) => boolean, s
   serve('choose-open', (given) => OpenFileRequest.parse(given), showOpenDialog);
   serve('choose-save', (given) => SaveFileRequest.parse(given), showSaveDialog);
   serve(
-    'print-pdf',
-    (given) => PrintPdfRequest.parse(given),
-    (window, document) => print(window, document, session),
+    'save-page',
+    (given) => SavePageRequest.parse(given),
+    (window, page) => savePage(window, page, session),
   );
 }

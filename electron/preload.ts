@@ -9,7 +9,7 @@ import type {
   ConnectionState,
   OpenParticipantsRequest,
   ParticipantsWindowState,
-  PrintPdfRequest,
+  SavePageRequest,
   ShellBridge,
 } from './contract/bridge.ts';
 
@@ -67,7 +67,7 @@ const bridge: ShellBridge = {
   keepTheme: (theme) => ipcRenderer.send('keep-theme', theme),
   keepName: (name) => ipcRenderer.send('keep-name', name),
   keptName: () => ipcRenderer.invoke('kept-name'),
-  printPdf: (document: PrintPdfRequest) => ipcRenderer.invoke('print-pdf', document),
+  savePage: (page: SavePageRequest) => ipcRenderer.invoke('save-page', page),
   openParticipants: (question: OpenParticipantsRequest) => ipcRenderer.invoke('open-participants', question),
   onParticipants: (listener) => {
     onWall = listener;

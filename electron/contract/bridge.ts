@@ -27,13 +27,13 @@ export const SaveFileRequest = z.strictObject({
 });
 export type SaveFileRequest = z.infer<typeof SaveFileRequest>;
 /** `html` must be self-contained. Scripts do not run, and external resources are not loaded. */
-export const PrintPdfRequest = z.strictObject({
+export const SavePageRequest = z.strictObject({
   html: z.string().max(64 * 1024 * 1024),
   name: z.string().max(200),
-  /** The dialog opens on a RAM disk, and only the user can read the file. */
+  /** The dialog opens on a RAM disk, the file is always a PDF, and only the user can read it. */
   is_secret: z.boolean().optional(),
 });
-export type PrintPdfRequest = z.infer<typeof PrintPdfRequest>;
+export type SavePageRequest = z.infer<typeof SavePageRequest>;
 /** An absolute path, or null if the user cancelled. */
 export const ChosenPath = z.string().nullable();
 export type ChosenPath = z.infer<typeof ChosenPath>;
@@ -71,10 +71,10 @@ export interface ShellBridge {
   /** Returns the saved name, or an empty string if none is saved. */
   keptName(): Promise<string>;
   /**
-   * Shows a save dialog, writes the document as an A4 PDF and returns its path. Rejects with a readable message if the
-   * write fails.
+   * Shows a save dialog, writes the page as an A4 PDF and returns its path. A name that ends in `.html` gets the page
+   * itself, so that its signature can be verified. Rejects with a readable message if the write fails.
    */
-  printPdf(document: PrintPdfRequest): Promise<ChosenPath>;
+  savePage(page: SavePageRequest): Promise<ChosenPath>;
   /** Opens the participants' window, on a second display if available. Brings it to the front if it is already open. */
   openParticipants(question: OpenParticipantsRequest): Promise<void>;
   /** Sets the single listener. It is called immediately with the current state, then on every change. */

@@ -10,6 +10,8 @@ const KitSource = z.strictObject({ folder: z.string(), trust: z.string().optiona
 
 export const KIT_METHODS = {
   'kit.view': { params: none, result: KitOverview },
+  /** The overview as signed HTML. */
+  'kit.summary': { params: none, result: z.object({ html: z.string() }) },
   /** Creates or updates the kit in a folder, and signs it. */
   'kit.pack': {
     params: z.strictObject({ to: z.string().min(1), by: Name, kept_at: z.string().max(200) }),

@@ -14,7 +14,8 @@ export const RECORD_METHODS = {
     params: z.strictObject({ anchors: z.array(z.string()).optional(), run: z.string().optional() }),
     result: RecordVerification,
   },
-  'record.checkpoint': { params: none, result: Checkpoint },
+  /** `html` is the checkpoint as a page, with its signature. */
+  'record.checkpoint': { params: none, result: Checkpoint.extend({ html: z.string() }) },
   'record.export': {
     params: z.strictObject({ run: z.string(), path: z.string() }),
     result: z.object({ path: z.string(), sha256: z.string() }),

@@ -18,7 +18,7 @@ import { needsRefetch } from './refetch.ts';
 
 export type ShellDialogs = Pick<
   ShellBridge,
-  'chooseOpen' | 'chooseSave' | 'pathOfFile' | 'printPdf' | 'openParticipants' | 'onParticipants'
+  'chooseOpen' | 'chooseSave' | 'pathOfFile' | 'savePage' | 'openParticipants' | 'onParticipants'
 >;
 export const EngineContext = createContext<{ client: EngineClient; dialogs: ShellDialogs } | null>(null);
 

@@ -20,6 +20,7 @@ import { TEXTS } from '../support/texts.ts';
 import { PYTHON } from '../support/python.ts';
 import { APPROVAL, BY_HAND, NO_RETURN, OUTCOME } from '../../renderer/src/screens/run/dialogs/texts.ts';
 import { ACTIONS, CLOCKS, NEXT_ACTION, SIDE_PANEL } from '../../renderer/src/screens/run/texts.ts';
+import { CHECKPOINT } from '../../renderer/src/screens/record/texts.ts';
 import { END } from '../../renderer/src/screens/incident/end/texts.ts';
 import { answerStart, submitStart } from '../support/start-run.ts';
 import { WARNINGS } from '../../renderer/src/screens/start/texts.ts';
@@ -478,14 +479,14 @@ describe('the papers', () => {
   });
 
   it('prints a checkpoint', async () => {
-    await page.evaluate(`window.print = () => { document.documentElement.dataset.printed = 'yes'; }`);
     await goTo(page, 'Settings');
     await enterUntil(page, () => page.getByText(TEXTS.recordIntact).isVisible());
     await look('record');
     await press(page, page.getByRole('button', { name: 'Create checkpoint…', exact: true }));
     await page.locator('.words-big').waitFor();
-    await press(page, dialog.getByRole('button', { name: 'Print' }));
-    expect(await page.locator('html').getAttribute('data-printed')).toBe('yes');
+    await press(page, dialog.getByRole('button', { name: CHECKPOINT.print }));
+    const saved = await dialog.getByText(/checkpoint-\d+\.pdf$/u).innerText();
+    expect(readFileSync(saved).subarray(0, 5).toString()).toBe('%PDF-');
     await page.keyboard.press('Escape');
     expect(opened.complaints).toEqual([]);
   });

@@ -132,7 +132,7 @@ describe('the window', () => {
       'openParticipants',
       'pathOfFile',
       'post',
-      'printPdf',
+      'savePage',
     ]);
   });
 
@@ -258,9 +258,21 @@ describe('the window', () => {
       dialog.showSaveDialog = () => Promise.resolve({ canceled: false, filePath });
     }, file);
     const html = '<!doctype html><title>R</title><h1>Report of a run</h1><script>document.body.remove()</script>';
-    expect(await opened.page.evaluate(`blackstart.printPdf(${JSON.stringify({ html, name: 'report.pdf' })})`)).toBe(
+    expect(await opened.page.evaluate(`blackstart.savePage(${JSON.stringify({ html, name: 'report.pdf' })})`)).toBe(
       file,
     );
+    expect(readFileSync(file).subarray(0, 5).toString()).toBe('%PDF-');
+  });
+
+  it('saves a page unchanged under an HTML name, unless it is secret', async () => {
+    const file = join(dataDir, 'page.HTML');
+    await opened.app.evaluate(({ dialog }, filePath) => {
+      dialog.showSaveDialog = () => Promise.resolve({ canceled: false, filePath });
+    }, file);
+    const page = { html: '<!doctype html><h1>Zoë 李</h1><!-- signature -->\n', name: 'page.pdf' };
+    await opened.page.evaluate(`blackstart.savePage(${JSON.stringify(page)})`);
+    expect(readFileSync(file, 'utf8')).toBe(page.html);
+    await opened.page.evaluate(`blackstart.savePage(${JSON.stringify({ ...page, is_secret: true })})`);
     expect(readFileSync(file).subarray(0, 5).toString()).toBe('%PDF-');
   });
 
@@ -270,7 +282,7 @@ describe('the window', () => {
     ).toBe('refused');
     expect(
       await opened.page.evaluate(
-        'blackstart.printPdf({html: "x", name: "x", path: "/etc/passwd"}).then(() => "answered", () => "refused")',
+        'blackstart.savePage({html: "x", name: "x", path: "/etc/passwd"}).then(() => "answered", () => "refused")',
       ),
     ).toBe('refused');
   });

@@ -5,7 +5,7 @@ import { systemName } from '../wording.ts';
 /** The path from Systems to the current page. With `via`, the path goes through the page of that runbook's system. */
 export function Breadcrumbs({ via, current }: { via?: { id: string; system: string }; current: string }) {
   return (
-    <p className="crumbs s13 t3 no-print">
+    <p className="crumbs s13 t3">
       <ScreenLink to={{ screen: 'home' }}>{ENTRY_TITLES.systems}</ScreenLink> ›{' '}
       {via !== undefined && (
         <>

@@ -27,7 +27,7 @@ function TabRow({ tabs }: { tabs: Tabs }) {
   const parts = tabs.parts.filter((part) => !isServices(part) || part === tabs.current || services.length > 0);
   if (parts.length < 2) return null;
   return (
-    <nav className="entry-tabs no-print" aria-label={NAVIGATION.parts}>
+    <nav className="entry-tabs" aria-label={NAVIGATION.parts}>
       {parts.map((part) => (
         <button
           key={part.title}

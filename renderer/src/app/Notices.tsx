@@ -31,7 +31,7 @@ export function Notices({
   const refused = useRefusedFrames();
   if (state === 'connected' && lines.length === 0 && refused === 0 && error === null) return null;
   return (
-    <div className="notices no-print" role="status">
+    <div className="notices" role="status">
       {state === 'starting' && <Notice tone="blue">{NOTICES.engineStarting}</Notice>}
       {state === 'lost' && (
         <Notice tone="red">

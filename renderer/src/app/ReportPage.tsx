@@ -53,7 +53,7 @@ export function ReportPage<F extends string>({
     if (path !== null) setWritten((await write(format, path)).path);
   });
   const pdf = useAction(async () => {
-    if (html !== null) setWritten((await dialogs.printPdf({ html, name: `${name}.pdf` })) ?? null);
+    if (html !== null) setWritten((await dialogs.savePage({ html, name: `${name}.pdf` })) ?? null);
   });
   const fault = report.error ?? save.error ?? pdf.error ?? error;
   const done = saved ?? written;
@@ -61,7 +61,7 @@ export function ReportPage<F extends string>({
   for (const format in formats) endings.push(format);
   return (
     <Page className="reportpage">
-      <div className="tools no-print">
+      <div className="tools">
         <h1 className="cut">{REPORT_PAGE.title(title)}</h1>
         {badges}
         <span className="grow" />

@@ -41,7 +41,7 @@ export function ThemeSwitch() {
   const Icon = theme === 'dark' ? Sun : Moon;
   const label = TOP_BAR.switchTheme(theme === 'dark');
   return (
-    <button type="button" className="iconbtn no-print" aria-label={label} title={label} onClick={switchTheme}>
+    <button type="button" className="iconbtn" aria-label={label} title={label} onClick={switchTheme}>
       <Icon size={16} strokeWidth={1.75} aria-hidden="true" />
     </button>
   );

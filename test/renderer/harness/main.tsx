@@ -18,7 +18,7 @@ if (place !== null) {
     chooseOpen: () => Promise.resolve(null),
     chooseSave: () => Promise.resolve(null),
     pathOfFile: () => '',
-    printPdf: () => Promise.resolve(null),
+    savePage: () => Promise.resolve(null),
     openParticipants: () => Promise.resolve(),
     onParticipants: () => undefined,
   };

@@ -3,6 +3,7 @@ import { EngineError } from '../../../contract/errors.ts';
 import type { KitImportProgress } from '../../../contract/kit.ts';
 import { parseVerifier } from '../../base/signed-note/note.ts';
 import { keyFingerprint } from '../../record/journal/hash-to-words.ts';
+import { kitSummaryPaper } from '../../runbooks/kit/summary-paper.ts';
 import { viewKit } from '../data-folder/kit-facts.ts';
 import { addTrustedKey } from '../data-folder/trusted-keys.ts';
 import { canPackProgram } from '../installation/pack-program.ts';
@@ -65,13 +66,13 @@ function refuseDuringRuns(folders: RealAndDemoFolders): void {
 export function kitHandlers(folders: RealAndDemoFolders, say: EventPublisher) {
   const { real } = folders;
   const copy = new KitCopy(say);
+  const overview = () =>
+    viewKit(real.options, real, (runbook) => folders.ofRunbook(runbook.front.id).readiness.view(runbook));
   return {
     copy,
     handlers: {
-      'kit.view': async () => ({
-        ...viewKit(real.options, real, (runbook) => folders.ofRunbook(runbook.front.id).readiness.view(runbook)),
-        status: await loadKitStatus(real, real.options.clock.now()),
-      }),
+      'kit.view': async () => ({ ...overview(), status: await loadKitStatus(real, real.options.clock.now()) }),
+      'kit.summary': () => ({ html: real.exportPaper(kitSummaryPaper(overview())) }),
       'kit.pack': async ({ to, by, kept_at: keptAt }) => {
         const withProgram = canPackProgram(real.options.env);
         const packed = await copy.run((watch) => packKit(real, { to, by, keptAt, withProgram, ...watch }));

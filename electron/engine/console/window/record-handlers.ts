@@ -3,7 +3,10 @@ import { EngineError } from '../../../contract/errors.ts';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
 import type { RecordMatch } from '../../../contract/record.ts';
 import type { ReplicationProgress } from '../../../contract/replication.ts';
+import { iso } from '../../../contract/wording.ts';
 import { readPrintedCheckpoint } from '../../record/witnesses/read-paper.ts';
+import { checkpointPaper } from '../../reports/signed-pages/checkpoint-paper.ts';
+import { signPaper } from '../../reports/signed-pages/paper.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { readNamedFile } from '../../base/files/read-text-file.ts';
 import type { Clock } from '../../base/platform/clock.ts';
@@ -68,10 +71,10 @@ export function recordHandlers(host: RecordHandlerDeps) {
       const folder = run === undefined ? real : folderOfRun(run);
       return folder === null ? real.imported.verification(run ?? '') : folder.record.verify(anchors ?? []);
     },
-    'record.checkpoint': () => ({
-      ...real.journal.checkpoint('requested from the window'),
-      at: new Date(clock.now()).toISOString(),
-    }),
+    'record.checkpoint': () => {
+      const checkpoint = { ...real.journal.checkpoint('requested from the window'), at: iso(clock.now()) };
+      return { ...checkpoint, html: signPaper(real.journal, checkpointPaper(checkpoint), checkpoint) };
+    },
     'record.export': async ({ run, path }) => own(run).record.exportRun(run, path),
     'record.match': async ({ text, path }) => matchAny(host, paperText(text, path)),
     ...replicationHandlers(host),

@@ -9,9 +9,12 @@ import { keyFingerprint } from '../../record/journal/hash-to-words.ts';
 import type { Journal } from '../../record/journal/journal.ts';
 import { addPageSignature, signBytes } from './signed-page.ts';
 
-/** @throws EngineError `waiting` if the device key is locked, or `disk` if the audit log cannot be written. */
-export function signPaper(journal: Journal, paper: Paper): string {
-  const content = renderPaper(paper, newSeal(journal));
+/**
+ * @param checkpoint The checkpoint for the footer. By default, a new one is created.
+ * @throws EngineError `waiting` if the device key is locked, or `disk` if the audit log cannot be written.
+ */
+export function signPaper(journal: Journal, paper: Paper, checkpoint?: DeviceSeal['checkpoint']): string {
+  const content = renderPaper(paper, newSeal(journal, checkpoint));
   const data = describePage(paper, content);
   const { wall } = journal.append({ type: 'page.signed', run: null, actor: 'device', data });
   return addPageSignature({ content, note: signBytes(journal, { ...data, at: wall }) });
@@ -29,9 +32,12 @@ export function batchSigner(journal: Journal, at: string): (paper: Paper) => str
   };
 }
 
-function newSeal(journal: Journal): DeviceSeal {
+function newSeal(journal: Journal, checkpoint?: DeviceSeal['checkpoint']): DeviceSeal {
   journal.deviceSigner(); // A refused checkpoint would be recorded as pending work.
-  return { fingerprint: keyFingerprint(journal.device.vkey), checkpoint: journal.checkpoint('signed report') };
+  return {
+    fingerprint: keyFingerprint(journal.device.vkey),
+    checkpoint: checkpoint ?? journal.checkpoint('signed report'),
+  };
 }
 
 function describePage({ title, logTitle = title }: Paper, content: string): { title: string; sha256: string } {

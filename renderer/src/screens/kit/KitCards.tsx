@@ -53,7 +53,7 @@ function ImportedCard({ imported }: { imported: NonNullable<KitStatus['imported'
 
 export function KitCards({ status: { packed, imported }, hasKey }: { status: KitStatus; hasKey: boolean }) {
   return (
-    <div className="kit-cards no-print">
+    <div className="kit-cards">
       {packed === null && imported === null && <Notice tone="amber">{STATUS.noKit}</Notice>}
       {packed !== null && <PackedCard packed={packed} hasKey={hasKey} />}
       {imported !== null && <ImportedCard imported={imported} />}

@@ -2,15 +2,16 @@
 import { TableHead } from '../../components/Table.tsx';
 import { useState } from 'react';
 import type { KitOverview, KitRow, KitStatus } from '../../../../electron/contract/kit.ts';
+import { describeValidity, KIT_SUMMARY } from '../../../../electron/contract/kit-wording.ts';
 import { Page, PageHead } from '../../app/Page.tsx';
 import type { KitDialog, ScreenProps } from '../../app/route.ts';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
-import { QrCode } from '../../components/QrCode.tsx';
-import { StatusIcon, StatusWord } from '../../components/StatusLabels.tsx';
-import { useQuery, useReloadOnHomeChange } from '../../engine-context.ts';
+import { SavedNotice, StatusIcon, StatusWord } from '../../components/StatusLabels.tsx';
+import { useEngine, useQuery, useReloadOnHomeChange } from '../../engine-context.ts';
 import { useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
 import { useReloadOnReturn } from '../../use-reload-on-return.ts';
+import { useSavePage } from '../../use-save-page.ts';
 import { formatShortDay } from '../../wording.ts';
 import { RemovedFiles, MissingItems } from './MissingItems.tsx';
 import { ImportKitDialog } from './ImportKitDialog.tsx';
@@ -22,12 +23,6 @@ import { useKitFolder } from './use-kit-folder.ts';
 import './kit.css';
 
 const LEGEND = Object.values(STATES);
-
-function until({ state, good_until }: KitRow, now: number): string {
-  if (state === 'failed') return BOARD.notGood;
-  if (good_until === null) return BOARD.notKnown;
-  return Date.parse(good_until) <= now ? STATES.expired.word : formatShortDay(good_until, now);
-}
 
 function Rows({ title, rows, now }: { title: string; rows: readonly KitRow[]; now: number }) {
   if (rows.length === 0) return null;
@@ -46,7 +41,7 @@ function Rows({ title, rows, now }: { title: string; rows: readonly KitRow[]; no
           <td className="semi">{row.what}</td>
           <td>{row.found}</td>
           <td className="tn nw">{row.verified_at === null ? '–' : formatShortDay(row.verified_at, now)}</td>
-          <td className="tn nw">{until(row, now)}</td>
+          <td className="tn nw">{describeValidity(row, now, (at) => formatShortDay(at, now))}</td>
         </tr>
       ))}
     </tbody>
@@ -62,10 +57,10 @@ function Pins({ board }: { board: KitOverview }) {
   );
 }
 
-function Sheet({ board }: { board: KitOverview }) {
+function Summary({ board }: { board: KitOverview }) {
   const now = Date.parse(board.at);
   return (
-    <section className="sheet paper kitboard" aria-label={BOARD.title}>
+    <section className="card kitboard" aria-label={BOARD.title}>
       <header>
         <div>
           <h2>{board.laptop}</h2>
@@ -78,8 +73,8 @@ function Sheet({ board }: { board: KitOverview }) {
       </header>
       <table className="table">
         <TableHead columns={BOARD.columns} />
-        <Rows title={BOARD.itself} rows={board.itself} now={now} />
-        <Rows title={BOARD.bringsBack} rows={board.brings_back} now={now} />
+        <Rows title={KIT_SUMMARY.contents} rows={board.itself} now={now} />
+        <Rows title={KIT_SUMMARY.data} rows={board.brings_back} now={now} />
       </table>
       {board.itself.length + board.brings_back.length === 0 && <p className="t2">{BOARD.empty}</p>}
       <Pins board={board} />
@@ -88,21 +83,6 @@ function Sheet({ board }: { board: KitOverview }) {
           <StatusWord key={state.word} state={state} />
         ))}
       </div>
-      <footer>
-        <div>
-          {BOARD.asOf(board.at)}
-          <div className="sign">
-            {BOARD.checkedBy} <span className="hand" /> {BOARD.seal} <span className="hand short" />
-          </div>
-        </div>
-        {board.words !== null && (
-          <div className="end">
-            <div>{BOARD.words}</div>
-            <b className="s13">{board.words}</b>
-          </div>
-        )}
-        {board.words !== null && <QrCode text={board.words} label={BOARD.wordsAsCode} />}
-      </footer>
     </section>
   );
 }
@@ -132,22 +112,21 @@ function Actions({ status, next, onStep }: { status: KitStatus; next: Step; onSt
 }
 
 export function KitScreen({ route, home }: ScreenProps<'kit'>) {
+  const { client } = useEngine();
   const board = useQuery('kit.view', {});
   const [dialog, setDialog] = useState<KitDialog | null>(route.ask ?? null);
   const choose = useKitFolder(setDialog);
   useReloadOnHomeChange(board);
   useReloadOnReturn(board);
-  const print = (): void => {
-    if (board.result !== null) window.print();
-  };
-  useShortcuts([{ key: 'p', label: KIT.print, run: print }]);
+  const print = useSavePage(async () => ({ ...(await client.call('kit.summary', {})), name: 'kit-summary.pdf' }));
+  useShortcuts([{ key: 'p', label: KIT.print, run: print.run }]);
   const { imported = null, status } = board.result ?? {};
   const hasKey = home?.setup.kit_key !== undefined;
   const close = (): void => setDialog(null);
   return (
     <Page>
       <PageHead title={KIT.title} detail={KIT.introduction}>
-        <Button letter="P" disabled={board.result === null} onPress={print}>
+        <Button letter="P" disabled={board.result === null} onPress={print.run}>
           {KIT.print}
         </Button>
         {status !== undefined && (
@@ -158,9 +137,10 @@ export function KitScreen({ route, home }: ScreenProps<'kit'>) {
           />
         )}
       </PageHead>
-      <ErrorMessage error={board.error ?? choose.error} />
+      <ErrorMessage error={board.error ?? choose.error ?? print.error} />
+      <SavedNotice path={print.path} />
       {status !== undefined && <KitCards status={status} hasKey={hasKey} />}
-      {board.result !== null && <Sheet board={board.result} />}
+      {board.result !== null && <Summary board={board.result} />}
       {imported !== null && (
         <div className="card after-board">
           <MissingItems lacks={imported.lacks} number={imported.sheet.number} />

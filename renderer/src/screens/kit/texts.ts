@@ -1,13 +1,8 @@
 /** UI strings for the recovery kit screen. */
 import type { KitKey, KitRowState, KitSummary, OpenedKit, PackedSystem } from '../../../../electron/contract/kit.ts';
+import { KIT_ROW_WORDS, KIT_SUMMARY } from '../../../../electron/contract/kit-wording.ts';
 import { shellWord } from '../../../../electron/contract/quoting.ts';
-import {
-  formatBytes,
-  formatDuration,
-  formatUtcDateTime,
-  pluralize,
-  systemName,
-} from '../../../../electron/contract/wording.ts';
+import { formatBytes, formatDuration, pluralize, systemName } from '../../../../electron/contract/wording.ts';
 import type { StatusLabel } from '../../components/texts.ts';
 
 const amount = ({ files, bytes }: KitSummary): string => `${pluralize(files, 'file', 'files')}, ${formatBytes(bytes)}`;
@@ -26,7 +21,7 @@ export function describeKitKey({ threshold, total, custodians }: KitKey): string
 export const KIT = {
   title: 'Recovery kit',
   introduction: 'With a kit and key shares, another laptop can recover your systems.',
-  print: 'Print summary',
+  print: 'Print summary…',
   pack: (isUpdate: boolean): string => (isUpdate ? 'Update kit…' : 'Create kit…'),
   import: 'Import kit…',
   open: 'Open kit…',
@@ -132,31 +127,21 @@ export const OPEN = {
 };
 
 export const STATES: Readonly<Record<KitRowState, StatusLabel>> = {
-  measured: { word: 'verified', shape: 'sensed', tone: 'green' },
-  said: { word: 'signed off manually', shape: 'confirmed', tone: 'green' },
-  overridden: { word: 'overridden', shape: 'overridden', tone: 'amber' },
-  expired: { word: 'expired', shape: 'stale', tone: 'amber' },
-  unknown: { word: 'not verified', shape: 'unknown', tone: 'amber' },
-  failed: { word: 'failed', shape: 'failed', tone: 'red' },
+  measured: { word: KIT_ROW_WORDS.measured, shape: 'sensed', tone: 'green' },
+  said: { word: KIT_ROW_WORDS.said, shape: 'confirmed', tone: 'green' },
+  overridden: { word: KIT_ROW_WORDS.overridden, shape: 'overridden', tone: 'amber' },
+  expired: { word: KIT_ROW_WORDS.expired, shape: 'stale', tone: 'amber' },
+  unknown: { word: KIT_ROW_WORDS.unknown, shape: 'unknown', tone: 'amber' },
+  failed: { word: KIT_ROW_WORDS.failed, shape: 'failed', tone: 'red' },
 };
 
-/** The printable kit summary. */
 export const BOARD = {
-  title: 'Kit summary',
+  title: KIT_SUMMARY.title,
   subtitle: 'Everything needed to recover without a network',
   goodUntil: (isProven: boolean) => (isProven ? 'Kit valid until' : 'Kit status'),
-  columns: [{ hidden: 'Status' }, 'Item', 'Result', 'Checked', 'Valid until'],
-  itself: 'Kit contents',
-  bringsBack: 'Restorable data',
-  notGood: 'failed',
-  notKnown: 'unknown',
+  columns: [{ hidden: KIT_SUMMARY.columns[0] }, ...KIT_SUMMARY.columns.slice(1)],
   pinned: 'Pinned by SHA-256:',
-  asOf: (at: string) => `As of ${formatUtcDateTime(at)}`,
-  checkedBy: 'Checked by',
   empty: 'No checks yet. Test a backup or add a runbook to see its checks here.',
-  seal: 'Seal number (if sealed)',
-  words: 'Checkpoint: audit log hash as words (not secret)',
-  wordsAsCode: 'Audit log checkpoint as a QR code',
 };
 
 export const MISSING = {

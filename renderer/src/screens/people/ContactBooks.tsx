@@ -1,13 +1,13 @@
 /** Shows the contacts from the runbooks' contacts files, with the date each was last verified. */
 import { Printer } from 'lucide-react';
-import { useState } from 'react';
 import type { ContactBook, ContactCard } from '../../../../electron/contract/comms.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { Glyph } from '../../components/Glyph.tsx';
 import { Pairs } from '../../components/SideSection.tsx';
 import { Notice, SavedNotice } from '../../components/StatusLabels.tsx';
-import { useAction, useEngine, useQuery } from '../../engine-context.ts';
+import { useEngine, useQuery } from '../../engine-context.ts';
+import { useSavePage } from '../../use-save-page.ts';
 import { systemName } from '../../wording.ts';
 import { ContactVerifiedDate } from '../run/comms/NotifyForm.tsx';
 import './contacts.css';
@@ -20,13 +20,9 @@ function staleOf(books: readonly ContactBook[]): ContactCard[] {
 }
 
 export function ContactBooks() {
-  const { client, dialogs } = useEngine();
+  const { client } = useEngine();
   const view = useQuery('contacts.view', {});
-  const [printed, setPrinted] = useState<string | null>(null);
-  const print = useAction(async () => {
-    const { html } = await client.call('contacts.tree', {});
-    setPrinted(await dialogs.printPdf({ html, name: 'call-tree.pdf' }));
-  });
+  const print = useSavePage(async () => ({ ...(await client.call('contacts.tree', {})), name: 'call-tree.pdf' }));
   const books = view.result?.books ?? [];
   const old = staleOf(books).length;
   if (view.result !== null && books.length === 0) return null;
@@ -43,7 +39,7 @@ export function ContactBooks() {
       </div>
       <ErrorMessage error={view.error} />
       <ErrorMessage error={print.error} />
-      <SavedNotice path={printed} />
+      <SavedNotice path={print.path} />
       {books.map((book) => (
         <Book key={book.path} book={book} />
       ))}

@@ -1,18 +1,21 @@
 import { useEffect, useEffectEvent, useState } from 'react';
-import type { Checkpoint } from '../../../../electron/contract/record.ts';
+import type { MethodResult } from '../../../../electron/contract/methods.ts';
 import { formatUtcDateTime } from '../../../../electron/contract/wording.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { DialogBox } from '../../components/DialogBox.tsx';
 import { QrCode } from '../../components/QrCode.tsx';
+import { SavedNotice } from '../../components/StatusLabels.tsx';
 import { useCall } from '../../engine-context.ts';
+import { useSavePage } from '../../use-save-page.ts';
 import { CHECKPOINT } from './texts.ts';
 
 /**
  * Shows a signed checkpoint as words and as a QR code. Stored elsewhere, it anchors the audit log outside this laptop.
  */
 export function CheckpointDialog({ onClose }: { onClose(): void }) {
-  const [checkpoint, setCheckpoint] = useState<Checkpoint | null>(null);
+  const [checkpoint, setCheckpoint] = useState<MethodResult<'record.checkpoint'> | null>(null);
   const make = useCall('record.checkpoint', {}, setCheckpoint);
+  const print = useSavePage(() => checkpoint && { html: checkpoint.html, name: `checkpoint-${checkpoint.size}.pdf` });
   const first = useEffectEvent(make.run);
   useEffect(() => {
     void first();
@@ -21,11 +24,13 @@ export function CheckpointDialog({ onClose }: { onClose(): void }) {
     <DialogBox
       title={CHECKPOINT.title}
       wide
-      error={make.error}
+      error={make.error ?? print.error}
       onClose={onClose}
       actions={
         <>
-          <Button onPress={() => window.print()}>{CHECKPOINT.print}</Button>
+          <Button disabled={checkpoint === null} onPress={print.run}>
+            {CHECKPOINT.print}
+          </Button>
           <Button onPress={onClose}>{CHECKPOINT.close}</Button>
         </>
       }
@@ -35,6 +40,7 @@ export function CheckpointDialog({ onClose }: { onClose(): void }) {
       ) : (
         <div className="stack loose">
           <p className="t2">{CHECKPOINT.advice}</p>
+          <SavedNotice path={print.path} />
           <div className="anchor">
             <div>
               <p className="words-big">{checkpoint.words}</p>

@@ -28,7 +28,7 @@ export function ReportParts({
   // The iframe is sandboxed, so navigating it to a fragment is the only way to scroll it.
   const goTo = (id: string): void => sheet.current?.contentWindow?.location.replace(`about:srcdoc#${id}`);
   return (
-    <aside className="parts no-print">
+    <aside className="parts">
       {children}
       <h2 className="label">{REPORT.inThisReport}</h2>
       <ul>

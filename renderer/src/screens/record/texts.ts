@@ -88,7 +88,7 @@ export const TAKE_OVER = {
 
 export const CHECKPOINT = {
   title: 'Audit log checkpoint',
-  print: 'Print',
+  print: 'Save for printing…',
   close: 'Close',
   signing: 'Signing checkpoint…',
   advice:

@@ -17,7 +17,7 @@ export function PlanCard() {
   const named = typed === null || typed.trim() === '' ? {} : { organisation: typed };
   const savePdf = async (): Promise<typeof saved> => {
     const { id, html, gaps } = await client.call('recovery-plan.build', named);
-    const path = await dialogs.printPdf({ html, name: PLAN.pdfName });
+    const path = await dialogs.savePage({ html, name: PLAN.pdfName });
     if (path === null) return null;
     await client.call('recovery-plan.printed', { id });
     return { path, gaps: gaps.length };

@@ -111,3 +111,10 @@ it('keeps the measured recovery when a tabletop follows', async () => {
   await recover('tabletop');
   expect((await call('home.view', {})).systems[0]?.last_drill?.run).toBe(measured);
 });
+
+it('exports the kit summary as a signed page that does not call unchecked things valid', async () => {
+  const { html } = await call('kit.summary', {});
+  expect(html).toMatch(/<strong>not verified<.*1 runbook, none signed/su);
+  expect((await here.run('report', 'verify', here.write('kit.html', html))).status).toBe(0);
+  expect((await here.run('report', 'verify', here.write('kit.html', html.replace('none', 'all')))).status).toBe(1);
+});

@@ -55,6 +55,17 @@ describe('the page’s calls about the record', () => {
     expect(await callHandler(answers, 'record.match', { text: `999 ${words}` })).toMatchObject({ answer: 'newer' });
   });
 
+  it('give a checkpoint as a signed page that has the same words', async () => {
+    const { root, answers } = openAnswers();
+    const { html, size, words } = await callHandler(answers, 'record.checkpoint', {});
+    expect(html).toContain(`${size} ${words}`);
+    writeFileSync(join(root, 'checkpoint.html'), html);
+    expect(await callHandler(answers, 'report.verify', { path: join(root, 'checkpoint.html') })).toMatchObject({
+      ok: true,
+      page: { title: 'Audit log checkpoint' },
+    });
+  });
+
   it.each([
     ['record.match', {}, 'usage'],
     ['record.match', { text: 'only two' }, 'refused'],

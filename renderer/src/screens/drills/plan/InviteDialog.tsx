@@ -16,6 +16,7 @@ import { filledLines, firstMissing, FormDialog } from '../../../components/FormD
 import { NameField, useYourName } from '../../../components/NameField.tsx';
 import { SavedNotice } from '../../../components/StatusLabels.tsx';
 import { useAction, useEngine } from '../../../engine-context.ts';
+import { useSavePage } from '../../../use-save-page.ts';
 import { readParticipantLines, writeParticipantLine } from './participant-lines.ts';
 import { FACTS, INVITE } from './texts.ts';
 
@@ -58,7 +59,7 @@ function KnownPeople({
 }
 
 export function InviteDialog({ id, scenario, company: { facts, people, preparation }, onClose }: InviteDialogProps) {
-  const { client, dialogs } = useEngine();
+  const { client } = useEngine();
   const { go } = useNavigation();
   const filled = fillScenario(scenario, facts);
   const [title, setTitle] = useState((preparation.scenario === id ? preparation.title : undefined) ?? filled.title);
@@ -78,11 +79,10 @@ export function InviteDialog({ id, scenario, company: { facts, people, preparati
     go({ screen: 'run', run: (await client.call('scenario.start', request)).run });
   });
   const close = useAction(async () => keep().finally(onClose));
-  const [printed, setPrinted] = useState<string | null>(null);
-  const print = useAction(async (paper: ExercisePaper) => {
+  const print = useSavePage(async (paper: ExercisePaper) => {
     await keep();
     const { html } = await client.call('scenario.paper', { ...request, title: title.trim() || filled.title, paper });
-    setPrinted(await dialogs.printPdf({ html, name: `${id}-${paper}.pdf` }));
+    return { html, name: `${id}-${paper}.pdf` };
   });
   const roles = [...new Set(filled.injects.flatMap((inject) => inject.for ?? []))];
   const missing = firstMissing(
@@ -125,7 +125,7 @@ export function InviteDialog({ id, scenario, company: { facts, people, preparati
           </Button>
         ))}
       </div>
-      <SavedNotice path={printed} />
+      <SavedNotice path={print.path} />
     </FormDialog>
   );
 }

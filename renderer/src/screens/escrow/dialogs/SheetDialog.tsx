@@ -33,7 +33,7 @@ export function PrintPreviewDialog({ title, html, error, name, data, onClose }: 
   const { dialogs } = useEngine();
   const [written, setWritten] = useState<string | null>(null);
   const pdf = useAction(async () => {
-    if (html !== null) setWritten((await dialogs.printPdf({ html, name: `${name}.pdf` })) ?? null);
+    if (html !== null) setWritten((await dialogs.savePage({ html, name: `${name}.pdf` })) ?? null);
   });
   const save = useAction(async () => {
     if (data !== undefined) setWritten(await data.write());

@@ -36,7 +36,7 @@ export function usePrinting(key: string, only?: number): Printing {
       return setDone({ path: null });
     }
     const { html } = await client.call('sheets.pages', { only });
-    const path = await dialogs.printPdf({
+    const path = await dialogs.savePage({
       html,
       name: `${key}-${only === undefined ? 'sheets' : `sheet-${only}`}.pdf`,
       is_secret: true,
