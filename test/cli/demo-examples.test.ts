@@ -34,13 +34,15 @@ afterAll(() => [home, cli].forEach((one) => one.remove()));
 
 const statesIn = (text: string): string[] => text.match(/(?<=^ {2})\w+ +(?:OK|Failed|Warning|Not checked)/gmu) ?? [];
 
-it.each<[Example, Prerequisite, RegExp, string]>([
+const CASES: [Example, Prerequisite, RegExp, string][] = [
   ['kravn', 'keys', /does not decrypt/u, 'helm --namespace=kravn upgrade --install'],
   ['akko', 'backups', /truncated/u, 'scale deploy'],
   ['kredete', 'tls', /expired/u, 'route53 change-resource-record-sets'],
   ['ampora', 'images', /digest|corrupt/u, 'apply -k'],
   ['veza', 'config', /deployment\.yaml/u, 'scale deployment'],
-])(
+];
+
+it.each(isLongRun ? CASES : CASES.slice(0, 2))(
   '%s: %s fails and is repaired, and the run ends in a report',
   { timeout: 180_000 },
   async (example, what, cause, shown) => {

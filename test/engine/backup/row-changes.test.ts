@@ -7,6 +7,7 @@ import { withoutDigests } from '../../../electron/engine/backup/comparison/count
 import { toCanonical } from '../../../electron/engine/backup/comparison/rows/canonical-value.ts';
 import { SQLITE_HASH } from '../../../electron/engine/backup/contents/row-sql/sqlite-rows.ts';
 import { filesWith } from '../../support/secret-traces.ts';
+import { isLongRun } from '../../support/property-seed.ts';
 import { numbers, openShop } from '../../support/shop-nights.ts';
 
 const products = (count: number, id = 'id INTEGER PRIMARY KEY'): string => `
@@ -67,17 +68,23 @@ describe('a busy shop', () => {
     22: 'UPDATE products SET price = sale_price, sale_price = NULL WHERE id % 4 = 0',
   };
 
-  it.each([1, 2])('raises no alarm in thirty nights, and then notices an attack (seed %i)', async (seed) => {
-    const shop = openShop(SCHEMA, seed);
-    for (let night = 1; night <= 30; night += 1) {
-      const changes = await shop.night(`${trade(night)}${EVENTS[night] ?? ''}`);
-      // The first comparison cannot know yet that the popularity is recomputed daily.
-      expect([night, changes]).toEqual([night, night === 2 ? [expect.stringMatching(/^changed: .*popularity/u)] : []]);
-    }
-    expect(await shop.night(`${trade(31)}${ATTACK}`)).toEqual(alarmIn('price'));
-    expect(await shop.night(trade(32))).toEqual(alarmIn('price'));
-    expect(readdirSync(join(shop.dataDir, 'counts', 'rows'))).toHaveLength(shop.store.copiesOf('shop').length);
-  });
+  it.each(isLongRun ? [1, 2] : [1])(
+    'raises no alarm in thirty nights, then notices an attack (seed %i)',
+    async (seed) => {
+      const shop = openShop(SCHEMA, seed);
+      for (let night = 1; night <= 30; night += 1) {
+        const changes = await shop.night(`${trade(night)}${EVENTS[night] ?? ''}`);
+        // The first comparison cannot know yet that the popularity is recomputed daily.
+        expect([night, changes]).toEqual([
+          night,
+          night === 2 ? [expect.stringMatching(/^changed: .*popularity/u)] : [],
+        ]);
+      }
+      expect(await shop.night(`${trade(31)}${ATTACK}`)).toEqual(alarmIn('price'));
+      expect(await shop.night(trade(32))).toEqual(alarmIn('price'));
+      expect(readdirSync(join(shop.dataDir, 'counts', 'rows'))).toHaveLength(shop.store.copiesOf('shop').length);
+    },
+  );
 });
 
 describe('an attack', () => {

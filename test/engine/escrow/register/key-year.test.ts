@@ -136,7 +136,7 @@ async function keyGaps(...period: string[]): Promise<string[]> {
   return gaps.flatMap(({ kind, text }) => (kind === 'key' ? text : []));
 }
 
-it('reports shares that hold an old password everywhere, until the key is rotated', LONG, async () => {
+it.runIf(isLongRun)('reports shares with an old password everywhere, until the key is rotated', LONG, async () => {
   const [first, second] = [await generateIdentity(), await generateIdentity()];
   await backUp('shop', first);
   await addSystem('shop');
