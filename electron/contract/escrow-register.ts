@@ -58,7 +58,17 @@ export const DueVerification = z.object({
 });
 export type DueVerification = z.infer<typeof DueVerification>;
 
-export const ShareState = z.enum(['verified', 'overdue', 'failed', 'never', 'away', 'revoked', 'uncommitted', 'lost']);
+export const ShareState = z.enum([
+  'verified',
+  'overdue',
+  'failed',
+  'never',
+  'away',
+  'revoked',
+  'uncommitted',
+  'lost',
+  'destroyed',
+]);
 export type ShareState = z.infer<typeof ShareState>;
 
 /** A share of the current generation. */
@@ -104,6 +114,8 @@ export const QuorumView = z.object({
   reachable: z.array(z.int()), // verified shares whose custodian is not away or revoked
   /** Available shares that have not been checked since enrollment. Absent if there are none. */
   unchecked: z.array(z.int()).optional(),
+  /** Shares that are lost or destroyed, or whose custodian was revoked. Absent if there are none. */
+  gone: z.array(z.int()).optional(),
   quorums: z.int(), // number of distinct quorums, capped at 2^53-1
   state: z.enum(['good', 'warning', 'bad']), // warning at exactly the threshold: one more loss prevents recovery
   words: z.string(),

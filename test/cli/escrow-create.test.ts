@@ -212,7 +212,10 @@ describe('keys create', () => {
         '2',
         '--folder',
         'new',
+        '--by',
+        'Kim Lee',
       );
+      expect((await here.run('keys', 'record', 'last', '--json')).json()).toMatchObject({ operator: 'Kim Lee' });
       expect(again.stdout).toContain('The old share sheets can still reconstruct the key');
       expect((await keyOf(here)).alarms).toEqual(['unfinished']);
       expect(await readBack(here, typed(here, [1, 2], 'new'))).toMatchObject({ status: 0 });

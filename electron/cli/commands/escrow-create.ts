@@ -192,13 +192,14 @@ function validateOptions({ terminal, path }: Session, options: CreateOptions): v
 
 async function chooseKey(session: Session, folder: DataFolder, options: CreateOptions): Promise<ChosenKey> {
   const as = options.reshare === true ? 'reshare' : options.rotate === true ? 'rotate' : 'new';
+  const by = actorName(options.by);
   if (options.snapshotKey === true)
     return chooseEscrowKey(folder, {
       key: options.key ?? SNAPSHOT_ESCROW,
       title: options.title,
       as,
       from: { snapshots: true },
-      by: actorName(options.by),
+      by,
       backups: null,
     });
   let { key } = options;
@@ -209,7 +210,15 @@ async function chooseKey(session: Session, folder: DataFolder, options: CreateOp
     const before = requireKeyForAction(folder.escrow.host, { key: id, as });
     key = id;
     const from = await askKeySource(session, options, before);
-    return chooseEscrowKey(folder, { key: id, title: options.title, as, from, backups, isUnused: options.unusedKey });
+    return chooseEscrowKey(folder, {
+      key: id,
+      title: options.title,
+      as,
+      from,
+      by,
+      backups,
+      isUnused: options.unusedKey,
+    });
   };
   const isAsked =
     session.terminal.interactive && (options.secretFile ?? options.generate ?? options.shares) === undefined;

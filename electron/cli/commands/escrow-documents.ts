@@ -104,6 +104,11 @@ function printKey(terminal: Terminal, key: EscrowKeyView): void {
     terminal.line(
       `  version ${version.version}, ${version.state}, ${version.scheme}, generation ${version.generation}${version.words === null ? '' : `, fingerprint: ${version.words}`}`,
     );
+    if (version.state === 'retired') {
+      const destroyed = version.shares.filter(({ state }) => state === 'destroyed').length;
+      terminal.line(`    Recorded as destroyed: ${destroyed} of ${pluralize(version.total, 'share', 'shares')}.`);
+      continue;
+    }
     terminal.line(`    ${quorumSentences(version.quorum)}.`);
     for (const share of version.shares)
       terminal.line(

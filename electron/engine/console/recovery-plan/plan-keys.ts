@@ -16,7 +16,7 @@ export interface PlannedShare {
 export interface PlannedKeyVersion {
   version: number;
   generation: number;
-  /** The day of the rotation, for a version that only older backups need. */
+  /** The day of the rotation, for a version that older backups may need. */
   until: string | null;
   threshold: number;
   total: number;

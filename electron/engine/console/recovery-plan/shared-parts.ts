@@ -84,7 +84,7 @@ function shareRow({ slot, custodian, deputy, place, unusable }: PlannedShare): (
 
 export function renderKey({ key, title, versions }: PlannedKey): Element[] {
   return versions.flatMap((one) => {
-    const older = one.until === null ? '' : `, only for backups from before ${one.until}`;
+    const older = one.until === null ? '' : `, replaced on ${one.until}; use it only if the later one fails`;
     const version = versions.length === 1 && one.version === 1 ? '' : `, version ${one.version}${older}`;
     return [
       h('p.lead', [h('b', title), ` (key ${key}${version}): ${describeQuorum(one)}.`]),

@@ -40,7 +40,7 @@ export interface KeyChoice {
   isUnused?: boolean | undefined;
   /** Hints name the controls of the window instead of flags. */
   isInWindow?: boolean;
-  /** Recorded if the snapshot key has to be created first. */
+  /** Recorded if the old shares are verified, or the snapshot key has to be created first. */
   by?: string;
 }
 
@@ -142,7 +142,7 @@ export function requireKeyForAction(
 
 async function obtainSecret(
   host: EscrowRegisterHost,
-  { key, as, from, isInWindow = false }: KeyChoice & { from: Exclude<KeyChoice['from'], { snapshots: true }> },
+  { key, as, from, by, isInWindow = false }: KeyChoice & { from: Exclude<KeyChoice['from'], { snapshots: true }> },
   before: RegisteredKey | null,
 ): Promise<Pick<ChosenKey, 'secret' | 'made'>> {
   const { reshare, rotate } = controlsOf({ isInWindow });
@@ -159,7 +159,7 @@ async function obtainSecret(
       throw new EngineError('usage', 'Existing shares can only be used for resharing.', {
         hint: `To split the key again, ${reshare}.`,
       });
-    return { secret: await fromOldShares(host, key, from.shares), made: null };
+    return { secret: await fromOldShares(host, key, from.shares, by ?? null), made: null };
   }
   const secret = trySheet(from.given)?.key ?? keyOfFile(from.given);
   if (before === null) return { secret, made: null };
@@ -175,11 +175,16 @@ async function obtainSecret(
   return { secret: same ?? secret, made: null };
 }
 
-async function fromOldShares(host: EscrowRegisterHost, key: string, shares: readonly ShareInput[]): Promise<Buffer> {
+async function fromOldShares(
+  host: EscrowRegisterHost,
+  key: string,
+  shares: readonly ShareInput[],
+  operator: string | null,
+): Promise<Buffer> {
   const network = inspectNetwork(host.clock.now());
   const done = await obtainVerifiedKey(
     host,
-    { key, brought: { shares: joinPages(shares) }, trials: [], purpose: 'transfer', operator: null, network },
+    { key, brought: { shares: joinPages(shares) }, trials: [], purpose: 'transfer', operator, network },
     { secret: key, for: 'resharing' },
     false,
   );

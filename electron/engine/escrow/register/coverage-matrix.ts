@@ -185,7 +185,7 @@ function judge(
   return { state: 'warning', words: `decrypts ${names(true)} only` };
 }
 
-function isFresh(at: string, version: KeyVersion, now: number): boolean {
+export function isFresh(at: string, version: KeyVersion, now: number): boolean {
   return addPeriod(new Date(at), currentGeneration(version).enrolled.periods.quorum).getTime() >= now;
 }
 

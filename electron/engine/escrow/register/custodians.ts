@@ -195,8 +195,10 @@ export function recordSharesDestroyed(
   if (old.supersededAt === null && found.retired === null)
     throw new EngineError(
       'refused',
-      `Generation ${generation} of ${key} is still in use. Destroying its shares would make the key unrecoverable.`,
-      { hint: 'Re-split the key first, or retire the version. If a share is gone, mark it as lost.' },
+      `Generation ${generation} of ${key} version ${found.version} is still in use. Destroying its shares would make the key unrecoverable.`,
+      {
+        hint: 'For shares of an earlier version, add --key-version. Otherwise, re-split the key or retire the version first.',
+      },
     );
   for (const x of shares) shareOf(old, x);
   host.journal.append(

@@ -1,47 +1,83 @@
 /** Raises alarms for shares that an outsider may know: lost shares, and those of custodians who have left. */
 import type { EscrowAlarm } from '../../../contract/escrow-register.ts';
 import { capitalize, joinWithAnd, pluralize } from '../../../contract/wording.ts';
-import type { EscrowRegisterState, KeyVersion, RegisteredShare, ShareGeneration } from './register-state.ts';
+import { backupSetsOf, isFresh } from './coverage-matrix.ts';
+import {
+  currentVersion,
+  type EscrowRegisterState,
+  type KeyVersion,
+  type RegisteredKey,
+  type RegisteredShare,
+  type ShareGeneration,
+} from './register-state.ts';
 
-/** @param isCurrent false if a rotation has replaced this version */
-export function exposureAlarms(register: EscrowRegisterState, version: KeyVersion, isCurrent: boolean): EscrowAlarm[] {
-  return version.generations.flatMap((generation) => alarmsOf(register, generation, isCurrent));
+interface Response {
+  severity: EscrowAlarm['severity'];
+  advice: string;
+}
+
+export function exposureAlarms(register: EscrowRegisterState, key: RegisteredKey, now: number): EscrowAlarm[] {
+  return key.versions.toReversed().flatMap((version) =>
+    version.generations.flatMap((generation) => {
+      const existing = [...generation.shares.values()].filter(({ destroyed }) => destroyed === null);
+      const lost = existing.filter(({ lostAt }) => lostAt !== undefined);
+      const left = existing.filter((share) => formerHolder(register, share) !== undefined);
+      const isQuorum = new Set([...lost, ...left]).size >= generation.enrolled.threshold;
+      const response = isQuorum ? respondToQuorum(key, version, now) : respondToShares(key, version, generation);
+      if (response === null) return [];
+      const alarm = (kind: EscrowAlarm['kind'], what: string): EscrowAlarm => ({
+        kind,
+        severity: response.severity,
+        version: version.version,
+        set: null,
+        words: `${what}: ${response.advice}`,
+      });
+      const of = `of version ${version.version}${generation.supersededAt === null ? '' : `, generation ${generation.generation}`}`;
+      const names = [...new Set(left.flatMap((share) => formerHolder(register, share) ?? []))].join(', ');
+      const held = pluralize(left.length, 'share', 'shares');
+      const slots = capitalize(joinWithAnd(lost.map(({ slot }) => slot)));
+      return [
+        ...(left.length === 0 ? [] : [alarm('custodian-left', `${names} left while holding ${held} ${of}`)]),
+        ...(lost.length === 0 ? [] : [alarm('share-lost', `${slots} ${of} ${lost.length === 1 ? 'is' : 'are'} lost`)]),
+      ];
+    }),
+  );
 }
 
 function formerHolder({ revoked }: EscrowRegisterState, { custody, knownTo }: RegisteredShare): string | undefined {
   return custody !== null && revoked.has(custody.custodian) ? custody.custodian : knownTo;
 }
 
-function alarmsOf(register: EscrowRegisterState, generation: ShareGeneration, isCurrent: boolean): EscrowAlarm[] {
-  const { version, threshold } = generation.enrolled;
-  const existing = [...generation.shares.values()].filter(({ destroyed }) => destroyed === null);
-  const lost = existing.filter(({ lostAt }) => lostAt !== undefined);
-  const left = existing.filter((share) => formerHolder(register, share) !== undefined);
-  const isQuorum = new Set([...lost, ...left]).size >= threshold;
-  const isSuperseded = generation.supersededAt !== null;
-  // A re-split makes single old shares useless, but a quorum of them still reconstructs the key.
-  if (isSuperseded && !isQuorum) return [];
-  const alarm = (kind: EscrowAlarm['kind'], what: string): EscrowAlarm => ({
-    kind,
-    severity: isQuorum && isCurrent ? 'bad' : 'warning',
-    version,
-    set: null,
-    words: `${what}: ${adviceFor(isCurrent, isQuorum)}`,
-  });
-  const of = `of version ${version}${isSuperseded ? `, generation ${generation.generation}` : ''}`;
-  const names = [...new Set(left.flatMap((share) => formerHolder(register, share) ?? []))].join(', ');
-  const slots = capitalize(joinWithAnd(lost.map(({ slot }) => slot)));
-  return [
-    ...(left.length === 0
-      ? []
-      : [alarm('custodian-left', `${names} left while holding ${pluralize(left.length, 'share', 'shares')} ${of}`)]),
-    ...(lost.length === 0 ? [] : [alarm('share-lost', `${slots} ${of} ${lost.length === 1 ? 'is' : 'are'} lost`)]),
-  ];
+/** A re-split makes fewer old shares than the threshold useless. */
+function respondToShares(key: RegisteredKey, version: KeyVersion, generation: ShareGeneration): Response | null {
+  if (version.retired !== null || generation.supersededAt !== null) return null;
+  const isCurrent = currentVersion(key) === version;
+  return {
+    severity: 'warning',
+    advice: isCurrent ? 're-split the key' : 'retire this version once no backup needs it',
+  };
 }
 
-function adviceFor(isCurrent: boolean, isQuorum: boolean): string {
-  if (!isCurrent) return 'retire this version as soon as no backup needs it';
-  return isQuorum
-    ? 'rotate the key, because the shares outside your control are enough to reconstruct it'
-    : 're-split the key';
+/** A rotation does not revoke the old key, because a repository can accept several passwords. */
+function respondToQuorum(key: RegisteredKey, version: KeyVersion, now: number): Response | null {
+  const rotatedAt = key.versions.find((one) => one.version > version.version)?.since;
+  for (const { id, title } of rotatedAt === undefined ? [] : backupSetsOf(key)) {
+    const tried = version.tried.get(id)?.get('newest');
+    if (tried?.opens === true && tried.at >= (rotatedAt ?? '') && isFresh(tried.at, version, now))
+      return {
+        severity: 'bad',
+        advice: `on ${tried.at.slice(0, 10)}, this exposed key still decrypted the latest backup of “${title}”. Remove it from the repository or the backup job, then test this version again`,
+      };
+  }
+  if (version.retired !== null) return null;
+  return currentVersion(key) === version
+    ? {
+        severity: 'bad',
+        advice: 'rotate the key, because the shares outside your control are enough to reconstruct it',
+      }
+    : {
+        severity: 'warning',
+        advice:
+          'remove this exposed key from every repository and backup job, and test that it no longer decrypts the latest backup. Retire it once no backup needs it',
+      };
 }

@@ -51,10 +51,10 @@ function stateOf(
   due: Date | null,
   now: number,
 ): ShareState {
+  if (share.destroyed !== null) return 'destroyed';
   if (share.lostAt !== undefined) return 'lost';
   if (isCustodianRevoked(register, share)) return 'revoked';
   if (!hasCommitment(currentGeneration(version), share)) return 'uncommitted';
-  if (share.destroyed !== null) return 'failed';
   if (share.last === null) return 'never';
   if (share.last.result !== 'match') return 'failed';
   if (isUnchecked(version)) return 'never';
@@ -73,6 +73,7 @@ export function quorumView(version: KeyVersion, rows: readonly ShareRow[]): Quor
   const { threshold, total } = enrolled;
   const verified = rows.filter(({ state }) => state === 'verified' || state === 'away').map(({ x }) => x);
   const reachable = rows.filter(({ state }) => state === 'verified').map(({ x }) => x);
+  const gone = rows.filter(({ state }) => ['lost', 'revoked', 'destroyed'].includes(state)).map(({ x }) => x);
   if (isUnchecked(version)) {
     const unchecked = rows.filter(({ state, away }) => state === 'never' && !away).map(({ x }) => x);
     const state = unchecked.length < threshold ? 'bad' : 'warning';
@@ -90,6 +91,7 @@ export function quorumView(version: KeyVersion, rows: readonly ShareRow[]): Quor
     total,
     verified,
     reachable,
+    ...(gone.length === 0 ? {} : { gone }),
     quorums: binomial(reachable.length, threshold),
     state,
     words: wordsFor(threshold, total, verified.length, reachable.length),
@@ -121,6 +123,9 @@ export function quorumSentences({ threshold, total, ...shares }: QuorumView): st
       ? 'The key is verified but not split into shares. If it is lost, recovery is impossible. Store a second sealed copy elsewhere, or split the key'
       : 'The key is not split and not verified';
   const counts = `${verified} of ${total} shares ${verified === 1 ? 'is' : 'are'} verified (${threshold} required).`;
+  const left = total - (shares.gone?.length ?? 0);
+  if (left < threshold)
+    return `${counts} Too few are left to reconstruct the key. Create new shares from the key itself`;
   if (verified < threshold) return `${counts} Verify ${threshold - verified} more`;
   if (reachable < threshold)
     return `${counts} Too many custodians are away: ${pluralize(reachable, 'share is', 'shares are')} currently available`;

@@ -226,8 +226,11 @@ const TAKERS: EventReducers = {
     }
   },
   'escrow.lost': (registerState, { key, version, generation, x }, { wall }) => {
-    const share = findGeneration(registerState, key, version, generation)?.shares.get(x);
+    const found = findGeneration(registerState, key, version, generation);
+    const share = found?.shares.get(x);
     if (share !== undefined) share.lostAt = wall;
+    const owner = findVersion(registerState, key, version);
+    if (owner !== null && found?.supersededAt === null) owner.changed = { at: wall, why: `share ${x} was lost` };
   },
   'escrow.destroyed': (registerState, { key, version, generation, shares, how, by, witness }, { wall }) => {
     const found = findGeneration(registerState, key, version, generation);

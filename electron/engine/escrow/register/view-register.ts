@@ -129,8 +129,9 @@ export function keyView(register: EscrowRegisterState, key: RegisteredKey, now: 
   const alarms = [
     ...otherKeyAlarms(key),
     ...versions.flatMap((view) =>
-      view.state === 'retired' ? [] : withUnfinished(view, [...versionAlarms(register, key, view)]),
+      view.state === 'retired' ? [] : withUnfinished(view, [...versionAlarms(key, view)]),
     ),
+    ...exposureAlarms(register, key, now),
     ...rotationAlarms(key),
     ...overdueAlarms(due, versions),
     ...unprovenSetAlarms(key),
@@ -198,11 +199,7 @@ function generationRow({ generation, enrolledAt, supersededAt, enrolled, shares 
 
 const isOutstanding = ({ destroyed, lostAt }: RegisteredShare): boolean => destroyed === null && lostAt === undefined;
 
-function* versionAlarms(
-  register: EscrowRegisterState,
-  key: RegisteredKey,
-  view: KeyVersionView,
-): Iterable<EscrowAlarm> {
+function* versionAlarms(key: RegisteredKey, view: KeyVersionView): Iterable<EscrowAlarm> {
   const version = key.versions.find((one) => one.version === view.version);
   if (version === undefined) return;
   const alarm = (kind: EscrowAlarm['kind'], severity: EscrowAlarm['severity'], words: string): EscrowAlarm => ({
@@ -236,7 +233,6 @@ function* versionAlarms(
       'bad',
       `The shares failed to reconstruct key version ${view.version} on ${failedAt.slice(0, 10)}`,
     );
-  yield* exposureAlarms(register, version, view.state === 'current');
   yield* generationAlarms(version, alarm);
   if (unchecked === undefined && view.state === 'current' && !hasOpenedBackup(version))
     yield alarm(
@@ -248,8 +244,11 @@ function* versionAlarms(
 
 type MakeAlarm = (kind: EscrowAlarm['kind'], severity: EscrowAlarm['severity'], words: string) => EscrowAlarm;
 
+const listHolders = (shares: readonly RegisteredShare[]): string =>
+  shares.map(({ slot, custody }) => `${slot}${custody === null ? '' : ` (${custody.custodian})`}`).join(', ');
+
 function* generationAlarms(version: KeyVersion, alarm: MakeAlarm): Iterable<EscrowAlarm> {
-  for (const { shares } of version.generations.filter(({ supersededAt }) => supersededAt !== null)) {
+  for (const { shares, generation } of version.generations.filter(({ supersededAt }) => supersededAt !== null)) {
     const all = [...shares.values()];
     const seen = all.filter(({ last }) => last?.result === 'superseded' || last?.result === 'destroyed');
     const left = all.filter(isOutstanding);
@@ -257,13 +256,13 @@ function* generationAlarms(version: KeyVersion, alarm: MakeAlarm): Iterable<Escr
       yield alarm(
         'mixed-generations',
         'warning',
-        `${seen.map(({ slot, custody }) => `${slot}${custody === null ? '' : ` (${custody.custodian})`}`).join(', ')} was superseded by a re-split but still exists: destroy it`,
+        `${listHolders(seen)} was superseded by a re-split but still exists: destroy it`,
       );
     if (left.length > 0)
       yield alarm(
         'not-destroyed',
         'warning',
-        `${pluralize(left.length, 'superseded share', 'superseded shares')} of version ${version.version} ${left.length === 1 ? 'is' : 'are'} not recorded as destroyed: ${left.map(({ slot }) => slot).join(', ')}`,
+        `${pluralize(left.length, 'superseded share', 'superseded shares')} of version ${version.version}, generation ${generation} ${left.length === 1 ? 'is' : 'are'} not recorded as destroyed: ${listHolders(left)}`,
       );
   }
 }

@@ -266,6 +266,8 @@ export function shareStatusLabel(
       return { word: 'Custodian revoked', shape: 'failed', tone: 'red' };
     case 'lost':
       return { word: 'Lost', shape: 'failed', tone: 'red' };
+    case 'destroyed':
+      return { word: 'Destroyed', shape: 'confirmed', tone: 'green' };
     case 'uncommitted':
       return { word: 'No public hash', shape: 'unknown', tone: 'amber' };
   }

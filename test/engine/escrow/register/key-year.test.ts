@@ -1,6 +1,6 @@
 /** Follows a key through lost shares, departures and password changes, with real commands and backups. */
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Encrypter, generateIdentity, identityToRecipient } from 'age-encryption';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
@@ -177,6 +177,7 @@ it('treats lost shares and those of former custodians as exposed, also after a r
   const exposure = async () => (await keys()).alarms?.filter((one) => /^(?:share-lost|custodian-left)/u.test(one));
   await markLost(first);
   expect(await keys()).toMatchObject({ verified: 2, alarms: ['exactly-enough warning', 'share-lost warning'] });
+  expect((await keys()).due).toEqual(expect.arrayContaining(['L3 29', 'L4 29']));
   expect(errorOf(await markLost(first)).code).toBe('refused');
   await good('keys verify --key k --shares one');
   expect(await keys()).toMatchObject({ verified: 3, alarms: [] });
@@ -185,12 +186,28 @@ it('treats lost shares and those of former custodians as exposed, also after a r
   await good('keys custodian revoke Mei --reason left');
   await good(`keys custodian set --key k --share ${String(second)} --name Olu`);
   expect(await exposure()).toEqual(['custodian-left warning']);
-  await enroll('two', identity, '--reshare');
+  const [renewed] = await enroll('two', identity, '--reshare');
   expect(await exposure()).toEqual([]);
   await markLost(first, '--generation', '1');
   expect(await exposure()).toEqual(['custodian-left bad', 'share-lost bad']);
-  await enroll('three', await generateIdentity(), '--rotate');
+  const next = await generateIdentity();
+  await enroll('three', next, '--rotate');
   expect(await exposure()).toEqual(['custodian-left warning', 'share-lost warning']);
+
+  // The exposed key still decrypts the latest backup, which retiring it does not change.
+  const testExposed = () => here.run(...'keys verify --key k --key-version 1 --shares two --backups'.split(' '));
+  await testExposed();
+  await good('keys retire --key k --key-version 1 --reason unused');
+  expect(await exposure()).toEqual(['custodian-left bad', 'share-lost bad']);
+  rmSync(at('nas'), { recursive: true });
+  mkdirSync(at('nas'));
+  await backUp('shop', next);
+  await testExposed();
+  expect(await exposure()).toEqual([]);
+
+  await good('keys mark-destroyed --key k --key-version 1 --generation 2 --how burnt --share', String(renewed));
+  const { stdout } = await here.run('keys', 'status');
+  expect(stdout).toMatch(/version 1, retired.*\n +Recorded as destroyed: 1 of 3 shares\.\n(?! +share)/u);
 });
 
 it('claims nothing before the read-back, names its operator, and forgets results of a moved set', LONG, async () => {

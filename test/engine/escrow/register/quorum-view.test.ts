@@ -16,3 +16,8 @@ it.each([
     `${verified} of 5 shares are verified (3 required). ${meaning}`,
   );
 });
+
+it('does not ask for another share if none is left', () => {
+  const quorum = { threshold: 3, total: 5, verified: [4, 5], reachable: [4, 5], gone: [1, 2, 3] };
+  expect(quorumSentences({ ...quorum, quorums: 0, state: 'bad', words: '' })).toMatch(/Too few are left/u);
+});
