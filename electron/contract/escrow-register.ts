@@ -71,6 +71,10 @@ export const ShareState = z.enum([
 ]);
 export type ShareState = z.infer<typeof ShareState>;
 
+/** Such a share does not count towards the threshold. That of a custodian who is only away still does. */
+export const isUnusableShare = (state: ShareState): state is 'lost' | 'revoked' | 'failed' =>
+  state === 'lost' || state === 'revoked' || state === 'failed';
+
 /** A share of the current generation. */
 export const ShareRow = z.object({
   x: z.int(),

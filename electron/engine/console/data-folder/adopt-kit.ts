@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { createPrivateFolder, syncFile, syncFolder, withDiskErrors } from '../../base/files/durable-file.ts';
 import { namesInFolder, tryReadText } from '../../base/files/file-access.ts';
 import { activeKitName, kitRoot } from '../../base/files/kit-place.ts';
-import { createTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
+import { createTemporaryFolder } from '../../base/tool/temporary-folder.ts';
 import { parseRegisterCopy, planRegisterCopy } from '../../escrow/register/copy-register.ts';
 import type { Journal } from '../../record/journal/journal.ts';
 import { readKitContents } from '../../runbooks/kit/kit-contents.ts';
@@ -27,15 +27,10 @@ export async function prepareAdoption(dataDir: string, kit: string, signal: Abor
   if (readKitContents(kit) === null) return;
   readRegisterCopy(kit);
   const [from, to] = [new SnapshotStore(kit), new SnapshotStore(dataDir)];
-  const layers = listMissingLayers(from, to);
-  if (layers.length === 0) return;
-  await removeAfter(createTemporaryFolder(incomingFolder(dataDir)), async (staging) => {
-    for (const digest of layers) {
-      signal?.throwIfAborted();
-      await copyFile(from.images.blobPath(digest), join(staging, 'layer'), constants.COPYFILE_FICLONE);
-      placeLayer(to, digest, join(staging, 'layer'));
-    }
-  });
+  for (const copy of addMissingLayers(from, to)) {
+    signal?.throwIfAborted();
+    await copyFile(...copy);
+  }
 }
 
 /** The caller must hold the data folder lock. */
@@ -66,24 +61,32 @@ function listMissingLayers(from: SnapshotStore, to: SnapshotStore): string[] {
     .filter((digest) => sizeIn(to, digest) !== sizeIn(from, digest) || existsSync(to.images.corruptionMarker(digest)));
 }
 
-function placeLayer({ images }: SnapshotStore, digest: string, staged: string): void {
-  const folder = join(images.folder, 'blobs', 'sha256');
-  createPrivateFolder(folder);
-  syncFile(staged);
-  renameSync(staged, images.blobPath(digest));
-  syncFolder(folder);
-  rmSync(images.corruptionMarker(digest), { force: true });
+/** Yields the arguments of each copy, because an import must stay responsive and the repair at start-up cannot await. */
+function* addMissingLayers(from: SnapshotStore, to: SnapshotStore): Generator<[string, string, number]> {
+  const layers = listMissingLayers(from, to);
+  if (layers.length === 0) return;
+  const staging = createTemporaryFolder(incomingFolder(to.dataDir));
+  const [staged, folder] = [join(staging, 'layer'), join(to.images.folder, 'blobs', 'sha256')];
+  try {
+    createPrivateFolder(folder);
+    for (const digest of layers) {
+      yield [from.images.blobPath(digest), staged, constants.COPYFILE_FICLONE];
+      syncFile(staged);
+      renameSync(staged, to.images.blobPath(digest));
+      syncFolder(folder);
+      rmSync(to.images.corruptionMarker(digest), { force: true });
+    }
+  } finally {
+    rmSync(staging, { recursive: true, force: true });
+  }
 }
 
 function copySnapshots(from: SnapshotStore, to: SnapshotStore): void {
   const snapshots = from.listAll();
   if (snapshots.length === 0) return;
+  for (const copy of addMissingLayers(from, to)) copyFileSync(...copy);
   const staging = createTemporaryFolder(incomingFolder(to.dataDir));
   try {
-    for (const digest of listMissingLayers(from, to)) {
-      copyFileSync(from.images.blobPath(digest), join(staging, 'layer'), constants.COPYFILE_FICLONE);
-      placeLayer(to, digest, join(staging, 'layer'));
-    }
     for (const snapshot of snapshots) {
       if (to.find(snapshot.system, snapshot.id) !== null && to.hasIntactFiles(snapshot)) continue;
       const [staged, parent] = [join(staging, snapshot.id), systemFolder(to.dataDir, snapshot.system)];

@@ -18,6 +18,7 @@ import {
   readLastPacked,
   type SourceFile,
 } from '../../runbooks/kit/kit-events.ts';
+import { parseKitHeader } from '../../runbooks/kit/kit-manifest.ts';
 import { readKitState } from '../../runbooks/kit/kit-state.ts';
 import { SnapshotCatalog } from '../../system/snapshot/catalog.ts';
 import { snapshotRecipient } from '../../system/snapshot/key.ts';
@@ -49,7 +50,7 @@ export function readImportedKit({ journal, dataDir }: Folder, now: number): KitS
   const { inPlace } = readKitState(journal);
   if (inPlace === null) return null;
   const { number, manifest, name } = inPlace;
-  const made_at = /^date (.+)$/mu.exec(readBlobText(journal.blobs, manifest.sha256) ?? '')?.[1] ?? inPlace.at;
+  const made_at = attempt(() => parseKitHeader(readBlobText(journal.blobs, manifest.sha256) ?? ''))?.made_at ?? inPlace.at;
   const contents = activeKitName(dataDir) === name ? readKitContents(kitRoot(dataDir)) : null;
   const adopted = contents && readAdoption(journal, name);
   const is_locked = contents?.recipient != null && !hasKitKey(journal, contents.recipient, snapshotRecipient(dataDir));

@@ -1,5 +1,5 @@
 /** Who holds the shares of each escrowed key. The register contains no share, so neither does this. */
-import type { KeyVersionView, ShareRow } from '../../../contract/escrow-register.ts';
+import { isUnusableShare, type KeyVersionView, type ShareRow } from '../../../contract/escrow-register.ts';
 import { readRegister } from '../../escrow/register/register.ts';
 import { keyView } from '../../escrow/register/view-register.ts';
 import type { JournalReader } from '../../record/journal/journal.ts';
@@ -37,7 +37,7 @@ function toShare({ slot, custody, state }: ShareRow): PlannedShare {
     custodian: custody?.custodian ?? null,
     deputy: custody?.deputy ?? null,
     place: custody?.place ?? null,
-    unusable: state === 'lost' || state === 'revoked' || state === 'failed' ? state : null,
+    unusable: isUnusableShare(state) ? state : null,
   };
 }
 

@@ -4,13 +4,21 @@ import { dirname, resolve, sep } from 'node:path';
 import type { Runbook } from '../../../contract/runbook.ts';
 
 /** Digits before a slash are a port, not a password. */
-const URL_PASSWORD = /(?<=:\/\/[^\s/:@]*):(?!\d+\/)\S*@/gu;
+const URL_PASSWORD = /(?<=:\/\/[^\s/:@]*):(?!\d+\/)(\S*)@/gu;
 /** A signed URL carries its token in the query. Without "=", a question mark is part of a file pattern. */
 const URL_QUERY = /(?<=:\/\/[^\s?]*)\?[^\s=]*=\S*/gu;
 /** Punctuation at the end belongs to the sentence. */
 const PATH = /(?<![\w:/.~-])(?:~|[A-Za-z]:)?[\\/][^\s"“”']*[^\s"“”'.,;:)]/gu;
 
-export const withoutCredentials = (text: string): string => text.replace(URL_PASSWORD, '@').replace(URL_QUERY, '');
+/** @param replace Returns what to write instead of a password, or null to drop it with its colon. */
+export function replaceUrlPasswords(text: string, replace: (password: string) => string | null): string {
+  return text.replace(URL_PASSWORD, (_, password: string) => {
+    const written = replace(password);
+    return written === null ? '@' : `:${written}@`;
+  });
+}
+
+export const withoutCredentials = (text: string): string => replaceUrlPasswords(text, () => null).replace(URL_QUERY, '');
 
 /** Returns the data folder, the home folder and the folders of the runbooks. */
 export function listLaptopFolders(dataDir: string, runbooks: readonly Pick<Runbook, 'path'>[]): string[] {

@@ -18,6 +18,7 @@ import { MANIFEST_FILE, requireSafePath, parseFileLines, readManifestNote } from
 import { KIT_PATHS } from './kit-layout.ts';
 
 const HEADER = 'blackstart/kit/v1';
+const HEADER_LINES = 5;
 const NOT_A_KIT = 'Check the path. If you created this folder yourself, run: blackstart kit sign FOLDER';
 export const MAX_KIT_FILES = 50_000;
 const DATE = /^date (\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ)$/u;
@@ -59,7 +60,12 @@ export function formatKitManifest({ number, made_at, made_with, runbooks, files 
 
 /** @throws EngineError `refused` unless the manifest is in canonical form. */
 export function parseKitManifest(text: string): KitManifest {
-  const [header, numberLine = '', dateLine = '', withLine = '', runbooksLine = '', ...rest] = text.split('\n');
+  return { ...parseKitHeader(text), files: parseFileLines(text.split('\n').slice(HEADER_LINES), MAX_KIT_FILES, parseLine) };
+}
+
+/** @throws EngineError `refused` if the lines before the list of files are invalid. */
+export function parseKitHeader(text: string): Omit<KitManifest, 'files'> {
+  const [header, numberLine = '', dateLine = '', withLine = '', runbooksLine = ''] = text.split('\n', HEADER_LINES);
   const number = /^number ([1-9]\d{0,8})$/u.exec(numberLine)?.[1];
   const made_at = DATE.exec(dateLine)?.[1];
   const made_with = /^made-with (\S{1,64})$/u.exec(withLine)?.[1];
@@ -78,8 +84,7 @@ export function parseKitManifest(text: string): KitManifest {
     runbooks === undefined
   )
     refuseKit('The manifest header has a missing or invalid number, date or version.');
-  const files = parseFileLines(rest, MAX_KIT_FILES, parseLine);
-  return { number: Number(number), made_at, made_with, runbooks: runbooks === '-' ? null : Number(runbooks), files };
+  return { number: Number(number), made_at, made_with, runbooks: runbooks === '-' ? null : Number(runbooks) };
 }
 
 function parseLine(line: string): KitFile {

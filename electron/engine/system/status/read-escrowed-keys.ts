@@ -1,5 +1,5 @@
 /** Reads the escrowed keys that are in use from the register. */
-import type { EscrowAlarm, EscrowKeyView, KeyVersionView } from '../../../contract/escrow-register.ts';
+import { type EscrowAlarm, type EscrowKeyView, isUnusableShare, type KeyVersionView } from '../../../contract/escrow-register.ts';
 import { judgeKeyOnBackup } from '../../escrow/register/key-on-backup.ts';
 import { readRegister } from '../../escrow/register/register.ts';
 import { keyView } from '../../escrow/register/view-register.ts';
@@ -20,14 +20,13 @@ export function listEscrowedKeys(register: ReturnType<typeof readRegister>, now:
   });
 }
 
-/** Shares of temporarily absent custodians still count, but revoked and lost shares do not. */
 function toPaperKey({ key, alarms }: EscrowKeyView, version: KeyVersionView): PaperKey {
   const unseen = Array.from({ length: Math.max(0, version.total - version.shares.length) }, () => ({
     person: null,
     place: null,
   }));
   const shares = version.shares
-    .filter(({ state }) => state !== 'revoked' && state !== 'failed' && state !== 'lost')
+    .filter(({ state }) => !isUnusableShare(state))
     .map(({ custody }) => ({ person: custody?.custodian ?? null, place: custody?.place ?? null }));
   return { key, threshold: version.threshold, shares: [...shares, ...unseen], doubt: doubtOf(version, alarms) };
 }

@@ -1,12 +1,12 @@
 /** Reads the secrets of the runbooks that a kit carries, from wherever this laptop has them. */
 import { dirname, isAbsolute, join } from 'node:path';
-import { describeError, EngineError, nullIfRefused } from '../../../../contract/errors.ts';
+import { describeError, EngineError } from '../../../../contract/errors.ts';
 import type { SecretSpec } from '../../../../contract/front-matter.ts';
 import type { KitGap } from '../../../../contract/kit.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
 import { SNAPSHOT_KEY } from '../../../../contract/snapshot.ts';
 import { toSentence } from '../../../../contract/wording.ts';
-import { type NamedBackup, sourcesOf } from '../../../backup/recognise/recognise-named.ts';
+import type { NamedBackup } from '../../../backup/recognise/recognise-named.ts';
 import { isFile } from '../../../base/files/file-access.ts';
 import { isWrittenInKit } from '../../../base/files/kit-place.ts';
 import { createSecretStore } from '../../../base/secrets/secret-store.ts';
@@ -19,7 +19,7 @@ import { secretPath, storageSecretPath } from '../../../runbooks/kit/kit-layout.
 import { idsOf } from '../../../runbooks/own-runbooks/survey.ts';
 import { fillRunbook } from '../../../system/status/filled-runbook.ts';
 import type { DataFolder } from '../../data-folder/open-data-folder.ts';
-import { fillCheck, fillSecretSpec, valuesFor } from '../../data-folder/run-readiness-checks.ts';
+import { fillSecretSpec, valuesFor } from '../../data-folder/run-readiness-checks.ts';
 import { readStorageAccess } from './read-storage-access.ts';
 import type { RunbookGroup } from './select-runbooks.ts';
 
@@ -58,13 +58,13 @@ export async function collectSecrets(
   collected: CollectedSecrets,
 ): Promise<void> {
   for (const entry of groups.flatMap(({ entries }) => entries)) {
-    const { runbook } = entry;
+    const { runbook, backups } = entry;
     const store = createSecretStore();
     try {
       for (const [name, spec] of Object.entries(runbook.front.secrets ?? {}))
         if (name !== SNAPSHOT_KEY)
-          await collectSecret(folder, { runbook, ids: idsOf(entry), name, spec, store }, collected);
-      for (const backup of listBackups(folder, runbook))
+          await collectSecret(folder, { runbook, backups, ids: idsOf(entry), name, spec, store }, collected);
+      for (const backup of backups)
         await collectStorage(folder, { runbook, backup, store }, collected);
       noteTargetKeys(folder, runbook, collected);
     } finally {
@@ -73,19 +73,11 @@ export async function collectSecrets(
   }
 }
 
-/** Returns one entry for each location, with the runbook's default parameters. */
-export function listBackups(folder: DataFolder, runbook: Runbook): NamedBackup[] {
-  return runbook.checks
-    .filter(({ block }) => block.kind === 'backup')
-    .map(({ block }) => nullIfRefused(() => fillCheck(block, valuesFor(folder, runbook))) ?? block)
-    .flatMap((check) => (check.kind === 'backup' ? sourcesOf(check) : []))
-    .flatMap((backup) => [backup, ...(backup.wal === undefined ? [] : [{ ...backup, at: backup.wal }])]);
-}
-
 export const isOutsideKit = ({ at }: NamedBackup): boolean => isAbsolute(at) && !isWrittenInKit(at);
 
 interface WantedSecret {
   runbook: Runbook;
+  backups: readonly NamedBackup[];
   ids: string[];
   name: string;
   spec: SecretSpec;
@@ -115,7 +107,7 @@ async function collectSecret(folder: DataFolder, wanted: WantedSecret, collected
     if (obtained.kind === 'found') return addSecret(collected, { system, name, ids }, obtained.secret.bytes());
     // An escrowed key has its own share sheets.
     if (sources.some((source) => 'escrow' in source)) return;
-    const isBackupKey = listBackups(folder, runbook).some(({ cipher }) => cipher?.secret === name);
+    const isBackupKey = wanted.backups.some(({ cipher }) => cipher?.secret === name);
     if (obtained.tried.length > 0) report(obtained.tried.map(({ source, why }) => `${source}: ${why}`).join('; '));
     else if (isBackupKey) report('it is only ever typed in');
   } catch (thrown) {

@@ -1,5 +1,6 @@
 /** Finds the escrowed key whose shares open a kit that is packed now. */
 import { SHARE_SNAPSHOT_KEY } from '../../../../contract/add-system.ts';
+import { isUnusableShare } from '../../../../contract/escrow-register.ts';
 import type { KitGap, KitKey } from '../../../../contract/kit.ts';
 import { SNAPSHOT_ESCROW } from '../../../../contract/snapshot.ts';
 import { proveKey } from '../../../escrow/quorum/ask-quorum.ts';
@@ -26,7 +27,7 @@ export async function findKitKey(
   const { key } = found;
   const { scheme, threshold, total, sheets } = currentGeneration(currentVersion(found)).enrolled;
   const view = keyView(register, found, host.clock.now()).versions.find(({ state }) => state === 'current');
-  const usable = view?.shares.filter(({ state }) => !['lost', 'revoked', 'failed'].includes(state)) ?? [];
+  const usable = view?.shares.filter(({ state }) => !isUnusableShare(state)) ?? [];
   const custodians = usable.flatMap(({ custody }) => custody?.custodian ?? []);
   const gaps = [];
   if (identity === null)

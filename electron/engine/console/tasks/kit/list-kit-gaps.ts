@@ -1,13 +1,10 @@
 /** Describes what a kit cannot carry, and what another laptop therefore needs. */
 import { isAbsolute, join } from 'node:path';
 import type { KitGap, PackedRunbooks } from '../../../../contract/kit.ts';
-import type { Runbook } from '../../../../contract/runbook.ts';
 import { listAddedServers } from '../../../backup/servers/added-servers.ts';
 import { listBuildsIn, SERVER_NAMES, seriesOf, SERVERS } from '../../../backup/servers/pinned-builds.ts';
 import { findStorage, readMountTable } from '../../../base/files/mount-table.ts';
-import type { DataFolder } from '../../data-folder/open-data-folder.ts';
-import { listBackups } from './collect-secrets.ts';
-import type { SelectedRunbooks } from './select-runbooks.ts';
+import type { PackedEntry, SelectedRunbooks } from './select-runbooks.ts';
 
 export function listRunbookGaps({ leftOut, unsigned }: Pick<SelectedRunbooks, 'leftOut' | 'unsigned'>): KitGap[] {
   return [
@@ -24,13 +21,12 @@ export function listRunbookGaps({ leftOut, unsigned }: Pick<SelectedRunbooks, 'l
 }
 
 export function listBackupGaps(
-  folder: DataFolder,
-  runbooks: readonly Runbook[],
+  entries: readonly PackedEntry[],
   outside: PackedRunbooks['outside'],
 ): KitGap[] {
   const mounts = readMountTable();
   const gapOf = (id: string, text: string): KitGap => {
-    const system = runbooks.find(({ front }) => front.id === id)?.front.system ?? null;
+    const system = entries.find(({ runbook }) => runbook.front.id === id)?.runbook.front.system ?? null;
     return { kind: 'backup', system, text, command: null };
   };
   const paths = [...Map.groupBy(outside, ({ at }) => at)].map(([at, [{ runbook } = { runbook: '' }]]) => {
@@ -43,8 +39,8 @@ export function listBackupGaps(
       `${runbook} reads its backup from ${at}. ${effect} copy it to backups/ in the kit and use /media/kit/backups/… in the runbook.`,
     );
   });
-  const certificates = runbooks.flatMap((runbook) =>
-    listBackups(folder, runbook).flatMap(({ at, ca }) =>
+  const certificates = entries.flatMap(({ runbook, backups }) =>
+    backups.flatMap(({ at, ca }) =>
       ca !== undefined && isAbsolute(ca)
         ? gapOf(
             runbook.front.id,

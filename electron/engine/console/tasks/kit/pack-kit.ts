@@ -36,7 +36,7 @@ import { findWindowContext } from '../../installation/find-window.ts';
 import { packPeople, packProgram, requirePackableProgram } from '../../installation/pack-program.ts';
 import { packStockTools } from '../../installation/stock-tools.ts';
 import { readCurrentSystems } from '../../recovery-plan/current-systems.ts';
-import { CollectedSecrets, collectSecrets, isOutsideKit, listBackups } from './collect-secrets.ts';
+import { CollectedSecrets, collectSecrets, isOutsideKit } from './collect-secrets.ts';
 import { findKitKey } from './find-kit-key.ts';
 import { KitDraft } from './kit-draft.ts';
 import { listBackupGaps, listRunbookGaps, listServerGaps } from './list-kit-gaps.ts';
@@ -146,15 +146,15 @@ async function gather(
     runbooks: entries.filter(({ runbook }) => runbook.front.system === system).flatMap(idsOf),
   }));
   const leftOut = [...selected.leftOut, ...refused];
-  const outside = runbooks.flatMap((runbook) =>
-    listBackups(folder, runbook)
+  const outside = entries.flatMap(({ runbook, backups }) =>
+    backups
       .filter(isOutsideKit)
       .map(({ at }) => ({ runbook: runbook.front.id, at })),
   );
   const snapshotsOf = (system: string) => snapshots.filter((one) => one.system === system);
   const gaps = [
     ...listRunbookGaps({ leftOut, unsigned: selected.unsigned }),
-    ...listBackupGaps(folder, runbooks, outside),
+    ...listBackupGaps(entries, outside),
     ...[...accepted, secrets, ofSnapshots, sealed, opener].flatMap((part) => part.gaps),
   ];
   const missing = [...new Set(gaps.flatMap((gap) => gap.missing ?? []))];

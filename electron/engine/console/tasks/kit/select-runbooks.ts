@@ -1,8 +1,10 @@
 /** Decides which runbooks a kit carries, and which files belong to them. */
 import { existsSync } from 'node:fs';
 import { basename, dirname, join, sep } from 'node:path';
+import { nullIfRefused } from '../../../../contract/errors.ts';
 import type { PackedRunbooks } from '../../../../contract/kit.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
+import { type NamedBackup, sourcesOf } from '../../../backup/recognise/recognise-named.ts';
 import { kitRoot } from '../../../base/files/kit-place.ts';
 import { findInstallation } from '../../../base/tool/installation.ts';
 import type { LibraryEntry } from '../../../runbooks/format/library.ts';
@@ -10,7 +12,14 @@ import { entriesOfAddition } from '../../../runbooks/own-runbooks/added-entries.
 import { folderOf, readAdditions } from '../../../runbooks/own-runbooks/added-state.ts';
 import { readEntries, type RunbookPlace, type Survey, surveyFiles } from '../../../runbooks/own-runbooks/survey.ts';
 import type { DataFolder } from '../../data-folder/open-data-folder.ts';
+import { fillCheck, valuesFor } from '../../data-folder/run-readiness-checks.ts';
 import { libraryOptions } from '../../data-folder/runbook-library.ts';
+
+export interface PackedEntry extends LibraryEntry {
+  runbook: Runbook;
+  /** One for each location, with the runbook's default parameters. */
+  backups: NamedBackup[];
+}
 
 /** Runbooks from one folder. They stay together, because they can call each other and share a system file. */
 export interface RunbookGroup {
@@ -18,7 +27,7 @@ export interface RunbookGroup {
   folder: string;
   /** Differs from `folder` if that is this laptop's copy. */
   original: string;
-  entries: (LibraryEntry & { runbook: Runbook })[];
+  entries: PackedEntry[];
   survey: Pick<Survey, 'files' | 'bytes'>;
 }
 
@@ -49,7 +58,7 @@ export function selectRunbooks(folder: DataFolder): SelectedRunbooks {
       selected.leftOut.push({ from, why: existsSync(from) ? null : 'The path no longer exists.' });
       continue;
     }
-    const why = addToGroup(selected.groups, candidate);
+    const why = addToGroup(folder, selected.groups, candidate);
     if (why !== null) selected.leftOut.push({ from, why });
     else selected.unsigned.push(...entries.filter(isUnsigned).flatMap(({ runbook }) => runbook?.front.system ?? []));
   }
@@ -78,8 +87,17 @@ function listCandidates({ journal, dataDir, library }: DataFolder): Candidate[] 
   return [...added, ...others];
 }
 
+function listBackups(folder: DataFolder, runbook: Runbook): NamedBackup[] {
+  const values = nullIfRefused(() => valuesFor(folder, runbook));
+  return runbook.checks
+    .filter(({ block }) => block.kind === 'backup')
+    .map(({ block }) => (values && nullIfRefused(() => fillCheck(block, values))) ?? block)
+    .flatMap((check) => (check.kind === 'backup' ? sourcesOf(check) : []))
+    .flatMap((backup) => [backup, ...(backup.wal === undefined ? [] : [{ ...backup, at: backup.wal }])]);
+}
+
 /** Returns why the runbooks cannot be packed, or null. */
-function addToGroup(groups: RunbookGroup[], { from, folder, file, original }: Candidate): string | null {
+function addToGroup(data: DataFolder, groups: RunbookGroup[], { from, folder, file, original }: Candidate): string | null {
   const entries = readEntries({ folder, file });
   const { files, bytes, notPortable } = surveyFiles({ folder, file }, entries);
   if (notPortable !== null) return notPortable;
@@ -96,7 +114,7 @@ function addToGroup(groups: RunbookGroup[], { from, folder, file, original }: Ca
   // An id may only occur once in a kit.
   const repeated = valid.filter((entry) => !fresh.includes(entry)).map(({ path }) => path);
   const known = new Set(group.survey.files.map(({ path }) => path));
-  group.entries.push(...fresh);
+  group.entries.push(...fresh.map((entry) => ({ ...entry, backups: listBackups(data, entry.runbook) })));
   group.survey.files.push(...files.filter(({ path }) => !known.has(path) && !repeated.includes(join(folder, path))));
   for (const [path, content] of bytes) group.survey.bytes.set(path, content);
   return null;
