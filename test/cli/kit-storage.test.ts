@@ -126,14 +126,16 @@ it('carries an SSH key with its host key, an rclone remote and an AWS profile', 
   expect(new Set(signers)).toEqual(new Set(['AKIAMADEUP eu-north-1', 'AKIAOLD eu-north-1']));
   for (const secret of [S3_SECRET, obscured]) expect(filesWith(second.data, secret)).toEqual([]);
 
-  // Rotated keys win over those in the kit.
+  // The kit wins over this laptop's default profile, but not over the one that the backup names.
   mkdirSync(join(second.home, '.aws'));
-  writeFileSync(join(second.home, '.aws/credentials'), profile('default', 'AKIANEW'));
+  writeFileSync(join(second.home, '.aws/credentials'), profile('default', 'AKIAOTHER') + profile('backup', 'AKIANEW'));
   signers.length = 0;
   await outcomes();
-  expect(new Set(signers)).toEqual(new Set(['AKIAMADEUP eu-north-1', 'AKIANEW eu-north-1']));
+  expect(new Set(signers)).toEqual(new Set(['AKIANEW eu-north-1', 'AKIAOLD eu-north-1']));
   const next = await pack(second, kit);
-  expect(next.gaps.map(({ text }) => text)).toContainEqual(expect.stringContaining('(profile default) replace'));
-  const rotated = readFileSync(join(kit, 'secrets/wiki/s3-wiki-other.age'));
-  expect((await decryptWithKey(rotated, SAMPLE_KEY, SAMPLE_RECIPIENT)).toString()).toContain('AKIANEW');
+  expect(next.gaps.map(({ text }) => text)).toContainEqual(expect.stringContaining('(profile backup) replace'));
+  for (const [bucket, id] of Object.entries({ backups: 'AKIANEW', other: 'AKIAOLD' })) {
+    const packed = readFileSync(join(kit, `secrets/wiki/s3-wiki-${bucket}.age`));
+    expect((await decryptWithKey(packed, SAMPLE_KEY, SAMPLE_RECIPIENT)).toString()).toContain(id);
+  }
 });

@@ -50,7 +50,7 @@ export function readRemoteAddress(at: string, credentials: string | undefined, c
   }
   const { user, host, port, path } = readSftpAddress(at);
   const keyFile = findSftpKey(credentials, { ...context.env, ...env }, (file) => context.resolve(file));
-  const carried = fromKit(context, () => (keyFile === undefined ? 'SSH_AUTH_SOCK' in env : isFile(keyFile)));
+  const carried = fromKit(context, () => credentials !== undefined && isFile(context.resolve(credentials)));
   const hostFiles = [ownKnownHosts(context.env), context.keychain?.kit?.knownHosts ?? []].flat();
   const hasHost = (file: string): boolean =>
     findKnownHost(tryReadText(file) ?? '', knownHostName(host, port)).length > 0;
@@ -97,7 +97,7 @@ export function findSftpKey(
   return ['id_ed25519', 'id_ecdsa', 'id_rsa'].map((name) => join(sshFolder(env), name)).find(isFile);
 }
 
-/** Returns what the imported kit carries for this address, unless this laptop has its own credentials. */
+/** Returns what the imported kit carries for this address, unless this laptop has the key file or remote that is named. */
 function fromKit(context: BackupContext, hasOwn: () => boolean): string | null {
   const answer = context.stored?.find(({ entry }) => entry === KIT_ENTRY);
   return answer === undefined || hasOwn() ? null : readFromKit(context);

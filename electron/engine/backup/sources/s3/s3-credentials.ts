@@ -2,9 +2,9 @@
  * Resolves object store credentials. If a check sets `credentials`, only that source is used: a runbook secret (which
  * has its own sources), `keychain:SERVICE/ACCOUNT`, an AWS credentials file or an AWS profile.
  *
- * Otherwise, the order is the environment, the keyring and the credential file (`blackstart-s3/BUCKET`,
- * `blackstart-s3/default`), and then the profile, which can specify a login, a helper program or a role. The values are
- * only passed to the S3 client. The imported kit stands in for a source that this laptop does not have.
+ * Otherwise, the order is the environment, the stored `blackstart-s3/BUCKET`, the imported kit, the stored
+ * `blackstart-s3/default`, and then the profile, which can specify a login, a helper program or a role. The values are
+ * only passed to the S3 client. The kit also stands in for a named source that this laptop does not have.
  */
 import { join } from 'node:path';
 import { SIZE_LIMITS } from '../../../../contract/limits.ts';
@@ -15,7 +15,7 @@ import { awsKeyOrigin, awsLoginAdvice, parseIniSection } from '../../core/aws-pr
 import type { BackupContext } from '../../core/context.ts';
 import { findKeyPair, type KeyPair } from './key-pair.ts';
 import type { S3Login } from './s3-login.ts';
-import { parseKeychainEntry } from './stored-credentials.ts';
+import { parseKeychainEntry, prefersKit } from './stored-credentials.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import { KIT_ENTRY, readFromKit } from '../../core/credential-lookup.ts';
 
@@ -77,7 +77,10 @@ function findOwnAccess(named: string | undefined, context: AsksStore): S3Access 
 function fromStored(context: AsksStore, env: Env): S3Access {
   const { stored = [], secrets } = context;
   const carried = readFromKit(context);
-  if (carried !== null) return parseKitAccess(carried);
+  if (carried !== null) {
+    const access = parseKitAccess(carried);
+    return { ...access, endpoint: access.endpoint ?? ofEnvironment(env).endpoint };
+  }
   for (const answer of stored) {
     const secret = 'handle' in answer ? secrets.get(answer.handle) : null;
     if (secret !== null)
@@ -125,8 +128,7 @@ function fromEnvironment(env: Env, context: AsksStore): S3Access {
   const pair = pairOf((name) => env[name.toUpperCase()]);
   if (pair !== null) return withKeys(pair, 'environment', env);
   const { stored = [] } = context;
-  // The kit comes last, because its keys may have been rotated since it was packed.
-  if (stored.some((answer) => 'handle' in answer && answer.entry !== KIT_ENTRY)) return fromStored(context, env);
+  if (stored.some((answer) => 'handle' in answer && (answer.entry !== KIT_ENTRY || prefersKit(env)))) return fromStored(context, env);
   const profile = env['AWS_PROFILE'] ?? 'default';
   const [tokenFile, roleArn] = [env['AWS_WEB_IDENTITY_TOKEN_FILE'], env['AWS_ROLE_ARN']];
   if (env['AWS_PROFILE'] === undefined && isSet(tokenFile) && isSet(roleArn)) {

@@ -3,6 +3,7 @@ import { Readable } from 'node:stream';
 import type * as s3Module from '@aws-sdk/client-s3';
 import type { HeadObjectCommandOutput, S3Client, S3ClientConfig } from '@aws-sdk/client-s3';
 import type { BackupContext } from '../../core/context.ts';
+import { KIT_ENTRY } from '../../core/credential-lookup.ts';
 import { makeRequestHandler } from './s3-network.ts';
 import { type S3Access, findS3Access } from './s3-credentials.ts';
 import { toS3Fault, throwS3Fault } from './s3-faults.ts';
@@ -95,12 +96,13 @@ export async function connectS3(
   const client = new sdk.S3Client({ ...(await configuration(access, { url, region, ca }, context)), ...more });
   // Tools with their own S3 client, such as restic, get the same credentials.
   const credentials = access.login === undefined ? access.credentials : await client.config.credentials();
+  const keys = access.source === KIT_ENTRY ? ' (with the access keys from the recovery kit)' : '';
   return {
     sdk,
     client,
     facts: {
       bucket: place.bucket,
-      where: `The object store ${url === null ? `in AWS ${region}` : url.host}`,
+      where: `The object store ${url === null ? `in AWS ${region}` : url.host}${keys}`,
       source: access.source,
       access: { ...access, credentials },
       endpoint: url === null ? null : url.href.replace(/\/$/u, ''),
@@ -110,7 +112,7 @@ export async function connectS3(
 }
 
 async function configuration(
-  { credentials, login, addressing }: S3Access,
+  { credentials, login, addressing, source }: S3Access,
   { url, region, ca }: { url: URL | null; region: string; ca: string | undefined },
   context: S3Context,
 ): Promise<S3ClientConfig> {
@@ -120,6 +122,8 @@ async function configuration(
     region,
     maxAttempts: ATTEMPTS,
     followRegionRedirects: true,
+    // The SDK would otherwise send the kit's keys to the endpoint of this laptop's default profile.
+    ...(source === KIT_ENTRY ? { ignoreConfiguredEndpointUrls: true } : {}),
     ...(url === null ? {} : hostOf(url)),
     ...(addressing === undefined ? {} : { forcePathStyle: addressing === 'path' }),
     ...(keys === null

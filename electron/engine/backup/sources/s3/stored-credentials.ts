@@ -15,11 +15,14 @@ import { isS3Address, readS3Address } from './s3-address.ts';
 import { KIT_ENTRY, type StoredCredentials } from '../../core/credential-lookup.ts';
 import { isRemoteAddress } from '../remote/remote-address.ts';
 
-/** If a check specifies no credentials, the order is the bucket's entry, the default entry, then the kit. */
 const SERVICE = 'blackstart-s3';
 const ANY_BUCKET = 'default';
 
 export const entryOfBucket = (bucket: string): string => `${SERVICE}/${bucket}`;
+
+/** The kit's keys are for this store, and a default may be for any other. Selecting a profile overrules that. */
+export const prefersKit = (env: Readonly<Record<string, string | undefined>>): boolean =>
+  (env['AWS_PROFILE'] ?? '') === '';
 
 /** Parses `keychain:SERVICE/ACCOUNT` or its alias `keyring:`. Returns null for anything else. */
 export function parseKeychainEntry(credentials: string | undefined): string | null {
@@ -70,8 +73,10 @@ function entriesFor(address: string, credentials: string | undefined, context: A
   if (credentials !== undefined && credentials !== 'env') return [KIT_ENTRY];
   const env = context.credentialsEnv ?? context.env;
   if ((env['AWS_ACCESS_KEY_ID'] ?? '') !== '' && (env['AWS_SECRET_ACCESS_KEY'] ?? '') !== '') return [];
+  const any = entryOfBucket(ANY_BUCKET);
+  const others = prefersKit(env) ? [KIT_ENTRY, any] : [any, KIT_ENTRY];
   // An invalid address is reported by the check itself.
-  return attempt(() => [entryOfBucket(readS3Address(address).bucket), entryOfBucket(ANY_BUCKET), KIT_ENTRY]) ?? [];
+  return attempt(() => [entryOfBucket(readS3Address(address).bucket), ...others]) ?? [];
 }
 
 async function ask(entry: string, keychain: NonNullable<BackupContext['keychain']>): Promise<KeychainResult> {
