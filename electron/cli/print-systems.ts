@@ -4,6 +4,7 @@ import type { HomeView, SystemRow } from '../contract/home.ts';
 import { describeLongPause } from '../contract/long-pause.ts';
 import { roundedDuration } from '../contract/outage-words.ts';
 import { withParts } from '../contract/runbook-parts.ts';
+import { describeInvalidRunbooks, describeMissingPaths } from '../contract/unloaded-words.ts';
 import { formatDuration, systemName } from '../contract/wording.ts';
 import { EXIT, type ExitStatus } from '../contract/exit-codes.ts';
 import type { SystemsReader } from '../engine/console/data-folder/systems-reader.ts';
@@ -136,6 +137,28 @@ function printOpenRuns({ terminal, command }: Output, open: HomeView['open_runs'
     terminal.line(`\n“${title}” is not finished. To resume, run:`, `  ${command(['resume', id])}`);
 }
 
+export function printMissingPaths({ terminal, command }: Output, missing: HomeView['missing_paths'] = []): void {
+  if (missing.length === 0) return;
+  terminal.line(
+    '',
+    terminal.paint('amber', describeMissingPaths(missing)),
+    'To remove what was moved or deleted, run:',
+    ...missing.map(({ added_from }) => `  ${command(['runbook', 'remove', added_from])}`),
+  );
+}
+
+function printInvalidRunbooks({ terminal, command }: Output, count = 0): void {
+  if (count === 0) return;
+  const list = `  ${command(['runbook', 'list'])}`;
+  terminal.line('', terminal.paint('amber', describeInvalidRunbooks(count)), 'To see the errors, run:', list);
+}
+
+function printFirstSteps({ terminal, command }: Output, { missing_paths = [], invalid_runbooks = 0 }: HomeView): void {
+  if (missing_paths.length + invalid_runbooks > 0) return;
+  terminal.line('\nTo add a system, run:', `  ${command(['system', 'add', 'NAME', '--from', 'ssh://USER@HOST'])}`);
+  terminal.line('To test a backup, run:', `  ${command(['prove', 'PATH'])}`);
+}
+
 export function printSystems({ terminal, command }: Output, home: HomeView): ExitStatus {
   const { headline, detail, systems, incidents = [], open_runs: open } = home;
   const single_points = combineSinglePoints(systems);
@@ -148,6 +171,8 @@ export function printSystems({ terminal, command }: Output, home: HomeView): Exi
     last_tested: home.last_tested ?? null,
     kit: home.kit_status ?? null,
     plan: home.plan ?? null,
+    missing_paths: home.missing_paths,
+    invalid_runbooks: home.invalid_runbooks,
   });
   const pause = describeLongPause(home, Date.now());
   const alarms = systems.flatMap(({ ransomware }) => ransomware ?? []);
@@ -161,6 +186,8 @@ export function printSystems({ terminal, command }: Output, home: HomeView): Exi
     );
   terminal.line(terminal.paint('bold', headline));
   if (systems.length === 0 || incidents.length > 0 || alarms.length > 0) terminal.line(detail);
+  printMissingPaths({ terminal, command }, home.missing_paths);
+  printInvalidRunbooks({ terminal, command }, home.invalid_runbooks);
   for (const row of systems) {
     terminal.line('');
     printRow(terminal, row);
@@ -173,8 +200,6 @@ export function printSystems({ terminal, command }: Output, home: HomeView): Exi
   if (systems[0] !== undefined && open.length + incidents.length === 0) printFix({ terminal, command }, systems[0]);
   if (open.length === 0 && incidents.length > 0)
     terminal.line('\nTo close the incident, run:', `  ${command(['incident', 'close', '--by', 'NAME'])}`);
-  if (systems.length > 0) return alarms.length === 0 ? EXIT.good : EXIT.bad;
-  terminal.line('\nTo add a system, run:', `  ${command(['system', 'add', 'NAME', '--from', 'ssh://USER@HOST'])}`);
-  terminal.line('To test a backup, run:', `  ${command(['prove', 'PATH'])}`);
-  return EXIT.good;
+  if (systems.length === 0) printFirstSteps({ terminal, command }, home);
+  return alarms.length === 0 ? EXIT.good : EXIT.bad;
 }

@@ -1,12 +1,13 @@
 /** Resolves an argument that may name a system. The argument's other meaning, such as a runbook ID, is tried first. */
 import { EngineError } from '../contract/errors.ts';
 import { isRebuild } from '../contract/step.ts';
+import { describeMissingPaths } from '../contract/unloaded-words.ts';
 import { systemName } from '../contract/wording.ts';
 import { closestWord } from '../engine/base/files/lint-finding.ts';
 import { listOwnSystemFiles, type OwnSystemFile } from '../engine/console/data-folder/own-system-files.ts';
 import type { RunbookLibrary } from '../engine/console/data-folder/runbook-library.ts';
 import { findSystem, listSystems, type NamedSystem } from '../engine/console/tasks/find-system.ts';
-import type { LibraryEntry } from '../engine/runbooks/format/library.ts';
+import { type LibraryEntry, listUnloaded } from '../engine/runbooks/format/library.ts';
 import { chooseFrom } from './run-in-terminal/choose-from.ts';
 import { Questions } from './run-in-terminal/questions.ts';
 import type { Session } from './session.ts';
@@ -26,9 +27,12 @@ export function requireSystem(
   otherMeaning: unknown = notFound(name),
 ): NamedSystem {
   if (!(otherMeaning instanceof EngineError) || otherMeaning.code !== 'not-found') throw otherMeaning;
-  const systems = listSystems(library.list());
+  const entries = library.list();
+  const systems = listSystems(entries);
   const system = findSystem(systems, name);
   if (system !== undefined) return system;
+  const { missing_paths: missing } = listUnloaded(entries);
+  if (missing.length > 0) throw new EngineError('not-found', otherMeaning.message, { hint: describeMissingPaths(missing) });
   const meant = closestWord(
     name.toLowerCase(),
     systems.map(({ id }) => id),

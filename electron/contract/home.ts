@@ -79,6 +79,15 @@ export function isRehearsed({ last_drill }: SystemRow): boolean {
   return last_drill?.run != null;
 }
 
+/** What was added to this laptop, but belongs to no system because it cannot be read. */
+export const UnloadedRunbooks = z.object({
+  /** The number of runbooks that have errors. */
+  invalid_runbooks: z.int(),
+  /** Added files and folders that are gone, for example with an unmounted drive. */
+  missing_paths: z.array(z.object({ path: z.string(), added_from: z.string() })),
+});
+export type UnloadedRunbooks = z.infer<typeof UnloadedRunbooks>;
+
 export const HomeView = z.object({
   headline: z.string(),
   detail: z.string(),
@@ -95,8 +104,7 @@ export const HomeView = z.object({
   systems: z.array(SystemRow), // the user's own systems, without the examples
   /** Whether the printed recovery plan is current. */
   plan: PlanStatus.optional(),
-  /** The number of runbooks that have errors and therefore belong to no system. */
-  invalid_runbooks: z.int().optional(),
+  ...UnloadedRunbooks.partial().shape,
   /** The demo is not a system. `result` is that of its last completed run. */
   demo: z.object({ stages: z.array(z.object({ title: z.string(), steps: z.int() })), result: DrillResult.nullable() }),
   examples: z.object({

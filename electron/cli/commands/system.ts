@@ -1,8 +1,9 @@
 import { pluralize } from '../../contract/wording.ts';
 import { loadHome } from '../../engine/system/status/collect-home.ts';
 import { listSystems, validRunbooksOf } from '../../engine/console/tasks/find-system.ts';
+import { listUnloaded } from '../../engine/runbooks/format/library.ts';
 import { CliCommand } from '../cli-command.ts';
-import { paintAnswer, printSystem } from '../print-systems.ts';
+import { paintAnswer, printMissingPaths, printSystem } from '../print-systems.ts';
 import { requireSystem } from '../system-argument.ts';
 import { accessCommand } from './system-access.ts';
 import { refreshCommand, snapshotsCommand } from './system-refresh.ts';
@@ -27,9 +28,10 @@ function listCommand(): CliCommand {
   return new CliCommand('list')
     .description('list your systems, then the built-in examples unless they are hidden')
     .example('blackstart system list')
-    .handle(async ({ terminal, reader }) => {
+    .handle(async ({ terminal, command, reader }) => {
       const folder = reader();
-      const named = listSystems(folder.library.inUse.list());
+      const listed = folder.library.inUse.list();
+      const [named, { missing_paths }] = [listSystems(listed), listUnloaded(listed)];
       const rowsOf = async (areExamples: boolean) =>
         (
           await loadHome(
@@ -42,7 +44,7 @@ function listCommand(): CliCommand {
       const invalid = named.flatMap(({ id, entries }) =>
         entries.filter(({ runbook }) => runbook === null).map(({ path }) => ({ system: id, path })),
       );
-      terminal.document({ systems, examples, invalid });
+      terminal.document({ systems, examples, invalid, missing_paths });
       const width = Math.max(0, ...named.map(({ id }) => id.length));
       const print = (rows: typeof systems): void => {
         for (const row of rows)
@@ -53,7 +55,8 @@ function listCommand(): CliCommand {
       print(systems);
       for (const { system, path } of invalid)
         terminal.line(`${system.padEnd(width)}  ${terminal.paint('red', `${path} has errors`)}`);
-      if (systems.length + invalid.length === 0)
+      printMissingPaths({ terminal, command }, missing_paths);
+      if (systems.length + invalid.length + missing_paths.length === 0)
         terminal.line('No systems yet. To add one, run: blackstart system add NAME --from ssh://USER@HOST');
       if (examples.length > 0) terminal.line('', 'Built-in examples:');
       print(examples);

@@ -110,6 +110,10 @@ function listNames(folder: DataFolder, names: readonly string[], { all = false }
   const own = listChoices(folder).flatMap(({ system, is_example }) => (is_example ? [] : [system]));
   const broken = folder.library.list().find(({ runbook }) => runbook === null);
   // Leaving out a system silently would end in "all systems recovered".
+  if (broken?.missingSource !== undefined)
+    throw new EngineError('refused', `--all would leave out ${broken.path}, because it is missing.`, {
+      hint: `Connect its drive${own.length === 0 ? '' : `, or name the systems: ${own.join(' ')}`}.`,
+    });
   if (broken !== undefined)
     throw new EngineError('refused', `--all would leave out ${broken.path}, because that runbook has errors.`, {
       hint: `Fix the errors that "runbook lint" lists, or name the systems: ${own.join(' ')}.`,

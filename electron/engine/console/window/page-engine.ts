@@ -25,7 +25,7 @@ import { readOutageStatus } from '../../record/outage/outage.ts';
 import { hasProvenBackup } from '../../proof/prove/read-proofs.ts';
 import { createSecretCache } from '../../proof/readiness/secret-cache.ts';
 import { lintPaths } from '../../runbooks/format/lint.ts';
-import type { LibraryEntry } from '../../runbooks/format/library.ts';
+import { type LibraryEntry, listUnloaded } from '../../runbooks/format/library.ts';
 import { AddSystemHandlers } from './add-system-handlers.ts';
 import { addedRunbookHandlers, authoringHandlers } from './authoring-handlers.ts';
 import { auditHandlers } from './audit-handlers.ts';
@@ -359,7 +359,7 @@ export class ConsoleEngine implements PageEngine {
     return {
       ...readLaptopFacts(journal, dataDir, listEscrowedKeys(escrow.host.registerState(), this.#options.clock.now())),
       runbooks,
-      invalidRunbooks: entries.length - runbooks.length,
+      unloaded: listUnloaded(entries),
       runs,
       drills: listDueDrills(runbooks, runs, this.#options.clock.now()),
       findings: createCombinedPlan(folders, runbooks).findings,

@@ -3,6 +3,7 @@ import { hash } from 'node:crypto';
 import { readdirSync, type Dirent } from 'node:fs';
 import { basename, isAbsolute, join, posix, resolve, sep } from 'node:path';
 import { EngineError, toEnvelope } from '../../../contract/errors.ts';
+import type { UnloadedRunbooks } from '../../../contract/home.ts';
 import type { LintFinding, Runbook, SignatureState } from '../../../contract/runbook.ts';
 import { isFolder } from '../../base/files/file-access.ts';
 import type { Verifier } from '../../base/signed-note/note.ts';
@@ -39,6 +40,8 @@ export interface LibraryEntry {
   bytes: Uint8Array;
   /** When a user added it to this laptop. */
   addedAt?: string;
+  /** Set if `path` no longer exists. It is the file or folder that was added. */
+  missingSource?: string;
 }
 
 export interface LibraryOptions {
@@ -49,6 +52,15 @@ export interface LibraryOptions {
   kit?: { folder: string; judged: RunbookSignatures; importedAt?: string } | null;
   /** Runbooks that users added to this laptop. They are searched after the folders. */
   added?: readonly LibraryEntry[];
+}
+
+/** These entries belong to no system, so whoever lists systems must report them. */
+export function listUnloaded(entries: readonly LibraryEntry[]): UnloadedRunbooks {
+  const missing_paths = entries.flatMap(({ path, missingSource }) =>
+    missingSource === undefined ? [] : { path, added_from: missingSource },
+  );
+  const unloaded = entries.filter(({ runbook }) => runbook === null);
+  return { missing_paths, invalid_runbooks: unloaded.length - missing_paths.length };
 }
 
 /** Returns the file's runbook followed by its partial runbooks, or an empty array if the file is invalid. */

@@ -43,7 +43,7 @@ export function entriesOfAddition(addition: Addition, sources: AddedSources): Li
     const error = new EngineError('not-found', `The runbook at ${path} no longer exists.`, {
       hint: 'Connect its disk, or add the runbook again.',
     });
-    return [{ ...entryOf(path, NOT_SIGNED), error }];
+    return [{ ...entryOf(path, NOT_SIGNED), error, missingSource: addition.from }];
   }
   const judged = judge(addition, place, entries, sources);
   return entries.map((entry) => entryOf(entry.path, judged, relativePath(place.folder, entry.path)));

@@ -4,6 +4,7 @@ import type { Runbook } from '../../../contract/runbook.ts';
 import { hasProvenBackup } from '../../proof/prove/read-proofs.ts';
 import { readProofMarks } from '../../recovery/copies/proof-marks.ts';
 import { ownRunbooksIn } from '../../runbooks/format/examples.ts';
+import { listUnloaded } from '../../runbooks/format/library.ts';
 import type { SystemsReader } from '../../console/data-folder/systems-reader.ts';
 import { listDueDrills } from '../../console/drill/due-drills.ts';
 import { readTimer } from '../../console/data-folder/read-timer.ts';
@@ -12,18 +13,21 @@ import { createHomeView } from './home-view.ts';
 import { readLaptopFacts } from './read-laptop-facts.ts';
 import { readSuspicions } from '../../console/data-folder/read-suspicions.ts';
 
-/** @param runbooks Defaults to all runbooks except the built-in examples. */
+/** @param chosen Defaults to all runbooks except the built-in examples. */
 export async function loadHome(
   folder: SystemsReader,
   now: number,
-  runbooks: readonly Runbook[] = ownRunbooksIn(folder.library.list()),
+  chosen?: readonly Runbook[],
 ): Promise<HomeView> {
+  const entries = chosen === undefined ? folder.library.list() : [];
+  const runbooks = chosen ?? ownRunbooksIn(entries);
   const escrow = hasEnrolledKey(folder.journal) ? await import('./read-escrowed-keys.ts') : null;
   const escrowed = escrow?.readEscrowedKeys(folder.journal, now) ?? [];
   const runs = folder.runs.summaries();
   return createHomeView({
     ...readLaptopFacts(folder.journal, folder.dataDir, escrowed),
     runbooks,
+    unloaded: listUnloaded(entries),
     runs,
     now,
     examples: { hidden: true, runbooks: [] },

@@ -6,7 +6,7 @@ import { isKnownGap, type ActionItem } from '../../../contract/after-action.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import { describeLastClean, RANSOMWARE } from '../../../contract/comparison.ts';
 import { DEMO_ID, isDemoId } from '../../../contract/demo.ts';
-import { mostUrgentWork, type HomeView, type SystemRow } from '../../../contract/home.ts';
+import { mostUrgentWork, type HomeView, type SystemRow, type UnloadedRunbooks } from '../../../contract/home.ts';
 import type { IncidentView } from '../../../contract/incident-view.ts';
 import { Verdict } from '../../../contract/prerequisites.ts';
 import { linesOfRunbook } from '../../../contract/run/lines.ts';
@@ -17,7 +17,7 @@ import { idsByTitle, lastDrill, runbooksOf, type SystemFacts, systemRow } from '
 
 export interface HomeFacts extends SystemFacts {
   examples: { hidden: boolean; runbooks: readonly Runbook[] };
-  invalidRunbooks?: number;
+  unloaded?: UnloadedRunbooks;
   kit: HomeView['kit'];
   /** Names of the currently enrolled people. */
   people: readonly string[];
@@ -29,7 +29,7 @@ export interface HomeFacts extends SystemFacts {
 }
 
 export function createHomeView(facts: HomeFacts): HomeView {
-  const { examples } = facts;
+  const { examples, unloaded = { invalid_runbooks: 0, missing_paths: [] } } = facts;
   const exampleIds = new Set(examples.runbooks.map(({ front }) => front.id));
   const own = facts.runbooks.filter(({ front }) => !exampleIds.has(front.id));
   const systems = systemRows({ ...facts, runbooks: own });
@@ -44,7 +44,7 @@ export function createHomeView(facts: HomeFacts): HomeView {
   return {
     ...(urgent !== null && 'incident' in urgent
       ? incidentHeadline(urgent.incident, [...systems, ...exampleRows])
-      : headline(systems, open, isFresh)),
+      : headline(systems, open, isFresh, unloaded)),
     ...(tested === undefined ? {} : { last_tested: { at: tested.at, has_timer: facts.hasTimer === true } }),
     setup: {
       people: [...facts.people],
@@ -52,7 +52,7 @@ export function createHomeView(facts: HomeFacts): HomeView {
       ...(facts.kitKey === undefined ? {} : { kit_key: facts.kitKey }),
     },
     systems,
-    invalid_runbooks: facts.invalidRunbooks ?? 0,
+    ...unloaded,
     demo: viewDemo(facts),
     examples: {
       hidden: examples.hidden,
@@ -147,13 +147,27 @@ function incidentHeadline({ title, mode, total, members }: IncidentView, systems
   };
 }
 
-function headline(systems: readonly SystemRow[], open: readonly RunSummary[], isFresh: boolean): Headline {
+/** "No systems" and "all are ready" would both be false while a system cannot be loaded. */
+function unloadedHeadline(systems: readonly SystemRow[], unloaded: UnloadedRunbooks): Headline | null {
+  const count = unloaded.missing_paths.length + unloaded.invalid_runbooks;
+  if (count === 0 || systems.some(({ verdict, ransomware }) => verdict !== 'ready' || ransomware !== undefined))
+    return null;
+  return systems.length === 0
+    ? { headline: 'Your systems cannot be loaded', detail: 'They cannot be checked or recovered until this is fixed.' }
+    : { headline: 'Some runbooks cannot be loaded', detail: 'The systems that were loaded are ready.' };
+}
+
+function headline(systems: readonly SystemRow[], open: readonly RunSummary[], isFresh: boolean, unloaded: UnloadedRunbooks): Headline {
   const live = open.find(({ mode }) => mode === 'live');
   if (live !== undefined)
     return {
       headline: `Live recovery in progress: ${live.title}`,
       detail: 'Open the run to continue. All recorded progress is saved.',
     };
+  return unloadedHeadline(systems, unloaded) ?? systemsHeadline(systems, isFresh);
+}
+
+function systemsHeadline(systems: readonly SystemRow[], isFresh: boolean): Headline {
   const [worst] = systems;
   if (worst === undefined)
     return isFresh

@@ -91,7 +91,8 @@ export function HomeScreen({ home: view }: ScreenProps<'home'>) {
         {runs.length + view.examples.systems.length > 0 && <p className="s12 t3">{SYSTEMS.objectives}</p>}
       </Page>
     );
-  const steps = listFirstSteps(view);
+  // The steps would ask for systems that have been added already.
+  const steps = view.missing_paths?.length ? [] : listFirstSteps(view);
   const hasAlarm = systems.some(
     ({ ransomware, suspicion, verdict }) => (ransomware ?? suspicion) !== undefined || verdict === 'down',
   );
@@ -111,6 +112,7 @@ export function HomeScreen({ home: view }: ScreenProps<'home'>) {
         <OutageBanner view={view} outage={outage} />
       )}
       <ErrorMessage error={openDropped.error} />
+      <MissingPaths paths={view.missing_paths} />
       <InvalidRunbooks count={view.invalid_runbooks} />
       {isCalm && <OutdatedPlan plan={view.plan} />}
       {otherRuns.length > 0 && <OpenRuns runs={otherRuns} />}
@@ -135,6 +137,17 @@ function InvalidRunbooks({ count = 0 }: { count: number | undefined }) {
       {HOME.invalid(count)}{' '}
       <ScreenLink className="link" to={{ screen: 'runbooks' }}>
         {HOME.viewErrors}
+      </ScreenLink>
+    </Notice>
+  );
+}
+
+function MissingPaths({ paths = [] }: { paths: HomeView['missing_paths'] }) {
+  return paths.length === 0 ? null : (
+    <Notice tone="amber">
+      {HOME.missing(paths)}{' '}
+      <ScreenLink className="link" to={{ screen: 'runbooks' }}>
+        {HOME.allRunbooks}
       </ScreenLink>
     </Notice>
   );

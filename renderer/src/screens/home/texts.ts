@@ -7,6 +7,7 @@ import {
   STATE_LABELS,
   type Verdict,
 } from '../../../../electron/contract/prerequisites.ts';
+import { describeInvalidRunbooks, describeMissingPaths } from '../../../../electron/contract/unloaded-words.ts';
 import { formatDuration, formatMeasured, pluralize } from '../../../../electron/contract/wording.ts';
 import type { StatusLabel } from '../../components/texts.ts';
 import { formatMinutes, systemName } from '../../wording.ts';
@@ -23,7 +24,8 @@ export const HOME = {
   fix: ({ system, fix }: SystemRow) => `${fix?.action === 'rehearse' ? 'Rehearse' : 'Open'} ${systemName(system)}…`,
   backToRun: 'Return to open run',
   allRunbooks: 'All runbooks',
-  invalid: (count: number) => `${pluralize(count, 'runbook has', 'runbooks have')} errors and cannot be run.`,
+  invalid: describeInvalidRunbooks,
+  missing: describeMissingPaths,
   viewErrors: 'View errors',
   printPlan: 'Print a new plan',
 };

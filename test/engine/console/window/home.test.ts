@@ -1,4 +1,6 @@
 /** Tests Home and the examples setting, with one user runbook alongside the built-in ones. */
+import { readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import type { MethodName, MethodParams } from '../../../../electron/contract/methods.ts';
 import { openConsoleEngine, type ConsoleEngine } from '../../../../electron/engine/console/window/page-engine.ts';
@@ -91,6 +93,17 @@ it('counts a runbook that belongs to no system because it has errors', async () 
   expect((await call('home.view', {})).invalid_runbooks).toBe(0);
   here.write('broken.runbook.md', 'No front matter.');
   expect((await call('home.view', {})).invalid_runbooks).toBe(1);
+});
+
+it('names a linked runbook that is gone, and does not count it as having errors', async () => {
+  const elsewhere = commandFolder();
+  const path = elsewhere.write('blog.runbook.md', readFileSync(join(here.folder, 'wiki.runbook.md'), 'utf8').replaceAll('wiki', 'blog'));
+  await here.run('runbook', 'add', path, '--link');
+  elsewhere.remove();
+  rmSync(join(here.folder, 'wiki.runbook.md'));
+  await expect
+    .poll(() => call('home.view', {}))
+    .toMatchObject({ headline: 'Your systems cannot be loaded', missing_paths: [{ path }], invalid_runbooks: 0 });
 });
 
 it('hears of a person who is enrolled', async () => {

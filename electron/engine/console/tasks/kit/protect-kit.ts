@@ -2,9 +2,11 @@
 import { join } from 'node:path';
 import { EngineError } from '../../../../contract/errors.ts';
 import { SNAPSHOT_CREDENTIAL } from '../../../../contract/snapshot.ts';
+import { describeMissingPaths } from '../../../../contract/unloaded-words.ts';
 import { joinWithAnd } from '../../../../contract/wording.ts';
 import { tryReadText } from '../../../base/files/file-access.ts';
 import { partsOfCredential } from '../../../base/secrets/keychain.ts';
+import { listUnloaded } from '../../../runbooks/format/library.ts';
 import { readKitContents } from '../../../runbooks/kit/kit-contents.ts';
 import { hasKitKey } from '../../../runbooks/kit/kit-events.ts';
 import { KIT_PATHS } from '../../../runbooks/kit/kit-layout.ts';
@@ -31,6 +33,8 @@ export function requireReplaceable(folder: DataFolder, kit: string, systems: rea
       },
     );
   const earlier = readKitContents(kit);
+  const unknown = earlier?.systems.map(({ system }) => system).filter((system) => !systems.includes(system)) ?? [];
+  if (unknown.length > 0) requireAddedPaths(folder, unknown);
   if (earlier?.recipient == null) return;
   if (!hasKitKey(journal, earlier.recipient, snapshotRecipient(dataDir)))
     throw new EngineError(
@@ -38,13 +42,21 @@ export function requireReplaceable(folder: DataFolder, kit: string, systems: rea
       `${kit} holds a kit whose key is not on this laptop. Packing would delete its snapshots and secrets.`,
       { hint: TAKE_OVER },
     );
-  const unknown = earlier.systems.map(({ system }) => system).filter((system) => !systems.includes(system));
   if (unknown.length > 0 && tryReadText(join(kit, KIT_PATHS.signer))?.trim() !== journal.device.vkey)
     throw new EngineError(
       'refused',
       `${kit} holds another laptop's kit. Packing would delete ${joinWithAnd(unknown)} from it.`,
       { hint: TAKE_OVER },
     );
+}
+
+/** The systems may only be on a drive that is not mounted. */
+function requireAddedPaths({ library }: DataFolder, dropped: readonly string[]): void {
+  const { missing_paths: missing } = listUnloaded(library.list());
+  if (missing.length > 0)
+    throw new EngineError('refused', `Packing would delete ${joinWithAnd(dropped)} from the kit.`, {
+      hint: `${describeMissingPaths(missing)} To drop a system, run: blackstart runbook remove PATH`,
+    });
 }
 
 /**
