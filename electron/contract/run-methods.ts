@@ -41,6 +41,8 @@ export const StartOutlook = z.object({
   is_unisolated: z.boolean().optional(),
   /** The first check that prevents the runbook from being ready. */
   doubt: z.string().nullable(),
+  /** The required checks that have no result on this laptop, and the parameters to run them with. */
+  unchecked: z.object({ checks: z.array(z.string()), params: z.record(z.string(), z.string()) }).optional(),
   /**
    * The open incident that a live run would join. If `is_own` is true, this system is already part of it and its start
    * time applies.

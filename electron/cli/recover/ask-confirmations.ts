@@ -5,37 +5,51 @@ import type { IncidentOutlook } from '../../contract/incident-start.ts';
 import type { RunPreparation } from '../../contract/run-methods.ts';
 import { describeChange } from '../../contract/snapshot-changes.ts';
 import { formatUtcDateTime, systemName } from '../../contract/wording.ts';
-import { WHY_NOT_READY } from '../../engine/recovery/run/manager/validate-start.ts';
+import { describeUnchecked, WHY_NOT_READY } from '../../engine/recovery/run/manager/validate-start.ts';
 import { QuestionCancelled } from '../question-cancelled.ts';
 import type { Questions } from '../run-in-terminal/questions.ts';
 import { askYesOrNo } from '../run-in-terminal/terminal-prompt.ts';
+import { runUnchecked } from './run-unchecked.ts';
 import type { StartDraft } from './start-draft.ts';
+
+const REASON_PROMPT = 'Reason for starting anyway (recorded in the audit log; Ctrl-C to cancel): ';
+/** They do not run unasked, because restoring a large backup on the laptop would delay the recovery by hours. */
+const OFFER_OF_CHECKS = 'To run the checks first, press Enter. They may restore the backups on this laptop.';
 
 export async function askReasons(draft: StartDraft): Promise<void> {
   const { questions, request } = draft;
-  const { systems } = await draft.outlook();
+  let { systems } = await draft.outlook();
   const listFor = (need: RunPreparation['needs'][number], describe: (run: RunPreparation) => string): string[] =>
     systems.flatMap(({ system, run }) => (run?.needs.includes(need) ? [draft.about(system, describe(run))] : []));
   const unsigned = listFor('unsigned', (run) => `This runbook has no trusted signature (${run.signature.state}).`);
   if (unsigned.length > 0) request.acknowledge_unsigned ??= await askWhy(questions, unsigned);
+  if (request.proceed_not_ready === undefined && systems.some(({ run }) => run?.unchecked !== undefined)) {
+    for (const warning of [...listFor('not-ready', describeNotReady), OFFER_OF_CHECKS]) questions.say(warning);
+    const reason = (await questions.line(REASON_PROMPT)).trim();
+    if (reason !== '') {
+      request.proceed_not_ready = reason;
+      return;
+    }
+    await runUnchecked(draft, systems);
+    ({ systems } = await draft.outlook());
+  }
   const unready = listFor('not-ready', describeNotReady);
   if (unready.length > 0) request.proceed_not_ready ??= await askWhy(questions, unready);
 }
 
-function describeNotReady({ readiness, doubt, short_of = [] }: RunPreparation): string {
+function describeNotReady({ readiness, doubt, unchecked, short_of = [] }: RunPreparation): string {
   const few = short_of.map(
     ({ role, wanted, enrolled }) =>
       `Not enough people with the role ${role}: ${wanted} required, ${enrolled} enrolled.`,
   );
-  return [WHY_NOT_READY[readiness], doubt ?? '', ...few].filter((words) => words !== '').join(' ');
+  const why = unchecked === undefined ? WHY_NOT_READY[readiness] : describeUnchecked(unchecked);
+  return [why, doubt ?? '', ...few].filter((words) => words !== '').join(' ');
 }
 
 async function askWhy(questions: Questions, warnings: readonly string[]): Promise<string> {
   for (const warning of warnings) questions.say(warning);
   for (;;) {
-    const reason = (
-      await questions.line('Reason for starting anyway (recorded in the audit log; Ctrl-C to cancel): ')
-    ).trim();
+    const reason = (await questions.line(REASON_PROMPT)).trim();
     if (reason !== '') return reason;
   }
 }

@@ -2,6 +2,7 @@
 import { warnOfSuspectSlot } from '../../../../contract/copies.ts';
 import { isFailedBackup } from '../../../../contract/failed-backup.ts';
 import type { ReadinessReport } from '../../../../contract/readiness.ts';
+import type { StartOutlook } from '../../../../contract/run-methods.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
 import type { ReadinessState } from '../../../../contract/vocabulary.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
@@ -68,6 +69,15 @@ export function describeDoubt({ report, offers }: Pick<StartJudgement, 'report' 
   if (suspect !== undefined || check === undefined) return suspect ?? null;
   if (check.expired) return `“${check.title}” has expired.`;
   return `“${check.title}” ${check.outcome === 'fail' ? 'failed' : 'has no result'}: ${check.summary}`;
+}
+
+/** Returns undefined if running checks cannot help, or only a person can confirm those that have no result. */
+export function findUnchecked(report: ReadinessReport | undefined): StartOutlook['unchecked'] {
+  if (report?.state !== 'NEEDS_VERIFICATION') return undefined;
+  const checks = report.checks
+    .filter(({ severity, kind, checked_at }) => severity === 'blocker' && kind !== 'attest' && checked_at === null)
+    .map(({ id }) => id);
+  return checks.length === 0 ? undefined : { checks, params: report.params ?? {} };
 }
 
 /** Tolerates a missing called runbook. Readiness reports it, and starting the run fails. */

@@ -66,7 +66,7 @@ import { toSlot } from '../../copies/chosen-copies.ts';
 import type { CopyListings } from '../../copies/offer-copies.ts';
 import { findOutageToJoin, findWhatHappened } from '../../incident/join-outage.ts';
 import { createRun, keepReadiness, validateRun } from './create-run.ts';
-import { describeDoubt, judgeStart, startsUnisolatedServer } from './judge-start.ts';
+import { describeDoubt, findUnchecked, judgeStart, startsUnisolatedServer } from './judge-start.ts';
 import { closeOwnOutage, type Entering, enterOutage } from './outage-of-run.ts';
 import { terminalName } from '../../../../contract/run/unplanned.ts';
 
@@ -117,6 +117,7 @@ export class RunManager {
       copies: offers.map(toSlot),
       ...(startsUnisolatedServer(this.#deps, this.#sources(), runbook, request) ? { is_unisolated: true } : {}),
       doubt: describeDoubt({ report, offers }),
+      unchecked: findUnchecked(report),
       outage:
         outage === undefined
           ? null

@@ -2,6 +2,9 @@
  * Validates the start of a run. For a live run, all problems are reported at once, so that the second attempt succeeds.
  */
 import { EngineError } from '../../../../contract/errors.ts';
+import { shellWord } from '../../../../contract/quoting.ts';
+import type { ReadinessReport } from '../../../../contract/readiness.ts';
+import type { StartOutlook } from '../../../../contract/run-methods.ts';
 import type { Person } from '../../../../contract/record.ts';
 import type { SignatureState } from '../../../../contract/runbook.ts';
 import { isReadyToRun, type ReadinessState } from '../../../../contract/vocabulary.ts';
@@ -17,6 +20,7 @@ import {
   type UnderstaffedRole,
 } from './start.ts';
 import { type CopySlot, recommendCopy, warnOfSuspectSlot } from '../../../../contract/copies.ts';
+import { findUnchecked } from './judge-start.ts';
 import type { CopyOffer } from '../../copies/offer-copies.ts';
 import { RECOVERY_TIME } from '../../../../contract/point-in-time.ts';
 import { findSuspicion } from '../../../../contract/suspicion.ts';
@@ -29,6 +33,9 @@ export const WHY_NOT_READY: Readonly<Record<ReadinessState, string>> = {
     'Readiness is unknown: a check has not run, has expired or needs manual confirmation, or the runbook has no required checks.',
 };
 
+export const describeUnchecked = ({ checks }: NonNullable<StartOutlook['unchecked']>): string =>
+  `Readiness is unknown, because ${pluralize(checks.length, 'required check has', 'required checks have')} not run on this laptop.`;
+
 /**
  * @returns The understaffed roles with which a live run is starting anyway.
  * @throws EngineError with the code of the first problem: `usage` for the operator or times, `waiting` for a missing
@@ -39,10 +46,11 @@ export function validateStart(
   { runbook, signature }: FoundRunbook,
   {
     readiness,
+    report,
     people,
     now,
     offers,
-  }: { readiness: ReadinessState; people: People; now: number; offers: readonly CopyOffer[] },
+  }: { readiness: ReadinessState; report: ReadinessReport | undefined; people: People; now: number; offers: readonly CopyOffer[] },
 ): UnderstaffedRole[] {
   refuseUnreviewed(runbook);
   parseIncidentTime('--incident-start', request.outage_at, now);
@@ -59,7 +67,7 @@ export function validateStart(
       ? null
       : (suspectCopy(offers) ??
         unprovenCopy(readiness, offers) ??
-        notReady(readiness, request.id) ??
+        notReady(readiness, findUnchecked(report), request.id) ??
         understaffed(tooFew[0])),
     named === undefined || person?.revoked_at === null ? null : notEnrolled(named, person),
   ].filter((obstacle) => obstacle !== null);
@@ -139,10 +147,12 @@ function unprovenCopy(readiness: ReadinessState, offers: readonly CopySlot[]): E
   return null;
 }
 
-function notReady(readiness: ReadinessState, id: string): EngineError | null {
+function notReady(readiness: ReadinessState, unchecked: StartOutlook['unchecked'], id: string): EngineError | null {
   if (isReadyToRun(readiness)) return null;
-  return new EngineError('waiting', WHY_NOT_READY[readiness], {
-    hint: `To list the checks, run "blackstart ready ${id}". To start anyway, add --proceed-not-ready REASON.`,
+  const params = Object.entries(unchecked?.params ?? {}).flatMap(([name, value]) => ['--param', `${name}=${value}`]);
+  const command = ['blackstart', 'ready', id, ...params].map(shellWord).join(' ');
+  return new EngineError('waiting', unchecked === undefined ? WHY_NOT_READY[readiness] : describeUnchecked(unchecked), {
+    hint: `Run the checks with "${command}", then try again. To start anyway, add --proceed-not-ready REASON.`,
   });
 }
 

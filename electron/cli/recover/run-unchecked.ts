@@ -1,0 +1,21 @@
+/** Runs the readiness checks that have no result on this laptop, before a recovery starts. */
+import type { SystemOutlook } from '../../contract/incident-start.ts';
+import { runReadinessChecks } from '../../engine/console/data-folder/run-readiness-checks.ts';
+import { selectSystems } from '../../engine/console/tasks/start-incident/select-systems.ts';
+import { interruptible } from '../interruptible.ts';
+import type { StartDraft } from './start-draft.ts';
+
+export async function runUnchecked(draft: StartDraft, systems: readonly SystemOutlook[]): Promise<void> {
+  const { folder, questions, request } = draft;
+  questions.say('Running the checks (Ctrl-C to skip them)…');
+  await interruptible(['SIGINT'], async (signal) => {
+    for (const { system, runbook } of selectSystems(folder, request)) {
+      const unchecked = systems.find((one) => one.system === system)?.run?.unchecked;
+      if (unchecked === undefined || signal.aborted) continue;
+      const { checks: only, params } = unchecked;
+      const { checks } = await runReadinessChecks(folder, runbook, { only, params, signal });
+      for (const { title, summary } of checks.filter(({ id }) => only.includes(id)))
+        questions.say(`  ${draft.about(system, `${title}: ${summary}`)}`);
+    }
+  });
+}
