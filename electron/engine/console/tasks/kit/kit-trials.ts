@@ -2,7 +2,11 @@
 import { basename, join } from 'node:path';
 import { kitRoot } from '../../../base/files/kit-place.ts';
 import { checkBackupSet, defineBackupSet } from '../../../escrow/register/backup-sets.ts';
+import { inspectNetwork } from '../../../escrow/register/network.ts';
+import { recordVerification } from '../../../escrow/register/record-verification.ts';
+import { currentGeneration, currentVersion } from '../../../escrow/register/register-state.ts';
 import type { SampleTrial } from '../../../escrow/register/trials.ts';
+import { examineEnrolledKey } from '../../../escrow/register/verify.ts';
 import type { KitContents } from '../../../runbooks/kit/kit-contents.ts';
 import { writeKeySample } from '../../../system/refresh/snapshot-key.ts';
 import { snapshotRecipient } from '../../../system/snapshot/key.ts';
@@ -27,6 +31,26 @@ export async function planKitTrials(
   // A snapshot can be encrypted to another key.
   const file = files.find((path) => /^(?:secrets|rebuild)\/.*\.age$/u.test(path) && !path.includes('..'));
   return file === undefined ? [] : [toTrial(join(kitRoot(dataDir), file), { set: null, which: 'given' })];
+}
+
+/**
+ * Records that the printed sealed copy has opened the kit. A sheet from before a rotation or a split says nothing about
+ * the current one, so it is recorded neither as a pass nor as a failure.
+ */
+export async function recordSealedCopy(
+  folder: DataFolder,
+  contents: KitContents,
+  { key, sheet, by }: { key: string; sheet: Uint8Array; by: string },
+): Promise<void> {
+  const { host } = folder.escrow;
+  const registered = host.registerState().keys.get(key);
+  if (registered === undefined || currentGeneration(currentVersion(registered)).enrolled.sheets?.share_lines !== 0) return;
+  const { findings } = await examineEnrolledKey(host, {
+    ...{ key, brought: { whole: sheet }, purpose: 'transfer', operator: by },
+    trials: await planKitTrials(folder, contents, key),
+    network: inspectNetwork(host.clock.now()),
+  });
+  if (findings.quorum?.state === 'match') recordVerification(host, findings);
 }
 
 /** The other laptop's sample is not in the kit, and without one the shares could never be fully verified again. */

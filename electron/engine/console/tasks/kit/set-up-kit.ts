@@ -39,7 +39,7 @@ import { saltPath, snapshotsFolder } from '../../../system/snapshot/paths.ts';
 import { adoptKit } from '../../data-folder/adopt-kit.ts';
 import type { DataFolder } from '../../data-folder/open-data-folder.ts';
 import { readDeviceVkey, readTrustedKeys } from '../../data-folder/trusted-keys.ts';
-import { addKeySample, planKitTrials } from './kit-trials.ts';
+import { addKeySample, planKitTrials, recordSealedCopy } from './kit-trials.ts';
 import { SnapshotSecrets } from './seal-secrets.ts';
 
 export interface UnknownSigner {
@@ -124,7 +124,7 @@ export async function openKit(folder: DataFolder, { by, brought }: OpenRequest):
     adoptKit(journal, dataDir);
     const stored = await readStoredKeys(folder);
     const opener = readAdoption(journal, activeKitName(dataDir) ?? '')?.opened_by ?? null;
-    const { key, badShares } = await obtainKitKey(
+    const { key, badShares, sealedCopy } = await obtainKitKey(
       folder,
       { ...contents, opened_by: opener },
       { by, brought },
@@ -132,6 +132,8 @@ export async function openKit(folder: DataFolder, { by, brought }: OpenRequest):
     );
     const identity = await findIdentity(key, recipient).finally(() => key.fill(0));
     if (identity === null) throw wrongKey(brought, recipient);
+    if (sealedCopy !== undefined && opener !== null)
+      await recordSealedCopy(folder, contents, { key: opener.key, sheet: sealedCopy, by });
     await keepKeys(folder, { identity, recipient, stored, by });
     if (opener !== null && snapshotRecipient(dataDir) === recipient) await addKeySample(folder, opener.key, by);
     journal.append({ type: KIT_OPENED, run: null, actor: 'engine', data: { number, recipient, by } });
@@ -183,13 +185,15 @@ async function obtainKitKey(
   contents: KitContents,
   { by, brought }: OpenRequest,
   stored: readonly string[],
-): Promise<{ key: Uint8Array; badShares: string[] }> {
+): Promise<{ key: Uint8Array; badShares: string[]; sealedCopy?: Uint8Array }> {
   const [{ host }, opener] = [folder.escrow, contents.opened_by];
   if (brought === null) return { key: Buffer.from(stored.join('\n')), badShares: [] };
-  if ('whole' in brought) return { key: trySheet(brought.whole)?.key ?? brought.whole, badShares: [] };
-  const shares = joinPages(brought.shares);
-  const sealedCopy = shares.map(({ bytes }) => trySheet(bytes)?.key).find((key) => key != null);
-  if (sealedCopy !== undefined) return { key: sealedCopy, badShares: [] };
+  const shares = 'whole' in brought ? [{ label: 'key', bytes: brought.whole }] : joinPages(brought.shares);
+  for (const { bytes } of shares) {
+    const printed = trySheet(bytes)?.key;
+    if (printed != null) return { key: printed, badShares: [], sealedCopy: bytes };
+  }
+  if ('whole' in brought) return { key: brought.whole, badShares: [] };
   if (opener === null)
     throw new EngineError('refused', 'The key of this kit had no key shares when the kit was packed.', {
       hint: 'Get a newer kit. If shares were printed later, combine them with "blackstart keys combine", and use --secret-file.',
