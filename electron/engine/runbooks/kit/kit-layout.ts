@@ -11,6 +11,9 @@ export const KIT_PATHS = {
   /** Exists while the kit is being packed, so that a partial kit cannot be signed. */
   incomplete: 'INCOMPLETE',
   plan: 'recovery-plan.html',
+  readme: 'README.txt',
+  /** Used if the user has added a `README.txt`. */
+  secondReadme: 'README-BLACKSTART.txt',
   addedRunbooks: 'runbooks/added',
   /** Has the layout of the snapshots in a data folder. */
   snapshots: 'snapshots',

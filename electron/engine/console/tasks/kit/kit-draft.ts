@@ -60,6 +60,12 @@ export class KitDraft {
     return [...this.written.keys(), ...this.copied.keys()].filter((path) => !path.startsWith(LAYERS));
   }
 
+  /** Ignores case, because a manifest cannot list two names that differ only in it. */
+  isTakenByUser(name: string): boolean {
+    const isOurs = this.#ownership();
+    return readdirSync(this.#kit).some((other) => other.toLowerCase() === name.toLowerCase() && !isOurs(other));
+  }
+
   /**
    * A full drive would leave neither the earlier kit nor the new one.
    * @param runbookBytes The size of the runbooks and their files, which are not part of the draft.

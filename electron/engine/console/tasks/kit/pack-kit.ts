@@ -39,6 +39,7 @@ import { readCurrentSystems } from '../../recovery-plan/current-systems.ts';
 import { CollectedSecrets, collectSecrets, isOutsideKit } from './collect-secrets.ts';
 import { findKitKey } from './find-kit-key.ts';
 import { KitDraft } from './kit-draft.ts';
+import { addReadme } from './kit-readme.ts';
 import { listBackupGaps, listRunbookGaps, listServerGaps } from './list-kit-gaps.ts';
 import { listSourceFiles, toSourceFile, withoutSecretFiles, writeRunbooks } from './pack-runbooks.ts';
 import { addSnapshots } from './pack-snapshots.ts';
@@ -209,6 +210,7 @@ async function writeKit(
     ...{ lacksKeyShares, missing: contents.missing, changes: [] },
   };
   if (canSign) draft.written.set(KIT_PATHS.plan, (await signRecoveryPlan(folder, { kit: described })).html);
+  addReadme(draft, { ...contents, kit, withProgram, packedAt: described.signed_at });
   draft.written.set(KIT_PATHS.contents, `${JSON.stringify({ ...contents, files: draft.paths }, null, 1)}\n`);
   const runbookBytes = groups.flatMap(({ survey }) => survey.files).reduce((sum, { size }) => sum + size, 0);
   draft.requireRoom(runbookBytes, withProgram);
