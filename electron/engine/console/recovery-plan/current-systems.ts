@@ -2,13 +2,13 @@
 import { hash } from 'node:crypto';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import { ownRunbooksIn } from '../../runbooks/format/examples.ts';
-import { systemSteps } from '../../system/stock-steps/system-steps.ts';
 import type { CurrentSystems } from '../data-folder/kit-status.ts';
 import { readSuspicions, type SuspicionSources } from '../data-folder/read-suspicions.ts';
+import { readPrintedSteps } from './cached-steps.ts';
 
 export type KitSources = SuspicionSources & { readonly dataDir: string };
 
-export function readCurrentSystems(folder: KitSources): CurrentSystems {
+export function readCurrentSystems(folder: KitSources, now: number): CurrentSystems {
   const { dataDir, journal, library } = folder;
   const runbooks = ownRunbooksIn(library.list()).sort((a, b) => compareCodeUnits(a.front.id, b.front.id));
   const suspicions = readSuspicions(folder);
@@ -16,7 +16,11 @@ export function readCurrentSystems(folder: KitSources): CurrentSystems {
     runbooks,
     digestSteps(system) {
       const own = runbooks.filter(({ front }) => front.system === system);
-      const { procedures, snapshot } = systemSteps({ dataDir, journal, suspicions: suspicions.get(system) }, own);
+      const { procedures, snapshot } = readPrintedSteps(
+        { dataDir, journal, suspicions: suspicions.get(system) },
+        own,
+        now,
+      );
       return hash('sha256', JSON.stringify([procedures, snapshot]));
     },
   };

@@ -7,5 +7,5 @@ import type { KitSources } from './current-systems.ts';
 export async function loadKitStatus(folder: KitSources, now: number): Promise<KitStatus> {
   if (readLastPacked(folder.journal) === null) return { packed: null, imported: readImportedKit(folder, now) };
   const { readCurrentSystems } = await import('./current-systems.ts');
-  return readKitStatus(folder, readCurrentSystems(folder), now);
+  return readKitStatus(folder, readCurrentSystems(folder, now), now);
 }

@@ -17,9 +17,10 @@ import { siteOfSystem } from '../../system/definition/site-of.ts';
 import type { FilledRunbook } from '../../system/status/filled-runbook.ts';
 import { readEscrowedKeys } from '../../system/status/read-escrowed-keys.ts';
 import { listRecoveryNeeds, type Need } from '../../system/status/recovery-needs.ts';
-import { type StepSources, systemSteps } from '../../system/stock-steps/system-steps.ts';
+import type { StepSources } from '../../system/stock-steps/system-steps.ts';
 import { readSuspicions, type SuspicionSources } from '../data-folder/read-suspicions.ts';
 import { readDeviceVkey } from '../data-folder/trusted-keys.ts';
+import { type PrintedSteps, readPrintedSteps } from './cached-steps.ts';
 import {
   fillLastingValues,
   isOnLaptop,
@@ -29,7 +30,7 @@ import {
 } from './plan-backups.ts';
 import { listPlannedAudiences, type PlannedAudience } from './plan-contacts.ts';
 import { listPlannedKeys, type PlannedKey } from './plan-keys.ts';
-import { type PlanKit, readPlanKit } from './plan-kit.ts';
+import { type KitReference, readKitReference } from './plan-kit.ts';
 import { listLaptopFolders } from './safe-text.ts';
 import { type ScreenedSteps, screenSteps } from './screen-steps.ts';
 
@@ -65,7 +66,7 @@ export interface PlanContent {
   /** In recovery order. */
   systems: PlannedSystem[];
   keys: PlannedKey[];
-  kit: PlanKit | null;
+  kit: KitReference | null;
   laptop: LaptopStorage;
   /** Null before the first start. */
   fingerprint: string | null;
@@ -94,13 +95,20 @@ function toSecret(
 
 type PlanStepSources = StepSources & Pick<LaptopStorage, 'folders'>;
 
+const SCREENED = new WeakMap<PrintedSteps, { folders: string; screened: ScreenedSteps }>();
+
 /** One system must not take down the whole plan, or the start page that checks it. */
 function planSteps(
   sources: PlanStepSources,
   runbooks: readonly Runbook[],
+  now: number,
 ): ScreenedSteps & Pick<PlannedSystem, 'stepsProblem'> {
   try {
-    return { ...screenSteps(systemSteps(sources, runbooks).procedures, sources.folders), stepsProblem: null };
+    const [steps, folders] = [readPrintedSteps(sources, runbooks, now), sources.folders.join('\n')];
+    const known = SCREENED.get(steps);
+    const screened = known?.folders === folders ? known.screened : screenSteps(steps.procedures, sources.folders);
+    SCREENED.set(steps, { folders, screened });
+    return { ...screened, stepsProblem: null };
   } catch (thrown) {
     return { ...screenSteps([], []), stepsProblem: describeError(thrown) };
   }
@@ -129,7 +137,7 @@ function planSystem(
     backups: listPlannedBackups(filled),
     secrets: needs.flatMap((need) => toSecret(need, filled)),
     audiences: listPlannedAudiences(filled, now),
-    ...planSteps(sources, runbooks),
+    ...planSteps(sources, runbooks, now),
   };
 }
 
@@ -173,7 +181,7 @@ export function readPlanContent(folder: PlanSources, now: number): PlanContent {
     systems: inRecoveryOrder(systems),
     keys: listPlannedKeys(journal, now),
     laptop,
-    kit: readPlanKit(folder, now),
+    kit: readKitReference(folder, now),
     fingerprint: vkey === null ? null : keyFingerprint(vkey),
   };
 }

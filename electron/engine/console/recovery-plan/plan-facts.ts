@@ -9,8 +9,10 @@ import { loadHome } from '../../system/status/collect-home.ts';
 import type { DataFolderReader } from '../data-folder/read-data-folder.ts';
 import { readOrganisation } from './organisation.ts';
 import { type PlanContent, readPlanContent } from './plan-content.ts';
+import { type PlanKit, readPlanKit } from './plan-kit.ts';
 
 export interface PlanFacts extends PlanContent {
+  kit: PlanKit | null;
   at: string;
   organisation: string | null;
   hostname: string;
@@ -32,6 +34,7 @@ export async function readPlanFacts(
   const { systems } = await loadHome(folder, now);
   return {
     ...readPlanContent(folder, now),
+    kit: readPlanKit(folder, now),
     at: iso(now),
     organisation: readOrganisation(folder),
     hostname: hostname(),

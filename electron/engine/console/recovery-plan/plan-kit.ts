@@ -3,7 +3,7 @@ import type { KitChange } from '../../../contract/kit.ts';
 import { kitRoot } from '../../base/files/kit-place.ts';
 import { type KitContents, readKitContents } from '../../runbooks/kit/kit-contents.ts';
 import { readLastPacked } from '../../runbooks/kit/kit-events.ts';
-import { readKitStatus } from '../data-folder/kit-status.ts';
+import { readImportedKit, readKitStatus } from '../data-folder/kit-status.ts';
 import { type KitSources, readCurrentSystems } from './current-systems.ts';
 
 export interface PlanKit {
@@ -22,14 +22,27 @@ export interface PlanKit {
   changes: readonly KitChange[];
 }
 
+/** What a printed plan relies on. Unlike the rest, it can be read without comparing the kit with the systems. */
+export type KitReference = Pick<PlanKit, 'place' | 'key' | 'secrets'>;
+
+export function readKitReference(folder: KitSources, now: number): KitReference | null {
+  const packed = readLastPacked(folder.journal);
+  return packed === null ? readImportedPlanKit(folder, now) : { ...packed, place: packed.kept_at };
+}
+
 /** Returns the last kit that was packed here, or else the imported one. */
 export function readPlanKit(folder: KitSources, now: number): PlanKit | null {
-  const { packed, imported } = readKitStatus(folder, readCurrentSystems(folder), now);
+  const { packed } = readKitStatus(folder, readCurrentSystems(folder, now), now);
   if (packed !== null) {
     const { key = null, secrets = [] } = readLastPacked(folder.journal) ?? {};
     const { number, made_at: signed_at, kept_at: place, lacks_key_shares: lacksKeyShares, missing, changes } = packed;
     return { number, signed_at, place, key, lacksKeyShares, secrets, missing, changes };
   }
+  return readImportedPlanKit(folder, now);
+}
+
+function readImportedPlanKit(folder: KitSources, now: number): PlanKit | null {
+  const imported = readImportedKit(folder, now);
   const contents = imported && readKitContents(kitRoot(folder.dataDir));
   if (imported === null || contents === null) return null;
   return {

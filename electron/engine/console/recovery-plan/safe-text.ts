@@ -18,7 +18,8 @@ export function replaceUrlPasswords(text: string, replace: (password: string) =>
   });
 }
 
-export const withoutCredentials = (text: string): string => replaceUrlPasswords(text, () => null).replace(URL_QUERY, '');
+export const withoutCredentials = (text: string): string =>
+  replaceUrlPasswords(text, () => null).replace(URL_QUERY, '');
 
 /** Returns the data folder, the home folder and the folders of the runbooks. */
 export function listLaptopFolders(dataDir: string, runbooks: readonly Pick<Runbook, 'path'>[]): string[] {

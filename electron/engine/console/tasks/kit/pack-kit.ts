@@ -110,7 +110,7 @@ async function gather(
 ): Promise<Gathered> {
   const { dataDir, journal } = folder;
   const selected = selectRunbooks(folder);
-  const current = readCurrentSystems(folder);
+  const current = readCurrentSystems(folder, folder.options.clock.now());
   requireReplaceable(
     folder,
     kit,
@@ -148,9 +148,7 @@ async function gather(
   }));
   const leftOut = [...selected.leftOut, ...refused];
   const outside = entries.flatMap(({ runbook, backups }) =>
-    backups
-      .filter(isOutsideKit)
-      .map(({ at }) => ({ runbook: runbook.front.id, at })),
+    backups.filter(isOutsideKit).map(({ at }) => ({ runbook: runbook.front.id, at })),
   );
   const snapshotsOf = (system: string) => snapshots.filter((one) => one.system === system);
   const gaps = [
