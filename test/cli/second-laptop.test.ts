@@ -17,9 +17,13 @@ import { OPERATOR_ENV, UNLOCK } from '../support/hosts/operator.ts';
 import { ageBackup } from '../support/paper-sheets.ts';
 import { isLongRun } from '../support/property-seed.ts';
 import { bareLaptop, CUSTODIANS, freshLaptop, pack, printSnapshotKey, writeSheets } from '../support/second-laptop.ts';
+import { useCheapScryptStandIn } from '../support/scrypt.ts';
 import { mayMount, mountSmallDisk } from '../support/small-disk.ts';
 import { filesWith } from '../support/secret-traces.ts';
 import { SAMPLE_APP_KEY, SAMPLE_KEY, sampleImage, sampleReading, storeSnapshot } from '../support/snapshots.ts';
+
+// The long run also starts a second process, which cannot read what the stand-in has encrypted.
+if (!isLongRun) useCheapScryptStandIn();
 
 const SLOW = 240_000;
 const TOKEN = 'token-from-a-variable-5d1c7e';
@@ -141,6 +145,14 @@ it('says that a kit cannot be opened until the snapshot key is on paper', () => 
   expect(readFileSync(join(drive, 'recovery-plan.html'), 'utf8')).toContain('Safe, room 2');
 });
 
+it('explains itself in a signed README', () => {
+  const readme = readFileSync(join(drive, 'README.txt'), 'utf8');
+  for (const part of [seen.second?.kit?.made_at.slice(0, 7), '  shop\n', '3 of the 5 shares', 'recovery-plan.html'])
+    expect(readme).toContain(part);
+  expect(manifestOf(drive)).toContain(' file README.txt\n');
+  expect(existsSync(join(drive, 'README-BLACKSTART.txt'))).toBe(false);
+});
+
 it('writes no secret in plain text, and names the file that it withholds', () => {
   for (const secret of [backupKey, TOKEN, PASSWORD, SAMPLE_KEY, SAMPLE_APP_KEY])
     expect(filesWith(drive, secret)).toEqual([]);
@@ -208,17 +220,23 @@ it('continues on a fresh laptop with three share sheets', { timeout: SLOW }, asy
   for (const snapshot of store.list('shop')) expect(await store.images.verify(snapshot)).toEqual([]);
   for (const secret of [backupKey, TOKEN, PASSWORD, SAMPLE_KEY]) expect(filesWith(second.data, secret)).toEqual([]);
   expect(await second.run('audit-log', 'verify')).toMatchObject({ status: 0 });
-
-  const readBack = ['keys', 'read-back', '--key', 'snapshots', '--sheets', ...writeSheets(second, sheets)];
-  expect(await second.run(...readBack)).toMatchObject({ status: 0 });
-
-  // It is now the only laptop, so it must be able to pack the next kit.
-  expect(await pack(second, join(second.folder, 'next'))).toMatchObject({
-    kit: { number: 4 },
-    opened_by: { key: 'snapshots' },
-    systems: [{ system: 'shop', snapshots: 2, secrets: 3 }],
-  });
 });
+
+it.runIf(isLongRun)(
+  'reads the sheets back and packs the next kit on the second laptop',
+  { timeout: SLOW },
+  async () => {
+    const second = freshLaptop();
+    await second.run('kit', 'setup', ...trust(), '--shares', ...writeSheets(second, sheets.slice(2)));
+    const readBack = ['keys', 'read-back', '--key', 'snapshots', '--sheets', ...writeSheets(second, sheets)];
+    expect(await second.run(...readBack)).toMatchObject({ status: 0 });
+    expect(await pack(second, join(second.folder, 'next'))).toMatchObject({
+      kit: { number: 4 },
+      opened_by: { key: 'snapshots' },
+      systems: [{ system: 'shop', snapshots: 2, secrets: 3 }],
+    });
+  },
+);
 
 it.runIf(isLongRun)(
   'keeps the key of a laptop that has its own, and updates without shares',
@@ -269,6 +287,8 @@ it('counts the verification intervals of an old key from the import', () => {
 it('does not sign or import a kit whose packing was interrupted, and keeps the files of the user', async () => {
   const one = freshLaptop();
   const kit = join(one.folder, 'kit');
+  mkdirSync(kit);
+  one.write('kit/readme.txt', 'mine');
   await pack(one, kit);
   writeFileSync(join(kit, 'escrow', 'mine.txt'), 'mine');
   // A folder in the place of a file makes the next pack fail halfway.
@@ -281,11 +301,12 @@ it('does not sign or import a kit whose packing was interrupted, and keeps the f
     expect(errorOf(await one.run('kit', command, kit, '--json')).message).toContain('incomplete');
   rmSync(join(kit, 'people.json'), { recursive: true });
   expect((await pack(one, kit)).kit?.number).toBe(3);
-  expect(statSync(join(kit, 'escrow', 'mine.txt')).size).toBe(4);
+  for (const mine of ['escrow/mine.txt', 'readme.txt']) expect(statSync(join(kit, mine)).size).toBe(4);
+  expect(readFileSync(join(kit, 'README-BLACKSTART.txt'), 'utf8')).toContain('Nothing in it is encrypted.');
   expect(await one.run('kit', 'sign', kit, '--number', '3')).toMatchObject({ status: 0 });
 });
 
-it(
+it.runIf(isLongRun)(
   'packs without a credential store, and says what the kit lacks and when its steps change',
   { timeout: SLOW },
   async () => {
@@ -313,7 +334,7 @@ it(
   },
 );
 
-it.runIf(mayMount)('keeps the earlier kit if the new one does not fit on the drive', async () => {
+it.runIf(isLongRun && mayMount)('keeps the earlier kit if the new one does not fit on the drive', async () => {
   const [one, disk] = [freshLaptop(), mountSmallDisk('64m')];
   onTestFinished(() => disk.unmount());
   const kit = join(disk.path, 'kit');
