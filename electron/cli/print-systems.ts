@@ -71,7 +71,9 @@ export function printRow(terminal: Terminal, row: SystemRow): void {
   );
   const isUntested = lost === null && row.backup === null && row.prerequisites.backups.state === 'not-checked';
   const until = isUntested ? ', until a backup is verified on this laptop' : '';
-  terminal.line(`  Data loss:     ${lost === null ? 'unknown' : roundedDuration(lost)}${objective('RPO', row.rpo_s)}${until}`);
+  terminal.line(
+    `  Data loss:     ${lost === null ? 'unknown' : roundedDuration(lost)}${objective('RPO', row.rpo_s)}${until}`,
+  );
   if (row.depends_on.length > 0) terminal.line(`  Depends on:    ${row.depends_on.map(systemName).join(', ')}`);
 }
 

@@ -32,7 +32,8 @@ export function requireSystem(
   const system = findSystem(systems, name);
   if (system !== undefined) return system;
   const { missing_paths: missing } = listUnloaded(entries);
-  if (missing.length > 0) throw new EngineError('not-found', otherMeaning.message, { hint: describeMissingPaths(missing) });
+  if (missing.length > 0)
+    throw new EngineError('not-found', otherMeaning.message, { hint: describeMissingPaths(missing) });
   const meant = closestWord(
     name.toLowerCase(),
     systems.map(({ id }) => id),

@@ -25,7 +25,11 @@ it('names the missing folders, and keeps their systems in the kit', async () => 
     missing_paths: [{ path: at('wiki') }],
     invalid_runbooks: 0,
   });
-  for (const command of [['status', 'wiki'], ['recover', '--all'], ['kit', 'pack', at('kit'), '--no-program']]) {
+  for (const command of [
+    ['status', 'wiki'],
+    ['recover', '--all'],
+    ['kit', 'pack', at('kit'), '--no-program'],
+  ]) {
     const { message, hint = '' } = errorOf(await laptop.run(...command, '--json'));
     expect(`${message} ${hint}`).toContain(at('wiki'));
   }

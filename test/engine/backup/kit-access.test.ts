@@ -23,7 +23,8 @@ async function describeRequest(given: { env?: Record<string, string>; stored?: s
     read: (_, account) =>
       answer(account === given.stored ? `aws_access_key_id=STORED\naws_secret_access_key=${SECRET}` : undefined),
     kit: {
-      readStorage: () => answer(`AWS_ACCESS_KEY_ID='KIT'\nAWS_SECRET_ACCESS_KEY='${SECRET}'\nAWS_REGION='eu-north-1'\n`),
+      readStorage: () =>
+        answer(`AWS_ACCESS_KEY_ID='KIT'\nAWS_SECRET_ACCESS_KEY='${SECRET}'\nAWS_REGION='eu-north-1'\n`),
       readSecret: () => answer(undefined),
       knownHosts: '',
     },

@@ -50,7 +50,8 @@ export function readImportedKit({ journal, dataDir }: Folder, now: number): KitS
   const { inPlace } = readKitState(journal);
   if (inPlace === null) return null;
   const { number, manifest, name } = inPlace;
-  const made_at = attempt(() => parseKitHeader(readBlobText(journal.blobs, manifest.sha256) ?? ''))?.made_at ?? inPlace.at;
+  const made_at =
+    attempt(() => parseKitHeader(readBlobText(journal.blobs, manifest.sha256) ?? ''))?.made_at ?? inPlace.at;
   const contents = activeKitName(dataDir) === name ? readKitContents(kitRoot(dataDir)) : null;
   const adopted = contents && readAdoption(journal, name);
   const is_locked = contents?.recipient != null && !hasKitKey(journal, contents.recipient, snapshotRecipient(dataDir));

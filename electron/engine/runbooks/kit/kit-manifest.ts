@@ -60,7 +60,10 @@ export function formatKitManifest({ number, made_at, made_with, runbooks, files 
 
 /** @throws EngineError `refused` unless the manifest is in canonical form. */
 export function parseKitManifest(text: string): KitManifest {
-  return { ...parseKitHeader(text), files: parseFileLines(text.split('\n').slice(HEADER_LINES), MAX_KIT_FILES, parseLine) };
+  return {
+    ...parseKitHeader(text),
+    files: parseFileLines(text.split('\n').slice(HEADER_LINES), MAX_KIT_FILES, parseLine),
+  };
 }
 
 /** @throws EngineError `refused` if the lines before the list of files are invalid. */

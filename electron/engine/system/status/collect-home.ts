@@ -14,11 +14,7 @@ import { readLaptopFacts } from './read-laptop-facts.ts';
 import { readSuspicions } from '../../console/data-folder/read-suspicions.ts';
 
 /** @param chosen Defaults to all runbooks except the built-in examples. */
-export async function loadHome(
-  folder: SystemsReader,
-  now: number,
-  chosen?: readonly Runbook[],
-): Promise<HomeView> {
+export async function loadHome(folder: SystemsReader, now: number, chosen?: readonly Runbook[]): Promise<HomeView> {
   const entries = chosen === undefined ? folder.library.list() : [];
   const runbooks = chosen ?? ownRunbooksIn(entries);
   const escrow = hasEnrolledKey(folder.journal) ? await import('./read-escrowed-keys.ts') : null;

@@ -157,7 +157,12 @@ function unloadedHeadline(systems: readonly SystemRow[], unloaded: UnloadedRunbo
     : { headline: 'Some runbooks cannot be loaded', detail: 'The systems that were loaded are ready.' };
 }
 
-function headline(systems: readonly SystemRow[], open: readonly RunSummary[], isFresh: boolean, unloaded: UnloadedRunbooks): Headline {
+function headline(
+  systems: readonly SystemRow[],
+  open: readonly RunSummary[],
+  isFresh: boolean,
+  unloaded: UnloadedRunbooks,
+): Headline {
   const live = open.find(({ mode }) => mode === 'live');
   if (live !== undefined)
     return {

@@ -1,5 +1,10 @@
 /** Reads the escrowed keys that are in use from the register. */
-import { type EscrowAlarm, type EscrowKeyView, isUnusableShare, type KeyVersionView } from '../../../contract/escrow-register.ts';
+import {
+  type EscrowAlarm,
+  type EscrowKeyView,
+  isUnusableShare,
+  type KeyVersionView,
+} from '../../../contract/escrow-register.ts';
 import { judgeKeyOnBackup } from '../../escrow/register/key-on-backup.ts';
 import { readRegister } from '../../escrow/register/register.ts';
 import { keyView } from '../../escrow/register/view-register.ts';

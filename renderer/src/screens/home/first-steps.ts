@@ -22,7 +22,9 @@ export function startDemo({ start }: Navigation): void {
 
 /** The first-launch page stays until the user has a system. It never hides an incident or a live recovery. */
 export function isFirstLaunch({ systems, missing_paths = [], incidents = [], open_runs: runs }: HomeView): boolean {
-  return systems.length + missing_paths.length === 0 && incidents.length === 0 && runs.every(({ mode }) => mode !== 'live');
+  return (
+    systems.length + missing_paths.length === 0 && incidents.length === 0 && runs.every(({ mode }) => mode !== 'live')
+  );
 }
 
 export function listFirstSteps(

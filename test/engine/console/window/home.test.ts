@@ -97,7 +97,10 @@ it('counts a runbook that belongs to no system because it has errors', async () 
 
 it('names a linked runbook that is gone, and does not count it as having errors', async () => {
   const elsewhere = commandFolder();
-  const path = elsewhere.write('blog.runbook.md', readFileSync(join(here.folder, 'wiki.runbook.md'), 'utf8').replaceAll('wiki', 'blog'));
+  const path = elsewhere.write(
+    'blog.runbook.md',
+    readFileSync(join(here.folder, 'wiki.runbook.md'), 'utf8').replaceAll('wiki', 'blog'),
+  );
   await here.run('runbook', 'add', path, '--link');
   elsewhere.remove();
   rmSync(join(here.folder, 'wiki.runbook.md'));

@@ -128,7 +128,8 @@ function fromEnvironment(env: Env, context: AsksStore): S3Access {
   const pair = pairOf((name) => env[name.toUpperCase()]);
   if (pair !== null) return withKeys(pair, 'environment', env);
   const { stored = [] } = context;
-  if (stored.some((answer) => 'handle' in answer && (answer.entry !== KIT_ENTRY || prefersKit(env)))) return fromStored(context, env);
+  if (stored.some((answer) => 'handle' in answer && (answer.entry !== KIT_ENTRY || prefersKit(env))))
+    return fromStored(context, env);
   const profile = env['AWS_PROFILE'] ?? 'default';
   const [tokenFile, roleArn] = [env['AWS_WEB_IDENTITY_TOKEN_FILE'], env['AWS_ROLE_ARN']];
   if (env['AWS_PROFILE'] === undefined && isSet(tokenFile) && isSet(roleArn)) {

@@ -64,8 +64,7 @@ export async function collectSecrets(
       for (const [name, spec] of Object.entries(runbook.front.secrets ?? {}))
         if (name !== SNAPSHOT_KEY)
           await collectSecret(folder, { runbook, backups, ids: idsOf(entry), name, spec, store }, collected);
-      for (const backup of backups)
-        await collectStorage(folder, { runbook, backup, store }, collected);
+      for (const backup of backups) await collectStorage(folder, { runbook, backup, store }, collected);
       noteTargetKeys(folder, runbook, collected);
     } finally {
       store.forgetAll();

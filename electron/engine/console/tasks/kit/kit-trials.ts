@@ -44,7 +44,8 @@ export async function recordSealedCopy(
 ): Promise<void> {
   const { host } = folder.escrow;
   const registered = host.registerState().keys.get(key);
-  if (registered === undefined || currentGeneration(currentVersion(registered)).enrolled.sheets?.share_lines !== 0) return;
+  if (registered === undefined || currentGeneration(currentVersion(registered)).enrolled.sheets?.share_lines !== 0)
+    return;
   const { findings } = await examineEnrolledKey(host, {
     ...{ key, brought: { whole: sheet }, purpose: 'transfer', operator: by },
     trials: await planKitTrials(folder, contents, key),

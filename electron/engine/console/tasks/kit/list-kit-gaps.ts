@@ -20,10 +20,7 @@ export function listRunbookGaps({ leftOut, unsigned }: Pick<SelectedRunbooks, 'l
   ];
 }
 
-export function listBackupGaps(
-  entries: readonly PackedEntry[],
-  outside: PackedRunbooks['outside'],
-): KitGap[] {
+export function listBackupGaps(entries: readonly PackedEntry[], outside: PackedRunbooks['outside']): KitGap[] {
   const mounts = readMountTable();
   const gapOf = (id: string, text: string): KitGap => {
     const system = entries.find(({ runbook }) => runbook.front.id === id)?.runbook.front.system ?? null;

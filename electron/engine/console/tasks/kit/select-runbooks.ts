@@ -97,7 +97,11 @@ function listBackups(folder: DataFolder, runbook: Runbook): NamedBackup[] {
 }
 
 /** Returns why the runbooks cannot be packed, or null. */
-function addToGroup(data: DataFolder, groups: RunbookGroup[], { from, folder, file, original }: Candidate): string | null {
+function addToGroup(
+  data: DataFolder,
+  groups: RunbookGroup[],
+  { from, folder, file, original }: Candidate,
+): string | null {
   const entries = readEntries({ folder, file });
   const { files, bytes, notPortable } = surveyFiles({ folder, file }, entries);
   if (notPortable !== null) return notPortable;

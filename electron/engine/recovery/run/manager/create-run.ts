@@ -79,7 +79,13 @@ export async function validateRun(
   listings?: CopyListings,
 ): Promise<Record<string, string>> {
   const { request, found } = wanted;
-  const { state, report, offers, params } = await judgeStart(deps, surroundings.sources, found.runbook, request, listings);
+  const { state, report, offers, params } = await judgeStart(
+    deps,
+    surroundings.sources,
+    found.runbook,
+    request,
+    listings,
+  );
   const now = deps.clock.now();
   validateStart(request, found, { readiness: state, report, people: deps.people, now, offers });
   const { root } = await freezeRun(deps, surroundings, wanted, { run: createRunId(now), given: params });

@@ -50,7 +50,13 @@ export function validateStart(
     people,
     now,
     offers,
-  }: { readiness: ReadinessState; report: ReadinessReport | undefined; people: People; now: number; offers: readonly CopyOffer[] },
+  }: {
+    readiness: ReadinessState;
+    report: ReadinessReport | undefined;
+    people: People;
+    now: number;
+    offers: readonly CopyOffer[];
+  },
 ): UnderstaffedRole[] {
   refuseUnreviewed(runbook);
   parseIncidentTime('--incident-start', request.outage_at, now);
