@@ -1,0 +1,34 @@
+// @needs sqlite3
+/** Starts a recovery on a laptop where no check has ever run, as after importing a kit. */
+import { expect, it } from 'vitest';
+import { spawnInTerminal } from '../support/at-terminal.ts';
+import { callCommand } from '../support/call-command.ts';
+import { errorOf } from '../support/command-folder.ts';
+import { ENROLL, PASSPHRASE } from '../support/hosts/operator.ts';
+import { addTill } from '../support/till.ts';
+
+it('names the command that runs the checks, and runs them on Enter', { timeout: 120_000 }, async () => {
+  const cli = await addTill();
+  await callCommand({ cwd: cli.folder, env: { PASSPHRASE } }, ...ENROLL, '--data-dir', cli.data);
+  const recover = ['recover', 'till', '--operator', 'Kim', '--incident-start', 'now'];
+  expect((await cli.run('status')).stdout).toContain('unknown (RPO 1 d), until a backup is verified on this laptop');
+  expect(errorOf(await cli.run(...recover, '--json'))).toMatchObject({
+    code: 'waiting',
+    message: expect.stringContaining('not run on this laptop'),
+    hint: expect.stringContaining('Run the checks with "blackstart ready till-restore"'),
+  });
+
+  const person = spawnInTerminal([...recover, '--answers', cli.write('answers.yaml', '{}'), '--data-dir', cli.data], {
+    env: { PATH: process.env['PATH'] ?? '' },
+    cwd: cli.folder,
+    patienceMs: 90_000,
+  });
+  await person.at('Passphrase for Kim', PASSPHRASE);
+  await person.at('To run the checks first, press Enter.');
+  await person.at('Reason for starting anyway', '');
+  await person.at('Running the checks');
+  await person.at('Step 1 of 1');
+  person.kill();
+  await person.end();
+  expect((await cli.run('status')).stdout).toMatch(/Backups +OK[^]*Data loss: +\d/u);
+});
