@@ -27,6 +27,7 @@ export const NEEDS = {
 
   '7z': need('7zz', '7zip'),
   age: need('age age-keygen', 'age'),
+  aws: need('aws', 'awscli'),
   borg: need('borg', 'borgbackup'),
   bubblewrap: need('bwrap', 'bubblewrap'),
   cryptsetup: need('cryptsetup', 'cryptsetup-bin'),

@@ -145,8 +145,11 @@ describe('the plan', () => {
         expect.objectContaining({ code: 'key', text: expect.stringContaining('snapshot key of Login') }),
         expect.objectContaining({ code: 'not-rehearsed', systems: ['shop'] }),
         expect.objectContaining({ code: 'contacts', systems: ['login'] }),
+        expect.objectContaining({ code: 'steps', systems: ['shop'], text: expect.stringContaining('no commands') }),
+        expect.objectContaining({ code: 'status', systems: ['shop'], fix: expect.stringContaining(SHOP_TITLE) }),
       ]),
     );
+    expect(JSON.stringify(plan.gaps)).not.toMatch(/\b(?:of|for) shop\b(?! <)/iu);
     for (const { text, fix } of plan.gaps) expect(plan.text).toContain(`Gap: ${text}\nFix: ${fix}`);
   });
 });

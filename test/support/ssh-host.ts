@@ -128,6 +128,7 @@ export class SshLab {
     const settings = [
       ...[`ListenAddress ${address}:${port}`, `HostKey ${key}`, `AuthorizedKeysFile ${this.identity}.pub`],
       ...['PidFile none', 'StrictModes no', 'UsePAM no', 'PermitUserRC no', `SetEnv HOME=${home} ${this.#mark}`],
+      'Subsystem sftp internal-sftp',
     ];
     writeFileSync(config, `${settings.join('\n')}\n`);
     makeKey(key);

@@ -13,13 +13,13 @@ import { type SystemSteps, systemSteps } from '../../electron/engine/system/stoc
 import { loadRunbook } from './load-runbook.ts';
 
 /** Returns the steps of the runbooks in a folder. */
-export const stepsIn = (folder: string, dataDir: string): SystemSteps =>
-  stepsOf(globSync(join(folder, '*.runbook.md')).map(loadRunbook), dataDir);
+export const stepsIn = (folder: string, dataDir: string, isLost = (): boolean => false): SystemSteps =>
+  stepsOf(globSync(join(folder, '*.runbook.md')).map(loadRunbook), dataDir, isLost);
 
-export function stepsOf(runbooks: readonly Runbook[], dataDir: string): SystemSteps {
+export function stepsOf(runbooks: readonly Runbook[], dataDir: string, isLost = (): boolean => false): SystemSteps {
   const reader = readRuns({ dataDir, clock: systemClock(), runbookDirs: [], nodePath: '', launcher: '', env: {} });
   try {
-    return systemSteps({ dataDir, journal: reader.journal }, runbooks);
+    return systemSteps({ dataDir, journal: reader.journal, isLost }, runbooks);
   } finally {
     reader.close();
   }
@@ -37,8 +37,9 @@ export async function writeStepFiles(kit: string, system: string, steps: SystemS
   }
 }
 
-/** The last step, which removes the key, is not reached after a failure. */
-const START = `exec 2>&1; trap 'case $RAM in /dev/shm/?*) rm -rf "$RAM" ;; esac' EXIT\n`;
+/** The last step, which removes these folders, is not reached after a failure. The steps may start an SSH agent. */
+const START = `exec 2>&1; trap '[ -z "$SSH_AGENT_PID" ] || kill "$SSH_AGENT_PID"
+  case $RAM in /dev/shm/?*) rm -rf "$RAM" ;; esac; case $WORK in /var/tmp/?*) rm -rf "$WORK" ;; esac' EXIT\n`;
 
 interface Operator {
   /** The home folder is created in it. */

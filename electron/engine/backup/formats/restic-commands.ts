@@ -1,5 +1,5 @@
 /** Builds the restic command for a manual restore. */
-import { rcloneTarget, scpAddress } from '../stock/fetch-commands.ts';
+import { rcloneTarget } from '../stock/fetch-commands.ts';
 import type { StockCommandInputs } from '../stock/stock-command.ts';
 
 type Repository = Pick<StockCommandInputs, 'source' | 'folder' | 'copy'> & { at: string; keyFile: string };
@@ -19,6 +19,10 @@ export function resticRestore({ at, source, keyFile, copy, folder }: Repository)
 
 function resticAddress(at: string, endpoint = 'https://s3.amazonaws.com'): string {
   if (at.startsWith('rclone://')) return `rclone:${rcloneTarget(at)}`;
-  if (at.startsWith('sftp://')) return scpAddress(at).replace(/^scp/u, 'sftp');
+  // restic resolves a path relative to the home folder unless it starts with a second slash.
+  if (at.startsWith('sftp://'))
+    return at.replace(/^(sftp:\/\/[^/]+\/)(~\/)?/u, (_, host: string, home?: string) =>
+      home === undefined ? `${host}/` : host,
+    );
   return at.replace(/^s3:\/\//u, () => `s3:${endpoint}/`);
 }

@@ -14,7 +14,7 @@ export function awsCommand({ endpoint, region, ca }: StockCommandInputs['source'
 export const rcloneTarget = (address: string): string => address.replace(/^rclone:\/\/([^/]+)\/?/u, '$1:');
 
 /**
- * @param prefix prefix for the local file name
+ * @param prefix prefix for the local name of a file
  * @returns no commands for a local path
  */
 export function fetchCommands(
@@ -26,15 +26,19 @@ export function fetchCommands(
   if (!/^\w+:\/\//u.test(at)) return { commands: [], file: at };
   const file = `./${prefix}${posix.basename(at)}`;
   if (at.startsWith('rclone://')) return { commands: [{ run: ['rclone', 'copyto', rcloneTarget(at), file] }], file };
-  const recursive = (flag: string): string[] => (isFolder ? [flag] : []);
-  const run = at.startsWith('s3://')
-    ? [...awsCommand(source), 's3', 'cp', ...recursive('--recursive'), at, file]
-    : ['scp', '-p', ...recursive('-r'), scpAddress(at), file];
-  return { commands: [{ run }], file };
+  if (at.startsWith('s3://'))
+    return {
+      commands: [{ run: [...awsCommand(source), 's3', 'cp', ...(isFolder ? ['--recursive'] : []), at, file] }],
+      file,
+    };
+  // If the folder were named, a second attempt would copy into the first one's.
+  return { commands: [{ run: ['scp', isFolder ? '-pr' : '-p', ...sshArguments(at), isFolder ? '.' : file] }], file };
 }
 
-/** scp resolves a path relative to the home folder unless it starts with a second slash. */
-export const scpAddress = (address: string): string =>
-  address.replace(/^sftp:\/\/([^/]+)\/(~\/)?/u, (_, host: string, home?: string) =>
-    home === undefined ? `scp://${host}//` : `scp://${host}/`,
-  );
+/** Returns the port and path for scp and sftp. In a URL, they would decode a `+` or `%` in a file name. */
+export function sshArguments(address: string): string[] {
+  const [, user, host = '', port, path = ''] =
+    /^sftp:\/\/(?:([^/:]*)(?::[^/]*)?@)?(\[[^/]*\]|[^/:]+)(?::([^/]+))?(.*)$/su.exec(address) ?? [];
+  const remote = `${user === undefined ? '' : `${user}@`}${host}:${path.replace(/^\/~(?:\/|$)/u, '')}`;
+  return [...(port === undefined ? [] : ['-P', port]), '--', remote];
+}

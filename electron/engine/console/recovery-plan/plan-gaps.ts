@@ -4,11 +4,10 @@ import type { PlanGap } from '../../../contract/recovery-plan.ts';
 import { formatRecoveryTime, isComplete, isWithinRto } from '../../../contract/recovery-time.ts';
 import { combineSinglePoints } from '../../../contract/single-points.ts';
 import { SNAPSHOT_KEY } from '../../../contract/snapshot.ts';
-import { formatDuration, joinWithAnd, pluralize } from '../../../contract/wording.ts';
+import { formatDuration, joinWithAnd, pluralize, systemName } from '../../../contract/wording.ts';
 import { isOnLaptop } from './plan-backups.ts';
 import type { PlannedSecret, PlannedSystem } from './plan-content.ts';
 import type { PlanFacts } from './plan-facts.ts';
-import type { PlanKit } from './plan-kit.ts';
 import { withoutLaptopPaths } from './safe-text.ts';
 import { listKeysOf, listKitFiles } from './shared-parts.ts';
 
@@ -19,7 +18,20 @@ const SEE_KEY_STATUS = 'For the next step, run: blackstart keys status';
 const gapIf = (isThere: boolean, code: PlanGap['code'], text: string, fix: string): Finding[] =>
   isThere ? [{ code, text, fix }] : [];
 
-function listSharedGaps({ systems, kit, invalidRunbooks }: PlanFacts): Finding[] {
+/** Other parts of Blackstart name a system after its id, as in "the backups of Shop and Wiki". The plan uses its title. */
+function withTitles(text: string, { systems }: PlanFacts): string {
+  const titles = new Map(
+    systems.flatMap(({ id, title }) => [id, systemName(id)].map((name) => [name, title] as const)),
+  );
+  if (titles.size === 0) return text;
+  const names = [...titles.keys()].toSorted((a, b) => b.length - a.length).join('|');
+  const name = String.raw`\b(?:${names})(?![\w/-]|\.\w)`;
+  const list = new RegExp(String.raw`(?<=\b(?:of|for|with|lacks|has) )${name}(?:(?:, | and )${name})*`, 'gu');
+  return text.replace(list, (found) => found.replace(new RegExp(name, 'gu'), (one) => titles.get(one) ?? one));
+}
+
+function listSharedGaps(facts: PlanFacts): Finding[] {
+  const { systems, invalidRunbooks } = facts;
   return [
     ...gapIf(
       systems.length === 0,
@@ -33,17 +45,20 @@ function listSharedGaps({ systems, kit, invalidRunbooks }: PlanFacts): Finding[]
       `This plan leaves out ${pluralize(invalidRunbooks, 'runbook that has', 'runbooks that have')} errors.`,
       'To list the errors, run: blackstart runbook list',
     ),
-    ...listKitGaps(kit),
+    ...listKitGaps(facts),
   ];
 }
 
-function listKitGaps(kit: PlanKit | null): Finding[] {
+function listKitGaps(facts: PlanFacts): Finding[] {
+  const { kit } = facts;
   if (kit === null) {
     const text = 'No recovery kit has been packed. The steps in this plan need one.';
     return [{ code: 'kit', text, fix: 'Pack a recovery kit on a USB drive, and store it away from this laptop.' }];
   }
   // This change names the files of the secrets.
-  const changes = kit.changes.map(({ kind, text }) => (kind === 'credentials' ? 'a stored secret changed' : text));
+  const changes = kit.changes.map(({ kind, text }) =>
+    kind === 'credentials' ? 'a stored secret changed' : withTitles(text, facts),
+  );
   return [
     ...gapIf(
       kit.lacksKeyShares,
@@ -54,7 +69,7 @@ function listKitGaps(kit: PlanKit | null): Finding[] {
     ...gapIf(
       kit.missing.length > 0,
       'kit',
-      `Kit ${kit.number} was packed without ${kit.missing.join(', ')}.`,
+      `Kit ${kit.number} was packed without ${kit.missing.map((one) => withTitles(one, facts)).join(', ')}.`,
       'Pack it again, and fix what the result lists.',
     ),
     ...gapIf(changes.length > 0, 'kit', `Kit ${kit.number} is out of date: ${changes.join('; ')}.`, 'Pack it again.'),
@@ -128,7 +143,8 @@ function listLocationGaps({ id, title, backups, secrets }: PlannedSystem, facts:
   ];
 }
 
-function listResultGaps({ title }: PlannedSystem, row: SystemRow): Finding[] {
+function listResultGaps({ title }: PlannedSystem, row: SystemRow, facts: PlanFacts): Finding[] {
+  const fix = row.fix === null ? `Recover ${title}.` : `${withTitles(row.fix.title, facts)}.`;
   const { verdict, recovery_time: time, main_runbook: runbook } = row;
   const unset = [row.rto_s === null ? 'RTO' : [], row.rpo_s === null ? 'RPO' : []].flat();
   const isUnrehearsed = time === null || !isComplete(time);
@@ -136,15 +152,15 @@ function listResultGaps({ title }: PlannedSystem, row: SystemRow): Finding[] {
     ...gapIf(
       verdict !== 'ready' && !(verdict === 'not-rehearsed' && isUnrehearsed),
       'status',
-      `${title}: ${row.answer}. ${row.because}`,
-      `${row.fix?.title ?? `Recover ${title}`}.`,
+      `${title}: ${row.answer}. ${withTitles(row.because, facts)}`,
+      fix,
     ),
     ...gapIf(
       isUnrehearsed,
       'not-rehearsed',
       `The recovery of ${title} has never been rehearsed${time === null ? '' : ' in full'}, so its recovery time is unknown.`,
       verdict === 'not-rehearsed' && row.fix?.action !== 'rehearse'
-        ? `${row.fix?.title ?? ''}.`
+        ? fix
         : `To rehearse it, run: blackstart rehearse ${runbook}`,
     ),
     ...gapIf(
@@ -157,7 +173,11 @@ function listResultGaps({ title }: PlannedSystem, row: SystemRow): Finding[] {
   ];
 }
 
-function listStepGaps({ title, stepsProblem, stepsWithSecrets, stepsWithLaptopFiles }: PlannedSystem): Finding[] {
+function listStepGaps(system: PlannedSystem): Finding[] {
+  const { title, procedures, stepsProblem, stepsWithSecrets, stepsWithLaptopFiles } = system;
+  const withoutCommands = procedures
+    .flatMap(({ stages }) => stages.flatMap(({ steps }) => steps))
+    .flatMap((step) => (step.isGap ? step.title : []));
   const name = (steps: readonly string[]): string => joinWithAnd([...new Set(steps)].map((step) => `“${step}”`));
   return [
     ...gapIf(
@@ -165,6 +185,12 @@ function listStepGaps({ title, stepsProblem, stepsWithSecrets, stepsWithLaptopFi
       'steps',
       `The steps of ${title} could not be generated. ${stepsProblem ?? ''}`,
       'Fix the cause, then create the plan again.',
+    ),
+    ...gapIf(
+      withoutCommands.length > 0,
+      'steps',
+      `This plan has no commands for ${name(withoutCommands)} of ${title}.`,
+      'Follow the text of each such step, which says why.',
     ),
     ...gapIf(
       stepsWithSecrets.length > 0,
@@ -199,7 +225,7 @@ function listSystemGaps(system: PlannedSystem, facts: PlanFacts): Finding[] {
       }),
     ...listStepGaps(system),
     ...listLocationGaps(system, facts),
-    ...(row === undefined ? [] : listResultGaps(system, row)),
+    ...(row === undefined ? [] : listResultGaps(system, row, facts)),
     ...gapIf(
       outside.length > 0,
       'runbook',
@@ -224,7 +250,7 @@ export function listGaps(facts: PlanFacts): PlanGap[] {
       // Unlike this warning, the gaps of each system know which keys are in the kit.
       .filter(({ code }) => code !== 'key-on-laptop')
       .map(({ systems, text, fix }) => {
-        return { code: 'single-point', systems, text, fix } as const;
+        return { code: 'single-point', systems, text: withTitles(text, facts), fix } as const;
       }),
     ...listKeyGaps(facts),
     ...facts.systems.flatMap((system) =>

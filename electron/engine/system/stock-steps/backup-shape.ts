@@ -66,10 +66,11 @@ function shapeOf({ backup, copy, outcome, evidence, tree }: BackupProof): Tested
     sha256,
     depends_on: chain = [],
     barman_cloud: isCloud = false,
+    endpoint = null,
   } = factsOf(evidence);
   const named = levelOfName(engine, copy.name);
   const isFolder = named.isFolder && layers.length === 0 && sha256 == null;
-  const level = { ...named, isFolder, layers, cipher, evidence: { barman_cloud: isCloud } };
+  const level = { ...named, isFolder, layers, cipher, evidence: { barman_cloud: isCloud, endpoint } };
   return [
     {
       ...{ at: source.at, stanza: source.stanza, pattern, level, parts: tree?.parts ?? [], roots, databases },
@@ -110,7 +111,7 @@ function engineOfName(name: string, into: StageRequest['into']): BackupEngine | 
 export function findTestedShape(
   shapes: readonly TestedShape[],
   { at, stanza }: { at: string; stanza?: string | undefined },
-): BackupShape | undefined {
+): TestedShape | undefined {
   const own = shapes.filter((one) => stanza === undefined || one.stanza === stanza);
   const [only, other] = own.filter((one) => one.at === at);
   return (

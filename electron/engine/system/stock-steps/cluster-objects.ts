@@ -57,18 +57,23 @@ export function kubectl({ procedure, settings }: Rebuild, ...args: string[]): st
   return procedure.targets.on(procedure.scene.place(settings.on), ['kubectl', ...args]);
 }
 
+export const namespaceObject = ({ snapshot }: Rebuild): Fields => ({
+  apiVersion: 'v1',
+  kind: 'Namespace',
+  metadata: { name: namespaceOf(snapshot).namespace },
+});
+
 /** Returns the line that applies the objects. */
 export function applyObjects(
   rebuild: Rebuild,
   name: string,
   objects: (open: OpenSnapshot) => Promise<Fields[]>,
 ): string {
-  const { procedure, snapshot } = rebuild;
-  // kubectl refuses an empty list.
-  const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespaceOf(snapshot).namespace } };
+  const { procedure } = rebuild;
   const print = storeObjects(procedure, name, async (open) => {
     const all = await objects(open);
-    return all.length === 0 ? [namespace] : all;
+    // kubectl refuses an empty list.
+    return all.length === 0 ? [namespaceObject(rebuild)] : all;
   });
   return procedure.line({ pipe: [print, kubectl(rebuild, 'apply', '--server-side', '--force-conflicts', '-f', '-')] });
 }

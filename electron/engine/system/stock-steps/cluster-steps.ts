@@ -18,13 +18,20 @@ import type { TaskContext } from '../rebuild/task.ts';
 import { parseImageName } from '../snapshot/image-name.ts';
 import { blobName } from '../snapshot/oci.ts';
 import { SKOPEO_FOLDER_VERSION, skopeoFiles } from '../snapshot/registry-form.ts';
-import { applyObjects, clusterContext, kubectl, REGISTRY_MARK, storeObjects } from './cluster-objects.ts';
+import {
+  applyObjects,
+  clusterContext,
+  kubectl,
+  namespaceObject,
+  REGISTRY_MARK,
+  storeObjects,
+} from './cluster-objects.ts';
 import { databasesOf } from './database-steps.ts';
 import { ADDRESS } from './health-check.ts';
 import { CONTEXT } from './procedure.ts';
 import type { Rebuild } from './recorder.ts';
 import { failWith, KIT, quote, quoteAll, variable } from './shell-words.ts';
-import type { SiteSteps } from './site-steps.ts';
+import { releaseFile, type SiteSteps } from './site-steps.ts';
 import type { StepList } from './stock-step.ts';
 
 type Select = (planned: PlannedObject[], context: TaskContext) => Fields[] | Promise<Fields[]>;
@@ -126,7 +133,7 @@ export class ClusterSteps implements SiteSteps {
 
   install(list: StepList): void {
     const { procedure } = this.#rebuild;
-    const { namespace, operator_databases: operated, releases } = this.#runtime;
+    const { operator_databases: operated, releases } = this.#runtime;
     list.say(
       `objects decrypts a list of objects from the kit, and fills in the registry and the classes. The workloads are created without pods.${releases.length === 0 ? '' : ' The Helm releases are recorded without running Helm, so no hook runs.'}`,
     );
@@ -135,7 +142,7 @@ export class ClusterSteps implements SiteSteps {
         const config = inPhase(planned, 'config');
         const hasNamespace = config.some(({ kind }) => kind === 'Namespace');
         return [
-          ...(hasNamespace ? [] : [{ apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } }]),
+          ...(hasNamespace ? [] : [namespaceObject(this.#rebuild)]),
           ...contentsOf(config),
           // They are compressed, so nothing can be filled in later.
           ...(await releaseSecrets(clusterContext(this.#rebuild, open, false))),
@@ -208,7 +215,7 @@ export class ClusterSteps implements SiteSteps {
     return [
       ...resumable.map(({ name }) => ({
         name,
-        line: original(`release-${name.replace(/[^\w.]+/gu, '-')}`, ({ id }) => id === name),
+        line: original(releaseFile(name), ({ id }) => id === name),
       })),
       {
         name: 'the rest, such as WAL archiving, backup schedules, GitOps, certificate renewal and external-dns',

@@ -7,22 +7,26 @@ import { expectations } from '../definition/step-placer.ts';
 import { endpointOf, trustAnchorsOf } from '../rebuild/health-tasks.ts';
 import type { Procedure } from './procedure.ts';
 import type { Rebuild } from './recorder.ts';
-import { hasVariable, quote, quoteAll, shellScript, variable } from './shell-words.ts';
+import { hasVariable, quote, shellScript, variable } from './shell-words.ts';
 import { NoStockCommand, type StepList } from './stock-step.ts';
 
 type PageCheck = Extract<Works, { http: string }>;
 
 export const ADDRESS = 'ADDRESS';
 
+export const PRINT_STATUS = ['-o', '/dev/null', '-w', String.raw`%{http_code}\n`];
+
+export const isLoopback = (address: string): boolean => /^127\.|^\[?::1\]?$/u.test(address);
+
 /** Adds the test of the page or its status to a request. */
 function expectPage(procedure: Procedure, list: StepList, works: PageCheck, curl: readonly string[]): string {
   const { status = 200, contains, within = DEFAULT_HEALTH_CHECK_TIMEOUT } = works;
   const waiting = `The application may need up to ${within} to start.`;
   if (contains === undefined) {
-    list.expect(`${status}. ${waiting}`);
-    return procedure.line([...curl, '-o', '/dev/null', '-w', String.raw`%{http_code}\n`]);
+    list.expect(`The HTTP status ${status}. ${waiting}`);
+    return procedure.line([...curl, ...PRINT_STATUS]);
   }
-  list.expect(`A number above 0, because the page shows this text. ${waiting}`);
+  list.expect(`A number above 0, which counts the lines that have “${procedure.values.show(contains)}”. ${waiting}`);
   return procedure.line({ pipe: [[...curl], ['grep', '-cFe', procedure.values.fill(contains)]] });
 }
 
@@ -59,8 +63,10 @@ export function addRebuildHealthCheck({ procedure, system, settings, snapshot }:
     ...['retry = 60', 'retry-delay = 3', 'retry-all-errors', ...((works.status ?? 200) < 400 ? ['fail'] : [])],
     `header = "X-Forwarded-Proto: ${given.protocol.slice(0, -1)}"`,
   ].join('\n');
-  list.say('The request goes to the new site, with the real host name. It is repeated while the application starts.');
-  if (/^127\.|^\[?::1\]?$/u.test(endpoint.address)) {
+  list.say(
+    `This requests ${url.href} from the new site, whatever DNS says. It is repeated while the application starts.`,
+  );
+  if (isLoopback(endpoint.address)) {
     // Only the server itself reaches such a port.
     const target = `::${endpoint.address.includes(':') ? '[::1]' : endpoint.address}:${port}`;
     const curl = ['curl', '-K', variable('settings'), '--cacert', variable('ca'), '--connect-to', target, url.href];
@@ -69,7 +75,7 @@ export function addRebuildHealthCheck({ procedure, system, settings, snapshot }:
       shellScript([
         `settings=$(mktemp) ca=$(mktemp); trap 'rm -f "$settings" "$ca"' EXIT`,
         `printf '%s\\n' ${quote(settingsOfCurl)} > "$settings"`,
-        `printf '%s\\n' ${quoteAll([trustAnchorsOf(snapshot)])} > "$ca"`,
+        `printf '%s\\n' ${quote(trustAnchorsOf(snapshot))} > "$ca"`,
         request,
       ]),
     );

@@ -16,15 +16,16 @@ import { installCommand, isPackageName } from '../snapshot/packages.ts';
 import { processorOfPlatform } from '../snapshot/processors.ts';
 import { checkScript, OLD_SITE_IS_SILENT, oldSiteScript, publishedPorts, SERVER_IS_READY } from './check-script.ts';
 import { databasesOf } from './database-steps.ts';
-import { ADDRESS } from './health-check.ts';
+import { ADDRESS, isLoopback } from './health-check.ts';
 import { hostPlatformOf, HostScripts, IS_INSTALLED, IS_STARTED } from './host-scripts.ts';
 import type { Generated } from './procedure.ts';
 import { offlineContext, type Rebuild } from './recorder.ts';
-import { ARGUMENTS, FILES, hasVariable, KIT, quote, quoteAll, shellScript, variable } from './shell-words.ts';
-import type { SiteSteps } from './site-steps.ts';
+import { ARGUMENTS, FILES, hasVariable, KIT, quote, quoteAll, shellScript, showWord, variable } from './shell-words.ts';
+import { releaseFile, type SiteSteps } from './site-steps.ts';
 import type { StepList } from './stock-step.ts';
 
 const IMAGES = `${KIT}/${KIT_PATHS.images}`;
+const COMPOSE_OUTPUT = 'Compose reports each container that it creates and starts.';
 
 export class HostSteps implements SiteSteps {
   readonly #rebuild: Rebuild;
@@ -91,16 +92,17 @@ export class HostSteps implements SiteSteps {
     const { procedure, system, snapshot } = this.#rebuild;
     const host = procedure.values.fill(hostAddressOf(system, {})?.host ?? '');
     const ports = publishedPorts(snapshot).filter(
-      ({ protocol, address }) => protocol === 'tcp' && !/^127\.|^\[?::1\]?$/u.test(address),
+      ({ protocol, address }) => protocol === 'tcp' && !isLoopback(address),
     );
-    list.say('Silence can also mean that this computer cannot reach it, so this does not replace the previous step.');
     if (host === '' || hasVariable(host) || ports.length === 0) {
-      list.say('Verify in another way that the old server does not serve users or run its jobs.');
+      list.say(`Verify that ${showWord(host) || 'the old server'} does not serve users or run its jobs.`);
       return;
     }
     const numbers = [...new Set(ports.map(({ port }) => port))];
     procedure.needs('curl');
-    list.say(`The script connects to ${host} on port ${numbers.join(', ')}.`);
+    list.say(
+      `The script connects to ${host} on port ${numbers.join(', ')}. Silence can also mean that this computer cannot reach it, so this does not replace the previous step.`,
+    );
     list.run(procedure.line(['sh', procedure.file('old-site.sh', () => oldSiteScript(host, numbers))]));
     list.expect(`“${OLD_SITE_IS_SILENT}”`);
   }
@@ -158,7 +160,11 @@ export class HostSteps implements SiteSteps {
     );
     list.run(this.#script('before-config.sh', this.#scripts.beforeConfig));
     this.#config(list);
-    list.expect(`“${IS_INSTALLED}” If a line starts with ACTION NEEDED, do what it says.`);
+    const names =
+      this.#project === null
+        ? ''
+        : 'The folder that records the paused services, the name or ID of each new volume and network, and each replaced address. ';
+    list.expect(`${names}The last line is “${IS_INSTALLED}” If a line starts with ACTION NEEDED, do what it says.`);
   }
 
   /** A backup may have overwritten the configuration inside its folder. systemd services keep the backup's version. */
@@ -182,7 +188,7 @@ export class HostSteps implements SiteSteps {
     list.say(
       `compose runs ${composeProgram(project).join(' ')} in ${project.folder} on the server, with files that pin the images and keep WAL archiving off. If a service fails, run: compose logs`,
     );
-    list.run(this.#composeUp(project, this.#rebuild.procedure.values.fillAll(services)));
+    list.run(this.#composeUp(project, this.#rebuild.procedure.values.fillAll(services))).expect(COMPOSE_OUTPUT);
   }
 
   start(list: StepList): void {
@@ -192,7 +198,8 @@ export class HostSteps implements SiteSteps {
     list.say(
       `The script runs ${how} for the services that ran in production.${paused.length === 0 ? '' : ` These stay paused: ${paused.join(', ')}.`}`,
     );
-    list.run(this.#script('start.sh', this.#scripts.start)).expect(`“${IS_STARTED}”`);
+    if (this.#project !== null) list.expect(COMPOSE_OUTPUT);
+    list.run(this.#script('start.sh', this.#scripts.start)).expect(`The last line is “${IS_STARTED}”`);
   }
 
   #paused() {
@@ -211,7 +218,7 @@ export class HostSteps implements SiteSteps {
       line:
         project !== null && pausedServices(snapshot, settings).includes(name)
           ? this.#composeUp(project, [name])
-          : this.#script(`release-${name.replace(/[^\w.]+/gu, '-').toLowerCase()}.sh`, () => shellScript([release])),
+          : this.#script(`${releaseFile(name)}.sh`, () => shellScript([release])),
     }));
   }
 }

@@ -1,6 +1,6 @@
 /** The steps that list the restore points of a backup, and that download and unpack the selected one. */
 import { readFileSync } from 'node:fs';
-import { dirname, posix, resolve } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import type { BackupEngine } from '../../../contract/check.ts';
 import type { BackupSource } from '../../../contract/prove.ts';
 import type { StageRequest } from '../../../contract/stage-request.ts';
@@ -9,14 +9,27 @@ import { attempt } from '../../base/platform/attempt.ts';
 import { repositoryOf } from '../../backup/formats/formats.ts';
 import type { Level } from '../../backup/plan/opened-path.ts';
 import { type LastLevel, planOpen, unpack } from '../../backup/plan/plan-open.ts';
-import { awsCommand, rcloneTarget, scpAddress } from '../../backup/stock/fetch-commands.ts';
+import { awsCommand, rcloneTarget, sshArguments } from '../../backup/stock/fetch-commands.ts';
 import { hasAgeIdentity } from '../../backup/stock/layer-commands.ts';
-import type { StockCommand, StockCommandInputs } from '../../backup/stock/stock-command.ts';
+import type { StockCommand } from '../../backup/stock/stock-command.ts';
 import { KIT_PATHS, storeOf } from '../../runbooks/kit/kit-layout.ts';
+import { isDataFolder } from '../plan/offer-parts.ts';
 import { type BackupShape, findTestedShape, guessShape } from './backup-shape.ts';
 import { printStorageSecret } from './kit-secrets.ts';
+import { listPhysicalBackups, unpackPhysicalBackup } from './physical-postgres.ts';
+import { IS_REPLAYED, REPLAY_WAL } from './postgres-scripts.ts';
 import type { Procedure } from './procedure.ts';
-import { hasVariable, isPattern, quote, quotePattern, RAM, showWord, toIdentifier, variable } from './shell-words.ts';
+import {
+  hasVariable,
+  isPattern,
+  PWD,
+  quote,
+  quotePattern,
+  RAM,
+  showWord,
+  toIdentifier,
+  variable,
+} from './shell-words.ts';
 import { NoStockCommand, StepList } from './stock-step.ts';
 
 /** A level of a backup that is ready to be read. */
@@ -32,9 +45,9 @@ const CREDENTIALS = new Map([
 const RESTORE_POINTS: Partial<Record<BackupEngine, string>> = {
   restic: 'the ID of the snapshot',
   borg: 'the name of the archive',
-  duplicity: 'the time of the backup set as 2030-01-31T02:00:00, or now',
+  duplicity: 'the time of the backup set as listed, in the form 2030-01-31T02:00:00, or now',
   pgbackrest: 'the label of the backup set',
-  barman: 'the ID of the backup, or latest',
+  barman: 'the ID of the backup',
 };
 
 export class BackupOpener {
@@ -44,9 +57,11 @@ export class BackupOpener {
   readonly #procedure: Procedure;
   readonly #name: string;
   readonly #backup: Backup;
-  /** The address in the system file. */
-  readonly #at: string;
+  /** The addresses in the system file. */
+  readonly #written: { at: string; wal: string | undefined };
   readonly #source: BackupSource;
+  /** The CA certificate in the kit, if a temporary server needs a copy that it can read. */
+  readonly #caForServer: string | undefined;
   readonly #isTested: boolean;
   readonly #selected: string;
 
@@ -70,10 +85,14 @@ export class BackupOpener {
       );
     const key = backup.key === undefined ? undefined : values.secretFile(backup.key);
     const pem = ca === undefined ? null : attempt(() => readFileSync(ca));
+    const inKit = pem === null ? undefined : procedure.file(`${name}-ca.pem`, () => pem);
+    this.#caForServer = isDataFolder(shape.level.engine) ? inKit : undefined;
     this.#source = {
       ...{ at: reachable(shape.pattern), wal: wal && reachable(wal, `${name}-wal`) },
-      ...{ stanza, endpoint: fill(backup.endpoint), region: fill(backup.region) },
-      ca: pem === null ? ca : procedure.file(`${name}-ca.pem`, () => pem),
+      ...{ stanza: stanza ?? tested?.stanza, region: fill(backup.region) },
+      // The endpoint may have come with the credentials, where not every tool looks for it.
+      endpoint: fill(backup.endpoint) ?? shape.level.evidence.endpoint ?? undefined,
+      ca: this.#caForServer === undefined ? (inKit ?? ca) : `${PWD}/${name}-ca.pem`,
       ...(shape.hasPrivateKey ? { key_file: key } : { passphrase_file: key }),
     };
     this.shape = shape;
@@ -81,7 +100,7 @@ export class BackupOpener {
     this.#procedure = procedure;
     this.#name = name;
     this.#backup = backup;
-    this.#at = at;
+    this.#written = { at, wal };
     this.#isTested = tested !== undefined;
     this.#selected = `BACKUP_${toIdentifier(name).toUpperCase()}`;
   }
@@ -98,7 +117,9 @@ export class BackupOpener {
       list.say(`A command prompts for the passphrase. To see it, run: cat "$RAM"/${key}`);
     // The credentials of another backup may have replaced these in the meantime.
     if (!this.#sharesLogin()) list.run(...this.#login(), ...this.#unlock());
-    if (repositoryOf(engine) === null) this.#once(list, this.#lines(commands));
+    const selected = this.#selected;
+    const split = this.#isNested ? [`${selected}_DIR=\${${selected}%/*} ${selected}_NAME=\${${selected}##*/}`] : [];
+    if (repositoryOf(engine) === null) this.#once(list, [...split, ...this.#lines(commands)]);
     return opened;
   }
 
@@ -112,34 +133,66 @@ export class BackupOpener {
   unpack(list: StepList, { level, places }: OpenLevel, depth: number): string {
     if (level.engine === 'folder') return places.input.file;
     const folder = `${this.#procedure.runbook.front.system}-${this.#name}${depth === 0 ? '' : `-${depth}`}`;
+    if (isDataFolder(level.engine)) return this.#recover(list, { level, places }, folder);
     const commands = unpack(level, { ...places, folder, database: `${folder}.db` })
-      // A server must not run as root, so the step's text says how to start it.
-      .filter((command) => !('run' in command) || !['pg_ctl', 'redis-server'].includes(command.run?.[0] ?? ''));
-    const lines = this.#lines(commands.map((command) => this.#withOwners(command)));
+      // The server belongs on the target.
+      .filter((command) => !('run' in command) || command.run?.[0] !== 'redis-server');
+    const lines = this.#lines(commands.map((command) => this.#adapt(command)));
     if (this.shape.isChained && depth === 0)
       list.say(
         `This backup can be incremental. Set ${this.#selected} to the last full backup first. Then repeat the commands up to the one that unpacks it, except rm, for each later backup up to the restore point, oldest first.`,
       );
     const result = isFile(level) ? `${folder}.db` : folder;
-    this.#once(list, [`rm -rf ${quote(result)}`, ...lines]);
+    const isRun = this.#once(list, [`rm -rf ${quote(result)}`, ...lines]);
+    if (isRun && level.engine === 'restic') list.expect('restic reports what it restores and verifies.');
     return result;
   }
 
-  /** A branch of a runbook may not have run the earlier step. */
-  #once(list: StepList, lines: readonly string[]): void {
+  /** Returns a folder that has the data directory `data`, with the WAL replayed. */
+  #recover(list: StepList, opened: OpenLevel, folder: string): string {
+    const [procedure, { at, wal }, { engine }] = [this.#procedure, this.#source, opened.level];
+    const replay = procedure.line([procedure.define('replay_wal', () => REPLAY_WAL), folder]);
+    const isElsewhere = wal !== undefined && JSON.stringify(storeOf(wal)) !== JSON.stringify(storeOf(at));
+    const lines = [
+      ...(isElsewhere ? this.#login('wal') : []),
+      `rm -rf ${quote(folder)}`,
+      ...this.#lines(unpackPhysicalBackup(procedure, opened, folder)),
+      replay,
+    ];
+    if (!this.#once(list, lines)) return folder;
+    list.say(
+      `replay_wal runs a temporary server on this computer, as the account postgres${engine === 'pgbackrest' && storeOf(at) === null ? ', which must be able to read the repository' : ''}. Install the PostgreSQL server of production's major version first. If it fails, start again at rm. These commands do not restore tablespaces.`,
+    );
+    if (wal !== undefined || engine !== 'postgres-files')
+      list.say(
+        `It replays the whole WAL archive. To stop earlier, add a time, as in: ${replay} '2030-01-31 02:00:00+00'`,
+      );
+    list.expect(
+      `The messages of the backup tool, the time of the last replayed transaction if there is one, and “${IS_REPLAYED}” Check that time, because recovery also ends at a WAL file that is missing.`,
+    );
+    return folder;
+  }
+
+  /** Returns false if an earlier step has these lines. A branch of a runbook may not have run that step. */
+  #once(list: StepList, lines: readonly string[]): boolean {
     const { unpacked, runbook, isRebuild } = this.#procedure;
     const isLinear =
       isRebuild || runbook.steps.every(({ block }) => block.when === undefined && block.kind !== 'decide');
-    if (!isLinear || !unpacked.has(lines.join('\n'))) list.run(...lines);
+    if (isLinear && unpacked.has(lines.join('\n'))) return false;
     unpacked.add(lines.join('\n'));
+    list.run(...lines);
+    return true;
   }
 
   /** Without these options, the owners would be mapped to the accounts of the operator's computer. */
-  #withOwners(command: StockCommand): StockCommand {
+  #adapt(command: StockCommand): StockCommand {
     if ('comment' in command || 'variables' in command) return command;
     const incremental = this.shape.isChained ? ['--listed-incremental=/dev/null'] : [];
     const adapt = (argv: string[]): string[] => {
-      if (argv[0] === 'borg') return argv.toSpliced(2, 0, '--numeric-ids');
+      if (argv[0] === 'duplicity') return argv.toSpliced(2, 0, '--numeric-owner');
+      // The format takes a path that starts with a variable for a relative one.
+      const absolute = (word: string): string => (word.startsWith(`../${this.#source.at}`) ? word.slice(3) : word);
+      if (argv[0] === 'borg') return argv.map(absolute).toSpliced(2, 0, '--numeric-ids');
       return argv[0] === 'tar' ? [...argv, '--numeric-owner', ...incremental] : argv;
     };
     const { run, pipe } = command;
@@ -162,13 +215,22 @@ export class BackupOpener {
     return at.slice(0, at.lastIndexOf('/', at.search(/[*?[]|$/u)));
   }
 
+  /** True if the restore points of a remote backup are in subfolders, which a download does not create. */
+  get #isNested(): boolean {
+    const { at } = this.#source;
+    return storeOf(at) !== null && isPattern(at) && at.includes('/', this.#folder.length + 1);
+  }
+
   #plan(): LastLevel {
     const [{ at }, { level }, selected] = [this.#source, this.shape, variable(this.#selected)];
     if (repositoryOf(level.engine) !== null) return this.#planLevel({ ...level, name: selected }, at);
     if (level.layers.includes('split'))
       return this.#planLevel({ ...level, layers: level.layers.filter((one) => one !== 'split') }, selected);
     if (!isPattern(at)) return this.#planLevel(level, at);
-    return this.#planLevel(level, storeOf(at) === null ? selected : `${this.#folder}/${selected}`);
+    const name = this.#isNested
+      ? `${variable(`${this.#selected}_DIR`)}/${variable(`${this.#selected}_NAME`)}`
+      : selected;
+    return this.#planLevel(level, storeOf(at) === null ? selected : `${this.#folder}/${name}`);
   }
 
   #planLevel(level: Level, at: string): LastLevel {
@@ -184,7 +246,7 @@ export class BackupOpener {
   }
 
   #select(): StepList {
-    const [{ at, stanza, wal }, { level }, { or_at: other }] = [this.#source, this.shape, this.#backup];
+    const [{ at, stanza }, { level }, { or_at: other }] = [this.#source, this.shape, this.#backup];
     const list = new StepList(`Select a restore point of ${this.#name}`);
     const isLocal = storeOf(at) === null;
     const second = this.#procedure.values.show(typeof other === 'string' ? other : (other?.at ?? ''));
@@ -193,19 +255,17 @@ export class BackupOpener {
       ...(second === '' || this.#procedure.facts.isLost(second) ? [] : [`A second location is ${second}.`]),
       'Use the latest restore point from before the damage began. After an attack, that may not be the latest one.',
       ...(this.#isTested ? [] : ['This backup had no restore test, so its format is inferred from its name.']),
-      ...(wal !== undefined || ['pgbackrest', 'barman'].includes(level.engine)
-        ? [
-            'The commands replay the whole WAL archive. To stop earlier, set recovery_target_time before the server starts.',
-          ]
-        : []),
     );
+    if (this.#caForServer !== undefined)
+      list.run(this.#procedure.line(['install', '-m', '644', this.#caForServer, '.']));
     list.run(...this.#login(), ...this.#unlock());
     const restorePoint = RESTORE_POINTS[level.engine];
     if (restorePoint !== undefined) {
-      const { commands, places } = this.#plan();
-      return list
-        .run(...this.#lines([...commands, ...listRepository(level, places)]))
-        .ask(this.#selected, restorePoint);
+      const { commands, ...opened } = this.#plan();
+      const listing = isDataFolder(level.engine)
+        ? listPhysicalBackups(this.#procedure, opened)
+        : [listRepository(opened)];
+      return list.run(...this.#lines([...commands, ...listing])).ask(this.#selected, restorePoint);
     }
     list.run(this.#listFiles());
     if (level.layers.includes('split'))
@@ -213,7 +273,9 @@ export class BackupOpener {
     if (!isPattern(at)) return list;
     return list.ask(
       this.#selected,
-      isLocal ? 'the path of the restore point' : `its name in ${showWord(this.#folder)}/`,
+      isLocal
+        ? 'the path of the restore point'
+        : `its path below ${showWord(this.#folder)}/, which matches ${showWord(at.slice(this.#folder.length + 1))}`,
     );
   }
 
@@ -225,7 +287,12 @@ export class BackupOpener {
       case 'rclone':
         return procedure.line(['rclone', 'lsl', rcloneTarget(`${folder}/`)]);
       case 'sftp':
-        return `echo 'ls -l' | sftp ${quote(scpAddress(`${folder}/`).replace(/^scp/u, 'sftp'))}`;
+        return procedure.line({
+          pipe: [
+            ['echo', 'ls -l'],
+            ['sftp', ...sshArguments(`${folder}/`)],
+          ],
+        });
       case undefined:
         return `ls -ld ${quotePattern(at)}`;
     }
@@ -235,17 +302,26 @@ export class BackupOpener {
     const all = Object.values(this.#procedure.system?.backups ?? {});
     return (
       new Set(
-        all.map(({ at, key, credentials, endpoint }) => JSON.stringify([storeOf(at), key, credentials, endpoint])),
+        all.flatMap(({ at, wal = at, key, credentials, endpoint }) =>
+          [at, wal].map((one) => JSON.stringify([storeOf(one), key, credentials, endpoint])),
+        ),
       ).size === 1
     );
   }
 
-  #login(): string[] {
-    const { at } = this.#source;
-    const print = storeOf(at) === null ? '' : printStorageSecret(this.#procedure, this.#at);
-    switch (storeOf(at)?.kind) {
+  #login(which: 'at' | 'wal' = 'at'): string[] {
+    const at = this.#written[which] ?? '';
+    const store = storeOf(at);
+    if (store === null) return [];
+    const print = printStorageSecret(this.#procedure, at);
+    switch (store.kind) {
       case 's3':
-        return [`${print} > "$RAM"/s3.env`, 'set -a; . "$RAM"/s3.env; set +a'];
+        return [
+          // Otherwise the settings of an earlier backup would apply to this one.
+          'unset AWS_ENDPOINT_URL AWS_REGION AWS_DEFAULT_REGION AWS_CA_BUNDLE',
+          `${print} > "$RAM"/s3.env`,
+          'set -a; . "$RAM"/s3.env; set +a',
+        ];
       case 'rclone':
         this.#procedure.needs('rclone');
         return [`${print} > "$RAM"/rclone.conf`, 'export RCLONE_CONFIG="$RAM"/rclone.conf'];
@@ -257,14 +333,13 @@ export class BackupOpener {
             ? '# The kit has no SSH key for this server. Load your own with ssh-add.'
             : `${print} | ssh-add -`,
         ];
-      case undefined:
-        return [];
     }
   }
 
   /** These tools only take a passphrase from the environment. */
   #unlock(): string[] {
     const [{ key }, { engine }] = [this.#backup, this.shape.level];
+    if (key === undefined && engine === 'pgbackrest') return ['unset PGBACKREST_REPO1_CIPHER_TYPE'];
     if (key === undefined || !['borg', 'duplicity', 'pgbackrest'].includes(engine)) return [];
     return [`export ${engine === 'borg' ? 'BORG_' : ''}PASSPHRASE="$(cat ${quote(`${RAM}/${key}`)})"`];
   }
@@ -283,15 +358,12 @@ function askForCopy({ values }: Procedure, backup: string, path: string): string
 const isFile = ({ engine }: Level): boolean => ['sqlite', 'sqlite-text', 'litestream'].includes(engine);
 
 /** Takes the options for the repository from the format's restore command. */
-function listRepository(level: Level, places: StockCommandInputs): StockCommand[] {
-  const { file } = places.input;
-  const commands = unpack(level, places);
-  const restore = commands.flatMap((one) => ('run' in one && one.run?.[0] === level.engine ? one.run : []));
-  if (level.engine === 'restic') return [{ run: [...restore.slice(0, restore.indexOf('restore')), 'snapshots'] }];
-  if (level.engine === 'borg') return [{ run: ['borg', 'list', file] }];
-  if (level.engine === 'duplicity') return [{ run: ['duplicity', 'collection-status', `file://${file}`] }];
-  if (level.engine === 'barman')
-    return restore.length === 0 ? [] : [{ run: ['barman', 'list-backups', posix.basename(file)] }];
-  const options = restore.filter((word) => /^--(?:no-config|repo1-|stanza=)/u.test(word));
-  return [...commands.filter((one) => 'variables' in one), { run: ['pgbackrest', ...options, 'info'] }];
+function listRepository({ level, places }: OpenLevel): StockCommand {
+  const restore = unpack(level, places).flatMap((one) =>
+    'run' in one && one.run?.[0] === level.engine ? one.run : [],
+  );
+  if (level.engine === 'restic') return { run: [...restore.slice(0, restore.indexOf('restore')), 'snapshots'] };
+  if (level.engine === 'borg') return { run: ['borg', 'list', places.input.file] };
+  const options = restore.filter((word) => word === '--no-encryption');
+  return { run: ['duplicity', 'collection-status', ...options, `file://${places.input.file}`] };
 }

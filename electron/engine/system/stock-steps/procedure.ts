@@ -32,7 +32,7 @@ export const CONTEXT = 'CONTEXT';
 
 /** Every Linux system has these, or its shell does. */
 const BASIC_PROGRAMS =
-  /^(?:on|sh|bash|env|cat|cp|mv|rm|ls|dd|mkdir|chmod|chown|touch|tee|echo|printf|test|true|sleep|date|find|xargs|grep|sed|awk|sort|head|tail|wc|tr|tar|gzip|sha256sum|sudo|runuser|systemctl|ssh|ssh-add|scp|sftp|docker|podman)$/u;
+  /^(?:on|sh|bash|env|cat|cp|mv|rm|ls|dd|mkdir|chmod|chown|touch|install|tee|echo|printf|test|true|sleep|date|find|xargs|grep|sed|awk|sort|head|tail|wc|tr|tar|gzip|sha256sum|sudo|runuser|systemctl|ssh|ssh-add|scp|sftp|docker|podman)$/u;
 
 /** A kubeconfig would be lost with the laptop, and a rebuild goes to another cluster. */
 function withoutLaptop({ places = {}, ...system }: SystemFile, isNewSite: boolean): SystemFile {
@@ -131,8 +131,7 @@ export class Procedure {
       definitions.push([`${name}() (`, ...['set -e', ...(await lines(open))].map((one) => `  ${one}`), ')'].join('\n'));
     const files = [{ name: `${id}/${FUNCTIONS_FILE}`, bytes: Buffer.from(`${definitions.join('\n\n')}\n`) }];
     for (const [name, content] of this.#files) {
-      const made = await content(open);
-      files.push({ name: `${id}/${name}`, bytes: Buffer.from(typeof made === 'string' ? Buffer.from(made) : made) });
+      files.push({ name: `${id}/${name}`, bytes: Buffer.from(await content(open)) });
     }
     return files;
   }

@@ -3,6 +3,7 @@ import type { RebuildVerb } from '../../../contract/rebuild.ts';
 import type { Step } from '../../../contract/runbook.ts';
 import { describeChange } from '../../../contract/snapshot-changes.ts';
 import { formatUtcDateTime } from '../../../contract/wording.ts';
+import { describePlace } from '../definition/resolved-targets.ts';
 import { hostNames } from '../rebuild/on-host.ts';
 import { changesSinceAccepted } from '../rebuild/select-snapshot.ts';
 import { ClusterSteps } from './cluster-steps.ts';
@@ -70,6 +71,18 @@ export function rebuildSteps(procedure: Procedure, list: StepList, step: Step, v
 
 const retitled = ({ steps }: StepList, title: string): StockStep[] =>
   steps.map((one, index) => ({ ...one, title: index === 0 ? title : `${title} (continued)` }));
+
+export function describeOldSite({ runbook, scene, values }: Procedure): string[] {
+  const { snapshot: settings, places } = runbook.system?.definition ?? {};
+  if (settings === undefined) return [];
+  const place = places?.[settings.on];
+  // The procedure's own cluster target is the new one.
+  const site =
+    typeof place === 'object' && 'kubernetes' in place
+      ? `the cluster ${place.kubernetes}`
+      : describePlace(scene.place(settings.on));
+  return [`The old site is ${values.show(site)}.`];
+}
 
 /** @throws NoStockCommand */
 export function addReview(procedure: Procedure, list: StepList): void {

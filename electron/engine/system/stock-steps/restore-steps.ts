@@ -15,7 +15,7 @@ import { isClaim } from '../definition/places/claim.ts';
 import { machineOf } from '../definition/resolved-targets.ts';
 import { planLoad } from '../definition/restore/plan-load.ts';
 import { NOTHING_REPLACED } from '../definition/restore/require-empty.ts';
-import { databaseKindOf, toOnly } from '../plan/offer-parts.ts';
+import { databaseKindOf, isDataFolder, toOnly } from '../plan/offer-parts.ts';
 import { levelOfName } from './backup-shape.ts';
 import { withClaimPod } from './cluster-objects.ts';
 import { loadDatabase, type Restore } from './load-database.ts';
@@ -110,15 +110,26 @@ function restoreFiles(restore: Restore, only: string): void {
   const { engine } = opened.level;
   const isArchive = FORMATS[engine].content === FILES;
   const isAll = !isArchive || inner === '.' || (inner === '' && only !== '');
-  if (!isArchive && FORMATS[engine].content.dialect !== undefined && FORMATS[engine].isRestoredFirst !== true)
+  const { content, isRestoredFirst = false } = FORMATS[engine];
+  if (content === MONGO_COLLECTIONS || (!isArchive && content.dialect !== undefined && !isRestoredFirst))
     throw new NoStockCommand(`Decrypt and decompress the dump in ${showWord(opener.shape.pattern)} into this folder.`);
   if (engine === 'tar' && isAll && !opener.shape.isChained) return putFiles(restore, opened.places.input, 'folder');
   const folder = opener.unpack(list, opened, way.length);
+  if (isDataFolder(engine)) return putDataDirectory(restore, `${folder}/data`);
   if (['zip', '7z'].includes(engine) && restore.owner === '')
     list.say("This archive has no owners. Afterwards, give the files to the application's account with chown.");
   if (!isAll) return putSelected(restore, folder, inner);
   const isFile = folder.endsWith('.db');
   putFiles(restore, isFile ? packed('.', `./${folder}`) : packed(folder, '.'), isFile ? 'files' : 'folder');
+}
+
+function putDataDirectory(restore: Restore, data: string): void {
+  const { procedure, list, place, target, owner } = restore;
+  putFiles(restore, packed(data, '.'), 'folder');
+  list.run(procedure.line(procedure.targets.on(machineOf(place), ['chmod', '700', '--', target])));
+  list.say(
+    `The data directory has WAL archiving off, and no ALTER SYSTEM settings.${owner === '' ? " Give it to the server's account with chown." : ''}`,
+  );
 }
 
 const packed = (folder: string, member: string): StockInput => ({
@@ -137,7 +148,9 @@ function putSelected(restore: Restore, folder: string, only: string): void {
   if (!opener.shape.roots.some((root) => !root.endsWith('/') && toOnly(root) === only))
     return putFiles(restore, packed(choosePath(list, folder, only), '.'), 'folder');
   if (isPattern(only))
-    throw new NoStockCommand(`Unpack ${showWord(opener.shape.pattern)}, and copy ${only} from it into this folder.`);
+    throw new NoStockCommand(
+      `Unpack ${showWord(opener.shape.pattern)}, and copy ${showWord(only)} from it into this folder.`,
+    );
   putFiles(restore, packed(posix.join(folder, posix.dirname(only)), `./${posix.basename(only)}`), 'files');
 }
 
@@ -151,7 +164,7 @@ function putFiles(restore: Restore, input: StockInput, form: 'folder' | 'files')
     const options = machine !== null && isClaim(machine) ? '-xpf' : '-xipf';
     const extract = on('tar', options, '-', '--numeric-owner', ...(target === '.' ? [] : ['-C', target]));
     if (target !== '.') list.run(procedure.line(on('mkdir', '-p', '--', target)));
-    list.run(procedure.line(feed(input, extract)));
+    list.run(procedure.line(feed(input, extract))).expect('tar prints nothing.');
   } else replaceFiles(restore, input, form);
   if (owner !== '') list.run(procedure.line(on('chown', '-hR', '--', owner, target)));
 }

@@ -7,10 +7,10 @@ import { stageRequestOf, type StepBlock } from '../../../contract/step.ts';
 import { joinWithAnd, toSentence } from '../../../contract/wording.ts';
 import { valuesFilledInto } from '../../runbooks/format/template.ts';
 import { TargetError } from '../definition/places/place-kind.ts';
-import { addHealthCheck } from './health-check.ts';
+import { addHealthCheck, PRINT_STATUS } from './health-check.ts';
 import type { Procedure } from './procedure.ts';
 import { ProgramSteps, type SourceStep } from './program-steps.ts';
-import { addReview, rebuildSteps } from './rebuild-steps.ts';
+import { addReview, describeOldSite, rebuildSteps } from './rebuild-steps.ts';
 import { addRestore } from './restore-steps.ts';
 import { NoStockCommand, StepList, type StockStep, stockStep } from './stock-step.ts';
 
@@ -38,6 +38,7 @@ export function stepsOf(procedure: Procedure, step: Step): StockStep[] {
   try {
     const list = new StepList(title, { ...head, text: [...text] });
     if (written?.kind === 'rebuild') return rebuildSteps(procedure, list, step, written.do);
+    if (isRebuild && step.id === 'fence') list.say(...describeOldSite(procedure));
     if (isRebuild && block.when === 'snapshot_changed') addReview(procedure, list);
     else addWork(procedure, list, step);
     return list.steps;
@@ -48,7 +49,7 @@ export function stepsOf(procedure: Procedure, step: Step): StockStep[] {
     // Its commands are dropped, so a later step cannot rely on what they unpack.
     procedure.unpacked.clear();
     const why = thrown instanceof NoStockCommand ? thrown.message : `This step has no command. ${thrown.message}`;
-    return [stockStep(title, { ...head, text: [...text, why] })];
+    return [stockStep(title, { ...head, text: [...text, why], isGap: true })];
   }
 }
 
@@ -115,8 +116,7 @@ function addCheck(
     const expected = probe.verify.flatMap((one) => ('run' in one || 'sql' in one ? [] : describeExpectation(one)));
     if (expected.length > 0) list.expect(toSentence(values.show(expected.join(', and '))));
   } else if (probe?.kind === 'http') {
-    const request = ['curl', '-gsS', '-o', '/dev/null', '-w', String.raw`%{http_code}\n`, values.fill(probe.url)];
-    list.run(procedure.line(request)).expect(`${probe.status}.`);
+    list.run(procedure.line(['curl', '-gsS', ...PRINT_STATUS, values.fill(probe.url)])).expect(`${probe.status}.`);
   } else if (probe?.kind === 'attest') list.say(`Confirm: ${values.show(probe.statement)}`);
   else {
     const what = named === undefined ? '' : `: ${values.show(named.block.title)}`;

@@ -7,7 +7,7 @@ import { fillForDisplay } from '../../recovery/run/rules/template-variables.ts';
 import { fillTemplate, secretNameIn, variablesIn, withoutEmptyOptions } from '../../runbooks/format/template.ts';
 import { KIT_PATHS } from '../../runbooks/kit/kit-layout.ts';
 import type { ResolvedTargets } from '../definition/resolved-targets.ts';
-import { KIT, RAM, variable } from './shell-words.ts';
+import { KIT, PWD, RAM, variable } from './shell-words.ts';
 import { NoStockCommand, type StockVariable } from './stock-step.ts';
 
 type Values = Readonly<Record<string, string>>;
@@ -103,7 +103,7 @@ export class RunbookValues {
   #valueOf(name: string): string {
     const [secret, param] = [secretNameIn(name), this.#params.get(name)];
     if (secret !== null) return this.secretFile(secret);
-    if (name === 'run_dir') return variable('PWD');
+    if (name === 'run_dir') return PWD;
     if (name === 'runbook_dir')
       return this.#ask(name, `the folder in "$KIT"/${KIT_PATHS.addedRunbooks} that has ${this.#file}`);
     if (this.#captured.has(name)) return variable(name);

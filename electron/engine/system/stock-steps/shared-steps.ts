@@ -14,11 +14,16 @@ export function firstSteps({ threshold }: SharedFacts): StockStep[] {
   return [
     stockStep('Open a shell', {
       text: [
-        'Use a Linux computer that can reach the backups and the new servers. Open bash as root, so that restored files keep their owners, and type all commands of this plan into that one shell. Backups are unpacked in a new folder in your home folder, so it needs room for them.',
+        'Use a Linux computer that can reach the backups and the new servers. Open bash as root, so that restored files keep their owners, and type all commands of this plan into that one shell. Backups are unpacked in a new folder in /var/tmp, so it needs room for them.',
         'After these commands, the shell prints FAILED whenever a command fails. Fix the cause and repeat the command before you continue.',
         'If you lose the shell, repeat these first steps and the stage “Prepare” of your system, and set its other variables again. Then continue where you were.',
       ],
-      commands: ['set -o pipefail', "trap 'echo FAILED' ERR", 'WORK=$(mktemp -d ~/recovery.XXXXXX) && cd "$WORK"'],
+      // The account of a temporary database server could not reach a folder in root's home.
+      commands: [
+        'set -o pipefail',
+        "trap 'echo FAILED' ERR",
+        'WORK=$(mktemp -d /var/tmp/recovery.XXXXXX) && cd "$WORK"',
+      ],
       variables: [{ name: 'KIT', meaning: 'the absolute path of the recovery kit', example: '/media/usb/kit' }],
     }),
     stockStep("Verify the kit's files", {
@@ -65,7 +70,7 @@ export function lastSteps(): StockStep[] {
   return [
     stockStep('Remove the keys and the unpacked backups', {
       text: [
-        'Do this when all systems are recovered. If you lost a shell, also remove its folders /dev/shm/keys.* and ~/recovery.*. Then return the share sheets to their custodians.',
+        'Do this when all systems are recovered. If you lost a shell, also remove its folders /dev/shm/keys.* and /var/tmp/recovery.*. Then return the share sheets to their custodians.',
       ],
       commands: ['cd && rm -r --one-file-system "$RAM" "$WORK" && exit'],
     }),

@@ -9,7 +9,8 @@ export const variable = (name: string): string => `${MARK}${name}${MARK}`;
 
 export const hasVariable = (text: string): boolean => text.includes(MARK);
 
-export const [KIT, KEY, RAM, ARGUMENTS] = [variable('KIT'), variable('KEY'), variable('RAM'), variable('@')];
+export const [KIT, KEY, RAM] = [variable('KIT'), variable('KEY'), variable('RAM')];
+export const [PWD, ARGUMENTS] = [variable('PWD'), variable('@')];
 
 /** The kit's folder for the current runbook. */
 export const FILES = variable('R');

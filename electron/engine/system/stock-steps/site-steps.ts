@@ -14,3 +14,5 @@ export interface SiteSteps {
   /** Returns what stays paused, with the command that releases it. */
   releases(): { name: string; line: string }[];
 }
+
+export const releaseFile = (name: string): string => `release-${name.replace(/[^\w.]+/gu, '-').toLowerCase()}`;

@@ -22,6 +22,8 @@ export interface StockStep {
   expect: string | null;
   /** Set after the commands have run. */
   variables: StockVariable[];
+  /** The step has no correct standard command, and its text says why. */
+  isGap: boolean;
 }
 
 export interface StockStage {
@@ -44,7 +46,7 @@ export interface StockFile {
 }
 
 export const stockStep = (title: string, fields: Partial<StockStep>): StockStep => ({
-  ...{ title, where: null, prose: '', text: [], commands: [], expect: null, variables: [] },
+  ...{ title, where: null, prose: '', text: [], commands: [], expect: null, variables: [], isGap: false },
   ...fields,
 });
 

@@ -60,6 +60,15 @@ describe('a runbook', () => {
     expect(own).toMatchObject({ commands: [], text: [expect.stringContaining('Only Blackstart')] });
   });
 
+  it('shows no SSH port that is not set, in the plan or in the commands of a run', async () => {
+    const places = { server: { ssh: 'root@shop.example.com', port: '{{port}}' } };
+    const params = { port: { type: 'string', default: '' } };
+    const steps = printed({ places }, [{ id: 'name', kind: 'run', on: 'server', run: ['hostname'] }], { params });
+    expect(flatSteps(steps.procedures[0]).flatMap(({ commands }) => commands)).toContain('SERVER=root@shop.example.com');
+    const shown = await cli.run('runbook', 'show', at('shop', 'shop-restore.runbook.md'), '--commands');
+    expect(shown.stdout, shown.stderr).toContain('=server -- root@shop.example.com hostname');
+  });
+
   it('never leaves a template or a broken line in a built-in example', async () => {
     for (const [, runbooks] of Map.groupBy(shippedRunbooks(), ({ front }) => front.system)) {
       const steps = stepsOf(runbooks, cli.data);
@@ -103,7 +112,16 @@ describe('a restore in place', () => {
     const steps = printed({ backups: { files: { at: '/mnt/nas/files' } }, places: { files: { folder: '/srv' } } }, [
       restore,
     ]);
-    expect(flatSteps(steps.procedures[0])).toMatchObject([{ commands: [] }]);
+    expect(flatSteps(steps.procedures[0])).toMatchObject([{ commands: [], isGap: true }]);
+  });
+
+  it('takes the copy of a Borg repository from where the operator says', () => {
+    const backups = { files: { at: '/home/kim/repo', engine: 'borg', only: '.' } };
+    printed({ backups, places: { files: { folder: '/srv' } } }, [restore]);
+    const steps = flatSteps(stepsIn(at('shop'), cli.data, () => true).procedures[0]);
+    expect(steps.flatMap(({ commands }) => commands)).toContain(
+      '(cd shop-files && borg extract --numeric-ids "$COPY_OF_FILES"/repo::"$BACKUP_FILES")',
+    );
   });
 
   it('reads the credentials of a bucket from the kit', () => {
@@ -151,9 +169,12 @@ describe('the kit', () => {
     const before = stockStep('', { commands: ['mkdir ~/recovery && touch ~/recovery/backup'] });
     const [open] = firstSteps({ threshold: 3 });
     const keys = stockStep('', { commands: ['RAM=$(mktemp -d -p "$HOME") && touch "$RAM"/kit.key unpacked'] });
-    const steps = [before, ...(open === undefined ? [] : [open]), keys, ...lastSteps()];
+    // The shell that follows the steps would otherwise remove the folder itself.
+    const work = stockStep('', { commands: ['trap - EXIT; pwd'] });
+    const steps = [before, ...(open === undefined ? [] : [open]), keys, work, ...lastSteps()];
     const { home, output } = await followSteps(steps, { folder: cli.folder, values: { KIT: '/media/kit' } });
     expect(globSync('**/*', { cwd: home }).toSorted(), output).toEqual(['recovery', 'recovery/backup', 'typed.sh']);
+    expect(existsSync(/^\/var\/tmp\/.*/mu.exec(output)?.[0] ?? '/')).toBe(false);
   });
 });
 
@@ -164,12 +185,20 @@ describe('a rebuild', () => {
     const fields = {
       system: 'shop',
       places: { server: { ssh: 'root@old' } },
+      works: { http: 'https://shop.example.com/' },
       snapshot: { compose: 'shop', on: 'server' },
     };
     const files = rebuildFiles(snapshot, fields, []);
     for (const name of ['system.yaml', 'shop-rebuild.runbook.md']) cli.write(name, files[name] ?? '');
     return { id: snapshot.id, steps: stepsIn(cli.folder, cli.data) };
   }
+
+  it('names the old site and the URL of the health check', async () => {
+    const steps = flatSteps((await store('1.0', Date.now())).steps.procedures[0]);
+    const textOf = (title: string) => steps.find((step) => step.title.includes(title))?.text.join(' ');
+    expect(textOf('fence the old site')).toContain('root@old');
+    expect(textOf('health check')).toContain('https://shop.example.com/');
+  });
 
   it('prints the same steps for a newer snapshot, and has secrets only in encrypted files', async () => {
     const [first, second] = [await store('1.0', Date.now() - 60_000), await store('2.0', Date.now())];

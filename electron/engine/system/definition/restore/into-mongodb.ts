@@ -16,7 +16,8 @@ const LIST_FILLED = [
   `echo ${ALL_CHECKED}`,
 ];
 
-const LOAD_FOLDER = [
+/** Its input is the folder as a tar archive, and its arguments are the mongorestore command. */
+export const LOAD_FOLDER = [
   'set -e',
   'd=$(mktemp -d)',
   `trap 'chmod -R u+w "$d"; rm -rf "$d"' EXIT`,
