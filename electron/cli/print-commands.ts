@@ -2,6 +2,7 @@
 import { dirname } from 'node:path';
 import { withoutQuotingMarks } from '../contract/quoting.ts';
 import type { Runbook } from '../contract/runbook.ts';
+import { withoutUnsetSshOptions } from '../contract/ssh-place.ts';
 import { assertionsIn, ownPrograms } from '../contract/step.ts';
 import { fillForDisplay, showArgv } from '../engine/recovery/run/rules/template-variables.ts';
 import { resolveParams } from '../engine/runbooks/format/params.ts';
@@ -16,7 +17,8 @@ export function printCommands(terminal: Terminal, runbook: Runbook, dataDir: str
   const values = Object.fromEntries(questions.flatMap(({ name, value }) => (value === null ? [] : [[name, value]])));
   const names = { values: { ...builtIns, ...values }, captures: new Set<string>() };
   const shown = (text: string): string => withoutQuotingMarks(fillForDisplay(text, names));
-  const command = (argv: readonly string[]): string => showArgv(argv, names).map(quoteForShell).join(' ');
+  const command = (argv: readonly string[]): string =>
+    withoutUnsetSshOptions(showArgv(argv, names)).map(quoteForShell).join(' ');
   // Preserve line breaks, so scripts can be pasted.
   const printScript = (text: string): void => terminal.line(...text.split('\n'));
   for (const [index, { title, block }] of runbook.steps.entries()) {

@@ -5,8 +5,8 @@
 export const PLACE_OPTION = '-oSetEnv=BLACKSTART_PLACE=';
 
 /** An option whose parameter is empty is not applied. It must not be shown either, because `ssh -p ''` is an error. */
-export function withoutUnsetSshOptions(argv: readonly string[]): readonly string[] {
-  if (argv[0] !== 'ssh' || argv[1]?.startsWith(PLACE_OPTION) !== true) return argv;
+export function withoutUnsetSshOptions(argv: readonly string[]): string[] {
+  if (argv[0] !== 'ssh' || argv[1]?.startsWith(PLACE_OPTION) !== true) return [...argv];
   const end = argv.indexOf('--');
   return argv.filter((word, index) => index >= end || (word !== '' && argv[index + 1] !== ''));
 }

@@ -2,6 +2,7 @@
  * Builds the run view, adding data that only the engine has: rendered templates, command previews and blob contents.
  */
 import { stageRequestOf, type StepBlock } from '../../../../contract/step.ts';
+import { withoutUnsetSshOptions } from '../../../../contract/ssh-place.ts';
 import type { RunView } from '../../../../contract/run.ts';
 import type { Audience } from '../../../../contract/runbook.ts';
 import { runbookOf } from '../../../../contract/run/plan.ts';
@@ -184,7 +185,7 @@ function preview(run: RunViewSource, step: StepState, names: TemplateVariables):
   if (stages.length === 0) return [];
   const files = secretFilePlaceholders(findStepSecrets(step.plan.block, stages), run.secrets);
   return stages.map((argv) =>
-    withoutEmptyOptions(argv, names.values).map((word) => shownText(run, word, names, files)),
+    withoutUnsetSshOptions(withoutEmptyOptions(argv, names.values).map((word) => shownText(run, word, names, files))),
   );
 }
 

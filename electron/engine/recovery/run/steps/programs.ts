@@ -5,6 +5,7 @@ import { EngineError } from '../../../../contract/errors.ts';
 import { SIZE_LIMITS } from '../../../../contract/limits.ts';
 import type { RunState, StepState } from '../../../../contract/run/state.ts';
 import { SNAPSHOT_KEY } from '../../../../contract/snapshot.ts';
+import { withoutUnsetSshOptions } from '../../../../contract/ssh-place.ts';
 import { actionsOf, ownPrograms, stageRequestOf, type StepBlock, type StepOf } from '../../../../contract/step.ts';
 import { secretNameIn, variablesIn, withoutEmptyOptions } from '../../../runbooks/format/template.ts';
 import { secretForEnvironment } from '../../../record/credentials/secret-file.ts';
@@ -89,7 +90,7 @@ export function fillStages(
 export function showStages(context: RunContext, { plan }: StepState, stages: SelectedPrograms['stages']): string[][] {
   const files = secretFilePlaceholders(findStepSecrets(plan.block, stages), context.secrets);
   return fillStages(stages, context.templateVariables(plan.scope), files).map((argv) =>
-    argv.map((text) => context.redactor().text(text)),
+    withoutUnsetSshOptions(argv).map((text) => context.redactor().text(text)),
   );
 }
 
