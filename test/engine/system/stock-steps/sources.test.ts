@@ -150,7 +150,13 @@ describe('files', { timeout: DOWNLOAD_MS }, () => {
   });
 
   const REMOTE = [
-    { kind: 'an archive', make: `tar -czf nas/${NAME} -C source .`, path: 'nas/files-*.tar.gz', chosen: NAME, listed: NAME },
+    {
+      kind: 'an archive',
+      make: `tar -czf nas/${NAME} -C source .`,
+      path: 'nas/files-*.tar.gz',
+      chosen: NAME,
+      listed: NAME,
+    },
     { kind: 'restic', make: backUpWithRestic('$PWD/nas'), path: 'nas', chosen: 'latest', listed: '1 snapshots' },
   ].map((row) => ({ ...row, fields: { only: '.', ...(row.kind === 'restic' ? { key: 'backup_key' } : {}) } }));
 

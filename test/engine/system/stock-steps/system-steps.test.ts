@@ -62,9 +62,11 @@ describe('a runbook', () => {
 
   it('shows no SSH port that is not set, in the plan or in the commands of a run', async () => {
     const places = { server: { ssh: 'root@shop.example.com', port: '{{port}}' } };
-    const params = { port: { type: 'string', default: '' } };
-    const steps = printed({ places }, [{ id: 'name', kind: 'run', on: 'server', run: ['hostname'] }], { params });
-    expect(flatSteps(steps.procedures[0]).flatMap(({ commands }) => commands)).toContain('SERVER=root@shop.example.com');
+    const values = { port: '' };
+    const steps = printed({ places, values }, [{ id: 'name', kind: 'run', on: 'server', run: ['hostname'] }]);
+    expect(flatSteps(steps.procedures[0]).flatMap(({ commands }) => commands)).toContain(
+      'SERVER=root@shop.example.com',
+    );
     const shown = await cli.run('runbook', 'show', at('shop', 'shop-restore.runbook.md'), '--commands');
     expect(shown.stdout, shown.stderr).toContain('=server -- root@shop.example.com hostname');
   });
