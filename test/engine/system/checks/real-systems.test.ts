@@ -1,4 +1,4 @@
-// @needs hosts, postgres, mariadb
+// @needs hosts, postgres, mariadb, docker
 // @long
 /** Checks snapshots of real Compose projects against backups that their own programs made. */
 import { mkdirSync, rmSync } from 'node:fs';
@@ -28,6 +28,7 @@ import type { Project } from '../../../support/hosts/projects/project.ts';
 import { installShop, SHOP } from '../../../support/hosts/projects/shop.ts';
 import { installWordPress } from '../../../support/hosts/projects/wordpress.ts';
 import { startRegistry } from '../../../support/hosts/registry.ts';
+import { pathWithCompose } from '../../../support/hosts/roots.ts';
 import { retried } from '../../../support/hosts/shell.ts';
 import { rebuildFiles } from '../../../support/rebuild-files.ts';
 import { filesWith } from '../../../support/secret-traces.ts';
@@ -45,7 +46,7 @@ afterAll(() => lab.close());
 /** Backs the project up, and writes its system file with the proposed master key. */
 async function addSystem(host: Host, project: Project) {
   const { name: system, hostName } = project;
-  const env = { PATH: process.env['PATH'] ?? '', ...lab.env, KEY: SAMPLE_KEY };
+  const env = { ...lab.env, PATH: await pathWithCompose(), KEY: SAMPLE_KEY };
   const cli = commandFolder(env);
   const [books, nas] = [join(cli.folder, system), join(cli.folder, 'nas')];
   mkdirSync(books);
