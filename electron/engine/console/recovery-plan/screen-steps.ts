@@ -1,6 +1,7 @@
 /** Finds what a runbook's author wrote into a step, but a printed plan must not contain or rely on. */
 import { sep } from 'node:path';
 import type { StockProcedure, StockStep } from '../../system/stock-steps/stock-step.ts';
+import { replaceUrlPasswords } from './safe-text.ts';
 
 export interface ScreenedSteps {
   procedures: StockProcedure[];
@@ -11,14 +12,16 @@ export interface ScreenedSteps {
 }
 
 const REMOVED = 'REMOVED';
-/** A value that starts with `$` is a variable. Digits before a slash are a port. */
+/** A value that starts with `$` is a variable. */
 const LITERAL_SECRETS = [
-  /(?<=:\/\/[^\s/:@]*:)(?!\d+\/|['"]*\$)[^\s/@]+(?=@)/gu,
   /(?<=[?&][\w.-]{0,40}(?:token|key|secret|password|signature|sig)=)(?!\$)[^\s&'"]+/giu,
   /(?<=(?:\s--[a-z-]{0,20}(?:password|token)|\b[A-Z_]{0,40}(?:PASSWORD|_PWD|TOKEN))=['"]?)[^\s$'"]+/gu,
 ];
 
-const mask = (text: string): string => LITERAL_SECRETS.reduce((rest, secret) => rest.replace(secret, REMOVED), text);
+function mask(text: string): string {
+  const masked = replaceUrlPasswords(text, (password) => (/^['"]*(?:\$|$)/u.test(password) ? password : REMOVED));
+  return LITERAL_SECRETS.reduce((rest, secret) => rest.replace(secret, REMOVED), masked);
+}
 
 function withoutSecrets(step: StockStep): StockStep | null {
   const { prose, text, commands } = step;

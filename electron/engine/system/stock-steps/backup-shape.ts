@@ -8,9 +8,13 @@ import type { StageRequest } from '../../../contract/stage-request.ts';
 import { FORMATS } from '../../backup/formats/formats.ts';
 import { hasBackupName } from '../../backup/names/endings.ts';
 import type { Level } from '../../backup/plan/opened-path.ts';
+import type { LastLevel } from '../../backup/plan/plan-open.ts';
 import { PROOF_ENDED, readProofs } from '../../proof/prove/read-proofs.ts';
 import type { JournalReader } from '../../record/journal/journal.ts';
 import { toWritablePattern } from '../plan/writable-text.ts';
+
+/** A level of a backup that is ready to be read. */
+export type OpenLevel = Omit<LastLevel, 'commands'>;
 
 export interface BackupShape {
   /** Matches all restore points. */

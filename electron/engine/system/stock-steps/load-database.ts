@@ -19,7 +19,8 @@ import {
   postgresFilter,
   swapScript,
 } from './database-scripts.ts';
-import type { BackupOpener, OpenLevel } from './open-backup.ts';
+import type { OpenLevel } from './backup-shape.ts';
+import type { BackupOpener } from './open-backup.ts';
 import { DUMP_DATABASE } from './postgres-scripts.ts';
 import type { Procedure } from './procedure.ts';
 import { hasVariable, quoteAll, showWord, toIdentifier, variable } from './shell-words.ts';

@@ -14,7 +14,7 @@ import { hasAgeIdentity } from '../../backup/stock/layer-commands.ts';
 import type { StockCommand } from '../../backup/stock/stock-command.ts';
 import { KIT_PATHS, storeOf } from '../../runbooks/kit/kit-layout.ts';
 import { isDataFolder } from '../plan/offer-parts.ts';
-import { type BackupShape, findTestedShape, guessShape } from './backup-shape.ts';
+import { type BackupShape, findTestedShape, guessShape, type OpenLevel } from './backup-shape.ts';
 import { printStorageSecret } from './kit-secrets.ts';
 import { listPhysicalBackups, unpackPhysicalBackup } from './physical-postgres.ts';
 import { IS_REPLAYED, REPLAY_WAL } from './postgres-scripts.ts';
@@ -31,9 +31,6 @@ import {
   variable,
 } from './shell-words.ts';
 import { NoStockCommand, StepList } from './stock-step.ts';
-
-/** A level of a backup that is ready to be read. */
-export type OpenLevel = Omit<LastLevel, 'commands'>;
 
 /** What the commands of the formats write where a credential belongs. */
 const CREDENTIALS = new Map([

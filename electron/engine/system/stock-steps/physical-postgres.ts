@@ -7,7 +7,7 @@ import { isCloudBucket } from '../../backup/formats/barman/barman-commands.ts';
 import { FORMATS } from '../../backup/formats/formats.ts';
 import { fetchCommands } from '../../backup/stock/fetch-commands.ts';
 import { feed, type StockCommand, type StockCommandInputs } from '../../backup/stock/stock-command.ts';
-import type { OpenLevel } from './open-backup.ts';
+import type { OpenLevel } from './backup-shape.ts';
 import { BARMAN_CONFIG, BARMAN_SERVER, CONFIGURE_BARMAN, COPY_WAL, UNPACK_BASE_BACKUP } from './postgres-scripts.ts';
 import type { Procedure } from './procedure.ts';
 import { PWD, showWord } from './shell-words.ts';

@@ -57,7 +57,7 @@ describe('the page’s calls about the record', () => {
 
   it('give a checkpoint as a signed page that has the same words', async () => {
     const { root, answers } = openAnswers();
-    const { html, size, words } = await callHandler(answers, 'record.checkpoint', {});
+    const { html, size, words } = answers['record.checkpoint']();
     expect(html).toContain(`${size} ${words}`);
     writeFileSync(join(root, 'checkpoint.html'), html);
     expect(await callHandler(answers, 'report.verify', { path: join(root, 'checkpoint.html') })).toMatchObject({
