@@ -134,7 +134,7 @@ it.runIf(isLongRun)(
       },
       agree: async () => {
         expect(await panel.innerText()).toMatch(
-          /an irreversible step: step 33 “Step drop”[^]*The south[^]*shop[^]*wiki[^]*rm\s+-rf[^]*echo applied/u,
+          /2 irreversible steps: step 33 “Step drop”; step 35[^]*The south[^]*shop[^]*wiki[^]*rm\s+-rf[^]*echo applied/u,
         );
       },
       probe: async () => {
