@@ -37,7 +37,11 @@ export function kitSummaryPaper({ laptop, at, good_until: until, itself, brings_
     verdict:
       until === null
         ? { met: null, answer: KIT_ROW_WORDS.unknown, sentence: 'Some blocking checks have not passed.' }
-        : { met: true, answer: 'Valid', sentence: `The first blocking check expires on ${toDay(until)}.` },
+        : {
+            met: true,
+            answer: 'Checked',
+            sentence: `All blocking checks passed. The first expires on ${toDay(until)}.`,
+          },
     parts: [
       toPart('contents', KIT_SUMMARY.contents, KIT_SUMMARY.columns, itself.map(toCells)),
       toPart('data', KIT_SUMMARY.data, KIT_SUMMARY.columns, brings_back.map(toCells)),

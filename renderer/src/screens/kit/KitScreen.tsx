@@ -61,7 +61,7 @@ function Summary({ board }: { board: KitOverview }) {
   const now = Date.parse(board.at);
   return (
     <section className="card kitboard" aria-label={BOARD.title}>
-      <header>
+      <div className="kit-head">
         <div>
           <h2>{board.laptop}</h2>
           <div className="t2">{BOARD.subtitle}</div>
@@ -70,7 +70,7 @@ function Summary({ board }: { board: KitOverview }) {
           <span className="label">{BOARD.goodUntil(board.good_until !== null)}</span>
           <b>{board.good_until === null ? STATES.unknown.word : formatShortDay(board.good_until, now)}</b>
         </div>
-      </header>
+      </div>
       <table className="table">
         <TableHead columns={BOARD.columns} />
         <Rows title={KIT_SUMMARY.contents} rows={board.itself} now={now} />
@@ -138,7 +138,11 @@ export function KitScreen({ route, home }: ScreenProps<'kit'>) {
         )}
       </PageHead>
       <ErrorMessage error={board.error ?? choose.error ?? print.error} />
-      <SavedNotice path={print.path} />
+      {print.path !== null && (
+        <div className="kit-cards">
+          <SavedNotice path={print.path} />
+        </div>
+      )}
       {status !== undefined && <KitCards status={status} hasKey={hasKey} />}
       {board.result !== null && <Summary board={board.result} />}
       {imported !== null && (
