@@ -121,7 +121,9 @@ describe('keys create', () => {
     await signer.at('Passphrase:', 'kim signs the record');
     expect((await signer.end()).status).toBe(0);
     await here.run('escrow', 'record', 'last', '-o', 'record.html');
-    expect(readFileSync(join(here.folder, 'record.html'), 'utf8')).toMatch(/Kim Lee.*witness.*✓ valid/su);
+    expect(readFileSync(join(here.folder, 'record.html'), 'utf8')).toMatch(
+      /Kim Lee.*witness.*stored in the audit log/su,
+    );
 
     const newest = readdirSync(join(here.folder, 'backups')).at(-1);
     expect(restoreAsPrinted(here, pageOf(here, 1), identity, newest)).toBe('twelve lanterns\n');

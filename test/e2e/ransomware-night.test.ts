@@ -68,7 +68,7 @@ async function expectTrueReport(): Promise<void> {
   await night.cli.run('incident', 'report', '-o', 'incident.html');
   const html = readFileSync(join(night.cli.folder, 'incident.html'), 'utf8');
   const text = html.replace(/<(style|script)[^]*?<\/\1>|<[^>]+>/gu, ' ').replace(/\s+/gu, ' ');
-  const [pageOne = ''] = text.split('The annex lists every attempt');
+  const [pageOne = ''] = text.split('Device key fingerprint'); // The footer of the first page.
   expect(pageOne).toMatch(/After an attack, all 3 systems were recovered in \d+ min/u);
   expect(pageOne).toContain('50 of 50 old rows changed');
   expect(pageOne).toContain('the last clean one');
