@@ -120,7 +120,7 @@ describe('a key is tried on a place', { timeout: 600_000 }, () => {
     expect((await status()).key?.matrix).toEqual([]);
     expect((await here.run('prove', 'nas', '--passphrase-file', 'right')).status).toBe(0);
     const { key } = await status();
-    expect(key?.matrix).toMatchObject([{ state: 'warning', words: expect.stringContaining('decrypts shop.db.age') }]);
+    expect(key?.matrix).toMatchObject([{ state: 'warning', words: expect.stringContaining('decrypted shop.db.age') }]);
     expect(key?.alarms.map(({ kind }) => kind)).not.toContain('never-proven');
     expect(key?.due.map((one) => one.at)).toEqual(before.key?.due.map((one) => one.at));
   });
@@ -263,6 +263,6 @@ describe.runIf(isLongRun)('a key is tried', { timeout: 600_000 }, () => {
     await here.run('prove', '--all');
     const after = await status();
     expect(after.status).toBe(0);
-    expect(after.key?.matrix[0]?.words).toContain(`decrypts shop-${day(0)}.db.age`);
+    expect(after.key?.matrix[0]?.words).toContain(`decrypted shop-${day(0)}.db.age`);
   });
 });

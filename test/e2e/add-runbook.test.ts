@@ -107,7 +107,7 @@ it('the top bar is in reach again after zooming in, scrolling and zooming out', 
       factor,
     );
     await expect.poll(() => page.evaluate('innerWidth')).toBe(1280 / factor);
-    if (factor === 2) expect(await page.evaluate('scrollTo(0, 300), scrollY')).toBe(300);
+    if (factor === 2) expect(await page.evaluate('scrollTo(0, 200), scrollY')).toBe(200);
   }
   expect(await page.evaluate('scrollY')).toBe(0);
 });

@@ -101,7 +101,8 @@ export async function installHelmShop(lab: HostLab, cluster: Cluster, outside?: 
   await Promise.all([shop.setMasterKey(SHOP.appKey), shop.renewCertificate(90)]);
   await shop.changeChart('git init --quiet');
   await shop.order('Storm lantern');
-  await inWeb(['sh', '-c', 'umask 077; cat >/app/uploads/invoice.txt'], { input: ATTACHMENT });
+  // The text is an argument, because containerd closes stdin as soon as a command such as `cat >file` closes stdout.
+  await inWeb(['sh', '-c', 'umask 077; printf %s "$0" >/app/uploads/invoice.txt', ATTACHMENT]);
   await openBrowser(lab, SHOP.hostName, cluster.host.address)('/health', ...UNTIL_UP);
   return shop;
 }
