@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { ROOT } from '../../scripts/places.mjs';
+import { END } from '../../renderer/src/screens/incident/end/texts.ts';
 import { LINE_PANEL, LINES, PROGRESS } from '../../renderer/src/screens/run/lines/texts.ts';
 import { FALLBACK, NEXT_ACTION } from '../../renderer/src/screens/run/texts.ts';
 import { enterUntil, primaryLabel, typeHere } from '../support/drive-console.ts';
@@ -183,6 +184,7 @@ it.runIf(isLongRun)(
       'switch point-of-no-return: text Enter',
       'probe line: Enter',
     ]);
+    await press(page, page.getByRole('button', { name: END.viewSteps }));
     await look('end');
     expect(await page.locator('.line-status').allInnerTexts()).toEqual(
       Array.from({ length: 7 }, (_, at) => (at === 2 ? LINES.confirmed : 'Done')),
