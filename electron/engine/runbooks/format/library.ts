@@ -54,7 +54,7 @@ export interface LibraryOptions {
   added?: readonly LibraryEntry[];
 }
 
-/** These entries belong to no system, so whoever lists systems must report them. */
+/** These entries belong to no system, so a list of systems must report them separately. */
 export function listUnloaded(entries: readonly LibraryEntry[]): UnloadedRunbooks {
   const missing_paths = entries.flatMap(({ path, missingSource }) =>
     missingSource === undefined ? [] : { path, added_from: missingSource },
