@@ -3,6 +3,7 @@ import type { EscrowAlarm } from '../../../contract/escrow-register.ts';
 import { capitalize, joinWithAnd, pluralize } from '../../../contract/wording.ts';
 import { backupSetsOf, isFresh } from './coverage-matrix.ts';
 import {
+  currentGeneration,
   currentVersion,
   type EscrowRegisterState,
   type KeyVersion,
@@ -15,6 +16,8 @@ interface Response {
   severity: EscrowAlarm['severity'];
   advice: string;
 }
+
+const REMOVE_AND_TEST = 'Remove it from the repository or the backup job, then test this version again';
 
 export function exposureAlarms(register: EscrowRegisterState, key: RegisteredKey, now: number): EscrowAlarm[] {
   return key.versions.toReversed().flatMap((version) =>
@@ -58,18 +61,34 @@ function respondToShares(key: RegisteredKey, version: KeyVersion, generation: Sh
   };
 }
 
+function hasEnoughShares(version: KeyVersion): boolean {
+  const { shares, enrolled } = currentGeneration(version);
+  const usable = [...shares.values()].filter(({ destroyed, lostAt }) => destroyed === null && lostAt === undefined);
+  return usable.length >= enrolled.threshold;
+}
+
 /** A rotation does not revoke the old key, because a repository can accept several passwords. */
 function respondToQuorum(key: RegisteredKey, version: KeyVersion, now: number): Response | null {
   const rotatedAt = key.versions.find((one) => one.version > version.version)?.since;
-  for (const { id, title } of rotatedAt === undefined ? [] : backupSetsOf(key)) {
+  const decrypted = backupSetsOf(key).flatMap(({ id, title }) => {
     const tried = version.tried.get(id)?.get('newest');
-    if (tried?.opens === true && tried.at >= (rotatedAt ?? '') && isFresh(tried.at, version, now))
-      return {
-        severity: 'bad',
-        advice: `on ${tried.at.slice(0, 10)}, this exposed key still decrypted the latest backup of “${title}”. Remove it from the repository or the backup job, then test this version again`,
-      };
+    return tried?.opens === true ? { at: tried.at, title } : [];
+  });
+  const confirmed = decrypted.find(({ at }) => rotatedAt !== undefined && at >= rotatedAt && isFresh(at, version, now));
+  if (confirmed !== undefined)
+    return {
+      severity: 'bad',
+      advice: `on ${confirmed.at.slice(0, 10)}, this exposed key still decrypted the latest backup of “${confirmed.title}”. ${REMOVE_AND_TEST}`,
+    };
+  if (version.retired !== null) {
+    const [last] = decrypted;
+    // Without enough shares, no test could clear the warning.
+    if (last === undefined || !hasEnoughShares(version)) return null;
+    return {
+      severity: 'warning',
+      advice: `this exposed key decrypted the latest backup of “${last.title}” when it was last tested, on ${last.at.slice(0, 10)}. Retiring it does not revoke it. ${REMOVE_AND_TEST}`,
+    };
   }
-  if (version.retired !== null) return null;
   return currentVersion(key) === version
     ? {
         severity: 'bad',

@@ -196,8 +196,9 @@ it('treats lost shares and those of former custodians as exposed, also after a r
 
   // The exposed key still decrypts the latest backup, which retiring it does not change.
   const testExposed = () => here.run(...'keys verify --key k --key-version 1 --shares two --backups'.split(' '));
-  await testExposed();
   await good('keys retire --key k --key-version 1 --reason unused');
+  expect(await exposure()).toEqual(['custodian-left warning', 'share-lost warning']);
+  await testExposed();
   expect(await exposure()).toEqual(['custodian-left bad', 'share-lost bad']);
   rmSync(at('nas'), { recursive: true });
   mkdirSync(at('nas'));
