@@ -1,4 +1,4 @@
-// @needs hosts, postgres
+// @needs hosts, postgres, docker
 // @long
 /** Changes production as people do. Each change must be caught before the outage, or survived. The tests run in order. */
 import { cpSync } from 'node:fs';
@@ -9,6 +9,7 @@ import { loadImage } from '../support/hosts/images.ts';
 import { type Laptop, laptopFor, troubleOf } from '../support/hosts/laptop.ts';
 import { ATTACHMENT, installCertificate, type Project } from '../support/hosts/projects/project.ts';
 import { installShop, SHOP } from '../support/hosts/projects/shop.ts';
+import { pathWithCompose } from '../support/hosts/roots.ts';
 
 const NEW_KEY = `base64:${Buffer.from('another made-up key, 32 letters!').toString('base64')}`;
 const CERTIFICATE = { hostName: SHOP.hostName, folder: `${SHOP.folder}/certs` };
@@ -29,7 +30,7 @@ describe('a change in production', { timeout: 600_000 }, () => {
 
   beforeAll(async () => {
     lab = await startHostLab();
-    laptop = laptopFor(lab, 'shop');
+    laptop = laptopFor(lab, 'shop', { PATH: await pathWithCompose() });
     old = await lab.startHost({ engine: 'docker' });
     shop = await installShop(lab, old);
     firstBackups = await backUp();
