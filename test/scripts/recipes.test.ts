@@ -117,6 +117,7 @@ const WIRING: Record<string, Record<string, (file: string) => unknown>> = {
     'view-step.ts': hasCode(/case 'wait':/u),
     'StepArticle.tsx': hasCode(/case 'wait':/u),
     'build-not-proven.ts': hasCode(/^ {2}wait: /mu),
+    'simulate-step.ts': hasCode(/case 'wait':/u),
   },
 };
 
