@@ -1,4 +1,5 @@
 /** Derives a runbook's readiness state from its check results and their age. No side effects. */
+import { factsOf } from '../../../contract/backup-facts.ts';
 import type { CheckBlock, ProbeOf } from '../../../contract/check.ts';
 import type { CheckResult, Evidence, ReadinessReport } from '../../../contract/readiness.ts';
 import type { UnavailableDependency } from '../../../contract/outage.ts';
@@ -121,11 +122,7 @@ function resultOf(check: PlannedCheck, recorded: RecordedChecks, now: number, is
     title: block.title,
     kind: block.kind,
     severity: severityOf(block, result?.outcome),
-    // The remedy assumes a bad backup. For a problem on this laptop, the summary already has the fix.
-    remedy:
-      result?.outcome === 'unknown' && isNotTheBackupsFault(block.kind, result.evidence)
-        ? null
-        : (block.remedy ?? null),
+    remedy: remedyOf(block, result),
     suspects: block.suspects ?? [],
     ...ageOf(override?.at ?? result?.at ?? null, block.expires, now),
     override,
@@ -138,6 +135,17 @@ function resultOf(check: PlannedCheck, recorded: RecordedChecks, now: number, is
     evidence: result?.evidence ?? {},
     duration_ms: result?.duration_ms ?? null,
   };
+}
+
+/** A check's own remedy assumes a bad backup. For a problem on this laptop, the summary already has the fix. */
+function remedyOf(
+  { kind, remedy }: CheckBlock,
+  result: Pick<CheckResult, 'outcome' | 'evidence'> | null,
+): string | null {
+  if (result?.outcome === 'unknown' && isNotTheBackupsFault(kind, result.evidence)) return null;
+  if (kind !== 'backup' || result === null || factsOf(result.evidence).fault !== 'wrong-key') return remedy ?? null;
+  const update = 'If the key or password was changed, update it on this laptop.';
+  return remedy === undefined ? update : `${update} ${remedy}`;
 }
 
 /** A system without a certificate or a known cipher can still be rebuilt. */

@@ -149,6 +149,7 @@ it.runIf(isLongRun)('reports shares with an old password everywhere, until the k
   here.write('shop.key', first);
   await here.run('prove', '--all');
   expect((await keys()).answers).toEqual(['unknown']);
+  expect((await here.run('ready', 'shop-restore')).stdout).toContain('Fix: If the key or password was changed');
   expect(await keyGaps()).toEqual([expect.stringContaining('No enrolled key decrypts')]);
 
   here.write('shop.key', second);
