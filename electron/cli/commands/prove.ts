@@ -238,7 +238,11 @@ async function proveOne(
   printProof(terminal, proof);
   const passedOver = describeSkippedFiles(opened.backup);
   if (passedOver !== null) terminal.line(`  ${passedOver}`);
-  if (proof.runbook !== null) terminal.line(`  Checks taken from runbook ${proof.runbook}.`);
+  if (proof.runbook !== null)
+    terminal.line(
+      `  Checks taken from runbook ${proof.runbook}. To update its readiness, run:`,
+      `    ${session.command(['ready', proof.runbook])}`,
+    );
   if (proof.outcome === 'fail' && opened.backup.copies.length > 1 && findAlarm(proof.evidence)?.last_clean_at == null)
     terminal.line('  To find the last good restore point, run this command again with --bisect.');
   return proof;
