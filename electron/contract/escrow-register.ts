@@ -513,3 +513,6 @@ export type EscrowView = z.infer<typeof EscrowView>;
 
 /** Prefix of the deviation that explains why a ceremony was held online. */
 export const ONLINE_BECAUSE = 'The network was on: ';
+
+export const RETIRING_DOES_NOT_REVOKE =
+  'Retiring a version does not revoke it. Remove it from every repository that accepts it, and destroy its shares.';

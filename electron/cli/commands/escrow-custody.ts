@@ -13,6 +13,7 @@ import {
 import { actorName } from '../escrow-input.ts';
 import { wholeNumber, BY_OPTION, parseDayOption, parseValue } from '../option-values.ts';
 import { CliCommand } from '../cli-command.ts';
+import { RETIRING_DOES_NOT_REVOKE } from '../../contract/escrow-register.ts';
 import { Id } from '../../contract/scalars.ts';
 
 export function escrowCustodianCommand(): CliCommand {
@@ -214,7 +215,7 @@ export function escrowRetireCommand(): CliCommand {
       ) => {
         retireKeyVersion(writer().escrow.host, key, version, reason, actorName(by));
         terminal.document({ key, retired: version });
-        terminal.line(`Retired ${key} version ${version}.`);
+        terminal.line(`Retired ${key} version ${version}.`, RETIRING_DOES_NOT_REVOKE);
       },
     );
 }

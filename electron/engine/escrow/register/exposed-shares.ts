@@ -17,8 +17,6 @@ interface Response {
   advice: string;
 }
 
-const REMOVE_AND_TEST = 'Remove it from the repository or the backup job, then test this version again';
-
 export function exposureAlarms(register: EscrowRegisterState, key: RegisteredKey, now: number): EscrowAlarm[] {
   return key.versions.toReversed().flatMap((version) =>
     version.generations.flatMap((generation) => {
@@ -70,6 +68,7 @@ function hasEnoughShares(version: KeyVersion): boolean {
 /** A rotation does not revoke the old key, because a repository can accept several passwords. */
 function respondToQuorum(key: RegisteredKey, version: KeyVersion, now: number): Response | null {
   const rotatedAt = key.versions.find((one) => one.version > version.version)?.since;
+  const removeAndTest = `Remove it from the repository or the backup job, then test it again with “keys verify --key-version ${version.version} --backups”`;
   const decrypted = backupSetsOf(key).flatMap(({ id, title }) => {
     const tried = version.tried.get(id)?.get('newest');
     return tried?.opens === true ? { at: tried.at, title } : [];
@@ -78,7 +77,7 @@ function respondToQuorum(key: RegisteredKey, version: KeyVersion, now: number): 
   if (confirmed !== undefined)
     return {
       severity: 'bad',
-      advice: `on ${confirmed.at.slice(0, 10)}, this exposed key still decrypted the latest backup of “${confirmed.title}”. ${REMOVE_AND_TEST}`,
+      advice: `on ${confirmed.at.slice(0, 10)}, this exposed key still decrypted the latest backup of “${confirmed.title}”. ${removeAndTest}`,
     };
   if (version.retired !== null) {
     const [last] = decrypted;
@@ -86,7 +85,7 @@ function respondToQuorum(key: RegisteredKey, version: KeyVersion, now: number): 
     if (last === undefined || !hasEnoughShares(version)) return null;
     return {
       severity: 'warning',
-      advice: `this exposed key decrypted the latest backup of “${last.title}” when it was last tested, on ${last.at.slice(0, 10)}. Retiring it does not revoke it. ${REMOVE_AND_TEST}`,
+      advice: `this exposed key decrypted the latest backup of “${last.title}” when it was last tested, on ${last.at.slice(0, 10)}. Retiring it does not revoke it. ${removeAndTest}`,
     };
   }
   return currentVersion(key) === version

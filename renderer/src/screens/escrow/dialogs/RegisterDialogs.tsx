@@ -1,11 +1,12 @@
 /** Dialogs for recording custody, absences, revocations, destroyed shares and retired versions. */
 import { type ReactNode, useState } from 'react';
-import type {
-  Custody,
-  EscrowView,
-  GenerationRow,
-  KeyVersionView,
-  ShareRow,
+import {
+  type Custody,
+  type EscrowView,
+  type GenerationRow,
+  type KeyVersionView,
+  type ShareRow,
+  RETIRING_DOES_NOT_REVOKE,
 } from '../../../../../electron/contract/escrow-register.ts';
 import type { MethodName, MethodParams } from '../../../../../electron/contract/methods.ts';
 import { Day } from '../../../../../electron/contract/scalars.ts';
@@ -218,6 +219,7 @@ export function RetireKeyVersionDialog({ keyId, version, ...dialog }: VersionDia
       {...dialog}
     >
       <p>{RETIRE.consequence}</p>
+      <p>{RETIRING_DOES_NOT_REVOKE}</p>
       <TextField label={RETIRE.reason} value={reason} onChange={setReason} autoFocus />
       <TextField label={RETIRE.confirm(version.version)} value={typed} onChange={setTyped} />
       <NameField value={by} onChange={setBy} />
