@@ -1,4 +1,4 @@
-// @needs hosts, postgres
+// @needs hosts, postgres, docker
 // @long
 /** Adds a real Compose project over SSH at a terminal. */
 import { readdirSync, readFileSync } from 'node:fs';
@@ -8,6 +8,7 @@ import { spawnInTerminal } from '../support/at-terminal.ts';
 import { commandFolder, errorOf } from '../support/command-folder.ts';
 import { startHostLab } from '../support/hosts/host-lab.ts';
 import { installShop, SHOP } from '../support/hosts/projects/shop.ts';
+import { pathWithCompose } from '../support/hosts/roots.ts';
 
 const PASSPHRASE = 'a long passphrase of Kim';
 const STATE = `docker ps -aq --no-trunc; docker images -q | sort; find ${SHOP.folder} /var/lib/docker/volumes/shop_uploads -printf '%p %T@\\n'`;
@@ -16,7 +17,7 @@ it('reaches Ready with six answers, and changes nothing in production', { timeou
   const lab = await startHostLab();
   onTestFinished(() => lab.close());
   const host = await lab.startHost({ engine: 'docker', isKnown: false });
-  const env = { ...lab.env, PATH: process.env['PATH'] ?? '', BLACKSTART_CREDENTIALS: 'vault' };
+  const env = { ...lab.env, PATH: await pathWithCompose(), BLACKSTART_CREDENTIALS: 'vault' };
   const cli = commandFolder(env);
   onTestFinished(cli.remove);
   await (await installShop(lab, host)).backUp(join(cli.folder, 'nas'));
