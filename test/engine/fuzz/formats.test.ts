@@ -67,7 +67,10 @@ describe('a damaged backup with checksums', () => {
     const sample = readSample(name);
     expect((await inspect(engine, write(name, sample))).intact?.ok).toBe(true);
     await fuzz(damaged(sample), { rounds: 60, refusals }, async (bytes) => {
-      expect((await inspect(engine, write(name, bytes))).intact?.ok === true).toBe(bytes.equals(sample));
+      const { intact, listed } = await inspect(engine, write(name, bytes));
+      // Redis ignores bytes after the checksum, so they only cause a warning.
+      const isAppendedTo = listed.warning !== undefined && bytes.indexOf(sample) === 0;
+      expect(intact?.ok === true).toBe(bytes.equals(sample) || isAppendedTo);
     });
   });
 
@@ -125,6 +128,15 @@ describe('damaged SQL text', () => {
       const { listed } = await inspect(engine, write('export.sql', bytes));
       if (listed.ok === true && hasHeadOf(sample, bytes)) expect(bytes.toString()).toMatch(end);
     });
+  });
+
+  it.each([
+    ['gitea-mysql', 'mysqldump'],
+    ['gitea-postgres', 'postgres-plain'],
+  ] as const)('of %s is truncated if it ends at a slash in a value', async (name, engine) => {
+    const sample = readFileSync(new URL(`../backup/sql-exports/${name}.sql`, import.meta.url));
+    const cut = Buffer.concat([sample, Buffer.from("INSERT INTO webhook VALUES (1,'https://")]);
+    expect((await inspect(engine, write('export.sql', cut))).listed).toMatchObject({ ok: false, fault: 'cut-off' });
   });
 
   it('of SQLite is whole only with its last line, if it has its first', () => {

@@ -145,7 +145,8 @@ export class MysqlNotes {
     [this.#line, this.#last] = ['', ''];
     this.#number += 1;
     if (line === '') return;
-    this.#endsInside = !line.startsWith('--') && !/[;/]$/u.test(last);
+    // A final slash can close a comment, but xorm writes none after its first line.
+    this.#endsInside = !line.startsWith('--') && !(this.#isOfXorm ? /;$/u : /[;/]$/u).test(last);
     this.#isOfXorm ||= this.#number === 1 && XORM_FIRST_LINE.test(line);
     const delimiter = /^DELIMITER (\S+)/u.exec(line)?.[1];
     if (delimiter !== undefined) this.#inRoutine = delimiter !== ';';
