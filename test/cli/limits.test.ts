@@ -80,7 +80,7 @@ describe('a file of 3 GB that is named by mistake', () => {
   });
 
   it('has another exit status than one that cannot be read', async () => {
-    expect(await say('report', 'verify', '.')).toMatch(/is a folder[^]*status 3$/u);
+    expect(await say('audit-log', 'witnessed', '.')).toMatch(/is a folder[^]*status 3$/u);
     expect(await say('report', 'verify', 'nothing')).toMatch(/Cannot read the file[^]*status 3$/u);
   });
 });
