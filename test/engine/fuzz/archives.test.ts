@@ -30,6 +30,14 @@ describe('damaged BSON', () => {
     });
   });
 
+  it('is refused as an archive of mongodump if a terminator splits its list of collections', () => {
+    const archive = mongoArchive({ 'harbour.lamps': [{ _id: 1 }], 'harbour.ships': [{ _id: 1 }] });
+    const afterDocument = (start: number): number => start + archive.readInt32LE(start);
+    const second = afterDocument(afterDocument(4));
+    const split = Buffer.concat([archive.subarray(0, second), Buffer.alloc(4, 0xff), archive.subarray(second)]);
+    expect(() => new MongoArchive().push(split)).toThrow('the list of collections ends too early');
+  });
+
   it('is whole as an archive of mongodump only with all its documents', () => {
     const archive = mongoArchive({
       'harbour.lamps': [1, 2, 3].map((_id) => ({ _id, name: `lamp ${_id}` })),

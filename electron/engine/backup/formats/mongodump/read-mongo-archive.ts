@@ -113,6 +113,7 @@ export class MongoArchive {
   }
 
   #open(header: Map<string, BsonValue>): void {
+    if (header.has('metadata')) throw new BsonFault('the list of collections ends too early');
     const namespace = this.#namespaceOf(header);
     const crc = header.get('CRC');
     if (header.get('EOF') === true) namespace.said = typeof crc === 'bigint' ? crc : 0n;
