@@ -22,7 +22,7 @@ import {
 export type HostSpec = Extract<ScratchSpec, { kind: 'host' }>;
 
 const MISSING_PROGRAMS = `command -v curl >/dev/null || echo curl
-[ "$0" != containers ] || docker compose version >/dev/null 2>&1 || echo 'Docker Compose or podman-compose'
+[ "$0" != containers ] || docker compose version >/dev/null 2>&1 || echo 'Docker Compose 2 or later, or podman-compose'
 if [ "$0" = containers ] && [ ! -e /etc/docker/daemon.json ]; then
   podman network create trial >/dev/null && podman network inspect trial | grep -q '"dns_enabled": true' || echo aardvark-dns
 fi`;

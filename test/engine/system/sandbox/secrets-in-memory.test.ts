@@ -2,14 +2,14 @@
 // @long
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { askProgram } from '../../../../electron/engine/base/tool/start-attached.ts';
 import { runTool } from '../../../../electron/engine/base/tool/run-tool.ts';
 import { startHostFor } from '../../../../electron/engine/system/sandbox/rebuild-host.ts';
 import { enterHost } from '../../../../electron/engine/system/sandbox/throwaway-host.ts';
 import { sampleFile, sampleReading, storeSnapshot } from '../../../support/snapshots.ts';
-import { condaProgram } from '../../../support/hosts/roots.ts';
+import { pathWithCompose } from '../../../support/hosts/roots.ts';
 
 it("writes data to the laptop's disk, but no file of the snapshot", { timeout: 200_000 }, async () => {
   const dataDir = mkdtempSync(join(tmpdir(), 'sandbox-'));
@@ -21,7 +21,7 @@ it("writes data to the laptop's disk, but no file of the snapshot", { timeout: 2
   }));
   const files = secrets.map((path) => sampleFile(path, ''));
   await storeSnapshot(dataDir, await sampleReading({ files, deployment: { data } }));
-  const env = { PATH: `${process.env['PATH']}:${dirname(await condaProgram('docker-compose'))}` };
+  const env = { PATH: await pathWithCompose() };
   const host = await startHostFor(
     { kind: 'host', system: 'shop', runs: 'containers' },
     { dataDir, runTool, env },
