@@ -22,6 +22,8 @@ function judge(bytes: Buffer): void {
 }
 
 describe('a damaged runbook is judged in words, with a place in its file', () => {
+  it('if it ends at the start of a block', () => judge(Buffer.from(`${RUNBOOK}\n### Last\n\n\`\`\`yaml step`)));
+
   it('with any bytes changed', () => fuzz(damaged(Buffer.from(RUNBOOK), WORDS), { rounds: 25 }, judge));
 
   it('with a block that is still YAML, and has a value of another kind', () =>

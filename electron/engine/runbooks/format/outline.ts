@@ -205,17 +205,17 @@ function fenceOf(node: Code, lines: readonly string[]): Fence[] {
   const content = lines
     .slice(start.line, closed ? end.line - 1 : end.line)
     .map((line) => line.slice(/^ {0,3}/u.exec(line.slice(0, indent))?.[0].length ?? 0));
-  return [
-    normalizeFence({
-      info: infoOf(node),
-      text: content.join('\n'),
-      line: start.line,
-      contentLine: start.line + 1,
-      endLine: end.line,
-      indent,
-      closed,
-    }),
-  ];
+  const fence = normalizeFence({
+    info: infoOf(node),
+    text: content.join('\n'),
+    line: start.line,
+    contentLine: start.line + 1,
+    endLine: end.line,
+    indent,
+    closed,
+  });
+  // An empty block at the end of the file has no content line.
+  return [{ ...fence, contentLine: Math.min(fence.contentLine, end.line) }];
 }
 
 function infoOf(node: Code): string {
