@@ -40,6 +40,8 @@ const rehearse = (system: string, by: string) =>
   succeed('run', `${system}-restore`, '--mode', 'rehearsal', '--operator', by);
 
 it('knows nothing on a new laptop, whatever the examples say, and prints the papers', async () => {
+  await show('ransomware');
+  expect(existsSync(join(here.data, 'journal.sqlite'))).toBe(false);
   const { facts, unknown } = await show('ransomware', '--handout', 'h.html', '--sheet', 's.html');
   expect(facts).toEqual({});
   expect(unknown).toContain('copy_age');
@@ -47,7 +49,6 @@ it('knows nothing on a new laptop, whatever the examples say, and prints the pap
   expect(handout).toContain('A reporter calls');
   expect(handout).not.toContain('Article 33');
   expect(sheet).toContain('Article 33');
-  expect(existsSync(join(here.data, 'journal.sqlite'))).toBe(false);
   expect((await here.run('scenario', 'show', 'ransomware', '--fact', 'copy_age=1 h')).status).toBe(2);
 });
 
