@@ -72,6 +72,9 @@ it('a mistyped connection string gives usable values, or none', () =>
     (text) => expectNoStrayValue(parseDatabaseAddress(text)),
   ));
 
+it('a connection string has no port if it is not a whole number', () =>
+  expect(parseDatabaseAddress('host=db port=1e400 dbname=shop')?.port).toBeNull());
+
 it('a mistyped restore target is understood or refused', () =>
   fuzz(mistyped('postgres://shop@[::1]:5432/shop?sslmode=require'), { ...ROUNDS, refusals: [EngineError] }, (text) => {
     const target = parseTarget(text, () => '/nonexistent');

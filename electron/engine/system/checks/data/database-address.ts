@@ -14,6 +14,8 @@ export interface DatabaseAddress {
 const SCHEME = /^(?:jdbc:)?(?:(postgres(?:ql)?|pgsql|postgis)|mysql2?|mariadb)(?:\+\w+)?:\/\//u;
 const KEYWORD = /(?:^|\s)(\w{1,30})=(?:'((?:[^'\\]|\\.)*)'|(\S*))/gu;
 
+const parsePort = (text = ''): number | null => (/^\d{1,5}$/u.test(text) && Number(text)) || null;
+
 /** Accepts a URL, or libpq's `host=db dbname=shop`. Returns null for anything else. */
 export function parseDatabaseAddress(text: string): DatabaseAddress | null {
   const [scheme, postgres] = SCHEME.exec(text) ?? [];
@@ -25,7 +27,7 @@ export function parseDatabaseAddress(text: string): DatabaseAddress | null {
   return {
     family: postgres === undefined ? 'MySQL' : 'PostgreSQL',
     host: url.hostname || null,
-    port: Number(url.port) || null,
+    port: parsePort(url.port),
     database: decode(url.pathname.slice(1)),
     user: url.searchParams.get('user') ?? decode(url.username),
     password: url.searchParams.get('password') ?? decode(url.password),
@@ -41,5 +43,5 @@ function parseKeywords(text: string): DatabaseAddress | null {
     words.get(key),
   );
   if (host === undefined || database === undefined) return null;
-  return { family: 'PostgreSQL', host, port: Number(port) || null, database, user, password };
+  return { family: 'PostgreSQL', host, port: parsePort(port), database, user, password };
 }
