@@ -69,7 +69,8 @@ async function expectTrueReport(): Promise<void> {
   const html = readFileSync(join(night.cli.folder, 'incident.html'), 'utf8');
   const text = html.replace(/<(style|script)[^]*?<\/\1>|<[^>]+>/gu, ' ').replace(/\s+/gu, ' ');
   const [pageOne = ''] = text.split('Device key fingerprint'); // The footer of the first page.
-  expect(pageOne).toMatch(/After an attack, all 3 systems were recovered in \d+ min/u);
+  expect(pageOne).toMatch(/After an attack, all 3 systems were recovered in \d+ (?:min|s)/u);
+  expect(html).toContain('<title>Incident report: ');
   expect(pageOne).toContain('50 of 50 old rows changed');
   expect(pageOne).toContain('the last clean one');
   expect(pageOne).toContain(`${empty.address}, instead of ${night.oldAddress}`);

@@ -19,7 +19,7 @@ export function reportPaper(report: Report): Paper {
   const { identity, approval } = report;
   const isTabletop = isTabletopReport(report);
   return {
-    title: `${isTabletop ? afterActionTitle(report) : identity.title}, run ${identity.run}`,
+    title: `${isTabletop ? afterActionTitle(report) : runTitle(report)}, run ${identity.run}`,
     logTitle: `Report of run ${identity.run}, revision ${approval.revision.number}`,
     ...(isTabletop ? afterActionPages(report) : runPages(report)),
     signers: signersOf(report),
@@ -30,8 +30,13 @@ export function reportPaper(report: Report): Paper {
 
 /** An incident without a run has only the pages about the incident, and no personal signatures. */
 export function unstartedIncidentPaper(outage: OutageSummary): Paper {
-  return { title: `Incident report: ${outage.incident?.title ?? ''}`, ...incidentPages(outage, null, []) };
+  return { title: incidentTitle(outage), ...incidentPages(outage, null, []) };
 }
+
+const incidentTitle = ({ incident }: OutageSummary): string => `Incident report: ${incident?.title ?? ''}`;
+
+const runTitle = ({ outage, identity }: Report): string =>
+  outage?.incident === undefined ? identity.title : incidentTitle(outage);
 
 type Pages = Pick<Paper, 'body' | 'appendix' | 'classes'>;
 
