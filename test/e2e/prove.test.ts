@@ -301,7 +301,7 @@ describe('proving a backup in the window', { retry: 0, timeout: 180_000 }, () =>
     await look('earlier');
     expect((await blackstart(['prove', at('2.db'), '--no-save'], place)).status).toBe(0);
     await page.getByRole('region', { name: RESTORE_TESTS.title }).getByRole('button', { name: '2.db' }).waitFor();
-    await stopped.getByRole('button').click();
+    await stopped.getByRole('button', { name: 'slow.sql' }).click();
     await page.getByText(RESULT.unknown).waitFor();
     await look('unknown');
     expect(opened.complaints).toEqual([]);
