@@ -51,7 +51,7 @@ async function prepare(places: (folder: string) => object, home?: string, laterS
 async function open(typist: TerminalDriver, place: string): Promise<void> {
   await typist.at('Select an action', 'x');
   await typist.at('Target (number', place);
-  await typist.at('Press Ctrl-] to close it');
+  await typist.at('Ctrl-]');
 }
 
 it.runIf(isLongRun)('gives psql, sqlite3 and a shell, and is unknown after a kill', { timeout: 240_000 }, async () => {
