@@ -5,6 +5,7 @@ import { backupSetsOf, isFresh } from './coverage-matrix.ts';
 import {
   currentGeneration,
   currentVersion,
+  isOutstanding,
   type EscrowRegisterState,
   type KeyVersion,
   type RegisteredKey,
@@ -61,8 +62,7 @@ function respondToShares(key: RegisteredKey, version: KeyVersion, generation: Sh
 
 function hasEnoughShares(version: KeyVersion): boolean {
   const { shares, enrolled } = currentGeneration(version);
-  const usable = [...shares.values()].filter(({ destroyed, lostAt }) => destroyed === null && lostAt === undefined);
-  return usable.length >= enrolled.threshold;
+  return [...shares.values()].filter(isOutstanding).length >= enrolled.threshold;
 }
 
 /** A rotation does not revoke the old key, because a repository can accept several passwords. */

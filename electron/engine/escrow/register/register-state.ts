@@ -561,3 +561,6 @@ function heldBy(register: EscrowRegisterState, custodian: string): KeyVersion[] 
       [...currentGeneration(version).shares.values()].some(({ custody }) => custody?.custodian === custodian),
     );
 }
+
+export const isOutstanding = ({ destroyed, lostAt }: RegisteredShare): boolean =>
+  destroyed === null && lostAt === undefined;

@@ -13,6 +13,7 @@ import { commitmentToWords } from '../quorum/ask-quorum.ts';
 import { sheetProgress, withUnfinished } from './sheet-progress.ts';
 import { compareByDueTime, dueVerifications } from './due-verifications.ts';
 import {
+  isOutstanding,
   currentVersion,
   currentGeneration,
   hasOpenedBackup,
@@ -196,8 +197,6 @@ function generationRow({ generation, enrolledAt, supersededAt, enrolled, shares 
     outstanding: supersededAt === null ? [] : all.filter(isOutstanding).map(({ x }) => x),
   };
 }
-
-const isOutstanding = ({ destroyed, lostAt }: RegisteredShare): boolean => destroyed === null && lostAt === undefined;
 
 function* versionAlarms(key: RegisteredKey, view: KeyVersionView): Iterable<EscrowAlarm> {
   const version = key.versions.find((one) => one.version === view.version);
