@@ -69,7 +69,7 @@ describe('a damaged backup with checksums', () => {
     await fuzz(damaged(sample), { rounds: 60, refusals }, async (bytes) => {
       const { intact, listed } = await inspect(engine, write(name, bytes));
       // Redis ignores bytes after the checksum, so they only cause a warning.
-      const isAppendedTo = listed.warning !== undefined && bytes.indexOf(sample) === 0;
+      const isAppendedTo = engine === 'redis' && listed.warning !== undefined && bytes.indexOf(sample) === 0;
       expect(intact?.ok === true).toBe(bytes.equals(sample) || isAppendedTo);
     });
   });
