@@ -1,3 +1,4 @@
+// @long
 /** Starts a live recovery of a user-defined system from the start page, in a time zone other than UTC. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

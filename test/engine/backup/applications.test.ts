@@ -1,4 +1,5 @@
 // @needs mariadb, postgres, sqlite3
+// @long
 /** The layouts here are synthetic. Gitea's is modelled on a 1.25.5 dump, and the others on vendor documentation. */
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';

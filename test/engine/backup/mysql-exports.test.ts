@@ -1,4 +1,5 @@
 // @needs mariadb
+// @long
 import { execFileSync } from 'node:child_process';
 import {
   appendFileSync,

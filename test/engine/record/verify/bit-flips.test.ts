@@ -1,3 +1,4 @@
+// @long
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,7 +13,7 @@ import { setClock } from '../../../support/set-clock.ts';
 import { PYTHON } from '../../../support/python.ts';
 
 const READER = fileURLToPath(new URL('../../../support/record/read_flipped.py', import.meta.url));
-/** CI flips a sample that covers every bit position in a byte. `test:long` flips every bit. */
+/** A normal run flips a sample that covers every bit position in a byte. `test:long` flips every bit. */
 const isLong = process.env['BLACKSTART_LONG_TESTS'] === '1';
 
 let root: string;
