@@ -5,6 +5,7 @@ import { Day } from '../../../contract/scalars.ts';
 import { ShareLostEvent } from './events.ts';
 import {
   currentGeneration,
+  isOutstanding,
   type KeyVersion,
   type ShareGeneration,
   type RegisteredShare,
@@ -120,11 +121,11 @@ export function recordShareLost(
 ): { version: number; generation: number } {
   const found = requireKeyVersion(requireKey(host.registerState(), key), version);
   const shares = generation === undefined ? currentGeneration(found) : requireGeneration(key, found, generation);
-  const { lostAt, destroyed } = shareOf(shares, x);
-  if (lostAt !== undefined || destroyed !== null)
+  const share = shareOf(shares, x);
+  if (!isOutstanding(share))
     throw new EngineError(
       'refused',
-      `Share ${x} of ${key} is already recorded as ${destroyed === null ? 'lost' : 'destroyed'}.`,
+      `Share ${x} of ${key} is already recorded as ${share.destroyed === null ? 'lost' : 'destroyed'}.`,
       { hint: 'Check the share number and the generation.' },
     );
   if (!ShareLostEvent.shape.reason.safeParse(said.reason).success)

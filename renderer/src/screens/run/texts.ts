@@ -337,10 +337,7 @@ export function describeTimeline(view: RunView, now: number): string {
 }
 
 export function describeMissingPrograms(names: readonly string[]): string {
-  const last = names.at(-1) ?? '';
-  return names.length <= 1
-    ? `${last} was not found on this laptop`
-    : `${names.slice(0, -1).join(', ')} and ${last} were not found on this laptop`;
+  return `${joinWithAnd(names)} ${names.length <= 1 ? 'was' : 'were'} not found on this laptop`;
 }
 
 const NUMBERS = ['none', 'one', 'two', 'three', 'four', 'five', 'six'];
