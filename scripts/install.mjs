@@ -74,7 +74,7 @@ function runNpm(args) {
   // Skip install scripts. No dependency needs one, and they would run third-party code with the user's privileges.
   return spawnSync(program, words, {
     cwd: ROOT,
-    stdio: ['ignore', 2, 2],
+    stdio: ['ignore', 'ignore', 2],
     shell: process.platform === 'win32' && program.endsWith('.cmd'),
   });
 }
@@ -93,6 +93,9 @@ export async function ensureInstalled() {
         '--no-audit',
         '--no-fund',
         '--prefer-offline',
+        // npm would warn about every package that needs a newer Node than its own. They run on the bundled Node.
+        '--loglevel=error',
+        '--no-update-notifier',
         ...LOCAL_INSTALL_FLAGS,
       ]);
       if (status !== 0)

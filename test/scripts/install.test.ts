@@ -60,7 +60,10 @@ describe('an interrupted set-up', () => {
       recursive: true,
     });
     mkdirSync(join(project, 'lamp'));
-    writeFileSync(join(project, 'lamp', 'package.json'), JSON.stringify({ name: 'lamp', version: '1.0.0' }));
+    writeFileSync(
+      join(project, 'lamp', 'package.json'),
+      JSON.stringify({ name: 'lamp', version: '1.0.0', engines: { node: '>=999' } }),
+    );
     writeFileSync(join(project, 'lamp', 'index.js'), 'module.exports = "lit";\n');
     npm('pack', './lamp');
     rmSync(join(project, 'lamp'), { recursive: true });
@@ -92,6 +95,13 @@ describe('an interrupted set-up', () => {
     expect(spawnSync(process.execPath, install, { cwd: project, encoding: 'utf8' }).stderr).toBe('');
   });
 
+  it("prints only its own lines, although a package asks for a newer Node than npm's", () => {
+    const env = { ...process.env, npm_config_loglevel: 'notice' };
+    const { status, stdout, stderr } = spawnSync(process.execPath, install, { cwd: project, env, encoding: 'utf8' });
+    expect(status).toBe(0);
+    expect(stdout + stderr).toMatch(/^(?:blackstart: .*\n)+$/u);
+  });
+
   it('that left half of a package behind is repaired', () => {
     mkdirSync(join(project, 'node_modules', 'lamp'), { recursive: true });
     writeFileSync(dependency(), 'module.exports = "l');
@@ -108,6 +118,7 @@ describe('an interrupted set-up', () => {
       env: { ...process.env, npm_config_cache: join(project, 'no-cache') },
     });
     expect(failed.status).toBe(1);
+    expect(failed.stderr).toContain('ENOENT');
     expect(failed.stderr).toContain('The install will be retried on the next run.');
     expect(existsSync(join(project, 'node_modules', '.blackstart-installed'))).toBe(false);
   });
