@@ -1,7 +1,7 @@
 // @needs hosts
 // @long
 /** Verifies the test hosts and projects themselves, so that a failure in another test points at Blackstart. */
-import { statSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';
@@ -37,6 +37,16 @@ describe('a host', { timeout: FIRST_START_MS }, () => {
     expect(await stranger.run('ls /srv')).toBe('');
     expect(stranger.fingerprint).not.toBe(known.fingerprint);
     await expect(ssh(stranger, 'true')).rejects.toThrow('Host key verification failed');
+  });
+
+  it("changes copies of the machine's kernel settings, and can write no others", async () => {
+    const setting = '/proc/sys/vm/overcommit_memory';
+    const before = readFileSync(setting, 'utf8');
+    const host = await lab.startHost();
+    // The kernel would reject this value, so a failing test leaves the machine alone too.
+    expect(await host.run(`echo copy >${setting}; cat ${setting}`)).toBe('copy\n');
+    expect(readFileSync(setting, 'utf8')).toBe(before);
+    await expect(host.run('echo copy >/proc/sys/vm/swappiness')).rejects.toThrow('Read-only file system');
   });
 
   it('can run out of disk space, lose its link and be destroyed', async () => {

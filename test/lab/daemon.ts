@@ -63,7 +63,7 @@ export function daemonRuns(folder: string, name: string): boolean {
 }
 
 /** Returns the PID of the process that the lab started, or null if it has exited or is a zombie. */
-function daemonPid(folder: string, name: string): number | null {
+export function daemonPid(folder: string, name: string): number | null {
   const file = join(folder, `${name}.pid`);
   if (!existsSync(file)) return null;
   const [pid = '', start = ''] = readFileSync(file, 'utf8').trim().split(' ');

@@ -1,20 +1,19 @@
 /**
- * Tracks what a kubelet changes outside its own folder: a kernel setting, its pods' network namespaces and interfaces,
+ * Tracks what a kubelet changes outside its own folder: its pods' network namespaces and interfaces,
  * cgroups, and two folders under /var/lib. The state is recorded before the kubelet starts, so cleanup only removes
  * what it added.
  */
-import { execFileSync, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 
-const FORWARD = '/proc/sys/net/ipv4/ip_forward';
+export const POD_BRIDGE = 'bs-lab-pods';
 /** The paths of the kubelet's plugin sockets and the CNI result cache are hard-coded. */
 const FOLDERS = ['/var/lib/kubelet', '/var/lib/cni/results'];
 const CGROUPS = '/sys/fs/cgroup';
 
 const Marks = z.object({
-  forward: z.string(),
   namespaces: z.array(z.string()),
   links: z.array(z.string()),
   folders: z.array(z.string()),
@@ -27,7 +26,6 @@ export function foreignKubelet(): string | null {
 
 export function noteMarks(file: string): void {
   const marks: z.infer<typeof Marks> = {
-    forward: readFileSync(FORWARD, 'utf8').trim(),
     namespaces: namespaces(),
     links: links(),
     folders: FOLDERS.filter((path) => existsSync(path)),
@@ -43,7 +41,7 @@ export function removeMarks(file: string): void {
     spawnSync('ip', ['netns', 'delete', name]);
   for (const name of links().filter((name) => name.startsWith('veth') && !before.links.includes(name)))
     spawnSync('ip', ['link', 'delete', name]);
-  writeFileSync(FORWARD, before.forward);
+  spawnSync('ip', ['link', 'delete', POD_BRIDGE]);
   for (const path of FOLDERS.filter((path) => !before.folders.includes(path)))
     rmSync(path, { recursive: true, force: true });
   removeControlGroups();
@@ -69,13 +67,4 @@ function removeControlGroups(): void {
       .map((entry) => join(entry.parentPath, entry.name));
     for (const path of [...inside.sort((a, b) => b.length - a.length), root]) rmdirSync(path);
   }
-}
-
-/** Unmounts everything under the folder, innermost first. */
-export function unmountBelow(folder: string): void {
-  const mounts = readFileSync('/proc/mounts', 'utf8')
-    .split('\n')
-    .map((line) => line.split(' ')[1] ?? '')
-    .filter((path) => path.startsWith(`${folder}/`));
-  for (const path of mounts.sort((a, b) => b.length - a.length)) execFileSync('umount', ['--lazy', path]);
 }

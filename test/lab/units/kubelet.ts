@@ -2,10 +2,11 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { daemonRuns, labEnv, lastLines, startDaemon, stopDaemon, until } from '../daemon.ts';
+import { withPrivateSettings } from '../../support/hosts/private-settings.ts';
+import { daemonPid, daemonRuns, labEnv, lastLines, startDaemon, stopDaemon, until } from '../daemon.ts';
 import { answers, clusterFolder, KUBELET_PORT, kubeconfigOf, kubectl, NODE } from '../kubernetes/cluster.ts';
 import { BUSYBOX, IMAGE_PACKAGES, imageArchives, POSTGRES } from '../kubernetes/images.ts';
-import { foreignKubelet, noteMarks, removeMarks, unmountBelow } from '../kubernetes/machine-marks.ts';
+import { foreignKubelet, noteMarks, POD_BRIDGE, removeMarks } from '../kubernetes/machine-marks.ts';
 import { ensurePackages, packagesMissing } from '../packages.ts';
 import { labPlace, unitFolder } from '../place.ts';
 import type { LabPlace, LabUnit } from '../unit.ts';
@@ -67,7 +68,10 @@ async function startContainerd(place: LabPlace, folder: string): Promise<void> {
       name: 'lab',
       plugins: [
         {
-          type: 'ptp',
+          // Pods on a bridge reach each other without IP forwarding, which is a setting of the whole machine.
+          type: 'bridge',
+          bridge: POD_BRIDGE,
+          isGateway: true,
           ipMasq: false,
           ipam: {
             type: 'host-local',
@@ -79,7 +83,8 @@ async function startContainerd(place: LabPlace, folder: string): Promise<void> {
       ],
     }),
   );
-  startDaemon({ folder, name: 'containerd', argv: ['containerd', '--config', 'containerd.toml'] });
+  const argv = withPrivateSettings(join(folder, 'settings'), ['containerd', '--config', 'containerd.toml']);
+  startDaemon({ folder, name: 'containerd', argv });
   await until('containerd answers', () => ctr(place, 'version') !== '', 20_000);
   for (const archive of imageArchives(place)) ctr(place, 'images', 'import', archive);
 }
@@ -147,10 +152,12 @@ async function startKubelet(place: LabPlace, folder: string): Promise<void> {
     imageGCHighThresholdPercent: 100,
   };
   writeFileSync(join(folder, 'kubelet.json'), JSON.stringify(config));
+  const inContainerdMounts = ['nsenter', `--target=${daemonPid(folder, 'containerd')}`, '--mount', '--wd'];
   startDaemon({
     folder,
     name: 'kubelet',
     argv: [
+      ...inContainerdMounts,
       'kubelet',
       '--config=kubelet.json',
       `--kubeconfig=${kubeconfigOf(place, 'node')}`,
@@ -193,7 +200,6 @@ async function down(place: LabPlace): Promise<void> {
   if (daemonRuns(folder, 'containerd')) await endContainers(place);
   if (answers(place)) kubectl(place, ['delete', 'node', NODE, '--ignore-not-found', '--timeout=20s']);
   await stopDaemon(folder, 'containerd');
-  unmountBelow(folder);
   removeMarks(join(folder, 'marks.json'));
   rmSync(folder, { recursive: true, force: true });
 }

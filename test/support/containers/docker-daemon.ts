@@ -6,6 +6,7 @@ import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { expect } from 'vitest';
+import { withPrivateSettings } from '../hosts/private-settings.ts';
 import type { PodmanLaptop } from './podman-laptop.ts';
 
 const UNPACK = `apt-get download -qq docker.io containerd rootlesskit
@@ -35,10 +36,10 @@ export async function startDocker(laptop: PodmanLaptop, uid: number): Promise<Do
     iptables: false,
     'ip-forward': false,
   };
-  const daemon = laptop.spawn(
-    ...['env', `XDG_RUNTIME_DIR=${runtime}`, ...(uid === 0 ? [] : ['rootlesskit', '--copy-up=/etc', '--copy-up=/run'])],
-    ...['dockerd', `--config-file=${laptop.write('daemon.json', JSON.stringify(settings))}`],
-  );
+  const dockerd = ['dockerd', `--config-file=${laptop.write('daemon.json', JSON.stringify(settings))}`];
+  const rootless = ['rootlesskit', '--copy-up=/etc', '--copy-up=/run', ...dockerd];
+  const argv = uid === 0 ? withPrivateSettings(join(folder, 'settings'), dockerd) : rootless;
+  const daemon = laptop.spawn('env', `XDG_RUNTIME_DIR=${runtime}`, ...argv);
   const ended = once(daemon, 'exit');
   const docker = (...args: string[]): string => {
     const [program = '', ...words] = laptop.enter(['docker', `--host=${host}`, ...args]);

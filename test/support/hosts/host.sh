@@ -18,18 +18,6 @@ mount_cgroups() {
   done </proc/self/cgroup
 }
 
-# The kubelet and dockerd insist on these settings, which belong to the whole machine. They get copies to write to.
-mount_private_settings() {
-  local setting copy
-  mkdir run/settings
-  for setting in vm/{overcommit_memory,panic_on_oom} kernel/{panic,panic_on_oops} kernel/keys/root_max{keys,bytes}; do
-    [ -e "proc/sys/$setting" ] || continue
-    copy=run/settings/${setting##*/}
-    cat "proc/sys/$setting" >"$copy"
-    mount --bind "$copy" "proc/sys/$setting"
-  done
-}
-
 boot() {
   hostname "$name"; ip link set lo up
   [ -z "$disk_mb" ] || mount -t tmpfs -o "size=${disk_mb}m" disk disk
@@ -43,7 +31,7 @@ boot() {
   mount -t proc proc proc; mount --bind proc/sys proc/sys; mount --bind proc/sys/net proc/sys/net
   mount -o remount,bind,ro proc/sys; mount -t sysfs -o ro sysfs sys; mount_cgroups
   mount -t tmpfs -o mode=755 run run; mount -t tmpfs -o mode=755 dev dev
-  mount_private_settings
+  bash "${0%/*}/private-settings.sh" proc run/settings
   cp -a /dev/{null,zero,full,random,urandom,tty} dev; mkdir dev/{pts,shm} run/sshd
   mount -t devpts -o newinstance,ptmxmode=666 devpts dev/pts; mount -t tmpfs shm dev/shm
   ln -s pts/ptmx dev/ptmx; ln -s /proc/self/fd dev/fd; ln -s fd/0 dev/stdin; ln -s fd/1 dev/stdout; ln -s fd/2 dev/stderr
