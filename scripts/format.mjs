@@ -7,7 +7,7 @@ import { MODULES, ROOT } from './places.mjs';
 
 await ensureInstalled();
 const named = process.argv.slice(2);
-const words = [join(MODULES, 'prettier', 'bin', 'prettier.cjs'), '--write', '--log-level', 'warn'];
+const words = [join(MODULES, 'oxfmt', 'bin', 'oxfmt'), '--write'];
 const { status } = spawnSync(findNode(), [...words, ...(named.length > 0 ? named : ['.'])], {
   cwd: ROOT,
   stdio: 'inherit',

@@ -40,15 +40,11 @@ const check =
     return { ...sum([]), ...(good ? { passed: 1 } : { failed: 1, failures: [name] }) };
   };
 
-/** Skips unchanged files. */
-const cached = (tool) => ['--cache', '--cache-strategy', 'content', '--cache-location', join(CACHE, tool)];
-
 export const CHECKS = {
   types: check('types', ['typescript-native/bin/tsc', '-b']),
   lint: check(
     'lint',
-    ['prettier/bin/prettier.cjs', '--check', '--log-level', 'warn', ...cached('prettier'), '.'],
-    ['eslint/bin/eslint.js', '--config', 'scripts/eslint.config.mjs', '--max-warnings', '0', ...cached('eslint'), '.'],
+    ['oxfmt/bin/oxfmt', '--check', '.'],
     ['oxlint/bin/oxlint', '--type-aware', '--deny-warnings', '.'],
   ),
   rule: check('dependency rule', ['../scripts/dependency-rule.mjs']),

@@ -10,7 +10,8 @@ import { systemName } from './wording.ts';
 
 /** `cautions` has one sentence for each earlier command that the step may depend on but that cannot be saved. */
 export type KeepOffer = { id: string; runbook: string; words: string; cautions: string[] } & (
-  { value: ChangedValue } | { command: UnplannedCommand }
+  | { value: ChangedValue }
+  | { command: UnplannedCommand }
 );
 
 /**

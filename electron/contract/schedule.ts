@@ -47,7 +47,9 @@ const WITHOUT_TIMES =
   /^(?:continuous(?:ly)?|streaming|real[- ]?time|on (?:demand|change|request)|manual(?:ly)?|ad[- ]?hoc|none|never|once)$/u;
 
 export type ParsedSchedule =
-  { kind: 'every'; seconds: number } | { kind: 'without-times' } | { kind: 'not-understood' };
+  | { kind: 'every'; seconds: number }
+  | { kind: 'without-times' }
+  | { kind: 'not-understood' };
 
 export function parseSchedule(text: string): ParsedSchedule {
   const words = text

@@ -1,13 +1,7 @@
-import { Linter } from 'eslint';
 import { expect, it } from 'vitest';
-import { codesDecide } from '../../scripts/codes-decide.mjs';
+import { lintSamples } from '../support/lint-samples.ts';
 
-const refusals = (code: string): unknown[] =>
-  new Linter()
-    .verify(code, { plugins: { house: { rules: { codesDecide } } }, rules: { 'house/codesDecide': 'error' } })
-    .map(({ messageId }) => messageId);
-
-it.each([
+const REFUSED = [
   `error?.message.endsWith('it is not a kit.')`,
   `summary.includes(\`secret \${name} \`)`,
   `/\\bempty\\b/u.test(failed.detail)`,
@@ -15,12 +9,15 @@ it.each([
   `found.summary.trim().replace('check', 'proof')`,
   `'failed its last test' === other.fault`,
   `switch (hint) { case 'Try it again.': }`,
-])('refuses %s', (code) => expect(refusals(code)).toEqual(['wording']));
-
-it.each([
+];
+const ALLOWED = [
   `error.reason === 'not-a-kit'`,
   `/missing|unreachable/u.test(cause.reason)`,
   `message.replace(/\\.$/u, '')`,
   `summary.includes(copy.name)`,
   `/No space left/u.test(stderr.text)`,
-])('allows %s', (code) => expect(refusals(code)).toEqual([]));
+];
+const messages = lintSamples('codes-decide', [...REFUSED, ...ALLOWED]);
+
+it.each(REFUSED)('refuses %s', (code) => expect(messages.get(code)).toHaveLength(1));
+it.each(ALLOWED)('allows %s', (code) => expect(messages.get(code)).toEqual([]));

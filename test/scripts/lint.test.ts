@@ -1,26 +1,28 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import tseslint from 'typescript-eslint';
+import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
-import { z } from 'zod';
 import { ROOT } from '../../scripts/places.mjs';
+import { lintFiles } from '../support/lint-samples.ts';
 
-const NOT_WANTED = [
-  // An async function without await can be needed to satisfy an interface that returns a promise.
-  'require-await',
-  // Interfaces use method syntax but are implemented by closures, none of which uses `this`.
-  'unbound-method',
-];
-const Config = z.object({ overrides: z.array(z.object({ rules: z.record(z.string(), z.unknown()) })) });
+const VIOLATIONS = [
+  ['typescript(no-floating-promises)', 'electron/engine/promise.ts', 'Promise.resolve(1);'],
+  ['typescript(no-unsafe-return)', 'electron/engine/unsafe.ts', "export const read = (): string => JSON.parse('1');"],
+  ['typescript(no-explicit-any)', 'electron/engine/any.ts', 'export let value: any;'],
+  ['typescript(consistent-type-assertions)', 'test/cast.ts', 'export const cast = (a: unknown) => a as string;'],
+  ['house(named-exports)', 'electron/engine/default.ts', 'export default 1;'],
+  ['house(no-journal-write)', 'electron/cli/commands/write.ts', 'journal.append(event);'],
+  ['house(codes-decide)', 'electron/engine/wording.ts', "error.message.includes('not found');"],
+  ['eslint(max-lines)', 'electron/engine/long.ts', 'Date.now();\n'.repeat(501)],
+  ['eslint(no-undef)', 'scripts/typo.mjs', 'proces.exit(1);'],
+  ['react-hooks(rules-of-hooks)', 'renderer/src/Hook.tsx', 'export function Hook({ a }) { if (a) useState(); }'],
+] as const;
 
-it('every recommended rule that needs types is checked, but for two', () => {
-  const typed = tseslint.configs.recommendedTypeCheckedOnly.flatMap(({ rules = {} }) =>
-    Object.entries(rules).flatMap(([name, level]) =>
-      level === 'error' && name.startsWith('@typescript-eslint/') ? [name.replace('@typescript-eslint/', '')] : [],
-    ),
-  );
-  const config = Config.parse(JSON.parse(readFileSync(join(ROOT, '.oxlintrc.json'), 'utf8')));
-  const checked = Object.keys(config.overrides[0]?.rules ?? {}).map((name) => name.replace('typescript/', ''));
-  expect(typed.length).toBeGreaterThan(20);
-  expect(typed.filter((name) => !checked.includes(name)).sort()).toEqual(NOT_WANTED);
+const findings = lintFiles(new Map(VIOLATIONS.map(([, path, code]) => [path, code])), '--type-aware');
+
+it.each(VIOLATIONS)('the linter reports %s in %s', (code, filename) => {
+  expect(findings).toContainEqual(expect.objectContaining({ code, filename }));
+});
+
+it('no comment disables the linter', () => {
+  const args = ['-rlE', '(ox|es)lint-disable', 'electron', 'renderer', 'scripts', 'test'];
+  expect(spawnSync('grep', args, { cwd: ROOT, encoding: 'utf8' })).toMatchObject({ status: 1, stdout: '' });
 });

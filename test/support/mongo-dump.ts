@@ -8,7 +8,15 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 
 export type Plain =
-  string | number | bigint | boolean | null | Date | Buffer | readonly Plain[] | { readonly [name: string]: Plain };
+  | string
+  | number
+  | bigint
+  | boolean
+  | null
+  | Date
+  | Buffer
+  | readonly Plain[]
+  | { readonly [name: string]: Plain };
 
 /** Encodes integers as int32, other numbers as double, and bigint as int64. */
 export function bson(document: { readonly [name: string]: Plain }): Buffer {

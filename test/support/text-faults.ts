@@ -1,7 +1,7 @@
 /** Style rules for user-facing messages: complete sentences, glossary terms, no internal names, and a next step. */
 import { z } from 'zod';
 import { ErrorEnvelope } from '../../electron/contract/errors.ts';
-import { findRetiredTerms, JARGON } from '../../scripts/retired-terms.mjs';
+import { findRetiredTerms, JARGON } from '../../scripts/lint/retired-terms.mjs';
 
 /** A message that starts with one of these words is a sentence fragment. Any other lower-case word may be a name. */
 const MIDDLE =

@@ -14,7 +14,8 @@ import { FOREIGN_FOLDERS } from '../names/folders.ts';
 
 /** The texts are full sentences and never quote data from the backup. */
 export type Finding = { text: string; advice?: string; isOfLayout?: boolean } & (
-  { outcome: 'pass' | 'warn' } | { outcome: 'fail'; fault: BackupFault }
+  | { outcome: 'pass' | 'warn' }
+  | { outcome: 'fail'; fault: BackupFault }
 );
 
 export interface FoundLayout {

@@ -2,7 +2,8 @@ import type { SecretStore } from '../../base/secrets/secret.ts';
 
 /** Result of a credential lookup: the name of the handle in the spec's secrets, or the reason why nothing was found. */
 export type StoredCredentials =
-  { handle: string; entry: string; source: string } | { entry: string; why: string; absent: boolean };
+  | { handle: string; entry: string; source: string }
+  | { entry: string; why: string; absent: boolean };
 
 /** The `entry` of the credentials that the imported kit carries for a backup. */
 export const KIT_ENTRY = 'recovery kit';

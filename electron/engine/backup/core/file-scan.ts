@@ -1,7 +1,13 @@
 /** Result of the lightweight checks in `file-types/` for one file. */
 
 export type FileFlaw =
-  'empty' | 'zeros' | 'error-message' | 'lfs-pointer' | 'wrong-signature' | 'truncated' | 'malformed';
+  | 'empty'
+  | 'zeros'
+  | 'error-message'
+  | 'lfs-pointer'
+  | 'wrong-signature'
+  | 'truncated'
+  | 'malformed';
 
 export interface FileScan {
   flaw: FileFlaw | null;

@@ -11,7 +11,9 @@ export interface StockProgram {
 }
 
 export type StockCommand =
-  (StockProgram & { stdout?: string; cwd?: string }) | { comment: string } | { variables: Record<string, string> };
+  | (StockProgram & { stdout?: string; cwd?: string })
+  | { comment: string }
+  | { variables: Record<string, string> };
 
 /** Describes how to read a backup's decrypted and decompressed content. */
 export interface StockInput {

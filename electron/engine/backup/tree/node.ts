@@ -21,7 +21,8 @@ export type BackupNode = OpenedNode | ClosedNode;
  * (`not-opened`).
  */
 export type ClosedNode = { message: string; facts: BackupFacts } & (
-  { state: 'broken'; fault: BackupFault } | { state: 'not-opened'; reason: string }
+  | { state: 'broken'; fault: BackupFault }
+  | { state: 'not-opened'; reason: string }
 );
 
 export interface OpenedNode {

@@ -18,7 +18,10 @@ export type KeychainResult =
 
 /** The result of a write or removal. `nothing` means that there was no entry to remove. */
 export type KeychainChangeResult =
-  { kind: 'done' } | { kind: 'nothing' } | { kind: 'locked'; why?: string } | { kind: 'unavailable'; why: string };
+  | { kind: 'done' }
+  | { kind: 'nothing' }
+  | { kind: 'locked'; why?: string }
+  | { kind: 'unavailable'; why: string };
 
 /** Read access to a keychain. */
 export interface Keychain {
@@ -163,7 +166,9 @@ export function createKeytarKeychain(load: () => Promise<unknown> = loadKeytar, 
 
 /** Whether the keyring is currently usable, and through which library. */
 export type KeyringState =
-  { kind: 'open'; by: KeychainLibrary } | { kind: 'locked'; why?: string } | { kind: 'unavailable'; why: string };
+  | { kind: 'open'; by: KeychainLibrary }
+  | { kind: 'locked'; why?: string }
+  | { kind: 'unavailable'; why: string };
 
 export interface Keyring extends WritableKeychain {
   /** May write a sentinel entry, because only an existing entry reveals whether the keyring is locked. */

@@ -15,7 +15,10 @@ import {
 
 /** `none` means that the file does not exist. `broken` means that it exists but is unusable. */
 export type CredentialFileState =
-  { kind: 'none' } | { kind: 'locked' } | { kind: 'open' } | { kind: 'broken'; why: string };
+  | { kind: 'none' }
+  | { kind: 'locked' }
+  | { kind: 'open' }
+  | { kind: 'broken'; why: string };
 
 const SHORTEST_PASSPHRASE = 8;
 

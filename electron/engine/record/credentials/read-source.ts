@@ -18,7 +18,8 @@ export interface SecretSourceContext {
 
 /** `source` is the label for the audit log, such as "file /media/kit/key". `why` explains why a secret is absent. */
 export type SecretSourceResult =
-  { kind: 'found'; source: string; bytes: Uint8Array } | { kind: 'absent'; source: string; why: string };
+  | { kind: 'found'; source: string; bytes: Uint8Array }
+  | { kind: 'absent'; source: string; why: string };
 
 /**
  * Templates in `file` must already be expanded. Escrow sources are handled in `escrow-access.ts`.

@@ -74,7 +74,9 @@ const BY_TOPIC = {
 type Topics = typeof BY_TOPIC;
 
 export type EventType =
-  RunEventType | 'attestation' | { [Topic in keyof Topics]: `${Topic}.${Topics[Topic][number]}` }[keyof Topics];
+  | RunEventType
+  | 'attestation'
+  | { [Topic in keyof Topics]: `${Topic}.${Topics[Topic][number]}` }[keyof Topics];
 
 export function listEventTypes(): string[] {
   return [

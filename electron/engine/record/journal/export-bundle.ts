@@ -46,7 +46,9 @@ const LINES_IN_CHUNK = 4096;
 const REPORT_NAME = /^report\.(?:html|pdf|json|csv|md)$/u;
 
 type Member = { path: string; sha256: string; size: number } & (
-  { bytes: Uint8Array } | { file: string } | { chunks: readonly Buffer[] }
+  | { bytes: Uint8Array }
+  | { file: string }
+  | { chunks: readonly Buffer[] }
 );
 
 /**

@@ -28,7 +28,8 @@ import { parsePersonName, personIdAmong } from '../../record/people/person-name.
 
 /** An action whose references to a library inject or an earlier exercise have been resolved. */
 export type ResolvedAct =
-  Exclude<FacilitatorAction, { act: 'reuse' | 'stock' }> | { act: 'take-over'; from: ExerciseState; run: string };
+  | Exclude<FacilitatorAction, { act: 'reuse' | 'stock' }>
+  | { act: 'take-over'; from: ExerciseState; run: string };
 
 /** The actor as recorded in events. */
 export interface Actor {

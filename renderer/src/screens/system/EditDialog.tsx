@@ -21,7 +21,9 @@ export type Editing =
 
 /** `reason` is the current one, or empty. */
 type Exemption = { reason: string } & (
-  { kind: 'not-needed'; prerequisite: Prerequisite } | { kind: 'exclude'; item: string } | { kind: 'master-key' }
+  | { kind: 'not-needed'; prerequisite: Prerequisite }
+  | { kind: 'exclude'; item: string }
+  | { kind: 'master-key' }
 );
 
 type Values = Record<string, string>;

@@ -5,7 +5,9 @@ import { activeInjects } from '../../../../contract/tabletop/state.ts';
 import { stepsAffectedBy, injectTargetNames } from '../../../../contract/tabletop/view-exercise.ts';
 
 export type ModeRule =
-  { do: 'run'; instead: readonly (readonly string[])[] | null } | { do: 'simulate' } | { do: 'skip' };
+  | { do: 'run'; instead: readonly (readonly string[])[] | null }
+  | { do: 'simulate' }
+  | { do: 'skip' };
 
 /**
  * Returns the runbook's rule for the mode. By default, a tabletop exercise simulates steps and the other modes run

@@ -5,6 +5,7 @@ const READ =
   /^(?:label|title|hint|placeholder|legend|lead|escape|detail|missing|problem|caption|empty|note|aria-label)$/u;
 /** Expressions that pass their operands through to the result. */
 const PASSES_ON = new Set(['ConditionalExpression', 'LogicalExpression', 'TemplateLiteral', 'JSXExpressionContainer']);
+const ENTITY = /&\w+;/gu;
 
 function isRead(node) {
   const { parent } = node;
@@ -17,7 +18,7 @@ function isRead(node) {
   return name.name !== 'kbd' && !attributes.some(({ value }) => value?.value === 'mono');
 }
 
-/** @type {import('eslint').Rule.RuleModule} */
+/** @type {import('@oxlint/plugins').Rule} */
 export const textsInOnePlace = {
   meta: { type: 'suggestion', schema: [], messages: { words: "Move this text to the folder's texts.ts." } },
   create(context) {
@@ -26,7 +27,8 @@ export const textsInOnePlace = {
         context.report({ node, messageId: 'words' });
     };
     return {
-      'Literal, JSXText': (node) => check(node, node.value),
+      Literal: (node) => check(node, node.value),
+      JSXText: (node) => check(node, node.value.replaceAll(ENTITY, ' ')),
       TemplateElement: (node) => check(node, node.value.cooked),
     };
   },

@@ -19,7 +19,7 @@ function isHidden({ parent }) {
   return owner.type === 'JSXAttribute' && HIDDEN.has(owner.name.name);
 }
 
-/** @type {import('eslint').Rule.RuleModule} */
+/** @type {import('@oxlint/plugins').Rule} */
 export const plainWords = {
   meta: {
     type: 'suggestion',

@@ -8,7 +8,7 @@ const SENTENCE = /^(?:message|detail|summary|hint|why|doubt|advice|warning)$/u;
 const MAYBE_SENTENCE = /^(?:reason|fault|problem|title|words|said)$/u;
 const SEARCHES = /^(?:includes|startsWith|endsWith|indexOf|match|matchAll|search|replace|replaceAll|split)$/u;
 
-/** @typedef {import('estree').Node} Node */
+/** @typedef {import('@oxlint/plugins').ESTree.Node} Node */
 
 /**
  * Returns `message` for `error?.message.trim()`.
@@ -23,7 +23,7 @@ function nameOf(node) {
   return node?.type === 'CallExpression' && node.callee.type === 'MemberExpression' ? nameOf(node.callee.object) : '';
 }
 
-/** @type {import('eslint').Rule.RuleModule} */
+/** @type {import('@oxlint/plugins').Rule} */
 export const codesDecide = {
   meta: {
     type: 'problem',
