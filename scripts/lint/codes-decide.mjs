@@ -45,7 +45,7 @@ export const codesDecide = {
       if (node?.type !== 'Identifier') return '';
       const reference = context.sourceCode.getScope(node).references.find(({ identifier }) => identifier === node);
       const [definition] = reference?.resolved?.defs ?? [];
-      return definition?.type === 'Variable' && definition.node.init?.type === 'Literal'
+      return definition?.node.type === 'VariableDeclarator' && definition.node.init?.type === 'Literal'
         ? textOf(definition.node.init)
         : '';
     };
